@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,6 +29,7 @@ func newVerify() *cobra.Command {
 		Short:     "Climb the ladder of evidence of each protocol, and print it",
 		Long: `The ladder: 1 its specification; 2 its code, in all schedules within bounds, and each step of it held to the
 specification; 3 random schedules; 4 simulated clusters under faults; 5 real processes; 6 planted bugs.
+A protocol is verified with its parts: kv with eventual, causal and shard, twopc with paxoscommit.
 
 Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
 		Example: `  tenet verify
@@ -53,7 +55,11 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 		if err != nil {
 			return err
 		}
-		chosen = append(chosen, p)
+		for _, part := range verified {
+			if (part == p || part.Within == p.Name) && !slices.Contains(chosen, part) {
+				chosen = append(chosen, part)
+			}
+		}
 	}
 	ladders := []*evidence.Ladder{}
 	for _, p := range chosen {

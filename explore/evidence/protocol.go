@@ -3,6 +3,7 @@ package evidence
 import (
 	"context"
 	"io/fs"
+	"path"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
@@ -20,9 +21,12 @@ type Protocol struct {
 	Name string
 	// Title says in a line what the protocol does.
 	Title string
+	// Within is the name of the protocol of which this one is a part, or "". Its
+	// folder is then below that one's, and it is verified with it.
+	Within string
 
 	// Packages are the folders of the protocol's code, from the module's root,
-	// nil for one folder that is called Name.
+	// nil for Folder alone.
 	Packages []string
 	// Codec decodes messages and records.
 	Codec machine.Codec
@@ -45,6 +49,9 @@ type Protocol struct {
 	// Missing says why rungs are missing, by their numbers.
 	Missing map[int]string
 }
+
+// Folder returns the protocol's folder, from the module's root.
+func (p *Protocol) Folder() string { return path.Join(p.Within, p.Name) }
 
 // Specification says where the TLA+ modules of a protocol are.
 type Specification struct {

@@ -19,12 +19,17 @@ var (
 	foundations = []string{"quorum", "clock"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users. They are not part of the core.
-	hosted = []string{"counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client"}
+	hosted = []string{"counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/shard/workload"}
+	// aroundParts are the packages below a part of a protocol, such as kv/causal,
+	// that are not part of the core.
+	aroundParts = []string{"group", "client", "processes"}
 )
 
 func protocolNames() (names []string) {
 	for _, p := range protocols.All() {
-		names = append(names, p.Name)
+		if p.Within == "" {
+			names = append(names, p.Name)
+		}
 	}
 	return names
 }
@@ -53,10 +58,17 @@ func protocolOf(dir string) (protocol string, core bool) {
 	for _, p := range folders {
 		if under(dir, p) {
 			// Package recovery starts nodes for its users. Its core is below it.
-			return p, dir != "recovery" && !underAny(dir, append(hosted, path.Join(p, p+"test"))...)
+			return p, dir != "recovery" && !underAny(dir, append(hosted, path.Join(p, p+"test"))...) && !aroundPart(dir)
 		}
 	}
 	return "", false
+}
+
+// aroundPart reports whether a folder joins a part of a protocol to its hosts or
+// its checkers, such as kv/causal/group and kv/causal/causaltest.
+func aroundPart(dir string) bool {
+	names := strings.Split(dir, "/")
+	return len(names) > 2 && (contains(aroundParts, names[2]) || names[2] == names[1]+"test")
 }
 
 func contains(list []string, s string) bool {
@@ -111,6 +123,8 @@ var importRules = []rule{
 				return "" // the contract that they implement
 			case protocol == "recovery" && underAny(dir, "raft/quorum", "detector/estimate"), protocol == "recovery" && dir == "rsm/replog":
 				return "" // a replicated log too, which counts majorities and judges silence by these pure packages
+			case protocol == "kv" && dir == "detector/estimate", under(f.dir(), "kv/shard") && dir == "twopc":
+				return "" // its parts judge silence, and commit across shards, by these pure packages
 			}
 			imported, importedCore := protocolOf(dir)
 			if importedCore && (imported == protocol || contains(buildOnConsensus, protocol) && contains(consensus, imported)) {

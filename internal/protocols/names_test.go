@@ -25,7 +25,7 @@ type handled struct{ action, function string }
 func TestActionsAndHandlersHaveTheSameNames(t *testing.T) {
 	for _, p := range All() {
 		t.Run(p.Name, func(t *testing.T) {
-			specifications := handlers(t, filepath.Join(root, p.Name))
+			specifications := handlers(t, filepath.Join(root, p.Folder()))
 			require.NotEmpty(t, specifications, "no handler names its action as in: (action Persist in spec/raft/Raft.tla)")
 			for specification, all := range specifications {
 				named := functions(t, filepath.Join(root, filepath.Dir(specification)))

@@ -23,10 +23,10 @@ func TestNothingIsMissing(t *testing.T) {
 	require.NoError(t, err)
 	for _, p := range All() {
 		t.Run(p.Name, func(t *testing.T) {
-			for _, file := range []string{"docs/" + p.Name + ".md", "spec/" + p.Name + "/README.md", p.Name + "/doc.go"} {
+			for _, file := range []string{"docs/" + p.Name + ".md", "spec/" + p.Name + "/README.md", p.Folder() + "/doc.go"} {
 				require.FileExists(t, filepath.Join(root, file))
 			}
-			require.Contains(t, string(readme), "| [`"+p.Name+"`]("+p.Name+") |", "the README's table of packages has no row for it")
+			require.Contains(t, string(readme), "| [`"+p.Folder()+"`]("+p.Folder()+") |", "the README's table of packages has no row for it")
 			require.Contains(t, string(readme), "(docs/"+p.Name+".md)", "the README's table of pages does not have its page")
 			require.Empty(t, missing(p))
 		})

@@ -14,12 +14,12 @@ import (
 )
 
 // Of returns a protocol of this module with the bugs that are kept with its
-// tests, in <name>/<name>test/testdata/bugs.
+// tests, in <folder>/<name>test/testdata/bugs.
 func Of(p *evidence.Protocol) *Subject {
-	tests := path.Join(p.Name, p.Name+"test")
+	tests := path.Join(p.Folder(), p.Name+"test")
 	packages := p.Packages
 	if packages == nil {
-		packages = []string{p.Name}
+		packages = []string{p.Folder()}
 	}
 	return &Subject{
 		Name: p.Name, Packages: packages, Bugs: path.Join(tests, "testdata/bugs"),

@@ -42,7 +42,7 @@ func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			if !chosen(t, m) {
-				t.Skipf("tenet verify %s takes it, with --deep if it is large; or: go test -run TestCodeRefinesSpec -timeout 0 ./%[1]s/%[1]stest -models %s", p.Name, m.Name)
+				t.Skipf("tenet verify %s takes it, with --deep if it is large; or: go test -run TestCodeRefinesSpec -timeout 0 ./%s/%[1]stest -models %[3]s", p.Name, p.Folder(), m.Name)
 			}
 			for action := range refines(t, p, m) {
 				taken[action] = true
