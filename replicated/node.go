@@ -87,6 +87,10 @@ func Open(c Config) (*Server, error) {
 	return &Server{c, h}, nil
 }
 
+// Host returns the server's host, on which other machines can run beside the
+// applications. Their groups need other numbers than those.
+func (s *Server) Host() *host.Host { return s.host }
+
 // Close stops all nodes of the server at once. For a graceful end, close each
 // node first.
 func (s *Server) Close() error { return s.host.Close() }
