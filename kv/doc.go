@@ -16,5 +16,9 @@
 //   - command.go, answer.go, question.go: what clients say to a state, and hear
 //   - state.go, lease.go: [State]; snapshot.go: its snapshots
 //   - index.go, history.go: the keys in their order, each with its versions
-//   - store.go, typed.go: [Store], and [In] for values of a Go type
+//   - store.go, weak.go, consistency.go: [Store], [Weak], and [Mixed], which
+//     has both; session.go: [Session], for keys that are [Causal]
+//   - transaction.go: a [Txn] that a function reads and writes through
+//   - typed.go, ref.go: [In] and [Ref], for values of a Go type; keeper.go: how
+//     they reach each kind of store
 package kv

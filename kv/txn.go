@@ -5,9 +5,15 @@ import "slices"
 // Txn is a transaction: if all conditions hold, the operations of Then are
 // carried out, otherwise those of Else. All changes have one revision. Operations
 // see the changes of those before them; conditions see none.
+//
+// A store that runs a function as a transaction gives it a Txn that is running.
+// The function leaves the fields alone. It reads and writes by the methods, or by
+// [Map.In] and [Ref].
 type Txn struct {
 	If         []Condition
 	Then, Else []Op
+
+	running *running
 }
 
 // MaxOps is how many conditions a transaction has at most, and how many operations

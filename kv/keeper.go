@@ -1,0 +1,226 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+)
+
+// keeper is what a Map needs of a Source. There is one for a Store, one for a
+// running transaction, and one for a Weak store.
+type keeper interface {
+	// get returns a key without values if it is not there.
+	get(ctx context.Context, key string, age time.Duration) (held, error)
+	all(ctx context.Context, prefix string) (keys []held, revision uint64, err error)
+	put(ctx context.Context, key, value string) (revision uint64, err error)
+	// replace puts a value if a revision was the last to change the key.
+	replace(ctx context.Context, key, value string, revision uint64) (uint64, error)
+	// update puts a value in the place of those that get has returned.
+	update(ctx context.Context, old *held, value string) (revision uint64, err error)
+	delete(ctx context.Context, key string) (revision uint64, err error)
+	watch(ctx context.Context, prefix string, from uint64) iter.Seq2[Change, error]
+}
+
+// held is what a store has of a key.
+type held struct {
+	key      string
+	revision uint64
+	Siblings
+}
+
+func heldOf(p *Pair) held {
+	h := held{key: p.Key, revision: p.ModRevision}
+	if p.Version != 0 {
+		h.Values = []string{p.Value}
+	}
+	return h
+}
+
+// keeperOf returns the keeper of those keys of s that have a consistency.
+func keeperOf(s Source, c Consistency) (keeper, error) {
+	switch s := s.(type) {
+	case Mixed:
+		if c == Strong {
+			return storeKeeper{reads{s}, s.Strong()}, nil
+		}
+		if w := s.Weak(c); w != nil {
+			return weakKeeper{w, c}, nil
+		}
+	case Store:
+		if c == Strong {
+			return storeKeeper{reads{s}, s}, nil
+		}
+	case *Txn:
+		if c == Strong {
+			return txnKeeper{reads{s}, s}, nil
+		}
+		return nil, fmt.Errorf("%w: the keys are %v, and a transaction has only strong ones", ErrConsistency, c)
+	default:
+		return nil, fmt.Errorf("the source is a %T, expected a Store, a Mixed or a *Txn", s)
+	}
+	return nil, fmt.Errorf("%w: the store has no keys that are %v (package kv/cluster has strong, causal and eventual ones)", ErrConsistency, c)
+}
+
+// reads reads keys that are Strong.
+type reads struct{ source Source }
+
+func (r reads) get(ctx context.Context, key string, age time.Duration) (held, error) {
+	a, err := r.source.Get(ctx, Get(Span{Key: key}), age)
+	if err != nil || len(a.Results[0].Pairs) == 0 {
+		return held{key: key}, err
+	}
+	return heldOf(&a.Results[0].Pairs[0]), nil
+}
+
+func (r reads) all(ctx context.Context, prefix string) ([]held, uint64, error) {
+	a, err := r.source.Get(ctx, Get(Prefix(prefix)), 0)
+	if err != nil {
+		return nil, 0, err
+	}
+	keys := make([]held, len(a.Results[0].Pairs))
+	for i := range keys {
+		keys[i] = heldOf(&a.Results[0].Pairs[i])
+	}
+	return keys, a.Revision, nil
+}
+
+// storeKeeper makes each change a transaction of its own.
+type storeKeeper struct {
+	reads
+	store Store
+}
+
+func (k storeKeeper) put(ctx context.Context, key, value string) (uint64, error) {
+	a, err := k.store.Txn(ctx, Txn{Then: []Op{Put(key, value)}})
+	return a.Revision, err
+}
+
+func (k storeKeeper) replace(ctx context.Context, key, value string, revision uint64) (uint64, error) {
+	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: []Op{Put(key, value)}})
+	if err == nil && a.Outcome == Otherwise {
+		err = ErrChanged
+	}
+	return a.Revision, err
+}
+
+func (k storeKeeper) update(ctx context.Context, old *held, value string) (uint64, error) {
+	return k.replace(ctx, old.key, value, old.revision)
+}
+
+func (k storeKeeper) delete(ctx context.Context, key string) (uint64, error) {
+	a, err := k.store.Txn(ctx, Txn{Then: []Op{Delete(Span{Key: key})}})
+	if err == nil && a.Results[0].Count == 0 {
+		err = ErrNotFound
+	}
+	return a.Revision, err
+}
+
+func (k storeKeeper) watch(ctx context.Context, prefix string, from uint64) iter.Seq2[Change, error] {
+	return k.store.Watch(ctx, Prefix(prefix), from)
+}
+
+// txnKeeper adds each change to a running transaction.
+type txnKeeper struct {
+	reads
+	txn *Txn
+}
+
+func (k txnKeeper) put(_ context.Context, key, value string) (uint64, error) {
+	return Pending, k.txn.Put(key, value)
+}
+
+func (k txnKeeper) replace(ctx context.Context, key, value string, revision uint64) (uint64, error) {
+	old, err := k.get(ctx, key, 0)
+	if err != nil {
+		return 0, err
+	}
+	if old.revision != revision {
+		return 0, ErrChanged
+	}
+	return k.put(ctx, key, value)
+}
+
+func (k txnKeeper) update(ctx context.Context, old *held, value string) (uint64, error) {
+	return k.put(ctx, old.key, value)
+}
+
+func (k txnKeeper) delete(ctx context.Context, key string) (uint64, error) {
+	if _, err := k.txn.Value(ctx, key); err != nil {
+		return 0, err
+	}
+	return Pending, k.txn.Delete(key)
+}
+
+func (txnKeeper) watch(context.Context, string, uint64) iter.Seq2[Change, error] {
+	return failing(errors.New("a transaction cannot watch"))
+}
+
+// weakKeeper has no revisions, and so nothing that depends on one order of all
+// changes.
+type weakKeeper struct {
+	store       Weak
+	consistency Consistency
+}
+
+func (k weakKeeper) lacks(what string) error {
+	return fmt.Errorf("%w: the keys are %v, and only strong ones have %s", ErrConsistency, k.consistency, what)
+}
+
+func (k weakKeeper) get(ctx context.Context, key string, age time.Duration) (held, error) {
+	if age != 0 {
+		return held{}, k.lacks("a bound on the age of a read")
+	}
+	s, err := k.store.Read(ctx, key)
+	return held{key: key, Siblings: s}, err
+}
+
+func (k weakKeeper) all(ctx context.Context, prefix string) (found []held, _ uint64, err error) {
+	keys, err := k.store.Keys(ctx, prefix)
+	if err != nil {
+		return nil, 0, err
+	}
+	for _, key := range keys {
+		h, err := k.get(ctx, key, 0)
+		if err != nil {
+			return nil, 0, err
+		}
+		if len(h.Values) > 0 { // it may have been deleted meanwhile
+			found = append(found, h)
+		}
+	}
+	return found, 0, nil
+}
+
+func (k weakKeeper) put(ctx context.Context, key, value string) (uint64, error) {
+	return 0, k.store.Write(ctx, Write{Key: key, Value: value, Blind: true})
+}
+
+func (k weakKeeper) replace(context.Context, string, string, uint64) (uint64, error) {
+	return 0, k.lacks("conditions")
+}
+
+func (k weakKeeper) update(ctx context.Context, old *held, value string) (uint64, error) {
+	return 0, k.store.Write(ctx, Write{Key: old.key, Value: value, Context: old.Context})
+}
+
+func (k weakKeeper) delete(ctx context.Context, key string) (uint64, error) {
+	old, err := k.get(ctx, key, 0)
+	if err != nil {
+		return 0, err
+	}
+	if len(old.Values) == 0 {
+		return 0, ErrNotFound
+	}
+	return 0, k.store.Write(ctx, Write{Key: key, Delete: true, Context: old.Context})
+}
+
+func (k weakKeeper) watch(context.Context, string, uint64) iter.Seq2[Change, error] {
+	return failing(k.lacks("watches"))
+}
+
+// failing is a watch that ends at once.
+func failing(err error) iter.Seq2[Change, error] {
+	return func(yield func(Change, error) bool) { yield(Change{}, err) }
+}

@@ -1,0 +1,105 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+)
+
+// Ref refers to a key that is Strong and has a T as JSON. It can be stored inside
+// other values, and compares with ==. Its methods take a store, or a running
+// transaction. The zero Ref refers to nothing.
+//
+// A Ref does not keep its key from being deleted: Get then returns ErrNotFound.
+type Ref[T any] struct {
+	key string
+	// problem says why the Ref cannot be used, or is "".
+	problem string
+}
+
+// ErrNoRef means that a Ref refers to nothing.
+var ErrNoRef = errors.New("the reference refers to nothing")
+
+// RefTo returns a reference to a key, which is given with its prefix.
+func RefTo[T any](key string) Ref[T] { return Ref[T]{key: key} }
+
+// Ref returns a reference to a key of the map. If the map is not Strong or not
+// JSON, the reference can be neither used nor stored: its methods say so.
+func (m *Map[T]) Ref(key string) Ref[T] {
+	r := RefTo[T](m.prefix + key)
+	if _, isJSON := m.codec.(JSON[T]); !isJSON || m.consistency != Strong {
+		r.problem = fmt.Sprintf("its map is %v and has the codec %T, expected strong and JSON", m.consistency, m.codec)
+	}
+	return r
+}
+
+// Key returns the key with its prefix, "" for the zero Ref.
+func (r Ref[T]) Key() string { return r.key }
+
+func (r Ref[T]) String() string { return r.key }
+
+func (r Ref[T]) in(s Source) *Map[T] {
+	m := In[T](s, "")
+	if r.key == "" || r.problem != "" {
+		m.err = r.refused()
+	}
+	return m
+}
+
+func (r Ref[T]) refused() error {
+	if r.problem == "" {
+		return ErrNoRef
+	}
+	return fmt.Errorf("%w: %s", ErrNoRef, r.problem)
+}
+
+// Get reads the value. The error is ErrNotFound if it is not there.
+func (r Ref[T]) Get(ctx context.Context, s Source) (T, error) {
+	e, err := r.in(s).Get(ctx, r.key)
+	return e.Value, err
+}
+
+// Put sets the value.
+func (r Ref[T]) Put(ctx context.Context, s Source, value T) error {
+	_, err := r.in(s).Put(ctx, r.key, value)
+	return err
+}
+
+// Update changes the value as Map.Update does, and returns the new one.
+func (r Ref[T]) Update(ctx context.Context, s Source, change func(T) (T, error)) (T, error) {
+	e, err := r.in(s).Update(ctx, r.key, change)
+	return e.Value, err
+}
+
+// Delete deletes the value. The error is ErrNotFound if it is not there.
+func (r Ref[T]) Delete(ctx context.Context, s Source) error {
+	_, err := r.in(s).Delete(ctx, r.key)
+	return err
+}
+
+// MarshalText implements encoding.TextMarshaler. The text is the key, with the
+// escapes of a Go string: a key need not be valid UTF-8, and JSON must be.
+func (r Ref[T]) MarshalText() ([]byte, error) {
+	if r.problem != "" {
+		return nil, r.refused()
+	}
+	quoted := strconv.QuoteToASCII(r.key)
+	return []byte(quoted[1 : len(quoted)-1]), nil
+}
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (r *Ref[T]) UnmarshalText(text []byte) error {
+	key, err := strconv.Unquote(`"` + string(text) + `"`)
+	if err != nil {
+		return fmt.Errorf("the reference %.100q: %w", text, err)
+	}
+	*r = RefTo[T](key)
+	return nil
+}
+
+// MarshalBinary implements encoding.BinaryMarshaler, for package encoding/gob.
+func (r Ref[T]) MarshalBinary() ([]byte, error) { return r.MarshalText() }
+
+// UnmarshalBinary implements encoding.BinaryUnmarshaler.
+func (r *Ref[T]) UnmarshalBinary(b []byte) error { return r.UnmarshalText(b) }
