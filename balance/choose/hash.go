@@ -3,37 +3,24 @@ package choose
 import (
 	"math"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/hashing"
 )
 
 const (
 	pointsPerWeight = 160   // on the ring
 	lookupSize      = 65537 // of Maglev's table, a prime
 	lookupTries     = 16    // before Maglev falls back on rendezvous
-	golden          = 0x9e3779b97f4a7c15
 )
 
 // Hash returns the hash of a key or an address. It is never 0, and the same in
-// every process and version: FNV-1a, then mixed, because FNV alone leaves
-// similar texts close together.
-func Hash(text string) uint64 {
-	h := uint64(14695981039346656037)
-	for i := range len(text) {
-		h = (h ^ uint64(text[i])) * 1099511628211
-	}
-	return mix(h) | 1
-}
-
-// mix is the finalizer of SplitMix64 (Steele, Lea and Flood, 2014).
-func mix(x uint64) uint64 {
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
-	return x ^ x>>31
-}
+// every process and version.
+func Hash(text string) uint64 { return hashing.Text(text) | 1 }
 
 // draw returns the next number that follows from the seed.
 func (t *Table) draw() uint64 {
-	t.chance += golden
-	return mix(t.chance)
+	t.chance += hashing.Golden
+	return hashing.Mix(t.chance)
 }
 
 // below maps the upper half of x to 0..n-1, keeping the order.
@@ -45,7 +32,7 @@ func fraction(x uint64) float64 { return (float64(int64(x>>12)) + 0.5) / (1 << 5
 // takes reports whether a backend takes a key. In a slow start it takes more
 // and more keys, and keeps those that it has.
 func (m *member) takes(key uint64) bool {
-	return m.share == 1 || fraction(mix(key^m.hash)) < m.share
+	return m.share == 1 || fraction(hashing.Mix(key^m.hash)) < m.share
 }
 
 // placeKeys builds the ring or the table from all backends. Those that do not
@@ -74,7 +61,7 @@ func (t *Table) newRing() (r ring) {
 	for at, i := range t.listed {
 		m := &t.members[i]
 		for k := range uint64(m.backend.Weight) * pointsPerWeight {
-			r.points = append(r.points, mix(m.hash+k*golden)&^math.MaxUint32|uint64(at))
+			r.points = append(r.points, hashing.Mix(m.hash+k*hashing.Golden)&^math.MaxUint32|uint64(at))
 		}
 	}
 	slices.Sort(r.points)
@@ -118,7 +105,7 @@ func (t *Table) rendezvous(key uint64) int {
 	best, highest := 0, uint64(0)
 	if t.even { // the order is the same without the logarithm
 		for _, i := range t.serving {
-			if score := mix(key ^ t.members[i].hash); score >= highest {
+			if score := hashing.Mix(key ^ t.members[i].hash); score >= highest {
 				best, highest = i, score
 			}
 		}
@@ -127,7 +114,7 @@ func (t *Table) rendezvous(key uint64) int {
 	least := math.Inf(1)
 	for _, i := range t.serving {
 		m := &t.members[i]
-		u := fraction(mix(key ^ m.hash))
+		u := fraction(hashing.Mix(key ^ m.hash))
 		if 1-u >= least*m.weight { // -log(u) is larger still
 			continue
 		}
@@ -145,7 +132,7 @@ func (t *Table) newLookup() []int32 {
 	takers, heaviest := make([]taker, len(t.listed)), 0
 	for at, i := range t.listed {
 		m := &t.members[i]
-		takers[at] = taker{next: below(m.hash, lookupSize), skip: 1 + below(mix(m.hash), lookupSize-1), weight: int(m.backend.Weight)}
+		takers[at] = taker{next: below(m.hash, lookupSize), skip: 1 + below(hashing.Mix(m.hash), lookupSize-1), weight: int(m.backend.Weight)}
 		heaviest = max(heaviest, takers[at].weight)
 	}
 	lookup := slices.Repeat([]int32{-1}, lookupSize)
@@ -170,7 +157,7 @@ func (t *Table) maglev(key uint64) int {
 		if i := int(t.lookup[below(key, lookupSize)]); t.members[i].takes(key) {
 			return i
 		}
-		key = mix(key + golden)
+		key = hashing.Mix(key + hashing.Golden)
 	}
 	return t.rendezvous(key)
 }
