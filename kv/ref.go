@@ -97,9 +97,3 @@ func (r *Ref[T]) UnmarshalText(text []byte) error {
 	*r = RefTo[T](key)
 	return nil
 }
-
-// MarshalBinary implements encoding.BinaryMarshaler, for package encoding/gob.
-func (r Ref[T]) MarshalBinary() ([]byte, error) { return r.MarshalText() }
-
-// UnmarshalBinary implements encoding.BinaryUnmarshaler.
-func (r *Ref[T]) UnmarshalBinary(b []byte) error { return r.UnmarshalText(b) }

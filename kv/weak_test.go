@@ -1,0 +1,141 @@
+package kv
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/clock"
+)
+
+// replica is a Weak store without a cluster.
+type replica map[string]clock.Siblings[string]
+
+func (r replica) Read(_ context.Context, key string) (s Siblings, _ error) {
+	siblings := r[key]
+	for _, v := range siblings.Values() {
+		s.Values = append(s.Values, v.Value)
+	}
+	s.Context = string(siblings.Context().AppendTo(nil))
+	return s, nil
+}
+
+func (r replica) Write(_ context.Context, w Write) (err error) {
+	siblings := r[w.Key]
+	seen := siblings.Context()
+	if !w.Blind {
+		seen, err = clock.DecodeVector([]byte(w.Context))
+	}
+	if w.Delete {
+		siblings.Delete(seen)
+	} else {
+		siblings.Put(1, seen, w.Value)
+	}
+	r[w.Key] = siblings
+	return err
+}
+
+// Keys also returns keys that were deleted, as if that happened just now.
+func (r replica) Keys(_ context.Context, prefix string) ([]string, error) {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r)), func(key string) bool { return !strings.HasPrefix(key, prefix) }), nil
+}
+
+// mixed is a Mixed without a cluster.
+type mixed struct {
+	alone
+	weak map[Consistency]Weak
+}
+
+func newMixed() mixed {
+	return mixed{alone{NewState()}, map[Consistency]Weak{Causal: replica{}, Eventual: replica{}}}
+}
+
+func (m mixed) Strong() Store           { return m.alone }
+func (m mixed) Weak(c Consistency) Weak { return m.weak[c] }
+
+func TestAllConsistenciesHaveTheSameCalls(t *testing.T) {
+	store, ctx := newMixed(), t.Context()
+	for _, c := range []Consistency{Strong, Causal, Eventual} {
+		m := In[int](store, "n/", c)
+		_, err := m.Get(ctx, "b")
+		require.ErrorIs(t, err, ErrNotFound, "each has keys of its own")
+		for key, n := range map[string]int{"a": 1, "b": 2, "c": 3} {
+			_, err = m.Put(ctx, key, n)
+			require.NoError(t, err)
+		}
+		e, err := m.Update(ctx, "b", func(n int) (int, error) { return n + 10, nil })
+		require.NoError(t, err)
+		_, err = m.Delete(ctx, "a")
+		require.NoError(t, err)
+		_, err = m.Delete(ctx, "a")
+		require.ErrorIs(t, err, ErrNotFound)
+		all, _, err := m.All(ctx)
+		require.NoError(t, err)
+		require.Len(t, all, 2)
+		require.Equal(t, Entry[int]{Key: "b", Value: 12, Revision: e.Revision}, all[0], c)
+	}
+}
+
+func TestConcurrentValuesAreMergedOrTheLastWins(t *testing.T) {
+	store, ctx := newMixed(), t.Context()
+	last := In[string](store, "", Eventual)
+	merging := last.Merging(func(older, newer string) string { return older + "+" + newer })
+	_, err := merging.Update(ctx, "k", func(string) (string, error) {
+		_, err := merging.Put(ctx, "k", "first")
+		return "second", err
+	})
+	require.NoError(t, err)
+	values := func() []string {
+		var all []string
+		for _, m := range []*Map[string]{merging, last} {
+			e, err := m.Get(ctx, "k")
+			require.NoError(t, err)
+			all = append(all, e.Value)
+		}
+		return all
+	}
+	require.Equal(t, []string{"first+second", "second"}, values())
+
+	_, err = merging.Update(ctx, "k", func(s string) (string, error) { return s + "!", nil })
+	require.NoError(t, err)
+	require.Equal(t, []string{"first+second!", "first+second!"}, values())
+}
+
+func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
+	ctx := t.Context()
+	m := In[int](newMixed(), "n/", Causal)
+	_, err := m.Create(ctx, "a", 1)
+	require.EqualError(t, err, `kv: create "n/a": not possible with this consistency: the keys are causal, and only strong ones have conditions`)
+	_, err = m.GetWithin(ctx, "a", time.Second)
+	require.ErrorIs(t, err, ErrConsistency)
+
+	for says, m := range map[string]*Map[int]{
+		"the store has no keys that are eventual":      In[int](alone{NewState()}, "", Eventual),
+		"the store has no keys that are consistency 7": In[int](newMixed(), "", 7),
+		"[causal eventual] were given":                 In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
+		"a transaction has only strong ones":           m.In(Begin(nil)),
+		"the source is a <nil>":                        In[int](nil, ""),
+	} {
+		_, get := m.Get(ctx, "a")
+		_, put := m.Put(ctx, "a", 1)
+		_, _, all := m.All(ctx)
+		_, deletion := m.Delete(ctx, "a")
+		_, update := m.Update(ctx, "a", nil)
+		for _, err := range []error{get, put, all, deletion, update, watchError(ctx, m)} {
+			require.ErrorContains(t, err, says)
+		}
+	}
+	require.ErrorIs(t, watchError(ctx, m), ErrConsistency)
+}
+
+func watchError(ctx context.Context, m *Map[int]) (err error) {
+	for _, err = range m.Watch(ctx, 0) {
+		break
+	}
+	return err
+}
