@@ -1,0 +1,99 @@
+package shard
+
+import (
+	"math"
+	"slices"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// Branch is a part that is prepared, and waits for the decision of its home. Until
+// then it locks what it has read against writers, and what it writes against all.
+type Branch struct {
+	Txn  twopc.Txn
+	Part Part
+	// Era is the era in which it was prepared.
+	Era   uint64
+	locks Footprint
+}
+
+// Branches returns the branches, in the order of their transactions.
+func (s *State) Branches() []Branch { return slices.Clone(s.branches) }
+
+func (s *State) findBranch(t twopc.Txn) (at int, found bool) {
+	return slices.BinarySearchFunc(s.branches, t, func(b Branch, t twopc.Txn) int { return b.Txn.Compare(t) })
+}
+
+// locked returns a branch that conflicts with a footprint, or nil.
+func (s *State) locked(f Footprint) *Branch {
+	for i := range s.branches {
+		if s.branches[i].locks.conflicts(f) {
+			return &s.branches[i]
+		}
+	}
+	return nil
+}
+
+// canPrepare reports whether a command is well formed for this shard.
+func (s *State) canPrepare(c *Prepare) bool {
+	return s.isPeer(ShardOf(c.Txn.Coordinator)) && plain(&c.Part.Txn) && s.participant.State(c.Txn) == twopc.BranchAbsent
+}
+
+func (s *State) prepare(c Prepare) Outcome {
+	if !s.canPrepare(&c) {
+		return Malformed
+	}
+	b := Branch{Txn: c.Txn, Part: c.Part, Era: s.era, locks: c.Part.footprint()}
+	if outcome := s.admit(&b.Part, b.locks); outcome != Done {
+		return outcome
+	}
+	if !s.makeRoom(&b.Part) {
+		return Full
+	}
+	s.enlist(b)
+	return Done
+}
+
+func (s *State) makeRoom(p *Part) bool {
+	room := s.keys.MakeRoom(p.Txn.Then)
+	s.stamps.trim(s.keys.Compacted())
+	return room
+}
+
+// enlist lets the participant open a branch and vote yes. The vote travels as the
+// answer to Prepare.
+func (s *State) enlist(b Branch) {
+	at, _ := s.findBranch(b.Txn)
+	s.branches = slices.Insert(s.branches, at, b)
+	step(s.participant, machine.Request{ID: 1, Op: twopc.Enlist{Txn: b.Txn}})
+	step(s.participant, machine.Receive{From: b.Txn.Coordinator, Message: twopc.Prepare{Txn: b.Txn}})
+}
+
+// decide gives the participant a decision, and does what it says.
+func (s *State) decide(d twopc.Decision, era uint64) []Request {
+	out := step(s.participant, machine.Receive{From: d.Txn.Coordinator, Message: d})
+	for _, a := range out.Applies {
+		at, _ := s.findBranch(d.Txn)
+		if _, commits := a.Command.(twopc.CommitBranch); commits {
+			s.write(&s.branches[at].Part, era)
+		}
+		s.branches = slices.Delete(s.branches, at, at+1)
+		step(s.participant, machine.Request{ID: 1, Op: twopc.Forget{Txn: d.Txn}})
+	}
+	return s.requests(out)
+}
+
+// write carries out a part of a transaction that is committed in an era. This
+// must not fail, so it may exceed the limit: there was room when it was admitted.
+func (s *State) write(p *Part, era uint64) {
+	s.era = max(s.era, era)
+	s.release(p.ID)
+	if s.change(&p.Txn, era).Outcome == kv.Full {
+		limits := s.keys.Limits()
+		s.change(kv.Resize{Limits: kv.Limits{Total: math.MaxUint64, History: limits.History}}, era)
+		s.change(&p.Txn, era)
+		s.change(kv.Resize{Limits: limits}, era)
+	}
+}

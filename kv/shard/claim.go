@@ -1,0 +1,71 @@
+package shard
+
+import "slices"
+
+// Claimed is what a transaction claims in a shard: what it is going to read and
+// write. Younger transactions wait for it, and older ones do not: they commit,
+// and so wound the attempt that has read the same keys (Rosenkrantz, Stearns and
+// Lewis, 1978). The claim stays for the next attempt.
+//
+// Claims decide only who goes first. Whoever drops one makes no history wrong.
+type Claimed struct {
+	ID ID
+	Footprint
+	// Renewals counts the commands Renew.
+	Renewals uint64
+}
+
+// Claims returns the claims, the oldest first.
+func (s *State) Claims() []Claimed { return slices.Clone(s.claims) }
+
+func (s *State) findClaim(id ID) (at int, found bool) {
+	return slices.BinarySearchFunc(s.claims, id, func(c Claimed, id ID) int { return c.ID.Compare(id) })
+}
+
+func (s *State) claim(c Claim) Outcome {
+	if !s.owns(c.Footprint) {
+		return Foreign
+	}
+	at, found := s.findClaim(c.ID)
+	if !found {
+		s.claims = slices.Insert(s.claims, at, Claimed{ID: c.ID})
+	}
+	s.claims[at].Footprint = s.claims[at].union(c.Footprint)
+	outcome, _ := s.wait(c.ID)
+	return outcome
+}
+
+func (s *State) renew(id ID) {
+	if at, found := s.findClaim(id); found {
+		s.claims[at].Renewals++
+	}
+}
+
+func (s *State) release(id ID) {
+	if at, found := s.findClaim(id); found {
+		s.claims = slices.Delete(s.claims, at, at+1)
+	}
+}
+
+func (s *State) wait(id ID) (Outcome, ID) {
+	if at, found := s.findClaim(id); found {
+		return s.yields(id, s.claims[at].Footprint)
+	}
+	return Done, ID{}
+}
+
+// yields returns Blocked and a transaction for which this one must wait, or Done.
+// Nobody waits in a circle: a branch waits only for its decision, and a claim only
+// for branches and older claims.
+func (s *State) yields(id ID, f Footprint) (Outcome, ID) {
+	older, _ := s.findClaim(id)
+	for i := older - 1; i >= 0; i-- {
+		if s.claims[i].conflicts(f) {
+			return Blocked, s.claims[i].ID
+		}
+	}
+	if b := s.locked(f); b != nil {
+		return Blocked, b.Part.ID
+	}
+	return Done, ID{}
+}

@@ -1,0 +1,204 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// transaction is a driver, and what carries out its requests.
+type transaction struct {
+	*shard.Driver
+	store *Store
+	// err is why requests could not be carried out. It ends the transaction.
+	err error
+	// claimed are the shards in which claims are renewed, until over is closed.
+	claimed atomic.Pointer[[]int]
+	over    chan struct{}
+}
+
+// begin begins a transaction. Call its method finish in any case.
+func (s *Store) begin(view bool) *transaction {
+	id := shard.ID{Time: uint64(time.Now().UnixNano()), Number: rand.Uint64()}
+	return &transaction{Driver: shard.NewDriver(s.splits, id, view, s.reached.Load()), store: s}
+}
+
+// drive carries out requests until the function has its turn, the attempt has
+// failed, or the result is known.
+func (t *transaction) drive(ctx context.Context) error {
+	for t.err == nil && len(t.Requests) > 0 && t.Stage != shard.Tidying {
+		if t.Stage == shard.Claiming {
+			t.renew()
+		}
+		answers, err := t.store.round(ctx, t.Requests)
+		if err != nil {
+			t.err = t.explain(err)
+			break
+		}
+		if t.Stage == shard.Spreading {
+			raise(&t.store.reached, t.Reached)
+		}
+		t.Hear(answers)
+	}
+	if t.err == nil && t.Err != nil {
+		t.err = notApplied(t.Err)
+	}
+	return t.err
+}
+
+// explain returns the error of a transaction whose requests have failed. Only
+// Commit can give it an effect.
+func (t *transaction) explain(err error) error {
+	switch {
+	case t.Stage == shard.Committing:
+		return fmt.Errorf("shard: commit: %w", err)
+	case t.Stage == shard.Spreading && t.Epoch != 0:
+		// It has committed. To say so would promise that every snapshot with a later
+		// transaction has this one too.
+		return fmt.Errorf("shard: %w: not all shards could be reached after the commit: %w", replicated.ErrUnknown, cause{err})
+	}
+	return notApplied(err)
+}
+
+func notApplied(err error) error {
+	return fmt.Errorf("shard: %w: %w", replicated.ErrNotApplied, cause{err})
+}
+
+// cause is the error of one request, without what it says of that request's
+// effect: this is not the effect of the transaction.
+type cause struct{ err error }
+
+func (c cause) Error() string {
+	if errors.Is(c.err, replicated.ErrUnknown) || errors.Is(c.err, replicated.ErrNotApplied) {
+		for _, why := range [...]error{context.Canceled, context.DeadlineExceeded, replicated.ErrClosed} {
+			if errors.Is(c.err, why) {
+				return why.Error()
+			}
+		}
+	}
+	return c.err.Error()
+}
+
+func (c cause) Is(target error) bool {
+	return target != replicated.ErrUnknown && target != replicated.ErrNotApplied && errors.Is(c.err, target)
+}
+
+// round carries out requests, all at once.
+func (s *Store) round(ctx context.Context, requests []shard.Request) ([]shard.Answer, error) {
+	answers, errs := make([]shard.Answer, len(requests)), make([]error, len(requests))
+	together(len(requests), func(i int) {
+		answers[i], errs[i] = s.replicas[requests[i].Shard].carryOut(ctx, requests[i].Command)
+	})
+	return answers, cmp.Or(errs...)
+}
+
+// read reads keys of one shard. If the attempt has failed, the error is
+// errConflict.
+func (t *transaction) read(ctx context.Context, get kv.Op) (kv.Answer, error) {
+	if t.err == nil && t.Stage == shard.Running {
+		t.Driver.Read(get)
+	}
+	return t.result(ctx)
+}
+
+// commit commits. If the attempt has failed, the error is errConflict.
+func (t *transaction) commit(ctx context.Context, txn *kv.Txn) (kv.Answer, error) {
+	if t.err == nil && t.Stage == shard.Running {
+		t.Commit(txn, func(i int) uint64 { return t.store.replicas[i].epoch.Load() })
+	}
+	return t.result(ctx)
+}
+
+var errConflict = errors.New("shard: another transaction has come between: return, and the function is run again")
+
+func (t *transaction) result(ctx context.Context) (kv.Answer, error) {
+	if err := t.drive(ctx); err != nil {
+		return kv.Answer{}, err
+	}
+	if t.Stage == shard.Failed {
+		return kv.Answer{}, errConflict
+	}
+	if err := t.Result.Err(); err != nil {
+		return t.Result, fmt.Errorf("shard: %w: %w", replicated.ErrNotApplied, err)
+	}
+	return t.Result, nil
+}
+
+// attempts calls attempt until one does not fail.
+func (t *transaction) attempts(ctx context.Context, attempt func() error) error {
+	defer t.finish()
+	if err := t.store.ready(ctx); err != nil {
+		return err
+	}
+	for {
+		if err := attempt(); t.Stage != shard.Failed {
+			return err
+		}
+		t.Retry()
+		if err := t.drive(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// renew keeps the claims of the transaction alive, however long its function runs.
+func (t *transaction) renew() {
+	var claimed []int
+	for i := range t.Visits {
+		if t.Visits[i].Claimed {
+			claimed = append(claimed, t.Visits[i].Shard)
+		}
+	}
+	if t.claimed.Swap(&claimed) != nil {
+		return
+	}
+	t.over = make(chan struct{})
+	s, id := t.store, t.ID
+	s.spawn(&s.loops, func() {
+		for s.pause(t.over) {
+			var renewals []shard.Request
+			for _, i := range *t.claimed.Load() {
+				renewals = append(renewals, shard.Request{Shard: i, Command: shard.Renew{ID: id}})
+			}
+			s.relay(renewals)
+		}
+	})
+}
+
+// finish leaves what remains to be told to a goroutine, so that the caller need
+// not wait for it.
+func (t *transaction) finish() {
+	if t.over != nil {
+		close(t.over)
+	}
+	rest := t.Requests
+	if t.Stage != shard.Tidying {
+		rest = t.Abandon()
+	}
+	if s := t.store; len(rest) > 0 {
+		s.spawn(&s.chores, func() { s.relay(rest) })
+	}
+}
+
+// relay carries out requests, and those in their answers. What fails is an errand
+// for later.
+func (s *Store) relay(requests []shard.Request) {
+	ctx, cancel := context.WithTimeout(s.life, s.timeout)
+	defer cancel()
+	for len(requests) > 0 {
+		answers, _ := s.round(ctx, requests)
+		requests = nil
+		for i := range answers {
+			requests = slices.Concat(requests, answers[i].Sends)
+		}
+	}
+}

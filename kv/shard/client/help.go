@@ -1,0 +1,53 @@
+package client
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/tenet-go/tenet/kv/shard"
+)
+
+// help carries out the errands that this node has seen for Config.Timeout, until
+// the store is closed. All nodes do. The first one mostly leaves the others
+// nothing to do, and an errand that is done twice changes nothing.
+func (s *Store) help() {
+	type errand struct {
+		request  string
+		renewals uint64
+	}
+	var since map[errand]time.Time
+	for s.pause(nil) {
+		now, seen := time.Now(), map[errand]time.Time{}
+		var due []shard.Request
+		for _, r := range s.replicas {
+			var errands []shard.Errand
+			r.view(func(state *shard.State) { errands = state.Errands() })
+			for _, e := range errands {
+				key := errand{string(e.AppendTo(nil)), e.Renewals}
+				first, known := since[key]
+				if !known {
+					first = now
+				}
+				if seen[key] = first; now.Sub(first) >= s.timeout {
+					due = append(due, e.Request)
+				}
+			}
+		}
+		since = seen
+		s.relay(due)
+	}
+}
+
+// pause waits for up to a quarter of Config.Timeout. It returns false if the store
+// or over is closed before.
+func (s *Store) pause(over <-chan struct{}) bool {
+	timer := time.NewTimer(s.timeout/8 + rand.N(s.timeout/8))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-over:
+	case <-s.life.Done():
+	}
+	return false
+}

@@ -1,0 +1,198 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Config describes the shards of a store.
+type Config struct {
+	// Splits are the keys at which shards begin, in ascending order: {"m"} makes
+	// one shard for the keys before "m" and one for the rest. They must be the same
+	// at all nodes, for as long as the cluster exists.
+	Splits []string
+	// FirstGroup is the group of the server that has the first shard, 0 for 1. The
+	// other shards have the following groups. It must be the same at all nodes.
+	FirstGroup uint64
+	// Timeout is how long a transaction may hold locks or claims without a sign of
+	// life before this node ends it, 0 for 2 s. It must be well above the time of two
+	// writes to the log, or attempts fail needlessly. No result depends on it.
+	Timeout time.Duration
+}
+
+// Store is one node of each shard, and a client of them all. Its methods may be
+// called by several goroutines at once.
+type Store struct {
+	splits   shard.Splits
+	timeout  time.Duration
+	replicas []*replica
+
+	// opened is closed when the shards have their splits, or openErr says why not.
+	opened  chan struct{}
+	openErr error
+	// reached is an era that all shards have reached.
+	reached atomic.Uint64
+
+	// life ends when the store is closed.
+	life context.Context
+	end  context.CancelFunc
+	// chores are what is left to do for transactions that have returned, and
+	// loops the goroutines that end with life.
+	chores, loops sync.WaitGroup
+	mu            sync.Mutex
+	closing       bool
+}
+
+// Start starts a node of each shard on a server. It does not wait for the other
+// nodes: transactions do. ctx applies only to the start.
+//
+// The first node that reaches a majority fixes the splits. At a node with other
+// splits, every call fails with shard.ErrForeign.
+func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
+	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{})}
+	wrong := []error{s.splits.Check()}
+	if server == nil {
+		wrong = append(wrong, errors.New("the server is nil, expected one from replicated.Open"))
+	}
+	if s.timeout < time.Millisecond {
+		wrong = append(wrong, fmt.Errorf("Timeout is %v, expected 0 or at least 1ms", c.Timeout))
+	}
+	if err := errors.Join(wrong...); err != nil {
+		return nil, fmt.Errorf("shard: configuration: %w", err)
+	}
+	s.life, s.end = context.WithCancel(context.Background())
+	for i := range s.splits.Shards() {
+		r := newReplica()
+		var err error
+		if r.node, err = server.Start(ctx, cmp.Or(c.FirstGroup, 1)+uint64(i), r); err != nil {
+			over, cancel := context.WithCancel(ctx)
+			cancel()
+			_ = s.Close(over) // nothing was done, and nothing is handed over
+			return nil, fmt.Errorf("shard: start shard %d: %w", i, err)
+		}
+		s.replicas = append(s.replicas, r)
+	}
+	s.loops.Go(func() {
+		s.openErr = s.open()
+		if close(s.opened); s.openErr == nil {
+			s.help()
+		}
+	})
+	return s, nil
+}
+
+// open tells the shards their places, in their order: so the first shard decides
+// between nodes whose splits differ.
+func (s *Store) open() error {
+	for i, r := range s.replicas {
+		place, opened := r.place()
+		for !opened {
+			_, err := r.do(s.life, shard.Open{Splits: s.splits, Shard: i})
+			if err == nil {
+				err = r.node.Read(s.life, func() {})
+			}
+			if err != nil && (s.life.Err() != nil || r.node.Err() != nil || errors.Is(err, replicated.ErrWitness)) {
+				return cmp.Or(r.node.Err(), s.closed(err))
+			}
+			place, opened = r.place()
+		}
+		if place.Shard != i || !slices.Equal(place.Splits, s.splits) {
+			return fmt.Errorf("%w: the group of shard %d of the splits %q has shard %d of the splits %q: give all nodes the same Splits and FirstGroup",
+				shard.ErrForeign, i, s.splits, place.Shard, place.Splits)
+		}
+	}
+	return nil
+}
+
+// closed returns ErrClosed if the store is closed, and otherwise err.
+func (s *Store) closed(err error) error {
+	if s.life.Err() != nil {
+		return replicated.ErrClosed
+	}
+	return err
+}
+
+// ready waits until the shards are opened.
+func (s *Store) ready(ctx context.Context) error {
+	select {
+	case <-s.opened:
+	case <-ctx.Done():
+	}
+	if err := s.closed(ctx.Err()); err != nil {
+		return notApplied(err)
+	}
+	if s.openErr != nil {
+		return notApplied(s.openErr)
+	}
+	return nil
+}
+
+// spawn runs f as a member of a group, unless the store is being closed.
+func (s *Store) spawn(group *sync.WaitGroup, f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.closing {
+		group.Go(f)
+	}
+}
+
+// Close stops the nodes gracefully: it tells the shards how the transactions have
+// ended that have returned, and hands the leads over. When ctx ends, it stops at
+// once. Transactions that still run get an error. The server stays open.
+func (s *Store) Close(ctx context.Context) error {
+	s.mu.Lock()
+	s.closing = true
+	s.mu.Unlock()
+	stop := context.AfterFunc(ctx, s.end)
+	s.chores.Wait()
+	stop()
+	s.end()
+	s.loops.Wait()
+	errs := make([]error, len(s.replicas))
+	together(len(errs), func(i int) { errs[i] = s.replicas[i].node.Close(ctx) })
+	return errors.Join(errs...)
+}
+
+// Nodes returns this node of each shard, for its status and its members.
+func (s *Store) Nodes() []*replicated.Node {
+	nodes := make([]*replicated.Node, len(s.replicas))
+	for i, r := range s.replicas {
+		nodes[i] = r.node
+	}
+	return nodes
+}
+
+// Resize gives each shard these limits. After an error some may have them.
+func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
+	if err := s.ready(ctx); err != nil {
+		return err
+	}
+	for i, r := range s.replicas {
+		if _, err := r.do(ctx, shard.Maintain{Action: kv.Resize{Limits: limits}}); err != nil {
+			return fmt.Errorf("shard: resize shard %d: %w", i, err)
+		}
+	}
+	return nil
+}
+
+// together calls f for each number below n, all at once, and waits for them.
+func together(n int, f func(i int)) {
+	var all sync.WaitGroup
+	for i := 1; i < n; i++ {
+		all.Go(func() { f(i) })
+	}
+	if n > 0 {
+		f(0)
+	}
+	all.Wait()
+}

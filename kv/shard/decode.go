@@ -1,0 +1,195 @@
+package shard
+
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// DecodeCommand reads what Command.AppendTo has written. It takes any bytes.
+func DecodeCommand(s string) (Command, error) {
+	r := wire.InPlace([]byte(s))
+	c := readCommand(r)
+	if err := r.End(); err != nil {
+		return nil, fmt.Errorf("shard: decode a command: %w", err)
+	}
+	return c, nil
+}
+
+// DecodeAnswer reads what Answer.AppendTo has written. It takes any bytes.
+func DecodeAnswer(s string) (Answer, error) {
+	r := wire.InPlace([]byte(s))
+	a := Answer{Outcome: Outcome(r.Byte("outcome")), Era: r.Uvarint("era"), Epoch: r.Uvarint("epoch")}
+	if a.Outcome > Foreign {
+		r.Fail("the outcome is %d, expected at most %d", a.Outcome, Foreign)
+	}
+	var err error
+	if a.Keys, err = kv.DecodeAnswer(r.String("answer of the keys")); err != nil {
+		r.Fail("%v", err)
+	}
+	for range r.CountOf("number of sends", 3) {
+		a.Sends = append(a.Sends, Request{readShard(r), readCommand(r)})
+	}
+	if err := r.End(); err != nil {
+		return Answer{}, fmt.Errorf("shard: decode an answer: %w", err)
+	}
+	return a, nil
+}
+
+func readCommand(r *wire.Reader) Command {
+	switch tag := r.Byte("kind of command"); tag {
+	case tagOpen:
+		return readOpen(r)
+	case tagLook:
+		return readLook(r)
+	case tagRecall:
+		return Recall{readSpan(r), readCounter(r, "era")}
+	case tagAdvance:
+		return Advance{readCounter(r, "era")}
+	case tagClaim:
+		return Claim{readID(r), readFootprint(r)}
+	case tagWait:
+		return Wait{readID(r)}
+	case tagRenew:
+		return Renew{readID(r)}
+	case tagRelease:
+		return Release{readID(r)}
+	case tagPrepare:
+		return Prepare{readTxn(r), readPart(r)}
+	case tagCommit:
+		return Commit{readPart(r), readCounter(r, "epoch"), readVotes(r), readCounter(r, "era")}
+	case tagDeliver:
+		return readDeliver(r)
+	case tagMaintain:
+		return Maintain{readAction(r)}
+	default:
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagMaintain)
+		return nil
+	}
+}
+
+func readOpen(r *wire.Reader) (c Open) {
+	for range r.Count("number of splits") {
+		c.Splits = append(c.Splits, r.String("split"))
+	}
+	c.Shard = readShard(r)
+	if err := c.Splits.Check(); err != nil {
+		r.Fail("%v", err)
+	} else if c.Shard >= c.Splits.Shards() {
+		r.Fail("shard %d, expected less than %d", c.Shard, c.Splits.Shards())
+	}
+	return c
+}
+
+func readLook(r *wire.Reader) Look {
+	c := Look{Seen: readSeen(r)}
+	t := readKeysTxn(r)
+	if len(t.Then) > 0 {
+		c.Get = t.Then[0]
+	}
+	if len(t.If)+len(t.Else) > 0 || len(t.Then) > 1 || len(t.Then) == 1 && c.Get.Kind != kv.KindGet {
+		r.Fail("a look has a transaction, expected at most one read")
+	}
+	return c
+}
+
+func readDeliver(r *wire.Reader) Deliver {
+	from := readShard(r)
+	m, err := twopc.Codec{}.DecodeMessage([]byte(r.String("message")))
+	if err != nil {
+		r.Fail("%v", err)
+	}
+	return Deliver{from, m, readCounter(r, "era")}
+}
+
+func readVotes(r *wire.Reader) (votes []Vote) {
+	for i := range r.CountOf("number of votes", 2) {
+		votes = append(votes, Vote{readShard(r), r.Bool("vote")})
+		if i > 0 && votes[i-1].Shard >= votes[i].Shard {
+			r.Fail("the vote of shard %d comes after that of %d, expected them to ascend", votes[i].Shard, votes[i-1].Shard)
+			return nil
+		}
+	}
+	return votes
+}
+
+func readShard(r *wire.Reader) int {
+	n := r.Uvarint("shard")
+	if n >= MaxShards {
+		r.Fail("shard %d, expected less than %d", n, MaxShards)
+		return 0
+	}
+	return int(n)
+}
+
+// maxCounter bounds eras and epochs, so that the next one does not overflow.
+const maxCounter = 1 << 62
+
+func readCounter(r *wire.Reader, what string) uint64 {
+	n := r.Uvarint(what)
+	if n > maxCounter {
+		r.Fail("the %s is %d, expected at most %d", what, n, uint64(maxCounter))
+	}
+	return n
+}
+
+func readTxn(r *wire.Reader) twopc.Txn {
+	id := r.Uvarint("coordinator")
+	if id%2 != 0 || id/2 >= MaxShards {
+		r.Fail("node %d is not the coordinator of a shard", id)
+		id = 0
+	}
+	return twopc.Txn{Coordinator: Coordinator(int(id / 2)), Epoch: readCounter(r, "epoch"), Number: r.Uvarint("number")}
+}
+
+func readID(r *wire.Reader) ID { return ID{r.Uvarint("time"), r.Uvarint("number")} }
+
+func readSpan(r *wire.Reader) kv.Span {
+	s := kv.Span{Key: r.String("key"), End: r.String("end")}
+	if s == (kv.Span{}) {
+		r.Fail("the key is empty")
+	}
+	return s
+}
+
+func readSpans(r *wire.Reader) (s Spans) {
+	for range r.CountOf("number of spans", 3) {
+		span, list := readSpan(r), &s.ranges
+		if span.End == "" {
+			list = &s.keys
+		}
+		if n := len(*list); n > 0 && compareSpans((*list)[n-1], span) >= 0 || span.End == "" && len(s.ranges) > 0 {
+			r.Fail("span %.100s is out of order", spanString(span))
+			return Spans{}
+		}
+		*list = append(*list, span)
+	}
+	return s
+}
+
+func readFootprint(r *wire.Reader) Footprint { return Footprint{readSpans(r), readSpans(r)} }
+
+func readSeen(r *wire.Reader) Seen { return Seen{readSpans(r), r.Uvarint("revision")} }
+
+func readPart(r *wire.Reader) Part { return Part{readID(r), readSeen(r), readKeysTxn(r)} }
+
+func readKeysTxn(r *wire.Reader) kv.Txn {
+	t, is := readAction(r).(*kv.Txn)
+	if !is {
+		r.Fail("expected a transaction")
+		return kv.Txn{}
+	}
+	return *t
+}
+
+func readAction(r *wire.Reader) kv.Action {
+	c, err := kv.DecodeCommand(r.String("command to the keys"))
+	if err != nil {
+		r.Fail("%v", err)
+	} else if c.Seen != 0 || c.User != "" {
+		r.Fail("the command to the keys has a tick or a user, expected neither")
+	}
+	return c.Do
+}

@@ -1,0 +1,133 @@
+package shard
+
+import (
+	"encoding/binary"
+
+	"github.com/tenet-go/tenet/kv"
+)
+
+// The first byte of each command. Then come its fields in their order.
+const (
+	tagOpen byte = iota + 1
+	tagLook
+	tagRecall
+	tagAdvance
+	tagClaim
+	tagWait
+	tagRenew
+	tagRelease
+	tagPrepare
+	tagCommit
+	tagDeliver
+	tagMaintain
+)
+
+// AppendTo implements Command.
+func (c Open) AppendTo(b []byte) []byte {
+	b = appendCount(append(b, tagOpen), len(c.Splits))
+	for _, key := range c.Splits {
+		b = appendString(b, key)
+	}
+	return appendCount(b, c.Shard)
+}
+
+// AppendTo implements Command.
+func (c Look) AppendTo(b []byte) []byte {
+	var t kv.Txn
+	if c.Get != (kv.Op{}) {
+		t.Then = []kv.Op{c.Get}
+	}
+	return appendAction(c.Seen.appendTo(append(b, tagLook)), &t)
+}
+
+// AppendTo implements Command.
+func (c Recall) AppendTo(b []byte) []byte {
+	return binary.AppendUvarint(appendSpan(append(b, tagRecall), c.Span), c.Era)
+}
+
+// AppendTo implements Command.
+func (c Advance) AppendTo(b []byte) []byte { return binary.AppendUvarint(append(b, tagAdvance), c.Era) }
+
+// AppendTo implements Command.
+func (c Claim) AppendTo(b []byte) []byte { return c.appendTo(c.ID.appendTo(append(b, tagClaim))) }
+
+// AppendTo implements Command.
+func (c Wait) AppendTo(b []byte) []byte { return c.ID.appendTo(append(b, tagWait)) }
+
+// AppendTo implements Command.
+func (c Renew) AppendTo(b []byte) []byte { return c.ID.appendTo(append(b, tagRenew)) }
+
+// AppendTo implements Command.
+func (c Release) AppendTo(b []byte) []byte { return c.ID.appendTo(append(b, tagRelease)) }
+
+// AppendTo implements Command.
+func (c Prepare) AppendTo(b []byte) []byte {
+	return c.Part.appendTo(c.Txn.AppendTo(append(b, tagPrepare)))
+}
+
+// AppendTo implements Command.
+func (c Commit) AppendTo(b []byte) []byte {
+	b = binary.AppendUvarint(c.Part.appendTo(append(b, tagCommit)), c.Epoch)
+	b = appendCount(b, len(c.Votes))
+	for _, v := range c.Votes {
+		b = appendBool(appendCount(b, v.Shard), v.Yes)
+	}
+	return binary.AppendUvarint(b, c.Era)
+}
+
+// AppendTo implements Command.
+func (c Deliver) AppendTo(b []byte) []byte {
+	b = appendString(appendCount(append(b, tagDeliver), c.From), string(c.Message.AppendTo(nil)))
+	return binary.AppendUvarint(b, c.Era)
+}
+
+// AppendTo implements Command.
+func (c Maintain) AppendTo(b []byte) []byte { return appendAction(append(b, tagMaintain), c.Action) }
+
+// AppendTo appends the encoding to b.
+func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(appendCount(b, r.Shard)) }
+
+// AppendTo appends the encoding to b.
+func (a Answer) AppendTo(b []byte) []byte {
+	b = binary.AppendUvarint(binary.AppendUvarint(append(b, byte(a.Outcome)), a.Era), a.Epoch)
+	b = appendCount(appendString(b, a.Keys.Encode()), len(a.Sends))
+	for _, r := range a.Sends {
+		b = r.AppendTo(b)
+	}
+	return b
+}
+
+func (id ID) appendTo(b []byte) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(b, id.Time), id.Number)
+}
+
+func (s Spans) appendTo(b []byte) []byte {
+	b = appendCount(b, s.Len())
+	for span := range s.All() {
+		b = appendSpan(b, span)
+	}
+	return b
+}
+
+func (f Footprint) appendTo(b []byte) []byte { return f.Writes.appendTo(f.Reads.appendTo(b)) }
+
+func (s Seen) appendTo(b []byte) []byte { return binary.AppendUvarint(s.Spans.appendTo(b), s.Revision) }
+
+func (p *Part) appendTo(b []byte) []byte {
+	return appendAction(p.Seen.appendTo(p.ID.appendTo(b)), &p.Txn)
+}
+
+func appendAction(b []byte, a kv.Action) []byte { return appendString(b, kv.Command{Do: a}.Encode()) }
+
+func appendSpan(b []byte, s kv.Span) []byte { return appendString(appendString(b, s.Key), s.End) }
+
+func appendCount(b []byte, n int) []byte { return binary.AppendUvarint(b, uint64(n)) }
+
+func appendString(b []byte, s string) []byte { return append(appendCount(b, len(s)), s...) }
+
+func appendBool(b []byte, v bool) []byte {
+	if v {
+		return append(b, 1)
+	}
+	return append(b, 0)
+}

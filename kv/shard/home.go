@@ -1,0 +1,123 @@
+package shard
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// Decided is a transaction that has committed at its home, and of which other
+// shards have yet to say that they know it.
+type Decided struct {
+	Txn twopc.Txn
+	Era uint64
+	// Shards are those other shards, in their order.
+	Shards []int
+}
+
+// Epoch returns the epoch of the shard's coordinator, or 0 if the shard is not
+// opened. Only transactions that were prepared under this epoch can commit.
+func (s *State) Epoch() uint64 {
+	if s.place == nil {
+		return 0
+	}
+	return s.coordinator.Epoch()
+}
+
+// Decisions returns the commits that the coordinator remembers, in their order.
+func (s *State) Decisions() (all []Decided) {
+	if s.place == nil {
+		return nil
+	}
+	for _, t := range s.coordinator.Transactions() {
+		d := Decided{Txn: t.Txn, Era: s.eras[t.Txn]}
+		for _, id := range t.Yes.Without(t.Acked...) {
+			d.Shards = append(d.Shards, ShardOf(id))
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+// commit commits a transaction of this shard alone, or decides one whose home it
+// is. The home has no branch: it is asked last, and needs no locks for a decision
+// that it makes in the same step.
+func (s *State) commit(c Commit) Answer {
+	outcome := s.admit(&c.Part, c.Part.footprint())
+	if len(c.Votes) == 0 {
+		if outcome != Done {
+			return Answer{Outcome: outcome}
+		}
+		s.release(c.Part.ID)
+		return Answer{Outcome: Done, Keys: s.change(&c.Part.Txn, s.era)}
+	}
+	t := twopc.Txn{Coordinator: s.coordinator.ID(), Epoch: c.Epoch, Number: c.Part.ID.Number}
+	strange := slices.ContainsFunc(c.Votes, func(v Vote) bool { return !s.isPeer(v.Shard) })
+	if strange || !plain(&c.Part.Txn) || s.coordinator.Phase(t) != twopc.Absent {
+		return Answer{Outcome: Malformed}
+	}
+	if outcome == Done && !s.makeRoom(&c.Part) {
+		outcome = Full
+	}
+	if outcome == Done && !s.count(t, c.Votes) {
+		outcome = Aborted
+	}
+	if outcome == Done {
+		s.eras[t] = max(s.era, c.Era)
+		s.write(&c.Part, s.eras[t])
+	}
+	// Each branch is told what it would hear if it asked. The epoch can stay after
+	// an abort, since no other Commit of this attempt is on its way.
+	a := Answer{Outcome: outcome}
+	for _, v := range c.Votes {
+		if v.Yes {
+			a.Sends = append(a.Sends, s.receive(v.Shard, twopc.Inquiry{Txn: t})...)
+		}
+	}
+	return a
+}
+
+// count gives the coordinator a transaction and its votes, and reports whether it
+// has committed.
+func (s *State) count(t twopc.Txn, votes []Vote) bool {
+	if !s.coordinator.Adopt(t, new(machine.Output)) {
+		return false
+	}
+	asked := make(twopc.NodeSet, len(votes))
+	for i, v := range votes {
+		asked[i] = participant(v.Shard)
+	}
+	step(s.coordinator, machine.Request{ID: 1, Op: twopc.Commit{Txn: t, Participants: asked}})
+	for i, v := range votes {
+		vote := twopc.Vote{Txn: t, Choice: twopc.No}
+		if v.Yes {
+			vote.Choice = twopc.Yes
+		}
+		step(s.coordinator, machine.Receive{From: asked[i], Message: vote})
+	}
+	return s.coordinator.Phase(t) == twopc.Decided
+}
+
+// inquire answers a shard that is in doubt. If the transaction has not committed,
+// its Commit may still be on its way. So its epoch ends, and with it every
+// transaction that was prepared under it: nothing is kept for a single one.
+func (s *State) inquire(from int, m twopc.Inquiry) []Request {
+	if s.coordinator.Phase(m.Txn) == twopc.Absent && m.Txn.Epoch >= s.Epoch() {
+		s.recoverCoordinator(m.Txn.Epoch+1, s.Decisions())
+	}
+	return s.receive(from, m)
+}
+
+// acknowledge notes that a shard has committed its branch.
+func (s *State) acknowledge(from int, m twopc.Ack) {
+	s.receive(from, m)
+	if s.coordinator.Phase(m.Txn) == twopc.Absent {
+		delete(s.eras, m.Txn)
+	}
+}
+
+// receive gives the coordinator a message of a shard's participant.
+func (s *State) receive(from int, m machine.Message) []Request {
+	return s.requests(step(s.coordinator, machine.Receive{From: participant(from), Message: m}))
+}

@@ -1,0 +1,137 @@
+package shard
+
+import (
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// step gives a machine of twopc an input. The input is in the log, so whatever
+// the machine writes is durable at once. Errands take the place of its timers.
+func step(m machine.Machine, in machine.Input) *machine.Output {
+	out := new(machine.Output)
+	m.Step(in, out)
+	persist(m, out)
+	return out
+}
+
+func persist(m machine.Machine, out *machine.Output) {
+	if len(out.Records) > 0 {
+		m.Step(machine.Persisted{Seq: out.Seq}, new(machine.Output))
+	}
+}
+
+// recover makes a machine of this shard from records.
+func (s *State) recover(id machine.NodeID, records []machine.Record) machine.Machine {
+	c := twopc.Config{Coordinators: []machine.NodeID{Coordinator(s.place.Shard)}}
+	for shard := range s.place.Splits.Shards() {
+		c.Participants = append(c.Participants, participant(shard))
+	}
+	protocol, err := twopc.New(c)
+	if err != nil {
+		panic("shard: the machines have different numbers: " + err.Error())
+	}
+	storage := protocol.Empty(id)
+	for _, r := range records {
+		if err := storage.Add(r); err != nil {
+			panic("shard: a transaction is decided once: " + err.Error())
+		}
+	}
+	out := new(machine.Output)
+	m := protocol.Recover(id, storage, out)
+	persist(m, out)
+	return m
+}
+
+// recoverCoordinator makes the coordinator of an epoch, which remembers commits.
+func (s *State) recoverCoordinator(epoch uint64, decisions []Decided) {
+	var records []machine.Record
+	if epoch > 1 {
+		records = append(records, twopc.EpochsRecord{Epoch: epoch - 1})
+	}
+	for _, d := range decisions {
+		r := twopc.CommitRecord{Txn: d.Txn}
+		for _, shard := range d.Shards {
+			r.Yes = append(r.Yes, participant(shard))
+		}
+		records = append(records, r)
+		s.eras[d.Txn] = d.Era
+	}
+	s.coordinator = s.recover(Coordinator(s.place.Shard), records).(*twopc.Coordinator)
+}
+
+// recoverParticipant makes a participant without branches.
+func (s *State) recoverParticipant() {
+	s.participant = s.recover(participant(s.place.Shard), nil).(*twopc.Participant)
+}
+
+// isPeer reports whether there is such a shard, other than this one.
+func (s *State) isPeer(shard int) bool {
+	return shard != s.place.Shard && shard < s.place.Splits.Shards()
+}
+
+// deliver gives a message to the machine that it is for.
+func (s *State) deliver(c Deliver) Answer {
+	if !s.isPeer(c.From) {
+		return Answer{Outcome: Malformed}
+	}
+	switch m := c.Message.(type) {
+	case twopc.Decision:
+		if m.Txn.Coordinator == Coordinator(c.From) {
+			return Answer{Outcome: Done, Sends: s.decide(m, c.Era)}
+		}
+	case twopc.Inquiry:
+		if m.Txn.Coordinator == s.coordinator.ID() && m.Txn.Epoch < maxCounter {
+			return Answer{Outcome: Done, Sends: s.inquire(c.From, m)}
+		}
+	case twopc.Ack:
+		s.acknowledge(c.From, m)
+		return Answer{Outcome: Done}
+	}
+	return Answer{Outcome: Malformed}
+}
+
+// requests returns the messages of a machine as commands to other shards.
+func (s *State) requests(out *machine.Output) (all []Request) {
+	for _, send := range out.Sends {
+		c := Deliver{From: s.place.Shard, Message: send.Message}
+		if d, decides := send.Message.(twopc.Decision); decides {
+			c.Era = s.eras[d.Txn]
+		}
+		all = append(all, Request{ShardOf(send.To), c})
+	}
+	return all
+}
+
+// Errand is a request that brings a transaction nearer to its end. Its driver
+// needs no help as long as it lives. Whoever sees the same errand for long carries
+// it out, and then the Sends of each answer. This is safe at any time, but may
+// make attempts fail.
+type Errand struct {
+	Request
+	// Renewals is that of a claim. An errand with more of them is not the same.
+	Renewals uint64
+}
+
+// Errands returns an inquiry for each branch, a decision for each shard that has
+// not acknowledged a commit, and a Release for each claim.
+func (s *State) Errands() (all []Errand) {
+	if s.place == nil {
+		return nil
+	}
+	fire := func(m machine.Machine, timer machine.Timer) {
+		for _, r := range s.requests(step(m, machine.Fire{Timer: timer})) {
+			all = append(all, Errand{Request: r})
+		}
+	}
+	participant, coordinator := s.participant.Clone(), s.coordinator.Clone()
+	for i := range s.branches {
+		fire(participant, twopc.InquiryTimer{Txn: s.branches[i].Txn})
+	}
+	for _, t := range s.coordinator.Transactions() {
+		fire(coordinator, twopc.ResendTimer{Txn: t.Txn})
+	}
+	for i := range s.claims {
+		all = append(all, Errand{Request{s.place.Shard, Release{s.claims[i].ID}}, s.claims[i].Renewals})
+	}
+	return all
+}

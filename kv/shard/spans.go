@@ -1,0 +1,153 @@
+package shard
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/kv"
+)
+
+// Spans is a set of spans. It is an immutable value, and its zero value is empty.
+type Spans struct {
+	// Single keys are apart from ranges, so that they are found by binary search.
+	// Both lists are in order.
+	keys, ranges []kv.Span
+}
+
+// SpansOf returns the set of the spans.
+func SpansOf(spans ...kv.Span) Spans { return Spans{}.With(spans...) }
+
+func compareSpans(a, b kv.Span) int {
+	return cmp.Or(strings.Compare(a.Key, b.Key), strings.Compare(a.End, b.End))
+}
+
+// With returns the set with further spans.
+func (s Spans) With(spans ...kv.Span) Spans {
+	return Spans{merge(s.keys, spans, true), merge(s.ranges, spans, false)}
+}
+
+// merge returns a list with those spans added that are single keys, or are not.
+func merge(list, spans []kv.Span, single bool) []kv.Span {
+	merged := slices.Clip(list)
+	for _, span := range spans {
+		if (span.End == "") == single {
+			merged = append(merged, span)
+		}
+	}
+	if len(merged) == len(list) {
+		return list
+	}
+	slices.SortFunc(merged, compareSpans)
+	return slices.Compact(merged)
+}
+
+// Len returns the number of spans.
+func (s Spans) Len() int { return len(s.keys) + len(s.ranges) }
+
+// All returns the single keys in their order, and then the ranges.
+func (s Spans) All() iter.Seq[kv.Span] {
+	return func(yield func(kv.Span) bool) {
+		for _, list := range [...][]kv.Span{s.keys, s.ranges} {
+			for _, span := range list {
+				if !yield(span) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (s Spans) union(other Spans) Spans {
+	if s.Len() == 0 {
+		return other
+	}
+	return Spans{merge(s.keys, other.keys, true), merge(s.ranges, other.ranges, false)}
+}
+
+// has reports whether this very span is in the set.
+func (s Spans) has(span kv.Span) bool {
+	list := s.ranges
+	if span.End == "" {
+		list = s.keys
+	}
+	_, found := slices.BinarySearchFunc(list, span, compareSpans)
+	return found
+}
+
+// touches reports whether a key of the span is in a span of the set.
+func (s Spans) touches(span kv.Span) bool {
+	at, _ := slices.BinarySearchFunc(s.keys, kv.Span{Key: span.Key}, compareSpans)
+	if at < len(s.keys) && span.Contains(s.keys[at].Key) {
+		return true
+	}
+	return slices.ContainsFunc(s.ranges, func(r kv.Span) bool {
+		first := max(r.Key, span.Key)
+		return r.Contains(first) && span.Contains(first)
+	})
+}
+
+// overlaps reports whether the sets have a key in common.
+func (s Spans) overlaps(other Spans) bool {
+	if s.Len() > other.Len() {
+		s, other = other, s
+	}
+	return slices.ContainsFunc(s.keys, other.touches) || slices.ContainsFunc(s.ranges, other.touches)
+}
+
+func (s Spans) String() string {
+	var parts []string
+	for span := range s.All() {
+		parts = append(parts, spanString(span))
+	}
+	return "{" + strings.Join(parts, " ") + "}"
+}
+
+func spanString(s kv.Span) string {
+	if s.End == "" {
+		return fmt.Sprintf("%q", s.Key)
+	}
+	return fmt.Sprintf("%q..%q", s.Key, s.End)
+}
+
+// Footprint is what a transaction reads and writes in one shard.
+type Footprint struct{ Reads, Writes Spans }
+
+func (f Footprint) empty() bool { return f.Reads.Len()+f.Writes.Len() == 0 }
+
+func (f Footprint) union(other Footprint) Footprint {
+	return Footprint{f.Reads.union(other.Reads), f.Writes.union(other.Writes)}
+}
+
+// conflicts reports whether one of the two writes a key that the other one reads
+// or writes.
+func (f Footprint) conflicts(other Footprint) bool {
+	return f.Writes.overlaps(other.Writes) || f.Writes.overlaps(other.Reads) || f.Reads.overlaps(other.Writes)
+}
+
+// add adds all that a transaction may read and write, whichever conditions hold.
+func (f *Footprint) add(t *kv.Txn) {
+	reads, writes := appendSpans(nil, nil, t)
+	f.Reads, f.Writes = f.Reads.With(reads...), f.Writes.With(writes...)
+}
+
+func appendSpans(reads, writes []kv.Span, t *kv.Txn) (allReads, allWrites []kv.Span) {
+	for i := range t.If {
+		reads = append(reads, t.If[i].Span)
+	}
+	for _, ops := range [...][]kv.Op{t.Then, t.Else} {
+		for i := range ops {
+			switch o := &ops[i]; o.Kind {
+			case kv.KindGet:
+				reads = append(reads, o.Span)
+			case kv.KindTxn:
+				reads, writes = appendSpans(reads, writes, o.Txn)
+			default:
+				writes = append(writes, o.Span)
+			}
+		}
+	}
+	return reads, writes
+}

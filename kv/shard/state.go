@@ -1,0 +1,188 @@
+package shard
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// State is the replicated state of one shard: its keys, the locks and claims on
+// them, and the two machines of twopc. It is an rsm.StateMachine. The zero value
+// is not ready: use NewState.
+//
+// Methods that change nothing may run at the same time.
+type State struct {
+	// place is nil until the shard is opened. Then the machines are made.
+	place *Open
+	keys  *kv.State
+
+	era    uint64
+	stamps stamps
+
+	// claims are in the order of their IDs, the oldest first.
+	claims []Claimed
+
+	coordinator *twopc.Coordinator
+	participant *twopc.Participant
+	// branches has each branch of the participant, decoded, in the same order.
+	branches []Branch
+	// eras has the era of each transaction of the coordinator.
+	eras map[twopc.Txn]uint64
+}
+
+// NewState returns a shard that is not opened.
+func NewState() *State { return &State{keys: kv.NewState(), eras: map[twopc.Txn]uint64{}} }
+
+// Place returns the command that has opened the shard, and whether there was one.
+func (s *State) Place() (Open, bool) {
+	if s.place == nil {
+		return Open{}, false
+	}
+	return *s.place, true
+}
+
+// Keys returns the keys, without regard to locks. They must not be changed.
+func (s *State) Keys() *kv.State { return s.keys }
+
+// Apply implements rsm.StateMachine. Its result is an Answer.
+func (s *State) Apply(_ uint64, command string) string {
+	var a Answer
+	if c, err := DecodeCommand(command); err == nil {
+		a = s.do(c)
+	}
+	a.Era = s.era
+	return string(a.AppendTo(nil))
+}
+
+func (s *State) do(c Command) Answer {
+	if c, opens := c.(Open); opens {
+		return Answer{Outcome: s.open(c)}
+	}
+	if s.place == nil {
+		return Answer{Outcome: Foreign}
+	}
+	switch c := c.(type) {
+	case Question:
+		a, _ := s.Ask(c)
+		return a
+	case Advance:
+		s.era = max(s.era, c.Era)
+	case Claim:
+		return Answer{Outcome: s.claim(c)}
+	case Renew:
+		s.renew(c.ID)
+	case Release:
+		s.release(c.ID)
+	case Prepare:
+		return Answer{Outcome: s.prepare(c)}
+	case Commit:
+		a := s.commit(c)
+		a.Epoch = s.Epoch()
+		return a
+	case Deliver:
+		return s.deliver(c)
+	case Maintain:
+		return s.maintain(c.Action)
+	}
+	return Answer{Outcome: Done}
+}
+
+func (s *State) open(c Open) Outcome {
+	switch {
+	case s.place == nil:
+		s.place = &c
+		s.recoverCoordinator(1, nil)
+		s.recoverParticipant()
+	case c.Shard != s.place.Shard || !slices.Equal(c.Splits, s.place.Splits):
+		return Foreign
+	}
+	return Done
+}
+
+// owns reports whether all keys of a footprint are this shard's.
+func (s *State) owns(f Footprint) bool {
+	return s.place != nil && s.place.Splits.has(s.place.Shard, f)
+}
+
+func (s *State) maintain(action kv.Action) Answer {
+	switch action.(type) {
+	case kv.Compact, kv.Resize:
+		return Answer{Outcome: Done, Keys: s.change(action, s.era)}
+	}
+	return Answer{Outcome: Malformed}
+}
+
+// change gives the keys a command. A revision that it makes is of that era.
+func (s *State) change(action kv.Action, era uint64) kv.Answer {
+	before := s.keys.Revision()
+	a, err := kv.DecodeAnswer(s.keys.Apply(0, kv.Command{Do: action}.Encode()))
+	if err != nil {
+		panic("shard: the keys write answers that can be read: " + err.Error())
+	}
+	if a.Revision > before {
+		s.stamps.add(a.Revision, era)
+	}
+	s.stamps.trim(a.Compacted)
+	return a
+}
+
+// Ask answers a question. If the outcome is Blocked by a transaction, it also
+// returns the first one that is in the way.
+func (s *State) Ask(q Question) (a Answer, by ID) {
+	switch q := q.(type) {
+	case Look:
+		a, by = s.look(&q)
+	case Recall:
+		a, by = s.recall(q)
+	case Wait:
+		a.Outcome, by = s.wait(q.ID)
+	}
+	a.Era = s.era
+	return a, by
+}
+
+// look reads the present state. A key that a branch writes has no present value
+// here: the transaction may be committed already.
+func (s *State) look(q *Look) (Answer, ID) {
+	f, reads := Footprint{Reads: q.Seen.Spans}, q.Get != kv.Op{}
+	if reads {
+		f.Reads = f.Reads.With(q.Get.Span)
+	}
+	if !s.owns(f) {
+		return Answer{Outcome: Foreign}, ID{}
+	}
+	if s.changed(q.Seen) {
+		return Answer{Outcome: Stale}, ID{}
+	}
+	if b := s.locked(f); b != nil {
+		return Answer{Outcome: Blocked}, b.Part.ID
+	}
+	if !reads {
+		return Answer{Outcome: Done, Keys: kv.Answer{Outcome: kv.Done, Revision: s.keys.Revision()}}, ID{}
+	}
+	return Answer{Outcome: Done, Keys: s.keys.Get(q.Get)}, ID{}
+}
+
+// changed reports whether something has changed that was seen. A key that is new
+// in a span is a change, so there are no phantoms.
+func (s *State) changed(seen Seen) bool {
+	for span := range seen.Spans.All() {
+		if s.keys.ChangedSince(span, seen.Revision) {
+			return true
+		}
+	}
+	return false
+}
+
+// admit says whether a part with this footprint may commit now.
+func (s *State) admit(p *Part, f Footprint) Outcome {
+	if !s.owns(f) {
+		return Foreign
+	}
+	if s.changed(p.Seen) {
+		return Stale
+	}
+	outcome, _ := s.yields(p.ID, f)
+	return outcome
+}
