@@ -5,7 +5,8 @@
 //   - config.go: backends, policies and settings;
 //   - table.go: the [Table] of backends, and requests that begin and end;
 //   - health.go: which backends serve: ejection, health, slow start, zones;
-//   - load.go: the policies that take turns or look at the load;
+//   - load.go: the policies that take turns;
+//   - bid.go: the policies that look at the load;
 //   - latency.go: the moving average of PeakEWMA;
 //   - hash.go: the policies that look at a key.
 //

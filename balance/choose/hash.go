@@ -96,7 +96,7 @@ func (t *Table) bounded(key uint64) int {
 		}
 		at++
 	}
-	return t.cheapest() // only a backend in a slow start has room, and it has refused at every point
+	return t.search() // only a backend in a slow start has room, and it has refused at every point
 }
 
 // rendezvous returns the backend with the highest score for the key (Thaler and

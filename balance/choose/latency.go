@@ -5,12 +5,15 @@ import "time"
 const (
 	smallPool      = 16 // up to this size PeakEWMA compares all backends
 	latencyChoices = 8  // and otherwise so many
-	recentAnswers  = 8  // about how many answers make a peak
+	recentAnswers  = 16 // about how many answers make a peak
+	outlier        = 3  // how many times the expected latency one of them counts at most
 	fadeSteps      = 4  // how often idle backends are looked at in Config.Decay
 	usualAnswers   = 32 // about how many answers make the usual latency
 )
 
-// fastest returns the backend that is expected to answer first.
+// fastest returns the backend that is expected to answer first. In a large pool
+// it leaves the candidates to chance, or each of many clients would stay with a
+// favorite, and some backends would be that of several.
 func (t *Table) fastest(now time.Duration) int {
 	if now-t.faded > t.config.Decay/fadeSteps {
 		t.fade(now)
@@ -27,8 +30,8 @@ func (t *Table) fastest(now time.Duration) int {
 func (m *member) reprice() { m.price = (m.latency + 1) / float64(m.backend.Weight) }
 
 // measure follows a rise in latency at once, and a fall slowly. Unlike
-// Finagle's, the peak is that of the last few answers: a single slow one is more
-// often a hard request than a slow backend.
+// Finagle's, the peak is that of the last few answers, and each counts only up
+// to a limit: a single slow one is more often a hard request than a slow backend.
 //
 // A request without an answer only shows that the answer would have taken
 // longer.
@@ -41,10 +44,11 @@ func (t *Table) measure(now time.Duration, m *member, took float64, outcome Outc
 		for _, i := range t.listed {
 			t.members[i].latency, t.members[i].recent = took, took
 			t.members[i].reprice()
+			t.rebid(i)
 		}
 	}
+	m.recent += (min(took, outlier*max(m.recent, t.usual)) - m.recent) / recentAnswers
 	t.usual += (max(took, 1) - t.usual) / usualAnswers
-	m.recent += (took - m.recent) / recentAnswers
 	m.latency = max(m.latency, m.recent)
 	t.average(now, m, took)
 }
@@ -66,6 +70,7 @@ func (t *Table) fade(now time.Duration) {
 		if m := &t.members[i]; m.open == 0 && m.measured <= t.faded {
 			t.average(now, m, t.usual/2)
 			m.recent = min(m.recent, m.latency)
+			t.rebid(i)
 		}
 	}
 	t.faded = now

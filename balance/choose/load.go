@@ -1,23 +1,53 @@
 package choose
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
-// mostSkipped bounds the work of startAnywhere, in turns.
-const mostSkipped = 1024
+// longestRound bounds the work of startAnywhere, in turns.
+const longestRound = 1024
 
 // startAnywhere begins the round at a random place. Otherwise all processes
 // that get a new list send their next request to the same backend.
 func (t *Table) startAnywhere() {
-	t.turn = below(t.draw(), len(t.serving))
+	t.round, t.bids, t.waits = t.wholeRound(), nil, nil
+	t.turn = below(t.draw(), max(len(t.round), len(t.serving)))
+	switch policy := t.config.Policy; {
+	case policy == LeastRequests, policy == PeakEWMA && len(t.serving) <= smallPool:
+		t.seatAll()
+	case policy == WeightedRoundRobin && t.round == nil:
+		for range below(t.draw(), min(int(math.Ceil(t.weight)), longestRound)) {
+			t.smooth()
+		}
+	}
+}
+
+// wholeRound returns the turns that WeightedRoundRobin repeats. It returns nil
+// if they are too many, or if a slow start makes a weight a fraction.
+func (t *Table) wholeRound() (round []int) {
 	if t.config.Policy != WeightedRoundRobin {
-		return
+		return nil
 	}
 	for _, i := range t.serving {
 		t.members[i].credit = 0
 	}
-	for range below(t.draw(), min(int(math.Ceil(t.weight)), mostSkipped)) {
-		t.smooth()
+	if t.weight > longestRound || slices.ContainsFunc(t.serving, func(i int) bool { return t.members[i].share < 1 }) {
+		return nil
 	}
+	for range int(t.weight) {
+		round = append(round, t.smooth())
+	}
+	return round
+}
+
+// next returns the place in a round whose turn it is.
+func (t *Table) next(round []int) int {
+	i := round[t.turn]
+	if t.turn++; t.turn == len(round) {
+		t.turn = 0
+	}
+	return i
 }
 
 // pace holds a backend to its share of the requests. One that has just started,
@@ -32,14 +62,21 @@ func (t *Table) pace(m *member) {
 // round, and is passed over until that makes a whole request.
 func (t *Table) roundRobin() int {
 	for { // one of them has the share 1
-		i := t.serving[t.turn]
-		t.turn = (t.turn + 1) % len(t.serving)
+		i := t.next(t.serving)
 		m := &t.members[i]
 		if m.credit += m.share; m.credit >= 1 {
 			m.credit--
 			return i
 		}
 	}
+}
+
+// weighted takes turns by weight.
+func (t *Table) weighted() int {
+	if t.round == nil {
+		return t.smooth()
+	}
+	return t.next(t.round)
 }
 
 // smooth is the weighted round robin of nginx: all earn their weight, and the
@@ -54,59 +91,4 @@ func (t *Table) smooth() int {
 	}
 	t.members[best].credit -= t.weight
 	return best
-}
-
-// A bid has the cost of a request at a backend in its upper half, and a number
-// that identifies the backend and breaks ties in its lower half. Positive floats
-// are ordered like their bits, so the best bid is a minimum of integers, which
-// takes no branch that the processor could mispredict.
-type bid uint64
-
-// ahead is the least bid of a backend that has had its share. See pace.
-const ahead bid = math.MaxUint32 << 32
-
-func (m *member) bid(picks int64, number int) bid {
-	if m.paced > picks {
-		return ahead | bid(number)
-	}
-	return bid(math.Float64bits(float64(m.open+1)*m.price))&ahead | bid(number)
-}
-
-func (b bid) number() int { return int(b &^ ahead) }
-
-// cheapest compares all backends. Equal ones take turns: the search begins
-// after the last winner, so that the neighbor of a busy backend has no advantage.
-func (t *Table) cheapest() int {
-	n := len(t.serving)
-	at := t.turn + t.bestBid(t.twice[t.turn:][:n]).number()
-	t.turn = (at + 1) % n
-	return t.twice[at]
-}
-
-// bestBid is not inlined, because the compiler uses branches for a minimum from
-// which an address is computed.
-//
-//go:noinline
-func (t *Table) bestBid(places []int) bid {
-	best, members, picks := bid(math.MaxUint64), t.members, t.picks
-	for k, i := range places {
-		best = min(best, members[i].bid(picks, k))
-	}
-	return best
-}
-
-// cheapestOf compares backends that are drawn in pairs of different ones
-// (Mitzenmacher, The Power of Two Choices in Randomized Load Balancing, 2001).
-func (t *Table) cheapestOf(choices int) int {
-	n := len(t.serving)
-	var drawn [latencyChoices]int
-	for k := 0; k < choices; k += 2 {
-		r := t.draw()
-		first := below(r, n)
-		drawn[k], drawn[k+1] = t.twice[first], t.twice[first+1+below(r<<32, n-1)]
-	}
-	if best := t.bestBid(drawn[:choices]); best < ahead {
-		return drawn[best.number()]
-	}
-	return t.cheapest()
 }

@@ -29,7 +29,13 @@ type Table struct {
 
 	chance uint64 // the state of the generator
 	picks  int64  // requests so far
-	turn   int    // the place in serving whose turn it is
+	turn   int    // whose turn it is, in round or else in serving
+	round  []int  // of WeightedRoundRobin, nil if it is worked out turn by turn
+
+	// Those that serve by their bids, and those that are paced by how long. Only
+	// LeastRequests has them, and PeakEWMA in a small pool.
+	bids, waits tournament
+	rebids      uint32 // since the tournaments began
 
 	usual float64       // the mean latency of recent answers, in nanoseconds
 	faded time.Duration // when idle backends were last looked at
@@ -47,6 +53,7 @@ type member struct {
 	share  float64 // up to 1 in a slow start, and 0 if it does not serve
 	credit float64 // of WeightedRoundRobin
 	hash   uint64  // of the address
+	seat   int     // in the tournaments
 
 	backend               *Backend
 	listed, down, ejected bool
@@ -75,7 +82,8 @@ func New(backends []Backend, c Config) (*Table, error) {
 // Clone returns an independent copy. Tickets are valid for both.
 func (t *Table) Clone() *Table {
 	c := *t
-	c.members = slices.Clone(t.members) // the other slices are replaced, never changed
+	// The other slices are replaced, never changed.
+	c.members, c.bids, c.waits = slices.Clone(t.members), slices.Clone(t.bids), slices.Clone(t.waits)
 	return &c
 }
 
@@ -166,7 +174,7 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 	case RoundRobin:
 		i = t.roundRobin()
 	case WeightedRoundRobin:
-		i = t.smooth()
+		i = t.weighted()
 	case LeastRequests:
 		i = t.cheapest()
 	case PowerOfTwo:
@@ -186,6 +194,7 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 	if m.share < 1 || m.failures > 0 {
 		t.pace(m)
 	}
+	t.rebid(i)
 	return Ticket{m.backend, i, m.admission, now}
 }
 
@@ -212,11 +221,16 @@ func (t *Table) Done(now time.Duration, k Ticket, outcome Outcome) {
 	if m.share > 0 {
 		t.open--
 	}
-	if !t.Counts(k) {
-		return
+	if t.Counts(k) {
+		t.judge(now, m, now-k.began, outcome)
 	}
+	t.rebid(k.place)
+}
+
+// judge holds the outcome of a request for or against its backend.
+func (t *Table) judge(now time.Duration, m *member, took time.Duration, outcome Outcome) {
 	if t.config.Policy == PeakEWMA {
-		t.measure(now, m, float64(now-k.began), outcome)
+		t.measure(now, m, float64(took), outcome)
 	}
 	switch outcome {
 	case Succeeded:

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -71,6 +72,20 @@ func TestEveryRoundIsFair(t *testing.T) {
 func TestWeightedTurnsAreSpread(t *testing.T) {
 	order, _ := owners(table(t, weighted(5, 1, 1), Config{Policy: WeightedRoundRobin}), 0, 14)
 	require.Contains(t, fmt.Sprint(order), "0 0 1 0 2 0 0")
+}
+
+// A round that is too long to keep has the same turns, and begins anywhere too.
+func TestALongRound(t *testing.T) {
+	short, _ := owners(table(t, weighted(5, 5, 5, 5, 1), Config{Policy: WeightedRoundRobin}), 0, 200)
+	first := map[string]bool{}
+	for seed := range uint64(100) {
+		pool := table(t, weighted(250, 250, 250, 250, 50), Config{Policy: WeightedRoundRobin, Seed: seed})
+		require.Nil(t, pool.round)
+		long, _ := owners(pool, 0, 50)
+		require.Contains(t, strings.Join(short, ""), strings.Join(long, ""))
+		first[long[0]] = true
+	}
+	require.Len(t, first, 5)
 }
 
 // With one choice the fullest of 100 backends would be some 25 above the mean.
@@ -229,8 +244,9 @@ func TestTheAverageByHand(t *testing.T) {
 	require.Equal(t, 100*ms, answer(100*ms, 100*ms, Succeeded))
 	require.Equal(t, 100*ms, answer(101*ms, ms, Failed), "a quick failure is not a quick answer")
 	require.Equal(t, 60*ms, answer(1100*ms, 20*ms, Succeeded), "half the way after Decay")
-	// The last few answers rise from 90 to 203.75, and the rest is half the way again.
-	require.Equal(t, 601875*time.Microsecond, answer(2100*ms, 1000*ms, Canceled))
+	// It counts as 3 times the usual 97.5, so the last few answers rise from 95 to
+	// 107.34375. The rest is half the way again.
+	require.Equal(t, 553671875*time.Nanosecond, answer(2100*ms, 1000*ms, Canceled))
 }
 
 func TestUpdateReplacesAListOfTheSameLength(t *testing.T) {
@@ -299,6 +315,7 @@ func anyUse(t *rapid.T) {
 		"check":  func(t *rapid.T) { pool.SetHealthy(now, address.Draw(t, "address"), rapid.Bool().Draw(t, "healthy")) },
 		"update": func(t *rapid.T) { pool.Update(now, backends.Draw(t, "backends")) },
 		"": func(t *rapid.T) {
+			requireFreshBids(t, pool)
 			listed, ejected, leaked := 0, 0, map[string]int{}
 			for _, s := range pool.Status(now) {
 				require.NotContains(t, leaked, s.Address)

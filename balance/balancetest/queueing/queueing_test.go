@@ -34,6 +34,25 @@ func TestSlowBackends(t *testing.T) {
 	require.IsDecreasing(t, p99)
 }
 
+// Among equal backends a latency says nothing, and counting requests is best. If
+// single hard requests move the peak, PeakEWMA is 0.7% behind here.
+func TestHardRequestsDoNotMisleadPeakEWMA(t *testing.T) {
+	s := Scenario{Backends: 10, Workers: 4, Sigma: 1, Load: 0.8, Requests: 20_000}
+	var peak, least time.Duration
+	for s.Seed = range 8 {
+		peak += run(t, s, 1, choose.Config{Policy: choose.PeakEWMA}).Quantile(0.99)
+		least += run(t, s, 1, choose.Config{Policy: choose.LeastRequests}).Quantile(0.99)
+	}
+	require.Less(t, peak.Seconds(), 1.003*least.Seconds())
+}
+
+// If each client took the best of all backends, the p99 would be more than half longer.
+func TestManyClientsOfALargePoolDoNotHerd(t *testing.T) {
+	s := Scenario{Backends: 100, Workers: 4, Sigma: 0.5, Load: 0.4, Requests: 30_000}
+	peak, least := run(t, s, 64, choose.Config{Policy: choose.PeakEWMA}), run(t, s, 64, choose.Config{Policy: choose.LeastRequests})
+	require.Less(t, peak.Quantile(0.99).Seconds(), 1.03*least.Quantile(0.99).Seconds())
+}
+
 func TestABackendFailsAndReturns(t *testing.T) {
 	s := Scenario{Backends: 10, Workers: 4, Outage: true, Sigma: 0.5, Load: 0.7, Requests: 10_000}
 	for policy := range choose.Maglev + 1 {
