@@ -164,6 +164,17 @@ func TestViolationsShow(t *testing.T) {
 	}
 }
 
+func TestASimulatorIsTheFourthRung(t *testing.T) {
+	p := &evidence.Protocol{Simulator: func(_ context.Context, o evidence.Options) evidence.Rung {
+		return evidence.Rung{Outcome: evidence.Violated, Result: fmt.Sprint("seed ", o.Seed)}
+	}}
+	l := p.Climb(t.Context(), evidence.Options{Seed: 7})
+	require.Equal(t, evidence.Violated, l.Outcome)
+	fourth := slices.DeleteFunc(l.Rungs, func(r evidence.Rung) bool { return r.Rung != 4 })
+	require.Len(t, fourth, 1)
+	require.Equal(t, "seed 7", fourth[0].Result)
+}
+
 func TestInterruptedLaddersAreUndecided(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context()) // like the context of signal.NotifyContext
 	p := small()

@@ -42,6 +42,9 @@ type Protocol struct {
 	// Drawn makes a system with everything, for random schedules in tests.
 	Drawn     func() (*explore.System, error)
 	Simulated Simulated
+	// Simulator is a simulation of another kind than Simulated, such as one of
+	// queues. It is nil if there is none.
+	Simulator func(ctx context.Context, o Options) Rung
 	// Processes runs real processes. It is nil if there are none.
 	Processes func(ctx context.Context, o Options) Rung
 	// Planted are bugs, at least one for each property.

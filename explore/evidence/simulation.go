@@ -12,7 +12,12 @@ import (
 )
 
 func (c *climb) simulations(ctx context.Context) {
-	if len(c.Simulated.Runs) == 0 {
+	if c.Simulator != nil {
+		begin := time.Now()
+		r := c.Simulator(ctx, c.Options)
+		r.Rung, r.Name = 4, rungNames[4]
+		c.add(begin, r)
+	} else if len(c.Simulated.Runs) == 0 {
 		c.missing(4)
 	}
 	for i := range c.Simulated.Runs {

@@ -38,7 +38,7 @@ func missing(p *evidence.Protocol) []string {
 	var all []string
 	for rung, has := range map[int]bool{
 		1: p.Specification.Files != nil && len(p.Specification.Liveness) > 0, 2: len(p.Models) > 0, 3: p.Schedules.Default > 0,
-		4: len(p.Simulated.Runs) > 0, 5: p.Processes != nil, 6: len(p.Planted) > 0,
+		4: len(p.Simulated.Runs) > 0 || p.Simulator != nil, 5: p.Processes != nil, 6: len(p.Planted) > 0,
 	} {
 		if !has && p.Missing[rung] == "" {
 			all = append(all, evidence.RungName(rung))
