@@ -1,6 +1,8 @@
 package balancetest
 
 import (
+	"github.com/tenet-go/tenet/balance/balancetest/processes"
+	"github.com/tenet-go/tenet/balance/balancetest/queueing"
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/machine"
@@ -31,10 +33,8 @@ func Evidence() *evidence.Protocol {
 			{Name: "canceled-requests-are-not-reported", Property: noLeak, Sound: eject.system, Bug: instead("Cancel", forget)},
 			{Name: "an-update-loses-the-limit", Property: ejectionLimit, Sound: shrink.system, Bug: instead("Update", rebuild)},
 		},
-		Missing: map[int]string{
-			4: "there is no cluster; go test ./balance/balancetest/queueing has slow, failing and returning backends",
-			5: "nothing is stored; go test ./balance -run 'Transport|Proxy' uses real servers",
-		},
+		Simulator: queueing.Evidence,
+		Processes: processes.Evidence,
 	}
 }
 

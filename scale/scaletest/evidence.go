@@ -1,6 +1,7 @@
 package scaletest
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -60,10 +61,8 @@ func Evidence() *evidence.Protocol {
 				Bug: misread(func(s *sample) { s.replicas, s.starting = s.replicas-s.starting, 0 }),
 			},
 		},
-		Missing: map[int]string{
-			4: "there is no cluster; tenet scale simulate replays recorded loads",
-			5: "a decision is a function, and nothing is stored",
-		},
+		Simulator: func(ctx context.Context, o evidence.Options) evidence.Rung { return simulation(ctx, o, simulated()) },
+		Missing:   map[int]string{5: "a decision is a function of its samples: there is no process, disk or network to break"},
 	}
 }
 

@@ -61,6 +61,8 @@ type Result struct {
 	// Latencies are sorted. They include timeouts, but not failures of an outage.
 	Latencies []time.Duration
 	Failed    int
+	// Returned is how many requests the backend of an outage has got after it.
+	Returned int
 }
 
 // Quantile returns the latency that the part q of the requests does not exceed.
@@ -95,6 +97,9 @@ func (s Scenario) Run(balancers ...Balancer) (r Result) {
 		}
 		if a.Failed {
 			r.Failed++
+		}
+		if s.Outage && backend == s.Backends-1 && now >= 2*f.quarter {
+			r.Returned++
 		}
 		if a.Speed > 0 {
 			r.Latencies = append(r.Latencies, a.At-now)
