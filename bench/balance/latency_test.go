@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +18,8 @@ import (
 var (
 	report   = flag.Bool("report", false, "measure, and print the tables")
 	requests = flag.Int("requests", 20_000, "requests of each run")
-	seed     = flag.Uint64("seed", 1, "seed of the trace")
+	seed     = flag.Uint64("seed", 1, "seed of the first trace")
+	traces   = flag.Int("traces", 10, "how many traces, at least 2")
 	plot     = flag.String("plot", "", "file for the latency curves, as SVG")
 )
 
@@ -71,46 +73,84 @@ type condition struct {
 	queueing.Scenario
 }
 
-// measure returns the results of each system, nil for one that is not installed.
-func measure(t *testing.T, conditions []condition) [][]queueing.Result {
+// cell is what a system does under a condition.
+type cell struct {
+	p99    []float64 // in ms, of each trace
+	failed int       // in all traces
+}
+
+// measure returns the cells of each system, nil for one that is not installed.
+func measure(t *testing.T, conditions []condition) [][]cell {
 	if !*report {
 		t.Skip("run.sh measures")
 	}
-	all := make([][]queueing.Result, len(systems))
+	require.GreaterOrEqual(t, *traces, 2, "-traces: one trace has no spread")
+	all := make([][]cell, len(systems))
 	for i, system := range systems {
 		fmt.Fprintln(os.Stderr, "running", system.name)
 		for _, c := range conditions {
-			c.Backends, c.Workers, c.Requests, c.Seed = 10, 4, *requests, *seed
-			require.True(t, t.Run(system.name, func(t *testing.T) { all[i] = append(all[i], system.run(t, c.Scenario, c.clients)) }))
+			var sum cell
+			for trace := range uint64(*traces) {
+				c.Backends, c.Workers, c.Requests, c.Seed = 10, 4, *requests, *seed+trace
+				require.True(t, t.Run(system.name, func(t *testing.T) {
+					r := system.run(t, c.Scenario, c.clients)
+					sum.p99, sum.failed = append(sum.p99, 1000*r.Quantile(0.99).Seconds()), sum.failed+r.Failed
+				}))
+			}
+			if sum.p99 != nil {
+				all[i] = append(all[i], sum)
+			}
 		}
 	}
+	printTable(conditions, all)
+	return all
+}
+
+func printTable(conditions []condition, all [][]cell) {
 	fmt.Print("\n| p99 in ms (failed requests) |")
 	for _, c := range conditions {
 		fmt.Printf(" %s |", c.name)
 	}
 	fmt.Println("\n|---|" + strings.Repeat("--:|", len(conditions)))
-	for i, results := range all {
+	for i, cells := range all {
 		fmt.Printf("| %s |", systems[i].name)
-		for _, r := range results {
-			fmt.Print(strings.TrimSuffix(fmt.Sprintf(" %.0f (%d)", p99(r), r.Failed), " (0)"), " |")
+		for _, c := range cells {
+			fmt.Print(strings.TrimSuffix(fmt.Sprintf(" %.0f (%d)", mean(c.p99), c.failed / *traces), " (0)"), " |")
 		}
-		fmt.Println(strings.Repeat(" not installed |", len(conditions)-len(results)))
+		fmt.Println(strings.Repeat(" not installed |", len(conditions)-len(cells)))
 	}
-	fmt.Print("| PeakEWMA against the best peer |")
+	var means, ranges string
 	for c := range conditions {
-		best := math.Inf(1)
-		for i, results := range all {
-			if results != nil && !strings.HasPrefix(systems[i].name, "Tenet") {
-				best = min(best, p99(results[c]))
+		var best []float64
+		for i, cells := range all {
+			if cells != nil && !strings.HasPrefix(systems[i].name, "Tenet") && (best == nil || mean(cells[c].p99) < mean(best)) {
+				best = cells[c].p99
 			}
 		}
-		fmt.Printf(" %+.1f%% |", 100*(p99(all[0][c])/best-1))
+		percent := make([]float64, len(best))
+		for trace := range best {
+			percent[trace] = 100 * (all[0][c].p99[trace]/best[trace] - 1)
+		}
+		means += fmt.Sprintf(" %+.1f ± %.1f |", mean(percent), standardError(percent))
+		ranges += fmt.Sprintf(" %+.1f to %+.1f |", slices.Min(percent), slices.Max(percent))
 	}
-	fmt.Print("\n\n")
-	return all
+	fmt.Printf("| PeakEWMA against the best peer, in %% |%s\n| the same, best to worst trace |%s\n\n", means, ranges)
 }
 
-func p99(r queueing.Result) float64 { return 1000 * r.Quantile(0.99).Seconds() }
+func mean(all []float64) (sum float64) {
+	for _, x := range all {
+		sum += x
+	}
+	return sum / float64(len(all))
+}
+
+func standardError(all []float64) float64 {
+	m, squares := mean(all), make([]float64, len(all))
+	for i, x := range all {
+		squares[i] = (x - m) * (x - m)
+	}
+	return math.Sqrt(mean(squares) / float64(len(all)-1))
+}
 
 func TestLatency(t *testing.T) {
 	var conditions []condition
@@ -138,7 +178,7 @@ func TestCurves(t *testing.T) {
 }
 
 // curves draws a panel for each maker, on the same logarithmic scale.
-func curves(conditions []condition, all [][]queueing.Result) []byte {
+func curves(conditions []condition, all [][]cell) []byte {
 	b := []byte(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 540" font-family="system-ui, sans-serif" font-size="13" fill="#59636e">
 <rect width="1200" height="540" fill="#fff"/>
 <text x="60" y="34" font-size="19" font-weight="600" fill="#1b1f24">99th percentile of latency in ms, by load</text>
@@ -150,7 +190,7 @@ func curves(conditions []condition, all [][]queueing.Result) []byte {
 	line := func(system int, style string) {
 		points := ""
 		for c, r := range all[system] {
-			points += fmt.Sprintf("%.0f,%.0f ", x(c), y(p99(r)))
+			points += fmt.Sprintf("%.0f,%.0f ", x(c), y(mean(r.p99)))
 		}
 		add(`<polyline points=%q fill="none" stroke-linejoin="round" %s/>`, points, style)
 	}

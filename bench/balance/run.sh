@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Prints a table of README.md.
 #
-#   bench/balance/run.sh Latency [-seed 2] [-requests 100000]
-#   bench/balance/run.sh Curves [-plot curves.svg]
+#   bench/balance/run.sh Latency [-seed 11] [-traces 3] [-requests 100000]
+#   bench/balance/run.sh Curves [-traces 3] [-plot curves.svg]
 #   bench/balance/run.sh Pick
 set -euo pipefail
 
