@@ -7,6 +7,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -62,10 +64,9 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 		}
 	}
 	ladders := []*evidence.Ladder{}
-	for _, p := range chosen {
-		ladders = append(ladders, f.climb(command, p))
-		if command.Context().Err() != nil {
-			break
+	for _, c := range f.climb(command, chosen) {
+		if l := f.follow(command, c); l != nil {
+			ladders = append(ladders, l)
 		}
 	}
 	if f.json {
@@ -76,28 +77,79 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 	return verdictCode(command.Context(), ladders)
 }
 
-// climb runs the ladder of one protocol, and prints each rung when it is done.
-func (f *verifyFlags) climb(command *cobra.Command, p *evidence.Protocol) *evidence.Ladder {
+// climbing is the ladder of one protocol, while it is climbed.
+type climbing struct {
+	protocol *evidence.Protocol
+	// line is the status line, from when the ladder is printed.
+	line atomic.Pointer[statusLine]
+	// rungs is closed when ladder is set, which stays nil if the command was
+	// interrupted before its turn.
+	rungs  chan evidence.Rung
+	ladder *evidence.Ladder
+}
+
+// climb starts to climb the ladders, in their order. A ladder often waits for its
+// processes or uses one core, so two are climbed at a time, unless large models
+// need the memory.
+func (f *verifyFlags) climb(command *cobra.Command, chosen []*evidence.Protocol) []*climbing {
+	const mostRungs = 1024 // with more, a ladder waits until it is printed
+	all, turns := make([]*climbing, len(chosen)), make(chan *climbing, len(chosen))
+	for i, p := range chosen {
+		all[i] = &climbing{protocol: p, rungs: make(chan evidence.Rung, mostRungs)}
+		turns <- all[i]
+	}
+	close(turns)
+	climber := func() {
+		for c := range turns {
+			if c == all[0] || command.Context().Err() == nil {
+				c.ladder = c.protocol.Climb(command.Context(), evidence.Options{
+					Deep: f.deep, Seed: f.seed, Progress: c.show, Report: func(r evidence.Rung) { c.rungs <- r },
+				})
+			}
+			close(c.rungs)
+		}
+	}
+	go climber()
+	if !f.deep {
+		go climber()
+	}
+	return all
+}
+
+func (c *climbing) show(progress string) {
+	if line := c.line.Load(); line != nil {
+		line.show(progress)
+	}
+}
+
+// follow prints each rung of a ladder when it is done. It returns the ladder, or
+// nil if it was not begun.
+func (f *verifyFlags) follow(command *cobra.Command, c *climbing) *evidence.Ladder {
 	out := command.OutOrStdout()
 	if f.json {
 		out = io.Discard
 	}
-	fmt.Fprintf(out, "%s: %s\n", p.Name, p.Title)
 	line, model := newStatusLine(command), ""
-	l := p.Climb(command.Context(), evidence.Options{
-		Deep: f.deep, Seed: f.seed, Progress: line.show,
-		Report: func(r evidence.Rung) {
-			line.clear()
-			if r.Model != "" && r.Model != model {
-				fmt.Fprintf(out, "  %s: %s\n", r.Model, r.Bounds)
-			}
-			model = r.Model
-			writeRung(out, &r)
-		},
-	})
+	c.line.Store(line)
+	title := sync.OnceFunc(func() { fmt.Fprintf(out, "%s: %s\n", c.protocol.Name, c.protocol.Title) })
+	if command.Context().Err() == nil {
+		title()
+	}
+	for r := range c.rungs {
+		line.clear()
+		title()
+		if r.Model != "" && r.Model != model {
+			fmt.Fprintf(out, "  %s: %s\n", r.Model, r.Bounds)
+		}
+		model = r.Model
+		writeRung(out, &r)
+	}
 	line.end()
-	fmt.Fprintf(out, "%s: %s, %.0f s\n", l.Protocol, l.Headline(), l.Seconds)
-	return l
+	if l := c.ladder; l != nil {
+		title()
+		fmt.Fprintf(out, "%s: %s, %.0f s\n", l.Protocol, l.Headline(), l.Seconds)
+	}
+	return c.ladder
 }
 
 // writeRung prints a row and, below it, the details of a violation.

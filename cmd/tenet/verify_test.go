@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,12 +12,12 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 )
 
-// verifying replaces all protocols with a single one, for the time of one test.
-func verifying(t *testing.T, p *evidence.Protocol) {
+// verifying replaces all protocols for the time of one test.
+func verifying(t *testing.T, all ...*evidence.Protocol) {
 	t.Helper()
 	before := verified
 	t.Cleanup(func() { verified = before })
-	verified = []*evidence.Protocol{p}
+	verified = all
 }
 
 func TestVerifyFailsIfARungFails(t *testing.T) {
@@ -50,4 +51,20 @@ func TestVerifyKnowsItsProtocols(t *testing.T) {
 	code, _, errs := tenet(t, "", "verify", "threepc")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, `no protocol is called "threepc": expected `+strings.Join(protocolNames(verified), " or "))
+}
+
+// The first ladder ends only when the second one is climbed, and is still printed
+// first.
+func TestVerifyClimbsTheParts(t *testing.T) {
+	second := make(chan struct{})
+	protocol := func(name, within string, processes func()) *evidence.Protocol {
+		return &evidence.Protocol{Name: name, Within: within, Processes: func(context.Context, evidence.Options) evidence.Rung {
+			processes()
+			return evidence.Rung{Outcome: evidence.Holds}
+		}}
+	}
+	verifying(t, protocol("whole", "", func() { <-second }), protocol("other", "", func() {}), protocol("part", "whole", func() { close(second) }))
+	code, out, errs := tenet(t, "", "verify", "whole", "part")
+	require.Equal(t, exitHolds, code, errs)
+	require.Equal(t, []string{"whole:", "whole:", "part:", "part:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
 }
