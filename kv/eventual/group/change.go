@@ -1,0 +1,157 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Status is the state of one node.
+type Status struct {
+	// Version is that of the node's ring, and Nodes are in it.
+	Version uint64
+	Nodes   []ring.Node
+	// Suspects are the nodes of the ring that are silent.
+	Suspects []machine.NodeID
+	// Entries counts the keys that the node stores, with tombstones and hints.
+	Entries int
+	// Joining counts the partitions that the node owns and still waits for. Holding
+	// counts those that it does not own and has yet to hand over.
+	Joining, Holding int
+}
+
+// Status returns the state of this node.
+func (s *Store) Status(ctx context.Context) (Status, error) {
+	found := make(chan Status, 1)
+	if err := s.group.Look(ctx, func(m machine.Machine) { found <- s.status(m.(*eventual.Node)) }); err != nil {
+		return Status{}, fmt.Errorf("eventual: status: %w", err)
+	}
+	status := <-found
+	status.Nodes, status.Suspects = slices.Clone(status.Nodes), slices.Clone(status.Suspects)
+	return status, nil
+}
+
+func (s *Store) status(n *eventual.Node) Status {
+	r := n.Data().Ring()
+	status := Status{Version: r.Version, Nodes: r.Nodes, Suspects: s.peers.view.Load().suspects}
+	for p := range s.config.Partitions {
+		status.Entries += n.Data().Len(p)
+		if n.Joins(p) {
+			status.Joining++
+		}
+		if n.Holds(p) {
+			status.Holding++
+		}
+	}
+	return status
+}
+
+// Change gives the store other nodes, while it runs. Start the new nodes first,
+// with the same Config as the others, and call Change at a node of the current
+// ring. It waits until it hears all nodes and the last change has ended, and
+// begins the next ring. It returns when the new owners have their data, and the
+// nodes that leave have handed over theirs or are suspected. Then those can be
+// stopped.
+//
+// Only one Change may run in a store at a time. After an error, call it again
+// with the same nodes: it continues.
+func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
+	if err := s.change(ctx, slices.Clone(nodes)); err != nil {
+		return fmt.Errorf("eventual: change the nodes: %w", err)
+	}
+	return nil
+}
+
+func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
+	if _, err := ring.New(ring.Config{Nodes: nodes, Replicas: s.config.Replicas, Partitions: 1}); err != nil {
+		return notApplied(err)
+	}
+	version, err := s.settle(ctx, nodes, false)
+	if err != nil {
+		return notApplied(err)
+	}
+	if !sameNodes(s.peers.view.Load().ring.Nodes, nodes) {
+		o := s.call(ctx, time.Now().Add(s.timeout), nil, func(id machine.RequestID) {
+			s.group.Decide(id, func(m machine.Machine) machine.Op {
+				if m.(*eventual.Node).Data().Ring().Version == version {
+					return eventual.Change{Nodes: nodes}
+				}
+				s.calls.end(id, outcome{err: notApplied(errRingChanged)})
+				return nil
+			})
+		})
+		if o.err != nil {
+			return o.err
+		}
+	}
+	if _, err := s.settle(ctx, nodes, true); err != nil {
+		return unknown(err)
+	}
+	return nil
+}
+
+// settlePause is the time between two looks at what the peers have said.
+const settlePause = 20 * time.Millisecond
+
+// settle waits until some nodes have this node's ring and wait for no partition,
+// and returns the version of that ring. With leaving, the other nodes that are
+// heard must have handed over all that they hold.
+func (s *Store) settle(ctx context.Context, nodes []ring.Node, leaving bool) (version uint64, err error) {
+	var late error
+	for {
+		found := make(chan heartbeat, 1)
+		if err := s.group.Look(ctx, func(m machine.Machine) { found <- s.heartbeat(m.(*eventual.Node)) }); err != nil {
+			return 0, errors.Join(late, err)
+		}
+		own := <-found
+		if late = s.unsettled(own, nodes, leaving); late == nil {
+			return own.epoch.Version, nil
+		}
+		select {
+		case <-ctx.Done():
+			return 0, fmt.Errorf("%w: %w", late, context.Cause(ctx))
+		case <-time.After(settlePause):
+		}
+	}
+}
+
+// unsettled says what settle waits for, or returns nil.
+func (s *Store) unsettled(own heartbeat, nodes []ring.Node, leaving bool) error {
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	v := s.peers.view.Load()
+	said := map[machine.NodeID]heartbeat{s.id: own}
+	for id, peer := range s.peers.all {
+		if !slices.Contains(v.suspects, id) {
+			said[id] = peer.last
+		}
+	}
+	for _, n := range nodes {
+		switch h := said[n.ID]; {
+		case !h.sent:
+			return fmt.Errorf("node %d is not heard", n.ID)
+		case h.epoch.Version > own.epoch.Version || v.ring.Has(n.ID) && h.epoch != own.epoch:
+			return fmt.Errorf("node %d has another ring", n.ID)
+		case v.ring.Has(n.ID) && h.joins:
+			return fmt.Errorf("node %d waits for partitions", n.ID)
+		}
+		delete(said, n.ID)
+	}
+	for id, h := range said {
+		if leaving && (h.epoch != own.epoch || h.holds) {
+			return fmt.Errorf("node %d has not handed over its partitions", id)
+		}
+	}
+	return nil
+}
+
+// sameNodes reports whether two lists without duplicates have the same nodes.
+func sameNodes(a, b []ring.Node) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(n ring.Node) bool { return !slices.Contains(b, n) })
+}

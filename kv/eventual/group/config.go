@@ -1,0 +1,110 @@
+package group
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"time"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Config describes one store of a host. It is the same at all nodes. With the
+// zero Config each key has 3 owners, and reads and writes wait for 2.
+type Config struct {
+	// ID is the number of the group on the host.
+	ID uint64
+	// Nodes are those of the first ring, nil for those of the host's identity. Once
+	// a node has started, only Store.Change changes its ring.
+	Nodes []ring.Node
+	// Replicas is how many nodes own each key (N), 0 for 3, or for all nodes of the
+	// first ring if there are fewer. Partitions is into how many parts the keys are
+	// divided, 0 for 256. Neither can be changed.
+	Replicas, Partitions int
+	// ReadQuorum (R) and WriteQuorum (W) are how many nodes a read and a write
+	// wait for, 0 for a majority of Replicas. If R + W > N and Sloppy is false, a
+	// read sees every write that was acknowledged before it began.
+	ReadQuorum, WriteQuorum int
+	// Sloppy lets nodes that stand in for suspected owners count towards quorums.
+	// Then a read may miss an acknowledged write. With Sloppy and quorums of 1, a
+	// node that is cut off reads and writes every key.
+	Sloppy bool
+	// Interval is the mean time between two comparisons of a node with one peer,
+	// 0 for 500 ms.
+	Interval time.Duration
+	// Heartbeat is the time between two heartbeats to a peer, 0 for 100 ms.
+	Heartbeat time.Duration
+	// Suspicion decides when the silence of a peer is suspicious. nil is
+	// estimate.Phi with the threshold 8 and a pause of 5 heartbeats.
+	Suspicion estimate.Settings
+	// Timeout is how long a read or a write waits for other nodes, 0 for 2 s. A
+	// blind write is a read and a write.
+	Timeout time.Duration
+	// Logger gets the messages for operators. nil discards them.
+	Logger *slog.Logger
+}
+
+// clockSkew is how far the time of a sibling may be ahead of this node's clock
+// for later writes to be ordered after it.
+const clockSkew = time.Minute
+
+// Start starts the node, from the data that the host has of it.
+func Start(h *host.Host, c Config) (*Store, error) {
+	identity := h.Identity()
+	if c.Nodes == nil {
+		for _, id := range identity.Nodes {
+			c.Nodes = append(c.Nodes, ring.Node{ID: id})
+		}
+	}
+	protocol, err := eventual.NewProtocol(eventual.Config{
+		Nodes: c.Nodes, Replicas: c.Replicas, Partitions: c.Partitions,
+		ReadQuorum: c.ReadQuorum, WriteQuorum: c.WriteQuorum, Sloppy: c.Sloppy, Interval: c.Interval,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if c.Heartbeat < 0 || c.Timeout < 0 {
+		return nil, fmt.Errorf("eventual: configuration: Heartbeat is %v and Timeout %v, expected 0 or more", c.Heartbeat, c.Timeout)
+	}
+	heartbeat := cmp.Or(c.Heartbeat, 100*time.Millisecond)
+	if c.Suspicion == nil {
+		c.Suspicion = estimate.Phi{Interval: heartbeat, Threshold: 8, Pause: 5 * heartbeat}
+	}
+	method, err := estimate.New(c.Suspicion)
+	if err != nil {
+		return nil, fmt.Errorf("eventual: configuration: Suspicion: %w", err)
+	}
+	hybrid, err := clock.NewHybrid(clockSkew, clock.Timestamp{})
+	if err != nil {
+		return nil, err
+	}
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: eventual.Codec{}})
+	if err != nil {
+		return nil, err
+	}
+	s := &Store{
+		id: identity.Node, host: h, group: g, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
+		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
+		contexts: newContexts(identity.Cluster, c.ID),
+		calls:    calls{last: machine.RequestID(rand.Uint64() >> 1), open: map[machine.RequestID]call{}},
+		peers:    peers{method: method, begun: time.Now(), all: map[machine.NodeID]*peer{}},
+		clock:    hybrid,
+		stopped:  make(chan struct{}),
+	}
+	data := g.Storage().(*eventual.Storage)
+	if r := data.Ring(); r.Version == 0 && !sameNodes(r.Nodes, c.Nodes) {
+		s.logger.Warn("the store keeps its ring, although it was started with other nodes: Store.Change adds and removes nodes", "ring", r.Nodes, "configured", c.Nodes)
+	}
+	s.follow(data)
+	if err := g.Start(application{s}); err != nil {
+		return nil, err
+	}
+	go s.run(heartbeat)
+	return s, nil
+}

@@ -1,0 +1,134 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// listEntries is how many entries a node looks at for one listing.
+const listEntries = 1024
+
+// Keys returns the keys that begin with a prefix and have a value, in order. It
+// promises of each key what a read does. Keys are placed by their hashes, so every
+// node looks at all that it has, whatever the prefix. An error is an
+// rsm.ErrNotApplied.
+func (s *Store) Keys(ctx context.Context, prefix string) ([]string, error) {
+	keys, err := s.keys(ctx, prefix)
+	if err != nil {
+		return nil, fmt.Errorf("eventual: list the keys of %.64q: %w", prefix, err)
+	}
+	return keys, nil
+}
+
+func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err error) {
+	if err := eventual.CheckSize(prefix, ""); err != nil {
+		return nil, notApplied(err)
+	}
+	v := s.peers.view.Load()
+	owners, holders := make([]int, s.config.Partitions), map[string]int{}
+	for _, l := range s.listings(ctx, v, prefix) {
+		for _, p := range l.served {
+			if p < len(owners) {
+				owners[p]++
+			}
+		}
+		for _, key := range l.keys {
+			holders[key]++
+		}
+	}
+	if err := errors.Join(context.Cause(ctx), s.group.Err()); err != nil {
+		return nil, notApplied(err)
+	}
+	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
+		return nil, fmt.Errorf("%w: %w: %d owners of partition %d, expected %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
+	}
+	for key, n := range holders {
+		if n < owners[v.placement.Partition(key)] { // it is new, or was deleted
+			e, err := s.read(ctx, key)
+			if err != nil {
+				return nil, err
+			}
+			if len(e.Siblings) == 0 {
+				continue
+			}
+		}
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	return keys, nil
+}
+
+// listings returns all that each trusted node has, except those that fail.
+func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing {
+	asked := []machine.NodeID{s.id}
+	for _, n := range v.ring.Nodes {
+		if n.ID != s.id && !slices.Contains(v.suspects, n.ID) {
+			asked = append(asked, n.ID)
+		}
+	}
+	all := make([]listing, len(asked))
+	var wg sync.WaitGroup
+	for i, node := range asked {
+		wg.Go(func() { all[i] = s.listingOf(ctx, node, list{epoch: v.epoch, prefix: prefix}) })
+	}
+	wg.Wait()
+	return all
+}
+
+func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all listing) {
+	for l.from.partition < s.config.Partitions {
+		o := s.call(ctx, time.Now().Add(s.timeout), nil, func(id machine.RequestID) {
+			if l.id = id; node == s.id {
+				s.list(l, func(page listing) { s.calls.end(id, outcome{listing: page}) })
+			} else {
+				s.group.Tell(node, l)
+			}
+		})
+		if o.err != nil || o.listing.next == (cursor{}) {
+			return listing{}
+		}
+		all.keys, all.served = append(all.keys, o.listing.keys...), append(all.served, o.listing.served...)
+		l.from = o.listing.next
+	}
+	return all
+}
+
+// list gives answer the next keys of this node.
+func (s *Store) list(l list, answer func(listing)) {
+	s.look(func(n *eventual.Node) {
+		page := listing{id: l.id}
+		if n.Data().Epoch() != l.epoch {
+			answer(page)
+			return
+		}
+		at := l.from
+		for left := listEntries; left > 0 && at.partition < s.config.Partitions; {
+			p := at.partition
+			if n.Serves(p) || s.config.Sloppy {
+				at.position = n.Data().Scan(p, at.position, left, func(key string) {
+					if strings.HasPrefix(key, l.prefix) {
+						page.keys = append(page.keys, key)
+					}
+				})
+				if left -= n.Data().Len(p); at.position != 0 {
+					break
+				}
+			}
+			if n.Serves(p) {
+				page.served = append(page.served, p)
+			}
+			at = cursor{partition: p + 1}
+		}
+		page.next = at
+		answer(page)
+	})
+}

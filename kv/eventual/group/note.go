@@ -1,0 +1,246 @@
+package group
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// The notes that nodes send with host.Group.Tell. A note may be lost, and arrives
+// at most once.
+type (
+	heartbeat struct {
+		epoch eventual.Epoch
+		// sent is false in the zero heartbeat. joins and holds say whether
+		// Status.Joining and Status.Holding are more than 0.
+		sent, joins, holds bool
+	}
+	// whereabouts tells the address of a node, or asks for it if that is "". Nodes
+	// that have joined a host.Config.Dynamic cluster may not know each other.
+	whereabouts struct {
+		node    machine.NodeID
+		address string
+	}
+	// forward asks an owner to make a write.
+	forward struct {
+		id    machine.RequestID
+		write eventual.Write
+	}
+	// written answers a forward.
+	written struct {
+		id machine.RequestID
+		// is has a bit for each of causes that the error matches. It is 0 without an
+		// error.
+		is   uint64
+		text string
+	}
+	// list asks for keys.
+	list struct {
+		id     machine.RequestID
+		epoch  eventual.Epoch
+		prefix string
+		from   cursor
+	}
+	// listing answers a list.
+	listing struct {
+		id   machine.RequestID
+		keys []string
+		// served are the partitions whose last keys these are, as far as the node
+		// counts for their quorums.
+		served []int
+		// next is the zero cursor if the node has another ring.
+		next cursor
+	}
+	cursor struct {
+		partition int
+		position  uint64
+	}
+)
+
+const (
+	tagHeartbeat byte = iota + 1
+	tagWhereabouts
+	tagForward
+	tagWritten
+	tagList
+	tagListing
+)
+
+// causes are the errors that callers can tell apart, also if another node has made
+// their write.
+var causes = []error{rsm.ErrNotApplied, rsm.ErrUnknown, ErrUnavailable, eventual.ErrContext, eventual.ErrSiblings}
+
+func writtenOf(id machine.RequestID, err error) written {
+	w := written{id: id}
+	for i, cause := range causes {
+		if errors.Is(err, cause) {
+			w.is, w.text = w.is|1<<i, err.Error()
+		}
+	}
+	return w
+}
+
+// remoteError is the error of a write that another node has made.
+type remoteError struct {
+	node machine.NodeID
+	written
+}
+
+func (e remoteError) Error() string { return fmt.Sprintf("at node %d: %s", e.node, e.text) }
+
+func (e remoteError) Is(target error) bool {
+	i := slices.Index(causes, target)
+	return i >= 0 && e.is>>i&1 == 1
+}
+
+// Tell implements host.Application.
+func (a application) Tell(from machine.NodeID, b []byte) {
+	note, err := decodeNote(b)
+	switch note := note.(type) {
+	case heartbeat:
+		a.heard(from, note)
+	case whereabouts:
+		a.locate(from, note)
+	case forward:
+		a.coordinate(from, note)
+	case written:
+		var o outcome
+		if note.is != 0 {
+			o.err = remoteError{from, note}
+		}
+		a.calls.end(note.id, o)
+	case list:
+		a.list(note, func(page listing) { a.group.Tell(from, page) })
+	case listing:
+		a.calls.end(note.id, outcome{listing: note})
+	default:
+		a.unread.Do(func() {
+			a.logger.Warn("notes of a peer cannot be read, so they are dropped", "peer", from, "error", err)
+		})
+	}
+}
+
+func (heartbeat) String() string     { return "heartbeat" }
+func (w whereabouts) String() string { return fmt.Sprintf("node %d is at %q", w.node, w.address) }
+func (f forward) String() string     { return fmt.Sprintf("forward #%d", f.id) }
+func (w written) String() string     { return fmt.Sprintf("written #%d", w.id) }
+func (l list) String() string        { return fmt.Sprintf("list #%d", l.id) }
+func (l listing) String() string     { return fmt.Sprintf("listing #%d", l.id) }
+
+func numbers(b []byte, all ...uint64) []byte {
+	for _, n := range all {
+		b = binary.AppendUvarint(b, n)
+	}
+	return b
+}
+
+func text(b []byte, s string) []byte { return append(numbers(b, uint64(len(s))), s...) }
+
+func bit(is bool) uint64 {
+	if is {
+		return 1
+	}
+	return 0
+}
+
+func (h heartbeat) AppendTo(b []byte) []byte {
+	return numbers(append(b, tagHeartbeat), h.epoch.Version, h.epoch.Fingerprint, bit(h.joins), bit(h.holds))
+}
+
+func (w whereabouts) AppendTo(b []byte) []byte {
+	return text(numbers(append(b, tagWhereabouts), uint64(w.node)), w.address)
+}
+
+func (f forward) AppendTo(b []byte) []byte {
+	w := &f.write
+	b = numbers(append(b, tagForward), uint64(f.id), bit(w.Delete), uint64(w.Time.Wall), uint64(w.Time.Logical))
+	return text(text(text(b, w.Key), w.Value), string(w.Context.AppendTo(nil)))
+}
+
+func (w written) AppendTo(b []byte) []byte {
+	return text(numbers(append(b, tagWritten), uint64(w.id), w.is), w.text)
+}
+
+func (l list) AppendTo(b []byte) []byte {
+	b = numbers(append(b, tagList), uint64(l.id), l.epoch.Version, l.epoch.Fingerprint)
+	return numbers(text(b, l.prefix), uint64(l.from.partition), l.from.position)
+}
+
+func (l listing) AppendTo(b []byte) []byte {
+	b = numbers(append(b, tagListing), uint64(l.id), uint64(l.next.partition), l.next.position, uint64(len(l.keys)))
+	for _, key := range l.keys {
+		b = text(b, key)
+	}
+	b = numbers(b, uint64(len(l.served)))
+	for _, p := range l.served {
+		b = numbers(b, uint64(p))
+	}
+	return b
+}
+
+type reader struct{ *wire.Reader }
+
+func (r reader) upTo(what string, most uint64) uint64 {
+	n := r.Uvarint(what)
+	if n > most {
+		r.Fail("%s is %d, expected at most %d", what, n, most)
+	}
+	return n
+}
+
+func (r reader) id() machine.RequestID { return machine.RequestID(r.Uvarint("the request")) }
+func (r reader) partition() int        { return int(r.upTo("a partition", ring.MaxPartitions)) }
+func (r reader) cursor() cursor        { return cursor{r.partition(), r.Uvarint("a position")} }
+
+func (r reader) epoch() eventual.Epoch {
+	return eventual.Epoch{Version: r.Uvarint("the version"), Fingerprint: r.Uvarint("the fingerprint")}
+}
+
+// decodeNote returns a note, or nil and an error.
+func decodeNote(b []byte) (note machine.Data, err error) {
+	r := reader{wire.NewReader(b)}
+	switch tag := r.Byte("the tag"); tag {
+	case tagHeartbeat:
+		note = heartbeat{r.epoch(), true, r.Bool("joins"), r.Bool("holds")}
+	case tagWhereabouts:
+		note = whereabouts{machine.NodeID(r.upTo("the node", math.MaxUint32)), r.String("the address")}
+	case tagForward:
+		f := forward{r.id(), eventual.Write{
+			Delete: r.Bool("delete"),
+			Time:   clock.Timestamp{Wall: int64(r.Uvarint("the time")), Logical: uint32(r.upTo("the logical time", math.MaxUint32))},
+			Key:    r.String("the key"), Value: r.String("the value"),
+		}}
+		if f.write.Context, err = eventual.DecodeDots([]byte(r.String("the context"))); err != nil {
+			r.Fail("%v", err)
+		}
+		note = f
+	case tagWritten:
+		note = written{r.id(), r.Uvarint("the causes"), r.String("the error")}
+	case tagList:
+		note = list{r.id(), r.epoch(), r.String("the prefix"), r.cursor()}
+	case tagListing:
+		l := listing{id: r.id(), next: r.cursor()}
+		for range r.Count("the number of keys") {
+			l.keys = append(l.keys, r.String("a key"))
+		}
+		for range r.Count("the number of partitions") {
+			l.served = append(l.served, r.partition())
+		}
+		note = l
+	default:
+		r.Fail("the tag is %d, expected %d to %d", tag, tagHeartbeat, tagListing)
+	}
+	if err := r.End(); err != nil {
+		return nil, err
+	}
+	return note, nil
+}

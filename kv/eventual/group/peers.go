@@ -1,0 +1,182 @@
+package group
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// view is the ring and the suspects at one time. It never changes.
+type view struct {
+	ring      eventual.Ring
+	epoch     eventual.Epoch
+	placement eventual.Placement
+	suspects  []machine.NodeID
+	// outdated is closed when there is a later view.
+	outdated chan struct{}
+}
+
+// trusted counts the nodes that are not suspected.
+func (v *view) trusted(nodes []machine.NodeID) (count int) {
+	for _, id := range nodes {
+		if !slices.Contains(v.suspects, id) {
+			count++
+		}
+	}
+	return count
+}
+
+// peers is what a node knows of the others.
+type peers struct {
+	method *estimate.Method
+	begun  time.Time
+	view   atomic.Pointer[view] // changed with mu held
+
+	mu  sync.Mutex
+	all map[machine.NodeID]*peer // those of the ring, and those that are heard
+}
+
+type peer struct {
+	estimator estimate.Estimator
+	last      heartbeat
+}
+
+// watch returns a peer, and begins to watch it if it is new.
+func (p *peers) watch(id machine.NodeID) *peer {
+	if p.all[id] == nil {
+		p.all[id] = &peer{estimator: p.method.Start(time.Since(p.begun))}
+	}
+	return p.all[id]
+}
+
+// publish makes v the view, with those that are suspected now, unless that changes
+// nothing. Silent nodes outside of the ring are forgotten.
+func (p *peers) publish(v view) {
+	v.suspects, v.outdated = nil, make(chan struct{})
+	now := time.Since(p.begun)
+	for id, peer := range p.all {
+		switch {
+		case now < peer.estimator.Deadline():
+		case v.ring.Has(id):
+			v.suspects = append(v.suspects, id)
+		default:
+			delete(p.all, id)
+		}
+	}
+	slices.Sort(v.suspects)
+	switch old := p.view.Load(); {
+	case old == nil:
+		p.view.Store(&v)
+	case old.epoch != v.epoch || !slices.Equal(old.suspects, v.suspects):
+		p.view.Store(&v)
+		close(old.outdated)
+	}
+}
+
+// follow takes the ring of the machine.
+func (s *Store) follow(data *eventual.Storage) {
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	for _, n := range data.Ring().Nodes {
+		if n.ID != s.id {
+			s.peers.watch(n.ID)
+		}
+	}
+	s.connect(data.Ring(), whereabouts{})
+	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement()})
+}
+
+// connect tells the host the nodes of a ring, and the address of one.
+func (s *Store) connect(r eventual.Ring, known whereabouts) {
+	addresses := map[machine.NodeID]string{}
+	for _, n := range r.Nodes {
+		if addresses[n.ID] = ""; n.ID == known.node {
+			addresses[n.ID] = known.address
+		}
+	}
+	s.group.SetPeers(addresses)
+}
+
+// locate answers the question for an address, or takes the answer.
+func (s *Store) locate(from machine.NodeID, w whereabouts) {
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	switch known := s.host.AddressOf(w.node); {
+	case w.address == "" && known != "":
+		s.group.Tell(from, whereabouts{w.node, known})
+	case w.address != "" && known == "":
+		s.connect(s.peers.view.Load().ring, w)
+	}
+}
+
+// heard notes a heartbeat.
+func (s *Store) heard(from machine.NodeID, h heartbeat) {
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	peer, v := s.peers.watch(from), s.peers.view.Load()
+	if h.epoch != peer.last.epoch && h.epoch.Version == v.epoch.Version && h.epoch != v.epoch {
+		s.logger.Error("a peer has another ring of the same version, so no data are exchanged with it: were both started with the same Nodes, Replicas and Partitions, and was there only one Change?",
+			"peer", from, "version", v.epoch.Version)
+	}
+	peer.last = h
+	peer.estimator.Heartbeat(time.Since(s.peers.begun))
+	if slices.Contains(v.suspects, from) {
+		s.peers.publish(*v)
+	}
+}
+
+// run sends heartbeats, suspects silent peers, and ends calls whose time is over,
+// until the group stops.
+func (s *Store) run(every time.Duration) {
+	defer close(s.stopped)
+	ticker := time.NewTicker(every)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-s.group.Stopped():
+			return
+		case <-ticker.C:
+		}
+		s.look(s.beat) // so that a node whose disk hangs is silent
+		s.peers.mu.Lock()
+		s.peers.publish(*s.peers.view.Load())
+		s.peers.mu.Unlock()
+		for _, id := range s.calls.overdue(time.Now()) {
+			s.cancel(id, fmt.Errorf("%w within %v", ErrUnavailable, s.timeout))
+		}
+	}
+}
+
+// look lets the group's goroutine call f, and does not wait for that.
+func (s *Store) look(f func(*eventual.Node)) {
+	s.group.Decide(0, func(m machine.Machine) machine.Op {
+		f(m.(*eventual.Node))
+		return nil
+	})
+}
+
+func (s *Store) heartbeat(n *eventual.Node) heartbeat {
+	status := s.status(n)
+	return heartbeat{epoch: n.Data().Epoch(), sent: true, joins: status.Joining > 0, holds: status.Holding > 0}
+}
+
+func (s *Store) beat(n *eventual.Node) {
+	h := s.heartbeat(n)
+	s.peers.mu.Lock()
+	defer s.peers.mu.Unlock()
+	for id := range s.peers.all {
+		s.group.Tell(id, h)
+		if s.host.AddressOf(id) != "" {
+			continue
+		}
+		for other := range s.peers.all {
+			s.group.Tell(other, whereabouts{node: id})
+		}
+	}
+}

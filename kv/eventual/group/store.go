@@ -1,0 +1,192 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Store is one node of a store. Every node takes every key. Its methods may be
+// called by several goroutines at once.
+type Store struct {
+	id       machine.NodeID
+	host     *host.Host
+	group    *host.Group
+	config   eventual.Config
+	timeout  time.Duration
+	logger   *slog.Logger
+	contexts contexts
+	calls    calls
+	peers    peers
+	unread   sync.Once     // logs a note that cannot be read
+	stopped  chan struct{} // closed when run has returned
+
+	timing sync.Mutex
+	clock  *clock.Hybrid
+}
+
+var _ kv.Weak = (*Store)(nil)
+
+// Read returns the values of a key that a read quorum has, and the context with
+// which a write replaces them. An error is an rsm.ErrNotApplied.
+func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
+	e, err := s.read(ctx, key)
+	if err != nil {
+		return kv.Siblings{}, fmt.Errorf("eventual: read %.64q: %w", key, err)
+	}
+	found := kv.Siblings{Context: s.contexts.encode(key, e.Seen)}
+	for _, sibling := range e.Siblings {
+		found.Values = append(found.Values, sibling.Value)
+	}
+	return found, nil
+}
+
+// read tries again whenever the ring or the suspects change.
+func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
+	deadline := time.Now().Add(s.timeout)
+	for {
+		v := s.peers.view.Load()
+		o := s.call(ctx, deadline, v.outdated, func(id machine.RequestID) { s.ask(id, eventual.Read{Key: key, Suspects: v.suspects}) })
+		var open unknownError
+		switch {
+		case o.err == nil:
+			s.observe(o.entry)
+			return o.entry, nil
+		case errors.Is(o.err, errInterrupted) || errors.Is(o.err, errRingChanged):
+		case errors.As(o.err, &open): // a read has no effect that could be unknown
+			return eventual.Entry{}, notApplied(open.cause)
+		default:
+			return eventual.Entry{}, o.err
+		}
+	}
+}
+
+// observe makes later writes at this node come after the siblings of an entry.
+func (s *Store) observe(e eventual.Entry) {
+	if len(e.Siblings) == 0 {
+		return
+	}
+	s.timing.Lock()
+	defer s.timing.Unlock()
+	if latest := e.Siblings[len(e.Siblings)-1].Time; latest.Compare(s.clock.Last()) > 0 {
+		// A clock that is far ahead does not pull this one forward. Its value is
+		// read all the same.
+		_, _ = s.clock.Receive(latest, time.Now())
+	}
+}
+
+func (s *Store) now() clock.Timestamp {
+	s.timing.Lock()
+	defer s.timing.Unlock()
+	return s.clock.Now(time.Now())
+}
+
+// Write replaces values of a key, and returns when a write quorum has that on
+// its disks. An error is an rsm.ErrNotApplied, or an rsm.ErrUnknown: then the
+// write may take effect at any later time.
+func (s *Store) Write(ctx context.Context, w kv.Write) error {
+	if err := s.write(ctx, w); err != nil {
+		return fmt.Errorf("eventual: write %.64q: %w", w.Key, err)
+	}
+	return nil
+}
+
+func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
+	op := eventual.Write{Key: w.Key, Delete: w.Delete}
+	if !w.Delete {
+		op.Value = w.Value
+	}
+	if err := eventual.CheckSize(op.Key, op.Value); err != nil {
+		return notApplied(err)
+	}
+	if w.Blind {
+		found, err := s.read(ctx, w.Key)
+		if err != nil {
+			return err
+		}
+		op.Context = found.Seen
+	} else if op.Context, err = s.contexts.decode(w.Key, w.Context); err != nil {
+		return notApplied(err)
+	}
+	deadline := time.Now().Add(s.timeout)
+	v, err := s.writable(ctx, deadline, w.Key)
+	if err != nil {
+		return notApplied(err)
+	}
+	op.Time, op.Suspects = s.now(), v.suspects
+	return s.call(ctx, deadline, nil, func(id machine.RequestID) {
+		// A forwarded write is never sent again: it could be made twice.
+		if to := v.coordinator(s.id, w.Key); to != s.id {
+			s.group.Tell(to, forward{id, op})
+		} else {
+			s.ask(id, op)
+		}
+	}).err
+}
+
+// writable waits until enough nodes are trusted for a write quorum. A write that
+// fails here has no effect, which is better than an unknown one.
+func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*view, error) {
+	for {
+		if err := s.group.Err(); err != nil {
+			return nil, err
+		}
+		v := s.peers.view.Load()
+		p := v.placement.Partition(key)
+		trusted := v.trusted(v.placement.Owners(p))
+		if s.config.Sloppy {
+			if trusted += v.trusted(v.placement.Fallbacks(p)); !v.ring.Has(s.id) {
+				trusted++
+			}
+		}
+		if trusted >= s.config.WriteQuorum {
+			return v, nil
+		}
+		select {
+		case <-v.outdated:
+		case <-s.group.Stopped():
+			return nil, s.closed()
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(time.Until(deadline)):
+			return nil, fmt.Errorf("%w: the nodes %v are suspected, which leaves %d for a write quorum of %d", ErrUnavailable, v.suspects, trusted, s.config.WriteQuorum)
+		}
+	}
+}
+
+// coordinator returns the node that makes a write for self: an owner if one is
+// trusted, since any other node would have to hand the write over later.
+func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
+	owners := v.placement.Owners(v.placement.Partition(key))
+	if slices.Contains(owners, self) {
+		return self
+	}
+	for _, id := range owners {
+		if !slices.Contains(v.suspects, id) {
+			return id
+		}
+	}
+	return self
+}
+
+// coordinate makes a write that another node has forwarded.
+func (s *Store) coordinate(from machine.NodeID, f forward) {
+	f.write.Suspects = s.peers.view.Load().suspects
+	s.ask(s.calls.begin(time.Now().Add(s.timeout), func(o outcome) { s.group.Tell(from, writtenOf(f.id, o.err)) }), f.write)
+}
+
+// Close stops the node. Its data stay on the host.
+func (s *Store) Close() {
+	s.group.Close()
+	<-s.stopped
+}

@@ -1,0 +1,66 @@
+package eventual
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Move says how far a partition has moved from or to a node. A crash or another
+// ring begins it anew. Its sets are in order, and never change.
+type Move struct {
+	// Told are the owners that have ended a Handoff since the node's last own
+	// write, and Handed those that have all that the node has now.
+	Told, Handed []machine.NodeID
+	// Sources are the previous owners from which the node has the partition.
+	Sources []machine.NodeID
+}
+
+// owes reports whether a Handoff to a peer is due. While an owner is away, hints
+// for it keep coming. The other owners got these writes from their coordinators,
+// so they are not sent all hints again before that owner is back.
+func (n *Node) owes(peer machine.NodeID, p int) bool {
+	m := &n.moves[p]
+	return n.Holds(p) && n.data.view.owns(peer, p) && !slices.Contains(m.Handed, peer) &&
+		(!slices.Contains(m.Told, peer) || len(m.Told) == n.data.view.Replicas)
+}
+
+// handleDone notes that an owner has what this node had when a Handoff began.
+// When all owners have all that it has, it drops the partition (action HandleDone
+// in spec/eventual/Eventual.tla).
+func (n *Node) handleDone(from machine.NodeID, m Done) machine.Action {
+	p := m.Sweep.Partition
+	if n.data.check(p) != nil || !n.Holds(p) || !n.data.view.owns(from, p) {
+		return ""
+	}
+	part, move := &n.data.parts[p], &n.moves[p]
+	move.Told = with(move.Told, from)
+	if m.Sweep.Start == part.tree.sum && m.Sweep.Promise.Equal(part.covered) {
+		move.Handed = with(move.Handed, from)
+	}
+	if len(move.Handed) == n.data.view.Replicas {
+		part.drop()
+		*move = Move{}
+		n.burst.records = append(n.burst.records, Dropped{p})
+	}
+	return ActionHandleDone
+}
+
+// needs reports whether this node waits for a partition that a peer owned.
+func (n *Node) needs(peer machine.NodeID, p int) bool {
+	return n.Joins(p) && n.data.view.owned(peer, p) && !slices.Contains(n.moves[p].Sources, peer)
+}
+
+// taken notes that this node has all that a peer had of a partition, and reports
+// whether that ends its waiting.
+func (n *Node) taken(from machine.NodeID, p int) bool {
+	if !n.needs(from, p) {
+		return false
+	}
+	move := &n.moves[p]
+	if move.Sources = with(move.Sources, from); len(move.Sources) < n.protocol.sources() {
+		return false
+	}
+	move.Sources = nil
+	return true
+}

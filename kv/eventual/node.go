@@ -1,0 +1,291 @@
+package eventual
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Node is one node of a store. It is a machine.Machine.
+//
+// Nothing leaves a node before all that it has written is durable. So no other
+// node learns of a write whose dot could be used again after a crash.
+type Node struct {
+	protocol *Protocol
+	id       machine.NodeID
+	journal  machine.Journal
+	data     *Storage   // with the records in flight
+	requests []*Request // in the order of their IDs
+	moves    []Move     // by partition
+	burst    burst
+	out      *machine.Output // during a step
+}
+
+// burst is what waits for the next machine.Flush.
+type burst struct {
+	records []machine.Record
+	packets []parcel
+	replies []machine.Reply
+}
+
+// parcel is a packet that is being filled.
+type parcel struct {
+	to    machine.NodeID
+	bytes int
+	Packet
+}
+
+// packetBytes is the size from which a packet takes no further message.
+const packetBytes = 256 << 10
+
+// recoverNode makes a node from its storage (action Recover in
+// spec/eventual/Eventual.tla).
+func recoverNode(id machine.NodeID, s *Storage, out *machine.Output) *Node {
+	n := &Node{protocol: s.protocol, id: id, data: s.clone(), moves: make([]Move, len(s.parts)), out: out}
+	if !s.placed { // so that a restart with other nodes cannot move keys
+		n.data.placed = true
+		out.Persist(n.journal.Next(), Adopted{Ring: s.view.Ring})
+	}
+	n.setTimers(false)
+	n.out, out.Action = nil, ActionRecover
+	return n
+}
+
+// setTimers sets or stops the timers of all peers.
+func (n *Node) setTimers(stop bool) {
+	for _, peer := range n.data.view.nodes {
+		if peer != n.id {
+			n.out.Timers = append(n.out.Timers, machine.TimerChange{Timer: PeerTimer{peer}, Stop: stop})
+		}
+	}
+}
+
+// Step implements machine.Machine.
+func (n *Node) Step(in machine.Input, out *machine.Output) {
+	n.out = out
+	switch in := machine.Value(in).(type) {
+	case machine.Request:
+		out.Action = n.ask(in.ID, in.Op)
+	case machine.Receive:
+		if packet, ok := in.Message.(Packet); ok && in.From != n.id {
+			out.Action = n.receive(in.From, packet)
+		}
+	case machine.Fire:
+		switch t := in.Timer.(type) {
+		case PeerTimer:
+			out.Action = n.offer(t.Peer)
+		case ResendTimer:
+			out.Action = n.resend()
+		}
+	case machine.Persisted:
+		out.Action = n.persist(in.Seq)
+	case machine.Flush:
+		out.Action = n.flush()
+	}
+	if n.protocol.config.Unbatched {
+		n.flush()
+	}
+	n.out = nil
+}
+
+func (n *Node) ask(id machine.RequestID, op machine.Op) machine.Action {
+	if r := n.request(id); r != nil {
+		if _, cancels := op.(Cancel); !cancels {
+			return ""
+		}
+		n.finish(r, Answer{Failed: true})
+		return ActionCancel
+	}
+	switch op := op.(type) {
+	case Read:
+		return n.read(id, op)
+	case Write:
+		return n.write(id, op)
+	case Change:
+		return n.change(id, op)
+	}
+	return ""
+}
+
+// receive handles the messages of a packet, and returns the action of the last
+// one that it does not refuse.
+func (n *Node) receive(from machine.NodeID, packet Packet) (action machine.Action) {
+	if packet.Epoch.Version < n.data.view.Version {
+		return n.handleOutdated(from)
+	}
+	for _, m := range packet.Messages {
+		if r, is := m.(Ring); is {
+			action = cmp.Or(n.handleRing(r), action)
+		} else if packet.Epoch == n.data.view.epoch {
+			action = cmp.Or(n.handle(from, m), action)
+		}
+	}
+	return action
+}
+
+func (n *Node) handle(from machine.NodeID, m Message) machine.Action {
+	switch m := m.(type) {
+	case Put:
+		return n.handlePut(from, m)
+	case Ack:
+		return n.handleAck(from, m)
+	case Get:
+		return n.handleGet(from, m)
+	case Got:
+		return n.handleGot(from, m)
+	case Digest:
+		return n.handleDigest(from, m)
+	case Root:
+		return n.handleRoot(from, m)
+	case Pull:
+		return n.handlePull(from, m)
+	case Sums:
+		return n.handleSums(from, m)
+	case Page:
+		return n.handlePage(from, m)
+	case Done:
+		return n.handleDone(from, m)
+	}
+	return ""
+}
+
+// persist notes that a batch is durable. The host releases what has waited for
+// it (action Persist in spec/eventual/Eventual.tla).
+func (n *Node) persist(seq machine.Seq) machine.Action {
+	n.journal.Acknowledge(seq)
+	return ActionPersist
+}
+
+// store applies and writes an update, unless it changes nothing.
+func (n *Node) store(u Update) {
+	if len(u.Entries) == 0 && u.Covered.Empty() && !u.Joined {
+		return
+	}
+	n.data.parts[u.Partition].update(&u)
+	n.moves[u.Partition].Handed = nil
+	n.burst.records = append(n.burst.records, u)
+}
+
+func (n *Node) send(to machine.NodeID, m Message) {
+	packets, epoch := n.burst.packets, n.data.view.epoch
+	i := len(packets) - 1
+	for i >= 0 && packets[i].to != to {
+		i--
+	}
+	if i < 0 || packets[i].Epoch != epoch || packets[i].bytes >= packetBytes || n.protocol.config.Unbatched {
+		i, packets = len(packets), append(packets, parcel{to: to, Packet: Packet{Epoch: epoch}})
+	}
+	packets[i].Messages = append(packets[i].Messages, m)
+	packets[i].bytes += m.size()
+	n.burst.packets = packets
+}
+
+func (n *Node) reply(id machine.RequestID, a Answer) {
+	n.burst.replies = append(n.burst.replies, machine.Reply{ID: id, Result: a})
+}
+
+// flush writes the records of a burst as one batch. Its packets and answers leave
+// when that is durable.
+func (n *Node) flush() machine.Action {
+	b := &n.burst
+	if len(b.records)+len(b.packets)+len(b.replies) == 0 {
+		return ""
+	}
+	if len(b.records) > 0 {
+		n.out.Persist(n.journal.Next(), b.records...)
+	}
+	for _, p := range b.packets {
+		n.out.Send(p.to, p.Packet, n.journal.Last())
+	}
+	for _, r := range b.replies {
+		n.out.Reply(r.ID, r.Result, n.journal.Last())
+	}
+	clear(b.records)
+	clear(b.packets)
+	clear(b.replies)
+	*b = burst{b.records[:0], b.packets[:0], b.replies[:0]}
+	return ActionFlush
+}
+
+// Data returns what the node has, also what is not durable yet. It must not be
+// changed, and the next step changes it.
+func (n *Node) Data() *Storage { return n.data }
+
+// Requests returns the requests that wait for other nodes. They must not be
+// changed.
+func (n *Node) Requests() []*Request { return n.requests }
+
+// Move returns how far a partition has moved from or to this node.
+func (n *Node) Move(partition int) Move { return n.moves[partition] }
+
+// Serves reports whether the node owns a partition and does not wait for it.
+func (n *Node) Serves(partition int) bool {
+	return n.data.view.owns(n.id, partition) && !n.data.parts[partition].waiting
+}
+
+// Joins reports whether the node owns a partition and waits for it.
+func (n *Node) Joins(partition int) bool {
+	return n.data.parts[partition].waiting && n.data.view.owns(n.id, partition)
+}
+
+// Holds reports whether the node has data of a partition that it does not own.
+func (n *Node) Holds(partition int) bool {
+	return !n.data.parts[partition].empty() && !n.data.view.owns(n.id, partition)
+}
+
+// Clone implements machine.Machine.
+func (n *Node) Clone() machine.Machine {
+	c := *n
+	c.data, c.moves, c.requests = n.data.clone(), slices.Clone(n.moves), slices.Clone(n.requests)
+	for i, r := range n.requests {
+		copied := *r
+		c.requests[i] = &copied
+	}
+	c.burst = burst{append([]machine.Record(nil), n.burst.records...), append([]parcel(nil), n.burst.packets...), append([]machine.Reply(nil), n.burst.replies...)}
+	for i := range c.burst.packets {
+		c.burst.packets[i].Messages = slices.Clone(c.burst.packets[i].Messages)
+	}
+	return &c
+}
+
+// AppendTo implements machine.Machine.
+func (n *Node) AppendTo(b []byte) []byte {
+	b = appendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests)
+	for _, m := range n.moves {
+		b = appendIDs(appendIDs(appendIDs(b, m.Told), m.Handed), m.Sources)
+	}
+	b = appendNumbers(appendList(b, n.burst.records), uint64(len(n.burst.packets)), uint64(len(n.burst.replies)))
+	for _, p := range n.burst.packets {
+		b = p.AppendTo(appendNumbers(b, uint64(p.to)))
+	}
+	for _, r := range n.burst.replies {
+		b = r.Result.AppendTo(appendNumbers(b, uint64(r.ID)))
+	}
+	return b
+}
+
+// Describe returns the state in lines, for transcripts.
+func (n *Node) Describe() []string {
+	lines := []string{n.data.String()}
+	for _, r := range n.requests {
+		lines = append(lines, r.String())
+	}
+	for p, m := range n.moves {
+		if len(m.Told)+len(m.Sources) > 0 {
+			lines = append(lines, fmt.Sprintf("partition %d: told %v, handed to %v, taken from %v", p, m.Told, m.Handed, m.Sources))
+		}
+	}
+	return lines
+}
+
+// with returns a set of nodes with one more. The set is in order, and does not
+// change.
+func with(set []machine.NodeID, id machine.NodeID) []machine.NodeID {
+	at, found := slices.BinarySearch(set, id)
+	if found {
+		return set
+	}
+	return slices.Insert(slices.Clip(set), at, id)
+}

@@ -1,0 +1,136 @@
+package eventual
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Ring says which nodes a store has. A node takes any ring of a later version
+// than its own. Its lists never change.
+type Ring struct {
+	// Version is 0 for the first ring.
+	Version              uint64
+	Replicas, Partitions int
+	// Previous are the nodes of the version before, nil for the first ring.
+	Nodes, Previous []ring.Node
+}
+
+// Epoch names a ring. Nodes exchange data only if they have the same epoch.
+type Epoch struct{ Version, Fingerprint uint64 }
+
+func (e Epoch) String() string { return fmt.Sprintf("ring %d.%x", e.Version, e.Fingerprint) }
+
+// view is a ring and what follows from it. It never changes.
+type view struct {
+	Ring
+	epoch       Epoch
+	now, before Placement        // before is now in the first ring
+	nodes       []machine.NodeID // of both, in order
+}
+
+func (p *Protocol) view(r Ring) (*view, error) {
+	c := &p.config
+	if r.Replicas != c.Replicas || r.Partitions != c.Partitions {
+		return nil, fmt.Errorf("the ring has %d replicas and %d partitions, expected %d and %d as in the configuration: they cannot be changed",
+			r.Replicas, r.Partitions, c.Replicas, c.Partitions)
+	}
+	v := &view{Ring: r}
+	var err error
+	if v.now, err = c.Place(ring.Config{Nodes: r.Nodes, Replicas: r.Replicas, Partitions: r.Partitions}); err != nil {
+		return nil, err
+	}
+	if v.before = v.now; r.Version > 0 {
+		if v.before, err = c.Place(ring.Config{Nodes: r.Previous, Replicas: r.Replicas, Partitions: r.Partitions}); err != nil {
+			return nil, err
+		}
+	}
+	v.epoch = Epoch{r.Version, v.now.Fingerprint()}
+	for _, n := range slices.Concat(r.Nodes, r.Previous) {
+		v.nodes = append(v.nodes, n.ID)
+	}
+	slices.Sort(v.nodes)
+	v.nodes = slices.Compact(v.nodes)
+	return v, nil
+}
+
+func (v *view) owns(id machine.NodeID, partition int) bool {
+	return slices.Contains(v.now.Owners(partition), id)
+}
+
+func (v *view) owned(id machine.NodeID, partition int) bool {
+	return slices.Contains(v.before.Owners(partition), id)
+}
+
+// Has reports whether a node is in the ring.
+func (r Ring) Has(id machine.NodeID) bool {
+	return slices.ContainsFunc(r.Nodes, func(n ring.Node) bool { return n.ID == id })
+}
+
+// successor returns the ring that follows the node's.
+func (n *Node) successor(nodes []ring.Node) (*view, error) {
+	v := n.data.view
+	return n.protocol.view(Ring{v.Version + 1, v.Replicas, v.Partitions, slices.Clone(nodes), v.Nodes})
+}
+
+// change begins the next ring, and tells all nodes (action Change in
+// spec/eventual/Eventual.tla).
+func (n *Node) change(id machine.RequestID, op Change) machine.Action {
+	next, err := n.successor(op.Nodes)
+	if err != nil {
+		return ""
+	}
+	n.adopt(next)
+	for _, peer := range next.nodes {
+		if peer != n.id {
+			n.send(peer, next.Ring)
+		}
+	}
+	n.reply(id, Answer{})
+	return ActionChange
+}
+
+// handleRing takes a later ring (action HandleRing in
+// spec/eventual/Eventual.tla).
+func (n *Node) handleRing(r Ring) machine.Action {
+	if r.Version <= n.data.view.Version {
+		return ""
+	}
+	next, err := n.protocol.view(r)
+	if err != nil {
+		return ""
+	}
+	n.adopt(next)
+	return ActionHandleRing
+}
+
+// handleOutdated answers a packet of an earlier ring with the current one, and
+// with nothing else (action HandleOutdated in spec/eventual/Eventual.tla).
+func (n *Node) handleOutdated(from machine.NodeID) machine.Action {
+	n.send(from, n.data.view.Ring)
+	return ActionHandleOutdated
+}
+
+// adopt leaves the node's ring for a later one. Answers from two rings make no
+// quorum, so requests that wait fail.
+func (n *Node) adopt(next *view) {
+	last := n.data.view
+	follows := next.Version == last.Version+1 && next.before.Fingerprint() == last.epoch.Fingerprint
+	record := Adopted{Ring: next.Ring}
+	for p := range n.data.parts {
+		complete := follows && last.owns(n.id, p) && !n.data.parts[p].waiting
+		if !complete && (next.owns(n.id, p) || next.owned(n.id, p)) {
+			record.Waiting = append(record.Waiting, p)
+		}
+	}
+	for len(n.requests) > 0 {
+		n.finish(n.requests[0], Answer{Failed: true})
+	}
+	n.setTimers(true)
+	n.data.adopt(next, record.Waiting)
+	n.burst.records = append(n.burst.records, record)
+	n.setTimers(false)
+	clear(n.moves)
+}

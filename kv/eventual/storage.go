@@ -1,0 +1,248 @@
+package eventual
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// The records.
+type (
+	// Update changes a partition.
+	Update struct {
+		Partition int
+		// Count is how many writes the node has made in the partition, 0 if that
+		// has not changed.
+		Count uint64
+		// Covered are the writes that the partition covers, empty if they have not
+		// changed.
+		Covered Dots
+		// Entries replace those of their keys.
+		Entries []Entry
+		// Joined says that the node no longer waits for the partition.
+		Joined bool
+	}
+	// Dropped says that all owners have what the node had of a partition.
+	Dropped struct{ Partition int }
+	// Adopted says that the node has taken a ring.
+	Adopted struct {
+		Ring Ring
+		// Waiting are the partitions that the node owns, or owned in the previous
+		// ring, without having all their acknowledged writes.
+		Waiting []int
+	}
+)
+
+func (u Update) String() string {
+	return fmt.Sprintf("partition %d: %v, covered %v, count %d, joined %t", u.Partition, u.Entries, u.Covered, u.Count, u.Joined)
+}
+func (d Dropped) String() string { return fmt.Sprintf("partition %d is dropped", d.Partition) }
+func (a Adopted) String() string { return fmt.Sprintf("%v, waiting for %v", a.Ring, a.Waiting) }
+
+// partition is what a node has of one partition.
+type partition struct {
+	tree tree
+	// covered are writes of which the tree has the effect, whatever their keys: each
+	// is a sibling in it, or was replaced. This one set does the work of all
+	// tombstones of these writes.
+	covered Dots
+	// count is how many writes the node has made. It outlives the data.
+	count   uint64
+	waiting bool
+}
+
+// get returns all that is known of a key.
+func (p *partition) get(key string) Entry { return p.tree.get(key).knowing(p.covered) }
+
+func (p *partition) empty() bool { return p.tree.keys == 0 && p.covered.Empty() }
+
+func (p *partition) update(u *Update) {
+	if !u.Covered.Empty() {
+		p.covered = u.Covered
+		if u.Count == 0 { // no entry has seen a write that is new
+			p.tree.strip(p.covered, 0)
+		}
+	}
+	for _, e := range u.Entries {
+		p.tree.set(e)
+	}
+	p.count = max(p.count, u.Count)
+	p.waiting = p.waiting && !u.Joined
+}
+
+func (p *partition) drop() { p.tree, p.covered = tree{}, Dots{} }
+
+// Storage is what a node keeps: the fold of its records. Its methods that take a
+// partition panic if there is no such partition.
+type Storage struct {
+	protocol *Protocol
+	view     *view
+	parts    []partition
+	// placed says that a record has named the ring. Before that it is the first
+	// ring of the configuration.
+	placed bool
+}
+
+// Add implements machine.Durable.
+func (s *Storage) Add(r machine.Record) error {
+	switch r := r.(type) {
+	case Update:
+		if err := s.check(r.Partition); err != nil {
+			return err
+		}
+		s.parts[r.Partition].update(&r)
+	case Dropped:
+		if err := s.check(r.Partition); err != nil {
+			return err
+		}
+		s.parts[r.Partition].drop()
+	case Adopted:
+		if r.Ring.Version < s.view.Version {
+			return fmt.Errorf("eventual: ring %d after ring %d", r.Ring.Version, s.view.Version)
+		}
+		next, err := s.protocol.view(r.Ring)
+		if err != nil {
+			return fmt.Errorf("eventual: %w", err)
+		}
+		if err := s.check(r.Waiting...); err != nil {
+			return err
+		}
+		s.adopt(next, r.Waiting)
+	default:
+		return fmt.Errorf("eventual: a %T is not a record of the store", r)
+	}
+	return nil
+}
+
+func (s *Storage) check(partitions ...int) error {
+	for _, p := range partitions {
+		if p < 0 || p >= len(s.parts) {
+			return fmt.Errorf("eventual: partition %d, expected 0 to %d", p, len(s.parts)-1)
+		}
+	}
+	return nil
+}
+
+func (s *Storage) adopt(next *view, waiting []int) {
+	s.view, s.placed = next, true
+	for p := range s.parts {
+		s.parts[p].waiting = false
+	}
+	for _, p := range waiting {
+		s.parts[p].waiting = true
+	}
+}
+
+// Records implements machine.Summarized. The first record has the ring.
+func (s *Storage) Records() []machine.Record {
+	adopted := Adopted{Ring: s.view.Ring}
+	records := []machine.Record{nil}
+	for p := range s.parts {
+		part := &s.parts[p]
+		if part.waiting {
+			adopted.Waiting = append(adopted.Waiting, p)
+		}
+		u, size := Update{Partition: p, Count: part.count, Covered: part.covered}, 0
+		part.tree.walk(0, 0, func(it *item) bool {
+			if size >= pageBytes {
+				records = append(records, u)
+				u, size = Update{Partition: p}, 0
+			}
+			u.Entries, size = append(u.Entries, it.Entry), size+it.size()
+			return true
+		})
+		if part.count > 0 || !part.empty() {
+			records = append(records, u)
+		}
+	}
+	records[0] = adopted
+	return records
+}
+
+// Clone implements machine.Durable.
+func (s *Storage) Clone() machine.Durable { return s.clone() }
+
+func (s *Storage) clone() *Storage {
+	c := &Storage{s.protocol, s.view, slices.Clone(s.parts), s.placed}
+	for p := range c.parts {
+		c.parts[p].tree = s.parts[p].tree.clone()
+	}
+	return c
+}
+
+// AppendTo appends the canonical encoding to b.
+func (s *Storage) AppendTo(b []byte) []byte {
+	b = appendBool(s.view.AppendTo(b), s.placed)
+	for p := range s.parts {
+		part := &s.parts[p]
+		b = appendNumbers(part.covered.AppendTo(appendBool(b, part.waiting)), part.count, uint64(part.tree.keys))
+		part.tree.walk(0, 0, func(it *item) bool {
+			b = it.AppendTo(b)
+			return true
+		})
+	}
+	return b
+}
+
+// Ring returns the node's ring.
+func (s *Storage) Ring() Ring { return s.view.Ring }
+
+// Epoch returns the name of the node's ring.
+func (s *Storage) Epoch() Epoch { return s.view.epoch }
+
+// Placement returns who owns what in the node's ring.
+func (s *Storage) Placement() Placement { return s.view.now }
+
+// Get returns all that is known of a key.
+func (s *Storage) Get(key string) Entry { return s.parts[s.view.now.Partition(key)].get(key) }
+
+// Entries returns the entries of a partition as they are stored, tombstones too.
+func (s *Storage) Entries(partition int) []Entry {
+	return s.parts[partition].tree.entries(Range{}, nil)
+}
+
+// Len returns how many entries a partition has, tombstones too.
+func (s *Storage) Len(partition int) int { return s.parts[partition].tree.keys }
+
+// Covered returns the writes of a partition whose effect the storage has,
+// whatever their keys.
+func (s *Storage) Covered(partition int) Dots { return s.parts[partition].covered }
+
+// Count returns how many writes the node has made in a partition.
+func (s *Storage) Count(partition int) uint64 { return s.parts[partition].count }
+
+// Waiting reports whether a partition is among Adopted.Waiting, and was not
+// joined.
+func (s *Storage) Waiting(partition int) bool { return s.parts[partition].waiting }
+
+// Scan calls visit with the keys of a partition that have a value, from a
+// position on. It looks at about limit entries, and returns the position at which
+// to continue, or 0 at the end. The first position is 0.
+func (s *Storage) Scan(partition int, from uint64, limit int, visit func(key string)) (next uint64) {
+	last := from
+	s.parts[partition].tree.walk(from, 0, func(it *item) bool {
+		if limit <= 0 && it.at > last {
+			next = it.at
+			return false
+		}
+		if limit, last = limit-1, it.at; len(it.Siblings) > 0 {
+			visit(it.Key)
+		}
+		return true
+	})
+	return next
+}
+
+// String describes the ring's version and the partitions that are not empty.
+func (s *Storage) String() string {
+	text := fmt.Sprintf("ring %d", s.view.Version)
+	for p := range s.parts {
+		if part := &s.parts[p]; part.waiting || !part.empty() {
+			if text += fmt.Sprintf("; partition %d: %v, covered %v", p, s.Entries(p), part.covered); part.waiting {
+				text += ", waiting"
+			}
+		}
+	}
+	return text
+}
