@@ -22,7 +22,7 @@ var deep = flag.Bool("deep", false, "check the large models too, and let TLC che
 // that catches them is known. It reads the folders of all protocols.
 func planted(t *testing.T) (all []matrix.Patch) {
 	t.Helper()
-	for _, pattern := range []string{"../*/testdata/bugs", "../*/*/testdata/bugs"} {
+	for _, pattern := range []string{"../*/testdata/bugs", "../*/*/testdata/bugs", "../*/*/*/testdata/bugs"} {
 		folders, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		for _, folder := range folders {
