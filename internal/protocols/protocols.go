@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/counter/countertest"
 	"github.com/tenet-go/tenet/detector/detectortest"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/kv/causal/causaltest"
 	"github.com/tenet-go/tenet/kv/kvtest"
 	"github.com/tenet-go/tenet/lock/locktest"
 	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
@@ -27,6 +28,7 @@ func All() []*evidence.Protocol {
 		multipaxostest.Evidence(),
 		locktest.Evidence(),
 		kvtest.Evidence(),
+		causaltest.Evidence(),
 		detectortest.Evidence(),
 		balancetest.Evidence(),
 		scaletest.Evidence(),

@@ -1,0 +1,181 @@
+package causaltest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/kv/causal"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Config describes what is explored: nodes, what sessions ask them, and the faults.
+type Config struct {
+	// Name names the system in reports, "causal" if it is empty.
+	Name string
+	// Nodes is the number of nodes: 1, 2, 3...
+	Nodes int
+	// Ops are what clients ask. Each session asks its own one after the other.
+	Ops []Op
+	// PerMessage is how many updates a message has at most, 0 for 1. LogSize is how
+	// many the log has, and HoldSize how many messages a node holds. All are at most
+	// 10.
+	PerMessage, LogSize, HoldSize int
+	// Links say whose messages arrive where, and Gossips who sends digests to whom.
+	// nil is everybody to everybody.
+	Links, Gossips []Link
+	// Suspected are the peers for which the timers of transfers may fire.
+	Suspected []machine.NodeID
+	// Crashes limits the number of crashes of all nodes together. Crashing are the
+	// nodes that may crash, nil for all. Dead nodes do not recover.
+	Crashes        int
+	Crashing, Dead []machine.NodeID
+	// SafetyOnly leaves out the properties of the kind Eventually.
+	SafetyOnly bool
+	// Reaches names the situations that must be seen.
+	Reaches []string
+}
+
+// Op is what a session asks a node. Sessions and keys count from 1. The value of a
+// write is its place in Config.Ops, from 1.
+type Op struct {
+	Session int
+	Node    machine.NodeID
+	Kind    Kind
+	Key     int
+}
+
+// Kind is what an Op does.
+type Kind string
+
+// The kinds. Put replaces all values that the node shows. Update and Delete replace
+// those that the session has read last.
+const (
+	Read   Kind = "read"
+	Put    Kind = "put"
+	Update Kind = "update"
+	Delete Kind = "delete"
+)
+
+// Link is two nodes, in one direction.
+type Link struct{ From, To machine.NodeID }
+
+const (
+	// updateBytes is the size of the largest update. Up to mostUpdates, one more of
+	// the smallest does not fit where so many of the largest do.
+	updateBytes = causal.Overhead + 8
+	mostUpdates = 10
+	mostKeys    = 9
+	mostOps     = 100_000
+)
+
+// System returns the system to explore, or an error that says what is wrong with
+// the configuration.
+func System(c Config) (*explore.System, error) {
+	c.Name, c.PerMessage = cmp.Or(c.Name, "causal"), cmp.Or(c.PerMessage, 1)
+	protocol, err := causal.NewProtocol(c.settings())
+	situations, unknown := reachability(c.Reaches)
+	if err = errors.Join(err, c.check(), unknown); err != nil {
+		return nil, fmt.Errorf("causaltest: %s: %w", c.Name, err)
+	}
+	s := &explore.System{
+		Name: c.Name, Protocol: protocol, Nodes: c.nodes(), Network: explore.Unreliable, Ghost: newGhost(&c),
+		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing}, Guard: c.allows,
+		Properties: append(safety(), situations...), Abstraction: Abstraction(c.Nodes),
+	}
+	if !c.SafetyOnly {
+		s.Properties = append(s.Properties, explore.Property{Name: Converges, Kind: explore.Eventually, Holds: converges})
+	}
+	return s, nil
+}
+
+// settings turns the sizes into bytes.
+func (c *Config) settings() causal.Config {
+	return causal.Config{
+		Nodes: c.nodes(), MessageBytes: c.PerMessage * updateBytes, LogBytes: 1 + c.LogSize*updateBytes,
+		HoldBytes: 1 + c.HoldSize*causal.HoldOverhead + min(c.HoldSize*c.PerMessage*updateBytes, causal.HoldOverhead-1),
+	}
+}
+
+func (c *Config) check() error {
+	if len(c.Ops) == 0 || len(c.Ops) > mostOps {
+		return fmt.Errorf("there are %d operations, expected 1 to %d", len(c.Ops), mostOps)
+	}
+	if sizes := []int{c.PerMessage, c.LogSize, c.HoldSize}; slices.Min(sizes) < 0 || slices.Max(sizes) > mostUpdates {
+		return fmt.Errorf("PerMessage, LogSize and HoldSize are %v, expected 0 to %d", sizes, mostUpdates)
+	}
+	for k, op := range c.Ops {
+		if !slices.Contains(c.nodes(), op.Node) || op.Session < 1 || op.Session > len(c.Ops) || op.Key < 1 || op.Key > mostKeys ||
+			!slices.Contains([]Kind{Read, Put, Update, Delete}, op.Kind) {
+			return fmt.Errorf("operation %d is %+v, expected a session from 1 to %d, one of the nodes %v, a Kind, and a key from 1 to %d", k+1, op, len(c.Ops), c.nodes(), mostKeys)
+		}
+	}
+	for _, id := range slices.Concat(c.Crashing, c.Dead, c.Suspected) {
+		if !slices.Contains(c.nodes(), id) {
+			return fmt.Errorf("node %d is to crash or to be suspected, but is not there", id)
+		}
+	}
+	return nil
+}
+
+// allows is the guard: the bounds of the specification.
+func (c *Config) allows(n *explore.Node, e explore.Event) bool {
+	among := func(links []Link, l Link) bool { return links == nil || slices.Contains(links, l) }
+	timer, _ := e.Timer.(causal.Timer)
+	switch {
+	case e.Kind == explore.Deliver:
+		return among(c.Links, Link{e.Envelope.From, n.ID})
+	case e.Kind == explore.Recover:
+		return !slices.Contains(c.Dead, n.ID)
+	case timer.Action == causal.ActionGossip:
+		return among(c.Gossips, Link{n.ID, timer.Peer})
+	case timer.Action == causal.ActionDiscard:
+		return slices.Contains(c.Suspected, timer.Peer)
+	case timer.Action == causal.ActionGiveUp:
+		source, _ := nodeOf(n).Fetching()
+		return slices.Contains(c.Suspected, source) && len(n.Unsynced) == 0
+	}
+	return true
+}
+
+func (c *Config) nodes() []machine.NodeID {
+	ids := make([]machine.NodeID, max(0, c.Nodes))
+	for i := range ids {
+		ids[i] = machine.NodeID(i + 1)
+	}
+	return ids
+}
+
+// String describes the configuration in words.
+func (c Config) String() string {
+	words := []string{fmt.Sprintf("%d nodes", c.Nodes)}
+	var sessions []string
+	for _, op := range c.Ops {
+		sessions = append(sessions, make([]string, max(0, op.Session-len(sessions)))...)
+		sessions[op.Session-1] += fmt.Sprintf(", %s %d at %d", op.Kind, op.Key, op.Node)
+	}
+	for _, ops := range sessions {
+		words = append(words, "a session: "+strings.TrimPrefix(ops, ", "))
+	}
+	words = append(words, fmt.Sprintf("%d updates a message, %d in the log, %d held", max(1, c.PerMessage), c.LogSize, c.HoldSize))
+	if c.Links != nil {
+		words = append(words, fmt.Sprintf("links %v", c.Links))
+	}
+	if c.Gossips != nil {
+		words = append(words, fmt.Sprintf("digests %v", c.Gossips))
+	}
+	if c.Suspected != nil {
+		words = append(words, fmt.Sprintf("suspected %v", c.Suspected))
+	}
+	crashes := fmt.Sprintf("crashes: %d", c.Crashes)
+	if c.Crashing != nil {
+		crashes += fmt.Sprintf(" of %v", c.Crashing)
+	}
+	if c.Dead != nil {
+		crashes += fmt.Sprintf(", of %v for ever", c.Dead)
+	}
+	return strings.Join(append(words, crashes), "; ")
+}

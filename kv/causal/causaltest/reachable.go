@@ -1,0 +1,79 @@
+package causaltest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/kv/causal"
+)
+
+// The situations that Config.Reaches may name.
+const (
+	Ends     = "all operations have ended"
+	Siblings = "a read returns several values"
+	Waits    = "a session is ahead of its next node"
+	Holds    = "a message waits for what it depends on"
+	Stages   = "a part of an image is durable and not shown"
+	Relays   = "a node sends an update of another one"
+	Survives = "a write of unknown outcome is durable"
+)
+
+var situations = map[string]func(*explore.World) bool{
+	Ends: func(w *explore.World) bool {
+		return !someFate(func(f *fate) bool { return f.status == waiting || f.status == asked })(w)
+	},
+	Siblings: someFate(func(f *fate) bool { return len(f.values) > 1 }),
+	Survives: someFate(func(f *fate) bool { return f.status == unknown && f.dot.Count > 0 }),
+	Holds:    someNode(func(n *causal.Node) bool { return len(n.Held()) > 0 }),
+	Stages: someNode(func(n *causal.Node) bool {
+		_, values := n.Shown().Staged()
+		return len(values) > 0
+	}),
+	Waits: func(w *explore.World) bool {
+		return slices.ContainsFunc(w.Ghost.Offers(), func(o explore.Offer) bool {
+			n := w.Nodes[o.Node-1]
+			return n.Up() && errors.Is(nodeOf(n).Check(o.Request.Op), causal.ErrBehind)
+		})
+	},
+	Relays: func(w *explore.World) bool {
+		for _, inbox := range w.Inboxes {
+			for at := range inbox.Len() {
+				e := inbox.At(at)
+				if m, is := e.Message.(causal.Updates); is && m.List[0].Dot.Node != uint64(e.From) {
+					return true
+				}
+			}
+		}
+		return false
+	},
+}
+
+func someFate(is func(*fate) bool) func(*explore.World) bool {
+	return func(w *explore.World) bool { return slices.ContainsFunc(ghostOf(w).fates, is) }
+}
+
+func someNode(is func(*causal.Node) bool) func(*explore.World) bool {
+	return func(w *explore.World) bool {
+		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return n.Up() && is(nodeOf(n)) })
+	}
+}
+
+var errNotHere = errors.New("not in this world")
+
+func reachability(names []string) (all []explore.Property, err error) {
+	for _, name := range names {
+		is := situations[name]
+		if is == nil {
+			return nil, fmt.Errorf("no situation is called %q", name)
+		}
+		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
+			if !is(w) {
+				return errNotHere
+			}
+			return nil
+		}})
+	}
+	return all, nil
+}

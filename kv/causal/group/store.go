@@ -1,0 +1,212 @@
+package group
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/causal"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Store is one node of a store. Its methods may be called by several goroutines at
+// once.
+//
+// If the context of a call has a kv.Session, the call waits until the node shows
+// all that the session has seen. If the context ends before, the error is a
+// causal.ErrBehind. Without a session no read waits.
+//
+// Every error is an rsm.ErrNotApplied, except that of a write that may have an
+// effect, which is an rsm.ErrUnknown.
+type Store struct {
+	id    machine.NodeID
+	group *host.Group
+	// free are the requests that nobody uses. Further ones wait.
+	free chan *request
+
+	// mu guards shown and lost. The group's goroutine holds it while it changes them.
+	mu    sync.RWMutex
+	shown *causal.Replica
+	lost  error
+	// changed is closed at the next change. It is nil if nobody waits for that.
+	changed atomic.Pointer[chan struct{}]
+}
+
+var _ kv.Weak = (*Store)(nil)
+
+// Read returns the values of a key. Each comes after all that its writer had seen.
+func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
+	var values []*causal.Update
+	if err := s.look(ctx, func() { values = s.shown.Get(key) }); err != nil {
+		return kv.Siblings{}, fmt.Errorf("causal: read %.64q at node %d: %w", key, s.id, err)
+	}
+	if len(values) == 0 {
+		return kv.Siblings{}, nil
+	}
+	found := kv.Siblings{Values: make([]string, len(values)), Context: encodeContext(key, causal.ContextOf(values))}
+	for i, v := range values {
+		found.Values[i] = v.Value
+	}
+	return found, nil
+}
+
+// Keys returns the keys that begin with a prefix and have a value, in order. They
+// are those of one moment.
+func (s *Store) Keys(ctx context.Context, prefix string) (keys []string, err error) {
+	if err := s.look(ctx, func() { keys = s.shown.Keys(prefix) }); err != nil {
+		return nil, fmt.Errorf("causal: keys %.64q at node %d: %w", prefix, s.id, err)
+	}
+	return keys, nil
+}
+
+// Write replaces values of a key, and returns when that is durable at this node. If
+// the context of the values comes from another node, it first waits for them.
+func (s *Store) Write(ctx context.Context, w kv.Write) error {
+	if err := s.write(ctx, w); err != nil {
+		return fmt.Errorf("causal: write %.64q at node %d: %w", w.Key, s.id, err)
+	}
+	return nil
+}
+
+func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
+	session := kv.SessionOf(ctx)
+	op := causal.Write{Key: w.Key, Value: w.Value, Delete: w.Delete, Blind: w.Blind, Session: session.Seen()}
+	if err := op.Check(); err != nil {
+		return notApplied(err)
+	}
+	if !w.Blind {
+		if op.Context, err = decodeContext(w.Key, w.Context); err != nil {
+			return notApplied(err)
+		}
+	}
+	op.Session.Merge(op.Context)
+	if err := s.await(ctx, op.Session, func() {}); err != nil {
+		return err
+	}
+	result, err := s.ask(ctx, op)
+	if err == nil && session != nil {
+		op.Session.Learn(result.(causal.Written).Dot)
+		session.See(op.Session)
+	}
+	return err
+}
+
+// look calls f while the node shows all that the session has seen, and adds what
+// the node shows to the session.
+func (s *Store) look(ctx context.Context, f func()) error {
+	session := kv.SessionOf(ctx)
+	return s.await(ctx, session.Seen(), func() {
+		f()
+		session.See(s.shown.Seen())
+	})
+}
+
+// await waits until the node shows all of a vector, and calls f while nothing
+// changes. The node keeps nothing for a caller that waits.
+func (s *Store) await(ctx context.Context, v clock.Vector, f func()) error {
+	for {
+		select {
+		case <-s.group.Stopped():
+			return notApplied(s.group.Err())
+		default:
+		}
+		changed, err := s.try(v, f)
+		if changed == nil {
+			return notApplied(err)
+		}
+		select {
+		case <-changed:
+		case <-s.group.Stopped():
+		case <-ctx.Done():
+			return notApplied(fmt.Errorf("%w. The nodes that have more are cut off or down, or the token is not of this store: %w", err, context.Cause(ctx)))
+		}
+	}
+}
+
+// try calls f if the node shows all of a vector. Otherwise it says why not, and
+// returns a channel if it is worth waiting for a change.
+func (s *Store) try(v clock.Vector, f func()) (changed <-chan struct{}, err error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.lost != nil {
+		return nil, s.lost
+	}
+	if err = s.shown.Behind(v); err == nil {
+		f()
+		return nil, nil
+	}
+	s.changed.CompareAndSwap(nil, new(make(chan struct{})))
+	return *s.changed.Load(), err
+}
+
+// change calls f while nobody reads, and wakes those who wait.
+func (s *Store) change(f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f()
+	if changed := s.changed.Swap(nil); changed != nil {
+		close(*changed)
+	}
+}
+
+// request is a request to the machine. The group's goroutine has it from the
+// question to the answer, also if nobody waits for that any more.
+type request struct {
+	id     machine.RequestID
+	answer chan answer
+}
+
+type answer struct {
+	result machine.Result
+	err    error
+}
+
+// atOnce is how many requests may wait for the disk at the same time.
+const atOnce = 4096
+
+func (s *Store) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
+	if ctx.Err() != nil {
+		return nil, notApplied(context.Cause(ctx))
+	}
+	var r *request
+	select {
+	case r = <-s.free:
+	case <-s.group.Stopped():
+		return nil, notApplied(s.group.Err())
+	case <-ctx.Done():
+		return nil, notApplied(fmt.Errorf("too many writes wait for the disk: %w", context.Cause(ctx)))
+	}
+	answered := make(chan answer, 1)
+	r.answer = answered
+	if !s.group.Request(r.id, op) {
+		return nil, notApplied(s.group.Err())
+	}
+	var why error
+	select {
+	case a := <-answered:
+		return a.result, a.err
+	case <-ctx.Done():
+		why = context.Cause(ctx)
+	case <-s.group.Stopped():
+		why = s.group.Err()
+	}
+	select {
+	case a := <-answered: // it came in the same moment
+		return a.result, a.err
+	default:
+		return nil, fmt.Errorf("%w: %w", rsm.ErrUnknown, why)
+	}
+}
+
+// notApplied makes an error an rsm.ErrNotApplied. nil stays nil.
+func notApplied(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", rsm.ErrNotApplied, err)
+}

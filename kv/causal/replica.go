@@ -1,0 +1,196 @@
+package causal
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Replica is the fold of the records of a node: its storage, and what it shows.
+// Protocol.Empty makes it. It is a machine.Summarized.
+//
+// The updates that its methods return must not be changed.
+type Replica struct {
+	logBytes int
+	seen     clock.Vector
+	values   table
+	log      log
+	// staged has the parts of an image whose last part has not come.
+	staged image
+}
+
+// image is all values of a replica whose vector is of, in the order of byKey, or
+// the first of them. Values are only appended.
+type image struct {
+	of     clock.Vector
+	values []*Update
+}
+
+// recordBytes is how many bytes of updates a Batch has at most, or a Part of a
+// summary. The log of a host limits the size of records.
+const recordBytes = 16 << 20
+
+// Seen returns the updates that are shown. The caller must not change the vector,
+// and Add changes it.
+func (r *Replica) Seen() clock.Vector { return r.seen }
+
+// Get returns the values of a key, in the order of Update.Compare. The result
+// stays as it is when the replica changes.
+func (r *Replica) Get(key string) []*Update { return slices.Clip(r.values.get(key)) }
+
+// Keys returns the keys that begin with a prefix and have a value, in order.
+func (r *Replica) Keys(prefix string) []string { return r.values.keys(prefix) }
+
+// Values returns the values of all keys, in the order of the keys.
+func (r *Replica) Values() []*Update { return r.values.all() }
+
+// Log returns the updates that are kept for peers, in the order of their dots.
+func (r *Replica) Log() []*Update { return r.log.all() }
+
+// Staged returns the vector and the first values of an image that is not complete.
+// They are not shown.
+func (r *Replica) Staged() (of clock.Vector, values []*Update) {
+	return r.staged.of, slices.Clip(r.staged.values)
+}
+
+// Add adds a record. After an error the replica is as it was.
+func (r *Replica) Add(record machine.Record) (err error) {
+	switch record := record.(type) {
+	case Batch:
+		err = r.addBatch(record)
+	case Part:
+		err = r.addPart(record)
+	case Recent:
+		err = r.addRecent(record)
+	default:
+		err = fmt.Errorf("a record of type %T, expected a Batch, a Part or a Recent", record)
+	}
+	if err != nil {
+		return fmt.Errorf("causal: storage with %v: %w", r.seen, err)
+	}
+	r.log.trim(r.logBytes)
+	if Covers(r.seen, r.staged.of) {
+		r.staged = image{}
+	}
+	return nil
+}
+
+func (r *Replica) addBatch(updates Batch) error {
+	if err := follow(r.seen, updates); err != nil {
+		return err
+	}
+	for _, u := range updates {
+		r.seen.Learn(u.Dot)
+		r.values.apply(u)
+		r.log.add(u)
+	}
+	return nil
+}
+
+func (r *Replica) addPart(p Part) error {
+	var before *Update
+	if p.Offset > 0 {
+		if r.staged.of.Compare(p.Of) != clock.Equal || uint64(len(r.staged.values)) != p.Offset {
+			return fmt.Errorf("a part of %v from %d, expected a first part or one of %v from %d", p.Of, p.Offset, r.staged.of, len(r.staged.values))
+		}
+		before = r.staged.values[p.Offset-1]
+	}
+	if err := p.check(before); err != nil {
+		return err
+	}
+	if p.Offset == 0 {
+		r.staged = image{of: p.Of}
+	}
+	r.staged.values = append(r.staged.values, p.Values...)
+	if p.Last {
+		r.merge(r.staged)
+	}
+	return nil
+}
+
+// merge shows all that an image shows. A value that one side has seen and no longer
+// has was replaced.
+func (r *Replica) merge(m image) {
+	var values []*Update
+	for _, v := range r.values.all() {
+		if _, both := slices.BinarySearchFunc(m.values, v, byKey); both || !m.of.Has(v.Dot) {
+			values = append(values, v)
+		}
+	}
+	for _, v := range m.values {
+		if !r.seen.Has(v.Dot) {
+			values = append(values, v)
+		}
+	}
+	slices.SortFunc(values, byKey)
+	r.values = tableOf(values)
+	for node, count := range m.of.All() {
+		if count > r.seen.Count(node) {
+			r.log.forget(node) // it would have a gap
+		}
+	}
+	r.seen.Merge(m.of)
+}
+
+func (r *Replica) addRecent(updates Recent) error {
+	if r.log.bytes > 0 {
+		return errors.New("a second log, expected one in a summary")
+	}
+	for i, u := range updates {
+		fits := u.Dot.Count == r.seen.Count(u.Dot.Node)
+		if i+1 < len(updates) && updates[i+1].Dot.Node <= u.Dot.Node {
+			fits = updates[i+1].Dot == clock.Dot{Node: u.Dot.Node, Count: u.Dot.Count + 1}
+		}
+		if !fits {
+			return fmt.Errorf("a log with a gap after %v, expected the latest updates of each node, in order", u.Dot)
+		}
+	}
+	for _, u := range updates {
+		r.log.add(u)
+	}
+	return nil
+}
+
+// part returns the part of an image that begins at an offset.
+func (m image) part(offset uint64, limit int) Part {
+	rest := m.values[offset:]
+	values := fitting(rest, limit)
+	return Part{m.of, offset, values, len(values) == len(rest)}
+}
+
+// Records returns the values as an image, the log, and what is staged.
+func (r *Replica) Records() (records []machine.Record) {
+	shown := image{r.seen.Clone(), r.values.all()}
+	for p := (Part{}); !p.Last; {
+		p = shown.part(p.Offset+uint64(len(p.Values)), recordBytes)
+		records = append(records, p)
+	}
+	records = append(records, Recent(r.log.all()))
+	for offset := 0; offset < len(r.staged.values); {
+		p := r.staged.part(uint64(offset), recordBytes)
+		p.Last = false
+		records = append(records, p)
+		offset += len(p.Values)
+	}
+	return records
+}
+
+// Clone returns an independent copy.
+func (r *Replica) Clone() machine.Durable { return r.clone() }
+
+func (r *Replica) clone() *Replica {
+	return &Replica{r.logBytes, r.seen.Clone(), tableOf(r.values.all()), r.log.clone(), image{r.staged.of, slices.Clip(r.staged.values)}}
+}
+
+// AppendTo appends the canonical encoding to b.
+func (r *Replica) AppendTo(b []byte) []byte {
+	return r.staged.appendTo(appendUpdates(image{r.seen, r.values.all()}.appendTo(b), r.log.all()))
+}
+
+func (m image) appendTo(b []byte) []byte { return appendUpdates(m.of.AppendTo(b), m.values) }
+
+// String returns the vector and the values.
+func (r *Replica) String() string { return fmt.Sprintf("%v %s", r.seen, list(r.values.all())) }

@@ -1,0 +1,112 @@
+package causal
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/clock"
+)
+
+// The greatest lengths of keys and values, in bytes.
+const (
+	MaxKey   = 1 << 16
+	MaxValue = 1 << 20
+)
+
+// Overhead is what an update counts for in the limits of Config, in bytes,
+// besides its key and its value.
+const Overhead = 128
+
+// Update is a write that a node has made. It is immutable.
+type Update struct {
+	// Dot names the node, and counts its updates.
+	Dot clock.Dot
+	// Rank counts the update and all that it depends on. So it is higher than the
+	// rank of each of those.
+	Rank uint64
+	// Value is what the update adds to the values of Key, unless Delete is set.
+	Key, Value string
+	Delete     bool
+	// Replaces has the values of Key that the update removes.
+	Replaces clock.Vector
+}
+
+// Compare orders updates by rank and dot. The order is the same at all nodes,
+// and an update comes after all that it depends on.
+func (u *Update) Compare(o *Update) int {
+	return cmp.Or(cmp.Compare(u.Rank, o.Rank), u.Dot.Compare(o.Dot))
+}
+
+// byKey is the order of the values of an image.
+func byKey(a, b *Update) int { return cmp.Or(strings.Compare(a.Key, b.Key), a.Compare(b)) }
+
+func (u *Update) size() int { return Overhead + len(u.Key) + len(u.Value) }
+
+func (u *Update) String() string {
+	return fmt.Sprintf("%v rank %d %s replaces %v", u.Dot, u.Rank, change(u.Key, u.Value, u.Delete), u.Replaces)
+}
+
+func change(key, value string, deletes bool) string {
+	if deletes && value == "" {
+		return fmt.Sprintf("delete %q", key)
+	} else if deletes {
+		return fmt.Sprintf("delete %q=%q", key, value)
+	}
+	return fmt.Sprintf("%q=%q", key, value)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (u *Update) AppendTo(b []byte) []byte {
+	b = binary.AppendUvarint(u.Dot.AppendTo(b), u.Rank)
+	b = appendBool(appendString(b, u.Key), u.Delete)
+	if !u.Delete {
+		b = appendString(b, u.Value)
+	}
+	return u.Replaces.AppendTo(b)
+}
+
+// fitting returns as many of the first updates as fit into limit bytes, and at
+// least one.
+func fitting(updates []*Update, limit int) []*Update {
+	for i, u := range updates {
+		if limit -= u.size(); limit < 0 && i > 0 {
+			return updates[:i:i]
+		}
+	}
+	return updates[:len(updates):len(updates)]
+}
+
+// Covers reports whether v has all that o has.
+func Covers(v, o clock.Vector) bool {
+	order := v.Compare(o)
+	return order == clock.Equal || order == clock.After
+}
+
+func list(updates []*Update) string {
+	words := make([]string, len(updates))
+	for i, u := range updates {
+		words[i] = u.String()
+	}
+	return "[" + strings.Join(words, "; ") + "]"
+}
+
+func appendUpdates(b []byte, updates []*Update) []byte {
+	b = binary.AppendUvarint(b, uint64(len(updates)))
+	for _, u := range updates {
+		b = u.AppendTo(b)
+	}
+	return b
+}
+
+func appendString(b []byte, s string) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+func appendBool(b []byte, set bool) []byte {
+	if set {
+		return append(b, 1)
+	}
+	return append(b, 0)
+}
