@@ -1,0 +1,107 @@
+package cluster
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/tenet-go/tenet/kv"
+)
+
+// SessionHeader is the HTTP header in which the token of a kv.Session travels.
+const SessionHeader = "Tenet-Session"
+
+// Sessions gives each request a kv.Session in its context, which resumes the
+// request's SessionHeader. The response has that header too, with what the session
+// has seen when the response begins. A client that sends the last token it got may
+// go from server to server. A malformed token is answered with status 400.
+func Sessions(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		session := &kv.Session{}
+		if err := resume(session, r.Header); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		with := &response{w, session}
+		next.ServeHTTP(with, r.WithContext(kv.WithSession(r.Context(), session)))
+		with.tell() // if the handler has written nothing
+	})
+}
+
+// resume resumes all tokens of a header. Proxies may have joined them by commas.
+func resume(s *kv.Session, h http.Header) error {
+	for _, tokens := range h.Values(SessionHeader) {
+		for token := range strings.SplitSeq(tokens, ",") {
+			if err := s.Resume(strings.TrimSpace(token)); err != nil {
+				return fmt.Errorf("the header %s: %w", SessionHeader, err)
+			}
+		}
+	}
+	return nil
+}
+
+// response sets the token before anything that may send the header.
+type response struct {
+	http.ResponseWriter
+	// session is nil when the header is sent.
+	session *kv.Session
+}
+
+func (r *response) tell() {
+	if r.session != nil {
+		r.Header().Set(SessionHeader, r.session.Token())
+		r.session = nil
+	}
+}
+
+func (r *response) WriteHeader(status int) {
+	if status >= http.StatusOK {
+		r.tell()
+	}
+	r.ResponseWriter.WriteHeader(status)
+}
+
+func (r *response) Write(b []byte) (int, error) {
+	r.tell()
+	return r.ResponseWriter.Write(b)
+}
+
+// Flush implements http.Flusher, which has no errors.
+func (r *response) Flush() {
+	r.tell()
+	_ = http.NewResponseController(r.ResponseWriter).Flush()
+}
+
+// Unwrap is for http.ResponseController.
+func (r *response) Unwrap() http.ResponseWriter { return r.ResponseWriter }
+
+// Transport is an http.RoundTripper that takes the kv.Session of a request's
+// context along to a server that uses Sessions, and adds to it what it has seen
+// there. Requests without a session pass unchanged.
+type Transport struct {
+	// Base sends the requests. nil means http.DefaultTransport.
+	Base http.RoundTripper
+}
+
+// RoundTrip implements http.RoundTripper. A malformed token in the response is a
+// kv.ErrToken.
+func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.Base == nil {
+		t.Base = http.DefaultTransport
+	}
+	session := kv.SessionOf(r.Context())
+	if session == nil {
+		return t.Base.RoundTrip(r)
+	}
+	r = r.Clone(r.Context())
+	r.Header.Add(SessionHeader, session.Token())
+	answer, err := t.Base.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	if err := resume(session, answer.Header); err != nil {
+		_ = answer.Body.Close() // it is not read
+		return nil, err
+	}
+	return answer, nil
+}
