@@ -1,0 +1,43 @@
+package processes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/kv/shard/workload"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// program is what the processes run.
+var program = processtest.Register("shard", func(s *processtest.Settings) (processtest.Node, error) { return start(s) })
+
+func start(s *processtest.Settings) (*node, error) {
+	store, err := cluster.Start(context.Background(), cluster.Config{
+		Config: replicated.Config{
+			ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
+			ElectionTimeout: 200 * time.Millisecond, SnapshotBytes: 16 << 10, SegmentBytes: 64 << 10, // so that nodes start from snapshots
+		},
+		Splits: workload.Splits(), TxnTimeout: 400 * time.Millisecond,
+	})
+	return &node{store, store}, err
+}
+
+// node is a node in its process.
+type node struct {
+	*cluster.Store
+	// served is the store, unless a test has planted a bug.
+	served workload.Store
+}
+
+// Ask implements processtest.Node.
+func (n *node) Ask(ctx context.Context, request string) (string, error) {
+	answer, err := workload.Serve(ctx, n.served, request)
+	if err != nil && !errors.Is(err, replicated.ErrUnknown) {
+		err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+	}
+	return answer, err
+}
