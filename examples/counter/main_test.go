@@ -2,21 +2,19 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/loopback"
 )
 
 // TestMain is the program itself in the processes that the test starts.
@@ -38,7 +36,9 @@ func TestThreeProcesses(t *testing.T) {
 }
 
 func threeProcesses(t *testing.T, log string) {
-	dir, addresses := t.TempDir(), freeAddresses(t, 6)
+	dir := t.TempDir()
+	addresses, err := loopback.Addresses(6)
+	require.NoError(t, err)
 	peers := fmt.Sprintf("1=%s,2=%s,3=%s", addresses[0], addresses[1], addresses[2])
 	web := addresses[3:]
 	start := func(i int) *exec.Cmd {
@@ -85,22 +85,4 @@ func ask(t *testing.T, method, url string) string {
 		require.Equal(t, http.StatusOK, response.StatusCode, "%s", body)
 		return strings.TrimSpace(string(body))
 	}
-}
-
-// freeAddresses returns addresses at which nobody listens. Their ports are below
-// those that systems choose themselves, so that nothing else takes one of them
-// before its node has started, or while the node is down.
-func freeAddresses(t *testing.T, n int) []string {
-	t.Helper()
-	var addresses []string
-	for len(addresses) < n {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20_000+rand.IntN(12_000)))
-		if errors.Is(err, syscall.EADDRINUSE) {
-			continue
-		}
-		require.NoError(t, err)
-		defer func() { _ = l.Close() }() //nolint:gocritic // when all have theirs, so that all differ
-		addresses = append(addresses, l.Addr().String())
-	}
-	return addresses
 }

@@ -1,0 +1,59 @@
+// Command shop keeps its stock strong, its carts eventual and its comments causal,
+// in one store. docs/consistency.md shows how to run three of it.
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"log"
+	"slices"
+	"strconv"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func main() {
+	node, listen := replicated.Flags(flag.CommandLine), flag.String("http", ":8080", "the `address` for clients")
+	flag.Parse()
+	config := cluster.Config{Config: *node, Splits: []string{"p"}} // orders and stock are in two shards
+	config.Eventual.ReadQuorum, config.Eventual.WriteQuorum, config.Eventual.Sloppy = 1, 1, true
+	store, err := cluster.Start(context.Background(), config)
+	if err != nil {
+		log.Fatal(err)
+	}
+	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
+	stock, orders := kv.In[uint64](store, "stock/", kv.Strong), kv.In[kv.Ref[uint64]](store, "orders/", kv.Strong)
+	carts := kv.In[[]string](store, "carts/", kv.Eventual).Merging(union)
+	comments := kv.In[string](store, "comments/", kv.Causal)
+
+	handle("PUT /stock/{key}/{value}", func(ctx context.Context, item, count string) (any, error) {
+		n, err := strconv.ParseUint(count, 10, 64)
+		if err != nil {
+			return nil, err
+		}
+		return n, stock.Ref(item).Put(ctx, store, n)
+	})
+	handle("PUT /orders/{key}/{value}", func(ctx context.Context, order, item string) (any, error) {
+		return "sold", store.Txn(ctx, func(t *kv.Txn) error {
+			left, err := stock.Ref(item).Get(ctx, t)
+			if err != nil || left == 0 {
+				return cmp.Or(err, errors.New("sold out"))
+			}
+			_, err = orders.In(t).Create(ctx, order, stock.Ref(item))
+			return cmp.Or(err, stock.Ref(item).Put(ctx, t, left-1))
+		})
+	})
+	handle("PUT /carts/{key}/{value}", func(ctx context.Context, user, item string) (any, error) {
+		cart, err := carts.Update(ctx, user, func(items []string) ([]string, error) { return union(items, []string{item}), nil })
+		return cart.Value, err
+	})
+	handle("PUT /comments/{key}/{value}", func(ctx context.Context, id, text string) (any, error) {
+		_, err := comments.Put(ctx, id, text)
+		return text, err
+	})
+	serve(*listen, store, map[string]handler{"stock": get(stock), "carts": get(carts), "comments": get(comments)})
+}
