@@ -30,8 +30,8 @@ type (
 		// Session is what the client has seen.
 		Session clock.Vector
 	}
-	// SetPeers replaces Config.Nodes, until the node starts again. The answer is
-	// Done.
+	// SetPeers replaces Config.Nodes, until the node starts again. The time between
+	// two digests to one peer stays as it is. The answer is Done.
 	SetPeers struct{ Nodes []machine.NodeID }
 )
 

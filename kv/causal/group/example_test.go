@@ -21,11 +21,11 @@ func Example() {
 	}
 	dir, err := os.MkdirTemp("", "causal")
 	check(err)
-	defer os.RemoveAll(dir)
+	defer func() { check(os.RemoveAll(dir)) }()
 	// With Listen and Peers, this is one node of several.
 	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: dir, SegmentBytes: 1 << 20})
 	check(err)
-	defer h.Close()
+	defer func() { check(h.Close()) }()
 	store, err := group.Start(h, group.Config{})
 	check(err)
 

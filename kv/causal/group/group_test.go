@@ -2,6 +2,7 @@ package group_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -265,10 +266,11 @@ func TestManyClientsMoveBetweenNodes(t *testing.T) {
 			clients.Go(func() {
 				for i := range 30 {
 					value := strconv.Itoa(i)
-					assert.NoError(t, c.nodes[machine.NodeID(1+(client+i)%3)].Write(ctx, kv.Write{Key: key, Value: value, Blind: true}))
+					written := c.nodes[machine.NodeID(1+(client+i)%3)].Write(ctx, kv.Write{Key: key, Value: value, Blind: true})
 					found, err := c.nodes[machine.NodeID(1+i%3)].Read(ctx, key)
-					assert.NoError(t, err)
-					assert.Equal(t, []string{value}, found.Values)
+					if assert.NoError(t, errors.Join(written, err)) {
+						assert.Equal(t, []string{value}, found.Values)
+					}
 				}
 			})
 		}
