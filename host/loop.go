@@ -245,6 +245,10 @@ func (l *loop) leave(e *effect) {
 }
 
 func (l *loop) send(to machine.NodeID, m machine.Message) {
+	if to == l.host.config.ID { // the network would drop it
+		l.inbox.put(event{kind: receive, from: to, message: m})
+		return
+	}
 	channel := machineChannel(l.config.ID)
 	if with, ok := m.(machine.PartMessage); ok {
 		p := with.Part()

@@ -16,7 +16,7 @@ type Output struct {
 }
 
 type (
-	// Send is a message to another node.
+	// Send is a message to a node, which may be the sender itself.
 	Send struct {
 		To      NodeID
 		Message Message
