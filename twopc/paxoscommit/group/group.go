@@ -1,0 +1,250 @@
+// Package group runs a node of package paxoscommit on a host: transactions over
+// resource managers of your own, which take effect at all of them or at none.
+//
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "bank", Dir: "data", Listen: ":7001", Peers: peers})
+//	node, err := group.Start(h, group.Config{Manager: accounts})
+//	txn, err := node.Begin(ctx)
+//	_, err = txn.Enlist(ctx, 2, "alice -10") // calls the Manager of node 2
+//	_, err = txn.Enlist(ctx, 3, "bob +10")
+//	err = txn.Commit(ctx)
+//
+// Each error of a transaction is exactly one of twopc.ErrNotApplied (run it
+// again), twopc.ErrUnknown (ask [Node.Resolve] at any node) and
+// twopc.ErrCommitted.
+package group
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/paxoscommit"
+)
+
+// Config describes one node. All nodes have the same ID and Acceptors.
+type Config struct {
+	// ID is the number of the group on the host.
+	ID uint64
+	// Manager is the resource manager of this node. Without one, the node takes
+	// no branches.
+	Manager Manager
+	// Acceptors are the nodes that keep the votes; nil means all nodes of the
+	// cluster. A majority of them must run. If nodes differ in this list, or it
+	// changes, atomicity is lost. Name it in host.Config.Settings too: then
+	// nodes that differ refuse each other.
+	Acceptors []machine.NodeID
+	// The timeouts are those of paxoscommit.Config: 0 for 10 s and for 500 ms.
+	TransactionTimeout, TakeoverTimeout time.Duration
+}
+
+// Node is one node of Paxos Commit. Its methods may be called by several
+// goroutines at once.
+type Node struct {
+	id       machine.NodeID
+	nodes    twopc.NodeSet
+	group    *host.Group
+	manager  Manager
+	patience time.Duration // for the answer to an Enlist
+
+	requests chan note     // wait for the manager
+	wake     chan struct{} // has a value if there may be commands
+	done     chan struct{} // closed when the manager is no longer called
+
+	mu        sync.Mutex
+	commands  []machine.Data // wait for the manager
+	lastID    machine.RequestID
+	calls     map[machine.RequestID]*call
+	deciding  map[twopc.Txn]*call // the calls that wait for an outcome
+	enlisting map[branch]chan note
+}
+
+// Start starts the node, from the data that the host has of it. The group has
+// the nodes of the host's cluster; on a Dynamic host, its first nodes. Before
+// Start returns, the manager is told of the branches that it had before.
+func Start(h *host.Host, c Config) (*Node, error) {
+	identity := h.Identity()
+	protocol, err := paxoscommit.New(paxoscommit.Config{
+		Nodes: identity.Nodes, Acceptors: c.Acceptors, TransactionTimeout: c.TransactionTimeout, TakeoverTimeout: c.TakeoverTimeout,
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case !protocol.Nodes().Has(identity.Node):
+		return nil, fmt.Errorf("paxoscommit: node %d has joined later, expected one of the first nodes %v", identity.Node, protocol.Nodes())
+	case identity.Repaired:
+		return nil, fmt.Errorf("paxoscommit: node %d was repaired, so it may have lost votes and promises, and must not take part", identity.Node)
+	}
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: paxoscommit.Codec{}})
+	if err != nil {
+		return nil, err
+	}
+	if kept := len(g.Storage().(*paxoscommit.Storage).Branches()); kept > 0 && c.Manager == nil {
+		return nil, fmt.Errorf("paxoscommit: node %d has %d branches in its log, but Config.Manager is nil", identity.Node, kept)
+	}
+	n := &Node{
+		id: identity.Node, nodes: protocol.Nodes(), group: g, manager: c.Manager,
+		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
+		calls: map[machine.RequestID]*call{}, deciding: map[twopc.Txn]*call{}, enlisting: map[branch]chan note{},
+	}
+	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
+	peers := map[machine.NodeID]string{}
+	for _, id := range n.nodes {
+		peers[id] = h.AddressOf(id)
+	}
+	if err := g.Start((*application)(n)); err != nil {
+		return nil, err
+	}
+	g.SetPeers(peers)
+	// The commands of the recovery come before any look at the machine.
+	if err := g.Look(context.Background(), func(machine.Machine) {}); err != nil {
+		return nil, err
+	}
+	if err := n.obey(); err != nil {
+		return nil, err
+	}
+	go n.serve()
+	return n, nil
+}
+
+// Resolve returns nil if a transaction is committed, and a twopc.ErrAborted if it
+// is aborted. One that is not decided yet is decided now, with or without its
+// coordinator. The error is a twopc.ErrUnknown if no majority of the acceptors
+// answers before the context ends, or if the transaction has ended and is
+// forgotten: only its coordinator remembers it for longer than about
+// TakeoverTimeout.
+func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
+	return n.decide(ctx, t, paxoscommit.Resolve{Txn: t})
+}
+
+// decide makes a request whose answer is the outcome of t. If such a request
+// waits already, its answer serves for both.
+func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
+	n.mu.Lock()
+	c := n.deciding[t]
+	if c == nil {
+		c = n.submit(t, op)
+	}
+	n.mu.Unlock()
+	result, err := n.await(ctx, c)
+	switch {
+	case err == nil:
+		return result.(twopc.Ended).Err()
+	case errors.Is(err, twopc.ErrRefused):
+		return err
+	}
+	return fmt.Errorf("paxoscommit: %v: %w, so resolve it at any node: %w", op, twopc.ErrUnknown, err)
+}
+
+// Kept returns how many transactions, branches, ballots and sets of votes the
+// node keeps. It falls to 0 when the cluster is idle and all nodes run.
+func (n *Node) Kept(ctx context.Context) (int, error) {
+	count := make(chan int, 1)
+	if err := n.group.Look(ctx, func(m machine.Machine) {
+		node := m.(*paxoscommit.Node)
+		count <- len(node.Transactions()) + len(node.Branches()) + len(node.Leads()) + len(node.Reports())
+	}); err != nil {
+		return 0, fmt.Errorf("paxoscommit: %w", err)
+	}
+	return <-count, nil
+}
+
+// Close stops the node, and returns when its manager is no longer called. Its
+// data stay on the host.
+func (n *Node) Close() {
+	n.group.Close()
+	<-n.done
+}
+
+// call is a request to the machine.
+type call struct {
+	txn    twopc.Txn // if the request waits for its outcome
+	done   chan struct{}
+	result machine.Result
+	err    error
+}
+
+// submit makes a request. decides is the transaction whose outcome it waits for,
+// if any. The caller holds the lock.
+func (n *Node) submit(decides twopc.Txn, op machine.Op) *call {
+	c := &call{txn: decides, done: make(chan struct{})}
+	n.lastID++
+	if n.group.Request(n.lastID, op) {
+		n.calls[n.lastID] = c
+		if decides != (twopc.Txn{}) {
+			n.deciding[decides] = c
+		}
+	}
+	return c
+}
+
+func (n *Node) request(op machine.Op) *call {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.submit(twopc.Txn{}, op)
+}
+
+func (n *Node) await(ctx context.Context, c *call) (machine.Result, error) {
+	select {
+	case <-c.done:
+		return c.result, c.err
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	case <-n.group.Stopped():
+		return nil, n.group.Err()
+	}
+}
+
+// application is the Node as its host sees it.
+type application Node
+
+func (a *application) finish(id machine.RequestID, result machine.Result, err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	c := a.calls[id]
+	delete(a.calls, id)
+	delete(a.deciding, c.txn)
+	c.result, c.err = result, err
+	close(c.done)
+}
+
+// Reply implements host.Application.
+func (a *application) Reply(id machine.RequestID, r machine.Result) {
+	if forgotten, is := r.(twopc.Forgotten); is {
+		a.Apply(forgotten)
+	}
+	a.finish(id, r, nil)
+}
+
+// Refused implements host.Application. A node that stops refuses what it would
+// otherwise accept.
+func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
+	a.finish(id, nil, cmp.Or(m.(*paxoscommit.Node).Check(op), a.group.Err(), host.ErrClosed))
+}
+
+// Apply implements host.Application.
+func (a *application) Apply(c machine.Command) {
+	a.mu.Lock()
+	a.commands = append(a.commands, c)
+	a.mu.Unlock()
+	select {
+	case a.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Tell implements host.Application. A note that cannot be read is dropped, and
+// its transaction ends by a timeout.
+func (a *application) Tell(from machine.NodeID, b []byte) {
+	if m, err := decodeNote(b); err == nil {
+		(*Node)(a).hear(from, m)
+	}
+}
+
+// Stepped implements host.Application.
+func (a *application) Stepped(machine.Machine) {}

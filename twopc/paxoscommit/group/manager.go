@@ -1,0 +1,120 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// Manager is a resource manager: what a transaction changes at one node. Its
+// methods are called one at a time, so they must not wait for another
+// transaction, nor call the Node. If Restore, Commit or Abort fails, the host is
+// stopped, and the call is repeated after the next start.
+type Manager interface {
+	// Enlist checks that the work can be done, and takes the locks that keep it
+	// so. It changes nothing else, and needs no disk. The answer goes to the
+	// client. An error, such as for a lock that is taken, aborts the
+	// transaction; then no other call follows for it.
+	Enlist(t twopc.Txn, work string) (answer string, err error)
+	// Restore takes the locks of a branch again, after a restart and before any
+	// Enlist. The node has promised to commit the branch if the others do.
+	// Branches that are not restored are aborted.
+	Restore(t twopc.Txn, work string) error
+	// Commit does the work, makes it durable, and frees the locks. After a
+	// restart it may be called without Restore, and for a branch that is
+	// committed already: that must have no effect.
+	Commit(t twopc.Txn, work string) error
+	// Abort frees the locks of a branch, if it has any.
+	Abort(t twopc.Txn) error
+	// Forget says that neither Commit nor Abort is called for t again. A crash
+	// may lose this call.
+	Forget(t twopc.Txn)
+}
+
+// mostWaiting is how many requests of clients may wait for a manager.
+const mostWaiting = 4096
+
+// serve calls the manager until the group stops. Commands go first, because they
+// free locks.
+func (n *Node) serve() {
+	defer close(n.done)
+	for {
+		select {
+		case <-n.group.Stopped():
+			return
+		case <-n.wake:
+			if n.obey() != nil {
+				return
+			}
+		case m := <-n.requests:
+			if n.obey() != nil {
+				return
+			}
+			n.grant(m)
+		}
+	}
+}
+
+// obey carries out the commands that wait. If one fails, it stops the host.
+func (n *Node) obey() error {
+	n.mu.Lock()
+	commands := n.commands
+	n.commands = nil
+	n.mu.Unlock()
+	for _, command := range commands {
+		var err error
+		switch c := command.(type) {
+		case twopc.RestoreBranch:
+			err = n.manager.Restore(c.Txn, c.Work)
+		case twopc.CommitBranch:
+			if err = n.manager.Commit(c.Txn, c.Work); err == nil {
+				n.request(twopc.Forget{Txn: c.Txn})
+			}
+		case twopc.AbortBranch:
+			if err = n.manager.Abort(c.Txn); err == nil {
+				n.request(twopc.Forget(c))
+			}
+		case twopc.Forgotten:
+			n.manager.Forget(c.Txn)
+		}
+		if err != nil {
+			err = fmt.Errorf("paxoscommit: the manager of node %d cannot carry out %v: %w", n.id, command, err)
+			n.group.Fail(err)
+			return err
+		}
+	}
+	return nil
+}
+
+// grant carries out the request of a client, which is at the coordinator.
+func (n *Node) grant(m note) {
+	if m.kind == abort {
+		n.request(twopc.Abort{Txn: m.txn}) // refused unless the branch is enlisted
+		return
+	}
+	answer, err := n.enlist(m.txn, m.text)
+	if err != nil {
+		text := err.Error()
+		n.tell(m.txn.Coordinator, note{failed, m.txn, text[:min(len(text), MaxWork)]})
+		return
+	}
+	n.tell(m.txn.Coordinator, note{enlisted, m.txn, answer})
+}
+
+func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
+	if n.manager == nil {
+		return "", errors.New("the node has no resource manager")
+	}
+	if answer, err = n.manager.Enlist(t, work); err != nil {
+		return "", err
+	}
+	if _, err := n.await(context.Background(), n.request(twopc.Enlist{Txn: t, Work: work})); err != nil {
+		return "", err // the node has stopped: hear and Txn.Enlist leave no other reason
+	}
+	if len(answer) > MaxWork {
+		return "", fmt.Errorf("the answer has %d bytes, expected at most %d", len(answer), MaxWork)
+	}
+	return answer, nil
+}

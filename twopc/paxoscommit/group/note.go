@@ -1,0 +1,80 @@
+package group
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// note passes between a client and the manager of a branch. It is sent once, and
+// may be lost: a branch must not be enlisted twice.
+type note struct {
+	kind byte
+	txn  twopc.Txn
+	text string
+}
+
+// The kinds of notes.
+const (
+	enlist   byte = iota // the text is the work
+	abort                // the client gives up
+	enlisted             // the text is the manager's answer
+	failed               // the text says why
+)
+
+func (m note) String() string { return fmt.Sprintf("note %d about %v: %q", m.kind, m.txn, m.text) }
+
+// AppendTo appends the encoding to b.
+func (m note) AppendTo(b []byte) []byte {
+	return append(binary.AppendUvarint(m.txn.AppendTo(append(b, m.kind)), uint64(len(m.text))), m.text...)
+}
+
+func decodeNote(b []byte) (note, error) {
+	r := wire.NewReader(b)
+	kind, coordinator := r.Byte("the kind of note"), r.Uvarint("the coordinator")
+	t := twopc.Txn{Coordinator: machine.NodeID(coordinator), Epoch: r.Uvarint("the epoch"), Number: r.Uvarint("the number")}
+	m := note{kind, t, r.String("the text")}
+	if kind > failed || coordinator > math.MaxUint32 || t.Epoch == 0 || t.Number == 0 || len(m.text) > MaxWork {
+		r.Fail("no node sends a note of kind %d about %v with %d bytes", kind, t, len(m.text))
+	}
+	return m, r.End()
+}
+
+// branch names the part of a transaction at one node.
+type branch struct {
+	txn  twopc.Txn
+	node machine.NodeID
+}
+
+func (n *Node) tell(to machine.NodeID, m note) {
+	if to == n.id {
+		n.hear(to, m)
+	} else {
+		n.group.Tell(to, m)
+	}
+}
+
+// hear hands a note to the manager or to the client. It never blocks.
+func (n *Node) hear(from machine.NodeID, m note) {
+	if m.kind == enlisted || m.kind == failed {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		select {
+		case n.enlisting[branch{m.txn, from}] <- m:
+		default: // the client no longer waits
+		}
+		return
+	}
+	if from != m.txn.Coordinator || !n.nodes.Has(from) {
+		return
+	}
+	select {
+	case n.requests <- m:
+	default:
+		n.tell(from, note{failed, m.txn, "too many requests wait for the resource manager"})
+	}
+}

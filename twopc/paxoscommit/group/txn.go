@@ -1,0 +1,163 @@
+package group
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// MaxWork is how many bytes the work of a branch, and its answer, have at most.
+const MaxWork = 1 << 20
+
+// Txn is a transaction. Its methods may be called by several goroutines at
+// once, so branches can be enlisted in parallel.
+type Txn struct {
+	node *Node
+	id   twopc.Txn
+
+	mu           sync.Mutex
+	participants twopc.NodeSet
+	unanswered   int   // calls of Enlist
+	asked        bool  // to commit
+	aborted      error // why, if it was aborted before it was asked to commit
+}
+
+// Begin begins a transaction, of which this node is the coordinator. It is
+// aborted unless Commit is called within Config.TransactionTimeout.
+func (n *Node) Begin(ctx context.Context) (*Txn, error) {
+	result, err := n.await(ctx, n.request(twopc.Begin{}))
+	if err != nil {
+		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
+	}
+	return &Txn{node: n, id: result.(twopc.Began).Txn}, nil
+}
+
+// ID returns the name of the transaction, for Node.Resolve.
+func (t *Txn) ID() twopc.Txn { return t.id }
+
+// Enlist gives work to the manager of a node, once for each node, and returns
+// the manager's answer. If it fails before Commit is called, the transaction is
+// aborted, and the error is a twopc.ErrAborted. A manager's error comes as text.
+func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answer string, err error) {
+	if err = t.admit(at, work); err == nil {
+		answer, err = t.node.ask(ctx, at, note{enlist, t.id, work})
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.unanswered--
+	if err != nil {
+		return "", t.abort(fmt.Errorf("enlist at node %d: %w", at, err))
+	}
+	return answer, t.aborted
+}
+
+// admit makes a node a participant, or says why not.
+func (t *Txn) admit(at machine.NodeID, work string) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.unanswered++
+	switch {
+	case t.asked || t.aborted != nil:
+		return errors.New("the transaction takes no more branches")
+	case !t.node.nodes.Has(at):
+		return fmt.Errorf("expected one of the nodes %v", t.node.nodes)
+	case t.participants.Has(at):
+		return errors.New("the transaction has a branch there already; give a node all of its work at once")
+	case len(work) > MaxWork:
+		return fmt.Errorf("the work has %d bytes, expected at most %d", len(work), MaxWork)
+	}
+	t.participants = t.participants.With(at)
+	return nil
+}
+
+// ask sends a note to a manager, and waits for the answer.
+func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, n.patience, errors.New("no answer came within TransactionTimeout"))
+	defer cancel()
+	key, answers := branch{m.txn, at}, make(chan note, 1)
+	n.mu.Lock()
+	n.enlisting[key] = answers
+	n.mu.Unlock()
+	defer func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		delete(n.enlisting, key)
+	}()
+	n.tell(at, m)
+	select {
+	case answer := <-answers:
+		if answer.kind == failed {
+			return "", errors.New(answer.text)
+		}
+		return answer.text, nil
+	case <-ctx.Done():
+		return "", context.Cause(ctx)
+	case <-n.group.Stopped():
+		return "", n.group.Err()
+	}
+}
+
+// Commit commits the transaction at all nodes where it is enlisted. It returns
+// nil when that is decided: the managers may be told a moment later, and hold
+// their locks until then. It may be called again, and commits nothing twice.
+func (t *Txn) Commit(ctx context.Context) error {
+	participants, err := t.seal()
+	if err != nil {
+		return err
+	}
+	err = t.node.decide(ctx, t.id, twopc.Commit{Txn: t.id, Participants: participants})
+	if errors.Is(err, twopc.ErrAborted) {
+		t.release(participants) // the coordinator may have given up before it knew them
+	}
+	return err
+}
+
+// seal ends the time in which branches are enlisted.
+func (t *Txn) seal() (twopc.NodeSet, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.asked:
+	case t.aborted != nil:
+		return nil, t.aborted
+	case t.unanswered > 0:
+		return nil, t.abort(errors.New("it was asked to commit before Enlist had returned"))
+	case len(t.participants) == 0:
+		return nil, t.abort(errors.New("it was asked to commit, but has no branch"))
+	}
+	t.asked = true
+	return t.participants, nil
+}
+
+// Abort aborts the transaction, unless Commit was called: then it does nothing.
+// It does not wait for the managers.
+func (t *Txn) Abort() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	_ = t.abort(errors.New("its client has given up"))
+}
+
+// abort aborts the transaction if it still can, and returns the error for the
+// client. The caller holds the lock.
+func (t *Txn) abort(why error) error {
+	if t.asked {
+		return fmt.Errorf("paxoscommit: %v: %w; for the transaction, see what Commit returns: %w", t.id, why, twopc.ErrUnknown)
+	}
+	if t.aborted == nil {
+		t.aborted = fmt.Errorf("paxoscommit: %v is %w and %w: %w", t.id, twopc.ErrAborted, twopc.ErrNotApplied, why)
+		t.node.request(twopc.Abort{Txn: t.id})
+		t.release(t.participants)
+	}
+	return t.aborted
+}
+
+// release frees locks sooner than timeouts would.
+func (t *Txn) release(participants twopc.NodeSet) {
+	for _, id := range participants {
+		t.node.tell(id, note{kind: abort, txn: t.id})
+	}
+}
