@@ -14,8 +14,8 @@ import (
 )
 
 // TestScenariosNameTheirTestsAndPlantedBugs compares docs/scenarios.md with the
-// code. Each test that a row names must exist, and the row must name exactly
-// the bugs that are planted for its scenario.
+// code. Each test that a row names must exist, and the rows of a scenario,
+// one for each protocol, must name exactly the bugs that are planted for it.
 func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 	planted := map[string][]string{}
 	scenario := regexp.MustCompile(`^([A-Z]\d\d) (.*)$`)
@@ -28,7 +28,7 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 			}
 		}
 	}
-	tests := testNames(t)
+	tests, named := testNames(t), map[string][]string{}
 	page, err := os.ReadFile(filepath.Join(root, "docs", "scenarios.md"))
 	require.NoError(t, err)
 	for line := range strings.Lines(string(page)) {
@@ -45,6 +45,9 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 		if text := strings.TrimSpace(cells[6]); text != "" {
 			bugs = strings.Split(text, "; ")
 		}
+		named[id] = append(named[id], bugs...)
+	}
+	for id, bugs := range named {
 		require.ElementsMatch(t, planted[id], bugs, id)
 		delete(planted, id)
 	}
