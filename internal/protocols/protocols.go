@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/recovery/recoverytest"
 	"github.com/tenet-go/tenet/scale/scaletest"
+	"github.com/tenet-go/tenet/twopc/paxoscommit/paxoscommittest"
 	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
@@ -23,6 +24,7 @@ func All() []*evidence.Protocol {
 	return []*evidence.Protocol{
 		countertest.Evidence(),
 		twopctest.Evidence(),
+		paxoscommittest.Evidence(),
 		paxostest.Evidence(),
 		rafttest.Evidence(),
 		multipaxostest.Evidence(),

@@ -1,0 +1,7 @@
+---------------------------- MODULE MCForgetting ----------------------------
+\* The acceptor forgets while a participant takes over and a client asks.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{2}>>
+MCCut == {}
+=============================================================================

@@ -1,0 +1,7 @@
+---------------------------- MODULE MCLeaderDies ----------------------------
+\* The coordinator dies for ever, and one of three acceptors is never heard of.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{2}>>
+MCCut == {<<1, 4>>, <<2, 4>>}
+=============================================================================

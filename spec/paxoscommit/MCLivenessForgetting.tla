@@ -1,0 +1,7 @@
+------------------------ MODULE MCLivenessForgetting ------------------------
+\* The bounds of MCForgetting, under fairness.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{2}>>
+MCCut == {}
+=============================================================================

@@ -1,0 +1,7 @@
+---------------------------- MODULE MCMajorities ----------------------------
+\* Ballot 0 and a second leader hear of different majorities of three acceptors.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{1}>>
+MCCut == {<<3, 1>>}
+=============================================================================

@@ -1,0 +1,7 @@
+------------------------------ MODULE MCOrphan ------------------------------
+\* The coordinator loses a transaction in a crash, and its horizon passes a participant in doubt.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{2}>>
+MCCut == {}
+=============================================================================

@@ -1,0 +1,7 @@
+----------------------------- MODULE MCRecovery -----------------------------
+\* Both nodes take over and the acceptor forgets, through a crash.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{2}>>
+MCCut == {}
+=============================================================================

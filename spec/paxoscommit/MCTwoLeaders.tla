@@ -1,0 +1,7 @@
+---------------------------- MODULE MCTwoLeaders ----------------------------
+\* Two leaders of higher ballots at three acceptors.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{1}>>
+MCCut == {<<1, 3>>}
+=============================================================================

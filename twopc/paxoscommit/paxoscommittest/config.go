@@ -1,0 +1,188 @@
+package paxoscommittest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/paxoscommit"
+)
+
+// Config describes what is explored: a cluster, its clients, and the faults. The
+// network loses, duplicates and reorders.
+type Config struct {
+	// Nodes is the number of nodes. They are 1, 2, 3...
+	Nodes int
+	// Acceptors are some of them, nil for all.
+	Acceptors []machine.NodeID
+	// Scopes has one element for each client: the participants of its
+	// transaction.
+	Scopes [][]machine.NodeID
+	// Spread lets clients begin at all nodes in turn, and not only at node 1.
+	// The specification has no such systems.
+	Spread bool
+	// ReadOnly lets branches only read, and Forget lets applications ask to
+	// forget. Abort lets clients give up, which the specification does not have.
+	ReadOnly, Forget, Abort bool
+	// Resolvers are the nodes that each client may ask to resolve, once.
+	Resolvers []machine.NodeID
+	// Crashes limits the crashes of all nodes together. Crashing are the nodes
+	// that may crash, nil for all.
+	Crashes  int
+	Crashing []machine.NodeID
+	// Bounds keep searches small. nil allows everything, and searches do not
+	// end then. Simulations ignore them.
+	Bounds *Bounds
+	// Expected are the situations that must be reached, and the properties that
+	// must hold eventually. nil means all of both.
+	Expected []string
+}
+
+// Bounds say which steps are taken.
+type Bounds struct {
+	// Takers are the nodes that may take over, and MaxRound is the highest round.
+	Takers   []machine.NodeID
+	MaxRound uint64
+	// Abandon lets work timers fire, and Horizon those of acceptors. Overlap lets
+	// nodes take inputs while they write.
+	Abandon, Horizon, Overlap bool
+	// Cut are pairs of a sender and a receiver between which nothing arrives.
+	Cut [][2]machine.NodeID
+	// Mortal are nodes that never recover.
+	Mortal []machine.NodeID
+}
+
+// System returns the system to explore, or an error that says what is wrong
+// with the configuration.
+func System(c Config) (*explore.System, error) {
+	var nodes []machine.NodeID
+	for i := range c.Nodes {
+		nodes = append(nodes, machine.NodeID(i+1))
+	}
+	protocol, err := paxoscommit.New(paxoscommit.Config{Nodes: nodes, Acceptors: c.Acceptors})
+	if err != nil {
+		return nil, err
+	}
+	if err := c.check(protocol.Nodes()); err != nil {
+		return nil, fmt.Errorf("paxoscommittest: %w", err)
+	}
+	s := &explore.System{
+		Name: "paxoscommit", Protocol: protocol, Nodes: nodes, Network: explore.Unreliable,
+		Ghost:  &Ghost{config: &c, Clients: make([]Client, len(c.Scopes))},
+		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
+	}
+	for _, p := range slices.Concat(properties(protocol), situations()) {
+		if p.Kind == explore.Always || c.Expected == nil || slices.Contains(c.Expected, p.Name) {
+			s.Properties = append(s.Properties, p)
+		}
+	}
+	if c.Bounds != nil {
+		s.Guard = c.Bounds.allows
+	}
+	if !c.Spread {
+		s.Abstraction = abstraction(protocol)
+	}
+	return s, nil
+}
+
+func (c *Config) check(nodes twopc.NodeSet) error {
+	if len(c.Scopes) == 0 {
+		return fmt.Errorf("there are no clients: give each its scope")
+	}
+	for k, scope := range c.Scopes {
+		if set := twopc.NewNodeSet(scope...); len(set) == 0 || len(set) != len(scope) || !set.Within(nodes) {
+			return fmt.Errorf("the scope of client %d is %v, expected some of the nodes %v, each once", k+1, scope, nodes)
+		}
+	}
+	named := slices.Concat(c.Crashing, c.Resolvers)
+	if c.Bounds != nil {
+		named = slices.Concat(named, c.Bounds.Takers, c.Bounds.Mortal)
+	}
+	if strangers := twopc.NewNodeSet(named...).Without(nodes...); len(strangers) > 0 {
+		return fmt.Errorf("the nodes %v are named, expected some of %v", strangers, nodes)
+	}
+	return nil
+}
+
+// allows is the guard of a system.
+func (b *Bounds) allows(n *explore.Node, e explore.Event) bool {
+	switch e.Kind {
+	case explore.Recover:
+		return !slices.Contains(b.Mortal, n.ID)
+	case explore.Crash, explore.Persist, explore.Flush:
+		return true
+	}
+	if len(n.Unsynced) > 0 && !b.Overlap {
+		return false
+	}
+	var in machine.Input = e.Request
+	switch e.Kind {
+	case explore.Deliver:
+		return !slices.Contains(b.Cut, [2]machine.NodeID{e.Envelope.From, n.ID})
+	case explore.Fire:
+		in = machine.Fire{Timer: e.Timer}
+	}
+	var out machine.Output
+	after := n.Innermost().Clone()
+	after.Step(in, &out)
+	switch {
+	case out.Action == paxoscommit.ActionAbandon && e.Kind == explore.Fire:
+		return b.Abandon
+	case out.Action == paxoscommit.ActionInquire:
+		return b.Horizon
+	case out.Action == paxoscommit.ActionTakeOver && !slices.Contains(b.Takers, n.ID):
+		return false
+	}
+	return after.(*paxoscommit.Node).Round() <= b.MaxRound
+}
+
+// String describes the configuration in words.
+func (c Config) String() string {
+	words := []string{fmt.Sprintf("%d nodes", c.Nodes), fmt.Sprintf("transactions at %v", c.Scopes)}
+	add := func(on bool, format string, args ...any) {
+		if on {
+			words = append(words, fmt.Sprintf(format, args...))
+		}
+	}
+	add(c.Acceptors == nil, "all are acceptors")
+	add(c.Acceptors != nil, "acceptors %v", c.Acceptors)
+	add(c.ReadOnly, "read-only branches")
+	add(c.Forget, "branches are forgotten")
+	add(c.Abort, "clients give up")
+	add(c.Resolvers != nil, "clients resolve at %v", c.Resolvers)
+	add(c.Crashes == 0, "no crashes")
+	add(c.Crashes > 0 && c.Crashing == nil, "up to %d crashes", c.Crashes)
+	add(c.Crashes > 0 && c.Crashing != nil, "up to %d crashes of %v", c.Crashes, c.Crashing)
+	if b := c.Bounds; b != nil {
+		add(b.Mortal != nil, "%v never recover", b.Mortal)
+		add(b.Takers != nil, "%v take over", b.Takers)
+		add(true, "up to round %d", b.MaxRound)
+		add(b.Abandon, "work times out")
+		add(b.Horizon, "acceptors forget")
+		add(!b.Overlap, "no input during a write")
+		add(b.Cut != nil, "links %v are cut", b.Cut)
+	}
+	return strings.Join(words, ", ")
+}
+
+// Workload returns a configuration without bounds, for simulations: many
+// clients at all nodes, whose transactions overlap. The first nodes are the
+// acceptors.
+func Workload(clients, nodes, acceptors int) Config {
+	c := Config{Nodes: nodes, Spread: true, ReadOnly: true, Forget: true, Crashes: 3, Resolvers: []machine.NodeID{machine.NodeID(nodes)}}
+	c.Acceptors = []machine.NodeID{}
+	for i := range acceptors {
+		c.Acceptors = append(c.Acceptors, machine.NodeID(i+1))
+	}
+	for k := range clients {
+		scope := make([]machine.NodeID, min(nodes, 1+k%3))
+		for i := range scope {
+			scope[i] = machine.NodeID(1 + (k/2+i+1)%nodes)
+		}
+		c.Scopes = append(c.Scopes, scope)
+	}
+	return c
+}

@@ -1,0 +1,46 @@
+package paxoscommittest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	pc "github.com/tenet-go/tenet/twopc/paxoscommit"
+)
+
+func TestCodeRefinesSpec(t *testing.T) {
+	evidencetest.Refines(t, Evidence(),
+		pc.ActionRecover, pc.ActionPersist, pc.ActionBegin, pc.ActionRequestCommit, pc.ActionHandleAck, pc.ActionResendDecision,
+		pc.ActionEnlist, pc.ActionAbandon, pc.ActionHandlePrepare, pc.ActionHandleDecision, pc.ActionForget, pc.ActionHandleVote,
+		pc.ActionHandleClaim, pc.ActionHandleProposal, pc.ActionResolve, pc.ActionTakeOver, pc.ActionRepeatBallot, pc.ActionHandleReport,
+		pc.ActionHandleGone, pc.ActionInquire, pc.ActionHandleInquiry, pc.ActionHandleHorizon)
+}
+
+func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+
+func TestPropertiesFindPlantedBugs(t *testing.T) {
+	evidencetest.Planted(t, Evidence(), "testdata/planted")
+}
+
+func TestNoSituationIsThereAtFirst(t *testing.T) {
+	s, err := System(Workload(2, 3, 3))
+	require.NoError(t, err)
+	w, _ := s.Initial()
+	for _, p := range situations() {
+		require.ErrorIs(t, p.Holds(w), errNotHere, p.Name)
+	}
+}
+
+func TestWrongConfigurations(t *testing.T) {
+	for want, c := range map[string]Config{
+		"there are no nodes":         {Scopes: scopes{{1}}},
+		"there are no clients":       {Nodes: 1},
+		"the scope of client 2 is":   {Nodes: 2, Scopes: scopes{{1}, {2, 3}}},
+		"the nodes [7] are named":    {Nodes: 1, Scopes: scopes{{1}}, Bounds: &Bounds{Takers: ids{7}}},
+		"are not all among the node": {Nodes: 1, Scopes: scopes{{1}}, Acceptors: ids{2}},
+	} {
+		_, err := System(c)
+		require.ErrorContains(t, err, want)
+	}
+}
