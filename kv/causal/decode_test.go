@@ -20,6 +20,7 @@ func TestEncodingsStay(t *testing.T) {
 	const putBytes = "020104016b000176010103"
 	for want, data := range map[string]machine.Data{
 		"0101010301" + putBytes + "01":       causal.Updates{After: vector(3), List: []*causal.Update{put}, More: true},
+		"02010001":                           causal.Digest{Have: causal.ContextOf([]*causal.Update{{Dot: clock.Dot{Count: 1}}})},
 		"02010103":                           causal.Digest{Have: vector(3)},
 		"030102010701" + putBytes + "00":     causal.Part{Of: vector(0, 1), Offset: 7, Values: []*causal.Update{put}},
 		"0401010307":                         causal.Fetch{Of: vector(3), Offset: 7},
@@ -56,6 +57,8 @@ func TestBadMessagesAreErrors(t *testing.T) {
 		{"there are no updates", causal.Updates{}.AppendTo(nil)},
 		{"the update 1:2, expected 1:1", causal.Updates{List: of(causal.Update{})}.AppendTo(nil)},
 		{"the key is too large", causal.Updates{After: vector(1), List: of(causal.Update{Key: strings.Repeat("k", causal.MaxKey+1)})}.AppendTo(nil)},
+		{"the value is too large", causal.Updates{After: vector(1), List: of(causal.Update{Value: strings.Repeat("v", causal.MaxValue+1)})}.AppendTo(nil)},
+		{"to ascend", causal.Part{Of: vector(2), Values: append(of(causal.Update{Key: "b"}), of(causal.Update{Key: "a"})...)}.AppendTo(nil)},
 		{"a part has no values", causal.Part{Of: vector(1)}.AppendTo(nil)},
 		{"1:2 is no value of an image of {1:1}", causal.Part{Of: vector(1), Values: of(causal.Update{})}.AppendTo(nil)},
 		{"1:2 is no value of an image of {1:2}", causal.Part{Of: vector(2), Values: of(causal.Update{Delete: true})}.AppendTo(nil)},

@@ -129,7 +129,8 @@ func (n *Node) release() (updates []*Update, changed bool) {
 // must not be changed.
 func (n *Node) Held() []Updates { return n.held }
 
-// ordered sorts updates, so that each comes after all that it depends on.
+// ordered sorts updates, so that a batch is the same in whatever order its messages
+// have come.
 func ordered(updates []*Update) []*Update {
 	slices.SortFunc(updates, (*Update).Compare)
 	return updates
