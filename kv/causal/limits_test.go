@@ -52,7 +52,7 @@ func TestABatchIsInTheOrderOfRanks(t *testing.T) {
 	two.step(machine.Receive{From: 1, Message: pushes[0].message})
 	two.ask(causal.Write{Key: "c", Delete: true})
 	two.step(machine.Flush{})
-	require.Equal(t, `batch [2:1 rank 1 delete "c" replaces {}; 1:2 rank 2 "b"="v" replaces {}]`, two.unsynced[1].Records[0].String())
+	require.Equal(t, `batch [2:1 rank 1 delete "c" replaces {}; 1:2 rank 2 "b"="v" replaces {1:1}]`, two.unsynced[1].Records[0].String())
 }
 
 func TestAnImageLeavesTheLogOfNodesOfWhichItHasNoNews(t *testing.T) {
