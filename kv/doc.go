@@ -7,7 +7,10 @@
 // A [State] is the replicated state, an rsm.StateMachine. It depends on the
 // commands alone: time, too, comes with them.
 //
-// docs/kv.md is the manual.
+// Package kv/cluster has a store with the same typed calls in which each use
+// chooses its [Consistency], and functions run as transactions across shards.
+//
+// docs/kv.md and docs/consistency.md are the manuals.
 //
 // # Files, in reading order
 //
