@@ -26,7 +26,7 @@
 //   - message.go, record.go, op.go, result.go, command.go, timer.go, action.go:
 //     what goes in and out
 //   - coordinator.go; voting.go: from Begin to the decision; decision.go: from
-//     the decision to its end
+//     the decision to its end; adopt.go: transactions that clients number
 //   - participant.go; branch.go: from Enlist to the vote; outcome.go: commit,
 //     abort and forget; termination.go: branches in doubt
 //   - outcomes.go: how transactions have ended, for clients that ask late or again

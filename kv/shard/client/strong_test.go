@@ -2,18 +2,21 @@ package client
 
 import (
 	"context"
-	"math/rand/v2"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
 
 // drawn makes conditional transactions about a few keys in all shards.
-type drawn struct{ *rand.Rand }
+type drawn struct{ t *rapid.T }
+
+func (d drawn) IntN(n int) int       { return rapid.IntRange(0, n-1).Draw(d.t, "choice") }
+func (d drawn) Uint64N(n int) uint64 { return uint64(d.IntN(n)) }
 
 func (d drawn) key() string { return string("abhipx"[d.IntN(6)]) }
 
@@ -66,9 +69,10 @@ func bare(results []kv.Result) (all []kv.Result) {
 
 func TestShardsAnswerAsOneStateDoes(t *testing.T) {
 	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
-		d, one, several := drawn{rand.New(rand.NewPCG(1, 2))}, kv.NewState(), 0
+		txns := rapid.Custom(func(t *rapid.T) kv.Txn { return drawn{t}.txn(1) })
+		one, several := kv.NewState(), 0
 		for i := range 300 {
-			txn := d.txn(1)
+			txn := txns.Example(i)
 			got, err := c.stores[nodes[i%3]].Strong().Txn(ctx, txn)
 			if wrong := (kv.Command{Do: &txn}).Check(); wrong != nil {
 				require.EqualError(t, err, wrong.Error())
