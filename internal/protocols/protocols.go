@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/kv/causal/causaltest"
 	"github.com/tenet-go/tenet/kv/kvtest"
+	"github.com/tenet-go/tenet/kv/shard/shardtest"
 	"github.com/tenet-go/tenet/lock/locktest"
 	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 	"github.com/tenet-go/tenet/paxos/paxostest"
@@ -31,6 +32,7 @@ func All() []*evidence.Protocol {
 		locktest.Evidence(),
 		kvtest.Evidence(),
 		causaltest.Evidence(),
+		shardtest.Evidence(),
 		detectortest.Evidence(),
 		balancetest.Evidence(),
 		scaletest.Evidence(),

@@ -1,0 +1,151 @@
+package shardtest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Config describes what is explored. The shards are the nodes 10, 20, 30..., and
+// shard 10 has the keys 11 to 19. The transactions are the nodes 1, 2, 3..., from
+// old to young. Each writes its own number.
+type Config struct {
+	// Shards is how many there are, 1 to 9.
+	Shards int
+	// Programs are the transactions, 1 to 9 of them.
+	Programs []Program
+	// Helpers is how many errands of a shard may be under way.
+	Helpers int
+	// MaxEpoch is the last epoch of its home in which a transaction is tried again.
+	MaxEpoch uint64
+	// Crashes is how many drivers may die.
+	Crashes int
+	// Shows names the situations that must be reached.
+	Shows []string
+}
+
+// Kind is a kind of transaction.
+type Kind string
+
+// The kinds.
+const (
+	Txn  Kind = "txn"
+	View Kind = "view"
+	// Snapshot is a view whose first attempt has failed in era 0, before any
+	// transaction had returned. It saves a search the steps of that attempt.
+	Snapshot Kind = "snapshot"
+)
+
+// Program is the function of a transaction: it reads keys in this order, and then
+// writes.
+type Program struct {
+	Kind          Kind
+	Reads, Writes []int
+}
+
+func (p Program) String() string {
+	if p.Kind != Txn {
+		return fmt.Sprintf("a %s of %v", p.Kind, p.Reads)
+	}
+	return fmt.Sprintf("reads %v and writes %v", p.Reads, p.Writes)
+}
+
+// System returns the system to explore, or an error that says what is wrong with
+// the configuration.
+func System(c Config) (*explore.System, error) {
+	if err := c.check(); err != nil {
+		return nil, fmt.Errorf("shardtest: %w", err)
+	}
+	var clients, shards []machine.NodeID
+	for i := range c.Programs {
+		clients = append(clients, machine.NodeID(i+1))
+	}
+	for i := range c.Shards {
+		shards = append(shards, nodeOf(i))
+	}
+	nodes := slices.Concat(clients, shards)
+	return &explore.System{
+		Name: "shard", Protocol: protocol{&c}, Nodes: nodes, Network: explore.Ordered,
+		Ghost:       &Ghost{config: &c, after: make([]set, len(clients))},
+		Faults:      explore.Faults{Crashes: c.Crashes, Crashing: clients},
+		Guard:       diesForEver,
+		Properties:  append(c.properties(), c.situations()...),
+		Abstraction: c.abstraction(nodes),
+	}, nil
+}
+
+// diesForEver lets only drivers with requests crash, and none recover. In a
+// simulation they do, but know nothing of their transaction.
+func diesForEver(n *explore.Node, e explore.Event) bool {
+	return e.Kind != explore.Recover && (e.Kind != explore.Crash || len(clientOf(n).driver.Requests) > 0)
+}
+
+func (c *Config) check() error {
+	var wrong []error
+	if c.Shards < 1 || c.Shards > 9 || len(c.Programs) < 1 || len(c.Programs) > 9 {
+		wrong = append(wrong, fmt.Errorf("%d shards and %d transactions, expected 1 to 9 of each", c.Shards, len(c.Programs)))
+	}
+	if c.MaxEpoch == 0 {
+		wrong = append(wrong, errors.New("MaxEpoch is 0, expected at least 1"))
+	}
+	for i, p := range c.Programs {
+		for _, key := range slices.Concat(p.Reads, p.Writes) {
+			if key%10 == 0 || key < 10 || key/10 > c.Shards {
+				wrong = append(wrong, fmt.Errorf("transaction %d has key %d, expected one of a shard, such as 11", i+1, key))
+			}
+		}
+		if p.Kind != Txn && len(p.Writes) > 0 {
+			wrong = append(wrong, fmt.Errorf("transaction %d is a %s, and writes", i+1, p.Kind))
+		}
+	}
+	for _, name := range c.Shows {
+		if situations[name] == nil {
+			wrong = append(wrong, fmt.Errorf("there is no situation %q", name))
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+// String describes the configuration in words.
+func (c Config) String() string {
+	programs := make([]string, len(c.Programs))
+	for i, p := range c.Programs {
+		programs[i] = fmt.Sprintf("%d %v", i+1, p)
+	}
+	return fmt.Sprintf("%d shards; %s; %d errands of a shard at once, %d epochs, %d crashes",
+		c.Shards, strings.Join(programs, ", "), c.Helpers, c.MaxEpoch, c.Crashes)
+}
+
+func (c *Config) splits() (splits shard.Splits) {
+	for i := 1; i < c.Shards; i++ {
+		splits = append(splits, strconv.Itoa(int(nodeOf(i))))
+	}
+	return splits
+}
+
+// nodeOf returns the node of a shard, and shardOf the shard of a node or key.
+func nodeOf(shard int) machine.NodeID { return machine.NodeID(10 * (shard + 1)) }
+func shardOf(n int) int               { return n/10 - 1 }
+
+func spanOf(key int) kv.Span { return kv.Span{Key: strconv.Itoa(key)} }
+
+// number returns the number that a key or value is, and 0 for none.
+func number(text string) int {
+	n, _ := strconv.Atoi(text)
+	return n
+}
+
+// valueOf returns the value that a read has found, or 0.
+func valueOf(a kv.Answer) int {
+	if len(a.Results) == 0 || len(a.Results[0].Pairs) == 0 {
+		return 0
+	}
+	return number(a.Results[0].Pairs[0].Value)
+}

@@ -1,0 +1,6 @@
+----------------------------- MODULE MCLiveness -----------------------------
+\* Two transactions that conflict in both shards end.
+EXTENDS ShardProperties
+
+MCProgram == <<Txn(<<21>>, {11}), Txn(<< >>, {11, 21})>>
+=============================================================================

@@ -1,0 +1,6 @@
+------------------------------ MODULE MCRescue ------------------------------
+\* A view waits for a transaction whose driver may die.
+EXTENDS ShardProperties
+
+MCProgram == <<View(<<21, 11>>), Txn(<< >>, {11, 21})>>
+=============================================================================

@@ -1,0 +1,6 @@
+------------------------------- MODULE MCView -------------------------------
+\* A view reads both shards while a transaction reads and writes them.
+EXTENDS ShardProperties
+
+MCProgram == <<View(<<21, 11>>), Txn(<<11>>, {11, 21})>>
+=============================================================================
