@@ -136,6 +136,19 @@ func TestScenarioT06_NothingIsForgottenWhileOneIsInDoubt(t *testing.T) {
 	require.Empty(t, s.machine(4).Reports())
 }
 
+func TestScenarioT06_TheHorizonWaitsForAllDisks(t *testing.T) {
+	s := asked(t)
+	s.settle("deliver decision")
+	s.settle("persist 2") // node 2 commits, and a crash would put it in doubt again
+	s.sweep("persist 2")
+	require.Len(t, s.machine(4).Reports(), 1)
+	s.settle("persist 1") // the end record is in flight
+	s.sweep("persist 1")
+	require.Len(t, s.machine(4).Reports(), 1)
+	s.settle()
+	require.Empty(t, s.machine(4).Reports())
+}
+
 func TestScenarioT07_AParticipantThatHasForgottenDoesNotSayAbort(t *testing.T) {
 	s := asked(t)
 	s.settle("report .* at 1")
@@ -151,6 +164,7 @@ func TestScenarioT08_APromiseShutsOutLaterVotes(t *testing.T) {
 	s := inDoubt(t)
 	s.takeOver(2, "deliver vote", "deliver proposal")
 	s.settle("deliver proposal") // between the leader's check and its resolution
+	require.Empty(t, s.machine(4).Reports()[0].Yes)
 	s.requireBranches(twopc.BranchPrepared, 2, 3)
 	s.settle()
 	s.requireBranches(twopc.BranchAborted, 2, 3)
@@ -178,6 +192,14 @@ func TestScenarioT10_AMajorityOfVotersIsNotEnough(t *testing.T) {
 	require.Contains(t, s.said, "1: ended 1/1.1 by abort")
 }
 
+func TestScenarioT10_NoVotesAreNotAllVotes(t *testing.T) {
+	s := inDoubt(t)
+	s.lose("deliver vote")
+	s.do("ask resolve .* at 4") // which does not know the voters
+	s.settle()
+	s.requireBranches(twopc.BranchAborted, 2, 3)
+}
+
 func TestScenarioT10_OneNoAbortsWithoutABallot(t *testing.T) {
 	s := enlisted(t)
 	s.do("fire work .* at 3", "ask commit")
@@ -197,17 +219,20 @@ func TestScenarioT13_WhatIsGoneIsNotReportedAsAborted(t *testing.T) {
 }
 
 // Acceptor 4 has all votes of ballot 0 and has promised ballot 1.3. Ballot 1.2
-// has chosen abort at the others.
-func TestScenarioP01_ThePromisedBallotIsNotTheAcceptedOne(t *testing.T) {
-	s := inDoubt(t)
-	s.lose("vote .* at [56]")
-	s.settle()
-	s.takeOver(2, "at 4", "deliver decision")
-	s.requireBranches(twopc.BranchAborted, 2)
-	s.lose("deliver")
-	s.do("fire retry .* at 3", "persist 3", "claim .* 1.3 at 4", "persist 4", "report .* promised 1.3.* from 4")
-	s.settle()
-	s.requireBranches(twopc.BranchAborted, 3)
+// has chosen abort at the others. The order of the promises does not matter.
+func TestScenarioP01_TheHighestAcceptedBallotCounts(t *testing.T) {
+	for _, order := range [][2]string{{"4", "5"}, {"5", "4"}} {
+		s := inDoubt(t)
+		s.lose("vote .* at [56]")
+		s.settle()
+		s.takeOver(2, "at 4", "deliver decision")
+		s.requireBranches(twopc.BranchAborted, 2)
+		s.lose("deliver")
+		s.takeOver(3, "deliver report")
+		s.do("promised 1.3.* from "+order[0], "promised 1.3.* from "+order[1])
+		s.settle()
+		s.requireBranches(twopc.BranchAborted, 3)
+	}
 }
 
 func TestScenarioP04_AReportCountsOnce(t *testing.T) {

@@ -320,7 +320,8 @@ func TestStateAndLogAreBounded(t *testing.T) {
 			all.Go(func() {
 				for range each {
 					txn, err := c.at[machine.NodeID(1+i%2)].Begin(c.Context())
-					if !assert.NoError(c, err) {
+					if err != nil {
+						c.Error(err)
 						return
 					}
 					_, one := txn.Enlist(c.Context(), 1, strings.Repeat("x", workBytes))

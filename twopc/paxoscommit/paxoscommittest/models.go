@@ -44,6 +44,12 @@ var Models = []Model{
 		Bounds:   &Bounds{Takers: ids{2}, MaxRound: 1, Horizon: true},
 		Expected: []string{NobodyStaysInDoubt, Commits, ForgetsCommit, ForgetsWhileInDoubt},
 	}},
+	// The coordinator is the participant, and is asked for its horizon while it writes its commit.
+	{Name: "MCOwnBranch", Config: Config{
+		Nodes: 2, Acceptors: ids{2}, Scopes: scopes{{1}}, Crashes: 1, Crashing: ids{1},
+		Bounds:   &Bounds{Horizon: true, Overlap: true},
+		Expected: []string{Commits, ForgetsCommit, CrashesInDoubt},
+	}},
 	// Either node crashes at any moment, also while it writes.
 	{Name: "MCCrash", Config: Config{
 		Nodes: 2, Acceptors: ids{2}, Scopes: scopes{{2}}, Crashes: 1,

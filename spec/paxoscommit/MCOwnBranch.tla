@@ -1,0 +1,7 @@
+---------------------------- MODULE MCOwnBranch -----------------------------
+\* The coordinator is the participant, and is asked for its horizon while it writes its commit.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{1}>>
+MCCut == {}
+=============================================================================
