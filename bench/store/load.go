@@ -1,0 +1,135 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+)
+
+const (
+	// patience is how long a cluster may take to start, and a turn to end.
+	patience = 3 * time.Minute
+	// poll is how often a cluster that starts is asked for its leader.
+	poll = 10 * time.Millisecond
+)
+
+// load is what clients do in a turn.
+type load struct {
+	clients int
+	// call is made by each client, one after the other.
+	call func(ctx context.Context, client int) error
+	// finish, if it is not nil, waits for work that the calls have left behind. Its
+	// time counts.
+	finish func(ctx context.Context) error
+}
+
+// sample is what a turn has measured.
+type sample struct {
+	calls       int
+	took, cpu   time.Duration
+	median, p99 time.Duration
+}
+
+func (s sample) rate() float64 { return float64(s.calls) / s.took.Seconds() }
+
+// sampleColumns are the headings of sample.String.
+var sampleColumns = []string{"a second", "median, ms", "p99, ms", "CPU for each, µs"}
+
+func (s sample) String() string {
+	return fmt.Sprintf("%.0f | %s | %s | %s", s.rate(), short(1e3*s.median.Seconds()), short(1e3*s.p99.Seconds()), short(1e6*s.cpu.Seconds()/float64(s.calls)))
+}
+
+// middle returns the turn with the median rate.
+func middle(turns []sample) sample {
+	slices.SortFunc(turns, func(a, b sample) int { return cmp.Compare(a.rate(), b.rate()) })
+	return turns[len(turns)/2]
+}
+
+// measure runs all turns of a load, and returns the middle one.
+func (b *bench) measure(ctx context.Context, l load) (_ sample, err error) {
+	turns := make([]sample, b.turns)
+	for i := 0; i < b.turns && err == nil; i++ {
+		turns[i], err = l.run(ctx, b.turn)
+	}
+	return middle(turns), err
+}
+
+// run runs one turn. Each client makes at least one call, and calls that
+// have begun are waited for.
+func (l load) run(ctx context.Context, turn time.Duration) (sample, error) {
+	ctx, cancel := context.WithTimeout(ctx, turn+patience)
+	defer cancel()
+	latencies := make([][]time.Duration, l.clients)
+	began, used := time.Now(), cpu()
+	err := together(ctx, l.clients, func(ctx context.Context, client int) (err error) {
+		var mine []time.Duration
+		for sent := time.Since(began); err == nil && (mine == nil || sent < turn); {
+			err = l.call(ctx, client)
+			now := time.Since(began)
+			mine, sent = append(mine, now-sent), now
+		}
+		latencies[client] = mine
+		return err
+	})
+	if err == nil && l.finish != nil {
+		err = l.finish(ctx)
+	}
+	s := sample{took: time.Since(began), cpu: cpu() - used}
+	all := slices.Concat(latencies...)
+	slices.Sort(all)
+	s.calls, s.median, s.p99 = len(all), all[len(all)/2], all[len(all)*99/100]
+	return s, err
+}
+
+// together calls f n times at once. The first error ends the others' context.
+func together(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() {
+			own, end := context.WithCancel(ctx) // so that clients share no lock
+			defer end()
+			if err := f(own, i); err != nil {
+				cancel(err)
+			}
+		})
+	}
+	all.Wait()
+	return context.Cause(ctx)
+}
+
+// cpu returns how long this process has computed.
+func cpu() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // it fails only with other arguments
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// addresses returns free addresses on loopback.
+func addresses(count int) (all []string, err error) {
+	for range count {
+		l, failed := net.Listen("tcp", "127.0.0.1:0")
+		if failed != nil {
+			return nil, failed
+		}
+		defer func() { err = errors.Join(err, l.Close()) }() //nolint:gocritic // all are taken until all are known
+		all = append(all, l.Addr().String())
+	}
+	return all, nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}

@@ -1,0 +1,100 @@
+// Command store measures the ring, the three consistencies and transactions over
+// two shards, and prints tables. With the build tag "peers" it measures etcd and
+// TiKV's client too. See README.md.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"runtime/pprof"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// bench has the settings of a run.
+type bench struct {
+	out io.Writer
+	// dir is the folder below which clusters keep their data.
+	dir string
+	// Each figure is the median of turns, which each take so long.
+	turns int
+	turn  time.Duration
+	// only is part of the names of the systems that are measured.
+	only string
+}
+
+type part struct {
+	name string
+	run  func(*bench, context.Context) error
+}
+
+var parts = []part{{"ring", (*bench).ring}, {"keys", (*bench).keys}, {"idle", (*bench).idle}, {"txn", (*bench).transactions}}
+
+func main() {
+	b := &bench{out: os.Stdout}
+	flag.IntVar(&b.turns, "turns", 3, "of how many turns a figure is the median")
+	flag.DurationVar(&b.turn, "turn", 500*time.Millisecond, "how long a turn takes")
+	flag.StringVar(&b.only, "only", "", "measure only the systems with this `text` in their name, such as \"etcd\" or \"causal 9\"")
+	profile := flag.String("cpuprofile", "", "write a CPU profile to this `file`")
+	flag.Usage = func() {
+		fmt.Fprintln(os.Stderr, "usage: run.sh [flags] [ring] [keys] [idle] [txn]")
+		flag.PrintDefaults()
+	}
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := profiled(*profile, func() error { return b.run(ctx, flag.Args()) })
+	if stop(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+// run runs the parts with these names, or all if there are none.
+func (b *bench) run(ctx context.Context, names []string) (err error) {
+	if b.turns < 1 || b.turn <= 0 {
+		return fmt.Errorf("%d turns of %v: expected at least one turn that takes time", b.turns, b.turn)
+	}
+	for _, name := range names {
+		if !slices.ContainsFunc(parts, func(p part) bool { return p.name == name }) {
+			return fmt.Errorf("no part is called %q: expected ring, keys, idle or txn, after all flags", name)
+		}
+	}
+	if b.dir, err = os.MkdirTemp("", "bench-store"); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(b.dir)) }()
+	for _, p := range parts {
+		if len(names) > 0 && !slices.Contains(names, p.name) {
+			continue
+		}
+		if err := p.run(b, ctx); err != nil {
+			return fmt.Errorf("%s: %w", p.name, err)
+		}
+		fmt.Fprintln(b.out)
+	}
+	return nil
+}
+
+func (b *bench) wants(system string) bool { return strings.Contains(system, b.only) }
+
+func profiled(name string, f func() error) error {
+	if name == "" {
+		return f()
+	}
+	file, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	if err = pprof.StartCPUProfile(file); err == nil {
+		err = f()
+		pprof.StopCPUProfile()
+	}
+	return errors.Join(err, file.Close())
+}
