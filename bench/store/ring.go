@@ -168,7 +168,7 @@ func (b *bench) ring(ctx context.Context) error {
 			var mean spread
 			for cluster := range clusters {
 				s, err := m.spread(cluster, nodes, keys)
-				if err = cmp.Or(err, ctx.Err()); err != nil {
+				if err := cmp.Or(err, ctx.Err()); err != nil {
 					return err
 				}
 				mean = spread{mean.fullest + s.fullest/clusters, mean.emptiest + s.emptiest/clusters, mean.joined + s.joined/clusters, mean.left + s.left/clusters}

@@ -13,7 +13,7 @@ func zonings(n int, sizes []int, f func(sizes []int)) {
 	if n == 0 {
 		f(sizes)
 	}
-	for size := 1; size <= n && (sizes == nil || size <= sizes[len(sizes)-1]); size++ {
+	for size := 1; size <= n && (len(sizes) == 0 || size <= sizes[len(sizes)-1]); size++ {
 		zonings(n-size, append(sizes, size), f)
 	}
 }
