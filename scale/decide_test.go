@@ -75,6 +75,17 @@ func TestForecastByHand(t *testing.T) {
 	}
 }
 
+func TestABurstThatIsOverIsNotPaidForLong(t *testing.T) {
+	l := settled()
+	l.Predict = Predictive(time.Minute)
+	l.run(time.Hour, Sample{Load: 1000})
+	l.run(20*time.Minute, Sample{Load: 6000})
+	require.Greater(t, l.run(14*time.Minute, Sample{Load: 1000}), 50, "it may come again")
+	require.Equal(t, 13, l.run(6*time.Minute, Sample{Load: 1000}), "a quarter above the load")
+	l.Predict.Recent = 0
+	require.Greater(t, l.run(time.Minute, Sample{Load: 1000}), 50)
+}
+
 func TestRulesAreNamed(t *testing.T) {
 	l := settled()
 	l.Max = 30
@@ -114,8 +125,8 @@ func TestDailyPattern(t *testing.T) {
 }
 
 func TestWithoutAValidPolicyOrASample(t *testing.T) {
-	p := Policy{Min: -1, Up: Rules{Tolerance: 1, Limits: []Limit{{1, 1, 1}}}, Down: Rules{Window: -1}, Predict: Prediction{Lead: 1, Days: 99}}
-	for _, field := range []string{"Target", "Min", "Max", "MaxAge", "Up.Tolerance", "Up.Limits", "Down.Window", "Predict.Trend", "Predict.Days"} {
+	p := Policy{Min: -1, Up: Rules{Tolerance: 1, Limits: []Limit{{1, 1, 1}}}, Down: Rules{Window: -1}, Predict: Prediction{Lead: 1, Recent: -1, Days: 99}}
+	for _, field := range []string{"Target", "Min", "Max", "MaxAge", "Up.Tolerance", "Up.Limits", "Down.Window", "Predict.Trend", "Predict.Recent", "Predict.Days"} {
 		require.ErrorContains(t, p.Validate(), field+" is ")
 	}
 	for _, l := range []Limit{{Replicas: 1}, {Per: 1}, {Percent: -1, Per: 1}, {Replicas: math.MaxInt, Per: 1}} {
@@ -153,7 +164,7 @@ func anyHistory(t *rapid.T) {
 		more.latest().Load += float64(upTo(20))
 		require.GreaterOrEqual(t, p.Decide(now, more).Replicas, reactive.Replicas, "more load never means fewer replicas")
 	}
-	p.Predict = Prediction{Lead: ticks(), Trend: tick + 2*ticks(), Deviations: float64(upTo(2)), Days: upTo(1)}
+	p.Predict = Prediction{Lead: ticks(), Trend: tick + 2*ticks(), Deviations: float64(upTo(2)), Recent: ticks(), Days: upTo(1)}
 	d := p.Decide(now, h)
 	require.GreaterOrEqual(t, d.Replicas, reactive.Replicas, "prediction only adds")
 	require.Equal(t, d, p.Decide(now, p.Trim(h)), "Trim keeps what matters")

@@ -9,6 +9,8 @@ import (
 const (
 	day      = 24 * time.Hour
 	mostDays = 28
+	// overRecent is how many times the recent peak a restless load may reach.
+	overRecent = 1.25
 )
 
 // Prediction says how the load is forecast. The forecast only adds replicas to
@@ -24,6 +26,10 @@ type Prediction struct {
 	// Deviations is how many standard deviations of the load from this line are
 	// added: a restless load gets more room than a calm one.
 	Deviations float64
+	// Recent is how long a burst is provided for when it is over. The line with its
+	// deviations counts only up to a quarter above the highest load of this time.
+	// 0 means no such limit.
+	Recent time.Duration
 	// Days is how many earlier days make the daily pattern, at most 28. A rise is
 	// expected if it came at this time on more than half of those that the history
 	// has. A day is 24 hours.
@@ -32,13 +38,14 @@ type Prediction struct {
 
 // Predictive returns the default settings for looking ahead by lead.
 func Predictive(lead time.Duration) Prediction {
-	return Prediction{Lead: lead, Trend: 2 * time.Hour, Deviations: 1, Days: 7}
+	return Prediction{Lead: lead, Trend: 2 * time.Hour, Deviations: 1.5, Recent: 15 * time.Minute, Days: 7}
 }
 
 func (p *Prediction) validate(w *faults, in string) {
 	expect(w, p.Lead >= 0 && p.Lead <= day, in, "Lead", p.Lead, "0 to 24h")
 	expect(w, p.Lead == 0 || p.Trend > 0 && p.Trend <= day, in, "Trend", p.Trend, "above 0 and at most 24h")
 	expect(w, p.Deviations >= 0 && finite(p.Deviations), in, "Deviations", p.Deviations, "a number of at least 0")
+	expect(w, p.Recent >= 0, in, "Recent", p.Recent, "at least 0")
 	expect(w, p.Days >= 0 && p.Days <= mostDays, in, "Days", p.Days, "0 to 28")
 }
 
@@ -90,7 +97,11 @@ func (p *Prediction) trend(h History) float64 {
 	slope := xy / xx
 	level := last.Load + (y-slope*x)/n
 	deviation := math.Sqrt(max(yy-slope*xy, 0) / (n - 2))
-	return level + max(slope, 0)*min(float64(p.Lead.Milliseconds()), back) + p.Deviations*deviation
+	level += p.Deviations * deviation
+	if _, peak, ok := h.between(last.At.Add(-p.Recent), last.At); ok {
+		level = min(level, overRecent*peak)
+	}
+	return level + max(slope, 0)*min(float64(p.Lead.Milliseconds()), back)
 }
 
 // daily returns the recent load plus the median of the rises that followed this
