@@ -152,6 +152,15 @@ func TestHTTPProbe(t *testing.T) {
 	require.ErrorIs(t, HTTPProbe(refusing, "/")(t.Context(), b), errRefused)
 }
 
+func TestHTTPProbeReadsTheAnswer(t *testing.T) {
+	body := strings.NewReader("or the connection is not used again")
+	client := &http.Client{Transport: tripper(func(*http.Request) (*http.Response, error) {
+		return &http.Response{StatusCode: 200, Body: io.NopCloser(body)}, nil
+	})}
+	require.NoError(t, HTTPProbe(client, "/")(t.Context(), four[0]))
+	require.Zero(t, body.Len())
+}
+
 // net/http accepts such a request as a server, and refuses to send it on.
 func TestAClientOfTheProxyCannotEjectWithABadTrailer(t *testing.T) {
 	p := New(Backends(serve(t).URL), RoundRobin)
@@ -172,6 +181,7 @@ func TestARequestThatCannotBeSentIsNoFailure(t *testing.T) {
 		"header field value": func(r *http.Request) { r.Header.Set("Name", "a\n") },
 		"header field name":  func(r *http.Request) { r.Header.Set("", "a") },
 		"trailer field name": func(r *http.Request) { r.Trailer = http.Header{"ä": nil} },
+		"invalid header":     func(r *http.Request) { r.Header.Set("Name", "a\x7f") },
 		"invalid method":     func(r *http.Request) { r.Method = "GET /" },
 		"control character":  func(r *http.Request) { r.URL.RawQuery = "a\tb" },
 	} {

@@ -93,6 +93,15 @@ func TestWatch(t *testing.T) {
 	})
 }
 
+func TestOneProbeCanBeEnough(t *testing.T) {
+	p := New(four[:1], RoundRobin)
+	var streaks map[string]int
+	for _, err := range []error{nil, errRefused, nil} {
+		streaks = p.probe(t.Context(), Check{Rise: 1, Fall: 1, Timeout: time.Hour, Probe: func(context.Context, Backend) error { return err }}, streaks)
+		require.Equal(t, err != nil, p.Status()[0].Down)
+	}
+}
+
 // Requests that hang at a backend which no longer serves are nobody's share.
 func TestTheBoundLeavesOutBackendsThatDoNotServe(t *testing.T) {
 	for name, drop := range map[string]func(*Pool){

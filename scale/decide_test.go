@@ -124,6 +124,48 @@ func TestDailyPattern(t *testing.T) {
 	}
 }
 
+// Each rule says why, with the figures that it has used.
+func TestReasons(t *testing.T) {
+	l := settled()
+	says := func(d Decision, rule Rule, why string) {
+		t.Helper()
+		require.Equal(t, Decision{d.Replicas, rule, why}, d)
+	}
+	after := func(d time.Duration, s Sample) Decision { l.run(d, s); return l.Decision }
+	says(l.Decide(l.now, nil), NoData, "Use the maximum of 100, because no sample says how many replicas there are.")
+	says(l.Decide(l.now.Add(-time.Hour), l.history), NoData, "Stay at 10, because all samples are in the future.")
+	says(l.Decide(l.now.Add(time.Hour), l.history), NoData, "Stay at 10, because the latest sample is 1h0m0s old, and had or needed that many.")
+	says(l.Decide(l.now, l.history[len(l.history)-1:]), Tolerated, "Stay at 10, because that suits a load of 1000 at 100 each.")
+	says(l.Decide(l.now, History{{At: l.now, Replicas: 9}}), ShortHistory,
+		"Stay at 9, because the samples do not cover the last 5m0s without a gap of more than 1m30s.")
+	says(after(tick, Sample{Missing: 10}), NoData, "Stay at 10, because no ready replica has reported its load.")
+	says(after(tick, Sample{Load: 1234.5, Missing: 1}), Loaded, "Go from 10 to 13, because a load of 1235 needs that many at 100 each, with 0 starting and 1 without a metric.")
+	says(after(6*time.Minute, Sample{Starting: 1}), Starting, "Stay at 13, because replicas that were added are still starting.")
+	says(after(time.Hour, Sample{Load: 12.34}), Tolerated, "Stay at 1, because that suits a load of 12.3 at 100 each.")
+	l.Min = 0
+	says(after(l.Idle-tick, Sample{}), NotIdle, "Stay at 1, because the service has not been seen idle for 15m0s.")
+	says(after(tick, Sample{}), Loaded, "Go from 1 to 0, because there was no load for 15m0s.")
+	l.Up.Disabled = true
+	says(after(tick, Sample{Load: 5}), NotIdle, "Go from 0 to 1, because there is a load of 5.")
+	l.Predict = Predictive(tick)
+	says(after(3*time.Hour, Sample{Load: 95}), Tolerated, "Stay at 1, because that suits a load of 95 at 100 each.")
+}
+
+func TestPercentagesAreExact(t *testing.T) {
+	require.Equal(t, 2000, New(1, 1, 9999).Decide(time.Time{}, History{{Replicas: 1000, Load: 5000}}).Replicas)
+}
+
+func TestADayWithHalfOfTheSamplesIsLeftOut(t *testing.T) {
+	p, at := Predictive(time.Minute), func(days, minutes time.Duration) time.Time {
+		return time.Unix(0, 0).Add(days*day + minutes*time.Minute)
+	}
+	h := History{
+		{At: at(0, 0), Load: 10}, {At: at(0, 1), Load: 40}, {At: at(1, 0), Load: 10}, {At: at(1, 1), Load: 30},
+		{At: at(2, 1), Load: 1}, {At: at(3, 0), Load: 90}, {At: at(4, 0), Load: 5},
+	}
+	require.InDelta(t, 5+20, p.daily(h), 1e-9)
+}
+
 func TestWithoutAValidPolicyOrASample(t *testing.T) {
 	p := Policy{Min: -1, Up: Rules{Tolerance: 1, Limits: []Limit{{1, 1, 1}}}, Down: Rules{Window: -1}, Predict: Prediction{Lead: 1, Recent: -1, Days: 99}}
 	for _, field := range []string{"Target", "Min", "Max", "MaxAge", "Up.Tolerance", "Up.Limits", "Down.Window", "Predict.Trend", "Predict.Recent", "Predict.Days"} {

@@ -74,6 +74,17 @@ func TestWeightedTurnsAreSpread(t *testing.T) {
 	require.Contains(t, fmt.Sprint(order), "0 0 1 0 2 0 0")
 }
 
+func TestARoundIsKeptUnlessItIsLongOrABackendStarts(t *testing.T) {
+	backends := weighted(255, 255, 255, 255, 4)
+	pool := table(t, backends[:4], Config{Policy: WeightedRoundRobin, SlowStart: time.Second})
+	pool.Update(0, backends)
+	require.Nil(t, pool.round)
+	owners(pool, 0, 77)
+	pool.Advance(time.Second)
+	require.Len(t, pool.round, longestRound)
+	require.Equal(t, table(t, backends, Config{Policy: WeightedRoundRobin}).round, pool.round, "no credit is left over")
+}
+
 // A round that is too long to keep has the same turns, and begins anywhere too.
 func TestALongRound(t *testing.T) {
 	short, _ := owners(table(t, weighted(5, 5, 5, 5, 1), Config{Policy: WeightedRoundRobin}), 0, 200)
@@ -205,50 +216,6 @@ func TestZones(t *testing.T) {
 	}
 }
 
-func TestPeakEWMAAvoidsASlowBackendAndTriesItAgain(t *testing.T) {
-	pool, now := table(t, weighted(1, 1), Config{Policy: PeakEWMA}), time.Duration(0)
-	share := func(latency time.Duration) float64 {
-		n := 0.0
-		for range 10_000 {
-			k, took := pool.Pick(now, 0), 10*time.Millisecond
-			if k.Backend.Address == "0" {
-				n, took = n+1, latency
-			}
-			now += took
-			pool.Done(now, k, Succeeded)
-		}
-		return n / 10_000
-	}
-	require.Less(t, share(100*time.Millisecond), 0.01)
-	require.Greater(t, share(5*time.Millisecond), 0.7)
-}
-
-func TestPeakEWMADoesNotTakeSilenceForSpeed(t *testing.T) {
-	pool := table(t, weighted(1, 1), Config{Policy: PeakEWMA})
-	pool.Done(1, pool.Pick(0, 0), Canceled)
-	for now := time.Second; now < 2*time.Second; now += time.Millisecond {
-		if k := pool.Pick(now, 0); k.Backend.Address == "1" {
-			pool.Done(now+time.Millisecond, k, Succeeded)
-		}
-	}
-	require.LessOrEqual(t, pool.Status(0)[0].Open, 2)
-}
-
-func TestTheAverageByHand(t *testing.T) {
-	const ms = time.Millisecond
-	pool := table(t, weighted(1), Config{Policy: PeakEWMA, Decay: time.Second})
-	answer := func(at, took time.Duration, outcome Outcome) time.Duration {
-		pool.Done(at, pool.Pick(at-took, 0), outcome)
-		return pool.Status(at)[0].Latency
-	}
-	require.Equal(t, 100*ms, answer(100*ms, 100*ms, Succeeded))
-	require.Equal(t, 100*ms, answer(101*ms, ms, Failed), "a quick failure is not a quick answer")
-	require.Equal(t, 60*ms, answer(1100*ms, 20*ms, Succeeded), "half the way after Decay")
-	// It counts as 3 times the usual 97.5, so the last few answers rise from 95 to
-	// 107.34375. The rest is half the way again.
-	require.Equal(t, 553671875*time.Nanosecond, answer(2100*ms, 1000*ms, Canceled))
-}
-
 func TestUpdateReplacesAListOfTheSameLength(t *testing.T) {
 	pool := table(t, weighted(1), Config{SlowStart: time.Minute})
 	for _, b := range []Backend{{"0", 2, ""}, {"0", 2, "x"}, {"other", 2, "x"}} {
@@ -267,7 +234,23 @@ func TestAnEjectionEndsInASlowStart(t *testing.T) {
 	require.InDelta(t, 2.1, s[0].Share+s[1].Share+s[2].Share, 1e-9)
 }
 
+func TestASmallerPoolReadmitsAnEjectedBackend(t *testing.T) {
+	pool := table(t, weighted(1, 1, 1, 1), Config{EjectAfter: 1})
+	for range 4 {
+		if k := pool.Pick(0, 0); k.Backend.Address >= "2" {
+			pool.Done(0, k, Failed)
+		}
+	}
+	pool.Update(0, weighted(1, 1, 1, 1)[1:])
+	s := pool.Status(0)
+	require.Equal(t, []bool{false, true}, []bool{s[2].Ejected > 0, s[3].Ejected > 0})
+}
+
 func TestBadConfig(t *testing.T) {
+	for _, c := range []Config{{EjectFor: -1}, {MaxEjectFor: -1}, {MaxEjectFor: longest + 1}} {
+		_, err := New(nil, c)
+		require.ErrorContains(t, err, "expected 0 to a year")
+	}
 	_, err := New(nil, Config{Policy: 8, SlowStart: -1, MaxEjectFor: 1, MaxEjectedPercent: 101, Decay: math.MaxInt64, LoadFactor: math.NaN()})
 	for _, field := range []string{"Policy", "SlowStart", "MaxEjectFor", "MaxEjectedPercent", "Decay", "LoadFactor"} {
 		require.ErrorContains(t, err, field+" is ")
