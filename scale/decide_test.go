@@ -53,12 +53,13 @@ func TestScaleToZero(t *testing.T) {
 
 func TestTrend(t *testing.T) {
 	l := settled()
-	l.Predict = Prediction{Lead: 20 * tick, Trend: 30 * tick}
+	l.Predict, l.Idle = Prediction{Lead: 20 * tick, Trend: 30 * tick}, 0
 	for i := range 41 {
 		l.run(tick, Sample{Load: 1000 + 50*float64(i)})
 	}
 	require.Equal(t, 40, l.Replicas, "3000 now, and 20 times 50 more")
 	require.Equal(t, Predicted, l.Rule)
+	require.Zero(t, l.Predict.trend(slices.Repeat(History{*l.history.latest()}, 3)), "one moment has no trend")
 }
 
 func TestForecastByHand(t *testing.T) {
@@ -161,9 +162,9 @@ func TestADayWithHalfOfTheSamplesIsLeftOut(t *testing.T) {
 	}
 	h := History{
 		{At: at(0, 0), Load: 10}, {At: at(0, 1), Load: 40}, {At: at(1, 0), Load: 10}, {At: at(1, 1), Load: 30},
-		{At: at(2, 1), Load: 1}, {At: at(3, 0), Load: 90}, {At: at(4, 0), Load: 5},
+		{At: at(2, 1), Load: 1}, {At: at(3, 0), Load: 90}, {At: at(4, 0), Load: 10}, {At: at(4, 1), Load: 50}, {At: at(5, 0), Load: 5},
 	}
-	require.InDelta(t, 5+20, p.daily(h), 1e-9)
+	require.InDelta(t, 5+30, p.daily(h), 1e-9, "the median of 30, 20 and 40")
 }
 
 func TestWithoutAValidPolicyOrASample(t *testing.T) {
