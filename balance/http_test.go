@@ -126,6 +126,17 @@ func TestTransportSettings(t *testing.T) {
 	require.Equal(t, "/key", req.URL.String(), "the request is not changed")
 }
 
+// net/http knows bodies that are in memory by their type, and sends them with the header.
+func TestABodyInMemoryIsPassedOnAsItIs(t *testing.T) {
+	req, err := http.NewRequest("POST", "http://service.invalid", strings.NewReader("hello"))
+	require.NoError(t, err)
+	_, err = (&Transport{Pool: New(four, RoundRobin), Base: tripper(func(out *http.Request) (*http.Response, error) {
+		require.Equal(t, req.Body, out.Body)
+		return nil, errRefused
+	})}).RoundTrip(req)
+	require.ErrorIs(t, err, errRefused)
+}
+
 func TestProxy(t *testing.T) {
 	p := New(Backends(serve(t).Listener.Addr().String()), PeakEWMA)
 	front := httptest.NewServer(Proxy(p))

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 	"pgregory.net/rapid"
@@ -29,6 +30,9 @@ func TestPickAllocatesNothing(t *testing.T) {
 }
 
 func TestKeys(t *testing.T) {
+	for policy := range Maglev + 1 {
+		require.Equal(t, policy == BoundedHash || policy == Rendezvous || policy == Maglev, policy.Keyed(), policy)
+	}
 	p, without := newPool(t, four, Config{Policy: Rendezvous}), map[string]bool{}
 	rapid.Check(t, func(t *rapid.T) {
 		key := rapid.StringN(1, -1, -1).Draw(t, "key")
@@ -90,6 +94,18 @@ func TestWatch(t *testing.T) {
 		stop()
 		require.NoError(t, <-ended)
 		require.False(t, p.Status()[0].Down, "a probe that is stopped has not failed")
+	})
+}
+
+func TestAProbeMayTakeUntilTheNext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		require.NoError(t, New(four[:1], RoundRobin).Watch(ctx, Check{Every: time.Minute, Probe: func(ctx context.Context, _ Backend) error {
+			defer stop()
+			deadline, _ := ctx.Deadline()
+			assert.Equal(t, time.Minute, time.Until(deadline))
+			return nil
+		}}))
 	})
 }
 

@@ -139,6 +139,8 @@ func TestReasons(t *testing.T) {
 	says(l.Decide(l.now, l.history[len(l.history)-1:]), Tolerated, "Stay at 10, because that suits a load of 1000 at 100 each.")
 	says(l.Decide(l.now, History{{At: l.now, Replicas: 9}}), ShortHistory,
 		"Stay at 9, because the samples do not cover the last 5m0s without a gap of more than 1m30s.")
+	says(l.Decide(l.now, History{{At: l.now, Missing: 1, Load: 500}}), Bounded, "Go from 0 to 1, because that is the minimum.")
+	says(after(tick, Sample{Load: 1000, Starting: 1}), Tolerated, "Stay at 10, because that suits a load of 1000 at 100 each, with 1 starting and 0 without a metric.")
 	says(after(tick, Sample{Missing: 10}), NoData, "Stay at 10, because no ready replica has reported its load.")
 	says(after(tick, Sample{Load: 1234.5, Missing: 1}), Loaded, "Go from 10 to 13, because a load of 1235 needs that many at 100 each, with 0 starting and 1 without a metric.")
 	says(after(6*time.Minute, Sample{Starting: 1}), Starting, "Stay at 13, because replicas that were added are still starting.")

@@ -161,6 +161,7 @@ func TestLoadsAreBounded(t *testing.T) {
 		backends, total := drawBackends(t)
 		quarters := rapid.IntRange(4, 8).Draw(t, "factor in quarters")
 		pool := table(t, backends, Config{Policy: BoundedHash, LoadFactor: float64(quarters) / 4})
+		owners(pool, 0, 10) // requests that have ended make no room
 		for i, key := range rapid.SliceOfN(rapid.SampledFrom([]string{"hot", "hot", "cold"}), 20, 60).Draw(t, "keys") {
 			pool.Pick(0, Hash(key))
 			for _, s := range pool.Status(0) {
@@ -232,6 +233,11 @@ func TestAnEjectionEndsInASlowStart(t *testing.T) {
 	pool.Advance(10 * time.Second)
 	s := pool.Status(10 * time.Second)
 	require.InDelta(t, 2.1, s[0].Share+s[1].Share+s[2].Share, 1e-9)
+}
+
+func TestHalfOfTheBackendsMayBeEjected(t *testing.T) {
+	pool := table(t, weighted(make([]uint8, 100)...), Config{})
+	require.Equal(t, 50, pool.room())
 }
 
 func TestASmallerPoolReadmitsAnEjectedBackend(t *testing.T) {
