@@ -27,6 +27,9 @@ func TestTimeouts(t *testing.T) {
 	for action, want := range map[machine.Action]string{causal.ActionGossip: "100ms 300ms", causal.ActionGiveUp: "5.4s 5.4s", causal.ActionDiscard: "10.8s 10.8s"} {
 		require.Equal(t, want, fmt.Sprint(s.protocol.Timeout(causal.Timer{Action: action})))
 	}
+	alone, err := causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1}})
+	require.NoError(t, err)
+	require.Equal(t, "50ms 150ms", fmt.Sprint(alone.Timeout(causal.Timer{Action: causal.ActionGossip})), "it may be given peers")
 }
 
 func TestBadRequestsAreRefused(t *testing.T) {
@@ -216,4 +219,43 @@ func TestPeersChange(t *testing.T) {
 		to = append(to, l.to)
 	}
 	require.Equal(t, []machine.NodeID{2, 4, 2, 4}, to)
+}
+
+func TestReleasedMessagesMakeRoom(t *testing.T) {
+	s, one, two, _ := newStage(t, causal.Config{HoldBytes: causal.HoldOverhead + small})
+	for i := range 3 {
+		one.put("k", "old")
+		one.put("k", fmt.Sprint(i))
+		pushes := s.take(one, two)
+		s.deliver(pushes[1], pushes[0])
+		two.shows(fmt.Sprint("k=", i))
+	}
+}
+
+func TestTheDigestThatAsksForMoreStaysAsItIs(t *testing.T) {
+	s, one, two, _ := newStage(t, causal.Config{})
+	one.put("a", "v")
+	one.put("b", "v")
+	for i, l := range s.take(one, two) {
+		m := l.message.(causal.Updates)
+		m.More = i == 0
+		two.step(machine.Receive{From: 1, Message: m})
+	}
+	two.sync()
+	require.Equal(t, []letter{{2, 1, causal.Digest{Have: vector(1)}}}, s.take(two, one))
+}
+
+func TestADeletionKeepsNoValue(t *testing.T) {
+	_, one, _, _ := newStage(t, causal.Config{})
+	one.write(causal.Write{Key: "k", Value: "ignored", Delete: true})
+	require.Empty(t, one.Shown().Log()[0].Value)
+}
+
+func TestInputsThatAreNotDue(t *testing.T) {
+	_, one, _, _ := newStage(t, causal.Config{})
+	require.Empty(t, one.step(machine.Fire{Timer: causal.Timer{Action: causal.ActionGiveUp}}))
+	require.Empty(t, one.step(machine.Fire{Timer: causal.Timer{Action: causal.ActionDiscard, Peer: 2}}))
+	one.ask(causal.Write{})
+	one.step(machine.Flush{})
+	require.Panics(t, func() { one.step(machine.Persisted{Seq: 2}) }, "the host has broken the contract")
 }

@@ -107,6 +107,7 @@ func TestRecordsThatCannotFollowAreErrors(t *testing.T) {
 		{"a gap after 1:2", []machine.Record{image, causal.Recent{update(1, 2), update(2, 1)}}},
 		{"a gap after 1:1", []machine.Record{image, causal.Recent{update(1, 1), update(1, 3)}}},
 		{"a gap after 2:1", []machine.Record{image, causal.Recent{update(2, 1), update(1, 3)}}},
+		{"a gap after 2:2", []machine.Record{image, causal.Recent{update(1, 3), update(2, 2)}}},
 		{"a second log", []machine.Record{causal.Batch{update(1, 1)}, causal.Recent{update(1, 1)}}},
 		{"a record of type causal.Digest", []machine.Record{causal.Digest{}}},
 	} {
