@@ -1,6 +1,9 @@
 package rafttest
 
-import "github.com/tenet-go/tenet/raft"
+import (
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
+)
 
 // Searched is a configuration whose worlds were all searched, with properties
 // alone, and the result of that search. If the numbers change, the protocol has
@@ -22,6 +25,22 @@ func searched(name string, c Config, worlds, transitions uint64, depth int) Sear
 // lag has the entries that are committed in a lagging cluster.
 var lag = []raft.Entry{NoOpEntry(1), NoOpEntry(2)}
 
+// threeLogs returns a cluster whose leader, node 3, finds two other logs.
+// Heartbeats are sent only if one follower is cut off; 0 cuts off none. Each
+// heartbeat adds an empty append beside a probe, and the network keeps both with
+// their answers. With two followers, that gives too many worlds.
+func threeLogs(cutOff machine.NodeID) Config {
+	c := Config{
+		Nodes: 3, MaxTerm: 4, MaxEntries: 2, Campaigning: ids(3), Committed: lag[:1],
+		Disks:   disks{1: noOps(3, 0, 1, 2, 2), 2: noOps(3, 0, 1), 3: noOps(3, 3, 1, 1, 3)},
+		Reaches: []Situation{ConflictSeen, OlderTermSeen},
+	}
+	if cutOff != 0 {
+		c.Heartbeats, c.Cut = true, [][2]machine.NodeID{{3, cutOff}}
+	}
+	return c
+}
+
 // Large are configurations that are too large to be compared with the
 // specification in reasonable time. They are searched for violations of
 // properties. Each exercises another part of the protocol.
@@ -34,38 +53,36 @@ var Large = []Searched{
 	}, 900_181, 11_794_833, 39),
 	searched("two commands and heartbeats", Config{
 		Nodes: 2, MaxTerm: 1, Campaigning: ids(1), Commands: 2, MaxInflight: 1, Heartbeats: true, Reaches: []Situation{EverybodyHasSeen},
-	}, 2_433_047, 40_180_625, 45),
-	searched("logs that conflict", Config{
-		Nodes: 3, MaxTerm: 4, MaxEntries: 2, Campaigning: ids(3), Heartbeats: true, Committed: lag[:1],
-		Disks:   disks{1: noOps(3, 0, 1, 2, 2), 2: noOps(3, 0, 1), 3: noOps(3, 3, 1, 1, 3)},
-		Reaches: []Situation{ConflictSeen, OlderTermSeen},
-	}, 1_920_922, 40_028_384, 47),
+	}, 2_632_702, 43_466_112, 44),
+	searched("logs that conflict, without heartbeats", threeLogs(0), 33_322, 464_363, 39),
+	searched("logs that conflict, heartbeats to the longer one", threeLogs(2), 31_514, 405_263, 31),
+	searched("logs that conflict, heartbeats to the shorter one", threeLogs(1), 2_381, 23_259, 25),
 	searched("a snapshot and two crashes", Config{
 		Nodes: 3, MaxTerm: 3, MaxEntries: 2, Campaigning: ids(1), Heartbeats: true, Crashes: 2, Crashing: ids(3), Disks: lagging(), Committed: lag,
 		Reaches: []Situation{SendingSnapshotSeen, HalfSnapshotSeen, InstalledSeen, ConflictSeen},
-	}, 1_990_674, 35_269_508, 47),
+	}, 2_350_504, 41_697_233, 47),
 	searched("two candidates that ask before", Config{
 		Nodes: 3, MaxTerm: 1, Campaigning: ids(1, 2), PreVote: all, LeaderTimeouts: true, Reaches: []Situation{PreCandidateSeen},
 	}, 2_858_233, 30_475_653, 35),
 	searched("two candidates, check-quorum and a read", Config{
 		Nodes: 3, MaxTerm: 1, Campaigning: ids(1, 2), CheckQuorum: all, Reads: 1, Reaches: []Situation{SteppedDownSeen, FailedReadSeen, ForwardedReadSeen},
-	}, 1_464_666, 18_021_703, 30),
+	}, 937_050, 11_723_747, 31),
 	searched("two reads, one forwarded", Config{
 		Nodes: 3, MaxTerm: 1, Campaigning: ids(1), Reads: 2, Readers: ids(1, 2), MaxRounds: 2, Reaches: []Situation{ForwardedReadSeen, StaleRoundSeen},
-	}, 3_675_016, 51_363_729, 35),
+	}, 1_969_112, 28_685_771, 36),
 	searched("two reads and heartbeats", Config{
 		Nodes: 2, MaxTerm: 1, Campaigning: ids(1), Reads: 2, MaxRounds: 2, Heartbeats: true, Reaches: []Situation{ForwardedReadSeen, StaleRoundSeen},
-	}, 3_331_805, 49_416_976, 40),
+	}, 118_332, 1_366_977, 33),
 	searched("two leaders, a command and a crash", Config{
 		Nodes: 3, MaxTerm: 2, MaxEntries: 2, Campaigning: ids(1, 2), Commands: 1, Crashes: 1, Disks: late, Cut: apart,
 		Reaches: []Situation{TwoLeadersSeen, ToldNotAppliedSeen},
-	}, 570_623, 5_637_478, 45),
+	}, 426_771, 4_060_983, 44),
 	searched("two leaders, a command and a read", Config{
 		Nodes: 3, MaxTerm: 2, MaxEntries: 2, Campaigning: ids(1, 2), Commands: 1, Reads: 1, Readers: ids(1), Disks: late, Cut: apart,
 		Reaches: []Situation{TwoLeadersSeen, ToldNotAppliedSeen, FailedReadSeen},
-	}, 592_874, 6_360_588, 39),
+	}, 235_208, 2_484_592, 38),
 	searched("two leaders, pre-vote, check-quorum and silence", Config{
 		Nodes: 3, MaxTerm: 2, MaxEntries: 2, Campaigning: ids(1, 2), PreVote: all, CheckQuorum: all, LeaderTimeouts: true, Disks: late, Cut: apart,
 		Reaches: []Situation{TwoLeadersSeen, PreCandidateSeen, SteppedDownSeen},
-	}, 669_476, 6_589_326, 46),
+	}, 514_668, 4_995_582, 46),
 }
