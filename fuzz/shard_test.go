@@ -86,7 +86,7 @@ func FuzzRestoreShard(f *testing.F) {
 		require.GreaterOrEqual(t, len(state.Errands()), len(state.Branches())+len(state.Decisions())+len(state.Claims()))
 		for _, branch := range state.Branches() {
 			commit := twopc.Decision{Txn: branch.Txn, Outcome: twopc.Committed}
-			state.Apply(0, string(shard.Deliver{From: shard.ShardOf(branch.Txn.Coordinator), Message: commit}.AppendTo(nil)))
+			state.Apply(0, string(shard.Deliver{From: shard.OfNode(branch.Txn.Coordinator), Message: commit}.AppendTo(nil)))
 		}
 		require.Empty(t, state.Branches())
 		for _, c := range commands {

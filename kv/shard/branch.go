@@ -38,7 +38,7 @@ func (s *State) locked(f Footprint) *Branch {
 
 // canPrepare reports whether a command is well formed for this shard.
 func (s *State) canPrepare(c *Prepare) bool {
-	return s.isPeer(ShardOf(c.Txn.Coordinator)) && c.Txn.Epoch < maxCounter && plain(&c.Part.Txn) &&
+	return s.isPeer(OfNode(c.Txn.Coordinator)) && c.Txn.Epoch < maxCounter && plain(&c.Part.Txn) &&
 		s.participant.State(c.Txn) == twopc.BranchAbsent
 }
 

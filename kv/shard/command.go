@@ -189,8 +189,8 @@ func Coordinator(shard int) machine.NodeID { return machine.NodeID(2 * shard) }
 // participant does the same for its participant.
 func participant(shard int) machine.NodeID { return Coordinator(shard) + 1 }
 
-// ShardOf returns the shard of a coordinator or participant.
-func ShardOf(id machine.NodeID) int { return int(id / 2) }
+// OfNode returns the shard of a coordinator or participant.
+func OfNode(id machine.NodeID) int { return int(id / 2) }
 
 func (p *Part) footprint() Footprint {
 	f := Footprint{Reads: p.Seen.Spans}

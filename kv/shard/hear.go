@@ -27,7 +27,7 @@ func (d *Driver) Hear(answers []Answer) {
 	case Checking:
 		d.checked(asked, answers)
 	case Spreading:
-		d.spreaded()
+		d.afterSpreading()
 	case Preparing:
 		d.voted(asked, answers)
 	case Committing:
@@ -109,7 +109,7 @@ func (d *Driver) read(asked Request, a *Answer) {
 // does not get an earlier era, and no snapshot has it without this one.
 func (d *Driver) spread() {
 	if d.Era == d.Reached {
-		d.spreaded()
+		d.afterSpreading()
 		return
 	}
 	d.Stage = Spreading
@@ -119,7 +119,7 @@ func (d *Driver) spread() {
 	d.Reached = d.Era // when the answers are there
 }
 
-func (d *Driver) spreaded() {
+func (d *Driver) afterSpreading() {
 	switch {
 	case d.Epoch != 0:
 		d.tidy()
@@ -213,7 +213,7 @@ func (d *Driver) tidy() {
 		}
 		return Release{d.ID}
 	})
-	requests := append(d.Requests, d.Owed...)
+	requests := slices.Concat(d.Requests, d.Owed)
 	*d = Driver{Splits: d.Splits, ID: d.ID, View: d.View, Stage: Tidying, Requests: requests, Result: d.Result, Err: d.Err}
 	d.relay(nil)
 }

@@ -33,7 +33,7 @@ func (s *State) Decisions() (all []Decided) {
 	for _, t := range s.coordinator.Transactions() {
 		d := Decided{Txn: t.Txn, Era: s.eras[t.Txn]}
 		for _, id := range t.Yes.Without(t.Acked...) {
-			d.Shards = append(d.Shards, ShardOf(id))
+			d.Shards = append(d.Shards, OfNode(id))
 		}
 		all = append(all, d)
 	}

@@ -97,7 +97,7 @@ func (s *State) requests(out *machine.Output) (all []Request) {
 		if d, decides := send.Message.(twopc.Decision); decides {
 			c.Era = s.eras[d.Txn]
 		}
-		all = append(all, Request{ShardOf(send.To), c})
+		all = append(all, Request{OfNode(send.To), c})
 	}
 	return all
 }

@@ -115,8 +115,6 @@ func spanString(s kv.Span) string {
 // Footprint is what a transaction reads and writes in one shard.
 type Footprint struct{ Reads, Writes Spans }
 
-func (f Footprint) empty() bool { return f.Reads.Len()+f.Writes.Len() == 0 }
-
 func (f Footprint) union(other Footprint) Footprint {
 	return Footprint{f.Reads.union(other.Reads), f.Writes.union(other.Writes)}
 }

@@ -77,14 +77,14 @@ Decision(h, txn) ==
     LET known == {d \in h.decided : d.txn = txn}
     IN [type |-> "decision", txn |-> txn, commit |-> known # {}, era |-> Greatest({0} \cup {d.era : d \in known})]
 
-\* Each command gives the next state of the shard, and an answer.
-Says(h, outcome) == [state |-> h, answer |-> [outcome |-> outcome, era |-> h.era, epoch |-> 0, revision |-> 0, value |-> 0, sends |-> << >>]]
+\* Each command gives the next state of the shard, and an answer.  Its value is -1 if nothing was read.
+Says(h, outcome) == [state |-> h, answer |-> [outcome |-> outcome, era |-> h.era, epoch |-> 0, revision |-> 0, value |-> -1, sends |-> << >>]]
 Sends(h, requests) == [Says(h, "done") EXCEPT !.answer.sends = requests]
 
 Look(h, c) ==
     IF Changed(h, c.reads, c.revision) THEN Says(h, "stale")
     ELSE IF Locked(h, [reads |-> c.reads \cup {c.key}, writes |-> {}]) THEN Says(h, "blocked")
-    ELSE [Says(h, "done") EXCEPT !.answer.revision = Revision(h), !.answer.value = ValueBy(h, c.key, DOMAIN h.log)]
+    ELSE [Says(h, "done") EXCEPT !.answer.revision = Revision(h), !.answer.value = IF c.key = 0 THEN -1 ELSE ValueBy(h, c.key, DOMAIN h.log)]
 
 Recall(h, c) ==
     IF h.era < c.era \/ \E b \in h.branches : b.era < c.era /\ c.key \in b.part.writes THEN Says(h, "blocked")

@@ -65,7 +65,7 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 		wrong = append(wrong, errors.New("the server is nil, expected one from replicated.Open"))
 	}
 	if s.timeout < time.Millisecond {
-		wrong = append(wrong, fmt.Errorf("Timeout is %v, expected 0 or at least 1ms", c.Timeout))
+		wrong = append(wrong, fmt.Errorf("the Timeout is %v, expected 0 or at least 1ms", c.Timeout))
 	}
 	if err := errors.Join(wrong...); err != nil {
 		return nil, fmt.Errorf("shard: configuration: %w", err)

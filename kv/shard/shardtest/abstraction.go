@@ -150,12 +150,14 @@ func channels(nodes []machine.NodeID, inbox explore.Inbox) value.Value {
 
 // answerValue leaves out the revision of a commit, which follows from the log.
 func answerValue(a *shard.Answer) value.Value {
-	revision := a.Keys.Revision
+	revision, read := a.Keys.Revision, -1
 	if a.Epoch != 0 {
 		revision = 0
+	} else if len(a.Keys.Results) > 0 {
+		read = valueOf(a.Keys)
 	}
 	return value.RecordOf("outcome", value.String(a.Outcome.String()), "era", value.Number(a.Era), "epoch", value.Number(a.Epoch),
-		"revision", value.Number(revision), "value", value.Number(valueOf(a.Keys)), "sends", requestsValue(a.Sends))
+		"revision", value.Number(revision), "value", value.Number(read), "sends", requestsValue(a.Sends))
 }
 
 func requestsValue(all []shard.Request) value.Value {
@@ -165,7 +167,7 @@ func requestsValue(all []shard.Request) value.Value {
 }
 
 func txnValue(t twopc.Txn) value.Value {
-	return value.RecordOf("home", shardNumber(shard.ShardOf(t.Coordinator)), "epoch", value.Number(t.Epoch), "id", value.Number(t.Number))
+	return value.RecordOf("home", shardNumber(shard.OfNode(t.Coordinator)), "epoch", value.Number(t.Epoch), "id", value.Number(t.Number))
 }
 
 func partValue(p *shard.Part) value.Value {

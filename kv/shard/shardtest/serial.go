@@ -18,7 +18,7 @@ func (c *Config) writers(w *explore.World, key int) (all []int) {
 		}
 	}
 	for _, b := range s.state.Branches() {
-		decisions := c.shard(w, shard.ShardOf(b.Txn.Coordinator)).state.Decisions()
+		decisions := c.shard(w, shard.OfNode(b.Txn.Coordinator)).state.Decisions()
 		if slices.Contains(writesOf(&b.Part), key) && slices.ContainsFunc(decisions, func(d shard.Decided) bool { return d.Txn == b.Txn }) {
 			all = append(all, int(b.Txn.Number))
 		}
