@@ -34,6 +34,10 @@
 //   - FuzzDecodeKV decodes any bytes as a command to a key-value store, a question
 //     and an answer, and applies them; FuzzRestoreKV takes any bytes as a
 //     snapshot: what is accepted is encoded to the same bytes.
+//   - FuzzDecodeEventual, FuzzDecodeCausal, FuzzDecodeShard, FuzzRestoreShard and
+//     FuzzDecodePaxosCommit do the same for the other stores and Paxos Commit.
+//     FuzzEventualSchedules, FuzzCausalSchedules, FuzzShardSchedules and
+//     FuzzPaxosCommitSchedules run their schedules.
 //   - FuzzSessions applies logs of any entries, and checks that each command
 //     takes effect once.
 //   - FuzzBalanceSchedules and FuzzScaleSchedules run schedules of a pool and of

@@ -24,6 +24,7 @@ func FuzzLockSchedules(f *testing.F)       { schedules(f, "lock") }
 func FuzzMultiPaxosSchedules(f *testing.F) { schedules(f, "multipaxos") }
 func FuzzPaxosSchedules(f *testing.F)      { schedules(f, "paxos") }
 func FuzzRecoverySchedules(f *testing.F)   { schedules(f, "recovery") }
+func FuzzShardSchedules(f *testing.F)      { schedules(f, "shard") }
 
 func schedules(f *testing.F, protocol string) {
 	p, err := evidence.Find(protocols.All(), protocol)
@@ -38,7 +39,7 @@ var targets = map[string]func(*testing.F){
 	"balance": FuzzBalanceSchedules, "scale": FuzzScaleSchedules,
 	"counter": FuzzCounterSchedules, "detector": FuzzDetectorSchedules, "lock": FuzzLockSchedules, "multipaxos": FuzzMultiPaxosSchedules, "paxos": FuzzPaxosSchedules,
 	"raft": FuzzRaftSchedules, "twopc": FuzzTwoPhaseCommitSchedules, "kv": FuzzKVSchedules,
-	"recovery": FuzzRecoverySchedules,
+	"recovery": FuzzRecoverySchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,
 }
 
 func TestEveryProtocolIsFuzzed(t *testing.T) {

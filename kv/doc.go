@@ -18,7 +18,8 @@
 //     check.go: which transactions are refused
 //   - command.go, answer.go, question.go: what clients say to a state, and hear
 //   - state.go, lease.go: [State]; snapshot.go: its snapshots
-//   - index.go, history.go: the keys in their order, each with its versions
+//   - index.go, history.go: the keys in their order, each with its versions;
+//     versions.go: what transactions across shards need to know of them
 //   - store.go, weak.go, consistency.go: [Store], [Weak], and [Mixed], which
 //     has both; session.go: [Session], for keys that are [Causal]
 //   - transaction.go: a [Txn] that a function reads and writes through

@@ -6,12 +6,13 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/kv/shard/processes"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
 
 // Evidence returns everything that tools need to know about transactions across
-// shards.
+// shards. Programs that run its real processes must begin with processtest.Main.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:          "shard",
@@ -33,8 +34,8 @@ func Evidence() *evidence.Protocol {
 			Runs:  []evidence.Simulation{{Runs: evidence.Amount{Default: 40, Deep: 5000}, Events: evidence.Amount{Default: 500, Deep: 1000}}},
 			Quick: []evidence.Simulation{{Runs: evidence.Amount{Default: 15}, Events: evidence.Amount{Default: 500}}},
 		},
-		Planted: planted(),
-		Missing: map[int]string{5: "go test ./kv/shard/client has whole clusters under crashes, in virtual time"},
+		Planted:   planted(),
+		Processes: processes.Evidence,
 	}
 	for _, m := range Models {
 		p.Models = append(p.Models, evidence.Model{
