@@ -21,9 +21,11 @@ type transaction struct {
 	store *Store
 	// err is why requests could not be carried out. It ends the transaction.
 	err error
-	// claimed are the shards in which claims are renewed, until over is closed.
+	// claimed are the shards in which claims are renewed, until over is closed or
+	// the context of the call ends: then the transaction cannot commit any more.
 	claimed atomic.Pointer[[]int]
 	over    chan struct{}
+	call    context.Context
 }
 
 // begin begins a transaction. Call its method finish in any case.
@@ -136,6 +138,7 @@ func (t *transaction) result(ctx context.Context) (kv.Answer, error) {
 // attempts calls attempt until one does not fail.
 func (t *transaction) attempts(ctx context.Context, attempt func() error) error {
 	defer t.finish()
+	t.call = ctx
 	if err := t.store.ready(ctx); err != nil {
 		return err
 	}
@@ -150,7 +153,7 @@ func (t *transaction) attempts(ctx context.Context, attempt func() error) error 
 	}
 }
 
-// renew keeps the claims of the transaction alive, however long its function runs.
+// renew keeps the claims of the transaction alive while its function runs.
 func (t *transaction) renew() {
 	var claimed []int
 	for i := range t.Visits {
@@ -164,12 +167,12 @@ func (t *transaction) renew() {
 	t.over = make(chan struct{})
 	s, id := t.store, t.ID
 	s.spawn(&s.loops, func() {
-		for s.pause(t.over) {
+		for s.pause(t.over) && t.call.Err() == nil {
 			var renewals []shard.Request
 			for _, i := range *t.claimed.Load() {
 				renewals = append(renewals, shard.Request{Shard: i, Command: shard.Renew{ID: id}})
 			}
-			s.relay(renewals)
+			s.try(renewals)
 		}
 	})
 }
@@ -185,15 +188,20 @@ func (t *transaction) finish() {
 		rest = t.Abandon()
 	}
 	if s := t.store; len(rest) > 0 {
-		s.spawn(&s.chores, func() { s.relay(rest) })
+		s.spawn(&s.chores, func() { s.try(rest) })
 	}
+}
+
+// try relays requests for up to Config.Timeout. Then the helpers take over.
+func (s *Store) try(requests []shard.Request) {
+	ctx, cancel := context.WithTimeout(s.life, s.timeout)
+	defer cancel()
+	s.relay(ctx, requests)
 }
 
 // relay carries out requests, and those in their answers. What fails is an errand
 // for later.
-func (s *Store) relay(requests []shard.Request) {
-	ctx, cancel := context.WithTimeout(s.life, s.timeout)
-	defer cancel()
+func (s *Store) relay(ctx context.Context, requests []shard.Request) {
 	for len(requests) > 0 {
 		answers, _ := s.round(ctx, requests)
 		requests = nil

@@ -2,6 +2,7 @@ package client
 
 import (
 	"math/rand/v2"
+	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/kv/shard"
@@ -10,15 +11,18 @@ import (
 // help carries out the errands that this node has seen for Config.Timeout, until
 // the store is closed. All nodes do. The first one mostly leaves the others
 // nothing to do, and an errand that is done twice changes nothing.
+//
+// Nobody else comes after the helpers. So each errand takes as long as it needs,
+// and waits for no other one.
 func (s *Store) help() {
 	type errand struct {
 		request  string
 		renewals uint64
 	}
 	var since map[errand]time.Time
+	var underWay sync.Map // by request
 	for s.pause(nil) {
 		now, seen := time.Now(), map[errand]time.Time{}
-		var due []shard.Request
 		for _, r := range s.replicas {
 			var errands []shard.Errand
 			r.view(func(state *shard.State) { errands = state.Errands() })
@@ -28,13 +32,18 @@ func (s *Store) help() {
 				if !known {
 					first = now
 				}
-				if seen[key] = first; now.Sub(first) >= s.timeout {
-					due = append(due, e.Request)
+				if seen[key] = first; now.Sub(first) < s.timeout {
+					continue
+				}
+				if _, busy := underWay.LoadOrStore(key.request, true); !busy {
+					s.spawn(&s.loops, func() {
+						defer underWay.Delete(key.request)
+						s.relay(s.life, []shard.Request{e.Request})
+					})
 				}
 			}
 		}
 		since = seen
-		s.relay(due)
 	}
 }
 

@@ -20,15 +20,8 @@ import (
 func TestScenarioT01_OthersEndTheTransactionsOfADeadNode(t *testing.T) {
 	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
 		s := c.stores[1]
-		for rounds, keys := range [][2]string{{"a", "x"}, {"b", "y"}} {
-			d := s.begin(false)
-			d.Commit(&kv.Txn{Then: []kv.Op{kv.Put(keys[0], "1"), kv.Put(keys[1], "1")}}, func(int) uint64 { return 1 })
-			for range rounds + 1 {
-				answers, err := s.round(ctx, d.Requests)
-				require.NoError(t, err)
-				d.Hear(answers)
-			}
-		}
+		die(ctx, t, s, 1, "a", "x")
+		die(ctx, t, s, 2, "b", "y")
 		require.Len(t, c.errands(ctx, 2), 3, "two branches and a decision")
 		c.crash(1)
 		require.Equal(t, map[string]string{"b": "1", "y": "1"}, contents(limited(t, 10*time.Second), t, c.stores[2]))
