@@ -13,6 +13,7 @@
 //
 //   - group.go: [Start], and the peers; store.go: reads and writes
 //   - context.go: the context of siblings, as text
+//   - handover.go: waiting for the writes of nodes that leave
 //   - node.go: what runs in the goroutine of the group
 package group
 
@@ -52,7 +53,8 @@ func Start(h *host.Host, c Config) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{id: h.Identity().Node, free: make(chan *request, atOnce)}
-	n, err := newNode(p, s)
+	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
+	n, err := newNode(s)
 	if err != nil {
 		return nil, err
 	}

@@ -215,6 +215,37 @@ func TestANodeTakesThePlaceOfAnother(t *testing.T) {
 	})
 }
 
+func TestAHandOverWaitsForAllButTheDead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, group.Config{})
+		handOver := func(limit time.Duration) error {
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			defer cancel()
+			return c.nodes[1].HandOver(ctx, []machine.NodeID{3}, []machine.NodeID{1, 2})
+		}
+		require.NoError(t, handOver(time.Second))
+
+		c.network.Isolate(name(3))
+		c.put(t.Context(), 3, "a", "of 3")
+		require.ErrorContains(t, handOver(2*time.Second), "the nodes [3] are behind, cut off or down")
+		c.crash(3) // so that nothing is pushed again
+		c.network.Rejoin(name(3))
+		c.start(3)
+		require.NoError(t, handOver(time.Minute))
+		c.crash(3)
+		c.has(t.Context(), 1, "a", "of 3")
+		c.has(t.Context(), 2, "a", "of 3")
+		require.NoError(t, handOver(6*time.Second), "node 3 is dead")
+
+		c.disks[2].Stall("*")
+		c.put(t.Context(), 1, "b", "of 1")
+		err := handOver(time.Minute)
+		c.disks[2].Resume()
+		require.ErrorContains(t, err, "the nodes [2] are behind", "it has the write, but not on its disk")
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+	})
+}
+
 func TestANodeThatHasLostWritesHalts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, group.Config{})

@@ -36,9 +36,8 @@ type node struct {
 	peers   map[machine.NodeID]*estimate.Estimator
 }
 
-func newNode(p *causal.Protocol, s *Store) (*node, error) {
-	_, patience := p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
-	silence, err := estimate.New(estimate.Fixed{Timeout: min(patience, estimate.Longest)})
+func newNode(s *Store) (*node, error) {
+	silence, err := estimate.New(estimate.Fixed{Timeout: min(s.patience, estimate.Longest)})
 	if err != nil {
 		return nil, err
 	}
@@ -115,5 +114,5 @@ func (n *node) Refused(id machine.RequestID, op machine.Op, _ machine.Machine) {
 // Apply implements host.Application. A store has no commands.
 func (n *node) Apply(machine.Command) {}
 
-// Tell implements host.Application. A store sends no such messages.
-func (n *node) Tell(machine.NodeID, []byte) {}
+// Tell implements host.Application.
+func (n *node) Tell(from machine.NodeID, b []byte) { n.store.told(from, b) }

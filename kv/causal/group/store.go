@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
@@ -28,6 +29,10 @@ type Store struct {
 	group *host.Group
 	// free are the requests that nobody uses. Further ones wait.
 	free chan *request
+	// patience is after how long a silent peer is taken for dead.
+	patience time.Duration
+	// surveys has a chan report for the number of each survey that runs.
+	surveys sync.Map
 
 	// mu guards shown and lost. The group's goroutine holds it while it changes them.
 	mu    sync.RWMutex
