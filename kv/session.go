@@ -40,11 +40,9 @@ func SessionOf(ctx context.Context) *Session {
 
 // Token returns the session as text that is safe in HTTP headers, cookies and
 // URLs. It has a few bytes for each node at which something was written. It is
-// neither secret nor signed.
+// neither secret nor signed. A nil session has seen nothing.
 func (s *Session) Token() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return base64.RawURLEncoding.EncodeToString(s.seen.AppendTo(nil))
+	return base64.RawURLEncoding.EncodeToString(s.Seen().AppendTo(nil))
 }
 
 // Resume adds to the session what another one had seen when it returned a token.

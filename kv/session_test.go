@@ -35,6 +35,7 @@ func TestASessionResumesWithoutForgetting(t *testing.T) {
 	none := SessionOf(t.Context())
 	none.See(here.Seen())
 	require.Zero(t, none.Seen().Len())
+	require.Equal(t, new(Session).Token(), none.Token())
 }
 
 func FuzzToken(f *testing.F) {

@@ -49,6 +49,9 @@ type response struct {
 
 func (r *response) tell() {
 	if r.session != nil {
+		// A proxy copies the token of the server behind it. One that is malformed
+		// is dropped.
+		_ = resume(r.session, r.Header())
 		r.Header().Set(SessionHeader, r.session.Token())
 		r.session = nil
 	}

@@ -62,6 +62,16 @@ func TestASessionTravelsHoweverTheResponseBegins(t *testing.T) {
 	}
 }
 
+// A handler may have a token of its own to tell: that of a server behind it, or of
+// Sessions further in.
+func TestATokenOfTheHandlerIsKept(t *testing.T) {
+	inner := Sessions(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { see(kv.SessionOf(r.Context()), 2) }))
+	session := &kv.Session{}
+	_, _, err := get(t, session, serving(t, Sessions(inner)))
+	require.NoError(t, err)
+	require.Equal(t, "{2:1}", session.Seen().String())
+}
+
 func TestTokensAreJoinedOrRefused(t *testing.T) {
 	url := serving(t, Sessions(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, kv.SessionOf(r.Context()).Seen()) })))
 	var tokens []string
