@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	runs  = flag.Uint64("runs", 1, "how many clusters TestTransactionsUnderFaults runs on each log")
+	runs  = flag.Uint64("runs", 1, "how many clusters each test with faults runs on each log")
 	first = flag.Uint64("seed", 1, "the seed of the first one")
 )
 
@@ -79,21 +79,22 @@ func (w *world) transact(r *workload.Run, random *rand.Rand) {
 	}
 	for range faults {
 		time.Sleep(time.Duration(300+random.IntN(500)) * time.Millisecond) // virtual
-		w.fault(random)
+		w.fault(random, 1, 2, 3)
 	}
 	close(healed)
 	clients.Wait()
 }
 
-// fault returns when it is over.
-func (w *world) fault(random *rand.Rand) {
-	id, lasts := machine.NodeID(1+random.IntN(firstNodes)), time.Duration(random.IntN(1000))*time.Millisecond
+// fault hits some of these nodes, and returns when it is over.
+func (w *world) fault(random *rand.Rand, nodes ...machine.NodeID) {
+	i, lasts := random.IntN(len(nodes)), time.Duration(random.IntN(1000))*time.Millisecond
+	id, next := nodes[i], nodes[(i+1)%len(nodes)]
 	switch random.IntN(4) {
 	case 0:
 		w.crash(id)
 		defer w.start(id)
 	case 1:
-		for id := machine.NodeID(1); id <= firstNodes; id++ {
+		for _, id := range nodes {
 			w.crash(id)
 			defer w.start(id) //nolint:gocritic // when the fault is over
 		}
@@ -101,8 +102,8 @@ func (w *world) fault(random *rand.Rand) {
 		w.net.Isolate(name(id))
 		defer w.net.Rejoin(name(id))
 	default:
-		w.net.Cut(name(id), name(id%firstNodes+1))
-		defer w.net.Heal(name(id), name(id%firstNodes+1))
+		w.net.Cut(name(id), name(next))
+		defer w.net.Heal(name(id), name(next))
 	}
 	time.Sleep(lasts) // virtual
 }

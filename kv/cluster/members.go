@@ -2,8 +2,10 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"time"
 
@@ -17,48 +19,106 @@ type Member struct {
 	ID machine.NodeID
 	// Address is where the other nodes reach it. Only a new node needs one.
 	Address string
-	// Zone keeps the replicas of an eventual key apart: see package kv/ring.
+	// Zone keeps the replicas of an eventual key apart: see package kv/ring. A
+	// node that stays keeps its zone only if it is given again.
 	Zone string
 }
 
 // Change makes these nodes the members, and removes all others. New nodes must
-// run, with Config.Join. It moves the eventual keys and then each shard, while the
-// store serves. A node that was removed stops with replicated.ErrRemoved. Take its
-// clients away first: a causal write that it has not passed on by then is lost.
+// run, with Config.Join. It moves the eventual keys, the causal keys, and then each
+// shard, while the store serves. A node that was removed stops with
+// replicated.ErrRemoved. Take its clients away first. If it is down or cut off,
+// Change waits about 5 s for it, and the writes that only it has are lost.
 //
-// Call Change at a node that stays, and at one at a time. After an error a part
-// may be done: call it again with the same members.
+// Call Change at a node that stays, and at one at a time. After an error that is a
+// replicated.ErrUnknown a part may be done: call it again with the same members.
+// With replicated.ErrMembers it is of no use to ask for these again.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
+	if err := s.check(members); err != nil {
+		return fmt.Errorf("cluster: change the members: %w: %w", replicated.ErrMembers, err)
+	}
+	// This node may have missed an earlier change, or a part of this one.
+	first := s.shards.Nodes()[0]
+	if err := first.Read(ctx, func() {}); err != nil {
+		return fmt.Errorf("cluster: change the members: %w", err)
+	}
+	if err := s.change(ctx, first.Members(), members); err != nil {
+		return unfinished{err}
+	}
+	return nil
+}
+
+// check finds what a later step would refuse, when earlier ones are done.
+func (s *Store) check(members []Member) error {
 	own := s.server.Host().Identity().Node
 	if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == own }) {
-		return fmt.Errorf("cluster: change the members: %w: node %d would remove itself: ask a node that stays", replicated.ErrMembers, own)
+		return fmt.Errorf("node %d would remove itself: ask a node that stays", own)
 	}
-	var nodes []ring.Node
-	var voters []replicated.Member
+	for _, m := range members {
+		if _, _, err := net.SplitHostPort(m.Address); err != nil && m.Address != "" {
+			return fmt.Errorf("the address of node %d is %q, expected host:port", m.ID, m.Address)
+		}
+	}
+	if len(members) < s.replicas {
+		return fmt.Errorf("there are %d, expected at least the %d that keep each eventual key", len(members), s.replicas)
+	}
+	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})
+	return err
+}
+
+func ringOf(members []Member) (nodes []ring.Node) {
 	for _, m := range members {
 		nodes = append(nodes, ring.Node{ID: m.ID, Zone: m.Zone})
-		voters = append(voters, replicated.Member{ID: m.ID, Address: m.Address})
+	}
+	return nodes
+}
+
+// change takes the steps. Each may be taken again.
+func (s *Store) change(ctx context.Context, before []replicated.Member, members []Member) error {
+	var voters []replicated.Member
+	var stay, leave []machine.NodeID
+	for _, m := range members {
+		voters, stay = append(voters, replicated.Member{ID: m.ID, Address: m.Address}), append(stay, m.ID)
+	}
+	for _, m := range before {
+		if !slices.Contains(stay, m.ID) {
+			leave = append(leave, m.ID)
+		}
 	}
 	// New nodes come first, so that all know their addresses.
-	first := s.shards.Nodes()[0]
 	for _, m := range voters {
-		if !slices.ContainsFunc(first.Members(), func(known replicated.Member) bool { return known.ID == m.ID }) {
+		if !slices.ContainsFunc(before, func(known replicated.Member) bool { return known.ID == m.ID }) {
 			m.Kind = replicated.Learner
-			if err := first.Add(ctx, m); err != nil {
-				return fmt.Errorf("cluster: add node %d: %w", m.ID, err)
+			if err := s.shards.Nodes()[0].Add(ctx, m); err != nil {
+				return err
 			}
 		}
 	}
-	if err := s.eventual.Change(ctx, nodes); err != nil {
-		return fmt.Errorf("cluster: %w", err)
+	if err := s.eventual.Change(ctx, ringOf(members)); err != nil {
+		return err
+	}
+	if err := s.causal.HandOver(ctx, leave, stay); err != nil {
+		return err
 	}
 	// The first shard is the last: the causal keys follow its members.
 	for i, n := range slices.Backward(s.shards.Nodes()) {
 		if err := n.Change(ctx, voters...); err != nil {
-			return fmt.Errorf("cluster: change the members of shard %d: %w", i, err)
+			return fmt.Errorf("shard %d: %w", i, err)
 		}
 	}
 	return nil
+}
+
+// unfinished is the error of a step. It is a replicated.ErrUnknown also if that
+// step has had no effect, because earlier ones may have had.
+type unfinished struct{ step error }
+
+func (u unfinished) Error() string {
+	return fmt.Sprintf("cluster: the change of the members may be done in part: %v", u.step)
+}
+
+func (u unfinished) Is(target error) bool {
+	return target == replicated.ErrUnknown || target != replicated.ErrNotApplied && errors.Is(u.step, target)
 }
 
 // followInterval is how often the causal keys are told of other members.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
+	"github.com/tenet-go/tenet/kv/ring"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -41,8 +43,9 @@ type Store struct {
 	shards   *shard.Store
 	causal   *causal.Store
 	eventual *eventual.Store
+	replicas int // of an eventual key
 
-	// done is closed when the nodes of all shards have stopped.
+	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
 	background sync.WaitGroup
 }
@@ -69,6 +72,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		for _, n := range s.shards.Nodes() {
 			<-n.Done()
 		}
+		s.closeWeak() // nobody asks a node that was removed for its writes
 	})
 	return s, nil
 }
@@ -88,6 +92,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	if s.eventual, err = eventual.Start(h, c.Eventual); err != nil {
 		return err
 	}
+	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))
 	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout})
 	return err
 }
@@ -155,13 +160,17 @@ func (s *Store) Close(ctx context.Context) error {
 // closeBelow stops all that was started before the shards.
 func (s *Store) closeBelow() error {
 	err := s.server.Close() // first, since it does not wait long for a disk that hangs
+	s.closeWeak()
+	return err
+}
+
+func (s *Store) closeWeak() {
 	if s.causal != nil {
 		s.causal.Close()
 	}
 	if s.eventual != nil {
 		s.eventual.Close()
 	}
-	return err
 }
 
 // closeTimeout is how long Wait waits for Close.

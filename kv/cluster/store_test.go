@@ -85,15 +85,14 @@ func (w *world) filled(id machine.NodeID, want ...int) {
 
 func TestAllNodesAreReplacedAndLosePower(t *testing.T) {
 	simulate(t, 1, nil, func(t *testing.T, w *world) {
-		member := func(id machine.NodeID) Member { return Member{ID: id, Address: address(id)} }
 		w.fill(2, 1)
 		for id := machine.NodeID(4); id <= 6; id++ {
 			w.start(id)
 		}
-		require.ErrorIs(t, w.at(1).Change(t.Context(), member(4), member(5), member(6)), replicated.ErrMembers)
-		require.NoError(t, w.at(1).Change(within(t, time.Minute), member(1), member(4), member(5)))
+		require.ErrorIs(t, w.at(1).Change(t.Context(), members(4, 5, 6)...), replicated.ErrMembers)
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 4, 5)...))
 		w.fill(1, 2)
-		require.NoError(t, w.at(4).Change(within(t, time.Minute), member(4), member(5), member(6)))
+		require.NoError(t, w.at(4).Change(within(t, time.Minute), members(4, 5, 6)...))
 		for id := machine.NodeID(1); id <= 3; id++ {
 			require.ErrorIs(t, w.at(id).Wait(within(t, time.Minute)), replicated.ErrRemoved)
 		}

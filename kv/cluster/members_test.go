@@ -1,0 +1,108 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func members(ids ...machine.NodeID) (all []Member) {
+	for _, id := range ids {
+		all = append(all, Member{ID: id, Address: address(id)})
+	}
+	return all
+}
+
+// The causal keys take many round trips, more than the change of a shard.
+func TestCausalKeysMoveBeforeTheirNodesLeave(t *testing.T) {
+	simulate(t, 1, func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }, func(t *testing.T, w *world) {
+		const keys = 100
+		for i := range keys {
+			_, err := kv.In[string](w.at(1), "", kv.Causal).Put(t.Context(), fmt.Sprint(i), strings.Repeat("x", 130<<10))
+			require.NoError(t, err)
+		}
+		for id := machine.NodeID(4); id <= 6; id++ {
+			w.start(id)
+			for old := machine.NodeID(1); old <= 3; old++ {
+				w.net.Delay(name(old), name(id), 100*time.Millisecond, 100*time.Millisecond)
+			}
+		}
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 4, 5)...))
+		w.crash(2)
+		w.crash(3)
+		require.NoError(t, w.at(4).Change(within(t, time.Minute), members(4, 5, 6)...))
+		w.crash(1)
+		found, err := w.at(6).Weak(kv.Causal).Keys(t.Context(), "")
+		require.NoError(t, err)
+		require.Equal(t, keys, len(found))
+	})
+}
+
+func TestARemovedNodeRefuses(t *testing.T) {
+	simulate(t, 1, nil, func(t *testing.T, w *world) {
+		w.start(4)
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 4)...))
+		select {
+		case <-w.at(3).Done():
+		case <-time.After(time.Minute):
+		}
+		require.ErrorIs(t, w.at(3).Err(), replicated.ErrRemoved)
+		for _, c := range consistencies {
+			_, err := w.set(3, c).Put(within(t, time.Minute), "a", nil)
+			require.ErrorIs(t, err, replicated.ErrNotApplied, c)
+		}
+	})
+}
+
+func TestAChangeSaysWhetherAPartIsDone(t *testing.T) {
+	simulate(t, 1, func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }, func(t *testing.T, w *world) {
+		w.start(4)
+		for says, wrong := range map[string][]Member{
+			"at least the 3":     members(1, 4),
+			"4 more than once":   members(1, 2, 4, 4),
+			"expected host:port": append(members(1, 4), Member{ID: 2, Address: "node2"}),
+		} {
+			err := w.at(1).Change(within(t, time.Minute), wrong...)
+			require.ErrorIs(t, err, replicated.ErrMembers)
+			require.ErrorContains(t, err, says)
+			require.Len(t, w.at(1).Shards().Nodes()[0].Members(), firstNodes, "nothing is done")
+		}
+
+		err := w.at(1).Change(within(t, 5*time.Second), members(1, 2, 5)...)
+		require.ErrorContains(t, err, "node 5 is not heard")
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.ErrorIs(t, err, replicated.ErrUnknown, "node 5 is a learner")
+		require.NotErrorIs(t, err, replicated.ErrNotApplied)
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 3)...))
+		require.Len(t, w.at(1).Shards().Nodes()[0].Members(), firstNodes)
+	})
+}
+
+func TestANodeThatHasMissedAChangeCanRepeatIt(t *testing.T) {
+	simulate(t, 1, func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }, func(t *testing.T, w *world) {
+		w.start(4)
+		w.crash(3)
+		require.NoError(t, w.at(1).Shards().Nodes()[0].Add(within(t, time.Minute), replicated.Member{ID: 4, Address: address(4)}))
+		w.start(3)
+		require.NoError(t, w.at(3).Change(within(t, time.Minute), members(1, 2, 3, 4)...))
+	})
+}
+
+func TestADeadNodeIsReplaced(t *testing.T) {
+	simulate(t, 1, func(c *Config) { c.Eventual.Partitions = 8 }, func(t *testing.T, w *world) {
+		w.fill(1, 1)
+		w.crash(3)
+		w.start(4)
+		require.NoError(t, w.at(1).Change(within(t, 30*time.Second), members(1, 2, 4)...))
+		w.crash(1)
+		w.filled(4, 1)
+	})
+}
