@@ -76,6 +76,9 @@ func (d *directory) all() map[machine.NodeID]string {
 // that of Group.SetPeers, or else the one that the node has told.
 func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(id) }
 
+// Addressed returns the nodes of which AddressOf knows an address, in order.
+func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
+
 // SetPeers says which nodes the group has, on a host with Config.Dynamic. An
 // address may be "". From the first call on, the host keeps connections to the
 // nodes that its groups have named, instead of those of Config.Peers. Other nodes

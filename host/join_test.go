@@ -45,6 +45,7 @@ func TestJoin(t *testing.T) {
 		delete(second.Peers, 5)
 		six, _, _ = start(t, second, 1) // it asks nobody again
 		require.Equal(t, "node5:1", six.AddressOf(5))
+		require.Equal(t, []machine.NodeID{5, 6}, six.Addressed())
 		require.NoError(t, six.Close())
 		five, _, _ = start(t, first, 1)
 		defer func() { require.NoError(t, five.Close()) }()
