@@ -34,6 +34,8 @@ type Request struct {
 	Asked []machine.NodeID
 	// Heard have answered while Reading. Have have the siblings of Entry.
 	Heard, Have []machine.NodeID
+	// waited counts the times that the ResendTimer has passed the request over.
+	waited int
 }
 
 func (r *Request) String() string {
@@ -42,7 +44,7 @@ func (r *Request) String() string {
 
 // AppendTo appends the canonical encoding to b.
 func (r *Request) AppendTo(b []byte) []byte {
-	b = r.Entry.AppendTo(appendNumbers(b, uint64(r.ID), uint64(r.Phase)))
+	b = r.Entry.AppendTo(appendNumbers(b, uint64(r.ID), uint64(r.Phase), uint64(r.waited)))
 	return appendIDs(appendIDs(appendIDs(b, r.Asked), r.Heard), r.Have)
 }
 
@@ -247,13 +249,24 @@ func (n *Node) askAll(r *Request) {
 	}
 }
 
-// resend repeats the messages of all requests that wait.
+// resendBytes is what the slowest link is expected to carry between two
+// ResendTimers.
+const resendBytes = 32 << 10
+
+// resend repeats the messages of the requests that wait. A request is passed over
+// while it and those before it may still be on their way: copies would make a full
+// link fuller, until no request ends in time.
 func (n *Node) resend() machine.Action {
 	if len(n.requests) == 0 {
 		return ""
 	}
+	queued := 0
 	for _, r := range n.requests {
-		n.askAll(r)
+		queued += smallMessage + r.Entry.size()
+		if r.waited++; r.waited*resendBytes >= queued {
+			r.waited = 0
+			n.askAll(r)
+		}
 	}
 	n.out.SetTimer(ResendTimer{})
 	return ActionResend
