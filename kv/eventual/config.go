@@ -118,11 +118,11 @@ func (p *Protocol) Timeout(t machine.Timer) (least, most time.Duration) {
 	return p.config.Interval / 2, p.config.Interval + p.config.Interval/2
 }
 
-// sources returns from how many previous owners a new owner must have a
+// Sources returns from how many previous owners a new owner must have a
 // partition. They meet every write quorum of the previous ring, so it has all
 // acknowledged writes. They also meet every read quorum, and have left that ring,
 // so it has no quorum any more.
-func (p *Protocol) sources() int {
+func (p *Protocol) Sources() int {
 	c := &p.config
 	if c.Sloppy || c.ReadQuorum+c.WriteQuorum <= c.Replicas {
 		return 1

@@ -58,7 +58,7 @@ func (n *Node) taken(from machine.NodeID, p int) bool {
 		return false
 	}
 	move := &n.moves[p]
-	if move.Sources = with(move.Sources, from); len(move.Sources) < n.protocol.sources() {
+	if move.Sources = with(move.Sources, from); len(move.Sources) < n.protocol.Sources() {
 		return false
 	}
 	move.Sources = nil

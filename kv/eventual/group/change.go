@@ -54,10 +54,10 @@ func (s *Store) status(n *eventual.Node) Status {
 
 // Change gives the store other nodes, while it runs. Start the new nodes first,
 // with the same Config as the others, and call Change at a node of the current
-// ring. It waits until it hears all nodes and the last change has ended, and
-// begins the next ring. It returns when the new owners have their data, and the
-// nodes that leave have handed over theirs or are suspected. Then those can be
-// stopped.
+// ring. It waits until it hears all nodes, the last change has ended, and each
+// partition that moves has enough owners to be taken from. Then it begins the next
+// ring. It returns when the new owners have their data, and the nodes that leave
+// have handed over theirs or are suspected. Then those can be stopped.
 //
 // Only one Change may run in a store at a time. After an error, call it again
 // with the same nodes: it continues.
@@ -69,10 +69,11 @@ func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 }
 
 func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
-	if _, err := ring.New(ring.Config{Nodes: nodes, Replicas: s.config.Replicas, Partitions: 1}); err != nil {
+	next, err := ring.New(ring.Config{Nodes: nodes, Replicas: s.config.Replicas, Partitions: s.config.Partitions})
+	if err != nil {
 		return notApplied(err)
 	}
-	version, err := s.settle(ctx, nodes, false)
+	version, err := s.settle(ctx, nodes, next, false)
 	if err != nil {
 		return notApplied(err)
 	}
@@ -90,7 +91,7 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 			return o.err
 		}
 	}
-	if _, err := s.settle(ctx, nodes, true); err != nil {
+	if _, err := s.settle(ctx, nodes, next, true); err != nil {
 		return unknown(err)
 	}
 	return nil
@@ -100,9 +101,10 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 const settlePause = 20 * time.Millisecond
 
 // settle waits until some nodes have this node's ring and wait for no partition,
-// and returns the version of that ring. With leaving, the other nodes that are
-// heard must have handed over all that they hold.
-func (s *Store) settle(ctx context.Context, nodes []ring.Node, leaving bool) (version uint64, err error) {
+// and could take those that they own in next. It returns the version of that ring.
+// With leaving, the other nodes that are heard must have handed over all that they
+// hold.
+func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, leaving bool) (version uint64, err error) {
 	var late error
 	for {
 		found := make(chan heartbeat, 1)
@@ -110,7 +112,7 @@ func (s *Store) settle(ctx context.Context, nodes []ring.Node, leaving bool) (ve
 			return 0, errors.Join(late, err)
 		}
 		own := <-found
-		if late = s.unsettled(own, nodes, leaving); late == nil {
+		if late = s.unsettled(own, nodes, next, leaving); late == nil {
 			return own.epoch.Version, nil
 		}
 		select {
@@ -122,30 +124,51 @@ func (s *Store) settle(ctx context.Context, nodes []ring.Node, leaving bool) (ve
 }
 
 // unsettled says what settle waits for, or returns nil.
-func (s *Store) unsettled(own heartbeat, nodes []ring.Node, leaving bool) error {
+func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, leaving bool) error {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	v := s.peers.view.Load()
+	if v.epoch != own.epoch {
+		return errRingChanged
+	}
 	said := map[machine.NodeID]heartbeat{s.id: own}
 	for id, peer := range s.peers.all {
 		if !slices.Contains(v.suspects, id) {
 			said[id] = peer.last
 		}
 	}
+	first := s.protocol.Empty(s.id).(*eventual.Storage).Epoch()
 	for _, n := range nodes {
 		switch h := said[n.ID]; {
 		case !h.sent:
 			return fmt.Errorf("node %d is not heard", n.ID)
 		case h.epoch.Version > own.epoch.Version || v.ring.Has(n.ID) && h.epoch != own.epoch:
 			return fmt.Errorf("node %d has another ring", n.ID)
+		case h.epoch.Version == 0 && h.epoch != own.epoch && h.epoch != first: // it might never take the ring
+			return fmt.Errorf("node %d was started with other Nodes, Replicas or Partitions", n.ID)
 		case v.ring.Has(n.ID) && h.joins:
 			return fmt.Errorf("node %d waits for partitions", n.ID)
 		}
-		delete(said, n.ID)
 	}
 	for id, h := range said {
-		if leaving && (h.epoch != own.epoch || h.holds) {
+		if leaving && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
 			return fmt.Errorf("node %d has not handed over its partitions", id)
+		}
+	}
+	return s.unsourced(v, next, func(id machine.NodeID) bool { h := said[id]; return h.sent && h.epoch == own.epoch && !h.joins })
+}
+
+// unsourced returns an error if a partition has a new owner in next, and too few
+// of its owners are ready to give it. An owner that has not got a partition when
+// the ring changes never gets it, so the new one could wait for ever.
+func (s *Store) unsourced(v *view, next *ring.Ring, ready func(machine.NodeID) bool) error {
+	for p := range s.config.Partitions {
+		owners := v.placement.Owners(p)
+		if !slices.ContainsFunc(next.Owners(p), func(id machine.NodeID) bool { return !slices.Contains(owners, id) }) {
+			continue
+		}
+		if late := slices.DeleteFunc(slices.Clone(owners), ready); len(owners)-len(late) < s.protocol.Sources() {
+			return fmt.Errorf("partition %d must be taken from %d of its owners %v, and %v are not heard or wait for partitions", p, s.protocol.Sources(), owners, late)
 		}
 	}
 	return nil

@@ -50,8 +50,9 @@ func newCluster(t *testing.T, nodes int, c group.Config) *cluster {
 	return s
 }
 
-// open opens the host of a node, which joins if it is not among the first.
-func (s *cluster) open(id machine.NodeID) *host.Host {
+// open opens the host of a node, which joins if it is not among the first. It is
+// given the addresses of the first nodes, and of further ones.
+func (s *cluster) open(id machine.NodeID, further ...machine.NodeID) *host.Host {
 	s.Helper()
 	if s.disks[id] == nil {
 		s.disks[id] = disktest.New(uint64(id))
@@ -59,6 +60,9 @@ func (s *cluster) open(id machine.NodeID) *host.Host {
 	peers := map[machine.NodeID]string{id: name(id) + ":1"}
 	for peer := range machine.NodeID(s.first) {
 		peers[peer+1] = name(peer+1) + ":1"
+	}
+	for _, peer := range further {
+		peers[peer] = name(peer) + ":1"
 	}
 	h, err := host.Open(host.Config{
 		ID: id, Cluster: "test", Listen: peers[id], Peers: peers, Dynamic: true, Join: int(id) > s.first,
@@ -69,9 +73,9 @@ func (s *cluster) open(id machine.NodeID) *host.Host {
 	return h
 }
 
-func (s *cluster) start(id machine.NodeID) {
+func (s *cluster) start(id machine.NodeID, further ...machine.NodeID) {
 	s.Helper()
-	store, err := group.Start(s.open(id), s.config)
+	store, err := group.Start(s.open(id, further...), s.config)
 	require.NoError(s, err)
 	s.nodes[id] = store
 }

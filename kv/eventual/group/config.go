@@ -57,6 +57,11 @@ const clockSkew = time.Minute
 // Start starts the node, from the data that the host has of it.
 func Start(h *host.Host, c Config) (*Store, error) {
 	identity := h.Identity()
+	if identity.Repaired {
+		// It would give the dots of its lost writes to new ones, which others would
+		// take for replaced.
+		return nil, fmt.Errorf("eventual: node %d was repaired, so it may have lost writes: replace it by a node with a new number", identity.Node)
+	}
 	if c.Nodes == nil {
 		for _, id := range identity.Nodes {
 			c.Nodes = append(c.Nodes, ring.Node{ID: id})
@@ -89,7 +94,7 @@ func Start(h *host.Host, c Config) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{
-		id: identity.Node, host: h, group: g, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
+		id: identity.Node, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster, c.ID),
 		calls:    calls{last: machine.RequestID(rand.Uint64() >> 1), open: map[machine.RequestID]call{}},

@@ -179,4 +179,12 @@ func (s *Store) beat(n *eventual.Node) {
 			s.group.Tell(other, whereabouts{node: id})
 		}
 	}
+	// A new node knows only the first ring, whose nodes may all be gone.
+	if r := n.Data().Ring(); r.Version == 0 && !r.Has(s.id) {
+		for _, id := range s.host.Addressed() {
+			if id != s.id && s.peers.all[id] == nil {
+				s.group.Tell(id, h)
+			}
+		}
+	}
 }

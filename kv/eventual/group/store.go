@@ -22,6 +22,7 @@ type Store struct {
 	id       machine.NodeID
 	host     *host.Host
 	group    *host.Group
+	protocol *eventual.Protocol
 	config   eventual.Config
 	timeout  time.Duration
 	logger   *slog.Logger

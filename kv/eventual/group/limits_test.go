@@ -1,0 +1,47 @@
+package group_test
+
+import (
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/eventual/group"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// The writes that wait are 0.6 s of the link, and each has 2 s.
+func TestRepeatedMessagesDoNotChokeASlowLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 2, group.Config{})
+		s.put(1, "first", "value")
+		s.network.Slow(name(1), name(2), 1<<20)
+		value := strings.Repeat("v", 100<<10)
+		var wg sync.WaitGroup
+		for writer := range 6 {
+			wg.Go(func() {
+				for i := range 6 {
+					assert.NoError(t, s.nodes[1].Write(t.Context(), kv.Write{Key: key(10*writer + i), Value: value}))
+				}
+			})
+		}
+		wg.Wait()
+	})
+}
+
+func TestARepairedNodeDoesNotStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 2, group.Config{})
+		s.put(1, "k", "value")
+		require.NoError(t, s.hosts[1].Close())
+		c := host.Config{ID: 1, Cluster: "test", Listen: "node1:1", Peers: map[machine.NodeID]string{1: "node1:1", 2: "node2:1"}, Dynamic: true, Folder: s.disks[1].Folder()}
+		require.NoError(t, host.Repair(c, func(host.Identity) ([]machine.Record, error) { return nil, nil }))
+		_, err := group.Start(s.open(1), s.config)
+		require.ErrorContains(t, err, "node 1 was repaired")
+	})
+}
