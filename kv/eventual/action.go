@@ -33,6 +33,8 @@ const (
 	ActionResend machine.Action = "Resend"
 	// ActionCancel forgets a request.
 	ActionCancel machine.Action = "Cancel"
+	// ActionCongestion notes which links are full.
+	ActionCongestion machine.Action = "Congestion"
 	// ActionFlush writes and sends what the steps of a burst have left.
 	ActionFlush machine.Action = "Flush"
 )

@@ -32,6 +32,7 @@
 //     records;
 //   - node.go: the machine; quorum.go: reads, writes, read repair, hints;
 //   - sweep.go: anti-entropy; move.go: handoff and joining; ring.go: other nodes;
+//   - congestion.go: links that are full;
 //   - encode.go, decode.go: bytes.
 //
 // The specification is spec/eventual/Eventual.tla, and docs/eventual.md says what

@@ -29,6 +29,7 @@ const (
 	tagWrite
 	tagChange
 	tagCancel
+	tagCongestion
 )
 
 func appendNumbers(b []byte, numbers ...uint64) []byte {

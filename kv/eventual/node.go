@@ -21,6 +21,8 @@ type Node struct {
 	moves    []Move     // by partition
 	burst    burst
 	out      *machine.Output // during a step
+
+	congested []machine.NodeID // of the last Congestion; it does not change
 }
 
 // burst is what waits for the next machine.Flush.
@@ -105,6 +107,8 @@ func (n *Node) ask(id machine.RequestID, op machine.Op) machine.Action {
 		return n.write(id, op)
 	case Change:
 		return n.change(id, op)
+	case Congestion:
+		return n.congestion(op)
 	}
 	return ""
 }
@@ -252,7 +256,7 @@ func (n *Node) Clone() machine.Machine {
 
 // AppendTo implements machine.Machine.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = appendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests)
+	b = appendIDs(appendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests), n.congested)
 	for _, m := range n.moves {
 		b = appendIDs(appendIDs(appendIDs(b, m.Told), m.Handed), m.Sources)
 	}

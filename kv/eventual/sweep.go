@@ -118,6 +118,9 @@ func (n *Node) handlePull(from machine.NodeID, m Pull) machine.Action {
 }
 
 func (n *Node) give(to machine.NodeID, m Pull) {
+	if m.Range.Depth == 0 && m.First == 0 && slices.Contains(n.congested, to) {
+		return
+	}
 	sweep, part := m.Sweep, &n.data.parts[m.Sweep.Partition]
 	if m.Range.Depth == 0 && m.First == 0 {
 		if sweep.Promise = part.covered; sweep.Purpose == Handoff {

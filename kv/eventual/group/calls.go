@@ -142,7 +142,8 @@ func (a application) Reply(id machine.RequestID, result machine.Result) {
 // Refused implements host.Application. A node that stops refuses what it would
 // otherwise accept.
 func (a application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
-	if _, cancels := op.(eventual.Cancel); cancels {
+	switch op.(type) {
+	case eventual.Cancel, eventual.Congestion: // no call waits for them
 		return
 	}
 	err := m.(*eventual.Node).Check(op)

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -43,5 +44,19 @@ func TestARepairedNodeDoesNotStart(t *testing.T) {
 		require.NoError(t, host.Repair(c, func(host.Identity) ([]machine.Record, error) { return nil, nil }))
 		_, err := group.Start(s.open(1), s.config)
 		require.ErrorContains(t, err, "node 1 was repaired")
+	})
+}
+
+// One page takes longer than an Interval, so its sweep seems to be lost.
+func TestLargeValuesMoveOverASlowLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 1, group.Config{})
+		for i := range 16 {
+			s.put(1, key(i), strings.Repeat("v", 256<<10))
+		}
+		s.start(2)
+		s.network.Slow(name(1), name(2), 256<<10)
+		require.NoError(t, s.try(2*time.Minute, 1, 2), "the values are 16 s of the link")
+		require.Equal(t, 16, s.status(2).Entries)
 	})
 }

@@ -144,6 +144,7 @@ func (s *Store) run(every time.Duration) {
 		case <-ticker.C:
 		}
 		s.look(s.beat) // so that a node whose disk hangs is silent
+		s.group.Request(0, s.congestion())
 		s.peers.mu.Lock()
 		s.peers.publish(*s.peers.view.Load())
 		s.peers.mu.Unlock()
@@ -151,6 +152,20 @@ func (s *Store) run(every time.Duration) {
 			s.cancel(id, fmt.Errorf("%w within %v", ErrUnavailable, s.timeout))
 		}
 	}
+}
+
+// congestedBytes is how much waits for a peer whose link is full.
+const congestedBytes = 256 << 10
+
+// congestion returns the peers whose links are full.
+func (s *Store) congestion() (c eventual.Congestion) {
+	for id, link := range s.host.Peers() {
+		if link.Queued >= congestedBytes {
+			c.Peers = append(c.Peers, id)
+		}
+	}
+	slices.Sort(c.Peers)
+	return c
 }
 
 // look lets the group's goroutine call f, and does not wait for that.
