@@ -46,12 +46,18 @@ func hear(n *paxoscommit.Node, from machine.NodeID, m machine.Message) *machine.
 }
 
 func TestNewListsAllThatIsWrong(t *testing.T) {
-	_, err := paxoscommit.New(paxoscommit.Config{Nodes: ids{1, 1}, Acceptors: ids{2, 2}, TransactionTimeout: -1, TakeoverTimeout: 1 << 62})
-	for _, want := range []string{"named twice in [1 1]", "acceptors [2] are not all among", "TransactionTimeout is -1ns", "TakeoverTimeout is", "the acceptors: "} {
+	_, err := paxoscommit.New(paxoscommit.Config{Nodes: ids{1, 3, 1}, Acceptors: ids{2, 2}, TransactionTimeout: -1, TakeoverTimeout: 1 << 62})
+	for _, want := range []string{"named twice in [1 3 1]", "acceptors [2] are not all among", "TransactionTimeout is -1ns", "TakeoverTimeout is", "the acceptors: "} {
 		require.ErrorContains(t, err, want)
 	}
 	_, err = paxoscommit.New(paxoscommit.Config{})
 	require.ErrorContains(t, err, "there are no nodes")
+	_, err = paxoscommit.New(paxoscommit.Config{Nodes: ids{1}, TakeoverTimeout: -1})
+	require.ErrorContains(t, err, "TakeoverTimeout is -1ns")
+	for _, timeout := range []time.Duration{1, 365 * 24 * time.Hour} {
+		_, err = paxoscommit.New(paxoscommit.Config{Nodes: ids{1}, TransactionTimeout: timeout, TakeoverTimeout: timeout})
+		require.NoError(t, err)
+	}
 }
 
 func TestDefaults(t *testing.T) {
@@ -78,7 +84,7 @@ func TestRefusals(t *testing.T) {
 	ask(n, twopc.Commit{Txn: voting, Participants: set{2}})
 	ask(n, twopc.Commit{Txn: committed, Participants: set{2}})
 	hear(n, 2, twopc.Decision{Txn: committed, Outcome: twopc.Committed})
-	ask(n, twopc.Abort{Txn: aborted})
+	require.Equal(t, []machine.Reply{{ID: 1, Result: twopc.Ended{Txn: aborted, Outcome: twopc.Aborted}}}, ask(n, twopc.Abort{Txn: aborted}).Replies)
 	for number := range uint64(4) {
 		ask(n, twopc.Enlist{Txn: txn(2, number+1)})
 	}
@@ -114,6 +120,7 @@ func TestRefusals(t *testing.T) {
 	} {
 		err := n.Check(c.op)
 		require.ErrorIs(t, err, twopc.ErrRefused, c.op)
+		require.ErrorContains(t, err, "paxoscommit: "+c.op.String()+": ")
 		require.ErrorContains(t, err, c.why)
 		for _, kind := range []error{twopc.ErrNotApplied, twopc.ErrCommitted, twopc.ErrUnknown} {
 			require.Equal(t, errors.Is(kind, c.kind), errors.Is(err, kind), "%v is %v", err, kind)
@@ -148,6 +155,24 @@ func TestStrangeInputs(t *testing.T) {
 		require.Equal(t, before, n.AppendTo(nil), in)
 	}
 	require.True(t, hear(alone(t, 4), 2, vote).Empty(), "node 4 is no acceptor")
+}
+
+func TestAnAcknowledgementCountsOnce(t *testing.T) {
+	n := alone(t, 1)
+	ask(n, twopc.Begin{})
+	ask(n, twopc.Commit{Txn: first, Participants: set{2, 3}})
+	hear(n, 2, twopc.Decision{Txn: first, Outcome: twopc.Committed})
+	require.False(t, hear(n, 2, twopc.Ack{Txn: first}).Empty())
+	require.True(t, hear(n, 2, twopc.Ack{Txn: first}).Empty())
+	require.Equal(t, paxoscommit.Committed, n.Phase(first))
+}
+
+func TestForgetIsAnsweredWhenItIsDurable(t *testing.T) {
+	n := alone(t, 2)
+	ask(n, twopc.Enlist{Txn: first})
+	ask(n, twopc.Abort{Txn: first})
+	out := ask(n, twopc.Forget{Txn: first})
+	require.Equal(t, []machine.Reply{{ID: 1, Result: twopc.Forgotten{Txn: first}, After: out.Seq}}, out.Replies)
 }
 
 func TestHorizonsNeverGoBack(t *testing.T) {
@@ -200,6 +225,8 @@ func fold(t *testing.T, records []machine.Record) *paxoscommit.Storage {
 func TestStorage(t *testing.T) {
 	require.ElementsMatch(t, kept, fold(t, fold(t, kept).Records()).Records())
 	require.Empty(t, fold(t, nil).Records())
+	least := []machine.Record{paxoscommit.EpochRecord{Epoch: 1}, paxoscommit.RoundRecord{Round: 1}}
+	require.Equal(t, least, fold(t, least).Records())
 	for _, r := range []machine.Record{
 		kept[0], kept[1], kept[2], kept[3], kept[5], paxoscommit.EndRecord{Txn: txn(1, 2)},
 		paxoscommit.VotersRecord{Txn: twopc.Txn{Coordinator: 1, Epoch: 3}},
@@ -209,7 +236,27 @@ func TestStorage(t *testing.T) {
 	}
 }
 
+func TestListsAreCopies(t *testing.T) {
+	p, err := paxoscommit.New(paxoscommit.Config{Nodes: ids{1, 2}})
+	require.NoError(t, err)
+	s := fold(t, kept)
+	n := p.Recover(1, s, &machine.Output{}).(*paxoscommit.Node)
+	ask(n, paxoscommit.Resolve{Txn: first})
+	before := n.AppendTo(s.AppendTo(nil))
+	clear(s.Open())
+	clear(s.Reports())
+	clear(s.Horizons())
+	clear(n.Transactions())
+	clear(n.Branches())
+	clear(n.Leads())
+	clear(n.Reports())
+	clear(n.Horizons())
+	require.Equal(t, before, n.AppendTo(s.AppendTo(nil)))
+}
+
 func TestDecodersSayWhatIsWrong(t *testing.T) {
+	_, err := paxoscommit.Codec{}.DecodeMessage(paxoscommit.Claim{Ballot: ballot(paxos.MaxRound, 1<<32-1)}.AppendTo(nil))
+	require.NoError(t, err)
 	for want, m := range map[string]machine.Data{
 		"expected them to ascend":           paxoscommit.Vote{Voters: set{2, 2}},
 		"expected only voters to say yes":   paxoscommit.Proposal{Values: paxoscommit.Values{Yes: set{1}}},
