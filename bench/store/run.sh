@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the ring, the three consistencies and transactions, and prints the tables of README.md, in about four minutes.
+# Measures the ring, the three consistencies and transactions, and prints the tables of README.md, in minutes.
 #
 #   bench/store/run.sh [-turns 3] [-turn 500ms] [-only TEXT] [-cpuprofile FILE] [ring] [keys] [idle] [txn]
 #
