@@ -220,20 +220,26 @@ func (d *Driver) Retry() {
 	})
 }
 
-// Abandon returns errands for a transaction that is given up while its requests
-// may be on their way. Others would carry them out later.
-func (d *Driver) Abandon() (errands []Request) {
-	undecided := d.Stage == Preparing || d.Stage == Committing || d.Stage == Aborting
+// Abandon returns what ends a transaction that is given up while its requests may
+// be on their way. Without them, errands would end it later.
+//
+// It asks the home only if a Commit may be on its way. An inquiry can end the
+// epoch, and callers who give up all the time would let nobody commit.
+func (d *Driver) Abandon() (requests []Request) {
 	for i := range d.Visits {
 		v := &d.Visits[i]
 		if v.Claimed {
-			errands = append(errands, Request{v.Shard, Release{d.ID}})
+			requests = append(requests, Request{v.Shard, Release{d.ID}})
 		}
-		if undecided && v.takesPart() && v.Shard != d.Home {
-			errands = append(errands, Request{d.Home, Deliver{From: v.Shard, Message: twopc.Inquiry{Txn: d.txn()}}})
+		switch {
+		case !v.takesPart() || v.Shard == d.Home:
+		case d.Stage == Committing:
+			requests = append(requests, Request{d.Home, Deliver{From: v.Shard, Message: twopc.Inquiry{Txn: d.txn()}}})
+		case d.Stage == Preparing || d.Stage == Aborting:
+			requests = append(requests, Request{v.Shard, Deliver{From: d.Home, Message: twopc.Decision{Txn: d.txn(), Outcome: twopc.Aborted}}})
 		}
 	}
-	return append(errands, d.Owed...)
+	return append(requests, d.Owed...)
 }
 
 // txn returns the name of this attempt in twopc. Attempts may share it, because

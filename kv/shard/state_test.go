@@ -94,6 +94,7 @@ func TestAbandon(t *testing.T) {
 			w.relay(d.Requests...)
 		}
 		w.requireNothingLeft()
+		require.Equal(t, half == 4, w.states[0].Epoch() > 1, "only a Commit that may yet come ends the epoch: %d", half)
 		want := map[bool][2]string{true: {"a=1", "x=1"}}[half >= 5]
 		require.Equal(t, want, [2]string{w.read(w.begin(true), key("a")), w.read(w.begin(true), key("x"))}, half)
 	}

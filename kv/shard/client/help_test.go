@@ -3,6 +3,9 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -66,5 +69,31 @@ func TestAFunctionThatOutlivesItsContextLosesItsClaims(t *testing.T) {
 		require.ErrorIs(t, err, replicated.ErrNotApplied)
 		require.Equal(t, 2, runs)
 		require.NoError(t, meanwhile)
+	})
+}
+
+// Callers whose time is too short for a commit have other keys in the same shards.
+func TestCallersWhoGiveUpStarveNobody(t *testing.T) {
+	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
+		put := func(key string) func(*kv.Txn) error {
+			return func(txn *kv.Txn) error { return errors.Join(txn.Put("a"+key, ""), txn.Put("x"+key, "")) }
+		}
+		for _, id := range nodes {
+			require.NoError(t, c.stores[id].Txn(ctx, put(""))) // which opens sessions
+		}
+		var over atomic.Bool
+		var hasty sync.WaitGroup
+		defer hasty.Wait()
+		defer over.Store(true)
+		for _, id := range nodes {
+			hasty.Go(func() {
+				for i := 0; !over.Load(); i++ {
+					_ = c.stores[id].Txn(limited(t, time.Millisecond), put(fmt.Sprint(id, "/", i)))
+				}
+			})
+		}
+		for _, id := range nodes {
+			require.NoError(t, c.stores[id].Txn(limited(t, time.Second), put("")))
+		}
 	})
 }
