@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/detector/detectortest"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/kv/causal/causaltest"
+	"github.com/tenet-go/tenet/kv/eventual/eventualtest"
 	"github.com/tenet-go/tenet/kv/kvtest"
 	"github.com/tenet-go/tenet/kv/shard/shardtest"
 	"github.com/tenet-go/tenet/lock/locktest"
@@ -33,6 +34,7 @@ func All() []*evidence.Protocol {
 		kvtest.Evidence(),
 		causaltest.Evidence(),
 		shardtest.Evidence(),
+		eventualtest.Evidence(),
 		detectortest.Evidence(),
 		balancetest.Evidence(),
 		scaletest.Evidence(),

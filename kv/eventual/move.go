@@ -52,7 +52,8 @@ func (n *Node) needs(peer machine.NodeID, p int) bool {
 }
 
 // taken notes that this node has all that a peer had of a partition, and reports
-// whether that ends its waiting.
+// whether that ends its waiting. Then its requests for the partition fail: they do
+// not count this node, and may never get a quorum without it.
 func (n *Node) taken(from machine.NodeID, p int) bool {
 	if !n.needs(from, p) {
 		return false
@@ -62,5 +63,10 @@ func (n *Node) taken(from machine.NodeID, p int) bool {
 		return false
 	}
 	move.Sources = nil
+	for _, r := range slices.Clone(n.requests) {
+		if n.data.view.now.Partition(r.Entry.Key) == p {
+			n.finish(r, Answer{Failed: true})
+		}
+	}
 	return true
 }

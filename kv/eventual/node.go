@@ -124,6 +124,8 @@ func (n *Node) receive(from machine.NodeID, packet Packet) (action machine.Actio
 			action = cmp.Or(n.handleRing(r), action)
 		} else if packet.Epoch == n.data.view.epoch {
 			action = cmp.Or(n.handle(from, m), action)
+		} else if packet.Epoch.Version > n.data.view.Version {
+			return n.handleOutdated(from)
 		}
 	}
 	return action

@@ -106,8 +106,9 @@ func (n *Node) handleRing(r Ring) machine.Action {
 	return ActionHandleRing
 }
 
-// handleOutdated answers a packet of an earlier ring with the current one, and
-// with nothing else (action HandleOutdated in spec/eventual/Eventual.tla).
+// handleOutdated answers a packet of another version with this node's ring, and
+// with nothing else (action HandleOutdated in spec/eventual/Eventual.tla). A sender
+// that is behind takes that ring, and one that is ahead answers with its own.
 func (n *Node) handleOutdated(from machine.NodeID) machine.Action {
 	n.send(from, n.data.view.Ring)
 	return ActionHandleOutdated

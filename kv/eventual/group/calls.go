@@ -15,7 +15,8 @@ import (
 // ErrUnavailable means that too few nodes have answered in time.
 var ErrUnavailable = errors.New("too few nodes answer")
 
-// errRingChanged ends requests that wait while the node takes another ring.
+// errRingChanged ends requests that wait while the node takes another ring, or
+// begins to serve their partition.
 var errRingChanged = errors.New("the ring has changed")
 
 // outcome is how a call ends.

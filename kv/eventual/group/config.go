@@ -96,7 +96,7 @@ func Start(h *host.Host, c Config) (*Store, error) {
 	s := &Store{
 		id: identity.Node, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
-		contexts: newContexts(identity.Cluster, c.ID),
+		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		calls:    calls{last: machine.RequestID(rand.Uint64() >> 1), open: map[machine.RequestID]call{}},
 		peers:    peers{method: method, begun: time.Now(), all: map[machine.NodeID]*peer{}},
 		clock:    hybrid,

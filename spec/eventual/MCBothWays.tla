@@ -1,0 +1,12 @@
+----------------------------- MODULE MCBothWays -----------------------------
+\* As MCDelete, with anti-entropy in both directions.
+EXTENDS EventualProperties
+
+MCRings == <<<<1, 2>>>>
+MCOps == <<
+    Op("put", 1, 1, 0, {}, {}),
+    Op("read", 2, 1, 0, {1}, {}),
+    Op("delete", 2, 1, 2, {}, {})>>
+MCLinks == {<<1, 2>>, <<2, 1>>}
+MCLost == {}
+=============================================================================

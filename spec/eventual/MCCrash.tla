@@ -1,0 +1,11 @@
+------------------------------ MODULE MCCrash -------------------------------
+\* Two writes at one node, and a crash.
+EXTENDS EventualProperties
+
+MCRings == <<<<1, 2>>>>
+MCOps == <<
+    Op("put", 1, 1, 0, {}, {}),
+    Op("put", 1, 1, 0, {}, {})>>
+MCLinks == {}
+MCLost == {}
+=============================================================================

@@ -1,0 +1,11 @@
+------------------------------ MODULE MCLeave -------------------------------
+\* The owner is replaced, and hands over what it has.
+EXTENDS EventualProperties
+
+MCRings == <<<<1>>, <<2>>>>
+MCOps == <<
+    Op("put", 1, 1, 0, {}, {}),
+    Op("change", 1, 0, 0, {1}, {})>>
+MCLinks == {<<1, 2>>, <<2, 1>>}
+MCLost == {}
+=============================================================================

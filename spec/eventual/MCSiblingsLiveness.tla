@@ -1,0 +1,4 @@
+------------------------- MODULE MCSiblingsLiveness -------------------------
+\* In the end two owners that were cut off have the same siblings.
+EXTENDS MCSiblings
+=============================================================================
