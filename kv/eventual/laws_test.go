@@ -115,7 +115,7 @@ func TestATreeIsAMapWithSums(t *testing.T) {
 				}
 			}
 			require.Equal(t, weight{SumOf(inside...), len(inside), bytes}, tr.weigh(r))
-			found := tr.entries(r, nil)
+			found := tr.entries(r)
 			require.Len(t, found, len(inside))
 			for i := 1; i < len(found); i++ {
 				require.True(t, before(found[i-1], found[i]))

@@ -57,10 +57,12 @@ type (
 // The limits of writes.
 const (
 	// MaxKey and MaxValue are the longest key and value, in bytes.
-	MaxKey, MaxValue = 4 << 10, 1 << 20
+	MaxKey   = 4 << 10
+	MaxValue = 1 << 20
 	// MaxSiblings and MaxEntry limit the number and the bytes of the siblings that a
 	// write may leave at the node that is asked.
-	MaxSiblings, MaxEntry = 256, 4 << 20
+	MaxSiblings = 256
+	MaxEntry    = 4 << 20
 )
 
 // The errors of Node.Check.

@@ -199,7 +199,7 @@ func (s *Storage) Get(key string) Entry { return s.parts[s.view.now.Partition(ke
 
 // Entries returns the entries of a partition as they are stored, tombstones too.
 func (s *Storage) Entries(partition int) []Entry {
-	return s.parts[partition].tree.entries(Range{}, nil)
+	return s.parts[partition].tree.entries(Range{})
 }
 
 // Len returns how many entries a partition has, tombstones too.

@@ -131,7 +131,7 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 		sweep.Purpose = JoinBehind
 	}
 	if w := part.tree.weigh(m.Range); w.keys <= n.protocol.config.PageKeys && w.bytes <= pageBytes || w.keys == 1 || m.Range.Depth == maxDepth {
-		n.send(to, Page{sweep, m.Range, part.covered, part.tree.entries(m.Range, nil)})
+		n.send(to, Page{sweep, m.Range, part.covered, part.tree.entries(m.Range)})
 		return
 	}
 	sums := Sums{Sweep: sweep, Range: m.Range}
@@ -182,7 +182,7 @@ func (n *Node) handlePage(from machine.NodeID, m Page) machine.Action {
 	part := &n.data.parts[p]
 	u := n.advance(from, m.Sweep, m.Range)
 	covered := part.covered.Union(u.Covered)
-	pairs(part.tree.entries(m.Range, nil), m.Entries, func(stored, theirs Entry) {
+	pairs(part.tree.entries(m.Range), m.Entries, func(stored, theirs Entry) {
 		mine := stored.knowing(part.covered)
 		merged := mine.Merge(theirs.knowing(m.Covered))
 		if merged.agrees(stored) { // then the giver's Covered is not worth a record

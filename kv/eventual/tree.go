@@ -152,9 +152,8 @@ func (t *tree) weigh(r Range) (w weight) {
 	return w
 }
 
-// entries appends the entries of a range to all, in the order of their
-// positions.
-func (t *tree) entries(r Range, all []Entry) []Entry {
+// entries returns the entries of a range, in the order of their positions.
+func (t *tree) entries(r Range) (all []Entry) {
 	t, _ = t.find(r)
 	t.walk(0, 0, func(it *item) bool {
 		if r.has(it.at) {
