@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -36,6 +37,10 @@ type Member struct {
 func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
 		return fmt.Errorf("cluster: change the members: %w: %w", replicated.ErrMembers, err)
+	}
+	// A view fails if this node has other splits, and so may not know all shards.
+	if err := s.View(ctx, func(*kv.Txn) error { return nil }); err != nil {
+		return fmt.Errorf("cluster: change the members: %w", err)
 	}
 	// This node may have missed an earlier change, or a part of this one.
 	first := s.shards.Nodes()[0]

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -104,5 +105,19 @@ func TestADeadNodeIsReplaced(t *testing.T) {
 		require.NoError(t, w.at(1).Change(within(t, 30*time.Second), members(1, 2, 4)...))
 		w.crash(1)
 		w.filled(4, 1)
+	})
+}
+
+// It would change only the shards that it knows.
+func TestANodeWithOtherSplitsRefusesAChange(t *testing.T) {
+	simulate(t, 1, func(c *Config) { c.Eventual.Partitions = 1 }, func(t *testing.T, w *world) {
+		w.fill(1, 1)
+		w.start(4)
+		w.crash(1)
+		w.change = func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }
+		w.start(1)
+		err := w.at(1).Change(within(t, time.Minute), members(1, 2, 4)...)
+		require.ErrorIs(t, err, shard.ErrForeign)
+		require.ErrorIs(t, err, replicated.ErrNotApplied)
 	})
 }
