@@ -43,7 +43,7 @@ func TestCausalKeysMoveBeforeTheirNodesLeave(t *testing.T) {
 		w.crash(1)
 		found, err := w.at(6).Weak(kv.Causal).Keys(t.Context(), "")
 		require.NoError(t, err)
-		require.Equal(t, keys, len(found))
+		require.Len(t, found, keys)
 	})
 }
 
