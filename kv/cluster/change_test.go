@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -17,7 +18,7 @@ import (
 )
 
 // TestChangeUnderFaults replaces all nodes in two changes, while a client writes.
-// The nodes that stay crash and are cut off. Calls of Change are interrupted, and
+// Old and new nodes crash and are cut off. Calls of Change are interrupted, and
 // made again. A node that was removed loses its power for ever as soon as the last
 // one has returned.
 func TestChangeUnderFaults(t *testing.T) {
@@ -77,7 +78,7 @@ func (w *world) changeUnderFaults(random *rand.Rand, acknowledged map[kv.Consist
 		defer heal()
 		for range faults / 2 {
 			time.Sleep(time.Duration(chance.IntN(600)) * time.Millisecond) // virtual
-			w.fault(chance, stay...)
+			w.fault(chance, slices.Concat(leave, stay)...)
 		}
 	})
 	for healed.Err() == nil {

@@ -101,7 +101,7 @@ func (s *Store) open() error {
 			if err == nil {
 				err = r.node.Read(s.life, func() {})
 			}
-			if err != nil && (s.life.Err() != nil || r.node.Err() != nil || errors.Is(err, replicated.ErrWitness)) {
+			if err != nil && (s.life.Err() != nil || r.node.Err() != nil || errors.Is(err, replicated.ErrWitness) || errors.Is(err, replicated.ErrRemoved)) {
 				return cmp.Or(r.node.Err(), s.closed(err))
 			}
 			place, opened = r.place()
