@@ -34,15 +34,15 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 		return nil, notApplied(err)
 	}
 	v := s.peers.view.Load()
-	owners, holders := make([]int, s.config.Partitions), map[string]int{}
+	owners, holders := make([]int, s.config.Partitions), map[listed]int{}
 	for _, l := range s.listings(ctx, v, prefix) {
 		for _, p := range l.served {
 			if p < len(owners) {
 				owners[p]++
 			}
 		}
-		for _, key := range l.keys {
-			holders[key]++
+		for _, k := range l.keys {
+			holders[k]++
 		}
 	}
 	if err := errors.Join(context.Cause(ctx), s.group.Err()); err != nil {
@@ -51,9 +51,9 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
 		return nil, fmt.Errorf("%w: %w: %d owners of partition %d, expected %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
 	}
-	for key, n := range holders {
-		if n < owners[v.placement.Partition(key)] { // it is new, or was deleted
-			e, err := s.read(ctx, key)
+	for k, n := range holders {
+		if n < owners[v.placement.Partition(k.key)] { // its siblings are new, or were replaced
+			e, err := s.read(ctx, k.key)
 			if err != nil {
 				return nil, err
 			}
@@ -61,10 +61,10 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 				continue
 			}
 		}
-		keys = append(keys, key)
+		keys = append(keys, k.key)
 	}
 	slices.Sort(keys)
-	return keys, nil
+	return slices.Compact(keys), nil
 }
 
 // listings returns all that each trusted node has, except those that fail.
@@ -116,7 +116,7 @@ func (s *Store) list(l list, answer func(listing)) {
 			if n.Serves(p) || s.config.Sloppy {
 				at.position = n.Data().Scan(p, at.position, left, func(key string) {
 					if strings.HasPrefix(key, l.prefix) {
-						page.keys = append(page.keys, key)
+						page.keys = append(page.keys, listed{key, eventual.SumOf(n.Data().Get(key)).Live[0]})
 					}
 				})
 				if left -= n.Data().Len(p); at.position != 0 {

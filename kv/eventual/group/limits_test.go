@@ -60,3 +60,35 @@ func TestLargeValuesMoveOverASlowLink(t *testing.T) {
 		require.Equal(t, 16, s.status(2).Entries)
 	})
 }
+
+// Nodes 1 and 2 each have a value of the key, which the other knows to be deleted.
+func TestKeysLeavesOutAKeyWhoseOwnersHaveDifferentDeletedValues(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 3, group.Config{Interval: time.Hour, ReadQuorum: 1, WriteQuorum: 1})
+		only := func(running ...machine.NodeID) {
+			for id := range s.nodes {
+				s.crash(id)
+			}
+			for _, id := range running {
+				s.start(id)
+			}
+			time.Sleep(healing)
+		}
+		contexts := map[machine.NodeID]string{}
+		for id := machine.NodeID(1); id <= 2; id++ {
+			only(id)
+			s.put(id, "k", "value")
+			contexts[id] = s.read(id, "k").Context
+		}
+		s.config.ReadQuorum, s.config.WriteQuorum = 2, 2
+		for id := machine.NodeID(1); id <= 2; id++ {
+			only(id, 3)
+			require.NoError(t, s.nodes[id].Write(t.Context(), kv.Write{Key: "k", Delete: true, Context: contexts[3-id]}))
+		}
+		only(1, 2)
+		require.Equal(t, 2, s.entries())
+		keys, err := s.nodes[1].Keys(t.Context(), "")
+		require.NoError(t, err)
+		require.Empty(t, keys)
+	})
+}

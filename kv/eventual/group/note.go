@@ -53,12 +53,17 @@ type (
 	// listing answers a list.
 	listing struct {
 		id   machine.RequestID
-		keys []string
+		keys []listed
 		// served are the partitions whose last keys these are, as far as the node
 		// counts for their quorums.
 		served []int
 		// next is the zero cursor if the node has another ring.
 		next cursor
+	}
+	// listed is a key and a hash of its siblings.
+	listed struct {
+		key      string
+		siblings uint64
 	}
 	cursor struct {
 		partition int
@@ -177,8 +182,8 @@ func (l list) AppendTo(b []byte) []byte {
 
 func (l listing) AppendTo(b []byte) []byte {
 	b = numbers(append(b, tagListing), uint64(l.id), uint64(l.next.partition), l.next.position, uint64(len(l.keys)))
-	for _, key := range l.keys {
-		b = text(b, key)
+	for _, k := range l.keys {
+		b = numbers(text(b, k.key), k.siblings)
 	}
 	b = numbers(b, uint64(len(l.served)))
 	for _, p := range l.served {
@@ -230,7 +235,7 @@ func decodeNote(b []byte) (note machine.Data, err error) {
 	case tagListing:
 		l := listing{id: r.id(), next: r.cursor()}
 		for range r.Count("the number of keys") {
-			l.keys = append(l.keys, r.String("a key"))
+			l.keys = append(l.keys, listed{r.String("a key"), r.Uvarint("a hash")})
 		}
 		for range r.Count("the number of partitions") {
 			l.served = append(l.served, r.partition())
