@@ -108,6 +108,12 @@ func TestStandInsCountOnlyForSloppyQuorums(t *testing.T) {
 	}
 }
 
+func TestASloppyReadAsksNoStandInWhileEnoughOwnersAreTrusted(t *testing.T) {
+	c := newCluster(t, 5, eventual.Config{Sloppy: true})
+	c.ask(5, eventual.Read{Key: "k", Suspects: ids{1}})
+	require.Equal(t, ids{1, 2, 3}, c.nodes[5].Requests()[0].Asked)
+}
+
 func TestHintsAreNotSentAgainAndAgainWhileAnOwnerIsAway(t *testing.T) {
 	c := newCluster(t, 4, eventual.Config{})
 	hint := func(key string) {

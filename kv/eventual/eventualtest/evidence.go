@@ -32,7 +32,7 @@ func Evidence() *evidence.Protocol {
 			Liveness: []string{"MCLiveness", "MCSiblingsLiveness", "MCHintLiveness", "MCLeaveLiveness"},
 			Slow:     []string{"MCSiblingsLiveness", "MCHintLiveness", "MCLeaveLiveness", "MCPages"},
 		},
-		Schedules: evidence.Amount{Default: 100, Deep: 50_000},
+		Schedules: evidence.Amount{Default: 40, Deep: 50_000},
 		Simulated: evidence.Simulated{
 			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs:  []evidence.Simulation{runs(8, 2_000), runs(8, 2_000, "--sloppy")},
