@@ -88,12 +88,13 @@ func (n *Node) objectionToResolve(t twopc.Txn) string {
 	return ""
 }
 
-// known returns the kind of an error about t.
+// known returns the kind of an error about t. An enlisted branch says nothing:
+// its Prepare may be on the way.
 func (n *Node) known(t twopc.Txn) error {
 	switch outcome, state := n.Outcome(t), n.State(t); {
 	case outcome == twopc.Committed || state == twopc.BranchCommitted:
 		return twopc.ErrCommitted
-	case outcome == twopc.Aborted || state == twopc.BranchAborted || state == twopc.BranchEnlisted || n.Phase(t) == Active || t == n.next:
+	case outcome == twopc.Aborted || state == twopc.BranchAborted || n.Phase(t) == Active || t == n.next:
 		return twopc.ErrNotApplied
 	}
 	return twopc.ErrUnknown

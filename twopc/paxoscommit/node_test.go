@@ -101,7 +101,7 @@ func TestRefusals(t *testing.T) {
 		{twopc.Enlist{Txn: txn(9, 1)}, twopc.ErrUnknown, "no node of the cluster [1 2 3 4] has begun"},
 		{twopc.Enlist{Txn: txn(2, 0)}, twopc.ErrUnknown, "has begun"},
 		{paxoscommit.Resolve{Txn: twopc.Txn{Coordinator: 2, Number: 1}}, twopc.ErrUnknown, "has begun"},
-		{twopc.Enlist{Txn: txn(2, 1)}, twopc.ErrNotApplied, "there already, enlisted"},
+		{twopc.Enlist{Txn: txn(2, 1)}, twopc.ErrUnknown, "there already, enlisted"},
 		{twopc.Enlist{Txn: txn(2, 2)}, twopc.ErrNotApplied, "there already, aborted"},
 		{twopc.Abort{Txn: txn(2, 3)}, twopc.ErrUnknown, "the branch is prepared"},
 		{twopc.Abort{Txn: txn(2, 4)}, twopc.ErrCommitted, "the branch is committed"},
@@ -127,6 +127,16 @@ func TestRefusals(t *testing.T) {
 		}
 		require.True(t, ask(n, c.op).Empty(), c.op)
 	}
+}
+
+// The Prepare for an enlisted branch may be on its way, also to the coordinator's own.
+func TestARefusalDoesNotDenyACommitThatIsUnderWay(t *testing.T) {
+	n := alone(t, 1)
+	ask(n, twopc.Begin{})
+	ask(n, twopc.Enlist{Txn: first})
+	commit := twopc.Commit{Txn: first, Participants: set{1}}
+	require.False(t, ask(n, commit).Empty())
+	require.ErrorIs(t, n.Check(commit), twopc.ErrUnknown)
 }
 
 // Inputs that no node of the cluster causes are refused.

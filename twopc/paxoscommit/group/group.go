@@ -114,10 +114,10 @@ func Start(h *host.Host, c Config) (*Node, error) {
 
 // Resolve returns nil if a transaction is committed, and a twopc.ErrAborted if it
 // is aborted. One that is not decided yet is decided now, with or without its
-// coordinator. The error is a twopc.ErrUnknown if no majority of the acceptors
-// answers before the context ends, or if the transaction has ended and is
-// forgotten: only its coordinator remembers it for longer than about
-// TakeoverTimeout.
+// coordinator; before Commit is called, that aborts it. The error is a
+// twopc.ErrUnknown if no majority of the acceptors answers before the context
+// ends, or if the transaction has ended and is forgotten: only its coordinator
+// remembers it for longer than about TakeoverTimeout.
 func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 	return n.decide(ctx, t, paxoscommit.Resolve{Txn: t})
 }
@@ -128,6 +128,10 @@ func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 	n.mu.Lock()
 	c := n.deciding[t]
 	if c == nil {
+		if _, resolves := op.(paxoscommit.Resolve); resolves && t.Coordinator == n.id {
+			// The machine does not resolve an active transaction, and aborts no other.
+			n.submit(twopc.Txn{}, twopc.Abort{Txn: t})
+		}
 		c = n.submit(t, op)
 	}
 	n.mu.Unlock()

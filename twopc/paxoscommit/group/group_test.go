@@ -282,6 +282,18 @@ func TestAFailedEnlistAbortsAtOnce(t *testing.T) {
 	})
 }
 
+// Resolve says "run it again", so the transaction must not commit afterwards.
+func TestResolveAbortsWhatIsNotAskedToCommit(t *testing.T) {
+	run(t, false, func(c *cluster) {
+		for _, at := range []machine.NodeID{1, 2, 3} {
+			txn := c.begin(1, 2)
+			requireKind(c, c.at[at].Resolve(c.Context(), txn.ID()), twopc.ErrNotApplied, "")
+			require.ErrorIs(c, txn.Commit(c.Context()), twopc.ErrAborted, "resolved at node %d", at)
+			c.requireIdle(3 * time.Second)
+		}
+	})
+}
+
 func TestTimeouts(t *testing.T) {
 	run(t, false, func(c *cluster) {
 		slow := c.begin(2)
