@@ -14,6 +14,7 @@
 package group
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -35,9 +36,8 @@ type Config struct {
 	// no branches.
 	Manager Manager
 	// Acceptors are the nodes that keep the votes; nil means all nodes of the
-	// cluster. A majority of them must run. If nodes differ in this list, or it
-	// changes, atomicity is lost. Name it in host.Config.Settings too: then
-	// nodes that differ refuse each other.
+	// cluster. A majority of them must run. Nodes that differ in this list do
+	// not hear each other, and Start fails if the log was written with another.
 	Acceptors []machine.NodeID
 	// The timeouts are those of paxoscommit.Config: 0 for 10 s and for 500 ms.
 	TransactionTimeout, TakeoverTimeout time.Duration
@@ -48,6 +48,7 @@ type Config struct {
 type Node struct {
 	id       machine.NodeID
 	nodes    twopc.NodeSet
+	stamp    stamp
 	group    *host.Group
 	manager  Manager
 	patience time.Duration // for the answer to an Enlist
@@ -80,15 +81,16 @@ func Start(h *host.Host, c Config) (*Node, error) {
 	case identity.Repaired:
 		return nil, fmt.Errorf("paxoscommit: node %d was repaired, so it may have lost votes and promises, and must not take part", identity.Node)
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: paxoscommit.Codec{}})
+	own := stamp(protocol.Acceptors().AppendTo(nil))
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: stampedProtocol{protocol, own}, Codec: own})
 	if err != nil {
 		return nil, err
 	}
-	if kept := len(g.Storage().(*paxoscommit.Storage).Branches()); kept > 0 && c.Manager == nil {
+	if kept := len(g.Storage().(stampedStorage).Branches()); kept > 0 && c.Manager == nil {
 		return nil, fmt.Errorf("paxoscommit: node %d has %d branches in its log, but Config.Manager is nil", identity.Node, kept)
 	}
 	n := &Node{
-		id: identity.Node, nodes: protocol.Nodes(), group: g, manager: c.Manager,
+		id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		calls: map[machine.RequestID]*call{}, deciding: map[twopc.Txn]*call{}, enlisting: map[branch]chan note{},
 	}
@@ -150,7 +152,7 @@ func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 func (n *Node) Kept(ctx context.Context) (int, error) {
 	count := make(chan int, 1)
 	if err := n.group.Look(ctx, func(m machine.Machine) {
-		node := m.(*paxoscommit.Node)
+		node := m.(stampedNode)
 		count <- len(node.Transactions()) + len(node.Branches()) + len(node.Leads()) + len(node.Reports())
 	}); err != nil {
 		return 0, fmt.Errorf("paxoscommit: %w", err)
@@ -228,7 +230,7 @@ func (a *application) Reply(id machine.RequestID, r machine.Result) {
 // Refused implements host.Application. A node that stops refuses what it would
 // otherwise accept.
 func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
-	a.finish(id, nil, cmp.Or(m.(*paxoscommit.Node).Check(op), a.group.Err(), host.ErrClosed))
+	a.finish(id, nil, cmp.Or(m.(stampedNode).Check(op), a.group.Err(), host.ErrClosed))
 }
 
 // Apply implements host.Application.
@@ -245,8 +247,14 @@ func (a *application) Apply(c machine.Command) {
 // Tell implements host.Application. A note that cannot be read is dropped, and
 // its transaction ends by a timeout.
 func (a *application) Tell(from machine.NodeID, b []byte) {
-	if m, err := decodeNote(b); err == nil {
-		(*Node)(a).hear(from, m)
+	n, theirs := (*Node)(a), acceptorsOf(b)
+	other := stamp(theirs.AppendTo(nil))
+	switch m, err := unstamp(other, b, decodeNote); {
+	case err != nil:
+	case m.kind == failed || bytes.Equal(other, n.stamp):
+		n.hear(from, m)
+	case m.kind == enlist:
+		n.tell(from, note{failed, m.txn, fmt.Sprintf("node %d has the acceptors %v, but node %d has %v", from, theirs, n.id, acceptorsOf(n.stamp))})
 	}
 }
 

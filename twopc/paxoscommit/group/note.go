@@ -54,7 +54,7 @@ func (n *Node) tell(to machine.NodeID, m note) {
 	if to == n.id {
 		n.hear(to, m)
 	} else {
-		n.group.Tell(to, m)
+		n.group.Tell(to, stamped{m, n.stamp})
 	}
 }
 
