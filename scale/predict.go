@@ -28,7 +28,7 @@ type Prediction struct {
 	Deviations float64
 	// Recent is how long a burst is provided for when it is over. The line with its
 	// deviations counts only up to a quarter above the highest load of this time.
-	// 0 means no such limit.
+	// 0 means no such limit, and more than Trend counts as Trend.
 	Recent time.Duration
 	// Days is how many earlier days make the daily pattern, at most 28. A rise is
 	// expected if it came at this time on more than half of those that the history
