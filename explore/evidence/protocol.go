@@ -64,8 +64,8 @@ type Specification struct {
 	Folder, Library string
 	// Liveness are the models with properties about whole behaviors.
 	Liveness []string
-	// Slow are models for which TLC needs more than half a minute. Daily checks leave
-	// them to the engine in Go.
+	// Slow are models for which TLC needs more than half a minute, or that would show
+	// it little new. Daily checks leave them to the engine in Go.
 	Slow []string
 }
 

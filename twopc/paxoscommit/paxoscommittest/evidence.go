@@ -23,6 +23,8 @@ func Evidence() *evidence.Protocol {
 		Codec: paxoscommit.Codec{},
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxoscommit", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessForgetting"},
+			// The first two have the graphs of MCLiveness and MCForgetting.
+			Slow: []string{"MCLeaderDies", "MCLivenessForgetting", "MCOrphan", "MCOwnBranch", "MCDuel", "MCTwoTransactions"},
 		},
 		Drawn: func() (*explore.System, error) {
 			c := Workload(2, 2, 1)
@@ -49,7 +51,7 @@ func Evidence() *evidence.Protocol {
 	}
 	for _, m := range Models {
 		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: !m.Deep, Deep: m.Deep,
+			Name: m.Name, Bounds: m.Config.String(), Quick: !m.Deep || m.Tested, Deep: m.Deep,
 			System: func() (*explore.System, error) { return System(m.Config) },
 		})
 	}

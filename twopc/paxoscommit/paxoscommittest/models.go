@@ -7,8 +7,9 @@ import "github.com/tenet-go/tenet/machine"
 type Model struct {
 	Name   string
 	Config Config
-	// Deep means that it takes more than a few seconds.
-	Deep bool
+	// Deep means that the default ladder leaves it out. Tests and the search for
+	// planted bugs do so too, unless it is Tested.
+	Deep, Tested bool
 }
 
 type (
@@ -39,7 +40,7 @@ var Models = []Model{
 		Expected: []string{NobodyStaysInDoubt, BranchesEnd, ClientsAreTold, AllIsForgotten, ForgetsCommit, IsToldUnknown},
 	}},
 	// The coordinator loses a transaction in a crash, and its horizon passes a participant in doubt.
-	{Name: "MCOrphan", Config: Config{
+	{Name: "MCOrphan", Deep: true, Tested: true, Config: Config{
 		Nodes: 2, Acceptors: ids{2}, Scopes: scopes{{2}}, Crashes: 1, Crashing: ids{1},
 		Bounds:   &Bounds{Takers: ids{2}, MaxRound: 1, Horizon: true},
 		Expected: []string{NobodyStaysInDoubt, Commits, ForgetsCommit, ForgetsWhileInDoubt},
@@ -57,13 +58,13 @@ var Models = []Model{
 		Expected: []string{NobodyStaysInDoubt, Commits, AbortsAfterVote, CrashesInDoubt},
 	}},
 	// Two leaders outbid each other.
-	{Name: "MCDuel", Config: Config{
+	{Name: "MCDuel", Deep: true, Tested: true, Config: Config{
 		Nodes: 2, Acceptors: ids{2}, Scopes: scopes{{1}}, Resolvers: ids{2},
 		Bounds:   &Bounds{Takers: ids{1}, MaxRound: 2},
 		Expected: []string{Commits, AbortsAfterVote, IsOutbid},
 	}},
 	// Two transactions, their names and their horizon, through a crash.
-	{Name: "MCTwoTransactions", Config: Config{
+	{Name: "MCTwoTransactions", Deep: true, Tested: true, Config: Config{
 		Nodes: 1, Acceptors: ids{1}, Scopes: scopes{{1}, {1}}, Crashes: 1,
 		Bounds:   &Bounds{Horizon: true},
 		Expected: []string{Commits, CrashesInDoubt, ForgetsCommit},
