@@ -39,7 +39,7 @@ var targets = map[string]func(*testing.F){
 	"balance": FuzzBalanceSchedules, "scale": FuzzScaleSchedules,
 	"counter": FuzzCounterSchedules, "detector": FuzzDetectorSchedules, "lock": FuzzLockSchedules, "multipaxos": FuzzMultiPaxosSchedules, "paxos": FuzzPaxosSchedules,
 	"raft": FuzzRaftSchedules, "twopc": FuzzTwoPhaseCommitSchedules, "kv": FuzzKVSchedules,
-	"recovery": FuzzRecoverySchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,
+	"recovery": FuzzRecoverySchedules, "eventual": FuzzEventualSchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,
 }
 
 func TestEveryProtocolIsFuzzed(t *testing.T) {
