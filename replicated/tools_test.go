@@ -95,6 +95,7 @@ func toolsAskRunningNodes(t *testing.T, s sums) {
 	c := s.config(1, 1)
 	n := s.start(c)
 	s.add(n, "5", "5")
+	synctest.Wait() // the answer leaves before Applied moves
 	asked, err := replicated.FetchStatus(t.Context(), "host1:1", s.client())
 	require.NoError(t, err)
 	own, err := n.Status()

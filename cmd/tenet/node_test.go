@@ -67,6 +67,7 @@ func TestNode(t *testing.T) {
 	result, err := n.Do(t.Context(), "5")
 	require.NoError(t, err)
 	require.Equal(t, "5", result)
+	require.NoError(t, n.Ready(t.Context())) // the answer leaves before Applied moves
 
 	require.Regexp(t, address+` +1 +leader +1 +1 +3 +3 +3 +0\n$`, do(t, "node", "status", "--cluster", "sums", address))
 	var answers []nodeStatus
