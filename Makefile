@@ -12,7 +12,7 @@ build: ## compile everything, examples included
 test: ## run all tests
 	go test ./...
 
-verify: ## climb the ladder of evidence of each protocol, 4 minutes
+verify: ## climb the ladder of evidence of each protocol, 2 minutes
 	go run ./cmd/tenet verify
 
 verify-deep: ## the same with larger bounds: hours, and 10 GB of temporary files
