@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
@@ -54,24 +53,6 @@ type Client struct {
 	closed bool
 	// connecting has a value while no goroutine connects.
 	connecting chan struct{}
-}
-
-// link is one connection.
-type link struct {
-	*frames
-	address    string
-	limits     rsm.Limits
-	lost       chan struct{} // closed when the connection is gone
-	leaderless atomic.Int64  // how many hellos in a row have named no leader
-
-	mu      sync.Mutex
-	waiting map[machine.RequestID]chan rsm.Outcome
-	leaving bool // it closes when no request waits any more
-
-	// proving has a value while a session is proven, and proven is the session
-	// that the cluster behind this connection is known to have.
-	proving chan struct{}
-	proven  atomic.Uint64
 }
 
 // Dial connects to a cluster. addresses are those of some of its nodes. Dial
@@ -265,12 +246,14 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 		case l != nil && l.alive():
 			return l, nil
 		}
-		l, err := c.connect(ctx, address)
+		next, err := c.connect(ctx, address)
 		c.mu.Lock()
 		c.book.postpone(address)
 		c.mu.Unlock()
 		if err == nil {
-			c.use(l)
+			if !c.replace(l, next) {
+				next.leave()
+			}
 			continue
 		}
 		if !forGood(err) {
@@ -291,18 +274,6 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 // another cluster, or its program is too old or too new.
 func forGood(err error) bool {
 	return errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, errOtherOrigin)
-}
-
-// use replaces the connection by another one. The old connection ends when it
-// is no longer needed.
-func (c *Client) use(l *link) {
-	c.mu.Lock()
-	old := c.link
-	c.link = l
-	c.mu.Unlock()
-	if old != nil {
-		old.leave()
-	}
 }
 
 func (c *Client) connect(ctx context.Context, address string) (*link, error) {
@@ -335,10 +306,13 @@ func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 	}
 	l.limits = first.limits
 	c.hear(l, first)
+	if first.removed {
+		return nil, errors.Join(fmt.Errorf("replicated: the node at %s was removed from the cluster", address), conn.Close())
+	}
 	if !stop() {
 		return nil, errors.Join(ctx.Err(), conn.Close())
 	}
-	if !c.start(func() { c.receive(l, first) }) {
+	if !c.start(func() { c.receive(l) }) {
 		return nil, errors.Join(ErrClosed, conn.Close())
 	}
 	return l, nil
@@ -371,12 +345,10 @@ func (c *Client) belongs(origin string) bool {
 
 // receive handles the messages of a node until the connection ends, or the node
 // is silent for too long: it may have lost its power, or be cut off.
-func (c *Client) receive(l *link, first hello) {
+func (c *Client) receive(l *link) {
 	defer close(l.lost)
 	defer l.conn.Close()
 	defer context.AfterFunc(c.ctx, func() { l.conn.Close() })()
-	leader := first.leader
-	c.follow(l, leader)
 	for {
 		_ = l.conn.SetReadDeadline(time.Now().Add(clientSilence))
 		b, err := l.read()
@@ -387,82 +359,16 @@ func (c *Client) receive(l *link, first hello) {
 		case answer:
 			l.answer(m)
 		case hello:
+			leader := *l.leader.Load()
 			c.hear(l, m)
-			if m.leader != leader {
-				leader = m.leader
-				c.follow(l, leader)
+			switch {
+			case m.removed:
+				c.askAround(l)
+			case m.leader != leader:
+				c.follow(l)
 			}
 		default:
 			return
 		}
-	}
-}
-
-// follow connects to the leader, if it can be reached. All nodes serve clients,
-// but the leader does so without asking another node.
-func (c *Client) follow(l *link, leader string) {
-	if leader == "" || leader == l.address {
-		return
-	}
-	c.start(func() {
-		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
-		defer cancel()
-		next, err := c.connect(ctx, leader)
-		if err != nil {
-			return
-		}
-		c.mu.Lock()
-		current := c.link == l && !c.closed
-		c.mu.Unlock()
-		if current {
-			c.use(next)
-		} else {
-			next.leave()
-		}
-	})
-}
-
-func (l *link) alive() bool {
-	select {
-	case <-l.lost:
-		return false
-	default:
-		return true
-	}
-}
-
-func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.waiting[id] = outcome
-}
-
-func (l *link) forget(id machine.RequestID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.waiting, id)
-	l.end()
-}
-
-func (l *link) answer(a answer) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if outcome := l.waiting[a.id]; outcome != nil {
-		delete(l.waiting, a.id)
-		outcome <- a.outcome
-	}
-}
-
-// leave ends the connection when no request waits for an answer.
-func (l *link) leave() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.leaving = true
-	l.end()
-}
-
-func (l *link) end() {
-	if l.leaving && len(l.waiting) == 0 {
-		l.conn.Close()
 	}
 }

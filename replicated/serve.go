@@ -28,10 +28,10 @@ const maxUnderWay = 4096
 
 // serve answers one client until it disconnects. It tells the client who leads,
 // so that the client can connect to the leader. A client that stays is served
-// too.
+// too. A node that was removed only tells the members that it knows.
 func (n *Node) serve(conn net.Conn) {
 	defer conn.Close()
-	if n.view.Load().Removed || !n.join() {
+	if !n.join() {
 		return
 	}
 	defer n.background.Done()
@@ -95,7 +95,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 		address := n.host.AddressOf(v.leader)
 		if !v.Equal(members) {
 			members, due = v.Membership, true
-			told.version, told.members = v.version, n.located(v.Members)
+			told.version, told.members, told.removed = v.version, n.located(v.Members), v.Removed
 			if v.Changing {
 				told.version = 0
 			}

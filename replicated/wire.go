@@ -19,6 +19,7 @@ const (
 	tagQuery   byte = 3
 	tagHello   byte = 4
 	tagEdit    byte = 5
+	tagLeave   byte = 6 // a hello from a node that was removed
 )
 
 type (
@@ -45,6 +46,7 @@ type (
 		leader  string
 		version uint64 // 0 during a change, which may be taken back
 		members []Member
+		removed bool // the node was removed, and says nothing more
 	}
 )
 
@@ -78,7 +80,11 @@ func (q query) AppendTo(b []byte) []byte {
 
 // AppendTo appends the encoding to b.
 func (h hello) AppendTo(b []byte) []byte {
-	b = append(b, tagHello)
+	tag := tagHello
+	if h.removed {
+		tag = tagLeave
+	}
+	b = append(b, tag)
 	for _, limit := range [...]uint64{h.limits.Sessions, h.limits.Outstanding, h.limits.Idle} {
 		b = binary.AppendUvarint(b, limit)
 	}
@@ -133,9 +139,9 @@ func decode(b []byte) (any, error) {
 		}}
 	case tagQuery:
 		m = query{machine.RequestID(r.Uvarint("the request")), r.String("the question")}
-	case tagHello:
+	case tagHello, tagLeave:
 		h := hello{limits: rsm.Limits{Sessions: r.Uvarint("the limit of sessions"), Outstanding: r.Uvarint("the limit of commands"),
-			Idle: r.Uvarint("the limit of idleness")}, origin: r.String("the origin"), leader: r.String("the leader's address")}
+			Idle: r.Uvarint("the limit of idleness")}, origin: r.String("the origin"), leader: r.String("the leader's address"), removed: tag == tagLeave}
 		h.version, h.members = readMembers(r)
 		m = h
 	case tagEdit:

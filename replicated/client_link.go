@@ -1,0 +1,73 @@
+package replicated
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// link is one connection.
+type link struct {
+	*frames
+	address    string
+	limits     rsm.Limits
+	lost       chan struct{}          // closed when the connection is gone
+	leader     atomic.Pointer[string] // the address in the last hello
+	leaderless atomic.Int64           // how many hellos in a row have named no leader
+
+	mu      sync.Mutex
+	waiting map[machine.RequestID]chan rsm.Outcome
+	leaving bool // it closes when no request waits any more
+
+	// proving has a value while a session is proven, and proven is the session
+	// that the cluster behind this connection is known to have.
+	proving chan struct{}
+	proven  atomic.Uint64
+}
+
+func (l *link) alive() bool {
+	select {
+	case <-l.lost:
+		return false
+	default:
+		return true
+	}
+}
+
+func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.waiting[id] = outcome
+}
+
+func (l *link) forget(id machine.RequestID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.waiting, id)
+	l.end()
+}
+
+func (l *link) answer(a answer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if outcome := l.waiting[a.id]; outcome != nil {
+		delete(l.waiting, a.id)
+		outcome <- a.outcome
+	}
+}
+
+// leave ends the connection when no request waits for an answer.
+func (l *link) leave() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.leaving = true
+	l.end()
+}
+
+func (l *link) end() {
+	if l.leaving && len(l.waiting) == 0 {
+		l.conn.Close()
+	}
+}
