@@ -174,7 +174,9 @@ func (n *Node) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	e.id = n.calls.add(call{outcome: outcome})
 	defer n.calls.take(e.id)
 	n.group.Tell(v.leader, e)
-	return n.await(ctx, v, outcome)
+	// A change may end the term, and the same node then leads again and answers. To
+	// ask again instead would be another change while another edit waits, and so on.
+	return n.await(ctx, v, outcome, func(leader machine.NodeID) bool { return leader != 0 && leader != v.leader })
 }
 
 // guessLeader returns a view in which any member leads. A node that was removed
