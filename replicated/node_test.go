@@ -38,6 +38,7 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 	alone(t, func(t *testing.T, n *Node) {
 		_, err := n.Do(t.Context(), "command")
 		require.NoError(t, err)
+		synctest.Wait() // the command is answered before the index moves
 		applied := n.applier.reached()
 		n.applier.move(applied - 1) // as if the command were yet to be applied
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
