@@ -1,6 +1,6 @@
 # The verbs of this project. The work is in .ci/run, which runs without make.
 
-.PHONY: help build test verify verify-deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
+.PHONY: help build test test-full verify verify-deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help
 
 help: ## list the verbs
@@ -9,8 +9,11 @@ help: ## list the verbs
 build: ## compile everything, examples included
 	.ci/run build
 
-test: ## run all tests
+test: ## run all tests, with a quarter of the random cases and planted bugs
 	go test ./...
+
+test-full: ## the same with all of them
+	TENET_FULL=1 go test -count=1 ./...
 
 verify: ## climb the ladder of evidence of each protocol, 2 minutes
 	go run ./cmd/tenet verify

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/generate"
@@ -24,7 +25,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 2000, "random histories for each model in the differential tests")
+	histories = flag.Int("histories", sample.Of(2000), "random histories for each model in the differential tests")
 	seed      = flag.Uint64("seed", 1, "seed of the differential tests")
 )
 

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -24,7 +25,7 @@ import (
 //
 //	go test ./multipaxos -run TestSimulations -walk.runs 5000 -v
 var (
-	walkRuns  = flag.Int("walk.runs", 10, "how many runs TestSimulations has")
+	walkRuns  = flag.Int("walk.runs", sample.Of(10), "how many runs TestSimulations has")
 	walkSeed  = flag.Uint64("walk.seed", 1, "the seed of the first run of TestSimulations")
 	leases    = flag.Bool("leases", false, "run the suite of package logtest with leases, too")
 	walkNodes = flag.Int("walk.nodes", 3, "how many nodes there are in TestSimulations")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/mutants/matrix"
 	"github.com/tenet-go/tenet/mutants/syntax"
 )
@@ -21,7 +22,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestPlantedBugsApply checks that each planted bug applies to the current
-// source and compiles.
+// source, and that a sample of them compiles.
 func TestPlantedBugsApply(t *testing.T) {
 	packages := map[string]*syntax.Package{}
 	for _, s := range Subjects() {
@@ -30,13 +31,16 @@ func TestPlantedBugsApply(t *testing.T) {
 			require.NoError(t, err)
 			require.NotEmpty(t, mutants)
 			names := map[string]bool{}
-			for _, m := range mutants {
+			for i, m := range mutants {
 				require.False(t, names[m.Name], "two bugs are called %s", m.Name)
 				names[m.Name] = true
 				for file, content := range m.Files {
 					dir := path.Dir(file)
 					if !strings.HasSuffix(file, ".go") {
 						require.True(t, strings.HasPrefix(dir, "spec/"), file)
+						continue
+					}
+					if !sample.Has(i) {
 						continue
 					}
 					if packages[dir] == nil {
@@ -57,8 +61,11 @@ func TestSurvivorsAreMutants(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: it takes seconds to enumerate all mutants")
 	}
-	for _, s := range Subjects() {
+	for i, s := range Subjects() {
 		t.Run(s.Name, func(t *testing.T) {
+			if !sample.Has(i) {
+				t.Skipf("it is not in the sample: set %s=1", sample.Variable)
+			}
 			survivors, err := s.ReadSurvivors(root)
 			require.NoError(t, err)
 			if len(survivors) == 0 {

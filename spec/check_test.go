@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
@@ -60,9 +61,9 @@ func modelsOf(t *testing.T, folder string) (models []counted) {
 	return models
 }
 
-// mostGenerated bounds the models of each go test. Larger ones that are not deep
-// are checked by tenet verify, or by .ci/run tlc.
-const mostGenerated = 100_000
+// mostGenerated bounds the models of go test. Larger ones that are not deep are
+// checked by tenet verify, or by .ci/run tlc.
+func mostGenerated() int64 { return sample.Of[int64](100_000) }
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // as in tenet verify
@@ -85,8 +86,11 @@ func TestModelsHold(t *testing.T) {
 	for _, m := range models {
 		t.Run(path.Base(m.model), func(t *testing.T) {
 			require.Contains(t, configs, m.model+".cfg")
-			if (m.slow || m.generated > mostGenerated) && !*deep {
+			if (m.slow || m.generated > mostGenerated()) && !*deep {
 				t.Skipf("it is too large for every go test: tenet spec check spec/%s.cfg, or go test ./spec -run 'TestModelsHold/%s$' -deep -timeout 1h", m.model, path.Base(m.model))
+			}
+			if !*deep { // large models need all memory
+				t.Parallel()
 			}
 			model, err := tla.Load(spec.Files, m.model+".cfg", tla.WithLibrary("abstract"), tla.WithTemporal())
 			require.NoError(t, err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/mutants/matrix"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
@@ -71,11 +72,15 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 	}
 }
 
-// TestMutantsAreCaught checks that the Go engine catches each bug, and with
-// -deep that TLC does.
+// TestMutantsAreCaught checks that the Go engine catches each bug of a sample,
+// and with -deep that both engines catch all.
 func TestMutantsAreCaught(t *testing.T) {
-	for _, m := range planted(t) {
+	for i, m := range planted(t) {
 		t.Run(m.Name, func(t *testing.T) {
+			if !sample.Has(i) && m.Name != secondOpinion && !*deep {
+				t.Skipf("it is not in the sample: set %s=1", sample.Variable)
+			}
+			t.Parallel()
 			folder := t.TempDir()
 			temporal := write(t, &m, folder)
 			caught(t, &m, folder, temporal)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
@@ -95,7 +96,7 @@ func TestAgainstBruteForce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			verdicts := map[engine.Outcome]int{}
 			complete := 0
-			for seed := range uint64(2000) {
+			for seed := range sample.Of(uint64(2000)) {
 				rng := rand.New(rand.NewPCG(seed, 11))
 				m := newModel(t, name, model.Options{ObserveFailedCAS: name == "cas-register" && seed%2 == 0})
 				h, err := generate.Small(rng, name)
@@ -120,8 +121,8 @@ func TestAgainstBruteForce(t *testing.T) {
 					complete++ // the operations shown are a violation
 				}
 			}
-			require.Greater(t, min(verdicts[engine.Valid], verdicts[engine.Invalid]), 500)
-			require.Greater(t, complete, 200)
+			require.Greater(t, min(verdicts[engine.Valid], verdicts[engine.Invalid]), sample.Of(500))
+			require.Greater(t, complete, sample.Of(200))
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction"
@@ -21,7 +22,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 500, "random histories of each model in the differential tests")
+	histories = flag.Int("histories", sample.Of(500), "random histories of each model in the differential tests")
 	seed      = flag.Uint64("seed", 1, "seed of the differential tests")
 )
 

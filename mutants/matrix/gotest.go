@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // GoTest is a check by tests of one package.
@@ -64,7 +66,7 @@ func (g GoTest) execute(ctx context.Context, w *Workspace, binary string, flags 
 	}
 	command := exec.CommandContext(limited, binary, append(args, g.Args...)...)
 	command.Dir = filepath.Join(w.Root, filepath.FromSlash(g.Package))
-	command.Env = append(append(os.Environ(), "GOMAXPROCS=1"), g.Env...)
+	command.Env = append(append(os.Environ(), "GOMAXPROCS=1", sample.Variable+"=1"), g.Env...)
 	if w.Mutant != nil {
 		command.Env = append(command.Env, w.Mutant.Env...)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -150,7 +151,7 @@ func TestRequestsEndWithTheHost(t *testing.T) {
 // TestLinearizableUnderFaults lets clients at all nodes append to a list and read it,
 // while nodes crash and links are cut. What they saw must be linearizable.
 func TestLinearizableUnderFaults(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range sample.Of(uint64(3)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { underFaults(t, seed) })
 		})

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine/machinetest"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/paxostest"
@@ -48,7 +49,7 @@ func TestUnderFaults(t *testing.T) {
 			p, err := register.New(must(quorum.Majority(1)), 0)
 			require.NoError(t, err)
 			totals, err := walk.Many(t.Context(), func() *explore.System { return must(paxostest.Register(c)) }, walk.Options{
-				Seed: 1, Runs: 60, Events: 800, Timing: p.Timeout, Time: 10 * time.Minute, Bound: 10 * time.Minute,
+				Seed: 1, Runs: sample.Of(60), Events: 800, Timing: p.Timeout, Time: 10 * time.Minute, Bound: 10 * time.Minute,
 			})
 			require.NoError(t, err)
 			require.Nil(t, totals.Violation, "%v", totals.Violation)

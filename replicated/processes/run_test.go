@@ -11,6 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -19,12 +20,12 @@ func TestMain(m *testing.M) {
 }
 
 // budget is how long there are faults: TENET_PROCESSES_TIME, such as 1h, or a
-// few seconds.
+// second or four.
 func budget(t *testing.T) time.Duration {
 	t.Helper()
 	text := os.Getenv("TENET_PROCESSES_TIME")
 	if text == "" {
-		return 4 * time.Second
+		return sample.Of(4 * time.Second)
 	}
 	d, err := time.ParseDuration(text)
 	require.NoError(t, err)

@@ -12,13 +12,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
 
 var (
-	runs = flag.Int("runs", 6, "how many clusters TestFaults runs for each log")
+	runs = flag.Int("runs", sample.Of(6), "how many clusters TestFaults runs for each log")
 	seed = flag.Uint64("seed", 1, "the seed of the first")
 )
 
@@ -64,7 +65,7 @@ func powerFails(c *replicatedtest.Cluster, pause time.Duration) {
 // was not applied.
 func TestFaults(t *testing.T) {
 	if testing.Short() { // as under the race detector
-		*runs = min(*runs, 2)
+		*runs = min(*runs, 1)
 	}
 	for _, l := range logs {
 		for i := range *runs {

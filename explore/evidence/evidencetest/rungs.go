@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/rapidtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine/machinetest"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/graph"
@@ -19,7 +20,8 @@ import (
 
 // Rungs are the rungs of evidence, each short enough to be run for every planted
 // bug: tenet mutants runs them one by one, as TestRungs/exhaustive and so on. All
-// draw from fixed seeds.
+// draw from fixed seeds. The walk has a quarter of its runs, unless TENET_FULL is
+// set, as it is by tenet mutants.
 func Rungs(t *testing.T, p *evidence.Protocol) {
 	collectLess(t)
 	t.Run("exhaustive", func(t *testing.T) { searchAll(t, p) })
@@ -109,7 +111,7 @@ func refinement(t *testing.T, p *evidence.Protocol) {
 func simulate(t *testing.T, p *evidence.Protocol) {
 	for _, s := range p.Simulated.Quick {
 		o := s.Options(&evidence.Options{Seed: 1})
-		o.Workers, o.Time = 1, 10*time.Minute
+		o.Runs, o.Workers, o.Time = sample.Of(o.Runs), 1, 10*time.Minute
 		totals, _, err := p.Simulate(t.Context(), s.Flags, o)
 		require.NoError(t, err)
 		if totals.Violation != nil {

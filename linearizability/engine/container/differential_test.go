@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/container"
@@ -68,8 +69,8 @@ func TestDifferential(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, s.model)
 			rng := rand.New(rand.NewPCG(1, 2))
-			seen := map[string]int{}
-			for k := range s.count {
+			seen, count := map[string]int{}, sample.Of(s.count)
+			for k := range count {
 				h := s.random(rng)
 				if k%2 == 0 {
 					h = s.scattered(rng)
@@ -81,11 +82,11 @@ func TestDifferential(t *testing.T) {
 				}
 			}
 			t.Log(seen)
-			require.GreaterOrEqual(t, float64(s.count-seen["unknown"]), s.decided*float64(s.count))
-			require.Greater(t, seen["valid"], s.count/4)
-			require.Greater(t, seen["invalid"], s.count/5)
+			require.GreaterOrEqual(t, float64(count-seen["unknown"]), s.decided*float64(count))
+			require.Greater(t, seen["valid"], count/4)
+			require.Greater(t, seen["invalid"], count/5)
 			for _, pattern := range s.patterns {
-				require.Greater(t, seen[pattern], s.count/1000, pattern)
+				require.Greater(t, seen[pattern], count/1000, pattern)
 			}
 		})
 	}

@@ -6,18 +6,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// seeds returns a number of seeds, which is smaller with -short.
+// seeds returns a number of seeds, which is smallest with -short.
 func seeds(n uint64) uint64 {
 	if testing.Short() {
 		return n / 10
 	}
-	return n
+	return sample.Of(n)
 }
 
 // TestAgreesWithTheSearch compares the engines for special models with the

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/frontier"
@@ -21,8 +22,8 @@ import (
 func TestAgreesWithTheSearch(t *testing.T) {
 	m, err := model.New("multi-register", model.Options{HasInit: true})
 	require.NoError(t, err)
-	counts := map[engine.Outcome]int{}
-	for seed := range uint64(4000) {
+	counts, seeds := map[engine.Outcome]int{}, sample.Of(4000)
+	for seed := range uint64(seeds) {
 		h, err := generate.Random(rand.New(rand.NewPCG(seed, 5)), "multi-register", generate.Options{
 			Operations: 8 + int(seed%60), Clients: 2 + int(seed%10), InfoRate: float64(seed%4/3) * 0.05, Corrupt: int(seed % 3),
 		})
@@ -46,9 +47,9 @@ func TestAgreesWithTheSearch(t *testing.T) {
 		}
 	}
 	t.Log(counts)
-	require.Greater(t, counts[engine.Valid], 1000)
-	require.Greater(t, counts[engine.Invalid], 500)
-	require.Less(t, counts[engine.Undecided], 1500)
+	require.Greater(t, counts[engine.Valid], seeds/4)
+	require.Greater(t, counts[engine.Invalid], seeds/8)
+	require.Less(t, counts[engine.Undecided], seeds*3/8)
 }
 
 func indices(p *engine.Problem, ops []int32) []int32 {

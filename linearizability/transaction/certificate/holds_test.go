@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/transaction/internal/oracle"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
@@ -16,7 +17,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 300, "random histories of each model")
+	histories = flag.Int("histories", sample.Of(300), "random histories of each model")
 	seed      = flag.Uint64("seed", 1, "seed of random histories")
 )
 

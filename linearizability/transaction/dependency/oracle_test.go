@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
 	"github.com/tenet-go/tenet/linearizability/transaction/internal/oracle"
@@ -18,7 +19,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 2000, "random histories that are compared with the oracle, of each model")
+	histories = flag.Int("histories", sample.Of(2000), "random histories that are compared with the oracle, of each model")
 	seed      = flag.Uint64("seed", 1, "seed of the random histories")
 )
 

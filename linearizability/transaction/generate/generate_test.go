@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
 	"github.com/tenet-go/tenet/linearizability/transaction/internal/oracle"
@@ -19,7 +20,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 150, "small histories of each level and model")
+	histories = flag.Int("histories", sample.Of(150), "small histories of each level and model")
 	seed      = flag.Uint64("seed", 1, "seed of the small histories")
 )
 

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -14,7 +15,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 1500, "random histories for each model in the comparison with the oracle")
+	histories = flag.Int("histories", sample.Of(1500), "random histories for each model in the comparison with the oracle")
 	seed      = flag.Uint64("seed", 1, "seed of the random histories")
 )
 

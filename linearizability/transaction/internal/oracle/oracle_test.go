@@ -8,12 +8,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 )
 
 var (
-	histories = flag.Int("histories", 2000, "random histories of each model")
+	histories = flag.Int("histories", sample.Of(2000), "random histories of each model")
 	seed      = flag.Uint64("seed", 1, "seed of random histories")
 )
 
