@@ -74,6 +74,19 @@ func TestStoresOfBothKinds(t *testing.T) {
 	})
 }
 
+func TestWatchOfAnEmptyKeyFails(t *testing.T) {
+	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		for _, s := range []*Store{at(t, c, 1), New(c.Dial())} {
+			for from := range uint64(2) {
+				var last error
+				for _, last = range s.Watch(limited(t, 10*time.Second), kv.Span{}, from) {
+				}
+				require.ErrorContains(t, last, "key is empty")
+			}
+		}
+	})
+}
+
 // TestWatchersEndWithTheirContextAndTheirNode: nobody waits for ever.
 func TestWatchersEndWithTheirContextAndTheirNode(t *testing.T) {
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {

@@ -28,6 +28,9 @@ func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[
 
 // watch calls tell for each revision with changes, until it returns false.
 func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(kv.Change) bool) error {
+	if err := kv.Get(span).CheckGet(); err != nil {
+		return err
+	}
 	if from == 0 {
 		now, err := s.Get(ctx, kv.Op{Kind: kv.KindGet, Span: span, Without: kv.WithoutPairs}, 0)
 		if err != nil {

@@ -84,6 +84,9 @@ func (s strong) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[
 
 // watch calls tell for each revision with changes, until it returns false.
 func (s strong) watch(ctx context.Context, span kv.Span, from uint64, tell func(kv.Change) bool) error {
+	if err := kv.Get(span).CheckGet(); err != nil {
+		return err
+	}
 	i, whole := s.store.splits.Within(span)
 	if !whole {
 		return ErrSeveralShards

@@ -126,6 +126,9 @@ func TestRevisionsAndWatchesWithinOneShard(t *testing.T) {
 		for _, last = range s.Watch(ctx, kv.Prefix(""), 0) {
 		}
 		require.ErrorIs(t, last, ErrSeveralShards)
+		for _, last = range s.Watch(limited(t, time.Second), kv.Span{}, first) {
+		}
+		require.ErrorContains(t, last, "key is empty")
 
 		c.network.Isolate(replicatedtest.Host(1))
 		_, err = s.Get(ctx, kv.Get(kv.Prefix("x/")), time.Minute)
