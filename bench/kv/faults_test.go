@@ -138,10 +138,7 @@ func (r *record) suffer(ctx context.Context, c *processtest.Cluster) error {
 			}
 		})
 	}
-	c.Suffer(ctx, *faultTime, c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	), working...)
+	c.Suffer(ctx, *faultTime, c.AllDecks(), working...)
 	last := must(clients.NewClient(endpoints))
 	end, err := last.Get(ctx, "a", clientv3.WithRange("z"))
 	if err != nil {

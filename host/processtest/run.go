@@ -103,6 +103,11 @@ func (c *Cluster) Decks(lists ...[]Fault) []*Deck {
 	return decks
 }
 
+// AllDecks returns two decks: all faults of nodes, and all faults of the network.
+func (c *Cluster) AllDecks() []*Deck {
+	return c.Decks([]Fault{Kill, PowerFailure, Pause, FullDisk, RollingRestart}, []Fault{OneWayPartition, Partition, SlowLink})
+}
+
 // Random returns a source of random numbers. Sources of other numbers are
 // independent of it; Decks uses those from 1.
 func (c *Cluster) Random(which uint64) *rand.Rand {
@@ -127,6 +132,18 @@ func (c *Cluster) Suffer(ctx context.Context, d time.Duration, decks []*Deck, cl
 	working.Wait()
 	if ctx.Err() == nil {
 		c.Note("all faults are over")
+	}
+}
+
+// Rounds has the faults of AllDecks for a time, while clients work. After each
+// minute of them, and at the end, faults and clients stop, and it calls judge. It
+// tells say how far it is.
+func (c *Cluster) Rounds(ctx context.Context, d time.Duration, say func(format string, args ...any), judge func(), clients ...func(context.Context)) {
+	decks := c.AllDecks()
+	for left := d; left > 0 && ctx.Err() == nil; left -= time.Minute {
+		say("real processes: %.0f of %.0f s", (d - left).Seconds(), d.Seconds())
+		c.Suffer(ctx, min(left, time.Minute), decks, clients...)
+		judge()
 	}
 }
 

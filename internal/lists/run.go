@@ -85,10 +85,7 @@ func (w Workload) Evidence(ctx context.Context, o evidence.Options) evidence.Run
 }
 
 func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
-	decks := c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	)
+	decks := c.AllDecks()
 	c.Start(ctx)
 	r.beside = r.Begin(ctx, c)
 	for left := r.Time; left > 0 && ctx.Err() == nil && r.undecided == ""; left -= roundTime {

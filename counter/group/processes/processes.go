@@ -33,9 +33,6 @@ const (
 	// How long there are faults.
 	evidenceTime     = 5 * time.Second
 	evidenceTimeDeep = time.Hour
-	// roundTime is after how much of that time the faults end, and the value is
-	// checked.
-	roundTime = time.Minute
 )
 
 // Evidence runs a counter as real processes under faults.
@@ -120,10 +117,6 @@ func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung
 }
 
 func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
-	decks := c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	)
 	var working []func(context.Context)
 	for i, m := range c.Members {
 		one := &client{node: m, random: c.Random(uint64(100 + i))}
@@ -131,11 +124,7 @@ func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
 		working = append(working, one.run)
 	}
 	c.Start(ctx)
-	for left := r.time; left > 0 && ctx.Err() == nil; left -= roundTime {
-		r.say("real processes: %.0f of %.0f s", (r.time - left).Seconds(), r.time.Seconds())
-		c.Suffer(ctx, min(left, roundTime), decks, working...)
-		r.judge(ctx, c)
-	}
+	c.Rounds(ctx, r.time, r.say, func() { r.judge(ctx, c) }, working...)
 	return nil
 }
 

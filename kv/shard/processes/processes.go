@@ -73,10 +73,7 @@ func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung
 }
 
 func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
-	decks := c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	)
+	decks := c.AllDecks()
 	c.Start(ctx)
 	for round, left := 1, r.time; left > 0 && ctx.Err() == nil && r.undecided == ""; round, left = round+1, left-roundTime {
 		r.say("real processes: %.0f of %.0f s, %s transactions", (r.time - left).Seconds(), r.time.Seconds(), digits.Grouped(r.done))

@@ -33,8 +33,6 @@ const (
 	// How long there are faults.
 	evidenceTime     = 4 * time.Second
 	evidenceTimeDeep = 10 * time.Minute
-	// roundTime is after how much of that time the faults end, and all is checked.
-	roundTime = time.Minute
 )
 
 // Evidence runs a causal store as real processes under faults.
@@ -78,10 +76,6 @@ func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung
 }
 
 func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
-	decks := c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	)
 	r.recorder = history.NewRecorder()
 	var working []func(context.Context)
 	for i := range sessionCount {
@@ -91,11 +85,7 @@ func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
 	}
 	c.Start(ctx)
 	victims := c.Random(99)
-	for left := r.time; left > 0 && ctx.Err() == nil; left -= roundTime {
-		r.say("real processes: %.0f of %.0f s", (r.time - left).Seconds(), r.time.Seconds())
-		c.Suffer(ctx, min(left, roundTime), decks, working...)
-		r.judge(ctx, c, victims.IntN(nodeCount))
-	}
+	c.Rounds(ctx, r.time, r.say, func() { r.judge(ctx, c, victims.IntN(nodeCount)) }, working...)
 	return nil
 }
 

@@ -34,9 +34,6 @@ const (
 	// How long there are faults.
 	evidenceTime     = 4 * time.Second
 	evidenceTimeDeep = 10 * time.Minute
-	// roundTime is after how much of that time the faults end, and the nodes are
-	// compared.
-	roundTime = time.Minute
 )
 
 // Evidence runs the store as real processes under faults.
@@ -75,10 +72,6 @@ func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung
 }
 
 func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
-	decks := c.Decks(
-		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
-		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink},
-	)
 	var clients []func(context.Context)
 	for i, m := range c.Members {
 		random := c.Random(uint64(100 + i))
@@ -90,11 +83,7 @@ func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
 		})
 	}
 	c.Start(ctx)
-	for left := r.time; left > 0 && ctx.Err() == nil; left -= roundTime {
-		r.say("real processes: %.0f of %.0f s", (r.time - left).Seconds(), r.time.Seconds())
-		c.Suffer(ctx, min(left, roundTime), decks, clients...)
-		r.judge(ctx, c)
-	}
+	c.Rounds(ctx, r.time, r.say, func() { r.judge(ctx, c) }, clients...)
 	return nil
 }
 
