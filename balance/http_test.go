@@ -194,7 +194,8 @@ func TestARequestThatCannotBeSentIsNoFailure(t *testing.T) {
 		"trailer field name": func(r *http.Request) { r.Trailer = http.Header{"ä": nil} },
 		"invalid header":     func(r *http.Request) { r.Header.Set("Name", "a\x7f") },
 		"invalid method":     func(r *http.Request) { r.Method = "GET /" },
-		"control character":  func(r *http.Request) { r.URL.RawQuery = "a\tb" },
+		// net/http finds this one when it has connected, and reports what it sees first.
+		"control character|closed network connection": func(r *http.Request) { r.URL.RawQuery = "a\tb" },
 	} {
 		p := New(Backends(s.URL), RoundRobin)
 		req, err := http.NewRequest("GET", s.URL, nil)
@@ -202,7 +203,7 @@ func TestARequestThatCannotBeSentIsNoFailure(t *testing.T) {
 		req.Header.Set("X-Odd_1", "ä\t(b)")
 		require.Equal(t, "refused", read((&Transport{Pool: p, Base: refusing}).RoundTrip(req)))
 		spoil(req)
-		require.Contains(t, read((&Transport{Pool: p, Base: s.Client().Transport}).RoundTrip(req)), message)
+		require.Regexp(t, message, read((&Transport{Pool: p, Base: s.Client().Transport}).RoundTrip(req)))
 		require.Equal(t, 1, p.Status()[0].Failures, "%s: only the sound request counts", message)
 		require.Zero(t, p.Status()[0].Open)
 	}
