@@ -43,13 +43,12 @@ func (n *Node) propose(ctx context.Context, entry []byte) (rsm.Outcome, error) {
 	id := n.calls.add(call{outcome: outcome})
 	defer n.calls.take(id)
 	n.ask(view.leader, id, entry)
-	return n.await(ctx, view, outcome, func(leader machine.NodeID) bool { return leader != view.leader })
+	return n.await(ctx, view, outcome)
 }
 
 // await waits for the answer of the leader of a view. The outcome is Unknown if
-// replaced is true of the leader of a later view, or the leader is another node
-// and takes too long.
-func (n *Node) await(ctx context.Context, view *view, outcome <-chan rsm.Outcome, replaced func(leader machine.NodeID) bool) (_ rsm.Outcome, err error) {
+// the leader is replaced, or is another node and takes too long.
+func (n *Node) await(ctx context.Context, view *view, outcome <-chan rsm.Outcome) (_ rsm.Outcome, err error) {
 	for asked := time.Now(); ; {
 		n.wake(view)
 		select {
@@ -60,7 +59,7 @@ func (n *Node) await(ctx context.Context, view *view, outcome <-chan rsm.Outcome
 			return o, err
 		case <-view.changed:
 			now := n.view.Load()
-			if replaced(now.leader) || now.leader != n.config.ID && time.Since(asked) >= patience*n.config.ElectionTimeout {
+			if now.leader != view.leader || now.leader != n.config.ID && time.Since(asked) >= patience*n.config.ElectionTimeout {
 				return rsm.Outcome{}, nil
 			}
 			view = now

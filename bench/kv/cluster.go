@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +13,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/tenet-go/tenet/internal/loopback"
 )
 
 const nodes = 3
@@ -25,21 +25,6 @@ type cluster struct {
 	commands         [][]string
 	dir              string
 	running          [nodes]*exec.Cmd
-}
-
-// addresses returns free addresses on loopback. Their ports are below the range
-// that the system uses for outgoing connections.
-func addresses(count int) (all []string, err error) {
-	first := 20_000 + rand.IntN(10_000)
-	for port := first; len(all) < count; port++ {
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			all = append(all, l.Addr().String())
-			l.Close()
-		} else if port > first+100 {
-			return nil, fmt.Errorf("find a free port: %w", err)
-		}
-	}
-	return all, nil
 }
 
 // numbered returns "1=a,2=b,3=c".
@@ -53,7 +38,7 @@ func numbered(scheme string, all []string) string {
 
 // start starts a cluster in a new folder below dir.
 func start(ctx context.Context, s *system, dir string) (*cluster, error) {
-	free, err := addresses(2 * nodes)
+	free, err := loopback.Addresses(2 * nodes)
 	if err != nil {
 		return nil, err
 	}

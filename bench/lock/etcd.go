@@ -14,6 +14,8 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 	"go.uber.org/zap"
+
+	"github.com/tenet-go/tenet/internal/loopback"
 )
 
 // etcd is a cluster of embedded servers. Clients call the leader by functions, and
@@ -24,7 +26,7 @@ type etcd struct {
 }
 
 func startEtcd(ctx context.Context, dir string) (service, error) {
-	listen, err := addresses(2 * nodes)
+	listen, err := loopback.Addresses(2 * nodes)
 	if err != nil {
 		return nil, err
 	}

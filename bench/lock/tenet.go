@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -21,7 +22,7 @@ type tenet struct {
 }
 
 func startTenet(ctx context.Context, dir string) (service, error) {
-	listen, err := addresses(nodes)
+	listen, err := loopback.Addresses(nodes)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/url"
 	"path/filepath"
 	"strconv"
@@ -17,6 +16,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 	"github.com/tenet-go/tenet/quorum"
@@ -54,21 +54,6 @@ var systems = []struct {
 // startTimeout is how long a cluster may take to start.
 const startTimeout = time.Minute
 
-// addresses returns free addresses on loopback.
-func addresses(count int) (all []string, err error) {
-	listeners := make([]net.Listener, count)
-	for i := range listeners { // all are taken until all are known
-		if listeners[i], err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
-			return nil, err
-		}
-		all = append(all, listeners[i].Addr().String())
-	}
-	for _, l := range listeners {
-		err = errors.Join(err, l.Close())
-	}
-	return all, err
-}
-
 // tenet has one register for each key, which is used at one of its nodes.
 type tenet struct {
 	hosts     []*host.Host
@@ -77,7 +62,7 @@ type tenet struct {
 
 // startTenet starts a cluster in which clients are at this many nodes.
 func startTenet(ctx context.Context, dir string, used int) (cluster, error) {
-	listen, err := addresses(nodeCount)
+	listen, err := loopback.Addresses(nodeCount)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +127,7 @@ type etcd struct {
 }
 
 func startEtcd(ctx context.Context, dir string) (cluster, error) {
-	listen, err := addresses(2 * nodeCount)
+	listen, err := loopback.Addresses(2 * nodeCount)
 	if err != nil {
 		return nil, err
 	}

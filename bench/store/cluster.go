@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/loopback"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -36,7 +37,7 @@ type setup struct {
 
 // open starts servers on which nothing runs.
 func (s setup) open(dir string) (*cluster, error) {
-	listen, err := addresses(s.nodes)
+	listen, err := loopback.Addresses(s.nodes)
 	if err != nil {
 		return nil, err
 	}

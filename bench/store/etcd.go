@@ -16,6 +16,8 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3client"
 	"go.uber.org/zap"
+
+	"github.com/tenet-go/tenet/internal/loopback"
 )
 
 func init() { peerBanks[0] = []bankKind{{"etcd, 1 group, 3 nodes", startEtcd}} }
@@ -28,7 +30,7 @@ type etcd struct {
 
 func startEtcd(ctx context.Context, dir string) (bank, error) {
 	const nodes = 3
-	listen, err := addresses(2 * nodes)
+	listen, err := loopback.Addresses(2 * nodes)
 	if err != nil {
 		return nil, err
 	}

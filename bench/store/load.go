@@ -3,9 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"sync"
 	"syscall"
@@ -110,19 +108,6 @@ func cpu() time.Duration {
 	var u syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // it fails only with other arguments
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
-// addresses returns free addresses on loopback.
-func addresses(count int) (all []string, err error) {
-	for range count {
-		l, failed := net.Listen("tcp", "127.0.0.1:0")
-		if failed != nil {
-			return nil, failed
-		}
-		defer func() { err = errors.Join(err, l.Close()) }() //nolint:gocritic // all are taken until all are known
-		all = append(all, l.Addr().String())
-	}
-	return all, nil
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -1,4 +1,5 @@
-// Package loopback finds addresses of this machine for processes that tests start.
+// Package loopback finds addresses of this machine for nodes that tests and
+// benchmarks start.
 package loopback
 
 import (
@@ -6,24 +7,35 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"sync/atomic"
 	"syscall"
 )
 
+const lowest, ports = 20_000, 12_000
+
+var (
+	first = rand.Int64N(ports) // so that processes seldom meet
+	tried atomic.Int64
+)
+
 // Addresses returns n addresses at which nobody listens. Their ports are below
-// those that systems choose themselves, so that nothing else takes one of them
-// before its node has started, or while the node is down.
+// those that systems choose themselves, and calls take them in turn, so that nothing
+// else takes one of them before its node has started, or while the node is down.
 func Addresses(n int) ([]string, error) {
 	var addresses []string
-	for len(addresses) < n {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20_000+rand.IntN(12_000)))
-		if errors.Is(err, syscall.EADDRINUSE) {
+	for left := ports; len(addresses) < n; left-- {
+		address := fmt.Sprintf("127.0.0.1:%d", lowest+(first+tried.Add(1))%ports)
+		l, err := net.Listen("tcp", address)
+		if errors.Is(err, syscall.EADDRINUSE) && left > 1 {
 			continue
 		}
-		if err != nil {
-			return nil, err
+		if err == nil {
+			err = l.Close()
 		}
-		defer func() { _ = l.Close() }() //nolint:gocritic // when all have theirs, so that all differ
-		addresses = append(addresses, l.Addr().String())
+		if err != nil {
+			return nil, fmt.Errorf("find a free port: %w", err)
+		}
+		addresses = append(addresses, address)
 	}
 	return addresses, nil
 }

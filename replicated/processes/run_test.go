@@ -11,7 +11,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -20,12 +19,12 @@ func TestMain(m *testing.M) {
 }
 
 // budget is how long there are faults: TENET_PROCESSES_TIME, such as 1h, or a
-// second or four.
+// few seconds.
 func budget(t *testing.T) time.Duration {
 	t.Helper()
 	text := os.Getenv("TENET_PROCESSES_TIME")
 	if text == "" {
-		return sample.Of(4 * time.Second)
+		return 4 * time.Second
 	}
 	d, err := time.ParseDuration(text)
 	require.NoError(t, err)

@@ -14,7 +14,6 @@ import (
 	"flag"
 	"fmt"
 	"log"
-	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -22,6 +21,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -52,13 +52,12 @@ func onCluster(ctx context.Context, s setup, f func([]*processtest.Member) error
 		// The nodes talk directly: the proxies of processtest would make messages
 		// more expensive than they are.
 		s.Peers = replicated.Peers{}
-		for _, m := range c.Members {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				return err
-			}
-			s.Peers[m.ID] = l.Addr().String()
-			_ = l.Close()
+		addresses, err := loopback.Addresses(len(c.Members))
+		if err != nil {
+			return err
+		}
+		for i, m := range c.Members {
+			s.Peers[m.ID] = addresses[i]
 		}
 		text, err := json.Marshal(s)
 		if err := errors.Join(err, os.WriteFile(filepath.Join(c.Dir, setupFile), text, 0o600)); err != nil {
