@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -174,9 +175,40 @@ func (n *Node) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	e.id = n.calls.add(call{outcome: outcome})
 	defer n.calls.take(e.id)
 	n.group.Tell(v.leader, e)
-	// A change may end the term, and the same node then leads again and answers. To
-	// ask again instead would be another change while another edit waits, and so on.
-	return n.await(ctx, v, outcome, func(leader machine.NodeID) bool { return leader != 0 && leader != v.leader })
+	return n.awaitEdit(ctx, v, outcome)
+}
+
+// awaitEdit waits for the answer of the leader of a view. The outcome is Unknown if
+// another node leads, or the answer takes too long.
+//
+// It waits on while no node leads: a change may end the term, and the same node then
+// leads again and answers. To ask again would be another change while another edit
+// waits, and so on without end. A node that was removed asks again soon, because it
+// stops after an election timeout.
+func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcome) (_ rsm.Outcome, err error) {
+	late := time.NewTimer(patience * n.config.ElectionTimeout)
+	defer late.Stop()
+	for asked := v.leader; v.leader == asked || v.leader == 0 || v.Removed; v = n.view.Load() {
+		if v.Removed {
+			late.Reset(n.config.ElectionTimeout / 4)
+		}
+		n.wake(v)
+		select {
+		case o := <-outcome:
+			if o.Kind == rsm.NotApplied {
+				err = n.pause(ctx, v)
+			}
+			return o, err
+		case <-v.changed:
+		case <-late.C:
+			return rsm.Outcome{}, nil
+		case <-ctx.Done():
+			return rsm.Outcome{}, ctx.Err()
+		case <-n.group.Stopped():
+			return rsm.Outcome{}, n.Err()
+		}
+	}
+	return rsm.Outcome{}, nil
 }
 
 // guessLeader returns a view in which any member leads. A node that was removed

@@ -300,3 +300,24 @@ func TestBackupAndRecoveryAfterAChange(t *testing.T) {
 		requireMembers(t, c, "1 7")
 	})
 }
+
+// The answer to an edit is lost when the follower at which it was made knows no
+// leader, or knows that it was removed. It must ask again before it stops, unless
+// it has lagged so much that it does not know whom to ask.
+func TestFollowerLearnsTheOutcomeOfTheEditThatRemovesIt(t *testing.T) {
+	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+		leader := c.Leader()
+		follower, _ := followers(c)
+		n, members, done := c.Node(follower), []replicated.Member{c.Join(), c.Join(), c.Join()}, make(chan error, 1)
+		go func() { done <- n.Change(soon(t), members...) }()
+		require.Eventually(t, func() bool {
+			id, _ := n.Leader()
+			return id == 0
+		}, time.Minute, 50*time.Microsecond) // virtual
+		c.Network.Reset(replicatedtest.Host(leader), replicatedtest.Host(follower))
+		if err := <-done; err != nil {
+			require.ErrorIs(t, err, replicated.ErrUnknown)
+			require.NotContains(t, n.Members(), members[0], "it could have asked the new members: %v", err)
+		}
+	})
+}
