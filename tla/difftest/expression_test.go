@@ -135,6 +135,13 @@ func answerAll(t *testing.T, checker *tlc.TLC, cases []Case, file string) {
 	}
 }
 
+func TestOperandOfDomainHasParentheses(t *testing.T) {
+	expr := Expression([]byte{3, 0, 0, 0, 0, 2, 0x1f, 1, 0, 0, 2})
+	require.Equal(t, `DOMAIN(<<1>> \o <<1>>)`, expr)
+	_, err := Engine(InContexts(expr))
+	require.NoError(t, err)
+}
+
 // TestContexts checks that generated expressions can be parsed and have a
 // meaning, and that their value is the same in every context.
 func TestContexts(t *testing.T) {

@@ -62,7 +62,11 @@ func (g *generator) infix(op string, a, b phrase) phrase {
 
 // prefix writes op a.
 func (g *generator) prefix(op string, low int, a phrase) phrase {
-	if a.low <= low {
+	high := low
+	if op == "DOMAIN" || op == "SUBSET" || op == "UNION" {
+		high = 13 // as in SANY, which refuses DOMAIN s \o t
+	}
+	if a.low <= high {
 		return phrase{text: op + "(" + a.text + ")", low: low}
 	}
 	return phrase{text: op + " " + a.text, low: low}
