@@ -2,13 +2,11 @@ module github.com/tenet-go/tenet/balance/grpcbalance
 
 go 1.26.0
 
-replace github.com/tenet-go/tenet => ../..
-
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0
+	github.com/tenet-go/tenet v0.0.0-20261225231535-20c978185877
 	google.golang.org/grpc v1.83.2
-	google.golang.org/protobuf v1.36.11
+	google.golang.org/protobuf v1.36.12
 )
 
 require (

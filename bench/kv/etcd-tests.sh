@@ -10,6 +10,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+export GOWORK=off # a workspace allows no -modfile
 module=go.etcd.io/etcd/tests/v3
 go mod download $module
 from=$(go list -m -f '{{.Dir}}' $module)

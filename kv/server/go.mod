@@ -2,12 +2,10 @@ module github.com/tenet-go/tenet/kv/server
 
 go 1.26.0
 
-replace github.com/tenet-go/tenet => ../..
-
 require (
 	github.com/spf13/cobra v1.10.2
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-00010101000000-000000000000
+	github.com/tenet-go/tenet v0.0.0-20261225231535-20c978185877
 	go.etcd.io/etcd/api/v3 v3.7.4
 	go.etcd.io/etcd/client/pkg/v3 v3.7.4
 	go.etcd.io/etcd/client/v3 v3.7.4
@@ -15,7 +13,7 @@ require (
 	go.uber.org/goleak v1.3.0
 	go.uber.org/zap v1.27.1
 	google.golang.org/grpc v1.83.2
-	google.golang.org/protobuf v1.36.11
+	google.golang.org/protobuf v1.36.12
 )
 
 require (

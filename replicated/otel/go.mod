@@ -2,13 +2,11 @@ module github.com/tenet-go/tenet/replicated/otel
 
 go 1.26.0
 
-replace github.com/tenet-go/tenet => ../../
-
 require (
 	github.com/prometheus/client_model v0.6.2
 	github.com/prometheus/common v0.71.0
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0 // a release names its own version
+	github.com/tenet-go/tenet v0.0.0-20261225231535-20c978185877
 	go.opentelemetry.io/otel v1.45.0
 	go.opentelemetry.io/otel/metric v1.45.0
 	go.opentelemetry.io/otel/sdk/metric v1.45.0
@@ -24,6 +22,6 @@ require (
 	go.opentelemetry.io/otel/sdk v1.45.0 // indirect
 	go.opentelemetry.io/otel/trace v1.45.0 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/sys v0.50.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 )

@@ -1,0 +1,57 @@
+# Shared by .ci/api, .ci/cross, .ci/install and .ci/tidy, which source it.
+# It changes to the root of the checkout and creates the temporary directory
+# $work, which is removed on exit.
+# shellcheck shell=bash disable=SC2034
+
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+root=$PWD
+module=github.com/tenet-go/tenet
+# Directories of the published modules other than the root module.
+nested=(balance/grpcbalance kv/server replicated/otel)
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+fail() {
+  printf '.ci/%s: %s\n' "${0##*/}" "$*" >&2
+  exit 1
+}
+
+# use_local_git makes the go command, in this process only, fetch Tenet from a
+# temporary repository whose branch main is the HEAD of this checkout. Git may
+# use no other URL. The workspace is off, as it is for users.
+use_local_git() {
+  local n=${GIT_CONFIG_COUNT:-0}
+  [ "$(git rev-parse --is-shallow-repository)" = false ] ||
+    fail "this clone is shallow: run git fetch --unshallow"
+  git init -q --bare -b main "$work/origin"
+  git rev-parse --path-format=absolute --git-path objects >"$work/origin/objects/info/alternates"
+  # A tag at HEAD may still move, so it must not reach the module cache.
+  {
+    echo "create refs/heads/main $(git rev-parse HEAD)"
+    git tag --merged HEAD --no-contains HEAD --format 'create %(refname) %(objectname)'
+  } | git --git-dir "$work/origin" update-ref --stdin
+  export "GIT_CONFIG_KEY_$n=url.file://$work/origin.insteadOf" "GIT_CONFIG_VALUE_$n=https://$module"
+  export GIT_CONFIG_COUNT=$((n + 1)) GIT_ALLOW_PROTOCOL=file
+  export GOPRIVATE=$module GONOPROXY=$module GONOSUMDB=$module GOWORK=off
+}
+
+# pin_of DIR prints the version of the root module that DIR/go.mod requires.
+pin_of() {
+  awk -v module="$module" '{ sub(/^require /, "") } $1 == module && $2 ~ /^v/ { print $2 }' "$1/go.mod"
+}
+
+# check_pin fails unless the nested modules have no replace directives and
+# require the version that go.work replaces, and HEAD descends from it.
+check_pin() {
+  local dir pin remedy="run .ci/tidy -pin COMMIT with a commit that is on main"
+  pin=$(awk -v module="$module" '$1 == "replace" && $2 == module { print $3 }' go.work)
+  for dir in "${nested[@]}"; do
+    ! grep -q '^replace' "$dir/go.mod" ||
+      fail "$dir/go.mod has a replace directive, which breaks go install: move it to go.work"
+    [ "$(pin_of "$dir")" = "$pin" ] ||
+      fail "$dir/go.mod requires $(pin_of "$dir"), but go.work replaces $pin: $remedy"
+  done
+  git merge-base --is-ancestor "${pin##*-}" HEAD ||
+    fail "the pinned version $pin is not an ancestor of HEAD: $remedy"
+}
