@@ -21,7 +21,7 @@ type finding struct {
 // These rank after the properties of worlds, which rank by their places among
 // the properties of the system.
 const (
-	contractRank   = math.MaxInt32
+	contractRank   = math.MaxInt32 - 1
 	refinementRank = contractRank + 1
 )
 

@@ -26,7 +26,7 @@ func Explore(ctx context.Context, p *eval.Program, options ...Option) (*Graph, e
 	if err != nil {
 		return nil, err
 	}
-	s.evaluator, s.judge, s.most = p.Evaluator(eval.Host{}), p.Evaluator(eval.Host{}), math.MaxUint32
+	s.evaluator, s.judge, s.most = p.Evaluator(eval.Host{}), p.Evaluator(eval.Host{}), min(math.MaxUint32, math.MaxInt)
 	for _, o := range options {
 		o(s)
 	}
