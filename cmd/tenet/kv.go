@@ -1,10 +1,12 @@
 package main
 
 import (
-	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"runtime/debug"
 
 	"github.com/spf13/cobra"
 )
@@ -38,5 +40,25 @@ func findKV() (string, error) {
 	if program, err := exec.LookPath(kvProgram); err == nil {
 		return program, nil
 	}
-	return "", errors.New("the program " + kvProgram + " is neither beside tenet nor in PATH. Install it from a checkout of Tenet:\n\n  go install -C kv/server ./cmd/tenet-kv")
+	return "", fmt.Errorf("%s not found beside tenet or in PATH. Install it:\n\n  %s", kvProgram, installKV(debug.ReadBuildInfo()))
+}
+
+// pseudoVersion matches the end of a pseudo-version, and captures its commit.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{12})$`)
+
+// installKV returns instructions to install the tenet-kv that fits this build.
+func installKV(info *debug.BuildInfo, ok bool) string {
+	const install = "go install github.com/tenet-go/tenet/kv/server/cmd/" + kvProgram + "@"
+	// Only a downloaded module has a checksum. A build in a checkout may have a
+	// version too, but its commit may be unpublished or modified.
+	if !ok || info.Main.Sum == "" {
+		return install + "main\n\nor, in a checkout of Tenet:\n\n  go install ./kv/server/cmd/" + kvProgram
+	}
+	// A pseudo-version derives from the tags of one module, so it need not be
+	// valid for kv/server. Its commit is.
+	if match := pseudoVersion.FindStringSubmatch(info.Main.Version); match != nil {
+		return install + match[1]
+	}
+	// A release vX.Y.Z also has the tag kv/server/vX.Y.Z.
+	return install + info.Main.Version
 }
