@@ -2,17 +2,33 @@ package main
 
 import (
 	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// releasedLines reads a file that was written by the command of commit 5532a5b.
+// releases are the directories in testdata that record a release. To add one,
+// copy the last one, add lines for new commands to commands.txt, and run the
+// tests named TestRecorded... with -record at the commit of the release.
+var releases = []string{"20c9781"}
+
+var record = flag.String("record", "", "rewrite the files of this `release` in testdata")
+
+// releasedLines reads a file that was written by the command of a release.
 func releasedLines(t *testing.T, name string) []string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", name))
@@ -80,4 +96,111 @@ func TestReleasedReportIsWhole(t *testing.T) {
 	for key, value := range read(strings.Join(releasedLines(t, "released-report.json"), "\n")) {
 		require.Equal(t, value, report[key], key)
 	}
+}
+
+// recordedLines reads a file of a release. With -record, it first writes
+// today's lines to the file.
+func recordedLines(t *testing.T, release, name string, today []string) []string {
+	t.Helper()
+	if *record == release {
+		require.NoError(t, os.WriteFile(filepath.Join("testdata", release, name), []byte(strings.Join(today, "\n")+"\n"), 0o600))
+	}
+	return releasedLines(t, filepath.Join(release, name))
+}
+
+// describe returns a line for each command, and one for each of its flags with
+// name, shorthand, type and default.
+func describe(command *cobra.Command) []string {
+	lines := []string{command.CommandPath()}
+	command.Flags().VisitAll(func(f *pflag.Flag) {
+		lines = append(lines, fmt.Sprintf("%s --%s %q %s %q", command.CommandPath(), f.Name, f.Shorthand, f.Value.Type(), f.DefValue))
+	})
+	for _, sub := range command.Commands() {
+		lines = append(lines, describe(sub)...)
+	}
+	return lines
+}
+
+// TestRecordedFlags checks that every command and flag of a release still
+// exists, with the same shorthand, type and default.
+func TestRecordedFlags(t *testing.T) {
+	today := describe(newRoot())
+	for _, release := range releases {
+		for _, line := range recordedLines(t, release, "flags.txt", today) {
+			if !slices.Contains(today, line) {
+				t.Errorf("removed or changed since %s: %s", release, line)
+			}
+		}
+	}
+}
+
+// TestRecordedCommands runs the lines of commands.txt, whose columns are the
+// exit code, the arguments and the JSON fields of the output. The code must be
+// the same, and no field may be missing.
+//
+// Until the line "stop", a node runs at $NODE with the data directory $TMP/node.
+// A line "GET PATH" is a request to its monitor.Handler, with the HTTP status
+// as the code.
+func TestRecordedCommands(t *testing.T) {
+	for _, release := range releases {
+		dir := t.TempDir()
+		t.Setenv("TMPDIR", dir)
+		node, address := startNode(t, filepath.Join(dir, "node"))
+		_, err := node.Do(t.Context(), "1")
+		require.NoError(t, err)
+		var today []string
+		for _, line := range releasedLines(t, filepath.Join(release, "commands.txt")) {
+			columns := append(strings.Split(line, "\t"), "")
+			args := strings.Fields(columns[1])
+			for i := range args {
+				args[i] = strings.NewReplacer("$TMP", dir, "$NODE", address).Replace(args[i])
+			}
+			var code int
+			var out, errs string
+			switch args[0] {
+			case "stop":
+				require.NoError(t, node.Close(t.Context()))
+			case "GET":
+				response := httptest.NewRecorder()
+				monitor.Handler(node).ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), args[0], args[1], nil))
+				code, out = response.Code, response.Body.String()
+			default:
+				code, out, errs = tenet(t, "", args...)
+			}
+			fields := fieldsOf(out)
+			today = append(today, strings.TrimSpace(fmt.Sprintf("%d\t%s\t%s", code, columns[1], strings.Join(fields, " "))))
+			if *record != release {
+				require.Equal(t, columns[0], strconv.Itoa(code), "%s:\n%s%s", columns[1], out, errs)
+				require.Subset(t, fields, strings.Fields(columns[2]), columns[1])
+			}
+		}
+		recordedLines(t, release, "commands.txt", today)
+	}
+}
+
+// fieldsOf returns the paths of the fields in JSON, or the names of metrics.
+func fieldsOf(out string) []string {
+	found := map[string]bool{}
+	var visit func(path string, value any)
+	visit = func(path string, value any) {
+		switch value := value.(type) {
+		case map[string]any:
+			for name, field := range value {
+				found[path+"."+name] = true
+				visit(path+"."+name, field)
+			}
+		case []any:
+			for _, element := range value {
+				visit(path+"[]", element)
+			}
+		}
+	}
+	var value any
+	if json.Unmarshal([]byte(out), &value) == nil {
+		visit("", value)
+	}
+	for _, match := range regexp.MustCompile(`(?m)^# TYPE (\S+)`).FindAllStringSubmatch(out, -1) {
+		found[match[1]] = true
+	}
+	return slices.Sorted(maps.Keys(found))
 }
