@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -83,14 +84,30 @@ var logs = []struct {
 	log  Log
 }{{"raft", Raft}, {"multipaxos", MultiPaxos}}
 
-// settings says in words what must be the same at all nodes. Logs are told apart
-// by the package of their codec, such as "raft".
+// settings returns the text that nodes compare in the handshake. Nodes of
+// different versions must produce the same bytes, or they refuse each other.
 func (c *Config) settings(log replog.Protocol) string {
-	name, _, _ := strings.Cut(strings.TrimPrefix(fmt.Sprintf("%T", log.Codec()), "*"), ".")
+	name := handshakeName(log.Codec())
 	if _, clocked := log.(machine.Clocked); clocked {
 		return fmt.Sprintf("log %s, leases for an election timeout of %v", name, c.ElectionTimeout)
 	}
 	return "log " + name
+}
+
+// handshakeName returns the name of a log in the handshake. The names of this
+// module's logs are part of the wire format. A log from another module is named
+// after the package of its codec, as released nodes that run it expect.
+func handshakeName(codec machine.Codec) string {
+	switch codec.(type) {
+	case raft.Codec:
+		return "raft"
+	case multipaxos.Codec:
+		return "multipaxos"
+	case vr.Codec:
+		return "vr"
+	}
+	name, _, _ := strings.Cut(strings.TrimPrefix(fmt.Sprintf("%T", codec), "*"), ".")
+	return name
 }
 
 // explain returns why the data of an application cannot be read. They may be those
