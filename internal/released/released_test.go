@@ -1,5 +1,3 @@
-// Package released has no code of its own: its tests read what the code of
-// commit 5532a5b has written. Every later version must read all of it.
 package released
 
 import (

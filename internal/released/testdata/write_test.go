@@ -1,0 +1,92 @@
+package released
+
+// This file writes the fixtures. It runs only in an export of the released
+// commit: see doc.go.
+
+import (
+	"archive/zip"
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestWrite(t *testing.T) {
+	require.NoError(t, os.Mkdir(fixtureDir, 0o755))
+	each := func(all []fixture, f func(*env)) {
+		for _, fixture := range all {
+			t.Run(fixture.name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) { f(newEnv(t, fixture)) })
+			})
+		}
+	}
+	each(fixtures, write)
+	each(fixtures, func(e *env) { e.save(e.name+".txt", e.open()) })
+	each(fixtures[:1], func(e *env) { e.save("backup.txt", e.openBackup()) })
+}
+
+func (e *env) save(name, content string) {
+	require.NoError(e, os.WriteFile(filepath.Join(fixtureDir, name), []byte(content), 0o644))
+}
+
+func write(e *env) {
+	pad := func(s service) {
+		for range 60 {
+			s.pad()
+		}
+		settle()
+	}
+	segments := func() [][]string { return [][]string{e.segments(1), e.segments(2), e.segments(3)} }
+	var written [][]string
+
+	// Small limits cause snapshots and compactions of the write-ahead log.
+	e.writing, e.snapshotBytes, e.segmentBytes = inSnapshot, 1, 1024
+	e.run(func(s service) {
+		pad(s)
+		s.write(inSnapshot)
+		settle()
+		var ends []uint64
+		for _, n := range s.nodes {
+			ends = append(ends, must(n.Status()).Last)
+		}
+		written = segments()
+		pad(s)
+		for i, n := range s.nodes {
+			require.GreaterOrEqual(e, must(n.Status()).Snapshot, ends[i], "a snapshot covers the writes")
+		}
+	})
+
+	// With large limits, neither happens. The log is compacted only when it
+	// moves to another segment, so the padding fills the last small one.
+	e.writing, e.snapshotBytes, e.segmentBytes = inTail, 0, 256<<10
+	e.run(func(s service) {
+		pad(s)
+		before := segments()
+		for i, old := range written {
+			// Node 3 of Paxos Commit has stopped, so its writes stay in the log.
+			if e.compacted && (e.name != "paxoscommit" || i != 2) {
+				require.GreaterOrEqual(e, before[i][0], old[len(old)-1], "a summary covers the first writes")
+			}
+		}
+		s.write(inTail)
+		settle()
+		require.Equal(e, before, segments(), "no summary covers the tail")
+		switch e.name {
+		case "kv-raft":
+			var backup bytes.Buffer
+			require.NoError(e, s.nodes[0].Backup(e.ctx(), &backup))
+			e.save("kv.backup", backup.String())
+		case "cluster-raft":
+			e.save("session.token", e.token+"\n")
+		}
+	})
+
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	require.NoError(e, w.AddFS(os.DirFS(e.dir)))
+	require.NoError(e, w.Close())
+	e.save(e.name+".zip", archive.String())
+}
