@@ -2,8 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"math"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -17,10 +20,16 @@ import (
 
 // verifyFlags has the flags that say how much is checked.
 type verifyFlags struct {
-	deep bool
-	json bool
-	seed uint64
+	deep    bool
+	shorten int
+	only    string
+	json    bool
+	seed    uint64
 }
+
+// verifyMemory is the soft memory limit without --deep. The default models need
+// much less, but the collector would let the heap grow to five times that.
+const verifyMemory = 1536 << 20
 
 func newVerify() *cobra.Command {
 	f := &verifyFlags{}
@@ -28,34 +37,62 @@ func newVerify() *cobra.Command {
 		Use:       "verify [PROTOCOL...]",
 		Args:      cobra.ArbitraryArgs,
 		ValidArgs: protocolNames(verified),
-		Short:     "Climb the ladder of evidence of each protocol, and print it",
-		Long: `The ladder: 1 its specification; 2 its code, in all schedules within bounds, and each step of it held to the
-specification; 3 random schedules; 4 simulated clusters under faults; 5 real processes; 6 planted bugs.
+		Short:     "Run all checks for each protocol, and print the results",
+		Long: `The checks: 1 the specification; 2 the code, in all schedules within bounds, with every step checked against the
+specification; 3 random schedules; 4 simulated clusters under faults; 5 real processes; 6 injected bugs.
 A protocol is verified with its parts: kv with eventual, causal and shard, twopc with paxoscommit.
 
 Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
 		Example: `  tenet verify
-  tenet verify twopc --deep`,
+  tenet verify twopc --deep
+  tenet verify --deep --only 'raft/(MCTerms|simulation)$' --shorten 50`,
 	}
-	command.Flags().BoolVar(&f.deep, "deep", false, "use the larger bounds too: hours, and 10 GB below the folder for temporary files")
+	command.Flags().BoolVar(&f.deep, "deep", false, "use the larger bounds too: hours, and 10 GB in the directory for temporary files")
+	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the time of real processes by this")
+	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "the seed of schedules and simulations")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		debug.SetGCPercent(gcPercent) // most objects live for one step only
+		// The user's GOMEMLIMIT wins.
+		if !f.deep && debug.SetMemoryLimit(-1) == math.MaxInt64 {
+			defer debug.SetMemoryLimit(debug.SetMemoryLimit(verifyMemory))
+		}
 		return f.run(command, args)
 	}
 	return command
 }
 
-func (f *verifyFlags) run(command *cobra.Command, args []string) error {
-	chosen := verified
+// options validates the flags, and returns what they ask for.
+func (f *verifyFlags) options() (evidence.Options, error) {
+	o := evidence.Options{Deep: f.deep, Shorten: f.shorten, Seed: f.seed}
+	switch {
+	case f.shorten < 1:
+		return o, fmt.Errorf("--shorten %d: expected 1 or more", f.shorten)
+	case f.shorten > 1 && !f.deep:
+		return o, errors.New("--shorten applies only to the runs of --deep: add --deep")
+	case f.only == "":
+		return o, nil
+	}
+	pattern, err := regexp.Compile(f.only)
+	if err != nil {
+		return o, fmt.Errorf("--only: %w", err)
+	}
+	o.Only = pattern.MatchString
+	return o, nil
+}
+
+// choose returns the protocols that the arguments name, with their parts, as
+// far as they have a selected check.
+func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Protocol, error) {
+	chosen := slices.Clone(verified)
 	if len(args) > 0 {
 		chosen = nil
 	}
 	for _, arg := range args {
 		p, err := evidence.Find(verified, arg)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, part := range verified {
 			if (part == p || part.Within == p.Name) && !slices.Contains(chosen, part) {
@@ -63,8 +100,28 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 			}
 		}
 	}
+	if o.Only == nil {
+		return chosen, nil
+	}
+	examples := chosen[0].Checks(evidence.Options{Deep: f.deep})
+	chosen = slices.DeleteFunc(chosen, func(p *evidence.Protocol) bool { return len(p.Checks(o)) == 0 })
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("--only %q matches no check: large models need --deep, and names look like %s", f.only, strings.Join(examples, ", "))
+	}
+	return chosen, nil
+}
+
+func (f *verifyFlags) run(command *cobra.Command, args []string) error {
+	o, err := f.options()
+	if err != nil {
+		return err
+	}
+	chosen, err := f.choose(args, o)
+	if err != nil {
+		return err
+	}
 	ladders := []*evidence.Ladder{}
-	for _, c := range f.climb(command, chosen) {
+	for _, c := range climb(command, chosen, o) {
 		if l := f.follow(command, c); l != nil {
 			ladders = append(ladders, l)
 		}
@@ -91,7 +148,7 @@ type climbing struct {
 // climb starts to climb the ladders, in their order. A ladder often waits for its
 // processes or uses one core, so two are climbed at a time, unless large models
 // need the memory.
-func (f *verifyFlags) climb(command *cobra.Command, chosen []*evidence.Protocol) []*climbing {
+func climb(command *cobra.Command, chosen []*evidence.Protocol, o evidence.Options) []*climbing {
 	const mostRungs = 1024 // with more, a ladder waits until it is printed
 	all, turns := make([]*climbing, len(chosen)), make(chan *climbing, len(chosen))
 	for i, p := range chosen {
@@ -102,15 +159,15 @@ func (f *verifyFlags) climb(command *cobra.Command, chosen []*evidence.Protocol)
 	climber := func() {
 		for c := range turns {
 			if c == all[0] || command.Context().Err() == nil {
-				c.ladder = c.protocol.Climb(command.Context(), evidence.Options{
-					Deep: f.deep, Seed: f.seed, Progress: c.show, Report: func(r evidence.Rung) { c.rungs <- r },
-				})
+				own := o
+				own.Progress, own.Report = c.show, func(r evidence.Rung) { c.rungs <- r }
+				c.ladder = c.protocol.Climb(command.Context(), own)
 			}
 			close(c.rungs)
 		}
 	}
 	go climber()
-	if !f.deep {
+	if !o.Deep {
 		go climber()
 	}
 	return all

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -67,4 +68,28 @@ func TestVerifyClimbsTheParts(t *testing.T) {
 	code, out, errs := tenet(t, "", "verify", "whole", "part")
 	require.Equal(t, exitHolds, code, errs)
 	require.Equal(t, []string{"whole:", "whole:", "part:", "part:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
+}
+
+func TestVerifySelectsChecks(t *testing.T) {
+	protocol := func(name string) *evidence.Protocol {
+		return &evidence.Protocol{Name: name, Processes: func(_ context.Context, o evidence.Options) evidence.Rung {
+			return evidence.Rung{Outcome: evidence.Holds, Result: "ran for " + o.Duration(time.Second, time.Hour).String()}
+		}}
+	}
+	verifying(t, protocol("one"), protocol("other"))
+	code, out, errs := tenet(t, "", "verify", "--deep", "--shorten=60", "--only=^other/")
+	require.Equal(t, exitHolds, code, errs)
+	require.Regexp(t, `^other: \n.* ran for 1m0s\nother: the selected checks hold`, out)
+
+	for args, want := range map[string]string{
+		"--only=one/MCTypo":  `--only "one/MCTypo" matches no check: large models need --deep, and names look like one/processes`,
+		"one --only=other":   "matches no check",
+		"--only=(":           "--only: error parsing",
+		"--shorten=2":        "add --deep",
+		"--deep --shorten=0": "--shorten 0: expected 1 or more",
+	} {
+		code, _, errs := tenet(t, "", append([]string{"verify"}, strings.Fields(args)...)...)
+		require.Equal(t, exitUsage, code, args)
+		require.Contains(t, errs, want)
+	}
 }

@@ -16,6 +16,7 @@
 //   - protocol.go: what is known about a protocol;
 //   - system.go: its systems, and the names by which kept schedules know them;
 //   - planted.go: protocols with a planted bug;
+//   - options.go: how much is checked, and the names of the checks;
 //   - ladder.go: the ladder, its rungs, and their results;
 //   - specification.go, judges.go: rung 1, and who judges steps;
 //   - code.go: rung 2;

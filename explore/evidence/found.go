@@ -13,6 +13,9 @@ import (
 // planted shows that properties can fail: each planted bug must be found by its
 // own property.
 func (c *climb) planted(ctx context.Context) {
+	if !c.wants(checkPlanted) {
+		return
+	}
 	if len(c.Planted) == 0 {
 		c.missing(6)
 		return

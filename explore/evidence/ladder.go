@@ -59,6 +59,8 @@ type Ladder struct {
 	Outcome  Outcome `json:"outcome"`
 	Rungs    []Rung  `json:"rungs"`
 	Seconds  float64 `json:"seconds"`
+	// Partial means that [Options.Only] selected the checks.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Headline sums up the ladder in a few words.
@@ -69,31 +71,13 @@ func (l *Ladder) Headline() string {
 			left++
 		}
 	}
-	if l.Outcome == Holds && left > 0 {
+	switch {
+	case l.Outcome == Holds && left > 0:
 		return fmt.Sprintf("all that was run holds; %d not run", left)
+	case l.Outcome == Holds && l.Partial:
+		return "the selected checks hold"
 	}
 	return string(l.Outcome)
-}
-
-// Options say how much is checked, and how it is reported.
-type Options struct {
-	// Deep uses the larger bounds. This takes hours, and gigabytes in the
-	// folder for temporary files.
-	Deep bool
-	// Seed is the first seed of schedules, simulations and faults.
-	Seed uint64
-	// Progress, if it is not nil, is called often and told what is being done.
-	// It may be called by several goroutines.
-	Progress func(what string)
-	// Report, if it is not nil, is given each rung when it is done.
-	Report func(Rung)
-}
-
-// Say reports progress.
-func (o *Options) Say(format string, args ...any) {
-	if o.Progress != nil {
-		o.Progress(fmt.Sprintf(format, args...))
-	}
 }
 
 // The names of the rungs.
@@ -107,18 +91,21 @@ type climb struct {
 	*Protocol
 	Options
 	ladder *Ladder
-	drawn  []*run // the models of which random schedules are drawn
+	drawn  drawn
 }
+
+// wants reports whether a check is selected.
+func (c *climb) wants(check string) bool { return c.selected(&c.Options, check) }
 
 // Climb gathers the evidence for the protocol, rung by rung.
 func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	begin := time.Now()
-	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}}}
+	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}, Partial: o.Only != nil}}
 	finishProcesses := c.processes(ctx)
-	for _, rung := range []func(context.Context){c.models, c.schedules, c.simulations} {
-		if ctx.Err() == nil {
-			rung(ctx)
-		}
+	c.models(ctx)
+	c.schedules(ctx)
+	if ctx.Err() == nil {
+		c.simulations(ctx)
 	}
 	finishProcesses()
 	if ctx.Err() == nil {
@@ -144,8 +131,12 @@ func (c *climb) report(r Rung) {
 	}
 }
 
-// missing reports a rung that the protocol does not have.
+// missing reports a rung that the protocol does not have, unless checks were
+// selected.
 func (c *climb) missing(number int) {
+	if c.Only != nil {
+		return
+	}
 	why := c.Missing[number]
 	if why == "" {
 		why = "the protocol has none"
@@ -156,6 +147,9 @@ func (c *climb) missing(number int) {
 // processes starts real processes. They mostly wait for their disks and timers, so
 // other rungs are climbed meanwhile. The result waits for their end, and reports.
 func (c *climb) processes(ctx context.Context) (finish func()) {
+	if !c.wants(checkProcesses) {
+		return func() {}
+	}
 	if c.Processes == nil {
 		return func() { c.missing(5) }
 	}

@@ -64,9 +64,13 @@ type Specification struct {
 	Folder, Library string
 	// Liveness are the models with properties about whole behaviors.
 	Liveness []string
-	// Slow are models for which TLC needs more than half a minute, or that would show
-	// it little new. Daily checks leave them to the engine in Go.
+	// Slow has no effect.
+	//
+	// Deprecated: TLC checks every model in the deep tier.
 	Slow []string
+	// Large are quick models that take a second or more. Package evidencetest
+	// leaves them to [Protocol.Climb], unless TENET_FULL is set.
+	Large []string
 }
 
 // Model is a system that is searched.
@@ -125,9 +129,10 @@ type Simulation struct {
 	Faults []walk.Fault
 }
 
-// Options returns the options of the runs. Seed and Deep are those of o.
+// Options returns the options of the runs. Seed, Deep and Shorten are those of
+// o.
 func (s *Simulation) Options(o *Options) walk.Options {
 	return walk.Options{
-		Seed: o.Seed, Runs: s.Runs.of(o), Events: s.Events.of(o), CheckEvery: s.CheckEvery.of(o), Faults: s.Faults, EveryFault: s.Faults != nil,
+		Seed: o.Seed, Runs: o.Count(s.Runs), Events: s.Events.of(o), CheckEvery: s.CheckEvery.of(o), Faults: s.Faults, EveryFault: s.Faults != nil,
 	}
 }

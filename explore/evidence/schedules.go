@@ -18,54 +18,78 @@ import (
 // happen.
 const scheduleSteps = 256
 
-// schedules runs random schedules of the models in turn. Where there are
-// judges, it also checks the steps against the specification.
-func (c *climb) schedules(ctx context.Context) {
-	count := c.Schedules.of(&c.Options)
-	if count == 0 || len(c.drawn) == 0 {
-		c.missing(3)
-		return
-	}
-	begin := time.Now()
-	defer func() { c.drawn = nil }() // judges hold whole graphs
-	r := Rung{Rung: 3, Name: rungNames[3], Outcome: Holds}
-	for _, m := range c.drawn {
-		if m.system.Abstraction != nil {
-			m.system.Abstraction = m.system.Abstraction.Remembering()
-		}
-	}
-	d := &drawing{models: c.drawn, seed: c.Seed, count: count}
-	d.progress = func(n int) { c.Say("schedules: %s of %s", digits.Grouped(n), digits.Grouped(count)) }
-	v := d.run(ctx)
-	switch {
-	case v != nil:
-		m := d.model(d.least)
-		c.violation(&r, m.system, schedule.Shorten(m.system, m.spec(), v))
-	case ctx.Err() != nil:
-		r.Outcome, r.Result = Undecided, fmt.Sprintf("interrupted after %s schedules", digits.Grouped(d.done))
-	default:
-		of := fmt.Sprintf("%d models", len(c.drawn))
-		judged, refinement := "properties and refinement", true
-		for _, m := range c.drawn {
-			if m.judges == nil {
-				judged, refinement = "properties", false
-			}
-		}
-		if len(c.drawn) == 1 {
-			of = c.drawn[0].Name
-		}
-		r.Result = fmt.Sprintf("%s random ones of %s, up to %d events, seed %d; %s", digits.Grouped(count), of, scheduleSteps, c.Seed, judged)
-		r.Figures = Figures{"schedules": count, "models": len(c.drawn), "seed": c.Seed, "refinement": refinement}
-	}
-	c.add(begin, r)
+// drawn sums up the random schedules of the models so far.
+type drawn struct {
+	models   []string
+	done     int
+	unjudged bool // the steps of some model were not checked against the specification
+	elapsed  time.Duration
+	violated *Rung
 }
 
-// drawing is a series of random schedules, which are numbered from 0.
+// draw runs a model's share of the random schedules: they are numbered from 0,
+// and go to the default models in turn. Where there are judges, it also checks
+// the steps against the specification.
+func (c *climb) draw(ctx context.Context, m *run) {
+	if c.drawn.violated != nil {
+		return
+	}
+	begin, count, before := time.Now(), c.Count(c.Schedules), c.drawn.done
+	if m.system.Abstraction != nil {
+		m.system.Abstraction = m.system.Abstraction.Remembering()
+	}
+	d := &drawing{model: m, seed: c.Seed, next: len(c.drawn.models), stride: len(c.searched(&Options{})), count: count}
+	d.progress = func(n int) { c.Say("schedules: %s of %s", digits.Grouped(before+n), digits.Grouped(count)) }
+	if v := d.run(ctx); v != nil {
+		c.drawn.violated = &Rung{Rung: 3, Name: rungNames[3]}
+		c.violation(c.drawn.violated, m.system, schedule.Shorten(m.system, m.spec(), v))
+	}
+	c.drawn.models = append(c.drawn.models, m.Name)
+	c.drawn.done += d.done
+	c.drawn.unjudged = c.drawn.unjudged || m.judges == nil
+	c.drawn.elapsed += time.Since(begin)
+}
+
+// schedules reports the random schedules of all models.
+func (c *climb) schedules(ctx context.Context) {
+	d := &c.drawn
+	begin := time.Now().Add(-d.elapsed)
+	switch {
+	case d.violated != nil:
+		c.add(begin, *d.violated)
+	case !c.wants(checkSchedules), ctx.Err() != nil && d.done == 0:
+	case ctx.Err() != nil:
+		c.add(begin, Rung{Rung: 3, Name: rungNames[3], Outcome: Undecided, Result: fmt.Sprintf("interrupted after %s schedules", digits.Grouped(d.done))})
+	case d.done == 0:
+		c.missing(3)
+	default:
+		c.add(begin, d.rung(c.Seed))
+	}
+}
+
+// rung describes schedules that violated nothing.
+func (d *drawn) rung(seed uint64) Rung {
+	of, judged := fmt.Sprintf("%d models", len(d.models)), "properties and refinement"
+	if len(d.models) == 1 {
+		of = d.models[0]
+	}
+	if d.unjudged {
+		judged = "properties"
+	}
+	return Rung{
+		Rung: 3, Name: rungNames[3], Outcome: Holds,
+		Result:  fmt.Sprintf("%s random ones of %s, up to %d events, seed %d; %s", digits.Grouped(d.done), of, scheduleSteps, seed, judged),
+		Figures: Figures{"schedules": d.done, "models": len(d.models), "seed": seed, "refinement": !d.unjudged},
+	}
+}
+
+// drawing is a series of random schedules of one model: those with the numbers
+// next, next+stride and so on, below count.
 type drawing struct {
-	models   []*run
-	seed     uint64
-	count    int
-	progress func(done int)
+	model         *run
+	seed          uint64
+	stride, count int
+	progress      func(done int)
 
 	mu         sync.Mutex
 	next, done int
@@ -94,11 +118,11 @@ func (d *drawing) run(ctx context.Context) *explore.Violation {
 func (d *drawing) take(ctx context.Context) (n int, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.next == d.count || d.found != nil || ctx.Err() != nil {
+	if d.next >= d.count || d.found != nil || ctx.Err() != nil {
 		return 0, false
 	}
-	d.next++
-	return d.next - 1, true
+	d.next += d.stride
+	return d.next - d.stride, true
 }
 
 func (d *drawing) note(n int, v *explore.Violation) {
@@ -111,15 +135,11 @@ func (d *drawing) note(n int, v *explore.Violation) {
 	}
 }
 
-// model returns the model of a schedule.
-func (d *drawing) model(n int) *run { return d.models[n%len(d.models)] }
-
 func (d *drawing) schedule(n int) *explore.Violation {
 	source := rand.NewPCG(d.seed, uint64(n))
 	data := make([]byte, 2*scheduleSteps)
 	for i := range data {
 		data[i] = byte(source.Uint64() >> 56)
 	}
-	m := d.model(n)
-	return fuzztest.Run(m.system, data, fuzztest.Options{Steps: scheduleSteps, Spec: m.spec()})
+	return fuzztest.Run(d.model.system, data, fuzztest.Options{Steps: scheduleSteps, Spec: d.model.spec()})
 }

@@ -12,6 +12,9 @@ import (
 )
 
 func (c *climb) simulations(ctx context.Context) {
+	if !c.wants(checkSimulation) {
+		return
+	}
 	if c.Simulator != nil {
 		begin := time.Now()
 		r := c.Simulator(ctx, c.Options)

@@ -52,29 +52,33 @@ func (m *run) rung(number int, name string) Rung {
 }
 
 // models checks each model of the specification, and the code within the same
-// bounds.
+// bounds. A model's random schedules follow at once, so that only one state
+// graph is in memory at a time.
 func (c *climb) models(ctx context.Context) {
 	if c.Specification.Files == nil {
 		c.missing(1)
 	}
-	for i := range c.Models {
-		m := &run{Model: &c.Models[i]}
+	for _, model := range c.searched(&c.Options) {
 		if ctx.Err() != nil {
 			return
 		}
-		if m.Deep && !c.Deep || m.CodeOnly && c.Specification.Files != nil {
+		drawn := !model.Deep && c.wants(checkSchedules)
+		if !drawn && !c.wants(model.Name) {
 			continue
 		}
+		m := &run{Model: model}
 		if c.Specification.Files != nil {
 			c.specification(ctx, m)
 		}
 		c.code(ctx, m)
-		if !m.Deep {
-			c.drawn = append(c.drawn, m)
+		if drawn && m.system != nil {
+			c.draw(ctx, m)
 		}
 	}
 	for _, name := range c.Specification.Liveness {
-		c.liveness(ctx, name)
+		if c.wants(name) {
+			c.liveness(ctx, name)
+		}
 	}
 }
 

@@ -65,9 +65,7 @@ type run struct {
 // Evidence runs the workload. The program must begin with processtest.Main.
 func (w Workload) Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
 	w.Patience = cmp.Or(w.Patience, processtest.HealTime)
-	if o.Deep {
-		w.Time = time.Hour
-	}
+	w.Time = o.Duration(w.Time, time.Hour)
 	r := &run{Workload: w, say: o.Say}
 	report, err := processtest.Run(ctx, processtest.Options{Program: w.Program, Nodes: w.Nodes, Ready: Request(Read, 1, 0), Seed: o.Seed, Dir: w.Dir}, r.in)
 	rung := report.Rung(err)

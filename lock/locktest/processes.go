@@ -93,9 +93,7 @@ type processes struct {
 func oneLock(*processtest.Member) string { return "one" }
 
 func (p processes) evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	if o.Deep {
-		p.time = 10 * time.Minute
-	}
+	p.time = o.Duration(p.time, 10*time.Minute)
 	o.Say("real processes: %v of faults", p.time)
 	var taken [3]int // by each node's client
 	take := func(ctx context.Context, m *processtest.Member) error {

@@ -26,10 +26,8 @@ func realProcesses(ctx context.Context, o evidence.Options) (r evidence.Rung) {
 	var results []string
 	figures := evidence.Figures{}
 	for i, s := range strategies {
-		run := processes.Options{Log: programs[i], Seed: o.Seed, Time: 3 * time.Second}
-		if o.Deep {
-			run.Time = 40 * time.Minute
-		} else if o.Seed%uint64(len(strategies)) != uint64(i) {
+		run := processes.Options{Log: programs[i], Seed: o.Seed, Time: o.Duration(3*time.Second, 40*time.Minute)}
+		if !o.Deep && o.Seed%uint64(len(strategies)) != uint64(i) {
 			continue
 		}
 		run.Progress = func(elapsed time.Duration, operations int64) {

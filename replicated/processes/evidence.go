@@ -25,10 +25,7 @@ func Evidence(log Log) func(context.Context, evidence.Options) evidence.Rung {
 }
 
 func climb(ctx context.Context, log Log, o evidence.Options) evidence.Rung {
-	run := Options{Log: log, Seed: o.Seed, Time: evidenceTime}
-	if o.Deep {
-		run.Time = evidenceTimeDeep
-	}
+	run := Options{Log: log, Seed: o.Seed, Time: o.Duration(evidenceTime, evidenceTimeDeep)}
 	run.Progress = func(elapsed time.Duration, operations int64) {
 		o.Say("real processes: %.0f of %.0f s, %s operations", elapsed.Seconds(), run.Time.Seconds(), digits.Grouped(operations))
 	}

@@ -48,10 +48,7 @@ func demand(random *rand.Rand) trace.Trace {
 
 // simulation lets a scaler follow drawn loads, and judges each decision.
 func simulation(ctx context.Context, o evidence.Options, scaler simulate.Scaler) evidence.Rung {
-	runs := 8
-	if o.Deep {
-		runs = 2000
-	}
+	runs := o.Count(evidence.Amount{Default: 8, Deep: 2000})
 	rules, decisions, restarts := map[scale.Rule]int{}, 0, 0
 	for run := range runs {
 		o.Say("simulated loads: %d of %d runs", run, runs)

@@ -26,10 +26,7 @@ import (
 
 // Evidence runs a pool of real processes under faults.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{patience: processtest.HealTime, say: o.Say}
-	if o.Deep {
-		r.time = 10 * time.Minute
-	}
+	r := &run{time: o.Duration(0, 10*time.Minute), patience: processtest.HealTime, say: o.Say}
 	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
 }
 

@@ -38,10 +38,7 @@ func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
 type maker func(s Scenario, n int, c choose.Config) ([]Balancer, error)
 
 func judge(ctx context.Context, o evidence.Options, tables maker) evidence.Rung {
-	traces := 2
-	if o.Deep {
-		traces = 1000
-	}
+	traces := o.Count(evidence.Amount{Default: 2, Deep: 1000})
 	for trace := range traces {
 		if ctx.Err() != nil {
 			return evidence.Rung{Outcome: evidence.Undecided, Result: "interrupted"}

@@ -41,10 +41,7 @@ const (
 
 // Evidence runs failure detectors as real processes under faults.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{program: program, time: evidenceTime, death: processtest.HealTime, restart: processtest.HealTime, say: o.Say}
-	if o.Deep {
-		r.time = evidenceTimeDeep
-	}
+	r := &run{program: program, time: o.Duration(evidenceTime, evidenceTimeDeep), death: processtest.HealTime, restart: processtest.HealTime, say: o.Say}
 	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
 }
 

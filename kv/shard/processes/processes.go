@@ -39,10 +39,7 @@ const (
 
 // Evidence runs transactions at real processes under faults.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{time: evidenceTime, say: o.Say}
-	if o.Deep {
-		r.time = evidenceTimeDeep
-	}
+	r := &run{time: o.Duration(evidenceTime, evidenceTimeDeep), say: o.Say}
 	return r.evidence(ctx, processtest.Options{Program: program, Seed: o.Seed})
 }
 

@@ -37,10 +37,7 @@ const (
 
 // Evidence runs a causal store as real processes under faults.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{program: program, time: evidenceTime, patience: processtest.HealTime, say: o.Say}
-	if o.Deep {
-		r.time = evidenceTimeDeep
-	}
+	r := &run{program: program, time: o.Duration(evidenceTime, evidenceTimeDeep), patience: processtest.HealTime, say: o.Say}
 	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
 }
 
