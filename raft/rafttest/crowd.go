@@ -1,6 +1,8 @@
 package rafttest
 
 import (
+	"cmp"
+
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -12,6 +14,9 @@ import (
 type Crowd struct {
 	History
 	*logtest.Crowd
+	// Twice and Untrue repeat the fields of the embedded Crowd, so that a
+	// composite literal can set them. Unless empty, they take precedence.
+	Twice, Untrue string
 }
 
 // Counts has statistics of the clients.
@@ -19,17 +24,50 @@ type Counts = logtest.Counts
 
 func (g *Crowd) history() *History { return &g.History }
 
+// Clients returns the embedded Crowd, with Twice and Untrue applied. It is
+// never nil.
+func (g Crowd) Clients() *logtest.Crowd {
+	if g.Crowd != nil && g.Twice == g.Crowd.Twice && g.Untrue == g.Crowd.Untrue {
+		return g.Crowd
+	}
+	var c logtest.Crowd
+	if g.Crowd != nil {
+		c = *g.Crowd
+	}
+	c.Twice, c.Untrue = cmp.Or(g.Twice, c.Twice), cmp.Or(g.Untrue, c.Untrue)
+	return &c
+}
+
+// Operations returns how many operations clients have begun, and how many of
+// them got their result.
+func (g Crowd) Operations() (asked, answered int) { return g.Clients().Operations() }
+
+// Counts returns the statistics of the clients so far.
+func (g Crowd) Counts() Counts { return g.Clients().Counts() }
+
+// Offers returns the requests that clients and applications may make.
+func (g Crowd) Offers() []explore.Offer {
+	if g.Crowd == nil {
+		return nil
+	}
+	return g.Crowd.Offers()
+}
+
 // Observe returns the crowd after a step.
 func (g *Crowd) Observe(step *explore.Step) explore.Ghost {
-	next := &Crowd{g.History, g.Crowd.Observe(step).(*logtest.Crowd)}
+	next := *g
+	if g.Crowd != nil {
+		next.Crowd = g.Clients().Observe(step).(*logtest.Crowd)
+		next.Twice, next.Untrue = next.Crowd.Twice, next.Crowd.Untrue
+	}
 	if history, changed := g.after(step); changed {
 		next.History = history
 	}
-	return next
+	return &next
 }
 
 // AppendTo appends the encoding of the state that later steps depend on to b.
-func (g *Crowd) AppendTo(b []byte) []byte { return g.Crowd.AppendTo(g.appendTo(b)) }
+func (g *Crowd) AppendTo(b []byte) []byte { return g.Clients().AppendTo(g.appendTo(b)) }
 
 // Seen returns what the clients of a simulation saw, as a history of one
 // register for each key.

@@ -76,7 +76,7 @@ var situations = map[Situation]func(w *World) bool{
 	ForwardedReadSeen: func(w *World) bool {
 		for _, inbox := range w.Inboxes {
 			for i := range inbox.Len() {
-				if m, ok := inbox.At(i).Message.(raft.ReadResponse); ok && len(w.ghost().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0 {
+				if m, ok := inbox.At(i).Message.(raft.ReadResponse); ok && len(w.ghost().asked().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0 {
 					return true
 				}
 			}
@@ -191,7 +191,7 @@ func someFollower(holds func(f *progress.Follower) bool) func(w *World) bool {
 
 func someRead(holds func(r *Read) bool) func(w *World) bool {
 	return func(w *World) bool {
-		return slices.ContainsFunc(w.ghost().Reads, func(r Read) bool { return holds(&r) })
+		return slices.ContainsFunc(w.ghost().asked().Reads, func(r Read) bool { return holds(&r) })
 	}
 }
 

@@ -84,7 +84,7 @@ func (w Workload) System() (*explore.System, error) {
 	if err != nil {
 		return nil, fmt.Errorf("rafttest: %w", err)
 	}
-	s.Name, s.Ghost = "raft", &Crowd{newHistory(w.Nodes, nil), s.Ghost.(*logtest.Crowd)}
+	s.Name, s.Ghost = "raft", &Crowd{History: newHistory(w.Nodes, nil), Crowd: s.Ghost.(*logtest.Crowd)}
 	if len(w.Losing) > 0 {
 		s.Protocol = losing{s.Protocol, w.Losing, protocol}
 	}
