@@ -35,23 +35,3 @@ use_local_git() {
   export GIT_CONFIG_COUNT=$((n + 1)) GIT_ALLOW_PROTOCOL=file
   export GOPRIVATE=$module GONOPROXY=$module GONOSUMDB=$module GOWORK=off
 }
-
-# pin_of DIR prints the version of the root module that DIR/go.mod requires.
-pin_of() {
-  awk -v module="$module" '{ sub(/^require /, "") } $1 == module && $2 ~ /^v/ { print $2 }' "$1/go.mod"
-}
-
-# check_pin fails unless the nested modules have no replace directives and
-# require the version that go.work replaces, and HEAD descends from it.
-check_pin() {
-  local dir pin remedy="run .ci/tidy -pin COMMIT with a commit that is on main"
-  pin=$(awk -v module="$module" '$1 == "replace" && $2 == module { print $3 }' go.work)
-  for dir in "${nested[@]}"; do
-    ! grep -q '^replace' "$dir/go.mod" ||
-      fail "$dir/go.mod has a replace directive, which breaks go install: move it to go.work"
-    [ "$(pin_of "$dir")" = "$pin" ] ||
-      fail "$dir/go.mod requires $(pin_of "$dir"), but go.work replaces $pin: $remedy"
-  done
-  git merge-base --is-ancestor "${pin##*-}" HEAD ||
-    fail "the pinned version $pin is not an ancestor of HEAD: $remedy"
-}
