@@ -89,6 +89,7 @@ func (b *builder) compile(ctx context.Context, pkg, to string, files map[string]
 	}
 	command := exec.CommandContext(ctx, "go", append(args, "./"+pkg)...)
 	command.Dir = b.root
+	command.Env = append(os.Environ(), "GOGC=400") // compiler and linker spend much of their time collecting
 	command.WaitDelay = 5 * time.Second
 	output, err := command.CombinedOutput()
 	switch {

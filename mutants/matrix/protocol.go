@@ -94,18 +94,19 @@ func protocolSpecification(p *evidence.Protocol, tests, scratch string) *Specifi
 // lay copies the files of a specification, some of them changed, to a folder.
 func lay(root string, folders []string, changed map[string][]byte, folder string) error {
 	for _, from := range folders {
-		files, err := filepath.Glob(filepath.Join(root, filepath.FromSlash(from), "*"))
+		dir := filepath.Join(root, filepath.FromSlash(from))
+		entries, err := os.ReadDir(dir)
 		if err != nil {
 			return err
 		}
-		for _, file := range files {
-			base := filepath.Base(file)
-			if strings.HasSuffix(base, ".md") {
+		for _, entry := range entries {
+			base := entry.Name()
+			if entry.IsDir() || strings.HasSuffix(base, ".md") {
 				continue
 			}
 			content, mutated := changed[path.Join(from, base)]
 			if !mutated {
-				if content, err = os.ReadFile(file); err != nil {
+				if content, err = os.ReadFile(filepath.Join(dir, base)); err != nil {
 					return err
 				}
 			}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -53,6 +55,7 @@ func outcomes(r *Report) map[string][]Outcome {
 }
 
 func TestPatchedMutantsAreCaughtByTheRungsThatSeeThem(t *testing.T) {
+	sample.Deep(t)
 	root := module(t)
 	mutants, err := Patched(root, Scenario, patches)
 	require.NoError(t, err)
@@ -75,6 +78,7 @@ func TestPatchedMutantsAreCaughtByTheRungsThatSeeThem(t *testing.T) {
 }
 
 func TestEnumeratedMutantsAreRunOnlyWhereTheyAreReached(t *testing.T) {
+	sample.Deep(t)
 	root := module(t)
 	s := Subject{Packages: []string{"calc"}}
 	mutants, dropped, err := s.Mutants(t.Context(), root, nil)
@@ -107,6 +111,7 @@ func TestEnumeratedMutantsAreRunOnlyWhereTheyAreReached(t *testing.T) {
 }
 
 func TestTheFirstRungMayBeEnough(t *testing.T) {
+	sample.Deep(t)
 	root := module(t)
 	mutants, err := Patched(root, Scenario, patches[:1])
 	require.NoError(t, err)
@@ -116,6 +121,7 @@ func TestTheFirstRungMayBeEnough(t *testing.T) {
 }
 
 func TestTheSourceMustPass(t *testing.T) {
+	sample.Deep(t)
 	root := module(t)
 	require.NoError(t, os.WriteFile(filepath.Join(root, "calc", "other.go"), []byte("package calc\n\nfunc One() int { return 2 }\n"), 0o600))
 	_, err := Run(t.Context(), root, []Rung{rung("one", "TestOne")}, nil, Options{})
