@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,6 +42,7 @@ type mutantsFlags struct {
 	sample   int
 	parallel int
 	limit    time.Duration
+	byName   bool
 	first    bool
 	list     bool
 	json     bool
@@ -72,6 +75,7 @@ or a rung that fails without any mutant, 3 interrupted.`,
 	flags.StringSliceVar(&f.groups, "group", nil, "only these groups of mutants: syntax, scenario, spec")
 	flags.StringSliceVar(&f.rungs, "rungs", nil, "only these rungs; survivors are then not judged")
 	flags.IntVar(&f.sample, "sample", 0, "only so many mutants, evenly spaced")
+	flags.BoolVar(&f.byName, "by-name", false, "choose the sample by a hash of the names, so that it stays nearly the same when the code changes")
 	flags.IntVar(&f.parallel, "parallel", 2, "how many mutants to try at a time")
 	flags.DurationVar(&f.limit, "limit", 20*time.Second, "the least time after which a check that does not end has caught the mutant")
 	flags.BoolVar(&f.first, "first", false, "end with the first rung that catches a mutant: shows survivors in a fraction of the time")
@@ -185,6 +189,9 @@ func (f *mutantsFlags) validate() (*regexp.Regexp, error) {
 	if f.sample < 0 {
 		return nil, fmt.Errorf("--sample %d: expected 1 or more", f.sample)
 	}
+	if f.byName && f.sample == 0 {
+		return nil, errors.New("--by-name chooses a sample: add --sample N")
+	}
 	pattern, err := regexp.Compile(f.only)
 	if err != nil {
 		return nil, fmt.Errorf("--only: %w", err)
@@ -201,10 +208,21 @@ func (f *mutantsFlags) choose(all []matrix.Mutant, pattern *regexp.Regexp) []mat
 			chosen = append(chosen, *m)
 		}
 	}
-	if f.sample > 0 && f.sample < len(chosen) {
-		return spaced(chosen, f.sample)
+	switch {
+	case f.sample == 0 || f.sample >= len(chosen):
+		return chosen
+	case f.byName:
+		return hashed(chosen, f.sample)
 	}
-	return chosen
+	return spaced(chosen, f.sample)
+}
+
+// hashed returns the n mutants whose names have the lowest hashes.
+func hashed(all []matrix.Mutant, n int) []matrix.Mutant {
+	return slices.SortedFunc(slices.Values(all), func(a, b matrix.Mutant) int {
+		x, y := sha256.Sum256([]byte(a.Name)), sha256.Sum256([]byte(b.Name))
+		return bytes.Compare(x[:], y[:])
+	})[:n]
 }
 
 // spaced returns n mutants, evenly spaced in the list.

@@ -1,10 +1,15 @@
 package main
 
 import (
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
 func TestMutantsSaysWhatIsWrong(t *testing.T) {
@@ -40,6 +45,7 @@ func TestMutantsAreListed(t *testing.T) {
 }
 
 func TestMutantsThatAreCaughtAreFine(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: no mutant is compiled")
 	}
@@ -47,4 +53,20 @@ func TestMutantsThatAreCaughtAreFine(t *testing.T) {
 	require.Equal(t, exitHolds, code, errs)
 	require.Contains(t, out, "T05 client told before the decision is durable  caught")
 	require.Contains(t, out, "1 mutants: 1 caught")
+}
+
+func TestASampleByNameSurvivesAChange(t *testing.T) {
+	var all []matrix.Mutant
+	for i := range 200 {
+		all = append(all, matrix.Mutant{Name: strconv.Itoa(i)})
+	}
+	f := &mutantsFlags{sample: 10, byName: true}
+	before := f.choose(all, regexp.MustCompile(""))
+	after := f.choose(append([]matrix.Mutant{{Name: "added"}}, all...), regexp.MustCompile(""))
+	require.Len(t, before, 10)
+	require.Subset(t, after, before[:9])
+
+	code, _, errs := tenet(t, "", "mutants", "twopc", "--by-name")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "add --sample N")
 }
