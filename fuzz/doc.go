@@ -52,5 +52,5 @@
 //
 //	go test -run '^$' -fuzz FuzzCheck -fuzztime 1m ./fuzz
 //
-// .ci/run fuzz runs these and those of single packages.
+// make fuzz runs these and those of single packages.
 package fuzz

@@ -104,6 +104,7 @@ var leaseProperties = []explore.Property{
 }
 
 func TestMultiPaxosIsAReplicatedLog(t *testing.T) {
+	sample.Deep(t)
 	logtest.Run(t, func(nodes int) (replog.Protocol, error) { return plain(small(nodes, nodes/2+1)) })
 }
 

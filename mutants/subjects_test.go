@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestPlantedBugsApply checks that each planted bug applies to the current
-// source, and that a sample of them compiles.
+// source, and in the deep tier that it compiles.
 func TestPlantedBugsApply(t *testing.T) {
 	packages := map[string]*syntax.Package{}
 	for _, s := range Subjects() {
@@ -31,7 +31,7 @@ func TestPlantedBugsApply(t *testing.T) {
 			require.NoError(t, err)
 			require.NotEmpty(t, mutants)
 			names := map[string]bool{}
-			for i, m := range mutants {
+			for _, m := range mutants {
 				require.False(t, names[m.Name], "two bugs are called %s", m.Name)
 				names[m.Name] = true
 				for file, content := range m.Files {
@@ -40,7 +40,7 @@ func TestPlantedBugsApply(t *testing.T) {
 						require.True(t, strings.HasPrefix(dir, "spec/"), file)
 						continue
 					}
-					if !sample.Has(i) {
+					if !sample.Full() {
 						continue
 					}
 					if packages[dir] == nil {
@@ -58,14 +58,9 @@ func TestPlantedBugsApply(t *testing.T) {
 // belongs to an existing mutant. When the code changes, it needs a new
 // argument.
 func TestSurvivorsAreMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: it takes seconds to enumerate all mutants")
-	}
-	for i, s := range Subjects() {
+	sample.Deep(t)
+	for _, s := range Subjects() {
 		t.Run(s.Name, func(t *testing.T) {
-			if !sample.Has(i) {
-				t.Skipf("it is not in the sample: set %s=1", sample.Variable)
-			}
 			survivors, err := s.ReadSurvivors(root)
 			require.NoError(t, err)
 			if len(survivors) == 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/datum"
@@ -56,6 +57,9 @@ func TestSessionsAreThoseOfTheSpecification(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.logs > 20_000 {
+				sample.Deep(t)
+			}
 			model, err := tla.Load(os.DirFS("../spec/rsm"), c.model+".cfg")
 			require.NoError(t, err)
 			walk := tandem{t: t, letters: c.letters}

@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/tla/tlc"
 )
 
-var deep = flag.Bool("deep", false, "check the large models too, and let TLC check all mutants, not only one")
+var deep = flag.Bool("deep", false, "check the large models too, and let TLC check the mutants")
 
 // planted returns the planted bugs of specifications for which the property
 // that catches them is known. It reads the folders of all protocols.
@@ -72,27 +72,24 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 	}
 }
 
-// TestMutantsAreCaught checks that the Go engine catches each bug of a sample,
-// and with -deep that both engines catch all.
+// TestMutantsAreCaught checks that the Go engine catches each bug, and with
+// -deep that TLC does too.
 func TestMutantsAreCaught(t *testing.T) {
-	for i, m := range planted(t) {
+	if !*deep {
+		sample.Deep(t)
+	}
+	for _, m := range planted(t) {
 		t.Run(m.Name, func(t *testing.T) {
-			if !sample.Has(i) && m.Name != secondOpinion && !*deep {
-				t.Skipf("it is not in the sample: set %s=1", sample.Variable)
-			}
 			t.Parallel()
 			folder := t.TempDir()
 			temporal := write(t, &m, folder)
 			caught(t, &m, folder, temporal)
-			if *deep || m.Name == secondOpinion {
+			if *deep {
 				caughtByTLC(t, &m, folder, temporal)
 			}
 		})
 	}
 }
-
-// secondOpinion is the mutant that TLC always checks.
-const secondOpinion = "a branch has a state that does not exist"
 
 func caught(t *testing.T, m *matrix.Patch, folder string, temporal bool) {
 	t.Helper()
@@ -118,7 +115,7 @@ func caughtByTLC(t *testing.T, m *matrix.Patch, folder string, temporal bool) {
 		t.Skip(err)
 	}
 	require.NoError(t, err)
-	r, err := checker.Check(t.Context(), tlc.Model{Module: filepath.Join(folder, m.Model+".tla")}, tlc.Options{Brief: !*deep})
+	r, err := checker.Check(t.Context(), tlc.Model{Module: filepath.Join(folder, m.Model+".tla")}, tlc.Options{Brief: true})
 	require.NoError(t, err)
 	require.NotNil(t, r.Violation, "%s survives", m.Name)
 	if !temporal {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/step"
 )
 
@@ -49,7 +50,10 @@ func TestEveryPolicyRefinesSpec(t *testing.T) {
 	}
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, Evidence(), "testdata/planted")

@@ -92,7 +92,7 @@ var compareWithTLC = flag.Bool("tlc", false, "compare exit codes with those of T
 func needTLC(t *testing.T) {
 	t.Helper()
 	if !*compareWithTLC {
-		t.Skip("-tlc compares with TLC, as .ci/run tlc does: go test ./cmd/tenet -run AreTLCs -tlc")
+		t.Skip("-tlc compares with TLC: go test ./cmd/tenet -run AreTLCs -tlc")
 	}
 	if _, err := tlc.Find(t.Context()); errors.Is(err, tlc.ErrUnavailable) {
 		t.Skip(err)

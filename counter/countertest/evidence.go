@@ -22,7 +22,7 @@ func Evidence() *evidence.Protocol {
 		Codec:    counter.Codec{},
 		Drawn:    func() (*explore.System, error) { return System(Workload(3, 9, 1, true)) },
 		Specification: evidence.Specification{
-			Files: spec.Files, Folder: "counter", Library: "abstract", Liveness: []string{"MCLiveness"}, Slow: []string{"MCAdd", "MCBounded", "MCCrash", "MCRetire"},
+			Files: spec.Files, Folder: "counter", Library: "abstract", Liveness: []string{"MCLiveness"},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
@@ -13,7 +14,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		counter.ActionHandleDelta, counter.ActionPersist)
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, Evidence(), "testdata/planted")

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
@@ -16,7 +17,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		detector.ActionHandlePing, detector.ActionHandleAck, detector.ActionHandleAsk, detector.ActionHandleTell, "Tick")
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 // TestNoReturnFails: the property is violated by a step from the later state of a
 // node to an earlier one.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -99,6 +100,7 @@ func inParts(sys *explore.System, mixed bool) {
 // TestStepsAreJudgedTogetherAsAlone compares the answers for all states at once
 // with those for single steps.
 func TestStepsAreJudgedTogetherAsAlone(t *testing.T) {
+	sample.Deep(t)
 	together, accepted, refused := int64(0), 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		sys := drawScramble(t)

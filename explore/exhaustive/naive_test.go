@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -95,6 +96,7 @@ func compare(t require.TestingT, sys *explore.System, want *naive, o exhaustive.
 }
 
 func TestSearchFindsWhatTheNaiveSearchFinds(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		sys := drawScramble(t)
 		want := search(sys, naiveWorlds)

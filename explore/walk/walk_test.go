@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -47,6 +48,7 @@ func TestSoundRunsHoldAndEachFaultHappens(t *testing.T) {
 // TestFaultsAlone checks for each kind of fault that a run with only this kind
 // has faults of this kind, and no others except those that come with it.
 func TestFaultsAlone(t *testing.T) {
+	sample.Deep(t)
 	with := map[Fault][]Fault{}
 	for _, f := range []Fault{PartitionHalves, PartitionOne, PartitionOneWay, PartitionBridge} {
 		with[f] = []Fault{Cut}
@@ -141,6 +143,7 @@ type golden struct {
 }
 
 func TestWorkersDoNotMatter(t *testing.T) {
+	sample.Deep(t)
 	for _, b := range []bug{sound, reuses} {
 		var seen []int
 		o := Options{Runs: 60, Events: 300, Workers: 1, Progress: func(t *Totals) { seen = append(seen, t.Runs) }}

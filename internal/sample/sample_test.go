@@ -1,6 +1,8 @@
 package sample
 
 import (
+	"flag"
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -13,4 +15,41 @@ func TestAQuarterUnlessAllAreAskedFor(t *testing.T) {
 	t.Setenv(Variable, "1")
 	require.True(t, Has(1))
 	require.Equal(t, 2000, Of(2000))
+}
+
+func TestDeepTestsRunOnlyInFull(t *testing.T) {
+	for value, want := range map[string]bool{"": false, "1": true} {
+		t.Setenv(Variable, value)
+		ran := false
+		t.Run(Variable+"="+value, func(t *testing.T) {
+			Deep(t)
+			ran = true
+		})
+		require.Equal(t, want, ran)
+	}
+}
+
+// checks stands for the flag of rapid, which this package does not import.
+var checks = flag.Int("rapid.checks", 100, "")
+
+func TestRapidKeepsAChosenNumber(t *testing.T) {
+	for _, c := range []struct {
+		full           string
+		before, during int
+	}{{"", 100, 25}, {"1", 100, 100}, {"", 5000, 5000}} {
+		t.Setenv(Variable, c.full)
+		*checks = c.before
+		t.Run(strconv.Itoa(c.during), func(t *testing.T) {
+			Rapid(t)
+			require.Equal(t, c.during, *checks)
+		})
+		require.Equal(t, c.before, *checks)
+	}
+}
+
+func TestSeed(t *testing.T) {
+	t.Setenv(SeedVariable, "")
+	require.Equal(t, uint64(1), Seed(t))
+	t.Setenv(SeedVariable, "77")
+	require.Equal(t, uint64(77), Seed(t))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func long(t *testing.T) {
@@ -24,6 +25,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 // TestRungs draws schedules of a system that is smaller than that of the fuzz
 // target: machinetest tries each possible step many times.
 func TestRungs(t *testing.T) {
+	sample.Rapid(t)
 	long(t)
 	p := Evidence()
 	p.Drawn = func() (*explore.System, error) { return p.System("--model=MCSnapshots") }

@@ -232,6 +232,7 @@ func TestManyOpen(t *testing.T) {
 // TestFewConfigurations checks that a search that may keep too few
 // configurations gives no wrong verdict.
 func TestFewConfigurations(t *testing.T) {
+	sample.Deep(t)
 	outcomes := map[string]int{}
 	for _, name := range []string{"cas-register", "queue", "counter"} {
 		m := newModel(t, name, model.Options{})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -69,6 +70,7 @@ func liveHeap() uint64 {
 
 // TestMemoryDoesNotGrow follows 250,000 operations of unique values by 20 clients.
 func TestMemoryDoesNotGrow(t *testing.T) {
+	sample.Deep(t)
 	const events = 500_000
 	s := newSystem(1, 20)
 	c := newChecker(t, newModel(t, "register", model.Options{}), Options{})

@@ -20,11 +20,14 @@ func Evidence() *evidence.Protocol {
 		Drawn: func() (*explore.System, error) {
 			return System(Config{Gets: []int{2, 6}, Using: both, Unlocking: first, TTL: 1, Length: 3, Apart: 1, Until: 12, Crashes: 1})
 		},
-		Specification: evidence.Specification{Files: spec.Files, Folder: "lock", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      exploredFlags,
-		Schedules:     evidence.Amount{Default: 300, Deep: 50_000},
-		Planted:       planted(),
-		Processes:     processes{time: 3 * time.Second, name: oneLock}.evidence,
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "lock", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCClocks"},
+		},
+		Explored:  exploredFlags,
+		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
+		Planted:   planted(),
+		Processes: processes{time: 3 * time.Second, name: oneLock}.evidence,
 		Missing: map[int]string{
 			4: "go test ./lock/client -run Faults has whole clusters under faults, with clients whose clocks drift and who pause",
 		},

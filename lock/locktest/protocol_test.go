@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
@@ -14,7 +15,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		ActionGet, ActionUse, ActionUnlock, ActionHandleTold, ActionHandleAsk, ActionHandleWrite, ActionRecover, "Tick")
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was
 // planted for it, and holds without the bug. The first schedule is the classic

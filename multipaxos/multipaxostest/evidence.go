@@ -18,13 +18,16 @@ import (
 // Evidence returns everything that tools need to know about Multi-Paxos.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "multipaxos",
-		Title:         "Multi-Paxos: a replicated log, with flexible quorums",
-		Codec:         multipaxos.Codec{},
-		Drawn:         func() (*explore.System, error) { return System(broad) },
-		Specification: evidence.Specification{Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"}, Slow: []string{"MCThree"}},
-		Explored:      exploredFlags,
-		Schedules:     evidence.Amount{Default: 200, Deep: 100_000},
+		Name:  "multipaxos",
+		Title: "Multi-Paxos: a replicated log, with flexible quorums",
+		Codec: multipaxos.Codec{},
+		Drawn: func() (*explore.System, error) { return System(broad) },
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCPipeline", "MCGap", "MCRivals"},
+		},
+		Explored:  exploredFlags,
+		Schedules: evidence.Amount{Default: 200, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: simulatedFlags, Timing: Timing, AskEvery: 2 * time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },

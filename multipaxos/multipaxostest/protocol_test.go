@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 )
@@ -20,7 +21,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		multipaxos.ActionChangeMembers, multipaxos.ActionHandleDismiss, multipaxos.ActionStartTimeout, "Tick")
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, multipaxostest.Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, multipaxostest.Evidence())
+}
 
 // Each property is violated by a bug that was planted for it, and holds without the
 // bug.

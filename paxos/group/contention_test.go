@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 )
@@ -64,6 +65,7 @@ func (f timedFile) Sync() error {
 // pause one request in some thousand waits for seconds, since nobody is served in turn:
 // so the bound is for 99 of 100.
 func TestContention(t *testing.T) {
+	sample.Deep(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		defer c.close()

@@ -21,14 +21,17 @@ import (
 // Evidence returns everything that tools need to know about Paxos.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "paxos",
-		Title:         "Paxos: one decision with flexible quorums, and a register",
-		Packages:      []string{"paxos", "paxos/register", "quorum"},
-		Codec:         register.Codec{},
-		Drawn:         func() (*explore.System, error) { return System(Workload(3, 2, 3)) },
-		Specification: evidence.Specification{Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"}, Slow: []string{"MCLostDisk", "MCOvertaking", "MCRegisterRules", "MCRegisterRulesDeletion"}},
-		Explored:      exploredFlags,
-		Schedules:     evidence.Amount{Default: 300, Deep: 100_000},
+		Name:     "paxos",
+		Title:    "Paxos: one decision with flexible quorums, and a register",
+		Packages: []string{"paxos", "paxos/register", "quorum"},
+		Codec:    register.Codec{},
+		Drawn:    func() (*explore.System, error) { return System(Workload(3, 2, 3)) },
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCOnePromise", "MCOvertaking", "MCTwoProposers", "MCLostDisk", "MCRegisterDeletion", "MCRegisterOneVote", "MCRegisterTwoMoves"},
+		},
+		Explored:  exploredFlags,
+		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs: []evidence.Simulation{

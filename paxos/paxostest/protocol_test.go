@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
 )
@@ -19,7 +20,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		register.ActionMove, register.ActionEnter, register.ActionRedirect, register.ActionLeave, register.ActionFollow)
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was planted
 // for it, and holds without the bug.

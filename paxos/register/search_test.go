@@ -28,6 +28,9 @@ func TestEveryWorld(t *testing.T) {
 		"deleted, with a crash":          {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Deleters: 1, Rounds: 2, Crashes: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.Deleters > 0 {
+				sample.Deep(t)
+			}
 			r, err := exhaustive.Check(t.Context(), must(paxostest.Register(c)), exhaustive.Options{})
 			require.NoError(t, err)
 			require.Nil(t, r.Violation, "%v", r.Violation)
@@ -60,6 +63,7 @@ func TestUnderFaults(t *testing.T) {
 }
 
 func TestTheMachineKeepsTheContract(t *testing.T) {
+	sample.Rapid(t)
 	machinetest.Run(t, must(paxostest.Register(paxostest.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Reads: 1, Rounds: 4, Crashes: 1})), paxos.Codec{})
 	moves := paxostest.Registers["MCRegisterTwoMoves"]
 	moves.Rounds, moves.Crashes = 1, 1

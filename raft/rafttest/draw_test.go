@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rapidtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/machine/machinetest"
 	"github.com/tenet-go/tenet/raft"
@@ -58,10 +59,12 @@ var drawn = map[string]rafttest.Config{
 // TestRungs/machinetest fixed ones. Neither runs in parallel with other
 // tests, because machinetest counts the allocations of decoders.
 func TestMachinesKeepTheContract(t *testing.T) {
+	sample.Rapid(t)
 	machinetest.Run(t, system(t, drawn["members that change"]), raft.Codec{})
 }
 
 func TestRandomSchedules(t *testing.T) {
+	sample.Rapid(t)
 	for name, c := range drawn {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -13,14 +13,17 @@ import (
 // Evidence returns everything that tools need to know about Raft.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "raft",
-		Title:         "Raft: elections, replication, reads, snapshots, members and leases",
-		Packages:      []string{"raft", "raft/quorum", "raft/progress"},
-		Codec:         raft.Codec{},
-		Drawn:         func() (*explore.System, error) { return System(broad) },
-		Specification: evidence.Specification{Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      exploredFlags,
-		Schedules:     evidence.Amount{Default: 150, Deep: 100_000},
+		Name:     "raft",
+		Title:    "Raft: elections, replication, reads, snapshots, members and leases",
+		Packages: []string{"raft", "raft/quorum", "raft/progress"},
+		Codec:    raft.Codec{},
+		Drawn:    func() (*explore.System, error) { return System(broad) },
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCWindow", "MCTwoRounds", "MCTransfer", "MCWitness", "MCLeaseRenewal", "MCQuiet"},
+		},
+		Explored:  exploredFlags,
+		Schedules: evidence.Amount{Default: 150, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*Crowd).Operations() },

@@ -7,11 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 // TestEvidence: one small model goes through all rungs of the evidence.
 func TestEvidence(t *testing.T) {
+	sample.Deep(t)
 	p := rafttest.Evidence()
 	p.Specification.Liveness = nil
 	p.Models = slices.DeleteFunc(p.Models, func(m evidence.Model) bool { return m.Name != "MCInstall" })

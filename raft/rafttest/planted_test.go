@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"
@@ -84,6 +85,7 @@ func TestReachabilityIsNotVacuous(t *testing.T) {
 
 // TestWalkFindsBugs plants bugs in simulations of clients that write and read.
 func TestWalkFindsBugs(t *testing.T) {
+	sample.Deep(t)
 	for name, c := range map[string]struct {
 		bug      evidence.Disguise
 		property string

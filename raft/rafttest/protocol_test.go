@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
@@ -23,7 +24,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		raft.ActionHandleRepairResponse, raft.ActionSleep, raft.ActionHandleSleepRequest, raft.ActionHandleCall, "Tick")
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, rafttest.Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, rafttest.Evidence())
+}
 
 func BenchmarkRefinement(b *testing.B) {
 	evidencetest.Speed(b, rafttest.Evidence(), "MCElection", "MCHeartbeats", "MCSnapshot")

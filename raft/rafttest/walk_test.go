@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
@@ -106,6 +107,7 @@ func TestWalk(t *testing.T) {
 // TestWalkWithFeatures simulates each feature so that it is much used. It takes
 // -walk.runs and -walk.seed, and makes half as many runs.
 func TestWalkWithFeatures(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		name    string
 		with    func(w *rafttest.Workload, o *walk.Options)

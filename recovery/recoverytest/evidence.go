@@ -16,14 +16,17 @@ import (
 // Evidence returns everything that tools need to know about the strategies of recovery.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "recovery",
-		Title:         "Primary-backup, chain replication, and replay on a standby",
-		Packages:      []string{"recovery/vr"},
-		Codec:         vr.Codec{Strategy: vr.Chain},
-		Drawn:         drawn,
-		Specification: evidence.Specification{Files: spec.Files, Folder: "recovery", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      exploredFlags,
-		Schedules:     evidence.Amount{Default: 24, Deep: 100_000},
+		Name:     "recovery",
+		Title:    "Primary-backup, chain replication, and replay on a standby",
+		Packages: []string{"recovery/vr"},
+		Codec:    vr.Codec{Strategy: vr.Chain},
+		Drawn:    drawn,
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "recovery", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCRivals", "MCLease"},
+		},
+		Explored:  exploredFlags,
+		Schedules: evidence.Amount{Default: 24, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: simulatedFlags, Timing: timing, AskEvery: time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },

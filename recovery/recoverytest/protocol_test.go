@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/recovery/recoverytest"
 )
 
@@ -14,7 +15,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		"Read", "HandleQuery", "HandleConfirm", "Tick", "Recover")
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, recoverytest.Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, recoverytest.Evidence())
+}
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, recoverytest.Evidence(), "testdata/planted")

@@ -11,6 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -39,10 +40,11 @@ func needSignals(t *testing.T) {
 }
 
 func TestProcessesUnderFaults(t *testing.T) {
+	sample.Deep(t)
 	needSignals(t)
 	for _, log := range []Log{Raft, MultiPaxos} {
 		t.Run(string(log), func(t *testing.T) {
-			seed := uint64(time.Now().UnixNano())
+			seed := sample.Seed(t)
 			t.Logf("seed %d", seed)
 			r, err := Run(t.Context(), Options{Log: log, Seed: seed, Time: budget(t)})
 			require.NoError(t, err)
@@ -55,6 +57,7 @@ func TestProcessesUnderFaults(t *testing.T) {
 }
 
 func TestRollingReplacement(t *testing.T) {
+	sample.Deep(t)
 	needSignals(t)
 	for _, log := range []Log{Raft, MultiPaxos} {
 		t.Run(string(log), func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -30,6 +31,7 @@ var logs = []struct {
 // same crashes, and prints what they cost. Time is virtual: messages take one
 // to two milliseconds, and disks no time.
 func TestLogsSideBySide(t *testing.T) {
+	sample.Deep(t)
 	var table strings.Builder
 	fmt.Fprintf(&table, "\n%-12s %21s %21s %14s %28s\n", "log", "messages a command", "syncs a command", "latency", "without a leader after a crash")
 	for _, l := range logs {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -40,6 +41,7 @@ const missed = 40_000_000
 // TestSnapshotArrives lets a node that was away for a long time get a snapshot
 // of many chunks over a slow link. Heartbeats on the link continue.
 func TestSnapshotArrives(t *testing.T) {
+	sample.Deep(t)
 	config := replicatedtest.Config{
 		App:    func() rsm.StateMachine { return &state{} },
 		Change: func(c *replicated.Config) { c.SnapshotBytes = 1 << 20 },
@@ -67,6 +69,7 @@ func TestSnapshotArrives(t *testing.T) {
 // while a snapshot is sent. No newer snapshot may replace it, or none would
 // ever arrive.
 func TestSnapshotArrivesUnderLoad(t *testing.T) {
+	sample.Deep(t)
 	config := replicatedtest.Config{
 		App:    func() rsm.StateMachine { return &ring{} },
 		Change: func(c *replicated.Config) { c.SnapshotBytes = 1 << 20 },

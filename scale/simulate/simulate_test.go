@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/scale"
 	"github.com/tenet-go/tenet/scale/trace"
 )
@@ -88,8 +89,8 @@ var report = flag.Bool("report", false, "print the table of docs/scale.md")
 // TestFewerMinutesAtNoMoreCost replays each public trace with a decision each
 // minute, or with -report each 15 seconds as tenet scale simulate does.
 func TestFewerMinutesAtNoMoreCost(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: four weeks take a second or two")
+	if !*report {
+		sample.Deep(t)
 	}
 	for _, name := range []string{"nasa", "elb", "tweets", "taxi"} {
 		text, err := os.ReadFile("testdata/" + name + ".csv")

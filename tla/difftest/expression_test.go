@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
@@ -47,6 +48,9 @@ func TestExpressions(t *testing.T) {
 	cases := slices.Concat(corpus(t, chosenFile), corpus(t, expressionsFile))
 	require.GreaterOrEqual(t, len(cases), 2000)
 	for from := 0; from < len(cases); from += batch {
+		if !sample.Has(from / batch) {
+			continue
+		}
 		some := cases[from:min(from+batch, len(cases))]
 		e, err := newEngine(exprsOf(some))
 		require.NoError(t, err)
@@ -145,6 +149,7 @@ func TestOperandOfDomainHasParentheses(t *testing.T) {
 // TestContexts checks that generated expressions can be parsed and have a
 // meaning, and that their value is the same in every context.
 func TestContexts(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		expr := Expression(rapid.SliceOfN(rapid.Byte(), 0, 80).Draw(t, "bytes"))
 		exprs := InContexts(expr)

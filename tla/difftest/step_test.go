@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/step"
@@ -19,6 +20,7 @@ const maxJudged = 16
 // TestSteps checks that a step is accepted as a step of Next if and only if
 // Next generates it, and a state as initial if and only if Init generates it.
 func TestSteps(t *testing.T) {
+	sample.Deep(t)
 	judged := 0
 	for _, file := range []string{rulesFile, modelsFile} {
 		for _, m := range readModels(t, file) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/graph"
 	"github.com/tenet-go/tenet/tla/tlc"
@@ -227,6 +228,7 @@ func TestReadTakesLinesOfAnyLength(t *testing.T) {
 
 // This test checks the assumptions about TLC in doc.go.
 func TestTLCDumpsWhatIsReliedOn(t *testing.T) {
+	sample.Deep(t)
 	ctx := context.Background()
 	checker, err := tlc.Find(ctx)
 	if errors.Is(err, tlc.ErrUnavailable) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
 
@@ -20,9 +21,7 @@ import (
 // community modules itself. TLC prints for each expression whether it has the
 // expected value.
 func TestOperatorsWithTLC(t *testing.T) {
-	if testing.Short() {
-		t.Skip("-short: TLC, which needs Java and seconds, is not asked")
-	}
+	sample.Deep(t)
 	checker, err := tlc.Find(t.Context())
 	if errors.Is(err, tlc.ErrUnavailable) {
 		t.Skip(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/modules"
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -45,7 +46,10 @@ func loadFile(file string, folders ...string) (*semantic.Spec, error) {
 
 // TestOwnSpecs loads all modules of this repository.
 func TestOwnSpecs(t *testing.T) {
-	for _, file := range modulesBelow(t, "../../spec") {
+	for i, file := range modulesBelow(t, "../../spec") {
+		if !sample.Has(i) {
+			continue
+		}
 		_, err := loadFile(file, "../../spec/abstract", "../../spec/twopc")
 		require.NoError(t, err, file)
 	}

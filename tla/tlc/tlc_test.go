@@ -10,11 +10,14 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // installed returns the installed TLC.
 func installed(t *testing.T) *TLC {
 	t.Helper()
+	sample.Deep(t)
 	checker, err := Find(context.Background())
 	if errors.Is(err, ErrUnavailable) {
 		t.Skip(err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rapidtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/machine/machinetest"
 	"github.com/tenet-go/tenet/twopc"
@@ -39,6 +40,7 @@ func drawn(t *testing.T) map[string]*explore.System {
 }
 
 func TestMachinesKeepTheContract(t *testing.T) {
+	sample.Rapid(t)
 	systems := drawn(t)
 	for _, name := range []string{"two coordinators", "messages once"} {
 		s := systems[name]

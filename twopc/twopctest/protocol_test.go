@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -15,7 +16,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		twopc.ActionForget, twopc.ActionPersistParticipant)
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 func BenchmarkRefinement(b *testing.B) {
 	evidencetest.Speed(b, Evidence(), "MCOneTransaction", "MCTwoTransactions")

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/balance"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -20,6 +21,7 @@ func TestMain(m *testing.M) {
 
 func climb(t *testing.T, r *run) evidence.Rung {
 	t.Helper()
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}

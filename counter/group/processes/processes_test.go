@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -32,10 +33,11 @@ func climb(t *testing.T, r run, seed uint64) evidence.Rung {
 }
 
 func TestEveryIncrementCountsOnce(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
-	r := climb(t, run{program: program, time: 3 * time.Second, patience: processtest.HealTime}, uint64(time.Now().UnixNano()))
+	r := climb(t, run{program: program, time: 3 * time.Second, patience: processtest.HealTime}, sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.Contains(t, r.Result, "same value")
 }
@@ -82,6 +84,7 @@ var (
 
 // TestPlantedBugsAreFound has hardly any faults, so that no outcome is unknown.
 func TestPlantedBugsAreFound(t *testing.T) {
+	sample.Deep(t)
 	const moment = time.Millisecond
 	// With this seed, the client of node 3 first looks at the value after 46
 	// increments. On a slow machine a moment may be long enough for some, and what

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -24,7 +25,7 @@ func TestMain(m *testing.M) {
 func climb(t *testing.T, r run) evidence.Rung {
 	t.Helper()
 	r.say = t.Logf
-	rung := r.evidence(t.Context(), processtest.Options{Seed: uint64(time.Now().UnixNano()), Dir: t.TempDir()})
+	rung := r.evidence(t.Context(), processtest.Options{Seed: sample.Seed(t), Dir: t.TempDir()})
 	if rung.Outcome == evidence.NotRun {
 		t.Skip(rung.Result)
 	}
@@ -33,6 +34,7 @@ func climb(t *testing.T, r run) evidence.Rung {
 }
 
 func TestCrashesAndRestartsAreDetected(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
@@ -81,6 +83,7 @@ var (
 )
 
 func TestPlantedBugsAreFound(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		program        string
 		death, restart time.Duration

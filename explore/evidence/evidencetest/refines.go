@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/graph"
 	"github.com/tenet-go/tenet/tla/tlc"
@@ -31,7 +32,8 @@ var (
 // specification, both our own and one that TLC has written, must say the same
 // of each step.
 //
-// Together, the models must take all of those actions, and no others.
+// Together, the models must take all of those actions, and no others. If the
+// protocol has Large models, the first half of this needs TENET_FULL.
 func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 	collectLess(t)
 	taken := map[machine.Action]bool{}
@@ -41,23 +43,33 @@ func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
-			if !chosen(t, m) {
-				t.Skipf("tenet verify %s takes it, with --deep if it is large; or: go test -run TestCodeRefinesSpec -timeout 0 ./%s/%[1]stest -models %[3]s", p.Name, p.Folder(), m.Name)
+			if !chosen(t, p, m) {
+				t.Skipf("run: tenet verify --deep --only '%s/%s$'", p.Name, m.Name)
 			}
 			for action := range refines(t, p, m) {
 				taken[action] = true
 			}
 		})
 	}
-	if *models == "" && !t.Failed() {
-		require.ElementsMatch(t, append(actions, "Crash"), slices.Collect(maps.Keys(taken)))
+	if *models != "" || t.Failed() {
+		return
+	}
+	allowed := append(slices.Clone(actions), "Crash")
+	require.Subset(t, allowed, slices.Collect(maps.Keys(taken)))
+	if sample.Full() || p.Specification.Large == nil {
+		require.ElementsMatch(t, allowed, slices.Collect(maps.Keys(taken)))
 	}
 }
 
+// quick reports whether tests use a model by default.
+func quick(p *evidence.Protocol, m *evidence.Model) bool {
+	return m.Quick && (sample.Full() || !slices.Contains(p.Specification.Large, m.Name))
+}
+
 // chosen reports whether tests use a model.
-func chosen(t *testing.T, m *evidence.Model) bool {
+func chosen(t *testing.T, p *evidence.Protocol, m *evidence.Model) bool {
 	if *models == "" {
-		return m.Quick
+		return quick(p, m)
 	}
 	wanted, err := regexp.MatchString(*models, m.Name)
 	require.NoError(t, err)
@@ -89,7 +101,7 @@ func refines(t *testing.T, p *evidence.Protocol, m *evidence.Model) map[machine.
 	for action, n := range accepted {
 		require.Equal(t, n > 0, refined.Hits[action] > 0, "the formulas have accepted %d steps of %s", n, action)
 	}
-	if refined.Edges <= fewEdges {
+	if refined.Edges <= sample.Of[uint64](fewEdges) {
 		formulas := struct{ explore.Spec }{judges.Formulas} // without exhaustive.Always
 		require.Equal(t, refined, search(t, p, m, formulas).Refinement, "each step judged by itself")
 	}

@@ -54,7 +54,7 @@ func exhaust(t *testing.T, s *explore.System, spec explore.Spec) *exhaustive.Res
 // searchAll checks only properties.
 func searchAll(t *testing.T, p *evidence.Protocol) {
 	for _, m := range p.Models {
-		if !m.Quick {
+		if !quick(p, &m) {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {

@@ -24,7 +24,7 @@ func Evidence() *evidence.Protocol {
 		Codec:    causal.Codec{},
 		Drawn:    small(drawn()),
 		Specification: evidence.Specification{
-			Files: spec.Files, Folder: "causal", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessDead"}, Slow: []string{"MCLiveness", "MCLivenessImage"},
+			Files: spec.Files, Folder: "causal", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessDead"},
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 50_000},
 		Simulated: evidence.Simulated{

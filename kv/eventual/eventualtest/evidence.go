@@ -30,7 +30,6 @@ func Evidence() *evidence.Protocol {
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "eventual", Library: "abstract",
 			Liveness: []string{"MCLiveness", "MCSiblingsLiveness", "MCHintLiveness", "MCLeaveLiveness"},
-			Slow:     []string{"MCSiblingsLiveness", "MCHintLiveness", "MCLeaveLiveness", "MCPages"},
 		},
 		Schedules: evidence.Amount{Default: 40, Deep: 50_000},
 		Simulated: evidence.Simulated{

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv/eventual"
 )
 
@@ -21,6 +22,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 // TestRungs draws 15 schedules unless -rapid.checks says otherwise: the contract
 // damages each byte of each packet, and packets are long.
 func TestRungs(t *testing.T) {
+	sample.Rapid(t)
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "rapid.checks" })
 	if !given {

@@ -7,13 +7,17 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
 	evidencetest.Refines(t, Evidence(), ActionBegin, ActionHandleAnswer, ActionHandleCommand, ActionHelp, ActionRelay)
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was
 // planted for it, and holds without the bug.

@@ -71,6 +71,7 @@ func TestDatabasesHaveTheirLevels(t *testing.T) {
 
 // Simulated databases do not have stronger levels.
 func TestDatabasesHaveNoMoreThanTheirLevels(t *testing.T) {
+	sample.Deep(t)
 	const tries = 20_000
 	for _, kind := range kinds[:2] {
 		for _, level := range Levels() {

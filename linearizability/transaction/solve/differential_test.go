@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/certificate"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
@@ -40,6 +41,7 @@ func levels() []isolation.Level {
 //
 //	go test ./linearizability/transaction/solve -run Differential -histories 100000 -timeout 60m -v
 func TestDifferential(t *testing.T) {
+	sample.Deep(t)
 	t.Logf("-histories %d -seed %d", *histories, *seed)
 	for _, model := range []txn.Model{txn.Registers, txn.Lists} {
 		t.Run(model.String(), func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -34,10 +35,11 @@ func climb(t *testing.T, w lists.Workload, seed uint64) evidence.Rung {
 }
 
 func TestRegistersAreLinearizable(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
-	r := climb(t, workload(program, 3*time.Second), uint64(time.Now().UnixNano()))
+	r := climb(t, workload(program, 3*time.Second), sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.Contains(t, r.Result, "are linearizable")
 }
@@ -93,6 +95,7 @@ var (
 
 // TestPlantedBugsAreFound has hardly any faults.
 func TestPlantedBugsAreFound(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		program   string
 		patience  time.Duration
@@ -123,6 +126,7 @@ var selfish = processtest.Register("a proposer answers with its own value", func
 
 // TestSynod has hardly any faults: tenet verify paxos has them.
 func TestSynod(t *testing.T) {
+	sample.Deep(t)
 	for program, want := range map[string]string{synodProgram: "32 decisions of the Synod agree", selfish: ", and also "} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()

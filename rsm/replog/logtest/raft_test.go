@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -27,7 +28,10 @@ func newRaft(nodes int) (replog.Protocol, error) {
 	return raft.New(c)
 }
 
-func TestRaftIsAReplicatedLog(t *testing.T) { Run(t, newRaft) }
+func TestRaftIsAReplicatedLog(t *testing.T) {
+	sample.Deep(t)
+	Run(t, newRaft)
+}
 
 // usual returns the workload of three nodes that run Raft.
 func usual(t *testing.T) Workload {

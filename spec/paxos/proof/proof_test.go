@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/spec/paxos/proof"
 	"github.com/tenet-go/tenet/tla"
@@ -194,6 +195,7 @@ func (b bounds) model(t *testing.T) *tla.Model {
 // TestTranslation checks that the formulas which the solver gets mean what the
 // specification says.
 func TestTranslation(t *testing.T) {
+	sample.Deep(t)
 	for _, b := range small {
 		t.Run(b.name, func(t *testing.T) {
 			c, err := b.of.theory(t).Compare(b.model(t))

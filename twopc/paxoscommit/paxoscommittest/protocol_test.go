@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	pc "github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
@@ -17,7 +18,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		pc.ActionHandleGone, pc.ActionInquire, pc.ActionHandleInquiry, pc.ActionHandleHorizon)
 }
 
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, Evidence(), "testdata/planted")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -22,12 +23,13 @@ func TestMain(m *testing.M) {
 // climb runs a program, and returns what came of it.
 func climb(t *testing.T, r run) evidence.Rung {
 	t.Helper()
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
 	t.Parallel()
 	r.say = t.Logf
-	seed := uint64(time.Now().UnixNano())
+	seed := sample.Seed(t)
 	rung := r.evidence(t.Context(), processtest.Options{Seed: seed, Dir: t.TempDir()})
 	if rung.Outcome == evidence.NotRun {
 		t.Skip(rung.Result)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestMain(m *testing.M) {
@@ -31,11 +32,12 @@ func climb(t *testing.T, r *run, seed uint64) evidence.Rung {
 }
 
 func TestNothingIsLostOrComesBack(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
 	t.Parallel()
-	r := climb(t, &run{program: program, time: 2 * time.Second, patience: processtest.HealTime}, uint64(time.Now().UnixNano()))
+	r := climb(t, &run{program: program, time: 2 * time.Second, patience: processtest.HealTime}, sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.GreaterOrEqual(t, r.Figures["writes"], nodeCount)
 }
@@ -84,6 +86,7 @@ var (
 )
 
 func TestPlantedBugsAreFound(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		program        string
 		time, patience time.Duration

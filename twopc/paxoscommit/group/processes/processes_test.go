@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
@@ -30,11 +31,12 @@ func climb(t *testing.T, r *run, seed uint64) evidence.Rung {
 }
 
 func TestTransfersAreAtomic(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("-short: it takes some seconds")
 	}
 	t.Parallel()
-	r := climb(t, &run{program: program, time: 2 * time.Second, patience: processtest.HealTime}, uint64(time.Now().UnixNano()))
+	r := climb(t, &run{program: program, time: 2 * time.Second, patience: processtest.HealTime}, sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, "%s\n%s", r.Result, r.Details)
 }
 
