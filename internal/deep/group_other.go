@@ -1,0 +1,8 @@
+//go:build !unix
+
+package main
+
+import "os/exec"
+
+// inGroup does nothing: without process groups, only the shell is killed.
+func inGroup(*exec.Cmd) (kill func()) { return func() {} }
