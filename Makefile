@@ -1,46 +1,53 @@
-# The verbs of this project. The work is in .ci/run, which runs without make.
+# Shortcuts. docs/testing.md describes the checks.
 
-.PHONY: help build test test-full verify verify-deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
+.PHONY: help build test test-full changed verify verify-deep deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help
 
-help: ## list the verbs
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+DEEP = go run ./internal/deep
 
-build: ## compile everything, examples included
-	.ci/run build
+help: ## list the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-26s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-test: ## run all tests, with a quarter of the random cases and planted bugs
+build: ## compile the published modules
+	go build work
+
+test: ## run the quick tests
 	go test ./...
 
-test-full: ## the same with all of them
+test-full: ## run them with all cases, and the slow tests too
 	TENET_FULL=1 go test -count=1 ./...
 
-verify: ## climb the ladder of evidence of each protocol, 2 minutes
+changed: ## test the changed packages and their dependents
+	.ci/run changed
+
+verify: ## run all checks for each protocol, with small bounds
 	go run ./cmd/tenet verify
 
-verify-deep: ## the same with larger bounds: hours, and 10 GB of temporary files
+verify-deep: ## the same with large bounds: hours, and 10 GB of temporary files
 	go run ./cmd/tenet verify --deep
 
-tlc: ## let TLC check every model too, the large ones as well, and compare: two hours, needs Java
-	DEEP=1 .ci/run tlc
+deep: ## run the deep tier with its long runs shortened: hours
+	$(DEEP)
 
-race: ## run the tests of what has goroutines under the race detector
+tlc: ## compare the Go engine with TLC on every model: needs Java
+	$(DEEP) -only '^tlc/'
+
+race: ## run the tests of concurrent code under the race detector
 	.ci/run race
 
-lint: ## gofmt, go vet, staticcheck, golangci-lint, in pinned versions
+lint: ## gofmt, go vet, staticcheck, golangci-lint and actionlint, in pinned versions
 	.ci/run lint
 
-fuzz: ## run each fuzz target for a while (FUZZTIME=10s)
-	.ci/run fuzz
+fuzz: ## run each fuzz target for a few seconds
+	$(DEEP) -only '^fuzz/'
 
-differential: ## every engine against brute force and Porcupine: 200,000 histories a model, 20 minutes
-	go test ./linearizability -run Differential -histories 200000 -timeout 180m -v
+differential: ## compare every engine with brute force and Porcupine: 200,000 histories a model, 20 minutes
+	$(DEEP) -full -only '^long/histories$$'
 
-differential-transactions: ## the checkers of transactions and their proofs against brute force: 100,000 histories, an hour
-	go test ./linearizability/transaction -run Differential -histories 20000 -timeout 180m -v
-	go test ./linearizability/transaction/causal -run Differential -histories 100000 -timeout 180m -v
+differential-transactions: ## compare the transaction checkers and their proofs with brute force: an hour
+	$(DEEP) -full -only '^long/(transactions|causal-histories)$$'
 
-mutants: ## plant bugs and show which checks find each: make mutants OF=twopc (raft, rsm, host, histories, transactions, tla)
+mutants: ## inject bugs and show which checks find each: make mutants OF=twopc
 	go run ./cmd/tenet mutants $(or $(OF),twopc)
 
 bench: ## run the benchmarks of the nested modules bench, bench/raft and bench/raft36, 10 minutes

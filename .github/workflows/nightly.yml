@@ -1,0 +1,53 @@
+name: Deep tier
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  deep:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/go.sum"
+      - name: Download the TLA+ corpora
+        working-directory: ${{ runner.temp }}
+        run: |
+          git clone --depth 1 https://github.com/tlaplus/Examples
+          git clone --depth 1 https://github.com/tlaplus/tlaplus
+      - run: .ci/run nightly
+        env:
+          SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
+          TENET_TLA_EXAMPLES: ${{ runner.temp }}/Examples
+          TENET_SANY_CORPUS: ${{ runner.temp }}/tlaplus/tlatools/org.lamport.tlatools/test/tla2sany/corpus
+      - name: Keep the inputs that failed a fuzz target
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: fuzz-${{ matrix.shard }}
+          path: "**/testdata/fuzz"
+
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: .ci/run vuln
