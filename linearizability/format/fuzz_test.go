@@ -38,8 +38,30 @@ func fuzz(f *testing.F, in, out format.Format, seeds ...string) {
 		opts.Format, opts.MaxForm = out, 0
 		again, _, err := format.Read(context.Background(), &b, "again", opts)
 		require.NoError(t, err)
-		require.Len(t, again.Operations, len(h.Operations))
+		want := len(h.Operations)
+		if out == format.PlumeText {
+			want = inPlume(h)
+		}
+		require.Len(t, again.Operations, want)
 	})
+}
+
+// inPlume returns how many transactions a history has in Plume's text. It cannot
+// represent an empty transaction, and has one for each write of a failed one.
+func inPlume(h *history.History) (n int) {
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		if op.Status != history.Fail {
+			n += min(op.Input.Len(), 1)
+			continue
+		}
+		for _, access := range op.Input.Elems() {
+			if access.Elems()[0] == history.Keyword("w") {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 func FuzzJepsenEDN(f *testing.F) {
@@ -79,7 +101,7 @@ func FuzzDbcopJSON(f *testing.F) {
 }
 
 func FuzzDbcopText(f *testing.F) {
-	fuzz(f, format.DbcopText, format.PlumeText, dbcopText)
+	fuzz(f, format.DbcopText, format.PlumeText, dbcopText, "[]", "[x:=1 y:=2]!", "[x==1]!")
 }
 
 // FuzzDetect reads any bytes in the detected format.
