@@ -39,7 +39,9 @@ func protocolRungs(p *evidence.Protocol, packages []string, tests, scratch strin
 	}
 	var units, scenarios []Check
 	for _, pkg := range packages {
-		units = append(units, GoTest{Package: pkg, Tests: "^(Test|Example)", Skip: "^TestScenario", Args: Drawing(50)})
+		// Not every package links rapid, and so has its flags.
+		env := []string{"RAPID_CHECKS=50", "RAPID_SEED=1", "RAPID_NOFAILFILE=true", "RAPID_SHRINKTIME=0s"}
+		units = append(units, GoTest{Package: pkg, Tests: "^(Test|Example)", Skip: "^TestScenario", Env: env})
 		scenarios = append(scenarios, scenariosOf(pkg))
 	}
 	return []Rung{
