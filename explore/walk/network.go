@@ -37,8 +37,8 @@ type arrival struct {
 // node that is down.
 const again = 10 * time.Millisecond
 
-// sample bounds how many old envelopes are remembered.
-const sample = 1024
+// maxSent bounds how many old envelopes are remembered.
+const maxSent = 1024
 
 func newNetwork(nodes int) network {
 	return network{nodes: nodes, links: make([]link, nodes*nodes), cut: make([]bool, nodes*nodes)}
@@ -132,9 +132,9 @@ func (r *run) isCut(from, to int) bool {
 // remember keeps an envelope in the sample.
 func (r *run) remember(a arrival) {
 	r.net.count++
-	if len(r.net.sent) < sample {
+	if len(r.net.sent) < maxSent {
 		r.net.sent = append(r.net.sent, a)
-	} else if at := r.dice.below(r.net.count); at < sample {
+	} else if at := r.dice.below(r.net.count); at < maxSent {
 		r.net.sent[at] = a
 	}
 }
