@@ -215,3 +215,19 @@ func TestHTTPProbeDoesNotJudgeByAnotherServer(t *testing.T) {
 	require.ErrorContains(t, HTTPProbe(s.Client(), "/")(t.Context(), Backend{Address: s.URL}), "302 Found")
 	require.Nil(t, s.Client().CheckRedirect, "the client is not changed")
 }
+
+// unclosable is a transport whose response bodies fail to close.
+type unclosable struct{ io.Reader }
+
+func (u unclosable) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Body: u}, nil
+}
+
+func (unclosable) Close() error { return errRefused }
+
+func TestClosingAResponseReturnsTheErrorOfItsBody(t *testing.T) {
+	client := http.Client{Transport: &Transport{Pool: New(Backends("a.invalid:80"), RoundRobin), Base: unclosable{strings.NewReader("")}}}
+	resp, err := client.Get("http://service.invalid")
+	require.NoError(t, err)
+	require.ErrorIs(t, resp.Body.Close(), errRefused)
+}

@@ -81,6 +81,8 @@ func TestConfigurationsAreChecked(t *testing.T) {
 	}
 	_, err = detector.New(detector.Config{Interval: time.Second, AckTimeout: 2 * time.Second})
 	require.ErrorContains(t, err, "AckTimeout is 2s, expected at most Interval, which is 1s")
+	_, err = detector.New(detector.Config{Interval: time.Hour, AckTimeout: time.Hour})
+	require.NoError(t, err, "the limits are inclusive")
 }
 
 // Settings with which members are suspected that are never late are refused.

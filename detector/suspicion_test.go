@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -95,4 +96,45 @@ func TestTheLastLifeEndsWithAnAction(t *testing.T) {
 	require.Equal(t, []machine.Apply{{Command: Change{last}}}, out.Applies)
 	require.True(t, p.HasLeft())
 	require.True(t, give(p, time.Second, machine.Fire{Timer: ProbeTimer{}}).Empty())
+}
+
+func TestAccusersArePartOfTheEncoding(t *testing.T) {
+	a, b := suspicion{accusers: [4]machine.NodeID{2}, n: 1}, suspicion{accusers: [4]machine.NodeID{3}, n: 1}
+	require.NotEqual(t, a.appendTo(nil), b.appendTo(nil))
+}
+
+// The application is not notified of a suspicion that the member refutes.
+func TestRefutingASuspicionReportsNoChange(t *testing.T) {
+	p := prober(t, 3, Config{})
+	out := give(p, time.Second, machine.Receive{From: 2, Message: Tell{[]News{{Member: Member{1, first, Suspect}}}}})
+	require.Equal(t, first+1, p.own())
+	require.Empty(t, out.Applies)
+}
+
+func TestASmallGroupIgnoresStaleSuspicions(t *testing.T) {
+	p := prober(t, 3, Config{})
+	give(p, time.Second, machine.Receive{From: 2, Message: Tell{[]News{{Member: Member{2, first + 1, Alive}}}}})
+	out := give(p, time.Second, machine.Receive{From: 3, Message: Tell{[]News{{Member: Member{2, first, Suspect}}}}})
+	require.Empty(t, out.Action)
+}
+
+func TestMeetIsAnsweredWithAllMembers(t *testing.T) {
+	p := prober(t, 2, Config{})
+	newcomer := News{Member: Member{3, first, Alive}}
+	out := give(p, time.Second, machine.Receive{From: 3, Message: Meet{[]News{newcomer}}})
+	require.Len(t, out.Sends, 1)
+	require.EqualValues(t, 3, out.Sends[0].To)
+	require.Equal(t, Tell{[]News{{Member: Member{1, first, Alive}}, {Member: Member{2, first, Alive}}, newcomer}}, out.Sends[0].Message)
+}
+
+func TestAHeartbeatWithANewIncarnationEndsTheSilence(t *testing.T) {
+	protocol, err := New(Config{Members: []machine.NodeID{1, 2}, Heartbeats: estimate.Fixed{Timeout: 3 * time.Second}})
+	require.NoError(t, err)
+	var out machine.Output
+	w := protocol.Recover(1, protocol.Empty(1), &out).(*Watcher)
+	w.Step(machine.At{Input: machine.Persisted{Seq: out.Seq}}, &machine.Output{})
+	require.Positive(t, w.Level(2, time.Second))
+	beat := Beat{[]News{{Member: Member{2, first + 1, Alive}}}}
+	w.Step(machine.At{Now: time.Second, Input: machine.Receive{From: 2, Message: beat}}, &machine.Output{})
+	require.Zero(t, w.Level(2, time.Second))
 }

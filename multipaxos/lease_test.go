@@ -53,3 +53,8 @@ func TestLeasesThatCannotWorkAreRefused(t *testing.T) {
 		require.ErrorContains(t, err, "expected 0 <= drift < lease <= ElectionTimeout")
 	}
 }
+
+func TestADriftOfZeroIsValid(t *testing.T) {
+	_, err := multipaxos.NewLeased(small(3, 2), 10, 0)
+	require.NoError(t, err)
+}

@@ -90,3 +90,18 @@ func TestANewSeatKeepsFlexibleQuorums(t *testing.T) {
 	require.Contains(t, n.Roster().Seats, multipaxos.Seat{ID: 4, Life: 7})
 	require.Equal(t, p.Nodes().String(), n.Roster().Nodes().String())
 }
+
+func TestAVoterIsReadmittedOnlyAfterItHasCaughtUp(t *testing.T) {
+	n := start(three, 1, three.Empty(1))
+	n.elect(t, 2)
+	n.hear(2, multipaxos.Accepted{Ballot: n.Promised()})
+	n.do(machine.Request{ID: 1, Op: three.Propose("x")})
+	n.do(machine.Flush{})
+	n.hear(2, multipaxos.Accepted{Ballot: n.Promised(), Last: 1})
+	n.hear(3, multipaxos.Accepted{Ballot: n.Promised(), Life: 7})
+	require.Empty(t, n.do(machine.Flush{}).Records)
+	n.hear(3, multipaxos.Accepted{Ballot: n.Promised(), Last: 1, Life: 7})
+	n.do(machine.Flush{})
+	n.hear(2, multipaxos.Accepted{Ballot: n.Promised(), Last: 2})
+	require.Contains(t, n.Roster().Seats, multipaxos.Seat{ID: 3, Life: 7})
+}

@@ -30,6 +30,26 @@ func TestConfigurationErrorsAreListed(t *testing.T) {
 	require.Equal(t, []machine.NodeID{1, 2, 3}, three.Nodes().Members())
 }
 
+func TestTheLargestMaxInflightEntriesIsValid(t *testing.T) {
+	_, err := multipaxos.New(multipaxos.Config{Nodes: must(quorum.Majority(1)), MaxInflightEntries: 1 << 20})
+	require.NoError(t, err)
+}
+
+// Followers that need the same entries share one Accept message.
+func TestAllocationsOfAHeartbeatDoNotGrowWithTheFollowers(t *testing.T) {
+	allocations := func(nodes int) float64 {
+		p := must(multipaxos.New(small(nodes, 2)))
+		n := start(p, 1, p.Empty(1))
+		n.elect(t, 2)
+		var out machine.Output
+		return testing.AllocsPerRun(100, func() {
+			out.Reset()
+			n.Step(machine.Fire{Timer: multipaxos.HeartbeatTimer}, &out)
+		})
+	}
+	require.InDelta(t, allocations(2), allocations(3), 0)
+}
+
 func TestNodesOfNoClusterPanic(t *testing.T) {
 	require.PanicsWithValue(t, "multipaxos: node 9 is none of [1 2 3]", func() { three.Empty(9) })
 	other := must(raft.New(raft.Config{Voters: []machine.NodeID{1}})).Empty(1)

@@ -135,3 +135,9 @@ func TestImpossibleOptionsAreRefused(t *testing.T) {
 		require.ErrorContains(t, err, why)
 	}
 }
+
+// A lease of 0 is the first step of enabling leases in a running cluster.
+func TestALeaseOfZeroIsValid(t *testing.T) {
+	_, err := raft.NewLeased(raft.Config{Voters: rafttest.First(3)}, 0, time.Second)
+	require.NoError(t, err)
+}

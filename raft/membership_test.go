@@ -113,6 +113,18 @@ func TestTheOnlyNodeWithItsOwnRemovalLeadsOnceMore(t *testing.T) {
 	require.True(t, s.write(t, 2, "a"))
 }
 
+func TestARemovedNodeFailsItsPendingProposals(t *testing.T) {
+	s := led(t, stageOptions{nodes: 3})
+	s.part(1)
+	s.propose(t, 1, 7, "a")
+	s.elect(t, 2)
+	s.change(t, 2, replog.Voters(2, 3))
+	require.Empty(t, s.told[7])
+	s.must(t, deliver(2, 1, raft.Dismissal{}))
+	s.settle(t)
+	require.Equal(t, []string{"unknown"}, s.told[7])
+}
+
 func TestTheSurvivorGoesOnAlone(t *testing.T) {
 	s := led(t, stageOptions{nodes: 4, spare: 1})
 	s.change(t, 1, replog.Voters(1, 2, 3, 4))

@@ -76,6 +76,15 @@ func TestForecastByHand(t *testing.T) {
 	}
 }
 
+// The unit of load is arbitrary, so a forecast below 1 counts too.
+func TestForecastOfAFractionalLoad(t *testing.T) {
+	at := func(d time.Duration) time.Time { return time.Unix(0, 0).Add(d) }
+	p := New(0.01, 1, 100)
+	p.Down.Window, p.Predict = 0, Prediction{Lead: time.Minute, Trend: time.Hour, Deviations: 2}
+	h := History{{at(0), 20, 0, 0, 0.1}, {at(tick), 20, 0, 0, 0.16}, {at(2 * tick), 20, 0, 0, 0.1}}
+	require.Equal(t, 22, p.Decide(h.latest().At, h).Replicas)
+}
+
 func TestABurstThatIsOverIsNotPaidForLong(t *testing.T) {
 	l := settled()
 	l.Predict = Predictive(time.Minute)

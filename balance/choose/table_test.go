@@ -335,3 +335,10 @@ func FuzzTable(f *testing.F) {
 	f.Add(slices.Repeat([]byte("any bytes"), 1000))
 	f.Fuzz(rapid.MakeFuzz(anyUse))
 }
+
+func TestUnknownPolicyNamesAreRejected(t *testing.T) {
+	var p Policy
+	require.NoError(t, p.UnmarshalText([]byte(Maglev.String())))
+	require.ErrorContains(t, p.UnmarshalText([]byte("fastest")), `policy "fastest": expected one of`)
+	require.Equal(t, Maglev, p)
+}

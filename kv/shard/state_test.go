@@ -100,6 +100,22 @@ func TestAbandon(t *testing.T) {
 	}
 }
 
+func TestAShardThatIsNotOpenRejectsCommandsAsForeign(t *testing.T) {
+	w := &world{T: t, states: []*State{NewState()}}
+	require.Equal(t, Answer{Outcome: Foreign}, w.do(0, Advance{1}))
+}
+
+func TestWaitReturnsTheBlockingTransaction(t *testing.T) {
+	w := newWorld(t)
+	older, younger := ID{1, 1}, ID{2, 2}
+	for _, id := range []ID{older, younger} {
+		w.do(0, Claim{ID: id, Footprint: Footprint{Writes: SpansOf(key("a"))}})
+	}
+	a, by := w.states[0].Ask(Wait{younger})
+	require.Equal(t, Blocked, a.Outcome)
+	require.Equal(t, older, by)
+}
+
 func TestMalformedCommandsChangeNothing(t *testing.T) {
 	w := newWorld(t)
 	w.round(w.commit(w.begin(false), "1", "a", "i"))

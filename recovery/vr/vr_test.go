@@ -67,6 +67,45 @@ func TestProposalsAreRefusedWhileTooMuchIsPending(t *testing.T) {
 	require.NoError(t, n.Check(p.Propose("y")))
 }
 
+func TestPendingBytesDefaultsTo8MiB(t *testing.T) {
+	p, n := start(t, vr.Config{Strategy: vr.PrimaryBackup, Nodes: ids{1}})
+	n.Step(machine.Request{ID: 1, Op: vr.ChangeView{View: 1}}, &machine.Output{})
+	n.Step(machine.Request{ID: 2, Op: p.Propose(string(make([]byte, 8<<20-1024)))}, &machine.Output{})
+	require.NoError(t, n.Check(p.Propose("y")))
+	n.Step(machine.Request{ID: 3, Op: p.Propose(string(make([]byte, 1024)))}, &machine.Output{})
+	require.ErrorIs(t, n.Check(p.Propose("y")), vr.ErrBusy)
+}
+
+func TestStartViewChangeIsResentOnlyToNodesThatHaveNotVoted(t *testing.T) {
+	_, n := start(t, vr.Config{Strategy: vr.PrimaryBackup, Nodes: ids{1, 2, 3, 4, 5}, Manual: true})
+	n.Step(machine.Request{ID: 1, Op: vr.ChangeView{View: 1}}, &machine.Output{})
+	n.Step(machine.Receive{From: 3, Message: vr.DoViewChange{View: 1}}, &machine.Output{})
+	var out machine.Output
+	n.Step(machine.Fire{Timer: vr.HeartbeatTimer}, &out)
+	var to ids
+	for _, s := range out.Sends {
+		to = append(to, s.To)
+	}
+	require.Equal(t, ids{2, 4, 5}, to)
+}
+
+func TestSilenceDuringAPauseOfTheObserverDoesNotCount(t *testing.T) {
+	_, n := start(t, vr.Config{Strategy: vr.PrimaryBackup, Nodes: ids{1, 2, 3}, Timeout: time.Second})
+	n.Step(machine.At{Input: machine.Receive{From: 2, Message: vr.Beat{Strategy: vr.PrimaryBackup}}}, &machine.Output{})
+	for i, unsuspected := range []int{1, 1, 1, 0} { // one timeout after the pause
+		var out machine.Output
+		n.Step(machine.At{Now: time.Minute + time.Duration(i)*400*time.Millisecond, Input: machine.Fire{Timer: vr.WatchTimer}}, &out)
+		require.Equal(t, unsuspected, out.Sends[0].Message.(vr.Beat).Hears.Len(), "watch %d", i)
+	}
+}
+
+func TestAnOfferDecodesToItself(t *testing.T) {
+	offer := vr.Offer{View: 2, Index: 300}
+	m, err := vr.Codec{Strategy: vr.Replay}.DecodeMessage(offer.AppendTo(nil))
+	require.NoError(t, err)
+	require.Equal(t, offer, m)
+}
+
 func TestHeartbeatsOfAnotherStrategyAreReported(t *testing.T) {
 	_, err := vr.Codec{Strategy: vr.Chain}.DecodeMessage(vr.Beat{Strategy: vr.Replay}.AppendTo(nil))
 	require.ErrorContains(t, err, "the sender runs replay, expected chain")

@@ -291,3 +291,16 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+// In ballot 0, an acceptor counts only if it has accepted every vote.
+func TestReportsOfSomeVotesDoNotCommit(t *testing.T) {
+	n, voters := alone(t, 4), set{2, 3, 4}
+	ask(n, twopc.Begin{})
+	ask(n, twopc.Commit{Txn: txn(4, 1), Participants: voters})
+	report := func(from machine.NodeID, yes set) *machine.Output {
+		return hear(n, from, paxoscommit.Report{Txn: txn(4, 1), Values: paxoscommit.Values{Voters: voters, Yes: yes}})
+	}
+	require.Empty(t, report(1, voters).Replies)
+	require.True(t, report(2, set{2}).Empty())
+	require.Equal(t, []machine.Reply{{ID: 1, Result: twopc.Ended{Txn: txn(4, 1), Outcome: twopc.Committed}}}, report(2, voters).Replies)
+}

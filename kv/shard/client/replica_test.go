@@ -1,0 +1,44 @@
+package client
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+)
+
+func TestAQueryWaitsOnlyForTheFirstBlockingTransaction(t *testing.T) {
+	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
+		r := c.stores[1].replicas[0]
+		ids := []shard.ID{{Time: 1}, {Time: 2}, {Time: 3}}
+		for _, id := range ids {
+			_, err := r.do(ctx, shard.Claim{ID: id, Footprint: shard.Footprint{Writes: shard.SpansOf(kv.Span{Key: "a"})}})
+			require.NoError(t, err)
+		}
+		require.NoError(t, r.catchUp(ctx))
+		outcome := make(chan shard.Outcome, 1)
+		go func() {
+			a, err := r.ask(ctx, shard.Wait{ID: ids[2]})
+			assert.NoError(t, err)
+			outcome <- a.Outcome
+		}()
+		synctest.Wait()
+		require.Empty(t, outcome)
+		_, err := r.do(ctx, shard.Release{ID: ids[1]})
+		require.NoError(t, err)
+		require.Equal(t, shard.Blocked, <-outcome, "the oldest claim remains")
+	})
+}
+
+func TestAdvanceToAnEarlierEraReturnsTheCurrentOne(t *testing.T) {
+	r := newReplica()
+	r.era.Store(5)
+	a, err := r.advance(t.Context(), shard.Advance{Era: 3})
+	require.NoError(t, err)
+	require.Equal(t, shard.Answer{Outcome: shard.Done, Era: 5}, a)
+}
