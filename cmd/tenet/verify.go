@@ -103,10 +103,14 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 	if o.Only == nil {
 		return chosen, nil
 	}
-	examples := chosen[0].Checks(evidence.Options{Deep: f.deep})
+	// The error lists the checks of the protocol that the pattern seems to mean.
+	meant := chosen[max(0, slices.IndexFunc(chosen, func(p *evidence.Protocol) bool {
+		return strings.HasPrefix(strings.TrimPrefix(f.only, "^"), p.Name+"/")
+	}))]
 	chosen = slices.DeleteFunc(chosen, func(p *evidence.Protocol) bool { return len(p.Checks(o)) == 0 })
 	if len(chosen) == 0 {
-		return nil, fmt.Errorf("--only %q matches no check: large models need --deep, and names look like %s", f.only, strings.Join(examples, ", "))
+		return nil, fmt.Errorf("--only %q matches no check: with --deep=%t, %s has %s",
+			f.only, f.deep, meant.Name, strings.Join(meant.Checks(evidence.Options{Deep: f.deep}), ", "))
 	}
 	return chosen, nil
 }

@@ -82,11 +82,11 @@ func TestVerifySelectsChecks(t *testing.T) {
 	require.Regexp(t, `^other: \n.* ran for 1m0s\nother: the selected checks hold`, out)
 
 	for args, want := range map[string]string{
-		"--only=one/MCTypo":  `--only "one/MCTypo" matches no check: large models need --deep, and names look like one/processes`,
-		"one --only=other":   "matches no check",
-		"--only=(":           "--only: error parsing",
-		"--shorten=2":        "add --deep",
-		"--deep --shorten=0": "--shorten 0: expected 1 or more",
+		"--only=other/MCTypo": `--only "other/MCTypo" matches no check: with --deep=false, other has other/processes`,
+		"one --only=other":    "matches no check",
+		"--only=(":            "--only: error parsing",
+		"--shorten=2":         "add --deep",
+		"--deep --shorten=0":  "--shorten 0: expected 1 or more",
 	} {
 		code, _, errs := tenet(t, "", append([]string{"verify"}, strings.Fields(args)...)...)
 		require.Equal(t, exitUsage, code, args)

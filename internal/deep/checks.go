@@ -24,12 +24,15 @@ type check struct {
 	// expect is a regular expression that the output must match, so that a
 	// command that checks nothing fails.
 	expect string
-	// needs are programs, and environment variables as $NAME.
+	// needs are programs, needsTLC, and environment variables as $NAME.
 	needs []string
 	// watches are the directories in which a change makes CI run the check. A
 	// directory includes its testdata, or with /... everything below it.
 	watches []string
 }
+
+// needsTLC stands for Java and the jar of TLC.
+const needsTLC = "tlc"
 
 // catalog makes the checks of a checkout.
 type catalog struct {
@@ -112,6 +115,11 @@ func largeModels() (all []check) {
 				all = append(all, check{name: "model/" + name, command: verify(name, ""), expect: held})
 			}
 		}
+		for _, m := range p.Models {
+			if m.CodeOnly && !m.Quick { // tenet verify needs a specification for each model
+				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: "tenet explore " + p.Name + " --model " + m.Name, expect: "HOLDS"})
+			}
+		}
 	}
 	return all
 }
@@ -183,7 +191,7 @@ func tlcModels(listed []models.Model) (all []check) {
 			command = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 " + command
 		}
 		all = append(all, check{
-			name: "tlc/" + m.Name, command: command, needs: []string{"java"},
+			name: "tlc/" + m.Name, command: command, needs: []string{needsTLC},
 			expect:  fmt.Sprintf(`tlc: %s distinct states, %s generated`, grouped(m.Distinct), grouped(m.Generated)),
 			watches: []string{"spec/" + path.Dir(m.Name), "spec/abstract"},
 		})
@@ -196,19 +204,19 @@ func grouped(n int64) string { return strings.Join(strings.Split(fmt.Sprint(n), 
 
 // outsideTests are tests that need other software or data than Go.
 func outsideTests() (all []check) {
-	java, engine := []string{"java"}, []string{"tla/..."}
+	tlc, engine := []string{needsTLC}, []string{"tla/..."}
 	corpora := []string{"$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"}
 	for _, t := range []struct {
 		name, args     string
 		needs, watches []string
 	}{
-		{"tlc/exit-codes", "./cmd/tenet -run AreTLCs -tlc", java, []string{"cmd/tenet"}},
-		{"tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", java, engine},
-		{"tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", java, engine},
-		{"tlc/generated", "./tla/difftest -run ByTLC -tlc", java, engine},
-		{"tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", java, []string{"raft/...", "spec/raft"}},
-		{"tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", java, []string{"twopc/...", "spec/twopc"}},
-		{"tlc/mutants", "./spec -run TestMutantsAreCaught -deep", java, nil},
+		{"tlc/exit-codes", "./cmd/tenet -run AreTLCs -tlc", tlc, []string{"cmd/tenet"}},
+		{"tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", tlc, engine},
+		{"tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", tlc, engine},
+		{"tlc/generated", "./tla/difftest -run ByTLC -tlc", tlc, engine},
+		{"tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", tlc, []string{"raft/...", "spec/raft"}},
+		{"tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", tlc, []string{"twopc/...", "spec/twopc"}},
+		{"tlc/mutants", "./spec -run TestMutantsAreCaught -deep", tlc, nil},
 		{"proof/paxos", "./spec/paxos/proof", []string{"z3"}, []string{"spec/paxos/...", "tla/smt"}},
 		{"proof/solver", "./tla/smt -run 'TestSolver$'", []string{"z3"}, []string{"tla/smt"}},
 		{"corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", corpora, engine},
@@ -244,15 +252,13 @@ func (c *catalog) mutants() (all []check) {
 // failing input under testdata, and the output says how to rerun it.
 func (c *catalog) fuzzTargets() (all []check) {
 	for _, t := range c.targets {
-		var needs []string
-		if strings.HasSuffix(t.name, "AgainstTLC") {
-			needs = []string{"java"}
+		one, seconds := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with"}, 120/c.shorten(30)
+		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
+			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
-		all = append(all, check{
-			name:    "fuzz/" + path.Join(t.dir, t.name),
-			command: fmt.Sprintf("go test -C %s -run '^$' -fuzz '^%s$' -fuzztime %ds -timeout 0", t.dir, t.name, 120/c.shorten(30)),
-			expect:  "fuzz: elapsed", needs: needs,
-		})
+		// The corpus that Go keeps of earlier runs could take all the time.
+		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%ds}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir, t.name, seconds)
+		all = append(all, one)
 	}
 	return all
 }

@@ -75,10 +75,14 @@ func TestNothingIsInNoTier(t *testing.T) {
 				require.Contains(t, listed, "model/"+name)
 			}
 		}
+		for _, m := range p.Models {
+			name := p.Name + "/" + m.Name
+			require.True(t, m.Quick || slices.Contains(quick, name) || slices.Contains(listed, "model/"+name), name)
+		}
 		require.Contains(t, listed, "full/"+path.Join(p.Folder(), p.Name+"test"))
 		require.Contains(t, listed, "mutants/"+p.Name)
 		for _, name := range p.Specification.Large {
-			require.True(t, slices.ContainsFunc(p.Models, func(m evidence.Model) bool { return m.Name == name && m.Quick }), "%s is no quick model of %s", name, p.Name)
+			require.True(t, slices.ContainsFunc(p.Models, func(m evidence.Model) bool { return m.Name == name && m.Quick && !m.Deep }), "tenet verify does not take over %s of %s", name, p.Name)
 		}
 	}
 	configs, err := fs.Glob(checkout, "spec/*/*.cfg")

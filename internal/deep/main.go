@@ -93,7 +93,7 @@ func (o *options) main(ctx context.Context, out io.Writer, args []string) (ok bo
 		list(out, chosen, all, known)
 		return true, nil
 	case o.needs:
-		listMissing(out, chosen)
+		listMissing(ctx, out, chosen)
 		return true, nil
 	}
 	fmt.Fprint(out, note)
@@ -106,6 +106,9 @@ func (o *options) main(ctx context.Context, out io.Writer, args []string) (ok bo
 // choose returns the checks that the flags select, and a note on how they were
 // selected.
 func (o *options) choose(all []check, known times) (chosen []check, note string, err error) {
+	if o.slice < -1 {
+		return nil, "", fmt.Errorf("-slice %d: expected 0 or more", o.slice)
+	}
 	if o.slice < 0 && o.changed == "" {
 		chosen = slices.Clone(all)
 	}
@@ -131,7 +134,7 @@ func (o *options) choose(all []check, known times) (chosen []check, note string,
 			return nil, "", fmt.Errorf("-only: %w", err)
 		}
 		if chosen = slices.DeleteFunc(chosen, func(c check) bool { return !pattern.MatchString(c.name) }); len(chosen) == 0 {
-			return nil, "", fmt.Errorf("-only %q matches no check: -list prints their names", o.only)
+			return nil, "", fmt.Errorf("-only %q matches no check of the selection: -list without -only prints their names", o.only)
 		}
 	}
 	if o.shard != "" {
@@ -139,7 +142,9 @@ func (o *options) choose(all []check, known times) (chosen []check, note string,
 		if _, err := fmt.Sscanf(o.shard+"\n", "%d/%d\n", &k, &n); err != nil || k < 0 || k >= n {
 			return nil, "", fmt.Errorf("-shard %q: expected K/N with 0 <= K < N", o.shard)
 		}
-		chosen = shard(chosen, k, n)
+		if chosen = shard(chosen, k, n); chosen == nil {
+			return nil, "", fmt.Errorf("-shard %s has no check: use fewer shards", o.shard)
+		}
 	}
 	return chosen, note + fmt.Sprintf("To repeat one check: go run ./internal/deep -seed %d -full=%t -only '^NAME$'\n", o.seed, o.full), nil
 }
@@ -161,10 +166,10 @@ func list(out io.Writer, chosen, all []check, known times) {
 	fmt.Fprintf(out, "%d checks, about %d minutes without -full; the tier has %d slices\n", len(chosen), (sum+59)/60, len(cut))
 }
 
-func listMissing(out io.Writer, chosen []check) {
+func listMissing(ctx context.Context, out io.Writer, chosen []check) {
 	var programs []string
 	for i := range chosen {
-		programs = append(programs, slices.DeleteFunc(chosen[i].missing(), isVariable)...)
+		programs = append(programs, slices.DeleteFunc(chosen[i].missing(ctx), isVariable)...)
 	}
 	slices.Sort(programs)
 	for _, program := range slices.Compact(programs) {
@@ -174,19 +179,22 @@ func listMissing(out io.Writer, chosen []check) {
 
 // run builds the command tenet for the checks, and runs them. It updates known.
 func (o *options) run(ctx context.Context, out io.Writer, chosen []check, known times) (ok bool, err error) {
-	bin, err := os.MkdirTemp("", "tenet-deep")
+	bin, err := os.MkdirTemp("", "deep")
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(bin)) }()
-	if output, err := exec.CommandContext(ctx, "go", "build", "-o", bin, "./cmd/tenet").CombinedOutput(); err != nil {
+	if output, err := exec.CommandContext(ctx, "go", "build", "-o", bin, "./cmd/tenet").CombinedOutput(); ctx.Err() != nil {
+		fmt.Fprintln(out, "interrupted")
+		return false, nil
+	} else if err != nil {
 		return false, fmt.Errorf("building cmd/tenet: %w\n%s", err, output)
 	}
 	r := &runner{
 		out: out, strict: o.strict, took: known,
 		env: []string{
 			"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"),
-			fmt.Sprint("TENET_SEED=", o.seed), fmt.Sprint("RAPID_SEED=", o.seed),
+			"SCRATCH=" + bin, fmt.Sprint("TENET_SEED=", o.seed), fmt.Sprint("RAPID_SEED=", o.seed),
 		},
 		limit: func(c *check) time.Duration {
 			if o.full {

@@ -67,6 +67,8 @@ func TestChoose(t *testing.T) {
 		{options: options{slice: -1, only: "^.$", shard: "1/2"}, want: []string{"b", "d"}},
 		{options: options{slice: -1, only: "e{2}"}, err: "matches no check"},
 		{options: options{slice: -1, only: "("}, err: "-only: error parsing"},
+		{options: options{slice: -3}, err: "expected 0 or more"},
+		{options: options{slice: -1, shard: "6/7"}, err: "has no check"},
 		{options: options{slice: -1, shard: "2/2"}, err: "expected K/N"},
 		{options: options{slice: -1, shard: "0/2x"}, err: "expected K/N"},
 		{options: options{slice: -1, changed: "missing"}, err: "-changed: open missing"},

@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"regexp"
 	"time"
+
+	"github.com/tenet-go/tenet/tla/tlc"
 )
 
 // keptOutput is how many bytes of a check's output are kept: the last ones.
@@ -67,18 +69,29 @@ func (r *runner) run(ctx context.Context, checks []check) (ok bool) {
 var errMissing = errors.New("it needs")
 
 // missing returns what the check needs and this machine lacks.
-func (c *check) missing() (all []string) {
+func (c *check) missing(ctx context.Context) (all []string) {
 	for _, need := range c.needs {
-		if isVariable(need) {
-			if os.Getenv(need[1:]) == "" {
-				all = append(all, need)
-			}
-		} else if _, err := exec.LookPath(need); err != nil {
+		has, known := available[need]
+		switch {
+		case known:
+		case isVariable(need):
+			has = os.Getenv(need[1:]) != ""
+		case need == needsTLC:
+			_, err := tlc.Find(ctx)
+			has = err == nil
+		default:
+			_, err := exec.LookPath(need)
+			has = err == nil
+		}
+		if available[need] = has; !has {
 			all = append(all, need)
 		}
 	}
 	return all
 }
+
+// available remembers what was found, since looking for TLC may run Maven.
+var available = map[string]bool{}
 
 // fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
 // without any failing input: go.dev/issue/75804, fixed in Go 1.27.
@@ -86,7 +99,7 @@ var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +contex
 
 // execute runs one check, and returns its output and its processor time.
 func (r *runner) execute(ctx context.Context, c *check) (output tail, cpu time.Duration, err error) {
-	if missing := c.missing(); missing != nil {
+	if missing := c.missing(ctx); missing != nil {
 		return nil, 0, fmt.Errorf("%w %v: see docs/testing.md", errMissing, missing)
 	}
 	limit := r.limit(c)

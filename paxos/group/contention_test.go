@@ -61,7 +61,7 @@ func (f timedFile) Sync() error {
 
 // TestContention lets clients at different nodes read and update an old register, whose
 // rounds are high, and bounds what that costs. The bounds are some times what is seen:
-// go test ./paxos/group -run Contention -v prints it. Of clients that ask without a
+// TENET_FULL=1 go test -run Contention -v prints it. Of clients that ask without a
 // pause one request in some thousand waits for seconds, since nobody is served in turn:
 // so the bound is for 99 of 100.
 func TestContention(t *testing.T) {

@@ -22,9 +22,6 @@ func TestMain(m *testing.M) {
 func climb(t *testing.T, r *run) evidence.Rung {
 	t.Helper()
 	sample.Deep(t)
-	if testing.Short() {
-		t.Skip("-short: it takes some seconds")
-	}
 	t.Parallel()
 	r.say = t.Logf
 	rung := r.evidence(t.Context(), processtest.Options{Seed: 1, Dir: t.TempDir()})

@@ -34,9 +34,6 @@ func climb(t *testing.T, r run, seed uint64) evidence.Rung {
 
 func TestEveryIncrementCountsOnce(t *testing.T) {
 	sample.Deep(t)
-	if testing.Short() {
-		t.Skip("-short: it takes some seconds")
-	}
 	r := climb(t, run{program: program, time: 3 * time.Second, patience: processtest.HealTime}, sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.Contains(t, r.Result, "same value")

@@ -35,9 +35,6 @@ func climb(t *testing.T, r run) evidence.Rung {
 
 func TestCrashesAndRestartsAreDetected(t *testing.T) {
 	sample.Deep(t)
-	if testing.Short() {
-		t.Skip("-short: it takes some seconds")
-	}
 	r := climb(t, run{program: program, death: processtest.HealTime, restart: processtest.HealTime})
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.Equal(t, 2, r.Figures["crashes"])

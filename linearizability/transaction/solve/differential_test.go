@@ -39,7 +39,7 @@ func levels() []isolation.Level {
 // histories, and checks that they agree, and that the solver's answers are
 // proved.
 //
-//	go test ./linearizability/transaction/solve -run Differential -histories 100000 -timeout 60m -v
+//	TENET_FULL=1 go test ./linearizability/transaction/solve -run Differential -histories 100000 -timeout 60m -v
 func TestDifferential(t *testing.T) {
 	sample.Deep(t)
 	t.Logf("-histories %d -seed %d", *histories, *seed)

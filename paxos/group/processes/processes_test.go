@@ -36,9 +36,6 @@ func climb(t *testing.T, w lists.Workload, seed uint64) evidence.Rung {
 
 func TestRegistersAreLinearizable(t *testing.T) {
 	sample.Deep(t)
-	if testing.Short() {
-		t.Skip("-short: it takes some seconds")
-	}
 	r := climb(t, workload(program, 3*time.Second), sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
 	require.Contains(t, r.Result, "are linearizable")

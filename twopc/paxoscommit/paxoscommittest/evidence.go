@@ -23,8 +23,7 @@ func Evidence() *evidence.Protocol {
 		Codec: paxoscommit.Codec{},
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxoscommit", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessForgetting"},
-			Large: []string{"MCCrash", "MCDuel", "MCTwoTransactions"},
-			// The first two have the graphs of MCLiveness and MCForgetting.
+			Large: []string{"MCCrash"},
 		},
 		Drawn: func() (*explore.System, error) {
 			c := Workload(2, 2, 1)

@@ -33,9 +33,6 @@ func climb(t *testing.T, r *run, seed uint64) evidence.Rung {
 
 func TestNothingIsLostOrComesBack(t *testing.T) {
 	sample.Deep(t)
-	if testing.Short() {
-		t.Skip("-short: it takes some seconds")
-	}
 	t.Parallel()
 	r := climb(t, &run{program: program, time: 2 * time.Second, patience: processtest.HealTime}, sample.Seed(t))
 	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
