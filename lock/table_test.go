@@ -156,6 +156,14 @@ func TestRestoreRefusesWhatIsNoSnapshot(t *testing.T) {
 	require.ErrorIs(t, NewTable().Restore(io.MultiReader(bytes.NewReader(whole), broken{})), io.ErrClosedPipe)
 }
 
+func TestRestoreRejectsARequestOfAnUnknownSession(t *testing.T) {
+	table := NewTable()
+	session := decoded(t, table.Apply(1, Command{Op: Open{4}}.Encode())).Session
+	table.Apply(2, Command{Op: Acquire{Session: session, Request: 1, Name: "a", Limit: 1}}.Encode())
+	table.sessions = nil
+	require.ErrorContains(t, NewTable().Restore(bytes.NewReader(written(t, table))), `has a request for lock "a"`)
+}
+
 type broken struct{}
 
 func (broken) Read([]byte) (int, error) { return 0, io.ErrClosedPipe }

@@ -182,6 +182,7 @@ func TestCheckSaysWhyARequestIsRefused(t *testing.T) {
 		{silent, paxos.Propose{Value: "v"}, "an acceptor is asked to join"},
 		{silent, paxos.Join{}, "empty storage, and waits for the decision"},
 		{silent, paxos.Join{New: true}, ""},
+		{voting, paxos.Propose{Value: "v"}, "an acceptor is asked to join"},
 		{voting, paxos.Join{New: true}, "joined already"},
 		{voting, paxos.Join{}, ""},
 	} {

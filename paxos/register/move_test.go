@@ -166,6 +166,10 @@ func TestANodeThatStaysFindsTheOthers(t *testing.T) {
 	require.Equal(t, register.Value{Value: "k"}, y.do("ask read", 3, 1, 5))
 }
 
+func TestAMoveWithoutNodesIsAccepted(t *testing.T) {
+	require.NoError(t, newStory(t).node(1).Check(register.Move{}))
+}
+
 func TestMovesThatAreRefused(t *testing.T) {
 	n := newStory(t).node(1)
 	require.ErrorContains(t, n.Check(register.Move{Nodes: to235.Encode()}), "node 1 is not among [2 3 5]: ask a node that stays")
