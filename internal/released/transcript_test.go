@@ -133,7 +133,7 @@ func (e *env) run(f func(service)) {
 			e.Errorf("%v\n%s", cause, debug.Stack())
 		}
 		for _, stop := range slices.Backward(e.stops) {
-			assert.NoError(e, stop())
+			assert.NoError(e, stop()) //nolint:testifylint // the other nodes must stop too
 		}
 		e.stops = nil
 		if e.Failed() {

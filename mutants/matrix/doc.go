@@ -10,6 +10,7 @@
 //   - rung.go, gotest.go: rungs, and those that are tests
 //   - build.go, reach.go: test binaries with mutants in them, and which places
 //     tests reach, so that no test is run in vain
+//   - combine.go: the patches of a package in one binary
 //   - run.go: all mutants against all rungs, in parallel
 //   - survivors.go: the file that says why a mutant that no rung catches is not
 //     a bug

@@ -41,6 +41,9 @@ type runner struct {
 	first   bool
 	builder *builder
 	reach   *reach
+	// controls has a func() (Result, error) for each build and rung: its result
+	// with no patch selected.
+	controls sync.Map
 }
 
 // Run runs the rungs on the unchanged source, where all must pass, and then on
@@ -68,9 +71,9 @@ func Run(ctx context.Context, root string, rungs []Rung, mutants []Mutant, o Opt
 	if err := r.baseline(ctx, report, o.Limit); err != nil {
 		return report, err
 	}
-	rows := make([]*Row, len(mutants))
+	rows, combined := make([]*Row, len(mutants)), combine(root, mutants)
 	err = each(ctx, len(mutants), max(1, o.Parallel), func(ctx context.Context, i int) error {
-		row, err := r.try(ctx, &mutants[i])
+		row, err := r.tryEither(ctx, combined[i], &mutants[i])
 		rows[i] = row
 		return err
 	}, func(done, i int) {
@@ -123,6 +126,38 @@ func (r *runner) baseline(ctx context.Context, report *Report, limit time.Durati
 		slices.SortStableFunc(r.order, func(i, j int) int { return cmp.Compare(row.Results[i].Seconds, row.Results[j].Seconds) })
 	}
 	return nil
+}
+
+// tryEither tries the combined form of a mutant, if it has one. It compiles the
+// mutant alone if the combination does not compile, or if it fails a rung even
+// with no patch selected.
+func (r *runner) tryEither(ctx context.Context, combined, alone *Mutant) (*Row, error) {
+	if combined == nil {
+		return r.try(ctx, alone)
+	}
+	row, err := r.try(ctx, combined)
+	if err != nil {
+		return nil, err
+	}
+	sound := row.broken == ""
+	for i := 0; sound && i < len(r.rungs); i++ {
+		if !row.Results[i].Outcome.Catches() {
+			continue
+		}
+		control, _ := r.controls.LoadOrStore(fmt.Sprint(combined.Build, " ", i), sync.OnceValues(func() (Result, error) {
+			none := &Mutant{Group: combined.Group, Files: combined.Files, Build: combined.Build}
+			return r.rungs[i].run(ctx, &Workspace{Root: r.root, Folder: r.builder.folder, Mutant: none, Limit: r.limits[i], builder: r.builder, reach: r.reach})
+		}))
+		result, err := control.(func() (Result, error))()
+		if err != nil {
+			return nil, err
+		}
+		sound = !result.Outcome.Catches()
+	}
+	if !sound {
+		return r.try(ctx, alone)
+	}
+	return row, nil
 }
 
 // try plants a mutant, or none, and runs the rungs.
