@@ -3,6 +3,7 @@ package mutants
 import (
 	"path"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,10 +31,11 @@ func TestPlantedBugsApply(t *testing.T) {
 			mutants, _, err := s.Mutants(t.Context(), root, []string{matrix.Scenario, matrix.Spec})
 			require.NoError(t, err)
 			require.NotEmpty(t, mutants)
-			names := map[string]bool{}
+			names, rungs := map[string]bool{}, s.Rungs(t.TempDir())
 			for _, m := range mutants {
 				require.False(t, names[m.Name], "two bugs are called %s", m.Name)
 				names[m.Name] = true
+				require.True(t, slices.ContainsFunc(rungs, func(r matrix.Rung) bool { return slices.Contains(r.Groups, m.Group) }), "no check looks for %s", m.Name)
 				for file, content := range m.Files {
 					dir := path.Dir(file)
 					if !strings.HasSuffix(file, ".go") {

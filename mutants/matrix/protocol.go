@@ -44,6 +44,9 @@ func protocolRungs(p *evidence.Protocol, packages []string, tests, scratch strin
 		units = append(units, GoTest{Package: pkg, Tests: "^(Test|Example)", Skip: "^TestScenario", Env: env})
 		scenarios = append(scenarios, scenariosOf(pkg))
 	}
+	if !slices.Contains(packages, p.Folder()) { // the package that runs the core may have its scenarios
+		scenarios = append(scenarios, scenariosOf(p.Folder()))
+	}
 	return []Rung{
 		rung("unit tests", units...),
 		rung("scenarios", scenarios...),

@@ -9,6 +9,7 @@ import (
 func Subject() *matrix.Subject {
 	return &matrix.Subject{
 		Name: "rsm", Packages: []string{"rsm"}, Bugs: "rsm/testdata/bugs", Rungs: rungs,
+		Liveness: []string{"MCOneSession", "MCSessions"}, // too large for a rung
 	}
 }
 

@@ -71,7 +71,7 @@ func quick(runs int, flags ...string) evidence.Simulation {
 // action.
 var quickModels = []string{
 	"MCOlderTerm", "MCInstall", "MCTimers", "MCTwoLeaders", "MCTwoRounds", "MCTransfer", "MCWindow",
-	"MCReplace", "MCJoint", "MCLearner", "MCWitness", "MCLeaseRenewal", "MCQuiet",
+	"MCLateTransfer", "MCReplace", "MCJoint", "MCLearner", "MCWitness", "MCLeaseRenewal", "MCQuiet",
 }
 
 // broad is a cluster with all features, for random schedules.

@@ -123,6 +123,10 @@ var Models = []Model{
 	modelOf("MCTransfer", false, Config{
 		Nodes: 2, MaxTerm: 2, MaxEntries: 2, Campaigning: ids(1), CheckQuorum: all[:2], Transferring: ids(1), Reaches: []Situation{SteppedDownSeen},
 	}),
+	modelOf("MCLateTransfer", false, Config{
+		Nodes: 2, MaxTerm: 3, MaxEntries: 2, Campaigning: ids(1), Transferring: ids(1), Crashes: 1, Crashing: ids(2),
+		Prompt: true, Sides: [][]machine.NodeID{{1, 2}, {}, {}},
+	}),
 	modelOf("MCSingle", false, Config{Nodes: 1, MaxTerm: 3, Commands: 2, Reads: 1, Crashes: 2}),
 	modelOf("MCSession", true, Config{
 		Nodes: 1, MaxTerm: 3, Commands: 2, Sessions: []int{1, 1}, Attempts: 2, Crashes: 2, Reaches: []Situation{AppliedTwiceSeen},

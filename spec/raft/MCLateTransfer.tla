@@ -1,0 +1,9 @@
+--------------------------- MODULE MCLateTransfer ---------------------------
+\* The target of a transfer restarts in the next term, and then receives the request again; prompt.
+EXTENDS RaftProperties
+
+MCSession == << >>
+MCDisk == [i \in Servers |-> EmptyDisk]
+MCCommitted == << >>
+MCSides == <<{1, 2}, {}, {}>>
+=============================================================================
