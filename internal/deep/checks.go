@@ -55,7 +55,7 @@ func (c *catalog) checks() ([]check, error) {
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.longTests(),
-		tlcModels(all), outsideTests(), c.mutants(), c.fuzzTargets(), c.benchmarks(),
+		tlcModels(all), outsideTests(), c.mutants(), c.fuzzTargets(), otherSystems(), c.benchmarks(),
 	), nil
 }
 
@@ -259,6 +259,14 @@ func (c *catalog) fuzzTargets() (all []check) {
 		// The corpus that Go keeps of earlier runs could take all the time.
 		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%ds}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir, t.name, seconds)
 		all = append(all, one)
+	}
+	return all
+}
+
+// otherSystems compiles what the section cross of .ci/run type-checks.
+func otherSystems() (all []check) {
+	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
+		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`})
 	}
 	return all
 }
