@@ -58,7 +58,7 @@ func (s *Specification) Prepare(ctx context.Context, root string) error {
 
 // most is how many states a model has at most. With a mutant, a model may have
 // infinitely many.
-const most = 500_000
+const most = 600_000
 
 // Checked checks the models in a folder. It returns what does not hold, if
 // anything.

@@ -36,9 +36,8 @@ type Subject struct {
 	// slashes. Those of files below spec/ are of the group Spec, the others of
 	// Scenario.
 	Bugs string
-	// Liveness are models that no rung checks, such as those about whole
-	// behaviors. Patches that show in them are left out: TENET_FULL=1 go test
-	// ./spec tries them.
+	// Liveness are models about whole behaviors. Patches that show in them are left
+	// out: go test ./spec -deep tries them.
 	Liveness []string
 	// Code and Specification are further patches of the groups Scenario and Spec.
 	Code, Specification []Patch

@@ -2,6 +2,10 @@
 package rsm
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
+
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
@@ -9,13 +13,12 @@ import (
 func Subject() *matrix.Subject {
 	return &matrix.Subject{
 		Name: "rsm", Packages: []string{"rsm"}, Bugs: "rsm/testdata/bugs", Rungs: rungs,
-		Liveness: []string{"MCOneSession", "MCSessions"}, // too large for a rung
 	}
 }
 
 // rungs returns who looks for mistakes: examples and properties, the transcripts of docs/scenarios.md, a second implementation of the sessions, and
 // their specification.
-func rungs(string) []matrix.Rung {
+func rungs(scratch string) []matrix.Rung {
 	const reference, specification, scenarios = "^TestSessionsAreThoseOfTheReference$", "^TestSessionsAreThoseOfTheSpecification$", "^TestScenario"
 	test := func(name string, check matrix.GoTest) matrix.Rung {
 		check.Package, check.Args = "rsm", matrix.Drawing(50)
@@ -26,5 +29,16 @@ func rungs(string) []matrix.Rung {
 		test("scenarios", matrix.GoTest{Tests: scenarios}),
 		test("reference", matrix.GoTest{Tests: reference}),
 		test("specification", matrix.GoTest{Tests: specification}),
+		// Each of these bugs names its model.
+		{Name: "spec check", Groups: []string{matrix.Spec}, Checks: []matrix.Check{&matrix.Specification{Scratch: scratch, Lay: lay}}},
 	}
+}
+
+// lay copies the specification to a directory, with the changed files.
+func lay(root string, changed map[string][]byte, dir string) error {
+	err := os.CopyFS(dir, os.DirFS(filepath.Join(root, "spec", "rsm")))
+	for file, content := range changed {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, filepath.Base(file)), content, 0o600))
+	}
+	return err
 }
