@@ -186,9 +186,9 @@ func (c *catalog) longTests() (all []check) {
 // each other, and with the counts in the README.
 func tlcModels(listed []models.Model) (all []check) {
 	for _, m := range listed {
-		command := "tenet spec check --quiet --workers 1 --temporal --engine both spec/" + m.Name + ".cfg"
+		command := "tenet spec check --quiet --temporal --engine both spec/" + m.Name + ".cfg"
 		if m.Generated <= 60_000 { // Java's optimizing compiler would cost more time than it saves
-			command = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 " + command
+			command = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 " + command + " --workers 1"
 		}
 		all = append(all, check{
 			name: "tlc/" + m.Name, command: command, needs: []string{needsTLC},
