@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // indexRow is a recorded history with a known verdict.
@@ -56,6 +58,7 @@ func (r indexRow) flags() []string {
 // compares the verdicts. TestIndexTransactions does this for histories of
 // transactions.
 func TestIndex(t *testing.T) {
+	sample.Deep(t)
 	if testing.Short() {
 		t.Skip("left out with -short: it takes half a minute, and minutes under the race detector; run without -short")
 	}

@@ -37,6 +37,7 @@ func TestMutantsNeedACheckout(t *testing.T) {
 }
 
 func TestMutantsAreListed(t *testing.T) {
+	sample.Deep(t)
 	code, out, errs := tenet(t, "", "mutants", "twopc", "--list", "--only", "T05|handleAck:boundary|handleAck:guard", "--group", "syntax,scenario")
 	require.Equal(t, exitHolds, code, errs)
 	require.Contains(t, out, "T05 client told before the decision is durable\n    > the commit record is on its way")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/twopc/twopctest"
 )
@@ -36,6 +37,7 @@ func climb(t *testing.T, p *evidence.Protocol) []evidence.Rung {
 }
 
 func TestNoRungNeedsJava(t *testing.T) {
+	sample.Deep(t)
 	t.Setenv("PATH", t.TempDir())
 	t.Setenv("JAVA_HOME", "")
 	p := small()

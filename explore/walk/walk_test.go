@@ -106,6 +106,7 @@ func TestSameSeedSameRun(t *testing.T) {
 // TestRareChecksTraceBack checks that a property that stays broken is found
 // with few checks, at the event that broke it.
 func TestRareChecksTraceBack(t *testing.T) {
+	sample.Deep(t)
 	o := Options{Runs: 50, Events: 400}
 	each := many(t, 3, 50, reuses, o).Violation
 	o.CheckEvery = 50

@@ -83,11 +83,15 @@ func (c *catalog) fullTests() (all []check) {
 }
 
 // races runs under the race detector what the section race of .ci/run leaves
-// out: the deep tests of its packages, and the nested modules.
+// out: the checkers, the deep tests of the other packages, and the nested
+// modules.
 func (c *catalog) races() (all []check) {
 	for _, dir := range c.raced {
-		if slices.Contains(c.sampled, dir) {
-			all = append(all, check{name: "race/" + dir, command: "TENET_FULL=1 go test -race -short -count=1 -v ./" + dir, expect: passed})
+		if slices.Contains(c.sampled, dir) || slices.Contains(c.racedDeep, dir) {
+			all = append(all, check{
+				name: "race/" + dir, command: "TENET_FULL=1 go test -race -short -count=1 -timeout 0 -v ./" + dir,
+				expect: passed, watches: []string{dir},
+			})
 		}
 	}
 	for _, dir := range c.modules {

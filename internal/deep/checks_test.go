@@ -91,7 +91,7 @@ func TestNothingIsInNoTier(t *testing.T) {
 	for _, config := range configs {
 		require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
 	}
-	require.Subset(t, listed, []string{"fuzz/fuzz/FuzzRaftSchedules", "fuzz/kv/server/FuzzParsePermissions", "race/kv/server", "peers/bench/host"})
+	require.Subset(t, listed, []string{"fuzz/fuzz/FuzzRaftSchedules", "fuzz/kv/server/FuzzParsePermissions", "race/kv/server", "race/tla/value", "peers/bench/host"})
 }
 
 func TestTheCountsOfTLCAreExact(t *testing.T) {

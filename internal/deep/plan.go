@@ -12,9 +12,9 @@ import (
 // Times are in seconds on 2 cores.
 const (
 	// sliceTime bounds a slice. A longer check is in no slice.
-	sliceTime = 8 * 60
+	sliceTime = 450
 	// changedTime bounds the checks that a change adds to a CI run.
-	changedTime = 3 * 60
+	changedTime = 120
 	// unknownTime is assumed of a check that has not been timed.
 	unknownTime = 30
 )

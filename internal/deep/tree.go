@@ -16,9 +16,10 @@ type tree struct {
 	modules []string
 	// sampled are the packages whose tests leave something to the deep tier.
 	sampled []string
-	// raced are the packages of the race detector.
-	raced   []string
-	targets []target
+	// raced are the packages of the race detector, and racedDeep those of them
+	// that the section race of .ci/run leaves out.
+	raced, racedDeep []string
+	targets          []target
 }
 
 // target is a fuzz target.
@@ -26,6 +27,8 @@ type target struct{ dir, name string }
 
 var (
 	fuzzTarget = regexp.MustCompile(`(?m)^func (Fuzz\w*)\(\w+ \*testing\.F\)`)
+	// listed matches a directory in .ci/race-packages.
+	listed = regexp.MustCompile(`(?m)^[a-z]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
 	samples = regexp.MustCompile(`(?m)^\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest)"$`)
 )
@@ -36,11 +39,8 @@ func readTree(files fs.FS) (*tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	for line := range strings.Lines(string(list)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			t.raced = append(t.raced, line)
-		}
-	}
+	_, deep, _ := strings.Cut(string(list), "\n# Deep tier")
+	t.raced, t.racedDeep = listed.FindAllString(string(list), -1), listed.FindAllString(deep, -1)
 	return t, fs.WalkDir(files, ".", t.visit)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
@@ -151,6 +152,7 @@ func TestWriteLongHistoryStaysSmall(t *testing.T) {
 }
 
 func TestWriteLongValuesAreCut(t *testing.T) {
+	sample.Deep(t)
 	p := stale()
 	big := history.String(strings.Repeat("x", 1_000_000))
 	for i := range p.History.Operations {

@@ -24,7 +24,7 @@ func Evidence() *evidence.Protocol {
 		Drawn: func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCPipeline", "MCGap", "MCRivals"},
+			Large: []string{"MCPipeline", "MCGap", "MCRivals", "MCSnapshot", "MCTransfer", "MCLease", "MCReject", "MCSingle", "MCReplace"},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},

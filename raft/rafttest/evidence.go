@@ -20,7 +20,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:    func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCWindow", "MCTwoRounds", "MCTransfer", "MCWitness", "MCLeaseRenewal", "MCQuiet"},
+			Large: []string{"MCWindow", "MCTwoRounds", "MCTransfer", "MCWitness", "MCLeaseRenewal", "MCQuiet", "MCTwoLeaders", "MCInstall", "MCTimers"},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},

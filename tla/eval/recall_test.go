@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/datum"
 )
 
@@ -27,6 +28,7 @@ Init == f = 1
 // TestRecallingChangesNothing compares an evaluator that remembers results with
 // one that does not, on states that share most parts.
 func TestRecallingChangesNothing(t *testing.T) {
+	sample.Deep(t)
 	p, err := compile(t, recalling, "INVARIANT Parts ACTION_CONSTRAINT Steps ALIAS Value")
 	require.NoError(t, err)
 	require.Greater(t, p.recalls, 5)

@@ -140,6 +140,7 @@ func prefixOutcome(t *testing.T, p *engine.Problem, cut int32) engine.Outcome {
 // TestLongHistories covers what happens only in long histories: snapshots,
 // dropped chains, and many operations of unknown outcome.
 func TestLongHistories(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		name string
 		o    generate.Options

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal/certificate"
@@ -74,6 +75,7 @@ func TestDifferential(t *testing.T) {
 // TestPatternsDifferential compares Check with the patterns of each model,
 // computed naively on histories that are too large for the definitions.
 func TestPatternsDifferential(t *testing.T) {
+	sample.Deep(t)
 	t.Logf("-histories %d -seed %d", *histories, *seed)
 	for _, m := range causal.Models() {
 		rng := rand.New(rand.NewPCG(*seed, uint64(m)+100))

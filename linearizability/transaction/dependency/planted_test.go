@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/certificate"
 	"github.com/tenet-go/tenet/linearizability/transaction/generate"
@@ -54,6 +55,7 @@ func TestPlanted(t *testing.T) {
 // TestGenerated checks that the levels of simulated databases are not reported
 // as violated, and that proofs are valid.
 func TestGenerated(t *testing.T) {
+	sample.Deep(t)
 	for _, l := range generate.Levels() {
 		c := generated(t, generate.Options{Model: txn.Lists, Transactions: 2000, Level: l, FailRate: 0.05, InfoRate: 0.05})
 		t.Logf("%s: %v", l, c.anomalies())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/internal/oracle"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -190,6 +191,7 @@ func TestEmpty(t *testing.T) {
 }
 
 func TestEndedContext(t *testing.T) {
+	sample.Deep(t)
 	s := newSubject(database{sessions: 10, txns: 30_000, keys: 100, ops: 4}.history(t))
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
