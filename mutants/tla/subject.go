@@ -35,4 +35,4 @@ func Rungs() []matrix.Rung {
 
 // countsTest selects the quicker tests that compare the numbers of states of
 // this repository's specifications with those of TLC.
-const countsTest = "^TestModelsHold$/^MC(AtomicCommit|OneParticipant|Liveness)$"
+const countsTest = "^TestModelsHold$/./^MC(AtomicCommit|OneParticipant|Liveness)$"
