@@ -44,7 +44,7 @@ func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 		}
 		t.Run(m.Name, func(t *testing.T) {
 			if !chosen(t, p, m) {
-				t.Skipf("run: tenet verify --deep --only '%s/%s$'", p.Name, m.Name)
+				t.Skipf("run it with -models '^%s$' -timeout 0", m.Name)
 			}
 			for action := range refines(t, p, m) {
 				taken[action] = true
@@ -101,7 +101,11 @@ func refines(t *testing.T, p *evidence.Protocol, m *evidence.Model) map[machine.
 	for action, n := range accepted {
 		require.Equal(t, n > 0, refined.Hits[action] > 0, "the formulas have accepted %d steps of %s", n, action)
 	}
-	if refined.Edges <= sample.Of[uint64](fewEdges) {
+	few := uint64(fewEdges)
+	if p.Specification.Large != nil { // only a protocol that has a deep tier leaves work to it
+		few = sample.Of(few)
+	}
+	if refined.Edges <= few {
 		formulas := struct{ explore.Spec }{judges.Formulas} // without exhaustive.Always
 		require.Equal(t, refined, search(t, p, m, formulas).Refinement, "each step judged by itself")
 	}
