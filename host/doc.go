@@ -27,7 +27,7 @@
 // # Files, in reading order
 //
 //   - config.go: what a host needs to know; identity.go: whose data a folder has
-//   - host.go: from Open to Close
+//   - host.go: from Open to Close; connect.go: starting the transport
 //   - peers.go, directory.go: who other nodes are, and where; join.go: new nodes
 //   - create.go, repair.go: folders from backups, and after damage
 //   - group.go: what applications do with a group; inbox.go: the inputs that

@@ -59,42 +59,6 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	return n, nil
 }
 
-// Server is one process of a cluster that replicates several applications. They
-// share its log, its connections and its data folder.
-type Server struct {
-	config Config
-	host   *host.Host
-}
-
-// Open opens a data folder and listens for the other nodes.
-func Open(c Config) (*Server, error) {
-	if err := c.complete(); err != nil {
-		return nil, err
-	}
-	log, err := c.Log(c.logConfig(host.Identity{Node: c.ID, Nodes: c.Peers.IDs()}))
-	if err != nil {
-		return nil, err
-	}
-	config := c.host()
-	config.Settings, config.Join = c.settings(log), c.Join
-	if _, config.Dynamic = log.(replog.Changeable); c.Join && !config.Dynamic {
-		return nil, fmt.Errorf("replicated: node %d cannot join: %w", c.ID, errFixed)
-	}
-	h, err := host.Open(config)
-	if err != nil {
-		return nil, err
-	}
-	return &Server{c, h}, nil
-}
-
-// Host returns the server's host, on which other machines can run beside the
-// applications. Their groups need other numbers than those.
-func (s *Server) Host() *host.Host { return s.host }
-
-// Close stops all nodes of the server at once. For a graceful end, close each
-// node first.
-func (s *Server) Close() error { return s.host.Close() }
-
 // Start starts a node of an application. group is the application's number, the
 // same in all processes.
 func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
