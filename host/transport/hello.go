@@ -51,6 +51,8 @@ type hello struct {
 	// Older programs send neither of these.
 	settings string
 	address  string // of the node that connects
+	// shared is Config.Shared. Release 20c9781 does not send it.
+	shared string
 
 	version uint16
 	refusal Reason
@@ -78,7 +80,7 @@ func (h *hello) write(w io.Writer) error {
 	b = append(b, h.folder[:]...)
 	b = binary.LittleEndian.AppendUint16(b, h.version)
 	b = append(b, byte(h.refusal))
-	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address} {
+	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared} {
 		s = s[:min(len(s), maxName)]
 		b = append(binary.LittleEndian.AppendUint16(b, uint16(len(s))), s...)
 	}
@@ -130,8 +132,8 @@ func decodeHello(b []byte) (*hello, error) {
 		refusal:  Reason(b[31]),
 	}
 	b = b[helloFixed:]
-	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address} {
-		if s == &h.settings && len(b) == 0 {
+	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared} {
+		if len(b) == 0 && (s == &h.settings || s == &h.shared) {
 			break
 		}
 		if len(b) < 2 || len(b)-2 < int(binary.LittleEndian.Uint16(b)) {
