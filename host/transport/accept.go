@@ -100,6 +100,11 @@ func (t *Transport) judge(h *hello, isNode bool) (version uint16, refused *Refus
 	case !isNode:
 		return 0, refuse(NotANode, "what connects as node %d has a certificate that does not name a node", h.from)
 	}
+	if t.config.Compare != nil {
+		if err := t.config.Compare(h.from, h.shared); err != nil {
+			return 0, refuse(OtherSettings, "%v", err)
+		}
+	}
 	return version, nil
 }
 

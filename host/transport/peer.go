@@ -193,7 +193,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 	c := &p.t.config
 	return greet(ctx, raw, c.TLS, &hello{
 		versions: p.t.versions, purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
-		settings: c.Settings, address: p.t.lookUp(c.Self),
+		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self),
 	})
 }
 

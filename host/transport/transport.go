@@ -44,6 +44,12 @@ type Config struct {
 	// Settings says in words what must be the same at all nodes. Nodes with other
 	// settings are refused. A known peer that states none is not.
 	Settings string
+	// Shared, at most 1,024 bytes, is sent in the handshake and passed to the
+	// peer's Compare. Release 20c9781 ignores it and sends "".
+	Shared string
+	// Compare returns an error if a peer must be refused because of its Shared.
+	// It must not block. nil accepts all peers.
+	Compare func(peer machine.NodeID, shared string) error
 	// Changed is called when the connection for messages to a peer is made or
 	// lost. It must not block. It may be nil.
 	Changed func(peer machine.NodeID)
