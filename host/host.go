@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -44,7 +45,7 @@ type Host struct {
 }
 
 // ErrClosed means that the host was closed, or the group that was asked.
-var ErrClosed = errors.New("host: closed")
+var ErrClosed = outcome.Closed("host: closed")
 
 // Open opens a data folder, reads its log and listens for peers. An error lists
 // everything that is wrong with the configuration, or says what is wrong with

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"iter"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
 )
 
 // keeper is what a Map needs of a Source. There is one for a Store, one for a
@@ -100,7 +102,7 @@ func (k storeKeeper) put(ctx context.Context, key, value string) (uint64, error)
 func (k storeKeeper) replace(ctx context.Context, key, value string, revision uint64) (uint64, error) {
 	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: []Op{Put(key, value)}})
 	if err == nil && a.Outcome == Otherwise {
-		err = ErrChanged
+		err = outcome.NotApplied(ErrChanged)
 	}
 	return a.Revision, err
 }
@@ -112,7 +114,7 @@ func (k storeKeeper) update(ctx context.Context, old *held, value string) (uint6
 func (k storeKeeper) delete(ctx context.Context, key string) (uint64, error) {
 	a, err := k.store.Txn(ctx, Txn{Then: []Op{Delete(Span{Key: key})}})
 	if err == nil && a.Results[0].Count == 0 {
-		err = ErrNotFound
+		err = outcome.NotApplied(ErrNotFound)
 	}
 	return a.Revision, err
 }

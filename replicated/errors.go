@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -18,8 +19,9 @@ var (
 	// so. Do has tried until its context ended. Read what the command would
 	// have changed before you send it again.
 	ErrUnknown = rsm.ErrUnknown
-	// ErrClosed means that the node or client was closed.
-	ErrClosed = errors.New("replicated: closed")
+	// ErrClosed means that the node or client was closed. errors.Is finds it in
+	// the ErrClosed of every other service, and the other way round.
+	ErrClosed = outcome.Closed("replicated: closed")
 )
 
 // The errors that are about members, for errors.Is.
@@ -42,9 +44,8 @@ func (n *Node) removed() error {
 // gaveUp returns the error of a command. known is what was known about the
 // command when the context or the node ended.
 func gaveUp(known rsm.Outcome, cause error) error {
-	kind, advice := ErrUnknown, "it may have taken effect, or may yet"
 	if known.Kind != rsm.Unknown && known.Kind != rsm.Expired {
-		kind, advice = ErrNotApplied, "it has had no effect"
+		return fmt.Errorf("replicated: %w; it has had no effect", outcome.NotApplied(cause))
 	}
-	return fmt.Errorf("replicated: %w: %w; %s", kind, cause, advice)
+	return fmt.Errorf("replicated: %w; it may have taken effect, or may yet", outcome.Unknown(cause))
 }

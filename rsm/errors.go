@@ -3,6 +3,8 @@ package rsm
 import (
 	"errors"
 	"fmt"
+
+	"github.com/tenet-go/tenet/machine"
 )
 
 // The kinds of errors, for errors.Is. Each error about a proposal is either
@@ -11,11 +13,11 @@ import (
 // effect.
 var (
 	// ErrNotApplied means that the proposal has had no effect and will have none.
-	ErrNotApplied = errors.New("not applied")
+	ErrNotApplied = machine.ErrNotApplied
 	// ErrUnknown means that the command may or may not have taken effect.
 	// Proposing it again under the same number in the same session is safe.
 	// Proposing it as a new command is not.
-	ErrUnknown = errors.New("outcome unknown")
+	ErrUnknown = machine.ErrUnknown
 
 	// ErrExpired means that the session has expired, or never existed. It is
 	// ErrUnknown too, except from Client.Begin, where it is ErrNotApplied.

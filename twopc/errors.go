@@ -13,13 +13,13 @@ import (
 var (
 	// ErrNotApplied means that the transaction has had no effect, and that the
 	// request has not given it one.
-	ErrNotApplied = errors.New("not applied")
+	ErrNotApplied = machine.ErrNotApplied
 	// ErrCommitted means that the request was refused because the transaction is
 	// committed.
 	ErrCommitted = errors.New("committed")
 	// ErrUnknown means that the transaction may or may not be committed, now or
 	// later.
-	ErrUnknown = errors.New("outcome unknown")
+	ErrUnknown = machine.ErrUnknown
 
 	// ErrAborted means that the transaction was aborted. It is ErrNotApplied too.
 	ErrAborted = errors.New("aborted")

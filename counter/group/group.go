@@ -16,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -35,7 +36,7 @@ type Config struct {
 
 // ErrUnknown means that the node has stopped, or the context has ended, before
 // the answer. The operation may or may not have an effect.
-var ErrUnknown = errors.New("outcome unknown")
+var ErrUnknown = machine.ErrUnknown
 
 // Counter is one node of a counter. Its methods may be called by several
 // goroutines at once.
@@ -78,8 +79,9 @@ func Start(h *host.Host, c Config) (*Counter, error) {
 }
 
 // Add counts n, which may be negative, and returns when this is durable at this
-// node. If the error is ErrUnknown, n may count or not. All others are of package
-// counter or host.ErrClosed, and then n does not count.
+// node. If the error is ErrUnknown, n may count or not. Any other error is
+// machine.ErrNotApplied, and wraps host.ErrClosed, the error of the context, or
+// an error of package counter.
 func (c *Counter) Add(ctx context.Context, n int64) error {
 	return c.ask(ctx, counter.Add{Amount: n})
 }
@@ -97,7 +99,7 @@ func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 
 func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 	if ctx.Err() != nil {
-		return fmt.Errorf("counter: %v: this has no effect: %w", op, context.Cause(ctx))
+		return fmt.Errorf("counter: %v: %w", op, outcome.NotApplied(outcome.ContextErr(ctx)))
 	}
 	var r *request
 	select {
@@ -105,7 +107,7 @@ func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 	case <-c.group.Stopped():
 		return stopped(c.group, op)
 	case <-ctx.Done():
-		return fmt.Errorf("counter: %v: too many requests wait for the disk, so this has no effect: %w", op, context.Cause(ctx))
+		return fmt.Errorf("counter: %v: %w: too many requests wait for the disk: %w", op, machine.ErrNotApplied, outcome.ContextErr(ctx))
 	}
 	answer := make(chan error, 1)
 	r.answer = answer
@@ -116,7 +118,7 @@ func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 	case err := <-answer:
 		return err
 	case <-ctx.Done():
-		return fmt.Errorf("counter: %v: %w: %w", op, ErrUnknown, context.Cause(ctx))
+		return fmt.Errorf("counter: %v: %w: %w", op, ErrUnknown, outcome.ContextErr(ctx))
 	case <-c.group.Stopped():
 	}
 	select {
@@ -128,7 +130,7 @@ func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 }
 
 func stopped(g *host.Group, op machine.Op) error {
-	return fmt.Errorf("counter: %v: the counter is closed, so this has no effect: %w", op, g.Err())
+	return fmt.Errorf("counter: %v: %w: the counter is closed: %w", op, machine.ErrNotApplied, g.Err())
 }
 
 // Value returns the sum of all that is known here. It waits for no other node.
@@ -198,7 +200,7 @@ func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Mac
 	if err == nil {
 		err = stopped(a.group, op)
 	}
-	a.answer(id, err)
+	a.answer(id, outcome.NotApplied(err))
 }
 
 // Apply implements host.Application. A counter has no commands.

@@ -25,18 +25,18 @@ func TestErrorsSayWhatHasEnded(t *testing.T) {
 		cancel()
 		for range 20 { // whatever a select would choose
 			err := s.nodes[1].Add(ctx, 1)
-			require.EqualError(t, err, "counter: add 1: this has no effect: context canceled")
+			require.EqualError(t, err, "counter: add 1: not applied: context canceled")
 			require.ErrorIs(t, err, context.Canceled)
 		}
 		s.requireValues(t, 0)
 
 		s.nodes[1].Close()
-		require.EqualError(t, s.nodes[1].Add(t.Context(), 1), "counter: add 1: the counter is closed, so this has no effect: host: group 0 was closed")
+		require.EqualError(t, s.nodes[1].Add(t.Context(), 1), "counter: add 1: not applied: the counter is closed: host: group 0 was closed")
 		_, err := s.nodes[1].Value(t.Context())
 		require.EqualError(t, err, "counter: the counter is closed: host: group 0 was closed")
 		require.NoError(t, s.hosts[1].Err())
 		require.NoError(t, s.hosts[2].Close())
-		require.EqualError(t, s.nodes[2].Add(t.Context(), 1), "counter: add 1: the counter is closed, so this has no effect: host: closed")
+		require.EqualError(t, s.nodes[2].Add(t.Context(), 1), "counter: add 1: not applied: the counter is closed: host: closed")
 	})
 }
 

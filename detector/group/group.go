@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/quality"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -35,7 +36,7 @@ type Detector struct {
 }
 
 // ErrClosed means that the member was closed or has left.
-var ErrClosed = errors.New("group: closed")
+var ErrClosed = outcome.Closed("group: closed")
 
 // Join starts a member. The error lists all that is wrong with the configuration,
 // or says what is wrong with the folder.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -25,17 +26,25 @@ func New(log Log) *Store {
 }
 
 // Txn implements kv.Store. If its error is replicated.ErrUnknown, the transaction
-// may have taken effect, or may yet: see replicated.Node.Do. With any other error it
-// has changed nothing.
+// may have taken effect, or may yet: see replicated.Node.Do. Any other error is
+// replicated.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) { return s.Do(ctx, &t) }
 
 // Do carries out any action, such as kv.Compact and kv.Resize.
 func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	c := kv.Command{Do: action}
 	if err := c.Check(); err != nil {
-		return kv.Answer{}, err
+		return kv.Answer{}, outcome.NotApplied(err)
 	}
-	return answered(s.log.Do(ctx, c.Encode()))
+	result, err := s.log.Do(ctx, c.Encode())
+	if err != nil {
+		return refused(kv.Answer{}, err)
+	}
+	a, err := kv.DecodeAnswer(result)
+	if err != nil {
+		return refused(a, outcome.Unknown(err))
+	}
+	return refused(a, outcome.NotApplied(a.Err()))
 }
 
 // answered reads an answer.

@@ -1,6 +1,10 @@
 package client
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+)
 
 // The errors of locks, for errors.Is. The first three say why a lock is held no
 // more, and are the cause of its context's end.
@@ -15,6 +19,7 @@ var (
 	ErrReleased = errors.New("the lock was released")
 	// ErrBusy means that a lock is not free, for who does not want to wait.
 	ErrBusy = errors.New("the lock is not free")
-	// ErrClosed means that Locks.Close was called.
-	ErrClosed = errors.New("closed")
+	// ErrClosed means that Locks.Close was called, or that the node or client
+	// below it was closed.
+	ErrClosed = outcome.Closed("closed")
 )

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -106,7 +107,7 @@ func (h *Held) unlock(ctx context.Context) error {
 	a, err := s.giveBack(ctx, lock.Release{Session: s.id, Request: h.number})
 	if err != nil {
 		s.owe(h.number)
-		return fmt.Errorf("it may still be taken: %w", err)
+		return fmt.Errorf("it may still be taken: %w", outcome.Unknown(err)) // retried in the background
 	}
 	s.leave()
 	if a.Outcome == lock.Gone {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -139,6 +140,7 @@ func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 	for err == nil {
 		var s *session
 		if s, err = l.enter(ctx); err != nil {
+			err = outcome.NotApplied(err) // a session without requests holds nothing
 			break
 		}
 		var held *Held

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -180,7 +181,7 @@ func (s *session) close(ctx context.Context) error {
 	s.mu.Unlock()
 	s.renewing.Wait()
 	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {
-		return fmt.Errorf("session %d ends when its time to live is over: %w", s.id, err)
+		return fmt.Errorf("session %d ends when its time to live is over: %w", s.id, outcome.Unknown(err))
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -17,8 +18,9 @@ import (
 )
 
 // ErrUnknown means that an update may take effect or not, now or later, because no
-// answer came in time. Any other error of an update means that it has no effect.
-var ErrUnknown = errors.New("outcome unknown")
+// answer came in time. Any other error of an update means that it has no
+// effect: it is machine.ErrNotApplied, or the error of the update's function.
+var ErrUnknown = machine.ErrUnknown
 
 // ErrConflict means that two moves were made at once, and the register does not have the
 // nodes of this one.
@@ -105,6 +107,9 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	}
 	defer r.end()
 	_, err := r.ask(ctx, paxos.Join{New: true})
+	if errors.Is(err, ErrJoined) {
+		return ErrJoined
+	}
 	return err
 }
 
@@ -133,14 +138,10 @@ func (r *Register[T]) Delete(ctx context.Context) error {
 		return err
 	}
 	defer r.end()
-	switch _, err := r.ask(ctx, register.Delete{}); {
-	case errors.Is(err, ErrDeleted):
-		return nil
-	case errors.Is(err, errNoAnswer):
-		return fmt.Errorf("%w: %w", ErrUnknown, err)
-	default:
+	if _, err := r.ask(ctx, register.Delete{}); !errors.Is(err, ErrDeleted) {
 		return err
 	}
+	return nil
 }
 
 // Removed waits until this node stores nothing of the register any more, after it was
@@ -195,8 +196,6 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 		}
 		answer, err = r.ask(ctx, register.Write{Ballot: held.Ballot, Value: next})
 		switch {
-		case errors.Is(err, errNoAnswer):
-			return fmt.Errorf("%w: %w", ErrUnknown, err)
 		case errors.Is(err, register.ErrEnded): // the register has moved meanwhile
 		case err != nil:
 			return err
@@ -209,7 +208,7 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 func change[T any](before string, f func(old T) (T, error)) (string, error) {
 	old, err := decode[T](before)
 	if err != nil {
-		return "", err
+		return "", outcome.NotApplied(err)
 	}
 	next, err := f(old)
 	if err != nil {
@@ -217,7 +216,7 @@ func change[T any](before string, f func(old T) (T, error)) (string, error) {
 	}
 	encoded, err := json.Marshal(next)
 	if err != nil {
-		return "", fmt.Errorf("group: encode the value: %w", err)
+		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
 	}
 	return string(encoded), nil
 }

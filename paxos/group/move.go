@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
@@ -38,11 +39,11 @@ func (r *Register[T]) Nodes(ctx context.Context) (quorum.System, error) {
 // error the call has no effect.
 func (r *Register[T]) Move(ctx context.Context, to quorum.System, addresses map[machine.NodeID]string) error {
 	if id := r.host.Identity().Node; !to.Has(id) {
-		return fmt.Errorf("group: move: this is node %d, expected one of %v: call Move at a node that stays", id, to.Members())
+		return outcome.NotApplied(fmt.Errorf("group: move: this is node %d, expected one of %v: call Move at a node that stays", id, to.Members()))
 	}
 	from, err := r.Nodes(ctx)
 	if err == nil && from.Encode() != to.Encode() {
-		if err = r.awaitReady(ctx, from, to, addresses); err == nil {
+		if err = outcome.NotApplied(r.awaitReady(ctx, from, to, addresses)); err == nil {
 			err = r.commit(ctx, from, to)
 		}
 	}
@@ -130,10 +131,8 @@ func (r *Register[T]) commit(ctx context.Context, from, to quorum.System) error 
 	}
 	now, err := r.move(ctx, register.Move{From: from.Encode(), Nodes: to.Encode(), Note: string(note)})
 	switch {
-	case errors.Is(err, errNoAnswer):
-		return fmt.Errorf("%w: %w", ErrUnknown, err)
-	case errors.Is(err, ErrElsewhere):
-		return fmt.Errorf("%w: %w", ErrConflict, err)
+	case errors.Is(err, ErrElsewhere): // perhaps after this move took effect
+		return fmt.Errorf("%w: group: move to %v: %w", ErrConflict, to, ErrElsewhere)
 	case err == nil && now.Encode() != to.Encode():
 		return fmt.Errorf("group: move to %v: %w: it has: %v", to, ErrConflict, now)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/register"
 )
@@ -19,15 +20,29 @@ func (r *Register[T]) begin(ctx context.Context) error {
 	case r.turn <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("group: wait for other requests: %w", ctx.Err())
+		return fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(ctx.Err()))
 	}
 }
 
 func (r *Register[T]) end() { <-r.turn }
 
-// ask makes a request and waits for its answer. If the machine still works for somebody
-// who has stopped waiting, ask waits for that answer and asks again.
+// ask makes a request and waits for its response. An error is ErrUnknown if the
+// request may still change the register, and machine.ErrNotApplied otherwise.
 func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
+	result, err := r.await(ctx, op)
+	switch op {
+	case register.Read{}, register.Change{}, register.Move{}: // these only read
+	default:
+		if errors.Is(err, errNoAnswer) {
+			return nil, outcome.Unknown(err)
+		}
+	}
+	return result, outcome.NotApplied(err)
+}
+
+// await submits a request. If the machine is still busy with one whose caller
+// has stopped waiting, await retries when that one has ended.
+func (r *Register[T]) await(ctx context.Context, op machine.Op) (machine.Result, error) {
 	for {
 		r.last++
 		if !r.group.Request(r.last, op) {

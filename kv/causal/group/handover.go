@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -68,9 +69,9 @@ func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(
 				nodes = slices.DeleteFunc(nodes, func(id machine.NodeID) bool { return id == r.from })
 			}
 		case <-s.group.Stopped():
-			return notApplied(s.group.Err())
+			return outcome.NotApplied(s.group.Err())
 		case <-ctx.Done():
-			return notApplied(fmt.Errorf("the nodes %v are behind, cut off or down: %w", nodes, context.Cause(ctx)))
+			return outcome.NotApplied(fmt.Errorf("the nodes %v are behind, cut off or down: %w", nodes, outcome.ContextErr(ctx)))
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -108,7 +109,7 @@ func (n *node) Refused(id machine.RequestID, op machine.Op, _ machine.Machine) {
 	if err == nil {
 		err = n.store.group.Err()
 	}
-	n.answer(id, answer{err: notApplied(err)})
+	n.answer(id, answer{err: outcome.NotApplied(err)})
 }
 
 // Apply implements host.Application. A store has no commands.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 // Store is one node of a store. Its methods may be called by several goroutines at
@@ -82,11 +82,11 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	session := kv.SessionOf(ctx)
 	op := causal.Write{Key: w.Key, Value: w.Value, Delete: w.Delete, Blind: w.Blind, Session: session.Seen()}
 	if err := op.Check(); err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	if !w.Blind {
 		if op.Context, err = decodeContext(w.Key, w.Context); err != nil {
-			return notApplied(err)
+			return outcome.NotApplied(err)
 		}
 	}
 	op.Session.Merge(op.Context)
@@ -117,18 +117,18 @@ func (s *Store) await(ctx context.Context, v clock.Vector, f func()) error {
 	for {
 		select {
 		case <-s.group.Stopped():
-			return notApplied(s.group.Err())
+			return outcome.NotApplied(s.group.Err())
 		default:
 		}
 		changed, err := s.try(v, f)
 		if changed == nil {
-			return notApplied(err)
+			return outcome.NotApplied(err)
 		}
 		select {
 		case <-changed:
 		case <-s.group.Stopped():
 		case <-ctx.Done():
-			return notApplied(fmt.Errorf("%w. The nodes that have more are cut off or down, or the token is not of this store: %w", err, context.Cause(ctx)))
+			return outcome.NotApplied(fmt.Errorf("%w. The nodes that have more are cut off or down, or the token is not of this store: %w", err, outcome.ContextErr(ctx)))
 		}
 	}
 }
@@ -176,27 +176,27 @@ const atOnce = 4096
 
 func (s *Store) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
 	if ctx.Err() != nil {
-		return nil, notApplied(context.Cause(ctx))
+		return nil, outcome.NotApplied(outcome.ContextErr(ctx))
 	}
 	var r *request
 	select {
 	case r = <-s.free:
 	case <-s.group.Stopped():
-		return nil, notApplied(s.group.Err())
+		return nil, outcome.NotApplied(s.group.Err())
 	case <-ctx.Done():
-		return nil, notApplied(fmt.Errorf("too many writes wait for the disk: %w", context.Cause(ctx)))
+		return nil, outcome.NotApplied(fmt.Errorf("too many writes wait for the disk: %w", outcome.ContextErr(ctx)))
 	}
 	answered := make(chan answer, 1)
 	r.answer = answered
 	if !s.group.Request(r.id, op) {
-		return nil, notApplied(s.group.Err())
+		return nil, outcome.NotApplied(s.group.Err())
 	}
 	var why error
 	select {
 	case a := <-answered:
 		return a.result, a.err
 	case <-ctx.Done():
-		why = context.Cause(ctx)
+		why = outcome.ContextErr(ctx)
 	case <-s.group.Stopped():
 		why = s.group.Err()
 	}
@@ -204,14 +204,6 @@ func (s *Store) ask(ctx context.Context, op machine.Op) (machine.Result, error) 
 	case a := <-answered: // it came in the same moment
 		return a.result, a.err
 	default:
-		return nil, fmt.Errorf("%w: %w", rsm.ErrUnknown, why)
+		return nil, outcome.Unknown(why)
 	}
-}
-
-// notApplied makes an error an rsm.ErrNotApplied. nil stays nil.
-func notApplied(err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("%w: %w", rsm.ErrNotApplied, err)
 }

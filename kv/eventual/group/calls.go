@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -19,15 +20,15 @@ var ErrUnavailable = errors.New("too few nodes answer")
 // begins to serve their partition.
 var errRingChanged = errors.New("the ring has changed")
 
-// outcome is how a call ends.
-type outcome struct {
+// reply is how a call ends.
+type reply struct {
 	entry   eventual.Entry // of a read
 	listing listing        // of a list
 	err     error
 }
 
-func notApplied(err error) error { return fmt.Errorf("%w: %w", rsm.ErrNotApplied, err) }
-func unknown(err error) error    { return unknownError{err} }
+func notApplied(err error) error { return outcome.NotApplied(err) }
+func unknown(err error) error    { return unknownError{outcome.Cause(err)} }
 
 // unknownError is an rsm.ErrUnknown.
 type unknownError struct{ cause error }
@@ -39,7 +40,7 @@ func (e unknownError) Unwrap() []error { return []error{rsm.ErrUnknown, e.cause}
 type call struct {
 	deadline time.Time
 	// end is called once, and must not block.
-	end func(outcome)
+	end func(reply)
 }
 
 // calls are those that have not ended.
@@ -51,7 +52,7 @@ type calls struct {
 	open map[machine.RequestID]call
 }
 
-func (c *calls) begin(deadline time.Time, end func(outcome)) machine.RequestID {
+func (c *calls) begin(deadline time.Time, end func(reply)) machine.RequestID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last++
@@ -60,7 +61,7 @@ func (c *calls) begin(deadline time.Time, end func(outcome)) machine.RequestID {
 }
 
 // end ends a call, unless it has ended.
-func (c *calls) end(id machine.RequestID, o outcome) {
+func (c *calls) end(id machine.RequestID, o reply) {
 	c.mu.Lock()
 	found, is := c.open[id]
 	delete(c.open, id)
@@ -84,12 +85,12 @@ func (c *calls) overdue(now time.Time) (ids []machine.RequestID) {
 
 // call lets start make a request, and waits for its outcome, or until interrupt
 // is closed.
-func (s *Store) call(ctx context.Context, deadline time.Time, interrupt <-chan struct{}, start func(machine.RequestID)) outcome {
+func (s *Store) call(ctx context.Context, deadline time.Time, interrupt <-chan struct{}, start func(machine.RequestID)) reply {
 	if ctx.Err() != nil {
-		return outcome{err: notApplied(context.Cause(ctx))}
+		return reply{err: notApplied(outcome.ContextErr(ctx))}
 	}
-	ended := make(chan outcome, 1)
-	id := s.calls.begin(deadline, func(o outcome) { ended <- o })
+	ended := make(chan reply, 1)
+	id := s.calls.begin(deadline, func(o reply) { ended <- o })
 	start(id)
 	select {
 	case o := <-ended:
@@ -97,7 +98,7 @@ func (s *Store) call(ctx context.Context, deadline time.Time, interrupt <-chan s
 	case <-interrupt:
 		s.cancel(id, errInterrupted)
 	case <-ctx.Done():
-		s.cancel(id, context.Cause(ctx))
+		s.cancel(id, outcome.ContextErr(ctx))
 	case <-s.group.Stopped():
 		s.cancel(id, s.group.Err())
 	}
@@ -109,7 +110,7 @@ var errInterrupted = errors.New("other nodes are suspected")
 // ask makes a request to this node's machine.
 func (s *Store) ask(id machine.RequestID, op machine.Op) {
 	if !s.group.Request(id, op) {
-		s.calls.end(id, outcome{err: notApplied(s.closed())})
+		s.calls.end(id, reply{err: notApplied(s.closed())})
 	}
 }
 
@@ -123,7 +124,7 @@ func (s *Store) closed() error {
 
 // cancel ends a call whose outcome is not known.
 func (s *Store) cancel(id machine.RequestID, why error) {
-	s.calls.end(id, outcome{err: unknown(why)})
+	s.calls.end(id, reply{err: unknown(why)})
 	s.group.Request(id, eventual.Cancel{})
 }
 
@@ -133,7 +134,7 @@ type application struct{ *Store }
 // Reply implements host.Application.
 func (a application) Reply(id machine.RequestID, result machine.Result) {
 	answer := result.(eventual.Answer)
-	o := outcome{entry: answer.Entry}
+	o := reply{entry: answer.Entry}
 	if answer.Failed {
 		o.err = unknown(errRingChanged)
 	}
@@ -151,7 +152,7 @@ func (a application) Refused(id machine.RequestID, op machine.Op, m machine.Mach
 	if err == nil {
 		err = a.closed()
 	}
-	a.calls.end(id, outcome{err: notApplied(err)})
+	a.calls.end(id, reply{err: notApplied(err)})
 }
 
 // Apply implements host.Application. The store has no commands.

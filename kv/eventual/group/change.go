@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -83,7 +84,7 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 				if m.(*eventual.Node).Data().Ring().Version == version {
 					return eventual.Change{Nodes: nodes}
 				}
-				s.calls.end(id, outcome{err: notApplied(errRingChanged)})
+				s.calls.end(id, reply{err: notApplied(errRingChanged)})
 				return nil
 			})
 		})
@@ -117,7 +118,7 @@ func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, 
 		}
 		select {
 		case <-ctx.Done():
-			return 0, fmt.Errorf("%w: %w", late, context.Cause(ctx))
+			return 0, fmt.Errorf("%w: %w", late, outcome.ContextErr(ctx))
 		case <-time.After(settlePause):
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -45,7 +46,7 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 			holders[k]++
 		}
 	}
-	if err := errors.Join(context.Cause(ctx), s.group.Err()); err != nil {
+	if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
 		return nil, notApplied(err)
 	}
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
@@ -88,7 +89,7 @@ func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all
 	for l.from.partition < s.config.Partitions {
 		o := s.call(ctx, time.Now().Add(s.timeout), nil, func(id machine.RequestID) {
 			if l.id = id; node == s.id {
-				s.list(l, func(page listing) { s.calls.end(id, outcome{listing: page}) })
+				s.list(l, func(page listing) { s.calls.end(id, reply{listing: page}) })
 			} else {
 				s.group.Tell(node, l)
 			}

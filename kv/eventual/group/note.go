@@ -118,7 +118,7 @@ func (a application) Tell(from machine.NodeID, b []byte) {
 	case forward:
 		a.coordinate(from, note)
 	case written:
-		var o outcome
+		var o reply
 		if note.is != 0 {
 			o.err = remoteError{from, note}
 		}
@@ -126,7 +126,7 @@ func (a application) Tell(from machine.NodeID, b []byte) {
 	case list:
 		a.list(note, func(page listing) { a.group.Tell(from, page) })
 	case listing:
-		a.calls.end(note.id, outcome{listing: note})
+		a.calls.end(note.id, reply{listing: note})
 	default:
 		a.unread.Do(func() {
 			a.logger.Warn("notes of a peer cannot be read, so they are dropped", "peer", from, "error", err)

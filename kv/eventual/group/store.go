@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -158,7 +159,7 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 		case <-s.group.Stopped():
 			return nil, s.closed()
 		case <-ctx.Done():
-			return nil, context.Cause(ctx)
+			return nil, outcome.ContextErr(ctx)
 		case <-time.After(time.Until(deadline)):
 			return nil, fmt.Errorf("%w: the nodes %v are suspected, which leaves %d for a write quorum of %d", ErrUnavailable, v.suspects, trusted, s.config.WriteQuorum)
 		}
@@ -183,7 +184,7 @@ func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
 // coordinate makes a write that another node has forwarded.
 func (s *Store) coordinate(from machine.NodeID, f forward) {
 	f.write.Suspects = s.peers.view.Load().suspects
-	s.ask(s.calls.begin(time.Now().Add(s.timeout), func(o outcome) { s.group.Tell(from, writtenOf(f.id, o.err)) }), f.write)
+	s.ask(s.calls.begin(time.Now().Add(s.timeout), func(o reply) { s.group.Tell(from, writtenOf(f.id, o.err)) }), f.write)
 }
 
 // Close stops the node. Its data stay on the host.

@@ -35,17 +35,17 @@ var _ kv.Store = (*Store)(nil)
 func New(conn *clientv3.Client) *Store { return &Store{conn} }
 
 // Txn implements kv.Store. If its error is rsm.ErrUnknown, the transaction may have
-// taken effect, or may yet. With any other error it has changed nothing.
+// taken effect, or may yet. Any other error is rsm.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 	if err := (kv.Command{Do: &t}).Check(); err != nil {
-		return kv.Answer{}, err
+		return kv.Answer{}, fmt.Errorf("%w: %w", rsm.ErrNotApplied, err)
 	}
 	response, err := s.conn.Do(ctx, operation(kv.Nested(t)))
 	if err != nil {
 		if !refused(err) {
 			return kv.Answer{}, fmt.Errorf("kv: %w: %w", rsm.ErrUnknown, err)
 		}
-		return kv.Answer{}, ours(err)
+		return kv.Answer{}, fmt.Errorf("%w: %w", rsm.ErrNotApplied, ours(err))
 	}
 	r := response.Txn()
 	a := kv.Answer{Outcome: kv.Otherwise, Revision: uint64(r.Header.GetRevision()), Results: appendResults(nil, r.Responses)}

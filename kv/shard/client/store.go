@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -172,13 +173,17 @@ func (s *Store) Nodes() []*replicated.Node {
 	return nodes
 }
 
-// Resize gives each shard these limits. After an error some may have them.
+// Resize gives each shard these limits. After replicated.ErrUnknown some may
+// have them.
 func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	if err := s.ready(ctx); err != nil {
 		return err
 	}
 	for i, r := range s.replicas {
 		if _, err := r.do(ctx, shard.Maintain{Action: kv.Resize{Limits: limits}}); err != nil {
+			if i > 0 {
+				err = outcome.Unknown(err) // earlier shards have the limits
+			}
 			return fmt.Errorf("shard: resize shard %d: %w", i, err)
 		}
 	}

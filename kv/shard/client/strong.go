@@ -29,7 +29,7 @@ type strong struct{ store *Store }
 // Txn implements kv.Store.
 func (s strong) Txn(ctx context.Context, txn kv.Txn) (a kv.Answer, err error) {
 	if err := (kv.Command{Do: &txn}).Check(); err != nil {
-		return a, err
+		return a, notApplied(err)
 	}
 	if _, whole := s.store.splits.Home(&txn); !whole {
 		return s.store.conditional(ctx, &txn)

@@ -75,7 +75,7 @@ func TestShardsAnswerAsOneStateDoes(t *testing.T) {
 			txn := txns.Example(i)
 			got, err := c.stores[nodes[i%3]].Strong().Txn(ctx, txn)
 			if wrong := (kv.Command{Do: &txn}).Check(); wrong != nil {
-				require.EqualError(t, err, wrong.Error())
+				require.EqualError(t, err, "shard: not applied: "+wrong.Error())
 				continue
 			}
 			want, _ := kv.DecodeAnswer(one.Apply(0, kv.Command{Do: &txn}.Encode()))
