@@ -37,6 +37,8 @@ var (
 	ErrElsewhere = errors.New("other nodes keep this register: use it there, or call Move there to bring it here")
 	// ErrDeleted means that the register was deleted.
 	ErrDeleted = errors.New("this register was deleted: use another one, with another group number")
+	// ErrTooLarge means that an update returned a value above Config.MaxValue.
+	ErrTooLarge = errors.New("value too large")
 )
 
 // Config describes a register.
@@ -50,7 +52,16 @@ type Config struct {
 	Nodes quorum.System
 	// RetryInterval is that of paxos.Config. 0 means 200 ms.
 	RetryInterval time.Duration
+	// MaxValue limits the JSON encoding of a value that this node writes, in
+	// bytes: at most 32 MiB, 0 for 1 MiB. A larger stored value can be read, and
+	// replaced by one that is no larger. Nodes may differ in it.
+	MaxValue int
 }
+
+const (
+	defaultMaxValue = 1 << 20
+	maxMaxValue     = 32 << 20
+)
 
 // Register is one node of a register. Its methods may be called by several goroutines
 // at once. Requests at one node wait for each other, and those at several nodes do
@@ -60,6 +71,7 @@ type Register[T any] struct {
 	group *host.Group
 	first string // the fingerprint of Config.Nodes
 	retry time.Duration
+	limit int // Config.MaxValue
 	// turn holds a token while somebody uses the node. last is the number of the last
 	// request, and belongs to the one whose turn it is.
 	turn chan struct{}
@@ -70,6 +82,9 @@ type Register[T any] struct {
 // Open opens a register on a host, which runs it until the host is closed. The values
 // are stored as encoding/json writes them. The first value is the zero value of T.
 func Open[T any](h *host.Host, c Config) (*Register[T], error) {
+	if c.MaxValue < 0 || c.MaxValue > maxMaxValue {
+		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxMaxValue)
+	}
 	machines, err := register.New(c.Nodes, c.RetryInterval)
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)
@@ -90,7 +105,8 @@ func Open[T any](h *host.Host, c Config) (*Register[T], error) {
 	}
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
-		app: &application{answers: make(chan answer, 16), id: id, group: g},
+		limit: cmp.Or(c.MaxValue, defaultMaxValue),
+		app:   &application{answers: make(chan answer, 16), id: id, group: g},
 	}
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)
@@ -186,7 +202,7 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 			return err
 		}
 		held := answer.(register.Held)
-		next, refused := change(held.Value, f)
+		next, refused := r.change(held.Value, f)
 		if refused != nil {
 			// What is held may be old, or known to a minority only. A write would find out.
 			if answer, err = r.ask(ctx, register.Read{}); err != nil || answer.(register.Value).Value == held.Value {
@@ -205,7 +221,7 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 	}
 }
 
-func change[T any](before string, f func(old T) (T, error)) (string, error) {
+func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, error) {
 	old, err := decode[T](before)
 	if err != nil {
 		return "", outcome.NotApplied(err)
@@ -217,6 +233,9 @@ func change[T any](before string, f func(old T) (T, error)) (string, error) {
 	encoded, err := json.Marshal(next)
 	if err != nil {
 		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
+	}
+	if len(encoded) > max(r.limit, len(before)) {
+		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue", ErrTooLarge, len(encoded), r.limit))
 	}
 	return string(encoded), nil
 }

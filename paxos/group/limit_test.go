@@ -1,0 +1,54 @@
+package group_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/paxos/group"
+	"github.com/tenet-go/tenet/quorum"
+)
+
+func TestValueLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		defer c.close()
+		nodes, err := quorum.Majority(1, 2, 3)
+		require.NoError(t, err)
+		for _, limit := range []int{-1, 32<<20 + 1} {
+			_, err := group.Open[string](c.hosts[1], group.Config{Group: 1, Nodes: nodes, MaxValue: limit})
+			require.ErrorContains(t, err, "MaxValue is")
+		}
+		strict, err := group.Open[string](c.hosts[1], group.Config{Group: 1, Nodes: nodes, MaxValue: 10})
+		require.NoError(t, err)
+		usual := register[string](c, 2)
+		require.NoError(t, strict.Join(t.Context()))
+		require.NoError(t, usual.Join(t.Context()))
+
+		stored := ""
+		for _, step := range []struct {
+			at      *group.Register[string]
+			encoded int
+			fits    bool
+		}{
+			{strict, 11, false}, {strict, 10, true}, {usual, 1<<20 + 1, false}, {usual, 100, true},
+			{strict, 101, false}, {strict, 100, true}, {strict, 50, true}, {strict, 51, false},
+		} {
+			value := strings.Repeat("x", step.encoded-len(`""`))
+			err := step.at.Update(t.Context(), func(string) (string, error) { return value, nil })
+			if step.fits {
+				require.NoError(t, err)
+				stored = value
+			} else {
+				require.ErrorIs(t, err, group.ErrTooLarge)
+				require.ErrorIs(t, err, machine.ErrNotApplied)
+			}
+			got, err := strict.Read(t.Context())
+			require.NoError(t, err)
+			require.Equal(t, stored, got)
+		}
+	})
+}
