@@ -102,7 +102,7 @@ func (h *Host) openLog() (*wal.Log, error) {
 	if err != nil {
 		return nil, fmt.Errorf("host: open the folder of the log: %w", err)
 	}
-	return wal.Open(folder, wal.Options{
+	log, err := wal.Open(folder, wal.Options{
 		SegmentBytes: h.config.SegmentBytes,
 		Existing:     h.identity.Log,
 		Persisted: func(group uint64, seq machine.Seq) {
@@ -115,6 +115,13 @@ func (h *Host) openLog() (*wal.Log, error) {
 		},
 		Summarize: h.summarize,
 	})
+	if err != nil {
+		return nil, err
+	}
+	if s := log.Stats(); s.Recovery != "" {
+		h.config.Logger.Warn("the end of the write-ahead log was recovered; nothing acknowledged is lost", "node", h.config.ID, "found", s.Recovery)
+	}
+	return log, nil
 }
 
 // summarize lets a group write its records anew.

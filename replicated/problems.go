@@ -30,6 +30,9 @@ func (s Status) Problems() []string {
 	if s.Log.Problem != "" {
 		add("the node will stop soon, since the next file of its log cannot be prepared: %s", s.Log.Problem)
 	}
+	if s.Log.Corrupt {
+		add("the disk has corrupted the log, and nothing was lost: %s; check the disk", s.Log.Recovery)
+	}
 	for _, f := range s.Followers {
 		if f.Lost {
 			add("node %d has lost data that it had acknowledged: stop it, since it can help a node to the lead that lacks them too", f.ID)

@@ -27,7 +27,8 @@ type PeerStatus struct {
 // LogStatus says what the write-ahead log has done since the node was started. It
 // serves all applications of a Server.
 type LogStatus struct {
-	// Records were written in Frames, with one sync each, and have Bytes in all.
+	// Records were written in Frames, normally with one sync each, and have Bytes
+	// in all.
 	Records uint64 `json:"records"`
 	Frames  uint64 `json:"frames"`
 	Syncs   uint64 `json:"syncs"`
@@ -40,6 +41,11 @@ type LogStatus struct {
 	// Problem is why the next segment cannot be prepared, such as that the disk
 	// is full, or "". The node stops when the current segment is full.
 	Problem string `json:"problem,omitempty"`
+	// Recovery describes the frames at the end of the log that were restored
+	// from a copy or dropped as torn when the node started, or is "". Corrupt
+	// reports that the disk was at fault, and not a crash.
+	Recovery string `json:"recovery,omitempty"`
+	Corrupt  bool   `json:"corrupt,omitempty"`
 }
 
 func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
@@ -57,6 +63,7 @@ func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
 
 func logStatus(s wal.Stats) LogStatus {
 	l := LogStatus{Records: s.Records, Frames: s.Frames, Syncs: s.Syncs, Bytes: s.Bytes, Segments: s.Segments, Writing: s.Writing}
+	l.Recovery, l.Corrupt = s.Recovery, s.Corrupt
 	if s.Ahead != nil {
 		l.Problem = s.Ahead.Error()
 	}

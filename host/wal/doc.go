@@ -13,12 +13,16 @@
 // before they are used and recycled afterwards. A segment is a sequence of
 // frames. Each frame is written and synced as a whole, while the next one
 // fills. A frame has a checksum, its own position, and the position up to which
-// the log was durable when it was written. So if a frame is damaged, the log
-// knows whether it was durable: if a later frame says so, the disk has lost
-// data, and the log does not open ([DamageError]). Otherwise a crash has
-// interrupted its write, and it is dropped. Damage to the very last frame
-// before a crash cannot be told from an interrupted write. Closing the log adds
-// a frame that protects the last one.
+// the log was durable when it was written. So an invalid frame that a later one
+// calls durable is corrupt, and the log does not open ([DamageError]).
+//
+// The last frame has no later one. It is therefore written twice under one
+// sync: in place, and to one of two slots at the start of its segment. If one
+// of the two is valid, the frame is kept. If neither is, a crash tore both, the
+// frame was never acknowledged, and it is dropped. A frame that is too large
+// for a slot gets a mark there instead, with a second sync. Marks also name the
+// oldest and newest segment, so that missing files are detected.
+// docs/corruption.md has the details and the limits.
 //
 // # Files
 //
@@ -26,6 +30,7 @@
 //   - write.go: the log's goroutine, which writes frames and drops old segments;
 //   - pool.go: preparing and recycling segments;
 //   - recover.go, scan.go, recovered.go: opening a log, finding its end, replay;
+//   - mark.go: marks and copies, written and checked;
 //   - segment.go, frame.go: the format;
 //   - errors.go: the errors.
 package wal

@@ -32,7 +32,7 @@ type VersionError struct {
 }
 
 func (e *VersionError) Error() string {
-	return fmt.Sprintf("wal: %s has format version %d, and this program knows version %d. Run the program that wrote it, or a newer one", e.File, e.Version, version)
+	return fmt.Sprintf("wal: %s has format version %d, and this program knows versions up to %d. Run the program that wrote it, or a newer one", e.File, e.Version, version)
 }
 
 // TooLargeError says that a record was not appended, because it is larger than

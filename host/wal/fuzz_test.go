@@ -72,7 +72,7 @@ func entryOf(k kind, data string) []byte {
 
 // frames returns a segment with a frame for each element.
 func frames(entries ...[]byte) []byte {
-	b := append(encodeSegmentHeader(1, 0, 0), make([]byte, framesBegin-segmentHeader)...)
+	b := append(encodeSegmentHeader(legacyVersion, 1, 0, 0), make([]byte, framesBegin-segmentHeader)...)
 	for _, e := range entries {
 		where := at(1, int64(len(b)))
 		b = append(b, seal(append(make([]byte, frameHeader), e...), 0, where, where)...)
@@ -84,7 +84,7 @@ func frames(entries ...[]byte) []byte {
 func mended(data []byte) []byte {
 	b := make([]byte, max(len(data), framesBegin))
 	copy(b, data)
-	copy(b, encodeSegmentHeader(1, 0, 0))
+	copy(b, encodeSegmentHeader(legacyVersion, 1, 0, 0))
 	for offset := int64(framesBegin); offset+frameHeader <= int64(len(b)); {
 		frame := b[offset:]
 		length := min(int64(binary.LittleEndian.Uint32(frame[4:])), int64(len(frame)-frameHeader))

@@ -101,6 +101,8 @@ type Log struct {
 	// Only the log's goroutine uses these.
 	end, synced position
 	summaries   []*summary
+	slot        int    // has the newest copy of a frame
+	scratch     []byte // the contents of that slot
 }
 
 // group is what the log knows about a group. It is guarded by the log's mutex.
@@ -121,7 +123,8 @@ type group struct {
 // Stats are the figures of a log, counted since it was opened.
 type Stats struct {
 	// Records counts the appended records. They were written in Frames with
-	// Bytes in all. Syncs counts the syncs, one for each frame.
+	// Bytes in all. Syncs counts the syncs: one for each frame, and one more for
+	// a frame that is too large to be copied and for a change of segments.
 	Records, Frames, Syncs, Bytes uint64
 	// Segments are the files in use.
 	Segments int
@@ -132,6 +135,11 @@ type Stats struct {
 	// disk is full. The log fails when the current segment is full, unless
 	// there is space by then.
 	Ahead error
+	// Recovery describes the frames that Open restored from their copies or
+	// dropped as torn, or is "". Corrupt reports that one of them is known to
+	// have been durable, so the disk is at fault and not a crash.
+	Recovery string
+	Corrupt  bool
 }
 
 // Stats returns the figures of the log.

@@ -32,7 +32,8 @@ const (
 type pool struct {
 	folder disk.Folder
 	salt   uint32
-	size   int64
+	size   int64  // Options.SegmentBytes
+	bytes  int64  // of a file
 	short  func() // is called when no segment could be prepared
 	done   chan struct{}
 
@@ -52,6 +53,7 @@ type pool struct {
 func newPool(folder disk.Folder, names []string, salt, number uint32, size int64) *pool {
 	p := &pool{folder: folder, salt: salt, size: size, number: number, done: make(chan struct{})}
 	p.changed.L = &p.mu
+	_, _, p.bytes = layout(size)
 	for _, name := range names {
 		if strings.HasSuffix(name, spareSuffix) {
 			p.spares = append(p.spares, name)
@@ -117,7 +119,7 @@ func (p *pool) run() {
 func (p *pool) retire(s *segment, spare bool) (string, error) {
 	name := segmentName(s.number)
 	_ = s.file.Close() // nothing in it is needed
-	if !spare || s.size != p.size {
+	if !spare || s.guard+s.size != p.bytes {
 		if err := p.folder.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", err
 		}
@@ -143,7 +145,7 @@ func (p *pool) prepare(number uint32, spare string) (*segment, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &segment{number: number, file: file, size: p.size}
+	s := &segment{number: number, whole: file, file: file, size: p.bytes}
 	if err := p.name(s, from); err != nil {
 		_ = file.Close()
 		return nil, err
@@ -152,10 +154,7 @@ func (p *pool) prepare(number uint32, spare string) (*segment, error) {
 }
 
 func (p *pool) name(s *segment, from string) error {
-	if _, err := s.file.WriteAt(encodeSegmentHeader(s.number, p.salt, p.size), 0); err != nil {
-		return err
-	}
-	if err := s.file.Sync(); err != nil {
+	if err := s.format(p.salt, p.size); err != nil {
 		return err
 	}
 	if err := p.folder.Rename(from, segmentName(s.number)); err != nil {
@@ -184,7 +183,7 @@ func (p *pool) reuse(spare string) (disk.File, error) {
 		return nil, err
 	}
 	size, err := file.Size()
-	if err == nil && size == p.size {
+	if err == nil && size == p.bytes {
 		return file, nil
 	}
 	_ = file.Close()
@@ -204,20 +203,20 @@ func (p *pool) create() (disk.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	zeros := make([]byte, min(zeroBytes, p.size))
-	for at := int64(0); at < p.size && err == nil; at += int64(len(zeros)) {
+	zeros := make([]byte, min(zeroBytes, p.bytes))
+	for at := int64(0); at < p.bytes && err == nil; at += int64(len(zeros)) {
 		if p.isClosing() {
 			err = ErrClosed
 			break
 		}
-		if _, err = file.WriteAt(zeros[:min(int64(len(zeros)), p.size-at)], at); err == nil {
+		if _, err = file.WriteAt(zeros[:min(int64(len(zeros)), p.bytes-at)], at); err == nil {
 			err = file.Sync()
 		}
 	}
 	if err != nil {
 		_ = file.Close()
 		_ = p.folder.Remove(unfinished) // it is removed before the next try too
-		return nil, fmt.Errorf("prepare a file of %d bytes: %w", p.size, err)
+		return nil, fmt.Errorf("prepare a file of %d bytes: %w", p.bytes, err)
 	}
 	return file, nil
 }
@@ -226,6 +225,13 @@ func (p *pool) isClosing() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.closing
+}
+
+// isReady reports whether take would return a segment at once.
+func (p *pool) isReady() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.ready) > 0 && p.broken == nil
 }
 
 // take returns the next segment when it is ready. If it could not be prepared,

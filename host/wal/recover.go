@@ -7,14 +7,16 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
 )
 
 // Open opens the log in a folder that nothing else uses (see disk.Folder.Lock),
 // or creates one. A write at its end that a crash has interrupted is dropped.
-// If durable bytes are damaged, Open fails with a DamageError. It reads the log
-// as a stream, and needs no space on the disk unless the log is new.
+// If durable bytes are corrupt or missing, and cannot be restored from a copy
+// (see Stats.Recovery), Open fails with a DamageError. It reads the log as a
+// stream, and needs no space on the disk unless the log is new.
 func Open(folder disk.Folder, o Options) (*Log, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -52,13 +54,22 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	}
 	c := &scanner{salt: l.salt, segments: l.segments}
 	r := &recovery{groups: map[uint64]*recovered{}}
+	if err := c.readSlots(); err != nil {
+		return err
+	}
 	if err := c.scan(r.frame); err != nil {
 		return err
 	}
 	if err := l.complete(c, r); err != nil {
 		return err
 	}
+	if err := c.checkMark(); err != nil {
+		return err
+	}
 	if err := c.confirm(); err != nil {
+		return err
+	}
+	if err := c.resetSlots(); err != nil {
 		return err
 	}
 	if err := c.wipe(); err != nil {
@@ -66,6 +77,7 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	}
 	l.end, l.synced = c.end, c.end
 	l.adopt(r)
+	l.stats.Recovery, l.stats.Corrupt = strings.Join(c.notes, "; "), c.corrupt
 	l.pool = newPool(folder, names, l.salt, l.segments[len(l.segments)-1].number+1, l.o.SegmentBytes)
 	// Segments that were prepared and not written are the next ones.
 	used := int(l.end.segment()-l.segments[0].number) + 1
@@ -105,7 +117,7 @@ func (l *Log) openSegments(folder disk.Folder, names []string) error {
 		if err != nil {
 			return fmt.Errorf("wal: open %s: %w", name, err)
 		}
-		s := &segment{number: number, file: file}
+		s := &segment{number: number, whole: file, file: file}
 		l.segments = append(l.segments, s)
 		if s.size, err = file.Size(); err != nil {
 			return fmt.Errorf("wal: size of %s: %w", name, err)

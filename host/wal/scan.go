@@ -15,6 +15,12 @@ type scanner struct {
 	// if it has no entries, because such a frame only says what is durable
 	// before it.
 	end position
+	// reach is the end of the last frame, even if it has no entries.
+	reach position
+	mark  mark // merged from all slots
+	// notes and corrupt become Stats.Recovery and Stats.Corrupt.
+	notes   []string
+	corrupt bool
 }
 
 func (c *scanner) segment(number uint32) *segment {
@@ -54,7 +60,23 @@ func (c *scanner) read(where position) (h header, entries []byte, wrong string, 
 }
 
 func (c *scanner) unreadable(where position, err error) error {
-	return fmt.Errorf("wal: read %s at byte %d: %w", segmentName(where.segment()), where.offset(), err)
+	return fmt.Errorf("wal: read %s: %w", c.place(where), err)
+}
+
+// offset returns the offset of a position in its whole file.
+func (c *scanner) offset(where position) int64 {
+	if s := c.segment(where.segment()); s != nil {
+		return s.guard + where.offset()
+	}
+	return where.offset()
+}
+
+func (c *scanner) place(where position) string {
+	return fmt.Sprintf("byte %d of %s", c.offset(where), segmentName(where.segment()))
+}
+
+func (c *scanner) damage(where position, found string) error {
+	return &DamageError{segmentName(where.segment()), c.offset(where), found}
 }
 
 func after(where position, h header) position {
@@ -65,7 +87,7 @@ func after(where position, h header) position {
 // end were durable, scan fails with a DamageError.
 func (c *scanner) scan(frame func(entries []byte, where, end position)) error {
 	where := at(c.segments[0].number, framesBegin)
-	c.end = where
+	c.end, c.reach = where, where
 	for {
 		h, entries, wrong, err := c.read(where)
 		if err != nil {
@@ -79,13 +101,13 @@ func (c *scanner) scan(frame func(entries []byte, where, end position)) error {
 			where = next
 			continue
 		}
-		if err := checkEntries(entries, where); err != nil {
+		if err := c.checkEntries(entries, where); err != nil {
 			return err
 		}
 		c.synced = max(c.synced, h.synced)
 		frame(entries, where, after(where, h))
 		where = after(where, h)
-		c.end = where
+		c.end, c.reach = where, where
 		if len(entries) == 0 && h.position.offset() > framesBegin {
 			c.end = h.position
 		}
@@ -93,12 +115,11 @@ func (c *scanner) scan(frame func(entries []byte, where, end position)) error {
 }
 
 // checkEntries checks the entries of a frame whose checksum is right.
-func checkEntries(entries []byte, where position) error {
+func (c *scanner) checkEntries(entries []byte, where position) error {
 	for rest := entries; len(rest) > 0; {
 		_, after, ok := nextEntry(rest)
 		if !ok {
-			offset := where.offset() + frameHeader + int64(len(entries)-len(rest))
-			return &DamageError{segmentName(where.segment()), offset, "the checksum is right, and no entry begins here. A program with a fault has written it"}
+			return c.damage(where+frameHeader+position(len(entries)-len(rest)), "the checksum is right, and no entry begins here. A program with a fault has written it")
 		}
 		rest = after
 	}
@@ -129,9 +150,7 @@ func (c *scanner) follow(end position, wrong string) (position, error) {
 			return 0, err
 		}
 		if later != 0 {
-			found := fmt.Sprintf("%s. The frame at byte %d of %s was written when all before byte %d of %s was durable",
-				wrong, later.offset(), segmentName(later.segment()), synced.offset(), segmentName(synced.segment()))
-			return 0, &DamageError{segmentName(end.segment()), end.offset(), found}
+			return 0, c.damage(end, fmt.Sprintf("%s. The frame at %s was written when all before %s was durable", wrong, c.place(later), c.place(synced)))
 		}
 	}
 	return 0, nil
@@ -217,6 +236,7 @@ func (c *scanner) wipe() error {
 		if wrong == "" || h.position != where {
 			continue
 		}
+		c.notes = append(c.notes, fmt.Sprintf("the frame at %s was torn by a crash before it was acknowledged, and was dropped", c.place(where)))
 		if _, err := s.file.WriteAt(make([]byte, frameHeader), where.offset()); err != nil {
 			return fmt.Errorf("wal: wipe what a crash has left in %s: %w", segmentName(s.number), err)
 		}
@@ -236,7 +256,7 @@ func (c *scanner) entries(extents []extent, give func(e entry, where position) e
 				return err
 			}
 			if wrong != "" {
-				return &DamageError{segmentName(frame.segment()), frame.offset(), wrong + ". It was whole when the log was opened"}
+				return c.damage(frame, wrong+". It was whole when the log was opened")
 			}
 			for rest := entries; len(rest) > 0; {
 				e, after, _ := nextEntry(rest)

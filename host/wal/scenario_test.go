@@ -181,29 +181,20 @@ func TestScenarioH04_WhatWasDroppedStaysAway(t *testing.T) {
 }
 
 func TestScenarioH05_DamageToDurableRecordsIsReported(t *testing.T) {
-	for _, offset := range []int64{framesBegin, framesBegin + 5, framesBegin + 9, framesBegin + 20, framesBegin + frameHeader, framesBegin + frameHeader + entryHeader} {
+	for _, offset := range []int64{0, 5, 9, 20, frameHeader, frameHeader + entryHeader} {
 		scenario(t, func(n *node) {
 			n.append("a")
 			n.append("b")
-			n.disk.Damage("00000001.wal", offset)
+			n.append("c") // the last two frames have copies
+			n.disk.Damage("00000001.wal", firstFrame+offset)
 			err := n.openFails()
 			var damage *DamageError
 			require.ErrorAs(t, err, &damage)
 			require.Equal(t, "00000001.wal", damage.File)
-			require.Equal(t, int64(framesBegin), damage.Offset)
+			require.Equal(t, int64(firstFrame), damage.Offset)
 			require.ErrorContains(t, err, "Do not delete the file")
 		})
 	}
-}
-
-func TestScenarioH05_DamageToTheLastRecordIsReportedAfterAClose(t *testing.T) {
-	scenario(t, func(n *node) {
-		n.append("a")
-		require.NoError(t, n.log.Close())
-		n.disk.Damage("00000001.wal", framesBegin+frameHeader+entryHeader)
-		_, err := Open(n.disk.Folder(), n.options())
-		require.ErrorAs(t, err, new(*DamageError))
-	})
 }
 
 func TestScenarioH05_AMissingSegmentIsReported(t *testing.T) {

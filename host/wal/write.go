@@ -108,6 +108,7 @@ func (l *Log) run() {
 			l.o.Persisted(a.group, a.seq)
 		}
 		l.finish(f)
+		l.release()
 	}
 	if err := l.protect(); err != nil {
 		l.fail(err)
@@ -116,15 +117,10 @@ func (l *Log) run() {
 	l.closeFiles()
 }
 
-// protect adds a frame without entries, which says that everything before it is
-// durable. So damage to the last frame is found when the log is opened again.
+// protect marks the whole log as durable, so that Open does not take corruption
+// of the last frame for a torn write.
 func (l *Log) protect() error {
-	s := l.segments[len(l.segments)-1]
-	if l.end.offset()+frameHeader > s.size {
-		return nil
-	}
-	f := newFrame()
-	return l.write(f)
+	return l.writeMark(l.segments[len(l.segments)-1], l.progress())
 }
 
 // errLookAgain says that there is nothing to write, but that segments are
@@ -210,21 +206,29 @@ func (l *Log) addParts(f *frame) {
 	}
 }
 
-// write writes f at the end of the log and syncs it.
+// write writes f at the end of the log and syncs it. When it returns, evidence
+// of f is durable apart from f: a copy, or else a mark.
 func (l *Log) write(f *frame) error {
 	size := aligned(int64(len(f.buf)))
 	s := l.segments[len(l.segments)-1]
-	if l.end.offset()+size > s.size && l.end.offset() > framesBegin {
-		next, err := l.pool.take()
+	if l.end.offset()+size > s.size && l.end.offset() > framesBegin || s.legacy() && l.pool.isReady() {
+		next, err := l.advance(s)
 		if err != nil {
 			return fmt.Errorf("wal: the log needs a further file: %w", err)
 		}
 		s = next
-		l.advance(s)
 	}
 	f.buf = seal(f.buf, l.salt, l.end, l.synced)
 	if _, err := s.file.WriteAt(f.buf, l.end.offset()); err != nil {
 		return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
+	}
+	// Nothing depends on a frame that has only parts of an unfinished summary.
+	protected := len(f.acks)+len(f.changes)+len(f.ends) == 0
+	if !protected {
+		var err error
+		if protected, err = l.writeCopy(s, f.buf); err != nil {
+			return err
+		}
 	}
 	if err := s.file.Sync(); err != nil {
 		return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
@@ -233,16 +237,31 @@ func (l *Log) write(f *frame) error {
 	l.synced = l.end
 	// A frame that is larger than a segment has made this one grow.
 	s.size = max(s.size, l.end.offset())
+	if !protected {
+		return l.protect()
+	}
 	return nil
 }
 
-// advance continues the log in the segment s.
-func (l *Log) advance(s *segment) {
-	l.end = at(s.number, framesBegin)
+// advance continues the log in the segment after s. It marks that in s first,
+// so that the loss of the newest segments is detected.
+func (l *Log) advance(s *segment) (*segment, error) {
+	next, err := l.pool.take()
+	if err != nil {
+		return nil, err
+	}
+	if next.legacy() {
+		err = next.format(l.salt, next.size)
+	}
 	l.mu.Lock()
 	l.advanced = true
-	l.segments = append(l.segments, s)
+	l.segments = append(l.segments, next) // even after an error, to be closed
 	l.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	l.end = at(next.number, framesBegin)
+	return next, l.writeMark(s, l.progress())
 }
 
 // summarize asks for summaries after the log has continued in another segment.
@@ -289,8 +308,7 @@ func (l *Log) runShort() {
 	l.signal()
 }
 
-// finish notes what is durable with f, and releases the segments that are no
-// longer needed.
+// finish notes what is durable with f.
 func (l *Log) finish(f *frame) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -310,10 +328,6 @@ func (l *Log) finish(f *frame) {
 		e.group.summary = e.size
 		l.settle(e.group, e.home)
 	}
-	for len(l.segments) > 1 && l.segments[0].holders == 0 {
-		l.pool.release(l.segments[0])
-		l.segments = l.segments[1:]
-	}
 	l.stats.Frames++
 	l.stats.Syncs++
 	l.stats.Bytes += uint64(len(f.buf))
@@ -322,6 +336,33 @@ func (l *Log) finish(f *frame) {
 		f.reset()
 		l.free = append(l.free, f)
 	}
+}
+
+// release gives up the segments that are no longer needed, after a mark has
+// made durable that they are not.
+func (l *Log) release() {
+	n := 0
+	for n < len(l.segments)-1 && l.segments[n].holders == 0 {
+		n++
+	}
+	if n == 0 {
+		return
+	}
+	m := l.progress()
+	m.oldest = l.segments[n].number
+	l.mu.Lock()
+	l.writing = time.Now()
+	l.mu.Unlock()
+	if err := l.writeMark(l.segments[len(l.segments)-1], m); err != nil {
+		l.fail(err)
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range l.segments[:n] {
+		l.pool.release(s)
+	}
+	l.segments, l.writing = l.segments[n:], time.Time{}
 }
 
 // settle moves the home of g.

@@ -1,0 +1,199 @@
+package wal
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+// firstFrame is the file offset of the first frame in a segment of these tests.
+const firstFrame = 3*pageBytes + framesBegin
+
+func (n *node) image() corrupt.Image {
+	image, err := corrupt.Read(n.disk.Folder())
+	require.NoError(n.t, err)
+	return image
+}
+
+// load starts the node on a new disk that has the image.
+func (n *node) load(image corrupt.Image) {
+	require.NoError(n.t, n.log.Close())
+	n.disk = disktest.New(1)
+	require.NoError(n.t, image.Write(n.disk.Folder()))
+	n.start()
+	synctest.Wait()
+}
+
+// legacyLog has the record "old", the empty frame of a clean stop, and a
+// prepared segment.
+func legacyLog() corrupt.Image {
+	image := corrupt.Image{}
+	for number, content := range [][]byte{frames(append(entryOf(kindFirst, ""), entryOf(kindRecord, "old")...), nil), nil} {
+		b := make([]byte, 4096)
+		copy(b, content)
+		copy(b, encodeSegmentHeader(legacyVersion, uint32(number+1), 0, 4096))
+		image[segmentName(uint32(number+1))] = b
+	}
+	return image
+}
+
+// histories write logs, and return the acknowledged records of groups 1 and 2.
+var histories = map[string]func(n *node) [2][]string{
+	"one frame":  func(n *node) [2][]string { return [2][]string{n.fill(1)} },
+	"two frames": func(n *node) [2][]string { return [2][]string{n.fill(600, 600)} },
+	"a frame too large to copy": func(n *node) [2][]string {
+		return [2][]string{n.fill(1, 4100)}
+	},
+	"a new segment": func(n *node) [2][]string { return [2][]string{n.fill(3000, 3000, 700)} },
+	"an idle group in the oldest segment": func(n *node) [2][]string {
+		n.fill(3000, 1000)
+		n.log.Append(2, 1, texts("idle"))
+		n.fill(3000)
+		n.log.Replace(1, texts("summary"))
+		return [2][]string{append([]string{"summary"}, n.fill(1, 1, 1)...), {"idle"}}
+	},
+	"a frame that was first acknowledged after a restart": func(n *node) [2][]string {
+		n.disk.FailSync("*.wal")
+		records := n.fill(600)
+		n.restart(n.disk.Kill)
+		return [2][]string{records}
+	},
+	"a legacy log": func(n *node) [2][]string {
+		n.load(legacyLog())
+		return [2][]string{{"old"}}
+	},
+	"a legacy log that was continued": func(n *node) [2][]string {
+		n.load(legacyLog())
+		return [2][]string{append([]string{"old"}, n.fill(1, 600)...)}
+	},
+}
+
+// fill appends a frame for each size, and returns the records.
+func (n *node) fill(sizes ...int) (records []string) {
+	for _, size := range sizes {
+		records = append(records, fmt.Sprint(n.seq, strings.Repeat("r", size)))
+		n.append(records[len(records)-1])
+	}
+	return records
+}
+
+// After any one fault, the log has every acknowledged record or does not open.
+func TestScenarioH41_CorruptionIsNeverSilent(t *testing.T) {
+	stops := map[string]func(n *node){
+		"close": func(n *node) { require.NoError(n.t, n.log.Close()) },
+		"kill":  func(n *node) { n.disk.Kill() },
+		"power loss during a write": func(n *node) {
+			n.disk.Stall("*.wal")
+			n.log.Append(3, 1, texts(strings.Repeat("u", 1200)))
+			synctest.Wait()
+			n.disk.Crash()
+		},
+	}
+	for history, write := range histories {
+		for how, stop := range stops {
+			t.Run(history+"/"+how, func(t *testing.T) {
+				scenario(t, func(n *node) {
+					want := write(n)
+					synctest.Wait()
+					stop(n)
+					_ = n.log.Close()
+					checkFaults(t, n.image(), want)
+				})
+			})
+		}
+	}
+}
+
+func checkFaults(t *testing.T, image corrupt.Image, want [2][]string) {
+	stride := 499
+	if sample.Full() {
+		stride = 7
+	}
+	found, err := openImage(t, image)
+	require.NoError(t, err)
+	require.Equal(t, want, found)
+	for _, fault := range image.Faults(stride) {
+		found, err := openImage(t, image.With(fault))
+		if !errors.As(err, new(*DamageError)) && !errors.As(err, new(*VersionError)) {
+			require.NoError(t, err, fault.Name)
+			require.Equal(t, want, found, fault.Name)
+		}
+	}
+}
+
+// openImage returns the records of groups 1 and 2.
+func openImage(t *testing.T, image corrupt.Image) ([2][]string, error) {
+	d := disktest.New(1)
+	require.NoError(t, image.Write(d.Folder()))
+	l, err := Open(d.Folder(), Options{SegmentBytes: 4096, Existing: true})
+	if err != nil {
+		return [2][]string{}, err
+	}
+	return [2][]string{replay(t, l, 1), replay(t, l, 2)}, l.Close()
+}
+
+func TestScenarioH05_CorruptionOfALogWithoutMarksIsReported(t *testing.T) {
+	image := legacyLog()
+	image[segmentName(1)][framesBegin+frameHeader]++
+	_, err := openImage(t, image)
+	require.ErrorAs(t, err, new(*DamageError))
+}
+
+func TestScenarioH05_DamageToTheLastRecordIsReportedAfterAClose(t *testing.T) {
+	for _, closed := range []bool{false, true} {
+		scenario(t, func(n *node) {
+			n.append("a")
+			if closed {
+				require.NoError(t, n.log.Close())
+			}
+			n.disk.Damage("00000001.wal", firstFrame+frameHeader+entryHeader)
+			n.restart(n.disk.Kill)
+			n.has("a")
+			require.Contains(t, n.log.Stats().Recovery, fmt.Sprintf("byte %d of 00000001.wal", firstFrame))
+			require.Equal(t, closed, n.log.Stats().Corrupt, "only a clean stop rules out a torn write")
+			n.restart(n.disk.Crash)
+			n.has("a")
+			require.Empty(t, n.log.Stats().Recovery)
+		})
+	}
+}
+
+// A crash may tear the copy of the next frame. That must not be the only copy
+// of the last acknowledged one.
+func TestScenarioH41_CorruptionNextToATornWrite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for seed := range uint64(40) {
+			n := &node{t: t, disk: disktest.New(seed)}
+			n.start()
+			n.append("a")
+			n.disk.Stall("*.wal")
+			n.append(strings.Repeat("b", 2000))
+			n.disk.Crash()
+			n.disk.Damage("00000001.wal", firstFrame)
+			n.restart(n.disk.Kill)
+			require.Equal(t, "a", replay(t, n.log, 1)[0])
+			require.NoError(t, n.log.Close())
+		}
+	})
+}
+
+func TestACommitCostsOneSync(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.fill(1, 100, 1000)
+		require.Equal(t, uint64(3), n.log.Stats().Syncs)
+
+		n.load(legacyLog())
+		n.fill(1) // leaves the legacy segment
+		before := n.log.Stats().Syncs
+		n.fill(1, 100, 1000)
+		require.Equal(t, before+3, n.log.Stats().Syncs)
+	})
+}

@@ -1,0 +1,202 @@
+package wal
+
+import (
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+)
+
+// A slot holds a mark, and may hold the copy of a frame:
+//
+//	checksum 4 | oldest 4 | newest 4 | zero 4 | durable 8 | frame
+//
+// The checksum covers the mark alone. The mark lies within one sector, so a
+// crash cannot tear it.
+const markBytes = 24
+
+// mark is a statement about the log that is stored apart from the frames it
+// describes. It stays true for as long as the log exists, except that a later
+// mark can raise oldest.
+type mark struct {
+	// The segments from oldest to newest are needed. oldest is 0 if unknown.
+	oldest, newest uint32
+	// durable is the position before which all frames are durable.
+	durable position
+}
+
+func (m mark) appendTo(b []byte, salt uint32) []byte {
+	start := len(b)
+	b = append(b, 0, 0, 0, 0)
+	b = binary.LittleEndian.AppendUint32(b, m.oldest)
+	b = binary.LittleEndian.AppendUint64(b, uint64(m.newest))
+	b = binary.LittleEndian.AppendUint64(b, uint64(m.durable))
+	binary.LittleEndian.PutUint32(b[start:], markChecksum(b[start:], salt))
+	return b
+}
+
+// markChecksum inverts the salt, so that no frame passes for a mark.
+func markChecksum(b []byte, salt uint32) uint32 {
+	return crc32.Update(^salt, castagnoli, b[4:markBytes])
+}
+
+// decodeMark returns the zero mark, which claims nothing, if b has none.
+func decodeMark(b []byte, salt uint32) mark {
+	if binary.LittleEndian.Uint32(b) != markChecksum(b, salt) {
+		return mark{}
+	}
+	return mark{binary.LittleEndian.Uint32(b[4:]), binary.LittleEndian.Uint32(b[8:]), position(binary.LittleEndian.Uint64(b[16:]))}
+}
+
+func (m mark) merge(o mark) mark {
+	return mark{max(m.oldest, o.oldest), max(m.newest, o.newest), max(m.durable, o.durable)}
+}
+
+// progress returns the mark that describes the log now.
+func (l *Log) progress() mark {
+	return mark{l.segments[0].number, l.segments[len(l.segments)-1].number, l.synced}
+}
+
+// writeCopy writes a copy of a frame, for the frame's own sync to cover. It
+// reports false if the frame does not fit into a slot.
+//
+// The slots take turns: a crash that tears this copy must leave the copy of the
+// previous frame, which was acknowledged.
+func (l *Log) writeCopy(s *segment, frame []byte) (bool, error) {
+	if int64(markBytes+len(frame)) > s.slotBytes {
+		return false, nil
+	}
+	l.slot = 1 - l.slot
+	l.scratch = append(l.progress().appendTo(l.scratch[:0], l.salt), frame...)
+	if _, err := s.whole.WriteAt(l.scratch, s.slots()[l.slot]); err != nil {
+		return false, fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
+	}
+	return true, nil
+}
+
+// writeMark makes m durable in all slots of s. Copies of frames stay.
+func (l *Log) writeMark(s *segment, m mark) error {
+	l.mu.Lock()
+	l.stats.Syncs++
+	l.mu.Unlock()
+	return s.writeSlots(s.encodeMark(m, l.salt))
+}
+
+// encodeMark leaves oldest out of a legacy segment. A release that does not
+// know marks may still use that segment, and remove older ones.
+func (s *segment) encodeMark(m mark, salt uint32) []byte {
+	if s.legacy() {
+		m.oldest = 0
+	}
+	return m.appendTo(nil, salt)
+}
+
+func (s *segment) writeSlots(b []byte) error {
+	for _, offset := range s.slots() {
+		if _, err := s.whole.WriteAt(b, offset); err != nil {
+			return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
+		}
+	}
+	if err := s.whole.Sync(); err != nil {
+		return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
+	}
+	return nil
+}
+
+// readSlots merges the marks of all segments into c.mark, and restores each
+// frame that is invalid and has a valid copy.
+func (c *scanner) readSlots() error {
+	for _, s := range c.segments {
+		var copies [][]byte
+		for _, offset := range s.slots() {
+			m, frame, err := s.readSlot(offset, c.salt)
+			if err != nil {
+				return fmt.Errorf("wal: read %s at byte %d: %w", segmentName(s.number), offset, err)
+			}
+			c.mark = c.mark.merge(m)
+			if frame != nil {
+				copies = append(copies, frame)
+			}
+		}
+		for _, frame := range copies {
+			if err := c.restore(s, frame); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// readSlot returns the mark of a slot, and its frame if that is valid and
+// belongs to this segment.
+func (s *segment) readSlot(offset int64, salt uint32) (m mark, frame []byte, err error) {
+	var b [markBytes + frameHeader]byte
+	if _, err := s.whole.ReadAt(b[:], offset); err != nil {
+		return m, nil, err
+	}
+	m, h := decodeMark(b[:], salt), decodeHeader(b[markBytes:])
+	size := frameHeader + int64(h.length)
+	if h.position.segment() != s.number || h.position.offset() < framesBegin || markBytes+size > s.slotBytes {
+		return m, nil, nil
+	}
+	frame = make([]byte, aligned(size))
+	if _, err := s.whole.ReadAt(frame[:size], offset+markBytes); err != nil {
+		return m, nil, err
+	}
+	if crc32.Update(salt, castagnoli, frame[4:size]) != h.checksum {
+		return m, nil, nil
+	}
+	return m, frame, nil
+}
+
+// restore writes the copy of a frame over the frame, if that is invalid. Either
+// the frame is corrupt, or a crash tore it before it was acknowledged. Keeping
+// it is correct in both cases.
+func (c *scanner) restore(s *segment, frame []byte) error {
+	where := decodeHeader(frame).position
+	_, _, wrong, err := c.read(where)
+	if err != nil || wrong == "" {
+		return err
+	}
+	if _, err = s.file.WriteAt(frame, where.offset()); err == nil {
+		err = s.file.Sync()
+	}
+	if err != nil {
+		return fmt.Errorf("wal: restore a frame of %s from its copy: %w", segmentName(s.number), err)
+	}
+	s.size = max(s.size, where.offset()+int64(len(frame)))
+	cause := "torn by a crash or corrupt"
+	if where < c.mark.durable {
+		cause, c.corrupt = "corrupt", true
+	}
+	c.notes = append(c.notes, fmt.Sprintf("the frame at %s was %s, and was restored from its copy", c.place(where), cause))
+	return nil
+}
+
+// checkMark fails if the log has less than its marks claim.
+func (c *scanner) checkMark() error {
+	first, last := c.segments[0].number, c.segments[len(c.segments)-1].number
+	switch m := c.mark; {
+	case m.oldest != 0 && m.oldest < first:
+		return &DamageError{segmentName(first - 1), 0, fmt.Sprintf("the file is missing, and the log begins in %s", segmentName(m.oldest))}
+	case m.newest > last:
+		return &DamageError{segmentName(last + 1), 0, fmt.Sprintf("the file is missing, and the log had reached %s", segmentName(m.newest))}
+	case m.durable > c.reach:
+		return c.damage(c.reach, "the valid frames end here, and the log was durable up to "+c.place(m.durable))
+	}
+	return nil
+}
+
+// resetSlots ends recovery. The frames that were found can be acknowledged from
+// now on, so a mark must cover them. The copies are erased: like a torn frame
+// (see wipe), a torn copy could become whole again.
+func (c *scanner) resetSlots() error {
+	s := c.segment(c.end.segment())
+	m := s.encodeMark(mark{c.segments[0].number, s.number, c.end}, c.salt)
+	if err := s.writeSlots(append(m, make([]byte, frameHeader)...)); err != nil {
+		return err
+	}
+	if next := c.segment(s.number + 1); next != nil {
+		return next.writeSlots(make([]byte, markBytes+frameHeader))
+	}
+	return nil
+}
