@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
@@ -200,10 +201,19 @@ func (n *Node) await(ctx context.Context, c *call) (machine.Result, error) {
 	case <-c.done:
 		return c.result, c.err
 	case <-ctx.Done():
-		return nil, context.Cause(ctx)
+		return nil, contextErr(ctx)
 	case <-n.group.Stopped():
 		return nil, n.group.Err()
 	}
+}
+
+// contextErr returns why a context has ended. An errgroup cancels with the error
+// of another transaction, whose outcome must not be taken for this one's.
+func contextErr(ctx context.Context) error {
+	if errors.Is(context.Cause(ctx), twopc.ErrCommitted) {
+		return ctx.Err()
+	}
+	return outcome.ContextErr(ctx)
 }
 
 // application is the Node as its host sees it.

@@ -95,7 +95,7 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 		}
 		return answer.text, nil
 	case <-ctx.Done():
-		return "", context.Cause(ctx)
+		return "", contextErr(ctx)
 	case <-n.group.Stopped():
 		return "", n.group.Err()
 	}
