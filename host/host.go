@@ -26,6 +26,7 @@ type Host struct {
 
 	known     *acquaintances
 	directory *directory
+	agreement agreement
 	keeping   sync.Mutex
 	kept      map[machine.NodeID]int // by how many groups
 
@@ -61,6 +62,7 @@ func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Hos
 		unopened: unopened{opened: map[uint64]bool{}, records: map[uint64][]machine.Record{}}, done: make(chan struct{}),
 		kept: map[machine.NodeID]int{},
 	}
+	defer h.config.unreserve()
 	if err := h.openFolder(identify); err != nil {
 		return nil, c.inFolder(err)
 	}

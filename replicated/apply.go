@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -101,6 +102,7 @@ func (n *Node) carryOut(w *work) error {
 		err := a.replica.Restore(w.snapshot)
 		a.lock.Unlock()
 		if err != nil {
+			err = errors.Join(err, n.host.RetractSettings())
 			return fmt.Errorf("replicated: the snapshot of the application cannot be restored, so the node has stopped: %w", err)
 		}
 		a.move(a.replica.Applied())

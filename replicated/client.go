@@ -67,6 +67,9 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	client.connecting <- struct{}{}
 	l, err := client.connected(ctx)
+	if err == nil {
+		err = checkClientLimits(l.limits)
+	}
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}

@@ -47,7 +47,7 @@ type Node struct {
 // The first start of a cluster is like any other: start each node of
 // Config.Peers.
 func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
-	s, err := Open(c)
+	s, err := Open(c.of(app))
 	if err != nil {
 		return nil, err
 	}
@@ -94,6 +94,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.background.Go(n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
 	n.background.Go(n.remind)
+	n.background.Go(n.scrub)
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
 	return n, nil

@@ -43,7 +43,7 @@ func (s Status) Problems() []string {
 			add("%s", p.lack())
 		}
 	}
-	return problems
+	return append(problems, s.Warnings...)
 }
 
 // lack says why there is no connection.

@@ -76,7 +76,7 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		entry = e.AppendTo(entry[:0])
 		outcome, err := s.propose(ctx, entry)
 		s.mu.Lock()
-		known = client.Settle(seq, outcome)
+		known = client.Settle(seq, reclaimed(outcome))
 		over := client.Over()
 		s.mu.Unlock()
 		if err != nil || known.Kind == rsm.Applied || over {

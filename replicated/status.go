@@ -51,6 +51,15 @@ type Status struct {
 	Peers []PeerStatus `json:"peers"`
 	// Log is what the write-ahead log has done since the start.
 	Log LogStatus `json:"log"`
+	// FirstNodes and Origin are those of host.Identity. Nodes that differ in them
+	// are of different clusters.
+	FirstNodes []machine.NodeID `json:"first_nodes,omitempty"`
+	Origin     string           `json:"origin,omitempty"`
+	// Warnings are about the configuration and the snapshot. Problems includes them.
+	Warnings []string `json:"warnings,omitempty"`
+	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has
+	// replaced since its start.
+	SnapshotsReplaced uint64 `json:"snapshots_replaced,omitempty"`
 }
 
 // MemberStatus describes a member.
@@ -115,6 +124,7 @@ func (n *Node) Status() (Status, error) {
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
 	s.Joining = n.joining(v)
+	n.describe(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	return s, err
 }
