@@ -24,15 +24,20 @@ type check struct {
 	// expect is a regular expression that the output must match, so that a
 	// command that checks nothing fails.
 	expect string
-	// needs are programs, needsTLC, and environment variables as $NAME.
+	// needs are programs, the constants below, and environment variables as $NAME.
 	needs []string
 	// watches are the directories in which a change makes CI run the check. A
 	// directory includes its testdata, or with /... everything below it.
 	watches []string
 }
 
-// needsTLC stands for Java and the jar of TLC.
-const needsTLC = "tlc"
+const (
+	// needsTLC stands for Java and the jar of TLC.
+	needsTLC = "tlc"
+	// These are Debian's packages, whose programs have other names.
+	needsPostgres = "postgresql"
+	needsMariaDB  = "mariadb-server"
+)
 
 // catalog makes the checks of a checkout.
 type catalog struct {
@@ -283,8 +288,11 @@ func (c *catalog) benchmarks() (all []check) {
 			continue
 		}
 		one := check{name: "peers/" + dir, command: ".ci/run module " + dir, expect: `(?m)^ok `, watches: []string{dir}}
-		if dir == "bench/balance" {
+		switch dir {
+		case "bench/balance":
 			one.needs = []string{"haproxy"}
+		case "bench/fence":
+			one.needs, one.watches = []string{needsPostgres, needsMariaDB}, append(one.watches, "lock/fence")
 		}
 		all = append(all, one)
 	}

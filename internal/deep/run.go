@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"time"
 
@@ -79,15 +80,24 @@ func (c *check) missing(ctx context.Context) (all []string) {
 		case need == needsTLC:
 			_, err := tlc.Find(ctx)
 			has = err == nil
+		case need == needsPostgres:
+			installed, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
+			has = installed != nil || inPath("initdb")
+		case need == needsMariaDB:
+			has = inPath("mariadb-install-db")
 		default:
-			_, err := exec.LookPath(need)
-			has = err == nil
+			has = inPath(need)
 		}
 		if available[need] = has; !has {
 			all = append(all, need)
 		}
 	}
 	return all
+}
+
+func inPath(program string) bool {
+	_, err := exec.LookPath(program)
+	return err == nil
 }
 
 // available remembers what was found, since looking for TLC may run Maven.
