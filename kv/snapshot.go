@@ -33,6 +33,9 @@ func (s *State) Snapshot() io.WriterTo {
 	for _, n := range [...]uint64{s.tick, s.revision, s.compacted, s.limits.Total, s.limits.History} {
 		head = binary.AppendUvarint(head, n)
 	}
+	if s.origin != "" { // otherwise older versions can read the snapshot
+		head = appendString(head, s.origin)
+	}
 	var leases []byte
 	for _, l := range s.leases {
 		one := l.record()
@@ -174,6 +177,11 @@ func (s *State) readHead(r *recordReader) {
 	}
 	s.tick, s.revision, s.compacted = one.Uvarint("tick"), one.Uvarint("revision"), one.Uvarint("compacted revision")
 	s.limits = Limits{one.Uvarint("total limit"), one.Uvarint("limit of the history")}
+	if one.More() {
+		if s.origin = one.String("origin"); s.origin == "" {
+			one.Fail("the origin is empty")
+		}
+	}
 	if s.tick == 0 || s.revision == 0 || s.compacted > s.revision {
 		one.Fail("tick %d, revision %d, compacted at %d are not those of a state", s.tick, s.revision, s.compacted)
 	}
@@ -230,19 +238,21 @@ func (p *Pair) possible() bool {
 	return p.CreateRevision > 1 && p.ModRevision-p.CreateRevision >= p.Version-1 && p.CreateRevision <= p.ModRevision
 }
 
-// readChanges reads the changes. Each revision has some, except the first one.
+// readChanges reads the changes. Each revision has some, except the first one and
+// the one that Renumber has compacted at.
 func (s *State) readChanges(r *recordReader) {
 	last := max(s.compacted, 2) - 1
 	for {
 		one, some := r.next()
+		skipped := s.origin != "" && len(s.changes) == 0
 		if !some {
-			if last != s.revision {
+			if last != s.revision && (!skipped || s.revision != s.compacted) {
 				r.fail(fmt.Errorf("revision %d has no changes", last+1))
 			}
 			return
 		}
 		p := readPair(one)
-		next := p.ModRevision == last+1 || p.ModRevision == last && len(s.changes) > 0
+		next := p.ModRevision == last+1 || p.ModRevision == last && len(s.changes) > 0 || skipped && p.ModRevision == s.compacted+1
 		if p.Key == "" || !next || p.ModRevision > s.revision || !s.follows(&p) {
 			one.Fail("revision %d cannot change key %.100q to version %d after revision %d", p.ModRevision, p.Key, p.Version, last)
 		}

@@ -16,7 +16,7 @@ import (
 // The first revision is 1, without keys. Each transaction that changes something
 // makes the next one, and so does each lease that ends with keys. The state of
 // any revision since the last compaction can be read, and its changes are told in
-// their order.
+// their order. A restored cluster skips revisions: see Renumber.
 //
 // # Time
 //
@@ -33,6 +33,8 @@ type State struct {
 	// changes are those of the revisions from compacted on, in their order.
 	changes []*Pair
 	leases  []*lease // by number
+	// origin is that of the last Renumber, or "".
+	origin string
 
 	// before is the revision before the last command, which is no part of the
 	// state. The rest is memory that is used again.

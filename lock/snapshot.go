@@ -12,7 +12,7 @@ import (
 )
 
 // snapshotFormat begins a snapshot: sessions by number, then locks by name, each
-// with its holders by permit and its queue.
+// with its holders by permit and its queue, then the origin if there is one.
 const snapshotFormat = "tenet locks, format 1\n"
 
 // Snapshot implements rsm.StateMachine. It encodes the whole state at once.
@@ -30,6 +30,9 @@ func (t *Table) Snapshot() io.WriterTo {
 		q := t.locks[name]
 		b = appendString(b, name)
 		b = appendRequests(appendRequests(b, q.holding), q.waiting)
+	}
+	if t.origin != "" { // otherwise older versions can read the snapshot
+		b = appendString(b, t.origin)
 	}
 	return strings.NewReader(string(b))
 }
@@ -72,6 +75,11 @@ func (t *Table) Restore(in io.Reader) error {
 	}
 	restored.readSessions(r)
 	restored.readLocks(r)
+	if r.More() {
+		if restored.origin = r.String("origin"); restored.origin == "" {
+			r.Fail("the origin is empty")
+		}
+	}
 	if err := r.End(); err != nil {
 		return fmt.Errorf("lock: restore a snapshot: %w", err)
 	}

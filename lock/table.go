@@ -1,6 +1,11 @@
 package lock
 
-import "slices"
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/renumber"
+)
 
 // Table is the replicated state: sessions, and the locks that they hold or wait
 // for. It is an rsm.StateMachine and a replicated.Querier. The zero value is not
@@ -24,12 +29,14 @@ import "slices"
 // Sessions and tokens have numbers from one sequence, which only grows. After a
 // restore of a backup, the sequence would begin again at an old number. So each
 // number is also larger than the wall clock of every command so far, in
-// microseconds. A wall clock that is wrong does no harm otherwise.
+// microseconds, and Renumber skips ahead in case such a clock was wrong. A wall
+// clock that is wrong does no harm otherwise.
 type Table struct {
 	tick     uint64
 	last     uint64 // numbers that are given out are larger
 	sessions []*session
 	locks    map[string]*queue // those that somebody holds
+	origin   string            // of the last Renumber, or ""
 
 	handed []Handover
 }
@@ -58,6 +65,17 @@ func (t *Table) Apply(_ uint64, command string) string {
 	t.pass(c.Seen)
 	return t.apply(c).Encode()
 }
+
+// Renumber implements replicated.Renumberer. Later tokens are above all that the
+// lost cluster has issued. Locks that are held keep their tokens.
+func (t *Table) Renumber(origin string, now time.Time) {
+	if origin != "" && origin != t.origin {
+		t.origin, t.last = origin, renumber.After(t.last, now)
+	}
+}
+
+// Time returns the current tick, and how many locks are held.
+func (t *Table) Time() (tick uint64, locks int) { return t.tick, len(t.locks) }
 
 func (t *Table) apply(c Command) Answer {
 	switch op := c.Op.(type) {

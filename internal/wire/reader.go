@@ -158,6 +158,9 @@ func (r *Reader) Bool(what string) bool {
 	return b == 1
 }
 
+// More reports whether something is left to read, such as an optional field.
+func (r *Reader) More() bool { return r.err == nil && r.left() > 0 }
+
 // End returns the first error, or an error if something is left to read.
 func (r *Reader) End() error {
 	if r.err == nil && r.left() > 0 {

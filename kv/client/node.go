@@ -2,12 +2,10 @@ package client
 
 import (
 	"context"
-	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/lock"
 )
 
 // Log brings commands and questions to a Service that is replicated. A
@@ -28,11 +26,12 @@ type Node interface {
 	Err() error
 }
 
-// At returns a log for clients in the process of a node that replicates s. Call it
-// at each node, also if no client is there: from then on the node takes part in
-// keeping the time, without which no lease ends.
+// At returns a log for clients in the process of a node that replicates s.
+//
+// If s is only a part of the node's application, call At at each node, also if no
+// client is there: leases expire by the commands that s then sends through n.
 func (s *Service) At(n Node) Log {
-	s.keeping.Do(func() { go s.keepTime(n) })
+	s.clock.Start(n)
 	return &local{Node: n, service: s}
 }
 
@@ -97,36 +96,4 @@ func (l *local) changes(ctx context.Context, ask kv.Changes) (kv.Answer, error) 
 		}
 		return kv.Answer{}, l.Err()
 	}
-}
-
-// keepTime moves the time of the state while there are leases. All nodes do, each
-// after another pause, so that mostly one of them says that a tick is over. What
-// the others say of the same tick moves nothing.
-func (s *Service) keepTime(n Node) {
-	for {
-		select {
-		case <-s.leased:
-		case <-n.Done():
-			return
-		}
-		before, since, _ := s.time()
-		select {
-		case <-time.After(max(0, lock.Tick-time.Since(since)) + rand.N(lock.Tick/25)):
-		case <-n.Done():
-			return
-		}
-		if tick, _, leases := s.time(); tick == before && leases > 0 {
-			ctx, cancel := context.WithTimeout(context.Background(), 10*lock.Tick)
-			_, _ = n.Do(ctx, kv.Command{Seen: tick, Do: kv.Pass{}}.Encode()) // tried again with the next tick
-			cancel()
-		}
-		s.View(func(*kv.State) { s.remind() })
-	}
-}
-
-func (s *Service) time() (tick uint64, since time.Time, leases int) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	_, leases = s.state.Time()
-	return s.tick, s.since, leases
 }

@@ -5,7 +5,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/lock"
 )
 
 // Service is the application that a cluster replicates to have a key-value store:
@@ -14,21 +16,21 @@ import (
 type Service struct {
 	mu    sync.RWMutex
 	state *kv.State
-	// tick is that of the state, and since is when this node saw it first.
-	tick  uint64
-	since time.Time
 	// watchers wait for a change. They are added with mu held for reading.
 	watchers watchers
-
-	// leased has a value if there may be leases, for whose end time has to pass.
-	leased chan struct{}
-	// keeping starts the goroutine that keeps the time.
-	keeping sync.Once
+	// clock ends ticks while there are leases.
+	clock *tick.Keeper
+	hook
 }
+
+type hook = tick.Hook
 
 // NewService returns a service without keys.
 func NewService() *Service {
-	return &Service{state: kv.NewState(), leased: make(chan struct{}, 1)}
+	s := &Service{state: kv.NewState()}
+	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
+	s.hook = tick.NewHook(s.clock)
+	return s
 }
 
 // Apply implements rsm.StateMachine.
@@ -44,21 +46,19 @@ func (s *Service) Apply(index uint64, command string) string {
 	return result
 }
 
-// see notes when a tick has begun. mu is held.
+// see reports the time of the state to the clock. mu is held.
 func (s *Service) see() {
-	if tick, _ := s.state.Time(); tick != s.tick {
-		s.tick, s.since = tick, time.Now()
-	}
-	s.remind()
+	now, leases := s.state.Time()
+	s.clock.See(now, leases > 0)
 }
 
-// remind has the time kept if there are leases.
-func (s *Service) remind() {
-	if _, leases := s.state.Time(); leases > 0 {
-		select {
-		case s.leased <- struct{}{}:
-		default:
-		}
+// Renumber implements replicated.Renumberer.
+func (s *Service) Renumber(origin string, now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	before := s.state.Revision()
+	if s.state.Renumber(origin, now); s.state.Revision() > before {
+		s.watchers.wakeAll(before + 1)
 	}
 }
 

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/twopc"
@@ -53,6 +54,12 @@ func (s *State) Apply(_ uint64, command string) string {
 	}
 	a.Era = s.era
 	return string(a.AppendTo(nil))
+}
+
+// Renumber implements replicated.Renumberer, as kv.State does.
+func (s *State) Renumber(origin string, now time.Time) {
+	s.keys.Renumber(origin, now)
+	s.stamps.trim(s.keys.Compacted())
 }
 
 func (s *State) do(c Command) Answer {

@@ -19,7 +19,7 @@ type Config struct {
 	// a little sooner. The smaller it is, the more often locks are lost to a pause
 	// or a change of the leader.
 	TTL time.Duration
-	// Drift bounds how much the monotonic clocks of two clients differ in speed:
+	// Drift bounds how much the monotonic clocks of clients and nodes differ:
 	// while one measures a second, the other one measures at least 1-Drift
 	// seconds. 0 stands for 0.01, which is 20 times what a clock that NTP
 	// disciplines may be off. All clients must keep to it.

@@ -8,8 +8,8 @@ import (
 
 // pause returns how long the session waits before it is renewed. While it waits
 // for a lock, it sends a command each tick, since the time of the service only
-// passes by commands, and the holder may be gone. mu is held, or nobody else
-// knows the session.
+// passes by commands, older nodes send none, and the holder may be gone. mu is
+// held, or nobody else knows the session.
 func (s *session) pause() time.Duration {
 	if s.waiting > 0 || len(s.owed) > 0 {
 		return lock.Tick

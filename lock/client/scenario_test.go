@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // The scenarios are those of docs/scenarios.md.
@@ -142,12 +143,14 @@ func TestScenarioL04_ChangesOfTheLeaderKeepNoSessionAlive(t *testing.T) {
 
 // Nobody asks for anything but the one who waits.
 func TestScenarioL08_SessionsExpireWithoutTraffic(t *testing.T) {
-	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+	// The nodes end no ticks, like those of older versions.
+	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return lock.NewTable() }}, func(t *testing.T, c *replicatedtest.Cluster) {
 		must(t, outside(t, c, Config{}), "a")
 		c.Network.Isolate("client")
 		time.Sleep(time.Minute) // virtual
+		c.Network.Rejoin("client")
 		began := time.Now()
-		must(t, at(t, c, 1, Config{}), "a")
+		must(t, outside(t, c, Config{}), "a")
 		require.Less(t, time.Since(began), 15*time.Second)
 	})
 }

@@ -2,8 +2,10 @@ package client
 
 import (
 	"context"
+	"io"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -28,14 +30,24 @@ type Node interface {
 // the same process.
 type Service struct {
 	*lock.Table
+	// clock ends ticks while a lock is held.
+	clock *tick.Keeper
+	hook
 
 	mu      sync.Mutex
 	waiting map[lock.Standing]chan lock.Grant
 }
 
+type hook = tick.Hook
+
 // NewService returns a service without locks.
 func NewService() *Service {
-	return &Service{Table: lock.NewTable(), waiting: map[lock.Standing]chan lock.Grant{}}
+	s := &Service{Table: lock.NewTable(), waiting: map[lock.Standing]chan lock.Grant{}}
+	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string {
+		return lock.Command{Stamp: lock.Stamp{Seen: seen}, Op: lock.Renew{}}.Encode() // session 0 does not exist
+	})
+	s.hook = tick.NewHook(s.clock)
+	return s
 }
 
 // Apply implements rsm.StateMachine.
@@ -44,7 +56,23 @@ func (s *Service) Apply(index uint64, command string) string {
 	if handed := s.Handed(); len(handed) > 0 {
 		s.wake(handed)
 	}
+	s.see()
 	return result
+}
+
+// Restore implements rsm.StateMachine.
+func (s *Service) Restore(in io.Reader) error {
+	err := s.Table.Restore(in)
+	s.see()
+	return err
+}
+
+// see reports the time of the table to the clock.
+func (s *Service) see() {
+	if s.clock != nil { // nil without NewService
+		now, locks := s.Time()
+		s.clock.See(now, locks > 0)
+	}
 }
 
 func (s *Service) wake(handed []lock.Handover) {
@@ -60,7 +88,14 @@ func (s *Service) wake(handed []lock.Handover) {
 }
 
 // At returns a log for clients in the process of a node that replicates s.
-func (s *Service) At(n Node) Log { return local{n, s} }
+//
+// If s is only a part of the node's application, call At at each node, also if no
+// client is there: a dead holder's locks expire by the commands that s then sends
+// through n.
+func (s *Service) At(n Node) Log {
+	s.clock.Start(n)
+	return local{n, s}
+}
 
 // local is a node in this process.
 type local struct {

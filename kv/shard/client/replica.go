@@ -43,6 +43,14 @@ func (r *replica) Apply(index uint64, command string) string {
 	return r.state.Apply(index, command)
 }
 
+// Renumber implements replicated.Renumberer.
+func (r *replica) Renumber(origin string, now time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.state.Renumber(origin, now)
+	r.wake()
+}
+
 // Snapshot implements rsm.StateMachine.
 func (r *replica) Snapshot() io.WriterTo {
 	r.mu.Lock()

@@ -1,0 +1,125 @@
+// Package tick advances the time of the lock service and the key-value store.
+// Their time is a number of ticks that only commands move, so the nodes must send
+// commands when no client does.
+package tick
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+)
+
+// Node applies commands: a *replicated.Node.
+type Node interface {
+	Do(ctx context.Context, command string) (string, error)
+}
+
+// Keeper proposes the end of each tick while something can expire. All nodes do,
+// each after a random delay, so that mostly one command ends a tick. Further
+// commands for the same tick have no effect.
+type Keeper struct {
+	app    any
+	length time.Duration
+	end    func(tick uint64) string
+
+	mu    sync.Mutex
+	node  Node
+	clock clock
+	// busy says that a timer or a proposal is pending, or that the node is closed.
+	busy bool
+}
+
+// clock is what a node has seen of the replicated time.
+type clock struct {
+	tick uint64
+	// since is when the node first saw the tick, or last proposed its end.
+	since  time.Time
+	needed bool
+}
+
+// NewKeeper returns the keeper of an application whose ticks have the given
+// length. end returns the command that ends a tick.
+func NewKeeper(app any, length time.Duration, end func(tick uint64) string) *Keeper {
+	return &Keeper{app: app, length: length, end: end}
+}
+
+// See reports the application's tick after a command or a snapshot, and whether
+// something waits to expire.
+func (k *Keeper) See(tick uint64, needed bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if tick != k.clock.tick {
+		k.clock.tick, k.clock.since = tick, time.Now()
+	}
+	k.clock.needed = needed
+	k.schedule()
+}
+
+// Start sets the node through which k proposes. Only the first call counts.
+func (k *Keeper) Start(n Node) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.node == nil {
+		k.node = n
+		k.schedule()
+	}
+}
+
+// schedule sets a timer for the end of the tick. mu is held.
+func (k *Keeper) schedule() {
+	if k.busy || k.node == nil || !k.clock.needed {
+		return
+	}
+	k.busy = true
+	time.AfterFunc(max(0, k.length-time.Since(k.clock.since))+rand.N(k.length/25), k.propose)
+}
+
+func (k *Keeper) propose() {
+	k.mu.Lock()
+	seen := k.clock
+	k.mu.Unlock()
+	due := seen.needed && time.Since(seen.since) >= k.length
+	if due && !k.send(k.end(seen.tick)) {
+		return
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if due && k.clock.tick == seen.tick {
+		k.clock.since = time.Now() // retry after a tick, not at once
+	}
+	k.busy = false
+	k.schedule()
+}
+
+// send proposes a command, and reports whether the node still runs.
+func (k *Keeper) send(command string) bool {
+	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 10*k.length)
+	defer cancel()
+	_, err := k.node.Do(ctx, command)
+	return !errors.Is(err, outcome.Closed("closed"))
+}
+
+// Hook is embedded in an application, so that Attach finds its Keeper. It adds
+// nothing to the application's API.
+type Hook struct{ k *Keeper }
+
+// NewHook returns the hook for a keeper.
+func NewHook(k *Keeper) Hook { return Hook{k} }
+
+func (h Hook) keeper() *Keeper { return h.k }
+
+// Attach starts the Keeper of an application, if it has one. It does nothing for
+// an application that only embeds one with a Keeper: its commands may have
+// another format.
+func Attach(app any, n Node) {
+	if h, ok := app.(interface{ keeper() *Keeper }); ok && h.keeper() != nil && h.keeper().app == app {
+		h.keeper().Start(n)
+	}
+}
