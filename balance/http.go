@@ -19,7 +19,8 @@ var ErrNoBackends = errors.New("balance: the pool has no backends")
 var errAnswer = errors.New("balance: the answer is a failure")
 
 // Transport is an [http.RoundTripper] that sends every request to a backend of
-// a pool, whatever host its URL names. That name stays in the Host header.
+// a pool, whatever host its URL names. That name stays in the Host header,
+// unless the request goes to a forward proxy, which routes by that header.
 // Addresses are "host:port", or "https://host:port" to set the scheme too.
 //
 // A request is open until the body of its response is read or closed, or its
@@ -28,6 +29,10 @@ type Transport struct {
 	Pool *Pool
 	// Base sends the requests. Nil means [http.DefaultTransport].
 	Base http.RoundTripper
+	// Proxy returns the forward proxy that Base uses for a request, or nil. Set it
+	// if Base wraps a transport that has a proxy of its own. Nil means Base.Proxy
+	// if Base is an [*http.Transport], and otherwise [http.ProxyFromEnvironment].
+	Proxy func(*http.Request) (*url.URL, error)
 	// Key returns the key of a request. Nil means the key of its context.
 	Key func(*http.Request) string
 	// Failed reports whether a response counts against its backend. Nil means
@@ -90,10 +95,36 @@ func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error)
 	out := *req
 	out.Host, out.URL = cmp.Or(req.Host, req.URL.Host), new(*req.URL)
 	out.URL.Scheme, out.URL.Host = to.Scheme, to.Host
+	if t.forwarded(&out) {
+		out.Host = to.Host // net/http builds the URL for the proxy from it
+		if opaque := out.URL.Opaque; strings.HasPrefix(opaque, "/") && !strings.HasPrefix(opaque, "//") {
+			out.URL.Opaque = "//" + to.Host + opaque
+		} else if opaque != "" {
+			x.done(context.Canceled) // the backend is not at fault
+			return nil, fmt.Errorf("balance: the opaque URL %.100q could name another host to the forward proxy, expected a path", opaque)
+		}
+	}
 	if req.Body != nil && req.Body != http.NoBody && req.GetBody == nil { // a stream
 		out.Body = upload{req.Body, x}
 	}
 	return &out, nil
+}
+
+// forwarded reports whether a forward proxy reads the request to find its
+// destination. A tunnel, for HTTPS or by SOCKS, goes to the host of the URL.
+func (t *Transport) forwarded(req *http.Request) bool {
+	find := t.Proxy
+	if find == nil {
+		find = http.ProxyFromEnvironment
+		if base, ok := t.base().(*http.Transport); ok {
+			find = base.Proxy
+		}
+	}
+	if find == nil || req.URL.Scheme != "http" {
+		return false
+	}
+	proxy, _ := find(req) // Base reports the error
+	return proxy != nil && !strings.HasPrefix(proxy.Scheme, "socks5")
 }
 
 // malformed reports whether a request has a character that HTTP does not allow (RFC
@@ -200,8 +231,8 @@ func (d download) Close() error {
 }
 
 // Proxy returns a reverse proxy to the backends of a pool. It keeps the Host
-// header and sets the X-Forwarded headers. For keys or TLS settings, replace its
-// Transport by a [Transport] of your own.
+// header as [Transport] does, and sets the X-Forwarded headers. For keys or TLS
+// settings, replace its Transport by one of your own.
 func Proxy(pool *Pool) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Transport: &Transport{Pool: pool},

@@ -137,11 +137,11 @@ func TestKeysGoWhereAPoolSendsThem(t *testing.T) {
 }
 
 func TestServiceConfig(t *testing.T) {
-	c, err := builder{}.ParseConfig([]byte(`{"policy": "peak-ewma", "slowStart": "30s", "ejectAfter": 3}`))
+	c, err := builder{}.ParseConfig([]byte(`{"policy": "peak-ewma", "slowStart": "30s", "later": {"a": [1]}, "ejectAfter": 3}`))
 	require.NoError(t, err)
 	require.Equal(t, balance.Config{Policy: balance.PeakEWMA, SlowStart: 30 * time.Second, EjectAfter: 3}, c.(config).Config)
 	for text, message := range map[string]string{
-		`{"policy": "fast"}`: "expected one of round-robin", `{"slow": "1s"}`: `unknown field "slow"`, `{"decay": "1"}`: "missing unit",
+		`{"policy": "fast"}`: "expected one of round-robin", `{"ejectAfter": "3"}`: "cannot unmarshal", `{"decay": "1"}`: "missing unit",
 	} {
 		_, err := builder{}.ParseConfig([]byte(text))
 		require.ErrorContains(t, err, message)

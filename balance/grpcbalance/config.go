@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/grpclog"
 	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/serviceconfig"
 
@@ -47,13 +48,17 @@ type config struct {
 	balance.Config
 }
 
-// ParseConfig refuses unknown fields, so that a misspelled one is noticed.
+// ParseConfig ignores unknown fields, as gRPC requires: a service config may be
+// written for a later version. It logs a warning, in case one is misspelled.
 func (builder) ParseConfig(text json.RawMessage) (serviceconfig.LoadBalancingConfig, error) {
 	var c config
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(inJSON(&c.Config)); err != nil {
+	if err := json.Unmarshal(text, inJSON(&c.Config)); err != nil {
 		return nil, fmt.Errorf("grpcbalance: %w", err)
+	}
+	strict := json.NewDecoder(bytes.NewReader(text))
+	strict.DisallowUnknownFields()
+	if err := strict.Decode(inJSON(new(balance.Config))); err != nil {
+		grpclog.Component(Name).Warningf("ignoring a part of the service config: %v", err)
 	}
 	_, err := balance.NewWithConfig(nil, c.Config)
 	return c, err
