@@ -52,7 +52,7 @@ func (p Policy) Decide(now time.Time, history History) Decision {
 	if len(h) > 0 {
 		current = h.latest().Replicas
 	}
-	d := Decision{Replicas: current}
+	var d Decision
 	if err := p.Validate(); err != nil {
 		d.set(current, Invalid, "the policy is not valid (%s)", strings.ReplaceAll(err.Error(), "\n", "; "))
 		return d.from(current)
@@ -111,13 +111,13 @@ func amount(load float64) string {
 
 // recommend returns what one sample asks for. What is not known is assumed to
 // speak against a change: for a rise, replicas that are starting or silent are
-// idle; for a fall, silent ones are at the target.
+// idle; for a fall, silent ones are at the target or at their request.
 func (p *Policy) recommend(s *Sample) int {
 	if !s.known() {
 		return s.Replicas
 	}
 	least := s.Load / p.Target
-	most := least + float64(s.Missing)
+	most := least + float64(s.Missing)*(max(p.Request, p.Target)/p.Target)
 	switch {
 	case least > float64(s.Replicas)*(1+p.Up.Tolerance)+slack:
 		return roundUp(least)

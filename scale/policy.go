@@ -30,6 +30,10 @@ type Policy struct {
 	StartTimeout time.Duration
 	// Predict adds replicas for the load that is expected. The zero value does not.
 	Predict Prediction
+	// Request is the resource request of one replica, in the unit of Target, if
+	// Target is a utilization of it, and otherwise 0. For a fall, a replica without
+	// a metric counts as having the larger of Request and Target, as in the HPA.
+	Request float64
 }
 
 // Rules limit scaling in one direction, like behavior.scaleUp and
@@ -56,8 +60,8 @@ type Limit struct {
 	Per               time.Duration
 }
 
-// New returns a policy with the defaults of the HPA, without prediction. It
-// expects a sample about every 15 seconds.
+// New returns a policy with the defaults of the HPA's behavior field, without
+// prediction. It expects a sample about every 15 seconds.
 func New(target float64, minReplicas, maxReplicas int) Policy {
 	const period = 15 * time.Second
 	return Policy{
@@ -72,6 +76,7 @@ func New(target float64, minReplicas, maxReplicas int) Policy {
 func (p Policy) Validate() error {
 	var w faults
 	expect(&w, p.Target > 0 && finite(p.Target), "", "Target", p.Target, "a number above 0")
+	expect(&w, p.Request >= 0 && finite(p.Request), "", "Request", p.Request, "a number of at least 0")
 	expect(&w, p.Min >= 0, "", "Min", p.Min, "at least 0")
 	expect(&w, p.Max >= max(p.Min, 1) && p.Max <= MaxReplicas, "", "Max", p.Max, "1 to a million, and at least Min")
 	expect(&w, p.Idle >= 0, "", "Idle", p.Idle, "at least 0")

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The defaults are those of the HPA, and of docs/scale.md.
+// The defaults are those of the HPA's behavior field, and of docs/scale.md.
 func TestDefaults(t *testing.T) {
 	require.Equal(t, Policy{
 		Target: 7, Min: 2, Max: 9, Idle: 15 * time.Minute, MaxAge: 90 * time.Second, StartTimeout: 10 * time.Minute,
@@ -32,6 +32,7 @@ func TestEachSettingAtItsEdges(t *testing.T) {
 	}
 	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
 	check("Target", func(p *Policy, to int) { p.Target = float64(to) / 10 }, []int{1}, []int{0})
+	check("Request", func(p *Policy, to int) { p.Request = float64(to) / 10 }, []int{0, 1}, []int{-1})
 	check("Min", func(p *Policy, to int) { p.Min = to }, []int{0, 9}, []int{-1})
 	check("Max", func(p *Policy, to int) { p.Max = to }, []int{1, MaxReplicas}, []int{0, MaxReplicas + 1})
 	check("Max", func(p *Policy, to int) { p.Min, p.Max = 3, to }, []int{3}, []int{2})

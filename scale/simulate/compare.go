@@ -10,7 +10,7 @@ import (
 
 // Policies returns the names that [Service.Compare] knows:
 //
-//   - hpa: [HPA] with the target, bounds and window of the policy;
+//   - hpa: [HPA] with the target, bounds and window of the policy, and no behavior;
 //   - reactive: the policy without prediction;
 //   - predictive: the policy as it is;
 //   - same-cost: the policy with a target at which it costs no more than hpa.
@@ -24,7 +24,7 @@ func (s *Service) Compare(ctx context.Context, name string, p scale.Policy) (*Re
 	var scaler Scaler = &p
 	switch name {
 	case "hpa", "same-cost":
-		scaler = &HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window}
+		scaler = &HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window, Request: p.Request}
 	case "reactive":
 		p.Predict = scale.Prediction{}
 	case "predictive":

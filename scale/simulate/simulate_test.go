@@ -47,12 +47,13 @@ func TestARunByHand(t *testing.T) {
 }
 
 // With a metric in each tick, and without its wait for starting replicas, a policy
-// decides exactly as the HPA does.
+// decides exactly as an HPA with a behavior field does.
 func TestPolicyAgreesWithHPA(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := scale.New(10, rapid.IntRange(1, 3).Draw(t, "min"), 30)
 		p.Down.Window, p.StartTimeout = time.Duration(rapid.IntRange(0, 60).Draw(t, "window"))*time.Second, 0
-		hpa := &HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window}
+		p.Request = rapid.SampledFrom([]float64{0, 5, 14, 40}).Draw(t, "request")
+		hpa := &HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window, Request: p.Request, Behavior: true}
 		s, h := scale.Sample{Replicas: 10}, scale.History{}
 		for range 50 {
 			s.At = s.At.Add(time.Duration(rapid.IntRange(5, 30).Draw(t, "seconds")) * time.Second)
@@ -65,6 +66,31 @@ func TestPolicyAgreesWithHPA(t *testing.T) {
 			s.Replicas = d.Replicas
 		}
 	})
+}
+
+func TestHPA(t *testing.T) {
+	for name, c := range map[string]struct {
+		hpa   HPA
+		first scale.Sample
+		later float64 // the load of the further samples
+		want  []int
+	}{
+		"up to max(2n, 4)":              {HPA{}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{4, 8, 16}},
+		"up by 100% or 4 with behavior": {HPA{Behavior: true}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{5, 10, 20}},
+		"a past peak still raises":      {HPA{Window: time.Minute}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{4, 8, 10}},
+		"but not with behavior":         {HPA{Window: time.Minute, Behavior: true}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{5, 5}},
+		"silent pods at the target":     {HPA{}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
+		"silent pods at their request":  {HPA{Request: 20}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{7}},
+		"which is no reason for a rise": {HPA{Request: 50}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{10}},
+		"a target above the request":    {HPA{Request: 5}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
+	} {
+		h, s := c.hpa, c.first
+		h.Target, h.Max = 10, 100
+		for _, want := range c.want {
+			require.Equal(t, want, h.Decide(s.At, scale.History{s}).Replicas, name)
+			s = scale.Sample{At: s.At.Add(15 * time.Second), Replicas: want, Load: c.later}
+		}
+	}
 }
 
 func TestPicturesAreWellFormed(t *testing.T) {
