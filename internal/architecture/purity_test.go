@@ -3,11 +3,11 @@ package architecture
 import (
 	"fmt"
 	"go/ast"
-	"go/build"
 	"go/importer"
 	"go/token"
 	"go/types"
 	"io"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -203,7 +203,7 @@ func mayBeMap(t types.Type) bool {
 }
 
 // typeChecker finds the types of expressions. It takes packages of this module
-// from the tree and those of the standard library from their source.
+// from the tree and those of the standard library from their export data.
 type typeChecker struct {
 	tree     *tree
 	packages map[string]*types.Package
@@ -211,15 +211,14 @@ type typeChecker struct {
 	standard types.Importer
 }
 
-// findStandardLibrary asks the go command where the source is. A program that
-// was built with -trimpath does not know it.
-func findStandardLibrary() {
-	if build.Default.GOROOT != "" {
-		return
+// exportData opens what the compiler has recorded about a package of the
+// standard library. That is faster than type-checking its source.
+func exportData(importPath string) (io.ReadCloser, error) {
+	file, err := exec.Command("go", "list", "-export", "-f", "{{.Export}}", importPath).Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list -export %s: %w", importPath, err)
 	}
-	if root, err := exec.Command("go", "env", "GOROOT").Output(); err == nil {
-		build.Default.GOROOT = strings.TrimSpace(string(root))
-	}
+	return os.Open(strings.TrimSpace(string(file)))
 }
 
 // Import implements types.Importer.
@@ -233,8 +232,7 @@ func (c *typeChecker) Import(importPath string) (*types.Package, error) {
 	dir, isLocal := local(importPath)
 	if !isLocal {
 		if c.standard == nil {
-			findStandardLibrary()
-			c.standard = importer.ForCompiler(token.NewFileSet(), "source", nil)
+			c.standard = importer.ForCompiler(token.NewFileSet(), "gc", exportData)
 		}
 		return c.standard.Import(importPath)
 	}
