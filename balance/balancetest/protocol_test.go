@@ -51,7 +51,7 @@ func TestEveryPolicyRefinesSpec(t *testing.T) {
 }
 
 func TestRungs(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t)
 	evidencetest.Rungs(t, Evidence())
 }
 

@@ -25,7 +25,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 // TestRungs draws schedules of a system that is smaller than that of the fuzz
 // target: machinetest tries each possible step many times.
 func TestRungs(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t)
 	long(t)
 	p := Evidence()
 	p.Drawn = func() (*explore.System, error) { return p.System("--model=MCSnapshots") }

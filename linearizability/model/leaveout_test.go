@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -24,7 +25,7 @@ func TestLeaveOutIsSound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			smaller, stillInvalid := 0, 0
-			for seed := range uint64(6000) {
+			for seed := range sample.Of(uint64(6000)) {
 				rng := rand.New(rand.NewPCG(seed, 4))
 				h, err := generate.Small(rng, name)
 				require.NoError(t, err)
@@ -54,8 +55,8 @@ func TestLeaveOutIsSound(t *testing.T) {
 					stillInvalid++
 				}
 			}
-			require.Greater(t, smaller, 300)
-			require.Greater(t, stillInvalid, 20)
+			require.Greater(t, smaller, sample.Of(300))
+			require.Greater(t, stillInvalid, sample.Of(20))
 		})
 	}
 }

@@ -24,7 +24,10 @@ func Evidence() *evidence.Protocol {
 		Drawn: func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCPipeline", "MCGap", "MCRivals", "MCSnapshot", "MCTransfer", "MCLease", "MCReject", "MCSingle", "MCReplace"},
+			Large: []string{
+				"MCPipeline", "MCGap", "MCRivals", "MCSnapshot", "MCTransfer", "MCLease", "MCReject", "MCSingle", "MCReplace",
+				"MCHighest", "MCStop",
+			},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},

@@ -28,7 +28,10 @@ func Evidence() *evidence.Protocol {
 		Drawn:    func() (*explore.System, error) { return System(Workload(3, 2, 3)) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCOnePromise", "MCOvertaking", "MCTwoProposers", "MCLostDisk", "MCRegisterDeletion", "MCRegisterOneVote", "MCRegisterTwoMoves"},
+			Large: []string{
+				"MCOnePromise", "MCOvertaking", "MCTwoProposers", "MCLostDisk", "MCRegisterDeletion", "MCRegisterOneVote",
+				"MCRegisterTwoMoves", "MCRegisterGrows", "MCRegisterBehind",
+			},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},

@@ -21,13 +21,14 @@ func TestCodeRefinesSpec(t *testing.T) {
 }
 
 func TestRungs(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t)
 	evidencetest.Rungs(t, Evidence())
 }
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was planted
 // for it, and holds without the bug.
 func TestPropertiesFindPlantedBugs(t *testing.T) {
+	sample.Deep(t) // tenet verify finds them too
 	evidencetest.Planted(t, Evidence(), "testdata/planted")
 }
 

@@ -19,6 +19,7 @@ import (
 
 // TestEveryWorld visits all worlds within bounds.
 func TestEveryWorld(t *testing.T) {
+	sample.Deep(t)
 	for name, c := range map[string]paxostest.RegisterConfig{
 		"one node, crashes":              {Nodes: 1, Phase1: 1, Phase2: 1, Changes: 2, Reads: 1, Rounds: 5, Crashes: 1},
 		"one vote is enough":             {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Rounds: 2},
@@ -28,9 +29,6 @@ func TestEveryWorld(t *testing.T) {
 		"deleted, with a crash":          {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Deleters: 1, Rounds: 2, Crashes: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if c.Deleters > 0 {
-				sample.Deep(t)
-			}
 			r, err := exhaustive.Check(t.Context(), must(paxostest.Register(c)), exhaustive.Options{})
 			require.NoError(t, err)
 			require.Nil(t, r.Violation, "%v", r.Violation)

@@ -20,7 +20,10 @@ func Evidence() *evidence.Protocol {
 		Drawn:    func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCWindow", "MCTwoRounds", "MCTransfer", "MCWitness", "MCLeaseRenewal", "MCQuiet", "MCTwoLeaders", "MCInstall", "MCTimers"},
+			Large: []string{
+				"MCWindow", "MCTwoRounds", "MCTransfer", "MCLateTransfer", "MCWitness", "MCLeaseRenewal", "MCQuiet", "MCTwoLeaders",
+				"MCInstall", "MCTimers", "MCJoint", "MCLearner",
+			},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},

@@ -21,6 +21,7 @@ import (
 // planted for it, and holds without the bug. No planted bug makes a leader
 // overwrite its log: see TestLeaderAppendOnlyFails.
 func TestPropertiesFindPlantedBugs(t *testing.T) {
+	sample.Deep(t) // tenet verify finds them too
 	evidencetest.Planted(t, Evidence(), "testdata/planted", LeaderAppendOnly)
 }
 

@@ -23,7 +23,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:    drawn,
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "recovery", Library: "abstract", Liveness: []string{"MCLiveness"},
-			Large: []string{"MCRivals", "MCLease"},
+			Large: []string{"MCRivals", "MCLease", "MCReplay", "MCLocal"},
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 24, Deep: 100_000},

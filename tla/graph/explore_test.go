@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/eval"
@@ -108,7 +109,11 @@ Symmetric == Permutations({m1, m2})`
 // The graph that is collected while a model is checked is the same as the graph
 // of Explore.
 func TestCollectedGraphs(t *testing.T) {
-	for _, model := range []struct{ folder, name string }{{"testdata", "Small"}, {"testdata", "One"}, {"../../spec", "twopc/MCOneParticipant"}, {"../../spec", "raft/MCTwoLeaders"}} {
+	models := []struct{ folder, name string }{{"testdata", "Small"}, {"testdata", "One"}, {"../../spec", "twopc/MCOneParticipant"}, {"../../spec", "raft/MCTwoLeaders"}}
+	if !sample.Full() {
+		models = models[:2]
+	}
+	for _, model := range models {
 		m, err := tla.Load(os.DirFS(model.folder), model.name+".cfg", tla.WithLibrary("abstract"), tla.LeaveOutTemporal())
 		require.NoError(t, err)
 		explored, err := graph.Explore(t.Context(), m.Program)

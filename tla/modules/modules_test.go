@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/modules"
@@ -85,7 +86,10 @@ func TestOperators(t *testing.T) {
 	library := semantic.Library(modules.Find)
 	t.Run("standard", func(t *testing.T) { evaluate(t, standard, library) })
 	t.Run("natives", func(t *testing.T) { evaluate(t, expressions, library) })
-	t.Run("definitions", func(t *testing.T) { evaluate(t, expressions, semantic.Folder(modules.FS, ".", ""), library) })
+	t.Run("definitions", func(t *testing.T) {
+		sample.Deep(t)
+		evaluate(t, expressions, semantic.Folder(modules.FS, ".", ""), library)
+	})
 }
 
 func evaluate(t *testing.T, table map[string][]expression, finders ...semantic.Finder) {

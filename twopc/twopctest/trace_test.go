@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/trace"
 	"github.com/tenet-go/tenet/tla/value"
@@ -110,7 +111,7 @@ func TestAKeptTraceIsOneOfTheSpecification(t *testing.T) {
 // logged.
 func TestRecordedRunsAreBehaviors(t *testing.T) {
 	m := modelOf("MCTwoTransactions")
-	for seed := range uint64(5) {
+	for seed := range sample.Of(uint64(5)) {
 		run := recordRun(t, m, seed, 40)
 		r := checkTrace(t, m, written(t, run, everything), trace.Options{})
 		require.Nil(t, r.Failure, "%v", r.Failure)

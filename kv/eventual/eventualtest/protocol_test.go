@@ -22,7 +22,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 // TestRungs draws 15 schedules unless -rapid.checks says otherwise: the contract
 // damages each byte of each packet, and packets are long.
 func TestRungs(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t)
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "rapid.checks" })
 	if !given {

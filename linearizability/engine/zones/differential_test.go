@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/zones"
@@ -27,7 +28,7 @@ func newRegister(t testing.TB) model.Model {
 // TestDifferential compares the engine with brute force on small random
 // histories, and verifies all its orders and witnesses.
 func TestDifferential(t *testing.T) {
-	const count = 100_000
+	count := sample.Of(100_000)
 	m := newRegister(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	seen := map[string]int{}

@@ -19,7 +19,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 }
 
 func TestRungs(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t)
 	evidencetest.Rungs(t, Evidence())
 }
 
