@@ -64,6 +64,7 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 		return Identity{}, err
 	}
 	id := newIdentity(c)
+	id.Restored = true
 	id.Origin, id.Unfinished = origin, true
 	return id, writeIdentity(folder, id)
 }
@@ -102,6 +103,7 @@ func Adopt(c Config) error {
 		err = otherNode(id, &c)
 	} else {
 		id.Nodes, id.Origin, id.Repaired = c.nodes(), NewOrigin(), false
+		id.Restored = true
 		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))
 	}
 	return errors.Join(err, h.Close())

@@ -127,6 +127,9 @@ func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64) {
 			continue
 		}
 		outcome := a.replica.Apply(e.Index, e.Data)
+		if outcome.Kind == rsm.Malformed {
+			n.renumber(e.Data)
+		}
 		if e.Request != 0 {
 			n.settle(e.Request, outcome)
 		}

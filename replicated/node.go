@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -38,6 +39,8 @@ type Node struct {
 	mu                sync.Mutex
 	closing           bool
 	closed            chan struct{} // when Close has returned
+
+	renumbering renumbering
 }
 
 // Start starts a node, and returns when it runs. It does not wait for a leader:
@@ -88,6 +91,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		return nil, s.explain(group, err)
 	}
 	n.applier.stopped = n.group.Stopped()
+	renumber := n.prepareRenumbering()
 	if err := n.group.Start(application{n}); err != nil {
 		return nil, err
 	}
@@ -97,6 +101,8 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.background.Go(n.scrub)
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
+	n.background.Go(renumber)
+	tick.Attach(app, n)
 	return n, nil
 }
 

@@ -47,6 +47,9 @@ func (n *Node) Read(ctx context.Context, f func()) error {
 // readIndex returns the index up to which the log must be applied for a read
 // that begins now.
 func (n *Node) readIndex(ctx context.Context) (uint64, error) {
+	if err := n.awaitRenumbering(ctx); err != nil {
+		return 0, err
+	}
 	if index, ok := n.group.Lease(); ok {
 		return index, nil
 	}

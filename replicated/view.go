@@ -143,6 +143,9 @@ func (n *Node) reportLost(followers []replog.Follower, reported map[machine.Node
 
 // awaitLeader waits for a view in which a node leads, and returns it.
 func (n *Node) awaitLeader(ctx context.Context) (*view, error) {
+	if err := n.awaitRenumbering(ctx); err != nil {
+		return nil, err
+	}
 	for {
 		v := n.view.Load()
 		if v.Removed {

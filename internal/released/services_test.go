@@ -51,7 +51,9 @@ func replicate[A rsm.StateMachine](e *env, newApp func() A, write func(p phase, 
 	var apps []A
 	for _, id := range peers.IDs() {
 		app := newApp()
-		n := must(replicated.Start(e.ctx(), app, e.config(id)))
+		// The wrapper keeps the node from ending ticks and from renumbering after a
+		// restore, so that the state is exactly what was stored.
+		n := must(replicated.Start(e.ctx(), struct{ rsm.StateMachine }{app}, e.config(id)))
 		e.stops = append(e.stops, func() error { return n.Close(e.ctx()) })
 		nodes, apps = append(nodes, n), append(apps, app)
 	}

@@ -1,0 +1,79 @@
+package replicated
+
+import (
+	"context"
+	"encoding/binary"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Renumberer is an application that issues numbers which must never go back, such
+// as revisions or fencing tokens. A cluster made by Restore or Recover has lost
+// the latest ones.
+type Renumberer interface {
+	// Renumber skips all numbers that the lost cluster may have issued. It is
+	// called like Apply, at the same place in the log at all replicas, before the
+	// restored cluster serves a command or a read. origin names the backup or the
+	// recovery, and now is the wall clock of one node.
+	//
+	// It is called again whenever one of the cluster's first nodes starts. So the
+	// application must store origin, in its snapshots too, and ignore a repeat.
+	Renumber(origin string, now time.Time)
+}
+
+// renumberTag begins the log entry that calls Renumber. The time follows, in
+// microseconds as 8 bytes, and then the origin. For rsm the entry is malformed,
+// and so has no other effect.
+const renumberTag = "\xffrenumber"
+
+// renumbering holds back the calls at a node of a restored cluster until the
+// node's entry is applied. The zero value holds back nothing.
+type renumbering struct {
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+// renumberingKey marks the context of the one proposal that is not held back.
+type renumberingKey struct{}
+
+// prepareRenumbering returns what the node must run in the background once it has
+// started. It is called before the node can get a request.
+func (n *Node) prepareRenumbering() (run func()) {
+	id := n.host.Identity()
+	if _, ok := n.app.(Renumberer); !ok || !id.Restored {
+		return func() {}
+	}
+	n.renumbering.done = make(chan struct{})
+	return func() {
+		defer close(n.renumbering.done)
+		ctx := context.WithValue(context.Background(), renumberingKey{}, true)
+		for o := (rsm.Outcome{}); o.Kind != rsm.Malformed && n.renumbering.err == nil; {
+			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), uint64(time.Now().UnixMicro()))
+			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...))
+		}
+	}
+}
+
+// awaitRenumbering returns when the node may serve a call.
+func (n *Node) awaitRenumbering(ctx context.Context) error {
+	if n.renumbering.done == nil || ctx.Value(renumberingKey{}) != nil {
+		return nil
+	}
+	select {
+	case <-n.renumbering.done:
+		return n.renumbering.err
+	case <-ctx.Done():
+		return n.leaderless(ctx.Err())
+	}
+}
+
+// renumber applies an entry that rsm has found malformed. The applier's lock is
+// held.
+func (n *Node) renumber(entry string) {
+	rest, tagged := strings.CutPrefix(entry, renumberTag)
+	if app, ok := n.app.(Renumberer); ok && tagged && len(rest) > 8 {
+		app.Renumber(rest[8:], time.UnixMicro(int64(binary.BigEndian.Uint64([]byte(rest[:8])))))
+	}
+}
