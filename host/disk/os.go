@@ -88,7 +88,7 @@ func (f folder) Rename(from, to string) error {
 	if err != nil {
 		return err
 	}
-	return os.Rename(old, path)
+	return rename(old, path)
 }
 
 func (f folder) Remove(name string) error {

@@ -10,6 +10,8 @@ import (
 
 func openFile(path string, flags int) (*os.File, error) { return os.OpenFile(path, flags, 0o640) }
 
+func rename(from, to string) error { return os.Rename(from, to) }
+
 func syncFolder(path string) error {
 	opened, err := os.Open(path)
 	if err != nil {

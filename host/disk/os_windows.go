@@ -26,11 +26,33 @@ func openFile(path string, flags int) (*os.File, error) {
 	return os.NewFile(uintptr(handle), path), nil
 }
 
-// syncFolder does nothing: Windows has no way to sync a folder, and its file
-// system keeps a journal of names.
-func syncFolder(string) error { return nil }
+var (
+	kernel32   = syscall.NewLazyDLL("kernel32.dll")
+	moveFileEx = kernel32.NewProc("MoveFileExW")
+	lockFileEx = kernel32.NewProc("LockFileEx")
+)
 
-var lockFileEx = syscall.NewLazyDLL("kernel32.dll").NewProc("LockFileEx")
+// rename returns when the new name is on the disk. os.Rename does not ask for
+// that, and syncFolder cannot make up for it.
+func rename(from, to string) error {
+	const replaceAndWriteThrough = 0x1 | 0x8 // MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH
+	old, err := syscall.UTF16PtrFromString(from)
+	if err != nil {
+		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}
+	}
+	name, err := syscall.UTF16PtrFromString(to)
+	if err != nil {
+		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}
+	}
+	if ok, _, err := moveFileEx.Call(uintptr(unsafe.Pointer(old)), uintptr(unsafe.Pointer(name)), replaceAndWriteThrough); ok == 0 {
+		return &os.LinkError{Op: "rename", Old: from, New: to, Err: err}
+	}
+	return nil
+}
+
+// syncFolder does nothing: Windows documents no way to sync a directory. Files
+// get their final names by rename, which writes through.
+func syncFolder(string) error { return nil }
 
 // lockFile locks an open file until it is closed or the process ends.
 func lockFile(f *os.File) error {
