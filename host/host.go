@@ -136,7 +136,8 @@ func (h *Host) summarize(group uint64) {
 	}
 	storage, closed := h.closed[group]
 	if s, ok := storage.(machine.Summarized); ok {
-		h.log.Replace(group, s.Records())
+		finish := h.log.BeginReplace(group)
+		go func() { finish(s.Records()) }() // all groups wait for this goroutine
 	} else if !closed {
 		go h.rewrite(group) // it reads the disk
 	}

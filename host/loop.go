@@ -1,7 +1,6 @@
 package host
 
 import (
-	"fmt"
 	"runtime"
 	"slices"
 	"time"
@@ -19,6 +18,7 @@ type loop struct {
 	out     machine.Output
 	timers  *timers
 	effects effects
+	fold    fold
 
 	// reading is the input of a machine that reads a clock, which counts from
 	// begun.
@@ -32,7 +32,7 @@ type loop struct {
 }
 
 func newLoop(g *Group) *loop {
-	l := &loop{Group: g, timers: newTimers(g.config.Protocol)}
+	l := &loop{Group: g, timers: newTimers(g.config.Protocol), fold: fold{group: g.config.ID, storage: g.storage}}
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
 	if l.clocked {
@@ -82,6 +82,7 @@ func (l *loop) stop() {
 		}
 	}
 	l.timers.alarm.Stop()
+	l.fold.loan.Wait()
 	close(l.stopped)
 }
 
@@ -137,9 +138,7 @@ func (l *loop) handle(e *event) {
 	case call:
 		e.do(l.machine)
 	case summarize:
-		if s, ok := l.storage.(machine.Summarized); ok {
-			l.host.log.Replace(l.config.ID, s.Records())
-		}
+		l.summarize()
 	}
 }
 
@@ -211,17 +210,14 @@ func (l *loop) write(out *machine.Output) {
 	if len(out.Records) == 0 {
 		return
 	}
-	for _, r := range out.Records {
-		if err := l.storage.Add(r); err != nil {
-			panic(fmt.Sprintf("host: the machine of group %d wrote a record that cannot follow: %v", l.config.ID, err))
-		}
-	}
+	l.fold.add(out.Records)
 	if l.issued == l.durable {
 		l.written = time.Now()
 	}
 	l.issued = out.Seq
 	l.host.log.Append(l.config.ID, out.Seq, out.Records)
 	l.blobs.name(out.Seq, l.storage)
+	l.reclaim(out.Records)
 }
 
 func (l *loop) effect(e effect) {

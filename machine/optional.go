@@ -23,7 +23,20 @@ type Summarized interface {
 	// an empty one. The host replaces all earlier records with them in one
 	// step: a part of them alone may be the storage of a node that forgot
 	// something.
+	//
+	// A host may call Records on another goroutine than Add, but never during
+	// Add. If the storage is a BlobKeeper, the host calls it on a clone, and
+	// Clone should take constant time.
 	Records() []Record
+}
+
+// Compaction is a Record that makes the storage much smaller, such as one that
+// replaces log entries by a snapshot. A host uses that moment to summarize the
+// storage, which frees disk space at the lowest cost.
+type Compaction interface {
+	Record
+	// Compacts does nothing. It marks the type.
+	Compacts()
 }
 
 // Blob names bytes that are too large for messages and records, such as those

@@ -44,10 +44,9 @@ func (s *Storage) Records() []machine.Record {
 	if s.promised != s.log.baseBallot {
 		records = append(records, Promised{s.promised, s.log.base})
 	}
-	l := s.log.copied()
 	for i, more := s.log.base, true; more; {
 		var votes []Votes
-		votes, more = l.votes(i, summaryBytes)
+		votes, more = s.log.votes(i, summaryBytes)
 		for _, v := range votes {
 			i = v.last()
 			records = append(records, Voted{v, max(s.log.base, min(s.chosen, i))})
@@ -61,6 +60,12 @@ func (s *Storage) Records() []machine.Record {
 	}
 	return records
 }
+
+// Compacts makes Compact a machine.Compaction.
+func (Compact) Compacts() {}
+
+// Compacts makes Install a machine.Compaction.
+func (Install) Compacts() {}
 
 // Blobs returns the snapshots whose bytes the node needs. It makes Storage a
 // machine.BlobKeeper.

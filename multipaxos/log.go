@@ -227,12 +227,6 @@ func (l *log) compact(base Index) {
 	}
 }
 
-// compactInPlace is compact for a log that has given none of its entries away.
-func (l *log) compactInPlace(base Index) {
-	l.entries = slices.Delete(l.entries, 0, int(base-l.base))
-	l.rebaseSpans(base, l.ballot(base))
-}
-
 // install drops the votes up to base, which a snapshot replaces that was
 // installed in ballot b. Later votes stay: slots do not depend on each other.
 func (l *log) install(base Index, b paxos.Ballot) {
@@ -245,10 +239,6 @@ func (l *log) install(base Index, b paxos.Ballot) {
 
 func (l *log) rebase(base Index, b paxos.Ballot) {
 	l.entries = append(make([]Entry, 0, len(l.entries)), l.entries[base-l.base:]...)
-	l.rebaseSpans(base, b)
-}
-
-func (l *log) rebaseSpans(base Index, b paxos.Ballot) {
 	old := l.spans
 	l.spans, l.base, l.baseBallot = nil, base, b
 	for _, s := range old {
@@ -276,11 +266,6 @@ func (l *log) clone() log {
 	c := *l
 	c.entries, c.spans = slices.Clip(l.entries), slices.Clone(l.spans)
 	return c
-}
-
-// copied returns a log that shares no memory with l.
-func (l *log) copied() *log {
-	return &log{l.base, l.baseBallot, slices.Clone(l.entries), slices.Clone(l.spans)}
 }
 
 func (l *log) appendTo(b []byte) []byte {

@@ -10,7 +10,7 @@ func recoverNode(c *Config, id machine.NodeID, s *Storage, out *machine.Output) 
 	out.Action = ActionRecover
 	n := &Node{
 		config: c, id: id,
-		promised: s.promised, snapshot: s.snapshot, log: *s.log.copied(), incoming: s.incoming, chosen: s.snapshot.Index,
+		promised: s.promised, snapshot: s.snapshot, log: s.log.clone(), incoming: s.incoming, chosen: s.snapshot.Index,
 		life: s.life, snapshotRoster: s.roster,
 	}
 	if s.life == 0 && s.promised.Round == 0 {

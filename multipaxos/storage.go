@@ -14,7 +14,7 @@ type Storage struct {
 	promised paxos.Ballot
 	chosen   Index
 	snapshot machine.Blob
-	log      log // gives only copies away, so that its memory can be used again
+	log      log
 	incoming Incoming
 	life     uint64
 	roster   string // of the snapshot
@@ -60,7 +60,7 @@ func (s *Storage) Add(r machine.Record) error {
 		if legal {
 			s.roster = s.log.rosterAt(r.Snapshot.Index, s.snapshot.Index, s.roster)
 			s.snapshot, s.chosen = r.Snapshot, max(s.chosen, r.Snapshot.Index)
-			s.log.compactInPlace(r.Base)
+			s.log.compact(r.Base)
 		}
 	case Chunk:
 		if legal = s.incoming.wants(r.Snapshot) < r.Offset && r.Offset < r.Snapshot.Size; legal {
@@ -124,12 +124,12 @@ func (s *Storage) Base() Index { return s.log.base }
 
 // Votes returns the votes for the slots after Base, in order. They must not be
 // changed.
-func (s *Storage) Votes() []Votes { return s.log.copied().all() }
+func (s *Storage) Votes() []Votes { return s.log.all() }
 
 // Clone returns an independent copy.
 func (s *Storage) Clone() machine.Durable {
 	c := *s
-	c.log = *s.log.copied()
+	c.log = s.log.clone()
 	return &c
 }
 

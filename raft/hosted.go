@@ -53,6 +53,12 @@ func (s *Storage) Records() []machine.Record {
 	return records
 }
 
+// Compacts makes Compact a machine.Compaction.
+func (Compact) Compacts() {}
+
+// Compacts makes Install a machine.Compaction.
+func (Install) Compacts() {}
+
 // Blobs returns the snapshots whose bytes the node needs. It makes Storage a
 // machine.BlobKeeper.
 func (s *Storage) Blobs() []machine.Blob {

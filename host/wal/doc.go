@@ -28,6 +28,7 @@
 //
 //   - log.go: Log and what its users call;
 //   - write.go: the log's goroutine, which writes frames and drops old segments;
+//   - replace.go: summaries, which replace the records of a group;
 //   - pool.go: preparing and recycling segments;
 //   - recover.go, scan.go, recovered.go: opening a log, finding its end, replay;
 //   - mark.go: marks and copies, written and checked;

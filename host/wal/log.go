@@ -223,35 +223,6 @@ func (l *Log) first(g *group) {
 	f.begins = append(f.begins, g)
 }
 
-// Replace replaces everything that the group has appended so far by records.
-// This happens in one step, whatever a crash keeps: the old records count until
-// all new ones are durable. Records that the group appends meanwhile follow the
-// new ones. Replace encodes the records before it returns, and does not wait
-// for the disk. They are written in parts, between which other groups append.
-func (l *Log) Replace(id uint64, records []machine.Record) {
-	s := &summary{}
-	for _, r := range records {
-		start := len(s.buf)
-		s.buf = beginEntry(s.buf, kindPart, id)
-		s.buf = r.AppendTo(s.buf)
-		if size := len(s.buf) - start - entryHeader; size > l.o.MaxRecord {
-			l.fail(&TooLargeError{id, size, l.o.MaxRecord})
-			return
-		}
-		endEntry(s.buf, start)
-	}
-	s.size = int64(len(s.buf))
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.err != nil || l.closed {
-		return
-	}
-	s.group = l.group(id)
-	s.group.recovered = nil
-	s.group.pending++
-	l.mark(kindBegin, s.group, s)
-}
-
 // Remove removes a group with everything that it has appended. The group can
 // start again afterwards.
 func (l *Log) Remove(id uint64) {

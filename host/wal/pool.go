@@ -19,7 +19,7 @@ const (
 	// again.
 	spareSuffix = ".spare"
 	// mostSpares is how many of them are kept.
-	mostSpares = 4
+	mostSpares = 2
 	// zeroBytes is how many zeros are written and synced at once. It is small,
 	// because the log's own syncs wait for them.
 	zeroBytes = 256 << 10

@@ -42,14 +42,6 @@ type change struct {
 	summary *summary
 }
 
-// summary is the records that were given to Replace.
-type summary struct {
-	group *group
-	buf   []byte // entries that are not in a frame yet
-	size  int64
-	home  *segment // where it was begun
-}
-
 func newFrame() *frame { return &frame{buf: make([]byte, frameHeader, 4<<10)} }
 
 func (f *frame) reset() {
@@ -92,7 +84,9 @@ func (l *Log) run() {
 			continue
 		}
 		if err == nil && f != nil {
-			err = l.write(f)
+			if err = l.addParts(f); err == nil {
+				err = l.write(f)
+			}
 		}
 		if err != nil {
 			l.fail(err)
@@ -132,7 +126,7 @@ var errLookAgain = errors.New("segments are short")
 func (l *Log) next() (*frame, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for len(l.frames) == 0 && len(l.summaries) == 0 && l.err == nil && !l.closed && !l.short {
+	for len(l.frames) == 0 && l.writable() == nil && l.err == nil && !l.closed && !l.short {
 		l.idle = true
 		l.wake.Wait()
 	}
@@ -144,7 +138,7 @@ func (l *Log) next() (*frame, error) {
 	if l.err != nil {
 		return nil, l.err
 	}
-	if len(l.frames) == 0 && len(l.summaries) == 0 {
+	if len(l.frames) == 0 && l.writable() == nil {
 		if l.closed {
 			return nil, nil
 		}
@@ -163,47 +157,8 @@ func (l *Log) next() (*frame, error) {
 			l.summaries = append(l.summaries, c.summary)
 		}
 	}
-	l.addParts(f)
 	l.writing = time.Now()
 	return f, nil
-}
-
-// drop forgets the unfinished summary of a group, which has a newer one or is
-// removed.
-func (l *Log) drop(g *group) {
-	kept := l.summaries[:0]
-	for _, s := range l.summaries {
-		if s.group == g {
-			g.pending--
-			continue
-		}
-		kept = append(kept, s)
-	}
-	clear(l.summaries[len(kept):])
-	l.summaries = kept
-}
-
-// addParts adds the next parts of summaries to f.
-func (l *Log) addParts(f *frame) {
-	for room := l.partBytes; room > 0 && len(l.summaries) > 0; {
-		s := l.summaries[0]
-		for len(s.buf) > 0 && room > 0 {
-			_, rest, _ := nextEntry(s.buf)
-			size := len(s.buf) - len(rest)
-			f.buf = append(f.buf, s.buf[:size]...)
-			s.buf = rest
-			room -= size
-		}
-		if len(s.buf) > 0 {
-			return
-		}
-		start := len(f.buf)
-		f.buf = beginEntry(f.buf, kindEnd, s.group.id)
-		endEntry(f.buf, start)
-		f.ends = append(f.ends, s)
-		l.summaries[0] = nil
-		l.summaries = l.summaries[1:]
-	}
 }
 
 // write writes f at the end of the log and syncs it. When it returns, evidence
@@ -279,12 +234,8 @@ func (l *Log) summarize() {
 	short := l.short
 	l.advanced, l.short = false, false
 	var asked []uint64
-	var sum int64
-	for _, g := range l.groups {
-		sum += g.summary
-	}
 	last := l.segments[len(l.segments)-1]
-	keep := uint32(fewSegments + 2*sum/l.o.SegmentBytes)
+	keep := fewSegments + l.summarySegments()
 	for _, g := range l.groups {
 		if g.home == nil || g.pending > 0 {
 			continue

@@ -51,6 +51,9 @@ func (r Checkpoint) String() string { return fmt.Sprintf("checkpoint %v", r.Snap
 // AppendTo implements machine.Data.
 func (r Checkpoint) AppendTo(b []byte) []byte { return encode(append(b, tagCheckpoint), r.Snapshot) }
 
+// Compacts implements machine.Compaction.
+func (Checkpoint) Compacts() {}
+
 // Received records that the bytes of a snapshot have arrived up to Offset.
 type Received struct {
 	Snapshot machine.Blob

@@ -1,0 +1,109 @@
+package host
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// fold adds a group's records to its storage. It can lend the storage to another
+// goroutine, and queues the records meanwhile.
+type fold struct {
+	group   uint64
+	storage machine.Durable
+
+	mu      sync.Mutex
+	lent    bool
+	backlog []machine.Record
+	loan    sync.WaitGroup
+}
+
+func (f *fold) add(records []machine.Record) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.lent {
+		f.backlog = append(f.backlog, records...)
+		return
+	}
+	f.addNow(records)
+}
+
+func (f *fold) addNow(records []machine.Record) {
+	for _, r := range records {
+		if err := f.storage.Add(r); err != nil {
+			panic(fmt.Sprintf("host: the machine of group %d wrote a record that cannot follow: %v", f.group, err))
+		}
+	}
+}
+
+func (f *fold) isLent() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.lent
+}
+
+// lend calls use in a new goroutine, while the storage does not change. That
+// goroutine also adds the backlog.
+func (f *fold) lend(use func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.lent = true
+	f.loan.Go(func() {
+		use()
+		for records := f.takeBacklog(); len(records) > 0; records = f.takeBacklog() {
+			f.addNow(records)
+		}
+	})
+}
+
+// takeBacklog ends the loan if there is no backlog.
+func (f *fold) takeBacklog() []machine.Record {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	records := f.backlog
+	f.backlog, f.lent = nil, len(records) > 0
+	return records
+}
+
+// summarize replaces the group's records in the log by a summary of its storage.
+// Another goroutine makes the summary, since that takes time in proportion to
+// the state.
+func (l *loop) summarize() {
+	s, ok := l.storage.(machine.Summarized)
+	if !ok || l.fold.isLent() {
+		return
+	}
+	finish := l.host.log.BeginReplace(l.config.ID)
+	if _, keeper := s.(machine.BlobKeeper); keeper {
+		// The loop asks this storage for its blobs after each write, so it cannot
+		// be lent. Its large data are blobs, and its clones are cheap.
+		if clone, ok := s.Clone().(machine.Summarized); ok {
+			l.fold.loan.Go(func() { finish(clone.Records()) })
+		} else {
+			finish(encode(s.Records()))
+		}
+		return
+	}
+	l.fold.lend(func() { finish(encode(s.Records())) })
+}
+
+// encode returns records that share no memory with the storage that made them.
+func encode(records []machine.Record) []machine.Record {
+	all := make([]machine.Record, len(records))
+	for i, r := range records {
+		all[i] = encoded(r.AppendTo(nil))
+	}
+	return all
+}
+
+// reclaim summarizes right after a record has shrunk the storage, when the
+// summary is smallest.
+func (l *loop) reclaim(records []machine.Record) {
+	for _, r := range records {
+		if _, ok := r.(machine.Compaction); ok && l.host.log.Reclaimable(l.config.ID) {
+			l.summarize()
+			return
+		}
+	}
+}

@@ -1,0 +1,144 @@
+package wal
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// summary is the records that replace those of a group.
+type summary struct {
+	group *group
+	// ready reports that records are set. It is guarded by the log's mutex, and
+	// then only the log's goroutine uses the rest.
+	ready   bool
+	records []machine.Record // that are not in a frame yet
+	// optional reports that Close need not finish the summary.
+	optional bool
+	size     int64
+	home     *segment // where it was begun
+}
+
+// encoded is a record that was encoded in advance.
+type encoded []byte
+
+func (r encoded) AppendTo(b []byte) []byte { return append(b, r...) }
+func (r encoded) String() string           { return fmt.Sprintf("a record of %d bytes", len(r)) }
+
+// Replace replaces everything that the group has appended so far by records.
+// This happens in one step, whatever a crash keeps: the old records count until
+// all new ones are durable. Records that the group appends meanwhile follow the
+// new ones. Replace encodes the records before it returns, and does not wait
+// for the disk. They are written in parts, between which other groups append.
+func (l *Log) Replace(id uint64, records []machine.Record) {
+	s := &summary{ready: true, records: make([]machine.Record, len(records))}
+	for i, r := range records {
+		s.records[i] = encoded(r.AppendTo(nil))
+	}
+	l.begin(id, s)
+}
+
+// BeginReplace is Replace in two steps that both take constant time, for
+// records that add up to the same state as those they replace. The records that
+// are later given to finish replace what the group had appended when
+// BeginReplace was called.
+//
+// Any goroutine may call finish, once. The log takes over the slice, and encodes
+// each record when it writes it, so the records must not change. Close abandons
+// an unfinished replacement, which leaves the old records.
+func (l *Log) BeginReplace(id uint64) (finish func([]machine.Record)) {
+	s := &summary{optional: true}
+	l.begin(id, s)
+	return func(records []machine.Record) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		s.records, s.ready = records, true
+		l.signal()
+	}
+}
+
+func (l *Log) begin(id uint64, s *summary) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.err != nil || l.closed {
+		return
+	}
+	s.group = l.group(id)
+	s.group.recovered = nil
+	s.group.pending++
+	l.mark(kindBegin, s.group, s)
+}
+
+// Reclaimable reports whether a summary of the group would let go of enough
+// segments to be worth writing before Options.Summarize asks for one. A group
+// calls it when its state has just shrunk.
+func (l *Log) Reclaimable(id uint64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	g := l.groups[id]
+	return g != nil && g.home != nil && g.pending == 0 && l.segments[len(l.segments)-1].number-g.home.number > l.summarySegments()
+}
+
+// summarySegments returns how many segments twice the last summaries fill.
+func (l *Log) summarySegments() uint32 {
+	var sum int64
+	for _, g := range l.groups {
+		sum += g.summary
+	}
+	return uint32(2 * sum / l.o.SegmentBytes)
+}
+
+// writable returns the oldest summary that has parts to write, or nil.
+func (l *Log) writable() *summary {
+	for _, s := range l.summaries {
+		if s.ready && !(s.optional && l.closed) {
+			return s
+		}
+	}
+	return nil
+}
+
+// drop forgets the unfinished summary of a group, which has a newer one or is
+// removed.
+func (l *Log) drop(g *group) {
+	l.summaries = slices.DeleteFunc(l.summaries, func(s *summary) bool {
+		if s.group == g {
+			g.pending--
+		}
+		return s.group == g
+	})
+}
+
+// addParts adds the next parts of summaries to f. It adds at least as many bytes
+// as f has, so that the log grows by at most the size of a summary while that
+// summary is written. It encodes without the mutex, which Append needs.
+func (l *Log) addParts(f *frame) error {
+	for room := 0; ; {
+		l.mu.Lock()
+		s := l.writable()
+		if room == 0 {
+			room = len(f.buf) + max(l.partBytes, len(f.buf))
+		}
+		l.mu.Unlock()
+		if s == nil {
+			return nil
+		}
+		for len(s.records) > 0 && len(f.buf) < room {
+			start := len(f.buf)
+			f.buf = s.records[0].AppendTo(beginEntry(f.buf, kindPart, s.group.id))
+			if size := len(f.buf) - start - entryHeader; size > l.o.MaxRecord {
+				return &TooLargeError{s.group.id, size, l.o.MaxRecord}
+			}
+			endEntry(f.buf, start)
+			s.size += int64(len(f.buf) - start)
+			s.records[0], s.records = nil, s.records[1:]
+		}
+		if len(s.records) > 0 {
+			return nil
+		}
+		f.buf = beginEntry(f.buf, kindEnd, s.group.id) // its length stays 0
+		f.ends = append(f.ends, s)
+		l.summaries = slices.DeleteFunc(l.summaries, func(o *summary) bool { return o == s })
+	}
+}
