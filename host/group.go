@@ -53,6 +53,7 @@ type Group struct {
 	peers   []machine.NodeID // of SetPeers, guarded by host.keeping
 	begun   time.Time        // when the machine's clock read 0
 	lease   atomic.Pointer[lease]
+	sending atomic.Bool // see SendingSnapshot
 	closing sync.Once
 	quit    chan struct{} // closed to stop the group
 	stopped chan struct{} // closed when it has stopped
@@ -238,6 +239,10 @@ func (g *Group) ReleaseBlob(b machine.Blob) { g.blobs.release(b) }
 
 // OpenBlob opens a blob. It can be read even if it is removed meanwhile.
 func (g *Group) OpenBlob(b machine.Blob) (*blob.Reader, error) { return g.blobs.store.Open(b) }
+
+// SendingSnapshot reports whether the machine was sending a snapshot after its
+// last burst of inputs. See machine.SnapshotSender.
+func (g *Group) SendingSnapshot() bool { return g.sending.Load() }
 
 // Stopped returns a channel that is closed when the machine gets no more
 // inputs.

@@ -25,7 +25,10 @@ type loop struct {
 	clocked bool
 	reading machine.At
 	holder  machine.Leaseholder // the machine, if it is one
+	auditor machine.Auditor     // likewise
+	sender  machine.SnapshotSender
 
+	diverged        bool // an audit has failed
 	issued, durable machine.Seq
 	// written is when the oldest batch in flight became the oldest.
 	written time.Time
@@ -35,6 +38,8 @@ func newLoop(g *Group) *loop {
 	l := &loop{Group: g, timers: newTimers(g.config.Protocol), fold: fold{group: g.config.ID, storage: g.storage}}
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
+	l.auditor, _ = l.machine.(machine.Auditor)
+	l.sender, _ = l.machine.(machine.SnapshotSender)
 	if l.clocked {
 		l.holder, _ = l.machine.(machine.Leaseholder)
 	}
@@ -69,6 +74,7 @@ func (l *loop) run() {
 		clear(events)
 		l.fire()
 		l.step(machine.Flush{})
+		l.sending.Store(l.sender != nil && l.sender.SendingSnapshot())
 		l.app.Stepped(l.machine)
 	}
 }
@@ -124,7 +130,7 @@ func (l *loop) acknowledge(durable machine.Seq) {
 func (l *loop) handle(e *event) {
 	switch e.kind {
 	case receive:
-		l.step(machine.Receive{From: e.from, Message: e.message})
+		l.deliver(e.from, e.message)
 	case arrive:
 		l.arrive(e)
 	case request:
@@ -154,7 +160,7 @@ func (l *loop) arrive(e *event) {
 		l.host.config.Logger.Warn("a part of a snapshot came before those that it follows, so it is dropped", "group", l.config.ID, "from", e.from, "message", e.message)
 		return
 	}
-	l.step(machine.Receive{From: e.from, Message: e.message})
+	l.deliver(e.from, e.message)
 }
 
 // fire gives the machine the timers whose time is over.

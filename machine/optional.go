@@ -39,6 +39,26 @@ type Compaction interface {
 	Compacts()
 }
 
+// Auditor is a Machine that can tell from a message that the protocol's safety
+// was violated, as after a node has lost data without noticing.
+type Auditor interface {
+	Machine
+	// Audit is called before the machine gets m, and does not change it. On an
+	// error the host stops instead. A probe that is not nil is sent back to the
+	// peer after the step, for the peer's own audit. It must be a message that
+	// the protocol allows in the present state.
+	Audit(from NodeID, m Message) (probe Message, err error)
+}
+
+// SnapshotSender is a Machine whose snapshot transfers start over when the
+// application takes another snapshot.
+type SnapshotSender interface {
+	Machine
+	// SendingSnapshot reports whether a snapshot is in flight to a responsive
+	// peer. The application should then postpone its next snapshot.
+	SendingSnapshot() bool
+}
+
 // Blob names bytes that are too large for messages and records, such as those
 // of a snapshot. The host keeps them. Blobs compare with ==.
 type Blob struct {

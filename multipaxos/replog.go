@@ -60,6 +60,7 @@ func (p *Protocol) Survive(own machine.Durable, others []machine.Durable) ([]mac
 	}
 	s.log.truncate(s.log.complete(s.chosen))
 	s.life, s.roster = 0, ""
+	s.log.entries = slices.Clone(s.log.entries) // own shares them
 	for i, e := range s.log.entries {
 		if e.IsRoster() {
 			s.log.entries[i] = Entry{}

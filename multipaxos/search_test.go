@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/audittest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
@@ -131,7 +132,7 @@ func TestSimulations(t *testing.T) {
 				w.Joining, w.Founders = must(kind.make(small(0, 0))), *walkNodes
 			}
 			totals := simulate(t, &w, func(s *explore.System) {
-				s.Properties = append(s.Properties, storageProperties...)
+				s.Properties = append(append(s.Properties, audittest.Passes), storageProperties...)
 				if kind.name == "leases" {
 					s.Protocol = drifting.Plant(s.Protocol)
 					s.Properties = append(s.Properties, leaseProperties...)

@@ -1,6 +1,10 @@
 package multipaxos
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
 
 // takeSnapshot drops the votes for slots that a snapshot of the application
 // covers, except the last Config.TrailingEntries of them (action TakeSnapshot in
@@ -25,6 +29,14 @@ func (n *Node) takeSnapshot(id machine.RequestID, op TakeSnapshot, out *machine.
 		case Probe:
 		}
 	}
+}
+
+// SendingSnapshot reports whether the node is sending its newest snapshot to a
+// follower that responds. It makes Node a machine.SnapshotSender.
+func (n *Node) SendingSnapshot() bool {
+	return n.lead != nil && slices.ContainsFunc(n.lead.followers, func(f follower) bool {
+		return f.sending == Snapshot && !f.stalled
+	})
 }
 
 // sendChunk sends the chunk of the newest snapshot that the follower wants next.

@@ -30,8 +30,9 @@ func (n *Node) takeSnapshot(id machine.RequestID, op TakeSnapshot, out *machine.
 
 // SendingSnapshot reports whether the node is sending its newest snapshot to a
 // follower that answers. If the application took another snapshot, sending
-// would begin again with the new one. So a host waits before it takes a
-// snapshot, as long as its disk has room.
+// would begin again with the new one. So a host should postpone snapshots
+// meanwhile. Package replicated does, until the log has four times its usual
+// size. SendingSnapshot makes Node a machine.SnapshotSender.
 func (n *Node) SendingSnapshot() bool {
 	return n.lead != nil && slices.ContainsFunc(n.lead.followers, func(f progress.Follower) bool {
 		return f.State == progress.Snapshot && !f.Stalled

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/audittest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -134,6 +135,7 @@ func TestWalkWithFeatures(t *testing.T) {
 			require.True(t, slices.ContainsFunc(first.Properties, func(p explore.Property) bool { return p.Name == string(c.reaches) }))
 			totals, err := walk.Many(t.Context(), func() *explore.System {
 				s, _ := w.System() // checked above
+				s.Properties = append(s.Properties, audittest.Passes)
 				return s
 			}, o)
 			require.NoError(t, err)
