@@ -15,14 +15,13 @@ var ErrDiverged = errors.New("host: the replicas have diverged")
 
 // deliver gives a message to the machine, unless the machine's audit fails.
 func (l *loop) deliver(from machine.NodeID, m machine.Message) {
-	if l.diverged { // the rest of the burst may build on the contradiction
+	if l.host.failed() { // the rest of the burst may build on a contradiction
 		return
 	}
 	var probe machine.Message
 	if l.auditor != nil {
 		var err error
 		if probe, err = l.auditor.Audit(from, m); err != nil {
-			l.diverged = true
 			l.host.fail(fmt.Errorf("%w in group %d: %w. A node has lost acknowledged data, so this node has stopped. "+
 				"Copy all data directories before any restart, and see \"Diverged replicas\" in docs/corruption.md", ErrDiverged, l.config.ID, err))
 			return

@@ -188,6 +188,12 @@ func (h *Host) Err() error {
 	}
 }
 
+// failed reports whether the host has stopped for another reason than Close.
+func (h *Host) failed() bool {
+	err := h.Err()
+	return err != nil && !errors.Is(err, ErrClosed)
+}
+
 // fail stops all groups, because the machines may know things that are not
 // durable.
 func (h *Host) fail(err error) {

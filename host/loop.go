@@ -28,7 +28,6 @@ type loop struct {
 	auditor machine.Auditor     // likewise
 	sender  machine.SnapshotSender
 
-	diverged        bool // an audit has failed
 	issued, durable machine.Seq
 	// written is when the oldest batch in flight became the oldest.
 	written time.Time
@@ -240,7 +239,9 @@ func (l *loop) leave(e *effect) {
 	case e.message != nil:
 		l.send(e.to, e.message)
 	case e.command != nil:
-		l.app.Apply(e.command)
+		if !l.host.failed() { // as when the previous command could not be applied
+			l.app.Apply(e.command)
+		}
 	default:
 		l.app.Reply(e.id, e.result)
 	}

@@ -155,7 +155,7 @@ func (r *revived) loseNothing() {
 		if err := replicated.Repair(r.config(r.victim)); err == nil {
 			require.NoError(r.t, r.start(r.victim))
 		} else {
-			require.NotContains(r.t, refusal.Error(), ".wal", "Repair failed: %v", err)
+			require.Regexp(r.t, "IDENTITY|PEERS|ADDRESSES", refusal.Error(), "Repair failed: %v", err)
 		}
 	}
 	require.NoError(r.t, r.start(r.leader))
@@ -166,7 +166,8 @@ func (r *revived) loseNothing() {
 	}
 }
 
-// The quick tier tries every 251st fault, and the deep tier all.
+// The quick tier tries every 251st fault and a deleted snapshot, and the deep
+// tier all faults.
 func TestScenarioH41_CorruptionOnOneNodeLosesNothing(t *testing.T) {
 	tried := 0
 	for _, l := range logs {
@@ -174,7 +175,7 @@ func TestScenarioH41_CorruptionOnOneNodeLosesNothing(t *testing.T) {
 			s := stopCluster(t, l.log, how)
 			image := s.images[s.victim]
 			for _, fault := range image.Faults(199) {
-				if tried++; sample.Full() || tried%251 == 0 {
+				if tried++; sample.Full() || tried%251 == 0 || strings.HasPrefix(fault.Name, "delete blobs") && how == "kill" {
 					t.Run(fmt.Sprint(l.name, "/", how, "/", fault.Name), func(t *testing.T) {
 						s.revive(t, image.With(fault), (*revived).loseNothing)
 					})
