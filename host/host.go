@@ -107,6 +107,7 @@ func (h *Host) openLog() (*wal.Log, error) {
 	log, err := wal.Open(folder, wal.Options{
 		SegmentBytes: h.config.SegmentBytes,
 		Existing:     h.identity.Log,
+		Truncate:     !h.config.Offline && h.alone(),
 		Persisted: func(group uint64, seq machine.Seq) {
 			if g := h.group(group); g != nil {
 				g.inbox.persisted(seq)
@@ -120,10 +121,18 @@ func (h *Host) openLog() (*wal.Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s := log.Stats(); s.Recovery != "" {
+	if s := log.Stats(); s.Truncated {
+		h.config.Logger.Error("the end of the write-ahead log was corrupt; acknowledged data is lost", "node", h.config.ID, "found", s.Recovery)
+	} else if s.Recovery != "" {
 		h.config.Logger.Warn("the end of the write-ahead log was recovered; nothing acknowledged is lost", "node", h.config.ID, "found", s.Recovery)
 	}
 	return log, nil
+}
+
+// alone reports whether the node is the only one that its cluster has ever had.
+func (h *Host) alone() bool {
+	known, err := readTable(h.folder, peersFile)
+	return err == nil && len(known) == 0 && len(h.identity.Nodes) == 1 && !h.identity.Joined()
 }
 
 // summarize lets a group write its records anew.

@@ -30,7 +30,9 @@ func (s Status) Problems() []string {
 	if s.Log.Problem != "" {
 		add("the node will stop soon, since the next file of its log cannot be prepared: %s", s.Log.Problem)
 	}
-	if s.Log.Corrupt {
+	if s.Log.Truncated {
+		add("the disk has corrupted the log, and the latest commands are lost: %s; check the disk", s.Log.Recovery)
+	} else if s.Log.Corrupt {
 		add("the disk has corrupted the log, and nothing was lost: %s; check the disk", s.Log.Recovery)
 	}
 	for _, f := range s.Followers {

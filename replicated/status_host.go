@@ -42,10 +42,12 @@ type LogStatus struct {
 	// is full, or "". The node stops when the current segment is full.
 	Problem string `json:"problem,omitempty"`
 	// Recovery describes the frames at the end of the log that were restored
-	// from a copy or dropped as torn when the node started, or is "". Corrupt
-	// reports that the disk was at fault, and not a crash.
-	Recovery string `json:"recovery,omitempty"`
-	Corrupt  bool   `json:"corrupt,omitempty"`
+	// from a copy or dropped when the node started, or is "". Corrupt reports
+	// that the disk was at fault, and not a crash. Truncated reports that
+	// acknowledged commands may be lost, which only a cluster of one node allows.
+	Recovery  string `json:"recovery,omitempty"`
+	Corrupt   bool   `json:"corrupt,omitempty"`
+	Truncated bool   `json:"truncated,omitempty"`
 }
 
 func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
@@ -63,7 +65,7 @@ func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
 
 func logStatus(s wal.Stats) LogStatus {
 	l := LogStatus{Records: s.Records, Frames: s.Frames, Syncs: s.Syncs, Bytes: s.Bytes, Segments: s.Segments, Writing: s.Writing}
-	l.Recovery, l.Corrupt = s.Recovery, s.Corrupt
+	l.Recovery, l.Corrupt, l.Truncated = s.Recovery, s.Corrupt, s.Truncated
 	if s.Ahead != nil {
 		l.Problem = s.Ahead.Error()
 	}

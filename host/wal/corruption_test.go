@@ -197,3 +197,31 @@ func TestACommitCostsOneSync(t *testing.T) {
 		require.Equal(t, before+3, n.log.Stats().Syncs)
 	})
 }
+
+func TestTruncateDropsOnlyACorruptEnd(t *testing.T) {
+	scenario(t, func(n *node) {
+		want := n.fill(600, 600, 600, 600, 600, 600, 600, 600, 600)
+		require.NoError(t, n.log.Close())
+		image, truncated := n.image(), 0
+		for _, fault := range image.Faults(499) {
+			n.disk = disktest.New(1)
+			require.NoError(t, image.With(fault).Write(n.disk.Folder()))
+			l, err := Open(n.disk.Folder(), Options{SegmentBytes: 4096, Existing: true, Truncate: true})
+			if err != nil {
+				continue
+			}
+			n.log = l
+			found := replay(t, l, 1)
+			require.Equal(t, len(found) < len(want), l.Stats().Truncated, fault.Name)
+			if l.Stats().Truncated {
+				truncated++
+				require.Contains(t, fault.Name, "zero the rest")
+			}
+			n.append(want[0]) // the size of a dropped frame, which must not revive the next
+			n.restart(n.disk.Crash)
+			n.has(append(want[:len(found):len(found)], want[0])...)
+			require.NoError(t, n.log.Close())
+		}
+		require.Positive(t, truncated)
+	})
+}

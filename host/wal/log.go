@@ -20,6 +20,11 @@ type Options struct {
 	// Existing says that there is a log. Open fails if its files are gone, and
 	// does not create a new one.
 	Existing bool
+	// Truncate lets Open drop a corrupt end of the log even though it was
+	// durable, and report that in Stats. It is for a log whose records no other
+	// node has or relies on. Missing files and corruption before a valid frame
+	// remain errors.
+	Truncate bool
 	// MaxRecord is the largest size of a record in bytes. 0 is 256 MiB. The log
 	// fails when a larger one is appended. It does not apply to records that
 	// are already in the log.
@@ -136,10 +141,11 @@ type Stats struct {
 	// there is space by then.
 	Ahead error
 	// Recovery describes the frames that Open restored from their copies or
-	// dropped as torn, or is "". Corrupt reports that one of them is known to
-	// have been durable, so the disk is at fault and not a crash.
-	Recovery string
-	Corrupt  bool
+	// dropped, or is "". Corrupt reports that one of them is known to have been
+	// durable, so the disk is at fault and not a crash. Truncated reports that
+	// durable frames are lost: see Options.Truncate.
+	Recovery           string
+	Corrupt, Truncated bool
 }
 
 // Stats returns the figures of the log.

@@ -102,11 +102,11 @@ func (s *segment) writeSlots(b []byte) error {
 	return nil
 }
 
-// readSlots merges the marks of all segments into c.mark, and restores each
-// frame that is invalid and has a valid copy.
+// readSlots merges the marks of all segments into c.mark, and collects the
+// copies of frames.
 func (c *scanner) readSlots() error {
+	c.copies = map[position][]byte{}
 	for _, s := range c.segments {
-		var copies [][]byte
 		for _, offset := range s.slots() {
 			m, frame, err := s.readSlot(offset, c.salt)
 			if err != nil {
@@ -114,13 +114,14 @@ func (c *scanner) readSlots() error {
 			}
 			c.mark = c.mark.merge(m)
 			if frame != nil {
-				copies = append(copies, frame)
+				c.copies[decodeHeader(frame).position] = frame
 			}
 		}
-		for _, frame := range copies {
-			if err := c.restore(s, frame); err != nil {
-				return err
-			}
+	}
+	// A scan enters a segment only if its first frame is valid.
+	for _, s := range c.segments {
+		if err := c.restore(at(s.number, framesBegin)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -148,11 +149,14 @@ func (s *segment) readSlot(offset int64, salt uint32) (m mark, frame []byte, err
 	return m, frame, nil
 }
 
-// restore writes the copy of a frame over the frame, if that is invalid. Either
-// the frame is corrupt, or a crash tore it before it was acknowledged. Keeping
-// it is correct in both cases.
-func (c *scanner) restore(s *segment, frame []byte) error {
-	where := decodeHeader(frame).position
+// restore replaces the frame at a position by its copy, if it has one and is
+// invalid. Either the frame is corrupt, or a crash tore it before it was
+// acknowledged. Keeping it is correct in both cases.
+func (c *scanner) restore(where position) error {
+	s, frame := c.segment(where.segment()), c.copies[where]
+	if frame == nil {
+		return nil
+	}
 	_, _, wrong, err := c.read(where)
 	if err != nil || wrong == "" {
 		return err
@@ -172,14 +176,18 @@ func (c *scanner) restore(s *segment, frame []byte) error {
 	return nil
 }
 
-// checkMark fails if the log has less than its marks claim.
-func (c *scanner) checkMark() error {
+// checkMark fails if the log has less than its marks claim. truncate is
+// Options.Truncate.
+func (c *scanner) checkMark(truncate bool) error {
 	first, last := c.segments[0].number, c.segments[len(c.segments)-1].number
 	switch m := c.mark; {
 	case m.oldest != 0 && m.oldest < first:
 		return &DamageError{segmentName(first - 1), 0, fmt.Sprintf("the file is missing, and the log begins in %s", segmentName(m.oldest))}
 	case m.newest > last:
 		return &DamageError{segmentName(last + 1), 0, fmt.Sprintf("the file is missing, and the log had reached %s", segmentName(m.newest))}
+	case m.durable > c.reach && truncate && m.newest <= c.end.segment()+1: // resetSlots reaches no further
+		c.corrupt, c.truncated = true, true
+		c.notes = append(c.notes, fmt.Sprintf("the frames from %s on were durable up to at least %s, are corrupt, and were dropped", c.place(c.reach), c.place(m.durable)))
 	case m.durable > c.reach:
 		return c.damage(c.reach, "the valid frames end here, and the log was durable up to "+c.place(m.durable))
 	}

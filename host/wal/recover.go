@@ -63,7 +63,7 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	if err := l.complete(c, r); err != nil {
 		return err
 	}
-	if err := c.checkMark(); err != nil {
+	if err := c.checkMark(l.o.Truncate); err != nil {
 		return err
 	}
 	if err := c.confirm(); err != nil {
@@ -77,7 +77,7 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	}
 	l.end, l.synced = c.end, c.end
 	l.adopt(r)
-	l.stats.Recovery, l.stats.Corrupt = strings.Join(c.notes, "; "), c.corrupt
+	l.stats.Recovery, l.stats.Corrupt, l.stats.Truncated = strings.Join(c.notes, "; "), c.corrupt, c.truncated
 	l.pool = newPool(folder, names, l.salt, l.segments[len(l.segments)-1].number+1, l.o.SegmentBytes)
 	// Segments that were prepared and not written are the next ones.
 	used := int(l.end.segment()-l.segments[0].number) + 1

@@ -16,11 +16,12 @@ type scanner struct {
 	// before it.
 	end position
 	// reach is the end of the last frame, even if it has no entries.
-	reach position
-	mark  mark // merged from all slots
-	// notes and corrupt become Stats.Recovery and Stats.Corrupt.
-	notes   []string
-	corrupt bool
+	reach  position
+	mark   mark                // merged from all slots
+	copies map[position][]byte // from the slots
+	// These become Stats.Recovery, Stats.Corrupt and Stats.Truncated.
+	notes              []string
+	corrupt, truncated bool
 }
 
 func (c *scanner) segment(number uint32) *segment {
@@ -89,6 +90,9 @@ func (c *scanner) scan(frame func(entries []byte, where, end position)) error {
 	where := at(c.segments[0].number, framesBegin)
 	c.end, c.reach = where, where
 	for {
+		if err := c.restore(where); err != nil {
+			return err
+		}
 		h, entries, wrong, err := c.read(where)
 		if err != nil {
 			return err
@@ -236,7 +240,9 @@ func (c *scanner) wipe() error {
 		if wrong == "" || h.position != where {
 			continue
 		}
-		c.notes = append(c.notes, fmt.Sprintf("the frame at %s was torn by a crash before it was acknowledged, and was dropped", c.place(where)))
+		if !c.truncated {
+			c.notes = append(c.notes, fmt.Sprintf("the frame at %s was torn by a crash before it was acknowledged, and was dropped", c.place(where)))
+		}
 		if _, err := s.file.WriteAt(make([]byte, frameHeader), where.offset()); err != nil {
 			return fmt.Errorf("wal: wipe what a crash has left in %s: %w", segmentName(s.number), err)
 		}

@@ -1,6 +1,7 @@
 package replicatedtest_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -222,4 +223,27 @@ func (r *revived) diverge(commands int) {
 	}
 	require.ErrorIs(r.t, errors.Join(errs...), host.ErrDiverged)
 	require.Equal(r.t, r.total, r.apps[r.leader].value, "it has applied nothing of the other history")
+}
+
+func TestASingleNodeReportsACorruptEndOfItsLog(t *testing.T) {
+	for lost, problem := range map[int]string{1: "nothing was lost", 5: "the latest commands are lost"} {
+		replicatedtest.Run(t, replicatedtest.Config{Nodes: 1, App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {
+			for range 10 {
+				_, err := c.Node(1).Do(soon(t), strings.Repeat("0", 1000)+"1")
+				require.NoError(t, err)
+			}
+			c.Stop(1)
+			image, err := corrupt.Read(c.Disk(1).Folder())
+			require.NoError(t, err)
+			log := bytes.TrimRight(image["log/00000001.wal"], "\x00")
+			clear(log[len(log)-1000*lost:])
+			c.Replace(1)
+			require.NoError(t, image.Write(c.Disk(1).Folder()))
+			c.Start(1)
+			c.Leader()
+			s, err := c.Node(1).Status()
+			require.NoError(t, err)
+			require.Contains(t, strings.Join(s.Problems(), "; "), problem)
+		})
+	}
 }
