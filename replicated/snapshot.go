@@ -11,8 +11,9 @@ import (
 // log.
 type snapshots struct {
 	// grown is how many bytes were applied since the last snapshot. Only the
-	// applier's goroutine uses it.
-	grown int64
+	// applier's goroutine uses it and transfers.
+	grown     int64
+	transfers transfers
 	// last is the size of the last snapshot.
 	last atomic.Int64
 	// taking says that a snapshot is being written.
@@ -25,12 +26,12 @@ const entryOverhead = 16
 
 // grow notes that entries of so many bytes were applied, and starts a snapshot if the log has
 // grown by the size of the last snapshot. So the cost of a command does not
-// depend on the size of the state. And a follower receives a snapshot before
-// the next one is taken, if its link is fast enough for the commands.
+// depend on the size of the state. A snapshot transfer postpones it.
 func (n *Node) grow(bytes int64) {
 	s := &n.snapshots
 	s.grown += bytes
-	if s.grown < max(n.config.SnapshotBytes, s.last.Load()) || !s.taking.CompareAndSwap(false, true) {
+	due := s.transfers.due(s.grown, max(n.config.SnapshotBytes, s.last.Load()), n.group.SendingSnapshot())
+	if !due || !s.taking.CompareAndSwap(false, true) {
 		return
 	}
 	s.grown = 0
