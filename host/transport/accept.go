@@ -57,6 +57,13 @@ func (t *Transport) welcome(raw net.Conn) {
 		return
 	}
 	if theirs.purpose == forClient {
+		defer t.countClient(theirs.kind, -1)
+		if t.countClient(theirs.kind, 1) > maxClients {
+			refused := refuse(Busy, "node %d already serves %d connections of kind %q: close unused clients, or share one", t.config.Self, maxClients, theirs.kind)
+			t.refusals.report(t.config.Logger, host, 0, refused)
+			t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
+			return
+		}
 		if t.answer(conn, theirs, version, nil) == nil && conn.SetDeadline(time.Time{}) == nil {
 			release = t.leaveOpen
 			t.config.Handler.Serve(theirs.kind, conn)
@@ -66,6 +73,20 @@ func (t *Transport) welcome(raw net.Conn) {
 	if err := t.listen(conn, theirs, version); err != nil {
 		t.config.Logger.Debug("transport: a connection ended", "node", theirs.from, "error", err)
 	}
+}
+
+// maxClients bounds the connections of one kind that [Handler.Serve] has at a
+// time. So clients at their limit do not lock out peers or tools.
+const maxClients = 10_000
+
+// countClient changes the number of connections of a kind, and returns it.
+func (t *Transport) countClient(kind string, by int) int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.clients[kind] += by; t.clients[kind] == 0 {
+		delete(t.clients, kind)
+	}
+	return t.clients[kind]
 }
 
 // answer sends the counterpart of a hello.
@@ -91,7 +112,7 @@ func (t *Transport) judge(h *hello, isNode bool) (version uint16, refused *Refus
 		return 0, refuseOrigin(t.config.Self, t.config.Origin, h.from, h.origin)
 	case h.to != t.config.Self:
 		return 0, refuse(OtherNode, "node %d looks for node %d at the address of node %d", h.from, h.to, t.config.Self)
-	case h.purpose > forClient:
+	case h.purpose >= purposes:
 		return 0, refuse(NoCommonVersion, "node %d asks for a connection of unknown purpose %d", h.from, h.purpose)
 	case h.settings != t.config.Settings && h.settings != "" && t.config.Settings != "":
 		return 0, refuse(OtherSettings, "node %d has %q, node %d has %q", t.config.Self, t.config.Settings, h.from, h.settings)

@@ -20,13 +20,16 @@ import (
 type peer struct {
 	t        *Transport
 	id       machine.NodeID
-	address  string           // of Config.Peers
-	kept     atomic.Bool      // false for a guest
-	needed   [2]chan struct{} // by purpose: a guest is to be dialed
+	address  string                  // of Config.Peers
+	kept     atomic.Bool             // false for a guest
+	needed   [purposes]chan struct{} // by purpose: a guest is to be dialed
 	messages *queue
 	parts    *partQueue
-	alive    [2]chan struct{} // by purpose: the peer has connected to us
-	turns    [2]turn          // of connections from the peer, by purpose
+	alive    [purposes]chan struct{} // by purpose: the peer has connected to us
+	turns    [purposes]turn          // of connections from the peer, by purpose
+
+	express   *queue
+	expressUp atomic.Bool // the express connection is open
 
 	mu       sync.Mutex
 	folder   [16]byte // of the process at the other end of open connections
@@ -55,17 +58,19 @@ type PeerStats struct {
 
 func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	seed := binary.LittleEndian.Uint64(t.config.Folder[:])
-	return &peer{
+	p := &peer{
 		t: t, id: id, address: address,
 		messages: newQueue(t.config.QueueBytes),
 		parts:    newPartQueue(t.config.QueueBytes, t.config.Logger),
-		alive:    [2]chan struct{}{make(chan struct{}, 1), make(chan struct{}, 1)},
-		needed:   [2]chan struct{}{make(chan struct{}, 1), make(chan struct{}, 1)},
-		turns:    [2]turn{newTurn(), newTurn()},
+		express:  newQueue(expressBytes),
 		stats:    PeerStats{Since: time.Now()},
 		reported: map[string]bool{},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
+	for why := range purposes {
+		p.alive[why], p.needed[why], p.turns[why] = make(chan struct{}, 1), make(chan struct{}, 1), newTurn()
+	}
+	return p
 }
 
 // Stats returns the state of the connection to each peer that is kept.
@@ -80,7 +85,7 @@ func (t *Transport) Stats() map[machine.NodeID]PeerStats {
 		p.mu.Lock()
 		s := p.stats
 		p.mu.Unlock()
-		for _, from := range []source{p.messages, p.parts} {
+		for _, from := range []source{p.messages, p.parts, p.express} {
 			queued, sent, dropped := from.counts()
 			s.Queued, s.Sent, s.Dropped = s.Queued+queued, s.Sent+sent, s.Dropped+dropped
 		}
@@ -97,6 +102,9 @@ const (
 // run keeps a connection to the peer, and sends the frames of from.
 func (p *peer) run(why purpose, from source) {
 	defer from.discard()
+	if why == forMessages {
+		p.t.senders.Go(func() { p.run(forExpress, p.express) })
+	}
 	backOff := leastBackOff
 	for p.await(why) {
 		began := time.Now()
@@ -118,6 +126,9 @@ func (p *peer) run(why purpose, from source) {
 // await waits until a connection is needed. It returns false if the transport is
 // closed.
 func (p *peer) await(why purpose) bool {
+	if why == forExpress {
+		return p.awaitExpress()
+	}
 	if !p.kept.Load() {
 		select {
 		case <-p.needed[why]:
@@ -184,6 +195,11 @@ func (p *peer) connect(why purpose, from source) error {
 		p.connected(answer.version)
 		p.t.config.Changed(p.id)
 		defer p.t.config.Changed(p.id)
+		signal(p.needed[forExpress])
+	}
+	if why == forExpress {
+		p.expressUp.Store(true)
+		defer p.expressUp.Store(false)
 	}
 	return p.use(stream{conn, silentIntervals * p.t.config.KeepAlive}, from)
 }

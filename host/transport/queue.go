@@ -3,6 +3,7 @@ package transport
 import (
 	"encoding/binary"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/machine"
 )
@@ -51,6 +52,7 @@ type queue struct {
 	size     int // bytes of batches and writing
 	spare    [][]byte
 	kept     int // bytes of spare
+	backlog  backlog
 	sent     uint64
 	dropped  uint64
 }
@@ -127,12 +129,20 @@ func (q *queue) written(ok bool) {
 	defer q.mu.Unlock()
 	if ok {
 		q.sent += q.writing.messages
+		q.backlog.add(time.Now(), len(q.writing.frames))
 	} else {
 		q.dropped += q.writing.messages
 	}
 	q.size -= len(q.writing.frames)
 	q.keep(q.writing.frames)
 	q.writing = batch{}
+}
+
+// congested reports whether a message that is added now may wait for long.
+func (q *queue) congested() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.size+q.backlog.get(time.Now()) >= congestedBytes
 }
 
 // keep keeps the memory of a batch for others, up to mostKept in all.

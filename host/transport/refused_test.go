@@ -45,7 +45,7 @@ func TestScenarioH29_EachEndRefuses(t *testing.T) {
 			OtherCluster:    func(h *hello) { h.cluster = "staging" },
 			OtherNode:       func(h *hello) { h.to = 3 },
 			UnknownNode:     func(h *hello) { h.from = 3 },
-			NoCommonVersion: func(h *hello) { h.versions = versions{2, 3} },
+			NoCommonVersion: func(h *hello) { h.versions = versions{ours.most + 1, ours.most + 2} },
 		} {
 			h := good
 			change(&h)
@@ -61,7 +61,7 @@ func TestScenarioH29_EachEndRefuses(t *testing.T) {
 		for want, answer := range map[Reason]hello{
 			OtherCluster:    {version: 1, from: 2, cluster: "staging"},
 			OtherNode:       {version: 1, from: 3, cluster: "test"},
-			NoCommonVersion: {version: 2, from: 2, cluster: "test"},
+			NoCommonVersion: {version: ours.most + 1, from: 2, cluster: "test"},
 		} {
 			go func() {
 				conn, err := l.Accept()

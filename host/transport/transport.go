@@ -78,7 +78,8 @@ type Config struct {
 type Handler interface {
 	// Message is called in the order of sending for each peer and channel. b is
 	// valid only until Message returns. While it blocks, nothing more is read
-	// from that peer.
+	// from that peer. A machine.Express is exempt: it may come earlier or later,
+	// also during another call.
 	Message(from machine.NodeID, channel uint64, b []byte)
 	// Part is called with a message and the bytes that were attached to it.
 	// They came on a separate connection. The handler may keep both.
@@ -124,6 +125,7 @@ type Transport struct {
 	mu      sync.Mutex
 	aborted bool
 	conns   map[net.Conn]struct{} // open
+	clients map[string]int        // connections that are being served, by kind
 }
 
 // Start listens, and begins to connect to the peers. An error lists everything
@@ -136,7 +138,7 @@ func start(c Config, v versions) (*Transport, error) {
 	}
 	c.setDefaults()
 	c.Peers = maps.Clone(c.Peers)
-	t := &Transport{config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]struct{}{}}
+	t := &Transport{config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]struct{}{}, clients: map[string]int{}}
 	t.closing, t.close = context.WithCancel(context.Background())
 	if c.Listen != "" {
 		l, err := c.Network.Listen(c.Listen)
@@ -219,9 +221,17 @@ func (t *Transport) Address() net.Addr {
 
 // Send encodes m at once into the queue of a peer. It never blocks. Messages to
 // one peer arrive in the order of sending, and leave at once if nothing waits.
-// Messages to this node itself or to unknown nodes are dropped.
+// Only a machine.Express may overtake others. Messages to this node itself or to
+// unknown nodes are dropped.
 func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
-	if p := t.recipient(to, forMessages); p != nil && p.messages.add(channel, m) {
+	p := t.recipient(to, forMessages)
+	if p == nil {
+		return
+	}
+	if e, ok := m.(machine.Express); ok && p.overtake(channel, e) {
+		return
+	}
+	if p.messages.add(channel, m) {
 		p.tooLong(m)
 	}
 }
@@ -247,6 +257,7 @@ func (t *Transport) Close() error {
 		for _, p := range t.peers {
 			p.messages.close()
 			p.parts.close()
+			p.express.close()
 		}
 		t.close()
 		if t.listener != nil {

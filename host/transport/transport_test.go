@@ -34,7 +34,7 @@ func TestMessagesAndPartsArrive(t *testing.T) {
 	s := nodes[0].Stats()
 	require.Len(t, s, 1)
 	require.True(t, s[2].Connected)
-	require.Equal(t, uint16(1), s[2].Version)
+	require.Equal(t, ours.most, s[2].Version)
 	require.Equal(t, uint64(2), s[2].Dropped, "the two parts that could not be read")
 }
 

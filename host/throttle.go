@@ -1,0 +1,26 @@
+package host
+
+import "github.com/tenet-go/tenet/machine"
+
+// Throttler is an Application that can ask for no more log entries. The group
+// then drops each machine.Bulk that arrives, but still responds to heartbeats.
+type Throttler interface {
+	// Throttled is called for each message, by other goroutines than the group's.
+	Throttled() bool
+}
+
+// throttle returns what the machine receives of a message, or nil.
+func (g *Group) throttle(m machine.Message) machine.Message {
+	if t, ok := g.app.(Throttler); !ok || !t.Throttled() {
+		return m
+	}
+	switch m := m.(type) {
+	case machine.Bulk:
+		return nil
+	case machine.Express:
+		// The rest would report the dropped entries, and have them sent again.
+		part, _ := m.Express()
+		return part
+	}
+	return m
+}

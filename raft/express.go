@@ -1,0 +1,21 @@
+package raft
+
+import "github.com/tenet-go/tenet/machine"
+
+// An empty AppendRequest is not a machine.Express: if it overtook entries, the
+// follower would reject it, and the leader would send them again.
+
+// Express implements machine.Express.
+func (m Heartbeat) Express() (machine.Message, bool) { return m, true }
+
+// Express implements machine.Express.
+func (m HeartbeatResponse) Express() (machine.Message, bool) { return m, true }
+
+// Express implements machine.Express.
+func (m ReadRequest) Express() (machine.Message, bool) { return m, true }
+
+// Express implements machine.Express.
+func (m ReadResponse) Express() (machine.Message, bool) { return m, true }
+
+// Bulk implements machine.Bulk.
+func (AppendRequest) Bulk() {}
