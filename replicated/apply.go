@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/machine"
@@ -15,13 +18,18 @@ import (
 // applier applies committed entries to the application in its own goroutine, so
 // that a slow application does not delay heartbeats.
 type applier struct {
-	// replica is changed only by the applier's goroutine, with lock held.
+	// replica and broken are changed only by the applier's goroutine, with lock
+	// held. broken says why the application's state must not be read.
 	lock    sync.RWMutex
 	replica *rsm.Replica
+	broken  error
 
-	mu    sync.Mutex
-	queue []work
-	wake  chan struct{}
+	mu      sync.Mutex
+	queue   []work
+	backlog backlog
+	// full repeats backlog.full, to be read without the lock.
+	full atomic.Bool
+	wake chan struct{}
 	// applied is the index up to which the log is applied, and moved is closed
 	// when it grows while a goroutine waits for that.
 	applied uint64
@@ -34,10 +42,11 @@ type applier struct {
 type work struct {
 	entries  replog.Committed
 	snapshot *blob.Reader // to be restored, if it is not nil
+	item     backlogItem
 }
 
-func newApplier(replica *rsm.Replica) *applier {
-	return &applier{replica: replica, wake: make(chan struct{}, 1)}
+func newApplier(replica *rsm.Replica, snapshotBytes int64) *applier {
+	return &applier{replica: replica, backlog: newBacklog(snapshotBytes), wake: make(chan struct{}, 1)}
 }
 
 // Apply queues a command. It opens snapshots at once: they may be removed later.
@@ -55,8 +64,15 @@ func (n application) Apply(c machine.Command) {
 	}
 }
 
+// Throttled implements host.Throttler. It bounds the memory of a follower whose
+// application is slower than the leader's.
+func (n application) Throttled() bool { return n.applier.full.Load() }
+
 func (a *applier) put(w work) {
+	now := time.Now()
 	a.mu.Lock()
+	w.item = a.backlog.add(now, w.entries)
+	a.full.Store(a.backlog.full())
 	a.queue = append(a.queue, w)
 	a.mu.Unlock()
 	select {
@@ -70,7 +86,26 @@ func (a *applier) take(spare []work) []work {
 	defer a.mu.Unlock()
 	queue := a.queue
 	a.queue = spare[:0]
+	if len(queue) == 0 {
+		a.backlog.idle()
+	}
 	return queue
+}
+
+// begin notes that w is next, and reports whether it is still needed.
+func (a *applier) begin(w *work) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	needed := a.backlog.begin(w.item)
+	a.full.Store(a.backlog.full())
+	return needed
+}
+
+// lag returns how long ago the oldest entry that is not applied was committed.
+func (a *applier) lag() time.Duration {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.backlog.lag(time.Now())
 }
 
 // apply is the applier's goroutine.
@@ -79,18 +114,19 @@ func (n *Node) apply() {
 	var queue []work
 	for {
 		select {
-		case <-n.group.Stopped():
+		case <-a.stopped:
 			return
 		case <-a.wake:
 		}
-		queue = a.take(queue)
-		for i := range queue {
-			if err := n.carryOut(&queue[i]); err != nil {
-				n.group.Fail(err)
-				return
+		for queue = a.take(queue); len(queue) > 0; queue = a.take(queue) {
+			for i := range queue {
+				if err := n.carryOut(&queue[i]); err != nil {
+					n.group.Fail(err)
+					return
+				}
+				queue[i] = work{}
 			}
 		}
-		clear(queue)
 	}
 }
 
@@ -98,28 +134,71 @@ func (n *Node) carryOut(w *work) error {
 	a := n.applier
 	if w.snapshot != nil {
 		defer func() { _ = w.snapshot.Close() }() // it was only read
-		a.lock.Lock()
-		err := a.replica.Restore(w.snapshot)
-		a.lock.Unlock()
-		if err != nil {
+	}
+	switch {
+	case !a.begin(w) || a.hasStopped():
+		n.skip(w.entries)
+	case w.snapshot != nil:
+		if err := n.restoreSnapshot(w.snapshot); err != nil {
 			err = errors.Join(err, n.host.RetractSettings())
 			return fmt.Errorf("replicated: the snapshot of the application cannot be restored, so the node has stopped: %w", err)
 		}
 		a.move(a.replica.Applied())
-		return nil
+	default:
+		applied, bytes, err := n.applyEntries(w.entries)
+		if err != nil {
+			return err
+		}
+		a.move(applied)
+		n.grow(bytes)
 	}
-	applied, bytes := n.applyEntries(w.entries)
-	a.move(applied)
-	n.grow(bytes)
 	return nil
+}
+
+func (a *applier) hasStopped() bool {
+	select {
+	case <-a.stopped:
+		return true
+	default:
+		return false
+	}
+}
+
+// skip answers the calls of entries that this node does not apply. c may be nil.
+func (n *Node) skip(c replog.Committed) {
+	if c == nil {
+		return
+	}
+	for e := range c.Committed() {
+		if e.Request != 0 {
+			n.settle(e.Request, rsm.Outcome{Kind: rsm.Unknown})
+		}
+	}
+}
+
+func (n *Node) restoreSnapshot(in io.Reader) error {
+	a := n.applier
+	a.lock.Lock()
+	defer a.lock.Unlock()
+	err := a.replica.Restore(in)
+	if err != nil {
+		n.poison(err)
+	}
+	return err
 }
 
 // applyEntries applies entries and answers the calls that proposed them. It
 // returns the index of the last one, and how many bytes they take in the log.
-func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64) {
+// The error reports a panic of the application.
+func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64, err error) {
 	a := n.applier
 	a.lock.Lock()
 	defer a.lock.Unlock()
+	defer func() {
+		if value := recover(); value != nil {
+			err = n.panicked(applied, value)
+		}
+	}()
 	for e := range c.Committed() {
 		applied, bytes = e.Index, bytes+int64(len(e.Data))+entryOverhead
 		if e.Internal {
@@ -134,7 +213,7 @@ func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64) {
 			n.settle(e.Request, outcome)
 		}
 	}
-	return applied, bytes
+	return applied, bytes, nil
 }
 
 // move notes the index up to which the log is applied.
@@ -172,10 +251,13 @@ func (a *applier) await(ctx context.Context, index uint64) error {
 }
 
 // look calls f while no command is applied.
-func (a *applier) look(f func()) {
+func (a *applier) look(f func()) error {
 	a.lock.RLock()
 	defer a.lock.RUnlock()
-	f()
+	if a.broken == nil {
+		f()
+	}
+	return a.broken
 }
 
 // reached returns the index up to which the log is applied.

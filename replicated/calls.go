@@ -29,6 +29,7 @@ type call struct {
 	from    machine.NodeID
 	id      machine.RequestID
 	result  chan answered
+	permit  permit // of a proposal to this node's machine
 }
 
 // answered is the answer to a request that is not a proposal. err says why the

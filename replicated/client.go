@@ -79,7 +79,8 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 }
 
 // Do applies a command, exactly once, and returns the application's result. An
-// error is ErrNotApplied or ErrUnknown, and wraps the cause.
+// error is ErrNotApplied or ErrUnknown, and wraps the cause. Under overload it
+// behaves like Node.Do.
 func (c *Client) Do(ctx context.Context, command string) (string, error) {
 	return c.session.do(ctx, command)
 }
@@ -88,7 +89,10 @@ func (c *Client) Do(ctx context.Context, command string) (string, error) {
 // account of everything that was acknowledged before. The application must be a
 // Querier.
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
-	for {
+	if len(question) > MaxCommand {
+		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d", len(question), MaxCommand)
+	}
+	for retry := (backoff{}); ; {
 		o, err := c.ask(ctx, func(id machine.RequestID) machine.Data { return query{id, question} })
 		switch {
 		case err != nil:
@@ -97,6 +101,9 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 			return o.Result, nil
 		case o.Kind == rsm.Malformed:
 			return "", errors.New("replicated: the application answers no questions: it is no Querier")
+		}
+		if err := retry.wait(ctx); err != nil {
+			return "", err
 		}
 	}
 }
@@ -118,7 +125,7 @@ func (c *Client) Close() error {
 // commands begin after a random number, which the session's first entry
 // acknowledges. Before a session is used on another connection, the client
 // finds out whether that number is acknowledged there.
-func (c *Client) propose(ctx context.Context, entry []byte) (rsm.Outcome, error) {
+func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
 	e, err := rsm.DecodeEntry(string(entry))
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}, err
@@ -129,14 +136,14 @@ func (c *Client) propose(ctx context.Context, entry []byte) (rsm.Outcome, error)
 	}
 	command, ok := e.(rsm.Command)
 	if !ok {
-		return c.register(ctx, l, e)
+		return c.register(ctx, l, e, deadline)
 	}
 	if o, err := c.prove(ctx, l, command.Session); err != nil || o.Kind != rsm.Freed {
 		return o, err
 	}
 	command.Seq += c.base
 	command.Acknowledged += c.base
-	o, err := c.proposeAt(ctx, l, command)
+	o, err := c.proposeAt(ctx, l, command, deadline)
 	if o.Seq != 0 {
 		o.Seq -= c.base
 	}
@@ -146,18 +153,21 @@ func (c *Client) propose(ctx context.Context, entry []byte) (rsm.Outcome, error)
 	return o, err
 }
 
-func (c *Client) proposeAt(ctx context.Context, l *link, e rsm.Entry) (rsm.Outcome, error) {
-	return c.askAt(ctx, l, func(id machine.RequestID) machine.Data { return forward{id, e.AppendTo(nil)} })
+func (c *Client) proposeAt(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
+	return c.askAt(ctx, l, func(id machine.RequestID) machine.Data {
+		return newForward(id, e.AppendTo(nil), deadline, l.timed.Load())
+	})
 }
 
 // register opens a session and acknowledges the base in it, by a
 // command that is too far ahead to be applied.
-func (c *Client) register(ctx context.Context, l *link, e rsm.Entry) (rsm.Outcome, error) {
-	registered, err := c.proposeAt(ctx, l, e)
+func (c *Client) register(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
+	registered, err := c.proposeAt(ctx, l, e, deadline)
 	if err != nil || registered.Kind != rsm.Registered {
 		return registered, err
 	}
-	o, err := c.proposeAt(ctx, l, rsm.Command{Session: registered.Session, Seq: 2 * c.base, Acknowledged: c.base})
+	// Without a deadline, because a rejection would waste the session.
+	o, err := c.proposeAt(ctx, l, rsm.Command{Session: registered.Session, Seq: 2 * c.base, Acknowledged: c.base}, time.Time{})
 	if err != nil || o.Kind != rsm.Crowded {
 		return rsm.Outcome{}, err // another session is registered
 	}
@@ -181,7 +191,7 @@ func (c *Client) prove(ctx context.Context, l *link, session uint64) (rsm.Outcom
 	if l.proven.Load() == session { // by another goroutine
 		return proven, nil
 	}
-	o, err := c.proposeAt(ctx, l, rsm.Command{Session: session, Seq: c.base})
+	o, err := c.proposeAt(ctx, l, rsm.Command{Session: session, Seq: c.base}, time.Time{})
 	switch {
 	case err != nil:
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
@@ -207,18 +217,23 @@ func (c *Client) ask(ctx context.Context, message func(machine.RequestID) machin
 func (c *Client) askAt(ctx context.Context, l *link, message func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
 	id, outcome := c.number(), make(chan rsm.Outcome, 1)
 	l.wait(id, outcome)
-	defer l.forget(id)
-	if sent, err := l.write(ctx, message(id)); !sent {
+	m := message(id)
+	if sent, err := l.write(ctx, m); !sent {
+		l.forget(id)
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
-	select {
-	case o := <-outcome:
-		return o, nil
-	case <-l.lost:
-		return rsm.Outcome{}, nil
-	case <-ctx.Done():
-		return rsm.Outcome{}, ctx.Err()
+	o, ended := l.await(ctx, outcome)
+	if _, proposes := m.(forward); proposes && !ended {
+		return o, abandon(ctx.Err(), func() {
+			l.await(context.Background(), outcome)
+			l.forget(id)
+		})
 	}
+	l.forget(id)
+	if !ended {
+		return o, ctx.Err()
+	}
+	return o, nil
 }
 
 func (c *Client) number() machine.RequestID {
@@ -352,8 +367,8 @@ func (c *Client) receive(l *link) {
 	defer close(l.lost)
 	defer l.conn.Close()
 	defer context.AfterFunc(c.ctx, func() { l.conn.Close() })()
+	l.silence = clientSilence
 	for {
-		_ = l.conn.SetReadDeadline(time.Now().Add(clientSilence))
 		b, err := l.read()
 		if err != nil {
 			return

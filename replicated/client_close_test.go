@@ -13,14 +13,14 @@ import (
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
-// gate keeps connections back after they were made.
-type gate struct {
+// heldNetwork keeps connections back after they were made.
+type heldNetwork struct {
 	transport.Network
-	hold chan struct{} // nil if the gate is open
+	hold chan struct{} // nil if nothing is held
 	at   chan struct{}
 }
 
-func (g *gate) Dial(ctx context.Context, address string) (net.Conn, error) {
+func (g *heldNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
 	c, err := g.Network.Dial(ctx, address)
 	if g.hold != nil {
 		g.at <- struct{}{}
@@ -33,7 +33,7 @@ func TestClientThatIsClosedWhileItConnectsKeepsNoConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := transporttest.New(1)
 		n := startTalker(t, network)
-		g := &gate{Network: network.Host("client"), at: make(chan struct{}, 10)}
+		g := &heldNetwork{Network: network.Host("client"), at: make(chan struct{}, 10)}
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: g})
 		require.NoError(t, err)
 		_, err = c.Do(t.Context(), "x")

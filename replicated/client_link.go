@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 
@@ -16,6 +17,7 @@ type link struct {
 	lost       chan struct{}          // closed when the connection is gone
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
+	timed      atomic.Bool            // the node reads timeouts
 
 	mu      sync.Mutex
 	waiting map[machine.RequestID]chan rsm.Outcome
@@ -49,7 +51,23 @@ func (l *link) forget(id machine.RequestID) {
 	l.end()
 }
 
+// await waits for a response. The outcome is Unknown if the connection is lost.
+// If ctx ends first, the request has not ended.
+func (l *link) await(ctx context.Context, outcome <-chan rsm.Outcome) (o rsm.Outcome, ended bool) {
+	select {
+	case o = <-outcome:
+	case <-l.lost:
+	case <-ctx.Done():
+		return o, false
+	}
+	return o, true
+}
+
 func (l *link) answer(a answer) {
+	if a == readsTimeouts {
+		l.timed.Store(true)
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if outcome := l.waiting[a.id]; outcome != nil {

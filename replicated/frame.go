@@ -2,28 +2,36 @@ package replicated
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"runtime"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/machine"
 )
 
 // frames are messages on the connection of a client: each is preceded by its
-// length, in 4 bytes, big-endian.
+// length, in 4 bytes, big-endian. An idle connection keeps only the buffer of in.
 type frames struct {
 	conn net.Conn
 	in   *bufio.Reader
-	buf  bytes.Buffer
+	// maxRead is the size of the largest message that is accepted.
+	maxRead int
+	// silence is how long a piece of a message may take to arrive, 0 for any
+	// time. If mayIdle is true, it does not apply between messages.
+	silence time.Duration
+	mayIdle bool
+	// memory, if not nil, pays for messages that do not fit into the buffer.
+	memory *budget
 
-	// writing has a value while a message is written from out.
+	// writing has a value while a message is written.
 	writing chan struct{}
-	out     []byte
 	// joining hands messages to the goroutine that is about to write.
 	joining chan machine.Data
 	// patience is how long the other end may take to read a piece of a message,
@@ -31,33 +39,92 @@ type frames struct {
 	patience time.Duration
 }
 
-// pieceSize is how many bytes are written at once if there is a time limit: a
-// long message may take longer than a short one.
-const pieceSize = 1 << 16
+const (
+	// pieceSize is how many bytes are read or written within one timeout: a long
+	// message may take longer than a short one.
+	pieceSize = 1 << 16
+	// bufferSize is the size of a connection's read buffer.
+	bufferSize = 8 << 10
+	// maxFrame bounds a response, and maxRequest a command with its headers.
+	maxFrame   = 1 << 28
+	maxRequest = MaxCommand + 2*sessionOverhead
+)
 
-// maxFrame bounds what a frame may hold: a command and little else.
-const maxFrame = 1 << 28
+var errFrameSize = errors.New("replicated: a message is too large")
 
 func newFrames(conn net.Conn) *frames {
-	return &frames{conn: conn, in: bufio.NewReaderSize(conn, 1<<16), writing: make(chan struct{}, 1), joining: make(chan machine.Data)}
+	return &frames{
+		conn: conn, in: bufio.NewReaderSize(conn, bufferSize), maxRead: maxFrame,
+		writing: make(chan struct{}, 1), joining: make(chan machine.Data),
+	}
 }
 
-// read returns the next message, which is valid until the next call. Memory is
-// allocated as bytes arrive, not for the length that the frame claims.
+// read returns the next message, which is valid until the next call.
 func (f *frames) read() ([]byte, error) {
-	var head [4]byte
-	if _, err := io.ReadFull(f.in, head[:]); err != nil {
+	if f.mayIdle && f.in.Buffered() == 0 {
+		_ = f.conn.SetReadDeadline(time.Time{}) // reading fails too then
+		if _, err := f.in.Peek(1); err != nil {
+			return nil, err
+		}
+	}
+	head, err := f.next(4)
+	if err != nil {
 		return nil, err
 	}
-	size := binary.BigEndian.Uint32(head[:])
-	if size > maxFrame {
-		return nil, fmt.Errorf("replicated: a message of %d bytes, expected at most %d", size, maxFrame)
+	size := binary.BigEndian.Uint32(head)
+	switch {
+	case size > uint32(f.maxRead):
+		return nil, fmt.Errorf("%w: it has %d bytes, expected at most %d", errFrameSize, size, f.maxRead)
+	case size > bufferSize:
+		return f.readLarge(int(size))
 	}
-	f.buf.Reset()
-	if _, err := io.CopyN(&f.buf, f.in, int64(size)); err != nil {
+	return f.next(int(size))
+}
+
+// next consumes n bytes in the buffer.
+func (f *frames) next(n int) ([]byte, error) {
+	if f.in.Buffered() < n {
+		f.extend()
+	}
+	b, err := f.in.Peek(n)
+	if err == nil {
+		_, err = f.in.Discard(n)
+	}
+	return b, err
+}
+
+// extend gives the next piece its time.
+func (f *frames) extend() {
+	if f.silence != 0 {
+		_ = f.conn.SetReadDeadline(time.Now().Add(f.silence)) // reading fails too then
+	}
+}
+
+// readLarge allocates memory as bytes arrive, not for the size that the frame
+// claims.
+func (f *frames) readLarge(size int) ([]byte, error) {
+	b, err := f.next(bufferSize)
+	if err != nil {
 		return nil, err
 	}
-	return f.buf.Bytes(), nil
+	loan := loan{budget: f.memory}
+	defer loan.repay()
+	for b = slices.Clip(b); len(b) < size; {
+		if len(b) == cap(b) {
+			grown := min(4*len(b), size)
+			if err := loan.raise(grown); err != nil {
+				return nil, err
+			}
+			b = append(make([]byte, 0, grown), b...)
+		}
+		f.extend()
+		end := min(len(b)+pieceSize, cap(b))
+		if _, err := io.ReadFull(f.in, b[len(b):end]); err != nil {
+			return nil, err
+		}
+		b = b[:end]
+	}
+	return b, nil
 }
 
 // write sends a message. It may be called by several goroutines at once. If ctx
@@ -84,26 +151,32 @@ func (f *frames) write(ctx context.Context, m machine.Data) (sent bool, err erro
 	}
 	stop := context.AfterFunc(ctx, func() { f.conn.Close() })
 	defer stop()
-	if err = f.send(f.gather(m)); err != nil {
+	out := writeBuffers.Get().(*[]byte)
+	*out = f.gather((*out)[:0], m)
+	if err = f.send(*out); err != nil {
 		f.conn.Close()
+	}
+	if cap(*out) <= 32*pieceSize {
+		writeBuffers.Put(out)
 	}
 	return true, err
 }
 
+var writeBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 // gather encodes a message, and those that wait to join it.
-func (f *frames) gather(m machine.Data) []byte {
-	f.out = f.out[:0]
+func (f *frames) gather(out []byte, m machine.Data) []byte {
 	for {
-		at := len(f.out)
-		f.out = m.AppendTo(append(f.out, 0, 0, 0, 0))
-		binary.BigEndian.PutUint32(f.out[at:], uint32(len(f.out)-at-4))
-		if len(f.out) >= pieceSize {
-			return f.out
+		at := len(out)
+		out = m.AppendTo(append(out, 0, 0, 0, 0))
+		binary.BigEndian.PutUint32(out[at:], uint32(len(out)-at-4))
+		if len(out) >= pieceSize {
+			return out
 		}
 		select {
 		case m = <-f.joining:
 		default:
-			return f.out
+			return out
 		}
 	}
 }

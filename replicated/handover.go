@@ -2,7 +2,10 @@ package replicated
 
 import (
 	"context"
+	"sync/atomic"
+	"time"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -30,6 +33,9 @@ const stuck = 10
 type progress struct {
 	applied uint64
 	since   int // in election timeouts
+	slow    bool
+	// relieving is true while a goroutine looks for a faster leader.
+	relieving atomic.Bool
 }
 
 // watch hands the lead over if the application of a leader makes no progress:
@@ -37,7 +43,7 @@ type progress struct {
 func (n *Node) watch(p *progress, committed uint64) {
 	applied := n.applier.reached()
 	if applied != p.applied || applied >= committed {
-		*p = progress{applied: applied}
+		p.applied, p.since = applied, 0
 		return
 	}
 	if p.since++; p.since%stuck == 0 && n.view.Load().leader == n.config.ID {
@@ -48,4 +54,54 @@ func (n *Node) watch(p *progress, committed uint64) {
 			n.handOver(ctx)
 		})
 	}
+}
+
+// lag returns how far the application is behind, and whether that is too far.
+func (n *Node) lag() (lag time.Duration, slow bool) {
+	lag = n.applier.lag()
+	return lag, lag >= patience*n.config.ElectionTimeout
+}
+
+// watchLag reports an application that falls behind. A leader's does so only
+// briefly, because of its gate, unless it was elected with a backlog: elections
+// compare logs, not applications. Then it transfers leadership.
+func (n *Node) watchLag(p *progress, committed uint64) {
+	lag, slow := n.lag()
+	switch {
+	case slow && !p.slow:
+		n.config.Logger.Warn("the application does not keep up with the log", "group", n.number, "lag", lag, "applied", p.applied, "committed", committed)
+	case p.slow && lag < n.config.ElectionTimeout:
+		n.config.Logger.Info("the application has caught up with the log", "group", n.number)
+	}
+	p.slow = slow || p.slow && lag >= n.config.ElectionTimeout
+	if slow && n.view.Load().leader == n.config.ID && p.relieving.CompareAndSwap(false, true) {
+		n.background.Go(func() {
+			defer p.relieving.Store(false)
+			n.relieve(committed)
+		})
+	}
+}
+
+// relieve transfers leadership to the voter that has applied most, if that one
+// has at most half of this node's backlog. So nodes that are equally slow do not
+// pass leadership around.
+func (n *Node) relieve(committed uint64) {
+	best, most := machine.NodeID(0), uint64(0)
+	for _, m := range n.Members() {
+		if m.Kind != Voter || m.ID == n.config.ID || len(n.unreachable(m)) > 0 {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(n.running, n.config.ElectionTimeout)
+		s, err := FetchStatus(ctx, m.Address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
+		cancel()
+		if err == nil && !s.Paused && s.Applied > most {
+			best, most = m.ID, s.Applied
+		}
+	}
+	applied := n.applier.reached()
+	if most <= applied || 2*most < applied+committed {
+		return
+	}
+	n.config.Logger.Warn("the leader's application is behind, so leadership is transferred", "group", n.number, "to", best, "applied", applied, "committed", committed)
+	_, _ = n.request(n.running, n.log.TransferLeadership(best)) // watchLag retries
 }

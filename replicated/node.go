@@ -28,6 +28,16 @@ type Node struct {
 	calls   *calls
 	applier *applier
 	reads   reads
+	// intake is the gate of all proposals to this node's machine.
+	intake admission
+	// timedTerm is the last term whose leader is known to read timeouts.
+	timedTerm atomic.Uint64
+	// receiving pays for the requests that clients are sending, and serving
+	// counts the bytes of those that are being answered.
+	receiving *budget
+	serving   atomic.Int64
+	// running ends when the node has stopped.
+	running context.Context
 	// editing has a value while this node carries out an edit as the leader.
 	editing chan struct{}
 
@@ -79,8 +89,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	n := &Node{config: s.config, app: app, host: s.host, number: group, log: log, calls: newCalls(), applier: newApplier(replica), closed: make(chan struct{})}
+	n := &Node{config: s.config, app: app, host: s.host, number: group, log: log, calls: newCalls(), applier: newApplier(replica, s.config.SnapshotBytes), closed: make(chan struct{})}
 	n.editing = make(chan struct{}, 1)
+	n.intake.gate, n.intake.bounded = newGate(), true
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
 		first.Members = replog.Voters(s.host.Identity().Nodes...)
@@ -95,9 +106,14 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := n.group.Start(application{n}); err != nil {
 		return nil, err
 	}
+	running, stop := context.WithCancel(context.Background())
+	n.running, n.receiving = running, newBudget(running.Done())
 	n.background.Go(n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
-	n.background.Go(n.remind)
+	n.background.Go(func() {
+		defer stop()
+		n.remind()
+	})
 	n.background.Go(n.scrub)
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
@@ -109,6 +125,10 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // Do applies a command, exactly once, and returns the application's result. It
 // may be called at any node: it finds the leader, and tries again if the leader
 // is replaced. An error is ErrNotApplied or ErrUnknown, and wraps the cause.
+//
+// If commands arrive faster than they are applied, calls wait in order. A call
+// that would wait too long for the deadline of ctx fails at once, with
+// ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)

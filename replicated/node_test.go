@@ -54,7 +54,9 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 func TestClocksOfClientsAreNotBelieved(t *testing.T) {
 	alone(t, func(t *testing.T, n *Node) {
 		ahead := now() + uint64(10*365*24*time.Hour/time.Millisecond)
-		propose := func(e rsm.Entry) rsm.Outcome { return n.proposeFor(t.Context(), e.AppendTo(nil)) }
+		v, err := n.awaitLeader(t.Context())
+		require.NoError(t, err)
+		propose := func(e rsm.Entry) rsm.Outcome { return n.proposeFor(t.Context(), v, e.AppendTo(nil), time.Time{}) }
 		other := propose(rsm.Register{Now: now()}).Session
 		early := propose(rsm.Register{Now: ahead}).Session
 		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: early, Seq: 1, Now: ahead}).Kind)

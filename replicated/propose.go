@@ -3,6 +3,7 @@ package replicated
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/tenet-go/tenet/machine"
@@ -18,66 +19,156 @@ const MaxCommand = 32 << 20
 const sessionOverhead = 1 << 10
 
 const (
-	// patience is how many election timeouts another node may take to answer a
-	// proposal before it is proposed again.
+	// patience is how many election timeouts another node may take to respond
+	// before the request or the response may have been lost.
 	patience = 3
 	// pause is how long a refused proposal waits if the leader does not change.
 	pause = 10 * time.Millisecond
 )
 
+// probe is an entry without an effect: its session never exists. See probing.
+var probe = rsm.Command{Session: math.MaxUint64, Seq: 1}.AppendTo(nil)
+
+// abandonedError is the error of a context that ended while an attempt was in
+// flight. The attempt takes resources until ended is closed.
+type abandonedError struct {
+	error
+	ended <-chan struct{}
+}
+
+func (e abandonedError) Unwrap() error { return e.error }
+
+// abandon calls finish in the background, which waits for the end of an attempt.
+func abandon(cause error, finish func()) error {
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		finish()
+	}()
+	return abandonedError{cause, ended}
+}
+
+// proposal is an attempt that waits for the leader's response.
+type proposal struct {
+	id      machine.RequestID
+	leader  machine.NodeID
+	outcome chan rsm.Outcome
+	// withdraw is not nil if the attempt had to wait at this node's gate.
+	withdraw func() bool
+
+	// If the leader is another node:
+	probing probing
+	probe   machine.RequestID
+	probed  chan rsm.Outcome
+}
+
 // propose proposes an entry once, at the node that leads, and returns the
 // outcome. If no node leads, it waits. An outcome without an error that is
 // neither applied nor registered means that another attempt makes sense.
-func (n *Node) propose(ctx context.Context, entry []byte) (rsm.Outcome, error) {
-	if len(entry) > MaxCommand+sessionOverhead {
-		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: an entry of %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
-	}
+// deadline is for the leader's gate, and zero for none.
+func (n *Node) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
 	view, err := n.awaitLeader(ctx)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
+	return n.proposeIn(ctx, view, entry, deadline)
+}
+
+// proposeIn is propose for a view that has a leader.
+func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline time.Time) (rsm.Outcome, error) {
+	if len(entry) > MaxCommand+sessionOverhead {
+		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: an entry of %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
+	}
 	if err := ctx.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
-	outcome := make(chan rsm.Outcome, 1)
-	id := n.calls.add(call{outcome: outcome})
-	defer n.calls.take(id)
-	n.ask(view.leader, id, entry)
-	return n.await(ctx, view, outcome)
+	p := proposal{leader: view.leader, outcome: make(chan rsm.Outcome, 1)}
+	if p.leader == n.config.ID {
+		p.withdraw = n.admit(call{outcome: p.outcome}, string(entry), deadline)
+	} else {
+		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(time.Now(), n.config.ElectionTimeout)
+		n.group.Tell(p.leader, newForward(p.id, entry, deadline, n.timedTerm.Load() == view.term))
+	}
+	o, ended := n.await(ctx, view, &p)
+	switch {
+	case o.Kind == rsm.Unknown && p.withdraw != nil && p.withdraw():
+		o.Kind = rsm.NotApplied
+	case !ended:
+		p := p // only this copy escapes to the heap
+		return o, abandon(ctx.Err(), func() { n.await(context.Background(), n.view.Load(), &p) })
+	}
+	switch o.Kind {
+	case rsm.NotApplied:
+		return o, n.pause(ctx, view)
+	case rsm.Unknown:
+		return o, n.Err()
+	}
+	return o, nil
 }
 
-// await waits for the answer of the leader of a view. The outcome is Unknown if
-// the leader is replaced, or is another node and takes too long.
-func (n *Node) await(ctx context.Context, view *view, outcome <-chan rsm.Outcome) (_ rsm.Outcome, err error) {
-	for asked := time.Now(); ; {
-		n.wake(view)
+// await waits for the leader's response. The outcome is Unknown if the leader is
+// replaced, a message was lost, or the node stops. If ctx ends first, the attempt
+// has not ended, and await may be called again.
+func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, ended bool) {
+	for v.leader == p.leader && !ended {
+		n.wake(v)
 		select {
-		case o := <-outcome:
-			if o.Kind == rsm.NotApplied {
-				err = n.pause(ctx, view)
+		case o = <-p.outcome:
+			ended = true
+		case probed := <-p.probed:
+			// A rejection may overtake earlier responses, so it shows nothing.
+			p.probed, ended = nil, probed.Kind != rsm.NotApplied && len(p.outcome) == 0
+		case <-v.changed:
+			if v = n.view.Load(); p.id != 0 && v.leader == p.leader && p.probing.next(time.Now()) {
+				n.sendProbe(p)
 			}
-			return o, err
-		case <-view.changed:
-			now := n.view.Load()
-			if now.leader != view.leader || now.leader != n.config.ID && time.Since(asked) >= patience*n.config.ElectionTimeout {
-				return rsm.Outcome{}, nil
-			}
-			view = now
 		case <-ctx.Done():
-			return rsm.Outcome{}, ctx.Err()
+			return o, false
 		case <-n.group.Stopped():
-			return rsm.Outcome{}, n.Err()
+			ended = true
 		}
 	}
+	// A call at this node's gate stays until the machine answers it and so frees
+	// its slot.
+	if p.id != 0 {
+		n.calls.take(p.id)
+		n.calls.take(p.probe)
+	}
+	return o, true
 }
 
-// ask sends an entry to the leader.
-func (n *Node) ask(leader machine.NodeID, id machine.RequestID, entry []byte) {
-	if leader == n.config.ID {
-		n.group.Request(id, n.log.Propose(string(entry)))
-	} else {
-		n.group.Tell(leader, forward{id, entry})
+// sendProbe sends a probe, or repeats one that has no response yet.
+func (n *Node) sendProbe(p *proposal) {
+	if p.probed == nil {
+		p.probed = make(chan rsm.Outcome, 1)
+		p.probe = n.calls.add(call{outcome: p.probed})
 	}
+	n.group.Tell(p.leader, newForward(p.probe, probe, time.Time{}, n.timedTerm.Load() == n.view.Load().term))
+}
+
+// admit proposes an entry to this node's machine once it has passed the gate.
+// If the entry has to wait, withdraw is not nil, and reports whether it has
+// removed the entry in time.
+func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() bool) {
+	if p, ok := n.intake.pass(len(entry)); ok {
+		n.submit(c, entry, p)
+		return nil
+	}
+	return n.intake.wait(len(entry), deadline, func(p permit, v verdict) {
+		switch v {
+		case admitted:
+			n.submit(c, entry, p)
+		case late:
+			n.tell(c, overloaded)
+		default:
+			n.tell(c, rsm.Outcome{Kind: rsm.NotApplied})
+		}
+	})
+}
+
+func (n *Node) submit(c call, entry string, p permit) {
+	c.permit = p
+	n.group.Request(n.calls.add(c), n.log.Propose(entry))
 }
 
 // pause waits until it makes sense to propose a refused entry again.
@@ -105,6 +196,9 @@ func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 
 // tell answers a call that was a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
+	if c.permit.gate != nil {
+		n.intake.leave(c.permit, o.Kind != rsm.NotApplied && o.Kind != rsm.Unknown)
+	}
 	switch {
 	case c.outcome != nil:
 		c.outcome <- o

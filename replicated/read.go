@@ -40,8 +40,7 @@ func (n *Node) Read(ctx context.Context, f func()) error {
 	if err != nil {
 		return err
 	}
-	n.applier.look(f)
-	return nil
+	return n.applier.look(f)
 }
 
 // readIndex returns the index up to which the log must be applied for a read

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"sync"
@@ -26,6 +27,14 @@ func clientKind(group uint64) string { return fmt.Sprintf("client of group %d", 
 // does not read cannot fill the memory.
 const maxUnderWay = 4096
 
+const (
+	// maxServing bounds the memory of the requests that a node is answering, on
+	// all connections. Further requests are rejected as not applied.
+	maxServing = 256 << 20
+	// requestOverhead is the memory of a request besides its bytes.
+	requestOverhead = 8 << 10
+)
+
 // serve answers one client until it disconnects. It tells the client who leads,
 // so that the client can connect to the leader. A client that stays is served
 // too. A node that was removed only tells the members that it knows.
@@ -40,32 +49,55 @@ func (n *Node) serve(conn net.Conn) {
 	defer answering.Wait()
 	defer cancel()
 	f := newFrames(conn)
-	f.patience = clientSilence
+	f.patience, f.silence, f.mayIdle = clientSilence, clientSilence, true
+	f.maxRead, f.memory = maxRequest, n.receiving
 	free := make(chan struct{}, maxUnderWay)
 	answering.Go(func() { n.tellLeader(ctx, f) })
-	answering.Go(func() {
-		select {
-		case <-n.Done():
-			conn.Close()
-		case <-ctx.Done():
-		}
-	})
+	defer context.AfterFunc(n.running, func() { conn.Close() })()
 	for {
 		b, err := f.read()
-		if err != nil {
+		var m any
+		if err == nil {
+			m, err = decode(b)
+		} else if !errors.Is(err, errFrameSize) && !errors.Is(err, errNoMemory) {
 			return
 		}
-		m, err := decode(b)
 		if err != nil {
 			n.config.Logger.Warn("a client's message cannot be read, so the connection ends", "from", conn.RemoteAddr(), "error", err)
 			return
 		}
 		free <- struct{}{} // each request ends after a while, see serveOne
+		size := int64(len(b) + requestOverhead)
+		release := func() {
+			n.serving.Add(-size)
+			<-free
+		}
+		if n.serving.Add(size) > maxServing {
+			release()
+			reject(ctx, f, m)
+			continue
+		}
 		answering.Go(func() {
-			defer func() { <-free }()
+			defer release()
 			n.serveOne(ctx, f, m)
 		})
 	}
+}
+
+// reject answers that a request was not applied. It pauses first, because
+// released clients retry at once.
+func reject(ctx context.Context, f *frames, m any) {
+	a := answer{outcome: rsm.Outcome{Kind: rsm.NotApplied}}
+	switch m := m.(type) {
+	case forward:
+		a.id = m.id
+	case query:
+		a.id = m.id
+	case edit:
+		a.id = m.id
+	}
+	time.Sleep(pause)
+	_, _ = f.write(ctx, a) // the reader sees that the connection is gone
 }
 
 // join counts a goroutine that Close waits for, unless the node is closing.
@@ -90,7 +122,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 	defer ticker.Stop()
 	told := hello{limits: n.config.Limits, origin: n.host.Identity().Origin}
 	var members replog.Membership
-	for due := true; ; {
+	for due, announced := true, false; ; {
 		v := n.view.Load()
 		address := n.host.AddressOf(v.leader)
 		if !v.Equal(members) {
@@ -107,7 +139,10 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 				return
 			}
 		}
-		due = false
+		if !announced { // after the first hello, which clients expect first
+			_, _ = f.write(ctx, readsTimeouts) // the reader sees that the connection is gone
+		}
+		due, announced = false, true
 		select {
 		case <-v.changed:
 		case <-ticker.C:
@@ -119,15 +154,21 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 }
 
 // serveOne answers one request. It gives up after a while, so that no requests
-// remain from clients that no longer wait. Clients that still wait ask again.
-func (n *Node) serveOne(ctx context.Context, f *frames, m any) {
-	ctx, cancel := context.WithTimeout(ctx, 10*n.config.ElectionTimeout)
+// remain from clients that no longer wait. Clients that still wait retry. It
+// does not give up an entry that the leader has: a retry would be a second copy.
+func (n *Node) serveOne(connected context.Context, f *frames, m any) {
+	ctx, cancel := context.WithTimeout(connected, 10*n.config.ElectionTimeout)
 	defer cancel()
 	var a answer
 	switch m := m.(type) {
 	case forward:
 		a.id = m.id
-		a.outcome = n.proposeFor(ctx, m.entry)
+		deadline := m.deadline(time.Now())
+		if v, err := n.awaitLeader(ctx); err != nil {
+			a.outcome.Kind = rsm.NotApplied
+		} else {
+			a.outcome = n.proposeFor(connected, v, m.entry, deadline)
+		}
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)
@@ -148,7 +189,7 @@ func (n *Node) serveOne(ctx context.Context, f *frames, m any) {
 // proposeFor proposes a client's entry with the time of this node instead of
 // the client's. Otherwise one client whose clock is ahead would make the
 // sessions of all others expire.
-func (n *Node) proposeFor(ctx context.Context, entry []byte) rsm.Outcome {
+func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline time.Time) rsm.Outcome {
 	e, err := rsm.DecodeEntry(string(entry))
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}
@@ -161,7 +202,7 @@ func (n *Node) proposeFor(ctx context.Context, entry []byte) rsm.Outcome {
 		stamped.Now = now()
 		e = stamped
 	}
-	outcome, _ := n.propose(ctx, e.AppendTo(nil)) // the client knows its own limits
+	outcome, _ := n.proposeIn(ctx, v, e.AppendTo(nil), deadline) // the client knows its own limits
 	return outcome
 }
 

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"sync"
@@ -19,7 +20,8 @@ type session struct {
 	// Its error says why no further attempt makes sense: the context has ended,
 	// or everything is closed. Then the outcome is what is known about this
 	// attempt.
-	propose func(ctx context.Context, entry []byte) (rsm.Outcome, error)
+	propose   proposer
+	admission admission
 
 	mu     sync.Mutex
 	client *rsm.Client // nil before the first command
@@ -29,8 +31,12 @@ type session struct {
 	answered chan struct{}
 }
 
-func newSession(limits rsm.Limits, propose func(context.Context, []byte) (rsm.Outcome, error)) *session {
+// proposer is the type of Node.propose.
+type proposer func(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error)
+
+func newSession(limits rsm.Limits, propose proposer) *session {
 	s := &session{limits: limits, propose: propose, registering: make(chan struct{}, 1)}
+	s.admission.gate = newGate()
 	s.registering <- struct{}{}
 	return s
 }
@@ -43,6 +49,26 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 	if len(command) > MaxCommand {
 		return "", fmt.Errorf("replicated: %w: the command has %d bytes, expected at most %d", ErrNotApplied, len(command), MaxCommand)
 	}
+	// The gate comes before the command has a number or an attempt, so a command
+	// that it rejects is certainly not applied.
+	permit, err := s.admission.enter(ctx, len(command))
+	if err != nil {
+		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+	}
+	result, err := s.apply(ctx, command)
+	if attempt, ok := errors.AsType[abandonedError](err); ok {
+		go func() {
+			<-attempt.ended
+			s.admission.leave(permit, true)
+		}()
+	} else {
+		s.admission.leave(permit, err == nil)
+	}
+	return result, err
+}
+
+// apply applies a command that was admitted.
+func (s *session) apply(ctx context.Context, command string) (string, error) {
 	for {
 		client, seq, err := s.begin(ctx, command)
 		if err != nil {
@@ -65,7 +91,8 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) (known rsm.Outcome, err error) {
 	defer s.finish(client, seq)
 	known.Kind = rsm.NotApplied
-	var entry []byte
+	deadline, _ := ctx.Deadline()
+	var retry backoff
 	for {
 		s.mu.Lock()
 		e, ok := client.Attempt(seq, now())
@@ -73,8 +100,7 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if !ok {
 			return known, nil
 		}
-		entry = e.AppendTo(entry[:0])
-		outcome, err := s.propose(ctx, entry)
+		outcome, err := s.propose(ctx, encode(e), deadline)
 		s.mu.Lock()
 		known = client.Settle(seq, reclaimed(outcome))
 		over := client.Over()
@@ -82,7 +108,20 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if err != nil || known.Kind == rsm.Applied || over {
 			return known, err
 		}
+		// Only if no attempt is in doubt is known the outcome of the last one.
+		// Otherwise only another attempt can tell whether the command was applied.
+		if known == overloaded && !deadline.IsZero() {
+			return known, ErrOverloaded
+		}
+		if err := retry.wait(ctx); err != nil {
+			return known, err
+		}
 	}
+}
+
+// encode encodes a command with one allocation.
+func encode(c rsm.Command) []byte {
+	return c.AppendTo(make([]byte, 0, len(c.Data)+1+5*binary.MaxVarintLen64))
 }
 
 // finish makes room for another command.
@@ -145,15 +184,26 @@ func (s *session) register(ctx context.Context) error {
 	s.mu.Lock()
 	done := s.client != nil && !s.client.Over()
 	s.mu.Unlock()
-	for !done {
-		outcome, err := s.propose(ctx, rsm.Register{Now: now()}.AppendTo(nil))
-		if done = outcome.Kind == rsm.Registered; done {
+	if done {
+		return nil
+	}
+	deadline, _ := ctx.Deadline()
+	for retry := (backoff{}); ; {
+		outcome, err := s.propose(ctx, rsm.Register{Now: now()}.AppendTo(nil), deadline)
+		switch {
+		case outcome.Kind == rsm.Registered:
 			s.mu.Lock()
 			s.client = rsm.NewClient(outcome.Session, s.limits)
 			s.mu.Unlock()
-		} else if err != nil {
+			return nil
+		case err != nil:
+		case outcome == overloaded && !deadline.IsZero():
+			err = ErrOverloaded
+		default:
+			err = retry.wait(ctx)
+		}
+		if err != nil {
 			return gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err) // a session without commands has no effect
 		}
 	}
-	return nil
 }

@@ -31,6 +31,14 @@ type Status struct {
 	Applied   uint64 `json:"applied"`
 	Committed uint64 `json:"committed"`
 	Last      uint64 `json:"last"`
+	// ApplyLag is how long ago the node learned that the oldest entry that it has
+	// not applied is committed, or 0. Slow says that it is three election
+	// timeouts or more.
+	ApplyLag time.Duration `json:"apply_lag_nanoseconds,omitempty"`
+	Slow     bool          `json:"slow,omitempty"`
+	// Overloaded counts the commands that this node has rejected with
+	// ErrOverloaded since it started.
+	Overloaded uint64 `json:"overloaded,omitempty"`
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
@@ -121,6 +129,8 @@ func (n *Node) Status() (Status, error) {
 		s.Paused, err = true, nil
 	}
 	s.ID, s.Cluster, s.Applied = n.config.ID, n.config.Cluster, applied
+	s.ApplyLag, s.Slow = n.lag()
+	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
 	s.Joining = n.joining(v)
@@ -147,10 +157,11 @@ func logState(m replog.Node) Status {
 
 // Ready returns nil when the node can serve reads: it knows who leads, the
 // leader has confirmed that it still does, and this node has applied everything
-// that was committed by then. A witness is ready when it knows who leads.
+// that was committed by then. A witness is ready when it knows who leads. So is
+// a cold standby (recovery.Replay), because a read would make it replay its log.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
-	if err != nil {
+	if err != nil || n.view.Load().cold {
 		return err
 	}
 	index, err := n.readIndex(ctx)

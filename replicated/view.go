@@ -20,6 +20,7 @@ type view struct {
 	version uint64
 	witness bool // this node is one
 	quiet   bool // the machine has no timer
+	cold    bool // this node is a standby that applies nothing unless it is read
 	// changed is closed when another view replaces this one. Unless the view is
 	// quiet, this happens once in each election timeout, even if nothing has
 	// changed.
@@ -37,13 +38,19 @@ func (n application) Stepped(m machine.Machine) {
 	if m, ok := m.(interface{ Quiet() bool }); ok {
 		v.quiet = m.Quiet()
 	}
+	if m, ok := m.(interface{ Cold() bool }); ok {
+		v.cold = m.Cold()
+	}
 	if m, ok := m.(replog.ChangeableNode); ok {
 		v.Membership = m.Membership()
 	}
 	if !v.Equal(old.Membership) {
 		n.adopt(&v, old)
-	} else if v.leader == old.leader && v.term == old.term && v.quiet == old.quiet {
+	} else if v.leader == old.leader && v.term == old.term && v.quiet == old.quiet && v.cold == old.cold {
 		return
+	}
+	if v.leader != old.leader || v.term != old.term {
+		n.intake.reset() // proposals of an earlier term may be answered late
 	}
 	if !v.Changing || v.leader != n.config.ID {
 		v.version = v.Index + 1
@@ -107,6 +114,7 @@ func (n *Node) remind() {
 			n.reportLost(s.Followers, lost)
 		}) // which fails when the group has stopped
 		n.watch(&seen, committed)
+		n.watchLag(&seen, committed)
 		switch v := n.view.Load(); {
 		case v.Removed:
 			n.config.Logger.Warn("the node was removed from the cluster, so it stops", "group", n.number)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -20,6 +21,18 @@ const (
 	tagHello   byte = 4
 	tagEdit    byte = 5
 	tagLeave   byte = 6 // a hello from a node that was removed
+	tagTimed   byte = 7 // a forward with a timeout
+)
+
+// readsTimeouts announces that its sender understands tagTimed. Released nodes
+// and clients do not, but ignore an answer to a request that they did not make.
+var readsTimeouts = answer{id: 0}
+
+const (
+	// assumedTimeout is that of a forward without one.
+	assumedTimeout = time.Second
+	// maxTimeout is the longest timeout in a message. Longer ones are cut.
+	maxTimeout = 24 * time.Hour
 )
 
 type (
@@ -27,6 +40,10 @@ type (
 	forward struct {
 		id    machine.RequestID
 		entry []byte
+		// If timed is true, timeout is how long the caller still waits, 0 for no
+		// limit. It is sent in microseconds.
+		timed   bool
+		timeout time.Duration
 	}
 	// answer is the outcome of a forward, a query or an edit.
 	answer struct {
@@ -55,9 +72,34 @@ func (a answer) String() string  { return fmt.Sprintf("answer %d: %v", a.id, a.o
 func (q query) String() string   { return fmt.Sprintf("query %d: %q", q.id, q.question) }
 func (h hello) String() string   { return fmt.Sprintf("hello, the leader is at %q", h.leader) }
 
+// newForward returns a forward. timed says that the receiver reads timeouts.
+func newForward(id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
+	f := forward{id: id, entry: entry, timed: timed}
+	if timed && !deadline.IsZero() {
+		f.timeout = min(max(time.Until(deadline), time.Microsecond), maxTimeout)
+	}
+	return f
+}
+
+// deadline returns the caller's deadline on the receiver's clock, or zero.
+func (f forward) deadline(now time.Time) time.Time {
+	switch {
+	case !f.timed:
+		return now.Add(assumedTimeout)
+	case f.timeout == 0:
+		return time.Time{}
+	}
+	return now.Add(f.timeout)
+}
+
 // AppendTo appends the encoding to b.
 func (f forward) AppendTo(b []byte) []byte {
-	b = binary.AppendUvarint(append(b, tagForward), uint64(f.id))
+	if f.timed {
+		b = binary.AppendUvarint(append(b, tagTimed), uint64(f.timeout.Microseconds()))
+	} else {
+		b = append(b, tagForward)
+	}
+	b = binary.AppendUvarint(b, uint64(f.id))
 	return append(binary.AppendUvarint(b, uint64(len(f.entry))), f.entry...)
 }
 
@@ -130,8 +172,13 @@ func decode(b []byte) (any, error) {
 	r := wire.NewReader(b)
 	var m any
 	switch tag := r.Byte("the kind of message"); tag {
-	case tagForward:
-		m = forward{machine.RequestID(r.Uvarint("the request")), []byte(r.String("the entry"))}
+	case tagForward, tagTimed:
+		f := forward{timed: tag == tagTimed}
+		if f.timed {
+			f.timeout = time.Duration(min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))) * time.Microsecond
+		}
+		f.id, f.entry = machine.RequestID(r.Uvarint("the request")), []byte(r.String("the entry"))
+		m = f
 	case tagAnswer:
 		m = answer{machine.RequestID(r.Uvarint("the request")), rsm.Outcome{
 			Kind: rsm.Kind(r.Byte("the outcome")), Session: r.Uvarint("the session"), Seq: r.Uvarint("the command"),
@@ -168,11 +215,17 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 	}
 	switch m := m.(type) {
 	case forward:
-		id := n.calls.add(call{from: from, id: m.id})
-		n.ask(n.config.ID, id, m.entry)
+		if !m.timed {
+			n.group.Tell(from, readsTimeouts)
+		}
+		n.admit(call{from: from, id: m.id}, string(m.entry), m.deadline(time.Now()))
 	case edit:
 		n.leadFor(from, m)
 	case answer:
-		n.settle(m.id, m.outcome)
+		if m != readsTimeouts {
+			n.settle(m.id, m.outcome)
+		} else if v := n.view.Load(); v.leader == from {
+			n.timedTerm.Store(v.term)
+		}
 	}
 }

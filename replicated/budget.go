@@ -1,0 +1,84 @@
+package replicated
+
+import (
+	"errors"
+	"sync"
+	"time"
+)
+
+const (
+	// maxReceiving bounds the memory of the requests that are partly received, on
+	// all connections. One request may exceed it: otherwise several large ones
+	// could each wait for the memory of the others.
+	maxReceiving = 64 << 20
+	// memoryTimeout is how long a request waits for memory, in all. The largest
+	// command takes less at 10 Mbit/s.
+	memoryTimeout = 30 * time.Second
+)
+
+var errNoMemory = errors.New("replicated: other clients' unfinished requests use all memory that is set aside for them")
+
+// budget is memory that connections share.
+type budget struct {
+	stopped <-chan struct{}
+
+	mu        sync.Mutex
+	used      int
+	overdrawn bool          // a loan is exempt from the limit
+	freed     chan struct{} // closed and replaced when a loan is repaid
+}
+
+func newBudget(stopped <-chan struct{}) *budget {
+	return &budget{stopped: stopped, freed: make(chan struct{})}
+}
+
+// loan is one request's share of a budget. Without a budget it has no limit.
+type loan struct {
+	budget   *budget
+	bytes    int
+	exempt   bool
+	deadline <-chan time.Time
+}
+
+// raise waits until the loan can be of this size.
+func (l *loan) raise(bytes int) error {
+	for b := l.budget; b != nil; {
+		b.mu.Lock()
+		fits := b.used-l.bytes+bytes <= maxReceiving
+		if !fits && !b.overdrawn {
+			b.overdrawn, l.exempt = true, true
+		}
+		if fits || l.exempt {
+			b.used, l.bytes = b.used-l.bytes+bytes, bytes
+			b.mu.Unlock()
+			return nil
+		}
+		freed := b.freed
+		b.mu.Unlock()
+		if l.deadline == nil {
+			l.deadline = time.After(memoryTimeout)
+		}
+		select {
+		case <-freed:
+		case <-l.deadline:
+			return errNoMemory
+		case <-b.stopped:
+			return ErrClosed
+		}
+	}
+	return nil
+}
+
+// repay ends the loan.
+func (l *loan) repay() {
+	if l.bytes == 0 {
+		return
+	}
+	b := l.budget
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.used -= l.bytes
+	b.overdrawn = b.overdrawn && !l.exempt
+	close(b.freed)
+	b.freed = make(chan struct{})
+}

@@ -1,0 +1,153 @@
+package replicated
+
+import (
+	"context"
+	"encoding/binary"
+	"io"
+	"net"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// withTalker runs a test with one node. connect opens a raw client connection.
+func withTalker(t *testing.T, test func(t *testing.T, n *Node, network *transporttest.Net, connect func() net.Conn)) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		n := startTalker(t, network)
+		defer func() { require.NoError(t, n.Close(t.Context())) }()
+		test(t, n, network, func() net.Conn {
+			conn, err := transport.Dial(t.Context(), network.Host("client"), "host1:1", "tenet", clientKind(1), nil)
+			require.NoError(t, err)
+			t.Cleanup(func() { conn.Close() })
+			return conn
+		})
+	})
+}
+
+func frameHead(size int) []byte { return binary.BigEndian.AppendUint32(nil, uint32(size)) }
+
+func TestUnfinishedRequestsAreDropped(t *testing.T) {
+	for name, test := range map[string]struct {
+		sent []byte
+		ends bool
+	}{
+		"nothing":            {nil, false},
+		"half a length":      {[]byte{0, 0}, true},
+		"half a small frame": {append(frameHead(100), 1), true},
+		"half a large frame": {append(frameHead(1<<20), make([]byte, 100_000)...), true},
+		"too large":          {frameHead(maxRequest + 1), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withTalker(t, func(t *testing.T, n *Node, _ *transporttest.Net, connect func() net.Conn) {
+				conn := connect()
+				_, err := conn.Write(test.sent)
+				require.NoError(t, err)
+				require.NoError(t, conn.SetReadDeadline(time.Now().Add(2*clientSilence)))
+				_, err = io.Copy(io.Discard, conn)
+				require.Equal(t, test.ends, err == nil, err)
+				synctest.Wait()
+				require.Zero(t, n.receiving.used)
+			})
+		})
+	}
+}
+
+func heap() int64 {
+	var m runtime.MemStats
+	runtime.GC()
+	runtime.GC() // empties the pools
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+func TestIdleConnectionsKeepLittleMemory(t *testing.T) {
+	withTalker(t, func(t *testing.T, _ *Node, _ *transporttest.Net, connect func() net.Conn) {
+		const connections = 50
+		before := heap()
+		for range connections {
+			f := newFrames(connect())
+			_, err := f.write(t.Context(), query{1, strings.Repeat("q", 100_000)})
+			require.NoError(t, err)
+		}
+		time.Sleep(2 * clientSilence) // virtual
+		require.Less(t, (heap()-before)/connections, int64(32<<10))
+	})
+}
+
+func TestRequestsShareABudget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget(nil)
+		first, second, third := loan{budget: b}, loan{budget: b}, loan{budget: b}
+		require.NoError(t, first.raise(maxReceiving))
+		require.NoError(t, second.raise(1), "one may exceed the limit")
+		require.NoError(t, second.raise(maxRequest))
+		require.ErrorIs(t, third.raise(1), errNoMemory)
+		time.AfterFunc(time.Second, second.repay)
+		third = loan{budget: b}
+		require.NoError(t, third.raise(maxRequest))
+		first.repay()
+		third.repay()
+		require.Zero(t, b.used)
+		require.False(t, b.overdrawn)
+	})
+}
+
+func TestHalfFramesAreBoundedAndDoNotStopClients(t *testing.T) {
+	sample.Deep(t)
+	withTalker(t, func(t *testing.T, n *Node, network *transporttest.Net, connect func() net.Conn) {
+		half := append(frameHead(2<<20), make([]byte, 1<<20)...)
+		var writing sync.WaitGroup
+		defer writing.Wait()
+		for range 100 {
+			conn := connect()
+			writing.Go(func() { _, _ = conn.Write(half) }) // the node closes the connection
+		}
+		synctest.Wait()
+		require.LessOrEqual(t, n.receiving.used, maxReceiving+2<<20)
+		client, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
+		require.NoError(t, err)
+		defer client.Close()
+		for size, timeout := range map[int]time.Duration{100: 3 * time.Second, 1 << 20: time.Minute} {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			_, err = client.Do(ctx, strings.Repeat("c", size))
+			cancel()
+			assert.NoError(t, err)
+		}
+	})
+}
+
+// The forward has no timeout, like that of a released client.
+func TestRequestsBeyondTheNodesLimitAreNotApplied(t *testing.T) {
+	withTalker(t, func(t *testing.T, n *Node, _ *transporttest.Net, connect func() net.Conn) {
+		f := newFrames(connect())
+		for _, step := range []struct {
+			serving int64
+			want    rsm.Kind
+		}{{maxServing, rsm.NotApplied}, {-maxServing, rsm.Registered}} {
+			n.serving.Add(step.serving)
+			_, err := f.write(t.Context(), forward{id: 7, entry: rsm.Register{}.AppendTo(nil)})
+			require.NoError(t, err)
+			for a := (answer{}); a.id != 7; {
+				b, err := f.read()
+				require.NoError(t, err)
+				m, err := decode(b)
+				require.NoError(t, err)
+				if a, _ = m.(answer); a.id == 7 {
+					require.Equal(t, step.want, a.outcome.Kind)
+				}
+			}
+		}
+	})
+}

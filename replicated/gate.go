@@ -1,0 +1,186 @@
+package replicated
+
+import (
+	"container/list"
+	"time"
+)
+
+// gate is admission control: a window, and a FIFO queue of commands that wait
+// for it. It rejects a command as soon as it predicts that the wait is too
+// long for the command's deadline. It is deterministic: methods take the time
+// as an argument.
+type gate struct {
+	window window
+	queue  list.List // of *ticket
+	bytes  int       // of the queue
+	drain  drain
+}
+
+// ticket is a command that waits at a gate.
+type ticket struct {
+	bytes    int
+	deadline time.Time // zero for none
+	// decided receives the decision. The gate never calls it: it returns the
+	// ticket, and its user calls decided without a lock.
+	decided func(slot, verdict)
+
+	slot    slot
+	verdict verdict
+	element *list.Element // nil unless it is queued
+}
+
+// verdict is the decision about a ticket.
+type verdict uint8
+
+const (
+	queued   verdict = iota
+	admitted         // it has a slot
+	late             // it would wait too long for its deadline
+	deferred         // it may be tried again: the queue is full, or was flushed
+)
+
+func newGate() *gate { return &gate{window: window{limit: initialWindow}} }
+
+// maxWait returns the longest predicted wait that a caller accepts, given the
+// time until its deadline: a tenth of that, but at least a second, and at most
+// half of it.
+func maxWait(remaining time.Duration) time.Duration {
+	return min(max(remaining/10, time.Second), remaining/2)
+}
+
+// pass admits a command that does not have to wait.
+func (g *gate) pass(now time.Time, bytes int) (slot, bool) {
+	if g.queue.Len() > 0 || !g.window.open(now) {
+		return slot{}, false
+	}
+	return g.window.add(now, bytes), true
+}
+
+// wait queues a command that did not pass, or rejects it as late.
+func (g *gate) wait(now time.Time, t *ticket) {
+	if g.queue.Len() == 0 {
+		g.drain.begin(now)
+	}
+	if !t.deadline.IsZero() && g.drain.predict(g.queue.Len()+1) > maxWait(t.deadline.Sub(now)) {
+		t.verdict = late
+		return
+	}
+	t.element = g.queue.PushBack(t)
+	g.bytes += t.bytes
+}
+
+// remove takes a ticket out of the queue. It reports false if the ticket was
+// decided before.
+func (g *gate) remove(t *ticket, v verdict) bool {
+	if t.element == nil {
+		return false
+	}
+	g.queue.Remove(t.element)
+	g.bytes -= t.bytes
+	t.element, t.verdict = nil, v
+	return true
+}
+
+// leave frees a slot, and returns the tickets that this decides. served is
+// false if the command was rejected further on: then its latency means nothing.
+func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
+	g.window.remove(s)
+	if served {
+		g.window.measure(now, s)
+	}
+	if g.queue.Len() == 0 {
+		return nil
+	}
+	if g.drain.count(now, g.window.target()) {
+		decided = g.sweep(now)
+	}
+	for g.queue.Len() > 0 && g.window.open(now) {
+		t := g.queue.Front().Value.(*ticket)
+		if g.hopeless(now, t, 0) {
+			g.remove(t, late)
+		} else {
+			g.remove(t, admitted)
+			t.slot = g.window.add(now, t.bytes)
+		}
+		decided = append(decided, t)
+	}
+	return decided
+}
+
+// hopeless reports whether a command that is admitted after wait would probably
+// complete after its deadline, and so waste its slot.
+func (g *gate) hopeless(now time.Time, t *ticket, wait time.Duration) bool {
+	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait+min(g.window.latency, g.window.target())*3/2
+}
+
+// sweep rejects the hopeless tickets, which were queued before the drain rate
+// was known or while it was higher.
+func (g *gate) sweep(now time.Time) (decided []*ticket) {
+	position := 0
+	for e := g.queue.Front(); e != nil; {
+		t := e.Value.(*ticket)
+		e = e.Next()
+		if g.hopeless(now, t, g.drain.predict(position)) {
+			g.remove(t, late)
+			decided = append(decided, t)
+		} else {
+			position++
+		}
+	}
+	return decided
+}
+
+// flush defers all tickets.
+func (g *gate) flush() (decided []*ticket) {
+	for g.queue.Len() > 0 {
+		t := g.queue.Front().Value.(*ticket)
+		g.remove(t, deferred)
+		decided = append(decided, t)
+	}
+	return decided
+}
+
+// drainMemory is how long a drain rate stays valid without a queue.
+const drainMemory = time.Second
+
+// drain estimates how fast a queue moves. It counts completions only while
+// there is a queue, because only then do they show the capacity. Its errors are
+// on the side of waiting: a single stall, such as an election, predicts nothing.
+type drain struct {
+	rate      float64   // commands per second
+	intervals int       // that rate is based on
+	since     time.Time // start of the current interval
+	completed int       // in the current interval
+	last      time.Time // of the last completion that was counted
+}
+
+// begin notes that a queue forms.
+func (d *drain) begin(now time.Time) {
+	if now.Sub(d.last) > drainMemory {
+		*d = drain{}
+	}
+	d.since, d.completed = now, 0
+}
+
+// count notes a completion, and reports whether it has ended an interval.
+func (d *drain) count(now time.Time, interval time.Duration) bool {
+	d.completed++
+	d.last = now
+	elapsed := now.Sub(d.since)
+	if elapsed < interval {
+		return false
+	}
+	d.rate = max(float64(d.completed)/elapsed.Seconds(), d.rate/2)
+	d.intervals++
+	d.since, d.completed = now, 0
+	return true
+}
+
+// predict returns the time in which this many commands complete, or 0 if that
+// is not known.
+func (d *drain) predict(commands int) time.Duration {
+	if d.intervals < 2 {
+		return 0
+	}
+	return time.Duration(float64(commands) / d.rate * float64(time.Second))
+}

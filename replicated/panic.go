@@ -1,0 +1,46 @@
+package replicated
+
+import (
+	"fmt"
+	"io"
+	"runtime/debug"
+
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// PanicError says that the application's Apply has panicked. The node stops with
+// it: see Node.Err and Node.Wait.
+type PanicError struct {
+	// Group is the application's number, and Index the argument of Apply.
+	Group, Index uint64
+	// Value is the argument of panic, and Stack the stack trace at the panic.
+	Value any
+	Stack string
+}
+
+func (e *PanicError) Error() string {
+	return fmt.Sprintf("replicated: Apply panicked at log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
+		"see \"A panic in Apply\" in docs/replicated.md\n%s", e.Index, e.Group, e.Value, e.Stack)
+}
+
+// panicked reports a panic that was just recovered. The applier's lock is held.
+func (n *Node) panicked(index uint64, value any) error {
+	err := &PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())}
+	n.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
+	return err
+}
+
+// poison makes reads and snapshots fail, because the application is in a state
+// that no log leads to. The applier's lock is held.
+func (n *Node) poison(why error) {
+	n.applier.broken = why
+	n.applier.replica, _ = rsm.NewReplica(poisoned{why}, DefaultLimits) // these limits are valid
+}
+
+// poisoned is an application whose snapshots cannot be written.
+type poisoned struct{ why error }
+
+func (poisoned) Apply(uint64, string) string        { return "" }
+func (p poisoned) Snapshot() io.WriterTo            { return p }
+func (p poisoned) Restore(io.Reader) error          { return p.why }
+func (p poisoned) WriteTo(io.Writer) (int64, error) { return 0, p.why }

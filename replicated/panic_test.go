@@ -1,0 +1,61 @@
+package replicated
+
+import (
+	"fmt"
+	"io"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+)
+
+// fragile panics at the command "bad", unless that has the index skip.
+type fragile struct {
+	silent
+	skip uint64
+}
+
+func (f fragile) Apply(index uint64, command string) string {
+	if command == "bad" && index != f.skip {
+		panic("a bug")
+	}
+	return fmt.Sprint(index)
+}
+
+// The test follows "A panic in Apply" in docs/replicated.md.
+func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk, network := disktest.New(1), transporttest.New(1)
+		start := func(app fragile) *Node {
+			n, err := Start(t.Context(), app, Config{ID: 1, Peers: Peers{1: "host1:1"}, Folder: disk.Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16})
+			require.NoError(t, err)
+			return n
+		}
+		n := start(fragile{})
+		last, err := n.Do(t.Context(), "good")
+		require.NoError(t, err)
+		_, err = n.Do(t.Context(), "bad")
+		require.ErrorIs(t, err, ErrUnknown)
+		var first, second *PanicError
+		require.ErrorAs(t, n.Wait(t.Context()), &first)
+		require.Equal(t, last, fmt.Sprint(first.Index-1))
+		require.ErrorContains(t, first, fmt.Sprintf("log index %d of group 1: a bug", first.Index))
+		require.Contains(t, first.Stack, "fragile.Apply")
+
+		// A read or backup that has its index already must not see the state.
+		require.Error(t, n.applier.look(func() { t.Error("the state was read") }))
+		_, err = n.applier.snapshot().WriteTo(io.Discard)
+		require.Error(t, err)
+
+		require.ErrorAs(t, start(fragile{}).Wait(t.Context()), &second)
+		require.Equal(t, first.Index, second.Index)
+
+		n = start(fragile{skip: first.Index})
+		_, err = n.Do(t.Context(), "good")
+		require.NoError(t, err)
+		require.NoError(t, n.Close(t.Context()))
+	})
+}

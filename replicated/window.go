@@ -1,0 +1,89 @@
+package replicated
+
+import "time"
+
+const (
+	// minWindow and initialWindow are numbers of commands.
+	minWindow     = 2
+	initialWindow = 32
+	// windowBytes closes the window, whatever the number of commands. The last
+	// command may exceed it, so a command of any size is admitted.
+	windowBytes = 16 << 20
+	// windowSlack is the queueing delay that a window allows in addition to one
+	// base latency.
+	windowSlack = 50 * time.Millisecond
+	// windowDecay is the period after which an unused window shrinks.
+	windowDecay = time.Second
+)
+
+// window limits the commands in flight to as many as complete within a target
+// latency. It measures only latencies, so it adapts to any bottleneck: Apply, a
+// disk or a link. It is deterministic: methods take the time as an argument.
+type window struct {
+	limit           int
+	commands, bytes int // in flight
+	// base is the latency without queueing, and latency that of the last
+	// command. Both are valid if measured is true.
+	base, latency time.Duration
+	measured      bool
+	// peak is the largest number of commands in flight since decayed.
+	peak    int
+	decayed time.Time
+}
+
+// slot is the place of one command in a window.
+type slot struct {
+	since time.Time
+	bytes int
+	// position is the number of commands in flight at since, including this
+	// one. It is 0 for no slot.
+	position int
+}
+
+// target returns the latency at which the window stops growing. A pipelined
+// command waits for the previous sync and then for its own, hence twice base.
+func (w *window) target() time.Duration { return 2*w.base + windowSlack }
+
+// open reports whether there is room for another command.
+func (w *window) open(now time.Time) bool {
+	// A limit that is not used is not verified, and later commands may cost more.
+	if idle := now.Sub(w.decayed); idle >= windowDecay {
+		if idle >= 2*windowDecay {
+			w.peak = w.commands
+		}
+		w.limit = min(w.limit, max(2*w.peak, initialWindow))
+		w.peak, w.decayed = w.commands, now
+	}
+	return w.commands < w.limit && w.bytes < windowBytes
+}
+
+// add counts a command as in flight.
+func (w *window) add(now time.Time, bytes int) slot {
+	w.commands++
+	w.bytes += bytes
+	w.peak = max(w.peak, w.commands)
+	return slot{now, bytes, w.commands}
+}
+
+// remove frees a slot.
+func (w *window) remove(s slot) {
+	w.commands--
+	w.bytes -= s.bytes
+}
+
+// measure adapts the limit to the latency of a command that has completed.
+func (w *window) measure(now time.Time, s slot) {
+	w.latency = max(now.Sub(s.since), 1)
+	// base rises only where a smaller window could not have helped. Otherwise a
+	// standing queue would raise it, and with it the target, without end.
+	if !w.measured || w.latency < w.base || s.position <= minWindow {
+		w.base, w.measured = w.latency, true
+	}
+	// By Little's law, this many commands complete within the target.
+	fit := int64(s.position) * int64(w.target()) / int64(w.latency)
+	if w.latency > w.target() {
+		w.limit = max(min(w.limit, int(fit)), minWindow)
+	} else {
+		w.limit = max(w.limit, int(min(fit, int64(max(2*s.position, initialWindow)))))
+	}
+}
