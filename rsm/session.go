@@ -23,15 +23,27 @@ type result struct {
 	text string
 }
 
-// acknowledge frees the results up to seq.
-func (s *session) acknowledge(seq uint64) {
+// resultOverhead is the memory that a result takes in addition to its text.
+const resultOverhead = 24
+
+func sizeOf(results []result) (bytes uint64) {
+	for _, r := range results {
+		bytes += uint64(len(r.text)) + resultOverhead
+	}
+	return bytes
+}
+
+// acknowledge frees the results up to seq, and returns their size.
+func (s *session) acknowledge(seq uint64) (bytes uint64) {
 	if seq <= s.acknowledged {
-		return
+		return 0
 	}
 	s.acknowledged = seq
 	freed, _ := s.place(seq + 1)
+	bytes = sizeOf(s.results[:freed])
 	clear(s.results[:freed])
 	s.results = s.results[freed:]
+	return bytes
 }
 
 // place returns where the result of seq is, or would be.

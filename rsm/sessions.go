@@ -17,6 +17,8 @@ type Sessions struct {
 	// so by the field active, too.
 	byID  map[uint64]*session
 	order queue
+	// resultBytes is the size of all results.
+	resultBytes uint64
 }
 
 // NewSessions returns the sessions of a log without entries.
@@ -66,6 +68,7 @@ func (s *Sessions) advance(now uint64) {
 func (s *Sessions) expire(x *session) {
 	s.order.remove(x)
 	delete(s.byID, x.id)
+	s.resultBytes -= sizeOf(x.results)
 }
 
 // register makes a session whose name is index.
@@ -81,6 +84,7 @@ func (s *Sessions) register(index uint64) Outcome {
 }
 
 func (s *Sessions) add(x *session) {
+	s.resultBytes += sizeOf(x.results)
 	s.byID[x.id] = x
 	s.order.push(x)
 }
@@ -98,7 +102,7 @@ func (s *Sessions) command(index uint64, e *Command, app Applier) Outcome {
 	s.order.remove(x)
 	s.order.push(x)
 	x.active = s.time
-	x.acknowledge(e.Acknowledged)
+	s.resultBytes -= x.acknowledge(e.Acknowledged)
 	if e.Seq <= x.acknowledged {
 		o.Kind = Freed
 		return o
@@ -112,6 +116,7 @@ func (s *Sessions) command(index uint64, e *Command, app Applier) Outcome {
 	default:
 		o.Kind, o.Result = Applied, app.Apply(index, e.Data)
 		x.results = slices.Insert(x.results, at, result{e.Seq, o.Result})
+		s.resultBytes += sizeOf(x.results[at : at+1])
 	}
 	return o
 }

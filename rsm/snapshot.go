@@ -1,15 +1,18 @@
 package rsm
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
 )
 
-// Snapshot is the state of a Replica at one index. It can be written once.
+// Snapshot is the state of a Replica at one index. It can be written once. A
+// snapshot that is not written must be closed.
 type Snapshot struct {
 	index    uint64
 	sessions []byte
@@ -21,12 +24,17 @@ func (s *Snapshot) Index() uint64 { return s.index }
 
 // WriteTo writes the snapshot in the format that Replica.Restore reads. It
 // returns the number of bytes written. Replicas that have applied the same
-// entries write the same bytes, if their applications do.
-func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
+// entries write the same bytes, if their applications do. WriteTo closes the
+// snapshot, whether it succeeds or not.
+func (s *Snapshot) WriteTo(w io.Writer) (n int64, err error) {
+	if s.app == nil {
+		return 0, fmt.Errorf("rsm: write the snapshot of %d: it was written or closed before", s.index)
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
 	frames := newFrameWriter(w)
 	head := binary.BigEndian.AppendUint64(nil, s.index)
 	head = binary.BigEndian.AppendUint64(head, uint64(len(s.sessions)))
-	_, err := frames.Write(append(head, s.sessions...))
+	_, err = frames.Write(append(head, s.sessions...))
 	if err == nil {
 		_, err = s.app.WriteTo(frames)
 	}
@@ -37,6 +45,20 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 		return frames.written, fmt.Errorf("rsm: write the snapshot of %d: %w", s.index, err)
 	}
 	return frames.written, nil
+}
+
+// Close releases the application's view, if that is an io.Closer. Further calls
+// do nothing.
+func (s *Snapshot) Close() error {
+	view, ok := s.app.(io.Closer)
+	if s.app = nil; !ok {
+		return nil
+	}
+	// A view that closes itself in WriteTo may report the second call.
+	if err := view.Close(); err != nil && !errors.Is(err, fs.ErrClosed) {
+		return fmt.Errorf("rsm: release the snapshot of %d: %w", s.index, err)
+	}
+	return nil
 }
 
 // readHead reads the part of a snapshot before the application's part. It uses
@@ -84,6 +106,37 @@ func CheckSnapshot(in io.Reader) (index uint64, err error) {
 	frames := &frameReader{in: in}
 	if index, _, err = readHead(frames); err == nil {
 		_, err = io.Copy(io.Discard, frames)
+	}
+	if err == nil {
+		err = frames.end()
+	}
+	if err != nil {
+		return 0, fmt.Errorf("rsm: snapshot: %w", err)
+	}
+	return index, nil
+}
+
+// SnapshotLimits returns the limits of a snapshot. It reads only the beginning.
+// An error is ErrDamaged or an error of in.
+func SnapshotLimits(in io.Reader) (Limits, error) {
+	_, sessions, err := readHead(&frameReader{in: in})
+	if err != nil {
+		return Limits{}, fmt.Errorf("rsm: snapshot: %w", err)
+	}
+	return sessions.limits, nil
+}
+
+// CopySnapshot checks a snapshot as CheckSnapshot does, and writes it with the
+// given limits. If these differ from its own, all sessions expire. The copy is
+// for a new log, all of whose replicas start from the same limits.
+func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err error) {
+	frames := &frameReader{in: in}
+	index, sessions, err := readHead(frames)
+	if err == nil && sessions.limits != limits {
+		sessions, err = &Sessions{limits: limits, time: sessions.time}, limits.Check()
+	}
+	if err == nil {
+		_, err = (&Snapshot{index, sessions.AppendTo(nil), bufio.NewReader(frames)}).WriteTo(w)
 	}
 	if err == nil {
 		err = frames.end()

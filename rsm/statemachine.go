@@ -20,10 +20,20 @@ type StateMachine interface {
 	// while further commands are applied. So it must be a copy, or a view that
 	// later commands do not change. For small states a strings.Reader or
 	// bytes.Reader is enough. Equal states should be written as equal bytes.
+	//
+	// If the result is an io.Closer, Close is called exactly once: after WriteTo,
+	// or instead of it. Release a view there, such as a read transaction.
 	Snapshot() io.WriterTo
 	// Restore replaces the state with one that a result of Snapshot has
 	// written. It must read r to its end, and must not accept a part of it as a
 	// state: an error of r means that the rest is damaged or lost. After an
 	// error the state does not matter.
 	Restore(r io.Reader) error
+}
+
+// Named is a StateMachine that names its application. A host stores the name,
+// and refuses the data of another application.
+type Named interface {
+	// ApplicationName returns a short name, the same in all versions.
+	ApplicationName() string
 }
