@@ -23,6 +23,29 @@ type blobs struct {
 	held  []machine.Blob // each as often as it must be released
 	named []naming       // by the storage, oldest first
 	dirty chan struct{}
+
+	transfers chan Transfer
+}
+
+// Transfer is an event of sending a blob to a peer.
+type Transfer struct {
+	Blob machine.Blob
+	// RejectedBy is the peer at which the blob has arrived with a wrong checksum,
+	// or 0 if a part is being sent.
+	RejectedBy machine.NodeID
+}
+
+// Transfers returns a channel of events while blobs are sent. Parts are sent
+// unverified, so the application should verify the blob, and replace it if it is
+// corrupt, missing or rejected. Events are dropped while the channel is full;
+// they repeat as long as the transfer does not finish.
+func (g *Group) Transfers() <-chan Transfer { return g.blobs.transfers }
+
+func (b *blobs) report(t Transfer) {
+	select {
+	case b.transfers <- t:
+	default:
+	}
 }
 
 // naming lists the blobs that the storage names once the batch is durable.
@@ -43,7 +66,7 @@ func openBlobs(folder disk.Folder, group uint64, storage machine.Durable) (*blob
 	if err != nil {
 		return nil, err
 	}
-	b := &blobs{store: store, named: []naming{{0, blobsOf(storage)}}, dirty: make(chan struct{}, 1)}
+	b := &blobs{store: store, named: []naming{{0, blobsOf(storage)}}, dirty: make(chan struct{}, 1), transfers: make(chan Transfer, 4)}
 	return b, b.clean()
 }
 
@@ -136,6 +159,7 @@ func (b *blobs) needed() []machine.Blob {
 // opener returns a function that opens the bytes of a part when it is sent.
 func (b *blobs) opener(p machine.Part) func() (io.ReadCloser, error) {
 	return func() (io.ReadCloser, error) {
+		b.report(Transfer{Blob: p.Blob})
 		r, err := b.store.Open(p.Blob)
 		if err != nil {
 			return nil, err

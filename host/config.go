@@ -4,11 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
+	"maps"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
+	"unicode/utf8"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
@@ -47,13 +51,26 @@ type Config struct {
 	// Settings says in words what must be the same at all nodes, such as the
 	// protocol. Nodes with other settings are refused, and told both texts.
 	Settings string
+	// Shared are further settings that must be equal at all nodes, and across
+	// restarts. Open refuses a data directory that has stored other values, and
+	// peers with other values are refused. Their names and values may have about
+	// 900 bytes in all, where a value counts for at most 130.
+	Shared []Setting
+	// Application names the program that owns the data. Open refuses the data
+	// directory of another application, or of one without a name, and peers with
+	// another name are refused.
+	Application string
+	// Check validates the rest of a service's configuration at the first start of
+	// a node that does not join, before anything is stored. It may be nil.
+	Check func(Identity) error
 	// TLS encrypts all connections and lets both sides prove who they are. nil
 	// means plain text.
 	TLS *transport.TLS
 	// StallTimeout is how long the disk may take for one write before the host
-	// pauses its groups, 0 for 2 s.
+	// pauses its groups: at least 1 ms, or 0 for 2 s.
 	StallTimeout time.Duration
-	// SegmentBytes is the size of the files of the log, 0 for 64 MiB.
+	// SegmentBytes is the size of the files of the log: 1 KiB to 1 GiB, or 0 for
+	// 64 MiB.
 	SegmentBytes int64
 	// Offline opens the folder of a node for tools, while the node does not
 	// run. The host takes and makes no connections. The folder must have data,
@@ -68,7 +85,16 @@ type Config struct {
 	Network transport.Network
 }
 
-const defaultStallTimeout = 2 * time.Second
+const (
+	defaultStallTimeout = 2 * time.Second
+	// maxStallTimeout replaces longer timeouts, so that sums do not overflow.
+	maxStallTimeout = 100 * 365 * 24 * time.Hour
+
+	// These are the limits of packages wal and transport, which see the values
+	// only after the identity is stored.
+	minSegmentBytes, maxSegmentBytes = 1 << 10, 1 << 30
+	maxName                          = 1024
+)
 
 // hears returns an error if peers cannot reach a host that runs: each connection
 // carries messages in one direction, from the host that has made it.
@@ -93,19 +119,67 @@ func (c *Config) complete(wrong ...error) error {
 	if c.Join && !c.Dynamic {
 		wrong = append(wrong, errors.New("a host with Join must be Dynamic"))
 	}
-	if c.StallTimeout < 0 {
-		wrong = append(wrong, fmt.Errorf("StallTimeout is %v, expected 0 or more", c.StallTimeout))
+	if c.StallTimeout != 0 && c.StallTimeout < time.Millisecond {
+		wrong = append(wrong, fmt.Errorf("StallTimeout is %v, expected 0 or at least 1ms", c.StallTimeout))
+	}
+	if c.SegmentBytes != 0 && (c.SegmentBytes < minSegmentBytes || c.SegmentBytes > maxSegmentBytes) {
+		wrong = append(wrong, fmt.Errorf("SegmentBytes is %d, expected 0 or %d to %d", c.SegmentBytes, minSegmentBytes, maxSegmentBytes))
+	}
+	if !c.Offline {
+		wrong = append(wrong, c.checkNetwork(), c.checkShared())
 	}
 	if err := errors.Join(wrong...); err != nil {
 		return fmt.Errorf("host: configuration: %w", err)
 	}
-	if c.StallTimeout == 0 {
-		c.StallTimeout = defaultStallTimeout
-	}
+	c.StallTimeout = min(cmp.Or(c.StallTimeout, defaultStallTimeout), maxStallTimeout)
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	return nil
+}
+
+// checkNetwork checks names and addresses.
+func (c *Config) checkNetwork() error {
+	var wrong []error
+	if c.Cluster == "" || len(c.Cluster) > maxName {
+		wrong = append(wrong, fmt.Errorf("the name in Cluster has %d bytes, expected 1 to %d", len(c.Cluster), maxName))
+	}
+	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
+		address := c.Peers[id]
+		if id == 0 {
+			wrong = append(wrong, errors.New("there is a node 0 in Peers, expected node IDs of at least 1"))
+		} else if id != c.ID || c.Dynamic && address != "" {
+			if err := checkAddress(address); err != nil {
+				wrong = append(wrong, fmt.Errorf("the address of node %d in Peers is %q, expected host:port: %w", id, address, err))
+			}
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+func checkAddress(address string) error {
+	_, port, err := net.SplitHostPort(address)
+	if err == nil && port == "" {
+		return errors.New("missing port")
+	} else if err == nil {
+		_, err = net.LookupPort("tcp", port)
+	}
+	return err
+}
+
+func (c *Config) checkShared() error {
+	var wrong []error
+	names := map[string]bool{"": true, applicationSetting: true}
+	for _, s := range c.Shared {
+		if names[s.Name] || !utf8.ValidString(s.Name) {
+			wrong = append(wrong, fmt.Errorf("a setting in Shared is named %q, expected a unique name other than %q", s.Name, applicationSetting))
+		}
+		names[s.Name] = true
+	}
+	if size := len(c.handshake()); size > maxShared {
+		wrong = append(wrong, fmt.Errorf("the settings in Shared have %d bytes as JSON, expected at most %d", size, maxShared))
+	}
+	return errors.Join(wrong...)
 }
 
 // nodes returns all nodes of the cluster, in order.
@@ -125,13 +199,18 @@ func (c *Config) folder() (disk.Folder, error) {
 		return c.Folder, nil
 	}
 	if c.Offline {
-		if _, err := os.Stat(filepath.Join(c.Dir, identityFile)); err != nil {
+		_, err := os.Stat(filepath.Join(c.Dir, identityFile))
+		if _, spareErr := os.Stat(filepath.Join(c.Dir, identityFile+copySuffix)); err != nil && spareErr != nil {
 			return nil, fmt.Errorf("host: %s is not the data folder of a node: %w", c.Dir, err)
 		}
 	}
 	folder, err := disk.OS(c.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("host: open the data folder: %w", err)
+	}
+	// The lock would leave a file in the directory of another program.
+	if _, err := ReadIdentity(folder); errors.Is(err, fs.ErrNotExist) {
+		return folder, checkEmpty(folder, c.Join)
 	}
 	return folder, nil
 }

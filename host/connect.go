@@ -1,19 +1,18 @@
 package host
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 
 	"github.com/tenet-go/tenet/host/transport"
 )
 
-// connect reads what the data directory stores about the peers, and starts the
-// transport.
+// connect reads what the data directory stores about the peers and the settings,
+// and starts the transport.
 func (h *Host) connect() (err error) {
-	if h.known, err = readAcquaintances(h.folder); err == nil {
-		h.directory, err = readDirectory(h.folder, &h.config)
-	}
-	if err != nil {
+	if err := h.load(); err != nil {
 		return h.config.inFolder(err)
 	}
 	if h.config.Offline {
@@ -22,17 +21,55 @@ func (h *Host) connect() (err error) {
 	c := transport.Config{
 		Self: h.config.ID, Cluster: h.config.Cluster, Origin: h.identity.Origin, Folder: h.identity.Folder,
 		Listen: h.config.Listen, Peers: h.config.Peers, Network: h.config.Network, TLS: h.config.TLS,
-		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Settings: h.config.Settings, Changed: h.peerChanged,
+		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Changed: h.peerChanged,
+		Settings: h.config.handshakeSettings(h.identity), Shared: h.config.handshake(), Compare: h.compareShared,
 	}
+	watch := false
 	if h.config.Dynamic && !h.config.Offline {
-		// Nodes that began with other first nodes have another history.
-		c.Settings = strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.Settings, h.identity.Nodes), ", ")
 		c.Directory = h.directory
 		h.Serve(joinKind, h.welcome)
 		if h.identity.Joined() {
 			c.Peers = nil // until a group has some
+		} else if watch, err = h.checkRivals(context.Background()); err != nil {
+			return h.config.inFolder(err)
 		}
 	}
-	h.network, err = transport.Start(c)
-	return err
+	if h.network, err = transport.Start(c); err != nil {
+		_ = h.RetractSettings() // the first error is the one to report
+		return err
+	}
+	if watch {
+		go h.watchRivals()
+	}
+	return nil
+}
+
+func (h *Host) load() (err error) {
+	if !h.config.Offline {
+		healMetadata(h.folder, h.config.Logger)
+	}
+	if h.known, err = readAcquaintances(h.folder); err != nil {
+		return err
+	}
+	if h.directory, err = readDirectory(h.folder, &h.config); err != nil {
+		return err
+	}
+	return h.loadSettings()
+}
+
+// handshakeSettings returns the text that peers compare byte for byte.
+func (c *Config) handshakeSettings(id Identity) string {
+	if !c.Dynamic {
+		return c.Settings
+	}
+	// Nodes that began with other first nodes have another history.
+	return strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.Settings, id.Nodes), ", ")
+}
+
+// handshake returns the settings that peers compare. It is never "", which
+// marks release 20c9781.
+func (c *Config) handshake() string {
+	sent, _ := c.shared()
+	text, _ := json.Marshal(sent) // it has only strings
+	return string(text)
 }

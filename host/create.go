@@ -19,6 +19,9 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	if err := c.complete(); err != nil {
 		return err
 	}
+	if err := c.checkFirstNodes(); err != nil {
+		return fmt.Errorf("host: configuration: %w", err)
+	}
 	return build(c, func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }, fill)
 }
 
@@ -66,7 +69,15 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	id := newIdentity(c)
 	id.Restored = true
 	id.Origin, id.Unfinished = origin, true
-	return id, writeIdentity(folder, id)
+	if err := writeIdentity(folder, id); err != nil {
+		return id, err
+	}
+	// A tool may not know the application. Then the first start names it.
+	sent, stored := c.shared()
+	if sent[applicationSetting] == "" {
+		delete(stored, applicationSetting)
+	}
+	return id, writeSettings(folder, storedSettings{Host: stored})
 }
 
 // clearLog removes the log that Create has left unfinished. Blobs that the next

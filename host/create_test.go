@@ -47,6 +47,7 @@ func TestALogWithoutIdentityIsNoNewNode(t *testing.T) {
 	c := nodeOne(t.TempDir())
 	reopen(t, c)
 	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile)))
+	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile+copySuffix)))
 	_, err := Open(c)
 	require.ErrorContains(t, err, "but no file IDENTITY")
 }

@@ -50,7 +50,7 @@ func (d *directory) Introduce(id machine.NodeID, address string) {
 	d.mu.Lock()
 	d.told[id] = address
 	d.mu.Unlock()
-	if err := writeTable(d.folder, addressesFile, d.told); err != nil {
+	if err := writeJSON(d.folder, addressesFile, d.told); err != nil {
 		d.logger.Warn("the address of a node is remembered only until the next start", "node", id, "error", err)
 	}
 }
@@ -114,6 +114,7 @@ type Watcher interface {
 }
 
 func (h *Host) peerChanged(id machine.NodeID) {
+	h.announce(id)
 	h.mu.RLock()
 	groups := slices.Collect(maps.Values(h.groups))
 	h.mu.RUnlock()

@@ -169,6 +169,7 @@ func TestFoldersOfOthersAreRefused(t *testing.T) {
 			require.ErrorContains(t, err, want)
 		}
 		d.Damage("IDENTITY", 3)
+		d.Damage("IDENTITY.copy", 3)
 		_, err = host.Open(first)
 		require.ErrorContains(t, err, "IDENTITY")
 	})

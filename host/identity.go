@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -81,10 +80,11 @@ func identify(folder disk.Folder, c *Config) (Identity, error) {
 		return id, nil
 	case id.Cluster != c.Cluster || id.Node != c.ID:
 		return Identity{}, otherNode(id, c)
-	case c.Dynamic || slices.Equal(id.Nodes, c.nodes()):
-		return id, nil
-	case !c.MembersChange:
+	case !c.Dynamic && !c.MembersChange && !slices.Equal(id.Nodes, c.nodes()):
 		return Identity{}, fmt.Errorf("host: %w: its cluster has the nodes %v, expected %v", ErrIdentity, id.Nodes, c.nodes())
+	}
+	if err := checkSettings(folder, c, id); err != nil || c.Dynamic || slices.Equal(id.Nodes, c.nodes()) {
+		return id, err
 	}
 	id.Nodes = c.nodes()
 	return id, writeIdentity(folder, id)
@@ -100,10 +100,16 @@ func createIdentity(folder disk.Folder, c *Config) (Identity, error) {
 		return Identity{}, err
 	}
 	id := newIdentity(c)
+	if err := c.checkFirstStart(id); err != nil {
+		return Identity{}, err
+	}
 	if c.Join {
 		if err := join(folder, c, &id); err != nil {
 			return Identity{}, err
 		}
+	}
+	if err := c.reserve(); err != nil {
+		return Identity{}, err
 	}
 	return id, writeIdentity(folder, id)
 }
@@ -114,93 +120,58 @@ func newIdentity(c *Config) Identity {
 	return id
 }
 
-// checkEmpty fails if there are files or a log: such a folder belongs to a node
-// that has lost its identity, not to a new node.
+// checkEmpty fails if a directory without an identity has files or directories.
+// They belong to another program, or to a node that has lost its identity. It
+// changes nothing.
 func checkEmpty(folder disk.Folder, joins bool) error {
 	names, err := folder.Names()
 	if err != nil {
-		return fmt.Errorf("host: read the data folder: %w", err)
+		return fmt.Errorf("host: read the data directory: %w", err)
 	}
-	log, err := folder.Sub("log")
+	// A first start may have been interrupted. A node that joins stores its peers
+	// before its identity.
+	names = slices.DeleteFunc(names, func(name string) bool {
+		file := metadataName(name)
+		return file == identityFile && strings.HasSuffix(name, aside) || joins && (file == peersFile || file == addressesFile)
+	})
+	subs, err := folder.Subs()
 	if err != nil {
-		return fmt.Errorf("host: open the folder of the log: %w", err)
+		return fmt.Errorf("host: read the data directory: %w", err)
 	}
-	segments, err := log.Names()
-	if err != nil {
-		return fmt.Errorf("host: read the folder of the log: %w", err)
-	}
-	for _, segment := range segments {
-		names = append(names, "log/"+segment)
-	}
-	for _, name := range names {
-		// A node that joins writes what it knows of others before its identity.
-		if whole := strings.TrimSuffix(name, aside); name != identityFile+aside && (!joins || whole != peersFile && whole != addressesFile) {
-			return fmt.Errorf("host: the data folder has %s but no file %s, expected an empty folder or that of a node", name, identityFile)
+	for _, name := range subs {
+		// File systems make lost+found and .snapshot. Release 20c9781 made an empty
+		// log before it had an identity.
+		if name != "lost+found" && !strings.HasPrefix(name, ".") && (name != "log" || !isEmpty(folder, name)) {
+			names = append(names, name+"/")
 		}
 	}
+	if len(names) > 0 {
+		return fmt.Errorf("host: the data directory has %s but no file %s, expected an empty directory or that of a node", names[0], identityFile)
+	}
 	return nil
+}
+
+func isEmpty(parent disk.Folder, name string) bool {
+	folder, err := parent.Sub(name)
+	if err != nil {
+		return false
+	}
+	names, err := folder.Names()
+	subs, subsErr := folder.Subs()
+	return err == nil && subsErr == nil && len(names)+len(subs) == 0
 }
 
 func writeIdentity(folder disk.Folder, id Identity) error {
-	text, err := json.MarshalIndent(identityText{identityFormat, id, hex.EncodeToString(id.Folder[:])}, "", "\t")
-	if err == nil {
-		err = replaceFile(folder, identityFile, append(text, '\n'))
-	}
-	if err != nil {
-		return fmt.Errorf("host: write whose data the folder has: %w", err)
+	if err := writeJSON(folder, identityFile, identityText{identityFormat, id, hex.EncodeToString(id.Folder[:])}); err != nil {
+		return fmt.Errorf("host: store the node's identity: %w", err)
 	}
 	return nil
-}
-
-// aside ends the name of a file that is not complete.
-const aside = ".new"
-
-// replaceFile writes a small file aside and renames it, so that a crash leaves
-// the old one or the new one.
-func replaceFile(folder disk.Folder, name string, content []byte) error {
-	unfinished := name + aside
-	if err := folder.Remove(unfinished); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	f, err := folder.Create(unfinished)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(content, 0)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err := errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := folder.Rename(unfinished, name); err != nil {
-		return err
-	}
-	return folder.Sync()
-}
-
-// readFile reads a small file.
-func readFile(folder disk.Folder, name string) ([]byte, error) {
-	f, err := folder.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = f.Close() }() // it was only read
-	size, err := f.Size()
-	if err != nil {
-		return nil, err
-	}
-	text := make([]byte, min(size, 1<<20))
-	if _, err := f.ReadAt(text, 0); err != nil && !errors.Is(err, io.EOF) {
-		return nil, err
-	}
-	return text, nil
 }
 
 // ReadIdentity reads the identity of a folder. It fails with fs.ErrNotExist if
 // there is none.
 func ReadIdentity(folder disk.Folder) (Identity, error) {
-	text, err := readFile(folder, identityFile)
+	text, err := readMetadata(folder, identityFile)
 	if err != nil {
 		return Identity{}, err
 	}

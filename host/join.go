@@ -33,13 +33,15 @@ type welcome struct {
 	// even when all nodes that have met it were replaced.
 	Folders   map[machine.NodeID]string `json:"folders"`
 	Addresses map[machine.NodeID]string `json:"addresses"`
+	// Shared has the settings of the handshake. Release 20c9781 sends none.
+	Shared values `json:"shared"`
 }
 
 // welcome answers a node that joins. It changes nothing.
 func (h *Host) welcome(conn net.Conn) {
 	defer conn.Close()
-	w := welcome{h.identity.Origin, h.config.Settings, h.identity.Nodes, h.known.all(), h.directory.all()}
-	w.Folders[h.identity.Node] = fmt.Sprintf("%x", h.identity.Folder)
+	shared, _ := h.config.shared()
+	w := welcome{h.identity.Origin, h.config.Settings, h.identity.Nodes, h.folders(), h.directory.all(), shared}
 	_ = conn.SetDeadline(time.Now().Add(joinTimeout))
 	_ = json.NewEncoder(conn).Encode(w) // the other end reports what is missing
 }
@@ -53,19 +55,22 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 	}
 	id.Origin, id.Nodes = welcomes[0].Origin, welcomes[0].Nodes
 	folders, addresses := map[machine.NodeID]string{}, map[machine.NodeID]string{}
+	shared, _ := c.shared()
 	for _, w := range welcomes {
-		switch {
+		switch differ := shared.compare("at this node", w.Shared, "in the cluster"); {
 		case w.Origin != id.Origin || !slices.Equal(w.Nodes, id.Nodes):
 			return fmt.Errorf("host: node %d cannot join: its peers belong to different clusters with the name %q, expected nodes of one", c.ID, c.Cluster)
 		case w.Settings != c.Settings:
 			return fmt.Errorf("host: node %d cannot join: it has %q, and the cluster has %q", c.ID, c.Settings, w.Settings)
+		case differ != nil:
+			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):
 			return fmt.Errorf("host: node %d cannot join: the cluster has used this number, expected a new one for an empty folder", c.ID)
 		}
 		maps.Copy(folders, w.Folders)
 		maps.Copy(addresses, w.Addresses)
 	}
-	if err := errors.Join(writeTable(folder, peersFile, folders), writeTable(folder, addressesFile, addresses)); err != nil {
+	if err := errors.Join(writeJSON(folder, peersFile, folders), writeJSON(folder, addressesFile, addresses)); err != nil {
 		return fmt.Errorf("host: write what is known of other nodes: %w", err)
 	}
 	return nil
@@ -77,24 +82,42 @@ func askAll(c *Config) ([]*welcome, error) {
 	if len(others) == 0 {
 		return nil, errors.New("it has no peers, expected the address of a node that runs")
 	}
-	welcomes, failed := make([]*welcome, len(others)), make([]error, len(others))
-	var asking sync.WaitGroup
-	for i, id := range others {
-		asking.Go(func() { welcomes[i], failed[i] = ask(c, c.Peers[id]) })
+	answers, err := askEach(context.Background(), c, others)
+	if len(answers) == 0 {
+		return nil, fmt.Errorf("none of its peers answers: %w", err)
 	}
-	asking.Wait()
-	if welcomes = slices.DeleteFunc(welcomes, func(w *welcome) bool { return w == nil }); len(welcomes) == 0 {
-		return nil, fmt.Errorf("none of its peers answers: %w", errors.Join(failed...))
+	var welcomes []*welcome
+	for _, id := range slices.Sorted(maps.Keys(answers)) {
+		welcomes = append(welcomes, answers[id])
 	}
 	return welcomes, nil
 }
 
-func ask(c *Config, address string) (*welcome, error) {
-	conn, err := transport.Dial(context.Background(), c.Network, address, c.Cluster, joinKind, c.TLS)
+// askEach returns the welcomes of the peers that answer, and the errors of the
+// others.
+func askEach(ctx context.Context, c *Config, peers []machine.NodeID) (map[machine.NodeID]*welcome, error) {
+	welcomes, failed := make([]*welcome, len(peers)), make([]error, len(peers))
+	var asking sync.WaitGroup
+	for i, id := range peers {
+		asking.Go(func() { welcomes[i], failed[i] = ask(ctx, c, c.Peers[id]) })
+	}
+	asking.Wait()
+	answers := map[machine.NodeID]*welcome{}
+	for i, w := range welcomes {
+		if w != nil {
+			answers[peers[i]] = w
+		}
+	}
+	return answers, errors.Join(failed...)
+}
+
+func ask(ctx context.Context, c *Config, address string) (*welcome, error) {
+	conn, err := transport.Dial(ctx, c.Network, address, c.Cluster, joinKind, c.TLS)
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
 	_ = conn.SetDeadline(time.Now().Add(joinTimeout))
 	var w welcome
 	if err := json.NewDecoder(io.LimitReader(conn, 1<<20)).Decode(&w); err != nil {

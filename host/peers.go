@@ -1,12 +1,11 @@
 package host
 
 import (
+	"cmp"
 	"encoding/hex"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -34,25 +33,13 @@ func readAcquaintances(folder disk.Folder) (*acquaintances, error) {
 // readTable reads a file that has a text for each node. It may be missing.
 func readTable(folder disk.Folder, name string) (map[machine.NodeID]string, error) {
 	var table map[machine.NodeID]string
-	text, err := readFile(folder, name)
-	if err == nil {
-		err = json.Unmarshal(text, &table)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("host: the file %s: %w", name, err)
+	if err := readJSON(folder, name, &table); err != nil {
+		return nil, err
 	}
 	if table == nil {
 		table = map[machine.NodeID]string{}
 	}
 	return table, nil
-}
-
-func writeTable(folder disk.Folder, name string, table map[machine.NodeID]string) error {
-	text, err := json.MarshalIndent(table, "", "\t")
-	if err != nil {
-		return err
-	}
-	return replaceFile(folder, name, append(text, '\n'))
 }
 
 func (a *acquaintances) all() map[machine.NodeID]string {
@@ -75,17 +62,49 @@ func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 			"so it must not come back under its number. What to do: docs/operating.md for replicated state machines, docs/paxos.md for registers, docs/counter.md for counters, docs/detector.md for failure detectors", id)
 	}
 	a.known[id] = number
-	if err := writeTable(a.folder, peersFile, a.known); err != nil {
+	if err := writeJSON(a.folder, peersFile, a.known); err != nil {
 		delete(a.known, id)
 		return fmt.Errorf("node %d cannot be remembered: %w", id, err)
 	}
 	return nil
 }
 
+// SameCluster returns an error unless two hosts have data directories of one
+// cluster. Clusters with the same name, origin and first nodes are told apart by
+// the data directories that their nodes have met.
+func (h *Host) SameCluster(other *Host) error {
+	own, its := h.identity, other.identity
+	differ := func(what string, a, b any) error {
+		return fmt.Errorf("host: %w: nodes %d and %d are of different clusters: %s is %v at the first and %v at the second", ErrIdentity, own.Node, its.Node, what, a, b)
+	}
+	switch {
+	case own.Cluster != its.Cluster:
+		return differ("the name", own.Cluster, its.Cluster)
+	case own.Origin != its.Origin:
+		return differ("the origin (a backup or a recovery)", cmp.Or(own.Origin, "none"), cmp.Or(its.Origin, "none"))
+	case !slices.Equal(own.Nodes, its.Nodes):
+		return differ("the list of first nodes", own.Nodes, its.Nodes)
+	}
+	ours, theirs := h.folders(), other.folders()
+	for _, id := range slices.Sorted(maps.Keys(ours)) {
+		if theirs[id] != "" && theirs[id] != ours[id] {
+			return differ(fmt.Sprintf("the ID of the data directory of node %d", id), ours[id], theirs[id])
+		}
+	}
+	return nil
+}
+
+// folders returns the IDs of the data directories of this node and its peers.
+func (h *Host) folders() map[machine.NodeID]string {
+	all := h.known.all()
+	all[h.identity.Node] = hex.EncodeToString(h.identity.Folder[:])
+	return all
+}
+
 // forgetPeers forgets the peers of a folder that is moved to another cluster.
 func forgetPeers(folder disk.Folder) error {
 	for _, name := range []string{peersFile, addressesFile} {
-		if err := folder.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := removeMetadata(folder, name); err != nil {
 			return err
 		}
 	}

@@ -23,6 +23,8 @@ type receiver struct{ *Host }
 func (r receiver) Message(from machine.NodeID, channel uint64, b []byte) {
 	g := r.group(channel / 2)
 	switch {
+	case g == nil && channel == controlChannel:
+		r.control(from, b)
 	case g == nil: // it has not started yet, or is unknown here: messages may be lost
 	case channel%2 == 1:
 		g.app.Tell(from, b)
@@ -94,6 +96,10 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 	if err != nil && !missing {
 		g.host.config.Logger.Warn("a part of a snapshot could not be written", "group", g.config.ID, "error", err)
 		g.blobs.release(part.Blob)
+		if errors.Is(err, blob.ErrDamaged) {
+			// The machine would request the last part forever. Only another blob helps.
+			g.host.network.Send(from, controlChannel, control{Group: g.config.ID, Rejected: part.Blob})
+		}
 		return
 	}
 	if !g.inbox.put(event{kind: arrive, from: from, message: m, size: len(message), blob: part.Blob, missing: missing}) {

@@ -67,6 +67,7 @@ func TestErrorsNameTheFolder(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, h.Close())
 			require.NoError(t, os.WriteFile(filepath.Join(dir, file), []byte("{"), 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(dir, file+".copy"), []byte("{"), 0o600))
 			_, err = host.Open(c)
 			require.ErrorContains(t, err, dir)
 			require.ErrorContains(t, err, "the file "+file)
