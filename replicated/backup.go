@@ -2,28 +2,36 @@ package replicated
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // Backup writes the application's state to w, with everything that was
 // acknowledged before Backup was called. The node continues to work meanwhile.
 // Restore makes a cluster from the backup.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
+	if n.config.NoBackup != "" {
+		return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, n.config.NoBackup)
+	}
 	if err := n.Read(ctx, func() {}); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	snapshot := n.applier.snapshot()
 	err := writeBackupHead(w, BackupInfo{
 		Cluster: n.config.Cluster, Origin: host.NewOrigin(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
+		Application: n.config.Application,
 	})
 	if err == nil {
 		_, err = snapshot.WriteTo(w)
 	}
-	if err != nil {
+	if err := errors.Join(err, snapshot.Close()); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	return nil
@@ -33,6 +41,9 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 // empty. Every node of the cluster must start from the same backup, with the
 // same Peers. The nodes are a new cluster, which nodes of the old one cannot
 // join.
+//
+// Restore is also the way to change Limits. A field of c.Limits that is 0 keeps
+// the backup's value. If any differs, the sessions of the backup expire.
 func Restore(c Config, backup io.Reader) error {
 	if err := restore(c, backup); err != nil {
 		return fmt.Errorf("replicated: restore a backup: %w", err)
@@ -46,10 +57,32 @@ func restore(c Config, backup io.Reader) error {
 	if err != nil {
 		return err
 	}
+	var begin bytes.Buffer
+	old, unread := rsm.SnapshotLimits(io.TeeReader(in, &begin))
+	if unread != nil {
+		old = DefaultLimits
+	}
+	c.Limits = rsm.Limits{
+		Sessions: cmp.Or(c.Limits.Sessions, old.Sessions), Outstanding: cmp.Or(c.Limits.Outstanding, old.Outstanding), Idle: cmp.Or(c.Limits.Idle, old.Idle),
+	}
+	if err := checkNewLimits(c.Limits); err != nil && c.Limits != old {
+		return err
+	}
+	if c.Application = cmp.Or(c.Application, head.Application); head.Application != "" && c.Application != head.Application {
+		return fmt.Errorf("%w: the backup is of the application %s, expected %s", host.ErrSettings, head.Application, c.Application)
+	}
 	if err := c.complete(); err != nil {
 		return err
 	}
-	return host.Create(c.host(), head.Origin, func(h *host.Host) error { return fill(h, &c, head, in) })
+	if _, err := c.Log(c.logConfig(host.Identity{Node: c.ID, Nodes: c.Peers.IDs()})); err != nil {
+		return err
+	}
+	return host.Create(c.host(), head.Origin, func(h *host.Host) error {
+		if unread != nil { // only now, so that no node starts in the directory without the data
+			return contentError(0, unread, head)
+		}
+		return fill(h, &c, head, io.MultiReader(&begin, in))
+	})
 }
 
 // fill writes the data that a node needs to start from a backup.
@@ -66,7 +99,8 @@ func fill(h *host.Host, c *Config, head BackupInfo, in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	if err := checkContent(io.TeeReader(in, w), head); err != nil {
+	index, err := rsm.CopySnapshot(w, in, c.Limits)
+	if err := contentError(index, err, head); err != nil {
 		w.Abort()
 		return err
 	}

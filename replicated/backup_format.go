@@ -32,6 +32,8 @@ type BackupInfo struct {
 	// term of the cluster.
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
+	// Application is Config.Application, or "" if it had no name.
+	Application string `json:"application,omitempty"`
 }
 
 // ErrBackup means that a backup is damaged, cut off, or not a backup at all.
@@ -42,15 +44,15 @@ var ErrBackup = errors.New("no whole backup")
 func CheckBackup(backup io.Reader) (BackupInfo, error) {
 	in := bufio.NewReaderSize(backup, longestLine)
 	head, err := readBackupHead(in)
-	if err == nil {
-		err = checkContent(in, head)
+	if err != nil {
+		return head, err
 	}
-	return head, err
+	index, err := rsm.CheckSnapshot(in)
+	return head, contentError(index, err, head)
 }
 
-// checkContent reads what follows the head.
-func checkContent(in io.Reader, head BackupInfo) error {
-	index, err := rsm.CheckSnapshot(in)
+// contentError judges the result of reading the snapshot that follows the head.
+func contentError(index uint64, err error, head BackupInfo) error {
 	if err == nil && index != head.Index {
 		err = fmt.Errorf("%w: the log goes up to %d in it, expected %d", rsm.ErrDamaged, index, head.Index)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -52,7 +53,7 @@ type Config struct {
 	TLS *TLS
 	// ElectionTimeout is how long the leader may be silent before another node takes
 	// over, 0 for 1 s. It must be well above the time that a message and a write to
-	// the disk take.
+	// the disk take. The range is 1 ms to 24 h.
 	ElectionTimeout time.Duration
 	// Leases lets the leader answer reads without a message. Reads are then
 	// correct only while the speeds of the nodes' clocks differ by less than
@@ -64,18 +65,31 @@ type Config struct {
 	// may have to wait for an election. Only Raft can be quiet.
 	Quiet bool
 	// StallTimeout is how long the disk may take for a write before the node pauses
-	// and leaves the lead to others, 0 for 2 s.
+	// and leaves leadership to others: at least 1 ms, or 0 for 2 s.
 	StallTimeout time.Duration
 	// SnapshotBytes is how much the log grows before a snapshot replaces it, 0
 	// for 64 MiB. If the last snapshot was larger, its size counts.
 	SnapshotBytes int64
-	// SegmentBytes is the size of the files of the log, 0 for 64 MiB. There are at
-	// least two.
+	// SegmentBytes is the size of the files of the log: 1 KiB to 1 GiB, or 0 for
+	// 64 MiB. There are at least two.
 	SegmentBytes int64
 	// Limits bound what is remembered about clients, so that a command takes
-	// effect once. They must be the same at all nodes for as long as the
-	// cluster exists. The zero value is DefaultLimits.
+	// effect once. The zero value is DefaultLimits. A new cluster needs an Idle of
+	// at least 100 ms, and an Outstanding of at most 2^47. A node refuses a data
+	// directory and peers with other limits: only Restore changes them.
 	Limits rsm.Limits
+	// Application names the application. A node refuses the data directory of
+	// another one, and peers with another name. With "", Start uses the name of
+	// an application that is an rsm.Named.
+	Application string
+	// Shared are settings of the application that must be equal at all nodes, and
+	// Check validates its configuration before the first start stores anything.
+	// See host.Config.
+	Shared []host.Setting
+	Check  func(host.Identity) error
+	// NoBackup, unless it is "", is the reason for which Backup fails. It is for
+	// a Server whose applications are useless without each other.
+	NoBackup string
 	// Logger gets the messages for operators. nil discards them: give it
 	// slog.Default() in a service.
 	Logger *slog.Logger
@@ -101,6 +115,9 @@ func (c *Config) complete() error {
 	}
 	if c.SnapshotBytes < 0 {
 		wrong = append(wrong, fmt.Errorf("SnapshotBytes is %d, expected 0 or more", c.SnapshotBytes))
+	}
+	if err := durations.Check("ElectionTimeout", c.ElectionTimeout); err != nil {
+		wrong = append(wrong, err)
 	}
 	if c.Limits == (rsm.Limits{}) {
 		c.Limits = DefaultLimits
@@ -141,6 +158,7 @@ func (c *Config) host() host.Config {
 	return host.Config{
 		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+		Application: c.Application, Shared: c.shared(),
 	}
 }
 

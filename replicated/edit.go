@@ -75,7 +75,9 @@ func (e edit) applyTo(before []Member) ([]Member, error) {
 			after = append(after, Member{ID: m.ID, Kind: Learner, Address: m.Address})
 		case !known:
 			after = append(after, m)
-		case old.Address == m.Address && (old.Kind == m.Kind || old.Kind == Learner && m.Kind == Voter):
+		case old.Kind == Learner && m.Kind != Witness && m.Address != "": // its address may have been mistyped
+			after = append(after, Member{ID: m.ID, Kind: Learner, Address: m.Address})
+		case old.Address == m.Address && old.Kind == m.Kind:
 			after = append(after, old)
 		default:
 			return nil, cannot("there is a %v already, expected a new number", old)

@@ -63,7 +63,8 @@ func (n *Node) Change(ctx context.Context, members ...Member) error {
 }
 
 // Add adds a node that runs with Config.Join. A voter is added as a learner, and
-// promoted when it has caught up. Errors are those of Change.
+// promoted when it has caught up. While the node is a learner, another call
+// corrects its address. Errors are those of Change.
 func (n *Node) Add(ctx context.Context, m Member) error { return editor(n.attempt).add(ctx, m) }
 
 // Remove removes a node, which then stops with ErrRemoved. It does nothing if the

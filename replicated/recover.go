@@ -18,6 +18,8 @@ type Left struct {
 	// Groups are the applications, in the order of their numbers. The
 	// application of Start has the number 1.
 	Groups []GroupLeft `json:"groups"`
+	// Settings are the stored settings by name, such as "application".
+	Settings map[string]string `json:"settings,omitempty"`
 }
 
 // GroupLeft describes the data of one application in a data folder.
@@ -40,10 +42,9 @@ func Inspect(c Config) (Left, error) {
 	if err != nil {
 		return Left{}, fmt.Errorf("replicated: inspect a data folder: %w", err)
 	}
-	left := Left{Identity: r.host.Identity(), Protocol: r.name}
+	left := Left{Identity: r.host.Identity(), Protocol: r.name, Settings: r.host.Settings()}
 	for i, group := range r.host.Recorded() {
-		var out machine.Output // what the node would do at once, if it ran
-		m := r.log.Recover(left.Node, r.groups[i].Storage(), &out).(replog.Node)
+		m := r.node(i)
 		s := m.State()
 		var members []Member
 		if m, ok := m.(replog.ChangeableNode); ok {
@@ -57,6 +58,18 @@ func Inspect(c Config) (Left, error) {
 	return left, nil
 }
 
+// ForgetSetting removes a setting, named as in Left.Settings, from the data
+// directory of a node that does not run. The next start adopts the configured
+// value. It is for renaming the application, and for a value that was adopted by
+// mistake; it does not change Limits safely. It needs only Dir or Folder of c.
+func ForgetSetting(c Config, name string) error {
+	h, err := host.Open(host.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger, Offline: true})
+	if err != nil {
+		return err
+	}
+	return errors.Join(h.ForgetSetting(name), h.Close())
+}
+
 // Recover makes a new cluster from one remaining node when a majority of the
 // old cluster is lost forever. others are the other nodes that are left; their
 // folders are only read. None of them may run. Recover needs only Dir or Folder
@@ -66,7 +79,8 @@ func Inspect(c Config) (Left, error) {
 //
 // Commands that only lost nodes had are lost, even if they were acknowledged.
 // Commands that were not acknowledged may take effect. If one of the others has
-// more than the node of c, the error says so, and nothing is changed.
+// more than the node of c, the error says so, and nothing is changed. Recover
+// also refuses a node whose repair is unfinished, and others of another cluster.
 func Recover(c Config, others ...Config) error {
 	if err := recoverNode(c, others); err != nil {
 		return fmt.Errorf("replicated: recover a node: %w", err)
@@ -80,6 +94,9 @@ func recoverNode(c Config, others []Config) (err error) {
 		return err
 	}
 	id := r.host.Identity()
+	if err := r.checkComplete(); err != nil {
+		return errors.Join(err, r.host.Close())
+	}
 	records, err := r.surviveOthers(c.Log, others)
 	if err := errors.Join(err, r.host.Close()); err != nil {
 		return err
@@ -121,6 +138,9 @@ func (r *remains) surviveOthers(log Log, configs []Config) (records map[uint64][
 		if its.Cluster != own.Cluster || its.Node == own.Node || o.name != r.name {
 			return nil, fmt.Errorf("a folder of node %d of cluster %q on %s is given beside node %d of cluster %q on %s, expected other nodes of one cluster",
 				its.Node, its.Cluster, o.name, own.Node, own.Cluster, r.name)
+		}
+		if err := r.host.SameCluster(o.host); err != nil {
+			return nil, err
 		}
 	}
 	return r.survive(others)

@@ -67,6 +67,35 @@ func (r *remains) read(log Log) (err error) {
 	return nil
 }
 
+// node returns the machine with which groups[i] would start.
+func (r *remains) node(i int) replog.Node {
+	var out machine.Output // what the node would do at once, if it ran
+	return r.log.Recover(r.host.Identity().Node, r.groups[i].Storage(), &out).(replog.Node)
+}
+
+// checkComplete refuses a node that has not received the cluster's data yet,
+// after a repair or after it has joined. Alone, it would serve an empty or old
+// state as if nothing were missing.
+func (r *remains) checkComplete() error {
+	id := r.host.Identity()
+	empty, repairing := len(r.groups) == 0, false
+	for i := range r.groups {
+		m := r.node(i)
+		empty = empty || m.State().Last == 0
+		if m, ok := m.(interface{ Repairing() bool }); ok && m.Repairing() {
+			repairing = true
+		}
+	}
+	const remedy = "recover another node, or restore a backup"
+	switch {
+	case id.Repaired && (empty || repairing):
+		return fmt.Errorf("the repair of node %d is unfinished, so it lacks committed commands: %s", id.Node, remedy)
+	case id.Joined() && empty:
+		return fmt.Errorf("node %d has joined the cluster, but has not received its data: %s", id.Node, remedy)
+	}
+	return nil
+}
+
 // storage returns what the folder has of an application, or nothing.
 func (r *remains) storage(group uint64) machine.Durable {
 	for i, number := range r.host.Recorded() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -24,7 +25,10 @@ func Open(c Config) (*Server, error) {
 		return nil, err
 	}
 	config := c.host()
-	config.Settings, config.Join = c.settings(log), c.Join
+	config.Settings, config.Join, config.Check = c.settings(log), c.Join, c.checkFirstStart
+	if codec, ok := log.Codec().(vr.Codec); ok {
+		config.Shared = append(config.Shared, host.Setting{Name: "the recovery strategy", Value: codec.Strategy.String(), Changeable: true})
+	}
 	if _, config.Dynamic = log.(replog.Changeable); c.Join && !config.Dynamic {
 		return nil, fmt.Errorf("replicated: node %d cannot join: %w", c.ID, errFixed)
 	}

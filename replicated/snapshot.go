@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/rsm"
@@ -18,6 +19,12 @@ type snapshots struct {
 	last atomic.Int64
 	// taking says that a snapshot is being written.
 	taking atomic.Bool
+	// problem says why the newest snapshot is unusable, until it is replaced.
+	// replaced counts those that were.
+	problem  atomic.Pointer[string]
+	replaced atomic.Uint64
+	// reclaiming says that a goroutine frees the results of idle sessions.
+	reclaiming atomic.Bool
 }
 
 // entryOverhead is how many bytes an entry takes in the log in addition to its
@@ -28,6 +35,7 @@ const entryOverhead = 16
 // grown by the size of the last snapshot. So the cost of a command does not
 // depend on the size of the state. A snapshot transfer postpones it.
 func (n *Node) grow(bytes int64) {
+	n.boundResults()
 	s := &n.snapshots
 	s.grown += bytes
 	due := s.transfers.due(s.grown, max(n.config.SnapshotBytes, s.last.Load()), n.group.SendingSnapshot())
@@ -44,11 +52,12 @@ func (n *Node) grow(bytes int64) {
 	})
 }
 
-// take makes a snapshot durable, and then has the machine cut the log.
+// take makes a snapshot durable, and then has the machine cut the log. It
+// closes the snapshot.
 func (n *Node) take(snapshot *rsm.Snapshot) error {
 	w, err := n.group.CreateBlob()
 	if err != nil {
-		return err
+		return errors.Join(err, snapshot.Close())
 	}
 	if _, err := snapshot.WriteTo(w); err != nil {
 		w.Abort()

@@ -1,0 +1,79 @@
+package replicated
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+const (
+	// maxOutstanding is below the numbers with which a Client marks its session.
+	maxOutstanding = 1 << 47
+	// minIdle is in milliseconds. A session must outlive the commit of an entry.
+	minIdle = 100
+)
+
+// checkNewLimits validates limits that are not stored yet. Those of an existing
+// cluster may have any value.
+func checkNewLimits(l rsm.Limits) error {
+	var wrong []error
+	if l.Outstanding > maxOutstanding {
+		wrong = append(wrong, fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(maxOutstanding)))
+	}
+	if l.Idle < minIdle {
+		wrong = append(wrong, fmt.Errorf("the value of Limits.Idle is %d, expected at least %d milliseconds", l.Idle, minIdle))
+	}
+	return errors.Join(wrong...)
+}
+
+// checkClientLimits returns an error if a Client cannot work with the limits of a
+// cluster: the entry that marks its session would be applied as a command.
+func checkClientLimits(l rsm.Limits) error {
+	if l.Outstanding > maxOutstanding {
+		return fmt.Errorf("replicated: the cluster's Limits.Outstanding is %d, and clients need at most %d: restore a backup with other limits", l.Outstanding, uint64(maxOutstanding))
+	}
+	return nil
+}
+
+// shared returns the settings that the host stores and compares. Names and values
+// are part of the disk and wire formats.
+func (c *Config) shared() []host.Setting {
+	return slices.Concat(c.Shared, []host.Setting{
+		{Name: "Limits.Sessions", Value: fmt.Sprint(c.Limits.Sessions)},
+		{Name: "Limits.Outstanding", Value: fmt.Sprint(c.Limits.Outstanding)},
+		{Name: "Limits.Idle", Value: fmt.Sprint(c.Limits.Idle)},
+	})
+}
+
+// checkFirstStart is the host's Check.
+func (c *Config) checkFirstStart(id host.Identity) error {
+	err := checkNewLimits(c.Limits)
+	if c.Check != nil {
+		err = errors.Join(err, c.Check(id))
+	}
+	return err
+}
+
+// of returns c as the configuration of a node that runs only app.
+func (c Config) of(app rsm.StateMachine) Config {
+	if app == nil {
+		c.Check = func(host.Identity) error { return errors.New("there is no application to start: app is nil") }
+	}
+	if named, ok := app.(rsm.Named); ok && c.Application == "" {
+		c.Application = named.ApplicationName()
+	}
+	return c
+}
+
+// describe adds to a status what tells clusters apart, and the warnings.
+func (n *Node) describe(s *Status) {
+	id := n.host.Identity()
+	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, n.host.Problems()
+	s.SnapshotsReplaced = n.snapshots.replaced.Load()
+	if problem := n.snapshots.problem.Load(); problem != nil {
+		s.Warnings = append(s.Warnings, *problem)
+	}
+}
