@@ -44,7 +44,7 @@ func main() {
 	config := replicated.Flags(flag.CommandLine)
 	listen := flag.String("http", ":8080", "the `address` for clients")
 	flag.Parse()
-	config.Logger = slog.Default()
+	config.Application, config.Logger = "counter", slog.Default()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 
 	c := &counter{}

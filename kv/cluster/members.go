@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Member is a node of a store.
@@ -32,7 +33,8 @@ type Member struct {
 // Change waits about 5 s for it, and the writes that only it has are lost.
 //
 // Call Change at a node that stays, and at one at a time. After an error that is a
-// replicated.ErrUnknown a part may be done: call it again with the same members.
+// replicated.ErrUnknown a part may be done: call it again with the same members,
+// or with the corrected address of a new node.
 // With replicated.ErrMembers it is of no use to ask for these again.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
@@ -92,7 +94,9 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 	}
 	// New nodes come first, so that all know their addresses.
 	for _, m := range voters {
-		if !slices.ContainsFunc(before, func(known replicated.Member) bool { return known.ID == m.ID }) {
+		// An earlier call may have added the learner with a mistyped address.
+		known, ok := replog.Find(before, m.ID)
+		if !ok || known.Kind == replicated.Learner && m.Address != "" && m.Address != known.Address {
 			m.Kind = replicated.Learner
 			if err := s.shards.Nodes()[0].Add(ctx, m); err != nil {
 				return err

@@ -38,7 +38,9 @@ type Config struct {
 	Manager Manager
 	// Acceptors are the nodes that keep the votes; nil means all nodes of the
 	// cluster. A majority of them must run. Nodes that differ in this list do
-	// not hear each other, and Start fails if the log was written with another.
+	// not hear each other, and Start fails if the data directory has stored another.
+	// If a majority of the acceptors is not a majority of all nodes, Begin and
+	// Resolve wait, once, until a majority of all nodes was seen with this list.
 	Acceptors []machine.NodeID
 	// The timeouts are those of paxoscommit.Config: 0 for 10 s and for 500 ms.
 	TransactionTimeout, TakeoverTimeout time.Duration
@@ -53,6 +55,8 @@ type Node struct {
 	group    *host.Group
 	manager  Manager
 	patience time.Duration // for the answer to an Enlist
+	// confirm returns nil if no node can decide with other acceptors.
+	confirm func(context.Context) error
 
 	requests chan note     // wait for the manager
 	wake     chan struct{} // has a value if there may be commands
@@ -90,10 +94,18 @@ func Start(h *host.Host, c Config) (*Node, error) {
 	if kept := len(g.Storage().(stampedStorage).Branches()); kept > 0 && c.Manager == nil {
 		return nil, fmt.Errorf("paxoscommit: node %d has %d branches in its log, but Config.Manager is nil", identity.Node, kept)
 	}
+	if err := h.Require(c.ID, host.Setting{Name: "Acceptors", Value: fmt.Sprint([]machine.NodeID(protocol.Acceptors()))}); err != nil {
+		return nil, fmt.Errorf("paxoscommit: %w", err)
+	}
 	n := &Node{
 		id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		calls: map[machine.RequestID]*call{}, deciding: map[twopc.Txn]*call{}, enlisting: map[branch]chan note{},
+	}
+	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
+	if quorum := len(protocol.Acceptors())/2 + 1; 2*quorum > len(n.nodes) {
+		// Each decision needs a majority of all nodes with the same stamp.
+		n.confirm = func(context.Context) error { return nil }
 	}
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
 	peers := map[machine.NodeID]string{}
@@ -122,6 +134,9 @@ func Start(h *host.Host, c Config) (*Node, error) {
 // ends, or if the transaction has ended and is forgotten: only its coordinator
 // remembers it for longer than about TakeoverTimeout.
 func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
+	if err := n.confirm(ctx); err != nil {
+		return fmt.Errorf("paxoscommit: resolve %v: %w, so resolve it at another node: %w", t, twopc.ErrUnknown, err)
+	}
 	return n.decide(ctx, t, paxoscommit.Resolve{Txn: t})
 }
 

@@ -29,6 +29,9 @@ type Txn struct {
 // Begin begins a transaction, of which this node is the coordinator. It is
 // aborted unless Commit is called within Config.TransactionTimeout.
 func (n *Node) Begin(ctx context.Context) (*Txn, error) {
+	if err := n.confirm(ctx); err != nil {
+		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
+	}
 	result, err := n.await(ctx, n.request(twopc.Begin{}))
 	if err != nil {
 		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
