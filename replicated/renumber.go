@@ -51,7 +51,7 @@ func (n *Node) prepareRenumbering() (run func()) {
 		ctx := context.WithValue(context.Background(), renumberingKey{}, true)
 		for o := (rsm.Outcome{}); o.Kind != rsm.Malformed && n.renumbering.err == nil; {
 			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), uint64(time.Now().UnixMicro()))
-			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...))
+			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...), time.Time{})
 		}
 	}
 }
