@@ -16,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -28,7 +29,7 @@ type Config struct {
 	// Bounded makes a counter that is never below zero: see
 	// counter.Counter.Rights.
 	Bounded bool
-	// Interval is that of counter.Config, 0 for 100 ms.
+	// Interval is that of counter.Config: 1 ms to 24 h, or 0 for 100 ms.
 	Interval time.Duration
 	// Changed, if not nil, is called with each new value. It must return soon.
 	Changed func(value int64)
@@ -62,6 +63,9 @@ func Start(h *host.Host, c Config) (*Counter, error) {
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
 	if err != nil {
 		return nil, err
+	}
+	if err := durations.Check("Interval", c.Interval); err != nil {
+		return nil, fmt.Errorf("counter: configuration: %w", err)
 	}
 	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: newCodec(c.Bounded)})
 	if err != nil {

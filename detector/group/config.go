@@ -60,7 +60,7 @@ func (c *Config) complete() (host.Config, *detector.Protocol, error) {
 	}
 	h := host.Config{
 		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, MembersChange: true, TLS: c.TLS, SegmentBytes: 1 << 20,
-		Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+		Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 	}
 	if h.Cluster == "" {
 		h.Cluster = "detector"

@@ -71,8 +71,8 @@ func (c *Config) complete() error {
 	if c.MaxOps < 0 || c.MaxOps > kv.MaxOps {
 		wrong = append(wrong, fmt.Errorf("the largest transaction has %d operations, expected 0 to %d", c.MaxOps, kv.MaxOps))
 	}
-	if c.Progress < 0 {
-		wrong = append(wrong, fmt.Errorf("the interval of progress is %v, expected 0 or more", c.Progress))
+	if c.Progress != 0 && c.Progress < time.Millisecond {
+		wrong = append(wrong, fmt.Errorf("the interval of progress is %v, expected 0 or at least 1ms", c.Progress))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
@@ -50,7 +51,7 @@ type Config struct {
 	// enough. They stay the same at each start: where the register has moved to is in
 	// its data. A node that is not among them leaves Nodes zero: see Move.
 	Nodes quorum.System
-	// RetryInterval is that of paxos.Config. 0 means 200 ms.
+	// RetryInterval is that of paxos.Config: 1 ms to 24 h, or 0 for 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
 	// bytes: at most 32 MiB, 0 for 1 MiB. A larger stored value can be read, and
@@ -86,6 +87,9 @@ func Open[T any](h *host.Host, c Config) (*Register[T], error) {
 		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxMaxValue)
 	}
 	machines, err := register.New(c.Nodes, c.RetryInterval)
+	if err == nil {
+		err = durations.Check("RetryInterval", c.RetryInterval)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)
 	}

@@ -2,6 +2,7 @@ package group
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -10,13 +11,15 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // Config describes one store of a host. It is the same at all nodes. With the
-// zero Config each key has 3 owners, and reads and writes wait for 2.
+// zero Config each key has 3 owners, and reads and writes wait for 2. Durations are
+// 0 or 1 ms to 24 h.
 type Config struct {
 	// ID is the number of the group on the host.
 	ID uint64
@@ -54,14 +57,15 @@ type Config struct {
 // for later writes to be ordered after it.
 const clockSkew = time.Minute
 
-// Start starts the node, from the data that the host has of it.
-func Start(h *host.Host, c Config) (*Store, error) {
-	identity := h.Identity()
-	if identity.Repaired {
-		// It would give the dots of its lost writes to new ones, which others would
-		// take for replaced.
-		return nil, fmt.Errorf("eventual: node %d was repaired, so it may have lost writes: replace it by a node with a new number", identity.Node)
-	}
+// Check returns the error with which Start would refuse c on a host with this
+// identity. It can be the host's Config.Check.
+func (c Config) Check(identity host.Identity) error {
+	_, _, err := c.complete(identity)
+	return err
+}
+
+// complete validates c, and fills in Nodes, Heartbeat and Suspicion.
+func (c *Config) complete(identity host.Identity) (*eventual.Protocol, *estimate.Method, error) {
 	if c.Nodes == nil {
 		for _, id := range identity.Nodes {
 			c.Nodes = append(c.Nodes, ring.Node{ID: id})
@@ -72,18 +76,45 @@ func Start(h *host.Host, c Config) (*Store, error) {
 		ReadQuorum: c.ReadQuorum, WriteQuorum: c.WriteQuorum, Sloppy: c.Sloppy, Interval: c.Interval,
 	})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if c.Heartbeat < 0 || c.Timeout < 0 {
-		return nil, fmt.Errorf("eventual: configuration: Heartbeat is %v and Timeout %v, expected 0 or more", c.Heartbeat, c.Timeout)
+	if err := errors.Join(
+		durations.Check("Interval", c.Interval), durations.Check("Heartbeat", c.Heartbeat), durations.Check("Timeout", c.Timeout),
+	); err != nil {
+		return nil, nil, fmt.Errorf("eventual: configuration: %w", err)
 	}
-	heartbeat := cmp.Or(c.Heartbeat, 100*time.Millisecond)
+	c.Heartbeat = cmp.Or(c.Heartbeat, 100*time.Millisecond)
 	if c.Suspicion == nil {
-		c.Suspicion = estimate.Phi{Interval: heartbeat, Threshold: 8, Pause: 5 * heartbeat}
+		c.Suspicion = estimate.Phi{Interval: c.Heartbeat, Threshold: 8, Pause: 5 * c.Heartbeat}
 	}
 	method, err := estimate.New(c.Suspicion)
 	if err != nil {
-		return nil, fmt.Errorf("eventual: configuration: Suspicion: %w", err)
+		return nil, nil, fmt.Errorf("eventual: configuration: Suspicion: %w", err)
+	}
+	return protocol, method, nil
+}
+
+// quorums returns the settings that only the host compares. Reads and writes
+// overlap only if all nodes have the same. The ring has the other settings.
+func quorums(c eventual.Config) []host.Setting {
+	return []host.Setting{
+		{Name: "ReadQuorum", Value: fmt.Sprint(c.ReadQuorum), Changeable: true},
+		{Name: "WriteQuorum", Value: fmt.Sprint(c.WriteQuorum), Changeable: true},
+		{Name: "Sloppy", Value: fmt.Sprint(c.Sloppy), Changeable: true},
+	}
+}
+
+// Start starts the node, from the data that the host has of it.
+func Start(h *host.Host, c Config) (*Store, error) {
+	identity := h.Identity()
+	if identity.Repaired {
+		// It would give the dots of its lost writes to new ones, which others would
+		// take for replaced.
+		return nil, fmt.Errorf("eventual: node %d was repaired, so it may have lost writes: replace it by a node with a new number", identity.Node)
+	}
+	protocol, method, err := c.complete(identity)
+	if err != nil {
+		return nil, err
 	}
 	hybrid, err := clock.NewHybrid(clockSkew, clock.Timestamp{})
 	if err != nil {
@@ -91,6 +122,9 @@ func Start(h *host.Host, c Config) (*Store, error) {
 	}
 	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: eventual.Codec{}})
 	if err != nil {
+		return nil, err
+	}
+	if err := h.Require(c.ID, quorums(protocol.Config())...); err != nil {
 		return nil, err
 	}
 	s := &Store{
@@ -110,6 +144,6 @@ func Start(h *host.Host, c Config) (*Store, error) {
 	if err := g.Start(application{s}); err != nil {
 		return nil, err
 	}
-	go s.run(heartbeat)
+	go s.run(c.Heartbeat)
 	return s, nil
 }

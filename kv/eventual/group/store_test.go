@@ -268,7 +268,7 @@ func TestStartRefusesBadSettings(t *testing.T) {
 		h := s.open(1)
 		for want, c := range map[string]group.Config{
 			"ReadQuorum is 2":        {ReadQuorum: 2},
-			"Timeout -1ns":           {Timeout: -1},
+			"Timeout is -1ns":        {Timeout: -1},
 			"Suspicion":              {Suspicion: estimate.Fixed{}},
 			"they cannot be changed": {Partitions: 17},
 		} {
