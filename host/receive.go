@@ -34,7 +34,11 @@ func (r receiver) Message(from machine.NodeID, channel uint64, b []byte) {
 }
 
 func (g *Group) receive(from machine.NodeID, b []byte) {
-	if m, ok := g.decode(from, b); ok {
+	m, ok := g.decode(from, b)
+	if !ok {
+		return
+	}
+	if m = g.throttle(m); m != nil {
 		g.inbox.put(event{kind: receive, from: from, message: m, size: len(b)})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 )
 
 // Problems lists what an operator should look at, as sentences without a
@@ -23,6 +24,9 @@ func (s Status) Problems() []string {
 		add("the node gets the log from the others, and takes no part until a majority of the members has admitted it")
 	case s.Leader == 0:
 		add(noLeader)
+	}
+	if s.Slow {
+		add("the application is slow: it is %d entries and %v behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Round(time.Second))
 	}
 	if s.Changing && !s.Joining {
 		add("a change of the members is under way")

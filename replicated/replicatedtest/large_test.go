@@ -1,0 +1,94 @@
+package replicatedtest_test
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+)
+
+// throttle limits all links, those of clients too.
+func throttle(c *replicatedtest.Cluster, mbit int) {
+	hosts := []string{"client", replicatedtest.Host(1), replicatedtest.Host(2), replicatedtest.Host(3)}
+	for _, from := range hosts {
+		for _, to := range hosts {
+			c.Network.Slow(from, to, mbit*125_000)
+		}
+	}
+}
+
+// A message takes longer on a link than all timeouts. It must cause no election,
+// and cross each link once.
+func TestScenarioH42_LargeMessagesOnSlowLinks(t *testing.T) {
+	for _, size := range []struct{ bytes, mbit int }{{3 << 20, 5}, {replicated.MaxCommand, 10}} {
+		for i, origin := range origins[:3] {
+			for _, kind := range []string{"command", "response"} {
+				t.Run(fmt.Sprintf("%d MiB/%s/%s", size.bytes>>20, kind, origin.name), func(t *testing.T) {
+					if size.bytes == replicated.MaxCommand || kind == "command" && i != 1 {
+						sample.Deep(t)
+					}
+					withCost(t, 0, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+						caller, leader := origin.callers(c)[0], c.Node(c.Leader())
+						_, err := caller.Do(soon(t), "first")
+						require.NoError(t, err)
+						throttle(c, size.mbit)
+						before, err := leader.Status()
+						require.NoError(t, err)
+						command, want := fmt.Sprint("size ", size.bytes), size.bytes
+						if kind == "command" {
+							command, want = strings.Repeat(" ", size.bytes), 0
+						}
+						link := time.Duration(size.bytes) * time.Second / time.Duration(size.mbit*125_000)
+						ctx := limited(t, link*time.Duration(min(i, 1)+1)+2*time.Second)
+						var reading sync.WaitGroup
+						reading.Go(func() {
+							time.Sleep(link / 2) // virtual
+							assert.NoError(t, leader.Read(limited(t, 2*time.Second), func() {}), "reads continue")
+						})
+						result, err := caller.Do(ctx, command)
+						reading.Wait()
+						require.NoError(t, err)
+						require.Len(t, result, want)
+						_, err = caller.Do(limited(t, 2*time.Second), "next")
+						require.NoError(t, err, "no copy is left on a link")
+						after, err := leader.Status()
+						require.NoError(t, err)
+						require.Equal(t, before.Term, after.Term)
+					})
+				})
+			}
+		}
+	}
+}
+
+// The leader stays, so only a probe can tell that the command was lost.
+func TestLostForwardIsRepeated(t *testing.T) {
+	withCost(t, 0, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		leader := c.Leader()
+		from, to := replicatedtest.Host(leader%3+1), replicatedtest.Host(leader)
+		n := c.Node(leader%3 + 1)
+		_, before := n.Leader()
+		c.Network.Cut(from, to)
+		time.AfterFunc(100*time.Millisecond, func() {
+			c.Network.Reset(from, to)
+			c.Network.Heal(from, to)
+		})
+		began := time.Now()
+		_, err := n.Do(limited(t, 5*time.Second), "lost")
+		require.NoError(t, err)
+		require.Greater(t, time.Since(began), time.Second, "the first attempt was not lost")
+		for id := range machine.NodeID(3) {
+			_, after := c.Node(id + 1).Leader()
+			require.Equal(t, before, after)
+		}
+	})
+}
