@@ -24,7 +24,7 @@ type Renumberer interface {
 }
 
 // renumberTag begins the log entry that calls Renumber. The time follows, in
-// microseconds as 8 bytes, and then the origin. For rsm the entry is malformed,
+// milliseconds as 8 bytes, and then the origin. For rsm the entry is malformed,
 // and so has no other effect.
 const renumberTag = "\xffrenumber"
 
@@ -50,7 +50,7 @@ func (n *Node) prepareRenumbering() (run func()) {
 		defer close(n.renumbering.done)
 		ctx := context.WithValue(context.Background(), renumberingKey{}, true)
 		for o := (rsm.Outcome{}); o.Kind != rsm.Malformed && n.renumbering.err == nil; {
-			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), uint64(time.Now().UnixMicro()))
+			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), now())
 			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...), time.Time{})
 		}
 	}
@@ -74,6 +74,6 @@ func (n *Node) awaitRenumbering(ctx context.Context) error {
 func (n *Node) renumber(entry string) {
 	rest, tagged := strings.CutPrefix(entry, renumberTag)
 	if app, ok := n.app.(Renumberer); ok && tagged && len(rest) > 8 {
-		app.Renumber(rest[8:], time.UnixMicro(int64(binary.BigEndian.Uint64([]byte(rest[:8])))))
+		app.Renumber(rest[8:], time.UnixMilli(int64(binary.BigEndian.Uint64([]byte(rest[:8])))))
 	}
 }
