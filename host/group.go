@@ -85,6 +85,7 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
 	}
 	if err != nil {
+		err = errors.Join(err, h.RetractSettings())
 		return nil, fmt.Errorf("host: group %d: %w", c.ID, err)
 	}
 	return g, nil
