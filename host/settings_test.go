@@ -1,0 +1,273 @@
+package host
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// simulated describes a node with an empty disk.
+func simulated(network *transporttest.Net, id machine.NodeID, nodes ...machine.NodeID) Config {
+	c := Config{
+		ID: id, Cluster: "test", Listen: ":1", Peers: map[machine.NodeID]string{}, Dynamic: true, SegmentBytes: 1 << 12,
+		Folder: disktest.New(1).Folder(), Network: network.Host(fmt.Sprint("node", id)),
+	}
+	for _, n := range nodes {
+		c.Peers[n] = fmt.Sprintf("node%d:1", n)
+	}
+	return c
+}
+
+func running(t *testing.T, c Config) *Host {
+	t.Helper()
+	h, err := Open(c)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = h.Close() }) // some tests make it fail
+	return h
+}
+
+func TestARefusedFirstStartStoresNothing(t *testing.T) {
+	for want, mistake := range map[string]func(*Config){
+		"missing port":           func(c *Config) { c.Peers[1] = "node1" },
+		`"node2:"`:               func(c *Config) { c.Peers[2] = "node2:" },
+		"invalid port":           func(c *Config) { c.Peers[2] = "node2:70000" },
+		"node 0":                 func(c *Config) { c.Peers[0] = "node0:1" },
+		"both have the address":  func(c *Config) { c.Peers[2] = c.Peers[1] },
+		"listening at :2":        func(c *Config) { c.Listen = ":2" },
+		"name in Cluster":        func(c *Config) { c.Cluster = "" },
+		"SegmentBytes is 64":     func(c *Config) { c.SegmentBytes = 64 },
+		"StallTimeout is 2µs":    func(c *Config) { c.StallTimeout = 2000 },
+		"Config.TLS":             func(c *Config) { c.TLS = &transport.TLS{Cert: "none", Key: "none", CA: "none"} },
+		"Config.Settings":        func(c *Config) { c.Settings = strings.Repeat("x", 1020) },
+		"expected a unique name": func(c *Config) { c.Shared = []Setting{{Name: "a"}, {Name: "a"}} },
+		"bytes as JSON":          func(c *Config) { c.Shared = []Setting{{Name: strings.Repeat("x", 1024)}} },
+		"first nodes are [1]": func(c *Config) {
+			c.Check = func(id Identity) error { return fmt.Errorf("first nodes are %v", id.Nodes) }
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := simulated(transporttest.New(1), 1, 1)
+			taken, err := c.Network.Listen(":2")
+			require.NoError(t, err)
+			defer taken.Close()
+			mistake(&c)
+			_, err = Open(c)
+			require.ErrorContains(t, err, want)
+			names, _ := c.Folder.Names()
+			subs, _ := c.Folder.Subs()
+			require.Empty(t, append(names, subs...), want)
+		})
+	}
+}
+
+func TestForeignDirectoriesAreLeftAlone(t *testing.T) {
+	for sub, refused := range map[string]bool{"member/wal": true, "log/old": true, "blobs-1": true, "log": false, "lost+found": false, ".snapshot": false} {
+		dir := t.TempDir()
+		require.NoError(t, os.MkdirAll(filepath.Join(dir, sub), 0o700))
+		h, err := Open(Config{ID: 1, Cluster: "test", Dir: dir, SegmentBytes: 1 << 12})
+		if !refused {
+			require.NoError(t, err)
+			require.NoError(t, h.Close())
+			continue
+		}
+		require.ErrorContains(t, err, "but no file IDENTITY")
+		entries, _ := os.ReadDir(dir)
+		require.Len(t, entries, 1)
+	}
+}
+
+func TestStoredSettings(t *testing.T) {
+	long := strings.Repeat("x", 2000)
+	for name, test := range map[string]struct {
+		first, then Config
+		want        string
+	}{
+		"changed":    {Config{Shared: []Setting{{"a", "1", false}}}, Config{Shared: []Setting{{"a", "2", false}}}, "a is 1 in the data directory, but 2 in"},
+		"long":       {Config{Shared: []Setting{{"a", long + "1", false}}}, Config{Shared: []Setting{{"a", long + "2", false}}}, "(hash "},
+		"binary":     {Config{Shared: []Setting{{"a", "\xff", false}}}, Config{Shared: []Setting{{"a", "\xff", false}}}, ""},
+		"changeable": {Config{Shared: []Setting{{"a", "1", true}}}, Config{Shared: []Setting{{"a", "2", true}}}, ""},
+		"added":      {Config{}, Config{Shared: []Setting{{"a", "2", false}}}, ""},
+		"renamed":    {Config{Application: "counter"}, Config{Application: "kv"}, "application is counter in the data directory, but kv"},
+		"named":      {Config{}, Config{Application: "kv"}, "application is not set in"},
+		"unnamed":    {Config{Application: "kv"}, Config{}, "but not set in"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := simulated(transporttest.New(1), 1, 1)
+			c.Shared, c.Application = test.first.Shared, test.first.Application
+			reopen(t, c)
+			c.Shared, c.Application = test.then.Shared, test.then.Application
+			if test.want != "" {
+				_, err := Open(c)
+				require.ErrorIs(t, err, ErrSettings, name)
+				require.ErrorContains(t, err, test.want)
+				require.NoError(t, removeMetadata(c.Folder, settingsFile)) // as release 20c9781 leaves it
+			}
+			reopen(t, c)
+			_, want := c.shared()
+			stored, err := readSettings(c.Folder)
+			require.NoError(t, err)
+			require.Equal(t, want, stored.Host, name)
+		})
+	}
+}
+
+func TestPeersWithOtherSettingsAreRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		with := func(c Config, value string) Config {
+			c.Shared = []Setting{{Name: "a", Value: value}}
+			return c
+		}
+		one, second := running(t, with(simulated(network, 1, 1, 2), "right")), simulated(network, 2, 1, 2)
+		two := running(t, with(second, "wrong"))
+		time.Sleep(5 * time.Second) // virtual
+		require.ErrorIs(t, one.Peers()[2].LastError, transport.OtherSettings)
+		require.ErrorContains(t, two.Peers()[1].LastError, "a is right at node 1, but wrong at node 2")
+		require.NoError(t, two.Close())
+
+		two = running(t, with(second, "right")) // it has never met a peer
+		time.Sleep(5 * time.Second)
+		require.True(t, one.Peers()[2].Connected)
+		require.NoError(t, two.Close())
+		_, err := Open(with(second, "wrong"))
+		require.ErrorIs(t, err, ErrSettings)
+
+		joins := with(simulated(network, 3, 1, 3), "wrong")
+		joins.Join = true
+		_, err = Open(joins)
+		require.ErrorIs(t, err, ErrSettings)
+	})
+}
+
+// Release 20c9781 sends no settings, and drops announcements.
+func TestReleasedPeersCountAsAgreeing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		c := simulated(network, 1, 1, 2)
+		c.Shared = []Setting{{Name: "a", Value: "1"}}
+		h := running(t, c)
+		require.NoError(t, h.Require(7, Setting{Name: "b", Value: "2"}))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		require.ErrorIs(t, h.Confirm(ctx, 7), context.DeadlineExceeded)
+
+		old, err := transport.Start(transport.Config{Self: 2, Cluster: "test", Peers: c.Peers, Settings: "first nodes [1 2]", Network: network.Host("node2"), Handler: receiver{}})
+		require.NoError(t, err)
+		defer old.Close()
+		require.NoError(t, h.Confirm(t.Context(), 7))
+		require.Equal(t, map[string]string{"a": "1", "application": "", "group 7: b": "2"}, h.Settings())
+		require.NoError(t, h.ForgetSetting("group 7: b"))
+		require.ErrorContains(t, h.ForgetSetting("group 7: b"), `expected one of ["a" "application"]`)
+	})
+}
+
+func TestANodeDoesNotRunBesideTheClusterOfItsPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		c := simulated(network, 1, 1)
+		reopen(t, c)
+		c.Peers = simulated(network, 1, 1, 2, 3).Peers
+		one := running(t, c) // nodes 2 and 3 may be about to join
+		running(t, simulated(network, 2, 1, 2, 3))
+		time.Sleep(5 * time.Second) // virtual
+		require.NoError(t, one.Err(), "node 2 is no majority")
+		require.Contains(t, strings.Join(one.Problems(), ""), "first nodes [1], but those of nodes [2] with [1 2 3]")
+
+		running(t, simulated(network, 3, 1, 2, 3))
+		time.Sleep(5 * time.Second)
+		require.ErrorIs(t, one.Close(), ErrTwoClusters)
+		_, err := Open(c)
+		require.ErrorIs(t, err, ErrTwoClusters)
+	})
+}
+
+// Members that have lost their disks, and were started without Join, must not
+// stop the node that has the data.
+func TestKnownPeersAreNoRivals(t *testing.T) {
+	id := Identity{Node: 1, Nodes: []machine.NodeID{1, 2}}
+	peers := map[machine.NodeID]string{1: "a:1", 2: "b:1", 3: "c:1", 4: "d:1"}
+	require.Equal(t, []machine.NodeID{4}, strangers(id, peers, map[machine.NodeID]string{3: "00"}))
+}
+
+func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {
+	t.Helper()
+	require.NoError(t, replaceFile(folder, name, content))
+}
+
+// Each flipped bit, truncation and deletion of a metadata file is harmless while
+// its copy is intact, and is detected otherwise.
+func TestMetadataSurvivesTheCorruptionOfOneFile(t *testing.T) {
+	folder := disktest.New(1).Folder()
+	require.NoError(t, writeJSON(folder, peersFile, map[int]string{2: "0123"}))
+	want, err := readMetadata(folder, peersFile)
+	require.NoError(t, err)
+	good := withChecksum(want)
+	var bad [][]byte
+	for i := range good {
+		bad = append(bad, good[:i])
+		for bit := range 8 {
+			flipped := []byte(string(good))
+			flipped[i] ^= 1 << bit
+			bad = append(bad, flipped)
+		}
+	}
+	for _, content := range bad {
+		overwrite(t, folder, peersFile+copySuffix, good)
+		overwrite(t, folder, peersFile, content)
+		got, err := readMetadata(folder, peersFile)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+
+		require.NoError(t, folder.Remove(peersFile+copySuffix))
+		if got, err = readMetadata(folder, peersFile); err == nil { // only the checksum is cut off
+			require.JSONEq(t, string(want), string(got))
+		} else {
+			require.ErrorIs(t, err, ErrMetadata)
+		}
+	}
+}
+
+func TestMetadataIsRestoredAtTheStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		c := simulated(network, 1, 1, 2)
+		one, two := running(t, c), running(t, simulated(network, 2, 1, 2))
+		time.Sleep(time.Second) // virtual: they meet
+		require.NoError(t, two.Close())
+		require.NoError(t, one.Close())
+		for _, name := range metadataFiles {
+			good, err := readFile(c.Folder, name)
+			require.NoError(t, err)
+			for _, harm := range []func(){
+				func() { overwrite(t, c.Folder, name, []byte(strings.Replace(string(good), `"`, `"1`, 1))) },
+				func() { overwrite(t, c.Folder, name+copySuffix, nil) },
+				func() { require.NoError(t, c.Folder.Remove(name)) },
+				func() { // as release 20c9781 wrote it
+					text, _, _ := verify(good)
+					overwrite(t, c.Folder, name, text)
+					require.NoError(t, c.Folder.Remove(name+copySuffix))
+				},
+			} {
+				harm()
+				require.Equal(t, one.Identity(), reopen(t, c))
+				for _, file := range []string{name, name + copySuffix} {
+					content, _ := readFile(c.Folder, file)
+					require.Equal(t, string(good), string(content), file)
+				}
+			}
+		}
+	})
+}
