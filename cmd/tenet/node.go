@@ -13,11 +13,11 @@ func newNode() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Look after the nodes of a replicated state machine",
-		Long: `These commands are for operators of programs that use package replicated. restore, inspect, repair
-and recover work on the data folders of nodes that do not run. The others ask running nodes, at the
-addresses at which these listen for each other. docs/operating.md says when to use which.`,
+		Long: `These commands are for operators of programs that use package replicated. restore, inspect, repair,
+recover and forget work on the data directories of stopped nodes. The others call running nodes, at
+the addresses at which these listen for each other. docs/operating.md says when to use which.`,
 	}
-	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair())
+	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer())
 	return command
 }

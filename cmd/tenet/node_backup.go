@@ -93,11 +93,15 @@ func newNodeRestore() *cobra.Command {
 	c := replicated.Config{Peers: replicated.Peers{}}
 	var id uint32
 	var peers, log string
+	var idle time.Duration
 	command := &cobra.Command{
 		Use:   "restore --id N --dir DIR --peers PEERS FILE",
 		Short: "Make the data folder of a node from a backup",
 		Long: `Restore the same backup at all nodes of a cluster, each with its own --id and the same --peers, and
-then start them. They are a new cluster: nodes of the old one refuse them. DIR must be empty.`,
+then start them. They are a new cluster: nodes of the old one refuse them. DIR must be empty.
+
+The nodes keep the Limits of the backup. To change them, give all nodes the same --max-sessions,
+--max-outstanding or --session-idle, and start them with these values in Config.Limits.`,
 		Example: `  tenet node restore --id 1 --dir data/1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 monday.backup`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -108,7 +112,10 @@ then start them. They are a new cluster: nodes of the old one refuse them. DIR m
 			if c.Log, err = replicated.LogNamed(log); err != nil {
 				return fmt.Errorf("--log: %w", err)
 			}
-			c.ID = machine.NodeID(id)
+			if idle < 0 || idle%time.Millisecond != 0 {
+				return fmt.Errorf("--session-idle is %v, expected a positive number of milliseconds", idle)
+			}
+			c.ID, c.Limits.Idle = machine.NodeID(id), uint64(idle.Milliseconds())
 			file, err := os.Open(args[0])
 			if err != nil {
 				return err
@@ -137,6 +144,9 @@ then start them. They are a new cluster: nodes of the old one refuse them. DIR m
 	flags.StringVar(&peers, "peers", "", "all nodes of the new cluster: 1=host:port,2=host:port,...")
 	flags.StringVar(&log, "log", "raft", "how the new nodes agree: raft or multipaxos")
 	flags.StringVar(&c.Cluster, "cluster", "", "name of the new cluster (default that of the old one)")
+	flags.Uint64Var(&c.Limits.Sessions, "max-sessions", 0, "Limits.Sessions of the new cluster (default that of the backup)")
+	flags.Uint64Var(&c.Limits.Outstanding, "max-outstanding", 0, "Limits.Outstanding of the new cluster (default that of the backup)")
+	flags.DurationVar(&idle, "session-idle", 0, "Limits.Idle of the new cluster, such as 2h (default that of the backup)")
 	for _, name := range []string{"id", "dir", "peers"} {
 		if err := command.MarkFlagRequired(name); err != nil {
 			panic(err) // the flag was defined above

@@ -2,11 +2,14 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -46,6 +49,9 @@ func writeLeft(w io.Writer, dir string, left *replicated.Left) {
 	if left.Origin != "" {
 		fmt.Fprintf(w, "its data began from the backup or recovery %s\n", left.Origin)
 	}
+	for _, name := range slices.Sorted(maps.Keys(left.Settings)) {
+		fmt.Fprintf(w, "setting %s: %s\n", name, cmp.Or(left.Settings[name], "not set"))
+	}
 	for _, g := range left.Groups {
 		fmt.Fprintf(w, "application %d: the last entry is %d, of term %d; the snapshot goes up to %d and has %d bytes\n",
 			g.Group, g.Last, g.LastTerm, g.Snapshot, g.SnapshotBytes)
@@ -56,6 +62,34 @@ func writeLeft(w io.Writer, dir string, left *replicated.Left) {
 	if len(left.Groups) == 0 {
 		fmt.Fprintln(w, "its log is empty")
 	}
+}
+
+func newNodeForget() *cobra.Command {
+	var dir string
+	command := &cobra.Command{
+		Use:   "forget --dir DIR SETTING...",
+		Short: "Remove stored settings from the data directory of a stopped node",
+		Long: `Forget removes settings that inspect lists. The node adopts the configured values at its next start.
+Use it to rename the application, or if an upgraded node has adopted a wrong value.
+
+Do not use it to change Limits: replaying the log with other limits loses commands. Use restore.`,
+		Example: `  tenet node forget --dir data/1 application`,
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(command *cobra.Command, names []string) error {
+			for _, name := range names {
+				if err := replicated.ForgetSetting(replicated.Config{Dir: dir}, name); err != nil {
+					return err
+				}
+				fmt.Fprintf(command.OutOrStdout(), "%s adopts %s at its next start\n", dir, name)
+			}
+			return nil
+		},
+	}
+	command.Flags().StringVar(&dir, "dir", "", "data directory of the node")
+	if err := command.MarkFlagRequired("dir"); err != nil {
+		panic(err) // the flag was defined above
+	}
+	return command
 }
 
 // recoverWarning says what data may be lost.

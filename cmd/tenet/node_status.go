@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"text/tabwriter"
 	"time"
@@ -29,7 +31,8 @@ func newNodeStatus() *cobra.Command {
 		Use:   "status ADDRESS...",
 		Short: "Ask running nodes how they are",
 		Long: `Status prints a line for each node, and below the table what an operator should look at.
-The exit code is 2 if a node does not answer.`,
+The exit code is 2 if a node does not answer, if two nodes lead, or if the nodes are of different
+clusters. During an election an old leader may not know yet that it was replaced.`,
 		Example: `  tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {
@@ -49,16 +52,49 @@ The exit code is 2 if a node does not answer.`,
 					silent++
 				}
 			}
+			err := checkOneCluster(answers)
 			if silent > 0 {
-				return fmt.Errorf("%d of %d nodes did not answer", silent, len(answers))
+				err = errors.Join(err, fmt.Errorf("%d of %d nodes did not answer", silent, len(answers)))
 			}
-			return nil
+			return err
 		},
 	}
 	to.register(command)
 	command.Flags().BoolVar(&asJSON, "json", false, "print all that the nodes know, as JSON")
 	command.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long nodes may take to answer")
 	return command
+}
+
+// checkOneCluster returns an error if the nodes are of different clusters, or if
+// two of them lead.
+func checkOneCluster(answers []nodeStatus) error {
+	answers = slices.DeleteFunc(slices.Clone(answers), func(a nodeStatus) bool { return a.Status == nil })
+	for i, a := range answers {
+		for _, b := range answers[:i] {
+			s, t := b.Status, a.Status
+			both := fmt.Sprintf("node %d at %s and node %d at %s", s.ID, b.Address, t.ID, a.Address)
+			known := s.FirstNodes != nil && t.FirstNodes != nil // release 20c9781 does not report them
+			switch {
+			case known && !slices.Equal(s.FirstNodes, t.FirstNodes):
+				return fmt.Errorf("%s are of two clusters, with the first nodes %v and %v: stop the one that is wrong", both, s.FirstNodes, t.FirstNodes)
+			case known && s.Origin != t.Origin:
+				return fmt.Errorf("%s are of two clusters, which did not start from the same backup or recovery: stop the one that is wrong", both)
+			case s.Role == "leader" && t.Role == "leader" && (s.ID != t.ID || ownAddress(s) != ownAddress(t)): // one node may be listed twice
+				return fmt.Errorf("%s both lead, in terms %d and %d: if that lasts, they are of two clusters", both, s.Term, t.Term)
+			}
+		}
+	}
+	return nil
+}
+
+// ownAddress returns the address that a node has for itself.
+func ownAddress(s *replicated.Status) string {
+	for _, m := range s.Members {
+		if m.ID == s.ID {
+			return m.Address
+		}
+	}
+	return ""
 }
 
 // askNodes asks all nodes at the same time.
