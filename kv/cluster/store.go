@@ -8,10 +8,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/kv/ring"
+	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -58,7 +60,10 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	if c.Eventual.ID != 0 {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
 	}
-	server, err := replicated.Open(c.Config)
+	node := c.Config
+	node.Application, node.Check = cmp.Or(c.Application, "kv/cluster"), c.check
+	node.NoBackup = "a kv/cluster has no backups: this one would have a single shard, and no causal or eventual keys"
+	server, err := replicated.Open(node)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +80,18 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		s.closeWeak() // nobody asks a node that was removed for its writes
 	})
 	return s, nil
+}
+
+// check finds what start would refuse, before the first start stores anything.
+func (c *Config) check(id host.Identity) error {
+	wrong := []error{c.Eventual.Check(id), sharding.Splits(c.Splits).Check()}
+	if c.TxnTimeout != 0 && c.TxnTimeout < time.Millisecond {
+		wrong = append(wrong, fmt.Errorf("TxnTimeout is %v, expected 0 or at least 1ms", c.TxnTimeout))
+	}
+	if c.Check != nil {
+		wrong = append(wrong, c.Check(id))
+	}
+	return errors.Join(wrong...)
 }
 
 func (s *Store) start(ctx context.Context, c *Config) (err error) {

@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	kvclient "github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func small(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }
+
+func TestAChangeWithAMistypedAddressCanBeCorrectedOrUndone(t *testing.T) {
+	for _, then := range [][]Member{members(1, 2, 3, 4), members(1, 2, 3)} {
+		simulate(t, 1, small, func(t *testing.T, w *world) {
+			require.Error(t, w.at(1).Change(within(t, 5*time.Second), append(members(1, 2, 3), Member{ID: 4, Address: "node4:7001"})...))
+			w.start(4)
+			require.NoError(t, w.at(1).Change(within(t, time.Minute), then...))
+			require.Len(t, w.at(1).Shards().Nodes()[0].Members(), len(then))
+		})
+	}
+}
+
+func TestMistakesAreRefused(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		for says, mistake := range map[string]func(*Config){
+			"ReadQuorum": func(c *Config) { c.Eventual.ReadQuorum = 2 },
+			"Heartbeat":  func(c *Config) { c.Eventual.Heartbeat = 100 },
+			"TxnTimeout": func(c *Config) { c.TxnTimeout = 2 },
+			"split":      func(c *Config) { c.Splits = []string{"b", "a"} },
+		} {
+			c := w.config(4)
+			c.Join, c.Peers = false, replicated.Peers{4: address(4)}
+			mistake(&c)
+			_, err := Start(t.Context(), c)
+			require.ErrorContains(t, err, says)
+			_, err = host.ReadIdentity(c.Folder)
+			require.ErrorIs(t, err, fs.ErrNotExist, says)
+		}
+
+		require.ErrorIs(t, w.at(1).Shards().Nodes()[0].Backup(t.Context(), io.Discard), errors.ErrUnsupported)
+		_, err := replicated.FetchBackup(t.Context(), address(1), replicated.ClientConfig{Network: w.net.Host("tool")}, io.Discard)
+		require.ErrorContains(t, err, "a kv/cluster has no backups")
+
+		w.crash(3)
+		_, err = replicated.Start(t.Context(), kvclient.NewService(), w.config(3).Config)
+		require.ErrorContains(t, err, "application is kv/cluster in the data directory, but kv")
+
+		w.change = func(c *Config) { small(c); c.Eventual.ReadQuorum = 1 }
+		w.start(3)
+		time.Sleep(5 * time.Second) // virtual
+		s, err := w.at(1).Shards().Nodes()[0].Status()
+		require.NoError(t, err)
+		require.Len(t, s.Warnings, 1)
+		require.Contains(t, s.Warnings[0], "ReadQuorum is 2 at node 1, but 1 at node 3")
+	})
+}
