@@ -157,7 +157,7 @@ func (h *Host) loadSettings() (err error) {
 		return nil
 	}
 	for name := range configured {
-		if _, ok := a.stored.Host[name]; !ok {
+		if _, ok := a.stored.Host[name]; !ok && len(h.Recorded()) > 0 {
 			a.adopted = append(a.adopted, name)
 		}
 	}
@@ -186,9 +186,9 @@ func (h *Host) store(change func(*storedSettings)) error {
 	return nil
 }
 
-// RetractSettings removes the settings that the data directory has adopted at
-// this start. A service calls it before it stops because it cannot read its
-// data: the adopted values may be the cause, and would keep the right ones out.
+// RetractSettings removes the settings that a data directory with older data has
+// adopted at this start. A service calls it when it cannot read these data: the
+// adopted values may be the cause, and would keep the right ones out.
 func (h *Host) RetractSettings() error {
 	if len(h.agreement.adopted) == 0 {
 		return nil

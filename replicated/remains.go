@@ -78,19 +78,21 @@ func (r *remains) node(i int) replog.Node {
 // state as if nothing were missing.
 func (r *remains) checkComplete() error {
 	id := r.host.Identity()
-	empty, repairing := len(r.groups) == 0, false
+	empty, repairing := 0, false
 	for i := range r.groups {
 		m := r.node(i)
-		empty = empty || m.State().Last == 0
+		if m.State().Last == 0 {
+			empty++
+		}
 		if m, ok := m.(interface{ Repairing() bool }); ok && m.Repairing() {
 			repairing = true
 		}
 	}
 	const remedy = "recover another node, or restore a backup"
 	switch {
-	case id.Repaired && (empty || repairing):
+	case id.Repaired && (empty > 0 || len(r.groups) == 0 || repairing):
 		return fmt.Errorf("the repair of node %d is unfinished, so it lacks committed commands: %s", id.Node, remedy)
-	case id.Joined() && empty:
+	case id.Joined() && empty == len(r.groups): // it need not be a member of every group
 		return fmt.Errorf("node %d has joined the cluster, but has not received its data: %s", id.Node, remedy)
 	}
 	return nil

@@ -53,10 +53,13 @@ func (n *Node) scrub() {
 		}
 		state, _ := n.logNow()
 		b := state.Snapshot
+		if t.Blob != b && t.Blob != (machine.Blob{}) {
+			continue // the transfer of an older snapshot
+		}
 		if b.Size > 0 && !n.view.Load().witness {
 			if err := n.verify(b); err != nil {
 				n.replace(b, err, false)
-			} else if t.RejectedBy != 0 && t.Blob == b {
+			} else if t.RejectedBy != 0 {
 				n.replace(b, fmt.Errorf("node %d has received it with a wrong checksum", t.RejectedBy), true)
 			}
 		}

@@ -1,0 +1,69 @@
+package replicatedtest_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// fixed is an application whose state never changes.
+type fixed string
+
+func newFixed(state string) func() rsm.StateMachine {
+	return func() rsm.StateMachine { return fixed(state) }
+}
+
+func (fixed) Apply(uint64, string) string { return "" }
+func (f fixed) Snapshot() io.WriterTo     { return strings.NewReader(string(f)) }
+func (fixed) Restore(r io.Reader) error {
+	_, err := io.Copy(io.Discard, r)
+	return err
+}
+
+func TestAMistypedAddressCanBeCorrected(t *testing.T) {
+	for name, add := range map[string]func(*testing.T, *replicated.Node, replicated.Member) error{
+		"Add": func(t *testing.T, n *replicated.Node, m replicated.Member) error {
+			return n.Add(limited(t, 10*time.Second), m)
+		},
+		"Change": func(t *testing.T, n *replicated.Node, m replicated.Member) error {
+			return n.Change(limited(t, 10*time.Second), replicated.Member{ID: 1}, replicated.Member{ID: 2}, replicated.Member{ID: 3}, m)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+				require.Error(t, add(t, c.Node(1), replicated.Member{ID: 4, Address: "node4:7001"}))
+				m := c.Join()
+				require.NoError(t, add(t, c.Node(1), m))
+				countTo(t, c.Node(m.ID), 2)
+				require.Contains(t, c.Node(c.Leader()).Members(), m)
+			})
+		})
+	}
+}
+
+func TestRecoverRefusesANodeThatLacksTheData(t *testing.T) {
+	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, log replicated.Log) {
+		joined := c.Join().ID
+		c.Stop(joined)
+		require.ErrorContains(t, replicated.Recover(replicated.Config{Folder: c.Disk(joined).Folder(), Log: log}), "has not received its data")
+
+		config := replicated.Config{Folder: c.Disk(3).Folder(), Log: log, SegmentBytes: 1 << 16}
+		require.NoError(t, c.Node(3).Ready(soon(t)))
+		c.Stop(3)
+		require.NoError(t, replicated.Repair(config))
+		require.ErrorContains(t, replicated.Recover(config), "the repair of node 3 is unfinished")
+		c.Start(3)
+		for ctx := soon(t); c.Node(3).Ready(ctx) != nil; time.Sleep(100 * time.Millisecond) { // virtual
+			require.NoError(t, ctx.Err())
+		}
+		c.Stop(3)
+		require.NoError(t, replicated.Recover(config))
+	})
+}
