@@ -35,10 +35,10 @@ func parse(out string, exitCode int, module string) (*Result, error) {
 		return nil, &SpecError{Module: module, ExitCode: exitCode, Text: text}
 	}
 	r := &Result{}
-	counted := false
+	counted, queued := false, int64(0)
 	for line := range strings.Lines(out) {
 		if m := statsLine.FindStringSubmatch(line); m != nil {
-			r.Generated, r.Distinct, counted = number(m[1]), number(m[2]), true
+			r.Generated, r.Distinct, queued, counted = number(m[1]), number(m[2]), number(m[3]), true
 		}
 		if m := depthLine.FindStringSubmatch(line); m != nil {
 			r.Depth = number(m[1])
@@ -50,6 +50,10 @@ func parse(out string, exitCode int, module string) (*Result, error) {
 	}
 	if !counted || !strings.Contains(out, "No error has been found") {
 		return nil, &SpecError{Module: module, Text: fmt.Sprintf("it ended without a verdict:\n%s", strings.TrimSpace(out))}
+	}
+	if queued > 0 { // TLC reports no error then, too
+		text := fmt.Sprintf(`it stopped with %d of %d states unexplored: remove TLCSet("exit", TRUE) or the Java option tlc2.TLC.stopAfter`, queued, r.Distinct)
+		return nil, &SpecError{Module: module, Text: text}
 	}
 	return r, nil
 }

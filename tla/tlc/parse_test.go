@@ -89,3 +89,8 @@ func TestParseTrustsNothingElse(t *testing.T) {
 	_, err := parse("Error occurred during initialization of VM\nToo small maximum heap", 1, "Count")
 	require.ErrorContains(t, err, "Too small maximum heap")
 }
+
+func TestAnIncompleteSearchIsNoVerdict(t *testing.T) {
+	_, err := parse("Model checking completed. No error has been found.\n603 states generated, 223 distinct states found, 98 states left on queue.\n", 0, "M.tla")
+	require.ErrorContains(t, err, "stopped with 98 of 223 states unexplored")
+}
