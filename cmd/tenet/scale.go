@@ -55,7 +55,7 @@ FILE has times and loads, as CSV or JSON; answers of Prometheus and CloudWatch a
 The load is that of the whole service, in any unit. Each value holds until the next, and an empty one is a missing metric.
 
 The policies:
-  hpa         Kubernetes' horizontal pod autoscaler, as its documentation describes it
+  hpa         Kubernetes' horizontal pod autoscaler, without a behavior field
   reactive    package scale without prediction
   predictive  package scale with prediction from trend and daily pattern
   same-cost   predictive, with its target raised until it costs no more than hpa`,
