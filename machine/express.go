@@ -1,8 +1,7 @@
 package machine
 
-// Express is a small message that a host may send ahead of earlier ones while
-// the link is congested. Heartbeats are: behind a large entry they would come too
-// late, and cause an election.
+// Express is a small message that a host may send out of order. Heartbeats are:
+// behind a large entry they would come too late, and cause an election.
 type Express interface {
 	Message
 	// Express returns the message that may overtake. If replaces is false, that

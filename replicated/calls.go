@@ -30,6 +30,8 @@ type call struct {
 	id      machine.RequestID
 	result  chan answered
 	permit  permit // of a proposal to this node's machine
+	// question is that of the reads that wait for the result.
+	question *question
 }
 
 // answered is the answer to a request that is not a proposal. err says why the
@@ -90,6 +92,8 @@ func (n application) Refused(id machine.RequestID, op machine.Op, m machine.Mach
 	c, ok := n.calls.take(id)
 	switch {
 	case !ok: // no call waits any more
+	case c.question != nil:
+		n.readAnswered(c.question, replog.Answer{})
 	case c.result == nil:
 		n.tell(c, rsm.Outcome{Kind: rsm.NotApplied})
 	default:
@@ -109,6 +113,8 @@ func (n application) Reply(id machine.RequestID, result machine.Result) {
 	}
 	answer := result.(replog.Answered).Answer()
 	switch {
+	case c.question != nil:
+		n.readAnswered(c.question, answer)
 	case c.result != nil:
 		c.result <- answered{answer: answer}
 	case answer.Outcome == replog.Nothing:

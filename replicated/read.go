@@ -3,7 +3,9 @@ package replicated
 import (
 	"context"
 	"sync"
+	"time"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -11,8 +13,10 @@ import (
 // serves all reads that began before it was asked.
 type reads struct {
 	mu sync.Mutex
-	// running is the question that was asked, next the one that comes after it.
-	running, next *question
+	// next is the question that new reads wait for. busy says that a question is
+	// being asked or is about to be.
+	next *question
+	busy bool
 }
 
 // question is answered when done is closed: then index says up to which index
@@ -20,6 +24,8 @@ type reads struct {
 type question struct {
 	done  chan struct{}
 	index uint64
+	// timeout retries the question if the machine does not answer.
+	timeout *time.Timer
 }
 
 // Read calls f when the application has applied everything that was
@@ -63,12 +69,12 @@ func (n *Node) readIndex(ctx context.Context) (uint64, error) {
 	if r.next == nil {
 		r.next = &question{done: make(chan struct{})}
 	}
-	q := r.next
-	if r.running == nil {
-		r.running, r.next = q, nil
-		go n.askForReads(q)
-	}
+	q, idle := r.next, !r.busy
+	r.busy = true
 	r.mu.Unlock()
+	if idle {
+		n.askForReads(q)
+	}
 	select {
 	case <-q.done:
 		return q.index, nil
@@ -79,20 +85,52 @@ func (n *Node) readIndex(ctx context.Context) (uint64, error) {
 	}
 }
 
-// askForReads answers questions until there are no more.
+// askForReads asks the question that is next. Reads can join it until the moment
+// at which the machine gets the request: so callers that the last answer has just
+// woken share the next round, instead of waiting for the one after it.
 func (n *Node) askForReads(q *question) {
+	id := n.calls.add(call{question: q})
+	n.group.Decide(id, func(machine.Machine) machine.Op {
+		n.reads.mu.Lock()
+		n.reads.next = nil
+		n.reads.mu.Unlock()
+		q.timeout = time.AfterFunc(n.config.ElectionTimeout, func() {
+			if _, waits := n.calls.take(id); waits {
+				n.retryReads(q)
+			}
+		})
+		return n.log.ReadIndex()
+	})
+}
+
+// readAnswered handles the machine's answer, in the group's goroutine. Only a
+// retry needs a goroutine of its own.
+func (n *Node) readAnswered(q *question, a replog.Answer) {
+	q.timeout.Stop()
+	if a.Outcome == replog.Done {
+		n.releaseReads(q, a.Index)
+	} else {
+		go n.retryReads(q)
+	}
+}
+
+func (n *Node) retryReads(q *question) {
+	if index, err := n.askIndex(); err == nil { // otherwise the node stops, which waiting reads see
+		n.releaseReads(q, index)
+	}
+}
+
+// releaseReads answers a question, and asks the next one.
+func (n *Node) releaseReads(q *question, index uint64) {
+	q.index = index
 	r := &n.reads
-	for q != nil {
-		index, err := n.askIndex()
-		if err != nil {
-			return // the node stops; waiting reads see that too
-		}
-		q.index = index
-		close(q.done)
-		r.mu.Lock()
-		q, r.next = r.next, nil
-		r.running = q
-		r.mu.Unlock()
+	r.mu.Lock()
+	next := r.next
+	r.busy = next != nil
+	r.mu.Unlock()
+	close(q.done)
+	if next != nil {
+		n.askForReads(next)
 	}
 }
 

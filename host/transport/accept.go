@@ -112,7 +112,7 @@ func (t *Transport) judge(h *hello, isNode bool) (version uint16, refused *Refus
 		return 0, refuseOrigin(t.config.Self, t.config.Origin, h.from, h.origin)
 	case h.to != t.config.Self:
 		return 0, refuse(OtherNode, "node %d looks for node %d at the address of node %d", h.from, h.to, t.config.Self)
-	case h.purpose >= purposes:
+	case h.purpose >= purposes || h.purpose == forExpress && h.from > h.to:
 		return 0, refuse(NoCommonVersion, "node %d asks for a connection of unknown purpose %d", h.from, h.purpose)
 	case h.settings != t.config.Settings && h.settings != "" && t.config.Settings != "":
 		return 0, refuse(OtherSettings, "node %d has %q, node %d has %q", t.config.Self, t.config.Settings, h.from, h.settings)
@@ -159,17 +159,22 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 	if theirs.purpose == forParts {
 		handle = t.part
 	}
-	return t.hear(stream{conn, silentIntervals * t.config.KeepAlive}, func(b []byte) error { return handle(p.id, b) })
+	var from source
+	if theirs.purpose == forExpress {
+		from = p.express
+		defer p.openExpress()()
+	}
+	return t.hear(stream{conn, silentIntervals * t.config.KeepAlive}, from, func(b []byte) error { return handle(p.id, b) })
 }
 
 // hear receives frames. Meanwhile it sends keep-alive frames, even while the
-// handler is busy.
-func (t *Transport) hear(s stream, handle func([]byte) error) error {
+// handler is busy, and the frames of from, which may be nil.
+func (t *Transport) hear(s stream, from source, handle func([]byte) error) error {
 	broken := make(chan struct{})
 	sent := make(chan struct{})
 	t.others.Go(func() {
 		defer close(sent)
-		if err := t.send(s, nil, broken); err != nil {
+		if err := t.send(s, from, broken); err != nil {
 			s.Close() // so that the read fails
 		}
 	})

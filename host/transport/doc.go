@@ -1,13 +1,13 @@
 // Package transport carries messages between the nodes of a cluster, over TCP
 // with optional mutual TLS.
 //
-// [Start] listens, and connects to each peer. There are three connections from
+// [Start] listens, and connects to each peer. There are two connections from
 // each node to each other node: one for messages, which arrive in the order of
-// sending; one for messages with large attachments ([Transport.SendPart]); and
-// an express connection, on which heartbeats (machine.Express) overtake while
-// the first is congested. So heartbeats wait neither behind a snapshot nor
-// behind a large entry. Messages may be lost, when a connection breaks or a
-// queue is full; they are not repeated and not corrupted.
+// sending, and one for messages with large attachments ([Transport.SendPart]).
+// Each pair of nodes also shares an express connection for heartbeats
+// (machine.Express), so these wait neither behind a snapshot nor behind a large
+// entry. Messages may be lost, when a connection breaks or a queue is full; they
+// are not repeated and not corrupted.
 //
 // Each connection begins with a handshake: both ends must belong to one
 // cluster, speak a common version, and be the nodes that the other end expects.

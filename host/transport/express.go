@@ -6,9 +6,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The express connection carries each machine.Express while the connection for
-// messages is congested. Priorities within one connection would not do, because
-// socket buffers and proxies hold megabytes.
+// The express connection carries each machine.Express. Priorities within one
+// connection would not do, because socket buffers and proxies hold megabytes.
+//
+// Two nodes share one, which the node with the lower ID dials. Each response
+// then also carries TCP's acknowledgment of the request, which halves the packets
+// of a linearizable read.
 const (
 	forExpress = forClient + 1
 	purposes   = forExpress + 1
@@ -29,7 +32,7 @@ const (
 )
 
 // backlog estimates the bytes that were written but have not arrived. To
-// overestimate costs little: heartbeats take the other connection.
+// overestimate costs little: some heartbeats are sent twice.
 type backlog struct {
 	bytes int
 	at    time.Time
@@ -43,15 +46,27 @@ func (b *backlog) add(now time.Time, bytes int) {
 	b.bytes, b.at = min(b.get(now)+bytes, maxBuffered), now
 }
 
-// overtake sends m, or a part of it, on the express connection if that is
-// needed. It reports whether nothing is left to send.
+// overtake sends m on the express connection, or a part of m if the connection
+// for messages is congested. It reports whether nothing is left to send.
 func (p *peer) overtake(channel uint64, m machine.Express) bool {
-	if !p.expressUp.Load() || !p.messages.congested() {
+	// Heartbeats must not keep a leader in office whose entries cannot leave.
+	if !p.expressUp.Load() || !p.messagesUp.Load() {
 		return false
 	}
 	ahead, replaces := m.Express()
-	p.express.add(channel, ahead)
+	if replaces || p.messages.congested() {
+		p.express.add(channel, ahead)
+	}
 	return replaces
+}
+
+// openExpress notes an express connection, until end is called.
+func (p *peer) openExpress() (end func()) {
+	p.expressUp.Store(true)
+	return func() {
+		p.expressUp.Store(false)
+		p.express.discard()
+	}
 }
 
 // awaitExpress waits until there is a connection for messages to a peer that

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -14,45 +15,70 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// beat is a machine.Express.
-type beat struct{ text }
+// beat is a machine.Express. If it is partial, only "part" may overtake.
+type beat struct {
+	text
+	partial bool
+}
 
-func (b beat) Express() (machine.Message, bool) { return b, true }
-
-func TestHeartbeatsOvertakeOnlyOnACongestedLink(t *testing.T) {
-	for name, test := range map[string]struct {
-		peer      versions
-		bytes     int
-		overtakes bool
-	}{
-		"idle":              {ours, 1000, false},
-		"in socket buffers": {ours, 200_000, true},
-		"queued":            {ours, 1 << 20, true},
-		"released peer":     {versions{1, 1}, 1 << 20, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			simulate(t, 2, func(t *testing.T, c *cluster) {
-				peer, err := start(c.config(2), test.peer)
-				require.NoError(t, err)
-				defer peer.Close()
-				c.start(1)
-				c.net.Slow(host(1), host(2), 500_000)
-				c.send(1, 2, strings.Repeat("x", test.bytes))
-				time.Sleep(time.Millisecond) // virtual
-				require.Equal(t, test.bytes > congestedBytes, c.nodes[1].peer(2).messages.congested())
-				c.nodes[1].Send(2, 0, beat{"beat"})
-				time.Sleep(5 * time.Second)
-				got := c.received(2)
-				require.Len(t, got, 2)
-				if test.bytes != 200_000 { // the simulated link has one FIFO buffer for all connections
-					require.Equal(t, test.overtakes, got[0] == "1 on 0: beat")
-				}
-				_, sent, _ := c.nodes[1].peer(2).express.counts()
-				require.Equal(t, test.overtakes, sent == 1)
-				require.Equal(t, test.peer == ours, c.nodes[1].peer(2).expressUp.Load())
-			})
-		})
+func (b beat) Express() (machine.Message, bool) {
+	if b.partial {
+		return text("part"), false
 	}
+	return b, true
+}
+
+func TestHeartbeatsOvertake(t *testing.T) {
+	for name, test := range map[string]struct {
+		peer    versions
+		bytes   int
+		partial bool
+		want    string
+	}{
+		"whole":                      {ours, 1 << 20, false, "beat xxxx"},
+		"part":                       {ours, 1 << 20, true, "part xxxx beat"},
+		"no part on an idle link":    {ours, 1000, true, "xxxx beat"},
+		"part behind socket buffers": {ours, 200_000, true, "xxxx part beat"}, // the simulated link is FIFO
+		"released peer":              {versions{1, 1}, 1 << 20, false, "xxxx beat"},
+	} {
+		for from, to := range map[machine.NodeID]machine.NodeID{1: 2, 2: 1} {
+			t.Run(fmt.Sprint(name, " from ", from), func(t *testing.T) {
+				simulate(t, 2, func(t *testing.T, c *cluster) {
+					peer, err := start(c.config(to), test.peer)
+					require.NoError(t, err)
+					defer peer.Close()
+					c.start(from)
+					c.net.Slow(host(from), host(to), 500_000)
+					c.send(from, to, strings.Repeat("x", test.bytes))
+					time.Sleep(time.Millisecond) // virtual
+					c.nodes[from].Send(to, 0, beat{"beat", test.partial})
+					time.Sleep(5 * time.Second)
+					var got []string
+					for _, m := range c.received(to) {
+						got = append(got, m[len(m)-4:])
+					}
+					if test.bytes == 200_000 {
+						require.ElementsMatch(t, strings.Fields(test.want), got)
+					} else {
+						require.Equal(t, strings.Fields(test.want), got)
+					}
+				})
+			})
+		}
+	}
+}
+
+// Node 2 has a wrong address of node 1, which dials the express connection.
+func TestNoHeartbeatsWithoutAConnectionForMessages(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		config := c.config(2)
+		config.Peers[1] = "n1:7001"
+		c.run(config)
+		c.start(1)
+		require.True(t, c.nodes[2].peer(1).expressUp.Load())
+		c.nodes[2].Send(1, 0, beat{text: "beat"})
+		require.Empty(t, c.received(1))
+	})
 }
 
 func TestClientsOfOneKindAreLimited(t *testing.T) {

@@ -28,8 +28,9 @@ type peer struct {
 	alive    [purposes]chan struct{} // by purpose: the peer has connected to us
 	turns    [purposes]turn          // of connections from the peer, by purpose
 
-	express   *queue
-	expressUp atomic.Bool // the express connection is open
+	express *queue
+	// messagesUp and expressUp say that these connections are open.
+	messagesUp, expressUp atomic.Bool
 
 	mu       sync.Mutex
 	folder   [16]byte // of the process at the other end of open connections
@@ -102,7 +103,7 @@ const (
 // run keeps a connection to the peer, and sends the frames of from.
 func (p *peer) run(why purpose, from source) {
 	defer from.discard()
-	if why == forMessages {
+	if why == forMessages && p.t.config.Self < p.id {
 		p.t.senders.Go(func() { p.run(forExpress, p.express) })
 	}
 	backOff := leastBackOff
@@ -191,17 +192,20 @@ func (p *peer) connect(why purpose, from source) error {
 		return refused
 	}
 	defer p.leave()
+	handle := func([]byte) error { return errAnswered }
 	if why == forMessages {
+		p.messagesUp.Store(true)
+		defer p.messagesUp.Store(false)
 		p.connected(answer.version)
 		p.t.config.Changed(p.id)
 		defer p.t.config.Changed(p.id)
 		signal(p.needed[forExpress])
 	}
 	if why == forExpress {
-		p.expressUp.Store(true)
-		defer p.expressUp.Store(false)
+		defer p.openExpress()()
+		handle = func(b []byte) error { return p.t.message(p.id, b) }
 	}
-	return p.use(stream{conn, silentIntervals * p.t.config.KeepAlive}, from)
+	return p.use(stream{conn, silentIntervals * p.t.config.KeepAlive}, from, handle)
 }
 
 // greet does the handshake, within the time of ctx.
@@ -213,13 +217,14 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 	})
 }
 
-// use sends until the connection breaks or the transport is closed.
-func (p *peer) use(s stream, from source) error {
+// use sends until the connection breaks or the transport is closed. handle gets
+// what comes back.
+func (p *peer) use(s stream, from source, handle func([]byte) error) error {
 	broken := make(chan struct{})
 	var readErr error
 	p.t.others.Go(func() {
 		defer close(broken)
-		readErr = receive(s, func([]byte) error { return errAnswered })
+		readErr = receive(s, handle)
 		s.Close() // so that a write that waits fails
 	})
 	err := p.t.send(s, from, broken)
