@@ -17,3 +17,23 @@ type Bulk interface {
 	// Bulk only marks the type.
 	Bulk()
 }
+
+// Paced is a machine that tells its host which messages are not worth their
+// cost. The host only delays or drops these, as a network may. So this is no part
+// of the machine's state or specification.
+type Paced interface {
+	Machine
+	// Pacer returns the pacer of this machine. A host calls it once.
+	Pacer() Pacer
+}
+
+// Pacer sees all messages of a machine, between its steps. It assumes that
+// messages to one node arrive in order, unless they are Express.
+type Pacer interface {
+	// Sending reports whether a message is spare: the machine can probably do
+	// without the response, and the next spare message makes this one obsolete.
+	Sending(to NodeID, m Message) (spare bool)
+	// Receiving reports whether a message is so old that it would mislead the
+	// machine into needless work.
+	Receiving(from NodeID, m Message) (stale bool)
+}

@@ -1,0 +1,26 @@
+package raft
+
+import "github.com/tenet-go/tenet/machine"
+
+// Pacer implements machine.Paced.
+func (n *Node) Pacer() machine.Pacer { return pacer{n} }
+
+type pacer struct{ n *Node }
+
+// Sending reports a Heartbeat as spare if other followers that have answered the
+// previous round are a quorum. Among those that have, lower IDs are preferred.
+func (p pacer) Sending(to machine.NodeID, m machine.Message) bool {
+	h, ok := m.(Heartbeat)
+	l := p.n.lead
+	if !ok || l == nil || len(l.reads) == 0 {
+		return false
+	}
+	prompt := func(id machine.NodeID) bool {
+		f := l.follower(id)
+		return f == nil || f.Round+1 >= h.Round
+	}
+	late := !prompt(to)
+	return p.n.quorum().Holds(func(id machine.NodeID) bool { return id == p.n.id || prompt(id) && (id < to || late) })
+}
+
+func (pacer) Receiving(machine.NodeID, machine.Message) bool { return false }
