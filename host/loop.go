@@ -19,6 +19,7 @@ type loop struct {
 	timers  *timers
 	effects effects
 	fold    fold
+	pacing  *pacing
 
 	// reading is the input of a machine that reads a clock, which counts from
 	// begun.
@@ -37,6 +38,7 @@ func newLoop(g *Group) *loop {
 	l := &loop{Group: g, timers: newTimers(g.config.Protocol), fold: fold{group: g.config.ID, storage: g.storage}}
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
+	l.pacing = newPacing(g, l.machine)
 	l.auditor, _ = l.machine.(machine.Auditor)
 	l.sender, _ = l.machine.(machine.SnapshotSender)
 	if l.clocked {
@@ -129,7 +131,9 @@ func (l *loop) acknowledge(durable machine.Seq) {
 func (l *loop) handle(e *event) {
 	switch e.kind {
 	case receive:
-		l.deliver(e.from, e.message)
+		if !l.pacing.stale(e.from, e.message) {
+			l.deliver(e.from, e.message)
+		}
 	case arrive:
 		l.arrive(e)
 	case request:
@@ -258,5 +262,5 @@ func (l *loop) send(to machine.NodeID, m machine.Message) {
 		l.host.network.SendPart(to, channel, m, p.Length, l.blobs.opener(p))
 		return
 	}
-	l.host.network.Send(to, channel, m)
+	l.pacing.send(to, m)
 }

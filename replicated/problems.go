@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 )
 
 // Problems lists what an operator should look at, as sentences without a
@@ -26,7 +25,7 @@ func (s Status) Problems() []string {
 		add(noLeader)
 	}
 	if s.Slow {
-		add("the application is slow: it is %d entries and %v behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Round(time.Second))
+		add("the application is slow: it is %d entries and %.0f s behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Seconds())
 	}
 	if s.Changing && !s.Joining {
 		add("a change of the members is under way")
