@@ -26,7 +26,7 @@ func (h *Host) connect() (err error) {
 	}
 	watch := false
 	if h.config.Dynamic && !h.config.Offline {
-		c.Directory = h.directory
+		c.Directory, c.NodeKinds = h.directory, []string{joinKind}
 		h.Serve(joinKind, h.welcome)
 		if h.identity.Joined() {
 			c.Peers = nil // until a group has some

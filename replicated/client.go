@@ -289,9 +289,10 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 }
 
 // forGood reports whether it makes no sense to connect again: the client is of
-// another cluster, or its program is too old or too new.
+// another cluster, has no role in this one, or its program is too old or too new.
 func forGood(err error) bool {
-	return errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, errOtherOrigin)
+	return errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, errOtherOrigin) ||
+		errors.Is(err, transport.WrongRole)
 }
 
 func (c *Client) connect(ctx context.Context, address string) (*link, error) {

@@ -203,8 +203,8 @@ func (p *Peers) Set(text string) error {
 }
 
 // Flags adds the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
-// -leases, -cert, -key and -ca to a set. The result has their values after the
-// set was parsed.
+// -leases, -cert, -key, -ca and -cert-roles to a set. The result has their
+// values after the set was parsed.
 func Flags(set *flag.FlagSet) *Config {
 	c, tls := &Config{Peers: Peers{}}, &TLS{}
 	set.Func("id", "the `number` of this node, at least 1", func(s string) error {
@@ -235,5 +235,6 @@ func Flags(set *flag.FlagSet) *Config {
 			return nil
 		})
 	}
+	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, admin or client (see docs/certificates.md)")
 	return c
 }

@@ -111,6 +111,9 @@ func (n *Node) serveTools() {
 	})
 	n.host.Serve(backupKind(n.number), func(conn net.Conn) {
 		n.serveTool(conn, func(ctx context.Context, w io.Writer) error {
+			if err := n.requireAdmin(conn); err != nil {
+				return err
+			}
 			// The time limit is for finding out what was acknowledged, not for
 			// writing.
 			ctx, cancel := context.WithTimeout(ctx, 10*n.config.ElectionTimeout)

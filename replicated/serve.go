@@ -179,7 +179,11 @@ func (n *Node) serveOne(connected context.Context, f *frames, m any) {
 		a.outcome = n.query(ctx, m.question)
 	case edit:
 		a.id = m.id
-		a.outcome, _ = n.attempt(ctx, m) // the client asks again
+		if err := n.permitEdit(f.conn, m); err != nil {
+			a.outcome = refusal(cannot("%v", err))
+		} else {
+			a.outcome, _ = n.attempt(ctx, m) // the client asks again
+		}
 	default:
 		return
 	}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -35,7 +37,14 @@ func (c *connection) register(command *cobra.Command) {
 	flags.StringVar(&c.tls.Cert, "cert", "", "encrypt the connection: file of the own certificate")
 	flags.StringVar(&c.tls.Key, "key", "", "file of the certificate's key")
 	flags.StringVar(&c.tls.CA, "ca", "", "file of the authorities whose certificates are believed")
+	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "accept only a server whose certificate has the role of a node of the cluster")
 	command.MarkFlagsRequiredTogether("cert", "key", "ca")
+	command.PreRunE = func(*cobra.Command, []string) error {
+		if c.tls.Roles && c.tls.Cert == "" {
+			return errors.New("--cert-roles needs --cert, --key and --ca")
+		}
+		return nil
+	}
 }
 
 func registerGroup(flags *pflag.FlagSet, group *uint64) {

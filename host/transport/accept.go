@@ -50,7 +50,7 @@ func (t *Transport) welcome(raw net.Conn) {
 		t.refusals.report(t.config.Logger, host, 0, err)
 		return
 	}
-	version, refused := t.judge(theirs, isNode)
+	version, refused := t.judge(conn, theirs, isNode)
 	if refused != nil {
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
 		t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
@@ -99,13 +99,16 @@ func (t *Transport) answer(conn net.Conn, to *hello, version uint16, refused *Re
 }
 
 // judge decides whether the sender of a hello may stay connected.
-func (t *Transport) judge(h *hello, isNode bool) (version uint16, refused *RefusedError) {
+func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16, refused *RefusedError) {
+	wrongRole := t.config.TLS.require(conn, t.config.Cluster, t.config.roleFor(h))
 	version, ok := t.versions.common(h.versions)
 	switch {
 	case !ok:
 		return 0, refuse(NoCommonVersion, "node %d speaks %v, the program that connects to it %v", t.config.Self, t.versions, h.versions)
 	case h.cluster != t.config.Cluster:
 		return 0, refuse(OtherCluster, "node %d belongs to cluster %q, what connects to it to %q", t.config.Self, t.config.Cluster, h.cluster)
+	case wrongRole != nil:
+		return 0, wrongRole
 	case h.purpose == forClient:
 		return version, nil
 	case h.origin != t.config.Origin:

@@ -12,9 +12,9 @@ import (
 )
 
 // TLS has the credentials of a node, client or tool. Both ends of a connection
-// show a certificate that one of the authorities has signed. Names of hosts in
-// certificates are not compared with addresses: use authorities of the cluster's
-// own, or NodeName.
+// present a certificate that a trusted certificate authority (CA) has signed.
+// Host names in certificates are not compared with addresses. Set Roles:
+// otherwise every certificate of the CA has full access.
 //
 // The files are read for each connection, so that new ones are used without a
 // restart. If they cannot be read or do not fit together, as while they are
@@ -31,6 +31,17 @@ type TLS struct {
 	// have it in their certificates, so they cannot claim to be nodes. If it is
 	// empty, each certificate of the authorities is valid for a node.
 	NodeName string
+	// Roles requires a role in the certificate of the other end. A role is a URI
+	// among the subject alternative names, where NAME is the cluster's name:
+	//
+	//	tenet://cluster/NAME/client  may connect as a client
+	//	tenet://cluster/NAME/admin   also passes [TLS.RequireAdmin]
+	//	tenet://cluster/NAME/node/3  may act as node 3, and connect as a client
+	//
+	// A node does not start unless its own certificate names it. A client checks
+	// that it has reached a node. Each end decides for itself, so a cluster can
+	// switch one node at a time. See docs/certificates.md.
+	Roles bool
 
 	mu   sync.Mutex
 	last *credentials

@@ -69,6 +69,11 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 	if err != nil {
 		return nil, nil, err
 	}
+	// Only a node of this cluster is trusted, also with a refusal. A node of
+	// another cluster can only report that.
+	if refused := tls.require(conn, ours.cluster, nodeRole(theirs.from)); refused != nil && theirs.refusal != OtherCluster {
+		return nil, nil, refused
+	}
 	if theirs.refusal != 0 {
 		return nil, nil, &RefusedError{theirs.refusal, theirs.text}
 	}

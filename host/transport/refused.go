@@ -37,6 +37,8 @@ const (
 	NotAdmitted
 	// OtherSettings is for a node with other Config.Settings.
 	OtherSettings
+	// WrongRole is for a certificate without the needed role, see [TLS.Roles].
+	WrongRole
 )
 
 func (r Reason) Error() string {
@@ -61,6 +63,8 @@ func (r Reason) Error() string {
 		return "not the data folder of this node"
 	case OtherSettings:
 		return "other settings"
+	case WrongRole:
+		return "a certificate without the needed role"
 	}
 	return fmt.Sprintf("reason %d", uint8(r))
 }

@@ -58,6 +58,9 @@ type Config struct {
 	// TLS encrypts connections. nil means plain text: everyone who can reach
 	// Listen can claim to be a node.
 	TLS *TLS
+	// NodeKinds are the kinds of [Dial] that need the role of a node, if
+	// TLS.Roles is set. Other kinds are open to every role.
+	NodeKinds []string
 	// Handler gets what arrives.
 	Handler Handler
 	// QueueBytes bounds the bytes that wait for one peer, separately for
@@ -183,6 +186,8 @@ func (c *Config) check() error {
 	}
 	if c.TLS != nil {
 		if err := c.TLS.check(); err != nil {
+			add("Config.TLS: %w", err)
+		} else if err := c.TLS.checkOwnRole(c.Cluster, c.Self); err != nil {
 			add("Config.TLS: %w", err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"reflect"
 	"sync"
 
 	"google.golang.org/grpc/credentials"
@@ -158,11 +159,26 @@ func (k *keyring) forPeers() *replicated.TLS {
 	if k.clients.CA == "" {
 		return k.peers
 	}
-	return &replicated.TLS{NodeName: k.peers.NodeName, Load: func() (tls.Certificate, *x509.CertPool, error) {
+	peers := copySettings(k.peers)
+	peers.Load = func() (tls.Certificate, *x509.CertPool, error) {
 		now, err := k.load()
 		if err != nil {
 			return tls.Certificate{}, nil, err
 		}
 		return now.peers.own, now.peers.pool, nil
-	}}
+	}
+	return peers
+}
+
+// copySettings copies the exported fields, including those that the pinned
+// version of the root module lacks. Dropping one, such as Roles, would switch a
+// check off.
+func copySettings(from *replicated.TLS) *replicated.TLS {
+	to := &replicated.TLS{}
+	for field, value := range reflect.ValueOf(from).Elem().Fields() {
+		if field.IsExported() {
+			reflect.ValueOf(to).Elem().FieldByIndex(field.Index).Set(value)
+		}
+	}
+	return to
 }

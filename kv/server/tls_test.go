@@ -131,3 +131,14 @@ func (s *secured) dialPeers(c *three, as *certificate, above ...*certificate) er
 	}
 	return conn.Close()
 }
+
+// With client certificates, the server makes its own TLS for the peer port.
+func TestThePeerPortKeepsItsRoles(t *testing.T) {
+	s := secure(t, `ann read a`)
+	s.Node.TLS.Roles, s.Node.TLS.NodeName = true, "node1"
+	peers := (&keyring{clients: s.TLS, peers: s.Node.TLS}).forPeers()
+	require.NotNil(t, peers.Load)
+	require.Nil(t, s.Node.TLS.Load)
+	require.True(t, peers.Roles)
+	require.Equal(t, "node1", peers.NodeName)
+}

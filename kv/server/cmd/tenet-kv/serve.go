@@ -26,7 +26,7 @@ func newServe() *cobra.Command {
 		Short: "Run a server",
 		Long: `Run a server. Without --peers it is alone, with clients at 127.0.0.1:2379 and its port for peers at 127.0.0.1:2380.
 
---listen, --cert, --key and --ca are for the port of the peers, which gives access to all keys. The flags --client-... are for the port of etcd's API.`,
+--listen, --cert, --key, --ca and --cert-roles are for the port of the peers, which gives access to all keys. The flags --client-... are for the port of etcd's API.`,
 		Example: `  tenet kv serve --id 1 --dir data/1 \
     --peers     1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 \
     --endpoints 1=127.0.0.1:2371,2=127.0.0.1:2372,3=127.0.0.1:2373`,

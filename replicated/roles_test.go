@@ -1,0 +1,187 @@
+package replicated_test
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"flag"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// newCA returns a function that issues a certificate with one role, written as
+// CLUSTER/ROLE, or without a role for "". All certificates share a key.
+func newCA(t *testing.T) func(role string, roles bool) *replicated.TLS {
+	public, key, err := ed25519.GenerateKey(nil)
+	require.NoError(t, err)
+	sign := func(template, parent *x509.Certificate) *x509.Certificate {
+		template.NotAfter = time.Now().AddDate(1, 0, 0)
+		der, err := x509.CreateCertificate(rand.Reader, template, parent, public, key)
+		require.NoError(t, err)
+		cert, err := x509.ParseCertificate(der)
+		require.NoError(t, err)
+		return cert
+	}
+	ca, pool := &x509.Certificate{IsCA: true, BasicConstraintsValid: true}, x509.NewCertPool()
+	ca.Subject.CommonName = "CA"
+	ca = sign(ca, ca)
+	pool.AddCert(ca)
+	return func(role string, roles bool) *replicated.TLS {
+		template := &x509.Certificate{}
+		if role != "" {
+			template.URIs = []*url.URL{{Scheme: "tenet", Host: "cluster", Path: "/" + role}}
+		}
+		own := tls.Certificate{Certificate: [][]byte{sign(template, ca).Raw}, PrivateKey: key}
+		return &replicated.TLS{Roles: roles, Load: func() (tls.Certificate, *x509.CertPool, error) { return own, pool, nil }}
+	}
+}
+
+// actions are all that can be done at a node's port. Each succeeds at node 1 of a
+// cluster of one, in this order.
+func (s sums) actions(ctx context.Context, as *replicated.TLS) (names []string, do map[string]func() error) {
+	config, do := s.client(), map[string]func() error{}
+	config.TLS = as
+	add := func(name string, f func() error) { names, do[name] = append(names, name), f }
+	dialed := func(name string, f func(*replicated.Client) error) {
+		add(name, func() error {
+			c, err := replicated.Dial(ctx, []string{"host1:1"}, config)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			return f(c)
+		})
+	}
+	add("status", func() error { return second(replicated.FetchStatus(ctx, "host1:1", config)) })
+	dialed("command", func(c *replicated.Client) error { return second(c.Do(ctx, "1")) })
+	dialed("members", func(c *replicated.Client) error { return second(c.Members(ctx)) })
+	add("backup", func() error { return second(replicated.FetchBackup(ctx, "host1:1", config, io.Discard)) })
+	dialed("add", func(c *replicated.Client) error {
+		return c.Add(ctx, replicated.Member{ID: 3, Kind: replicated.Learner, Address: "host3:1"})
+	})
+	dialed("remove", func(c *replicated.Client) error { return c.Remove(ctx, 3) })
+	dialed("promote", func(c *replicated.Client) error { return c.Promote(ctx, 1) })
+	dialed("change", func(c *replicated.Client) error {
+		return c.Change(ctx, replicated.Member{ID: 1, Kind: replicated.Voter})
+	})
+	dialed("transfer", func(c *replicated.Client) error { return c.Transfer(ctx, 1) })
+	add("join", func() error {
+		c := s.config(2, 1, 2)
+		c.Join, c.TLS = true, as
+		server, err := replicated.Open(c)
+		if err != nil {
+			return err
+		}
+		return server.Close()
+	})
+	return names, do
+}
+
+func second[T any](_ T, err error) error { return err }
+
+func TestWhatEachRoleMayDo(t *testing.T) {
+	client := []string{"status", "command", "members"}
+	admin := slices.Concat(client, []string{"backup", "add", "remove", "promote", "change", "transfer"})
+	for _, test := range []struct {
+		role  string
+		roles bool
+		may   []string
+	}{
+		{"sums/client", true, client},
+		{"sums/admin", true, admin},
+		{"sums/node/2", true, slices.Concat(client, []string{"join"})},
+		{"other/admin", true, nil},
+		{"", true, nil},
+		{"", false, slices.Concat(admin, []string{"join"})},
+	} {
+		t.Run(fmt.Sprintf("%q with roles %v", test.role, test.roles), func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s sums) {
+				issue, c := newCA(t), s.config(1, 1)
+				c.TLS = issue("sums/node/1", test.roles)
+				n := s.start(c)
+				defer n.Close(t.Context())
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				names, do := s.actions(ctx, issue(test.role, false))
+				for _, name := range names {
+					if err := do[name](); slices.Contains(test.may, name) {
+						require.NoError(t, err, name)
+					} else {
+						require.ErrorContains(t, err, transport.WrongRole.Error(), name)
+						require.Len(t, n.Members(), 1, name)
+					}
+					require.NoError(t, ctx.Err(), "%s is not retried until the timeout", name)
+				}
+			})
+		})
+	}
+}
+
+// The procedure of docs/certificates.md, followed by changes of the members.
+func TestSwitchARunningClusterToRoles(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		issue := newCA(t)
+		configs, nodes := map[machine.NodeID]replicated.Config{}, map[machine.NodeID]*replicated.Node{}
+		start := func(c replicated.Config, roles bool) {
+			c.TLS = issue(fmt.Sprintf("sums/node/%d", uint32(c.ID)), roles)
+			configs[c.ID], nodes[c.ID] = c, s.start(c)
+		}
+		defer func() {
+			for _, n := range nodes {
+				n.Close(t.Context())
+			}
+		}()
+		first := []machine.NodeID{1, 2, 3}
+		for _, id := range first {
+			start(s.config(id, first...), false)
+		}
+		for i, id := range first {
+			require.NoError(t, nodes[id].Close(t.Context()))
+			start(configs[id], true)
+			s.add(nodes[id], "1", fmt.Sprint(i+1))
+		}
+
+		c := s.config(4, 1, 4)
+		c.Join = true
+		start(c, true)
+		config := s.client()
+		config.TLS = issue("sums/admin", true)
+		admin, err := replicated.Dial(t.Context(), []string{"host1:1"}, config)
+		require.NoError(t, err)
+		defer admin.Close()
+		// The leader fetches the status of a new witness with its own certificate.
+		require.NoError(t, admin.Add(t.Context(), replicated.Member{ID: 4, Kind: replicated.Witness, Address: "host4:1"}))
+		for _, id := range first { // a program may change the members at its own node
+			require.NoError(t, nodes[id].Transfer(t.Context(), 1))
+		}
+	})
+}
+
+func TestRolesFlag(t *testing.T) {
+	parse := func(args ...string) *replicated.Config {
+		set := flag.NewFlagSet("", flag.ContinueOnError)
+		c := replicated.Flags(set)
+		require.NoError(t, set.Parse(args))
+		return c
+	}
+	require.Nil(t, parse("-cert-roles=false").TLS)
+	require.False(t, parse("-cert", "a").TLS.Roles)
+	require.Equal(t, &replicated.TLS{Cert: "a", Key: "b", Roles: true}, parse("-cert", "a", "-cert-roles", "-key", "b").TLS)
+	inBubble(t, func(t *testing.T, s sums) {
+		c := s.config(1, 1)
+		c.TLS = parse("-cert-roles").TLS
+		require.ErrorContains(t, second(replicated.Open(c)), "Cert, Key and CA are all needed")
+	})
+}
