@@ -9,6 +9,7 @@ import (
 	"io"
 	"log"
 	"log/slog"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -47,6 +48,10 @@ func main() {
 	config.Application, config.Logger = "counter", slog.Default()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 
+	clients, err := net.Listen("tcp", *listen) // before the first start stores the members
+	if err != nil {
+		log.Fatal(err)
+	}
 	c := &counter{}
 	node, err := replicated.Start(ctx, c, *config)
 	if err != nil {
@@ -70,7 +75,7 @@ func main() {
 		answer(w, value, err)
 	})
 	http.Handle("GET /node/", http.StripPrefix("/node", monitor.Handler(node)))
-	go func() { log.Fatal(http.ListenAndServe(*listen, nil)) }()
+	go func() { log.Fatal(http.Serve(clients, nil)) }()
 	err = node.Wait(ctx)
 	stop()
 	if err != nil {

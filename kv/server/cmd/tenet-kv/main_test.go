@@ -90,8 +90,14 @@ func TestBadSettingsStartNoServer(t *testing.T) {
 		"--client-cert=" + bad:        "both a certificate and its key",
 		"--endpoints=2=127.0.0.1:0":   "clients find node 1",
 		"--max-txn-ops=-1":            "expected 0 to 65536",
+		"--http=127.0.0.1":            "--http: ",
+		"--listen=127.0.0.1":          "missing port",
+		"--election-timeout=1ns":      "ElectionTimeout is 1ns",
+		"--watch-progress=1ns":        "at least 1ms",
 	} {
-		code, out := output(t.Context(), "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", flag)
+		dir := t.TempDir()
+		code, out := output(t.Context(), "serve", "--dir", dir, "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", flag)
+		require.NoFileExists(t, filepath.Join(dir, "IDENTITY"), flag)
 		require.Contains(t, out, want)
 		require.Equal(t, 2, code)
 	}

@@ -85,21 +85,23 @@ func readPermissions(file string) (*server.Permissions, error) {
 	return p, nil
 }
 
-func serve(command *cobra.Command, c server.Config, web string) error {
+func serve(command *cobra.Command, c server.Config, web string) (err error) {
 	// With a small store, garbage would be collected after each few thousand
 	// requests. Memory that is never touched makes the heap look larger.
 	defer runtime.KeepAlive(make([]byte, 64<<20))
 	ctx := command.Context()
+	var l net.Listener
+	if web != "" { // before the first start stores the members
+		if l, err = net.Listen("tcp", web); err != nil {
+			return fmt.Errorf("--http: %w", err)
+		}
+		defer l.Close()
+	}
 	s, err := server.Start(ctx, c)
 	if err != nil {
 		return err
 	}
-	if web != "" {
-		l, err := net.Listen("tcp", web)
-		if err != nil {
-			return errors.Join(fmt.Errorf("--http: %w", err), s.Close(ctx))
-		}
-		defer l.Close()
+	if l != nil {
 		h := &http.Server{Handler: monitor.Handler(s.Node()), ReadHeaderTimeout: 10 * time.Second}
 		go h.Serve(l) //nolint:errcheck // it ends with the listener
 	}
