@@ -18,6 +18,10 @@ type calls struct {
 	// must not have the number of a read from before a restart.
 	last    machine.RequestID
 	waiting map[machine.RequestID]call
+	// outcomes has empty channels for proposals. A call is answered at most once,
+	// so its channel can be reused when the outcome was received. The pool is not
+	// global, because a channel must stay in its synctest bubble.
+	outcomes sync.Pool
 }
 
 // call says who waits for an answer. The outcome of a proposal goes to a
@@ -42,7 +46,10 @@ type answered struct {
 }
 
 func newCalls() *calls {
-	return &calls{last: machine.RequestID(rand.Uint64() >> 1), waiting: map[machine.RequestID]call{}}
+	return &calls{
+		last: machine.RequestID(rand.Uint64() >> 1), waiting: map[machine.RequestID]call{},
+		outcomes: sync.Pool{New: func() any { return make(chan rsm.Outcome, 1) }},
+	}
 }
 
 // add gives a call its number, which no other request of the node has.

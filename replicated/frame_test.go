@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -149,5 +151,36 @@ func TestRequestsBeyondTheNodesLimitAreNotApplied(t *testing.T) {
 				}
 			}
 		}
+	})
+}
+
+// counting answers each query with more than a connection buffers.
+type counting struct {
+	silent
+	queries atomic.Int64
+}
+
+func (c *counting) Query(string) string {
+	c.queries.Add(1)
+	return strings.Repeat("r", 100_000)
+}
+
+func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		app, network := &counting{}, transporttest.New(1)
+		n, err := Start(t.Context(), app, Config{ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16})
+		require.NoError(t, err)
+		defer n.Close(t.Context())
+		require.NoError(t, n.Read(t.Context(), func() {}))
+		conn, err := transport.Dial(t.Context(), network.Host("client"), "host1:1", "tenet", clientKind(1), nil)
+		require.NoError(t, err)
+		defer conn.Close()
+		f := newFrames(conn)
+		for range 200 {
+			_, err := f.write(t.Context(), query{1, "q"})
+			require.NoError(t, err)
+		}
+		time.Sleep(time.Second) // virtual
+		require.InDelta(t, maxResults, app.queries.Load(), 5, "a few fit into the buffers")
 	})
 }

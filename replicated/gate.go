@@ -82,7 +82,7 @@ func (g *gate) remove(t *ticket, v verdict) bool {
 }
 
 // leave frees a slot, and returns the tickets that this decides. served is
-// false if the command was rejected further on: then its latency means nothing.
+// false if the command was not executed: then its latency means nothing.
 func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	g.window.remove(s)
 	if served {

@@ -82,7 +82,7 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 	if err := ctx.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
-	p := proposal{leader: view.leader, outcome: make(chan rsm.Outcome, 1)}
+	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
 	if p.leader == n.config.ID {
 		p.withdraw = n.admit(call{outcome: p.outcome}, string(entry), deadline)
 	} else {
@@ -114,6 +114,7 @@ func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, 
 		n.wake(v)
 		select {
 		case o = <-p.outcome:
+			n.calls.outcomes.Put(p.outcome)
 			ended = true
 		case probed := <-p.probed:
 			// A rejection may overtake earlier responses, so it shows nothing.
@@ -197,7 +198,9 @@ func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 // tell answers a call that was a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
 	if c.permit.gate != nil {
-		n.intake.leave(c.permit, o.Kind != rsm.NotApplied && o.Kind != rsm.Unknown)
+		// Entries that do not reach Apply, such as registrations, are too cheap to
+		// show the capacity.
+		n.intake.leave(c.permit, o.Kind == rsm.Applied && !o.Cached)
 	}
 	switch {
 	case c.outcome != nil:

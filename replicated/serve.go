@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,8 @@ const (
 	maxServing = 256 << 20
 	// requestOverhead is the memory of a request besides its bytes.
 	requestOverhead = 8 << 10
+	// maxResults is how many results of queries one connection has in memory.
+	maxResults = 32
 )
 
 // serve answers one client until it disconnects. It tells the client who leads,
@@ -51,7 +54,7 @@ func (n *Node) serve(conn net.Conn) {
 	f := newFrames(conn)
 	f.patience, f.silence, f.mayIdle = clientSilence, clientSilence, true
 	f.maxRead, f.memory = maxRequest, n.receiving
-	free := make(chan struct{}, maxUnderWay)
+	free, results := make(chan struct{}, maxUnderWay), make(chan struct{}, maxResults)
 	answering.Go(func() { n.tellLeader(ctx, f) })
 	defer context.AfterFunc(n.running, func() { conn.Close() })()
 	for {
@@ -79,7 +82,7 @@ func (n *Node) serve(conn net.Conn) {
 		}
 		answering.Go(func() {
 			defer release()
-			n.serveOne(ctx, f, m)
+			n.serveOne(ctx, f, results, m)
 		})
 	}
 }
@@ -156,7 +159,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 // serveOne answers one request. It gives up after a while, so that no requests
 // remain from clients that no longer wait. Clients that still wait retry. It
 // does not give up an entry that the leader has: a retry would be a second copy.
-func (n *Node) serveOne(connected context.Context, f *frames, m any) {
+func (n *Node) serveOne(connected context.Context, f *frames, results chan struct{}, m any) {
 	ctx, cancel := context.WithTimeout(connected, 10*n.config.ElectionTimeout)
 	defer cancel()
 	var a answer
@@ -176,7 +179,10 @@ func (n *Node) serveOne(connected context.Context, f *frames, m any) {
 			return
 		}
 		a.id = m.id
-		a.outcome = n.query(ctx, m.question)
+		err := n.Read(ctx, func() {})
+		results <- struct{}{} // a write ends when the client stops reading
+		defer func() { <-results }()
+		a.outcome = n.query(m.question, cmp.Or(err, connected.Err()))
 	case edit:
 		a.id = m.id
 		if err := n.permitEdit(f.conn, m); err != nil {
@@ -210,12 +216,13 @@ func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline t
 	return outcome
 }
 
-func (n *Node) query(ctx context.Context, question string) (o rsm.Outcome) {
+// query runs a query after a Read, unless that has failed with err.
+func (n *Node) query(question string, err error) (o rsm.Outcome) {
 	app, ok := n.app.(Querier)
 	if !ok {
 		return rsm.Outcome{Kind: rsm.Malformed}
 	}
-	if err := n.Read(ctx, func() { o = rsm.Outcome{Kind: rsm.Applied, Result: app.Query(question)} }); err != nil {
+	if err != nil || n.applier.look(func() { o = rsm.Outcome{Kind: rsm.Applied, Result: app.Query(question)} }) != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}
 	}
 	return o

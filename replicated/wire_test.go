@@ -15,6 +15,8 @@ func FuzzMessage(f *testing.F) {
 	members := []Member{{ID: 4, Address: "a:1"}}
 	f.Add(hello{leader: "a:1", version: 3, members: members}.AppendTo(nil))
 	f.Add(hello{members: members, removed: true}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: []byte("e")}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: []byte("e"), timed: true, timeout: maxTimeout}.AppendTo(nil))
 	for v := range transferLead + 2 {
 		f.Add(edit{1, v, 2, members}.AppendTo(nil))
 		f.Add(edit{verb: v}.AppendTo(nil))

@@ -33,7 +33,7 @@ func TestScenarioH42_LargeMessagesOnSlowLinks(t *testing.T) {
 		for i, origin := range origins[:3] {
 			for _, kind := range []string{"command", "response"} {
 				t.Run(fmt.Sprintf("%d MiB/%s/%s", size.bytes>>20, kind, origin.name), func(t *testing.T) {
-					if size.bytes == replicated.MaxCommand || kind == "command" && i != 1 {
+					if quick := map[string]string{"command": "follower", "response": "client"}; size.bytes == replicated.MaxCommand || quick[kind] != origin.name {
 						sample.Deep(t)
 					}
 					withCost(t, 0, nil, func(t *testing.T, c *replicatedtest.Cluster) {

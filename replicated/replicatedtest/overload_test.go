@@ -175,8 +175,9 @@ func percentile(sorted []time.Duration, p int) time.Duration {
 
 // requireGraceful checks a load that was ten times the capacity.
 func (o *offered) requireGraceful(t *testing.T, possible int) {
+	t.Logf("%d of %d possible commands succeeded, and %d outcomes are unknown", o.inTime, possible, o.unknown)
 	assert.Greater(t, o.inTime, possible*8/10, "goodput")
-	assert.Less(t, o.unknown, possible/5, "calls with an unknown outcome, 2 % of all")
+	assert.Less(t, o.unknown, possible/10, "calls with an unknown outcome, 1 % of all")
 	assert.Less(t, percentile(o.refused, 50), 50*time.Millisecond, "excess calls fail fast")
 	assert.Less(t, o.backlog, uint64(200), "entries in front of Apply")
 	assert.Less(t, o.next, 2*time.Second, "the first command after the load")
@@ -268,6 +269,9 @@ func TestCallsThatCanBeServedAreNotRejected(t *testing.T) {
 		{name: "no deadline", callers: 100, cost: 50 * time.Millisecond},
 	} {
 		t.Run(test.name, func(t *testing.T) {
+			if !test.failover {
+				sample.Deep(t)
+			}
 			withCost(t, test.cost, nil, func(t *testing.T, c *replicatedtest.Cluster) {
 				leader := c.Leader()
 				n := c.Node(leader%3 + 1)
@@ -335,6 +339,7 @@ func TestEquallySlowNodesKeepTheirLeader(t *testing.T) {
 
 // The follower stops taking entries, and later skips them by a snapshot.
 func TestBacklogOfASlowFollowerIsBounded(t *testing.T) {
+	sample.Deep(t)
 	withCost(t, 0, func(c *replicated.Config) { c.SnapshotBytes = 256 << 10 }, func(t *testing.T, c *replicatedtest.Cluster) {
 		leader := c.Node(c.Leader())
 		slow, _ := followers(c)
