@@ -54,15 +54,13 @@ type Config struct {
 	// RetryInterval is that of paxos.Config: 1 ms to 24 h, or 0 for 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
-	// bytes: at most 32 MiB, 0 for 1 MiB. A larger stored value can be read, and
-	// replaced by one that is no larger. Nodes may differ in it.
+	// bytes: at most 32 MiB, which is the default. A larger stored value can be
+	// read, and replaced by one that is no larger. Nodes may differ in it.
 	MaxValue int
 }
 
-const (
-	defaultMaxValue = 1 << 20
-	maxMaxValue     = 32 << 20
-)
+// maxValue leaves room in a message, which has at most 64 MiB.
+const maxValue = 32 << 20
 
 // Register is one node of a register. Its methods may be called by several goroutines
 // at once. Requests at one node wait for each other, and those at several nodes do
@@ -83,8 +81,8 @@ type Register[T any] struct {
 // Open opens a register on a host, which runs it until the host is closed. The values
 // are stored as encoding/json writes them. The first value is the zero value of T.
 func Open[T any](h *host.Host, c Config) (*Register[T], error) {
-	if c.MaxValue < 0 || c.MaxValue > maxMaxValue {
-		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxMaxValue)
+	if c.MaxValue < 0 || c.MaxValue > maxValue {
+		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxValue)
 	}
 	machines, err := register.New(c.Nodes, c.RetryInterval)
 	if err == nil {
@@ -109,7 +107,7 @@ func Open[T any](h *host.Host, c Config) (*Register[T], error) {
 	}
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
-		limit: cmp.Or(c.MaxValue, defaultMaxValue),
+		limit: cmp.Or(c.MaxValue, maxValue),
 		app:   &application{answers: make(chan answer, 16), id: id, group: g},
 	}
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
@@ -239,7 +237,7 @@ func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, e
 		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
 	}
 	if len(encoded) > max(r.limit, len(before)) {
-		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue", ErrTooLarge, len(encoded), r.limit))
+		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue (up to 32 MiB)", ErrTooLarge, len(encoded), r.limit))
 	}
 	return string(encoded), nil
 }

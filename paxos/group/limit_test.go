@@ -1,12 +1,15 @@
 package group_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 	"github.com/tenet-go/tenet/quorum"
@@ -34,7 +37,7 @@ func TestValueLimit(t *testing.T) {
 			encoded int
 			fits    bool
 		}{
-			{strict, 11, false}, {strict, 10, true}, {usual, 1<<20 + 1, false}, {usual, 100, true},
+			{strict, 11, false}, {strict, 10, true}, {usual, 1<<20 + 1, true}, {usual, 100, true},
 			{strict, 101, false}, {strict, 100, true}, {strict, 50, true}, {strict, 51, false},
 		} {
 			value := strings.Repeat("x", step.encoded-len(`""`))
@@ -50,5 +53,28 @@ func TestValueLimit(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, stored, got)
 		}
+	})
+}
+
+func TestTheLargestValue(t *testing.T) {
+	sample.Deep(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		defer c.close()
+		r, other := register[string](c, 1), register[string](c, 2)
+		require.NoError(t, r.Join(t.Context()))
+		require.NoError(t, other.Join(t.Context()))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		value := strings.Repeat("x", 32<<20-len(`""`))
+		require.ErrorIs(t, r.Update(ctx, func(string) (string, error) { return value + "x", nil }), group.ErrTooLarge)
+		require.NoError(t, r.Update(ctx, func(string) (string, error) { return value, nil }))
+		got, err := other.Read(ctx)
+		require.NoError(t, err)
+		require.Equal(t, len(value), len(got))
+
+		err = r.Update(ctx, func(string) (string, error) { c.network.Isolate("node1"); return value[:1000], nil })
+		require.ErrorIs(t, err, machine.ErrUnknown)
+		require.Less(t, len(err.Error()), 500, "the error does not quote the whole value")
 	})
 }

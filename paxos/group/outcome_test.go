@@ -28,6 +28,8 @@ func TestEachErrorHasOneOutcome(t *testing.T) {
 		require.NotErrorIs(t, err, machine.ErrUnknown)
 
 		require.NoError(t, register[int](c, 2).Join(t.Context()))
+		_, err = r.Read(t.Context()) // waits out the backoff of the abandoned request
+		require.NoError(t, err)
 		err = update(func() { c.network.Isolate("node1") })
 		require.ErrorIs(t, err, machine.ErrUnknown, "no quorum for phase 2")
 		require.NotErrorIs(t, err, machine.ErrNotApplied)

@@ -46,7 +46,7 @@ func (r *Register[T]) await(ctx context.Context, op machine.Op) (machine.Result,
 	for {
 		r.last++
 		if !r.group.Request(r.last, op) {
-			return nil, fmt.Errorf("group: %v: %w", op, host.ErrClosed)
+			return nil, fmt.Errorf("group: %.200v: %w", op, host.ErrClosed)
 		}
 		busy := false
 		for again := false; !again; {
@@ -58,19 +58,19 @@ func (r *Register[T]) await(ctx context.Context, op machine.Op) (machine.Result,
 				case errors.Is(a.err, register.ErrBusy):
 					busy = true
 				case a.result == machine.Result(register.Deleted{}):
-					return nil, fmt.Errorf("group: %v: %w", op, ErrDeleted)
+					return nil, fmt.Errorf("group: %.200v: %w", op, ErrDeleted)
 				case a.result == machine.Result(register.Elsewhere{}):
-					return nil, fmt.Errorf("group: %v: %w", op, ErrElsewhere)
+					return nil, fmt.Errorf("group: %.200v: %w", op, ErrElsewhere)
 				default:
 					return a.result, a.err
 				}
 			case <-r.group.Stopped():
-				return nil, fmt.Errorf("group: %v: %w: %w", op, errNoAnswer, host.ErrClosed)
+				return nil, fmt.Errorf("group: %.200v: %w: %w", op, errNoAnswer, host.ErrClosed)
 			case <-ctx.Done():
 				if busy {
-					return nil, fmt.Errorf("group: %v: %w", op, ctx.Err())
+					return nil, fmt.Errorf("group: %.200v: %w", op, ctx.Err())
 				}
-				return nil, fmt.Errorf("group: %v: %w: %w", op, errNoAnswer, ctx.Err())
+				return nil, fmt.Errorf("group: %.200v: %w: %w", op, errNoAnswer, ctx.Err())
 			}
 		}
 	}
@@ -120,13 +120,13 @@ func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Mac
 	err := m.(*node).Check(op)
 	switch {
 	case errors.Is(err, register.ErrDeleted):
-		err = fmt.Errorf("group: %v: %w", op, ErrDeleted)
+		err = fmt.Errorf("group: %.200v: %w", op, ErrDeleted)
 	case err == nil: // the host was closed before the machine got the request
-		err = fmt.Errorf("group: %v: %w", op, host.ErrClosed)
+		err = fmt.Errorf("group: %.200v: %w", op, host.ErrClosed)
 	case errors.Is(err, register.ErrNotVoting):
-		err = fmt.Errorf("group: %v: %w", op, ErrNotJoined)
+		err = fmt.Errorf("group: %.200v: %w", op, ErrNotJoined)
 	case errors.Is(err, register.ErrElsewhere):
-		err = fmt.Errorf("group: %v: %w", op, ErrElsewhere)
+		err = fmt.Errorf("group: %.200v: %w", op, ErrElsewhere)
 	case errors.Is(err, register.ErrJoined):
 		err = ErrJoined
 	}
