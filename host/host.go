@@ -200,7 +200,13 @@ func (h *Host) Err() error {
 // failed reports whether the host has stopped for another reason than Close.
 func (h *Host) failed() bool {
 	err := h.Err()
-	return err != nil && !errors.Is(err, ErrClosed)
+	return err != nil && !byClose(err)
+}
+
+// byClose reports whether Close has stopped the host. errors.Is would also match
+// a failure whose cause is the ErrClosed of another service.
+func byClose(err error) bool {
+	return err == ErrClosed //nolint:errorlint // see above
 }
 
 // fail stops all groups, because the machines may know things that are not
@@ -208,7 +214,7 @@ func (h *Host) failed() bool {
 func (h *Host) fail(err error) {
 	h.failure.Do(func() {
 		h.err = err
-		if !errors.Is(err, ErrClosed) {
+		if !byClose(err) {
 			h.config.Logger.Error("the node has stopped", "node", h.config.ID, "error", err)
 		}
 		close(h.done)
@@ -233,7 +239,7 @@ func (h *Host) Close() error {
 			<-g.stopped
 		}
 		err = h.release()
-		if !errors.Is(h.err, ErrClosed) {
+		if !byClose(h.err) {
 			err = h.err
 		}
 	})
