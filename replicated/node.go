@@ -130,6 +130,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // that would wait too long for the deadline of ctx fails at once, with
 // ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
+	if tick.FromKeeper(ctx) {
+		return n.session.do(ctx, command)
+	}
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
 	}
@@ -160,7 +163,7 @@ func (n *Node) Err() error {
 		return nil
 	}
 	// One application of a Server can be closed while the host runs.
-	if err := n.host.Err(); err != nil && !errors.Is(err, host.ErrClosed) {
+	if err := n.host.Err(); err != nil && err != host.ErrClosed { //nolint:errorlint // a failure may wrap the ErrClosed of another service
 		return err
 	}
 	if n.view.Load().Removed {

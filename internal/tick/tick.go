@@ -100,11 +100,17 @@ func (k *Keeper) send(command string) bool {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 10*k.length)
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
 	_, err := k.node.Do(ctx, command)
 	return !errors.Is(err, outcome.Closed("closed"))
 }
+
+type keeperKey struct{}
+
+// FromKeeper reports whether ctx is that of a Keeper's command. No caller waits
+// for such a command, so a node that is closing need not wait for it either.
+func FromKeeper(ctx context.Context) bool { return ctx.Value(keeperKey{}) != nil }
 
 // Hook is embedded in an application, so that Attach finds its Keeper. It adds
 // nothing to the application's API.

@@ -93,7 +93,9 @@ func (s *Service) wake(handed []lock.Handover) {
 // client is there: a dead holder's locks expire by the commands that s then sends
 // through n.
 func (s *Service) At(n Node) Log {
-	s.clock.Start(n)
+	if s.clock != nil { // nil without NewService
+		s.clock.Start(n)
+	}
 	return local{n, s}
 }
 
