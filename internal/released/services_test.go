@@ -51,9 +51,7 @@ func replicate[A rsm.StateMachine](e *env, newApp func() A, write func(p phase, 
 	var apps []A
 	for _, id := range peers.IDs() {
 		app := newApp()
-		// The wrapper keeps the node from ending ticks and from renumbering after a
-		// restore, so that the state is exactly what was stored.
-		n := must(replicated.Start(e.ctx(), struct{ rsm.StateMachine }{app}, e.config(id)))
+		n := must(replicated.Start(e.ctx(), app, e.config(id)))
 		e.stops = append(e.stops, func() error { return n.Close(e.ctx()) })
 		nodes, apps = append(nodes, n), append(apps, app)
 	}
@@ -114,6 +112,15 @@ func showPairs(what string, a kv.Answer) (text string) {
 	return text
 }
 
+// storedKV and storedLocks keep the state exactly as it was stored: nodes end no
+// ticks for an application that embeds a service, and a restore skips no revision.
+type (
+	storedKV    struct{ *kvclient.Service }
+	storedLocks struct{ *lockclient.Service }
+)
+
+func (storedKV) Renumber(string, time.Time) {}
+
 // startKV does not call Service.At, so leases age only by the commands here.
 func startKV(e *env) service {
 	all := kv.Span{End: kv.Last}
@@ -133,7 +140,7 @@ func startKV(e *env) service {
 			require.NoError(e, must(kv.DecodeAnswer(do(command.Encode()))).Err())
 		}
 	}
-	return replicate(e, kvclient.NewService, write, func(service *kvclient.Service) (text string) {
+	return replicate(e, func() storedKV { return storedKV{kvclient.NewService()} }, write, func(service storedKV) (text string) {
 		service.View(func(s *kv.State) {
 			tick, _ := s.Time()
 			text = fmt.Sprintln("revision", s.Revision(), "compacted", s.Compacted(), "tick", tick, "limits", s.Limits().Total, s.Limits().History)
@@ -161,7 +168,7 @@ func startLock(e *env) service {
 		require.Equal(e, lock.Done, call(lock.Release{Session: session, Request: 1}).Outcome)
 		require.Equal(e, lock.Done, call(lock.Renew{Session: session}).Outcome)
 	}
-	return replicate(e, lockclient.NewService, write, func(s *lockclient.Service) string {
+	return replicate(e, func() storedLocks { return storedLocks{lockclient.NewService()} }, write, func(s storedLocks) string {
 		state := s.State()
 		text := fmt.Sprintln("tick", state.Tick, "last number", state.Last)
 		for _, session := range state.Sessions {
