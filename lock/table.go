@@ -22,7 +22,8 @@ import (
 // was renewed in a tick expires when TTL more have passed in full.
 //
 // So a change of the leader neither ends a session early nor begins its time to
-// live anew, and no node has to be trusted with the time.
+// live anew. Clients and nodes send such commands, so the monotonic clocks of
+// all of them must keep to the drift bound.
 //
 // # Numbers
 //
