@@ -57,9 +57,12 @@ Get(f, r) == IF r \in DOMAIN f THEN f[r] ELSE None
 Retired(f) == UNION {f[r].retired : r \in DOMAIN f}
 
 \* The latest of everything that f and g know.
-Join(f, g) ==
+Latest(f, g) ==
     LET all == [r \in DOMAIN f \cup DOMAIN g |-> IF Get(f, r).version >= Get(g, r).version THEN f[r] ELSE g[r]]
     IN Restrict(all, DOMAIN all \ Retired(all))
+
+\* The same, with f and g bound to values.  TLC would evaluate them at each use, which is exponential in nested calls.
+Join(f, g) == CHOOSE j \in {Latest(a, b) : a \in {f}, b \in {g}} : TRUE
 
 Value(f) == Sum([r \in DOMAIN f |-> f[r].total], DOMAIN f)
 
