@@ -59,13 +59,22 @@ func (h *Host) load() (err error) {
 	return h.loadSettings()
 }
 
+// settingsText returns Settings, marked if the cluster is restored. Release
+// 20c9781 compares the text, and so refuses the mark.
+func (c *Config) settingsText(id Identity) string {
+	if !id.Restored {
+		return c.Settings
+	}
+	return strings.TrimPrefix(c.Settings+", restored or recovered by a release after 20c9781", ", ")
+}
+
 // handshakeSettings returns the text that peers compare byte for byte.
 func (c *Config) handshakeSettings(id Identity) string {
 	if !c.Dynamic {
-		return c.Settings
+		return c.settingsText(id)
 	}
 	// Nodes that began with other first nodes have another history.
-	return strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.Settings, id.Nodes), ", ")
+	return strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.settingsText(id), id.Nodes), ", ")
 }
 
 // handshake returns the settings that peers compare. It is never "", which

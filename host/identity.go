@@ -34,9 +34,9 @@ type Identity struct {
 	// Repaired says that the node has lost records. A group that has none may have
 	// made promises all the same.
 	Repaired bool `json:"repaired,omitempty"`
-	// Restored says that Create or Adopt has made this one of the first nodes of
-	// its origin. Release 20c9781 did not set it, and its nodes cannot follow what
-	// the others do about it.
+	// Restored says that Create or Adopt has made the node's cluster. Release
+	// 20c9781 did not set it, and would ignore the log entries that renumber such
+	// a cluster. So nodes that differ in it refuse each other.
 	Restored bool `json:"restored,omitempty"`
 	// Folder is random, so that two folders of one node can be told apart.
 	Folder [16]byte `json:"-"`

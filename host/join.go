@@ -35,13 +35,15 @@ type welcome struct {
 	Addresses map[machine.NodeID]string `json:"addresses"`
 	// Shared has the settings of the handshake. Release 20c9781 sends none.
 	Shared values `json:"shared"`
+	// Restored is Identity.Restored.
+	Restored bool `json:"restored,omitempty"`
 }
 
 // welcome answers a node that joins. It changes nothing.
 func (h *Host) welcome(conn net.Conn) {
 	defer conn.Close()
 	shared, _ := h.config.shared()
-	w := welcome{h.identity.Origin, h.config.Settings, h.identity.Nodes, h.folders(), h.directory.all(), shared}
+	w := welcome{h.identity.Origin, h.config.settingsText(h.identity), h.identity.Nodes, h.folders(), h.directory.all(), shared, h.identity.Restored}
 	_ = conn.SetDeadline(time.Now().Add(joinTimeout))
 	_ = json.NewEncoder(conn).Encode(w) // the other end reports what is missing
 }
@@ -53,15 +55,15 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 	if err != nil {
 		return fmt.Errorf("host: node %d cannot join: %w", c.ID, err)
 	}
-	id.Origin, id.Nodes = welcomes[0].Origin, welcomes[0].Nodes
+	id.Origin, id.Nodes, id.Restored = welcomes[0].Origin, welcomes[0].Nodes, welcomes[0].Restored
 	folders, addresses := map[machine.NodeID]string{}, map[machine.NodeID]string{}
 	shared, _ := c.shared()
 	for _, w := range welcomes {
 		switch differ := shared.compare("at this node", w.Shared, "in the cluster"); {
 		case w.Origin != id.Origin || !slices.Equal(w.Nodes, id.Nodes):
 			return fmt.Errorf("host: node %d cannot join: its peers belong to different clusters with the name %q, expected nodes of one", c.ID, c.Cluster)
-		case w.Settings != c.Settings:
-			return fmt.Errorf("host: node %d cannot join: it has %q, and the cluster has %q", c.ID, c.Settings, w.Settings)
+		case w.Settings != c.settingsText(*id):
+			return fmt.Errorf("host: node %d cannot join: it has %q, and the cluster has %q", c.ID, c.settingsText(*id), w.Settings)
 		case differ != nil:
 			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):

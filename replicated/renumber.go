@@ -42,7 +42,7 @@ type renumberingKey struct{}
 // started. It is called before the node can get a request.
 func (n *Node) prepareRenumbering() (run func()) {
 	id := n.host.Identity()
-	if _, ok := n.app.(Renumberer); !ok || !id.Restored {
+	if _, ok := n.app.(Renumberer); !ok || !id.Restored || id.Joined() {
 		return func() {}
 	}
 	n.renumbering.done = make(chan struct{})
