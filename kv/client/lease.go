@@ -74,8 +74,12 @@ func (l *Lease) keep(belief lock.Lease, began time.Time) {
 			l.cancel(ErrLost)
 			return
 		}
-		ctx, cancel := context.WithTimeout(l.ctx, belief.Until-sent)
+		// An overloaded cluster rejects most calls that have a deadline, and lets
+		// the others wait.
+		ctx, cancel := context.WithCancel(l.ctx)
+		timeout := time.AfterFunc(belief.Until-sent, cancel)
 		_, err := l.store.Do(ctx, kv.Renew{Lease: l.id})
+		timeout.Stop()
 		cancel()
 		if errors.Is(err, kv.ErrNoLease) {
 			l.cancel(err)
