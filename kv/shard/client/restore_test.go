@@ -41,6 +41,13 @@ func TestScenarioH44_RevisionsOfShardsNeverGoBack(t *testing.T) {
 		for _, err := range c.stores[1].Strong().Watch(ctx, kv.Span{Key: "x"}, lost+1) {
 			require.ErrorIs(t, err, kv.ErrCompacted)
 		}
+		require.NoError(t, c.stores[1].View(ctx, func(t *kv.Txn) error { // before any write
+			_, err := t.Value(ctx, "a")
+			if err == nil {
+				_, err = t.Value(ctx, "x")
+			}
+			return err
+		}))
 		require.Greater(t, revision(c.stores[1]), lost)
 
 		var snapshot bytes.Buffer
