@@ -130,7 +130,11 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // that would wait too long for the deadline of ctx fails at once, with
 // ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
-	if tick.FromKeeper(ctx) {
+	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
+		defer n.background.Done()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(n.running, cancel)()
 		return n.session.do(ctx, command)
 	}
 	if err := n.enter(); err != nil {
