@@ -45,6 +45,17 @@ func legacyLog() corrupt.Image {
 	return image
 }
 
+// longLegacyLog has the records "old" and "newer" in a segment each, and a
+// prepared segment.
+func longLegacyLog() corrupt.Image {
+	image := legacyLog()
+	end := at(1, int64(len(frames(append(entryOf(kindFirst, ""), entryOf(kindRecord, "old")...)))))
+	frame := append(make([]byte, frameHeader), entryOf(kindRecord, "newer")...)
+	copy(image[segmentName(2)][framesBegin:], seal(frame, 0, at(2, framesBegin), end))
+	image[segmentName(3)] = append(encodeSegmentHeader(legacyVersion, 3, 0, 4096), make([]byte, 4096-segmentHeader)...)
+	return image
+}
+
 // histories write logs, and return the acknowledged records of groups 1 and 2.
 var histories = map[string]func(n *node) [2][]string{
 	"one frame":  func(n *node) [2][]string { return [2][]string{n.fill(1)} },
@@ -69,6 +80,10 @@ var histories = map[string]func(n *node) [2][]string{
 	"a legacy log": func(n *node) [2][]string {
 		n.load(legacyLog())
 		return [2][]string{{"old"}}
+	},
+	"a legacy log of several segments": func(n *node) [2][]string {
+		n.load(longLegacyLog())
+		return [2][]string{{"old", "newer"}}
 	},
 	"a legacy log that was continued": func(n *node) [2][]string {
 		n.load(legacyLog())

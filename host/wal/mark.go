@@ -203,8 +203,33 @@ func (c *scanner) resetSlots() error {
 	if err := s.writeSlots(append(m, make([]byte, frameHeader)...)); err != nil {
 		return err
 	}
-	if next := c.segment(s.number + 1); next != nil {
-		return next.writeSlots(make([]byte, markBytes+frameHeader))
+	next := c.segment(s.number + 1)
+	if next == nil {
+		return nil
+	}
+	// If a sync failed while advance converted this segment, its new header is
+	// only in the memory of the operating system (see confirm).
+	header := make([]byte, segmentHeader)
+	_, err := next.whole.ReadAt(header, 0)
+	if err == nil {
+		_, err = next.whole.WriteAt(header, 0)
+	}
+	if err != nil {
+		return fmt.Errorf("wal: write the header of %s again: %w", segmentName(next.number), err)
+	}
+	return next.writeSlots(make([]byte, markBytes+frameHeader))
+}
+
+// linkLegacy marks in each full legacy segment that the log continues in the
+// next one, as advance does. Otherwise the loss of all later segments would go
+// unnoticed.
+func (c *scanner) linkLegacy() error {
+	for _, s := range c.segments {
+		if s.legacy() && s.number < c.end.segment() {
+			if err := s.writeSlots(mark{newest: s.number + 1}.appendTo(nil, c.salt)); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

@@ -72,6 +72,9 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	if err := c.resetSlots(); err != nil {
 		return err
 	}
+	if err := c.linkLegacy(); err != nil {
+		return err
+	}
 	if err := c.wipe(); err != nil {
 		return err
 	}
