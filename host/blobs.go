@@ -67,7 +67,24 @@ func openBlobs(folder disk.Folder, group uint64, storage machine.Durable) (*blob
 		return nil, err
 	}
 	b := &blobs{store: store, named: []naming{{0, blobsOf(storage)}}, dirty: make(chan struct{}, 1), transfers: make(chan Transfer, 4)}
+	if b.lost() {
+		return b, nil
+	}
 	return b, b.clean()
+}
+
+// lost reports whether the storage names blobs, and none of them can be opened.
+// After a log was truncated, a blob that it no longer names may then be the only
+// copy of the state.
+func (b *blobs) lost() bool {
+	named := b.needed()
+	for _, one := range named {
+		if r, err := b.store.Open(one); err == nil {
+			_ = r.Close() // it was not read
+			return false
+		}
+	}
+	return len(named) > 0
 }
 
 func blobsOf(storage machine.Durable) []machine.Blob {

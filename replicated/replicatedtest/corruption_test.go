@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -246,4 +248,36 @@ func TestASingleNodeReportsACorruptEndOfItsLog(t *testing.T) {
 			require.Contains(t, strings.Join(s.Problems(), "; "), problem)
 		})
 	}
+}
+
+// If the dropped end has the record of the newest snapshot, the log names the
+// previous one, which is gone. The newest is then the only copy of the state.
+func TestTruncationDoesNotDeleteTheOnlySnapshot(t *testing.T) {
+	var image corrupt.Image
+	config := func(c *replicated.Config) { c.SnapshotBytes = 4000 }
+	replicatedtest.Run(t, replicatedtest.Config{Nodes: 1, App: newCounter, Change: config}, func(t *testing.T, c *replicatedtest.Cluster) {
+		for range 10 {
+			_, err := c.Node(1).Do(soon(t), strings.Repeat("0", 1000)+"1")
+			require.NoError(t, err)
+			synctest.Wait()
+		}
+		c.Stop(1)
+		var err error
+		image, err = corrupt.Read(c.Disk(1).Folder())
+		require.NoError(t, err)
+	})
+	log := bytes.TrimRight(image["log/00000001.wal"], "\x00")
+	clear(log[len(log)-4096:])
+	s := &stopped{log: replicated.Raft, victim: 1, images: map[machine.NodeID]corrupt.Image{1: image}}
+	s.revive(t, image, func(r *revived) {
+		err := r.start(1)
+		if err == nil {
+			_, err = r.read(1, time.Minute)
+		}
+		require.ErrorContains(r.t, err, "snapshot")
+		r.stop(1)
+		after, err := corrupt.Read(r.disks[1].Folder())
+		require.NoError(r.t, err)
+		require.Subset(r.t, slices.Collect(maps.Keys(after)), slices.Collect(maps.Keys(image)))
+	})
 }
