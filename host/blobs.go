@@ -74,8 +74,8 @@ func openBlobs(folder disk.Folder, group uint64, storage machine.Durable) (*blob
 }
 
 // lost reports whether the storage names blobs, and none of them can be opened.
-// After a log was truncated, a blob that it no longer names may then be the only
-// copy of the state.
+// After a log was truncated, a blob that it no longer names may then be the
+// only copy of the state.
 func (b *blobs) lost() bool {
 	named := b.needed()
 	for _, one := range named {

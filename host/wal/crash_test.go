@@ -84,7 +84,8 @@ func (r *crashRun) process(fault func()) {
 		require.LessOrEqual(r.t, left.Load(), int64(0), "%v", err)
 		return
 	}
-	defer l.Close()
+	defer func() { _ = l.Close() }()
+	require.False(r.t, l.Stats().Corrupt, l.Stats().Recovery)
 	var records []string
 	if l.Replay(1, func(b []byte) error { records = append(records, string(b)); return nil }) != nil {
 		return // the fault has struck the pool

@@ -21,7 +21,7 @@ type DamageError struct {
 
 func (e *DamageError) Error() string {
 	return fmt.Sprintf("wal: %s is damaged at byte %d: %s. Bytes that were durable have changed or are gone. "+
-		"Do not delete the file: the node would forget what it has promised. docs/operating.md says under \"A damaged log\" what to do", e.File, e.Offset, e.Found)
+		"Do not delete the file: the node would forget what it has promised. See docs/corruption.md", e.File, e.Offset, e.Found)
 }
 
 // VersionError says that a segment has a format that this package does not
