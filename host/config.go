@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"maps"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -67,7 +66,7 @@ type Config struct {
 	// means plain text.
 	TLS *transport.TLS
 	// StallTimeout is how long the disk may take for one write before the host
-	// pauses its groups: at least 1 ms, or 0 for 2 s.
+	// pauses its groups: at least 100 µs, or 0 for 2 s.
 	StallTimeout time.Duration
 	// SegmentBytes is the size of the files of the log: 1 KiB to 1 GiB, or 0 for
 	// 64 MiB.
@@ -119,14 +118,17 @@ func (c *Config) complete(wrong ...error) error {
 	if c.Join && !c.Dynamic {
 		wrong = append(wrong, errors.New("a host with Join must be Dynamic"))
 	}
-	if c.StallTimeout != 0 && c.StallTimeout < time.Millisecond {
-		wrong = append(wrong, fmt.Errorf("StallTimeout is %v, expected 0 or at least 1ms", c.StallTimeout))
+	if c.StallTimeout != 0 && c.StallTimeout < durations.Min {
+		wrong = append(wrong, fmt.Errorf("StallTimeout is %v, expected 0 or at least %v", c.StallTimeout, durations.Min))
 	}
 	if c.SegmentBytes != 0 && (c.SegmentBytes < minSegmentBytes || c.SegmentBytes > maxSegmentBytes) {
 		wrong = append(wrong, fmt.Errorf("SegmentBytes is %d, expected 0 or %d to %d", c.SegmentBytes, minSegmentBytes, maxSegmentBytes))
 	}
 	if !c.Offline {
-		wrong = append(wrong, c.checkNetwork(), c.checkShared())
+		if c.Cluster == "" || len(c.Cluster) > maxName {
+			wrong = append(wrong, fmt.Errorf("the name in Cluster has %d bytes, expected 1 to %d", len(c.Cluster), maxName))
+		}
+		wrong = append(wrong, c.checkShared())
 	}
 	if err := errors.Join(wrong...); err != nil {
 		return fmt.Errorf("host: configuration: %w", err)
@@ -136,35 +138,6 @@ func (c *Config) complete(wrong ...error) error {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	return nil
-}
-
-// checkNetwork checks names and addresses.
-func (c *Config) checkNetwork() error {
-	var wrong []error
-	if c.Cluster == "" || len(c.Cluster) > maxName {
-		wrong = append(wrong, fmt.Errorf("the name in Cluster has %d bytes, expected 1 to %d", len(c.Cluster), maxName))
-	}
-	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
-		address := c.Peers[id]
-		if id == 0 {
-			wrong = append(wrong, errors.New("there is a node 0 in Peers, expected node IDs of at least 1"))
-		} else if id != c.ID || c.Dynamic && address != "" {
-			if err := checkAddress(address); err != nil {
-				wrong = append(wrong, fmt.Errorf("the address of node %d in Peers is %q, expected host:port: %w", id, address, err))
-			}
-		}
-	}
-	return errors.Join(wrong...)
-}
-
-func checkAddress(address string) error {
-	_, port, err := net.SplitHostPort(address)
-	if err == nil && port == "" {
-		return errors.New("missing port")
-	} else if err == nil {
-		_, err = net.LookupPort("tcp", port)
-	}
-	return err
 }
 
 func (c *Config) checkShared() error {

@@ -19,7 +19,7 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	if err := c.complete(); err != nil {
 		return err
 	}
-	if err := c.checkFirstNodes(); err != nil {
+	if err := c.checkPeers(); err != nil {
 		return fmt.Errorf("host: configuration: %w", err)
 	}
 	return build(c, func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }, fill)

@@ -3,11 +3,12 @@ package host
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // The first start stores the node ID, the cluster's name and the first nodes for
@@ -16,14 +17,12 @@ import (
 
 // checkFirstStart validates what complete has left to others.
 func (c *Config) checkFirstStart(id Identity) error {
-	if !c.Join {
-		err := c.checkFirstNodes()
-		if c.Check != nil {
-			err = errors.Join(err, c.Check(id))
-		}
-		if err != nil {
-			return fmt.Errorf("host: configuration: %w", err)
-		}
+	err := c.checkPeers()
+	if c.Check != nil && !c.Join {
+		err = errors.Join(err, c.Check(id))
+	}
+	if err != nil {
+		return fmt.Errorf("host: configuration: %w", err)
 	}
 	// A transport without connections checks the certificates.
 	trial, err := transport.Start(transport.Config{Self: c.ID, Cluster: c.Cluster, Settings: c.handshakeSettings(id), TLS: c.TLS, Handler: receiver{}})
@@ -33,18 +32,34 @@ func (c *Config) checkFirstStart(id Identity) error {
 	return trial.Close()
 }
 
-// checkFirstNodes refuses first nodes that share an address. Later, a new node
-// may have the address of one that it replaces.
-func (c *Config) checkFirstNodes() error {
-	owners := map[string]machine.NodeID{}
-	for _, id := range c.nodes() {
+// checkPeers checks the addresses for a new data directory. Later starts get only
+// the checks of the transport, which a running deployment has always passed.
+func (c *Config) checkPeers() error {
+	var wrong []error
+	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
 		address := c.Peers[id]
-		if other := owners[address]; other != 0 && address != "" && !strings.HasSuffix(address, ":0") {
-			return fmt.Errorf("nodes %d and %d both have the address %s in Peers, expected one for each", other, id, address)
+		switch err := checkAddress(address); {
+		case id == 0:
+			wrong = append(wrong, errors.New("there is a node 0 in Peers, expected node IDs of at least 1"))
+		case id == c.ID && (!c.Dynamic || address == ""): // no peer is told this address
+		case err != nil:
+			wrong = append(wrong, fmt.Errorf("the address of node %d in Peers is %q, expected host:port: %w", id, address, err))
+		case id != c.ID && !c.Join && address == c.Peers[c.ID] && !strings.HasSuffix(address, ":0"):
+			// A node that joins may have the address of one that it replaces.
+			wrong = append(wrong, fmt.Errorf("nodes %d and %d both have the address %s in Peers, expected one for each", c.ID, id, address))
 		}
-		owners[address] = id
 	}
-	return nil
+	return errors.Join(wrong...)
+}
+
+func checkAddress(address string) error {
+	_, port, err := net.SplitHostPort(address)
+	if err == nil && port == "" {
+		return errors.New("missing port")
+	} else if err == nil {
+		_, err = net.LookupPort("tcp", port)
+	}
+	return err
 }
 
 // reserved is a network that listens already.

@@ -120,9 +120,9 @@ func newIdentity(c *Config) Identity {
 	return id
 }
 
-// checkEmpty fails if a directory without an identity has files or directories.
-// They belong to another program, or to a node that has lost its identity. It
-// changes nothing.
+// checkEmpty fails if a directory without an identity has files, or the data of
+// a node that has lost its identity, or those of etcd. Other subdirectories may be
+// the application's own, or the file system's. It changes nothing.
 func checkEmpty(folder disk.Folder, joins bool) error {
 	names, err := folder.Names()
 	if err != nil {
@@ -139,9 +139,7 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 		return fmt.Errorf("host: read the data directory: %w", err)
 	}
 	for _, name := range subs {
-		// File systems make lost+found and .snapshot. Release 20c9781 made an empty
-		// log before it had an identity.
-		if name != "lost+found" && !strings.HasPrefix(name, ".") && (name != "log" || !isEmpty(folder, name)) {
+		if hasData(folder, name) {
 			names = append(names, name+"/")
 		}
 	}
@@ -151,14 +149,21 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 	return nil
 }
 
-func isEmpty(parent disk.Folder, name string) bool {
+// hasData reports whether a subdirectory has the data of a node or of etcd.
+func hasData(parent disk.Folder, name string) bool {
+	if name != "log" && name != "member" {
+		return strings.HasPrefix(name, "blobs-")
+	}
 	folder, err := parent.Sub(name)
 	if err != nil {
-		return false
+		return true
 	}
-	names, err := folder.Names()
-	subs, subsErr := folder.Subs()
-	return err == nil && subsErr == nil && len(names)+len(subs) == 0
+	if name == "member" {
+		subs, _ := folder.Subs() // then it is not recognized
+		return slices.Contains(subs, "wal") || slices.Contains(subs, "snap")
+	}
+	segments, err := folder.Names()
+	return err != nil || len(segments) > 0
 }
 
 func writeIdentity(folder disk.Folder, id Identity) error {

@@ -33,12 +33,15 @@ func strangers(id Identity, peers, known map[machine.NodeID]string) []machine.No
 // judgeRivals looks for strangers that count this node among other first nodes
 // than its own. If they are a majority of those, both clusters can accept
 // writes, which is an error. Fewer only get a warning: a new node that was
-// started without Join must not stop a healthy cluster.
-func judgeRivals(id Identity, welcomes map[machine.NodeID]*welcome) (warning string, _ error) {
+// started without Join must not stop a healthy cluster. address is this node's.
+func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welcome) (warning string, _ error) {
 	for _, peer := range slices.Sorted(maps.Keys(welcomes)) {
 		w := welcomes[peer]
 		if w.Origin != id.Origin || slices.Equal(w.Nodes, id.Nodes) || !slices.Contains(w.Nodes, id.Node) {
 			continue
+		}
+		if w.Folders[id.Node] != "" && w.Addresses[id.Node] != address {
+			continue // that cluster has met its own node of this ID elsewhere: Peers is stale
 		}
 		rivals := slices.DeleteFunc(slices.Clone(w.Nodes), func(n machine.NodeID) bool {
 			return welcomes[n] == nil || welcomes[n].Origin != w.Origin || !slices.Equal(welcomes[n].Nodes, w.Nodes)
@@ -61,7 +64,7 @@ func (h *Host) checkRivals(ctx context.Context) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, rivalInterval)
 	defer cancel()
 	welcomes, _ := askEach(ctx, &h.config, unknown) // those that do not run are no rivals
-	warning, err := judgeRivals(h.identity, welcomes)
+	warning, err := judgeRivals(h.identity, h.config.Peers[h.config.ID], welcomes)
 	a := &h.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -34,7 +34,8 @@ type Setting struct {
 var ErrSettings = errors.New("settings differ")
 
 const (
-	settingsFile = "SETTINGS"
+	// settingsFile has a name that no application has given to a file of its own.
+	settingsFile = "NODE-SETTINGS"
 	// applicationSetting is the name of Config.Application among the settings.
 	applicationSetting = "application"
 

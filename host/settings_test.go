@@ -73,13 +73,27 @@ func TestARefusedFirstStartStoresNothing(t *testing.T) {
 	}
 }
 
+// Release 20c9781 ran with these.
+func TestOddConfigurationsStillStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := simulated(transporttest.New(1), 1, 1, 2, 3)
+		c.Peers[2], c.Peers[3], c.StallTimeout = "down:1", "down:1", 500*time.Microsecond
+		reopen(t, c)
+		c.Peers[1], c.Peers[2] = "node1", "gone:"
+		reopen(t, c)
+	})
+}
+
 func TestForeignDirectoriesAreLeftAlone(t *testing.T) {
-	for sub, refused := range map[string]bool{"member/wal": true, "log/old": true, "blobs-1": true, "log": false, "lost+found": false, ".snapshot": false} {
+	for sub, refused := range map[string]bool{
+		"member/wal": true, "blobs-1": true, "log": false, "log/old": false, "lost+found": false, ".snapshot": false,
+		"state": false, "member/photos": false, "SETTINGS": false, // of the application itself
+	} {
 		dir := t.TempDir()
 		require.NoError(t, os.MkdirAll(filepath.Join(dir, sub), 0o700))
 		h, err := Open(Config{ID: 1, Cluster: "test", Dir: dir, SegmentBytes: 1 << 12})
 		if !refused {
-			require.NoError(t, err)
+			require.NoError(t, err, sub)
 			require.NoError(t, h.Close())
 			continue
 		}
@@ -200,6 +214,30 @@ func TestKnownPeersAreNoRivals(t *testing.T) {
 	id := Identity{Node: 1, Nodes: []machine.NodeID{1, 2}}
 	peers := map[machine.NodeID]string{1: "a:1", 2: "b:1", 3: "c:1", 4: "d:1"}
 	require.Equal(t, []machine.NodeID{4}, strangers(id, peers, map[machine.NodeID]string{3: "00"}))
+}
+
+// The addresses of stale Peers may belong to another cluster with the same name.
+// At the address of its node 1, this is that node after the loss of its disk.
+func TestAClusterWithItsOwnNodeOfThisIDIsNoRival(t *testing.T) {
+	for name, want := range map[string]error{"other": nil, "node1": ErrTwoClusters} {
+		synctest.Test(t, func(t *testing.T) {
+			network := transporttest.New(1)
+			one := running(t, simulated(network, 1, 1, 2, 3))
+			running(t, simulated(network, 2, 1, 2, 3))
+			running(t, simulated(network, 3, 1, 2, 3))
+			time.Sleep(time.Second) // virtual: they meet
+			require.NoError(t, one.Close())
+			c := simulated(network, 1, 1)
+			c.Network, c.Peers[1] = network.Host(name), name+":1"
+			reopen(t, c)
+			c.Peers[2], c.Peers[3] = "node2:1", "node3:1"
+			h, err := Open(c)
+			if require.ErrorIs(t, err, want); err == nil {
+				time.Sleep(5 * time.Second)
+				require.NoError(t, h.Close())
+			}
+		})
+	}
 }
 
 func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {

@@ -53,7 +53,7 @@ type Config struct {
 	TLS *TLS
 	// ElectionTimeout is how long the leader may be silent before another node takes
 	// over, 0 for 1 s. It must be well above the time that a message and a write to
-	// the disk take. The range is 1 ms to 24 h.
+	// the disk take. The range is 100 µs to 2 years.
 	ElectionTimeout time.Duration
 	// Leases lets the leader answer reads without a message. Reads are then
 	// correct only while the speeds of the nodes' clocks differ by less than
@@ -65,7 +65,7 @@ type Config struct {
 	// may have to wait for an election. Only Raft can be quiet.
 	Quiet bool
 	// StallTimeout is how long the disk may take for a write before the node pauses
-	// and leaves leadership to others: at least 1 ms, or 0 for 2 s.
+	// and leaves leadership to others: at least 100 µs, or 0 for 2 s.
 	StallTimeout time.Duration
 	// SnapshotBytes is how much the log grows before a snapshot replaces it, 0
 	// for 64 MiB. If the last snapshot was larger, its size counts.
@@ -74,9 +74,9 @@ type Config struct {
 	// 64 MiB. There are at least two.
 	SegmentBytes int64
 	// Limits bound what is remembered about clients, so that a command takes
-	// effect once. The zero value is DefaultLimits. A new cluster needs an Idle of
-	// at least 100 ms, and an Outstanding of at most 2^47. A node refuses a data
-	// directory and peers with other limits: only Restore changes them.
+	// effect once. The zero value is DefaultLimits. Idle is in milliseconds. A new
+	// cluster needs an Outstanding of at most 2^47. A node refuses a data directory
+	// and peers with other limits: only Restore changes them.
 	Limits rsm.Limits
 	// Application names the application. A node refuses the data directory of
 	// another one, and peers with another name. With "", Start uses the name of

@@ -12,21 +12,17 @@ import (
 const (
 	// maxOutstanding is below the numbers with which a Client marks its session.
 	maxOutstanding = 1 << 47
-	// minIdle is in milliseconds. A session must outlive the commit of an entry.
-	minIdle = 100
+	// shortIdle is in milliseconds. A session must outlive the commit of an entry.
+	shortIdle = 100
 )
 
 // checkNewLimits validates limits that are not stored yet. Those of an existing
 // cluster may have any value.
 func checkNewLimits(l rsm.Limits) error {
-	var wrong []error
 	if l.Outstanding > maxOutstanding {
-		wrong = append(wrong, fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(maxOutstanding)))
+		return fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(maxOutstanding))
 	}
-	if l.Idle < minIdle {
-		wrong = append(wrong, fmt.Errorf("the value of Limits.Idle is %d, expected at least %d milliseconds", l.Idle, minIdle))
-	}
-	return errors.Join(wrong...)
+	return nil
 }
 
 // checkClientLimits returns an error if a Client cannot work with the limits of a
@@ -50,6 +46,9 @@ func (c *Config) shared() []host.Setting {
 
 // checkFirstStart is the host's Check.
 func (c *Config) checkFirstStart(id host.Identity) error {
+	if c.Limits.Idle < shortIdle { // which tests may want
+		c.Logger.Warn("Limits.Idle is so short that sessions may expire during a command", "milliseconds", c.Limits.Idle)
+	}
 	err := checkNewLimits(c.Limits)
 	if c.Check != nil {
 		err = errors.Join(err, c.Check(id))

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -30,7 +31,6 @@ func TestTheCorrectedFirstStartHasTheCorrectedMembers(t *testing.T) {
 		"ElectionTimeout is 1µs": func(c *replicated.Config) { c.ElectionTimeout = 1000 },
 		"ElectionTimeout is 25":  func(c *replicated.Config) { c.ElectionTimeout = math.MaxInt64 },
 		"Limits.Outstanding":     func(c *replicated.Config) { c.Limits = rsm.Limits{Sessions: 1, Outstanding: math.MaxInt64, Idle: 1000} },
-		"Limits.Idle":            func(c *replicated.Config) { c.Limits = rsm.Limits{Sessions: 1, Outstanding: 1, Idle: 60} },
 		"app is nil":             nil,
 	} {
 		inBubble(t, func(t *testing.T, s sums) {
@@ -45,6 +45,36 @@ func TestTheCorrectedFirstStartHasTheCorrectedMembers(t *testing.T) {
 			require.Error(t, err, want)
 		})
 	}
+}
+
+// Tests that were written against release 20c9781 have such values.
+func TestExtremeButMeaningfulValuesAreAccepted(t *testing.T) {
+	for _, change := range []func(*replicated.Config){
+		func(c *replicated.Config) { c.ElectionTimeout = 500 * time.Microsecond },
+		func(c *replicated.Config) { c.ElectionTimeout = 10_000 * time.Hour },
+		func(c *replicated.Config) { c.Limits = rsm.Limits{Sessions: 1, Outstanding: 1, Idle: 20} },
+	} {
+		inBubble(t, func(t *testing.T, s sums) {
+			c := s.config(1, 1)
+			change(&c)
+			require.NoError(t, s.start(c).Close(t.Context()))
+		})
+	}
+}
+
+func TestTheRecoveryStrategyIsCompared(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		first, second := s.config(1, 1, 2), s.config(2, 1, 2)
+		first.Log, second.Log = recovery.PrimaryBackup.Log(nil), recovery.Chain.Log(nil)
+		one, two := s.start(first), s.start(second)
+		s.awaitProblem(two, 1, "the recovery strategy is")
+		require.NoError(t, two.Close(t.Context()))
+		second.Log = first.Log
+		two = s.start(second)
+		s.add(one, "1", "1")
+		require.NoError(t, two.Close(t.Context()))
+		_ = one.Close(t.Context()) // it has no majority
+	})
 }
 
 func TestOtherLimitsAreRefused(t *testing.T) {
@@ -75,8 +105,8 @@ func TestOtherLimitsAreRefused(t *testing.T) {
 
 // forgetAll makes a data directory look like one of release 20c9781.
 func forgetAll(t *testing.T, c replicated.Config) {
-	require.NoError(t, c.Folder.Remove("SETTINGS"))
-	require.NoError(t, c.Folder.Remove("SETTINGS.copy"))
+	require.NoError(t, c.Folder.Remove("NODE-SETTINGS"))
+	require.NoError(t, c.Folder.Remove("NODE-SETTINGS.copy"))
 }
 
 func TestAnOldDirectoryAdoptsOnlyLimitsThatFitItsSnapshot(t *testing.T) {
@@ -128,8 +158,8 @@ func TestRestoreChangesLimitsAndKeepsTheApplication(t *testing.T) {
 		}
 		_, err := restore(func(c *replicated.Config) { c.Application = "kv" })
 		require.ErrorIs(t, err, host.ErrSettings)
-		_, err = restore(func(c *replicated.Config) { c.Limits.Idle = 1 })
-		require.ErrorContains(t, err, "Limits.Idle")
+		_, err = restore(func(c *replicated.Config) { c.Limits.Outstanding = math.MaxInt64 })
+		require.ErrorContains(t, err, "Limits.Outstanding")
 
 		c, err = restore(func(c *replicated.Config) { c.Limits.Idle = 500 })
 		require.NoError(t, err)

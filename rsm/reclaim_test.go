@@ -94,6 +94,29 @@ func TestAViewIsClosedOnce(t *testing.T) {
 	require.ErrorContains(t, err, "closed before")
 }
 
+// selfClosing is a view written against release 20c9781, which closed none.
+type selfClosing struct {
+	rsm.StateMachine
+	closed bool
+}
+
+func (v *selfClosing) Snapshot() io.WriterTo            { return v }
+func (v *selfClosing) WriteTo(io.Writer) (int64, error) { return 0, v.Close() }
+func (v *selfClosing) Close() error {
+	if v.closed {
+		return io.ErrClosedPipe
+	}
+	v.closed = true
+	return nil
+}
+
+func TestAViewThatClosesItselfIsWritten(t *testing.T) {
+	r, err := rsm.NewReplica(&selfClosing{}, rsm.DefaultLimits)
+	require.NoError(t, err)
+	_, err = r.Snapshot().WriteTo(io.Discard)
+	require.NoError(t, err)
+}
+
 func TestCopySnapshot(t *testing.T) {
 	r, _, _ := abandoned(t, rsm.DefaultLimits)
 	var image, same, other bytes.Buffer

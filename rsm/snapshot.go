@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"math"
 )
 
@@ -26,15 +25,17 @@ func (s *Snapshot) Index() uint64 { return s.index }
 // returns the number of bytes written. Replicas that have applied the same
 // entries write the same bytes, if their applications do. WriteTo closes the
 // snapshot, whether it succeeds or not.
-func (s *Snapshot) WriteTo(w io.Writer) (n int64, err error) {
+func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	if s.app == nil {
 		return 0, fmt.Errorf("rsm: write the snapshot of %d: it was written or closed before", s.index)
 	}
-	defer func() { err = errors.Join(err, s.Close()) }()
+	// An error of Close does not spoil what is written. It may only say that the
+	// view has closed itself.
+	defer func() { _ = s.Close() }()
 	frames := newFrameWriter(w)
 	head := binary.BigEndian.AppendUint64(nil, s.index)
 	head = binary.BigEndian.AppendUint64(head, uint64(len(s.sessions)))
-	_, err = frames.Write(append(head, s.sessions...))
+	_, err := frames.Write(append(head, s.sessions...))
 	if err == nil {
 		_, err = s.app.WriteTo(frames)
 	}
@@ -54,8 +55,7 @@ func (s *Snapshot) Close() error {
 	if s.app = nil; !ok {
 		return nil
 	}
-	// A view that closes itself in WriteTo may report the second call.
-	if err := view.Close(); err != nil && !errors.Is(err, fs.ErrClosed) {
+	if err := view.Close(); err != nil {
 		return fmt.Errorf("rsm: release the snapshot of %d: %w", s.index, err)
 	}
 	return nil

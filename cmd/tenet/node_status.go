@@ -31,8 +31,8 @@ func newNodeStatus() *cobra.Command {
 		Use:   "status ADDRESS...",
 		Short: "Ask running nodes how they are",
 		Long: `Status prints a line for each node, and below the table what an operator should look at.
-The exit code is 2 if a node does not answer, if two nodes lead, or if the nodes are of different
-clusters. During an election an old leader may not know yet that it was replaced.`,
+The exit code is 2 if a node does not answer, or if the nodes are of different clusters. Two leaders
+of one cluster are no error: during an election, the old one may not know yet that it was replaced.`,
 		Example: `  tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {
@@ -65,8 +65,7 @@ clusters. During an election an old leader may not know yet that it was replaced
 	return command
 }
 
-// checkOneCluster returns an error if the nodes are of different clusters, or if
-// two of them lead.
+// checkOneCluster returns an error if the nodes are of different clusters.
 func checkOneCluster(answers []nodeStatus) error {
 	answers = slices.DeleteFunc(slices.Clone(answers), func(a nodeStatus) bool { return a.Status == nil })
 	for i, a := range answers {
@@ -79,8 +78,10 @@ func checkOneCluster(answers []nodeStatus) error {
 				return fmt.Errorf("%s are of two clusters, with the first nodes %v and %v: stop the one that is wrong", both, s.FirstNodes, t.FirstNodes)
 			case known && s.Origin != t.Origin:
 				return fmt.Errorf("%s are of two clusters, which did not start from the same backup or recovery: stop the one that is wrong", both)
-			case s.Role == "leader" && t.Role == "leader" && (s.ID != t.ID || ownAddress(s) != ownAddress(t)): // one node may be listed twice
-				return fmt.Errorf("%s both lead, in terms %d and %d: if that lasts, they are of two clusters", both, s.Term, t.Term)
+			case s.Role != "leader" || t.Role != "leader":
+			case s.ID == t.ID && ownAddress(s) != ownAddress(t), // one node may be listed twice
+				s.ID != t.ID && !known && (len(s.Members) == 1 || len(t.Members) == 1): // nobody deposes a single node
+				return fmt.Errorf("%s both lead, and are of two clusters: stop the one that is wrong", both)
 			}
 		}
 	}

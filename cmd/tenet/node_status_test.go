@@ -21,7 +21,10 @@ func TestCheckOneCluster(t *testing.T) {
 		{&leader, ""},
 		{&replicated.Status{ID: 2, FirstNodes: all}, ""},
 		{&replicated.Status{ID: 2}, ""},
-		{&replicated.Status{ID: 2, Role: "leader"}, "both lead"},
+		{&replicated.Status{ID: 2, Role: "leader", Term: 1, FirstNodes: all}, ""}, // node 1 was deposed
+		{&replicated.Status{ID: 2, Role: "leader"}, ""},                           // ballots of Multi-Paxos may share a term
+		{&replicated.Status{ID: 2, Role: "leader", Members: []replicated.MemberStatus{{ID: 2}}}, "both lead"},
+		{&replicated.Status{ID: 1, Role: "leader", FirstNodes: all, Members: []replicated.MemberStatus{{ID: 1, Address: "b:1"}}}, "both lead"},
 		{&replicated.Status{ID: 2, FirstNodes: all[1:]}, "first nodes [1 2 3] and [2 3]"},
 		{&replicated.Status{ID: 2, FirstNodes: all, Origin: "A"}, "same backup"},
 	} {

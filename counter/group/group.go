@@ -29,7 +29,7 @@ type Config struct {
 	// Bounded makes a counter that is never below zero: see
 	// counter.Counter.Rights.
 	Bounded bool
-	// Interval is that of counter.Config: 1 ms to 24 h, or 0 for 100 ms.
+	// Interval is that of counter.Config: 100 µs to 2 years, or 0 for 100 ms.
 	Interval time.Duration
 	// Changed, if not nil, is called with each new value. It must return soon.
 	Changed func(value int64)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"log"
+	"net"
 	"slices"
 	"strconv"
 
@@ -21,6 +22,10 @@ func main() {
 	flag.Parse()
 	config := cluster.Config{Config: *node, Splits: []string{"p"}} // orders and stock are in two shards
 	config.Eventual.ReadQuorum, config.Eventual.WriteQuorum, config.Eventual.Sloppy = 1, 1, true
+	clients, err := net.Listen("tcp", *listen) // before the first start stores the members
+	if err != nil {
+		log.Fatal(err)
+	}
 	store, err := cluster.Start(context.Background(), config)
 	if err != nil {
 		log.Fatal(err)
@@ -55,5 +60,5 @@ func main() {
 		_, err := comments.Put(ctx, id, text)
 		return text, err
 	})
-	serve(*listen, store, map[string]handler{"stock": get(stock), "carts": get(carts), "comments": get(comments)})
+	serve(clients, store, map[string]handler{"stock": get(stock), "carts": get(carts), "comments": get(comments)})
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -50,11 +51,11 @@ func get[T any](m *kv.Map[T]) handler {
 
 // serve adds the handlers that read, and serves until the process is told to end.
 // The session of a client travels in a header.
-func serve(address string, store *cluster.Store, reading map[string]handler) {
+func serve(clients net.Listener, store *cluster.Store, reading map[string]handler) {
 	for name, h := range reading {
 		handle("GET /"+name+"/{key}", h)
 	}
-	go func() { log.Fatal(http.ListenAndServe(address, cluster.Sessions(http.DefaultServeMux))) }()
+	go func() { log.Fatal(http.Serve(clients, cluster.Sessions(http.DefaultServeMux))) }()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := store.Wait(ctx)
 	stop()

@@ -51,7 +51,8 @@ type Config struct {
 	// enough. They stay the same at each start: where the register has moved to is in
 	// its data. A node that is not among them leaves Nodes zero: see Move.
 	Nodes quorum.System
-	// RetryInterval is that of paxos.Config: 1 ms to 24 h, or 0 for 200 ms.
+	// RetryInterval is that of paxos.Config: 100 µs to 2 years, or 0 for
+	// 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
 	// bytes: at most 32 MiB, which is the default. A larger stored value can be

@@ -18,8 +18,8 @@ import (
 )
 
 // Config describes one store of a host. It is the same at all nodes. With the
-// zero Config each key has 3 owners, and reads and writes wait for 2. Durations are
-// 0 or 1 ms to 24 h.
+// zero Config each key has 3 owners, and reads and writes wait for 2. Interval and
+// Heartbeat are 0 or 100 µs to 2 years.
 type Config struct {
 	// ID is the number of the group on the host.
 	ID uint64
@@ -78,9 +78,10 @@ func (c *Config) complete(identity host.Identity) (*eventual.Protocol, *estimate
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := errors.Join(
-		durations.Check("Interval", c.Interval), durations.Check("Heartbeat", c.Heartbeat), durations.Check("Timeout", c.Timeout),
-	); err != nil {
+	if c.Timeout < 0 {
+		return nil, nil, fmt.Errorf("eventual: configuration: Timeout is %v, expected 0 or more", c.Timeout)
+	}
+	if err := errors.Join(durations.Check("Interval", c.Interval), durations.Check("Heartbeat", c.Heartbeat)); err != nil {
 		return nil, nil, fmt.Errorf("eventual: configuration: %w", err)
 	}
 	c.Heartbeat = cmp.Or(c.Heartbeat, 100*time.Millisecond)
