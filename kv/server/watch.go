@@ -28,6 +28,8 @@ const noWatcher = -1
 type interest struct {
 	kv.Changes
 	noPuts, noDeletions bool
+	// synced reports that the watcher had caught up with the store.
+	synced bool
 }
 
 // watcher is one of the watches of a stream. Nothing is queued for it: it takes
@@ -125,6 +127,7 @@ func (s *watchStream) create(r *pb.WatchCreateRequest) error {
 	w.interest = interest{
 		kv.Changes{Span: span, From: cmp.Or(uint64(r.StartRevision), now+1), Previous: r.PrevKv},
 		slices.Contains(r.Filters, pb.WatchCreateRequest_NOPUT), slices.Contains(r.Filters, pb.WatchCreateRequest_NODELETE),
+		r.StartRevision == 0 || uint64(r.StartRevision) > now,
 	}
 	for taken := w.id == 0; taken; s.nextID++ {
 		w.id, taken = s.nextID, s.watchers[s.nextID] != nil
@@ -190,7 +193,7 @@ func (s *watchStream) round(intervalOver bool) error {
 		if err := s.tell(w, last); err != nil {
 			return err
 		}
-		if last.compacted == 0 && last.through < now {
+		if w.synced = last.through >= now; last.compacted == 0 && !w.synced {
 			behind, w.busy = true, true
 		}
 	}
@@ -231,15 +234,41 @@ func (s *watchStream) tellIdle(now uint64) error {
 // batch is what watchers with one interest are told in a round.
 type batch struct {
 	interest
-	header *pb.ResponseHeader
-	// events are those of whole revisions, up to through.
-	events  []*mvccpb.Event
-	through uint64
-	// encoded are header and events as fields of a response.
-	encoded []byte
+	// responses have the events of whole revisions, up to through.
+	responses []watchResponse
+	through   uint64
 	// compacted is the oldest revision that is left if the changes are forgotten,
 	// and otherwise 0.
 	compacted uint64
+}
+
+// watchResponse is a response without the ID of its watcher.
+type watchResponse struct {
+	header *pb.ResponseHeader
+	events []*mvccpb.Event
+	// encoded are header and events as fields of a response.
+	encoded []byte
+}
+
+// syncedRevisions is how many revisions a synced watcher may lag and still get a
+// response for each, as from etcd: some clients read only the first event of a
+// response. A watcher that lags further gets them together, to catch up.
+const syncedRevisions = 16
+
+// respond divides events into responses.
+func (s *watchStream) respond(events []*mvccpb.Event, synced bool, now uint64) (all []watchResponse) {
+	for rest := events; len(rest) > 0; {
+		if !synced || len(all) == syncedRevisions {
+			return []watchResponse{{header: s.header(now), events: events}}
+		}
+		revision := rest[0].Kv.ModRevision
+		n := slices.IndexFunc(rest, func(e *mvccpb.Event) bool { return e.Kv.ModRevision != revision })
+		if n < 0 {
+			return append(all, watchResponse{header: s.header(now), events: rest})
+		}
+		all, rest = append(all, watchResponse{header: s.header(uint64(revision)), events: rest[:n]}), rest[n:]
+	}
+	return nil
 }
 
 // look reads changes, up to the revision now at most.
@@ -249,7 +278,8 @@ func (s *watchStream) look(in interest, now uint64) *batch {
 	if a.Outcome == kv.Compacted {
 		return &batch{interest: in, compacted: a.Compacted}
 	}
-	b := &batch{interest: in, header: s.header(now), through: a.Revision}
+	b := &batch{interest: in, through: a.Revision}
+	var events []*mvccpb.Event
 	for i, p := range a.Results[0].Pairs {
 		if p.ModRevision > now {
 			b.through = p.ModRevision - 1
@@ -265,35 +295,43 @@ func (s *watchStream) look(in interest, now uint64) *batch {
 		if in.Previous && a.Results[1].Pairs[i].Version > 0 {
 			e.PrevKv = keyValue(&a.Results[1].Pairs[i])
 		}
-		b.events = append(b.events, e)
+		events = append(events, e)
 	}
+	b.responses = s.respond(events, in.synced, now)
 	return b
 }
 
 // tell sends a batch, and lets the watcher wait for what follows.
-func (s *watchStream) tell(w *watcher, b *batch) (err error) {
+func (s *watchStream) tell(w *watcher, b *batch) error {
 	if b.compacted != 0 {
 		return s.cancel(w, b.compacted)
 	}
 	w.From = max(w.From, b.through+1)
 	s.await(w)
-	if len(b.events) == 0 {
-		return nil
+	for i := range b.responses {
+		w.busy = true
+		if err := s.send(w, &b.responses[i]); err != nil {
+			return err
+		}
 	}
-	if w.busy = true; w.fragment {
-		for left := b.events; len(left) > 0 && err == nil; {
+	return nil
+}
+
+func (s *watchStream) send(w *watcher, r *watchResponse) (err error) {
+	if w.fragment {
+		for left := r.events; len(left) > 0 && err == nil; {
 			n := fitting(left, s.config.MaxRequest, func(e *mvccpb.Event) int { return proto.Size(e) + 64 })
-			err = s.stream.Send(&pb.WatchResponse{Header: b.header, WatchId: w.id, Events: left[:n], Fragment: n < len(left)})
+			err = s.stream.Send(&pb.WatchResponse{Header: r.header, WatchId: w.id, Events: left[:n], Fragment: n < len(left)})
 			left = left[n:]
 		}
 		return err
 	}
-	if b.encoded == nil {
-		if b.encoded, err = proto.Marshal(&pb.WatchResponse{Header: b.header, Events: b.events}); err != nil {
+	if r.encoded == nil {
+		if r.encoded, err = proto.Marshal(&pb.WatchResponse{Header: r.header, Events: r.events}); err != nil {
 			return err
 		}
 	}
 	response := &pb.WatchResponse{WatchId: w.id}
-	response.ProtoReflect().SetUnknown(b.encoded) // such fields are sent as they are
+	response.ProtoReflect().SetUnknown(r.encoded) // such fields are sent as they are
 	return s.stream.Send(response)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -138,5 +139,25 @@ func TestARemoteWatchRefusesTheEmptyKey(t *testing.T) {
 		defer stop()
 		_, err, _ := next()
 		require.ErrorContains(t, err, "the key is empty")
+	})
+}
+
+// Concurrent puts are applied together, so the stream finds several revisions.
+func TestASyncedWatcherGetsAResponseForEachRevision(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		stream := watchKey(t.Context(), conn, "a")
+		for range 10 {
+			var puts sync.WaitGroup
+			for range syncedRevisions {
+				puts.Go(func() { must(conn.Put(t.Context(), "a", "")) })
+			}
+			puts.Wait()
+			for range syncedRevisions {
+				r := must(stream.Recv())
+				require.Len(t, r.Events, 1)
+				require.Equal(t, r.Header.Revision, r.Events[0].Kv.ModRevision)
+			}
+		}
 	})
 }
