@@ -22,11 +22,15 @@ type agreement struct {
 	// disk with mu held.
 	writing sync.Mutex
 
+	// starting is held by Retract, Claim and settle, and guards the next fields.
+	starting sync.Mutex
+	// adopted are the names that an existing data directory has adopted at this
+	// start. unused means that it has no records, and no group has started.
+	adopted []string
+	unused  bool
+
 	mu     sync.Mutex
 	stored storedSettings
-	// adopted are the names that an existing data directory has adopted at this
-	// start.
-	adopted []string
 	tally
 	// changed is closed when the tally changes, if a goroutine waits for that.
 	changed chan struct{}
@@ -159,6 +163,24 @@ func (h *Host) Confirm(ctx context.Context, group uint64) error {
 			return fmt.Errorf("host: no majority of the nodes has confirmed the settings of group %d: %w", group, ctx.Err())
 		}
 	}
+}
+
+// Outvoted returns an ErrSettings if a majority of nodes was last seen with other
+// settings of a group than Require has declared. Unlike Confirm, it never waits.
+func (h *Host) Outvoted(group uint64, nodes []machine.NodeID) error {
+	a := &h.agreement
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var differences []error
+	for _, id := range nodes {
+		if err := a.difference(group, h.config.ID, id); err != nil {
+			differences = append(differences, err)
+		}
+	}
+	if 2*len(differences) <= len(nodes) {
+		return nil
+	}
+	return errors.Join(differences...)
 }
 
 // unstored returns the settings of a group if some still have to be stored. The

@@ -56,8 +56,8 @@ type Config struct {
 	// 900 bytes in all, where a value counts for at most 130.
 	Shared []Setting
 	// Application names the program that owns the data. Open refuses the data
-	// directory of another application, or of one without a name, and peers with
-	// another name are refused.
+	// directory of another application, and peers with another name are refused.
+	// "" is not compared: see Host.Claim.
 	Application string
 	// Check validates the rest of a service's configuration at the first start of
 	// a node that does not join, before anything is stored. It may be nil.

@@ -35,8 +35,7 @@ func (h *Host) connect() (err error) {
 		}
 	}
 	if h.network, err = transport.Start(c); err != nil {
-		_ = h.RetractSettings() // the first error is the one to report
-		return err
+		return h.Retract(err)
 	}
 	if watch {
 		h.config.Logger.Warn("the node has never met some nodes of Peers, which after the first start only gives addresses: they are not members unless they join and are added",

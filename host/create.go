@@ -72,11 +72,7 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	if err := writeIdentity(folder, id); err != nil {
 		return id, err
 	}
-	// A tool may not know the application. Then the first start names it.
-	sent, stored := c.shared()
-	if sent[applicationSetting] == "" {
-		delete(stored, applicationSetting)
-	}
+	_, stored := c.shared()
 	return id, writeSettings(folder, storedSettings{Host: stored})
 }
 

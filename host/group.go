@@ -85,8 +85,7 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
 	}
 	if err != nil {
-		err = errors.Join(err, h.RetractSettings())
-		return nil, fmt.Errorf("host: group %d: %w", c.ID, err)
+		return nil, h.Retract(fmt.Errorf("host: group %d: %w", c.ID, err))
 	}
 	return g, nil
 }
@@ -109,6 +108,9 @@ func (h *Host) vacant(id uint64) error {
 // once. Its errors are those of Host.Recover.
 func (g *Group) Start(app Application) error {
 	h := g.host
+	if err := h.settle(); err != nil {
+		return err
+	}
 	h.unopened.started(g.config.ID) // before the lock, because it may wait for the disk
 	defer h.resume()                // after the lock
 	h.mu.Lock()

@@ -69,9 +69,16 @@ func NewOrigin() string { return rand.Text() }
 // identify reads the identity of a folder, or gives it one if it is empty.
 func identify(folder disk.Folder, c *Config) (Identity, error) {
 	id, err := ReadIdentity(folder)
+	if errors.Is(err, fs.ErrNotExist) && !c.Offline {
+		if err := checkEmpty(folder, c.Join); err != nil {
+			return Identity{}, err
+		}
+		return firstStart(folder, c, newIdentity(c))
+	}
+	if err == nil && !id.Unfinished && !c.Offline {
+		id, err = correct(folder, c, id)
+	}
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && !c.Offline:
-		return createIdentity(folder, c)
 	case err != nil:
 		return Identity{}, err
 	case id.Unfinished:
@@ -94,12 +101,8 @@ func otherNode(id Identity, c *Config) error {
 	return fmt.Errorf("host: %w: it is of node %d of cluster %q, expected node %d of %q", ErrIdentity, id.Node, id.Cluster, c.ID, c.Cluster)
 }
 
-// createIdentity gives an empty folder its identity.
-func createIdentity(folder disk.Folder, c *Config) (Identity, error) {
-	if err := checkEmpty(folder, c.Join); err != nil {
-		return Identity{}, err
-	}
-	id := newIdentity(c)
+// firstStart validates a new identity, completes it, and stores it.
+func firstStart(folder disk.Folder, c *Config, id Identity) (Identity, error) {
 	if err := c.checkFirstStart(id); err != nil {
 		return Identity{}, err
 	}

@@ -89,20 +89,21 @@ func (v values) with(w values) values {
 }
 
 // shared returns the settings of c that are sent to peers, and those that are
-// stored. An application without a name is stored, so that a named one refuses
-// its data directory. It is not sent, so that nodes can be named one at a time.
+// stored.
 func (c *Config) shared() (sent, stored values) {
-	sent, stored = valuesOf(append(slices.Clone(c.Shared), Setting{Name: applicationSetting, Value: c.Application}))
 	if c.Application == "" {
-		delete(sent, applicationSetting)
+		return valuesOf(c.Shared)
 	}
-	return sent, stored
+	return valuesOf(append(slices.Clone(c.Shared), Setting{Name: applicationSetting, Value: c.Application}))
 }
 
 // storedSettings is the content of the settings file.
 type storedSettings struct {
 	Host   values            `json:"host,omitempty"`
 	Groups map[uint64]values `json:"groups,omitempty"`
+	// Provisional means that a service has failed to start before the directory had
+	// any data. So the next start may correct it.
+	Provisional bool `json:"provisional,omitempty"`
 }
 
 func readSettings(folder disk.Folder) (s storedSettings, err error) {
@@ -140,7 +141,7 @@ func checkSettings(folder disk.Folder, c *Config, id Identity) error {
 	if c.Dynamic && len(id.Nodes) > 1 && len(known) == 0 && id.Origin == "" {
 		// Its groups need a majority, and it has never met a peer. So nothing is
 		// committed, and the setting that kept the node out can be corrected.
-		configured = values{applicationSetting: configured[applicationSetting]}
+		maps.DeleteFunc(configured, func(name, _ string) bool { return name != applicationSetting })
 	}
 	return compareStored(stored.Host, configured)
 }
@@ -153,6 +154,7 @@ func (h *Host) loadSettings() (err error) {
 	if a.stored, err = readSettings(h.folder); err != nil || h.config.Offline {
 		return err
 	}
+	a.unused = len(h.Recorded()) == 0 && h.identity.Origin == "" && !h.identity.Repaired && !h.identity.Joined()
 	_, configured := h.config.shared()
 	if maps.Equal(a.stored.Host.with(configured), a.stored.Host) {
 		return nil
@@ -173,7 +175,7 @@ func (h *Host) store(change func(*storedSettings)) error {
 	if err := h.Err(); errors.Is(err, ErrClosed) {
 		return err // the data directory may be unlocked
 	}
-	s := storedSettings{a.stored.Host.with(nil), map[uint64]values{}}
+	s := storedSettings{a.stored.Host.with(nil), map[uint64]values{}, a.stored.Provisional}
 	for group, settings := range a.stored.Groups {
 		s.Groups[group] = settings.with(nil)
 	}
@@ -185,20 +187,6 @@ func (h *Host) store(change func(*storedSettings)) error {
 	defer a.mu.Unlock()
 	a.stored = s
 	return nil
-}
-
-// RetractSettings removes the settings that a data directory with older data has
-// adopted at this start. A service calls it when it cannot read these data: the
-// adopted values may be the cause, and would keep the right ones out.
-func (h *Host) RetractSettings() error {
-	if len(h.agreement.adopted) == 0 {
-		return nil
-	}
-	return h.store(func(s *storedSettings) {
-		for _, name := range h.agreement.adopted {
-			delete(s.Host, name)
-		}
-	})
 }
 
 // Settings returns the settings that the data directory stores, by name. Those

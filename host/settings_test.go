@@ -115,8 +115,7 @@ func TestStoredSettings(t *testing.T) {
 		"changeable": {Config{Shared: []Setting{{"a", "1", true}}}, Config{Shared: []Setting{{"a", "2", true}}}, ""},
 		"added":      {Config{}, Config{Shared: []Setting{{"a", "2", false}}}, ""},
 		"renamed":    {Config{Application: "counter"}, Config{Application: "kv"}, "application is counter in the data directory, but kv"},
-		"named":      {Config{}, Config{Application: "kv"}, "application is not set in"},
-		"unnamed":    {Config{Application: "kv"}, Config{}, "but not set in"},
+		"named":      {Config{}, Config{Application: "kv"}, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := simulated(transporttest.New(1), 1, 1)
@@ -133,7 +132,7 @@ func TestStoredSettings(t *testing.T) {
 			_, want := c.shared()
 			stored, err := readSettings(c.Folder)
 			require.NoError(t, err)
-			require.Equal(t, want, stored.Host, name)
+			require.Equal(t, want, stored.Host.with(nil), name)
 		})
 	}
 }
@@ -182,9 +181,9 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 		require.NoError(t, err)
 		defer old.Close()
 		require.NoError(t, h.Confirm(t.Context(), 7))
-		require.Equal(t, map[string]string{"a": "1", "application": "", "group 7: b": "2"}, h.Settings())
+		require.Equal(t, map[string]string{"a": "1", "group 7: b": "2"}, h.Settings())
 		require.NoError(t, h.ForgetSetting("group 7: b"))
-		require.ErrorContains(t, h.ForgetSetting("group 7: b"), `expected one of ["a" "application"]`)
+		require.ErrorContains(t, h.ForgetSetting("group 7: b"), `expected one of ["a"]`)
 	})
 }
 
@@ -282,6 +281,7 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := transporttest.New(1)
 		c := simulated(network, 1, 1, 2)
+		c.Application = "test" // so that it has settings
 		one, two := running(t, c), running(t, simulated(network, 2, 1, 2))
 		time.Sleep(time.Second) // virtual: they meet
 		require.NoError(t, two.Close())

@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -140,7 +139,7 @@ func (n *Node) carryOut(w *work) error {
 		n.skip(w.entries)
 	case w.snapshot != nil:
 		if err := n.restoreSnapshot(w.snapshot); err != nil {
-			err = errors.Join(err, n.host.RetractSettings())
+			err = n.host.Retract(err)
 			return fmt.Errorf("replicated: the snapshot of the application cannot be restored, so the node has stopped: %w", err)
 		}
 		a.move(a.replica.Applied())

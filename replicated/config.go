@@ -79,8 +79,8 @@ type Config struct {
 	// and peers with other limits: only Restore changes them.
 	Limits rsm.Limits
 	// Application names the application. A node refuses the data directory of
-	// another one, and peers with another name. With "", Start uses the name of
-	// an application that is an rsm.Named.
+	// another one, and peers with another name. With "", the data directory
+	// belongs to the application with the number 1, which may be an rsm.Named.
 	Application string
 	// Shared are settings of the application that must be equal at all nodes, and
 	// Check validates its configuration before the first start stores anything.

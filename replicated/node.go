@@ -64,6 +64,7 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.derived = s.config.Application != c.Application
 	n, err := s.Start(ctx, 1, app)
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -74,7 +75,8 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 
 // Start starts a node of an application. group is the application's number, the
 // same in all processes.
-func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
+func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) (_ *Node, err error) {
+	defer func() { err = s.host.Retract(err) }()
 	if app == nil {
 		return nil, errors.New("replicated: there is no application to start: app is nil")
 	}
@@ -100,6 +102,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.session = newSession(s.config.Limits, n.propose)
 	if n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); err != nil {
 		return nil, s.explain(group, err)
+	}
+	if err := s.claim(n); err != nil {
+		return nil, err
 	}
 	n.applier.stopped = n.group.Stopped()
 	renumber := n.prepareRenumbering()

@@ -13,6 +13,8 @@ import (
 type Server struct {
 	config Config
 	host   *host.Host
+	// derived means that Start has taken Config.Application from its application.
+	derived bool
 }
 
 // Open opens a data folder and listens for the other nodes.
@@ -36,7 +38,7 @@ func Open(c Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Server{c, h}, nil
+	return &Server{config: c, host: h}, nil
 }
 
 // Host returns the server's host, on which other machines can run beside the

@@ -37,3 +37,11 @@ type Named interface {
 	// ApplicationName returns a short name, the same in all versions.
 	ApplicationName() string
 }
+
+// Recognizer is a Named application that can tell its commands from those of
+// others. A host uses it for a data directory that has no name yet.
+type Recognizer interface {
+	Named
+	// Recognizes reports whether a command is well-formed. It changes nothing.
+	Recognizes(command string) bool
+}

@@ -59,7 +59,8 @@ const atOnce = 1024
 
 // Start starts the node, from the data that the host has of it. Its peers are the
 // other nodes of the host's cluster.
-func Start(h *host.Host, c Config) (*Counter, error) {
+func Start(h *host.Host, c Config) (_ *Counter, err error) {
+	defer func() { err = h.Retract(err) }()
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
 	if err != nil {
 		return nil, err

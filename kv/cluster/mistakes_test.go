@@ -50,7 +50,7 @@ func TestMistakesAreRefused(t *testing.T) {
 
 		w.crash(3)
 		_, err = replicated.Start(t.Context(), kvclient.NewService(), w.config(3).Config)
-		require.ErrorContains(t, err, "application is kv/cluster in the data directory, but kv")
+		require.ErrorContains(t, err, "application is kv/shard in the data directory, but kv")
 
 		w.change = func(c *Config) { small(c); c.Eventual.ReadQuorum = 1 }
 		w.start(3)

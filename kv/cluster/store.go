@@ -61,7 +61,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
 	}
 	node := c.Config
-	node.Application, node.Check = cmp.Or(c.Application, "kv/cluster"), c.check
+	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "a kv/cluster has no backups: this one would have a single shard, and no causal or eventual keys"
 	server, err := replicated.Open(node)
 	if err != nil {

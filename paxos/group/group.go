@@ -81,7 +81,8 @@ type Register[T any] struct {
 
 // Open opens a register on a host, which runs it until the host is closed. The values
 // are stored as encoding/json writes them. The first value is the zero value of T.
-func Open[T any](h *host.Host, c Config) (*Register[T], error) {
+func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
+	defer func() { err = h.Retract(err) }()
 	if c.MaxValue < 0 || c.MaxValue > maxValue {
 		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxValue)
 	}

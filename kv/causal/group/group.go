@@ -42,7 +42,8 @@ type Config struct {
 }
 
 // Start starts the node, from the data that the host has of it.
-func Start(h *host.Host, c Config) (*Store, error) {
+func Start(h *host.Host, c Config) (_ *Store, err error) {
+	defer func() { err = h.Retract(err) }()
 	if c.Nodes == nil {
 		c.Nodes = h.Identity().Nodes
 	}

@@ -109,7 +109,9 @@ var errInterrupted = errors.New("other nodes are suspected")
 
 // ask makes a request to this node's machine.
 func (s *Store) ask(id machine.RequestID, op machine.Op) {
-	if !s.group.Request(id, op) {
+	if err := s.outvoted.Load(); err != nil {
+		s.calls.end(id, reply{err: notApplied(*err)})
+	} else if !s.group.Request(id, op) {
 		s.calls.end(id, reply{err: notApplied(s.closed())})
 	}
 }

@@ -106,7 +106,8 @@ func quorums(c eventual.Config) []host.Setting {
 }
 
 // Start starts the node, from the data that the host has of it.
-func Start(h *host.Host, c Config) (*Store, error) {
+func Start(h *host.Host, c Config) (_ *Store, err error) {
+	defer func() { err = h.Retract(err) }()
 	identity := h.Identity()
 	if identity.Repaired {
 		// It would give the dots of its lost writes to new ones, which others would
@@ -129,7 +130,7 @@ func Start(h *host.Host, c Config) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{
-		id: identity.Node, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
+		id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		calls:    calls{last: machine.RequestID(rand.Uint64() >> 1), open: map[machine.RequestID]call{}},

@@ -145,12 +145,27 @@ func (s *Store) run(every time.Duration) {
 		}
 		s.look(s.beat) // so that a node whose disk hangs is silent
 		s.group.Request(0, s.congestion())
+		s.compareQuorums()
 		s.peers.mu.Lock()
 		s.peers.publish(*s.peers.view.Load())
 		s.peers.mu.Unlock()
 		for _, id := range s.calls.overdue(time.Now()) {
 			s.cancel(id, fmt.Errorf("%w within %v", ErrUnavailable, s.timeout))
 		}
+	}
+}
+
+// compareQuorums lets the node refuse requests while a majority of the ring has
+// other quorums: their reads and its writes need not overlap.
+func (s *Store) compareQuorums() {
+	var nodes []machine.NodeID
+	for _, n := range s.peers.view.Load().ring.Nodes {
+		nodes = append(nodes, n.ID)
+	}
+	if err := s.host.Outvoted(s.number, nodes); err != nil {
+		s.outvoted.Store(&err)
+	} else {
+		s.outvoted.Store(nil)
 	}
 }
 

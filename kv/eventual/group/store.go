@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/clock"
@@ -21,6 +22,7 @@ import (
 // called by several goroutines at once.
 type Store struct {
 	id       machine.NodeID
+	number   uint64 // of the group
 	host     *host.Host
 	group    *host.Group
 	protocol *eventual.Protocol
@@ -32,6 +34,9 @@ type Store struct {
 	peers    peers
 	unread   sync.Once     // logs a note that cannot be read
 	stopped  chan struct{} // closed when run has returned
+
+	// outvoted has an error while a majority of the ring has other quorums.
+	outvoted atomic.Pointer[error]
 
 	timing sync.Mutex
 	clock  *clock.Hybrid

@@ -75,6 +75,30 @@ func TestACartTakesWritesWhileItsNodeIsCutOff(t *testing.T) {
 	})
 }
 
+// Node 3 would acknowledge writes that the reads of the others can miss.
+func TestANodeWithOtherQuorumsThanTheMajorityServesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 3, group.Config{})
+		s.config.WriteQuorum = 1
+		change := func(id machine.NodeID) {
+			s.crash(id)
+			s.start(id)
+			time.Sleep(healing)
+		}
+		change(3)
+		_, failedRead := s.nodes[3].Read(t.Context(), "k")
+		for _, err := range []error{failedRead, s.nodes[3].Write(t.Context(), kv.Write{Key: "k"})} {
+			require.ErrorIs(t, err, rsm.ErrNotApplied)
+			require.ErrorContains(t, err, "WriteQuorum is 1 at node 3, but 2 at node 1")
+		}
+		s.put(1, "k", "before")
+		change(2) // quorums can change one node at a time
+		s.put(3, "k", "during")
+		change(1)
+		s.put(1, "k", "after")
+	})
+}
+
 func TestHintsAreKeptUntilTheirOwnerIsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newCluster(t, 4, group.Config{})

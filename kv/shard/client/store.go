@@ -69,6 +69,9 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 		wrong = append(wrong, fmt.Errorf("the Timeout is %v, expected 0 or at least 1ms", c.Timeout))
 	}
 	if err := errors.Join(wrong...); err != nil {
+		if server != nil {
+			err = server.Host().Retract(err)
+		}
 		return nil, fmt.Errorf("shard: configuration: %w", err)
 	}
 	s.life, s.end = context.WithCancel(context.Background())

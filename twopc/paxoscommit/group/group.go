@@ -73,7 +73,8 @@ type Node struct {
 // Start starts the node, from the data that the host has of it. The group has
 // the nodes of the host's cluster; on a Dynamic host, its first nodes. Before
 // Start returns, the manager is told of the branches that it had before.
-func Start(h *host.Host, c Config) (*Node, error) {
+func Start(h *host.Host, c Config) (_ *Node, err error) {
+	defer func() { err = h.Retract(err) }()
 	identity := h.Identity()
 	protocol, err := paxoscommit.New(paxoscommit.Config{
 		Nodes: identity.Nodes, Acceptors: c.Acceptors, TransactionTimeout: c.TransactionTimeout, TakeoverTimeout: c.TakeoverTimeout,

@@ -1,0 +1,99 @@
+package host
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/host/disk"
+)
+
+// Services start after Open has stored the identity and the settings. If one
+// fails, these may be wrong too, and must not keep the corrected start out.
+
+// Retract returns err, the result of starting a service. Unless that is nil, it
+// first lets the next start correct what this one has stored: the settings that
+// a directory with older data has adopted, or, if it has no data and no group has
+// started, all settings and the first nodes.
+func (h *Host) Retract(err error) error {
+	if err == nil || h == nil {
+		return err
+	}
+	a := &h.agreement
+	a.starting.Lock()
+	defer a.starting.Unlock()
+	if len(a.adopted) == 0 && !a.unused {
+		return err
+	}
+	if failed := h.store(func(s *storedSettings) {
+		for _, name := range a.adopted {
+			delete(s.Host, name)
+		}
+		s.Provisional = a.unused
+	}); failed != nil {
+		h.config.Logger.Warn("the settings of a failed start remain stored", "error", failed)
+	}
+	return err
+}
+
+// settle makes identity and settings final. It is called before a group starts.
+func (h *Host) settle() error {
+	a := &h.agreement
+	a.starting.Lock()
+	defer a.starting.Unlock()
+	a.unused = false
+	a.mu.Lock()
+	provisional := a.stored.Provisional
+	a.mu.Unlock()
+	if !provisional {
+		return nil
+	}
+	return h.store(func(s *storedSettings) { s.Provisional = false })
+}
+
+// correct gives a provisional directory the identity of c. Other directories keep
+// id. The ID of the directory stays, since a peer may have seen it.
+func correct(folder disk.Folder, c *Config, id Identity) (Identity, error) {
+	stored, err := readSettings(folder)
+	if err != nil || !stored.Provisional || id.Origin != "" || id.Repaired || id.Joined() {
+		return id, err
+	}
+	known, err := readTable(folder, peersFile)
+	// Peers that it has met have agreed on its name, and on the first nodes if it
+	// is Dynamic.
+	if err != nil || len(known) > 0 && (c.Dynamic || id.Cluster != c.Cluster || id.Node != c.ID) {
+		return id, err
+	}
+	if err := writeSettings(folder, storedSettings{Provisional: true}); err != nil {
+		return id, err
+	}
+	corrected := newIdentity(c)
+	corrected.Folder, corrected.Log = id.Folder, id.Log
+	return firstStart(folder, c, corrected)
+}
+
+// Claim compares the name of an application with that of the data directory, for
+// a program that knows it only after Open. It fails with ErrSettings if they
+// differ. Here "" is a name too. If the directory had none before this start, it
+// gets this one, unless check fails.
+func (h *Host) Claim(application string, check func() error) error {
+	claimed, _ := valuesOf([]Setting{{Name: applicationSetting, Value: application}})
+	stored := values(h.Settings())
+	if err := compareStored(stored, claimed); err != nil {
+		return err
+	}
+	a := &h.agreement
+	a.starting.Lock()
+	defer a.starting.Unlock()
+	_, named := stored[applicationSetting]
+	if !named && len(h.Recorded()) > 0 {
+		a.adopted = append(a.adopted, applicationSetting)
+	}
+	if slices.Contains(a.adopted, applicationSetting) {
+		if err := check(); err != nil {
+			return err
+		}
+	}
+	if named {
+		return nil
+	}
+	return h.store(func(s *storedSettings) { s.Host = s.Host.with(claimed) })
+}
