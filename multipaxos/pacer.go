@@ -8,8 +8,14 @@ import (
 // Pacer implements machine.Paced.
 func (n *Node) Pacer() machine.Pacer { return &pacer{n: n} }
 
-// maxUnanswered bounds the requests that a pacer remembers for one follower.
-const maxUnanswered = 1024
+const (
+	// maxUnanswered bounds the requests that a pacer remembers for one follower.
+	maxUnanswered = 1024
+	// maxIdle is that bound for a follower that has all entries. Older requests
+	// are probably lost, and each would delay the repetition of a lost entry by
+	// one heartbeat.
+	maxIdle = 10
+)
 
 // pacer matches each Accepted with its request: an Accept with entries, or a
 // heartbeat that asks. The leader takes an Accepted without progress for the
@@ -90,6 +96,9 @@ func (p *pacer) Receiving(from machine.NodeID, m machine.Message) bool {
 		delete(p.unanswered, from)
 		return false
 	}
-	p.unanswered[from] = requests[1:]
+	if requests = requests[1:]; a.Last+1 >= f.next {
+		requests = requests[max(len(requests)-maxIdle, 0):]
+	}
+	p.unanswered[from] = requests
 	return f.late && a.Last == f.match
 }
