@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 )
 
@@ -102,7 +103,7 @@ func (k *Keeper) send(command string) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
-	_, err := k.node.Do(ctx, command)
+	_, err := k.node.Do(deadline.Hide(ctx), command)
 	return !errors.Is(err, outcome.Closed("closed"))
 }
 
@@ -110,6 +111,7 @@ type keeperKey struct{}
 
 // FromKeeper reports whether ctx is that of a Keeper's command. No caller waits
 // for such a command, so a node that is closing need not wait for it either.
+// There is one at a time, so it needs no admission control.
 func FromKeeper(ctx context.Context) bool { return ctx.Value(keeperKey{}) != nil }
 
 // Hook is embedded in an application, so that Attach finds its Keeper. It adds

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -74,12 +75,8 @@ func (l *Lease) keep(belief lock.Lease, began time.Time) {
 			l.cancel(ErrLost)
 			return
 		}
-		// An overloaded cluster rejects most calls that have a deadline, and lets
-		// the others wait.
-		ctx, cancel := context.WithCancel(l.ctx)
-		timeout := time.AfterFunc(belief.Until-sent, cancel)
-		_, err := l.store.Do(ctx, kv.Renew{Lease: l.id})
-		timeout.Stop()
+		ctx, cancel := context.WithTimeout(l.ctx, belief.Until-sent)
+		_, err := l.store.Do(deadline.Hide(ctx), kv.Renew{Lease: l.id})
 		cancel()
 		if errors.Is(err, kv.ErrNoLease) {
 			l.cancel(err)

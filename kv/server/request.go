@@ -111,6 +111,12 @@ func blame(ctx context.Context, err error) error {
 	return err
 }
 
+// noDeadline hides a context's deadline. An overloaded cluster then lets the
+// command wait, instead of rejecting it.
+type noDeadline struct{ context.Context }
+
+func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
+
 // do carries out an action by the log, if the user may.
 func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, error) {
 	c := kv.Command{Do: action, User: u.name}
@@ -124,6 +130,9 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	}
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
+	if _, renews := action.(kv.Renew); renews {
+		ctx = noDeadline{ctx}
+	}
 	result, err := s.node.Do(ctx, c.Encode())
 	if err != nil {
 		return kv.Answer{}, blame(ctx, err)

@@ -82,6 +82,25 @@ func TestALeaseLivesItsTimeAndLittleMore(t *testing.T) {
 	})
 }
 
+func TestOverloadDoesNotRejectRenewals(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		lease := must(conn.Grant(t.Context(), 60)).ID
+		for _, s := range c.servers {
+			c.net.Slow(hostOf(c.leader), hostOf(s), 50_000)
+		}
+		load, stop := context.WithCancel(t.Context())
+		defer stop()
+		for range 400 {
+			go func() { _, _ = c.leader.node.Do(load, strings.Repeat("?", 500)) }()
+		}
+		time.Sleep(1500 * time.Millisecond) // virtual
+		require.Error(t, failure(c.leader.do(t.Context(), anybody, kv.Compact{})))
+		require.EqualValues(t, 1, must(c.leader.node.Status()).Overloaded)
+		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))
+	})
+}
+
 func TestLimitsAreKept(t *testing.T) {
 	simulate(t, Config{Memory: kv.Limits{Total: 3000}, MaxRequest: 1100, MaxOps: 1}, func(t *testing.T, c *three) {
 		ctx, conn, value := t.Context(), c.dial(c.follower), strings.Repeat("x", 1000)

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -23,6 +24,27 @@ func (f failing) Do(ctx context.Context, command string) (string, error) {
 	default:
 		return f.Log.Do(ctx, command)
 	}
+}
+
+// overloadedLog rejects all commands that have a deadline.
+type overloadedLog struct{ Log }
+
+func (o overloadedLog) Do(ctx context.Context, command string) (string, error) {
+	if _, ok := ctx.Deadline(); ok {
+		return "", replicated.ErrNotApplied
+	}
+	return o.Log.Do(ctx, command)
+}
+
+func TestOverloadDoesNotRejectReleases(t *testing.T) {
+	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		l, err := New(overloadedLog{c.Dial()}, Config{})
+		require.NoError(t, err)
+		h, err := l.Lock(t.Context(), "a")
+		require.NoError(t, err)
+		require.NoError(t, h.Unlock(limited(t, time.Second)))
+		require.NoError(t, l.Close(limited(t, time.Second)))
+	})
 }
 
 func TestOutcomeIsThatOfTheWholeCall(t *testing.T) {

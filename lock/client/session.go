@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -95,15 +96,15 @@ func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 const patience = 2 * time.Second
 
 // giveBack sends a command that others may wait for, so that it is not given up as
-// soon as ctx ends. It may be applied twice.
+// soon as ctx ends, nor rejected under overload. It may be applied twice.
 func (s *session) giveBack(ctx context.Context, op lock.Op) (lock.Answer, error) {
-	a, err := s.send(ctx, op)
+	a, err := s.send(deadline.Hide(ctx), op)
 	if err == nil || ctx.Err() == nil {
 		return a, err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
-	return s.send(ctx, op)
+	return s.send(deadline.Hide(ctx), op)
 }
 
 // end ends the session. mu is held.

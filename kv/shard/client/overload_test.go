@@ -1,0 +1,57 @@
+package client
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+)
+
+// A prepared transaction blocks its keys until it has ended in all shards.
+func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
+	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
+		s := c.stores[1]
+		s.timeout = 10 * time.Second
+		d := s.begin(false)
+		d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicas[i].epoch.Load() })
+		answers, err := s.round(ctx, d.Requests)
+		require.NoError(t, err)
+		d.Hear(answers)
+		require.Equal(t, shard.Committing, d.Stage)
+
+		for _, from := range nodes {
+			for _, to := range nodes {
+				c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(to), 50_000)
+			}
+		}
+		node := s.replicas[0].node
+		load, stop := context.WithCancel(t.Context())
+		var callers sync.WaitGroup
+		defer callers.Wait()
+		defer stop()
+		for range 200 {
+			callers.Go(func() {
+				for load.Err() == nil {
+					_, _ = node.Do(load, strings.Repeat("?", 500))
+				}
+			})
+		}
+		time.Sleep(2 * time.Second) // virtual
+		_, err = node.Do(limited(t, 10*time.Second), "?")
+		require.ErrorIs(t, err, replicated.ErrOverloaded)
+
+		assert.NoError(t, d.drive(limited(t, 10*time.Second)))
+		began := time.Now()
+		s.try([]shard.Request{{Shard: 0, Command: shard.Renew{ID: d.ID}}})
+		assert.Greater(t, time.Since(began), time.Second, "the renewal has waited its turn")
+	})
+}
