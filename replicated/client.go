@@ -74,6 +74,7 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 		return nil, errors.Join(err, client.Close())
 	}
 	client.session = newSession(l.limits, client.propose)
+	client.session.closed = client.ctx.Done()
 	client.start(client.stayInTouch)
 	return client, nil
 }
@@ -102,7 +103,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 		case o.Kind == rsm.Malformed:
 			return "", errors.New("replicated: the application answers no questions: it is no Querier")
 		}
-		if err := retry.wait(ctx); err != nil {
+		if err := retry.wait(ctx, c.ctx.Done()); err != nil {
 			return "", err
 		}
 	}

@@ -108,9 +108,13 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 }
 
 // hopeless reports whether a command that is admitted after wait would probably
-// complete after its deadline, and so waste its slot.
+// complete after its deadline, and so waste its slot. Until the queue has been
+// moving, the last latency may be that of an outage, and does not count.
 func (g *gate) hopeless(now time.Time, t *ticket, wait time.Duration) bool {
-	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait+min(g.window.latency, g.window.target())*3/2
+	if g.drain.known() {
+		wait += min(g.window.latency, g.window.target()) * 3 / 2
+	}
+	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait
 }
 
 // sweep rejects the hopeless tickets, which were queued before the drain rate
@@ -176,10 +180,13 @@ func (d *drain) count(now time.Time, interval time.Duration) bool {
 	return true
 }
 
+// known reports whether the queue has moved for long enough to have a rate.
+func (d *drain) known() bool { return d.intervals >= 2 }
+
 // predict returns the time in which this many commands complete, or 0 if that
 // is not known.
 func (d *drain) predict(commands int) time.Duration {
-	if d.intervals < 2 {
+	if !d.known() {
 		return 0
 	}
 	return time.Duration(float64(commands) / d.rate * float64(time.Second))

@@ -30,8 +30,8 @@ type Node struct {
 	reads   reads
 	// intake is the gate of all proposals to this node's machine.
 	intake admission
-	// timedTerm is the last term whose leader is known to read timeouts.
-	timedTerm atomic.Uint64
+	// timed is the last view whose leader is known to read timeouts.
+	timed atomic.Pointer[view]
 	// receiving pays for the requests that clients are sending, and serving
 	// counts the bytes of those that are being answered.
 	receiving *budget
@@ -106,7 +106,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := s.claim(n); err != nil {
 		return nil, err
 	}
-	n.applier.stopped = n.group.Stopped()
+	n.applier.stopped, n.session.closed = n.group.Stopped(), n.group.Stopped()
 	renumber := n.prepareRenumbering()
 	if err := n.group.Start(application{n}); err != nil {
 		return nil, err
@@ -140,7 +140,7 @@ func (n *Node) Do(ctx context.Context, command string) (string, error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer context.AfterFunc(n.running, cancel)()
-		return n.session.do(ctx, command)
+		return n.session.apply(ctx, command) // a queue would slow down the service's time
 	}
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)

@@ -3,13 +3,15 @@ package replicated
 import (
 	"fmt"
 	"io"
+	"log/slog"
 	"runtime/debug"
 
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // PanicError says that the application's Apply has panicked. The node stops with
-// it: see Node.Err and Node.Wait.
+// it: see Node.Err and Node.Wait. Without a Config.Logger, it goes to the default
+// logger of log/slog.
 type PanicError struct {
 	// Group is the application's number, and Index the argument of Apply.
 	Group, Index uint64
@@ -27,6 +29,9 @@ func (e *PanicError) Error() string {
 func (n *Node) panicked(index uint64, value any) error {
 	err := &PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())}
 	n.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
+	if !n.config.Logger.Enabled(n.running, slog.LevelError) {
+		slog.Error("the node has stopped", "node", n.config.ID, "error", err) // nobody may ever call Err
+	}
 	return err
 }
 

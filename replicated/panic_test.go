@@ -3,6 +3,8 @@ package replicated
 import (
 	"fmt"
 	"io"
+	"log"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -23,6 +25,23 @@ func (f fragile) Apply(index uint64, command string) string {
 		panic("a bug")
 	}
 	return fmt.Sprint(index)
+}
+
+// A program without a Logger that never calls Wait must not fail silently.
+func TestPanicInApplyIsLoggedWithoutALogger(t *testing.T) {
+	var logged strings.Builder
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	synctest.Test(t, func(t *testing.T) {
+		n, err := Start(t.Context(), fragile{}, Config{
+			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+		})
+		require.NoError(t, err)
+		_, err = n.Do(t.Context(), "bad")
+		require.ErrorAs(t, err, new(*PanicError))
+		require.Error(t, n.Close(t.Context()))
+	})
+	require.Contains(t, logged.String(), "Apply panicked at log index")
 }
 
 // The test follows "A panic in Apply" in docs/replicated.md.

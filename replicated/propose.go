@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -83,11 +84,14 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
 	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
-	if p.leader == n.config.ID {
+	switch {
+	case p.leader == n.config.ID && tick.FromKeeper(ctx):
+		n.submit(call{outcome: p.outcome}, string(entry), permit{})
+	case p.leader == n.config.ID:
 		p.withdraw = n.admit(call{outcome: p.outcome}, string(entry), deadline)
-	} else {
+	default:
 		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(time.Now(), n.config.ElectionTimeout)
-		n.group.Tell(p.leader, newForward(p.id, entry, deadline, n.timedTerm.Load() == view.term))
+		n.group.Tell(p.leader, newForward(p.id, entry, deadline, n.sendsTimeouts(view)))
 	}
 	o, ended := n.await(ctx, view, &p)
 	switch {
@@ -121,7 +125,7 @@ func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, 
 			p.probed, ended = nil, probed.Kind != rsm.NotApplied && len(p.outcome) == 0
 		case <-v.changed:
 			if v = n.view.Load(); p.id != 0 && v.leader == p.leader && p.probing.next(time.Now()) {
-				n.sendProbe(p)
+				n.sendProbe(v, p)
 			}
 		case <-ctx.Done():
 			return o, false
@@ -138,13 +142,19 @@ func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, 
 	return o, true
 }
 
+// sendsTimeouts reports whether the leader of v is known to read timeouts.
+func (n *Node) sendsTimeouts(v *view) bool {
+	timed := n.timed.Load()
+	return timed != nil && timed.leader == v.leader && timed.term == v.term
+}
+
 // sendProbe sends a probe, or repeats one that has no response yet.
-func (n *Node) sendProbe(p *proposal) {
+func (n *Node) sendProbe(v *view, p *proposal) {
 	if p.probed == nil {
 		p.probed = make(chan rsm.Outcome, 1)
 		p.probe = n.calls.add(call{outcome: p.probed})
 	}
-	n.group.Tell(p.leader, newForward(p.probe, probe, time.Time{}, n.timedTerm.Load() == n.view.Load().term))
+	n.group.Tell(p.leader, newForward(p.probe, probe, time.Time{}, n.sendsTimeouts(v)))
 }
 
 // admit proposes an entry to this node's machine once it has passed the gate.

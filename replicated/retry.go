@@ -24,8 +24,9 @@ func (b *backoff) next(jitter float64) time.Duration {
 	return delay/2 + time.Duration(jitter*float64(delay/2))
 }
 
-// wait sleeps until the next attempt is due, or ctx ends.
-func (b *backoff) wait(ctx context.Context) error {
+// wait sleeps until the next attempt is due, or ctx ends. It also returns when
+// closed is closed: then the next attempt fails, and says why.
+func (b *backoff) wait(ctx context.Context, closed <-chan struct{}) error {
 	delay := b.next(rand.Float64())
 	if delay == 0 {
 		return nil
@@ -34,10 +35,11 @@ func (b *backoff) wait(ctx context.Context) error {
 	defer timer.Stop()
 	select {
 	case <-timer.C:
-		return nil
+	case <-closed:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	return nil
 }
 
 // probing decides when a node checks whether a forwarded entry was lost. A

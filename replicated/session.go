@@ -22,6 +22,8 @@ type session struct {
 	// attempt.
 	propose   proposer
 	admission admission
+	// closed is closed when the node or client has stopped.
+	closed <-chan struct{}
 
 	mu     sync.Mutex
 	client *rsm.Client // nil before the first command
@@ -113,7 +115,7 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if known == overloaded && !deadline.IsZero() {
 			return known, ErrOverloaded
 		}
-		if err := retry.wait(ctx); err != nil {
+		if err := retry.wait(ctx, s.closed); err != nil {
 			return known, err
 		}
 	}
@@ -200,7 +202,7 @@ func (s *session) register(ctx context.Context) error {
 		case outcome == overloaded && !deadline.IsZero():
 			err = ErrOverloaded
 		default:
-			err = retry.wait(ctx)
+			err = retry.wait(ctx, s.closed)
 		}
 		if err != nil {
 			return gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err) // a session without commands has no effect

@@ -167,6 +167,14 @@ func appendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
+// valid reports whether an edit has as many members as its verb takes.
+func (e edit) valid() bool {
+	if e.verb == listMembers {
+		return len(e.members) == 0
+	}
+	return e.verb == setMembers || e.verb <= transferLead && len(e.members) == 1
+}
+
 // decode reads a message.
 func decode(b []byte) (any, error) {
 	r := wire.NewReader(b)
@@ -193,7 +201,7 @@ func decode(b []byte) (any, error) {
 		m = h
 	case tagEdit:
 		e := edit{id: machine.RequestID(r.Uvarint("the request")), verb: verb(r.Byte("the kind of edit"))}
-		if e.version, e.members = readMembers(r); e.verb > transferLead || e.verb > setMembers && len(e.members) != 1 {
+		if e.version, e.members = readMembers(r); !e.valid() {
 			r.Fail("there is no edit of kind %d with %d members", e.verb, len(e.members))
 		}
 		m = e
@@ -225,7 +233,7 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 		if m != readsTimeouts {
 			n.settle(m.id, m.outcome)
 		} else if v := n.view.Load(); v.leader == from {
-			n.timedTerm.Store(v.term)
+			n.timed.Store(v)
 		}
 	}
 }

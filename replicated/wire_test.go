@@ -9,6 +9,13 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
+// Every role may list the members. The leader connects to the witnesses of an
+// edit, so a list must not name any.
+func TestListingTheMembersTakesNoMembers(t *testing.T) {
+	_, err := decode(edit{verb: listMembers, members: []Member{{ID: 4, Kind: Witness, Address: "a:1"}}}.AppendTo(nil))
+	require.ErrorContains(t, err, "no edit of kind 0 with 1 members")
+}
+
 // FuzzMessage reads any bytes. What is accepted is written and read again, and an
 // edit gives valid members or an ErrMembers.
 func FuzzMessage(f *testing.F) {

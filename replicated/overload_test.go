@@ -1,0 +1,115 @@
+package replicated
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/tick"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// ticking takes 20 ms for each command, and always waits for the next tick.
+type ticking struct {
+	silent
+	keeper *tick.Keeper
+	ticks  atomic.Uint64
+}
+
+func (a *ticking) Apply(_ uint64, command string) string {
+	time.Sleep(20 * time.Millisecond) // virtual
+	if command == "tick" {
+		a.keeper.See(a.ticks.Add(1), true)
+	}
+	return ""
+}
+
+// Leases and locks expire by ticks.
+func TestOverloadDoesNotStarveTicks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		app := &ticking{}
+		app.keeper = tick.NewKeeper(app, 500*time.Millisecond, func(uint64) string { return "tick" })
+		n, err := Start(t.Context(), app, Config{
+			ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("host1"), SegmentBytes: 1 << 16,
+		})
+		require.NoError(t, err)
+		_, err = n.Do(t.Context(), "registers the session")
+		require.NoError(t, err)
+		var calls sync.WaitGroup
+		load, stop := context.WithCancel(t.Context())
+		for range 300 { // 6 s of work at the session's gate, and as much at the leader's
+			calls.Go(func() { _, _ = n.Do(load, "command") })
+			calls.Go(func() { _, _ = newSession(DefaultLimits, n.propose).do(load, "command") })
+		}
+		app.keeper.Start(n)
+		app.keeper.See(0, true)
+		time.Sleep(8 * time.Second) // virtual
+		assert.GreaterOrEqual(t, app.ticks.Load(), uint64(8), "of 16; each waits for the commands that were admitted")
+		stop()
+		calls.Wait()
+		require.NoError(t, n.Close(t.Context()))
+	})
+}
+
+// The first commands after an outage have a long latency, which says nothing
+// about the next ones.
+func TestAnOutageIsNoOverload(t *testing.T) {
+	g := newGate()
+	first, _ := g.pass(epoch, 1)
+	for ok := true; ok; {
+		_, ok = g.pass(epoch, 1)
+	}
+	tickets := make([]ticket, 100)
+	for i := range tickets {
+		tickets[i].deadline = epoch.Add(10 * time.Second)
+		g.wait(epoch, &tickets[i])
+	}
+	g.leave(epoch.Add(5*time.Second), first, true)
+	for i := range tickets {
+		require.NotEqual(t, late, tickets[i].verdict)
+	}
+}
+
+// A goroutine that outlives Close fails a test in virtual time.
+func TestCloseEndsABackoff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		n := startTalker(t, network)
+		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
+		require.NoError(t, err)
+		var ended atomic.Int32
+		n.session.propose = func(context.Context, []byte, time.Time) (rsm.Outcome, error) { return rsm.Outcome{}, n.Err() }
+		n.serving.Add(maxServing) // rejects all requests
+		for _, call := range []func(context.Context, string) (string, error){c.Do, c.Query, n.session.do} {
+			go func() {
+				_, _ = call(t.Context(), "")
+				ended.Add(1)
+			}()
+		}
+		time.Sleep(3 * time.Second) // virtual
+		require.NoError(t, c.Close())
+		require.NoError(t, n.Close(t.Context()))
+		synctest.Wait()
+		require.EqualValues(t, 3, ended.Load())
+	})
+}
+
+// A leader of release 20c9781 drops a forward with a timeout. Viewstamped
+// Replication starts in term 0, and two Multi-Paxos leaders may share a term.
+func TestTimeoutsGoOnlyToTheLeaderThatReadsThem(t *testing.T) {
+	n, v := &Node{}, &view{leader: 2}
+	n.view.Store(v)
+	require.False(t, n.sendsTimeouts(v))
+	application{n}.Tell(2, readsTimeouts.AppendTo(nil))
+	require.True(t, n.sendsTimeouts(&view{leader: 2}))
+	require.False(t, n.sendsTimeouts(&view{leader: 3}))
+	require.False(t, n.sendsTimeouts(&view{leader: 2, term: 1}))
+}
