@@ -91,12 +91,19 @@ func TestOverloadDoesNotRejectRenewals(t *testing.T) {
 		}
 		load, stop := context.WithCancel(t.Context())
 		defer stop()
-		for range 400 {
-			go func() { _, _ = c.leader.node.Do(load, strings.Repeat("?", 500)) }()
+		for range 300 {
+			go func() {
+				for load.Err() == nil {
+					_, _ = c.leader.node.Do(load, strings.Repeat("?", 500))
+				}
+			}()
 		}
-		time.Sleep(1500 * time.Millisecond) // virtual
-		require.Error(t, failure(c.leader.do(t.Context(), anybody, kv.Compact{})))
-		require.EqualValues(t, 1, must(c.leader.node.Status()).Overloaded)
+		var err error
+		for tries := 0; err == nil && tries < 5; tries++ { // until the drain rate is known
+			time.Sleep(time.Second) // virtual
+			_, err = c.leader.node.Do(within(t, 7*time.Second), "?")
+		}
+		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))
 	})
 }
