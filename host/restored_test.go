@@ -36,9 +36,9 @@ func TestARestoredClusterRefusesTheOldRelease(t *testing.T) {
 				first, joiner := dynamic(network, 5), dynamic(network, 6, 5)
 				require.NoError(t, create(first))
 				five, _, _ := start(t, first, 1)
-				defer five.Close()
+				defer func() { require.NoError(t, five.Close()) }()
 				six, group, _ := start(t, joiner, 1)
-				defer six.Close()
+				defer func() { require.NoError(t, six.Close()) }()
 				group.SetPeers(map[machine.NodeID]string{5: ""})
 				time.Sleep(time.Second) // virtual
 				require.True(t, six.Peers()[5].Connected, "a current node can join")
@@ -58,7 +58,7 @@ func TestARestoredClusterRefusesTheOldRelease(t *testing.T) {
 					Peers: map[machine.NodeID]string{5: "node5:1", 6: "node6:1"}, Network: network.Host("old"), Handler: silent{},
 				})
 				require.NoError(t, err)
-				defer old.Close()
+				defer func() { require.NoError(t, old.Close()) }()
 				time.Sleep(time.Second) // virtual
 				for id, peer := range old.Stats() {
 					require.Equal(t, accepted, peer.Connected, "it connects to node %d: %v", id, peer.LastError)

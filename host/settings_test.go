@@ -179,7 +179,7 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 
 		old, err := transport.Start(transport.Config{Self: 2, Cluster: "test", Peers: c.Peers, Settings: "first nodes [1 2]", Network: network.Host("node2"), Handler: receiver{}})
 		require.NoError(t, err)
-		defer old.Close()
+		defer func() { require.NoError(t, old.Close()) }()
 		require.NoError(t, h.Confirm(t.Context(), 7))
 		require.Equal(t, map[string]string{"a": "1", "group 7: b": "2"}, h.Settings())
 		require.NoError(t, h.ForgetSetting("group 7: b"))

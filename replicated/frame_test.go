@@ -120,7 +120,7 @@ func TestHalfFramesAreBoundedAndDoNotStopClients(t *testing.T) {
 		require.LessOrEqual(t, n.receiving.used, maxReceiving+2<<20)
 		client, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)
-		defer client.Close()
+		defer func() { require.NoError(t, client.Close()) }()
 		for size, timeout := range map[int]time.Duration{100: 3 * time.Second, 1 << 20: time.Minute} {
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			_, err = client.Do(ctx, strings.Repeat("c", size))
@@ -170,7 +170,7 @@ func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
 		app, network := &counting{}, transporttest.New(1)
 		n, err := Start(t.Context(), app, Config{ID: 1, Peers: Peers{1: "host1:1"}, Folder: disktest.New(1).Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16})
 		require.NoError(t, err)
-		defer n.Close(t.Context())
+		defer func() { require.NoError(t, n.Close(t.Context())) }()
 		require.NoError(t, n.Read(t.Context(), func() {}))
 		conn, err := transport.Dial(t.Context(), network.Host("client"), "host1:1", "tenet", clientKind(1), nil)
 		require.NoError(t, err)

@@ -23,13 +23,16 @@ func (n *Node) boundResults() {
 func (n *Node) reclaim() {
 	for done := false; !done && n.sleep(); {
 		var entries []rsm.Command
-		n.applier.look(func() {
+		err := n.applier.look(func() {
 			replica := n.applier.replica
 			if done = replica.ResultBytes() <= retention.Bytes; done {
 				n.snapshots.reclaiming.Store(false) // before the next entry is applied
 			}
 			entries = replica.Reclaim(retention, now(), maxReclaimed)
 		})
+		if err != nil {
+			return // the node stops
+		}
 		// While entries wait to be applied, these may be among them.
 		if s, ok := n.logNow(); ok && s.Last-n.applier.reached() < maxReclaimed {
 			for _, e := range entries {

@@ -60,7 +60,7 @@ func (s sums) actions(ctx context.Context, as *replicated.TLS) (names []string, 
 			if err != nil {
 				return err
 			}
-			defer c.Close()
+			defer func() { require.NoError(t, c.Close()) }()
 			return f(c)
 		})
 	}
@@ -111,7 +111,7 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 				issue, c := newCA(t), s.config(1, 1)
 				c.TLS = issue("sums/node/1", test.roles)
 				n := s.start(c)
-				defer n.Close(t.Context())
+				defer func() { require.NoError(t, n.Close(t.Context())) }()
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				names, do := s.actions(ctx, issue(test.role, false))
@@ -140,7 +140,7 @@ func TestSwitchARunningClusterToRoles(t *testing.T) {
 		}
 		defer func() {
 			for _, n := range nodes {
-				n.Close(t.Context())
+				require.NoError(t, n.Close(t.Context()))
 			}
 		}()
 		first := []machine.NodeID{1, 2, 3}
@@ -160,7 +160,7 @@ func TestSwitchARunningClusterToRoles(t *testing.T) {
 		config.TLS = issue("sums/admin", true)
 		admin, err := replicated.Dial(t.Context(), []string{"host1:1"}, config)
 		require.NoError(t, err)
-		defer admin.Close()
+		defer func() { require.NoError(t, admin.Close()) }()
 		// The leader fetches the status of a new witness with its own certificate.
 		require.NoError(t, admin.Add(t.Context(), replicated.Member{ID: 4, Kind: replicated.Witness, Address: "host4:1"}))
 		for _, id := range first { // a program may change the members at its own node

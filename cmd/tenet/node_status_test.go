@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"path/filepath"
 	"testing"
 
@@ -40,7 +41,7 @@ func TestTwoClustersAndStoredSettings(t *testing.T) {
 	var addresses []string
 	for range 2 {
 		n, address := startNode(t, t.TempDir())
-		defer func() { require.NoError(t, n.Close(t.Context())) }()
+		t.Cleanup(func() { require.NoError(t, n.Close(context.Background())) })
 		_, err := n.Do(t.Context(), "1")
 		require.NoError(t, err)
 		addresses = append(addresses, address)

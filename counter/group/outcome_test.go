@@ -21,7 +21,7 @@ func TestEachErrorHasOneOutcome(t *testing.T) {
 		is := func(want, err error) {
 			t.Helper()
 			for _, kind := range []error{machine.ErrNotApplied, machine.ErrUnknown} {
-				require.Equal(t, kind == want, errors.Is(err, kind), "%v", err)
+				require.Equal(t, errors.Is(want, kind), errors.Is(err, kind), "%v", err)
 			}
 		}
 		refused := n.Add(t.Context(), -1)

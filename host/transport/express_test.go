@@ -46,7 +46,7 @@ func TestHeartbeatsOvertake(t *testing.T) {
 				simulate(t, 2, func(t *testing.T, c *cluster) {
 					peer, err := start(c.config(to), test.peer)
 					require.NoError(t, err)
-					defer peer.Close()
+					defer func() { require.NoError(t, peer.Close()) }()
 					c.start(from)
 					c.net.Slow(host(from), host(to), 500_000)
 					c.send(from, to, strings.Repeat("x", test.bytes))

@@ -88,7 +88,7 @@ func TestNodesProveTheirID(t *testing.T) {
 					Network: network.Host("one"), Handler: one, TLS: a.grant(test.one, test.checks == 1),
 				})
 				require.NoError(t, err)
-				defer node.Close()
+				defer func() { require.NoError(t, node.Close()) }()
 				two := a.grant(test.two, test.checks == 2)
 				for _, why := range []purpose{forMessages, forParts} {
 					raw, err := network.Host("two").Dial(t.Context(), "one:1")

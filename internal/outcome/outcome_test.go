@@ -54,7 +54,7 @@ func TestOnlyTheOuterOutcomeShows(t *testing.T) {
 			nil:                   outcome.Cause(inner),
 		} {
 			for _, kind := range []error{machine.ErrNotApplied, machine.ErrUnknown} {
-				require.Equal(t, kind == want, errors.Is(err, kind), "%v", err)
+				require.Equal(t, errors.Is(want, kind), errors.Is(err, kind), "%v", err)
 			}
 			require.ErrorIs(t, err, host.ErrClosed)
 			require.ErrorAs(t, err, new(*fs.PathError))

@@ -120,7 +120,7 @@ func use(t *testing.T, c replicated.Config, server bool, app rsm.StateMachine, c
 	if server {
 		s, err := replicated.Open(c)
 		require.NoError(t, err)
-		defer s.Close()
+		defer func() { require.NoError(t, s.Close()) }()
 		require.NoError(t, failure(s.Start(t.Context(), 2, lock.NewService())))
 		start = func() (*replicated.Node, error) { return s.Start(t.Context(), 1, app) }
 	}

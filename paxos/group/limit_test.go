@@ -2,6 +2,7 @@ package group_test
 
 import (
 	"context"
+	"crypto/sha256"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -71,7 +72,7 @@ func TestTheLargestValue(t *testing.T) {
 		require.NoError(t, r.Update(ctx, func(string) (string, error) { return value, nil }))
 		got, err := other.Read(ctx)
 		require.NoError(t, err)
-		require.Equal(t, len(value), len(got))
+		require.Equal(t, sha256.Sum256([]byte(value)), sha256.Sum256([]byte(got))) // too long to print
 
 		err = r.Update(ctx, func(string) (string, error) { c.network.Isolate("node1"); return value[:1000], nil })
 		require.ErrorIs(t, err, machine.ErrUnknown)

@@ -103,8 +103,12 @@ func (s *stopped) revive(t *testing.T, victim corrupt.Image, f func(*revived)) {
 			r.network.Host(replicatedtest.Host(id)) // Isolate cuts only known hosts
 			r.disks[id] = disktest.New(1)
 			require.NoError(t, image.Write(r.disks[id].Folder()))
-			defer r.stop(id)
 		}
+		defer func() {
+			for id := range s.images {
+				r.stop(id)
+			}
+		}()
 		f(r)
 	})
 }

@@ -27,7 +27,7 @@ func TestTheCauseOfAContextIsNoOutcome(t *testing.T) {
 				err := c.nodes[1].Write(ctx, kv.Write{Key: "k", Value: "v"})
 				require.ErrorIs(t, err, context.Canceled)
 				for _, kind := range []error{machine.ErrNotApplied, machine.ErrUnknown} {
-					require.Equal(t, kind == want, errors.Is(err, kind), "%v", err)
+					require.Equal(t, errors.Is(want, kind), errors.Is(err, kind), "%v", err)
 				}
 			}
 		}

@@ -21,7 +21,7 @@ func TestTheCauseOfAContextIsNoOutcome(t *testing.T) {
 		c.put(1, "k", "v")
 		for _, disk := range c.disks {
 			disk.Stall("log/*")
-			defer disk.Resume()
+			t.Cleanup(disk.Resume)
 		}
 		for _, cause := range []error{machine.ErrNotApplied, machine.ErrUnknown} {
 			ctx, cancel := context.WithCancelCause(t.Context())
@@ -30,7 +30,7 @@ func TestTheCauseOfAContextIsNoOutcome(t *testing.T) {
 				err := c.nodes[1].Write(ctx, kv.Write{Key: "k", Value: "v"})
 				require.ErrorIs(t, err, context.Canceled)
 				for _, kind := range []error{machine.ErrNotApplied, machine.ErrUnknown} {
-					require.Equal(t, kind == want, errors.Is(err, kind), "%v", err)
+					require.Equal(t, errors.Is(want, kind), errors.Is(err, kind), "%v", err)
 				}
 			}
 		}
