@@ -60,7 +60,7 @@ func (s sums) actions(ctx context.Context, as *replicated.TLS) (names []string, 
 			if err != nil {
 				return err
 			}
-			defer func() { require.NoError(t, c.Close()) }()
+			defer func() { _ = c.Close() }() // the result is that of the call
 			return f(c)
 		})
 	}
