@@ -76,3 +76,19 @@ func TestPointsThatAreNoPlacesOfChanges(t *testing.T) {
 	require.False(t, known)
 	require.Panics(t, func() { c.Enter(datum.Int(1), datum.Int(1)) })
 }
+
+// Changes that keep the value add nothing to the hash, so only the place tells
+// them apart.
+func TestPatternsOfDifferentPointsHaveDifferentKeys(t *testing.T) {
+	f, keys := parsed(`<<0, 0>>`), map[uint64]bool{}
+	for _, arg := range []int64{1, 2} {
+		var c datum.Change
+		c.Begin(f)
+		c.Enter(f, datum.Int(arg))
+		c.Set(datum.Int(0))
+		_, key, plain := c.Pattern()
+		require.True(t, plain)
+		keys[key] = true
+	}
+	require.Len(t, keys, 2)
+}
