@@ -23,6 +23,7 @@ var (
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
 	serve       = flag.String("serve", "", "further `flags` for Tenet's servers, such as --log=multipaxos or --leases")
 	only        = flag.String("only", "", "run only the loads with this `text` in their name")
+	fill        = flag.Uint("fill", 0, "instead of the loads, put this many `MB` of new keys, and print the longest pause")
 )
 
 // The programs, as go build names them.
@@ -77,6 +78,9 @@ func run(ctx context.Context) (err error) {
 			return err
 		}
 		started = append(started, s.cluster)
+	}
+	if *fill > 0 {
+		return compareFills(ctx, systems[:2], *fill)
 	}
 	if err := compareLoads(ctx, systems); err != nil || *kills == 0 {
 		return err
