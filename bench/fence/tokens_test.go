@@ -146,8 +146,11 @@ func (d *database) interleave(t *testing.T, stored, rival, late lock.Token, at i
 		if token == 0 {
 			return
 		}
-		done := make(chan error, 1)
-		others.Go(func() { done <- r.write(t.Context(), token, func() {}) })
+		done := make(chan struct{})
+		others.Go(func() {
+			defer close(done)
+			_ = r.write(t.Context(), token, func() {}) // recorded
+		})
 		select {
 		case <-done:
 		case <-time.After(40 * time.Millisecond):

@@ -51,7 +51,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 		}
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 
-		assert.NoError(t, d.drive(limited(t, 10*time.Second)))
+		require.NoError(t, d.drive(limited(t, 10*time.Second)))
 		began := time.Now()
 		s.try([]shard.Request{{Shard: 0, Command: shard.Renew{ID: d.ID}}})
 		assert.Greater(t, time.Since(began), 100*time.Millisecond, "the renewal has waited its turn")
