@@ -39,8 +39,14 @@ var nodes = []machine.NodeID{1, 2, 3}
 // run runs f on a cluster in virtual time. ctx ends when f takes too long.
 func run(t *testing.T, log replicated.Log, f func(ctx context.Context, t *testing.T, c *cluster)) {
 	t.Helper()
+	runWithTimeout(t, log, 0, f)
+}
+
+// runWithTimeout is run with a Config.Timeout.
+func runWithTimeout(t *testing.T, log replicated.Log, timeout time.Duration, f func(ctx context.Context, t *testing.T, c *cluster)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}}, network: transporttest.New(1)}
+		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}, Timeout: timeout}, network: transporttest.New(1)}
 		for _, id := range nodes {
 			c.disks[id] = disktest.New(uint64(id))
 			for _, other := range nodes {

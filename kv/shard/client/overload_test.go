@@ -18,9 +18,8 @@ import (
 
 // A prepared transaction blocks its keys until it has ended in all shards.
 func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
-	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
+	runWithTimeout(t, nil, 10*time.Second, func(ctx context.Context, t *testing.T, c *cluster) {
 		s := c.stores[1]
-		s.timeout = 10 * time.Second
 		d := s.begin(false)
 		d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicas[i].epoch.Load() })
 		answers, err := s.round(ctx, d.Requests)
