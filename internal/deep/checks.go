@@ -60,7 +60,7 @@ func (c *catalog) checks() ([]check, error) {
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.longTests(),
-		tlcModels(all), outsideTests(), c.mutants(), c.fuzzTargets(), otherSystems(), c.benchmarks(),
+		tlcModels(all), c.outsideTests(), c.mutants(), c.fuzzTargets(), otherSystems(), c.benchmarks(),
 	), nil
 }
 
@@ -212,7 +212,7 @@ func tlcModels(listed []models.Model) (all []check) {
 func grouped(n int64) string { return strings.Join(strings.Split(fmt.Sprint(n), ""), ",?") }
 
 // outsideTests are tests that need other software or data than Go.
-func outsideTests() (all []check) {
+func (c *catalog) outsideTests() (all []check) {
 	tlc, engine := []string{needsTLC}, []string{"tla/..."}
 	corpora := []string{"$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"}
 	for _, t := range []struct {
@@ -222,7 +222,7 @@ func outsideTests() (all []check) {
 		{"tlc/exit-codes", "./cmd/tenet -run AreTLCs -tlc", tlc, []string{"cmd/tenet"}},
 		{"tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", tlc, engine},
 		{"tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", tlc, engine},
-		{"tlc/generated", "./tla/difftest -run ByTLC -tlc", tlc, engine},
+		{"tlc/generated", fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed %d", c.shorten(20), c.seed), tlc, engine},
 		{"tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", tlc, []string{"raft/...", "spec/raft"}},
 		{"tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", tlc, []string{"twopc/...", "spec/twopc"}},
 		{"tlc/mutants", "./spec -run TestMutantsAreCaught -deep", tlc, nil},

@@ -121,6 +121,7 @@ func TestExpressionsByTLC(t *testing.T) {
 func answerAll(t *testing.T, checker *tlc.TLC, cases []Case, file string) {
 	t.Helper()
 	var kept []Case
+	cases = selected(cases)
 	for from := 0; from < len(cases); from += batch {
 		some := cases[from:min(from+batch, len(cases))]
 		answers, known, err := Referee(context.Background(), checker, exprsOf(some))

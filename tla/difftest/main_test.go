@@ -15,6 +15,7 @@ import (
 
 var (
 	asked = flag.Bool("tlc", false, "ask TLC for all answers of the corpora again")
+	every = flag.Uint("tlc-every", 1, "with -tlc, ask only for every nth case; -tlc-seed selects which")
 	wrote = flag.Int("tlc-write", 0, "make the corpora anew, with so many generated cases each, and TLC's answers")
 	seed  = flag.Uint64("tlc-seed", 1, "what the generated cases depend on")
 )
@@ -39,4 +40,16 @@ func randomBytes(random *rand.Rand, n int) []byte {
 		b[i] = byte(random.Uint32())
 	}
 	return b
+}
+
+// selected returns the cases that -tlc-every selects. A corpus that is written
+// anew keeps all of them.
+func selected[T any](all []T) (some []T) {
+	n := max(uint64(*every), 1)
+	for i, c := range all {
+		if *wrote > 0 || (uint64(i)+*seed)%n == 0 {
+			some = append(some, c)
+		}
+	}
+	return some
 }

@@ -88,10 +88,10 @@ func TestModelsByTLC(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat(rulesFile); err == nil {
-		write(rulesFile, ask(readModels(t, rulesFile)))
+		write(rulesFile, ask(selected(readModels(t, rulesFile))))
 	}
 	if *wrote == 0 {
-		ask(readModels(t, modelsFile))
+		ask(selected(readModels(t, modelsFile)))
 		return
 	}
 	random := rand.New(rand.NewPCG(*seed, 1))
