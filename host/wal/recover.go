@@ -176,7 +176,10 @@ func (l *Log) Replay(id uint64, record func([]byte) error) error {
 		l.mu.Unlock()
 		return nil
 	}
-	found, segments := g.recovered, slices.Clone(l.segments)
+	found, segments := g.recovered, make([]*segment, len(l.segments))
+	for i, s := range l.segments { // copies, since the last one may grow meanwhile
+		segments[i] = &segment{number: s.number, file: s.file, size: s.size}
+	}
 	l.mu.Unlock()
 	if found == nil {
 		return fmt.Errorf("replay group %d: %w", id, ErrStarted)
