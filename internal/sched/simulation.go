@@ -1,0 +1,241 @@
+package sched
+
+import (
+	"container/heap"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// Simulation runs processes deterministically. Only its own goroutines may use it
+// while it runs.
+type Simulation struct {
+	// Lag is the chance that a goroutine is held back for up to MaxLag when it
+	// becomes runnable, as on a busy machine.
+	Lag    float64
+	MaxLag time.Duration
+
+	random    *rand.Rand
+	now       time.Duration
+	alarms    alarms
+	processes []*Scheduler // the first is the main process
+	runnable  []*task
+	running   *task
+	idle      []*coroutine
+	// cases are those of the select that the running goroutine is entering.
+	cases   []func() bool
+	numbers uint64
+	trace   uint64
+	steps   atomic.Uint64
+	ended   bool
+	err     error
+}
+
+// The errors of Run, for errors.Is.
+var (
+	ErrPanic    = errors.New("panic")
+	ErrDeadlock = errors.New("deadlock: all goroutines wait, and no timer is set")
+	ErrLivelock = errors.New("livelock: goroutines keep running, and never wait for time to pass")
+	ErrEscaped  = errors.New("a goroutine blocks or loops outside the simulation: " +
+		"simulated code must not wait for a plain channel, mutex or timer, or for real I/O")
+)
+
+const (
+	// maxStepsAtOnce is how many steps may take no virtual time.
+	maxStepsAtOnce = 1_000_000
+	// escapeTimeout is how much real time one step may take.
+	escapeTimeout = time.Minute
+)
+
+// New returns a simulation whose choices all come from the seed.
+func New(seed uint64) *Simulation {
+	return &Simulation{random: rand.New(rand.NewPCG(seed, 0))}
+}
+
+// Run calls main in the main process, whose clock is exact. When main returns or
+// Fail is called, it kills all processes. The main process may share channels
+// with any other, but two others share only a Notifier.
+func (sim *Simulation) Run(main func(*Scheduler)) error {
+	s := sim.Process("main", Clock{})
+	s.Go(func() {
+		main(s)
+		sim.ended = true
+	})
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer sim.end()
+		sim.loop()
+	}()
+	watchdog := time.NewTicker(escapeTimeout)
+	defer watchdog.Stop()
+	for seen := uint64(0); ; seen = sim.steps.Load() {
+		select {
+		case <-done:
+			return sim.err
+		case <-watchdog.C:
+			if sim.steps.Load() == seen {
+				return ErrEscaped
+			}
+		}
+	}
+}
+
+// Fail ends the simulation at the caller's next wait. Run returns the first err.
+func (sim *Simulation) Fail(err error) {
+	if !sim.ended {
+		sim.ended, sim.err = true, err
+	}
+}
+
+// Process returns a new process. Its name is for error messages.
+func (sim *Simulation) Process(name string, clock Clock) *Scheduler {
+	s := &Scheduler{sim: sim, name: name, clock: clock}
+	sim.processes = append(sim.processes, s)
+	return s
+}
+
+// Elapsed returns the virtual time since the start.
+func (sim *Simulation) Elapsed() time.Duration { return sim.now }
+
+// Steps returns how often a goroutine was resumed.
+func (sim *Simulation) Steps() uint64 { return sim.steps.Load() }
+
+// Trace returns a hash of the time and the goroutine of each step, and of all that
+// was passed to Record.
+func (sim *Simulation) Trace() uint64 { return sim.trace }
+
+// Record adds bytes to the trace.
+func (sim *Simulation) Record(b []byte) {
+	sim.mix(uint64(len(b))<<32 | uint64(crc32.Checksum(b, castagnoli)))
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+func (sim *Simulation) mix(x uint64) {
+	h := (sim.trace ^ x) * 0x9e3779b97f4a7c15
+	sim.trace = h ^ h>>29
+}
+
+func (sim *Simulation) number() uint64 {
+	sim.numbers++
+	return sim.numbers
+}
+
+func (sim *Simulation) loop() {
+	for atOnce := 0; !sim.ended; {
+		// Polling in between lets a woken goroutine overtake those that were
+		// runnable before it.
+		if len(sim.runnable) == 0 || sim.random.IntN(4) == 0 {
+			sim.poll()
+		}
+		switch {
+		case atOnce > maxStepsAtOnce:
+			sim.Fail(ErrLivelock)
+		case len(sim.runnable) > 0:
+			atOnce++
+			i, last := sim.random.IntN(len(sim.runnable)), len(sim.runnable)-1
+			t := sim.runnable[i]
+			sim.runnable[i], sim.runnable = sim.runnable[last], sim.runnable[:last]
+			sim.step(t)
+		case len(sim.alarms) == 0:
+			sim.Fail(ErrDeadlock)
+		default:
+			if at := sim.alarms[0].at; at > sim.now {
+				sim.now, atOnce = at, 0
+			}
+			for len(sim.alarms) > 0 && sim.alarms[0].at == sim.now {
+				heap.Pop(&sim.alarms).(*alarm).fire()
+			}
+		}
+	}
+}
+
+// poll makes the goroutines runnable whose wait is over.
+func (sim *Simulation) poll() {
+	for _, s := range sim.processes {
+		if !s.stale || s.resumes > sim.now {
+			continue
+		}
+		s.stale = false
+		s.waiting = slices.DeleteFunc(s.waiting, func(t *task) bool {
+			ready := t.ready(sim.random)
+			if ready {
+				sim.runnable = append(sim.runnable, t)
+			}
+			return ready
+		})
+	}
+}
+
+// step resumes a goroutine until it waits or returns.
+func (sim *Simulation) step(t *task) {
+	s, main := t.process, sim.processes[0]
+	until := s.resumes
+	if s != main && sim.Lag > 0 && sim.random.Float64() < sim.Lag {
+		until = max(until, sim.now+s.Jitter(sim.MaxLag))
+	}
+	if until > sim.now {
+		t.cases = append(t.cases[:0], func() bool { return sim.now >= until })
+		s.waiting = append(s.waiting, t)
+		main.newAlarm(until-sim.now, 0, func() { s.stale = true })
+		return
+	}
+	sim.steps.Add(1)
+	sim.mix(uint64(sim.now))
+	sim.mix(t.id)
+	sim.resume(t)
+	s.stale, main.stale = true, true
+	if s == main {
+		for _, other := range sim.processes {
+			other.stale = true
+		}
+	}
+}
+
+// Pause stops all goroutines of a process for d, like SIGSTOP. Its clock runs on.
+func (s *Scheduler) Pause(d time.Duration) {
+	s.resumes = max(s.resumes, s.sim.now+d)
+	s.sim.processes[0].newAlarm(d, 0, func() { s.stale = true })
+}
+
+// Kill ends a process other than the caller's. Its goroutines never return from
+// their waits. Their deferred calls run, so the caller should disconnect the
+// process's disk and network first.
+func (s *Scheduler) Kill() {
+	sim := s.sim
+	s.killed = true
+	tasks := s.waiting
+	s.waiting = nil
+	sim.runnable = slices.DeleteFunc(sim.runnable, func(t *task) bool {
+		if t.process == s {
+			tasks = append(tasks, t)
+		}
+		return t.process == s
+	})
+	for _, t := range tasks {
+		if t.coroutine != nil {
+			sim.resume(t)
+		}
+	}
+	sim.processes = slices.DeleteFunc(sim.processes, func(p *Scheduler) bool { return p == s })
+}
+
+// Killed reports whether the process has ended.
+func (s *Scheduler) Killed() bool { return s.killed }
+
+// end releases all goroutines.
+func (sim *Simulation) end() {
+	sim.Fail(fmt.Errorf("%w: a goroutine has called runtime.Goexit, as t.FailNow does", ErrPanic))
+	sim.running = nil
+	for len(sim.processes) > 0 {
+		sim.processes[len(sim.processes)-1].Kill()
+	}
+	for _, c := range sim.idle {
+		c.stop()
+	}
+}

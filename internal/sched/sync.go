@@ -1,0 +1,141 @@
+package sched
+
+import "sync"
+
+// Lock locks a sync.Mutex or sync.RWMutex that some goroutine holds during a wait.
+func (s *Scheduler) Lock(m interface {
+	Lock()
+	TryLock() bool
+},
+) {
+	if s == nil {
+		m.Lock()
+		return
+	}
+	s.sim.await(m.TryLock)
+}
+
+// RLock is Lock for a reader.
+func (s *Scheduler) RLock(m *sync.RWMutex) {
+	if s == nil {
+		m.RLock()
+		return
+	}
+	s.sim.await(m.TryRLock)
+}
+
+// Once is a sync.Once whose function may wait.
+type Once struct {
+	mu   sync.Mutex
+	done bool
+}
+
+// Do calls f if it is the first call, and otherwise waits for the first.
+func (o *Once) Do(s *Scheduler, f func()) {
+	s.Lock(&o.mu)
+	defer o.mu.Unlock()
+	if !o.done {
+		o.done = true
+		f()
+	}
+}
+
+// WaitGroup is a sync.WaitGroup. All calls must pass the same scheduler.
+type WaitGroup struct {
+	real  sync.WaitGroup
+	count int
+}
+
+// Add adds to the counter.
+func (g *WaitGroup) Add(s *Scheduler, delta int) {
+	if s == nil {
+		g.real.Add(delta)
+		return
+	}
+	g.count += delta
+}
+
+// Done decrements the counter.
+func (g *WaitGroup) Done(s *Scheduler) { g.Add(s, -1) }
+
+// Go calls f in a goroutine that Wait waits for.
+func (g *WaitGroup) Go(s *Scheduler, f func()) {
+	if s == nil {
+		g.real.Go(f)
+		return
+	}
+	g.count++
+	s.Go(func() {
+		defer g.Done(s)
+		f()
+	})
+}
+
+// Wait waits until the counter is zero.
+func (g *WaitGroup) Wait(s *Scheduler) {
+	if s == nil {
+		g.real.Wait()
+		return
+	}
+	s.sim.await(func() bool { return g.count == 0 })
+}
+
+// Cond is a sync.Cond. Its lock must not be held during other waits.
+type Cond struct {
+	sync.Cond
+	signals uint64 // guarded by L
+}
+
+// Wait releases L until Signal or Broadcast is called.
+func (c *Cond) Wait(s *Scheduler) {
+	if s == nil {
+		c.Cond.Wait()
+		return
+	}
+	seen := c.signals
+	c.L.Unlock()
+	defer c.L.Lock()
+	s.sim.await(func() bool { return c.signals != seen })
+}
+
+// Signal wakes a waiting goroutine; in a simulation, all. L must be held.
+func (c *Cond) Signal() {
+	c.signals++
+	c.Cond.Signal()
+}
+
+// Broadcast wakes all waiting goroutines. L must be held.
+func (c *Cond) Broadcast() {
+	c.signals++
+	c.Cond.Broadcast()
+}
+
+// Notifier is a condition variable for select, guarded by its user's lock. It is
+// the only way to wake a goroutine of another simulated process.
+type Notifier struct {
+	c       chan struct{} // nil if no goroutine waits
+	waiting []*Scheduler
+}
+
+// Next returns a channel that the next Notify closes.
+func (n *Notifier) Next(s *Scheduler) <-chan struct{} {
+	if n.c == nil {
+		n.c = make(chan struct{})
+	}
+	if s != nil {
+		n.waiting = append(n.waiting, s.sim.running.process)
+	}
+	return n.c
+}
+
+// Notify wakes all waiting goroutines.
+func (n *Notifier) Notify() {
+	if n.c != nil {
+		close(n.c)
+		n.c = nil
+	}
+	for _, s := range n.waiting {
+		s.stale = true
+	}
+	n.waiting = n.waiting[:0]
+}
