@@ -31,7 +31,7 @@
 //   - peers.go, directory.go: who other nodes are, and where; join.go: new nodes
 //   - create.go, repair.go: folders from backups, and after damage
 //   - group.go: what applications do with a group; inbox.go: the inputs that
-//     wait for it
+//     wait for it; runner.go: pending requests and their outcomes
 //   - loop.go: the goroutine of a group; effects.go: effects that wait for the
 //     disk; timers.go: the timers; lease.go: reads that need no step
 //   - blobs.go: large data outside the log

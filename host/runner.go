@@ -1,0 +1,307 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Runner tracks the requests of one group: it allocates their IDs, limits how
+// many are pending, and matches responses to callers. Every error that it
+// returns is exactly one of:
+//
+//   - machine.ErrNotApplied: the request was never submitted, was refused, or
+//     is ReadOnly.
+//   - machine.ErrUnknown: the request was submitted, and its caller gave up, its
+//     deadline passed, or the group stopped before the response.
+//
+// A Runner is an Application that ignores everything but responses. Embed it,
+// and override the methods that you need. It is safe for concurrent use.
+type Runner struct {
+	group *Group
+	slots chan struct{} // has one value for each pending request
+
+	mu sync.Mutex
+	// last starts at a random value, so that a response to an earlier
+	// incarnation of the node matches no request of this one.
+	last    machine.RequestID
+	pending map[machine.RequestID]*Call
+}
+
+// NewRunner returns a runner with at most limit pending requests, and at least
+// one. A request to the machine is pending until the machine responds, even if
+// its caller has given up, so the limit also holds while the disk stalls.
+func NewRunner(g *Group, limit int) *Runner {
+	return &Runner{
+		group: g, slots: make(chan struct{}, max(limit, 1)),
+		last: machine.RequestID(rand.Uint64() >> 1), pending: map[machine.RequestID]*Call{},
+	}
+}
+
+// Request describes a request. It needs either Op or Send.
+type Request struct {
+	// Op is submitted to the machine.
+	Op machine.Op
+	// Send submits the request in another way, such as to another node. Pass
+	// the response to Runner.Reply or Runner.Reject.
+	Send func(machine.RequestID)
+	// ReadOnly marks a request whose outcome is never unknown.
+	ReadOnly bool
+	// Deadline, if not zero, lets Runner.Expire cancel the request.
+	Deadline time.Time
+	// Interrupt, when closed, ends the wait for the response with
+	// ErrInterrupted.
+	Interrupt <-chan struct{}
+	// Cancel, if not nil, is submitted under the request's ID when the request
+	// is canceled. The machine may refuse it.
+	Cancel machine.Op
+	// Done, if not nil, is called once when the request ends, before waiters
+	// return. It must not block. It may not be called if the group stops.
+	Done func(machine.Result, error)
+}
+
+// ErrInterrupted means that Request.Interrupt was closed.
+var ErrInterrupted = errors.New("interrupted")
+
+// RefusedError is the cause of a request that the machine refused, if the
+// machine has a method Check(machine.Op) error that gives a reason.
+type RefusedError struct{ Reason error }
+
+func (e RefusedError) Error() string { return e.Reason.Error() }
+
+// Unwrap returns the reason.
+func (e RefusedError) Unwrap() error { return e.Reason }
+
+// Call is a request that was submitted.
+type Call struct {
+	runner  *Runner
+	id      machine.RequestID
+	request Request
+	ended   bool          // guarded by runner.mu
+	done    chan struct{} // closed when result and err are set
+	result  machine.Result
+	err     error
+}
+
+// Do submits a request and returns its response. At the limit, it first waits
+// for another request to end. It cancels a request that it stops waiting for.
+func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
+	if err := r.acquire(ctx, q.Deadline); err != nil {
+		return nil, outcome.NotApplied(err)
+	}
+	c, err := r.submit(q)
+	if err != nil {
+		return nil, err
+	}
+	if why := c.await(ctx); why != nil {
+		c.cancel(why)
+		<-c.done
+	}
+	return c.result, c.err
+}
+
+// Start submits a request without blocking, and fails at the limit. After an
+// error, Request.Done is not called.
+func (r *Runner) Start(q Request) (*Call, error) {
+	if !r.tryAcquire() {
+		return nil, outcome.NotApplied(r.full())
+	}
+	return r.submit(q)
+}
+
+// Post submits a request whose response is ignored. It is not tracked, so the
+// limit does not apply.
+func (r *Runner) Post(op machine.Op) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.last++
+	r.group.Request(r.last, op)
+}
+
+func (r *Runner) full() error {
+	return fmt.Errorf("too many pending requests (the limit is %d)", cap(r.slots))
+}
+
+func (r *Runner) tryAcquire() bool {
+	select {
+	case r.slots <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
+// acquire waits for a slot.
+func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
+	if ctx.Err() != nil {
+		return outcome.ContextErr(ctx)
+	}
+	if r.tryAcquire() {
+		return nil
+	}
+	var late <-chan time.Time
+	if !deadline.IsZero() {
+		late = time.After(time.Until(deadline))
+	}
+	select {
+	case r.slots <- struct{}{}:
+		return nil
+	case <-r.group.Stopped():
+		return r.group.Err()
+	case <-ctx.Done():
+		return fmt.Errorf("%w: %w", r.full(), outcome.ContextErr(ctx))
+	case <-late:
+		return r.full()
+	}
+}
+
+// submit submits a request that holds a slot.
+func (r *Runner) submit(q Request) (*Call, error) {
+	r.mu.Lock()
+	r.last++
+	c := &Call{runner: r, id: r.last, request: q, done: make(chan struct{})}
+	// The lock keeps Request.Cancel from overtaking the request.
+	submitted := r.group.Err() == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
+	if submitted {
+		r.pending[c.id] = c
+	}
+	r.mu.Unlock()
+	if !submitted {
+		<-r.slots
+		return nil, outcome.NotApplied(r.group.Err())
+	}
+	if q.Op == nil {
+		q.Send(c.id)
+	}
+	return c, nil
+}
+
+// Wait returns the response. Several goroutines may wait for one call, and the
+// request continues if they give up.
+func (c *Call) Wait(ctx context.Context) (machine.Result, error) {
+	if why := c.await(ctx); why != nil {
+		return nil, c.unanswered(why)
+	}
+	return c.result, c.err
+}
+
+// await returns nil when the call has ended, or why it stopped waiting.
+func (c *Call) await(ctx context.Context) (why error) {
+	select {
+	case <-c.done:
+		return nil
+	case <-c.request.Interrupt:
+		why = ErrInterrupted
+	case <-ctx.Done():
+		why = outcome.ContextErr(ctx)
+	case <-c.runner.group.Stopped():
+		why = c.runner.group.Err()
+	}
+	select {
+	case <-c.done: // both were ready
+		return nil
+	default:
+		return why
+	}
+}
+
+// unanswered classifies a request that was submitted and has no response.
+func (c *Call) unanswered(why error) error {
+	if c.request.ReadOnly {
+		return outcome.NotApplied(why)
+	}
+	return outcome.Unknown(why)
+}
+
+// cancel ends a call without a response. Another node may never respond, so
+// only a request to the machine keeps its slot.
+func (c *Call) cancel(why error) {
+	if c.runner.end(c.id, c.request.Op == nil, nil, c.unanswered(why)) && c.request.Cancel != nil {
+		c.runner.group.Request(c.id, c.request.Cancel)
+	}
+}
+
+// end ends a call and reports true, unless it has ended before.
+func (r *Runner) end(id machine.RequestID, release bool, result machine.Result, err error) bool {
+	r.mu.Lock()
+	c := r.pending[id]
+	first := c != nil && !c.ended
+	if c != nil {
+		if c.ended = true; release {
+			delete(r.pending, id)
+			<-r.slots
+		}
+	}
+	r.mu.Unlock()
+	if first {
+		if c.result, c.err = result, err; c.request.Done != nil {
+			c.request.Done(result, err)
+		}
+		close(c.done)
+	}
+	return first
+}
+
+// Expire cancels the requests whose Deadline has passed, with the cause why.
+// Call it periodically, which costs less than a timer for each request.
+func (r *Runner) Expire(why error) {
+	var overdue []*Call
+	now := time.Now()
+	r.mu.Lock()
+	for _, c := range r.pending {
+		if deadline := c.request.Deadline; !c.ended && !deadline.IsZero() && !deadline.After(now) {
+			overdue = append(overdue, c)
+		}
+	}
+	r.mu.Unlock()
+	slices.SortFunc(overdue, func(a, b *Call) int { return cmp.Compare(a.id, b.id) })
+	for _, c := range overdue {
+		c.cancel(why)
+	}
+}
+
+// Reply implements Application. It ignores an ID that is not pending.
+func (r *Runner) Reply(id machine.RequestID, result machine.Result) { r.end(id, true, result, nil) }
+
+// Reject ends a request that has had no effect and will have none.
+func (r *Runner) Reject(id machine.RequestID, why error) {
+	r.end(id, true, nil, outcome.NotApplied(why))
+}
+
+// Refused implements Application. A group that stops also refuses the requests
+// that its machine would accept.
+func (r *Runner) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
+	r.mu.Lock()
+	c := r.pending[id]
+	r.mu.Unlock()
+	if c == nil || c.request.Cancel != nil && reflect.TypeOf(op) == reflect.TypeOf(c.request.Cancel) {
+		return // a refused Cancel says nothing about the request
+	}
+	why := cmp.Or(r.group.Err(), errRefused)
+	if m, explains := m.(interface{ Check(machine.Op) error }); explains {
+		if reason := m.Check(op); reason != nil {
+			why = RefusedError{reason}
+		}
+	}
+	r.Reject(id, why)
+}
+
+var errRefused = errors.New("the machine refused the request")
+
+// Apply implements Application, and does nothing.
+func (*Runner) Apply(machine.Command) {}
+
+// Tell implements Application, and does nothing.
+func (*Runner) Tell(machine.NodeID, []byte) {}
+
+// Stepped implements Application, and does nothing.
+func (*Runner) Stepped(machine.Machine) {}
