@@ -42,20 +42,12 @@ var ErrUnknown = machine.ErrUnknown
 // Counter is one node of a counter. Its methods may be called by several
 // goroutines at once.
 type Counter struct {
-	group *host.Group
-	// free are the requests that nobody uses. Further ones wait.
-	free chan *request
+	group  *host.Group
+	runner *host.Runner
 }
 
-// request is a request to the machine. The group's goroutine has it from the
-// question to the answer, also if nobody waits for that any more.
-type request struct {
-	id     machine.RequestID
-	answer chan error
-}
-
-// atOnce is how many requests may wait for the disk at the same time.
-const atOnce = 1024
+// maxPending is how many requests may wait for the disk at the same time.
+const maxPending = 1024
 
 // Start starts the node, from the data that the host has of it. Its peers are the
 // other nodes of the host's cluster.
@@ -72,15 +64,11 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err != nil {
 		return nil, err
 	}
-	app := &application{group: g, changed: c.Changed, free: make(chan *request, atOnce)}
-	for i := range app.requests {
-		app.requests[i].id = machine.RequestID(i + 1)
-		app.free <- &app.requests[i]
-	}
+	app := &application{Runner: host.NewRunner(g, maxPending), changed: c.Changed}
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{g, app.free}, nil
+	return &Counter{g, app.Runner}, nil
 }
 
 // Add counts n, which may be negative, and returns when this is durable at this
@@ -103,39 +91,14 @@ func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 }
 
 func (c *Counter) ask(ctx context.Context, op machine.Op) error {
-	if ctx.Err() != nil {
-		return fmt.Errorf("counter: %v: %w", op, outcome.NotApplied(outcome.ContextErr(ctx)))
-	}
-	var r *request
-	select {
-	case r = <-c.free:
-	case <-c.group.Stopped():
-		return stopped(c.group, op)
-	case <-ctx.Done():
-		return fmt.Errorf("counter: %v: %w: too many requests wait for the disk: %w", op, machine.ErrNotApplied, outcome.ContextErr(ctx))
-	}
-	answer := make(chan error, 1)
-	r.answer = answer
-	if !c.group.Request(r.id, op) {
-		return stopped(c.group, op)
-	}
-	select {
-	case err := <-answer:
+	_, err := c.runner.Do(ctx, host.Request{Op: op})
+	switch {
+	case err == nil || errors.As(err, new(host.RefusedError)): // names op already
 		return err
-	case <-ctx.Done():
-		return fmt.Errorf("counter: %v: %w: %w", op, ErrUnknown, outcome.ContextErr(ctx))
-	case <-c.group.Stopped():
+	case errors.Is(err, machine.ErrNotApplied) && errors.Is(err, host.ErrClosed) && c.group.Err() != nil:
+		err = outcome.NotApplied(fmt.Errorf("the counter is closed: %w", c.group.Err()))
 	}
-	select {
-	case err := <-answer: // it came in the same moment
-		return err
-	default:
-		return fmt.Errorf("counter: %v: %w: %w", op, ErrUnknown, c.group.Err())
-	}
-}
-
-func stopped(g *host.Group, op machine.Op) error {
-	return fmt.Errorf("counter: %v: %w: the counter is closed: %w", op, machine.ErrNotApplied, g.Err())
+	return fmt.Errorf("counter: %v: %w", op, err)
 }
 
 // Value returns the sum of all that is known here. It waits for no other node.
@@ -179,40 +142,12 @@ func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) 
 // Close stops the node. Its data stay on the host.
 func (c *Counter) Close() { c.group.Close() }
 
-// application answers those who have asked. Only the group's goroutine uses it
-// after the start.
+// application reports changes of the value.
 type application struct {
-	group    *host.Group
-	changed  func(int64)
-	value    int64
-	requests [atOnce]request
-	free     chan *request
+	*host.Runner
+	changed func(int64)
+	value   int64
 }
-
-func (a *application) answer(id machine.RequestID, err error) {
-	r := &a.requests[id-1]
-	r.answer <- err
-	a.free <- r
-}
-
-// Reply implements host.Application.
-func (a *application) Reply(id machine.RequestID, _ machine.Result) { a.answer(id, nil) }
-
-// Refused implements host.Application. A node that stops refuses what it would
-// otherwise accept.
-func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
-	err := m.(*counter.Node).Check(op)
-	if err == nil {
-		err = stopped(a.group, op)
-	}
-	a.answer(id, outcome.NotApplied(err))
-}
-
-// Apply implements host.Application. A counter has no commands.
-func (a *application) Apply(machine.Command) {}
-
-// Tell implements host.Application. A counter sends no such messages.
-func (a *application) Tell(machine.NodeID, []byte) {}
 
 // Stepped implements host.Application.
 func (a *application) Stepped(m machine.Machine) {
