@@ -4,29 +4,18 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // application takes what the machine reports. It is a host.Application.
-type application struct{ *Detector }
+type application struct {
+	*host.Runner
+	*Detector
+}
 
 // Apply implements host.Application.
 func (a application) Apply(c machine.Command) { a.note(c.(detector.Change)) }
-
-// Reply implements host.Application.
-func (a application) Reply(machine.RequestID, machine.Result) { a.goodbye() }
-
-// Refused implements host.Application. A member that has not begun can leave
-// without a word.
-func (a application) Refused(machine.RequestID, machine.Op, machine.Machine) { a.goodbye() }
-
-func (d *Detector) goodbye() { d.leaving.Do(func() { close(d.gone) }) }
-
-// Tell implements host.Application.
-func (application) Tell(machine.NodeID, []byte) {}
-
-// Stepped implements host.Application.
-func (application) Stepped(machine.Machine) {}
 
 // note keeps a change for Changes, and measures it.
 func (d *Detector) note(c detector.Change) {

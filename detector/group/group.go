@@ -22,8 +22,7 @@ type Detector struct {
 	group    *host.Group
 	interval time.Duration
 	begun    time.Time
-	leaving  sync.Once
-	gone     chan struct{} // closed when others were told that this member leaves
+	runner   *host.Runner
 
 	mu      sync.Mutex
 	changes []detector.Change // those that were not taken yet
@@ -34,6 +33,9 @@ type Detector struct {
 	// more has a value if changes came since the last look.
 	more chan struct{}
 }
+
+// maxLeaving limits concurrent calls of Leave.
+const maxLeaving = 1024
 
 // ErrClosed means that the member was closed or has left.
 var ErrClosed = outcome.Closed("group: closed")
@@ -55,7 +57,7 @@ func Join(c Config) (*Detector, error) {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
 	d := &Detector{
-		host: h, group: g, interval: protocol.Interval(), begun: time.Now(), gone: make(chan struct{}), members: len(c.Peers),
+		host: h, group: g, interval: protocol.Interval(), begun: time.Now(), runner: host.NewRunner(g, maxLeaving), members: len(c.Peers),
 		lives: map[machine.NodeID]uint32{}, suspect: map[machine.NodeID]time.Duration{}, more: make(chan struct{}, 1),
 	}
 	for id := range c.Peers {
@@ -63,7 +65,7 @@ func Join(c Config) (*Detector, error) {
 			d.watch(id, 1, 0)
 		}
 	}
-	if err := g.Start(application{d}); err != nil {
+	if err := g.Start(application{d.runner, d}); err != nil {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
 	return d, nil
@@ -123,16 +125,13 @@ func (d *Detector) Quality() quality.Quality {
 // Leave tells the others that this member leaves, and closes it. If the context
 // ends before, the others will take it for dead.
 func (d *Detector) Leave(ctx context.Context) error {
-	var err error
-	if d.group.Request(1, detector.Leave{}) {
-		select {
-		case <-d.gone:
-		case <-d.group.Stopped():
-		case <-ctx.Done():
-			err = ctx.Err()
+	// A member that has not begun refuses the request, and leaves silently.
+	if call, err := d.runner.Start(host.Request{Op: detector.Leave{}}); err == nil {
+		if _, err := call.Wait(ctx); errors.Is(err, machine.ErrUnknown) {
+			return errors.Join(ctx.Err(), d.Close())
 		}
 	}
-	return errors.Join(err, d.Close())
+	return d.Close()
 }
 
 // Close stops the member without a word, as a crash does.
