@@ -72,10 +72,8 @@ type Register[T any] struct {
 	first string // the fingerprint of Config.Nodes
 	retry time.Duration
 	limit int // Config.MaxValue
-	// turn holds a token while somebody uses the node. last is the number of the last
-	// request, and belongs to the one whose turn it is.
+	// turn holds a token during a call, which may make several requests.
 	turn chan struct{}
-	last machine.RequestID
 	app  *application
 }
 
@@ -110,7 +108,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
 		limit: cmp.Or(c.MaxValue, maxValue),
-		app:   &application{answers: make(chan answer, 16), id: id, group: g},
+		app:   &application{Runner: host.NewRunner(g, 1), id: id, group: g},
 	}
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)
@@ -126,8 +124,13 @@ func (r *Register[T]) Join(ctx context.Context) error {
 		return err
 	}
 	defer r.end()
-	_, err := r.ask(ctx, paxos.Join{New: true})
-	if errors.Is(err, ErrJoined) {
+	// Join does not wait for an abandoned request, which may lack a quorum.
+	op, refusal := paxos.Join{New: true}, make(chan error, 1)
+	if r.group.Look(ctx, func(m machine.Machine) { refusal <- m.(*node).Check(op) }) == nil && errors.Is(<-refusal, register.ErrJoined) {
+		return ErrJoined
+	}
+	_, err := r.ask(ctx, op)
+	if errors.Is(err, register.ErrJoined) {
 		return ErrJoined
 	}
 	return err
