@@ -53,7 +53,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{id: h.Identity().Node, free: make(chan *request, atOnce)}
+	s := &Store{id: h.Identity().Node}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
 	n, err := newNode(s)
 	if err != nil {
@@ -62,6 +62,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol{p, n}, Codec: causal.Codec{}}); err != nil {
 		return nil, err
 	}
+	s.runner = host.NewRunner(s.group, maxPending)
 	if err := s.group.Start(n); err != nil {
 		return nil, err
 	}
@@ -77,7 +78,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 // for a host that is Dynamic, and may be "". Nodes need not change their lists at
 // the same time.
 func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) error {
-	if _, err := s.ask(ctx, causal.SetPeers{Nodes: slices.Collect(maps.Keys(peers))}); err != nil {
+	if _, err := s.runner.Do(ctx, host.Request{Op: causal.SetPeers{Nodes: slices.Sorted(maps.Keys(peers))}}); err != nil {
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)
 	}
 	s.group.SetPeers(peers)

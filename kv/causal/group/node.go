@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
-	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -27,9 +26,8 @@ func (p protocol) Recover(id machine.NodeID, storage machine.Durable, out *machi
 // goroutine uses it after the start.
 type node struct {
 	*causal.Node
-	store    *Store
-	requests [atOnce]request
-	replies  []machine.Reply // of the current burst of inputs
+	store   *Store
+	replies []machine.Reply // of the current burst of inputs
 
 	// Each message of a peer is a heartbeat. The clock counts from begun.
 	silence *estimate.Method
@@ -43,10 +41,6 @@ func newNode(s *Store) (*node, error) {
 		return nil, err
 	}
 	n := &node{store: s, silence: silence, begun: time.Now(), peers: map[machine.NodeID]*estimate.Estimator{}}
-	for i := range n.requests {
-		n.requests[i].id = machine.RequestID(i + 1)
-		s.free <- &n.requests[i]
-	}
 	return n, nil
 }
 
@@ -81,12 +75,6 @@ func (n *node) watch(peer machine.NodeID, now time.Duration) *estimate.Estimator
 	return n.peers[peer]
 }
 
-func (n *node) answer(id machine.RequestID, a answer) {
-	r := &n.requests[id-1]
-	r.answer <- a
-	n.store.free <- r
-}
-
 // Reply implements host.Application. The host replies before it tells the machine
 // that the batch is durable. The answer waits for Stepped, so that a read after it
 // finds the write.
@@ -97,19 +85,14 @@ func (n *node) Reply(id machine.RequestID, result machine.Result) {
 // Stepped implements host.Application.
 func (n *node) Stepped(machine.Machine) {
 	for _, r := range n.replies {
-		n.answer(r.ID, answer{result: r.Result})
+		n.store.runner.Reply(r.ID, r.Result)
 	}
 	n.replies = n.replies[:0]
 }
 
-// Refused implements host.Application. A node that stops refuses what it would
-// otherwise accept.
-func (n *node) Refused(id machine.RequestID, op machine.Op, _ machine.Machine) {
-	err := n.Check(op)
-	if err == nil {
-		err = n.store.group.Err()
-	}
-	n.answer(id, answer{err: outcome.NotApplied(err)})
+// Refused implements host.Application.
+func (n *node) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
+	n.store.runner.Refused(id, op, m)
 }
 
 // Apply implements host.Application. A store has no commands.

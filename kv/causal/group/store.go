@@ -25,10 +25,9 @@ import (
 // Every error is an rsm.ErrNotApplied, except that of a write that may have an
 // effect, which is an rsm.ErrUnknown.
 type Store struct {
-	id    machine.NodeID
-	group *host.Group
-	// free are the requests that nobody uses. Further ones wait.
-	free chan *request
+	id     machine.NodeID
+	group  *host.Group
+	runner *host.Runner
 	// patience is after how long a silent peer is taken for dead.
 	patience time.Duration
 	// surveys has a chan report for the number of each survey that runs.
@@ -93,7 +92,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	if err := s.await(ctx, op.Session, func() {}); err != nil {
 		return err
 	}
-	result, err := s.ask(ctx, op)
+	result, err := s.runner.Do(ctx, host.Request{Op: op})
 	if err == nil && session != nil {
 		op.Session.Learn(result.(causal.Written).Dot)
 		session.See(op.Session)
@@ -159,51 +158,5 @@ func (s *Store) change(f func()) {
 	}
 }
 
-// request is a request to the machine. The group's goroutine has it from the
-// question to the answer, also if nobody waits for that any more.
-type request struct {
-	id     machine.RequestID
-	answer chan answer
-}
-
-type answer struct {
-	result machine.Result
-	err    error
-}
-
-// atOnce is how many requests may wait for the disk at the same time.
-const atOnce = 4096
-
-func (s *Store) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
-	if ctx.Err() != nil {
-		return nil, outcome.NotApplied(outcome.ContextErr(ctx))
-	}
-	var r *request
-	select {
-	case r = <-s.free:
-	case <-s.group.Stopped():
-		return nil, outcome.NotApplied(s.group.Err())
-	case <-ctx.Done():
-		return nil, outcome.NotApplied(fmt.Errorf("too many writes wait for the disk: %w", outcome.ContextErr(ctx)))
-	}
-	answered := make(chan answer, 1)
-	r.answer = answered
-	if !s.group.Request(r.id, op) {
-		return nil, outcome.NotApplied(s.group.Err())
-	}
-	var why error
-	select {
-	case a := <-answered:
-		return a.result, a.err
-	case <-ctx.Done():
-		why = outcome.ContextErr(ctx)
-	case <-s.group.Stopped():
-		why = s.group.Err()
-	}
-	select {
-	case a := <-answered: // it came in the same moment
-		return a.result, a.err
-	default:
-		return nil, outcome.Unknown(why)
-	}
-}
+// maxPending is how many requests may wait for the disk at the same time.
+const maxPending = 4096
