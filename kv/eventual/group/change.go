@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -72,28 +73,28 @@ func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 	next, err := ring.New(ring.Config{Nodes: nodes, Replicas: s.config.Replicas, Partitions: s.config.Partitions})
 	if err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	version, err := s.settle(ctx, nodes, next, false)
 	if err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	if !sameNodes(s.peers.view.Load().ring.Nodes, nodes) {
-		o := s.call(ctx, time.Now().Add(s.timeout), nil, func(id machine.RequestID) {
+		send := func(id machine.RequestID) {
 			s.group.Decide(id, func(m machine.Machine) machine.Op {
 				if m.(*eventual.Node).Data().Ring().Version == version {
 					return eventual.Change{Nodes: nodes}
 				}
-				s.calls.end(id, reply{err: notApplied(errRingChanged)})
+				s.runner.Reject(id, errRingChanged)
 				return nil
 			})
-		})
-		if o.err != nil {
-			return o.err
+		}
+		if err := failure(s.runner.Do(ctx, host.Request{Send: send, Deadline: time.Now().Add(s.timeout)})); err != nil {
+			return err
 		}
 	}
 	if _, err := s.settle(ctx, nodes, next, true); err != nil {
-		return unknown(err)
+		return outcome.Unknown(err)
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"time"
 
 	"github.com/tenet-go/tenet/clock"
@@ -133,7 +132,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
-		calls:    calls{last: machine.RequestID(rand.Uint64() >> 1), open: map[machine.RequestID]call{}},
+		runner:   host.NewRunner(g, maxPending),
 		peers:    peers{method: method, begun: time.Now(), all: map[machine.NodeID]*peer{}},
 		clock:    hybrid,
 		stopped:  make(chan struct{}),
@@ -143,7 +142,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		s.logger.Warn("the store keeps its ring, although it was started with other nodes: Store.Change adds and removes nodes", "ring", r.Nodes, "configured", c.Nodes)
 	}
 	s.follow(data)
-	if err := g.Start(application{s}); err != nil {
+	if err := g.Start(application{s.runner, s}); err != nil {
 		return nil, err
 	}
 	go s.run(c.Heartbeat)

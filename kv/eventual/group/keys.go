@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -32,7 +33,7 @@ func (s *Store) Keys(ctx context.Context, prefix string) ([]string, error) {
 
 func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err error) {
 	if err := eventual.CheckSize(prefix, ""); err != nil {
-		return nil, notApplied(err)
+		return nil, outcome.NotApplied(err)
 	}
 	v := s.peers.view.Load()
 	owners, holders := make([]int, s.config.Partitions), map[listed]int{}
@@ -47,7 +48,7 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 		}
 	}
 	if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
-		return nil, notApplied(err)
+		return nil, outcome.NotApplied(err)
 	}
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
 		return nil, fmt.Errorf("%w: %w: %d owners of partition %d, expected %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
@@ -87,18 +88,19 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 
 func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all listing) {
 	for l.from.partition < s.config.Partitions {
-		o := s.call(ctx, time.Now().Add(s.timeout), nil, func(id machine.RequestID) {
+		result, _ := s.runner.Do(ctx, host.Request{Deadline: time.Now().Add(s.timeout), Send: func(id machine.RequestID) {
 			if l.id = id; node == s.id {
-				s.list(l, func(page listing) { s.calls.end(id, reply{listing: page}) })
+				s.list(l, func(page listing) { s.runner.Reply(id, page) })
 			} else {
 				s.group.Tell(node, l)
 			}
-		})
-		if o.err != nil || o.listing.next == (cursor{}) {
+		}})
+		page, _ := result.(listing)
+		if page.next == (cursor{}) {
 			return listing{}
 		}
-		all.keys, all.served = append(all.keys, o.listing.keys...), append(all.served, o.listing.served...)
-		l.from = o.listing.next
+		all.keys, all.served = append(all.keys, page.keys...), append(all.served, page.served...)
+		l.from = page.next
 	}
 	return all
 }

@@ -94,7 +94,7 @@ func writtenOf(id machine.RequestID, err error) written {
 	return w
 }
 
-// remoteError is the error of a write that another node has made.
+// remoteError is the response to a forwarded write, and its error if is != 0.
 type remoteError struct {
 	node machine.NodeID
 	written
@@ -118,15 +118,11 @@ func (a application) Tell(from machine.NodeID, b []byte) {
 	case forward:
 		a.coordinate(from, note)
 	case written:
-		var o reply
-		if note.is != 0 {
-			o.err = remoteError{from, note}
-		}
-		a.calls.end(note.id, o)
+		a.Reply(note.id, remoteError{from, note})
 	case list:
 		a.list(note, func(page listing) { a.group.Tell(from, page) })
 	case listing:
-		a.calls.end(note.id, reply{listing: note})
+		a.Reply(note.id, note)
 	default:
 		a.unread.Do(func() {
 			a.logger.Warn("notes of a peer cannot be read, so they are dropped", "peer", from, "error", err)

@@ -137,6 +137,7 @@ func (s *Store) run(every time.Duration) {
 	defer close(s.stopped)
 	ticker := time.NewTicker(every)
 	defer ticker.Stop()
+	late := fmt.Errorf("%w within %v", ErrUnavailable, s.timeout)
 	for {
 		select {
 		case <-s.group.Stopped():
@@ -149,9 +150,7 @@ func (s *Store) run(every time.Duration) {
 		s.peers.mu.Lock()
 		s.peers.publish(*s.peers.view.Load())
 		s.peers.mu.Unlock()
-		for _, id := range s.calls.overdue(time.Now()) {
-			s.cancel(id, fmt.Errorf("%w within %v", ErrUnavailable, s.timeout))
-		}
+		s.runner.Expire(late)
 	}
 }
 

@@ -30,7 +30,7 @@ type Store struct {
 	timeout  time.Duration
 	logger   *slog.Logger
 	contexts contexts
-	calls    calls
+	runner   *host.Runner
 	peers    peers
 	unread   sync.Once     // logs a note that cannot be read
 	stopped  chan struct{} // closed when run has returned
@@ -63,17 +63,16 @@ func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
 	deadline := time.Now().Add(s.timeout)
 	for {
 		v := s.peers.view.Load()
-		o := s.call(ctx, deadline, v.outdated, func(id machine.RequestID) { s.ask(id, eventual.Read{Key: key, Suspects: v.suspects}) })
-		var open unknownError
-		switch {
-		case o.err == nil:
-			s.observe(o.entry)
-			return o.entry, nil
-		case errors.Is(o.err, errInterrupted) || errors.Is(o.err, errRingChanged):
-		case errors.As(o.err, &open): // a read has no effect that could be unknown
-			return eventual.Entry{}, notApplied(open.cause)
-		default:
-			return eventual.Entry{}, o.err
+		q, err := s.local(eventual.Read{Key: key, Suspects: v.suspects}, deadline)
+		if err != nil {
+			return eventual.Entry{}, err
+		}
+		q.ReadOnly, q.Interrupt = true, v.outdated
+		result, err := s.runner.Do(ctx, q)
+		answer, _ := result.(eventual.Answer)
+		if again := answer.Failed || errors.Is(err, host.ErrInterrupted) && ctx.Err() == nil; !again {
+			s.observe(answer.Entry)
+			return answer.Entry, err
 		}
 	}
 }
@@ -114,7 +113,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 		op.Value = w.Value
 	}
 	if err := eventual.CheckSize(op.Key, op.Value); err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	if w.Blind {
 		found, err := s.read(ctx, w.Key)
@@ -123,22 +122,22 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 		}
 		op.Context = found.Seen
 	} else if op.Context, err = s.contexts.decode(w.Key, w.Context); err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	deadline := time.Now().Add(s.timeout)
 	v, err := s.writable(ctx, deadline, w.Key)
 	if err != nil {
-		return notApplied(err)
+		return outcome.NotApplied(err)
 	}
 	op.Time, op.Suspects = s.now(), v.suspects
-	return s.call(ctx, deadline, nil, func(id machine.RequestID) {
+	var q host.Request
+	if to := v.coordinator(s.id, w.Key); to != s.id {
 		// A forwarded write is never sent again: it could be made twice.
-		if to := v.coordinator(s.id, w.Key); to != s.id {
-			s.group.Tell(to, forward{id, op})
-		} else {
-			s.ask(id, op)
-		}
-	}).err
+		q = host.Request{Deadline: deadline, Send: func(id machine.RequestID) { s.group.Tell(to, forward{id, op}) }}
+	} else if q, err = s.local(op, deadline); err != nil {
+		return err
+	}
+	return failure(s.runner.Do(ctx, q))
 }
 
 // writable waits until enough nodes are trusted for a write quorum. A write that
@@ -162,7 +161,7 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 		select {
 		case <-v.outdated:
 		case <-s.group.Stopped():
-			return nil, s.closed()
+			return nil, s.group.Err()
 		case <-ctx.Done():
 			return nil, outcome.ContextErr(ctx)
 		case <-time.After(time.Until(deadline)):
@@ -189,7 +188,15 @@ func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
 // coordinate makes a write that another node has forwarded.
 func (s *Store) coordinate(from machine.NodeID, f forward) {
 	f.write.Suspects = s.peers.view.Load().suspects
-	s.ask(s.calls.begin(time.Now().Add(s.timeout), func(o reply) { s.group.Tell(from, writtenOf(f.id, o.err)) }), f.write)
+	respond := func(result machine.Result, err error) { s.group.Tell(from, writtenOf(f.id, failure(result, err))) }
+	q, err := s.local(f.write, time.Now().Add(s.timeout))
+	if err == nil {
+		q.Done = respond
+		_, err = s.runner.Start(q)
+	}
+	if err != nil {
+		respond(nil, err)
+	}
 }
 
 // Close stops the node. Its data stay on the host.
