@@ -15,7 +15,6 @@ package group
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,6 +52,7 @@ type Node struct {
 	nodes    twopc.NodeSet
 	stamp    stamp
 	group    *host.Group
+	runner   *host.Runner
 	manager  Manager
 	patience time.Duration // for the answer to an Enlist
 	// confirm returns nil if no node can decide with other acceptors.
@@ -63,12 +63,13 @@ type Node struct {
 	done     chan struct{} // closed when the manager is no longer called
 
 	mu        sync.Mutex
-	commands  []machine.Data // wait for the manager
-	lastID    machine.RequestID
-	calls     map[machine.RequestID]*call
-	deciding  map[twopc.Txn]*call // the calls that wait for an outcome
+	commands  []machine.Data           // wait for the manager
+	deciding  map[twopc.Txn]*host.Call // the calls that wait for an outcome
 	enlisting map[branch]chan note
 }
+
+// maxPending limits the requests that wait for the disk or for a decision.
+const maxPending = 1 << 16
 
 // Start starts the node, from the data that the host has of it. The group has
 // the nodes of the host's cluster; on a Dynamic host, its first nodes. Before
@@ -101,7 +102,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	n := &Node{
 		id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
-		calls: map[machine.RequestID]*call{}, deciding: map[twopc.Txn]*call{}, enlisting: map[branch]chan note{},
+		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
 	if quorum := len(protocol.Acceptors())/2 + 1; 2*quorum > len(n.nodes) {
@@ -141,27 +142,43 @@ func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 	return n.decide(ctx, t, paxoscommit.Resolve{Txn: t})
 }
 
-// decide makes a request whose answer is the outcome of t. If such a request
-// waits already, its answer serves for both.
+// decide makes a request whose response is the outcome of t. Its errors describe
+// the transaction, which may commit even if this request is not applied.
 func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
-	n.mu.Lock()
-	c := n.deciding[t]
-	if c == nil {
-		if _, resolves := op.(paxoscommit.Resolve); resolves && t.Coordinator == n.id {
-			// The machine does not resolve an active transaction, and aborts no other.
-			n.submit(twopc.Txn{}, twopc.Abort{Txn: t})
+	c, err := n.deciderOf(t, op)
+	if err == nil {
+		var result machine.Result
+		if result, err = c.Wait(ctx); err == nil {
+			return result.(twopc.Ended).Err()
 		}
-		c = n.submit(t, op)
 	}
-	n.mu.Unlock()
-	result, err := n.await(ctx, c)
-	switch {
-	case err == nil:
-		return result.(twopc.Ended).Err()
-	case errors.Is(err, twopc.ErrRefused):
-		return err
+	if refused, is := errors.AsType[host.RefusedError](err); is {
+		return refused.Reason
 	}
-	return fmt.Errorf("paxoscommit: %v: %w, so resolve it at any node: %w", op, twopc.ErrUnknown, err)
+	return fmt.Errorf("paxoscommit: %v: %w; resolve it at any node", op, outcome.Unknown(ownErr(ctx, err)))
+}
+
+// deciderOf returns the call that waits for the outcome of t. If there is none,
+// it submits op.
+func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if c := n.deciding[t]; c != nil {
+		return c, nil
+	}
+	if _, resolves := op.(paxoscommit.Resolve); resolves && t.Coordinator == n.id {
+		// The machine does not resolve an active transaction, and aborts no other.
+		n.runner.Post(twopc.Abort{Txn: t})
+	}
+	c, err := n.runner.Start(host.Request{Op: op, Done: func(machine.Result, error) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		delete(n.deciding, t)
+	}})
+	if err == nil {
+		n.deciding[t] = c
+	}
+	return c, err
 }
 
 // Kept returns how many transactions, branches, ballots and sets of votes the
@@ -184,79 +201,30 @@ func (n *Node) Close() {
 	<-n.done
 }
 
-// call is a request to the machine.
-type call struct {
-	txn    twopc.Txn // if the request waits for its outcome
-	done   chan struct{}
-	result machine.Result
-	err    error
-}
-
-// submit makes a request. decides is the transaction whose outcome it waits for,
-// if any. The caller holds the lock.
-func (n *Node) submit(decides twopc.Txn, op machine.Op) *call {
-	c := &call{txn: decides, done: make(chan struct{})}
-	n.lastID++
-	if n.group.Request(n.lastID, op) {
-		n.calls[n.lastID] = c
-		if decides != (twopc.Txn{}) {
-			n.deciding[decides] = c
-		}
-	}
-	return c
-}
-
-func (n *Node) request(op machine.Op) *call {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.submit(twopc.Txn{}, op)
-}
-
-func (n *Node) await(ctx context.Context, c *call) (machine.Result, error) {
-	select {
-	case <-c.done:
-		return c.result, c.err
-	case <-ctx.Done():
-		return nil, contextErr(ctx)
-	case <-n.group.Stopped():
-		return nil, n.group.Err()
-	}
-}
-
-// contextErr returns why a context has ended. An errgroup cancels with the error
-// of another transaction, whose outcome must not be taken for this one's.
-func contextErr(ctx context.Context) error {
-	if errors.Is(context.Cause(ctx), twopc.ErrCommitted) {
+// ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted. An
+// errgroup cancels with the error of another transaction, whose outcome must not
+// be taken for this one's. outcome.ContextErr hides the other two outcomes.
+func ownErr(ctx context.Context, err error) error {
+	if ctx.Err() != nil && errors.Is(err, twopc.ErrCommitted) {
 		return ctx.Err()
 	}
-	return outcome.ContextErr(ctx)
+	return err
 }
 
 // application is the Node as its host sees it.
 type application Node
-
-func (a *application) finish(id machine.RequestID, result machine.Result, err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	c := a.calls[id]
-	delete(a.calls, id)
-	delete(a.deciding, c.txn)
-	c.result, c.err = result, err
-	close(c.done)
-}
 
 // Reply implements host.Application.
 func (a *application) Reply(id machine.RequestID, r machine.Result) {
 	if forgotten, is := r.(twopc.Forgotten); is {
 		a.Apply(forgotten)
 	}
-	a.finish(id, r, nil)
+	a.runner.Reply(id, r)
 }
 
-// Refused implements host.Application. A node that stops refuses what it would
-// otherwise accept.
+// Refused implements host.Application.
 func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
-	a.finish(id, nil, cmp.Or(m.(stampedNode).Check(op), a.group.Err(), host.ErrClosed))
+	a.runner.Refused(id, op, m)
 }
 
 // Apply implements host.Application.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -70,11 +72,11 @@ func (n *Node) obey() error {
 			err = n.manager.Restore(c.Txn, c.Work)
 		case twopc.CommitBranch:
 			if err = n.manager.Commit(c.Txn, c.Work); err == nil {
-				n.request(twopc.Forget{Txn: c.Txn})
+				n.runner.Post(twopc.Forget{Txn: c.Txn})
 			}
 		case twopc.AbortBranch:
 			if err = n.manager.Abort(c.Txn); err == nil {
-				n.request(twopc.Forget(c))
+				n.runner.Post(twopc.Forget(c))
 			}
 		case twopc.Forgotten:
 			n.manager.Forget(c.Txn)
@@ -91,7 +93,7 @@ func (n *Node) obey() error {
 // grant carries out the request of a client, which is at the coordinator.
 func (n *Node) grant(m note) {
 	if m.kind == abort {
-		n.request(twopc.Abort{Txn: m.txn}) // refused unless the branch is enlisted
+		n.runner.Post(twopc.Abort{Txn: m.txn}) // refused unless the branch is enlisted
 		return
 	}
 	answer, err := n.enlist(m.txn, m.text)
@@ -110,8 +112,8 @@ func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
 	if answer, err = n.manager.Enlist(t, work); err != nil {
 		return "", err
 	}
-	if _, err := n.await(context.Background(), n.request(twopc.Enlist{Txn: t, Work: work})); err != nil {
-		return "", err // the node has stopped: hear and Txn.Enlist leave no other reason
+	if _, err := n.runner.Do(context.Background(), host.Request{Op: twopc.Enlist{Txn: t, Work: work}}); err != nil {
+		return "", outcome.Cause(err) // the node has stopped: hear and Txn.Enlist leave no other reason
 	}
 	if len(answer) > MaxWork {
 		return "", fmt.Errorf("the answer has %d bytes, expected at most %d", len(answer), MaxWork)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -32,9 +34,10 @@ func (n *Node) Begin(ctx context.Context) (*Txn, error) {
 	if err := n.confirm(ctx); err != nil {
 		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
 	}
-	result, err := n.await(ctx, n.request(twopc.Begin{}))
+	// A transaction whose ID no client knows has no effect.
+	result, err := n.runner.Do(ctx, host.Request{Op: twopc.Begin{}, ReadOnly: true})
 	if err != nil {
-		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
+		return nil, fmt.Errorf("paxoscommit: begin: %w", outcome.NotApplied(ownErr(ctx, err)))
 	}
 	return &Txn{node: n, id: result.(twopc.Began).Txn}, nil
 }
@@ -98,7 +101,7 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 		}
 		return answer.text, nil
 	case <-ctx.Done():
-		return "", contextErr(ctx)
+		return "", ownErr(ctx, outcome.ContextErr(ctx))
 	case <-n.group.Stopped():
 		return "", n.group.Err()
 	}
@@ -152,7 +155,7 @@ func (t *Txn) abort(why error) error {
 	}
 	if t.aborted == nil {
 		t.aborted = fmt.Errorf("paxoscommit: %v is %w and %w: %w", t.id, twopc.ErrAborted, twopc.ErrNotApplied, why)
-		t.node.request(twopc.Abort{Txn: t.id})
+		t.node.runner.Post(twopc.Abort{Txn: t.id})
 		t.release(t.participants)
 	}
 	return t.aborted
