@@ -95,7 +95,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	if first := c.Nodes.Members(); len(first) > 0 && !c.Nodes.Has(id) {
 		return nil, fmt.Errorf("group: this host is node %d, expected one of %v, or no Config.Nodes if it comes later", id, first)
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: protocol{machines}, Codec: register.Codec{}})
+	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: machines.Remembering(), Codec: register.Codec{}})
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	defer r.end()
 	// Join does not wait for an abandoned request, which may lack a quorum.
 	op, refusal := paxos.Join{New: true}, make(chan error, 1)
-	if r.group.Look(ctx, func(m machine.Machine) { refusal <- m.(*node).Check(op) }) == nil && errors.Is(<-refusal, register.ErrJoined) {
+	if r.group.Look(ctx, func(m machine.Machine) { refusal <- m.(*register.Node).Check(op) }) == nil && errors.Is(<-refusal, register.ErrJoined) {
 		return ErrJoined
 	}
 	_, err := r.ask(ctx, op)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
+	"github.com/tenet-go/tenet/paxos/register"
 )
 
 // report is the question how a node stands, and its answer. Safety does not depend on
@@ -68,7 +69,7 @@ func (a *application) Tell(from machine.NodeID, message []byte) {
 	}
 	if !r.Answer {
 		a.group.Decide(0, func(m machine.Machine) machine.Op {
-			a.group.Tell(from, m.(*node).report(r.Survey))
+			a.group.Tell(from, reportOf(m.(*register.Node), r.Survey))
 			return nil
 		})
 	} else if answers, waits := a.surveys.Load(r.Survey); waits {
@@ -79,7 +80,7 @@ func (a *application) Tell(from machine.NodeID, message []byte) {
 	}
 }
 
-func (n *node) report(survey uint64) report {
+func reportOf(n *register.Node, survey uint64) report {
 	storage := n.Acceptor()
 	r := report{Survey: survey, Answer: true, Joined: storage.Standing() == paxos.Voting, Keeps: n.Keeps()}
 	if n.Epoch() == 0 {
@@ -89,7 +90,7 @@ func (n *node) report(survey uint64) report {
 }
 
 // connect tells the host which nodes the register has or moves to, and where they are.
-func (a *application) connect(n *node) {
+func (a *application) connect(n *register.Node) {
 	a.epoch, a.membership = n.Epoch(), n.Membership()
 	var noted map[machine.NodeID]string
 	_ = json.Unmarshal([]byte(a.membership.Note), &noted) // there is none before the first move
@@ -112,6 +113,6 @@ func (a *application) introduce(ctx context.Context, addresses map[machine.NodeI
 	}
 	return a.group.Look(ctx, func(m machine.Machine) {
 		a.group.SetPeers(addresses)
-		a.connect(m.(*node))
+		a.connect(m.(*register.Node))
 	})
 }

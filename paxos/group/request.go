@@ -63,7 +63,7 @@ type application struct {
 
 // Stepped implements host.Application.
 func (a *application) Stepped(m machine.Machine) {
-	n := m.(*node)
+	n := m.(*register.Node)
 	if n.Epoch() != a.epoch || n.Membership() != a.membership {
 		a.connect(n)
 	}

@@ -30,7 +30,7 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
 				"MCOnePromise", "MCOvertaking", "MCTwoProposers", "MCLostDisk", "MCRegisterDeletion", "MCRegisterOneVote",
-				"MCRegisterTwoMoves", "MCRegisterGrows", "MCRegisterBehind",
+				"MCRegisterTwoMoves", "MCRegisterGrows", "MCRegisterBehind", "MCRegisterLateJoin",
 			},
 		},
 		Explored:  exploredFlags,

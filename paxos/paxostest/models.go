@@ -50,6 +50,11 @@ var Registers = map[string]RegisterConfig{
 	"MCRegisterRestarts": {Nodes: 1, Phase1: 1, Phase2: 1, Changes: 2, Reads: 1, Rounds: 5, Crashes: 1},
 	"MCRegisterDeletion": {Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Deleters: 1, Rounds: 2, OneByOne: true},
 	"MCRegisterForgets":  {Nodes: 1, Phase1: 1, Phase2: 1, Changes: 1, Reads: 1, Deleters: 1, Rounds: 5, Crashes: 1},
+	"MCRegisterLateJoin": {
+		Nodes: 2, Phase1: 2, Phase2: 2, Weights: []int{2, 1}, Late: []machine.NodeID{2}, Remembers: true,
+		Reads: 1, Deleters: 1, Rounds: 1, OneByOne: true, Patient: true, Crashes: 1,
+		Moves: map[machine.NodeID][]quorum.System{1: {flexible(1, 1, 1)}},
+	},
 	"MCRegisterGrows": {
 		Nodes: 2, Spares: 1, Phase1: 1, Phase2: 1, Changes: 1, Changers: nodeOne, Deleters: 1, Rounds: 2, OneByOne: true, Crashes: 1,
 		Moves: map[machine.NodeID][]quorum.System{1: {flexible(2, 1, 1, 2)}},

@@ -22,7 +22,7 @@ const (
 // Moving returns a configuration for simulations: a register on three of five nodes,
 // whose clients all ask for other nodes, twice.
 func Moving() RegisterConfig {
-	c := RegisterConfig{Nodes: 5, Spares: 2, Phase1: 2, Phase2: 2, Changes: 4, Reads: 4, Crashes: 1, Moves: map[machine.NodeID][]quorum.System{}}
+	c := RegisterConfig{Nodes: 5, Spares: 2, Phase1: 2, Phase2: 2, Changes: 4, Reads: 4, Crashes: 1, Remembers: true, Moves: map[machine.NodeID][]quorum.System{}}
 	for _, id := range numbered(1, c.Nodes) {
 		after := func(n machine.NodeID) machine.NodeID { return (id+n-1)%5 + 1 }
 		c.Moves[id] = []quorum.System{flexible(2, 2, id, after(2), after(3)), flexible(3, 2, id, after(1), after(2), after(4))}

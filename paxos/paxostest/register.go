@@ -19,6 +19,13 @@ type RegisterConfig struct {
 	// Nodes is the number of nodes: 1, 2, 3... Phase1 and Phase2 are the sizes of
 	// quorums.
 	Nodes, Phase1, Phase2 int
+	// Weights are those of the first nodes, in order, or nil if each counts once.
+	Weights []int
+	// Late are the nodes that start with empty storage, and are asked to join once,
+	// at any time. All others have joined before the first state.
+	Late []machine.NodeID
+	// Remembers selects register.Protocol.Remembering, which package group runs.
+	Remembers bool
 	// Spares is how many of the nodes, the last ones, do not keep the register at
 	// first.
 	Spares int
@@ -56,6 +63,12 @@ func (c RegisterConfig) String() string {
 			more += fmt.Sprintf(", moved to %v by node %d", to.Members(), id)
 		}
 	}
+	if c.Weights != nil {
+		more += fmt.Sprintf(", weights %v", c.Weights)
+	}
+	if c.Late != nil {
+		more += fmt.Sprintf(", nodes %v join late", c.Late)
+	}
 	if c.Patient {
 		more += ", no retries"
 	}
@@ -83,7 +96,7 @@ const (
 
 // Register returns the system of a register to explore.
 func Register(c RegisterConfig) (*explore.System, error) {
-	nodes, err := quorum.Flexible(c.Phase1, c.Phase2, numbered(1, c.Nodes-c.Spares)...)
+	nodes, err := c.first()
 	if err != nil {
 		return nil, fmt.Errorf("paxostest: %w", err)
 	}
@@ -91,8 +104,11 @@ func Register(c RegisterConfig) (*explore.System, error) {
 	if err != nil {
 		return nil, fmt.Errorf("paxostest: %w", err)
 	}
+	if c.Remembers {
+		protocol = protocol.Remembering()
+	}
 	s := &explore.System{
-		Name: "register", Protocol: joined{protocol}, Nodes: numbered(1, c.Nodes), Network: c.Network, Faults: explore.Faults{Crashes: c.Crashes},
+		Name: "register", Protocol: joined{protocol, c.Late}, Nodes: numbered(1, c.Nodes), Network: c.Network, Faults: explore.Faults{Crashes: c.Crashes},
 		Ghost: &writers{config: &c, all: make([]writer, c.Nodes)},
 		Properties: []explore.Property{
 			{Name: Linearizability, Holds: func(w *explore.World) error {
@@ -112,6 +128,9 @@ func Register(c RegisterConfig) (*explore.System, error) {
 			}
 			return nil
 		}})
+	}
+	if len(c.Late) > 0 && c.Deleters > 0 && c.Remembers {
+		s.Properties = append(s.Properties, ofLateJoins(c.Late[0])...)
 	}
 	if c.Deleters > 0 {
 		s.Properties = append(s.Properties, explore.Property{Name: "a deleted register is forgotten", Kind: explore.Reachable, Holds: func(w *explore.World) error {
@@ -133,6 +152,18 @@ func Register(c RegisterConfig) (*explore.System, error) {
 	return s, nil
 }
 
+// first returns the nodes that keep the register at first.
+func (c RegisterConfig) first() (quorum.System, error) {
+	if c.Weights == nil {
+		return quorum.Flexible(c.Phase1, c.Phase2, numbered(1, c.Nodes-c.Spares)...)
+	}
+	var members []quorum.Member
+	for i, weight := range c.Weights {
+		members = append(members, quorum.Member{ID: machine.NodeID(i + 1), Weight: weight})
+	}
+	return quorum.Weighted(c.Phase1, c.Phase2, members...)
+}
+
 // allows keeps a search within the bounds.
 func (c RegisterConfig) allows(n *explore.Node, e explore.Event) bool {
 	if e.Kind == explore.Flush && c.OneByOne || e.Kind == explore.Fire && c.Patient && !n.Innermost().(*register.Node).Deleted() {
@@ -142,15 +173,27 @@ func (c RegisterConfig) allows(n *explore.Node, e explore.Event) bool {
 	case paxos.Prepare, paxos.Accept:
 		return !slices.Contains(c.Apart, e.Envelope.From) || !slices.Contains(c.Apart, e.Envelope.To)
 	}
-	_, write := e.Request.Op.(register.Write)
-	return e.Kind != explore.Fire && e.Kind != explore.Ask || write || n.Innermost().(*register.Node).NextRound()%register.EpochRounds <= c.Rounds
+	switch e.Request.Op.(type) {
+	case register.Write, paxos.Join: // these begin no ballot
+		return true
+	}
+	return e.Kind != explore.Fire && e.Kind != explore.Ask || n.Innermost().(*register.Node).NextRound()%register.EpochRounds <= c.Rounds
 }
 
-// joined is a protocol whose nodes have joined a new cluster before the first world.
-type joined struct{ *register.Protocol }
+// joined is a protocol whose nodes have joined a new cluster before the first world,
+// except the late ones.
+type joined struct {
+	*register.Protocol
+	late []machine.NodeID
+}
 
-// Empty returns the storage of a node that has joined.
-func (p joined) Empty(id machine.NodeID) machine.Durable { return newMember(p.Protocol.Empty(id)) }
+// Empty returns the first storage of a node.
+func (p joined) Empty(id machine.NodeID) machine.Durable {
+	if slices.Contains(p.late, id) {
+		return p.Protocol.Empty(id)
+	}
+	return newMember(p.Protocol.Empty(id))
+}
 
 func answered(w *explore.World) error {
 	for i := range w.Ghost.(*writers).all {

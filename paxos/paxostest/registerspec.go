@@ -31,7 +31,7 @@ func (c *RegisterConfig) abstraction() *explore.Abstraction {
 			w := g.(*writers)
 			clients := make([]value.Value, len(w.all))
 			for i, one := range w.all {
-				clients[i] = value.RecordOf("changes", value.Int(int64(one.changes)), "reads", value.Int(int64(one.reads)), "deletes", value.Int(int64(one.deletes)), "moves", value.Number(one.moves), "least", letters(one.least))
+				clients[i] = value.RecordOf("changes", value.Int(int64(one.changes)), "reads", value.Int(int64(one.reads)), "deletes", value.Int(int64(one.deletes)), "moves", value.Number(one.moves), "joins", value.Number(one.joins), "least", letters(one.least))
 			}
 			return value.Tuple(value.Tuple(clients...), letters(w.longest), value.Set(lettersOf(w.lost)...), value.Bool(w.wrong != ""), value.Int(int64(crashes)), value.Bool(w.deleted))
 		},
@@ -47,7 +47,7 @@ func (c *RegisterConfig) proposer(n *explore.Node) value.Value {
 	}
 	return value.RecordOf("phase", value.String(v.Phase), "bal", c.ballot(v.Ballot), "heard", value.Number(v.Heard%register.EpochRounds), "failed", value.Number(v.Failed), "kind", value.String(v.Kind),
 		"change", c.ballot(v.Change), "before", c.cell(v.Before), "after", c.cell(v.After), "in", value.Bool(v.Included),
-		"to", membership(v.To), "found", c.vote(v.Found), "answers", value.Numbers(v.Answers),
+		"to", membership(v.To), "ended", c.cell(v.Ended), "found", c.vote(v.Found), "answers", value.Numbers(v.Answers),
 		"next", value.RecordOf("bal", c.ballot(v.Next), "found", c.vote(v.NextFound), "answers", value.Numbers(v.NextAnswers)))
 }
 

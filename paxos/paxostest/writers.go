@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
@@ -24,10 +25,10 @@ type writers struct {
 }
 
 type writer struct {
-	changes, reads, deletes, moves int // how many it has begun
-	waiting                        bool
-	held                           register.Held // open for a change
-	writes                         string        // the value that it writes, "" if it does not
+	changes, reads, deletes, moves, joins int // how many it has begun
+	waiting                               bool
+	held                                  register.Held // open for a change
+	writes                                string        // the value that it writes, "" if it does not
 	// least is what was the longest value when the request was made: the answer
 	// must not be older. If the register was deleted, it is noValue.
 	least string
@@ -52,6 +53,9 @@ func (g *writers) Offers() []explore.Offer {
 		c, id := &g.all[k], machine.NodeID(k+1)
 		ask := func(op machine.Op) {
 			offers = append(offers, explore.Offer{Node: id, Request: machine.Request{ID: machine.RequestID(k + 1), Op: op}})
+		}
+		if c.joins == 0 && slices.Contains(g.config.Late, id) {
+			ask(paxos.Join{New: true})
 		}
 		switch {
 		case c.waiting:
@@ -87,10 +91,12 @@ func (g *writers) Observe(step *explore.Step) explore.Ghost {
 		next.asked(&next.all[step.Event.Node-1], step.Event.Request.Op)
 	case explore.Crash: // the client does not know the outcome
 		c := &next.all[step.Event.Node-1]
-		*c = writer{changes: c.changes, reads: c.reads, deletes: c.deletes, moves: c.moves}
+		*c = writer{changes: c.changes, reads: c.reads, deletes: c.deletes, moves: c.moves, joins: c.joins}
 	}
 	for _, r := range step.Replies {
-		next.answered(int(r.ID)-1, r.Result)
+		if r.Result != machine.Result(paxos.Joined{}) {
+			next.answered(int(r.ID)-1, r.Result)
+		}
 	}
 	if ended { // what the client holds will be refused
 		next.all[step.Event.Node-1].held = register.Held{}
@@ -99,6 +105,10 @@ func (g *writers) Observe(step *explore.Step) explore.Ghost {
 }
 
 func (g *writers) asked(c *writer, op machine.Op) {
+	if _, is := op.(paxos.Join); is { // the client does not wait for it
+		c.joins++
+		return
+	}
 	c.waiting = true
 	g.asks++
 	switch op := op.(type) {

@@ -3,7 +3,7 @@ package register
 import "github.com/tenet-go/tenet/machine"
 
 // The actions, as spec/paxos/Register.tla names them. Each has a handler of the same
-// name, except Join, which the specification does not have.
+// name.
 const (
 	ActionRecover machine.Action = "Recover"
 	ActionJoin    machine.Action = "Join"

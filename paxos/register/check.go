@@ -31,6 +31,9 @@ var (
 // why not. A machine does not answer a request that it refuses: the host answers
 // with this error.
 func (n *Node) Check(op machine.Op) error {
+	if n.protocol.remembers && n.lastState() != "" {
+		return fmt.Errorf("register: %v: %w", op, ErrDeleted)
+	}
 	var err error
 	switch op := op.(type) {
 	case paxos.Join:

@@ -14,6 +14,11 @@ import (
 // more. Nodes with empty storage do not vote either. So what is left of old messages
 // finds nobody who believes it.
 //
+// A node that has not joined yet confirms the deletion, because it does not
+// vote. So it must not join afterward: with Protocol.Remembering it keeps the
+// last state in memory, and refuses. If it restarts and then joins, the others
+// respond to its first ballot from their own memory.
+//
 // (In the CASPaxos paper, section 3.1, acceptors that have forgotten a register vote in
 // its ballots again. So they must know how old each proposer is.)
 
@@ -26,6 +31,22 @@ func (n *Node) Deleted() bool { return n.acceptor.Standing() == paxos.Informed }
 func (n *Node) Stores() bool {
 	left := n.Epoch() > 0 && !n.Keeps()
 	return n.acceptor.Standing() != paxos.Silent && !left || n.journal.Outstanding() > 0
+}
+
+// lastState returns the last state of a deleted register, from storage or from
+// memory, or "" if the node knows none.
+func (n *Node) lastState() string {
+	if n.Deleted() {
+		return n.acceptor.Vote().Value
+	}
+	return n.ended
+}
+
+// remember keeps the last state in memory, for a node that will not store it.
+func (n *Node) remember(last string) {
+	if n.protocol.remembers {
+		n.ended = last
+	}
 }
 
 // reminder is the timer by which a node tells others again that the register is
@@ -55,6 +76,7 @@ func (n *Node) confirm(from machine.NodeID, out *machine.Output) {
 	n.answers = n.nodes.Add(n.answers, from)
 	if n.answers.Len() == len(n.nodes.Members()) {
 		n.answers = 0
+		n.remember(n.lastState())
 		out.StopTimer(reminder)
 		n.record(out, paxos.JoinRecord{})
 	}
@@ -80,6 +102,7 @@ func (n *Node) learnDeletion(from machine.NodeID, m paxos.Decision, out *machine
 	n.rest()
 	if !n.protocol.nodesIn(c.Epoch, c.Membership).Has(n.id) { // nobody waits for this node
 		n.next = nextBallot{}
+		n.remember(m.Value)
 		n.record(out, paxos.JoinRecord{})
 		return
 	}
@@ -89,7 +112,7 @@ func (n *Node) learnDeletion(from machine.NodeID, m paxos.Decision, out *machine
 
 // confirmDeletion says that this node no longer votes, as soon as that is durable
 // (action ConfirmDeletion in spec/paxos/Register.tla).
-func (n *Node) confirmDeletion(from machine.NodeID, out *machine.Output) {
+func (n *Node) confirmDeletion(from machine.NodeID, m paxos.Decision, out *machine.Output) {
 	if n.journal.Outstanding() > 0 {
 		return // it tells all when that is durable
 	}
@@ -97,18 +120,21 @@ func (n *Node) confirmDeletion(from machine.NodeID, out *machine.Output) {
 	out.Send(from, confirmed, 0)
 	if n.Deleted() {
 		n.confirm(from, out)
+	} else {
+		n.remember(m.Value)
 	}
 }
 
 // repeatDeletion answers a ballot of a deleted register (action RepeatDeletion in
 // spec/paxos/Register.tla). It reports whether the register is deleted.
 func (n *Node) repeatDeletion(from machine.NodeID, out *machine.Output) bool {
-	if !n.Deleted() {
+	last := n.lastState()
+	if last == "" {
 		return false
 	}
 	if n.journal.Outstanding() == 0 {
 		out.Action = ActionRepeatDeletion
-		out.Send(from, paxos.Decision{Value: n.acceptor.Vote().Value}, 0)
+		out.Send(from, paxos.Decision{Value: last}, 0)
 	}
 	return true
 }

@@ -22,6 +22,9 @@ type Node struct {
 	// These follow from the acceptor's vote: see Nodes and Membership.
 	nodes      quorum.System
 	membership Membership
+	// ended is the last state of a deleted register that storage does not have,
+	// or "". See Protocol.Remembering.
+	ended string
 
 	// The proposer.
 	phase   phase
@@ -108,9 +111,15 @@ func (n *Node) ask(id machine.RequestID, op machine.Op, out *machine.Output) {
 	case Move:
 		n.move(id, op, out)
 	case paxos.Join:
-		out.Action = ActionJoin
-		out.Reply(id, paxos.Joined{}, n.record(out, paxos.JoinRecord(op)))
+		n.join(id, op, out)
 	}
+}
+
+// join makes a node with empty storage vote (action Join in
+// spec/paxos/Register.tla, which has only a Join that is New).
+func (n *Node) join(id machine.RequestID, op paxos.Join, out *machine.Output) {
+	out.Action = ActionJoin
+	out.Reply(id, paxos.Joined{}, n.record(out, paxos.JoinRecord(op)))
 }
 
 func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Output) {
@@ -146,7 +155,7 @@ func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Outp
 		if n.acceptor.Standing() == paxos.Voting {
 			n.learnDeletion(from, m, out)
 		} else {
-			n.confirmDeletion(from, out)
+			n.confirmDeletion(from, m, out)
 		}
 	case paxos.Reject:
 		n.noteRound(m, out)
@@ -286,6 +295,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	b = n.task.change.AppendTo(append(n.found.AppendTo(b), byte(n.task.kind)))
 	b = n.task.to.appendTo(appendString(appendString(b, n.task.before), n.task.after))
 	b = appendNumber(n.next.found.AppendTo(n.next.ballot.AppendTo(b)), uint64(n.next.answers))
+	b = appendString(b, n.ended)
 	if n.task.in {
 		return append(b, 1)
 	}

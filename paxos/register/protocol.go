@@ -14,6 +14,8 @@ import (
 type Protocol struct {
 	first  quorum.System
 	timing *paxos.Protocol
+	// remembers is set by Remembering.
+	remembers bool
 }
 
 // New returns the protocol of a register that these nodes keep until it moves. For
@@ -25,7 +27,18 @@ func New(first quorum.System, retry time.Duration) (*Protocol, error) {
 	if err != nil {
 		return nil, fmt.Errorf("register: %w", err)
 	}
-	return &Protocol{first, timing}, nil
+	return &Protocol{first: first, timing: timing}, nil
+}
+
+// Remembering returns the same protocol with nodes that keep the last state of
+// a deleted register in memory until they restart, also when they store nothing
+// of it. Such a node refuses every request with ErrDeleted, paxos.Join
+// included, and responds to ballots with that state. Use it if a node may join
+// after others have begun to serve clients, as package group does.
+func (p *Protocol) Remembering() *Protocol {
+	remembering := *p
+	remembering.remembers = true
+	return &remembering
 }
 
 // Timeout returns the shortest and the longest time for which a timer runs. It makes

@@ -33,6 +33,9 @@ type View struct {
 	Next        paxos.Ballot
 	NextFound   paxos.Vote
 	NextAnswers []machine.NodeID
+	// Ended is the last state of a deleted register that is only in memory, or
+	// "". See Protocol.Remembering.
+	Ended string
 }
 
 var kinds = [...]string{"read", "change", "write", "delete", "move"}
@@ -42,6 +45,6 @@ func (n *Node) View() View {
 	return View{
 		Phase: n.phase.String(), Kind: kinds[n.task.kind], Ballot: n.ballot, Heard: n.heard, Failed: n.failed, Found: n.found,
 		Change: n.task.change, Before: n.task.before, After: n.task.after, Included: n.task.in, Answers: n.nodes.Nodes(n.answers),
-		To: n.task.to, Next: n.next.ballot, NextFound: n.next.found, NextAnswers: n.nodes.Nodes(n.next.answers),
+		To: n.task.to, Next: n.next.ballot, NextFound: n.next.found, NextAnswers: n.nodes.Nodes(n.next.answers), Ended: n.ended,
 	}
 }

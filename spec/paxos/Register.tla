@@ -30,7 +30,7 @@ VARIABLES
     prop,           \* what each node does for its client
     acc,            \* acc[n]: what storage holds, and will hold after each record in flight
     messages,       \* all messages ever sent
-    client,         \* how many changes, reads, deletions and moves each client has begun, and the least value that its answer may have
+    client,         \* how many changes, reads, deletions, moves and joins each client has begun, and the least value that its answer may have
     longest,        \* the longest value that any client has seen or written
     lost,           \* the letters of changes of which clients were told that they have no effect
     deleted,        \* TRUE if a client was told that the register is deleted
@@ -54,6 +54,9 @@ Changers == Nodes
 Retrying == Nodes
 \* The messages that may arrive; models may leave some out.
 Arriving == messages
+\* Whether nodes keep the last state of a deleted register in memory, and the nodes that join late; models may replace them.
+Remembers == FALSE
+Late == {}
 
 \* Ballots are numbers, ordered by epoch, round and node.  0 is none.  The opening of an epoch is its round 0, of no node.
 Opening(epoch) == 1000 * epoch
@@ -112,10 +115,13 @@ Higher(a, b) == IF b.bal > a.bal THEN b ELSE a
 -----------------------------------------------------------------------------
 \* The proposer.  kind is what the client has asked for.  Of a write, change is the ballot in which the client got the
 \* value, before and after are the cells before and after it, and in says whether the proposal has the change.  next is a
-\* ballot that was begun ahead of its client, and to is where a move goes.
+\* ballot that was begun ahead of its client, and to is where a move goes.  ended is the last state of a deleted register
+\* that storage does not have.
 NoNext == [bal |-> 0, found |-> NoVote, answers |-> {}]
 Idle == [next |-> NoNext, phase |-> "idle", bal |-> 0, heard |-> 0, failed |-> 0, kind |-> "read", change |-> 0, before |-> Empty, after |-> Empty,
-         in |-> FALSE, to |-> Unmoved, found |-> NoVote, answers |-> {}]
+         in |-> FALSE, to |-> Unmoved, found |-> NoVote, answers |-> {}, ended |-> Empty]
+Remembered(cell) == IF Remembers THEN cell ELSE Empty
+LastState(n) == IF State(n).standing = "informed" THEN State(n).vote.cell ELSE prop[n].ended
 
 Waits(n) == prop[n].phase \in {"preparing", "accepting", "entering"}
 Usable(n) == prop[n].next.bal # 0 /\ prop[n].next.bal = State(n).promised /\ RoundOf(prop[n].next.bal) > prop[n].heard
@@ -240,6 +246,16 @@ Begin(n, task) ==
     /\ Keeps(n)
     /\ Start(n, task, acc[n], {})
 
+\* A node that has never voted begins to, unless it knows that the register is deleted.
+\* Go: join
+Join(n) ==
+    /\ n \in Late \ down /\ client[n].joins = 0
+    /\ State(n).standing = "silent"
+    /\ ~LastState(n).deleted
+    /\ acc' = [acc EXCEPT ![n] = Append(@, New)]
+    /\ client' = [client EXCEPT ![n].joins = 1]
+    /\ UNCHANGED <<down, prop, messages, longest, lost, deleted, wrong, crashes>>
+
 \* The client of node n reads.
 \* Go: read
 Read(n) ==
@@ -318,7 +334,8 @@ Retry(n) ==
 \* Node n knows of these nodes that they no longer vote.  If none does, it forgets the register.
 Confirm(n, nodes, records) ==
     LET all == Keepers(State(n).vote.cell) IN
-    /\ prop' = [prop EXCEPT ![n].answers = IF nodes = all THEN {} ELSE nodes]
+    /\ prop' = IF nodes = all THEN [prop EXCEPT ![n].answers = {}, ![n].ended = Remembered(LastState(n))]
+               ELSE [prop EXCEPT ![n].answers = nodes]
     /\ acc' = [acc EXCEPT ![n] = IF nodes = all THEN Append(records, Silent) ELSE records]
 
 \* Node n no longer votes, which is durable, and tells all others.
@@ -346,9 +363,9 @@ PersistOne(n) ==
 Persist(n) ==
     /\ n \notin down
     /\ Len(acc[n]) > 1
-    /\ CASE acc[n][2].standing = "voting" -> PersistOne(n)
+    /\ CASE acc[n][2].standing = "voting" /\ acc[n][1].standing # "silent" -> PersistOne(n)
          [] acc[n][2].standing = "silent" /\ acc[n][2].more -> Tell(n, Tail(Tail(acc[n])))
-         [] acc[n][2].standing = "silent" /\ ~acc[n][2].more ->
+         [] OTHER ->
               /\ acc' = [acc EXCEPT ![n] = Tail(@)]
               /\ UNCHANGED <<prop, messages, ghosts>>
     /\ UNCHANGED <<down, crashes>>
@@ -464,7 +481,7 @@ LearnDeletion == \E m \in Arriving :
     /\ LET p == prop[m.to]
            has == p.kind = "write" /\ m.cell.last[m.to] = p.change
        IN IF Waits(m.to) THEN Answer(m.to, [p EXCEPT !.found.cell = m.cell, !.in = has]) ELSE UNCHANGED ghosts
-    /\ prop' = [prop EXCEPT ![m.to] = [Idle EXCEPT !.answers = IF m.to \in Keepers(m.cell) THEN {m.from} ELSE {}]]
+    /\ prop' = [prop EXCEPT ![m.to] = IF m.to \in Keepers(m.cell) THEN [Idle EXCEPT !.answers = {m.from}] ELSE [Idle EXCEPT !.ended = Remembered(m.cell)]]
     /\ acc' = [acc EXCEPT ![m.to] = IF m.to \in Keepers(m.cell) THEN @ \o Ends(m.cell) ELSE Append(@, Silent)]
     /\ UNCHANGED <<down, messages, crashes>>
 
@@ -473,15 +490,16 @@ LearnDeletion == \E m \in Arriving :
 ConfirmDeletion == \E m \in Arriving :
     /\ m.type = "deletion" /\ m.to \notin down /\ ~Votes(m.to) /\ Len(acc[m.to]) = 1
     /\ messages' = messages \cup {Confirmed(m.to, m.from)}
-    /\ IF State(m.to).standing = "informed" THEN Confirm(m.to, prop[m.to].answers \cup {m.from}, acc[m.to]) ELSE UNCHANGED <<prop, acc>>
+    /\ IF State(m.to).standing = "informed" THEN Confirm(m.to, prop[m.to].answers \cup {m.from}, acc[m.to])
+       ELSE prop' = [prop EXCEPT ![m.to].ended = Remembered(m.cell)] /\ UNCHANGED acc
     /\ UNCHANGED <<down, ghosts, crashes>>
 
-\* It answers ballots with the last state.
+\* It answers ballots with the last state, from storage or from memory.
 \* Go: repeatDeletion
 RepeatDeletion == \E m \in Arriving :
     /\ Asks(m) /\ m.to \notin down
-    /\ State(m.to).standing = "informed" /\ Len(acc[m.to]) = 1
-    /\ messages' = messages \cup {Deletion(m.to, Asker(m), State(m.to).vote.cell)}
+    /\ LastState(m.to).deleted /\ Len(acc[m.to]) = 1
+    /\ messages' = messages \cup {Deletion(m.to, Asker(m), LastState(m.to))}
     /\ UNCHANGED <<down, prop, acc, ghosts, crashes>>
 
 \* Go: countConfirmed
@@ -514,9 +532,9 @@ Recover(n) ==
 Init ==
     /\ down = {}
     /\ prop = [n \in Nodes |-> Idle]
-    /\ acc = [n \in Nodes |-> <<New>>]
+    /\ acc = [n \in Nodes |-> <<IF n \in Late THEN Silent ELSE New>>]
     /\ messages = {}
-    /\ client = [n \in Nodes |-> [changes |-> 0, reads |-> 0, deletes |-> 0, moves |-> 0, least |-> << >>]]
+    /\ client = [n \in Nodes |-> [changes |-> 0, reads |-> 0, deletes |-> 0, moves |-> 0, joins |-> 0, least |-> << >>]]
     /\ longest = << >>
     /\ lost = {}
     /\ deleted = FALSE
@@ -524,6 +542,7 @@ Init ==
     /\ crashes = 0
 
 Next ==
+    \/ \E n \in Nodes : Join(n)
     \/ \E n \in Nodes : Read(n)
     \/ \E n \in Nodes : Change(n)
     \/ \E n \in Nodes : Write(n)
@@ -571,10 +590,12 @@ Proposals ==
 StatesGrow == LET proposals == Proposals IN
     \A m \in proposals : Chosen(m) => \A later \in proposals : later.bal > m.bal => Follows(m.cell, later.cell)
 
-\* A deleted register is forgotten when none of its nodes votes any more, who might have an older state.
+\* A deleted register is forgotten when none of its nodes votes any more, who might have an older state.  Only a node
+\* that has restarted may still join afterward.
 ForgottenLast ==
     LET keepers == {n \in Nodes : \A m \in messages : m.type = "deletion" => n \in Keepers(m.cell)}
-    IN (\E n \in keepers : acc[n][1].standing = "silent") => \A n \in keepers : acc[n][1].standing # "voting"
+    IN (\E n \in keepers \ Late : acc[n][1].standing = "silent") =>
+           \A n \in keepers : acc[n][1].standing = "voting" => n \in Late /\ crashes > 0
 
 \* An epoch has the same nodes for all who are in it.
 NodesAgree == \A n, q \in Nodes : Epoch(n) = Epoch(q) => Quorums(n) = Quorums(q)
