@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -156,10 +157,10 @@ func (h *Host) Confirm(ctx context.Context, group uint64) error {
 			return fmt.Errorf("host: group %d: %w", group, err)
 		}
 		select {
-		case <-changed:
-		case <-h.done:
+		case <-sched.Case(h.rt, changed):
+		case <-sched.Case(h.rt, h.done):
 			return ErrClosed
-		case <-ctx.Done():
+		case <-sched.Wait(h.rt, ctx.Done()):
 			return fmt.Errorf("host: no majority of the nodes has confirmed the settings of group %d: %w", group, ctx.Err())
 		}
 	}

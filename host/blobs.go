@@ -8,12 +8,14 @@ import (
 
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // blobs decides which blobs of a group are kept: those that its storage names,
 // now or after a crash, those of the application, and those whose parts arrive.
 type blobs struct {
+	rt    *sched.Scheduler
 	store *blob.Store
 	// files is held while blobs are completed and removed, mu while the fields
 	// below are used. So the group's goroutine does not wait for a disk.
@@ -66,7 +68,7 @@ func openBlobs(folder disk.Folder, group uint64, storage machine.Durable) (*blob
 	if err != nil {
 		return nil, err
 	}
-	b := &blobs{store: store, named: []naming{{0, blobsOf(storage)}}, dirty: make(chan struct{}, 1), transfers: make(chan Transfer, 4)}
+	b := &blobs{rt: sched.Of(folder), store: store, named: []naming{{0, blobsOf(storage)}}, dirty: make(chan struct{}, 1), transfers: make(chan Transfer, 4)}
 	if b.lost() {
 		return b, nil
 	}
@@ -124,7 +126,7 @@ func (b *blobs) durable(seq machine.Seq) {
 }
 
 func (b *blobs) commit(w *blob.Writer, index uint64) (machine.Blob, error) {
-	b.files.Lock()
+	b.rt.Lock(&b.files)
 	defer b.files.Unlock()
 	made, err := w.Commit(index)
 	if err != nil {
@@ -141,7 +143,7 @@ func (b *blobs) commit(w *blob.Writer, index uint64) (machine.Blob, error) {
 // handled the part. It waits for clean, which may have decided already what to
 // remove.
 func (b *blobs) hold(arriving machine.Blob) {
-	b.files.Lock()
+	b.rt.Lock(&b.files)
 	defer b.files.Unlock()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -158,7 +160,7 @@ func (b *blobs) release(gone machine.Blob) {
 
 // clean removes the blobs that are useless.
 func (b *blobs) clean() error {
-	b.files.Lock()
+	b.rt.Lock(&b.files)
 	defer b.files.Unlock()
 	return b.store.Retain(b.needed())
 }
@@ -194,9 +196,9 @@ type section struct {
 func (g *Group) tidy() {
 	for {
 		select {
-		case <-g.stopped:
+		case <-sched.Case(g.rt, g.stopped):
 			return
-		case <-g.blobs.dirty:
+		case <-sched.Wait(g.rt, g.blobs.dirty):
 		}
 		if err := g.blobs.clean(); err != nil {
 			g.host.config.Logger.Warn("old snapshots could not be removed", "group", g.config.ID, "error", err)

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -154,6 +155,9 @@ func (c *Config) checkShared() error {
 	}
 	return errors.Join(wrong...)
 }
+
+// scheduler returns that of a simulated disk or network, or nil.
+func (c *Config) scheduler() *sched.Scheduler { return sched.Of(c.Folder, c.Network) }
 
 // nodes returns all nodes of the cluster, in order.
 func (c *Config) nodes() []machine.NodeID {

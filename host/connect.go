@@ -40,7 +40,7 @@ func (h *Host) connect() (err error) {
 	if watch {
 		h.config.Logger.Warn("the node has never met some nodes of Peers, which after the first start only gives addresses: they are not members unless they join and are added",
 			"first nodes", h.identity.Nodes, "unknown", strangers(h.identity, h.config.Peers, h.known.all()))
-		go h.watchRivals()
+		h.rt.Go(h.watchRivals)
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func Adopt(c Config) error {
 	if id.Cluster != c.Cluster || id.Node != c.ID {
 		err = otherNode(id, &c)
 	} else {
-		id.Nodes, id.Origin, id.Repaired = c.nodes(), NewOrigin(), false
+		id.Nodes, id.Origin, id.Repaired = c.nodes(), h.rt.Text(), false
 		id.Restored = true
 		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))
 	}

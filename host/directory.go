@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -42,7 +43,7 @@ func (d *directory) Address(id machine.NodeID) string {
 
 // Introduce remembers the address that a node has told.
 func (d *directory) Introduce(id machine.NodeID, address string) {
-	d.writing.Lock()
+	sched.Of(d.folder).Lock(&d.writing)
 	defer d.writing.Unlock()
 	if d.told[id] == address {
 		return
@@ -100,7 +101,7 @@ func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 			delete(h.kept, id)
 		}
 	}
-	g.peers = slices.Collect(maps.Keys(peers))
+	g.peers = slices.Sorted(maps.Keys(peers))
 	h.network.Keep(slices.Sorted(maps.Keys(h.kept)))
 }
 
@@ -115,10 +116,7 @@ type Watcher interface {
 
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.announce(id)
-	h.mu.RLock()
-	groups := slices.Collect(maps.Values(h.groups))
-	h.mu.RUnlock()
-	for _, g := range groups {
+	for _, g := range h.running() {
 		if w, ok := g.app.(Watcher); ok {
 			w.PeerChanged(id)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -43,6 +44,7 @@ type Application interface {
 // Group is one machine of a host. Its methods may be called by several
 // goroutines at once.
 type Group struct {
+	rt      *sched.Scheduler
 	host    *Host
 	config  GroupConfig
 	storage machine.Durable
@@ -80,7 +82,7 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &Group{host: h, config: c, begun: time.Now(), inbox: inbox{wake: make(chan struct{}, 1)}, quit: make(chan struct{}), stopped: make(chan struct{})}
+	g := &Group{rt: h.rt, host: h, config: c, begun: h.rt.Now(), inbox: inbox{wake: make(chan struct{}, 1)}, quit: make(chan struct{}), stopped: make(chan struct{})}
 	if g.storage, err = g.recoverStorage(); err == nil {
 		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
 	}
@@ -111,8 +113,8 @@ func (g *Group) Start(app Application) error {
 	if err := h.settle(); err != nil {
 		return err
 	}
-	h.unopened.started(g.config.ID) // before the lock, because it may wait for the disk
-	defer h.resume()                // after the lock
+	h.started(g.config.ID) // before the lock, because it may wait for the disk
+	defer h.resume()       // after the lock
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.vacant(g.config.ID); err != nil {
@@ -120,8 +122,8 @@ func (g *Group) Start(app Application) error {
 	}
 	g.app = app
 	h.groups[g.config.ID] = g
-	go newLoop(g).run()
-	go g.tidy()
+	g.rt.Go(newLoop(g).run)
+	g.rt.Go(g.tidy)
 	return nil
 }
 
@@ -136,7 +138,7 @@ func (g *Group) Close() {
 	if !started {
 		return
 	}
-	<-g.stopped
+	<-sched.Wait(g.rt, g.stopped)
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.groups[g.config.ID] == g {
@@ -196,11 +198,11 @@ func (g *Group) Look(ctx context.Context, f func(machine.Machine)) error {
 		close(looked)
 	}}) {
 		select {
-		case <-looked:
+		case <-sched.Case(g.rt, looked):
 			return nil
-		case <-ctx.Done():
+		case <-sched.Case(g.rt, ctx.Done()):
 			return ctx.Err()
-		case <-g.stopped:
+		case <-sched.Wait(g.rt, g.stopped):
 		}
 	}
 	return g.Err()

@@ -1,22 +1,26 @@
 package host
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
-	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // Host is one process of a cluster. It is made by Open. Its methods may be
 // called by several goroutines at once.
 type Host struct {
+	rt       *sched.Scheduler
 	config   Config
 	identity Identity
 	folder   disk.Folder
@@ -42,7 +46,7 @@ type Host struct {
 	failure  sync.Once
 	err      error
 	done     chan struct{}
-	closing  sync.Once
+	closing  sched.Once
 }
 
 // ErrClosed means that the host was closed, or the group that was asked.
@@ -58,7 +62,7 @@ func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Hos
 		return nil, err
 	}
 	h := &Host{
-		config: c, groups: map[uint64]*Group{}, closed: map[uint64]machine.Durable{}, serve: map[string]func(net.Conn){},
+		rt: c.scheduler(), config: c, groups: map[uint64]*Group{}, closed: map[uint64]machine.Durable{}, serve: map[string]func(net.Conn){},
 		unopened: unopened{opened: map[uint64]bool{}, records: map[uint64][]machine.Record{}}, done: make(chan struct{}),
 		kept: map[machine.NodeID]int{},
 	}
@@ -146,9 +150,9 @@ func (h *Host) summarize(group uint64) {
 	storage, closed := h.closed[group]
 	if s, ok := storage.(machine.Summarized); ok {
 		finish := h.log.BeginReplace(group)
-		go func() { finish(s.Records()) }() // all groups wait for this goroutine
+		h.rt.Go(func() { finish(s.Records()) }) // all groups wait for this goroutine
 	} else if !closed {
-		go h.rewrite(group) // it reads the disk
+		h.rt.Go(func() { h.rewrite(group) }) // it reads the disk
 	}
 }
 
@@ -157,6 +161,16 @@ func (h *Host) group(id uint64) *Group {
 	defer h.mu.RUnlock()
 	return h.groups[id]
 }
+
+// running returns the groups that run, in order.
+func (h *Host) running() []*Group {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return slices.SortedFunc(maps.Values(h.groups), func(a, b *Group) int { return cmp.Compare(a.config.ID, b.config.ID) })
+}
+
+// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+func (h *Host) Scheduler() *sched.Scheduler { return h.rt }
 
 // Identity returns whose data the folder has.
 func (h *Host) Identity() Identity { return h.identity }
@@ -227,16 +241,10 @@ func (h *Host) fail(err error) {
 // returns the reason.
 func (h *Host) Close() error {
 	var err error
-	h.closing.Do(func() {
+	h.closing.Do(h.rt, func() {
 		h.fail(ErrClosed)
-		h.mu.RLock()
-		groups := make([]*Group, 0, len(h.groups))
-		for _, g := range h.groups {
-			groups = append(groups, g)
-		}
-		h.mu.RUnlock()
-		for _, g := range groups {
-			<-g.stopped
+		for _, g := range h.running() {
+			<-sched.Wait(h.rt, g.stopped)
 		}
 		err = h.release()
 		if !byClose(h.err) {
@@ -251,13 +259,13 @@ func (h *Host) Close() error {
 // the folders of new peers.
 func (h *Host) release() error {
 	released := make(chan error, 1)
-	go func() { released <- errors.Join(h.network.Close(), h.log.Close(), h.unlock()) }()
-	patience := time.NewTimer(transport.DrainTimeout + h.config.StallTimeout)
+	h.rt.Go(func() { released <- errors.Join(h.network.Close(), h.log.Close(), h.unlock()) })
+	patience := h.rt.NewTimer(transport.DrainTimeout + h.config.StallTimeout)
 	defer patience.Stop()
 	select {
-	case err := <-released:
+	case err := <-sched.Case(h.rt, released):
 		return err
-	case <-patience.C:
+	case <-sched.Wait(h.rt, patience.C):
 		return fmt.Errorf("host: the disk has not answered for %v: the data folder stays locked until it does", h.config.StallTimeout)
 	}
 }

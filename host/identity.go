@@ -1,7 +1,6 @@
 package host
 
 import (
-	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -64,7 +64,7 @@ const (
 )
 
 // NewOrigin returns a random name of an origin.
-func NewOrigin() string { return rand.Text() }
+func NewOrigin() string { return sched.Of().Text() }
 
 // identify reads the identity of a folder, or gives it one if it is empty.
 func identify(folder disk.Folder, c *Config) (Identity, error) {
@@ -119,7 +119,7 @@ func firstStart(folder disk.Folder, c *Config, id Identity) (Identity, error) {
 
 func newIdentity(c *Config) Identity {
 	id := Identity{Cluster: c.Cluster, Node: c.ID, Nodes: c.nodes()}
-	_, _ = rand.Read(id.Folder[:]) // never fails
+	c.scheduler().Read(id.Folder[:])
 	return id
 }
 

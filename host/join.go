@@ -9,11 +9,11 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -44,7 +44,7 @@ func (h *Host) welcome(conn net.Conn) {
 	defer conn.Close()
 	shared, _ := h.config.shared()
 	w := welcome{h.identity.Origin, h.config.settingsText(h.identity), h.identity.Nodes, h.folders(), h.directory.all(), shared, h.identity.Restored}
-	_ = conn.SetDeadline(time.Now().Add(joinTimeout))
+	_ = conn.SetDeadline(h.rt.Now().Add(joinTimeout))
 	_ = json.NewEncoder(conn).Encode(w) // the other end reports what is missing
 }
 
@@ -99,11 +99,12 @@ func askAll(c *Config) ([]*welcome, error) {
 // others.
 func askEach(ctx context.Context, c *Config, peers []machine.NodeID) (map[machine.NodeID]*welcome, error) {
 	welcomes, failed := make([]*welcome, len(peers)), make([]error, len(peers))
-	var asking sync.WaitGroup
+	rt := c.scheduler()
+	var asking sched.WaitGroup
 	for i, id := range peers {
-		asking.Go(func() { welcomes[i], failed[i] = ask(ctx, c, c.Peers[id]) })
+		asking.Go(rt, func() { welcomes[i], failed[i] = ask(ctx, c, c.Peers[id]) })
 	}
-	asking.Wait()
+	asking.Wait(rt)
 	answers := map[machine.NodeID]*welcome{}
 	for i, w := range welcomes {
 		if w != nil {
@@ -119,8 +120,9 @@ func ask(ctx context.Context, c *Config, address string) (*welcome, error) {
 		return nil, err
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	_ = conn.SetDeadline(time.Now().Add(joinTimeout))
+	rt := c.scheduler()
+	defer rt.OnDone(ctx, func() { conn.Close() })()
+	_ = conn.SetDeadline(rt.Now().Add(joinTimeout))
 	var w welcome
 	if err := json.NewDecoder(io.LimitReader(conn, 1<<20)).Decode(&w); err != nil {
 		return nil, fmt.Errorf("the node at %s takes no new nodes: %w", address, err)

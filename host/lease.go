@@ -24,7 +24,7 @@ func (l *loop) publish() {
 // goroutine.
 func (g *Group) Lease() (index uint64, ok bool) {
 	l := g.lease.Load()
-	if l == nil || time.Since(g.begun) >= l.until {
+	if l == nil || g.rt.Since(g.begun) >= l.until {
 		return 0, false
 	}
 	return l.index, true

@@ -1,10 +1,10 @@
 package host
 
 import (
-	"runtime"
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -35,7 +35,7 @@ type loop struct {
 }
 
 func newLoop(g *Group) *loop {
-	l := &loop{Group: g, timers: newTimers(g.config.Protocol), fold: fold{group: g.config.ID, storage: g.storage}}
+	l := &loop{Group: g, timers: newTimers(g.rt, g.config.Protocol), fold: fold{rt: g.rt, group: g.config.ID, storage: g.storage}}
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
 	l.pacing = newPacing(g, l.machine)
@@ -53,19 +53,19 @@ func (l *loop) run() {
 	var events []event
 	for {
 		select {
-		case <-l.host.done:
+		case <-sched.Case(l.rt, l.host.done):
 			return
-		case <-l.quit:
+		case <-sched.Case(l.rt, l.quit):
 			return
-		case <-l.inbox.wake:
-		case <-l.timers.alarm.C:
+		case <-sched.Case(l.rt, l.inbox.wake):
+		case <-sched.Wait(l.rt, l.timers.alarm.C):
 		}
 		if l.paused() {
 			continue
 		}
 		// Goroutines that are ready to add to the inbox run first. Larger
 		// bursts nearly halve the processor time of a command under load.
-		runtime.Gosched()
+		l.rt.Yield()
 		var durable machine.Seq
 		events, durable = l.inbox.take(events)
 		l.acknowledge(durable)
@@ -89,7 +89,7 @@ func (l *loop) stop() {
 		}
 	}
 	l.timers.alarm.Stop()
-	l.fold.loan.Wait()
+	l.fold.loan.Wait(l.rt)
 	close(l.stopped)
 }
 
@@ -100,7 +100,7 @@ func (l *loop) paused() bool {
 	if l.issued == l.durable {
 		return false
 	}
-	limit, now := l.host.config.StallTimeout, time.Now()
+	limit, now := l.host.config.StallTimeout, l.rt.Now()
 	stalled := now.Sub(l.written)
 	if stalled <= limit {
 		return false
@@ -119,7 +119,7 @@ func (l *loop) acknowledge(durable machine.Seq) {
 	if durable == l.durable {
 		return
 	}
-	l.written = time.Now()
+	l.written = l.rt.Now()
 	l.effects.release(durable, l.leave)
 	l.blobs.durable(durable)
 	for l.durable < durable {
@@ -171,7 +171,7 @@ func (l *loop) fire() {
 	if l.timers.quiet() {
 		return
 	}
-	now := time.Now()
+	now := l.rt.Now()
 	for {
 		timer, due := l.timers.due(now)
 		if !due {
@@ -186,7 +186,7 @@ func (l *loop) fire() {
 func (l *loop) step(in machine.Input) bool {
 	l.out.Reset()
 	if l.clocked {
-		l.reading = machine.At{Now: time.Since(l.begun), Input: in}
+		l.reading = machine.At{Now: l.rt.Since(l.begun), Input: in}
 		in = &l.reading
 	}
 	l.machine.Step(in, &l.out)
@@ -221,7 +221,7 @@ func (l *loop) write(out *machine.Output) {
 	}
 	l.fold.add(out.Records)
 	if l.issued == l.durable {
-		l.written = time.Now()
+		l.written = l.rt.Now()
 	}
 	l.issued = out.Seq
 	l.host.log.Append(l.config.ID, out.Seq, out.Records)

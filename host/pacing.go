@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -13,6 +14,7 @@ const spareInterval = time.Millisecond
 
 // pacing carries out what the pacer of a machine.Paced decides.
 type pacing struct {
+	rt    *sched.Scheduler
 	pacer machine.Pacer // nil if the machine has none
 	out   func(machine.NodeID, machine.Message)
 
@@ -47,7 +49,7 @@ func (s *spare) release(now time.Time) (m machine.Message) {
 }
 
 func newPacing(g *Group, m machine.Machine) *pacing {
-	p := &pacing{out: func(to machine.NodeID, m machine.Message) { g.host.network.Send(to, machineChannel(g.config.ID), m) }}
+	p := &pacing{rt: g.rt, out: func(to machine.NodeID, m machine.Message) { g.host.network.Send(to, machineChannel(g.config.ID), m) }}
 	if m, ok := m.(machine.Paced); ok {
 		p.pacer = m.Pacer()
 	}
@@ -77,11 +79,11 @@ func (p *pacing) hold(to machine.NodeID, m machine.Message) bool {
 		}
 		p.spares[to] = s
 	}
-	leaves, wait := s.offer(time.Now(), m)
+	leaves, wait := s.offer(p.rt.Now(), m)
 	if wait > 0 {
-		time.AfterFunc(wait, func() {
+		p.rt.AfterFunc(wait, func() {
 			p.mu.Lock()
-			m := s.release(time.Now())
+			m := s.release(p.rt.Now())
 			p.mu.Unlock()
 			p.out(to, m)
 		})

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -43,7 +44,7 @@ func readTable(folder disk.Folder, name string) (map[machine.NodeID]string, erro
 }
 
 func (a *acquaintances) all() map[machine.NodeID]string {
-	a.mu.Lock()
+	sched.Of(a.folder).Lock(&a.mu)
 	defer a.mu.Unlock()
 	return maps.Clone(a.known)
 }
@@ -51,7 +52,7 @@ func (a *acquaintances) all() map[machine.NodeID]string {
 // admit returns why a peer must be refused, or nil. It makes the folder of a
 // new peer durable before it returns.
 func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
-	a.mu.Lock()
+	sched.Of(a.folder).Lock(&a.mu)
 	defer a.mu.Unlock()
 	number := hex.EncodeToString(folder[:])
 	switch before, known := a.known[id]; {

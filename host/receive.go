@@ -45,7 +45,7 @@ func (g *Group) receive(from machine.NodeID, b []byte) {
 
 func (g *Group) decode(from machine.NodeID, b []byte) (machine.Message, bool) {
 	m, err := g.config.Codec.DecodeMessage(b)
-	if err != nil && g.unread.first(from) {
+	if err != nil && g.unread.first(from, g.rt.Now()) {
 		g.host.config.Logger.Warn("messages cannot be read, so they are dropped: does the peer run another version, or have other settings?",
 			"group", g.config.ID, "from", from, "error", err)
 	}
@@ -61,16 +61,16 @@ type unread struct {
 
 // first reports whether a message that cannot be read is the first one of a peer
 // in an hour.
-func (u *unread) first(from machine.NodeID) bool {
+func (u *unread) first(from machine.NodeID, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if last, known := u.logged[from]; known && time.Since(last) < time.Hour {
+	if last, known := u.logged[from]; known && now.Sub(last) < time.Hour {
 		return false
 	}
 	if u.logged == nil {
 		u.logged = map[machine.NodeID]time.Time{}
 	}
-	u.logged[from] = time.Now()
+	u.logged[from] = now
 	return true
 }
 

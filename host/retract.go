@@ -18,7 +18,7 @@ func (h *Host) Retract(err error) error {
 		return err
 	}
 	a := &h.agreement
-	a.starting.Lock()
+	h.rt.Lock(&a.starting)
 	defer a.starting.Unlock()
 	if len(a.adopted) == 0 && !a.unused {
 		return err
@@ -37,7 +37,7 @@ func (h *Host) Retract(err error) error {
 // settle makes identity and settings final. It is called before a group starts.
 func (h *Host) settle() error {
 	a := &h.agreement
-	a.starting.Lock()
+	h.rt.Lock(&a.starting)
 	defer a.starting.Unlock()
 	a.unused = false
 	a.mu.Lock()
@@ -81,7 +81,7 @@ func (h *Host) Claim(application string, check func() error) error {
 		return err
 	}
 	a := &h.agreement
-	a.starting.Lock()
+	h.rt.Lock(&a.starting)
 	defer a.starting.Unlock()
 	_, named := stored[applicationSetting]
 	if !named && len(h.Recorded()) > 0 {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -61,7 +62,7 @@ func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welco
 // checkRivals asks the strangers once, and reports whether there are any.
 func (h *Host) checkRivals(ctx context.Context) (bool, error) {
 	unknown := strangers(h.identity, h.config.Peers, h.known.all())
-	ctx, cancel := context.WithTimeout(ctx, rivalInterval)
+	ctx, cancel := h.rt.WithTimeout(ctx, rivalInterval)
 	defer cancel()
 	welcomes, _ := askEach(ctx, &h.config, unknown) // those that do not run are no rivals
 	warning, err := judgeRivals(h.identity, h.config.Peers[h.config.ID], welcomes)
@@ -80,18 +81,18 @@ func (h *Host) checkRivals(ctx context.Context) (bool, error) {
 func (h *Host) watchRivals() {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	go func() {
+	h.rt.Go(func() {
 		defer cancel()
 		select {
-		case <-h.done:
-		case <-ctx.Done():
+		case <-sched.Case(h.rt, h.done):
+		case <-sched.Wait(h.rt, ctx.Done()):
 		}
-	}()
+	})
 	for more := true; more; {
 		select {
-		case <-ctx.Done():
+		case <-sched.Case(h.rt, ctx.Done()):
 			return
-		case <-time.After(rivalInterval):
+		case <-sched.Wait(h.rt, h.rt.After(rivalInterval)):
 		}
 		var err error
 		if more, err = h.checkRivals(ctx); err != nil {

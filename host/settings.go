@@ -170,7 +170,7 @@ func (h *Host) loadSettings() (err error) {
 // store changes the stored settings durably. change gets a copy without nil maps.
 func (h *Host) store(change func(*storedSettings)) error {
 	a := &h.agreement
-	a.writing.Lock()
+	h.rt.Lock(&a.writing)
 	defer a.writing.Unlock()
 	if err := h.Err(); errors.Is(err, ErrClosed) {
 		return err // the data directory may be unlocked

@@ -4,19 +4,21 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // fold adds a group's records to its storage. It can lend the storage to another
 // goroutine, and queues the records meanwhile.
 type fold struct {
+	rt      *sched.Scheduler
 	group   uint64
 	storage machine.Durable
 
 	mu      sync.Mutex
 	lent    bool
 	backlog []machine.Record
-	loan    sync.WaitGroup
+	loan    sched.WaitGroup
 }
 
 func (f *fold) add(records []machine.Record) {
@@ -49,7 +51,7 @@ func (f *fold) lend(use func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.lent = true
-	f.loan.Go(func() {
+	f.loan.Go(f.rt, func() {
 		use()
 		for records := f.takeBacklog(); len(records) > 0; records = f.takeBacklog() {
 			f.addNow(records)
@@ -79,7 +81,7 @@ func (l *loop) summarize() {
 		// The loop asks this storage for its blobs after each write, so it cannot
 		// be lent. Its large data are blobs, and its clones are cheap.
 		if clone, ok := s.Clone().(machine.Summarized); ok {
-			l.fold.loan.Go(func() { finish(clone.Records()) })
+			l.fold.loan.Go(l.rt, func() { finish(clone.Records()) })
 		} else {
 			finish(encode(s.Records()))
 		}

@@ -1,9 +1,9 @@
 package host
 
 import (
-	"math/rand/v2"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -12,9 +12,10 @@ import (
 // timer is set again for later, as followers do with every message of their
 // leader.
 type timers struct {
+	rt      *sched.Scheduler
 	timeout func(machine.Timer) (least, most time.Duration)
 	pending []deadline
-	alarm   *time.Timer
+	alarm   sched.Timer
 	rings   time.Time
 }
 
@@ -23,8 +24,8 @@ type deadline struct {
 	at    time.Time
 }
 
-func newTimers(p machine.Protocol) *timers {
-	t := &timers{timeout: defaultTimeout, alarm: time.NewTimer(time.Hour)}
+func newTimers(rt *sched.Scheduler, p machine.Protocol) *timers {
+	t := &timers{rt: rt, timeout: defaultTimeout, alarm: rt.NewTimer(time.Hour)}
 	if timed, ok := p.(machine.Timed); ok {
 		t.timeout = timed.Timeout
 	}
@@ -40,7 +41,7 @@ func (t *timers) change(changes []machine.TimerChange) {
 	if len(changes) == 0 {
 		return
 	}
-	now := time.Now()
+	now := t.rt.Now()
 	for _, c := range changes {
 		if c.Stop {
 			t.stop(c.Timer)
@@ -54,7 +55,7 @@ func (t *timers) set(timer machine.Timer, now time.Time) {
 	least, most := t.timeout(timer)
 	at := now.Add(least)
 	if most > least {
-		at = at.Add(rand.N(most - least + 1))
+		at = at.Add(t.rt.Jitter(most - least + 1))
 	}
 	if i := t.find(timer); i >= 0 {
 		t.pending[i].at = at
@@ -89,7 +90,7 @@ func (t *timers) find(timer machine.Timer) int {
 }
 
 // quiet reports whether no timer can be due.
-func (t *timers) quiet() bool { return t.rings.IsZero() || time.Until(t.rings) > 0 }
+func (t *timers) quiet() bool { return t.rings.IsZero() || t.rt.Until(t.rings) > 0 }
 
 // due removes and returns a timer whose time is over, if there is one. When
 // there is none, it sets the alarm for the next.

@@ -15,7 +15,7 @@ import (
 func TestTimersAreSetAnew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		timer := register.Resend{Version: 1}
-		timers := newTimers(nil) // 1 to 2 seconds
+		timers := newTimers(nil, nil) // 1 to 2 seconds
 		for range 10 {
 			timers.change([]machine.TimerChange{{Timer: timer}})
 			time.Sleep(900 * time.Millisecond)

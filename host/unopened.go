@@ -31,7 +31,7 @@ func (r encoded) String() string           { return fmt.Sprintf("a record of %d 
 // rewrite writes the records of a group anew, unless it was opened.
 func (h *Host) rewrite(group uint64) {
 	u := &h.unopened
-	u.mu.Lock()
+	h.rt.Lock(&u.mu)
 	defer u.mu.Unlock()
 	if !u.running {
 		u.postponed = append(u.postponed, group)
@@ -60,7 +60,7 @@ func (h *Host) rewrite(group uint64) {
 // resume asks for the summaries that have waited for a group to run.
 func (h *Host) resume() {
 	u := &h.unopened
-	u.mu.Lock()
+	h.rt.Lock(&u.mu)
 	groups := u.postponed
 	u.postponed, u.running = nil, true
 	u.mu.Unlock()
@@ -72,7 +72,7 @@ func (h *Host) resume() {
 // replay opens a group: it calls f with each of its records.
 func (h *Host) replay(group uint64, f func([]byte) error) error {
 	u := &h.unopened
-	u.mu.Lock()
+	h.rt.Lock(&u.mu)
 	u.opened[group] = true
 	records, read := u.records[group]
 	u.mu.Unlock()
@@ -88,8 +88,9 @@ func (h *Host) replay(group uint64, f func([]byte) error) error {
 }
 
 // started forgets the records of a group, whose storage has them.
-func (u *unopened) started(group uint64) {
-	u.mu.Lock()
+func (h *Host) started(group uint64) {
+	u := &h.unopened
+	h.rt.Lock(&u.mu)
 	defer u.mu.Unlock()
 	delete(u.records, group)
 }

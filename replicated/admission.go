@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -33,6 +34,7 @@ const (
 
 // admission makes a gate safe for concurrent use, and gives it the time.
 type admission struct {
+	rt   *sched.Scheduler
 	mu   sync.Mutex
 	gate *gate
 	// bounded says that the limits of the leader's queue apply.
@@ -48,7 +50,7 @@ type permit struct {
 
 // pass admits a command that does not have to wait.
 func (a *admission) pass(bytes int) (permit, bool) {
-	now := time.Now()
+	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s, ok := a.gate.pass(now, bytes)
@@ -58,7 +60,7 @@ func (a *admission) pass(bytes int) (permit, bool) {
 // wait queues a command. decided is called once, possibly before wait returns,
 // unless cancel succeeds first. It must not block.
 func (a *admission) wait(bytes int, deadline time.Time, decided func(permit, verdict)) (cancel func() bool) {
-	now := time.Now()
+	now := a.rt.Now()
 	a.mu.Lock()
 	g := a.gate
 	t := &ticket{bytes: bytes, deadline: deadline, decided: func(s slot, v verdict) { decided(permit{s, g}, v) }}
@@ -94,12 +96,12 @@ func (a *admission) enter(ctx context.Context, bytes int) (permit, error) {
 	cancel := a.wait(bytes, deadline, func(p permit, _ verdict) { decision <- p })
 	var p permit
 	select {
-	case p = <-decision:
-	case <-ctx.Done():
+	case p = <-sched.Case(a.rt, decision):
+	case <-sched.Wait(a.rt, ctx.Done()):
 		if cancel() {
 			return p, fmt.Errorf("earlier commands have not completed: %w", ctx.Err())
 		}
-		p = <-decision
+		p = <-sched.Wait(a.rt, decision)
 	}
 	if p.position == 0 {
 		return p, ErrOverloaded
@@ -109,7 +111,7 @@ func (a *admission) enter(ctx context.Context, bytes int) (permit, error) {
 
 // leave frees a slot. See gate.leave.
 func (a *admission) leave(p permit, served bool) {
-	now := time.Now()
+	now := a.rt.Now()
 	a.mu.Lock()
 	decided := p.gate.leave(now, p.slot, served)
 	a.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -17,6 +18,7 @@ import (
 // applier applies committed entries to the application in its own goroutine, so
 // that a slow application does not delay heartbeats.
 type applier struct {
+	rt *sched.Scheduler
 	// replica and broken are changed only by the applier's goroutine, with lock
 	// held. broken says why the application's state must not be read.
 	lock    sync.RWMutex
@@ -44,8 +46,8 @@ type work struct {
 	item     backlogItem
 }
 
-func newApplier(replica *rsm.Replica, snapshotBytes int64) *applier {
-	return &applier{replica: replica, backlog: newBacklog(snapshotBytes), wake: make(chan struct{}, 1)}
+func newApplier(rt *sched.Scheduler, replica *rsm.Replica, snapshotBytes int64) *applier {
+	return &applier{rt: rt, replica: replica, backlog: newBacklog(snapshotBytes), wake: make(chan struct{}, 1)}
 }
 
 // Apply queues a command. It opens snapshots at once: they may be removed later.
@@ -68,7 +70,7 @@ func (n application) Apply(c machine.Command) {
 func (n application) Throttled() bool { return n.applier.full.Load() }
 
 func (a *applier) put(w work) {
-	now := time.Now()
+	now := a.rt.Now()
 	a.mu.Lock()
 	w.item = a.backlog.add(now, w.entries)
 	a.full.Store(a.backlog.full())
@@ -104,7 +106,7 @@ func (a *applier) begin(w *work) bool {
 func (a *applier) lag() time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.backlog.lag(time.Now())
+	return a.backlog.lag(a.rt.Now())
 }
 
 // apply is the applier's goroutine.
@@ -113,9 +115,9 @@ func (n *Node) apply() {
 	var queue []work
 	for {
 		select {
-		case <-a.stopped:
+		case <-sched.Case(n.rt, a.stopped):
 			return
-		case <-a.wake:
+		case <-sched.Wait(n.rt, a.wake):
 		}
 		for queue = a.take(queue); len(queue) > 0; queue = a.take(queue) {
 			for i := range queue {
@@ -177,7 +179,7 @@ func (n *Node) skip(c replog.Committed) {
 
 func (n *Node) restoreSnapshot(in io.Reader) error {
 	a := n.applier
-	a.lock.Lock()
+	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
 	err := a.replica.Restore(in)
 	if err != nil {
@@ -191,7 +193,7 @@ func (n *Node) restoreSnapshot(in io.Reader) error {
 // The error reports a panic of the application.
 func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64, err error) {
 	a := n.applier
-	a.lock.Lock()
+	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
 	defer func() {
 		if value := recover(); value != nil {
@@ -240,10 +242,10 @@ func (a *applier) await(ctx context.Context, index uint64) error {
 		moved := a.moved
 		a.mu.Unlock()
 		select {
-		case <-moved:
-		case <-ctx.Done():
+		case <-sched.Case(a.rt, moved):
+		case <-sched.Case(a.rt, ctx.Done()):
 			return ctx.Err()
-		case <-a.stopped:
+		case <-sched.Wait(a.rt, a.stopped):
 			return ErrClosed
 		}
 	}
@@ -251,7 +253,7 @@ func (a *applier) await(ctx context.Context, index uint64) error {
 
 // look calls f while no command is applied.
 func (a *applier) look(f func()) error {
-	a.lock.RLock()
+	a.rt.RLock(&a.lock)
 	defer a.lock.RUnlock()
 	if a.broken == nil {
 		f()
@@ -269,7 +271,7 @@ func (a *applier) reached() uint64 {
 // snapshot returns the current state, which can be written while the
 // application continues.
 func (a *applier) snapshot() *rsm.Snapshot {
-	a.lock.Lock()
+	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
 	return a.replica.Snapshot()
 }

@@ -25,7 +25,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	}
 	snapshot := n.applier.snapshot()
 	err := writeBackupHead(w, BackupInfo{
-		Cluster: n.config.Cluster, Origin: host.NewOrigin(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
+		Cluster: n.config.Cluster, Origin: n.rt.Text(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
 		Application: n.config.Application,
 	})
 	if err == nil {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 const (
@@ -20,6 +22,7 @@ var errNoMemory = errors.New("replicated: other clients' unfinished requests use
 
 // budget is memory that connections share.
 type budget struct {
+	rt      *sched.Scheduler
 	stopped <-chan struct{}
 
 	mu        sync.Mutex
@@ -28,8 +31,8 @@ type budget struct {
 	freed     chan struct{} // closed and replaced when a loan is repaid
 }
 
-func newBudget(stopped <-chan struct{}) *budget {
-	return &budget{stopped: stopped, freed: make(chan struct{})}
+func newBudget(rt *sched.Scheduler, stopped <-chan struct{}) *budget {
+	return &budget{rt: rt, stopped: stopped, freed: make(chan struct{})}
 }
 
 // loan is one request's share of a budget. Without a budget it has no limit.
@@ -56,13 +59,13 @@ func (l *loan) raise(bytes int) error {
 		freed := b.freed
 		b.mu.Unlock()
 		if l.deadline == nil {
-			l.deadline = time.After(memoryTimeout)
+			l.deadline = b.rt.After(memoryTimeout)
 		}
 		select {
-		case <-freed:
-		case <-l.deadline:
+		case <-sched.Case(b.rt, freed):
+		case <-sched.Case(b.rt, l.deadline):
 			return errNoMemory
-		case <-b.stopped:
+		case <-sched.Wait(b.rt, b.stopped):
 			return ErrClosed
 		}
 	}

@@ -3,9 +3,9 @@ package replicated
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -45,9 +45,9 @@ type answered struct {
 	err    error
 }
 
-func newCalls() *calls {
+func newCalls(rt *sched.Scheduler) *calls {
 	return &calls{
-		last: machine.RequestID(rand.Uint64() >> 1), waiting: map[machine.RequestID]call{},
+		last: machine.RequestID(rt.Rand().Uint64() >> 1), waiting: map[machine.RequestID]call{},
 		outcomes: sync.Pool{New: func() any { return make(chan rsm.Outcome, 1) }},
 	}
 }
@@ -78,14 +78,14 @@ func (n *Node) request(ctx context.Context, op machine.Op) (replog.Answer, error
 	defer n.calls.take(id)
 	n.group.Request(id, op)
 	select {
-	case r := <-result:
+	case r := <-sched.Case(n.rt, result):
 		if r.err != nil {
 			return replog.Answer{}, fmt.Errorf("replicated: %v is refused: %w", op, r.err)
 		}
 		return r.answer, nil
-	case <-ctx.Done():
+	case <-sched.Case(n.rt, ctx.Done()):
 		return replog.Answer{}, ctx.Err()
-	case <-n.group.Stopped():
+	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return replog.Answer{}, n.Err()
 	}
 }

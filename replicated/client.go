@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -36,6 +36,7 @@ func (c *ClientConfig) complete() {
 // follows the members, so it outlives the nodes that it was dialed to. Its
 // methods may be called by several goroutines at once.
 type Client struct {
+	rt      *sched.Scheduler
 	config  ClientConfig
 	session *session
 	// base is random, and added to the numbers of all commands, see propose.
@@ -43,7 +44,7 @@ type Client struct {
 	// ctx ends with the client, and background counts its goroutines.
 	ctx        context.Context
 	cancel     context.CancelFunc
-	background sync.WaitGroup
+	background sched.WaitGroup
 
 	mu     sync.Mutex
 	link   *link
@@ -63,7 +64,11 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 		return nil, errors.New("replicated: there is no address to dial")
 	}
 	c.complete()
-	client := &Client{config: c, book: addressBook{addresses: slices.Clone(addresses)}, connecting: make(chan struct{}, 1), base: rand.Uint64()>>8 | 1<<48}
+	rt := sched.Of(c.Network)
+	client := &Client{
+		rt: rt, config: c, book: addressBook{addresses: slices.Clone(addresses)},
+		connecting: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
+	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	client.connecting <- struct{}{}
 	l, err := client.connected(ctx)
@@ -73,7 +78,7 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 	if err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
-	client.session = newSession(l.limits, client.propose)
+	client.session = newSession(rt, l.limits, client.propose)
 	client.session.closed = client.ctx.Done()
 	client.start(client.stayInTouch)
 	return client, nil
@@ -103,11 +108,14 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 		case o.Kind == rsm.Malformed:
 			return "", errors.New("replicated: the application answers no questions: it is no Querier")
 		}
-		if err := retry.wait(ctx, c.ctx.Done()); err != nil {
+		if err := retry.wait(ctx, c.rt, c.ctx.Done()); err != nil {
 			return "", err
 		}
 	}
 }
+
+// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+func (c *Client) Scheduler() *sched.Scheduler { return c.rt }
 
 // Close ends the connection. Commands that wait are answered with ErrUnknown.
 func (c *Client) Close() error {
@@ -115,7 +123,7 @@ func (c *Client) Close() error {
 	c.closed = true
 	c.mu.Unlock()
 	c.cancel() // ends all connections, also those that are being made
-	c.background.Wait()
+	c.background.Wait(c.rt)
 	return nil
 }
 
@@ -156,7 +164,7 @@ func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) 
 
 func (c *Client) proposeAt(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
 	return c.askAt(ctx, l, func(id machine.RequestID) machine.Data {
-		return newForward(id, e.AppendTo(nil), deadline, l.timed.Load())
+		return newForward(c.rt, id, e.AppendTo(nil), deadline, l.timed.Load())
 	})
 }
 
@@ -184,11 +192,11 @@ func (c *Client) prove(ctx context.Context, l *link, session uint64) (rsm.Outcom
 		return proven, nil
 	}
 	select {
-	case l.proving <- struct{}{}:
-	case <-ctx.Done():
+	case sched.Slot(c.rt, l.proving) <- struct{}{}:
+	case <-sched.Wait(c.rt, ctx.Done()):
 		return rsm.Outcome{Kind: rsm.NotApplied}, ctx.Err()
 	}
-	defer func() { <-l.proving }()
+	defer func() { <-sched.Wait(c.rt, l.proving) }()
 	if l.proven.Load() == session { // by another goroutine
 		return proven, nil
 	}
@@ -225,7 +233,7 @@ func (c *Client) askAt(ctx context.Context, l *link, message func(machine.Reques
 	}
 	o, ended := l.await(ctx, outcome)
 	if _, proposes := m.(forward); proposes && !ended {
-		return o, abandon(ctx.Err(), func() {
+		return o, abandon(c.rt, ctx.Err(), func() {
 			l.await(context.Background(), outcome)
 			l.forget(id)
 		})
@@ -248,8 +256,8 @@ func (c *Client) number() machine.RequestID {
 // when all addresses, one after the other, have refused the client for good.
 func (c *Client) connected(ctx context.Context) (*link, error) {
 	select {
-	case <-c.connecting:
-	case <-ctx.Done():
+	case <-sched.Case(c.rt, c.connecting):
+	case <-sched.Wait(c.rt, ctx.Done()):
 		return nil, ctx.Err()
 	}
 	defer func() { c.connecting <- struct{}{} }()
@@ -281,9 +289,9 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", address, err)
 		}
 		select {
-		case <-time.After(pause):
-		case <-c.ctx.Done():
-		case <-ctx.Done():
+		case <-sched.Case(c.rt, c.rt.After(pause)):
+		case <-sched.Case(c.rt, c.ctx.Done()):
+		case <-sched.Wait(c.rt, ctx.Done()):
 			return nil, fmt.Errorf("replicated: connect to %s: %w: %w", address, err, ctx.Err())
 		}
 	}
@@ -299,18 +307,18 @@ func forGood(err error) bool {
 func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)()
+	defer c.rt.OnDone(c.ctx, cancel)()
 	conn, err := transport.Dial(ctx, c.config.Network, address, c.config.Cluster, clientKind(c.config.Group), c.config.TLS)
 	if err != nil {
 		return nil, err
 	}
 	l := &link{frames: newFrames(conn), address: address, lost: make(chan struct{}), proving: make(chan struct{}, 1), waiting: map[machine.RequestID]chan rsm.Outcome{}}
-	deadline := time.Now().Add(clientSilence)
+	deadline := c.rt.Now().Add(clientSilence)
 	if d, ok := ctx.Deadline(); ok && d.Before(deadline) {
 		deadline = d
 	}
 	_ = conn.SetReadDeadline(deadline)
-	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	stop := c.rt.OnDone(ctx, func() { conn.Close() })
 	defer stop()
 	b, err := l.read()
 	var m any
@@ -343,7 +351,7 @@ func (c *Client) start(f func()) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.closed {
-		c.background.Go(f)
+		c.background.Go(c.rt, f)
 	}
 	return !c.closed
 }
@@ -368,7 +376,7 @@ func (c *Client) belongs(origin string) bool {
 func (c *Client) receive(l *link) {
 	defer close(l.lost)
 	defer l.conn.Close()
-	defer context.AfterFunc(c.ctx, func() { l.conn.Close() })()
+	defer c.rt.OnDone(c.ctx, func() { l.conn.Close() })()
 	l.silence = clientSilence
 	for {
 		b, err := l.read()

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -55,9 +56,9 @@ func (l *link) forget(id machine.RequestID) {
 // If ctx ends first, the request has not ended.
 func (l *link) await(ctx context.Context, outcome <-chan rsm.Outcome) (o rsm.Outcome, ended bool) {
 	select {
-	case o = <-outcome:
-	case <-l.lost:
-	case <-ctx.Done():
+	case o = <-sched.Case(l.rt, outcome):
+	case <-sched.Case(l.rt, l.lost):
+	case <-sched.Wait(l.rt, ctx.Done()):
 		return o, false
 	}
 	return o, true

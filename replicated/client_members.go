@@ -1,9 +1,10 @@
 package replicated
 
 import (
-	"context"
 	"slices"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // addressBook has the addresses at which a client looks for the cluster.
@@ -89,7 +90,7 @@ func (c *Client) visit(address string, l *link) {
 		return
 	}
 	c.start(func() {
-		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
+		ctx, cancel := c.rt.WithTimeout(c.ctx, time.Second)
 		defer cancel()
 		next, err := c.connect(ctx, address)
 		if err != nil {
@@ -124,8 +125,8 @@ func (c *Client) replace(old, next *link) bool {
 func (c *Client) stayInTouch() {
 	for {
 		select {
-		case <-time.After(clientInterval):
-		case <-c.ctx.Done():
+		case <-sched.Case(c.rt, c.rt.After(clientInterval)):
+		case <-sched.Wait(c.rt, c.ctx.Done()):
 			return
 		}
 		c.mu.Lock()

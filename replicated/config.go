@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -149,7 +150,10 @@ func (c *Config) complete() error {
 
 // logConfig describes the log of the node whose folder has this identity.
 func (c *Config) logConfig(id host.Identity) LogConfig {
-	return LogConfig{Nodes: id.Nodes, ElectionTimeout: c.ElectionTimeout, Join: id.Joined(), Repaired: id.Repaired, Leases: c.Leases, Quiet: c.Quiet}
+	return LogConfig{
+		Nodes: id.Nodes, ElectionTimeout: c.ElectionTimeout, Join: id.Joined(), Repaired: id.Repaired, Leases: c.Leases, Quiet: c.Quiet,
+		rt: sched.Of(c.Folder, c.Network),
+	}
 }
 
 func clusterName(name string) string { return cmp.Or(name, "tenet") }

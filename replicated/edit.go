@@ -5,11 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"slices"
-	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -188,7 +187,7 @@ func (n *Node) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 // waits, and so on without end. A node that was removed asks again soon, because it
 // stops after an election timeout.
 func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcome) (_ rsm.Outcome, err error) {
-	late := time.NewTimer(patience * n.config.ElectionTimeout)
+	late := n.rt.NewTimer(patience * n.config.ElectionTimeout)
 	defer late.Stop()
 	for asked := v.leader; v.leader == asked || v.leader == 0 || v.Removed; v = n.view.Load() {
 		if v.Removed {
@@ -196,17 +195,17 @@ func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcom
 		}
 		n.wake(v)
 		select {
-		case o := <-outcome:
+		case o := <-sched.Case(n.rt, outcome):
 			if o.Kind == rsm.NotApplied {
 				err = n.pause(ctx, v)
 			}
 			return o, err
-		case <-v.changed:
-		case <-late.C:
+		case <-sched.Case(n.rt, v.changed):
+		case <-sched.Case(n.rt, late.C):
 			return rsm.Outcome{}, nil
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, ctx.Done()):
 			return rsm.Outcome{}, ctx.Err()
-		case <-n.group.Stopped():
+		case <-sched.Wait(n.rt, n.group.Stopped()):
 			return rsm.Outcome{}, n.Err()
 		}
 	}
@@ -218,7 +217,7 @@ func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcom
 func (n *Node) guessLeader() *view {
 	v := *n.view.Load()
 	if len(v.Members) > 0 {
-		v.leader = v.Members[rand.IntN(len(v.Members))].ID
+		v.leader = v.Members[n.rt.Rand().IntN(len(v.Members))].ID
 	}
 	return &v
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -15,10 +16,10 @@ import (
 // leadFor carries out an edit that another node has sent.
 func (n *Node) leadFor(from machine.NodeID, e edit) {
 	if n.join() {
-		go func() {
-			defer n.background.Done()
+		n.rt.Go(func() {
+			defer n.background.Done(n.rt)
 			n.group.Tell(from, answer{e.id, n.lead(context.Background(), e)})
-		}()
+		})
 	}
 }
 
@@ -27,18 +28,18 @@ func (n *Node) leadFor(from machine.NodeID, e edit) {
 // being done.
 func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	again := rsm.Outcome{Kind: rsm.NotApplied}
-	waiting, cancel := context.WithTimeout(ctx, (patience-1)*n.config.ElectionTimeout)
+	waiting, cancel := n.rt.WithTimeout(ctx, (patience-1)*n.config.ElectionTimeout)
 	defer cancel()
 	if err := n.findWitnesses(waiting, e.members); err != nil {
 		return refusal(err)
 	}
 	select {
-	case n.editing <- struct{}{}:
-		defer func() { <-n.editing }()
-	case <-waiting.Done():
+	case sched.Slot(n.rt, n.editing) <- struct{}{}:
+		defer func() { <-sched.Wait(n.rt, n.editing) }()
+	case <-sched.Wait(n.rt, waiting.Done()):
 		return again
 	}
-	ctx, cancel = context.WithTimeout(ctx, n.config.ElectionTimeout)
+	ctx, cancel = n.rt.WithTimeout(ctx, n.config.ElectionTimeout)
 	defer cancel()
 	// A leader that was replaced would answer from old members.
 	if _, err := n.readIndex(ctx); err != nil {
@@ -55,8 +56,8 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	var o rsm.Outcome
 	for o.Kind == rsm.Unknown {
 		select {
-		case o = <-planned:
-		case r := <-result:
+		case o = <-sched.Case(n.rt, planned):
+		case r := <-sched.Case(n.rt, result):
 			switch {
 			case r.err != nil:
 				return refusal(r.err)
@@ -64,9 +65,9 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 				return rsm.Outcome{Kind: rsm.Applied}
 			}
 			return o
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, ctx.Done()):
 			return o
-		case <-n.group.Stopped():
+		case <-sched.Wait(n.rt, n.group.Stopped()):
 			return o
 		}
 	}

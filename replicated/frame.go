@@ -8,17 +8,18 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // frames are messages on the connection of a client: each is preceded by its
 // length, in 4 bytes, big-endian. An idle connection keeps only the buffer of in.
 type frames struct {
+	rt   *sched.Scheduler
 	conn net.Conn
 	in   *bufio.Reader
 	// maxRead is the size of the largest message that is accepted.
@@ -53,10 +54,11 @@ const (
 var errFrameSize = errors.New("replicated: a message is too large")
 
 func newFrames(conn net.Conn) *frames {
-	return &frames{
-		conn: conn, in: bufio.NewReaderSize(conn, bufferSize), maxRead: maxFrame,
-		writing: make(chan struct{}, 1), joining: make(chan machine.Data),
+	f := &frames{rt: sched.Of(conn), conn: conn, in: bufio.NewReaderSize(conn, bufferSize), maxRead: maxFrame, writing: make(chan struct{}, 1)}
+	if f.rt == nil { // a simulation has no unbuffered sends
+		f.joining = make(chan machine.Data)
 	}
+	return f
 }
 
 // read returns the next message, which is valid until the next call.
@@ -96,7 +98,7 @@ func (f *frames) next(n int) ([]byte, error) {
 // extend gives the next piece its time.
 func (f *frames) extend() {
 	if f.silence != 0 {
-		_ = f.conn.SetReadDeadline(time.Now().Add(f.silence)) // reading fails too then
+		_ = f.conn.SetReadDeadline(f.rt.Now().Add(f.silence)) // reading fails too then
 	}
 }
 
@@ -138,18 +140,18 @@ func (f *frames) write(ctx context.Context, m machine.Data) (sent bool, err erro
 		return false, err
 	}
 	select {
-	case f.writing <- struct{}{}:
+	case sched.Slot(f.rt, f.writing) <- struct{}{}:
 	case f.joining <- m:
 		return true, nil
-	case <-ctx.Done():
+	case <-sched.Wait(f.rt, ctx.Done()):
 		return false, ctx.Err()
 	}
-	defer func() { <-f.writing }()
-	runtime.Gosched() // so that others who are about to send can join
+	defer func() { <-sched.Wait(f.rt, f.writing) }()
+	f.rt.Yield() // so that others who are about to send can join
 	if err := ctx.Err(); err != nil {
 		return false, err
 	}
-	stop := context.AfterFunc(ctx, func() { f.conn.Close() })
+	stop := f.rt.OnDone(ctx, func() { f.conn.Close() })
 	defer stop()
 	out := writeBuffers.Get().(*[]byte)
 	*out = f.gather((*out)[:0], m)
@@ -187,7 +189,7 @@ func (f *frames) send(b []byte) error {
 		return err
 	}
 	for len(b) > 0 {
-		if err := f.conn.SetWriteDeadline(time.Now().Add(f.patience)); err != nil {
+		if err := f.conn.SetWriteDeadline(f.rt.Now().Add(f.patience)); err != nil {
 			return err
 		}
 		n, err := f.conn.Write(b[:min(len(b), pieceSize)])

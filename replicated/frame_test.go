@@ -90,7 +90,7 @@ func TestIdleConnectionsKeepLittleMemory(t *testing.T) {
 
 func TestRequestsShareABudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newBudget(nil)
+		b := newBudget(nil, nil)
 		first, second, third := loan{budget: b}, loan{budget: b}, loan{budget: b}
 		require.NoError(t, first.raise(maxReceiving))
 		require.NoError(t, second.raise(1), "one may exceed the limit")

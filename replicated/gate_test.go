@@ -101,7 +101,7 @@ func TestRejectionIsFinalOnlyIfNoAttemptIsInDoubt(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				outcomes, attempts := append([]rsm.Outcome{{Kind: rsm.Registered, Session: 1}}, test.outcomes...), 0
-				s := newSession(DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
+				s := newSession(nil, DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
 					attempts++
 					return outcomes[min(attempts, len(outcomes))-1], nil
 				})

@@ -48,8 +48,8 @@ func (n *Node) watch(p *progress, committed uint64) {
 	}
 	if p.since++; p.since%stuck == 0 && n.view.Load().leader == n.config.ID {
 		n.config.Logger.Warn("the application is busy with one command for long, so another node is to lead", "applied", applied, "committed", committed)
-		n.background.Go(func() {
-			ctx, cancel := context.WithTimeout(context.Background(), stuck*n.config.ElectionTimeout)
+		n.background.Go(n.rt, func() {
+			ctx, cancel := n.rt.WithTimeout(context.Background(), stuck*n.config.ElectionTimeout)
 			defer cancel()
 			n.handOver(ctx)
 		})
@@ -75,7 +75,7 @@ func (n *Node) watchLag(p *progress, committed uint64) {
 	}
 	p.slow = slow || p.slow && lag >= n.config.ElectionTimeout
 	if slow && n.view.Load().leader == n.config.ID && p.relieving.CompareAndSwap(false, true) {
-		n.background.Go(func() {
+		n.background.Go(n.rt, func() {
 			defer p.relieving.Store(false)
 			n.relieve(committed)
 		})
@@ -91,7 +91,7 @@ func (n *Node) relieve(committed uint64) {
 		if m.Kind != Voter || m.ID == n.config.ID || len(n.unreachable(m)) > 0 {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(n.running, n.config.ElectionTimeout)
+		ctx, cancel := n.rt.WithTimeout(n.running, n.config.ElectionTimeout)
 		s, err := FetchStatus(ctx, m.Address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
 		cancel()
 		if err == nil && !s.Paused && s.Applied > most {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -33,6 +34,8 @@ type LogConfig struct {
 	Repaired bool
 	// Leases and Quiet are those of Config.
 	Leases, Quiet bool
+
+	rt *sched.Scheduler
 }
 
 // lease returns how long a lease lasts, and by how much clocks may differ in that
@@ -45,9 +48,9 @@ func (c LogConfig) lease() (lease, drift time.Duration) {
 func Raft(c LogConfig) (replog.Protocol, error) {
 	config := raft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, ElectionTimeout: c.ElectionTimeout, Quiet: c.Quiet}
 	if c.Join {
-		config.Voters, config.Join = nil, nonce()
+		config.Voters, config.Join = nil, nonce(c.rt)
 	} else if c.Repaired {
-		config.Join = nonce()
+		config.Join = nonce(c.rt)
 	}
 	if c.Leases {
 		lease, drift := c.lease()
@@ -67,9 +70,9 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	}
 	config := multipaxos.Config{Nodes: nodes, ElectionTimeout: c.ElectionTimeout}
 	if c.Join {
-		config = multipaxos.Config{Join: nonce(), ElectionTimeout: c.ElectionTimeout}
+		config = multipaxos.Config{Join: nonce(c.rt), ElectionTimeout: c.ElectionTimeout}
 	} else if c.Repaired {
-		config.Join = nonce()
+		config.Join = nonce(c.rt)
 	}
 	if c.Leases {
 		lease, drift := c.lease()

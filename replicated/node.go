@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -17,6 +18,7 @@ import (
 // Node is one replica of an application. Its methods may be called by several
 // goroutines at once.
 type Node struct {
+	rt      *sched.Scheduler
 	config  Config
 	app     rsm.StateMachine
 	host    *host.Host
@@ -45,7 +47,7 @@ type Node struct {
 	view      atomic.Pointer[view]
 	seen      atomic.Pointer[Status] // by the last Status that was answered
 	// doing counts the calls of Do and Read, background the node's goroutines.
-	doing, background sync.WaitGroup
+	doing, background sched.WaitGroup
 	mu                sync.Mutex
 	closing           bool
 	closed            chan struct{} // when Close has returned
@@ -91,15 +93,19 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	n := &Node{config: s.config, app: app, host: s.host, number: group, log: log, calls: newCalls(), applier: newApplier(replica, s.config.SnapshotBytes), closed: make(chan struct{})}
+	rt := s.host.Scheduler()
+	n := &Node{
+		rt: rt, config: s.config, app: app, host: s.host, number: group, log: log,
+		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
+	}
 	n.editing = make(chan struct{}, 1)
-	n.intake.gate, n.intake.bounded = newGate(), true
+	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(), true
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
 		first.Members = replog.Voters(s.host.Identity().Nodes...)
 	}
 	n.view.Store(first)
-	n.session = newSession(s.config.Limits, n.propose)
+	n.session = newSession(rt, s.config.Limits, n.propose)
 	if n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); err != nil {
 		return nil, s.explain(group, err)
 	}
@@ -112,17 +118,17 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		return nil, err
 	}
 	running, stop := context.WithCancel(context.Background())
-	n.running, n.receiving = running, newBudget(running.Done())
-	n.background.Go(n.apply)
+	n.running, n.receiving = running, newBudget(rt, running.Done())
+	n.background.Go(rt, n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
-	n.background.Go(func() {
+	n.background.Go(rt, func() {
 		defer stop()
 		n.remind()
 	})
-	n.background.Go(n.scrub)
+	n.background.Go(rt, n.scrub)
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
-	n.background.Go(renumber)
+	n.background.Go(rt, renumber)
 	tick.Attach(app, n)
 	return n, nil
 }
@@ -136,16 +142,16 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
 	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
-		defer n.background.Done()
+		defer n.background.Done(n.rt)
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		defer context.AfterFunc(n.running, cancel)()
+		defer n.rt.OnDone(n.running, cancel)()
 		return n.session.apply(ctx, command) // a queue would slow down the service's time
 	}
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
 	}
-	defer n.doing.Done()
+	defer n.doing.Done(n.rt)
 	return n.session.do(ctx, command)
 }
 
@@ -156,9 +162,12 @@ func (n *Node) enter() error {
 	if n.closing {
 		return ErrClosed
 	}
-	n.doing.Add(1)
+	n.doing.Add(n.rt, 1)
 	return nil
 }
+
+// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+func (n *Node) Scheduler() *sched.Scheduler { return n.rt }
 
 // Done returns a channel that is closed when the node has stopped, by Close,
 // because it was removed, or because it cannot continue.
@@ -192,9 +201,9 @@ func (n *Node) Close(ctx context.Context) error {
 	n.mu.Unlock()
 	if before {
 		select {
-		case <-n.closed:
+		case <-sched.Case(n.rt, n.closed):
 			return nil
-		case <-ctx.Done():
+		case <-sched.Wait(n.rt, ctx.Done()):
 			return ctx.Err()
 		}
 	}
@@ -206,8 +215,8 @@ func (n *Node) Close(ctx context.Context) error {
 		n.group.Close()
 	}
 	select {
-	case <-ended(&n.background):
-	case <-time.After(closeTimeout): // a snapshot is written to a disk that hangs
+	case <-sched.Case(n.rt, ended(n.rt, &n.background)):
+	case <-sched.Wait(n.rt, n.rt.After(closeTimeout)): // a snapshot is written to a disk that hangs
 		err = errors.Join(err, errors.New("replicated: a disk that does not answer keeps the node from ending"))
 	}
 	return err
@@ -225,12 +234,12 @@ func both(a, b error) error {
 }
 
 // ended returns a channel that is closed when count is zero.
-func ended(count *sync.WaitGroup) <-chan struct{} {
+func ended(rt *sched.Scheduler, count *sched.WaitGroup) <-chan struct{} {
 	c := make(chan struct{})
-	go func() {
-		count.Wait()
+	rt.Go(func() {
+		count.Wait(rt)
 		close(c)
-	}()
+	})
 	return c
 }
 
@@ -242,11 +251,11 @@ const closeTimeout = 10 * time.Second
 // is meant for the end of a main function.
 func (n *Node) Wait(ctx context.Context) error {
 	select {
-	case <-n.Done():
+	case <-sched.Case(n.rt, n.Done()):
 		return both(n.Err(), n.Close(ctx))
-	case <-ctx.Done():
+	case <-sched.Wait(n.rt, ctx.Done()):
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	ctx, cancel := n.rt.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
 	return n.Close(ctx)
 }
@@ -255,16 +264,16 @@ func (n *Node) Wait(ctx context.Context) error {
 func (n *Node) finish(ctx context.Context) error {
 	if n.view.Load().Removed { // it stops by itself, and Err says why
 		select {
-		case <-n.Done():
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, n.Done()):
+		case <-sched.Wait(n.rt, ctx.Done()):
 		}
 		return nil
 	}
 	select {
-	case <-ended(&n.doing):
-	case <-n.Done():
+	case <-sched.Case(n.rt, ended(n.rt, &n.doing)):
+	case <-sched.Case(n.rt, n.Done()):
 		return n.Err()
-	case <-ctx.Done():
+	case <-sched.Wait(n.rt, ctx.Done()):
 		return fmt.Errorf("replicated: commands were on their way when the node was closed: %w", ctx.Err())
 	}
 	n.handOver(ctx)

@@ -53,13 +53,13 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 // expire.
 func TestClocksOfClientsAreNotBelieved(t *testing.T) {
 	alone(t, func(t *testing.T, n *Node) {
-		ahead := now() + uint64(10*365*24*time.Hour/time.Millisecond)
+		ahead := now(nil) + uint64(10*365*24*time.Hour/time.Millisecond)
 		v, err := n.awaitLeader(t.Context())
 		require.NoError(t, err)
 		propose := func(e rsm.Entry) rsm.Outcome { return n.proposeFor(t.Context(), v, e.AppendTo(nil), time.Time{}) }
-		other := propose(rsm.Register{Now: now()}).Session
+		other := propose(rsm.Register{Now: now(nil)}).Session
 		early := propose(rsm.Register{Now: ahead}).Session
 		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: early, Seq: 1, Now: ahead}).Kind)
-		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: other, Seq: 1, Now: now()}).Kind)
+		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: other, Seq: 1, Now: now(nil)}).Kind)
 	})
 }

@@ -47,7 +47,7 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 		load, stop := context.WithCancel(t.Context())
 		for range 300 { // 6 s of work at the session's gate, and as much at the leader's
 			calls.Go(func() { _, _ = n.Do(load, "command") })
-			calls.Go(func() { _, _ = newSession(DefaultLimits, n.propose).do(load, "command") })
+			calls.Go(func() { _, _ = newSession(nil, DefaultLimits, n.propose).do(load, "command") })
 		}
 		app.keeper.Start(n)
 		app.keeper.See(0, true)

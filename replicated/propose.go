@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -40,12 +41,12 @@ type abandonedError struct {
 func (e abandonedError) Unwrap() error { return e.error }
 
 // abandon calls finish in the background, which waits for the end of an attempt.
-func abandon(cause error, finish func()) error {
+func abandon(rt *sched.Scheduler, cause error, finish func()) error {
 	ended := make(chan struct{})
-	go func() {
+	rt.Go(func() {
 		defer close(ended)
 		finish()
-	}()
+	})
 	return abandonedError{cause, ended}
 }
 
@@ -90,8 +91,8 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 	case p.leader == n.config.ID:
 		p.withdraw = n.admit(call{outcome: p.outcome}, string(entry), deadline)
 	default:
-		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(time.Now(), n.config.ElectionTimeout)
-		n.group.Tell(p.leader, newForward(p.id, entry, deadline, n.sendsTimeouts(view)))
+		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(n.rt.Now(), n.config.ElectionTimeout)
+		n.group.Tell(p.leader, newForward(n.rt, p.id, entry, deadline, n.sendsTimeouts(view)))
 	}
 	o, ended := n.await(ctx, view, &p)
 	switch {
@@ -99,7 +100,7 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 		o.Kind = rsm.NotApplied
 	case !ended:
 		p := p // only this copy escapes to the heap
-		return o, abandon(ctx.Err(), func() { n.await(context.Background(), n.view.Load(), &p) })
+		return o, abandon(n.rt, ctx.Err(), func() { n.await(context.Background(), n.view.Load(), &p) })
 	}
 	switch o.Kind {
 	case rsm.NotApplied:
@@ -117,19 +118,19 @@ func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, 
 	for v.leader == p.leader && !ended {
 		n.wake(v)
 		select {
-		case o = <-p.outcome:
+		case o = <-sched.Case(n.rt, p.outcome):
 			n.calls.outcomes.Put(p.outcome)
 			ended = true
-		case probed := <-p.probed:
+		case probed := <-sched.Case(n.rt, p.probed):
 			// A rejection may overtake earlier responses, so it shows nothing.
 			p.probed, ended = nil, probed.Kind != rsm.NotApplied && len(p.outcome) == 0
-		case <-v.changed:
-			if v = n.view.Load(); p.id != 0 && v.leader == p.leader && p.probing.next(time.Now()) {
+		case <-sched.Case(n.rt, v.changed):
+			if v = n.view.Load(); p.id != 0 && v.leader == p.leader && p.probing.next(n.rt.Now()) {
 				n.sendProbe(v, p)
 			}
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, ctx.Done()):
 			return o, false
-		case <-n.group.Stopped():
+		case <-sched.Wait(n.rt, n.group.Stopped()):
 			ended = true
 		}
 	}
@@ -154,7 +155,7 @@ func (n *Node) sendProbe(v *view, p *proposal) {
 		p.probed = make(chan rsm.Outcome, 1)
 		p.probe = n.calls.add(call{outcome: p.probed})
 	}
-	n.group.Tell(p.leader, newForward(p.probe, probe, time.Time{}, n.sendsTimeouts(v)))
+	n.group.Tell(p.leader, newForward(n.rt, p.probe, probe, time.Time{}, n.sendsTimeouts(v)))
 }
 
 // admit proposes an entry to this node's machine once it has passed the gate.
@@ -184,14 +185,14 @@ func (n *Node) submit(c call, entry string, p permit) {
 
 // pause waits until it makes sense to propose a refused entry again.
 func (n *Node) pause(ctx context.Context, v *view) error {
-	timer := time.NewTimer(pause)
+	timer := n.rt.NewTimer(pause)
 	defer timer.Stop()
 	select {
-	case <-v.changed:
-	case <-timer.C:
-	case <-ctx.Done():
+	case <-sched.Case(n.rt, v.changed):
+	case <-sched.Case(n.rt, timer.C):
+	case <-sched.Case(n.rt, ctx.Done()):
 		return ctx.Err()
-	case <-n.group.Stopped():
+	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return n.Err()
 	}
 	return nil

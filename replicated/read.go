@@ -3,8 +3,8 @@ package replicated
 import (
 	"context"
 	"sync"
-	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -25,7 +25,7 @@ type question struct {
 	done  chan struct{}
 	index uint64
 	// timeout retries the question if the machine does not answer.
-	timeout *time.Timer
+	timeout sched.Timer
 }
 
 // Read calls f when the application has applied everything that was
@@ -76,11 +76,11 @@ func (n *Node) readIndex(ctx context.Context) (uint64, error) {
 		n.askForReads(q)
 	}
 	select {
-	case <-q.done:
+	case <-sched.Case(n.rt, q.done):
 		return q.index, nil
-	case <-ctx.Done():
+	case <-sched.Case(n.rt, ctx.Done()):
 		return 0, n.leaderless(ctx.Err())
-	case <-n.group.Stopped():
+	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return 0, n.Err()
 	}
 }
@@ -94,7 +94,7 @@ func (n *Node) askForReads(q *question) {
 		n.reads.mu.Lock()
 		n.reads.next = nil
 		n.reads.mu.Unlock()
-		q.timeout = time.AfterFunc(n.config.ElectionTimeout, func() {
+		q.timeout = n.rt.AfterFunc(n.config.ElectionTimeout, func() {
 			if _, waits := n.calls.take(id); waits {
 				n.retryReads(q)
 			}
@@ -110,7 +110,7 @@ func (n *Node) readAnswered(q *question, a replog.Answer) {
 	if a.Outcome == replog.Done {
 		n.releaseReads(q, a.Index)
 	} else {
-		go n.retryReads(q)
+		n.rt.Go(func() { n.retryReads(q) })
 	}
 }
 
@@ -142,7 +142,7 @@ func (n *Node) askIndex() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), n.config.ElectionTimeout)
+		ctx, cancel := n.rt.WithTimeout(context.Background(), n.config.ElectionTimeout)
 		answer, err := n.request(ctx, n.log.ReadIndex())
 		cancel()
 		if err == nil && answer.Outcome == replog.Done {

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Tools connect to a running node to get its status or a backup. The node
@@ -48,7 +48,7 @@ const patienceWithTools = time.Minute
 type partWriter struct{ *frames }
 
 func (w partWriter) Write(b []byte) (int, error) {
-	err := w.conn.SetWriteDeadline(time.Now().Add(patienceWithTools))
+	err := w.conn.SetWriteDeadline(w.rt.Now().Add(patienceWithTools))
 	if err == nil {
 		_, err = w.write(context.Background(), part(b))
 	}
@@ -116,7 +116,7 @@ func (n *Node) serveTools() {
 			}
 			// The time limit is for finding out what was acknowledged, not for
 			// writing.
-			ctx, cancel := context.WithTimeout(ctx, 10*n.config.ElectionTimeout)
+			ctx, cancel := n.rt.WithTimeout(ctx, 10*n.config.ElectionTimeout)
 			defer cancel()
 			return n.Backup(ctx, w)
 		})
@@ -129,20 +129,20 @@ func (n *Node) serveTool(conn net.Conn, do func(context.Context, io.Writer) erro
 	if !n.join() {
 		return
 	}
-	defer n.background.Done()
+	defer n.background.Done(n.rt)
 	ctx, cancel := context.WithCancel(context.Background())
-	var watching sync.WaitGroup
-	defer watching.Wait()
+	var watching sched.WaitGroup
+	defer watching.Wait(n.rt)
 	defer cancel()
-	watching.Go(func() {
+	watching.Go(n.rt, func() {
 		defer cancel()
 		_, _ = io.Copy(io.Discard, conn) // a tool sends nothing, and closes the connection
 	})
-	watching.Go(func() {
+	watching.Go(n.rt, func() {
 		defer conn.Close()
 		select {
-		case <-n.Done():
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, n.Done()):
+		case <-sched.Wait(n.rt, ctx.Done()):
 		}
 	})
 	w := partWriter{newFrames(conn)}
@@ -190,7 +190,7 @@ func fetch(ctx context.Context, address string, c ClientConfig, kind func(uint64
 		return err
 	}
 	defer conn.Close()
-	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	stop := sched.Of(conn).OnDone(ctx, func() { conn.Close() })
 	defer stop()
 	if err := read(&partReader{frames: newFrames(conn)}); err != nil {
 		return errors.Join(ctx.Err(), err)

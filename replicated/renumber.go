@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -50,7 +51,7 @@ func (n *Node) prepareRenumbering() (run func()) {
 		defer close(n.renumbering.done)
 		ctx := context.WithValue(context.Background(), renumberingKey{}, true)
 		for o := (rsm.Outcome{}); o.Kind != rsm.Malformed && n.renumbering.err == nil; {
-			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), now())
+			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), now(n.rt))
 			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...), time.Time{})
 		}
 	}
@@ -62,9 +63,9 @@ func (n *Node) awaitRenumbering(ctx context.Context) error {
 		return nil
 	}
 	select {
-	case <-n.renumbering.done:
+	case <-sched.Case(n.rt, n.renumbering.done):
 		return n.renumbering.err
-	case <-ctx.Done():
+	case <-sched.Wait(n.rt, ctx.Done()):
 		return n.leaderless(ctx.Err())
 	}
 }

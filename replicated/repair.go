@@ -3,9 +3,9 @@ package replicated
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -15,7 +15,7 @@ type repairable interface {
 }
 
 // nonce returns a random number that is not 0.
-func nonce() uint64 { return rand.Uint64() | 1 }
+func nonce(rt *sched.Scheduler) uint64 { return rt.Rand().Uint64() | 1 }
 
 // Repair lets a node start again whose log or snapshot is damaged, or whose folder
 // is an old copy. The node must not run. Repair needs only Dir or Folder of c, and
@@ -40,7 +40,7 @@ func Repair(c Config) error {
 		if !ok {
 			return nil, errors.New("this log cannot be repaired: remove the node, and add one with a new number")
 		}
-		return r.Repair(log.Empty(id.Node), nonce()), nil
+		return r.Repair(log.Empty(id.Node), nonce(sched.Of(c.Folder))), nil
 	})
 	if err != nil {
 		return fmt.Errorf("replicated: repair a node: %w", err)

@@ -14,7 +14,7 @@ const maxReclaimed = 4096
 // applier's goroutine.
 func (n *Node) boundResults() {
 	if n.applier.replica.ResultBytes() > retention.Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
-		n.background.Go(n.reclaim)
+		n.background.Go(n.rt, n.reclaim)
 	}
 }
 
@@ -28,7 +28,7 @@ func (n *Node) reclaim() {
 			if done = replica.ResultBytes() <= retention.Bytes; done {
 				n.snapshots.reclaiming.Store(false) // before the next entry is applied
 			}
-			entries = replica.Reclaim(retention, now(), maxReclaimed)
+			entries = replica.Reclaim(retention, now(n.rt), maxReclaimed)
 		})
 		if err != nil {
 			return // the node stops

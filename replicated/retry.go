@@ -2,8 +2,9 @@ package replicated
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // maxRetryDelay bounds the delay between attempts, and so what backing off adds
@@ -26,17 +27,17 @@ func (b *backoff) next(jitter float64) time.Duration {
 
 // wait sleeps until the next attempt is due, or ctx ends. It also returns when
 // closed is closed: then the next attempt fails, and says why.
-func (b *backoff) wait(ctx context.Context, closed <-chan struct{}) error {
-	delay := b.next(rand.Float64())
+func (b *backoff) wait(ctx context.Context, rt *sched.Scheduler, closed <-chan struct{}) error {
+	delay := b.next(rt.Rand().Float64())
 	if delay == 0 {
 		return nil
 	}
-	timer := time.NewTimer(delay)
+	timer := rt.NewTimer(delay)
 	defer timer.Stop()
 	select {
-	case <-timer.C:
-	case <-closed:
-	case <-ctx.Done():
+	case <-sched.Case(rt, timer.C):
+	case <-sched.Case(rt, closed):
+	case <-sched.Wait(rt, ctx.Done()):
 		return ctx.Err()
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -38,16 +39,16 @@ func (s *scrubber) due(t host.Transfer, now time.Time) bool {
 // scrub is the goroutine that keeps the snapshot intact.
 func (n *Node) scrub() {
 	var s scrubber
-	timer := time.NewTimer(scrubInterval(machine.Blob{}))
+	timer := n.rt.NewTimer(scrubInterval(machine.Blob{}))
 	defer timer.Stop()
 	for {
 		var t host.Transfer
 		select {
-		case <-n.group.Stopped():
+		case <-sched.Case(n.rt, n.group.Stopped()):
 			return
-		case <-timer.C:
-		case t = <-n.group.Transfers():
-			if !s.due(t, time.Now()) {
+		case <-sched.Case(n.rt, timer.C):
+		case t = <-sched.Wait(n.rt, n.group.Transfers()):
+			if !s.due(t, n.rt.Now()) {
 				continue
 			}
 		}
@@ -63,7 +64,7 @@ func (n *Node) scrub() {
 				n.replace(b, fmt.Errorf("node %d has received it with a wrong checksum", t.RejectedBy), true)
 			}
 		}
-		s = scrubber{b, time.Now()}
+		s = scrubber{b, n.rt.Now()}
 		timer.Reset(scrubInterval(b))
 	}
 }
@@ -74,7 +75,7 @@ func (n *Node) logNow() (replog.State, bool) {
 	if n.group.Look(context.Background(), func(m machine.Machine) { state <- m.(replog.Node).State() }) != nil {
 		return replog.State{}, false
 	}
-	return <-state, true
+	return <-sched.Wait(n.rt, state), true
 }
 
 // verify reads a blob to its end, where the reader compares the checksum.

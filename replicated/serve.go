@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -46,17 +46,17 @@ func (n *Node) serve(conn net.Conn) {
 	if !n.join() {
 		return
 	}
-	defer n.background.Done()
+	defer n.background.Done(n.rt)
 	ctx, cancel := context.WithCancel(context.Background())
-	var answering sync.WaitGroup
-	defer answering.Wait()
+	var answering sched.WaitGroup
+	defer answering.Wait(n.rt)
 	defer cancel()
 	f := newFrames(conn)
 	f.patience, f.silence, f.mayIdle = clientSilence, clientSilence, true
 	f.maxRead, f.memory = maxRequest, n.receiving
 	free, results := make(chan struct{}, maxUnderWay), make(chan struct{}, maxResults)
-	answering.Go(func() { n.tellLeader(ctx, f) })
-	defer context.AfterFunc(n.running, func() { conn.Close() })()
+	answering.Go(n.rt, func() { n.tellLeader(ctx, f) })
+	defer n.rt.OnDone(n.running, func() { conn.Close() })()
 	for {
 		b, err := f.read()
 		var m any
@@ -69,18 +69,18 @@ func (n *Node) serve(conn net.Conn) {
 			n.config.Logger.Warn("a client's message cannot be read, so the connection ends", "from", conn.RemoteAddr(), "error", err)
 			return
 		}
-		free <- struct{}{} // each request ends after a while, see serveOne
+		sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
 		size := int64(len(b) + requestOverhead)
 		release := func() {
 			n.serving.Add(-size)
-			<-free
+			<-sched.Wait(n.rt, free)
 		}
 		if n.serving.Add(size) > maxServing {
 			release()
 			reject(ctx, f, m)
 			continue
 		}
-		answering.Go(func() {
+		answering.Go(n.rt, func() {
 			defer release()
 			n.serveOne(ctx, f, results, m)
 		})
@@ -99,7 +99,7 @@ func reject(ctx context.Context, f *frames, m any) {
 	case edit:
 		a.id = m.id
 	}
-	time.Sleep(pause)
+	f.rt.Sleep(pause)
 	_, _ = f.write(ctx, a) // the reader sees that the connection is gone
 }
 
@@ -108,7 +108,7 @@ func (n *Node) join() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if !n.closing {
-		n.background.Add(1)
+		n.background.Add(n.rt, 1)
 	}
 	return !n.closing
 }
@@ -121,7 +121,7 @@ const (
 )
 
 func (n *Node) tellLeader(ctx context.Context, f *frames) {
-	ticker := time.NewTicker(clientInterval)
+	ticker := n.rt.NewTicker(clientInterval)
 	defer ticker.Stop()
 	told := hello{limits: n.config.Limits, origin: n.host.Identity().Origin}
 	var members replog.Membership
@@ -147,10 +147,10 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 		}
 		due, announced = false, true
 		select {
-		case <-v.changed:
-		case <-ticker.C:
+		case <-sched.Case(n.rt, v.changed):
+		case <-sched.Case(n.rt, ticker.C):
 			due = true
-		case <-ctx.Done():
+		case <-sched.Wait(n.rt, ctx.Done()):
 			return
 		}
 	}
@@ -160,13 +160,13 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 // remain from clients that no longer wait. Clients that still wait retry. It
 // does not give up an entry that the leader has: a retry would be a second copy.
 func (n *Node) serveOne(connected context.Context, f *frames, results chan struct{}, m any) {
-	ctx, cancel := context.WithTimeout(connected, 10*n.config.ElectionTimeout)
+	ctx, cancel := n.rt.WithTimeout(connected, 10*n.config.ElectionTimeout)
 	defer cancel()
 	var a answer
 	switch m := m.(type) {
 	case forward:
 		a.id = m.id
-		deadline := m.deadline(time.Now())
+		deadline := m.deadline(n.rt.Now())
 		if v, err := n.awaitLeader(ctx); err != nil {
 			a.outcome.Kind = rsm.NotApplied
 		} else {
@@ -180,8 +180,8 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 		}
 		a.id = m.id
 		err := n.Read(ctx, func() {})
-		results <- struct{}{} // a write ends when the client stops reading
-		defer func() { <-results }()
+		sched.Acquire(n.rt, results) // a write ends when the client stops reading
+		defer func() { <-sched.Wait(n.rt, results) }()
 		a.outcome = n.query(m.question, cmp.Or(err, connected.Err()))
 	case edit:
 		a.id = m.id
@@ -206,10 +206,10 @@ func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline t
 	}
 	switch stamped := e.(type) {
 	case rsm.Register:
-		stamped.Now = now()
+		stamped.Now = now(n.rt)
 		e = stamped
 	case rsm.Command:
-		stamped.Now = now()
+		stamped.Now = now(n.rt)
 		e = stamped
 	}
 	outcome, _ := n.proposeIn(ctx, v, e.AppendTo(nil), deadline) // the client knows its own limits

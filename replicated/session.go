@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -15,6 +16,7 @@ import (
 // have to be proposed. Each node and each remote client has one. It registers
 // when it is first used, and again when it has expired.
 type session struct {
+	rt     *sched.Scheduler
 	limits rsm.Limits
 	// propose makes one attempt to propose an entry, and returns the outcome.
 	// Its error says why no further attempt makes sense: the context has ended,
@@ -36,15 +38,15 @@ type session struct {
 // proposer is the type of Node.propose.
 type proposer func(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error)
 
-func newSession(limits rsm.Limits, propose proposer) *session {
-	s := &session{limits: limits, propose: propose, registering: make(chan struct{}, 1)}
-	s.admission.gate = newGate()
+func newSession(rt *sched.Scheduler, limits rsm.Limits, propose proposer) *session {
+	s := &session{rt: rt, limits: limits, propose: propose, registering: make(chan struct{}, 1)}
+	s.admission.rt, s.admission.gate = rt, newGate()
 	s.registering <- struct{}{}
 	return s
 }
 
 // now returns the time in the unit of Limits.Idle.
-func now() uint64 { return uint64(time.Now().UnixMilli()) }
+func now(rt *sched.Scheduler) uint64 { return uint64(rt.Now().UnixMilli()) }
 
 // do applies a command, and returns its result.
 func (s *session) do(ctx context.Context, command string) (string, error) {
@@ -59,10 +61,10 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 	}
 	result, err := s.apply(ctx, command)
 	if attempt, ok := errors.AsType[abandonedError](err); ok {
-		go func() {
-			<-attempt.ended
+		s.rt.Go(func() {
+			<-sched.Wait(s.rt, attempt.ended)
 			s.admission.leave(permit, true)
-		}()
+		})
 	} else {
 		s.admission.leave(permit, err == nil)
 	}
@@ -97,7 +99,7 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 	var retry backoff
 	for {
 		s.mu.Lock()
-		e, ok := client.Attempt(seq, now())
+		e, ok := client.Attempt(seq, now(s.rt))
 		s.mu.Unlock()
 		if !ok {
 			return known, nil
@@ -115,7 +117,7 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if known == overloaded && !deadline.IsZero() {
 			return known, ErrOverloaded
 		}
-		if err := retry.wait(ctx, s.closed); err != nil {
+		if err := retry.wait(ctx, s.rt, s.closed); err != nil {
 			return known, err
 		}
 	}
@@ -160,8 +162,8 @@ func (s *session) begin(ctx context.Context, command string) (*rsm.Client, uint6
 			return nil, 0, err
 		}
 		select {
-		case <-room:
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, room):
+		case <-sched.Wait(s.rt, ctx.Done()):
 			return nil, 0, gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, ctx.Err())
 		}
 	}
@@ -178,8 +180,8 @@ func (s *session) room() chan struct{} {
 // register opens a session, unless another goroutine has done so meanwhile.
 func (s *session) register(ctx context.Context) error {
 	select {
-	case <-s.registering:
-	case <-ctx.Done():
+	case <-sched.Case(s.rt, s.registering):
+	case <-sched.Wait(s.rt, ctx.Done()):
 		return gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, ctx.Err())
 	}
 	defer func() { s.registering <- struct{}{} }()
@@ -191,7 +193,7 @@ func (s *session) register(ctx context.Context) error {
 	}
 	deadline, _ := ctx.Deadline()
 	for retry := (backoff{}); ; {
-		outcome, err := s.propose(ctx, rsm.Register{Now: now()}.AppendTo(nil), deadline)
+		outcome, err := s.propose(ctx, rsm.Register{Now: now(s.rt)}.AppendTo(nil), deadline)
 		switch {
 		case outcome.Kind == rsm.Registered:
 			s.mu.Lock()
@@ -202,7 +204,7 @@ func (s *session) register(ctx context.Context) error {
 		case outcome == overloaded && !deadline.IsZero():
 			err = ErrOverloaded
 		default:
-			err = retry.wait(ctx, s.closed)
+			err = retry.wait(ctx, s.rt, s.closed)
 		}
 		if err != nil {
 			return gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err) // a session without commands has no effect

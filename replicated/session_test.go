@@ -15,7 +15,7 @@ import (
 // number.
 func TestScenarioR31_CommandOfUnknownFateIsNotRepeated(t *testing.T) {
 	answers := []rsm.Outcome{{Kind: rsm.Registered, Session: 1}, {Kind: rsm.Unknown}, {Kind: rsm.Expired}}
-	s := newSession(DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
+	s := newSession(nil, DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
 		require.NotEmpty(t, answers, "something else was proposed")
 		next := answers[0]
 		answers = answers[1:]

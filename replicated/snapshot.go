@@ -44,7 +44,7 @@ func (n *Node) grow(bytes int64) {
 	}
 	s.grown = 0
 	snapshot := n.applier.snapshot()
-	n.background.Go(func() {
+	n.background.Go(n.rt, func() {
 		defer s.taking.Store(false)
 		if err := n.take(snapshot); err != nil {
 			n.config.Logger.Warn("no snapshot was taken, so the log goes on growing", "error", err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -113,13 +114,13 @@ const glance = 500 * time.Millisecond
 func (n *Node) Status() (Status, error) {
 	applied := n.applier.reached() // first, so that it is not beyond Committed
 	seen := make(chan Status, 1)
-	ctx, cancel := context.WithTimeout(context.Background(), glance)
+	ctx, cancel := n.rt.WithTimeout(context.Background(), glance)
 	defer cancel()
 	err := n.group.Look(ctx, func(m machine.Machine) { seen <- logState(m.(replog.Node)) })
 	var s Status
 	switch {
 	case err == nil:
-		s = <-seen
+		s = <-sched.Wait(n.rt, seen)
 		last := s
 		n.seen.Store(&last)
 	case errors.Is(err, context.DeadlineExceeded):

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -122,8 +122,8 @@ func (n *Node) remind() {
 			n.group.Close()
 		case v.quiet && (v.witness || seen.applied >= committed):
 			select {
-			case <-v.changed:
-			case <-n.group.Stopped():
+			case <-sched.Case(n.rt, v.changed):
+			case <-sched.Wait(n.rt, n.group.Stopped()):
 			}
 		}
 	}
@@ -132,9 +132,9 @@ func (n *Node) remind() {
 // sleep waits for an election timeout. It returns false if the node stops.
 func (n *Node) sleep() bool {
 	select {
-	case <-time.After(n.config.ElectionTimeout):
+	case <-sched.Case(n.rt, n.rt.After(n.config.ElectionTimeout)):
 		return true
-	case <-n.group.Stopped():
+	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return false
 	}
 }
@@ -163,10 +163,10 @@ func (n *Node) awaitLeader(ctx context.Context) (*view, error) {
 			return v, nil
 		}
 		select {
-		case <-v.changed:
-		case <-ctx.Done():
+		case <-sched.Case(n.rt, v.changed):
+		case <-sched.Case(n.rt, ctx.Done()):
 			return nil, n.leaderless(ctx.Err())
-		case <-n.group.Stopped():
+		case <-sched.Wait(n.rt, n.group.Stopped()):
 			return nil, n.Err()
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -73,10 +74,10 @@ func (q query) String() string   { return fmt.Sprintf("query %d: %q", q.id, q.qu
 func (h hello) String() string   { return fmt.Sprintf("hello, the leader is at %q", h.leader) }
 
 // newForward returns a forward. timed says that the receiver reads timeouts.
-func newForward(id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
+func newForward(rt *sched.Scheduler, id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
 	f := forward{id: id, entry: entry, timed: timed}
 	if timed && !deadline.IsZero() {
-		f.timeout = min(max(time.Until(deadline), time.Microsecond), maxTimeout)
+		f.timeout = min(max(rt.Until(deadline), time.Microsecond), maxTimeout)
 	}
 	return f
 }
@@ -226,7 +227,7 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 		if !m.timed {
 			n.group.Tell(from, readsTimeouts)
 		}
-		n.admit(call{from: from, id: m.id}, string(m.entry), m.deadline(time.Now()))
+		n.admit(call{from: from, id: m.id}, string(m.entry), m.deadline(n.rt.Now()))
 	case edit:
 		n.leadFor(from, m)
 	case answer:

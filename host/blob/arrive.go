@@ -9,6 +9,7 @@ import (
 	"io/fs"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -33,7 +34,7 @@ func (s *Store) WritePart(p machine.Part, data []byte) error {
 	if uint64(len(data)) != p.Length || p.Offset > p.Blob.Size || p.Length > p.Blob.Size-p.Offset {
 		return fmt.Errorf("blob: write %v: there are %d bytes, and the part does not lie in the blob", p, len(data))
 	}
-	s.mu.Lock()
+	sched.Of(s.folder).Lock(&s.mu)
 	defer s.mu.Unlock()
 	a, err := s.arrival(p.Blob)
 	if err == nil && a != nil {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -61,7 +62,7 @@ func (s *Store) Retain(needed []machine.Blob) error {
 	for _, b := range needed {
 		keep[nameOf(b)] = true
 	}
-	s.mu.Lock()
+	sched.Of(s.folder).Lock(&s.mu)
 	defer s.mu.Unlock()
 	names, err := s.folder.Names()
 	if err != nil {

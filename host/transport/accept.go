@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -17,14 +18,14 @@ func (t *Transport) accept() {
 		conn, err := t.listener.Accept()
 		switch {
 		case err == nil:
-			t.others.Go(func() { t.welcome(conn) })
+			t.others.Go(t.rt, func() { t.welcome(conn) })
 		case t.closing.Err() != nil || errors.Is(err, net.ErrClosed):
 			return
 		default: // perhaps there are too many open files
 			t.refusals.report(t.config.Logger, "", 0, err)
 			select {
-			case <-time.After(leastBackOff):
-			case <-t.closing.Done():
+			case <-sched.Case(t.rt, t.rt.After(leastBackOff)):
+			case <-sched.Wait(t.rt, t.closing.Done()):
 			}
 		}
 	}
@@ -39,7 +40,7 @@ func (t *Transport) welcome(raw net.Conn) {
 	if h, _, err := net.SplitHostPort(host); err == nil {
 		host = h
 	}
-	raw.SetDeadline(time.Now().Add(handshakeTimeout)) //nolint:errcheck // reading fails too then
+	raw.SetDeadline(t.rt.Now().Add(handshakeTimeout)) //nolint:errcheck // reading fails too then
 	conn, isNode, err := t.config.TLS.server(raw)
 	if err != nil {
 		t.refusals.report(t.config.Logger, host, 0, err)
@@ -167,7 +168,7 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 		from = p.express
 		defer p.openExpress()()
 	}
-	return t.hear(stream{conn, silentIntervals * t.config.KeepAlive}, from, func(b []byte) error { return handle(p.id, b) })
+	return t.hear(stream{conn, t.rt, silentIntervals * t.config.KeepAlive}, from, func(b []byte) error { return handle(p.id, b) })
 }
 
 // hear receives frames. Meanwhile it sends keep-alive frames, even while the
@@ -175,7 +176,7 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 func (t *Transport) hear(s stream, from source, handle func([]byte) error) error {
 	broken := make(chan struct{})
 	sent := make(chan struct{})
-	t.others.Go(func() {
+	t.others.Go(t.rt, func() {
 		defer close(sent)
 		if err := t.send(s, from, broken); err != nil {
 			s.Close() // so that the read fails
@@ -184,7 +185,7 @@ func (t *Transport) hear(s stream, from source, handle func([]byte) error) error
 	err := receive(s, handle)
 	close(broken)
 	s.Close() // so that a write that waits fails
-	<-sent
+	<-sched.Wait(t.rt, sent)
 	return vanished(err, s.silence)
 }
 
@@ -209,13 +210,14 @@ func (t *Transport) part(from machine.NodeID, b []byte) error {
 // turn lets only one connection at a time be handled. Messages on a new
 // connection must not overtake those that came on the last one.
 type turn struct {
+	rt   *sched.Scheduler
 	free chan struct{}
 
 	mu      sync.Mutex
 	current net.Conn
 }
 
-func newTurn() turn { return turn{free: make(chan struct{}, 1)} }
+func newTurn(rt *sched.Scheduler) turn { return turn{rt: rt, free: make(chan struct{}, 1)} }
 
 // take ends the connection that is being handled, and waits until it has ended.
 func (r *turn) take(conn net.Conn, patience time.Duration) bool {
@@ -224,11 +226,11 @@ func (r *turn) take(conn net.Conn, patience time.Duration) bool {
 		r.current.Close() // the peer has given it up
 	}
 	r.mu.Unlock()
-	timer := time.NewTimer(patience)
+	timer := r.rt.NewTimer(patience)
 	defer timer.Stop()
 	select {
-	case r.free <- struct{}{}:
-	case <-timer.C:
+	case sched.Slot(r.rt, r.free) <- struct{}{}:
+	case <-sched.Wait(r.rt, timer.C):
 		return false
 	}
 	r.mu.Lock()
@@ -241,5 +243,5 @@ func (r *turn) leave() {
 	r.mu.Lock()
 	r.current = nil
 	r.mu.Unlock()
-	<-r.free
+	<-sched.Wait(r.rt, r.free)
 }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Dial connects as a client or tool to the node at address. The handshake is
@@ -21,7 +23,7 @@ func Dial(ctx context.Context, network Network, address, cluster, kind string, t
 	if len(cluster) > maxName || len(kind) > maxName {
 		return nil, fmt.Errorf("transport: the names of cluster and kind may have %d bytes each", maxName)
 	}
-	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	raw, err := network.Dial(ctx, address)
 	if err != nil {
@@ -37,7 +39,7 @@ func Dial(ctx context.Context, network Network, address, cluster, kind string, t
 
 // greet does TLS and the handshake on a connection that this end has made.
 func greet(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, *hello, error) {
-	stop := context.AfterFunc(ctx, func() {
+	stop := sched.Of(raw).OnDone(ctx, func() {
 		raw.SetDeadline(time.Unix(1, 0)) //nolint:errcheck // then reading fails by itself
 	})
 	defer stop()

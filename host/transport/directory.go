@@ -53,8 +53,8 @@ func (t *Transport) add(id machine.NodeID) *peer {
 	if t.peers[id] == nil && id != t.config.Self && !t.sealed {
 		p := newPeer(t, id, t.config.Peers[id])
 		t.peers[id] = p
-		t.senders.Go(func() { p.run(forMessages, p.messages) })
-		t.senders.Go(func() { p.run(forParts, p.parts) })
+		t.senders.Go(t.rt, func() { p.run(forMessages, p.messages) })
+		t.senders.Go(t.rt, func() { p.run(forParts, p.parts) })
 	}
 	return t.peers[id]
 }

@@ -3,6 +3,7 @@ package transport
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -80,8 +81,8 @@ func (p *peer) awaitExpress() bool {
 			return true
 		}
 		select {
-		case <-p.needed[forExpress]:
-		case <-p.t.closing.Done():
+		case <-sched.Case(p.t.rt, p.needed[forExpress]):
+		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
 		}
 	}
 	return false

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -61,15 +62,15 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	seed := binary.LittleEndian.Uint64(t.config.Folder[:])
 	p := &peer{
 		t: t, id: id, address: address,
-		messages: newQueue(t.config.QueueBytes),
+		messages: newQueue(t.rt, t.config.QueueBytes),
 		parts:    newPartQueue(t.config.QueueBytes, t.config.Logger),
-		express:  newQueue(expressBytes),
-		stats:    PeerStats{Since: time.Now()},
+		express:  newQueue(t.rt, expressBytes),
+		stats:    PeerStats{Since: t.rt.Now()},
 		reported: map[string]bool{},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
 	for why := range purposes {
-		p.alive[why], p.needed[why], p.turns[why] = make(chan struct{}, 1), make(chan struct{}, 1), newTurn()
+		p.alive[why], p.needed[why], p.turns[why] = make(chan struct{}, 1), make(chan struct{}, 1), newTurn(t.rt)
 	}
 	return p
 }
@@ -104,17 +105,17 @@ const (
 func (p *peer) run(why purpose, from source) {
 	defer from.discard()
 	if why == forMessages && p.t.config.Self < p.id {
-		p.t.senders.Go(func() { p.run(forExpress, p.express) })
+		p.t.senders.Go(p.t.rt, func() { p.run(forExpress, p.express) })
 	}
 	backOff := leastBackOff
 	for p.await(why) {
-		began := time.Now()
+		began := p.t.rt.Now()
 		err := p.connect(why, from)
 		if p.t.closing.Err() != nil {
 			return
 		}
 		p.failed(why, err)
-		if time.Since(began) > mostBackOff {
+		if p.t.rt.Since(began) > mostBackOff {
 			backOff = leastBackOff
 		}
 		if !p.pause(why, backOff) {
@@ -132,8 +133,8 @@ func (p *peer) await(why purpose) bool {
 	}
 	if !p.kept.Load() {
 		select {
-		case <-p.needed[why]:
-		case <-p.t.closing.Done():
+		case <-sched.Case(p.t.rt, p.needed[why]):
+		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
 		}
 	}
 	return p.t.closing.Err() == nil
@@ -148,19 +149,19 @@ func (p *peer) pause(why purpose, d time.Duration) bool {
 	p.mu.Lock()
 	d = d/2 + time.Duration(p.random.Int64N(int64(d)))
 	p.mu.Unlock()
-	least := time.NewTimer(min(d, leastBackOff))
+	least := p.t.rt.NewTimer(min(d, leastBackOff))
 	defer least.Stop()
-	most := time.NewTimer(d)
+	most := p.t.rt.NewTimer(d)
 	defer most.Stop()
 	select {
-	case <-least.C:
-	case <-p.t.closing.Done():
+	case <-sched.Case(p.t.rt, least.C):
+	case <-sched.Wait(p.t.rt, p.t.closing.Done()):
 		return false
 	}
 	select {
-	case <-p.alive[why]:
-	case <-most.C:
-	case <-p.t.closing.Done():
+	case <-sched.Case(p.t.rt, p.alive[why]):
+	case <-sched.Case(p.t.rt, most.C):
+	case <-sched.Wait(p.t.rt, p.t.closing.Done()):
 		return false
 	}
 	return true
@@ -168,7 +169,7 @@ func (p *peer) pause(why purpose, d time.Duration) bool {
 
 // connect makes a connection, and uses it until it breaks.
 func (p *peer) connect(why purpose, from source) error {
-	ctx, cancel := context.WithTimeout(p.t.closing, handshakeTimeout)
+	ctx, cancel := p.t.rt.WithTimeout(p.t.closing, handshakeTimeout)
 	defer cancel()
 	address := p.where()
 	if address == "" {
@@ -205,7 +206,7 @@ func (p *peer) connect(why purpose, from source) error {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
 	}
-	return p.use(stream{conn, silentIntervals * p.t.config.KeepAlive}, from, handle)
+	return p.use(stream{conn, p.t.rt, silentIntervals * p.t.config.KeepAlive}, from, handle)
 }
 
 // greet does the handshake, within the time of ctx.
@@ -222,7 +223,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 func (p *peer) use(s stream, from source, handle func([]byte) error) error {
 	broken := make(chan struct{})
 	var readErr error
-	p.t.others.Go(func() {
+	p.t.others.Go(p.t.rt, func() {
 		defer close(broken)
 		readErr = receive(s, handle)
 		s.Close() // so that a write that waits fails
@@ -232,10 +233,10 @@ func (p *peer) use(s stream, from source, handle func([]byte) error) error {
 		// The transport is closed. If this end closed the connection at once,
 		// the peer's next keep-alive frame would be refused, and with that the
 		// peer would lose what it has not read yet. Close bounds the time.
-		<-broken
+		<-sched.Wait(p.t.rt, broken)
 	}
 	s.Close() // so that the read fails
-	<-broken
+	<-sched.Wait(p.t.rt, broken)
 	if err == nil || errors.Is(err, net.ErrClosed) {
 		return vanished(readErr, s.silence)
 	}
@@ -271,7 +272,7 @@ func (p *peer) leave() {
 func (p *peer) connected(version uint16) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.stats.Connected, p.stats.Since, p.stats.Version = true, time.Now(), version
+	p.stats.Connected, p.stats.Since, p.stats.Version = true, p.t.rt.Now(), version
 	clear(p.reported)
 	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", p.where(), "version", version)
 }
@@ -283,7 +284,7 @@ func (p *peer) failed(why purpose, err error) {
 	defer p.mu.Unlock()
 	p.stats.LastError = err
 	if why == forMessages && p.stats.Connected {
-		p.stats.Connected, p.stats.Since = false, time.Now()
+		p.stats.Connected, p.stats.Since = false, p.t.rt.Now()
 	}
 	kind := "unreachable"
 	var refused *RefusedError

@@ -3,8 +3,8 @@ package transport
 import (
 	"encoding/binary"
 	"sync"
-	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -41,6 +41,7 @@ const mostKept = 4 << 20
 
 // queue holds encoded messages. While one batch is written, the next is filled.
 type queue struct {
+	rt    *sched.Scheduler
 	limit int // of size
 	ready chan struct{}
 
@@ -57,7 +58,9 @@ type queue struct {
 	dropped  uint64
 }
 
-func newQueue(limit int) *queue { return &queue{limit: limit, ready: make(chan struct{}, 1)} }
+func newQueue(rt *sched.Scheduler, limit int) *queue {
+	return &queue{rt: rt, limit: limit, ready: make(chan struct{}, 1)}
+}
 
 // add encodes a message behind the others.
 func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
@@ -129,7 +132,7 @@ func (q *queue) written(ok bool) {
 	defer q.mu.Unlock()
 	if ok {
 		q.sent += q.writing.messages
-		q.backlog.add(time.Now(), len(q.writing.frames))
+		q.backlog.add(q.rt.Now(), len(q.writing.frames))
 	} else {
 		q.dropped += q.writing.messages
 	}
@@ -142,7 +145,7 @@ func (q *queue) written(ok bool) {
 func (q *queue) congested() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.size+q.backlog.get(time.Now()) >= congestedBytes
+	return q.size+q.backlog.get(q.rt.Now()) >= congestedBytes
 }
 
 // keep keeps the memory of a batch for others, up to mostKept in all.

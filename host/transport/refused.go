@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -103,6 +104,7 @@ func beginning(origin string) string {
 // refusals logs refused connections: once an hour for each host, node and kind
 // of error, because a refused end tries again.
 type refusals struct {
+	rt     *sched.Scheduler
 	mu     sync.Mutex
 	logged map[refusal]time.Time
 }
@@ -127,12 +129,12 @@ func (r *refusals) report(log *slog.Logger, host string, node machine.NodeID, er
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	last, known := r.logged[key]
-	if known && time.Since(last) < quiet {
+	if known && r.rt.Since(last) < quiet {
 		return
 	}
 	if r.logged == nil || len(r.logged) >= maxRefusals {
 		r.logged = map[refusal]time.Time{}
 	}
-	r.logged[key] = time.Now()
+	r.logged[key] = r.rt.Now()
 	log.Warn("transport: a connection was not taken", "from", host, "node", node, "error", err)
 }

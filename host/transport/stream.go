@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"runtime"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // stream is a connection after its handshake. At both ends one goroutine reads
@@ -14,12 +15,13 @@ import (
 // when the other one has vanished.
 type stream struct {
 	net.Conn
+	rt      *sched.Scheduler
 	silence time.Duration // after which the other end counts as vanished
 }
 
 // Read fails if nothing comes for too long.
 func (s stream) Read(b []byte) (int, error) {
-	if err := s.SetReadDeadline(time.Now().Add(s.silence)); err != nil {
+	if err := s.SetReadDeadline(s.rt.Now().Add(s.silence)); err != nil {
 		return 0, err
 	}
 	return s.Conn.Read(b)
@@ -30,7 +32,7 @@ func (s stream) Read(b []byte) (int, error) {
 func (s stream) Write(b []byte) (int, error) {
 	total := 0
 	for len(b) > 0 {
-		if err := s.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
+		if err := s.SetWriteDeadline(s.rt.Now().Add(writeTimeout)); err != nil {
 			return total, err
 		}
 		n, err := s.Conn.Write(b[:min(len(b), 2*batchSize)])
@@ -46,7 +48,7 @@ func (s stream) Write(b []byte) (int, error) {
 // send writes the frames of from until the connection breaks, which closes
 // broken, or until the transport is closed and no frames wait. from may be nil.
 func (t *Transport) send(s stream, from source, broken <-chan struct{}) error {
-	tick := time.NewTicker(t.config.KeepAlive)
+	tick := t.rt.NewTicker(t.config.KeepAlive)
 	defer tick.Stop()
 	var wake <-chan struct{}
 	if from != nil {
@@ -64,15 +66,15 @@ func (t *Transport) send(s stream, from source, broken <-chan struct{}) error {
 			}
 		}
 		select {
-		case <-wake:
-			runtime.Gosched() // other groups that are ready to send share the write
-		case <-tick.C:
+		case <-sched.Case(t.rt, wake):
+			t.rt.Yield() // other groups that are ready to send share the write
+		case <-sched.Case(t.rt, tick.C):
 			if _, err := s.Write(keepAlive); err != nil {
 				return err
 			}
-		case <-broken:
+		case <-sched.Case(t.rt, broken):
 			return nil
-		case <-t.closing.Done():
+		case <-sched.Wait(t.rt, t.closing.Done()):
 			return nil
 		}
 	}

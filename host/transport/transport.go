@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -110,6 +112,7 @@ const DrainTimeout = 500 * time.Millisecond
 
 // Transport connects a node with its peers.
 type Transport struct {
+	rt       *sched.Scheduler
 	config   Config
 	versions versions
 	listener net.Listener // nil if none
@@ -121,14 +124,15 @@ type Transport struct {
 
 	closing context.Context // done when Close begins
 	close   context.CancelFunc
-	once    sync.Once
-	senders sync.WaitGroup
-	others  sync.WaitGroup
+	once    sched.Once
+	senders sched.WaitGroup
+	others  sched.WaitGroup
 
 	mu      sync.Mutex
 	aborted bool
-	conns   map[net.Conn]struct{} // open
-	clients map[string]int        // connections that are being served, by kind
+	conns   map[net.Conn]uint64 // open, each with the value that opened had
+	opened  uint64
+	clients map[string]int // connections that are being served, by kind
 }
 
 // Start listens, and begins to connect to the peers. An error lists everything
@@ -141,7 +145,8 @@ func start(c Config, v versions) (*Transport, error) {
 	}
 	c.setDefaults()
 	c.Peers = maps.Clone(c.Peers)
-	t := &Transport{config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]struct{}{}, clients: map[string]int{}}
+	rt := sched.Of(c.Network)
+	t := &Transport{rt: rt, refusals: refusals{rt: rt}, config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]uint64{}, clients: map[string]int{}}
 	t.closing, t.close = context.WithCancel(context.Background())
 	if c.Listen != "" {
 		l, err := c.Network.Listen(c.Listen)
@@ -153,7 +158,7 @@ func start(c Config, v versions) (*Transport, error) {
 	}
 	t.Keep(slices.Sorted(maps.Keys(c.Peers)))
 	if t.listener != nil {
-		t.others.Go(t.accept)
+		t.others.Go(rt, t.accept)
 	}
 	return t, nil
 }
@@ -255,7 +260,7 @@ func (t *Transport) SendPart(to machine.NodeID, channel uint64, m machine.Data, 
 // peers have left, and then ends everything. It waits for the methods of the
 // handler to return. Afterwards no goroutine is left, and Send does nothing.
 func (t *Transport) Close() error {
-	t.once.Do(func() {
+	t.once.Do(t.rt, func() {
 		t.peering.Lock()
 		t.sealed = true
 		t.peering.Unlock()
@@ -269,19 +274,19 @@ func (t *Transport) Close() error {
 			t.listener.Close() // nothing depends on it any more
 		}
 		drained := make(chan struct{})
-		go func() {
-			t.senders.Wait()
+		t.rt.Go(func() {
+			t.senders.Wait(t.rt)
 			close(drained)
-		}()
-		patience := time.NewTimer(DrainTimeout)
+		})
+		patience := t.rt.NewTimer(DrainTimeout)
 		defer patience.Stop()
 		select {
-		case <-drained:
-		case <-patience.C:
+		case <-sched.Case(t.rt, drained):
+		case <-sched.Wait(t.rt, patience.C):
 		}
 		t.abort()
-		<-drained
-		t.others.Wait()
+		<-sched.Wait(t.rt, drained)
+		t.others.Wait(t.rt)
 	})
 	return nil
 }
@@ -291,7 +296,7 @@ func (t *Transport) abort() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.aborted = true
-	for c := range t.conns {
+	for _, c := range slices.SortedFunc(maps.Keys(t.conns), func(a, b net.Conn) int { return cmp.Compare(t.conns[a], t.conns[b]) }) {
 		c.Close() // the other end sees it, or its keep-alive does
 	}
 }
@@ -300,7 +305,8 @@ func (t *Transport) abort() {
 func (t *Transport) open(c net.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.conns[c] = struct{}{}
+	t.opened++
+	t.conns[c] = t.opened
 	if t.aborted {
 		c.Close() // see abort
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -79,14 +80,15 @@ func (o *Options) complete() error {
 // Log is a log that several groups share. Its methods may be called by several
 // goroutines.
 type Log struct {
+	rt   *sched.Scheduler
 	o    Options
 	salt uint32
 	pool *pool
 	done chan struct{} // closed when the log's goroutine has ended
 
 	mu     sync.Mutex
-	wake   sync.Cond // of the log's goroutine
-	idle   bool      // the log's goroutine waits for wake
+	wake   sched.Cond // of the log's goroutine
+	idle   bool       // the log's goroutine waits for wake
 	closed bool
 	err    error
 	groups map[uint64]*group
@@ -156,7 +158,7 @@ func (l *Log) Stats() Stats {
 	s := l.stats
 	s.Segments, s.Ahead = len(l.segments), ahead
 	if !l.writing.IsZero() {
-		s.Writing = time.Since(l.writing)
+		s.Writing = l.rt.Since(l.writing)
 	}
 	return s
 }
@@ -288,7 +290,7 @@ func (l *Log) Close() error {
 	l.closed = true
 	l.signal()
 	l.mu.Unlock()
-	<-l.done
+	<-sched.Wait(l.rt, l.done)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.err

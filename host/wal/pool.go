@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 const (
@@ -30,6 +31,7 @@ const (
 // writing into it later changes nothing else in the file system. It also
 // recycles segments that are no longer needed.
 type pool struct {
+	rt     *sched.Scheduler
 	folder disk.Folder
 	salt   uint32
 	size   int64  // Options.SegmentBytes
@@ -38,7 +40,7 @@ type pool struct {
 	done   chan struct{}
 
 	mu      sync.Mutex
-	changed sync.Cond
+	changed sched.Cond
 	closing bool
 	number  uint32     // of the segment that is prepared next
 	ready   []*segment // by number; more than one only after a crash
@@ -51,7 +53,7 @@ type pool struct {
 // newPool returns a pool whose next segment has the given number. names are
 // those in the folder.
 func newPool(folder disk.Folder, names []string, salt, number uint32, size int64) *pool {
-	p := &pool{folder: folder, salt: salt, size: size, number: number, done: make(chan struct{})}
+	p := &pool{rt: sched.Of(folder), folder: folder, salt: salt, size: size, number: number, done: make(chan struct{})}
 	p.changed.L = &p.mu
 	_, _, p.bytes = layout(size)
 	for _, name := range names {
@@ -72,7 +74,7 @@ func (p *pool) run() {
 		case p.closing:
 			return
 		case p.broken != nil:
-			p.changed.Wait()
+			p.changed.Wait(p.rt)
 		case len(p.old) > 0 && p.err == nil:
 			// One after the other, each durably: no crash leaves a gap.
 			s, spare := p.old[0], len(p.spares) < mostSpares
@@ -109,7 +111,7 @@ func (p *pool) run() {
 				p.mu.Lock()
 			}
 		default:
-			p.changed.Wait()
+			p.changed.Wait(p.rt)
 		}
 	}
 }
@@ -242,7 +244,7 @@ func (p *pool) take() (*segment, error) {
 	p.err = nil
 	p.changed.Broadcast()
 	for len(p.ready) == 0 && p.err == nil && p.broken == nil {
-		p.changed.Wait()
+		p.changed.Wait(p.rt)
 	}
 	if err := cmp.Or(p.broken, p.err); err != nil {
 		return nil, err
@@ -275,7 +277,7 @@ func (p *pool) close() {
 	p.closing = true
 	p.changed.Broadcast()
 	p.mu.Unlock()
-	<-p.done
+	<-sched.Wait(p.rt, p.done)
 	for _, s := range slices.Concat(p.ready, p.old) {
 		_ = s.file.Close()
 	}

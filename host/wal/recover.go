@@ -1,7 +1,6 @@
 package wal
 
 import (
-	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Open opens the log in a folder that nothing else uses (see disk.Folder.Lock),
@@ -25,15 +25,15 @@ func Open(folder disk.Folder, o Options) (*Log, error) {
 	if err != nil {
 		return nil, fmt.Errorf("wal: open the log: %w", err)
 	}
-	l := &Log{o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes}
+	l := &Log{rt: sched.Of(folder), o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes}
 	l.wake.L = &l.mu
 	if err := l.load(folder, names); err != nil {
 		l.closeFiles()
 		return nil, err
 	}
 	l.pool.short = l.runShort
-	go l.pool.run()
-	go l.run()
+	l.rt.Go(l.pool.run)
+	l.rt.Go(l.run)
 	return l, nil
 }
 
@@ -140,7 +140,7 @@ func (l *Log) openSegments(folder disk.Folder, names []string) error {
 // create creates a log.
 func (l *Log) create(folder disk.Folder, names []string) error {
 	var salt [4]byte
-	_, _ = rand.Read(salt[:]) // never fails
+	l.rt.Read(salt[:])
 	l.salt = binary.LittleEndian.Uint32(salt[:])
 	l.pool = newPool(folder, names, l.salt, 1, l.o.SegmentBytes)
 	first, err := l.pool.prepare(1, "")

@@ -3,7 +3,6 @@ package wal
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"time"
 
@@ -128,12 +127,12 @@ func (l *Log) next() (*frame, error) {
 	defer l.mu.Unlock()
 	for len(l.frames) == 0 && l.writable() == nil && l.err == nil && !l.closed && !l.short {
 		l.idle = true
-		l.wake.Wait()
+		l.wake.Wait(l.rt)
 	}
 	l.idle = false
 	// Other groups that are ready to append run first, and share the sync.
 	l.mu.Unlock()
-	runtime.Gosched()
+	l.rt.Yield()
 	l.mu.Lock()
 	if l.err != nil {
 		return nil, l.err
@@ -157,7 +156,7 @@ func (l *Log) next() (*frame, error) {
 			l.summaries = append(l.summaries, c.summary)
 		}
 	}
-	l.writing = time.Now()
+	l.writing = l.rt.Now()
 	return f, nil
 }
 
@@ -305,7 +304,7 @@ func (l *Log) release() {
 	m := l.progress()
 	m.oldest = l.segments[n].number
 	l.mu.Lock()
-	l.writing = time.Now()
+	l.writing = l.rt.Now()
 	l.mu.Unlock()
 	if err := l.writeMark(l.segments[len(l.segments)-1], m); err != nil {
 		l.fail(err)

@@ -18,6 +18,8 @@ type Simulation struct {
 	// becomes runnable, as on a busy machine.
 	Lag    float64
 	MaxLag time.Duration
+	// Reached is called by Scheduler.Reach. It must not wait.
+	Reached func(*Scheduler, Mark)
 
 	random    *rand.Rand
 	now       time.Duration
@@ -223,6 +225,17 @@ func (s *Scheduler) Kill() {
 		}
 	}
 	sim.processes = slices.DeleteFunc(sim.processes, func(p *Scheduler) bool { return p == s })
+}
+
+// Goroutines returns how many goroutines the process has, except the caller.
+func (s *Scheduler) Goroutines() int {
+	count := len(s.waiting)
+	for _, t := range s.sim.runnable {
+		if t.process == s {
+			count++
+		}
+	}
+	return count
 }
 
 // Killed reports whether the process has ended.

@@ -5,6 +5,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 const (
@@ -31,7 +33,7 @@ type pipe struct {
 	broken   bool
 	lost     bool // one end had a power failure
 	unheard  bool // the reading end is closed
-	changed  broadcast
+	changed  sched.Notifier
 }
 
 func newPipe(w way) *pipe { return &pipe{way: w} }
@@ -39,7 +41,7 @@ func newPipe(w way) *pipe { return &pipe{way: w} }
 func (p *pipe) reset() {
 	p.broken = true
 	p.segments, p.unread = nil, 0
-	p.changed.notify()
+	p.changed.Notify()
 }
 
 // acknowledge tells the writer what was read, if the way back is open.
@@ -52,7 +54,7 @@ func (p *pipe) acknowledge(n *Net) {
 // put sends a segment.
 func (p *pipe) put(n *Net, b []byte) {
 	l := n.link(p.way)
-	at := time.Now()
+	at := n.rt.Now()
 	if l.rate > 0 {
 		if l.busy.After(at) {
 			at = l.busy
@@ -66,7 +68,7 @@ func (p *pipe) put(n *Net, b []byte) {
 	}
 	p.segments = append(p.segments, segment{append([]byte(nil), b...), at})
 	p.unread += len(b)
-	p.changed.notify()
+	p.changed.Notify()
 }
 
 func (n *Net) delay(l *link) time.Duration {
@@ -95,8 +97,6 @@ func (c *conn) between(a, b string) bool {
 func (c *conn) LocalAddr() net.Addr  { return c.local }
 func (c *conn) RemoteAddr() net.Addr { return c.remote }
 
-func past(t time.Time) bool { return !t.IsZero() && !time.Now().Before(t) }
-
 // check returns why the connection cannot be used in one direction.
 func (c *conn) check(op string, p *pipe, deadline time.Time) error {
 	switch {
@@ -104,7 +104,7 @@ func (c *conn) check(op string, p *pipe, deadline time.Time) error {
 		return failed(op, c.local, c.remote, net.ErrClosed)
 	case c.crashed, p.broken:
 		return failed(op, c.local, c.remote, ErrReset)
-	case past(deadline):
+	case !deadline.IsZero() && !c.net.rt.Now().Before(deadline):
 		return failed(op, c.local, c.remote, os.ErrDeadlineExceeded)
 	}
 	return nil
@@ -121,7 +121,7 @@ func (c *conn) Read(b []byte) (int, error) {
 		until := c.read
 		if len(c.in.segments) > 0 && !c.in.lost && !n.link(c.in.way).cut {
 			at := c.in.segments[0].at
-			if !at.After(time.Now()) {
+			if !at.After(c.net.rt.Now()) {
 				return c.in.take(n, b)
 			}
 			if until.IsZero() || at.Before(until) {
@@ -141,7 +141,7 @@ func (p *pipe) take(n *Net, b []byte) (int, error) {
 		b = b[:1+n.random.IntN(len(b)-1)]
 	}
 	read := 0
-	for now := time.Now(); read < len(b) && len(p.segments) > 0; {
+	for now := n.rt.Now(); read < len(b) && len(p.segments) > 0; {
 		first := &p.segments[0]
 		if len(first.bytes) == 0 || first.at.After(now) {
 			break
@@ -156,7 +156,7 @@ func (p *pipe) take(n *Net, b []byte) (int, error) {
 	p.unread -= read
 	p.held += read
 	p.acknowledge(n)
-	p.changed.notify()
+	p.changed.Notify()
 	return read, nil
 }
 
@@ -231,8 +231,8 @@ func (c *conn) Close() error {
 	c.end()
 	c.closed = true
 	c.in.unheard = true
-	c.in.changed.notify()
-	c.out.changed.notify()
+	c.in.changed.Notify()
+	c.out.changed.Notify()
 	delete(c.net.conns, c)
 	return nil
 }
@@ -249,11 +249,11 @@ func (c *conn) setDeadlines(read, write *time.Time) error {
 	}
 	if read != nil {
 		c.read = *read
-		c.in.changed.notify()
+		c.in.changed.Notify()
 	}
 	if write != nil {
 		c.write = *write
-		c.out.changed.notify()
+		c.out.changed.Notify()
 	}
 	return nil
 }

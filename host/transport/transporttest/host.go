@@ -7,6 +7,8 @@ import (
 	"net"
 	"strconv"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Host is a machine on the network, and a transport.Network.
@@ -56,7 +58,7 @@ func (h *Host) Listen(at string) (net.Listener, error) {
 	l := &listener{host: h, port: port, address: full}
 	h.listeners[port] = l
 	h.down = false
-	n.changed.notify()
+	n.changed.Notify()
 	return l, nil
 }
 
@@ -110,21 +112,21 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 // travel waits for d or, if that is 0, until the network changes. The lock is
 // released meanwhile.
 func (n *Net) travel(ctx context.Context, d time.Duration) (arrived bool, err error) {
-	changed := n.changed.next()
+	changed := n.changed.Next(n.rt)
 	n.mu.Unlock()
 	defer n.mu.Lock()
 	var after <-chan time.Time
 	if d > 0 {
-		timer := time.NewTimer(d)
+		timer := n.rt.NewTimer(d)
 		defer timer.Stop()
 		after, changed = timer.C, nil
 	}
 	select {
-	case <-changed:
+	case <-sched.Case(n.rt, changed):
 		return false, nil
-	case <-after:
+	case <-sched.Case(n.rt, after):
 		return true, nil
-	case <-ctx.Done():
+	case <-sched.Wait(n.rt, ctx.Done()):
 		return false, ctx.Err()
 	}
 }
@@ -141,7 +143,7 @@ func (n *Net) join(from, to *Host, port, asked string) (net.Conn, error) {
 	far := &conn{net: n, in: there, out: back, local: l.address, remote: local}
 	n.conns[near], n.conns[far] = struct{}{}, struct{}{}
 	l.waiting = append(l.waiting, far)
-	l.changed.notify()
+	l.changed.Notify()
 	return near, nil
 }
 
@@ -152,7 +154,7 @@ type listener struct {
 	address address
 	waiting []*conn
 	closed  bool
-	changed broadcast
+	changed sched.Notifier
 }
 
 func (l *listener) Addr() net.Addr { return l.address }
@@ -192,5 +194,5 @@ func (l *listener) end() {
 		c.out.reset()
 	}
 	l.waiting = nil
-	l.changed.notify()
+	l.changed.Notify()
 }

@@ -4,17 +4,20 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Net is a network. Links between hosts are perfect until a test says otherwise.
 type Net struct {
+	rt      *sched.Scheduler
 	mu      sync.Mutex // of everything in this package
 	random  *rand.Rand
 	hosts   map[string]*Host
 	names   map[string]string // to hosts, see Name
 	links   map[way]*link
 	conns   map[*conn]struct{} // open at this end
-	changed broadcast          // links, hosts, listeners
+	changed sched.Notifier     // links, hosts, listeners
 }
 
 // way is one direction between two hosts.
@@ -38,6 +41,10 @@ func New(seed uint64) *Net {
 	}
 }
 
+// Simulate makes the network use the main process of Tenet's deterministic
+// simulator instead of the Go runtime. It is called before any other method.
+func (n *Net) Simulate(main *sched.Scheduler) { n.rt = main }
+
 // Host returns the host of that name, which is made at the first call.
 func (n *Net) Host(name string) *Host {
 	n.mu.Lock()
@@ -46,7 +53,7 @@ func (n *Net) Host(name string) *Host {
 	if h == nil {
 		h = &Host{net: n, name: name, listeners: map[string]*listener{}}
 		n.hosts[name] = h
-		n.changed.notify()
+		n.changed.Notify()
 	}
 	return h
 }
@@ -57,7 +64,7 @@ func (n *Net) Name(name, host string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.names[name] = host
-	n.changed.notify()
+	n.changed.Notify()
 }
 
 // Cut stops everything that goes from one host to the other, in that direction.
@@ -104,12 +111,12 @@ func (n *Net) change(from, to string, do func(*link)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	do(n.link(way{from, to}))
-	n.changed.notify()
+	n.changed.Notify()
 	for c := range n.conns {
 		if c.between(from, to) {
 			for _, p := range []*pipe{c.in, c.out} {
 				p.acknowledge(n)
-				p.changed.notify()
+				p.changed.Notify()
 			}
 		}
 	}
@@ -151,49 +158,30 @@ func (n *Net) Crash(name string) {
 		if c.out.from == name {
 			c.crashed = true
 			c.in.lost, c.out.lost = true, true
-			c.in.changed.notify()
-			c.out.changed.notify()
+			c.in.changed.Notify()
+			c.out.changed.Notify()
 		}
 	}
 	for _, l := range h.listeners {
 		l.end()
 	}
-	n.changed.notify()
-}
-
-// broadcast wakes all waiting goroutines. It is a condition variable for
-// select.
-type broadcast struct{ c chan struct{} } // nil if none waits
-
-// next returns a channel that the next notify closes.
-func (b *broadcast) next() <-chan struct{} {
-	if b.c == nil {
-		b.c = make(chan struct{})
-	}
-	return b.c
-}
-
-func (b *broadcast) notify() {
-	if b.c != nil {
-		close(b.c)
-		b.c = nil
-	}
+	n.changed.Notify()
 }
 
 // wait releases the lock until b is notified or the time until has come. If
 // until is zero, only b ends the wait.
-func (n *Net) wait(b *broadcast, until time.Time) {
-	changed := b.next()
+func (n *Net) wait(b *sched.Notifier, until time.Time) {
+	changed := b.Next(n.rt)
 	n.mu.Unlock()
 	defer n.mu.Lock()
 	if until.IsZero() {
-		<-changed
+		<-sched.Wait(n.rt, changed)
 		return
 	}
-	timer := time.NewTimer(time.Until(until))
+	timer := n.rt.NewTimer(n.rt.Until(until))
 	defer timer.Stop()
 	select {
-	case <-changed:
-	case <-timer.C:
+	case <-sched.Case(n.rt, changed):
+	case <-sched.Wait(n.rt, timer.C):
 	}
 }
