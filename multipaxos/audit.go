@@ -3,20 +3,19 @@ package multipaxos
 import (
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/digest"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/paxos"
 )
 
-// maxProbeBytes bounds the entry that Audit sends again.
-const maxProbeBytes = 64 << 10
-
-// Audit returns an error if m shows that a leader lacks an entry that was
-// chosen, or proposes another one for its slot. It makes Node a
-// machine.Auditor.
+// Audit returns an error if m shows that a peer contradicts an entry that was
+// chosen, or that a leader lacks one. It makes Node a machine.Auditor.
 //
-// A leader does not send the slots that a follower knows to be chosen, so
-// nothing would compare them. When a follower first reports its progress, the
-// probe is therefore an Accept of the last such slot. The leader could have sent
-// that message anyway, and a follower that agrees has no use for it.
+// Neither phase sends the slots that the receiver knows to be chosen, so the
+// probes are Digests of them: from an acceptor before its Promise, and from a
+// leader when a follower first reports its progress. One slot would not do.
+// Slots are independent, so phase 1 can append the end of one history to the
+// beginning of another, and the last slots of both logs are then equal.
 func (n *Node) Audit(from machine.NodeID, m machine.Message) (probe machine.Message, err error) {
 	switch m := m.(type) {
 	case Accept:
@@ -27,10 +26,16 @@ func (n *Node) Audit(from machine.NodeID, m machine.Message) (probe machine.Mess
 		return n.auditProgress(from, m)
 	case *Accepted:
 		return n.auditProgress(from, *m)
+	case Prepare:
+		return n.digest(paxos.Ballot{}, min(m.After, n.chosen)), nil
+	case Digest:
+		return nil, n.auditDigest(from, m)
 	}
 	return nil, nil
 }
 
+// auditVotes compares the data too: a node that has lost its promise can begin
+// the same ballot again.
 func (n *Node) auditVotes(from machine.NodeID, v Votes) error {
 	if v.First > n.chosen || v.Ballot.Compare(n.promised) < 0 {
 		return nil
@@ -41,9 +46,8 @@ func (n *Node) auditVotes(from machine.NodeID, v Votes) error {
 		if slot > n.chosen {
 			break
 		}
-		if own := n.log.entries[slot-n.log.base-1]; !same(own, e) {
-			return fmt.Errorf("node %d leads ballot %v with an entry of ballot %v in slot %d, but this node knows that an entry of ballot %v was chosen",
-				from, v.Ballot, e.Ballot, slot, own.Ballot)
+		if e != n.log.entries[slot-n.log.base-1] {
+			return n.contradiction(from, slot)
 		}
 	}
 	return nil
@@ -60,13 +64,39 @@ func (n *Node) auditProgress(from machine.NodeID, m Accepted) (machine.Message, 
 		return nil, fmt.Errorf("node %d knows that the slots up to %d are chosen, but this node leads ballot %v with a log that ends at %d",
 			from, m.Last, n.promised, n.lead.written)
 	}
-	f := n.lead.follower(from)
-	if f == nil || f.sending != Probe || m.Last <= n.log.base {
+	if f := n.lead.follower(from); f == nil || f.sending != Probe {
 		return nil, nil
 	}
-	entries := n.log.between(m.Last, m.Last)
-	if entries[0].size() > maxProbeBytes {
-		return nil, nil
+	return n.digest(n.promised, m.Last), nil
+}
+
+func (n *Node) auditDigest(from machine.NodeID, m Digest) error {
+	if m.Ballot != (paxos.Ballot{}) && m.Ballot.Compare(n.promised) < 0 {
+		return nil
 	}
-	return Accept{Votes: Votes{n.promised, m.Last, entries}}, nil
+	if slot := n.log.upTo(n.chosen).Mismatch(m.First, m.Sums); slot != 0 {
+		return n.contradiction(from, slot)
+	}
+	return nil
+}
+
+func (n *Node) contradiction(from machine.NodeID, slot Index) error {
+	return fmt.Errorf("node %d has a different entry in slot %d than the one of ballot %v that this node knows to be chosen",
+		from, slot, n.log.entries[slot-n.log.base-1].Ballot)
+}
+
+// digest returns a Digest that ends at last, or nil if that slot is compacted.
+func (n *Node) digest(b paxos.Ballot, last Index) machine.Message {
+	if last <= n.log.base {
+		return nil
+	}
+	first, sums := n.log.upTo(last).Tail()
+	return Digest{b, first, sums}
+}
+
+func (l *log) upTo(last Index) digest.Log {
+	return digest.Log{Base: l.base, Last: last, Sum: func(slot Index) uint32 {
+		e := &l.entries[slot-l.base-1]
+		return digest.Sum(e.Ballot.Round, uint64(e.Ballot.Proposer), e.Data)
+	}}
 }

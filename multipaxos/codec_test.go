@@ -100,6 +100,7 @@ var stored = []struct {
 	{multipaxos.Install{}, "450101010e0100000101000004010100000100"},
 	{multipaxos.Joined{}, "4601"},
 	{multipaxos.Dismiss{}, "4e"},
+	{multipaxos.Digest{}, "4f0101010178"},
 }
 
 func isRecord(v machine.Data) bool {

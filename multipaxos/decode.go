@@ -78,6 +78,8 @@ func readRareMessage(tag byte, r *wire.Reader) machine.Message {
 		return readPromise(r)
 	case tagDismiss:
 		return Dismiss{}
+	case tagDigest:
+		return Digest{readBallot(r), readIndex(r), r.String("the checksums")}
 	case tagReject:
 		return Reject{readBallot(r)}
 	case tagTakeOver:

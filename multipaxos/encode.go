@@ -33,6 +33,7 @@ const (
 	tagReadRequest
 	tagReadResponse
 	tagDismiss
+	tagDigest
 )
 
 // The first byte of each record.
@@ -138,6 +139,11 @@ func (m SnapshotResponse) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (Dismiss) AppendTo(b []byte) []byte { return append(b, tagDismiss) }
+
+// AppendTo appends the canonical encoding to b.
+func (m Digest) AppendTo(b []byte) []byte {
+	return appendString(appendNumber(m.Ballot.AppendTo(append(b, tagDigest)), m.First), m.Sums)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (m ReadRequest) AppendTo(b []byte) []byte { return appendNumber(append(b, tagReadRequest), m.ID) }

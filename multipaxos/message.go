@@ -3,6 +3,7 @@ package multipaxos
 import (
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/digest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -107,7 +108,19 @@ type (
 		ID    machine.RequestID
 		Index Index
 	}
+	// Digest has checksums of the entries from slot First on: those that the
+	// leader of Ballot proposes or, if Ballot is zero, those that the sender
+	// knows to be chosen. It is only for Node.Audit, and Step refuses it.
+	Digest struct {
+		Ballot paxos.Ballot
+		First  Index
+		Sums   string
+	}
 )
+
+func (m Digest) String() string {
+	return fmt.Sprintf("digest in %v of %d slots from %d", m.Ballot, digest.Len(m.Sums), m.First)
+}
 
 func (m Canvass) String() string {
 	return fmt.Sprintf("canvass %v, chosen to %d, votes to %d", m.Ballot, m.Chosen, m.Last)

@@ -84,6 +84,7 @@ func genMessage(t *rapid.T) machine.Data {
 		raft.VoteRequest{Term: genTerm(t), LastIndex: genIndex(t), LastTerm: genTerm(t), Transfer: true},
 		raft.HeartbeatResponse{Term: genTerm(t), Round: round},
 		raft.BareSnapshot{Term: genTerm(t), Snapshot: raft.SnapshotMeta{Index: genIndex(t), Term: genTerm(t), Bare: true}},
+		raft.Digest{Term: genTerm(t), First: genIndex(t), Sums: rapid.String().Draw(t, "sums")},
 		raft.Dismissal{}, raft.Call{}, raft.SleepRequest{Term: genTerm(t), Index: genIndex(t)},
 		raft.RepairRequest{Nonce: round}, raft.RepairResponse{Term: genTerm(t), Nonce: round, Index: genIndex(t)},
 	}).Draw(t, "message")

@@ -63,6 +63,8 @@ func readRareMessage(tag byte, r *wire.Reader) machine.Message {
 		return RepairRequest{r.Uvarint("the nonce")}
 	case tagRepairResponse:
 		return RepairResponse{readTerm(r), r.Uvarint("the nonce"), readIndex(r)}
+	case tagDigest:
+		return Digest{readTerm(r), readIndex(r), r.String("the checksums")}
 	case tagReadRequest:
 		return ReadRequest{readRequestID(r)}
 	case tagReadResponse:

@@ -32,6 +32,7 @@ const (
 	tagSleepRequest
 	tagRepairRequest
 	tagRepairResponse
+	tagDigest
 )
 
 // tagExtended is added to the tag of a value whose snapshot has members or is
@@ -129,6 +130,11 @@ func (m AppendResponse) AppendTo(b []byte) []byte {
 	b = appendNumber(append(b, tagAppendResponse), m.Term)
 	b = appendNumber(appendBool(b, m.Rejected), m.Index)
 	return appendNumber(appendNumber(appendNumber(b, m.HintIndex), m.HintTerm), m.Round)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (m Digest) AppendTo(b []byte) []byte {
+	return appendString(appendNumber(appendNumber(append(b, tagDigest), m.Term), m.First), m.Sums)
 }
 
 // AppendTo appends the canonical encoding to b.

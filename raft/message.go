@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/digest"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -127,7 +128,18 @@ type (
 		Nonce uint64
 		Index Index
 	}
+	// Digest has checksums of the entries of the leader of Term, from index
+	// First on. It is only for Node.Audit, and Step refuses it.
+	Digest struct {
+		Term  Term
+		First Index
+		Sums  string
+	}
 )
+
+func (m Digest) String() string {
+	return fmt.Sprintf("digest, term %d, %d entries from %d", m.Term, digest.Len(m.Sums), m.First)
+}
 
 func (m BareSnapshot) String() string  { return fmt.Sprintf("%v, term %d", m.Snapshot, m.Term) }
 func (Dismissal) String() string       { return "dismissal" }

@@ -1,5 +1,5 @@
-// Package audittest checks that the audit of a protocol raises no false alarms,
-// which would stop a healthy node.
+// Package audittest checks that the audit of a protocol detects diverged
+// replicas, and raises no false alarms, which would stop a healthy node.
 package audittest
 
 import (

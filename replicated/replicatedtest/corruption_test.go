@@ -200,9 +200,6 @@ func TestScenarioH41_ContradictedCommitsStopANode(t *testing.T) {
 		s := stopCluster(t, l.log, "clean stop")
 		for _, commands := range []int{1, 15} { // fewer and more than were lost
 			t.Run(fmt.Sprint(l.name, "/", commands), func(t *testing.T) {
-				if l.name == "multipaxos" && commands == 1 {
-					sample.Deep(t) // a known fault: about 1 run in 30 misses the divergence
-				}
 				s.revive(t, s.images[s.victim], func(r *revived) { r.diverge(commands) })
 			})
 		}
