@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -27,6 +27,7 @@ import (
 // A Runner is an Application that ignores everything but responses. Embed it,
 // and override the methods that you need. It is safe for concurrent use.
 type Runner struct {
+	rt    *sched.Scheduler
 	group *Group
 	slots chan struct{} // has one value for each pending request
 
@@ -41,9 +42,10 @@ type Runner struct {
 // one. A request to the machine is pending until the machine responds, even if
 // its caller has given up, so the limit also holds while the disk stalls.
 func NewRunner(g *Group, limit int) *Runner {
+	rt := sched.Of(g.host)
 	return &Runner{
-		group: g, slots: make(chan struct{}, max(limit, 1)),
-		last: machine.RequestID(rand.Uint64() >> 1), pending: map[machine.RequestID]*Call{},
+		rt: rt, group: g, slots: make(chan struct{}, max(limit, 1)),
+		last: machine.RequestID(rt.Rand().Uint64() >> 1), pending: map[machine.RequestID]*Call{},
 	}
 }
 
@@ -104,7 +106,7 @@ func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
 	}
 	if why := c.await(ctx); why != nil {
 		c.cancel(why)
-		<-c.done
+		<-sched.Wait(r.rt, c.done)
 	}
 	return c.result, c.err
 }
@@ -140,6 +142,14 @@ func (r *Runner) tryAcquire() bool {
 	}
 }
 
+// release frees a slot that is held, so it never blocks.
+func (r *Runner) release() {
+	select {
+	case <-r.slots:
+	default:
+	}
+}
+
 // acquire waits for a slot.
 func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
 	if ctx.Err() != nil {
@@ -150,16 +160,16 @@ func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
 	}
 	var late <-chan time.Time
 	if !deadline.IsZero() {
-		late = time.After(time.Until(deadline))
+		late = r.rt.After(r.rt.Until(deadline))
 	}
 	select {
-	case r.slots <- struct{}{}:
+	case sched.Slot(r.rt, r.slots) <- struct{}{}:
 		return nil
-	case <-r.group.Stopped():
+	case <-sched.Case(r.rt, r.group.Stopped()):
 		return r.group.Err()
-	case <-ctx.Done():
+	case <-sched.Case(r.rt, ctx.Done()):
 		return fmt.Errorf("%w: %w", r.full(), outcome.ContextErr(ctx))
-	case <-late:
+	case <-sched.Wait(r.rt, late):
 		return r.full()
 	}
 }
@@ -176,7 +186,7 @@ func (r *Runner) submit(q Request) (*Call, error) {
 	}
 	r.mu.Unlock()
 	if !submitted {
-		<-r.slots
+		r.release()
 		return nil, outcome.NotApplied(r.group.Err())
 	}
 	if q.Op == nil {
@@ -196,14 +206,15 @@ func (c *Call) Wait(ctx context.Context) (machine.Result, error) {
 
 // await returns nil when the call has ended, or why it stopped waiting.
 func (c *Call) await(ctx context.Context) (why error) {
+	rt := c.runner.rt
 	select {
-	case <-c.done:
+	case <-sched.Case(rt, c.done):
 		return nil
-	case <-c.request.Interrupt:
+	case <-sched.Case(rt, c.request.Interrupt):
 		why = ErrInterrupted
-	case <-ctx.Done():
+	case <-sched.Case(rt, ctx.Done()):
 		why = outcome.ContextErr(ctx)
-	case <-c.runner.group.Stopped():
+	case <-sched.Wait(rt, c.runner.group.Stopped()):
 		why = c.runner.group.Err()
 	}
 	select {
@@ -231,14 +242,14 @@ func (c *Call) cancel(why error) {
 }
 
 // end ends a call and reports true, unless it has ended before.
-func (r *Runner) end(id machine.RequestID, release bool, result machine.Result, err error) bool {
+func (r *Runner) end(id machine.RequestID, free bool, result machine.Result, err error) bool {
 	r.mu.Lock()
 	c := r.pending[id]
 	first := c != nil && !c.ended
 	if c != nil {
-		if c.ended = true; release {
+		if c.ended = true; free {
 			delete(r.pending, id)
-			<-r.slots
+			r.release()
 		}
 	}
 	r.mu.Unlock()
@@ -255,7 +266,7 @@ func (r *Runner) end(id machine.RequestID, release bool, result machine.Result, 
 // Call it periodically, which costs less than a timer for each request.
 func (r *Runner) Expire(why error) {
 	var overdue []*Call
-	now := time.Now()
+	now := r.rt.Now()
 	r.mu.Lock()
 	for _, c := range r.pending {
 		if deadline := c.request.Deadline; !c.ended && !deadline.IsZero() && !deadline.After(now) {

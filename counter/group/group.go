@@ -129,14 +129,14 @@ func (c *Counter) Retired(ctx context.Context) (handed bool, err error) {
 }
 
 // look returns what f says of the machine, at a moment when nothing changes it.
-func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) (found T, err error) {
-	result := make(chan T, 1)
-	if err := g.Look(ctx, func(m machine.Machine) { result <- f(m.(*counter.Node)) }); errors.Is(err, host.ErrClosed) {
-		return found, fmt.Errorf("counter: the counter is closed: %w", err)
+func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) (none T, err error) {
+	var found T // not read after an error: f may still be called
+	if err := g.Look(ctx, func(m machine.Machine) { found = f(m.(*counter.Node)) }); errors.Is(err, host.ErrClosed) {
+		return none, fmt.Errorf("counter: the counter is closed: %w", err)
 	} else if err != nil {
-		return found, err
+		return none, err
 	}
-	return <-result, nil
+	return found, nil
 }
 
 // Close stops the node. Its data stay on the host.

@@ -25,7 +25,7 @@ func (d *Detector) note(c detector.Change) {
 		d.changes = latest(d.changes)
 		d.members = max(d.members, len(d.changes))
 	}
-	d.measure(c, time.Since(d.begun))
+	d.measure(c, d.rt.Since(d.begun))
 	d.mu.Unlock()
 	select {
 	case d.more <- struct{}{}:

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
@@ -50,10 +52,7 @@ func (c *Config) complete() (host.Config, *detector.Protocol, error) {
 		wrong = append(wrong, fmt.Errorf("no address of member %d, which is this one: Peers is %v", c.ID, c.Peers))
 	}
 	d := c.Detection
-	d.Members = nil
-	for id := range c.Peers {
-		d.Members = append(d.Members, id) // the order does not matter
-	}
+	d.Members = slices.Sorted(maps.Keys(c.Peers))
 	protocol, err := detector.New(d)
 	if err = errors.Join(append(wrong, err)...); err != nil {
 		return host.Config{}, nil, fmt.Errorf("group: configuration: %w", err)

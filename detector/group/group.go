@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,12 +14,14 @@ import (
 	"github.com/tenet-go/tenet/detector/quality"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // Detector is a member of a group. Its methods may be called by several
 // goroutines at once.
 type Detector struct {
+	rt       *sched.Scheduler
 	host     *host.Host
 	group    *host.Group
 	interval time.Duration
@@ -56,11 +60,12 @@ func Join(c Config) (*Detector, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
+	rt := sched.Of(h)
 	d := &Detector{
-		host: h, group: g, interval: protocol.Interval(), begun: time.Now(), runner: host.NewRunner(g, maxLeaving), members: len(c.Peers),
+		rt: rt, host: h, group: g, interval: protocol.Interval(), begun: rt.Now(), runner: host.NewRunner(g, maxLeaving), members: len(c.Peers),
 		lives: map[machine.NodeID]uint32{}, suspect: map[machine.NodeID]time.Duration{}, more: make(chan struct{}, 1),
 	}
-	for id := range c.Peers {
+	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
 		if id != c.ID {
 			d.watch(id, 1, 0)
 		}
@@ -76,11 +81,9 @@ func Join(c Config) (*Detector, error) {
 // context.
 func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 	var members []detector.Member
-	looked := make(chan []detector.Member, 1)
-	if err := d.group.Look(ctx, func(m machine.Machine) { looked <- m.(detector.Node).Members() }); err != nil {
+	if err := d.group.Look(ctx, func(m machine.Machine) { members = m.(detector.Node).Members() }); err != nil {
 		return nil, d.closed(err)
 	}
-	members = <-looked
 	return members, nil
 }
 
@@ -101,12 +104,12 @@ func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 				continue
 			}
 			select {
-			case <-d.more:
-			case <-d.group.Stopped():
+			case <-sched.Case(d.rt, d.more):
+			case <-sched.Case(d.rt, d.group.Stopped()):
 				if d.waiting() == 0 {
 					return
 				}
-			case <-ctx.Done():
+			case <-sched.Wait(d.rt, ctx.Done()):
 				return
 			}
 		}
@@ -119,7 +122,7 @@ func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 func (d *Detector) Quality() quality.Quality {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.meter.Quality(time.Since(d.begun))
+	return d.meter.Quality(d.rt.Since(d.begun))
 }
 
 // Leave tells the others that this member leaves, and closes it. If the context

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -108,7 +109,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
 		limit: cmp.Or(c.MaxValue, maxValue),
-		app:   &application{Runner: host.NewRunner(g, 1), id: id, group: g},
+		app:   &application{rt: sched.Of(h), Runner: host.NewRunner(g, 1), id: id, group: g},
 	}
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)
@@ -125,8 +126,9 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	}
 	defer r.end()
 	// Join does not wait for an abandoned request, which may lack a quorum.
-	op, refusal := paxos.Join{New: true}, make(chan error, 1)
-	if r.group.Look(ctx, func(m machine.Machine) { refusal <- m.(*register.Node).Check(op) }) == nil && errors.Is(<-refusal, register.ErrJoined) {
+	op := paxos.Join{New: true}
+	var refusal error
+	if r.group.Look(ctx, func(m machine.Machine) { refusal = m.(*register.Node).Check(op) }) == nil && errors.Is(refusal, register.ErrJoined) {
 		return ErrJoined
 	}
 	_, err := r.ask(ctx, op)
@@ -185,11 +187,11 @@ func (r *Register[T]) Removed(ctx context.Context) error {
 		return err
 	}
 	select {
-	case <-removed:
+	case <-sched.Case(r.app.rt, removed):
 		return nil
-	case <-r.group.Stopped():
+	case <-sched.Case(r.app.rt, r.group.Stopped()):
 		return fmt.Errorf("group: wait for the removal: %w", host.ErrClosed)
-	case <-ctx.Done():
+	case <-sched.Wait(r.app.rt, ctx.Done()):
 		return fmt.Errorf("group: wait for the removal: %w", ctx.Err())
 	}
 }

@@ -142,7 +142,7 @@ func (r *Register[T]) commit(ctx context.Context, from, to quorum.System) error 
 // spread tries for a while to bring the register to the nodes beyond the quorum, so
 // that they serve when Move returns. Otherwise they get it with a later request.
 func (r *Register[T]) spread(ctx context.Context, nodes quorum.System) {
-	ctx, cancel := context.WithTimeout(ctx, 5*r.retry)
+	ctx, cancel := r.app.rt.WithTimeout(ctx, 5*r.retry)
 	defer cancel()
 	all := func(reports map[machine.NodeID]report) bool {
 		return !slices.ContainsFunc(nodes.Members(), func(id machine.NodeID) bool { return !reports[id].Keeps })

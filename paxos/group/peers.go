@@ -5,9 +5,9 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
-	"math/rand/v2"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -40,9 +40,9 @@ func fingerprint(encoded string) string { return hex.EncodeToString([]byte(encod
 // survey asks nodes how they stand, and reports whether their answers were enough
 // within a time.
 func (a *application) survey(ctx context.Context, nodes []machine.NodeID, limit time.Duration, enough func(map[machine.NodeID]report) bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := a.rt.WithTimeout(ctx, limit)
 	defer cancel()
-	question, answers := report{Survey: rand.Uint64()}, make(chan report, len(nodes))
+	question, answers := report{Survey: a.rt.Rand().Uint64()}, make(chan report, len(nodes))
 	a.surveys.Store(question.Survey, answers)
 	defer a.surveys.Delete(question.Survey)
 	for _, id := range nodes {
@@ -52,9 +52,9 @@ func (a *application) survey(ctx context.Context, nodes []machine.NodeID, limit 
 	}
 	for reports := map[machine.NodeID]report{a.id: {Joined: true, Keeps: true}}; !enough(reports); {
 		select {
-		case r := <-answers:
+		case r := <-sched.Case(a.rt, answers):
 			reports[r.from] = r
-		case <-ctx.Done():
+		case <-sched.Wait(a.rt, ctx.Done()):
 			return false
 		}
 	}

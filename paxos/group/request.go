@@ -8,20 +8,21 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
 func (r *Register[T]) begin(ctx context.Context) error {
 	select {
-	case r.turn <- struct{}{}:
+	case sched.Slot(r.app.rt, r.turn) <- struct{}{}:
 		return nil
-	case <-ctx.Done():
+	case <-sched.Wait(r.app.rt, ctx.Done()):
 		return fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(ctx.Err()))
 	}
 }
 
-func (r *Register[T]) end() { <-r.turn }
+func (r *Register[T]) end() { <-sched.Wait(r.app.rt, r.turn) }
 
 // ask makes a request and waits for its response. An error is ErrUnknown if the
 // request may still change the register, and machine.ErrNotApplied otherwise.
@@ -50,6 +51,7 @@ func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, e
 // application is the Register as its host sees it.
 type application struct {
 	*host.Runner
+	rt      *sched.Scheduler
 	surveys sync.Map // the channels of those that wait for reports
 
 	id    machine.NodeID

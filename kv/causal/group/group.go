@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -53,7 +54,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{id: h.Identity().Node}
+	s := &Store{rt: sched.Of(h), id: h.Identity().Node}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
 	n, err := newNode(s)
 	if err != nil {

@@ -5,12 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -30,13 +30,13 @@ func (s *Store) HandOver(ctx context.Context, leave, stay []machine.NodeID) erro
 
 func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) error {
 	var all clock.Vector
-	patient, cancel := context.WithTimeoutCause(ctx, s.patience, errSilent)
+	patient, cancel := s.rt.WithTimeout(ctx, s.patience)
 	defer cancel()
 	err := s.survey(patient, leave, func(shown clock.Vector) bool {
 		all.Merge(shown)
 		return true
 	})
-	if err != nil && !errors.Is(err, errSilent) {
+	if silent := ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded); err != nil && !silent {
 		return err
 	}
 	if err := s.await(ctx, all, func() { all = s.shown.Seen().Clone() }); err != nil {
@@ -45,32 +45,30 @@ func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) erro
 	return s.survey(ctx, stay, func(shown clock.Vector) bool { return causal.Covers(shown, all) })
 }
 
-var errSilent = errors.New("no answer")
-
 // surveyPause is the time between two questions to one node.
 const surveyPause = 100 * time.Millisecond
 
 // survey asks other nodes what they show, each until its answer is enough.
 func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(clock.Vector) bool) error {
 	// The number is random, so that no answer to an earlier life of the node fits.
-	question, answers := note{survey: rand.Uint64()}, make(chan report, len(nodes))
+	question, answers := note{survey: s.rt.Rand().Uint64()}, make(chan report, len(nodes))
 	s.surveys.Store(question.survey, answers)
 	defer s.surveys.Delete(question.survey)
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(id machine.NodeID) bool { return id == s.id })
-	for again := time.After(0); len(nodes) > 0; {
+	for again := s.rt.After(0); len(nodes) > 0; {
 		select {
-		case <-again:
+		case <-sched.Case(s.rt, again):
 			for _, id := range nodes {
 				s.group.Tell(id, question)
 			}
-			again = time.After(surveyPause)
-		case r := <-answers:
+			again = s.rt.After(surveyPause)
+		case r := <-sched.Case(s.rt, answers):
 			if enough(r.shown) {
 				nodes = slices.DeleteFunc(nodes, func(id machine.NodeID) bool { return id == r.from })
 			}
-		case <-s.group.Stopped():
+		case <-sched.Case(s.rt, s.group.Stopped()):
 			return outcome.NotApplied(s.group.Err())
-		case <-ctx.Done():
+		case <-sched.Wait(s.rt, ctx.Done()):
 			return outcome.NotApplied(fmt.Errorf("the nodes %v are behind, cut off or down: %w", nodes, outcome.ContextErr(ctx)))
 		}
 	}

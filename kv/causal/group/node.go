@@ -40,7 +40,7 @@ func newNode(s *Store) (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &node{store: s, silence: silence, begun: time.Now(), peers: map[machine.NodeID]*estimate.Estimator{}}
+	n := &node{store: s, silence: silence, begun: s.rt.Now(), peers: map[machine.NodeID]*estimate.Estimator{}}
 	return n, nil
 }
 
@@ -52,14 +52,14 @@ func (n *node) Step(in machine.Input, out *machine.Output) {
 	case machine.Persisted:
 		n.store.change(func() { n.Node.Step(in, out) })
 	case machine.Receive:
-		now := time.Since(n.begun)
+		now := n.store.rt.Since(n.begun)
 		n.watch(value.From, now).Heartbeat(now)
 		if n.Node.Step(in, out); out.Action == causal.ActionHalt {
 			n.store.change(func() { n.store.lost = n.Err() })
 		}
 	case machine.Flush:
 		if n.Node.Step(in, out); len(out.Sends) > 0 {
-			now := time.Since(n.begun)
+			now := n.store.rt.Since(n.begun)
 			out.Sends = slices.DeleteFunc(out.Sends, func(s machine.Send) bool { return now >= n.watch(s.To, now).Deadline() })
 		}
 	default:

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
@@ -25,6 +26,7 @@ import (
 // Every error is an rsm.ErrNotApplied, except that of a write that may have an
 // effect, which is an rsm.ErrUnknown.
 type Store struct {
+	rt     *sched.Scheduler
 	id     machine.NodeID
 	group  *host.Group
 	runner *host.Runner
@@ -124,9 +126,9 @@ func (s *Store) await(ctx context.Context, v clock.Vector, f func()) error {
 			return outcome.NotApplied(err)
 		}
 		select {
-		case <-changed:
-		case <-s.group.Stopped():
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, changed):
+		case <-sched.Case(s.rt, s.group.Stopped()):
+		case <-sched.Wait(s.rt, ctx.Done()):
 			return outcome.NotApplied(fmt.Errorf("%w. The nodes that have more are cut off or down, or the token is not of this store: %w", err, outcome.ContextErr(ctx)))
 		}
 	}

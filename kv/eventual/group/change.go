@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -30,11 +32,10 @@ type Status struct {
 
 // Status returns the state of this node.
 func (s *Store) Status(ctx context.Context) (Status, error) {
-	found := make(chan Status, 1)
-	if err := s.group.Look(ctx, func(m machine.Machine) { found <- s.status(m.(*eventual.Node)) }); err != nil {
+	var status Status
+	if err := s.group.Look(ctx, func(m machine.Machine) { status = s.status(m.(*eventual.Node)) }); err != nil {
 		return Status{}, fmt.Errorf("eventual: status: %w", err)
 	}
-	status := <-found
 	status.Nodes, status.Suspects = slices.Clone(status.Nodes), slices.Clone(status.Suspects)
 	return status, nil
 }
@@ -89,7 +90,7 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 				return nil
 			})
 		}
-		if err := failure(s.runner.Do(ctx, host.Request{Send: send, Deadline: time.Now().Add(s.timeout)})); err != nil {
+		if err := failure(s.runner.Do(ctx, host.Request{Send: send, Deadline: s.rt.Now().Add(s.timeout)})); err != nil {
 			return err
 		}
 	}
@@ -109,18 +110,17 @@ const settlePause = 20 * time.Millisecond
 func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, leaving bool) (version uint64, err error) {
 	var late error
 	for {
-		found := make(chan heartbeat, 1)
-		if err := s.group.Look(ctx, func(m machine.Machine) { found <- s.heartbeat(m.(*eventual.Node)) }); err != nil {
+		var own heartbeat
+		if err := s.group.Look(ctx, func(m machine.Machine) { own = s.heartbeat(m.(*eventual.Node)) }); err != nil {
 			return 0, errors.Join(late, err)
 		}
-		own := <-found
 		if late = s.unsettled(own, nodes, next, leaving); late == nil {
 			return own.epoch.Version, nil
 		}
 		select {
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, ctx.Done()):
 			return 0, fmt.Errorf("%w: %w", late, outcome.ContextErr(ctx))
-		case <-time.After(settlePause):
+		case <-sched.Wait(s.rt, s.rt.After(settlePause)):
 		}
 	}
 }
@@ -152,8 +152,8 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 			return fmt.Errorf("node %d waits for partitions", n.ID)
 		}
 	}
-	for id, h := range said {
-		if leaving && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
+	for _, id := range slices.Sorted(maps.Keys(said)) {
+		if h := said[id]; leaving && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
 			return fmt.Errorf("node %d has not handed over its partitions", id)
 		}
 	}

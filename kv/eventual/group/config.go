@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -128,12 +129,13 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err := h.Require(c.ID, quorums(protocol.Config())...); err != nil {
 		return nil, err
 	}
+	rt := sched.Of(h)
 	s := &Store{
-		id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
+		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
-		peers:    peers{method: method, begun: time.Now(), all: map[machine.NodeID]*peer{}},
+		peers:    peers{rt: rt, method: method, begun: rt.Now(), all: map[machine.NodeID]*peer{}},
 		clock:    hybrid,
 		stopped:  make(chan struct{}),
 	}
@@ -145,6 +147,6 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err := g.Start(application{s.runner, s}); err != nil {
 		return nil, err
 	}
-	go s.run(c.Heartbeat)
+	rt.Go(func() { s.run(c.Heartbeat) })
 	return s, nil
 }

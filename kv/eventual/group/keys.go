@@ -6,11 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -53,17 +52,23 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
 		return nil, fmt.Errorf("%w: %w: %d owners of partition %d, expected %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
 	}
+	var disputed []string // their siblings are new, or were replaced
 	for k, n := range holders {
-		if n < owners[v.placement.Partition(k.key)] { // its siblings are new, or were replaced
-			e, err := s.read(ctx, k.key)
-			if err != nil {
-				return nil, err
-			}
-			if len(e.Siblings) == 0 {
-				continue
-			}
+		if n < owners[v.placement.Partition(k.key)] {
+			disputed = append(disputed, k.key)
+		} else {
+			keys = append(keys, k.key)
 		}
-		keys = append(keys, k.key)
+	}
+	slices.Sort(disputed)
+	for _, key := range slices.Compact(disputed) {
+		e, err := s.read(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		if len(e.Siblings) > 0 {
+			keys = append(keys, key)
+		}
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys), nil
@@ -78,17 +83,17 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 		}
 	}
 	all := make([]listing, len(asked))
-	var wg sync.WaitGroup
+	var wg sched.WaitGroup
 	for i, node := range asked {
-		wg.Go(func() { all[i] = s.listingOf(ctx, node, list{epoch: v.epoch, prefix: prefix}) })
+		wg.Go(s.rt, func() { all[i] = s.listingOf(ctx, node, list{epoch: v.epoch, prefix: prefix}) })
 	}
-	wg.Wait()
+	wg.Wait(s.rt)
 	return all
 }
 
 func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all listing) {
 	for l.from.partition < s.config.Partitions {
-		result, _ := s.runner.Do(ctx, host.Request{Deadline: time.Now().Add(s.timeout), Send: func(id machine.RequestID) {
+		result, _ := s.runner.Do(ctx, host.Request{Deadline: s.rt.Now().Add(s.timeout), Send: func(id machine.RequestID) {
 			if l.id = id; node == s.id {
 				s.list(l, func(page listing) { s.runner.Reply(id, page) })
 			} else {

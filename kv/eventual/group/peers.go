@@ -2,12 +2,14 @@ package group
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -34,6 +36,7 @@ func (v *view) trusted(nodes []machine.NodeID) (count int) {
 
 // peers is what a node knows of the others.
 type peers struct {
+	rt     *sched.Scheduler
 	method *estimate.Method
 	begun  time.Time
 	view   atomic.Pointer[view] // changed with mu held
@@ -50,7 +53,7 @@ type peer struct {
 // watch returns a peer, and begins to watch it if it is new.
 func (p *peers) watch(id machine.NodeID) *peer {
 	if p.all[id] == nil {
-		p.all[id] = &peer{estimator: p.method.Start(time.Since(p.begun))}
+		p.all[id] = &peer{estimator: p.method.Start(p.rt.Since(p.begun))}
 	}
 	return p.all[id]
 }
@@ -59,7 +62,7 @@ func (p *peers) watch(id machine.NodeID) *peer {
 // nothing. Silent nodes outside of the ring are forgotten.
 func (p *peers) publish(v view) {
 	v.suspects, v.outdated = nil, make(chan struct{})
-	now := time.Since(p.begun)
+	now := p.rt.Since(p.begun)
 	for id, peer := range p.all {
 		switch {
 		case now < peer.estimator.Deadline():
@@ -125,7 +128,7 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 			"peer", from, "version", v.epoch.Version)
 	}
 	peer.last = h
-	peer.estimator.Heartbeat(time.Since(s.peers.begun))
+	peer.estimator.Heartbeat(s.rt.Since(s.peers.begun))
 	if slices.Contains(v.suspects, from) {
 		s.peers.publish(*v)
 	}
@@ -135,14 +138,14 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 // until the group stops.
 func (s *Store) run(every time.Duration) {
 	defer close(s.stopped)
-	ticker := time.NewTicker(every)
+	ticker := s.rt.NewTicker(every)
 	defer ticker.Stop()
 	late := fmt.Errorf("%w within %v", ErrUnavailable, s.timeout)
 	for {
 		select {
-		case <-s.group.Stopped():
+		case <-sched.Case(s.rt, s.group.Stopped()):
 			return
-		case <-ticker.C:
+		case <-sched.Wait(s.rt, ticker.C):
 		}
 		s.look(s.beat) // so that a node whose disk hangs is silent
 		s.group.Request(0, s.congestion())
@@ -199,12 +202,13 @@ func (s *Store) beat(n *eventual.Node) {
 	h := s.heartbeat(n)
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
-	for id := range s.peers.all {
+	ids := slices.Sorted(maps.Keys(s.peers.all))
+	for _, id := range ids {
 		s.group.Tell(id, h)
 		if s.host.AddressOf(id) != "" {
 			continue
 		}
-		for other := range s.peers.all {
+		for _, other := range ids {
 			s.group.Tell(other, whereabouts{node: id})
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -21,6 +22,7 @@ import (
 // Store is one node of a store. Every node takes every key. Its methods may be
 // called by several goroutines at once.
 type Store struct {
+	rt       *sched.Scheduler
 	id       machine.NodeID
 	number   uint64 // of the group
 	host     *host.Host
@@ -60,7 +62,7 @@ func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 
 // read tries again whenever the ring or the suspects change.
 func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
-	deadline := time.Now().Add(s.timeout)
+	deadline := s.rt.Now().Add(s.timeout)
 	for {
 		v := s.peers.view.Load()
 		q, err := s.local(eventual.Read{Key: key, Suspects: v.suspects}, deadline)
@@ -87,14 +89,14 @@ func (s *Store) observe(e eventual.Entry) {
 	if latest := e.Siblings[len(e.Siblings)-1].Time; latest.Compare(s.clock.Last()) > 0 {
 		// A clock that is far ahead does not pull this one forward. Its value is
 		// read all the same.
-		_, _ = s.clock.Receive(latest, time.Now())
+		_, _ = s.clock.Receive(latest, s.rt.Now())
 	}
 }
 
 func (s *Store) now() clock.Timestamp {
 	s.timing.Lock()
 	defer s.timing.Unlock()
-	return s.clock.Now(time.Now())
+	return s.clock.Now(s.rt.Now())
 }
 
 // Write replaces values of a key, and returns when a write quorum has that on
@@ -124,7 +126,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	} else if op.Context, err = s.contexts.decode(w.Key, w.Context); err != nil {
 		return outcome.NotApplied(err)
 	}
-	deadline := time.Now().Add(s.timeout)
+	deadline := s.rt.Now().Add(s.timeout)
 	v, err := s.writable(ctx, deadline, w.Key)
 	if err != nil {
 		return outcome.NotApplied(err)
@@ -159,12 +161,12 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 			return v, nil
 		}
 		select {
-		case <-v.outdated:
-		case <-s.group.Stopped():
+		case <-sched.Case(s.rt, v.outdated):
+		case <-sched.Case(s.rt, s.group.Stopped()):
 			return nil, s.group.Err()
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, ctx.Done()):
 			return nil, outcome.ContextErr(ctx)
-		case <-time.After(time.Until(deadline)):
+		case <-sched.Wait(s.rt, s.rt.After(s.rt.Until(deadline))):
 			return nil, fmt.Errorf("%w: the nodes %v are suspected, which leaves %d for a write quorum of %d", ErrUnavailable, v.suspects, trusted, s.config.WriteQuorum)
 		}
 	}
@@ -189,7 +191,7 @@ func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
 func (s *Store) coordinate(from machine.NodeID, f forward) {
 	f.write.Suspects = s.peers.view.Load().suspects
 	respond := func(result machine.Result, err error) { s.group.Tell(from, writtenOf(f.id, failure(result, err))) }
-	q, err := s.local(f.write, time.Now().Add(s.timeout))
+	q, err := s.local(f.write, s.rt.Now().Add(s.timeout))
 	if err == nil {
 		q.Done = respond
 		_, err = s.runner.Start(q)
@@ -202,5 +204,5 @@ func (s *Store) coordinate(from machine.NodeID, f forward) {
 // Close stops the node. Its data stay on the host.
 func (s *Store) Close() {
 	s.group.Close()
-	<-s.stopped
+	<-sched.Wait(s.rt, s.stopped)
 }

@@ -23,6 +23,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
@@ -48,6 +49,7 @@ type Config struct {
 // Node is one node of Paxos Commit. Its methods may be called by several
 // goroutines at once.
 type Node struct {
+	rt       *sched.Scheduler
 	id       machine.NodeID
 	nodes    twopc.NodeSet
 	stamp    stamp
@@ -100,7 +102,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("paxoscommit: %w", err)
 	}
 	n := &Node{
-		id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
+		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 	}
@@ -125,7 +127,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	if err := n.obey(); err != nil {
 		return nil, err
 	}
-	go n.serve()
+	n.rt.Go(n.serve)
 	return n, nil
 }
 
@@ -184,21 +186,21 @@ func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
 // Kept returns how many transactions, branches, ballots and sets of votes the
 // node keeps. It falls to 0 when the cluster is idle and all nodes run.
 func (n *Node) Kept(ctx context.Context) (int, error) {
-	count := make(chan int, 1)
+	var count int
 	if err := n.group.Look(ctx, func(m machine.Machine) {
 		node := m.(stampedNode)
-		count <- len(node.Transactions()) + len(node.Branches()) + len(node.Leads()) + len(node.Reports())
+		count = len(node.Transactions()) + len(node.Branches()) + len(node.Leads()) + len(node.Reports())
 	}); err != nil {
 		return 0, fmt.Errorf("paxoscommit: %w", err)
 	}
-	return <-count, nil
+	return count, nil
 }
 
 // Close stops the node, and returns when its manager is no longer called. Its
 // data stay on the host.
 func (n *Node) Close() {
 	n.group.Close()
-	<-n.done
+	<-sched.Wait(n.rt, n.done)
 }
 
 // ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted. An

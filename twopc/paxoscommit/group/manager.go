@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -44,13 +45,13 @@ func (n *Node) serve() {
 	defer close(n.done)
 	for {
 		select {
-		case <-n.group.Stopped():
+		case <-sched.Case(n.rt, n.group.Stopped()):
 			return
-		case <-n.wake:
+		case <-sched.Case(n.rt, n.wake):
 			if n.obey() != nil {
 				return
 			}
-		case m := <-n.requests:
+		case m := <-sched.Wait(n.rt, n.requests):
 			if n.obey() != nil {
 				return
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -82,8 +83,8 @@ func (t *Txn) admit(at machine.NodeID, work string) error {
 
 // ask sends a note to a manager, and waits for the answer.
 func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, n.patience, errors.New("no answer came within TransactionTimeout"))
-	defer cancel()
+	timeout := n.rt.NewTimer(n.patience)
+	defer timeout.Stop()
 	key, answers := branch{m.txn, at}, make(chan note, 1)
 	n.mu.Lock()
 	n.enlisting[key] = answers
@@ -95,14 +96,16 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 	}()
 	n.tell(at, m)
 	select {
-	case answer := <-answers:
+	case answer := <-sched.Case(n.rt, answers):
 		if answer.kind == failed {
 			return "", errors.New(answer.text)
 		}
 		return answer.text, nil
-	case <-ctx.Done():
+	case <-sched.Case(n.rt, timeout.C):
+		return "", errors.New("no answer came within TransactionTimeout")
+	case <-sched.Case(n.rt, ctx.Done()):
 		return "", ownErr(ctx, outcome.ContextErr(ctx))
-	case <-n.group.Stopped():
+	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return "", n.group.Err()
 	}
 }
