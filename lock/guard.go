@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // ErrOldToken means that somebody else has had the lock since: the caller holds
@@ -28,7 +30,7 @@ type Guard struct {
 	lost    context.Context
 	lose    context.CancelFunc
 	// changed wakes those that wait. It is nil before the first call.
-	changed *sync.Cond
+	changed *sched.Cond
 }
 
 // NewGuard returns a guard that has seen a token, or none if it is 0.
@@ -64,7 +66,7 @@ func (g *Guard) DoContext(ctx context.Context, token Token, f func(context.Conte
 	defer g.leave()
 	running, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer context.AfterFunc(lost, func() { cancel(ErrOldToken) })()
+	defer sched.Of(ctx).OnDone(lost, func() { cancel(ErrOldToken) })()
 	return f(running)
 }
 
@@ -77,7 +79,7 @@ func (g *Guard) enter(ctx context.Context, token Token) (lost context.Context, e
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.changed == nil {
-		g.changed = sync.NewCond(&g.mu)
+		g.changed = &sched.Cond{Cond: sync.Cond{L: &g.mu}}
 	}
 	if token > g.highest {
 		g.highest = token
@@ -103,7 +105,9 @@ func (g *Guard) enter(ctx context.Context, token Token) (lost context.Context, e
 // wait waits until no call with an older token runs, or a higher token was seen. mu
 // is held, but not meanwhile.
 func (g *Guard) wait(ctx context.Context, token Token) error {
-	defer context.AfterFunc(ctx, func() {
+	// A Guard has no host, so a simulation passes its scheduler as a method of ctx.
+	rt := sched.Of(ctx)
+	defer rt.OnDone(ctx, func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		g.changed.Broadcast()
@@ -112,7 +116,7 @@ func (g *Guard) wait(ctx context.Context, token Token) error {
 		if ctx.Err() != nil {
 			return fmt.Errorf("wait for those with an older token: %w", context.Cause(ctx))
 		}
-		g.changed.Wait()
+		g.changed.Wait(rt)
 	}
 	return nil
 }

@@ -6,12 +6,12 @@ package tick
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Node applies commands: a *replicated.Node.
@@ -29,6 +29,7 @@ type Keeper struct {
 
 	mu    sync.Mutex
 	node  Node
+	rt    *sched.Scheduler // of node
 	clock clock
 	// busy says that a timer or a proposal is pending, or that the node is closed.
 	busy bool
@@ -54,7 +55,7 @@ func (k *Keeper) See(tick uint64, needed bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if tick != k.clock.tick {
-		k.clock.tick, k.clock.since = tick, time.Now()
+		k.clock.tick, k.clock.since = tick, k.rt.Now()
 	}
 	k.clock.needed = needed
 	k.schedule()
@@ -65,7 +66,10 @@ func (k *Keeper) Start(n Node) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.node == nil {
-		k.node = n
+		k.node, k.rt = n, sched.Of(n)
+		if k.rt != nil && !k.clock.since.IsZero() {
+			k.clock.since = k.rt.Now() // See has read the real clock
+		}
 		k.schedule()
 	}
 }
@@ -76,21 +80,21 @@ func (k *Keeper) schedule() {
 		return
 	}
 	k.busy = true
-	time.AfterFunc(max(0, k.length-time.Since(k.clock.since))+rand.N(k.length/25), k.propose)
+	k.rt.AfterFunc(max(0, k.length-k.rt.Since(k.clock.since))+k.rt.Jitter(k.length/25), k.propose)
 }
 
 func (k *Keeper) propose() {
 	k.mu.Lock()
 	seen := k.clock
 	k.mu.Unlock()
-	due := seen.needed && time.Since(seen.since) >= k.length
+	due := seen.needed && k.rt.Since(seen.since) >= k.length
 	if due && !k.send(k.end(seen.tick)) {
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if due && k.clock.tick == seen.tick {
-		k.clock.since = time.Now() // retry after a tick, not at once
+		k.clock.since = k.rt.Now() // retry after a tick, not at once
 	}
 	k.busy = false
 	k.schedule()
@@ -101,7 +105,7 @@ func (k *Keeper) send(command string) bool {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
+	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
 	_, err := k.node.Do(deadline.Hide(ctx), command)
 	return !errors.Is(err, outcome.Closed("closed"))

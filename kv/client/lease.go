@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -32,16 +32,16 @@ type Lease struct {
 // Lease makes a lease that lives for ttl, in ticks of half a second, after it was
 // renewed last. It is renewed until ctx ends.
 func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
-	grant := kv.Grant{Lease: rand.Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
+	grant := kv.Grant{Lease: s.rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
 	belief := lock.Lease{Span: lock.Span(grant.TTL, drift)}
-	began := time.Now()
+	began := s.rt.Now()
 	if _, err := s.Do(ctx, grant); err != nil {
 		return nil, fmt.Errorf("make a lease of %v: %w", ttl, err)
 	}
 	belief.Renewed(0)
 	l := &Lease{id: grant.Lease, store: s, ended: make(chan struct{})}
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
-	go l.keep(belief, began)
+	s.rt.Go(func() { l.keep(belief, began) })
 	return l, nil
 }
 
@@ -55,7 +55,7 @@ func (l *Lease) Context() context.Context { return l.ctx }
 // Revoke ends the lease and deletes its keys.
 func (l *Lease) Revoke(ctx context.Context) error {
 	l.cancel(context.Canceled)
-	<-l.ended
+	<-sched.Wait(l.store.rt, l.ended)
 	_, err := l.store.Do(ctx, kv.Revoke{Lease: l.id})
 	return err
 }
@@ -64,18 +64,19 @@ func (l *Lease) Revoke(ctx context.Context) error {
 // since began.
 func (l *Lease) keep(belief lock.Lease, began time.Time) {
 	defer close(l.ended)
+	rt := l.store.rt
 	for {
 		select {
-		case <-time.After(min(belief.Span/3, belief.Until-time.Since(began))):
-		case <-l.ctx.Done():
+		case <-sched.Case(rt, rt.After(min(belief.Span/3, belief.Until-rt.Since(began)))):
+		case <-sched.Wait(rt, l.ctx.Done()):
 			return
 		}
-		sent := time.Since(began)
+		sent := rt.Since(began)
 		if sent >= belief.Until {
 			l.cancel(ErrLost)
 			return
 		}
-		ctx, cancel := context.WithTimeout(l.ctx, belief.Until-sent)
+		ctx, cancel := rt.WithTimeout(l.ctx, belief.Until-sent)
 		_, err := l.store.Do(deadline.Hide(ctx), kv.Renew{Lease: l.id})
 		cancel()
 		if errors.Is(err, kv.ErrNoLease) {

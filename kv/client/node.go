@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -32,19 +33,23 @@ type Node interface {
 // client is there: leases expire by the commands that s then sends through n.
 func (s *Service) At(n Node) Log {
 	s.clock.Start(n)
-	return &local{Node: n, service: s}
+	return &local{Node: n, service: s, rt: sched.Of(n)}
 }
 
 // local is a node in this process.
 type local struct {
 	Node
 	service *Service
+	rt      *sched.Scheduler
 
 	mu sync.Mutex
 	// fresh is when the last read began whose state the node has reached. It is zero
 	// if there was none.
 	fresh time.Time
 }
+
+// Scheduler returns that of the node, for sched.Of.
+func (l *local) Scheduler() *sched.Scheduler { return l.rt }
 
 // Query implements Log.
 func (l *local) Query(ctx context.Context, question string) (answer string, err error) {
@@ -56,7 +61,7 @@ func (l *local) Query(ctx context.Context, question string) (answer string, err 
 // otherwise when it has caught up with the leader.
 func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answer, err error) {
 	view := func() { l.service.View(func(s *kv.State) { a = s.Get(o) }) }
-	now := time.Now()
+	now := l.rt.Now()
 	l.mu.Lock()
 	fresh := l.fresh
 	l.mu.Unlock()
@@ -85,10 +90,10 @@ func (l *local) changes(ctx context.Context, ask kv.Changes) (kv.Answer, error) 
 		next := make(chan uint64, 1)
 		stop := l.service.Notify(ask.Span, max(ask.From, a.Revision+1), func(from uint64) { next <- from })
 		select {
-		case ask.From = <-next:
+		case ask.From = <-sched.Case(l.rt, next):
 			continue
-		case <-ctx.Done():
-		case <-l.Done():
+		case <-sched.Case(l.rt, ctx.Done()):
+		case <-sched.Wait(l.rt, l.Done()):
 		}
 		stop()
 		if err := ctx.Err(); err != nil {

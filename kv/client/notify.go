@@ -10,7 +10,8 @@ import (
 // the revision from or a later one. f is told from which revision to look: the
 // span has no changes between the two. It is called before anybody can see that
 // revision, or before Notify returns. It must neither wait nor use the service.
-// After stop has returned, f is not called.
+// After stop has returned, f is not called. Watchers are called in no particular
+// order.
 func (s *Service) Notify(span kv.Span, from uint64, f func(from uint64)) (stop func()) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
 // Store is a client of a key-value store: a kv.Store. Its methods may be called by
 // several goroutines at once.
 type Store struct {
+	rt  *sched.Scheduler
 	log Log
 	// near is log if it is a node in this process, or nil.
 	near *local
@@ -22,7 +24,7 @@ var _ kv.Store = (*Store)(nil)
 // New returns a client of the store behind a log.
 func New(log Log) *Store {
 	near, _ := log.(*local)
-	return &Store{log, near}
+	return &Store{sched.Of(log), log, near}
 }
 
 // Txn implements kv.Store. If its error is replicated.ErrUnknown, the transaction

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -74,8 +75,8 @@ func (s *Store) poll(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
 		}
 		ask.From = max(ask.From, a.Revision+1)
 		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, s.rt.After(pause)):
+		case <-sched.Wait(s.rt, ctx.Done()):
 			return kv.Answer{}, ctx.Err()
 		}
 	}

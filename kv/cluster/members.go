@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -136,7 +137,7 @@ const followInterval = 200 * time.Millisecond
 // followMembers gives the causal keys the members of the first shard as peers,
 // until the node stops.
 func (s *Store) followMembers() {
-	tick := time.NewTicker(followInterval)
+	tick := s.rt.NewTicker(followInterval)
 	defer tick.Stop()
 	var told map[machine.NodeID]string
 	for {
@@ -148,9 +149,9 @@ func (s *Store) followMembers() {
 			told = peers
 		}
 		select {
-		case <-s.done:
+		case <-sched.Case(s.rt, s.done):
 			return
-		case <-tick.C:
+		case <-sched.Wait(s.rt, tick.C):
 		}
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
@@ -41,6 +41,7 @@ const causalGroup, eventualGroup = 1 << 30, 1<<30 + 1
 // Store is one node of a store: a kv.Mixed. Its methods may be called by several
 // goroutines at once.
 type Store struct {
+	rt       *sched.Scheduler
 	server   *replicated.Server
 	shards   *shard.Store
 	causal   *causal.Store
@@ -49,7 +50,7 @@ type Store struct {
 
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
-	background sync.WaitGroup
+	background sched.WaitGroup
 }
 
 var _ kv.Mixed = (*Store)(nil)
@@ -67,15 +68,15 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{server: server, done: make(chan struct{})}
+	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{})}
 	if err := s.start(ctx, &c); err != nil {
 		return nil, errors.Join(err, s.closeBelow())
 	}
-	s.background.Go(s.followMembers)
-	s.background.Go(func() {
+	s.background.Go(s.rt, s.followMembers)
+	s.background.Go(s.rt, func() {
 		defer close(s.done)
 		for _, n := range s.shards.Nodes() {
-			<-n.Done()
+			<-sched.Wait(s.rt, n.Done())
 		}
 		s.closeWeak() // nobody asks a node that was removed for its writes
 	})
@@ -170,7 +171,7 @@ func (s *Store) Err() error {
 // ends, it stops at once. Calls that still run get an error.
 func (s *Store) Close(ctx context.Context) error {
 	err := errors.Join(s.shards.Close(ctx), s.closeBelow())
-	s.background.Wait()
+	s.background.Wait(s.rt)
 	return err
 }
 
@@ -198,11 +199,11 @@ const closeTimeout = 10 * time.Second
 // meant for the end of a main function.
 func (s *Store) Wait(ctx context.Context) error {
 	select {
-	case <-s.done:
-	case <-ctx.Done():
+	case <-sched.Case(s.rt, s.done):
+	case <-sched.Wait(s.rt, ctx.Done()):
 	}
 	reason := s.Err()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	ctx, cancel := s.rt.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
 	if err := s.Close(ctx); reason == nil {
 		return err

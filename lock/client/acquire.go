@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -25,7 +26,7 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 	s.mu.Unlock()
 	both, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(s.ctx, cancel)()
+	defer s.rt.OnDone(s.ctx, cancel)()
 
 	r := place{session: s, standing: lock.Standing{Session: s.id, Request: ask.Request}, first: firstPause, last: lastPause}
 	if w, is := s.log.(watcher); is && !ask.Try {
@@ -98,13 +99,13 @@ func (p *place) wait(ctx context.Context) (lock.Grant, error) {
 	s.await(1)
 	defer s.await(-1)
 	for pause := p.first; ; pause = min(2*pause, p.last) {
-		timer := time.NewTimer(pause)
+		timer := s.rt.NewTimer(pause)
 		select {
-		case g := <-p.granted:
+		case g := <-sched.Case(s.rt, p.granted):
 			timer.Stop()
 			return g, nil
-		case <-timer.C:
-		case <-ctx.Done():
+		case <-sched.Case(s.rt, timer.C):
+		case <-sched.Wait(s.rt, ctx.Done()):
 			timer.Stop()
 			return lock.Grant{}, ctx.Err()
 		}

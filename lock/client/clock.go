@@ -1,6 +1,10 @@
 package client
 
-import "time"
+import (
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
 
 // clock is a monotonic clock with its timers. Tests have clocks that drift, and
 // processes that pause.
@@ -16,8 +20,11 @@ type timer interface {
 }
 
 // monotonic is the clock of the process. It reads the time since began.
-type monotonic struct{ began time.Time }
+type monotonic struct {
+	rt    *sched.Scheduler
+	began time.Time
+}
 
-func (m monotonic) now() time.Duration { return time.Since(m.began) }
+func (m monotonic) now() time.Duration { return m.rt.Since(m.began) }
 
-func (monotonic) after(d time.Duration, f func()) timer { return time.AfterFunc(d, f) }
+func (m monotonic) after(d time.Duration, f func()) timer { return m.rt.AfterFunc(d, f) }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -36,7 +37,7 @@ const (
 	defaultDrift = 0.01
 )
 
-func (c *Config) complete() error {
+func (c *Config) complete(rt *sched.Scheduler) error {
 	if c.TTL == 0 {
 		c.TTL = defaultTTL
 	}
@@ -44,7 +45,7 @@ func (c *Config) complete() error {
 		c.Drift = defaultDrift
 	}
 	if c.clock == nil {
-		c.clock = monotonic{time.Now()}
+		c.clock = monotonic{rt, rt.Now()}
 	}
 	var err error
 	if c.TTL < minTTL || lock.Ticks(c.TTL) > lock.MaxTTL {
@@ -63,6 +64,7 @@ func (c *Config) complete() error {
 // them, and is renewed as long as there is one: when the session is lost, all of
 // them are.
 type Locks struct {
+	rt     *sched.Scheduler
 	log    Log
 	config Config
 
@@ -78,10 +80,11 @@ type Locks struct {
 
 // New returns a client of the service behind a log.
 func New(log Log, c Config) (*Locks, error) {
-	if err := c.complete(); err != nil {
+	rt := sched.Of(log)
+	if err := c.complete(rt); err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
 	}
-	l := &Locks{log: log, config: c, opening: make(chan struct{}, 1)}
+	l := &Locks{rt: rt, log: log, config: c, opening: make(chan struct{}, 1)}
 	l.opening <- struct{}{}
 	return l, nil
 }
@@ -172,8 +175,8 @@ func (l *Locks) enter(ctx context.Context) (*session, error) {
 		return s, err
 	}
 	select {
-	case <-l.opening:
-	case <-ctx.Done():
+	case <-sched.Case(l.rt, l.opening):
+	case <-sched.Wait(l.rt, ctx.Done()):
 		return nil, ctx.Err()
 	}
 	defer func() { l.opening <- struct{}{} }()

@@ -25,9 +25,9 @@ func (s *session) renew() {
 		return
 	}
 	s.renews = true
-	s.renewing.Add(1)
+	s.renewing.Add(s.rt, 1)
 	s.mu.Unlock()
-	defer s.renewing.Done()
+	defer s.renewing.Done(s.rt)
 	s.keep()
 	s.mu.Lock()
 	defer s.mu.Unlock()

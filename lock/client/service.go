@@ -5,6 +5,7 @@ import (
 	"io"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -104,6 +105,9 @@ type local struct {
 	Node
 	service *Service
 }
+
+// Scheduler returns that of the node, for sched.Of.
+func (l local) Scheduler() *sched.Scheduler { return sched.Of(l.Node) }
 
 // Query implements Log.
 func (l local) Query(ctx context.Context, question string) (answer string, err error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -18,6 +19,7 @@ import (
 // goroutine is left behind when it has none: then it ends by itself, unless it is
 // used again.
 type session struct {
+	rt    *sched.Scheduler
 	id    uint64
 	log   Log
 	clock clock
@@ -25,7 +27,7 @@ type session struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	// renewing counts goroutines of the timer.
-	renewing sync.WaitGroup
+	renewing sched.WaitGroup
 
 	mu    sync.Mutex
 	lease lock.Lease
@@ -51,7 +53,7 @@ var errAgain = errors.New("the session takes no requests")
 // locks, which expires.
 func open(ctx context.Context, log Log, c Config) (*session, error) {
 	ttl := lock.Ticks(c.TTL)
-	s := &session{log: log, clock: c.clock, next: 1, lease: lock.Lease{Span: lock.Span(ttl, c.Drift)}}
+	s := &session{rt: sched.Of(log), log: log, clock: c.clock, next: 1, lease: lock.Lease{Span: lock.Span(ttl, c.Drift)}}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	a, err := s.send(ctx, lock.Open{TTL: ttl})
 	if err != nil {
@@ -67,7 +69,7 @@ func open(ctx context.Context, log Log, c Config) (*session, error) {
 func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	s.mu.Lock()
 	sent := s.clock.now()
-	c := lock.Command{Stamp: lock.Stamp{Seen: s.lease.Seen(sent), Wall: uint64(max(0, time.Now().UnixMicro()))}, Op: op}
+	c := lock.Command{Stamp: lock.Stamp{Seen: s.lease.Seen(sent), Wall: uint64(max(0, s.rt.Now().UnixMicro()))}, Op: op}
 	s.mu.Unlock()
 	result, err := s.log.Do(ctx, c.Encode())
 	if err != nil {
@@ -102,7 +104,7 @@ func (s *session) giveBack(ctx context.Context, op lock.Op) (lock.Answer, error)
 	if err == nil || ctx.Err() == nil {
 		return a, err
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	ctx, cancel := s.rt.WithTimeout(context.WithoutCancel(ctx), patience)
 	defer cancel()
 	return s.send(deadline.Hide(ctx), op)
 }
@@ -180,7 +182,7 @@ func (s *session) close(ctx context.Context) error {
 	s.expiry.Stop()
 	s.renewal.Stop()
 	s.mu.Unlock()
-	s.renewing.Wait()
+	s.renewing.Wait(s.rt)
 	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {
 		return fmt.Errorf("session %d ends when its time to live is over: %w", s.id, outcome.Unknown(err))
 	}

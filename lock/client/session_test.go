@@ -50,7 +50,7 @@ func (f *failingLog) Do(context.Context, string) (string, error) {
 
 func TestAReleaseIsNotResentWhileItsContextIsLive(t *testing.T) {
 	log := &failingLog{}
-	s := &session{log: log, clock: monotonic{time.Now()}}
+	s := &session{log: log, clock: monotonic{began: time.Now()}}
 	_, err := s.giveBack(t.Context(), lock.Release{Session: 1, Request: 1})
 	require.ErrorIs(t, err, io.ErrClosedPipe)
 	require.Equal(t, 1, log.commands)

@@ -1,10 +1,10 @@
 package client
 
 import (
-	"math/rand/v2"
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/shard"
 )
 
@@ -22,7 +22,7 @@ func (s *Store) help() {
 	var since map[errand]time.Time
 	var underWay sync.Map // by request
 	for s.pause(nil) {
-		now, seen := time.Now(), map[errand]time.Time{}
+		now, seen := s.rt.Now(), map[errand]time.Time{}
 		for _, r := range s.replicas {
 			var errands []shard.Errand
 			r.view(func(state *shard.State) { errands = state.Errands() })
@@ -50,13 +50,13 @@ func (s *Store) help() {
 // pause waits for up to a quarter of Config.Timeout. It returns false if the store
 // or over is closed before.
 func (s *Store) pause(over <-chan struct{}) bool {
-	timer := time.NewTimer(s.timeout/8 + rand.N(s.timeout/8))
+	timer := s.rt.NewTimer(s.timeout/8 + s.rt.Jitter(s.timeout/8))
 	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-sched.Case(s.rt, timer.C):
 		return true
-	case <-over:
-	case <-s.life.Done():
+	case <-sched.Case(s.rt, over):
+	case <-sched.Wait(s.rt, s.life.Done()):
 	}
 	return false
 }

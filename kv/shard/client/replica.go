@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -15,6 +16,7 @@ import (
 // replica is this node of one shard: an rsm.StateMachine that can be read at any
 // time, and wakes those who wait for it.
 type replica struct {
+	rt   *sched.Scheduler
 	node *replicated.Node
 
 	mu    sync.RWMutex
@@ -113,10 +115,10 @@ func (r *replica) until(ctx context.Context, f func(*shard.State) bool) error {
 			return nil
 		}
 		select {
-		case <-changed:
-		case <-ctx.Done():
+		case <-sched.Case(r.rt, changed):
+		case <-sched.Case(r.rt, ctx.Done()):
 			return ctx.Err()
-		case <-r.node.Done():
+		case <-sched.Wait(r.rt, r.node.Done()):
 			return r.node.Err()
 		}
 	}
@@ -140,7 +142,7 @@ func (r *replica) carryOut(ctx context.Context, c shard.Command) (shard.Answer, 
 
 // catchUp waits until the state has all that was acknowledged before.
 func (r *replica) catchUp(ctx context.Context) error {
-	now := time.Now()
+	now := r.rt.Now()
 	return r.node.Read(ctx, func() { r.fresh.Store(&now) })
 }
 
@@ -162,9 +164,9 @@ func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, er
 func (r *replica) advance(ctx context.Context, c shard.Advance) (shard.Answer, error) {
 	if r.era.Load() < c.Era {
 		select {
-		case r.advancing <- struct{}{}:
-			defer func() { <-r.advancing }()
-		case <-ctx.Done():
+		case sched.Slot(r.rt, r.advancing) <- struct{}{}:
+			defer func() { <-sched.Wait(r.rt, r.advancing) }()
+		case <-sched.Wait(r.rt, ctx.Done()):
 			return shard.Answer{}, ctx.Err()
 		}
 	}

@@ -70,7 +70,7 @@ func TestScenarioT13_AnUnknownOutcomeIsSaidSo(t *testing.T) {
 			})
 			cut.Stop()
 			c.network.Rejoin(replicatedtest.Host(1))
-			s.chores.Wait()
+			s.chores.Wait(s.rt)
 			all := contents(ctx, t, s)
 			require.Equal(t, all["a"+key], all["x"+key])
 			switch committed := all["a"+key] != ""; {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -34,6 +35,7 @@ type Config struct {
 // Store is one node of each shard, and a client of them all. Its methods may be
 // called by several goroutines at once.
 type Store struct {
+	rt       *sched.Scheduler
 	splits   shard.Splits
 	timeout  time.Duration
 	replicas []*replica
@@ -49,7 +51,7 @@ type Store struct {
 	end  context.CancelFunc
 	// chores are what is left to do for transactions that have returned, and
 	// loops the goroutines that end with life.
-	chores, loops sync.WaitGroup
+	chores, loops sched.WaitGroup
 	mu            sync.Mutex
 	closing       bool
 }
@@ -74,9 +76,11 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 		}
 		return nil, fmt.Errorf("shard: configuration: %w", err)
 	}
+	s.rt = sched.Of(server.Host())
 	s.life, s.end = context.WithCancel(context.Background())
 	for i := range s.splits.Shards() {
 		r := newReplica()
+		r.rt = s.rt
 		var err error
 		if r.node, err = server.Start(ctx, cmp.Or(c.FirstGroup, 1)+uint64(i), r); err != nil {
 			over, cancel := context.WithCancel(ctx)
@@ -86,7 +90,7 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 		}
 		s.replicas = append(s.replicas, r)
 	}
-	s.loops.Go(func() {
+	s.loops.Go(s.rt, func() {
 		s.openErr = s.open()
 		if close(s.opened); s.openErr == nil {
 			s.help()
@@ -129,8 +133,8 @@ func (s *Store) closed(err error) error {
 // ready waits until the shards are opened.
 func (s *Store) ready(ctx context.Context) error {
 	select {
-	case <-s.opened:
-	case <-ctx.Done():
+	case <-sched.Case(s.rt, s.opened):
+	case <-sched.Wait(s.rt, ctx.Done()):
 	}
 	if err := s.closed(ctx.Err()); err != nil {
 		return notApplied(err)
@@ -142,11 +146,11 @@ func (s *Store) ready(ctx context.Context) error {
 }
 
 // spawn runs f as a member of a group, unless the store is being closed.
-func (s *Store) spawn(group *sync.WaitGroup, f func()) {
+func (s *Store) spawn(group *sched.WaitGroup, f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closing {
-		group.Go(f)
+		group.Go(s.rt, f)
 	}
 }
 
@@ -157,13 +161,13 @@ func (s *Store) Close(ctx context.Context) error {
 	s.mu.Lock()
 	s.closing = true
 	s.mu.Unlock()
-	stop := context.AfterFunc(ctx, s.end)
-	s.chores.Wait()
+	stop := s.rt.OnDone(ctx, s.end)
+	s.chores.Wait(s.rt)
 	stop()
 	s.end()
-	s.loops.Wait()
+	s.loops.Wait(s.rt)
 	errs := make([]error, len(s.replicas))
-	together(len(errs), func(i int) { errs[i] = s.replicas[i].node.Close(ctx) })
+	s.together(len(errs), func(i int) { errs[i] = s.replicas[i].node.Close(ctx) })
 	return errors.Join(errs...)
 }
 
@@ -194,13 +198,13 @@ func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 }
 
 // together calls f for each number below n, all at once, and waits for them.
-func together(n int, f func(i int)) {
-	var all sync.WaitGroup
+func (s *Store) together(n int, f func(i int)) {
+	var all sched.WaitGroup
 	for i := 1; i < n; i++ {
-		all.Go(func() { f(i) })
+		all.Go(s.rt, func() { f(i) })
 	}
 	if n > 0 {
 		f(0)
 	}
-	all.Wait()
+	all.Wait(s.rt)
 }

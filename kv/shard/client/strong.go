@@ -67,7 +67,7 @@ func (s strong) Get(ctx context.Context, get kv.Op, age time.Duration) (kv.Answe
 // the keys are not locked.
 func (r *replica) recent(get kv.Op, age time.Duration) (kv.Answer, bool) {
 	var a shard.Answer
-	if fresh := r.fresh.Load(); age > 0 && fresh != nil && time.Since(*fresh) <= age {
+	if fresh := r.fresh.Load(); age > 0 && fresh != nil && r.rt.Since(*fresh) <= age {
 		r.view(func(s *shard.State) { a, _ = s.Ask(shard.Look{Get: get}) })
 	}
 	return a.Keys, a.Outcome == shard.Done && a.Keys.Err() == nil

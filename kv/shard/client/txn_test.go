@@ -155,7 +155,7 @@ func TestEntriesInTheLogs(t *testing.T) {
 				n[i] = applied(i)
 			}
 			require.NoError(t, call(ctx, f))
-			s.chores.Wait()
+			s.chores.Wait(s.rt)
 			for i := range n {
 				n[i] = applied(i) - n[i]
 			}
@@ -209,7 +209,7 @@ func TestAPanicReleasesTheClaims(t *testing.T) {
 				return errors.Join(add(ctx, txn, 1, "a"), c.stores[2].Txn(ctx, func(other *kv.Txn) error { return other.Put("a", "7") }))
 			})
 		})
-		s.chores.Wait()
+		s.chores.Wait(s.rt)
 		require.Empty(t, c.errands(ctx, 1))
 	})
 }
