@@ -12,7 +12,8 @@
 //
 // Updates travel in three ways:
 //
-//   - A node pushes its own to all peers, as soon as they are durable.
+//   - A node pushes its own to all peers, as soon as they are durable. With
+//     [Config.SkipSilent] it leaves out those that have been silent for long.
 //   - A node sends a [Digest] to each peer in turn. The peer answers with what is
 //     missing, whoever wrote it, from a log of recent updates (Petersen et al.,
 //     "Flexible Update Propagation for Weakly Consistent Replication", 1997).
@@ -25,6 +26,7 @@
 //   - replica.go: what is durable; table.go: its values; log.go: its log
 //   - protocol.go, node.go: the configuration, and the state of a node
 //   - serve.go: reads and writes; exchange.go: updates; transfer.go: images
+//   - silence.go: silent peers; observer.go: reads from other goroutines
 //
 // Each handler names its action in spec/causal/Causal.tla.
 //

@@ -23,6 +23,8 @@ const (
 	ActionHandlePart    machine.Action = "HandlePart"
 	ActionGiveUp        machine.Action = "GiveUp"
 	ActionDiscard       machine.Action = "Discard"
+	ActionSuspect       machine.Action = "Suspect"
+	ActionHeartbeat     machine.Action = "Heartbeat"
 	ActionRecover       machine.Action = "Recover"
 )
 
@@ -41,6 +43,9 @@ type Node struct {
 	config *Config
 	id     machine.NodeID
 	peers  []machine.NodeID // never changed in place
+	silent []machine.NodeID // the peers that get no pushes; likewise
+
+	observer Observer // nil if there is none; no part of the state
 
 	shown    *Replica     // the fold of the durable records
 	accepted clock.Vector // what is shown when all records are durable
@@ -74,6 +79,8 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 			n.giveUp(out)
 		case ActionDiscard:
 			n.discard(t.Peer, out)
+		case ActionSuspect:
+			n.suspect(t.Peer, out)
 		}
 	}
 }
@@ -83,7 +90,9 @@ func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Outp
 		return
 	}
 	if n.knowsMore(m) {
+		n.beginChange()
 		n.lost, out.Action = true, ActionHalt
+		n.endChange()
 		return
 	}
 	switch m := m.(type) {
@@ -96,6 +105,7 @@ func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Outp
 	case Fetch:
 		n.handleFetch(from, m, out)
 	}
+	n.heartbeat(from, out)
 }
 
 // knowsMore reports whether a message knows of an update of this node that the
@@ -128,6 +138,8 @@ func (n *Node) save(out *machine.Output, records ...machine.Record) machine.Seq 
 // spec/causal/Causal.tla).
 func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 	out.Action = ActionPersist
+	n.beginChange()
+	defer n.endChange()
 	n.journal.Acknowledge(seq)
 	for _, r := range n.writing[0] {
 		if err := n.shown.Add(r); err != nil {
@@ -142,7 +154,9 @@ func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 // spec/causal/Causal.tla).
 func recoverNode(c *Config, id machine.NodeID, storage *Replica, out *machine.Output) *Node {
 	out.Action = ActionRecover
-	n := &Node{config: c, id: id, shown: storage.clone(), accepted: storage.seen.Clone()}
+	n := &Node{config: c, id: id, shown: storage.clone(), accepted: storage.seen.Clone(), observer: c.Observer}
+	n.beginChange()
+	n.endChange()
 	n.setPeers(c.Nodes, out)
 	return n
 }
@@ -152,11 +166,18 @@ func (n *Node) setPeers(nodes []machine.NodeID, out *machine.Output) {
 	for _, id := range n.peers {
 		if !slices.Contains(peers, id) {
 			out.StopTimer(Timer{ActionGossip, id})
+			if n.config.SkipSilent {
+				out.StopTimer(Timer{ActionSuspect, id})
+				n.clearSuspicion(id)
+			}
 		}
 	}
 	for _, id := range peers {
 		if !slices.Contains(n.peers, id) {
 			out.SetTimer(Timer{ActionGossip, id})
+			if n.config.SkipSilent {
+				out.SetTimer(Timer{ActionSuspect, id})
+			}
 		}
 	}
 	n.peers = peers
@@ -172,6 +193,9 @@ func (n *Node) Describe() []string {
 	for _, v := range n.shown.Values() {
 		lines = append(lines, fmt.Sprintf("has %v", v))
 	}
+	if len(n.silent) > 0 {
+		lines = append(lines, fmt.Sprintf("suspects %v", n.silent))
+	}
 	for _, m := range n.held {
 		lines = append(lines, fmt.Sprintf("holds %v", m))
 	}
@@ -184,9 +208,10 @@ func (n *Node) Describe() []string {
 	return lines
 }
 
-// Clone returns an independent copy.
+// Clone returns an independent copy, which has no Observer.
 func (n *Node) Clone() machine.Machine {
 	c := *n
+	c.observer = nil
 	c.shown, c.accepted = n.shown.clone(), n.accepted.Clone()
 	c.writing, c.queued, c.held, c.offers = slices.Clone(n.writing), slices.Clone(n.queued), slices.Clone(n.held), slices.Clone(n.offers)
 	return &c
@@ -195,7 +220,7 @@ func (n *Node) Clone() machine.Machine {
 // AppendTo appends the canonical encoding to b. What is accepted follows from the
 // rest.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = n.shown.AppendTo(appendNodes(appendBool(b, n.lost), n.peers))
+	b = n.shown.AppendTo(appendNodes(appendNodes(appendBool(b, n.lost), n.peers), n.silent))
 	for _, length := range []int{len(n.writing), len(n.queued), len(n.held), len(n.offers)} {
 		b = binary.AppendUvarint(b, uint64(length))
 	}

@@ -24,7 +24,7 @@ func TestConfigurationsAreChecked(t *testing.T) {
 
 func TestTimeouts(t *testing.T) {
 	s, _, _, _ := newStage(t, causal.Config{})
-	for action, want := range map[machine.Action]string{causal.ActionGossip: "100ms 300ms", causal.ActionGiveUp: "5.4s 5.4s", causal.ActionDiscard: "10.8s 10.8s"} {
+	for action, want := range map[machine.Action]string{causal.ActionGossip: "100ms 300ms", causal.ActionGiveUp: "5.4s 5.4s", causal.ActionDiscard: "10.8s 10.8s", causal.ActionSuspect: "5.4s 5.4s"} {
 		require.Equal(t, want, fmt.Sprint(s.protocol.Timeout(causal.Timer{Action: action})))
 	}
 	alone, err := causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1}})

@@ -35,6 +35,14 @@ type Config struct {
 	// what they depend on, 0 for 8 MiB. Each counts for HoldOverhead more than its
 	// updates. Beyond that the oldest are dropped, and digests bring them again.
 	HoldBytes int
+	// SkipSilent stops the pushes to a peer that has sent nothing for Patience
+	// plus two rounds of digests, until its next message. That peer then
+	// catches up by its digests. Package group sets it, so that pushes do not
+	// queue up for a node that is down.
+	SkipSilent bool
+	// Observer, if not nil, is notified when a node's replica changes. A
+	// protocol with an Observer is for one node.
+	Observer Observer
 }
 
 // HoldOverhead is what a message counts for in Config.HoldBytes, besides its
@@ -96,7 +104,7 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 }
 
 // Timer is a timer of a node. It is called by the action that it starts:
-// ActionGossip, ActionGiveUp or ActionDiscard.
+// ActionGossip, ActionGiveUp, ActionDiscard or ActionSuspect.
 type Timer struct {
 	Action machine.Action
 	Peer   machine.NodeID
@@ -115,7 +123,7 @@ func (p *Protocol) Timeout(timer machine.Timer) (least, most time.Duration) {
 	round := p.config.Interval * time.Duration(max(1, len(p.config.Nodes)-1))
 	patience := p.config.Patience + 2*round
 	switch t, _ := timer.(Timer); t.Action {
-	case ActionGiveUp:
+	case ActionGiveUp, ActionSuspect:
 		return patience, patience
 	case ActionDiscard:
 		return 2 * patience, 2 * patience

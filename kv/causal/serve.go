@@ -2,6 +2,7 @@ package causal
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/machine"
@@ -96,8 +97,8 @@ func (n *Node) Queued() (ids []machine.RequestID) {
 
 // flush makes updates of the queued writes, and writes them in one batch with the
 // held messages that need wait no longer. When that is durable, it pushes its own
-// updates to all peers and answers the clients (action Flush in
-// spec/causal/Causal.tla).
+// updates to all peers that are not silent, and answers the clients (action Flush
+// in spec/causal/Causal.tla).
 func (n *Node) flush(out *machine.Output) {
 	released, changed := n.release()
 	if !changed && len(n.queued) == 0 {
@@ -113,7 +114,9 @@ func (n *Node) flush(out *machine.Output) {
 	for rest := own; len(rest) > 0; {
 		var push machine.Message = Updates{After: past.Clone(), List: fitting(rest, n.config.MessageBytes)}
 		for _, peer := range n.peers {
-			out.Send(peer, push, seq)
+			if !slices.Contains(n.silent, peer) {
+				out.Send(peer, push, seq)
+			}
 		}
 		sent := len(push.(Updates).List)
 		past.Learn(rest[sent-1].Dot)

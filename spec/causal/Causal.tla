@@ -38,6 +38,7 @@ VARIABLES
     held,           \* the messages that wait for what they depend on
     offers,         \* the image that it keeps for each peer
     transfer,       \* from whom it fetches an image, and which part is next
+    silent,         \* the peers to which it does not push
     messages,       \* all messages ever sent
     status,         \* of each of Ops: "waiting", "asked", "told" or "unknown"
     token,          \* the vector of each session
@@ -45,9 +46,12 @@ VARIABLES
     made,           \* history: the dot of each write that is in flight or durable, and what it depends on
     crashes         \* how many crashes there were
 
-nodeVars == <<up, shown, disk, unsynced, queued, held, offers, transfer>>
+nodeVars == <<up, shown, disk, unsynced, queued, held, offers, transfer, silent>>
 clientVars == <<status, token, answers, made, crashes>>
 vars == <<nodeVars, messages, clientVars>>
+
+\* Pairs <<n, p>>: the timer Suspect of n may fire for p.  Models may replace it.  If it is empty, nodes watch no peers.
+Watched == {}
 
 Sessions == {Ops[k].session : k \in DOMAIN Ops}
 Empty == [k \in {} |-> k]
@@ -129,7 +133,10 @@ Part(image, offset) ==
 
 Envelope(n, p, body) == [from |-> n, to |-> p, body |-> body]
 Send(n, p, body) == messages' = messages \cup {Envelope(n, p, body)}
-Arrives(m, type) == m.body.type = type /\ up[m.to] /\ <<m.from, m.to>> \in Links
+\* Every message that arrives shows that its sender is alive.
+Arrives(m, type) ==
+    /\ m.body.type = type /\ up[m.to] /\ <<m.from, m.to>> \in Links
+    /\ silent' = [silent EXCEPT ![m.to] = @ \ {m.from}]
 
 \* Node n writes a record.  Messages and clients wait until it is durable.  A transfer t ends when it has no more news.
 Save(n, record, sends, clients, t) ==
@@ -169,7 +176,7 @@ Write(k) ==
     /\ Ops[k].kind # "read" /\ Asks(k)
     /\ status' = [status EXCEPT ![k] = "asked"]
     /\ queued' = [queued EXCEPT ![Ops[k].node] = Append(@, k)]
-    /\ UNCHANGED <<up, shown, disk, unsynced, held, offers, transfer, messages, token, answers, made, crashes>>
+    /\ UNCHANGED <<up, shown, disk, unsynced, held, offers, transfer, silent, messages, token, answers, made, crashes>>
 
 \* The vector v with the updates of all held messages that can follow it.
 RECURSIVE Reach(_, _)
@@ -192,7 +199,7 @@ Flush(n) ==
                    replaces |-> IF Ops[q[i]].kind = "put" THEN [Dots(values(i)) EXCEPT ![n] = past(i)[n]]
                                 ELSE Dots({v \in values(i) : Has(Context(q[i]), v)})]]
         push(i) == Updates(past(i), {own[j] : j \in DOMAIN q \cap i..(i + PerMessage - 1)}, FALSE)
-        pushes == {Envelope(n, p, push(i)) : p \in Nodes \ {n}, i \in {i \in DOMAIN q : (i - 1) % PerMessage = 0}}
+        pushes == {Envelope(n, p, push(i)) : p \in (Nodes \ {n}) \ silent[n], i \in {i \in DOMAIN q : (i - 1) % PerMessage = 0}}
         news == Range(own) \cup {u \in UNION {h.updates : h \in released} : ~Has(accepted, u)}
         index(k) == CHOOSE i \in DOMAIN q : q[i] = k
     IN
@@ -202,7 +209,7 @@ Flush(n) ==
     /\ queued' = [queued EXCEPT ![n] = << >>]
     /\ held' = [held EXCEPT ![n] = SelectSeq(@, LAMBDA h : h \notin released)]
     /\ made' = made @@ [k \in Range(q) |-> [node |-> n, count |-> own[index(k)].count, past |-> past(index(k))]]
-    /\ UNCHANGED <<up, shown, disk, offers, messages, status, token, answers, crashes>>
+    /\ UNCHANGED <<up, shown, disk, offers, silent, messages, status, token, answers, crashes>>
 
 \* The oldest record of n becomes durable, and is shown.  What has waited for it leaves.
 \* Go: persist
@@ -216,7 +223,7 @@ Persist(n) ==
        /\ status' = [k \in DOMAIN Ops |-> IF k \in b.clients THEN "told" ELSE status[k]]
        /\ token' = [s \in Sessions |-> Join(token[s], Dots({made[k] : k \in {k \in b.clients : Ops[k].session = s}}))]
     /\ unsynced' = [unsynced EXCEPT ![n] = Tail(@)]
-    /\ UNCHANGED <<up, queued, held, offers, transfer, answers, made, crashes>>
+    /\ UNCHANGED <<up, queued, held, offers, transfer, silent, answers, made, crashes>>
 
 -----------------------------------------------------------------------------
 \* Updates
@@ -282,7 +289,7 @@ FetchArrives(m) ==
     /\ Arrives(m, "fetch")
     /\ image.of = m.body.of
     /\ Send(m.to, m.from, Part(image, m.body.offset))
-    /\ UNCHANGED <<nodeVars, clientVars>>
+    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, offers, transfer, clientVars>>
 HandleFetch == \E m \in messages : FetchArrives(m)
 
 \* The next part of an image with news arrives, or the first if the node fetches none.
@@ -308,7 +315,7 @@ GiveUp(n) ==
     /\ transfer[n].source \in Suspected
     /\ unsynced[n] = << >>
     /\ transfer' = [transfer EXCEPT ![n] = NoTransfer]
-    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, offers, messages, clientVars>>
+    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, offers, silent, messages, clientVars>>
 
 \* Node n drops the image that it keeps for p.
 \* Go: discard
@@ -316,7 +323,28 @@ Discard(n, p) ==
     /\ p \in Suspected
     /\ offers[n][p] # NoImage
     /\ offers' = [offers EXCEPT ![n][p] = NoImage]
-    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, transfer, messages, clientVars>>
+    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, transfer, silent, messages, clientVars>>
+
+-----------------------------------------------------------------------------
+\* Silent peers
+
+\* Node n has received nothing from p for too long, and stops pushing to it.
+\* Go: suspect
+Suspect(n, p) ==
+    /\ up[n]
+    /\ <<n, p>> \in Watched
+    /\ p \notin silent[n]
+    /\ silent' = [silent EXCEPT ![n] = @ \cup {p}]
+    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, offers, transfer, messages, clientVars>>
+
+\* A message arrives that no other action takes.  It only shows that its sender is alive.
+\* Go: heartbeat
+HeartbeatArrives(m) ==
+    /\ Watched # {}
+    /\ ~ENABLED (DigestArrives(m) \/ UpdatesArrive(m) \/ FetchArrives(m) \/ PartArrives(m))
+    /\ Arrives(m, m.body.type)
+    /\ UNCHANGED <<up, shown, disk, unsynced, queued, held, offers, transfer, messages, clientVars>>
+Heartbeat == \E m \in messages : HeartbeatArrives(m)
 
 -----------------------------------------------------------------------------
 \* Faults
@@ -339,6 +367,7 @@ Crash(n) ==
     /\ held' = [held EXCEPT ![n] = << >>]
     /\ offers' = [offers EXCEPT ![n] = [p \in Nodes |-> NoImage]]
     /\ transfer' = [transfer EXCEPT ![n] = NoTransfer]
+    /\ silent' = [silent EXCEPT ![n] = {}]
     /\ status' = [k \in DOMAIN Ops |-> IF status[k] = "asked" /\ Ops[k].node = n THEN "unknown" ELSE status[k]]
     /\ crashes' = crashes + 1
     /\ UNCHANGED <<messages, token, answers>>
@@ -350,7 +379,7 @@ Recover(n) ==
     /\ n \notin Dead
     /\ up' = [up EXCEPT ![n] = TRUE]
     /\ shown' = [shown EXCEPT ![n] = disk[n]]
-    /\ UNCHANGED <<disk, unsynced, queued, held, offers, transfer, messages, clientVars>>
+    /\ UNCHANGED <<disk, unsynced, queued, held, offers, transfer, silent, messages, clientVars>>
 
 -----------------------------------------------------------------------------
 Init ==
@@ -362,6 +391,7 @@ Init ==
     /\ held = [n \in Nodes |-> << >>]
     /\ offers = [n \in Nodes |-> [p \in Nodes |-> NoImage]]
     /\ transfer = [n \in Nodes |-> NoTransfer]
+    /\ silent = [n \in Nodes |-> {}]
     /\ messages = {}
     /\ status = [k \in DOMAIN Ops |-> "waiting"]
     /\ token = [s \in Sessions |-> Zero]
@@ -382,6 +412,8 @@ Next ==
     \/ HandlePart
     \/ \E n \in Nodes : GiveUp(n)
     \/ \E n \in Nodes, p \in Nodes : Discard(n, p)
+    \/ \E n \in Nodes, p \in Nodes : Suspect(n, p)
+    \/ Heartbeat
     \/ \E n \in Nodes : Crash(n)
     \/ \E n \in Nodes : Recover(n)
 

@@ -14,7 +14,7 @@ import (
 // spec/causal/Causal.tla. It leaves out timers, which follow from the rest.
 func Abstraction(nodes int) *explore.Abstraction {
 	var variables []explore.Variable
-	for i, name := range []string{"up", "shown", "disk", "unsynced", "queued", "held", "offers", "transfer"} {
+	for i, name := range []string{"up", "shown", "disk", "unsynced", "queued", "held", "offers", "transfer", "silent"} {
 		variables = append(variables, explore.Variable{Name: name, Of: explore.OfNodes, Element: i})
 	}
 	variables = append(variables, explore.Variable{Name: "messages", Of: explore.UnionOfNodes, Element: len(variables)})
@@ -56,7 +56,7 @@ func (m mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
 		value.Tuple(each(node.Held(), func(h causal.Updates) value.Value { return m.data(h) })...),
 		value.Tuple(offers...),
 		value.RecordOf("source", value.Number(source), "of", m.vector(next.Of), "offset", value.Number(next.Offset)),
-		value.Set(messages...))
+		value.Numbers(node.Silent()), value.Set(messages...))
 }
 
 func (m mapping) ghost(ghost explore.Ghost, crashes int) value.Value {

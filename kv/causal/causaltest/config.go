@@ -29,6 +29,9 @@ type Config struct {
 	Links, Gossips []Link
 	// Suspected are the peers for which the timers of transfers may fire.
 	Suspected []machine.NodeID
+	// Watched says which node may stop pushing to which silent peer. If there
+	// are any, all nodes run with causal.Config.SkipSilent.
+	Watched []Link
 	// Crashes limits the number of crashes of all nodes together. Crashing are the
 	// nodes that may crash, nil for all. Dead nodes do not recover.
 	Crashes        int
@@ -96,7 +99,8 @@ func System(c Config) (*explore.System, error) {
 func (c *Config) settings() causal.Config {
 	return causal.Config{
 		Nodes: c.nodes(), MessageBytes: c.PerMessage * updateBytes, LogBytes: 1 + c.LogSize*updateBytes,
-		HoldBytes: 1 + c.HoldSize*causal.HoldOverhead + min(c.HoldSize*c.PerMessage*updateBytes, causal.HoldOverhead-1),
+		HoldBytes:  1 + c.HoldSize*causal.HoldOverhead + min(c.HoldSize*c.PerMessage*updateBytes, causal.HoldOverhead-1),
+		SkipSilent: len(c.Watched) > 0,
 	}
 }
 
@@ -132,6 +136,8 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 		return !slices.Contains(c.Dead, n.ID)
 	case timer.Action == causal.ActionGossip:
 		return among(c.Gossips, Link{n.ID, timer.Peer})
+	case timer.Action == causal.ActionSuspect:
+		return slices.Contains(c.Watched, Link{n.ID, timer.Peer})
 	case timer.Action == causal.ActionDiscard:
 		return slices.Contains(c.Suspected, timer.Peer)
 	case timer.Action == causal.ActionGiveUp:
@@ -169,6 +175,9 @@ func (c Config) String() string {
 	}
 	if c.Suspected != nil {
 		words = append(words, fmt.Sprintf("suspected %v", c.Suspected))
+	}
+	if c.Watched != nil {
+		words = append(words, fmt.Sprintf("watched %v", c.Watched))
 	}
 	crashes := fmt.Sprintf("crashes: %d", c.Crashes)
 	if c.Crashing != nil {

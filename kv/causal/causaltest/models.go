@@ -57,6 +57,12 @@ var Models = []Model{
 		HoldSize: 2, Gossips: []Link{},
 		Reaches: []string{Ends, Holds},
 	}},
+	// Node 1 stops pushing to node 2 while that is silent, and node 2 catches up.
+	{quick: true, Config: Config{
+		Name: "MCSilent", Nodes: 2, Ops: []Op{{1, 1, Put, 1}, {1, 1, Put, 2}},
+		LogSize: 1, Gossips: []Link{{2, 1}}, Watched: []Link{{1, 2}},
+		Crashes: 1, Crashing: []machine.NodeID{1}, Reaches: []string{Ends, Skips, Stages},
+	}},
 	// Messages have two updates, and the log loses the oldest of three.
 	{deep: true, Config: Config{
 		Name: "MCBatch", Nodes: 2, Ops: []Op{{1, 1, Put, 1}, {2, 1, Put, 2}, {1, 1, Put, 3}},

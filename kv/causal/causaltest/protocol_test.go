@@ -17,7 +17,7 @@ import (
 func TestCodeRefinesSpec(t *testing.T) {
 	evidencetest.Refines(t, Evidence(),
 		causal.ActionRead, causal.ActionWrite, causal.ActionFlush, causal.ActionPersist, causal.ActionGossip, causal.ActionHandleDigest, causal.ActionHandleUpdates,
-		causal.ActionHandleFetch, causal.ActionHandlePart, causal.ActionGiveUp, causal.ActionDiscard, causal.ActionRecover)
+		causal.ActionHandleFetch, causal.ActionHandlePart, causal.ActionGiveUp, causal.ActionDiscard, causal.ActionSuspect, causal.ActionHeartbeat, causal.ActionRecover)
 }
 
 func TestRungs(t *testing.T) {

@@ -18,6 +18,7 @@ const (
 	Stages   = "a part of an image is durable and not shown"
 	Relays   = "a node sends an update of another one"
 	Survives = "a write of unknown outcome is durable"
+	Skips    = "a write is not pushed to a silent peer"
 )
 
 var situations = map[string]func(*explore.World) bool{
@@ -35,6 +36,11 @@ var situations = map[string]func(*explore.World) bool{
 		return slices.ContainsFunc(w.Ghost.Offers(), func(o explore.Offer) bool {
 			n := w.Nodes[o.Node-1]
 			return n.Up() && errors.Is(nodeOf(n).Check(o.Request.Op), causal.ErrBehind)
+		})
+	},
+	Skips: func(w *explore.World) bool {
+		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool {
+			return slices.ContainsFunc(n.Unsynced, func(b explore.Batch) bool { return len(b.Replies) > 0 && len(b.Sends) < len(w.Nodes)-1 })
 		})
 	},
 	Relays: func(w *explore.World) bool {

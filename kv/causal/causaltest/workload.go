@@ -19,6 +19,11 @@ func Workload(nodes, sessions, operations int) Config {
 		Reaches: []string{Siblings, Waits, Holds, Stages, Relays, Survives},
 	}
 	c.Suspected = c.nodes()
+	for _, from := range c.nodes() {
+		for _, to := range c.nodes() {
+			c.Watched = append(c.Watched, Link{from, to})
+		}
+	}
 	const shared, deleted = 8, 9 // keys; those before belong to nodes
 	random := rand.New(rand.NewPCG(1, 2))
 	for k := range operations {

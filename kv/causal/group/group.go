@@ -48,19 +48,17 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if c.Nodes == nil {
 		c.Nodes = h.Identity().Nodes
 	}
+	s := &Store{rt: sched.Of(h), id: h.Identity().Node}
+	n := &node{store: s}
 	p, err := causal.NewProtocol(causal.Config{
 		Nodes: c.Nodes, Interval: c.Interval, Patience: c.Patience, MessageBytes: c.MessageBytes, LogBytes: c.LogBytes, HoldBytes: c.HoldBytes,
+		SkipSilent: true, Observer: n,
 	})
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{rt: sched.Of(h), id: h.Identity().Node}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
-	n, err := newNode(s)
-	if err != nil {
-		return nil, err
-	}
-	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol{p, n}, Codec: causal.Codec{}}); err != nil {
+	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: causal.Codec{}}); err != nil {
 		return nil, err
 	}
 	s.runner = host.NewRunner(s.group, maxPending)

@@ -150,15 +150,5 @@ func (s *Store) try(v clock.Vector, f func()) (changed <-chan struct{}, err erro
 	return *s.changed.Load(), err
 }
 
-// change calls f while nobody reads, and wakes those who wait.
-func (s *Store) change(f func()) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	f()
-	if changed := s.changed.Swap(nil); changed != nil {
-		close(*changed)
-	}
-}
-
 // maxPending is how many requests may wait for the disk at the same time.
 const maxPending = 4096
