@@ -47,6 +47,9 @@ NoTxn == << >>
 Zero == <<0, 0>>
 Less(a, b) == a[1] < b[1] \/ (a[1] = b[1] /\ a[2] < b[2])
 IsQuorum(S) == 2 * Cardinality(S) > Cardinality(Acceptors)
+\* The acceptors that each node is configured with.  Models may replace it, to give some nodes a wrong list.
+Configured == [n \in Nodes |-> Acceptors]
+IsQuorumAt(n, S) == 2 * Cardinality(S) > Cardinality(Configured[n])
 
 Put(f, t, v) == [u \in DOMAIN f \cup {t} |-> IF u = t THEN v ELSE f[u]]
 Without(f, t) == [u \in DOMAIN f \ {t} |-> f[u]]
@@ -146,7 +149,9 @@ Do(o) == Asked(o, client)
 
 \* Without the feature "overlap", a node takes no input while it writes.
 Ready(n) == node[n].up /\ (unsynced[n] # << >> => "overlap" \in Features)
-Arrives(m, type) == m.type = type /\ Ready(m.to) /\ <<m.from, m.to>> \notin Cut
+\* A message is stamped with the acceptors of its sender, and a node ignores it if it has others.
+SameAcceptors(m) == Configured[m.from] = Configured[m.to]
+Arrives(m, type) == m.type = type /\ Ready(m.to) /\ <<m.from, m.to>> \notin Cut /\ SameAcceptors(m)
 
 -----------------------------------------------------------------------------
 \* What a node does in each of its roles when it learns an outcome.
@@ -191,7 +196,7 @@ Lead(k, ballot, proposing, voters, yes, backoff) ==
     [client |-> k, ballot |-> ballot, proposing |-> proposing, heard |-> {}, accepted |-> Zero,
      voters |-> voters, yes |-> yes, outbid |-> 0, backoff |-> backoff]
 
-Vote(o, t, voters) == Later(o, To(o, Acceptors, "vote", t, [voters |-> voters]))
+Vote(o, t, voters) == Later(o, To(o, Configured[o.id], "vote", t, [voters |-> voters]))
 
 \* Client k begins a transaction.  Clients begin in their order.  The name leaves when its epoch is durable.
 \* Go: begin
@@ -348,8 +353,8 @@ MaxBackoff == 5
 Ask(o, t) ==
     LET l == o.s.leads[t] IN
     IF l.proposing
-    THEN Now(o, To(o, Acceptors, "proposal", t, [ballot |-> l.ballot, voters |-> l.voters, yes |-> l.yes]))
-    ELSE Later(o, To(o, Acceptors, "claim", t, [ballot |-> l.ballot]))
+    THEN Now(o, To(o, Configured[o.id], "proposal", t, [ballot |-> l.ballot, voters |-> l.voters, yes |-> l.yes]))
+    ELSE Later(o, To(o, Configured[o.id], "claim", t, [ballot |-> l.ballot]))
 
 Claim(o, t) ==
     LET old == IF Leads(o.s, t) THEN o.s.leads[t] ELSE Lead(0, Zero, FALSE, {}, {}, 0)
@@ -425,8 +430,8 @@ ReportArrives(m) ==
                /\ m.from \notin l.heard
                /\ IF l.proposing
                   THEN /\ r.accepted = l.ballot /\ r.yes = l.yes
-                       /\ Do(IF IsQuorum(heard) THEN Decide(Out(m.to), t, l) ELSE With([l EXCEPT !.heard = heard]))
-                  ELSE Do(IF IsQuorum(heard) THEN Ask(With([Adopt(l, r) EXCEPT !.proposing = TRUE, !.heard = {}]), t)
+                       /\ Do(IF IsQuorumAt(m.to, heard) THEN Decide(Out(m.to), t, l) ELSE With([l EXCEPT !.heard = heard]))
+                  ELSE Do(IF IsQuorumAt(m.to, heard) THEN Ask(With([Adopt(l, r) EXCEPT !.proposing = TRUE, !.heard = {}]), t)
                           ELSE With([Adopt(l, r) EXCEPT !.heard = heard]))
 HandleReport == \E m \in messages : ReportArrives(m)
 

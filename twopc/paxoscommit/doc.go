@@ -39,6 +39,7 @@
 //   - node.go: state, inputs and recovery; check.go: why a request is refused
 //   - coordinator.go, participant.go, acceptor.go, leader.go: the roles
 //   - horizon.go: forgetting; outcomes.go: what clients are told later
+//   - stamp.go: rejecting what was written with other acceptors
 //   - storage.go, table.go, decode.go
 //
 // Each handler has the name of its action in spec/paxoscommit/PaxosCommit.tla.

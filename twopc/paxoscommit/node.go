@@ -77,6 +77,7 @@ func (p *Protocol) recoverNode(id machine.NodeID, s *Storage, out *machine.Outpu
 	for _, coordinator := range p.nodes {
 		n.retime(twopc.Txn{Coordinator: coordinator}, timers{}, out)
 	}
+	p.stamp.addTo(out)
 	return n
 }
 
@@ -90,9 +91,10 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 			n.retime(t, pending, out)
 		}
 	case machine.Receive:
-		if t := n.subject(in.Message); n.protocol.nodes.Has(t.Coordinator) && n.protocol.nodes.Has(in.From) {
+		m, accepted := n.protocol.stamp.strip(in.Message)
+		if t := n.subject(m); accepted && n.protocol.nodes.Has(t.Coordinator) && n.protocol.nodes.Has(in.From) {
 			pending := n.timers(t)
-			n.receive(in.From, in.Message, out)
+			n.receive(in.From, m, out)
 			n.retime(t, pending, out)
 		}
 	case machine.Fire:
@@ -102,6 +104,7 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 	case machine.Persisted:
 		n.persist(in.Seq, out)
 	}
+	n.protocol.stamp.addTo(out)
 }
 
 // subject returns the transaction whose timers a request or a message may

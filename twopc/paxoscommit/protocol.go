@@ -20,6 +20,14 @@ type Config struct {
 	// 2F+1 of them, F may be down. They must be the same at all nodes, and must
 	// never change: otherwise atomicity is lost.
 	Acceptors []machine.NodeID
+	// Stamp makes each message and record a Stamped, with the node's Acceptors.
+	// Majorities of different lists need not intersect, so a node ignores
+	// messages with another list, and its storage rejects such records. All
+	// nodes must agree on Stamp, for good. Decode with Protocol.Codec.
+	//
+	// Nodes that share a wrong list can still decide if they are a majority of
+	// it. Package group, which sets Stamp, keeps clients away from such nodes.
+	Stamp bool
 
 	// TransactionTimeout is the longest time from Begin or Enlist to Commit. 0
 	// means 10 s. If a client dies, locks are held for this time.
@@ -36,6 +44,7 @@ type Protocol struct {
 	nodes, acceptors      twopc.NodeSet
 	quorums               quorum.System
 	transaction, takeover time.Duration
+	stamp                 stamp
 }
 
 // longest bounds the timeouts, so that their multiples do not overflow.
@@ -50,6 +59,9 @@ func New(c Config) (*Protocol, error) {
 	p := &Protocol{
 		nodes: twopc.NewNodeSet(c.Nodes...), acceptors: twopc.NewNodeSet(c.Acceptors...),
 		transaction: cmp.Or(c.TransactionTimeout, 10*time.Second), takeover: cmp.Or(c.TakeoverTimeout, 500*time.Millisecond),
+	}
+	if c.Stamp {
+		p.stamp = stamp(p.acceptors)
 	}
 	var wrong []error
 	demand := func(ok bool, format string, args ...any) {
@@ -86,7 +98,7 @@ func (p *Protocol) Empty(id machine.NodeID) machine.Durable {
 	if !p.nodes.Has(id) {
 		panic(fmt.Sprintf("paxoscommit: node %d is not among the nodes %v", id, p.nodes))
 	}
-	return &Storage{}
+	return &Storage{stamp: p.stamp}
 }
 
 // Recover makes a node from its storage, which must be a *Storage.

@@ -16,6 +16,7 @@ type Storage struct {
 	open         table[VotersRecord]
 	participant  twopc.ParticipantStorage
 	acceptor     acceptor
+	stamp        stamp // never changes
 }
 
 // Epoch returns the last epoch in which a transaction began.
@@ -47,8 +48,11 @@ func (s *Storage) Horizons() []Horizon { return slices.Clone(s.acceptor.horizons
 func (s *Storage) Gone(t twopc.Txn) bool { return s.acceptor.gone(t) }
 
 // Add adds a record. It fails if the record cannot follow the earlier ones.
-func (s *Storage) Add(r machine.Record) error {
-	var legal bool
+func (s *Storage) Add(record machine.Record) error {
+	r, legal := s.stamp.strip(record)
+	if !legal {
+		return fmt.Errorf("paxoscommit: storage: %v, expected a record with the acceptors %v", record, twopc.NodeSet(s.stamp))
+	}
 	switch r := r.(type) {
 	case EpochRecord:
 		legal, s.epoch = r.Epoch > s.epoch, r.Epoch
@@ -94,12 +98,12 @@ func (s *Storage) Records() []machine.Record {
 	for _, r := range s.acceptor.reports {
 		records = append(records, r)
 	}
-	return records
+	return s.stamp.addToRecords(records)
 }
 
 // Clone returns an independent copy.
 func (s *Storage) Clone() machine.Durable {
-	return &Storage{s.epoch, s.round, slices.Clone(s.open), *s.participant.Clone().(*twopc.ParticipantStorage), s.acceptor.clone()}
+	return &Storage{s.epoch, s.round, slices.Clone(s.open), *s.participant.Clone().(*twopc.ParticipantStorage), s.acceptor.clone(), s.stamp}
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -14,7 +14,6 @@
 package group
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -49,14 +48,14 @@ type Config struct {
 // Node is one node of Paxos Commit. Its methods may be called by several
 // goroutines at once.
 type Node struct {
-	rt       *sched.Scheduler
-	id       machine.NodeID
-	nodes    twopc.NodeSet
-	stamp    stamp
-	group    *host.Group
-	runner   *host.Runner
-	manager  Manager
-	patience time.Duration // for the answer to an Enlist
+	rt        *sched.Scheduler
+	id        machine.NodeID
+	nodes     twopc.NodeSet
+	acceptors twopc.NodeSet
+	group     *host.Group
+	runner    *host.Runner
+	manager   Manager
+	patience  time.Duration // for the answer to an Enlist
 	// confirm returns nil if no node can decide with other acceptors.
 	confirm func(context.Context) error
 
@@ -81,6 +80,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	identity := h.Identity()
 	protocol, err := paxoscommit.New(paxoscommit.Config{
 		Nodes: identity.Nodes, Acceptors: c.Acceptors, TransactionTimeout: c.TransactionTimeout, TakeoverTimeout: c.TakeoverTimeout,
+		Stamp: true,
 	})
 	switch {
 	case err != nil:
@@ -90,19 +90,18 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	case identity.Repaired:
 		return nil, fmt.Errorf("paxoscommit: node %d was repaired, so it may have lost votes and promises, and must not take part", identity.Node)
 	}
-	own := stamp(protocol.Acceptors().AppendTo(nil))
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: stampedProtocol{protocol, own}, Codec: own})
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: protocol.Codec()})
 	if err != nil {
 		return nil, err
 	}
-	if kept := len(g.Storage().(stampedStorage).Branches()); kept > 0 && c.Manager == nil {
+	if kept := len(g.Storage().(*paxoscommit.Storage).Branches()); kept > 0 && c.Manager == nil {
 		return nil, fmt.Errorf("paxoscommit: node %d has %d branches in its log, but Config.Manager is nil", identity.Node, kept)
 	}
 	if err := h.Require(c.ID, host.Setting{Name: "Acceptors", Value: fmt.Sprint([]machine.NodeID(protocol.Acceptors()))}); err != nil {
 		return nil, fmt.Errorf("paxoscommit: %w", err)
 	}
 	n := &Node{
-		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), stamp: own, group: g, manager: c.Manager,
+		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 	}
@@ -188,7 +187,7 @@ func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
 func (n *Node) Kept(ctx context.Context) (int, error) {
 	var count int
 	if err := n.group.Look(ctx, func(m machine.Machine) {
-		node := m.(stampedNode)
+		node := m.(*paxoscommit.Node)
 		count = len(node.Transactions()) + len(node.Branches()) + len(node.Leads()) + len(node.Reports())
 	}); err != nil {
 		return 0, fmt.Errorf("paxoscommit: %w", err)
@@ -243,14 +242,13 @@ func (a *application) Apply(c machine.Command) {
 // Tell implements host.Application. A note that cannot be read is dropped, and
 // its transaction ends by a timeout.
 func (a *application) Tell(from machine.NodeID, b []byte) {
-	n, theirs := (*Node)(a), acceptorsOf(b)
-	other := stamp(theirs.AppendTo(nil))
-	switch m, err := unstamp(other, b, decodeNote); {
+	n := (*Node)(a)
+	switch theirs, m, err := decodeStampedNote(b); {
 	case err != nil:
-	case m.kind == failed || bytes.Equal(other, n.stamp):
+	case m.kind == failed || theirs.Equal(n.acceptors):
 		n.hear(from, m)
 	case m.kind == enlist:
-		n.tell(from, note{failed, m.txn, fmt.Sprintf("node %d has the acceptors %v, but node %d has %v", from, theirs, n.id, acceptorsOf(n.stamp))})
+		n.tell(from, note{failed, m.txn, fmt.Sprintf("node %d has the acceptors %v, but node %d has %v", from, theirs, n.id, n.acceptors)})
 	}
 }
 

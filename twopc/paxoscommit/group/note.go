@@ -1,13 +1,16 @@
 package group
 
 import (
+	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
 // note passes between a client and the manager of a branch. It is sent once, and
@@ -44,6 +47,20 @@ func decodeNote(b []byte) (note, error) {
 	return m, r.End()
 }
 
+// decodeStampedNote decodes a note behind the acceptors of its sender.
+func decodeStampedNote(b []byte) (acceptors twopc.NodeSet, m note, err error) {
+	r := wire.NewReader(b)
+	for range r.Count("the number of acceptors") {
+		acceptors = append(acceptors, machine.NodeID(r.Uvarint("an acceptor")))
+	}
+	rest, found := bytes.CutPrefix(b, acceptors.AppendTo(nil))
+	if !found {
+		return nil, note{}, errors.New("the note does not begin with a list of acceptors")
+	}
+	m, err = decodeNote(rest)
+	return acceptors, m, err
+}
+
 // branch names the part of a transaction at one node.
 type branch struct {
 	txn  twopc.Txn
@@ -54,7 +71,7 @@ func (n *Node) tell(to machine.NodeID, m note) {
 	if to == n.id {
 		n.hear(to, m)
 	} else {
-		n.group.Tell(to, stamped{m, n.stamp})
+		n.group.Tell(to, paxoscommit.Stamped{Acceptors: n.acceptors, Data: m})
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 
 // abstraction returns the refinement map from worlds with one coordinator to
 // states of spec/paxoscommit/PaxosCommit.tla. It leaves out timers, the work of
-// branches, their locks, and the answers to Enlist and Forget: they follow from
-// the rest of the state.
+// branches, their locks, stamps, and the answers to Enlist and Forget: they
+// follow from the rest of the state.
 func abstraction(p *paxoscommit.Protocol) *explore.Abstraction {
 	return &explore.Abstraction{
 		Spec: "PaxosCommit",
@@ -148,7 +148,7 @@ func record(r machine.Record) value.Value {
 	of := func(kind string, t twopc.Txn, v value.Value) value.Value {
 		return value.RecordOf("kind", value.String(kind), "txn", txn(t), "value", v)
 	}
-	switch r := r.(type) {
+	switch r := unstamped(r).(type) {
 	case paxoscommit.EpochRecord:
 		return of("epoch", twopc.Txn{}, value.Number(r.Epoch))
 	case paxoscommit.RoundRecord:
@@ -180,7 +180,7 @@ func message(from, to machine.NodeID, m machine.Data) value.Value {
 	}
 	empty := value.RecordOf("nothing", nothing)
 	outcome := func(what string) value.Value { return value.RecordOf("outcome", value.String(what)) }
-	switch m := m.(type) {
+	switch m := unstamped(m).(type) {
 	case paxoscommit.Prepare:
 		return of("prepare", m.Txn, value.RecordOf("voters", value.Numbers(m.Voters)))
 	case paxoscommit.Vote:

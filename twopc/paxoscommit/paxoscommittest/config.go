@@ -2,6 +2,7 @@ package paxoscommittest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -18,6 +19,10 @@ type Config struct {
 	Nodes int
 	// Acceptors are some of them, nil for all.
 	Acceptors []machine.NodeID
+	// Misconfigured has the acceptors of the nodes that were given other ones,
+	// in ascending order. If it is not nil, even if it is empty, all nodes run
+	// with paxoscommit.Config.Stamp.
+	Misconfigured map[machine.NodeID][]machine.NodeID
 	// Scopes has one element for each client: the participants of its
 	// transaction.
 	Scopes [][]machine.NodeID
@@ -74,7 +79,16 @@ func System(c Config) (*explore.System, error) {
 		Ghost:  &Ghost{config: &c, Clients: make([]Client, len(c.Scopes))},
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
 	}
-	for _, p := range slices.Concat(properties(protocol), situations()) {
+	goals := situations()
+	if c.Misconfigured != nil {
+		if s.Protocol, err = c.withStamps(nodes); err != nil {
+			return nil, err
+		}
+	}
+	if len(c.Misconfigured) == 0 {
+		goals = slices.DeleteFunc(goals, func(p explore.Property) bool { return p.Name == IgnoresOtherAcceptors })
+	}
+	for _, p := range slices.Concat(properties(protocol), goals) {
 		if p.Kind == explore.Always || c.Expected == nil || slices.Contains(c.Expected, p.Name) {
 			s.Properties = append(s.Properties, p)
 		}
@@ -97,7 +111,7 @@ func (c *Config) check(nodes twopc.NodeSet) error {
 			return fmt.Errorf("the scope of client %d is %v, expected some of the nodes %v, each once", k+1, scope, nodes)
 		}
 	}
-	named := slices.Concat(c.Crashing, c.Resolvers)
+	named := slices.Concat(c.Crashing, c.Resolvers, slices.Collect(maps.Keys(c.Misconfigured)))
 	if c.Bounds != nil {
 		named = slices.Concat(named, c.Bounds.Takers, c.Bounds.Mortal)
 	}
@@ -149,6 +163,9 @@ func (c Config) String() string {
 	}
 	add(c.Acceptors == nil, "all are acceptors")
 	add(c.Acceptors != nil, "acceptors %v", c.Acceptors)
+	for _, id := range slices.Sorted(maps.Keys(c.Misconfigured)) {
+		add(true, "node %d has the acceptors %v", id, c.Misconfigured[id])
+	}
 	add(c.ReadOnly, "read-only branches")
 	add(c.Forget, "branches are forgotten")
 	add(c.Abort, "clients give up")

@@ -87,7 +87,7 @@ func (g *Ghost) Offers() (offers []explore.Offer) {
 // Observe returns the ghost after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	e := step.Event
-	isVote := func(e explore.Envelope) bool { _, is := e.Message.(paxoscommit.Vote); return is }
+	isVote := func(e explore.Envelope) bool { _, is := unstamped(e.Message).(paxoscommit.Vote); return is }
 	if e.Kind != explore.Ask && e.Kind != explore.Crash && len(step.Replies)+len(step.Applies) == 0 && !slices.ContainsFunc(step.Sends, isVote) {
 		return g
 	}
@@ -106,7 +106,7 @@ func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 		next.answered(e.Node, r)
 	}
 	for _, sent := range step.Sends {
-		if vote, is := sent.Message.(paxoscommit.Vote); is {
+		if vote, is := unstamped(sent.Message).(paxoscommit.Vote); is {
 			c := next.clientOf(vote.Txn, nil)
 			c.Voted = c.Voted.With(e.Node)
 		}

@@ -75,6 +75,12 @@ var Models = []Model{
 		Bounds:   &Bounds{MaxRound: 1, Cut: links{{3, 1}}},
 		Expected: []string{Commits, IsToldAborted},
 	}},
+	// The participant is configured as the only acceptor, and ignores the others.
+	{Name: "MCMisconfigured", Config: Config{
+		Nodes: 3, Acceptors: ids{1, 2, 3}, Misconfigured: map[machine.NodeID][]machine.NodeID{3: {3}}, Scopes: scopes{{3}},
+		Bounds:   &Bounds{Takers: ids{1, 3}, MaxRound: 1, Abandon: true},
+		Expected: []string{BranchesEnd, ClientsAreTold, IgnoresOtherAcceptors},
+	}},
 	// Three acceptors, of which one is the coordinator and dies for ever.
 	{Name: "MCThreeNodes", Deep: true, Config: Config{
 		Nodes: 3, Acceptors: ids{1, 2, 3}, Scopes: scopes{{3}}, Crashes: 1, Crashing: ids{1},

@@ -96,7 +96,7 @@ func eachMessage(holds func(sender *paxoscommit.Storage, m machine.Message) bool
 	return func(w *explore.World) error {
 		for _, inbox := range w.Inboxes {
 			for i := range inbox.Len() {
-				if e := inbox.At(i); !holds(storage(at(w, e.From)), e.Message) {
+				if e := inbox.At(i); !holds(storage(at(w, e.From)), unstamped(e.Message)) {
 					return fmt.Errorf("node %d has sent %v, which its storage does not back", e.From, e.Message)
 				}
 			}

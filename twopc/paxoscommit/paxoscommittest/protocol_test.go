@@ -6,7 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/machine"
 	pc "github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
@@ -25,6 +27,29 @@ func TestRungs(t *testing.T) {
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, Evidence(), "testdata/planted")
+}
+
+// TestStampsChangeNothingElse runs models of recovery and forgetting, which
+// MCMisconfigured lacks, with stamps. Their state graphs stay the same.
+func TestStampsChangeNothingElse(t *testing.T) {
+	for _, m := range Models {
+		if m.Name != "MCOrphan" && m.Name != "MCBranches" {
+			continue
+		}
+		search := func(c Config) *exhaustive.Result {
+			s, err := System(c)
+			require.NoError(t, err)
+			found, err := exhaustive.Check(t.Context(), s, exhaustive.Options{})
+			require.NoError(t, err)
+			require.Nil(t, found.Violation, m.Name)
+			return found
+		}
+		stamped := m.Config
+		stamped.Misconfigured = map[machine.NodeID][]machine.NodeID{}
+		want, got := search(m.Config), search(stamped)
+		require.Equal(t, want.Distinct, got.Distinct, m.Name)
+		require.Equal(t, want.Actions, got.Actions, m.Name)
+	}
 }
 
 func TestNoSituationIsThereAtFirst(t *testing.T) {

@@ -22,6 +22,8 @@ const (
 	ForgetsWhileInDoubt = "an acceptor has forgotten what a participant is in doubt of"
 	IsToldAborted       = "a client is told that its transaction is aborted"
 	IsToldUnknown       = "a client is told that the outcome is forgotten"
+	// IgnoresOtherAcceptors needs Config.Misconfigured.
+	IgnoresOtherAcceptors = "a transaction is aborted while a node with other acceptors ignores its prepare"
 )
 
 var errNotHere = errors.New("not in this world")
@@ -72,5 +74,8 @@ func situations() []explore.Property {
 		}),
 		situation(IsToldAborted, func(_ *explore.World, c *Client, _ *explore.Node) bool { return c.Told[twopc.Aborted] }),
 		situation(IsToldUnknown, func(_ *explore.World, c *Client, _ *explore.Node) bool { return c.Told[twopc.OutcomeUnknown] }),
+		situation(IgnoresOtherAcceptors, func(w *explore.World, c *Client, n *explore.Node) bool {
+			return c.Told[twopc.Aborted] && n.Up() && running(n).State(c.Txn) == twopc.BranchEnlisted && hasForeignPrepare(w, n.ID)
+		}),
 	}
 }

@@ -1,0 +1,8 @@
+--------------------------- MODULE MCMisconfigured ---------------------------
+\* The participant is configured as the only acceptor.  If it took the messages of the others, it would decide by itself.
+EXTENDS PaxosCommitProperties
+
+MCScope == <<{3}>>
+MCCut == {}
+MCConfigured == <<Acceptors, Acceptors, {3}>>
+=============================================================================
