@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // firstFrame is the file offset of the first frame in a segment of these tests.
-const firstFrame = 3*pageBytes + framesBegin
+const firstFrame = 5*pageBytes + framesBegin
 
 func (n *node) image() corrupt.Image {
 	image, err := corrupt.Read(n.disk.Folder())
@@ -62,6 +63,14 @@ var histories = map[string]func(n *node) [2][]string{
 	"two frames": func(n *node) [2][]string { return [2][]string{n.fill(600, 600)} },
 	"a frame too large to copy": func(n *node) [2][]string {
 		return [2][]string{n.fill(1, 4100)}
+	},
+	"a frame that empties the stage": func(n *node) [2][]string {
+		n.widen()
+		return [2][]string{n.fill(600, 3500)}
+	},
+	"a stage that is used again": func(n *node) [2][]string {
+		n.widen()
+		return [2][]string{n.fill(600, 3500, 1)}
 	},
 	"a new segment": func(n *node) [2][]string { return [2][]string{n.fill(3000, 3000, 700)} },
 	"an idle group in the oldest segment": func(n *node) [2][]string {
@@ -166,10 +175,12 @@ func TestScenarioH05_DamageToTheLastRecordIsReportedAfterAClose(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		scenario(t, func(n *node) {
 			n.append("a")
+			frame := int64(stageBegin)
 			if closed {
 				require.NoError(t, n.log.Close())
+				frame = firstFrame
 			}
-			n.disk.Damage("00000001.wal", firstFrame+frameHeader+entryHeader)
+			n.disk.Damage("00000001.wal", frame+frameHeader+entryHeader)
 			n.restart(n.disk.Kill)
 			n.has("a")
 			require.Contains(t, n.log.Stats().Recovery, fmt.Sprintf("byte %d of 00000001.wal", firstFrame))
@@ -185,25 +196,61 @@ func TestScenarioH05_DamageToTheLastRecordIsReportedAfterAClose(t *testing.T) {
 // of the last acknowledged one.
 func TestScenarioH41_CorruptionNextToATornWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for seed := range uint64(40) {
-			n := &node{t: t, disk: disktest.New(seed)}
-			n.start()
-			n.append("a")
-			n.disk.Stall("*.wal")
-			n.append(strings.Repeat("b", 2000))
-			n.disk.Crash()
-			n.disk.Damage("00000001.wal", firstFrame)
-			n.restart(n.disk.Kill)
-			require.Equal(t, "a", replay(t, n.log, 1)[0])
-			require.NoError(t, n.log.Close())
+		for _, c := range []struct {
+			sizes  []int
+			torn   int
+			offset int64
+		}{
+			{[]int{1}, 2000, stageBegin},
+			{[]int{1000}, 3500, stageBegin},
+			{[]int{1000, 3500}, 2000, firstFrame + 3000},
+			{[]int{1000, 3500}, 4027, firstFrame + 3000}, // fits a slot, but not the stage
+		} {
+			for seed := range uint64(20) {
+				n := &node{t: t, disk: disktest.New(seed), segmentBytes: 16 << 10}
+				n.start()
+				want := n.fill(c.sizes...)
+				n.disk.Stall("*.wal")
+				n.fill(c.torn)
+				n.disk.Crash()
+				n.disk.Damage("00000001.wal", c.offset)
+				n.restart(n.disk.Kill)
+				require.Subset(t, replay(t, n.log, 1), want)
+				require.NoError(t, n.log.Close())
+			}
 		}
+	})
+}
+
+func TestCorruptionOfBothPagesOfTheStageIsReported(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.append("a")
+		n.disk.Kill()
+		image := n.image()
+		clear(image[segmentName(1)][stageBegin : stageBegin+stageBytes])
+		_, err := openImage(t, image)
+		require.ErrorAs(t, err, new(*DamageError))
+	})
+}
+
+// A frame with only parts of a summary has no copy, and no mark covers it.
+func TestCorruptionBeforeAStagedFrameIsReported(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.widen()
+		n.log.partBytes = 5000
+		part := strings.Repeat("s", 5000)
+		n.log.Replace(1, texts(part, part, "end"))
+		synctest.Wait()
+		n.disk.Kill()
+		checkFaults(t, n.image(), [2][]string{{part, part, "end"}})
 	})
 }
 
 func TestACommitCostsOneSync(t *testing.T) {
 	scenario(t, func(n *node) {
-		n.fill(1, 100, 1000)
-		require.Equal(t, uint64(3), n.log.Stats().Syncs)
+		n.widen()
+		n.fill(1, 100, 1000, 3000, 3000, 3000)
+		require.Equal(t, uint64(6), n.log.Stats().Syncs)
 
 		n.load(legacyLog())
 		n.fill(1) // leaves the legacy segment
@@ -213,8 +260,25 @@ func TestACommitCostsOneSync(t *testing.T) {
 	})
 }
 
+// Each write to another part of a file is a further request to the disk.
+func TestASmallCommitCostsOneWrite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &node{t: t, disk: disktest.New(1)}
+		var operations atomic.Int64
+		var err error
+		n.log, err = Open(hookedFolder{n.disk.Folder(), func() { operations.Add(1) }}, n.options())
+		require.NoError(t, err)
+		synctest.Wait()
+		operations.Store(0)
+		n.fill(1, 100, 1000)
+		require.Equal(t, int64(3+3), operations.Load(), "writes and syncs")
+		require.NoError(t, n.log.Close())
+	})
+}
+
 func TestTruncateDropsOnlyACorruptEnd(t *testing.T) {
 	scenario(t, func(n *node) {
+		n.widen()
 		want := n.fill(600, 600, 600, 600, 600, 600, 600, 600, 600)
 		require.NoError(t, n.log.Close())
 		image, truncated := n.image(), 0
@@ -230,7 +294,7 @@ func TestTruncateDropsOnlyACorruptEnd(t *testing.T) {
 			require.Equal(t, len(found) < len(want), l.Stats().Truncated, fault.Name)
 			if l.Stats().Truncated {
 				truncated++
-				require.Contains(t, fault.Name, "zero the rest")
+				require.Regexp(t, "zero the rest|zero a page of 00000001.wal at 24576", fault.Name) // the last page
 			}
 			n.append(want[0]) // the size of a dropped frame, which must not revive the next
 			n.restart(n.disk.Crash)

@@ -51,10 +51,11 @@ func (f hookedFile) Sync() error { f.before(); return f.File.Sync() }
 
 // crashRun appends numbered records to one group, over several processes.
 type crashRun struct {
-	t      *testing.T
-	random *rand.Rand
-	disk   *disktest.Disk
-	acked  int // the last record that was acknowledged or replayed
+	t            *testing.T
+	random       *rand.Rand
+	disk         *disktest.Disk
+	acked        int // the last record that was acknowledged or replayed
+	segmentBytes int64
 }
 
 // check returns the number of the last record, which must not precede acked.
@@ -77,7 +78,7 @@ func (r *crashRun) process(fault func()) {
 		if left.Add(-1) == 0 {
 			fault()
 		}
-	}}, Options{SegmentBytes: 4096, Persisted: func(_ uint64, seq machine.Seq) { r.acked = int(seq) }})
+	}}, Options{SegmentBytes: r.segmentBytes, Persisted: func(_ uint64, seq machine.Seq) { r.acked = int(seq) }})
 	defer r.disk.Kill()
 	if err != nil {
 		require.NotErrorAs(r.t, err, new(*DamageError))
@@ -129,7 +130,7 @@ func TestTheLogOpensAfterAFaultAtAnyOperation(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d := disktest.New(seed)
-				r := &crashRun{t: t, random: rand.New(rand.NewPCG(seed, 0)), disk: d}
+				r := &crashRun{t: t, random: rand.New(rand.NewPCG(seed, 0)), disk: d, segmentBytes: 4096 << (seed / 2 % 3)}
 				if seed%2 == 1 {
 					require.NoError(t, legacyLog().Write(d.Folder()))
 				}

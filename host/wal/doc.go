@@ -17,12 +17,13 @@
 // calls durable is corrupt, and the log does not open ([DamageError]).
 //
 // The last frame has no later one. It is therefore written twice under one
-// sync: in place, and to one of two slots at the start of its segment. If one
-// of the two is valid, the frame is kept. If neither is, a crash tore both, the
-// frame was never acknowledged, and it is dropped. A frame that is too large
-// for a slot gets a mark there instead, with a second sync. Marks also name the
-// oldest and newest segment, so that missing files are detected.
-// docs/corruption.md has the details and the limits.
+// sync. A small frame goes to both pages of the stage at the start of its
+// segment, and is written in place later. Another frame is written in place and
+// to one of two slots. If one of the two is valid, the frame is kept. If
+// neither is, a crash tore both, the frame was never acknowledged, and it is
+// dropped. A frame that is too large for a slot gets a mark there instead, with
+// a second sync. Marks also name the oldest and newest segment, so that missing
+// files are detected. docs/corruption.md has the details and the limits.
 //
 // # Files
 //
@@ -31,7 +32,7 @@
 //   - replace.go: summaries, which replace the records of a group;
 //   - pool.go: preparing and recycling segments;
 //   - recover.go, scan.go, recovered.go: opening a log, finding its end, replay;
-//   - mark.go: marks and copies, written and checked;
+//   - stage.go, mark.go: marks and copies, written and checked;
 //   - segment.go, frame.go: the format;
 //   - errors.go: the errors.
 package wal

@@ -110,6 +110,8 @@ type Log struct {
 	summaries   []*summary
 	slot        int    // has the newest copy of a frame
 	scratch     []byte // the contents of that slot
+	staged      []byte // the frames before end that are not written in place yet
+	pages       []byte // the buffer of writeStage
 }
 
 // group is what the log knows about a group. It is guarded by the log's mutex.
@@ -130,8 +132,8 @@ type group struct {
 // Stats are the figures of a log, counted since it was opened.
 type Stats struct {
 	// Records counts the appended records. They were written in Frames with
-	// Bytes in all. Syncs counts the syncs: one for each frame, and one more for
-	// a frame that is too large to be copied and for a change of segments.
+	// Bytes in all. Syncs counts the syncs: one for each frame, and more for a
+	// frame that is too large to be copied and for a change of segments.
 	Records, Frames, Syncs, Bytes uint64
 	// Segments are the files in use.
 	Segments int

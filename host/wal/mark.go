@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 )
 
 // A slot holds a mark, and may hold the copy of a frame:
@@ -20,7 +21,7 @@ const markBytes = 24
 type mark struct {
 	// The segments from oldest to newest are needed. oldest is 0 if unknown.
 	oldest, newest uint32
-	// durable is the position before which all frames are durable.
+	// durable is the position before which all frames are durable in place.
 	durable position
 }
 
@@ -53,7 +54,7 @@ func (m mark) merge(o mark) mark {
 
 // progress returns the mark that describes the log now.
 func (l *Log) progress() mark {
-	return mark{l.segments[0].number, l.segments[len(l.segments)-1].number, l.synced}
+	return mark{l.segments[0].number, l.segments[len(l.segments)-1].number, l.synced - position(len(l.staged))}
 }
 
 // writeCopy writes a copy of a frame, for the frame's own sync to cover. It
@@ -75,10 +76,14 @@ func (l *Log) writeCopy(s *segment, frame []byte) (bool, error) {
 
 // writeMark makes m durable in all slots of s. Copies of frames stay.
 func (l *Log) writeMark(s *segment, m mark) error {
-	l.mu.Lock()
-	l.stats.Syncs++
-	l.mu.Unlock()
+	l.countSync()
 	return s.writeSlots(s.encodeMark(m, l.salt))
+}
+
+func (l *Log) countSync() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.stats.Syncs++
 }
 
 // encodeMark leaves oldest out of a legacy segment. A release that does not
@@ -96,17 +101,17 @@ func (s *segment) writeSlots(b []byte) error {
 			return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
 		}
 	}
-	if err := s.whole.Sync(); err != nil {
-		return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
-	}
-	return nil
+	return s.sync()
 }
 
-// readSlots merges the marks of all segments into c.mark, and collects the
+// readCopies merges the marks of all segments into c.mark, and collects the
 // copies of frames.
-func (c *scanner) readSlots() error {
-	c.copies = map[position][]byte{}
+func (c *scanner) readCopies() error {
+	c.copies, c.staged, c.torn = map[position][]byte{}, map[position]int{}, map[position]bool{}
 	for _, s := range c.segments {
+		if err := c.readStage(s); err != nil {
+			return err
+		}
 		for _, offset := range s.slots() {
 			m, frame, err := s.readSlot(offset, c.salt)
 			if err != nil {
@@ -114,7 +119,7 @@ func (c *scanner) readSlots() error {
 			}
 			c.mark = c.mark.merge(m)
 			if frame != nil {
-				c.copies[decodeHeader(frame).position] = frame
+				c.addCopy(frame)
 			}
 		}
 	}
@@ -127,6 +132,11 @@ func (c *scanner) readSlots() error {
 	return nil
 }
 
+func (c *scanner) addCopy(frame []byte) {
+	h := decodeHeader(frame)
+	c.copies[h.position], c.copied = frame, max(c.copied, h.synced)
+}
+
 // readSlot returns the mark of a slot, and its frame if that is valid and
 // belongs to this segment.
 func (s *segment) readSlot(offset int64, salt uint32) (m mark, frame []byte, err error) {
@@ -136,51 +146,64 @@ func (s *segment) readSlot(offset int64, salt uint32) (m mark, frame []byte, err
 	}
 	m, h := decodeMark(b[:], salt), decodeHeader(b[markBytes:])
 	size := frameHeader + int64(h.length)
-	if h.position.segment() != s.number || h.position.offset() < framesBegin || markBytes+size > s.slotBytes {
+	if markBytes+size > s.slotBytes {
 		return m, nil, nil
 	}
 	frame = make([]byte, aligned(size))
 	if _, err := s.whole.ReadAt(frame[:size], offset+markBytes); err != nil {
 		return m, nil, err
 	}
-	if crc32.Update(salt, castagnoli, frame[4:size]) != h.checksum {
-		return m, nil, nil
-	}
-	return m, frame, nil
+	return m, s.validFrame(frame, salt), nil
 }
 
-// restore replaces the frame at a position by its copy, if it has one and is
-// invalid. Either the frame is corrupt, or a crash tore it before it was
-// acknowledged. Keeping it is correct in both cases.
+// validFrame returns the frame at the beginning of b with its padding, or nil
+// if that is not a valid frame of this segment.
+func (s *segment) validFrame(b []byte, salt uint32) []byte {
+	h := decodeHeader(b)
+	size := frameHeader + int64(h.length)
+	if h.position.segment() != s.number || h.position.offset() < framesBegin || aligned(size) > int64(len(b)) ||
+		crc32.Update(salt, castagnoli, b[4:size]) != h.checksum {
+		return nil
+	}
+	return b[:aligned(size)]
+}
+
+// restore writes the frame at a position from its copy, if it has one. An
+// invalid frame is corrupt, was torn by a crash, or has not left the stage.
+// Keeping it is correct in all cases. A valid frame that no mark covers may be
+// only in the memory of the operating system (see confirm, which syncs it).
 func (c *scanner) restore(where position) error {
 	s, frame := c.segment(where.segment()), c.copies[where]
 	if frame == nil {
 		return nil
 	}
 	_, _, wrong, err := c.read(where)
-	if err != nil || wrong == "" {
+	marked := where < c.mark.durable
+	if err != nil || wrong == "" && marked {
 		return err
 	}
-	if _, err = s.file.WriteAt(frame, where.offset()); err == nil {
-		err = s.file.Sync()
-	}
-	if err != nil {
+	if _, err = s.file.WriteAt(frame, where.offset()); err != nil {
 		return fmt.Errorf("wal: restore a frame of %s from its copy: %w", segmentName(s.number), err)
 	}
 	s.size = max(s.size, where.offset()+int64(len(frame)))
+	if !slices.Contains(c.restored, s) {
+		c.restored = append(c.restored, s)
+	}
 	cause := "torn by a crash or corrupt"
-	if where < c.mark.durable {
+	if marked {
 		cause, c.corrupt = "corrupt", true
+	} else if wrong == "" || c.staged[where] == 2 {
+		return nil
 	}
 	c.notes = append(c.notes, fmt.Sprintf("the frame at %s was %s, and was restored from its copy", c.place(where), cause))
 	return nil
 }
 
-// checkMark fails if the log has less than its marks claim. truncate is
-// Options.Truncate.
+// checkMark fails if the log has less than its marks and copies claim.
+// truncate is Options.Truncate.
 func (c *scanner) checkMark(truncate bool) error {
 	first, last := c.segments[0].number, c.segments[len(c.segments)-1].number
-	switch m := c.mark; {
+	switch m := c.mark.merge(mark{durable: c.copied}); {
 	case m.oldest != 0 && m.oldest < first:
 		return &DamageError{segmentName(first - 1), 0, fmt.Sprintf("the file is missing, and the log begins in %s", segmentName(m.oldest))}
 	case m.newest > last:
@@ -203,6 +226,9 @@ func (c *scanner) resetSlots() error {
 	if err := s.writeSlots(append(m, make([]byte, frameHeader)...)); err != nil {
 		return err
 	}
+	if err := s.clearStage(); err != nil { // only after the mark is durable
+		return err
+	}
 	next := c.segment(s.number + 1)
 	if next == nil {
 		return nil
@@ -216,6 +242,9 @@ func (c *scanner) resetSlots() error {
 	}
 	if err != nil {
 		return fmt.Errorf("wal: write the header of %s again: %w", segmentName(next.number), err)
+	}
+	if err := next.clearStage(); err != nil {
+		return err
 	}
 	return next.writeSlots(make([]byte, markBytes+frameHeader))
 }

@@ -25,7 +25,7 @@ func Open(folder disk.Folder, o Options) (*Log, error) {
 	if err != nil {
 		return nil, fmt.Errorf("wal: open the log: %w", err)
 	}
-	l := &Log{rt: sched.Of(folder), o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes}
+	l := &Log{rt: sched.Of(folder), o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes, pages: make([]byte, stageBytes)}
 	l.wake.L = &l.mu
 	if err := l.load(folder, names); err != nil {
 		l.closeFiles()
@@ -54,7 +54,7 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	}
 	c := &scanner{salt: l.salt, segments: l.segments}
 	r := &recovery{groups: map[uint64]*recovered{}}
-	if err := c.readSlots(); err != nil {
+	if err := c.readCopies(); err != nil {
 		return err
 	}
 	if err := c.scan(r.frame); err != nil {

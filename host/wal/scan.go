@@ -18,7 +18,13 @@ type scanner struct {
 	// reach is the end of the last frame, even if it has no entries.
 	reach  position
 	mark   mark                // merged from all slots
-	copies map[position][]byte // from the slots
+	copies map[position][]byte // from the slots and stages
+	copied position            // the latest that a copy has said to be durable
+	// staged counts the pages of a stage that have a frame, and torn has the
+	// invalid frames there.
+	staged   map[position]int
+	torn     map[position]bool
+	restored []*segment // were written by restore, and need a sync
 	// These become Stats.Recovery, Stats.Corrupt and Stats.Truncated.
 	notes              []string
 	corrupt, truncated bool
@@ -196,6 +202,11 @@ func (c *scanner) search(from, end position) (later, synced position, err error)
 // which does not write them unless they are written again. This needs no space
 // on the disk.
 func (c *scanner) confirm() error {
+	for _, s := range c.restored {
+		if err := s.sync(); err != nil {
+			return err
+		}
+	}
 	for where := max(c.synced, at(c.segments[0].number, framesBegin)); where < c.end; {
 		h, _, wrong, err := c.read(where)
 		if err != nil {
@@ -214,8 +225,8 @@ func (c *scanner) confirm() error {
 		if _, err := s.file.WriteAt(b, where.offset()); err != nil {
 			return fmt.Errorf("wal: write the last records of %s again: %w", segmentName(s.number), err)
 		}
-		if err := s.file.Sync(); err != nil {
-			return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
+		if err := s.sync(); err != nil {
+			return err
 		}
 		where = next
 	}
@@ -237,7 +248,7 @@ func (c *scanner) wipe() error {
 		if err != nil {
 			return err
 		}
-		if wrong == "" || h.position != where {
+		if wrong == "" || h.position != where && !c.torn[where] {
 			continue
 		}
 		if !c.truncated {
@@ -246,8 +257,8 @@ func (c *scanner) wipe() error {
 		if _, err := s.file.WriteAt(make([]byte, frameHeader), where.offset()); err != nil {
 			return fmt.Errorf("wal: wipe what a crash has left in %s: %w", segmentName(s.number), err)
 		}
-		if err := s.file.Sync(); err != nil {
-			return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
+		if err := s.sync(); err != nil {
+			return err
 		}
 	}
 	return nil

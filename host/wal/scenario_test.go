@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -27,6 +28,8 @@ type node struct {
 	acked  machine.Seq
 	failed []error
 	asked  []uint64
+	// segmentBytes is 4096 if it is 0. The stage holds a whole segment of that size.
+	segmentBytes int64
 }
 
 // scenario runs a test in a bubble, in which synctest.Wait waits until
@@ -42,7 +45,7 @@ func scenario(t *testing.T, test func(n *node)) {
 
 func (n *node) options() Options {
 	return Options{
-		SegmentBytes: 4096,
+		SegmentBytes: cmp.Or(n.segmentBytes, 4096),
 		Persisted:    func(_ uint64, seq machine.Seq) { n.acked = seq },
 		Failed:       func(err error) { n.failed = append(n.failed, err) },
 		Summarize:    func(group uint64) { n.asked = append(n.asked, group) },
@@ -68,6 +71,12 @@ func (n *node) restart(end func()) {
 	end()
 	_ = n.log.Close()
 	n.start()
+}
+
+// widen starts the node on a new disk, with segments that overflow the stage.
+func (n *node) widen() {
+	n.segmentBytes = 16 << 10
+	n.load(nil)
 }
 
 func (n *node) has(records ...string) {
@@ -97,18 +106,22 @@ func TestScenarioH01_AFailedSyncIsNeverFollowedByAcknowledgements(t *testing.T) 
 }
 
 func TestScenarioH02_WhatARestartReadsIsDurable(t *testing.T) {
-	scenario(t, func(n *node) {
-		n.append("a")
-		n.disk.FailSync("*.wal")
-		n.append("b")
-		// Only the process ends: b is in memory, and no sync writes it any more.
-		n.restart(n.disk.Kill)
-		n.has("a", "b")
-		for range 20 { // whatever a crash keeps
-			n.restart(n.disk.Crash)
-			n.has("a", "b")
-		}
-	})
+	for _, size := range []int{1, 3000, 9000} { // staged, copied to a slot, not copied
+		scenario(t, func(n *node) {
+			n.widen()
+			want := n.fill(3000)
+			n.disk.FailSync("*.wal")
+			want = append(want, n.fill(size)...)
+			// Only the process ends: the frame is in memory, and no sync writes it
+			// any more.
+			n.restart(n.disk.Kill)
+			n.has(want...)
+			for range 7 { // whatever a crash keeps
+				n.restart(n.disk.Crash)
+				n.has(want...)
+			}
+		})
+	}
 }
 
 func TestScenarioH03_ASegmentIsUsedWhenItsNameIsDurable(t *testing.T) {
@@ -183,9 +196,8 @@ func TestScenarioH04_WhatWasDroppedStaysAway(t *testing.T) {
 func TestScenarioH05_DamageToDurableRecordsIsReported(t *testing.T) {
 	for _, offset := range []int64{0, 5, 9, 20, frameHeader, frameHeader + entryHeader} {
 		scenario(t, func(n *node) {
-			n.append("a")
-			n.append("b")
-			n.append("c") // the last two frames have copies
+			n.widen()
+			n.fill(1, 3000, 3000, 1) // only the last two frames have copies
 			n.disk.Damage("00000001.wal", firstFrame+offset)
 			err := n.openFails()
 			var damage *DamageError
@@ -432,7 +444,7 @@ func TestScenarioH18_ARefusedWriteIsNotAcknowledged(t *testing.T) {
 		require.Len(t, n.failed, 1)
 		require.ErrorContains(t, n.failed[0], "wal: write 00000001.wal")
 		n.restart(n.disk.Crash)
-		require.Empty(t, replay(t, n.log, 1))
+		require.NotContains(t, replay(t, n.log, 1), "vote again") // half a write has one copy of "vote"
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 //
 // where size is the Options.SegmentBytes from which layout derives the rest:
 //
-//	header, one page | slot | slot | header again, one sector | frames
+//	header, one page | stage | slot | slot | header again, one sector | frames
 //
 // The second header is a guard: no contiguous corruption can reach both a frame
 // and a slot without destroying it. Offsets in a position count from the guard.
@@ -37,10 +38,10 @@ const (
 )
 
 // layout returns the size of each slot, the offset of the guard, and the size
-// of the file. Tiny segments get their slots in addition to size.
+// of the file. Tiny segments get their stage and slots in addition to size.
 func layout(size int64) (slotBytes, guard, fileBytes int64) {
 	slotBytes = min(max(size/16&^(pageBytes-1), pageBytes), maxSlotBytes)
-	guard = pageBytes + 2*slotBytes
+	guard = stageBegin + stageBytes + 2*slotBytes
 	if size < 16*pageBytes {
 		return slotBytes, guard, guard + size
 	}
@@ -57,6 +58,8 @@ type segment struct {
 	size        int64
 	// guard and slotBytes are those of layout, and 0 in a legacy segment.
 	guard, slotBytes int64
+	// header is the encoded header, except in a legacy segment.
+	header []byte
 	// holders counts the groups whose records begin here.
 	holders int
 }
@@ -68,13 +71,21 @@ func (s *segment) slots() []int64 {
 	if s.legacy() {
 		return []int64{segmentHeader}
 	}
-	return []int64{pageBytes, pageBytes + s.slotBytes}
+	return []int64{s.guard - 2*s.slotBytes, s.guard - s.slotBytes}
 }
 
 // arrange gives s the layout for size, in a file of fileBytes.
-func (s *segment) arrange(size, fileBytes int64) {
+func (s *segment) arrange(header []byte, size, fileBytes int64) {
+	s.header = header
 	s.slotBytes, s.guard, _ = layout(size)
 	s.file, s.size = shifted{s.whole, s.guard}, fileBytes-s.guard
+}
+
+func (s *segment) sync() error {
+	if err := s.whole.Sync(); err != nil {
+		return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
+	}
+	return nil
 }
 
 // shifted is the part of a file from an offset on.
@@ -92,6 +103,9 @@ func (s *segment) format(salt uint32, size int64) error {
 	_, guard, fileBytes := layout(size)
 	header := encodeSegmentHeader(version, s.number, salt, size)
 	_, err := s.whole.WriteAt(header, guard)
+	if err == nil {
+		_, err = s.whole.WriteAt(slices.Concat(header, header), stageBegin+stageFrames)
+	}
 	if err == nil && s.size < fileBytes {
 		_, err = s.whole.WriteAt([]byte{0}, fileBytes-1)
 	}
@@ -104,7 +118,7 @@ func (s *segment) format(salt uint32, size int64) error {
 	if err != nil {
 		return err
 	}
-	s.arrange(size, fileBytes)
+	s.arrange(header, size, fileBytes)
 	return s.whole.Sync()
 }
 
@@ -172,6 +186,6 @@ func readSegmentHeader(s *segment) (salt uint32, err error) {
 	if !bytes.Equal(second, b) {
 		return 0, &DamageError{name, guard, "the second header differs from the first"}
 	}
-	s.arrange(size, s.size)
+	s.arrange(b, size, s.size)
 	return salt, nil
 }

@@ -113,7 +113,11 @@ func (l *Log) run() {
 // protect marks the whole log as durable, so that Open does not take corruption
 // of the last frame for a torn write.
 func (l *Log) protect() error {
-	return l.writeMark(l.segments[len(l.segments)-1], l.progress())
+	s := l.segments[len(l.segments)-1]
+	if err := l.unstage(s); err != nil {
+		return err
+	}
+	return l.writeMark(s, l.progress())
 }
 
 // errLookAgain says that there is nothing to write, but that segments are
@@ -173,36 +177,50 @@ func (l *Log) write(f *frame) error {
 		s = next
 	}
 	f.buf = seal(f.buf, l.salt, l.end, l.synced)
-	if _, err := s.file.WriteAt(f.buf, l.end.offset()); err != nil {
-		return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
+	var err error
+	protected := l.fitsStage(s, size)
+	if protected {
+		err = l.stage(s, f.buf)
+	} else {
+		protected, err = l.place(s, f)
 	}
-	// Nothing depends on a frame that has only parts of an unfinished summary.
-	protected := len(f.acks)+len(f.changes)+len(f.ends) == 0
-	if !protected {
-		var err error
-		if protected, err = l.writeCopy(s, f.buf); err != nil {
-			return err
-		}
-	}
-	if err := s.file.Sync(); err != nil {
-		return fmt.Errorf("wal: sync %s: %w", segmentName(s.number), err)
+	if err != nil {
+		return err
 	}
 	l.end += position(size)
 	l.synced = l.end
-	if l.end.offset() > s.size { // a frame that is larger than a segment
-		l.mu.Lock() // for Replay
-		s.size = l.end.offset()
-		l.mu.Unlock()
-	}
+	// A frame that is larger than a segment has made this one grow.
+	s.size = max(s.size, l.end.offset())
 	if !protected {
 		return l.protect()
 	}
 	return nil
 }
 
+// place makes the staged frames and f durable in place. It reports false if f
+// still needs a mark.
+func (l *Log) place(s *segment, f *frame) (protected bool, err error) {
+	if err := l.writeInPlace(s, f.buf); err != nil {
+		return false, err
+	}
+	// Nothing depends on a frame that has only parts of an unfinished summary.
+	// But its copy is the evidence of the frames that leave the stage.
+	protected = len(f.acks)+len(f.changes)+len(f.ends)+len(l.staged) == 0
+	if !protected {
+		if protected, err = l.writeCopy(s, f.buf); err != nil {
+			return false, err
+		}
+	}
+	l.staged = l.staged[:0]
+	return protected, s.sync()
+}
+
 // advance continues the log in the segment after s. It marks that in s first,
 // so that the loss of the newest segments is detected.
 func (l *Log) advance(s *segment) (*segment, error) {
+	if err := l.unstage(s); err != nil {
+		return nil, err
+	}
 	next, err := l.pool.take()
 	if err != nil {
 		return nil, err
