@@ -20,12 +20,13 @@ func Subject() *matrix.Subject {
 // their specification.
 func rungs(scratch string) []matrix.Rung {
 	const reference, specification, scenarios = "^TestSessionsAreThoseOfTheReference$", "^TestSessionsAreThoseOfTheSpecification$", "^TestScenario"
+	const large = "^TestCommandPathFollowsTheSpecification$/^MC(TwoCommands|Duplicates)$" // too slow for each mutant
 	test := func(name string, check matrix.GoTest) matrix.Rung {
 		check.Package, check.Args = "rsm", matrix.Drawing(50)
 		return matrix.Rung{Name: name, Groups: []string{matrix.Syntax, matrix.Scenario}, Checks: []matrix.Check{check}}
 	}
 	return []matrix.Rung{
-		test("unit tests", matrix.GoTest{Tests: "^(Test|Example)", Skip: reference + "|" + specification + "|" + scenarios}),
+		test("unit tests", matrix.GoTest{Tests: "^(Test|Example)", Skip: reference + "|" + specification + "|" + scenarios + "|" + large}),
 		test("scenarios", matrix.GoTest{Tests: scenarios}),
 		test("reference", matrix.GoTest{Tests: reference}),
 		test("specification", matrix.GoTest{Tests: specification}),

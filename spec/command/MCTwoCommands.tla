@@ -1,0 +1,4 @@
+---------------------------- MODULE MCTwoCommands ---------------------------
+\* Two concurrent commands, which acknowledge each other.
+EXTENDS Command
+=============================================================================

@@ -1,0 +1,4 @@
+------------------------------- MODULE MCWindow -----------------------------
+\* Two commands in turn: the second acknowledges the first.
+EXTENDS Command
+=============================================================================
