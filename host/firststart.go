@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // The first start stores the node ID, the cluster's name and the first nodes for
@@ -74,6 +75,9 @@ func (r *reserved) Listen(string) (net.Listener, error) {
 	r.listener = nil
 	return l, nil
 }
+
+// Scheduler returns that of the network.
+func (r *reserved) Scheduler() *sched.Scheduler { return sched.Of(r.Network) }
 
 // reserve listens at the node's address, for the transport that starts later.
 func (c *Config) reserve() error {

@@ -78,9 +78,8 @@ func (p *pool) run() {
 		case len(p.old) > 0 && p.err == nil:
 			// One after the other, each durably: no crash leaves a gap.
 			s, spare := p.old[0], len(p.spares) < mostSpares
-			p.mu.Unlock()
-			name, err := p.retire(s, spare)
-			p.mu.Lock()
+			name, err := "", error(nil)
+			unlocked(&p.mu, func() { name, err = p.retire(s, spare) })
 			if err != nil {
 				p.err = err
 				p.changed.Broadcast()
@@ -96,9 +95,8 @@ func (p *pool) run() {
 				spare, p.spares = p.spares[n-1], p.spares[:n-1]
 			}
 			number := p.number
-			p.mu.Unlock()
-			s, err := p.prepare(number, spare)
-			p.mu.Lock()
+			s, err := (*segment)(nil), error(nil)
+			unlocked(&p.mu, func() { s, err = p.prepare(number, spare) })
 			p.err = err
 			if err == nil {
 				p.ready = append(p.ready, s)
@@ -106,14 +104,19 @@ func (p *pool) run() {
 			}
 			p.changed.Broadcast()
 			if err != nil {
-				p.mu.Unlock()
-				p.short()
-				p.mu.Lock()
+				unlocked(&p.mu, p.short)
 			}
 		default:
 			p.changed.Wait(p.rt)
 		}
 	}
+}
+
+// unlocked releases mu during f.
+func unlocked(mu *sync.Mutex, f func()) {
+	mu.Unlock()
+	defer mu.Lock()
+	f()
 }
 
 // retire gives up the oldest segment, and returns the name of the spare file

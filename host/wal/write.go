@@ -135,9 +135,7 @@ func (l *Log) next() (*frame, error) {
 	}
 	l.idle = false
 	// Other groups that are ready to append run first, and share the sync.
-	l.mu.Unlock()
-	l.rt.Yield()
-	l.mu.Lock()
+	unlocked(&l.mu, l.rt.Yield)
 	if l.err != nil {
 		return nil, l.err
 	}

@@ -34,14 +34,16 @@ func (c Clock) after(now, d time.Duration) time.Duration {
 	return at
 }
 
-// alarm is a virtual timer. It calls do, which must not wait, or else sends to c.
+// alarm is a virtual timer. It wakes sleeper, or calls do, which must not wait, or
+// sends to c.
 type alarm struct {
 	owner *Scheduler
 	// user is the process that has set it, and may wait for it.
-	user   *Scheduler
-	c      chan time.Time
-	do     func()
-	period time.Duration
+	user    *Scheduler
+	sleeper *task
+	c       chan time.Time
+	do      func()
+	period  time.Duration
 
 	at    time.Duration
 	order uint64
@@ -53,6 +55,12 @@ func (s *Scheduler) newAlarm(d, period time.Duration, do func()) *alarm {
 	if do == nil {
 		a.c = make(chan time.Time, 1)
 	}
+	a.set(d)
+	return a
+}
+
+func (s *Scheduler) wakeAfter(d time.Duration, t *task) *alarm {
+	a := &alarm{owner: s, sleeper: t}
 	a.set(d)
 	return a
 }
@@ -81,7 +89,10 @@ func (a *alarm) stop() (active bool) {
 }
 
 func (a *alarm) fire() {
-	if a.owner.killed {
+	if a.sleeper != nil {
+		a.sleeper.wake()
+	}
+	if a.sleeper != nil || a.owner.killed {
 		return
 	}
 	a.owner.stale = true

@@ -1,5 +1,7 @@
 package sched
 
+import "time"
+
 // Go evaluates the channels of a select in source order before it chooses. In a
 // simulation, Case and Slot register their channel and return a proxy that is
 // not ready. Wait then blocks until it can complete one of the operations, and
@@ -10,25 +12,7 @@ func Case[T any](s *Scheduler, c <-chan T) <-chan T {
 	if s == nil || c == nil {
 		return c
 	}
-	return receiveProxy(s.sim, c)
-}
-
-func receiveProxy[T any](sim *Simulation, c <-chan T) <-chan T {
-	proxy := make(chan T, 1)
-	sim.cases = append(sim.cases, func() bool {
-		select {
-		case v, open := <-c:
-			if open {
-				proxy <- v
-			} else {
-				close(proxy)
-			}
-			return true
-		default:
-			return false
-		}
-	})
-	return proxy
+	return receiveProxy(s.sim.running, c)
 }
 
 // Wait wraps the channel of a receive operation, or the last one of a select.
@@ -41,20 +25,84 @@ func Wait[T any](s *Scheduler, c <-chan T) <-chan T {
 	return c
 }
 
+// operation is something that a task waits for. Polling takes most of the time of
+// a simulation, so the two common kinds of channels need no function.
+type operation struct {
+	signal <-chan struct{}
+	timer  <-chan time.Time
+	proxy  *proxy
+	try    func() bool
+}
+
+// proxy has reusable channels for one case of a task's selects.
+type proxy struct {
+	signal chan struct{}
+	timer  chan time.Time
+}
+
+func receiveProxy[T any](t *task, c <-chan T) <-chan T {
+	switch c := any(c).(type) {
+	case <-chan struct{}:
+		p := t.proxy()
+		if p.signal == nil {
+			p.signal = make(chan struct{}, 1)
+		}
+		t.cases = append(t.cases, operation{signal: c, proxy: p})
+		return any((<-chan struct{})(p.signal)).(<-chan T)
+	case <-chan time.Time:
+		p := t.proxy()
+		if p.timer == nil {
+			p.timer = make(chan time.Time, 1)
+		}
+		t.cases = append(t.cases, operation{timer: c, proxy: p})
+		return any((<-chan time.Time)(p.timer)).(<-chan T)
+	}
+	proxy := make(chan T, 1)
+	t.cases = append(t.cases, operation{try: func() bool { return forward(c, &proxy) }})
+	return proxy
+}
+
+// forward receives from c if it is ready, and makes the proxy ready in the same way.
+func forward[T any](c <-chan T, proxy *chan T) bool {
+	select {
+	case v, open := <-c:
+		if open {
+			*proxy <- v
+		} else {
+			close(*proxy)
+			*proxy = nil // it cannot be reused
+		}
+		return true
+	default:
+		return false
+	}
+}
+
+// complete performs the operation if it can.
+func (o *operation) complete() bool {
+	switch {
+	case o.signal != nil:
+		return forward(o.signal, &o.proxy.signal)
+	case o.timer != nil:
+		return forward(o.timer, &o.proxy.timer)
+	}
+	return o.try()
+}
+
 // Slot wraps a semaphore to which a select sends. It cannot be the last case.
 func Slot(s *Scheduler, semaphore chan<- struct{}) chan<- struct{} {
 	if s == nil {
 		return semaphore
 	}
-	proxy := make(chan struct{}, 1)
+	proxy, t := make(chan struct{}, 1), s.sim.running
 	proxy <- struct{}{}
-	s.sim.cases = append(s.sim.cases, func() bool {
+	t.cases = append(t.cases, operation{try: func() bool {
 		acquired := trySend(semaphore)
 		if acquired {
 			<-proxy
 		}
 		return acquired
-	})
+	}})
 	return proxy
 }
 

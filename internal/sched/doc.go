@@ -33,7 +33,9 @@
 // and a default, a send to a channel that is known to have room. A channel
 // without a buffer may only be closed. A mutex or a sync.Once stays too, unless
 // it is held during a wait, which includes a write to a disk or a connection:
-// then all its users call [Scheduler.Lock], or it is a [Once]. Nothing may depend
+// then all its users call [Scheduler.Lock], or it is a [Once]. A function that
+// releases a mutex during a wait takes it back by defer, since killing a process
+// unwinds its goroutines. Nothing may depend
 // on the order of a map. The architecture test checks these rules, except for
 // sends, mutexes and maps.
 //

@@ -13,10 +13,10 @@ type Scheduler struct {
 	name  string
 	clock Clock
 
-	// waiting are the goroutines that wait. stale says that the process or one
-	// of its timers has run since they were last polled.
-	waiting []*task
-	stale   bool
+	// tasks are its goroutines, and waiting those that are polled. stale says that
+	// the process or one of its timers has run since they last were.
+	tasks, waiting []*task
+	stale          bool
 	// resumes is the end of a pause.
 	resumes time.Duration
 	killed  bool

@@ -28,13 +28,11 @@ type Simulation struct {
 	runnable  []*task
 	running   *task
 	idle      []*coroutine
-	// cases are those of the select that the running goroutine is entering.
-	cases   []func() bool
-	numbers uint64
-	trace   uint64
-	steps   atomic.Uint64
-	ended   bool
-	err     error
+	numbers   uint64
+	trace     uint64
+	steps     atomic.Uint64
+	ended     bool
+	err       error
 }
 
 // The errors of Run, for errors.Is.
@@ -132,7 +130,11 @@ func (sim *Simulation) loop() {
 	for atOnce := 0; !sim.ended; {
 		// Polling in between lets a woken goroutine overtake those that were
 		// runnable before it.
-		if len(sim.runnable) == 0 || sim.random.IntN(4) == 0 {
+		if len(sim.runnable) == 0 || sim.random.IntN(8) == 0 {
+			sim.poll()
+		}
+		if main := sim.processes[0]; len(sim.runnable) == 0 { // any step may have woken it
+			main.stale = true
 			sim.poll()
 		}
 		switch {
@@ -160,12 +162,12 @@ func (sim *Simulation) loop() {
 // poll makes the goroutines runnable whose wait is over.
 func (sim *Simulation) poll() {
 	for _, s := range sim.processes {
-		if !s.stale || s.resumes > sim.now {
+		if !s.stale {
 			continue
 		}
 		s.stale = false
 		s.waiting = slices.DeleteFunc(s.waiting, func(t *task) bool {
-			ready := t.ready(sim.random)
+			ready := t.ready()
 			if ready {
 				sim.runnable = append(sim.runnable, t)
 			}
@@ -182,16 +184,18 @@ func (sim *Simulation) step(t *task) {
 		until = max(until, sim.now+s.Jitter(sim.MaxLag))
 	}
 	if until > sim.now {
-		t.cases = append(t.cases[:0], func() bool { return sim.now >= until })
-		s.waiting = append(s.waiting, t)
-		main.newAlarm(until-sim.now, 0, func() { s.stale = true })
+		main.newAlarm(until-sim.now, 0, func() {
+			if !s.killed {
+				sim.runnable = append(sim.runnable, t)
+			}
+		})
 		return
 	}
 	sim.steps.Add(1)
 	sim.mix(uint64(sim.now))
 	sim.mix(t.id)
 	sim.resume(t)
-	s.stale, main.stale = true, true
+	s.stale = true
 	if s == main {
 		for _, other := range sim.processes {
 			other.stale = true
@@ -200,10 +204,7 @@ func (sim *Simulation) step(t *task) {
 }
 
 // Pause stops all goroutines of a process for d, like SIGSTOP. Its clock runs on.
-func (s *Scheduler) Pause(d time.Duration) {
-	s.resumes = max(s.resumes, s.sim.now+d)
-	s.sim.processes[0].newAlarm(d, 0, func() { s.stale = true })
-}
+func (s *Scheduler) Pause(d time.Duration) { s.resumes = max(s.resumes, s.sim.now+d) }
 
 // Kill ends a process other than the caller's. Its goroutines never return from
 // their waits. Their deferred calls run, so the caller should disconnect the
@@ -211,32 +212,18 @@ func (s *Scheduler) Pause(d time.Duration) {
 func (s *Scheduler) Kill() {
 	sim := s.sim
 	s.killed = true
-	tasks := s.waiting
-	s.waiting = nil
-	sim.runnable = slices.DeleteFunc(sim.runnable, func(t *task) bool {
-		if t.process == s {
-			tasks = append(tasks, t)
-		}
-		return t.process == s
-	})
-	for _, t := range tasks {
+	sim.runnable = slices.DeleteFunc(sim.runnable, func(t *task) bool { return t.process == s })
+	for _, t := range s.tasks {
 		if t.coroutine != nil {
 			sim.resume(t)
 		}
 	}
+	s.tasks, s.waiting = nil, nil
 	sim.processes = slices.DeleteFunc(sim.processes, func(p *Scheduler) bool { return p == s })
 }
 
-// Goroutines returns how many goroutines the process has, except the caller.
-func (s *Scheduler) Goroutines() int {
-	count := len(s.waiting)
-	for _, t := range s.sim.runnable {
-		if t.process == s {
-			count++
-		}
-	}
-	return count
-}
+// Goroutines returns how many goroutines the process has.
+func (s *Scheduler) Goroutines() int { return len(s.tasks) }
 
 // Killed reports whether the process has ended.
 func (s *Scheduler) Killed() bool { return s.killed }

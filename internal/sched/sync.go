@@ -1,6 +1,10 @@
 package sched
 
-import "sync"
+import (
+	"slices"
+	"sync"
+	"time"
+)
 
 // Lock locks a sync.Mutex or sync.RWMutex that some goroutine holds during a wait.
 func (s *Scheduler) Lock(m interface {
@@ -113,8 +117,9 @@ func (c *Cond) Broadcast() {
 // Notifier is a condition variable for select, guarded by its user's lock. It is
 // the only way to wake a goroutine of another simulated process.
 type Notifier struct {
-	c       chan struct{} // nil if no goroutine waits
-	waiting []*Scheduler
+	c        chan struct{} // nil if no goroutine waits
+	waiting  []*Scheduler
+	sleeping []*task
 }
 
 // Next returns a channel that the next Notify closes.
@@ -128,6 +133,34 @@ func (n *Notifier) Next(s *Scheduler) <-chan struct{} {
 	return n.c
 }
 
+// Wait releases the lock until the next Notify, or until a time that is not zero.
+func (n *Notifier) Wait(s *Scheduler, lock *sync.Mutex, until time.Time) {
+	var notified <-chan struct{}
+	if s == nil {
+		notified = n.Next(s)
+	}
+	lock.Unlock()
+	defer lock.Lock()
+	if s == nil {
+		var timeout <-chan time.Time
+		if !until.IsZero() {
+			timeout = time.After(time.Until(until))
+		}
+		select {
+		case <-notified:
+		case <-timeout:
+		}
+		return
+	}
+	t := s.sim.running
+	if !until.IsZero() {
+		defer s.wakeAfter(s.Until(until), t).stop()
+	}
+	n.sleeping = append(n.sleeping, t)
+	t.sleep()
+	n.sleeping = slices.DeleteFunc(n.sleeping, func(other *task) bool { return other == t })
+}
+
 // Notify wakes all waiting goroutines.
 func (n *Notifier) Notify() {
 	if n.c != nil {
@@ -138,4 +171,7 @@ func (n *Notifier) Notify() {
 		s.stale = true
 	}
 	n.waiting = n.waiting[:0]
+	for _, t := range n.sleeping {
+		t.wake()
+	}
 }

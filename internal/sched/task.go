@@ -3,7 +3,6 @@ package sched
 import (
 	"fmt"
 	"iter"
-	"math/rand/v2"
 	"runtime/debug"
 )
 
@@ -14,16 +13,20 @@ type task struct {
 	body    func()
 	// coroutine is nil until the task first runs.
 	coroutine *coroutine
-	// cases are what it waits for. Each tries to complete an operation.
-	cases []func() bool
+	// cases are those of the select that it enters or waits in.
+	cases []operation
+	// asleep says that it waits for wake, and is not polled.
+	asleep bool
+	index  int // in the tasks of its process
 }
 
 // coroutine runs tasks, one after the other. Reuse keeps its grown stack.
 type coroutine struct {
-	task  *task
-	next  func() (struct{}, bool)
-	stop  func()
-	yield func(struct{}) bool
+	task    *task
+	next    func() (struct{}, bool)
+	stop    func()
+	yield   func(struct{}) bool
+	proxies []*proxy // by case
 }
 
 // killed is the panic that unwinds a task of a killed process.
@@ -35,27 +38,29 @@ func (s *Scheduler) spawn(body func(), start func() bool) {
 		return
 	}
 	t := &task{id: s.sim.number(), process: s, body: body}
+	t.index, s.tasks = len(s.tasks), append(s.tasks, t)
 	if start == nil {
 		s.sim.runnable = append(s.sim.runnable, t)
 		return
 	}
-	t.cases = append(t.cases, start)
+	t.cases = append(t.cases, operation{try: start})
 	s.waiting, s.stale = append(s.waiting, t), true
 }
 
-// ready completes one of the operations that t waits for, if it can.
-func (t *task) ready(random *rand.Rand) bool {
-	first := 0
-	if len(t.cases) > 1 {
-		first = random.IntN(len(t.cases))
+// proxy returns that of the next case.
+func (t *task) proxy() *proxy {
+	c := t.coroutine
+	for len(c.proxies) <= len(t.cases) {
+		c.proxies = append(c.proxies, new(proxy))
 	}
-	for _, try := range t.cases[first:] {
-		if try() {
-			return true
-		}
-	}
-	for _, try := range t.cases[:first] {
-		if try() {
+	return c.proxies[len(t.cases)]
+}
+
+// ready completes the first of the task's operations that it can.
+func (t *task) ready() bool {
+	for i := range t.cases {
+		if t.cases[i].complete() {
+			t.cases = t.cases[:0]
 			return true
 		}
 	}
@@ -84,6 +89,7 @@ func (sim *Simulation) coroutine() *coroutine {
 		c.yield = yield
 		for more := true; more; more = yield(struct{}{}) {
 			sim.run(c.task)
+			c.task.exit()
 			c.task, sim.idle = nil, append(sim.idle, c)
 		}
 	})
@@ -99,28 +105,55 @@ func (sim *Simulation) run(t *task) {
 	t.body()
 }
 
+func (t *task) exit() {
+	if s := t.process; !s.killed {
+		last := s.tasks[len(s.tasks)-1]
+		s.tasks[t.index], last.index, s.tasks = last, t.index, s.tasks[:len(s.tasks)-1]
+	} else {
+		t.coroutine.proxies = nil // one may have a value that was not received
+	}
+}
+
 // await waits until try returns true.
 func (sim *Simulation) await(try func() bool) {
-	sim.cases = append(sim.cases, try)
+	sim.running.cases = append(sim.running.cases, operation{try: try})
 	sim.park()
 }
 
-// park waits until one of sim.cases has completed. A task that need not wait
-// usually goes on, but is sometimes preempted.
+// park waits until one of the running task's cases has completed. A task that need
+// not wait is preempted half of the time.
 func (sim *Simulation) park() {
 	t := sim.running
-	t.cases, sim.cases = sim.cases, t.cases[:0]
-	s := t.process
+	t.checkAlive()
+	sim.random.Shuffle(len(t.cases), func(i, j int) { t.cases[i], t.cases[j] = t.cases[j], t.cases[i] })
 	switch {
-	case s.killed:
-	case !t.ready(sim.random):
-		s.waiting = append(s.waiting, t)
-		t.coroutine.yield(struct{}{})
+	case !t.ready():
+		t.process.waiting = append(t.process.waiting, t)
 	case sim.random.IntN(2) == 0:
 		sim.runnable = append(sim.runnable, t)
-		t.coroutine.yield(struct{}{})
+	default:
+		return
 	}
-	if s.killed {
+	t.coroutine.yield(struct{}{})
+	t.checkAlive()
+}
+
+// sleep waits for wake.
+func (t *task) sleep() {
+	t.checkAlive()
+	t.asleep = true
+	t.coroutine.yield(struct{}{})
+	t.checkAlive()
+}
+
+func (t *task) wake() {
+	if s := t.process; t.asleep && !s.killed {
+		t.asleep, s.sim.runnable = false, append(s.sim.runnable, t)
+	}
+}
+
+func (t *task) checkAlive() {
+	if t.process.killed {
 		panic(killed{})
 	}
 }

@@ -36,7 +36,8 @@ func (s *Scheduler) Sleep(d time.Duration) {
 		time.Sleep(d)
 		return
 	}
-	<-Wait(s, s.After(d))
+	s.wakeAfter(d, s.sim.running)
+	s.sim.running.sleep()
 }
 
 // After returns a channel that receives the time after d.

@@ -128,7 +128,7 @@ func (c *conn) Read(b []byte) (int, error) {
 				until = at
 			}
 		}
-		n.wait(&c.in.changed, until)
+		c.in.changed.Wait(n.rt, &n.mu, until)
 	}
 }
 
@@ -182,7 +182,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		}
 		room := window - c.out.unread - c.out.held
 		if room <= 0 {
-			n.wait(&c.out.changed, c.write)
+			c.out.changed.Wait(n.rt, &n.mu, c.write)
 			continue
 		}
 		next := b[written:]

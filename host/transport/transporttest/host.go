@@ -169,7 +169,7 @@ func (l *listener) Accept() (net.Conn, error) {
 			l.waiting = l.waiting[1:]
 			return c, nil
 		}
-		n.wait(&l.changed, time.Time{})
+		l.changed.Wait(n.rt, &n.mu, time.Time{})
 	}
 	return nil, failed("accept", nil, l.address, net.ErrClosed)
 }

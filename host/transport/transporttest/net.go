@@ -167,21 +167,3 @@ func (n *Net) Crash(name string) {
 	}
 	n.changed.Notify()
 }
-
-// wait releases the lock until b is notified or the time until has come. If
-// until is zero, only b ends the wait.
-func (n *Net) wait(b *sched.Notifier, until time.Time) {
-	changed := b.Next(n.rt)
-	n.mu.Unlock()
-	defer n.mu.Lock()
-	if until.IsZero() {
-		<-sched.Wait(n.rt, changed)
-		return
-	}
-	timer := n.rt.NewTimer(n.rt.Until(until))
-	defer timer.Stop()
-	select {
-	case <-sched.Case(n.rt, changed):
-	case <-sched.Wait(n.rt, timer.C):
-	}
-}

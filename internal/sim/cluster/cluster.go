@@ -1,0 +1,289 @@
+// Package cluster simulates the nodes of package replicated, for any application,
+// and an operator who changes, repairs and restores them.
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/sim"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/recovery"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Settings are those of a system that uses this package.
+var Settings = []sim.Setting{
+	sim.Choice("log", "raft raft raft raft multipaxos multipaxos multipaxos primary-backup chain replay"),
+	sim.Choice("leases", "off on"),
+	sim.Choice("quiet", "off off on"),
+	sim.Choice("snapshot-bytes", "2048 256 256 16384 1048576"),
+	sim.Choice("sessions", "10000 10000 10000 12"),
+	sim.Choice("outstanding", "4096 4096 1 4"),
+	sim.Choice("remote-clients", "0 1 1 2"),
+}
+
+// Faults are the keys of the faults in Cluster.Service.
+var Faults = []string{"transfer", "members", "corruption", "restore", "wrong-setting"}
+
+// Application is what runs on the cluster.
+type Application struct {
+	// Groups is how many instances share each node, at least 1. With more, the
+	// operator neither changes members nor restores.
+	Groups int
+	// New returns the state machine of a group, counted from 0, for a node's start.
+	New func(p *sim.Process, group int) rsm.StateMachine
+	// Serve starts the clients in a node's process, with Work.
+	Serve func(*Node)
+	// Remote starts those in a process outside, which has a client for each group.
+	Remote func(*sim.Process, []*replicated.Client)
+	// Backup is called before a backup is requested. Its result is called with the
+	// backup's log index when all processes are gone, and the cluster is about to
+	// start from the backup. If it is nil, the operator never restores.
+	Backup func() (restored func(index uint64))
+}
+
+// Node is a node that has started.
+type Node struct {
+	*sim.Process
+	Groups []*replicated.Node
+	Apps   []rsm.StateMachine
+}
+
+// Cluster is the cluster of one run.
+type Cluster struct {
+	w   *sim.World
+	app Application
+	// members are those after the operator's last change.
+	members []replicated.Member
+	// starts has what each node is started with, and nodes its latest incarnation.
+	starts map[machine.NodeID]*start
+	nodes  map[machine.NodeID]*Node
+	// outside are the processes of remote clients, and console that of the operator.
+	outside []*sim.Process
+	console *sim.Process
+	busy    bool // the operator does one task at a time
+	formed  bool // each member has been ready
+}
+
+type start struct {
+	peers replicated.Peers
+	join  bool
+	// started ends the excuse of a node that joins.
+	started func()
+	// leaving says that the node is being removed, and err is that of its last run.
+	leaving bool
+	err     error
+}
+
+// New returns a cluster on the machines of w.
+func New(w *sim.World, app Application) *Cluster {
+	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
+	c.found(w.Machines)
+	return c
+}
+
+// found makes machines the first nodes of a cluster, and starts remote clients.
+func (c *Cluster) found(machines []*sim.Machine) {
+	c.members, c.outside, c.formed = nil, nil, false
+	for _, m := range machines {
+		c.members = append(c.members, replicated.Member{ID: m.ID, Kind: replicated.Voter, Address: m.Address})
+	}
+	for _, m := range machines {
+		c.starts[m.ID] = &start{peers: c.peers()}
+	}
+	for i := range c.w.Int("remote-clients") {
+		p := c.w.Outside(fmt.Sprint("client", i+1))
+		c.outside = append(c.outside, p)
+		p.Go(func() { c.remote(p) })
+	}
+}
+
+func (c *Cluster) peers() replicated.Peers {
+	peers := replicated.Peers{}
+	for _, m := range c.members {
+		peers[m.ID] = m.Address
+	}
+	return peers
+}
+
+// Service returns the service, to which the application may add faults and checks.
+func (c *Cluster) Service() sim.Service {
+	return sim.Service{
+		Node: c.run, Leader: c.leader, Check: c.check,
+		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
+			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
+			"restore": c.alone(c.restore), "wrong-setting": c.alone(c.misconfigure),
+		},
+	}
+}
+
+// consensus reports whether the log can change members and be repaired.
+func (c *Cluster) consensus() bool {
+	_, err := replicated.LogNamed(c.w.Setting("log"))
+	return err == nil
+}
+
+func (c *Cluster) config(p *sim.Process) replicated.Config {
+	w, s, name := c.w, c.starts[p.Machine.ID], c.w.Setting("log")
+	log, err := replicated.LogNamed(name)
+	if err != nil {
+		log = recovery.Strategy(name).Log(nil)
+	}
+	return replicated.Config{
+		ID: p.Machine.ID, Peers: maps.Clone(s.peers), Join: s.join, Log: log, Application: "simulated",
+		ElectionTimeout: w.Duration("election-timeout"), Leases: w.Bool("leases") && c.consensus(), Quiet: w.Bool("quiet") && name == "raft",
+		SnapshotBytes: int64(w.Int("snapshot-bytes")), SegmentBytes: int64(w.Int("segment-bytes")),
+		Limits: rsm.Limits{Sessions: uint64(w.Int("sessions")), Outstanding: uint64(w.Int("outstanding")), Idle: replicated.DefaultLimits.Idle},
+		Logger: p.Logger, Folder: p.Folder, Network: p.Network,
+	}
+}
+
+// run is the main function of a node.
+func (c *Cluster) run(p *sim.Process) error {
+	s := c.starts[p.Machine.ID]
+	s.err = nil
+	s.err = c.serve(p, c.config(p))
+	if s.leaving && errors.Is(s.err, replicated.ErrRemoved) {
+		return nil
+	}
+	return s.err
+}
+
+func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
+	server, n, err := c.open(p, config)
+	if err != nil {
+		return err
+	}
+	c.nodes[p.Machine.ID] = n
+	c.app.Serve(n)
+	select {
+	case <-sched.Case(p.Scheduler, n.Groups[0].Done()):
+		err = n.Groups[0].Err()
+	case <-sched.Wait(p.Scheduler, p.Stopping.Done()):
+	}
+	ctx, cancel := p.WithTimeout(context.Background(), 3*config.ElectionTimeout)
+	defer cancel()
+	for _, g := range n.Groups {
+		if closed := g.Close(ctx); !errors.Is(closed, context.DeadlineExceeded) {
+			err = errors.Join(err, closed)
+		}
+	}
+	return errors.Join(err, server.Close())
+}
+
+func (c *Cluster) open(p *sim.Process, config replicated.Config) (*replicated.Server, *Node, error) {
+	server, err := replicated.Open(config)
+	if err != nil {
+		return nil, nil, err
+	}
+	n := &Node{Process: p}
+	for i := range c.app.Groups {
+		app := c.app.New(p, i)
+		g, err := server.Start(context.Background(), uint64(i+1), app)
+		if err != nil {
+			return nil, nil, errors.Join(err, server.Close())
+		}
+		n.Groups, n.Apps = append(n.Groups, g), append(n.Apps, app)
+	}
+	return server, n, nil
+}
+
+// remote is the main function of a process outside. It knows only the members of
+// the moment when it connects.
+func (c *Cluster) remote(p *sim.Process) {
+	var clients []*replicated.Client
+	for len(clients) < c.app.Groups {
+		ctx, cancel := p.WithTimeout(context.Background(), 10*time.Second)
+		if client, err := c.dial(ctx, p, len(clients)); err == nil {
+			clients = append(clients, client)
+		}
+		cancel()
+	}
+	c.app.Remote(p, clients)
+}
+
+func (c *Cluster) dial(ctx context.Context, p *sim.Process, group int) (*replicated.Client, error) {
+	addresses := slices.Sorted(maps.Values(c.peers()))
+	p.Rand().Shuffle(len(addresses), func(i, j int) { addresses[i], addresses[j] = addresses[j], addresses[i] })
+	return replicated.Dial(ctx, addresses, replicated.ClientConfig{Group: uint64(group + 1), Network: p.Network})
+}
+
+// Node returns a node that runs, or nil.
+func (c *Cluster) Node(id machine.NodeID) *Node {
+	if n := c.nodes[id]; n != nil && !n.Killed() {
+		return n
+	}
+	return nil
+}
+
+// Replicas returns the IDs of the members that have data.
+func (c *Cluster) Replicas() (ids []machine.NodeID) {
+	for _, m := range c.members {
+		if m.Kind != replicated.Witness {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// At calls f in the process of a node, from the main process.
+func (c *Cluster) At(id machine.NodeID, f func(context.Context, *Node) error) error {
+	n := c.Node(id)
+	if n == nil {
+		return fmt.Errorf("node %d does not run: its last error is: %w", id, c.starts[id].err)
+	}
+	return c.w.Call(n.Process, 5*c.w.Duration("election-timeout"), func(ctx context.Context) error { return f(ctx, n) })
+}
+
+// leader returns the leader of the first group in the highest term.
+func (c *Cluster) leader() (leader machine.NodeID) {
+	highest := uint64(0)
+	for _, m := range c.w.InUse() {
+		if n := c.Node(m.ID); n != nil {
+			if id, term := n.Groups[0].Leader(); id != 0 && term > highest {
+				leader, highest = id, term
+			}
+		}
+	}
+	return leader
+}
+
+func ready(ctx context.Context, n *Node) (err error) {
+	for _, g := range n.Groups {
+		err = errors.Join(err, g.Ready(ctx))
+	}
+	return err
+}
+
+// check demands that each member is ready, knows the members, and reports no
+// problem except for corruption that it has survived.
+func (c *Cluster) check() {
+	for _, m := range c.members {
+		c.w.Eventually(func() error {
+			return c.At(m.ID, func(ctx context.Context, n *Node) error {
+				if err := ready(ctx, n); err != nil {
+					return err
+				}
+				for _, g := range n.Groups {
+					s, err := g.Status()
+					s.Log.Corrupt = false
+					if problems := s.Problems(); err != nil || len(problems) > 0 {
+						return errors.Join(err, fmt.Errorf("node %d reports: %s", m.ID, strings.Join(problems, "; ")))
+					}
+					if !slices.Equal(g.Members(), c.members) {
+						return fmt.Errorf("node %d has the members %v, expected %v", m.ID, g.Members(), c.members)
+					}
+				}
+				return nil
+			})
+		})
+	}
+}

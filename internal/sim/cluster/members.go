@@ -1,0 +1,121 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/sim"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// editor is a replicated.Node or a replicated.Client.
+type editor interface {
+	Change(context.Context, ...replicated.Member) error
+	Add(context.Context, replicated.Member) error
+	Remove(context.Context, machine.NodeID) error
+	Promote(context.Context, machine.NodeID) error
+	Transfer(context.Context, machine.NodeID) error
+}
+
+// edit calls f once, at a random member or through a new client.
+func (c *Cluster) edit(group int, f func(context.Context, editor) error) error {
+	r := c.w.Rand()
+	if r.IntN(2) == 0 {
+		return c.At(c.members[r.IntN(len(c.members))].ID, func(ctx context.Context, n *Node) error { return f(ctx, n.Groups[group]) })
+	}
+	return c.w.Call(c.console, 10*c.w.Duration("election-timeout"), func(ctx context.Context) error {
+		client, err := c.dial(ctx, c.console, group)
+		if err != nil {
+			return err
+		}
+		return errors.Join(f(ctx, client), client.Close())
+	})
+}
+
+// transfer tries once to transfer leadership, beside the operator's other tasks.
+func (c *Cluster) transfer(f sim.Fault, _ *sim.Machine) bool {
+	r := f.Rand()
+	to := c.members[r.IntN(len(c.members))].ID
+	err := c.edit(r.IntN(c.app.Groups), func(ctx context.Context, e editor) error { return e.Transfer(ctx, to) })
+	c.w.Logf("operator: transfer leadership to node %d: %v", to, err)
+	return true
+}
+
+func (c *Cluster) count(kind replog.Kind) (n int) {
+	for _, m := range c.members {
+		if m.Kind == kind {
+			n++
+		}
+	}
+	return n
+}
+
+// maxMembers and maxMachines bound the cost of a run.
+const maxMembers, maxMachines = 7, 12
+
+// changeMembers adds, promotes, removes or replaces members, until it is done.
+func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
+	at := slices.IndexFunc(c.members, func(m replicated.Member) bool { return m.ID == target.ID })
+	if !c.consensus() || c.app.Groups > 1 || at < 0 || len(c.w.Machines) >= maxMachines {
+		return false
+	}
+	r, old, after := f.Rand(), c.members[at], slices.Clone(c.members)
+	voters, witnesses := c.count(replicated.Voter), c.count(replicated.Witness)
+	do := func(ctx context.Context, e editor) error { return e.Change(ctx, after...) }
+	switch choice := r.IntN(6); {
+	case old.Kind == replicated.Learner && choice < 3:
+		after[at].Kind = replicated.Voter
+		do = func(ctx context.Context, e editor) error { return e.Promote(ctx, old.ID) }
+	case choice < 2 && len(after) < maxMembers:
+		added := c.recruit(replicated.Voter)
+		if kind := r.IntN(3); kind == 0 {
+			added.Kind = replicated.Learner
+		} else if kind == 1 && c.w.Setting("log") == "raft" && witnesses == 0 && voters >= 2 {
+			added.Kind = replicated.Witness
+		}
+		after = append(after, added)
+		do = func(ctx context.Context, e editor) error { return e.Add(ctx, added) }
+	case choice == 2 && (old.Kind != replicated.Voter || voters > 1+witnesses):
+		after = slices.Delete(after, at, at+1)
+		do = func(ctx context.Context, e editor) error { return e.Remove(ctx, old.ID) }
+	default:
+		for _, i := range r.Perm(len(after))[:min(1+r.IntN(2), len(after))] {
+			after[i].ID = 0
+			after = append(after, c.recruit(after[i].Kind))
+		}
+		after = slices.DeleteFunc(after, func(m replicated.Member) bool { return m.ID == 0 })
+	}
+	var leaving []*sim.Machine
+	for _, m := range c.members {
+		if !slices.ContainsFunc(after, func(a replicated.Member) bool { return a.ID == m.ID }) {
+			leaving, c.starts[m.ID].leaving = append(leaving, c.w.Machines[m.ID-1]), true
+		}
+	}
+	for _, m := range after { // so that the operator and new clients can reach them
+		if !slices.ContainsFunc(c.members, func(b replicated.Member) bool { return b.ID == m.ID }) {
+			c.w.Retry(fmt.Sprintf("start node %d", m.ID), func() error { return c.At(m.ID, func(context.Context, *Node) error { return nil }) })
+			c.starts[m.ID].started()
+			c.members = append(c.members, m)
+		}
+	}
+	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error { return c.edit(0, do) })
+	c.members = after
+	for _, m := range leaving {
+		m.Retire()
+	}
+	return true
+}
+
+// recruit starts a node that joins. It may fail to start while it
+// reaches no member.
+func (c *Cluster) recruit(kind replog.Kind) replicated.Member {
+	m := c.w.AddMachine()
+	peers := c.peers()
+	peers[m.ID] = m.Address
+	c.starts[m.ID] = &start{peers: peers, join: true, started: m.Excuse()}
+	return replicated.Member{ID: m.ID, Kind: kind, Address: m.Address}
+}

@@ -1,0 +1,145 @@
+package sim
+
+import (
+	"context"
+	"net"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// These types give a process its view of packages disktest and transporttest.
+// They bring its scheduler along, and add all written bytes to the trace.
+
+var (
+	markRenamed = sched.NewMark("disk: a file is renamed")
+	markRemoved = sched.NewMark("disk: a file is removed")
+	markSyncing = sched.NewMark("disk: a sync begins")
+)
+
+type folder struct {
+	disk.Folder
+	p *Process
+}
+
+func (f folder) Scheduler() *sched.Scheduler { return f.p.Scheduler }
+
+func (f folder) Create(name string) (disk.File, error) { return f.file(f.Folder.Create(name)) }
+func (f folder) Open(name string) (disk.File, error)   { return f.file(f.Folder.Open(name)) }
+
+func (f folder) file(opened disk.File, err error) (disk.File, error) {
+	if err != nil {
+		return nil, err
+	}
+	return file{opened, f.p}, nil
+}
+
+func (f folder) Sub(name string) (disk.Folder, error) {
+	sub, err := f.Folder.Sub(name)
+	if err != nil {
+		return nil, err
+	}
+	return folder{sub, f.p}, nil
+}
+
+func (f folder) Rename(from, to string) error {
+	f.p.Reach(markRenamed)
+	return f.Folder.Rename(from, to)
+}
+
+func (f folder) Remove(name string) error {
+	f.p.Reach(markRemoved)
+	return f.Folder.Remove(name)
+}
+
+func (f folder) Sync() error {
+	f.p.awaitDisk()
+	return f.Folder.Sync()
+}
+
+type file struct {
+	disk.File
+	p *Process
+}
+
+func (f file) WriteAt(b []byte, offset int64) (int, error) {
+	f.p.world.sim.Record(b)
+	return f.File.WriteAt(b, offset)
+}
+
+func (f file) Sync() error {
+	f.p.awaitDisk()
+	return f.File.Sync()
+}
+
+// awaitDisk takes the time of a sync.
+func (p *Process) awaitDisk() {
+	p.Reach(markSyncing)
+	w, m := p.world, p.Machine
+	for p.Sleep(p.Jitter(w.syncTime + m.slowness)); w.Elapsed() < m.stalled; {
+		p.Sleep(m.stalled - w.Elapsed())
+	}
+}
+
+type network struct {
+	transport.Network
+	p *Process
+}
+
+func (n network) Scheduler() *sched.Scheduler { return n.p.Scheduler }
+
+func (n network) Listen(address string) (net.Listener, error) {
+	l, err := n.Network.Listen(address)
+	if err != nil {
+		return nil, err
+	}
+	n.p.sockets = append(n.p.sockets, l)
+	return listener{l, n.p}, nil
+}
+
+func (n network) Dial(ctx context.Context, address string) (net.Conn, error) {
+	return n.p.conn(n.Network.Dial(ctx, address))
+}
+
+type listener struct {
+	net.Listener
+	p *Process
+}
+
+func (l listener) Accept() (net.Conn, error) { return l.p.conn(l.Listener.Accept()) }
+
+func (p *Process) conn(c net.Conn, err error) (net.Conn, error) {
+	if err != nil {
+		return nil, err
+	}
+	p.sockets = append(p.sockets, c)
+	return &conn{c, p}, nil
+}
+
+type conn struct {
+	net.Conn
+	p *Process
+}
+
+func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }
+
+func (c *conn) Write(b []byte) (int, error) {
+	c.p.world.sim.Record(b)
+	return c.Conn.Write(b)
+}
+
+func (c *conn) CloseWrite() error { return c.Conn.(interface{ CloseWrite() error }).CloseWrite() }
+
+func (c *conn) SetDeadline(t time.Time) error      { return c.Conn.SetDeadline(c.exact(t)) }
+func (c *conn) SetReadDeadline(t time.Time) error  { return c.Conn.SetReadDeadline(c.exact(t)) }
+func (c *conn) SetWriteDeadline(t time.Time) error { return c.Conn.SetWriteDeadline(c.exact(t)) }
+
+// exact converts a deadline from the process's clock to the network's.
+func (c *conn) exact(t time.Time) time.Time {
+	if t.IsZero() {
+		return t
+	}
+	return c.p.world.Now().Add(c.p.Until(t))
+}

@@ -1,0 +1,209 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// commonFaults are those that every system gets. Each begins its fault, and returns
+// what ends it after Fault.For, or nil if there was nothing to hit.
+var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
+	"kill":  func(_ *World, _ Fault, m *Machine) func() { return down(m, m.Kill) },
+	"power": func(_ *World, _ Fault, m *Machine) func() { return down(m, m.PowerOff) },
+	"stop":  func(_ *World, _ Fault, m *Machine) func() { return down(m, m.Stop) },
+	"blackout": func(w *World, _ Fault, _ *Machine) func() {
+		var ends []func()
+		for _, m := range w.InUse() {
+			ends = append(ends, m.Hold())
+			m.PowerOff()
+		}
+		return all(ends)
+	},
+	"pause": func(_ *World, f Fault, m *Machine) func() {
+		if m.Process == nil {
+			return nil
+		}
+		m.Process.Pause(f.For)
+		return func() {}
+	},
+
+	"slow-disk": func(_ *World, f Fault, m *Machine) func() {
+		more := between(f.Rand(), 10*time.Millisecond, time.Second)
+		m.slowness += more
+		return func() { m.slowness -= more }
+	},
+	"stalled-disk": func(w *World, f Fault, m *Machine) func() {
+		m.stalled = max(m.stalled, w.Elapsed()+f.For)
+		return m.failDisk() // Close reports a disk that hangs
+	},
+	"full-disk": func(_ *World, f Fault, m *Machine) func() {
+		d := m.Disk
+		d.Limit(d.Used() + 1 + f.Rand().Int64N(64<<10))
+		return all([]func(){m.failDisk(), func() { d.Limit(0) }})
+	},
+	"disk-error": func(_ *World, f Fault, m *Machine) func() {
+		if m.Process == nil {
+			return nil
+		}
+		if f.Seed%2 == 0 {
+			m.Disk.FailSync("*")
+		} else {
+			m.Disk.FailWrite("*")
+		}
+		p := m.Process
+		return all([]func(){m.failDisk(), func() {
+			if m.Process == p { // an error that is still pending would come after the healing
+				m.Kill()
+			}
+		}})
+	},
+
+	"isolate": func(w *World, _ Fault, m *Machine) func() {
+		return w.cut(func(from, to string) bool { return from == m.name || to == m.name })
+	},
+	"partition": func(w *World, f Fault, _ *Machine) func() {
+		r, side := f.Rand(), map[string]bool{}
+		for _, h := range w.hosts {
+			side[h] = r.IntN(2) == 0
+		}
+		return w.cut(func(from, to string) bool { return side[from] != side[to] })
+	},
+	"one-way": func(w *World, f Fault, m *Machine) func() {
+		return w.cut(func(from, to string) bool { return []string{from, to}[f.Seed%2] == m.name })
+	},
+	"cut-links": func(w *World, f Fault, _ *Machine) func() {
+		r := f.Rand()
+		return w.cut(func(_, _ string) bool { return r.IntN(4) == 0 })
+	},
+	"reset": func(w *World, f Fault, m *Machine) func() {
+		r := f.Rand()
+		for _, h := range w.hosts {
+			if r.IntN(2) == 0 {
+				w.net.Reset(m.name, h)
+			}
+		}
+		return func() {}
+	},
+	"slow-link": func(w *World, f Fault, m *Machine) func() {
+		r := f.Rand()
+		rate, delay := 16<<10<<r.IntN(7), between(r, time.Millisecond, time.Second)
+		w.shape(m.name, rate, delay)
+		return func() { w.shape(m.name, 0, w.Duration("latency")) }
+	},
+
+	"overload": (*World).overload,
+}
+
+func down(m *Machine, end func()) func() {
+	release := m.Hold()
+	end()
+	return release
+}
+
+func all(ends []func()) func() {
+	return func() {
+		for _, end := range ends {
+			end()
+		}
+	}
+}
+
+// arm injects a fault, or lets it wait for its mark.
+func (w *World) arm(f Fault) {
+	if f.On != "" {
+		w.triggers[f.On] = append(w.triggers[f.On], f)
+		return
+	}
+	var target machine.NodeID
+	if f.Node == 0 && w.service.Leader != nil {
+		target = w.service.Leader()
+	}
+	w.inject(f, target)
+}
+
+func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {
+	w.result.Reached[mark]++
+	waiting := w.triggers[mark]
+	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Process != nil && m.Process.Scheduler == s })
+	if len(waiting) > 0 && i >= 0 {
+		w.triggers[mark] = waiting[1:]
+		w.Go(func() { w.inject(waiting[0], w.Machines[i].ID) })
+	}
+}
+
+// inject hits the target, or if that is 0, the machine that the fault names.
+func (w *World) inject(f Fault, target machine.NodeID) {
+	machines := w.InUse()
+	if w.healing || len(machines) == 0 {
+		return
+	}
+	m := machines[(uint64(max(f.Node, 1))-1)%uint64(len(machines))]
+	if target != 0 {
+		m = w.Machines[target-1]
+	}
+	w.faults++
+	w.over = max(w.over, w.Elapsed()+f.For)
+	w.Logf("FAULT at %s: %v", m.name, f)
+	injected := false
+	if own := w.service.Faults[f.Kind]; own != nil {
+		injected = own(f, m)
+	} else if end := commonFaults[f.Kind](w, f, m); end != nil {
+		injected = true
+		w.Sleep(f.For)
+		end()
+	}
+	w.faults--
+	if !injected {
+		w.Logf("not injected at %s: %v", m.name, f)
+		return
+	}
+	w.result.Faults[f.Kind]++
+	w.Logf("over at %s: %v", m.name, f)
+}
+
+// addHost connects a host with all others.
+func (w *World) addHost(name string) {
+	if !slices.Contains(w.hosts, name) {
+		w.hosts = append(w.hosts, name)
+		w.net.Host(name)
+		w.shape(name, 0, w.Duration("latency"))
+	}
+}
+
+// shape sets the bandwidth and the highest latency of a host's links.
+func (w *World) shape(name string, bytesPerSecond int, latency time.Duration) {
+	for _, other := range w.hosts {
+		for _, way := range [][2]string{{name, other}, {other, name}} {
+			w.net.Slow(way[0], way[1], bytesPerSecond)
+			w.net.Delay(way[0], way[1], latency/5, latency)
+		}
+	}
+}
+
+// cut cuts the chosen links. Cuts may overlap.
+func (w *World) cut(chosen func(from, to string) bool) (heal func()) {
+	var ways [][2]string
+	for _, from := range w.hosts {
+		for _, to := range w.hosts {
+			if from != to && chosen(from, to) {
+				ways = append(ways, [2]string{from, to})
+				w.cuts[[2]string{from, to}]++
+				w.net.Cut(from, to)
+			}
+		}
+	}
+	if len(ways) == 0 {
+		return nil
+	}
+	w.Logf("cut: %v", ways)
+	return func() {
+		for _, way := range ways {
+			if w.cuts[way]--; w.cuts[way] == 0 {
+				w.net.Heal(way[0], way[1])
+			}
+		}
+	}
+}

@@ -1,0 +1,203 @@
+// Package ledger simulates any state machine on package replicated. It checks
+// linearizability, exactly-once, that "not applied" is true, that replicas are
+// equal, and the application's determinism, snapshots and invariant.
+package ledger
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sim"
+	"github.com/tenet-go/tenet/internal/sim/cluster"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// App is an application with its workload. See replicatedtest.Simulation.
+type App struct {
+	New       func() rsm.StateMachine
+	Command   func(*rand.Rand) string
+	Invariant func(rsm.StateMachine) error
+	State     func(rsm.StateMachine) string
+}
+
+// hash returns a hash of the state.
+func (a *App) hash(app rsm.StateMachine) uint64 {
+	h := fnv.New64a()
+	if a.State != nil {
+		_, _ = io.WriteString(h, a.State(app))
+		return h.Sum64()
+	}
+	snapshot := app.Snapshot()
+	_, err := snapshot.WriteTo(h)
+	if err := errors.Join(err, release(snapshot)); err != nil {
+		panic(fmt.Sprintf("a snapshot cannot be written to memory: %v", err))
+	}
+	return h.Sum64()
+}
+
+// System returns the system that runs an application.
+func System(name string, app App) *sim.System {
+	return &sim.System{
+		Name:     name,
+		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3")),
+		Faults:   append(slices.Clone(cluster.Faults), "slow-apply", "large-commands"),
+		New:      func(w *sim.World) sim.Service { return newRun(w, &app) },
+	}
+}
+
+// run is the state of one run.
+type run struct {
+	w        *sim.World
+	cluster  *cluster.Cluster
+	ledgers  []*ledger // by group
+	slowness map[machine.NodeID]*time.Duration
+	commands int
+	large    int // faults in progress
+}
+
+func newRun(w *sim.World, app *App) sim.Service {
+	r := &run{w: w, slowness: map[machine.NodeID]*time.Duration{}}
+	for range w.Int("groups") {
+		r.ledgers = append(r.ledgers, newLedger(w, app))
+	}
+	r.cluster = cluster.New(w, cluster.Application{
+		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote,
+		New: func(p *sim.Process, group int) rsm.StateMachine {
+			return &replica{l: r.ledgers[group], p: p, app: app.New(), slowness: r.slownessOf(p.Machine), restoredAt: -1}
+		},
+		Backup: func() func(uint64) {
+			floor := r.ledgers[0].floor
+			return func(index uint64) { r.ledgers[0].rollBack(index, floor) }
+		},
+	})
+	s := r.cluster.Service()
+	checkCluster := s.Check
+	s.Check = func() {
+		checkCluster()
+		r.check()
+	}
+	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
+		more := time.Millisecond << f.Rand().IntN(12)
+		*r.slownessOf(m) += more
+		w.Sleep(f.For)
+		*r.slownessOf(m) -= more
+		return true
+	}
+	s.Faults["large-commands"] = func(f sim.Fault, _ *sim.Machine) bool {
+		r.large++
+		w.Sleep(f.For)
+		r.large--
+		return true
+	}
+	return s
+}
+
+func (r *run) slownessOf(m *sim.Machine) *time.Duration {
+	if r.slowness[m.ID] == nil {
+		r.slowness[m.ID] = new(time.Duration)
+	}
+	return r.slowness[m.ID]
+}
+
+// serve starts the clients that call a node directly.
+func (r *run) serve(n *cluster.Node) {
+	n.Work(func(ctx context.Context) error {
+		group := n.Rand().IntN(len(r.ledgers))
+		if n.Rand().IntN(2) == 0 {
+			return r.do(ctx, n.Process, group, n.Groups[group].Do)
+		}
+		err := r.readAt(ctx, n, group)
+		if errors.Is(err, replicated.ErrWitness) {
+			return r.do(ctx, n.Process, group, n.Groups[group].Do)
+		}
+		return err
+	})
+}
+
+func (r *run) readAt(ctx context.Context, n *cluster.Node, group int) error {
+	return r.read(n.Process, group, func() (position string, err error) {
+		err = n.Groups[group].Read(ctx, func() { position = n.Apps[group].(*replica).Query("") })
+		return position, err
+	})
+}
+
+func (r *run) remote(p *sim.Process, clients []*replicated.Client) {
+	p.Work(func(ctx context.Context) error {
+		group := p.Rand().IntN(len(r.ledgers))
+		if p.Rand().IntN(2) == 0 {
+			return r.do(ctx, p, group, clients[group].Do)
+		}
+		return r.read(p, group, func() (string, error) { return clients[group].Query(ctx, "") })
+	})
+}
+
+// do sends a new command, and checks the response.
+func (r *run) do(ctx context.Context, p *sim.Process, group int, do func(context.Context, string) (string, error)) error {
+	r.commands++
+	l, id, padding := r.ledgers[group], r.commands, 0
+	if r.large > 0 && p.Rand().IntN(4) == 0 {
+		padding = p.Rand().IntN(1 << (10 + p.Rand().IntN(10)))
+	}
+	r.w.Logf("%s: command %d begins", p.Name, id)
+	result, err := do(ctx, wrap(id, padding, l.app.Command(p.Rand())))
+	position := l.positions[id]
+	r.w.Logf("%s: command %d ends at position %d: %v", p.Name, id, position, err)
+	switch no, unknown := errors.Is(err, replicated.ErrNotApplied), errors.Is(err, replicated.ErrUnknown); {
+	case err == nil && position == 0:
+		r.w.Failf(exactlyOnce, "command %d succeeds at %s, but no replica has applied it", id, p.Name)
+	case err == nil && result != l.entries[position].result:
+		r.w.Failf(linearizable, "%v returns %.60q to %s, but its result was %.60q", l.entries[position], result, p.Name, l.entries[position].result)
+	case err == nil:
+		l.floor = max(l.floor, position)
+	case no == unknown:
+		r.w.Failf(contract, "an error of Do must be either ErrNotApplied or ErrUnknown: %v", err)
+	case no && position != 0:
+		r.w.Failf(notApplied, "%v was applied, but %s is told: %v", l.entries[position], p.Name, err)
+	case no:
+		l.refused[id] = err
+	}
+	return err
+}
+
+// read checks that a read sees all that had completed when it began.
+func (r *run) read(p *sim.Process, group int, query func() (position string, _ error)) error {
+	l := r.ledgers[group]
+	floor, begun := l.floor, r.w.Elapsed()
+	text, err := query()
+	if err != nil {
+		return err
+	}
+	position, err := strconv.Atoi(text)
+	if err != nil || position < floor {
+		r.w.Failf(linearizable, "a stale read at %s: it has seen %s commands, but operations that had seen %d completed before it began at %v", p.Name, text, floor, begun)
+	}
+	l.floor = max(l.floor, position)
+	return nil
+}
+
+// check demands that each replica reaches the end of the ledger, with the
+// reference's state, and has released its snapshots.
+func (r *run) check() {
+	for _, id := range r.cluster.Replicas() {
+		for group, l := range r.ledgers {
+			r.w.Eventually(func() error {
+				return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
+					err, replica := r.readAt(ctx, n, group), n.Apps[group].(*replica)
+					if replica.compare(); err == nil && (replica.position != len(l.entries)-1 || replica.views != 0) {
+						err = fmt.Errorf("%s has applied %d of %d commands, and has %d open snapshots", n.Name, replica.position, len(l.entries)-1, replica.views)
+					}
+					return err
+				})
+			})
+		}
+	}
+}

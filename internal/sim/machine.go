@@ -1,0 +1,145 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Machine is the computer of one node. It restarts the node whenever it ends, as
+// a service manager does.
+type Machine struct {
+	ID      machine.NodeID
+	Address string
+	Disk    *disktest.Disk
+	// Process is the node's process, or nil while the node is down.
+	Process *Process
+
+	world *World
+	name  string
+	// holds counts the faults that keep the node down, and excuses those that
+	// allow it to stop with an error.
+	holds, excuses int
+	retired        bool
+	// diskFaults counts the faults that can make the disk return errors.
+	diskFaults int
+	// The disk takes up to slowness more for each sync, and none ends before
+	// stalled.
+	slowness, stalled time.Duration
+}
+
+// AddMachine adds the machine of the next node ID, and starts the node soon.
+func (w *World) AddMachine() *Machine {
+	m := &Machine{ID: machine.NodeID(len(w.Machines) + 1), world: w}
+	m.name = fmt.Sprint("node", m.ID)
+	m.Address = m.name + ":7000"
+	m.ReplaceDisk()
+	w.addHost(m.name)
+	w.Machines = append(w.Machines, m)
+	w.Go(m.supervise)
+	return m
+}
+
+// InUse returns the machines that are not retired.
+func (w *World) InUse() (machines []*Machine) {
+	for _, m := range w.Machines {
+		if !m.retired {
+			machines = append(machines, m)
+		}
+	}
+	return machines
+}
+
+// ReplaceDisk gives the machine an empty disk. The node must be down.
+func (m *Machine) ReplaceDisk() { m.Disk = disktest.New(m.world.Rand().Uint64()) }
+
+// Retire says that the node is not started again, and need not serve.
+func (m *Machine) Retire() { m.retired = true }
+
+// Retired reports whether Retire was called.
+func (m *Machine) Retired() bool { return m.retired }
+
+// Hold keeps the node from starting until release is called.
+func (m *Machine) Hold() (release func()) {
+	m.holds++
+	return func() { m.holds-- }
+}
+
+// Excuse allows the node to stop with an error: its current process, and those
+// that start until end is called.
+func (m *Machine) Excuse() (end func()) {
+	m.excuses++
+	if m.Process != nil {
+		m.Process.excused = true
+	}
+	return func() { m.excuses-- }
+}
+
+// failDisk is Excuse for a fault of the disk.
+func (m *Machine) failDisk() (end func()) {
+	m.diskFaults++
+	return all([]func(){m.Excuse(), func() { m.world.AfterFunc(2*restartDelay, func() { m.diskFaults-- }) }})
+}
+
+// DiskFailing reports whether a recent error of the node may come from a disk that
+// is full, hangs or fails.
+func (m *Machine) DiskFailing() bool { return m.diskFaults > 0 }
+
+// Kill ends the node like kill -9: the disk keeps all that was written.
+func (m *Machine) Kill() {
+	m.Disk.Kill()
+	if p := m.Process; p != nil {
+		m.Process = nil
+		p.Kill()
+	}
+}
+
+// PowerOff ends the node without a word to its peers. The disk loses any part of
+// what was not synced.
+func (m *Machine) PowerOff() {
+	m.world.net.Crash(m.name)
+	m.Disk.Crash()
+	m.Kill()
+}
+
+// Stop asks the node to stop gracefully, and waits for it, in the main process.
+func (m *Machine) Stop() {
+	if p := m.Process; p != nil {
+		p.stop()
+		<-sched.Wait(m.world.Scheduler, p.ended)
+	}
+}
+
+// restartDelay is how long a node stays down after an error.
+const restartDelay = 500 * time.Millisecond
+
+func (m *Machine) supervise() {
+	w := m.world
+	for w.Sleep(w.Jitter(pollInterval)); !m.retired; w.Sleep(w.Jitter(pollInterval)) {
+		if m.holds > 0 {
+			continue
+		}
+		p := w.newProcess(m.name, m)
+		m.Process, p.excused = p, m.excuses > 0
+		w.Logf("%s starts", m.name)
+		returned := make(chan error, 1)
+		p.Go(func() { returned <- w.service.Node(p) })
+		select {
+		case <-sched.Case(w.Scheduler, p.ended):
+		case err := <-sched.Wait(w.Scheduler, returned):
+			w.Logf("%s exits: %v", m.name, err)
+			if err != nil && !p.excused {
+				w.Failf("no node stops without a cause", "%s: %v", m.name, err)
+			}
+			if m.Process == p && !p.checked {
+				m.Kill()
+			}
+			if err != nil {
+				w.Sleep(restartDelay)
+			}
+		}
+	}
+}

@@ -1,0 +1,204 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// System is a service as the simulator sees it.
+type System struct {
+	Name string
+	// Settings add to the common ones, or replace those with the same name.
+	Settings []Setting
+	// Faults are the keys of Service.Faults.
+	Faults []string
+	// New returns the service of one run. It is called in the main process.
+	New func(*World) Service
+}
+
+// Setting is a choice that the seed makes. The first value is the plainest, and a
+// value that is repeated is more likely.
+type Setting struct {
+	Name   string
+	Values []string
+}
+
+// Choice returns a setting whose values are separated by spaces.
+func Choice(name, values string) Setting { return Setting{name, strings.Fields(values)} }
+
+var commonSettings = []Setting{
+	Choice("nodes", "3 3 3 3 3 3 3 3 1 2 4 5 5 5 6 7"),
+	Choice("election-timeout", "1s 1s 300ms 300ms"),
+	Choice("latency", "500us 500us 50us 5ms 20ms"), // at most, one way
+	Choice("sync", "1ms 1ms 50us 10ms"),            // at most
+	Choice("lag", "0s 0s 1ms 20ms"),                // of one goroutine in a hundred
+	Choice("drift", "0 0 1 4"),                     // in percent
+	Choice("segment-bytes", "262144 1024 4096 4096 32768"),
+	Choice("clients", "1 1 1 2 3"),                        // in each process that has some
+	Choice("think", "600ms 600ms 600ms 200ms 200ms 60ms"), // at most, between two operations
+}
+
+// AllSettings returns the common settings and the system's own.
+func (s *System) AllSettings() []Setting {
+	common := slices.DeleteFunc(slices.Clone(commonSettings), func(c Setting) bool {
+		return slices.ContainsFunc(s.Settings, func(own Setting) bool { return own.Name == c.Name })
+	})
+	return append(common, s.Settings...)
+}
+
+// AllFaults returns the kinds of faults that the system is given, sorted.
+func (s *System) AllFaults() []string {
+	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Keys(commonFaults)), s.Faults)))
+}
+
+// Plan decides a run completely. It can be written as JSON.
+type Plan struct {
+	System string `json:"system"`
+	// Seed is for the choices within the run: scheduling, latencies, operations.
+	Seed     uint64            `json:"seed"`
+	Settings map[string]string `json:"settings"`
+	// Duration is how long faults begin.
+	Duration time.Duration `json:"duration_nanoseconds"`
+	Faults   []Fault       `json:"faults"`
+}
+
+// Fault is one fault of a plan.
+type Fault struct {
+	Kind string        `json:"kind"`
+	At   time.Duration `json:"at_nanoseconds"`
+	For  time.Duration `json:"for_nanoseconds"`
+	// Node counts through the machines in use, from 1. 0 is the leader, or the
+	// node that has reached On.
+	Node machine.NodeID `json:"node"`
+	// On delays the fault until a node reaches this mark, unless it is "".
+	On sched.Mark `json:"on,omitempty"`
+	// Seed is for the details, such as the sides of a partition.
+	Seed uint64 `json:"seed"`
+}
+
+func (f Fault) String() string {
+	text := fmt.Sprintf("%s at %v for %v", f.Kind, f.At.Round(time.Millisecond), f.For.Round(time.Millisecond))
+	if f.On != "" {
+		text += fmt.Sprintf(", on %q", f.On)
+	}
+	return text
+}
+
+// Rand returns the source of the fault's details.
+func (f Fault) Rand() *rand.Rand { return rand.New(rand.NewPCG(f.Seed, 0)) }
+
+// Limits of a plan.
+const (
+	maxDuration = time.Hour
+	maxFaults   = 10_000
+)
+
+// Draw returns the plan of a seed. Each plan has only some kinds of faults, at
+// rates of their own (Groce et al., "Swarm Testing", 2012).
+func (s *System) Draw(seed uint64) Plan {
+	r := rand.New(rand.NewPCG(seed, 1))
+	p := Plan{System: s.Name, Seed: seed, Settings: map[string]string{}, Duration: between(r, 5*time.Second, 30*time.Second)}
+	for _, setting := range s.AllSettings() {
+		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
+	}
+	marks, share := sched.Marks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
+	for _, kind := range s.AllFaults() {
+		if r.Float64() >= share {
+			continue
+		}
+		gap := int64(between(r, time.Second, 2*p.Duration))
+		for at := time.Duration(r.Int64N(gap)); at < p.Duration; at += time.Duration(r.Int64N(gap)) {
+			f := Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), Seed: uint64(r.Uint32())}
+			if r.IntN(2) == 0 {
+				f.Node = machine.NodeID(1 + r.IntN(420)) // a multiple of 1 to 7
+			}
+			p.Faults = append(p.Faults, f)
+		}
+		for range r.IntN(8) {
+			at, on := time.Duration(r.Int64N(int64(p.Duration))), marks[r.IntN(len(marks))]
+			p.Faults = append(p.Faults, Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), On: on, Seed: uint64(r.Uint32())})
+		}
+	}
+	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	return p
+}
+
+// between returns a duration from least to most, with each order of magnitude
+// about equally likely. It uses integers, which are the same on all processors.
+func between(r *rand.Rand, least, most time.Duration) time.Duration {
+	doublings := 0
+	for least<<doublings < most {
+		doublings++
+	}
+	low := least << r.IntN(max(doublings, 1))
+	return low + time.Duration(r.Int64N(int64(min(2*low, most)-low)+1))
+}
+
+// Check returns an error unless the system can run the plan.
+func (s *System) Check(p Plan) error {
+	if p.System != s.Name {
+		return fmt.Errorf("the plan is for the system %q, expected %q", p.System, s.Name)
+	}
+	var names []string
+	for _, setting := range s.AllSettings() {
+		names = append(names, setting.Name)
+		if value, set := p.Settings[setting.Name]; set && !slices.Contains(setting.Values, value) {
+			return fmt.Errorf("the setting %s is %q, expected one of: %s", setting.Name, value,
+				strings.Join(slices.Compact(slices.Clone(setting.Values)), " "))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Settings)) {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("unknown setting %q, expected one of: %s", name, strings.Join(names, " "))
+		}
+	}
+	if p.Duration < 0 || p.Duration > maxDuration || len(p.Faults) > maxFaults {
+		return fmt.Errorf("the plan has %d faults in %v, expected at most %d in 0 to %v", len(p.Faults), p.Duration, maxFaults, maxDuration)
+	}
+	kinds := s.AllFaults()
+	for _, f := range p.Faults {
+		switch {
+		case !slices.Contains(kinds, f.Kind):
+			return fmt.Errorf("unknown fault %q, expected one of: %s", f.Kind, strings.Join(kinds, " "))
+		case f.At < 0 || f.At > p.Duration || f.For < 0 || f.For > maxDuration:
+			return fmt.Errorf("fault %v: expected a start within the plan's %v, and a length of 0 to %v", f, p.Duration, maxDuration)
+		case f.On != "" && !slices.Contains(sched.Marks(), f.On):
+			return fmt.Errorf("fault %v: unknown mark: the plan is from another version", f)
+		}
+	}
+	return nil
+}
+
+// Setting returns the value of a setting. One that the plan lacks has its first.
+func (w *World) Setting(name string) string {
+	value, ok := w.settings[name]
+	if !ok {
+		panic("sim: the system has not declared the setting " + name)
+	}
+	return value
+}
+
+// Int returns a setting whose values are numbers.
+func (w *World) Int(name string) int { return must(strconv.Atoi(w.Setting(name))) }
+
+// Duration returns a setting whose values are durations.
+func (w *World) Duration(name string) time.Duration { return must(time.ParseDuration(w.Setting(name))) }
+
+// Bool returns a setting whose values are "off" and "on".
+func (w *World) Bool(name string) bool { return w.Setting(name) == "on" }
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}

@@ -1,0 +1,161 @@
+package sim
+
+import (
+	"context"
+	"maps"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// Search runs the plans of consecutive seeds.
+type Search struct {
+	// Systems take turns: a seed belongs to the one at its remainder.
+	Systems []*System
+	Seed    uint64
+	Runs    int
+	// Settings override those that the seeds draw.
+	Settings map[string]string
+	// Workers is how many runs are made at a time, 0 for one on each processor.
+	// The totals do not depend on it.
+	Workers int
+	// Progress, unless it is nil, is called after each run.
+	Progress func(*Totals)
+}
+
+// Totals sums up the runs of a search, up to the first violation.
+type Totals struct {
+	Result
+	Runs int
+	// System and Plan are those of the run with the violation.
+	System *System
+	Plan   Plan
+}
+
+// Draw returns the system and the plan of a seed.
+func (s *Search) Draw(seed uint64) (*System, Plan) {
+	system := s.Systems[seed%uint64(len(s.Systems))]
+	plan := system.Draw(seed)
+	maps.Copy(plan.Settings, s.Settings)
+	return system, plan
+}
+
+// Run searches until the first violation, or until ctx ends.
+func (s *Search) Run(ctx context.Context) (*Totals, error) {
+	for i := range s.Systems {
+		if system, plan := s.Draw(uint64(i)); system.Check(plan) != nil {
+			return nil, system.Check(plan)
+		}
+	}
+	workers := s.Workers
+	if workers <= 0 {
+		workers = runtime.GOMAXPROCS(0)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	// Results are summed in the order of their seeds.
+	queue, free := make(chan chan *Result, 16*workers), make(chan struct{}, workers)
+	running.Go(func() {
+		defer close(queue)
+		for i := 0; i < s.Runs && ctx.Err() == nil; i++ {
+			result := make(chan *Result, 1)
+			select {
+			case queue <- result:
+			case <-ctx.Done():
+				return
+			}
+			free <- struct{}{}
+			running.Go(func() {
+				system, plan := s.Draw(s.Seed + uint64(i))
+				result <- system.Run(plan, nil)
+				<-free
+			})
+		}
+	})
+	t := &Totals{Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
+	for result := range queue {
+		if t.add(<-result); t.Violation != nil {
+			t.System, t.Plan = s.Draw(s.Seed + uint64(t.Runs-1))
+			break
+		}
+		if s.Progress != nil {
+			s.Progress(t)
+		}
+	}
+	return t, nil
+}
+
+func (t *Totals) add(r *Result) {
+	t.Runs++
+	t.Violation, t.Trace = r.Violation, t.Trace*0x100000001b3^r.Trace
+	t.Elapsed, t.Steps = t.Elapsed+r.Elapsed, t.Steps+r.Steps
+	t.Operations, t.Succeeded = t.Operations+r.Operations, t.Succeeded+r.Succeeded
+	for kind, n := range r.Faults {
+		t.Faults[kind] += n
+	}
+	for mark := range r.Reached {
+		t.Reached[mark]++ // counts runs
+	}
+}
+
+// Injected returns the number of faults of all kinds.
+func (r *Result) Injected() (sum int) {
+	for _, n := range r.Faults {
+		sum += n
+	}
+	return sum
+}
+
+// Unreached returns the marks that were never reached.
+func (r *Result) Unreached() []sched.Mark {
+	return slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return r.Reached[m] > 0 })
+}
+
+// shrinkRuns bounds the runs of Shrink.
+const shrinkRuns = 200
+
+// Shrink returns a plan with fewer faults and plainer settings that violates the
+// same property, and its violation. A change to a plan changes all later steps, so
+// the result is small but not minimal.
+func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Violation) {
+	runs := 0
+	try := func(change func(*Plan)) bool {
+		if runs++; runs > shrinkRuns || ctx.Err() != nil {
+			return false
+		}
+		q := p
+		q.Faults, q.Settings = slices.Clone(p.Faults), maps.Clone(p.Settings)
+		change(&q)
+		found := s.Run(q, nil).Violation
+		if found == nil || found.Property != v.Property {
+			return false
+		}
+		p, v = q, found
+		return true
+	}
+	for shrunk := true; shrunk; {
+		before := len(p.Faults)
+		if end := v.At + time.Millisecond; end < p.Duration {
+			try(func(q *Plan) {
+				q.Duration, q.Faults = end, slices.DeleteFunc(q.Faults, func(f Fault) bool { return f.At > end })
+			})
+		}
+		for size := len(p.Faults); size > 0; size /= 2 {
+			for end := len(p.Faults); end > 0; end -= size {
+				try(func(q *Plan) { q.Faults = slices.Delete(q.Faults, max(end-size, 0), end) })
+			}
+		}
+		shrunk = len(p.Faults) < before
+		for _, setting := range s.AllSettings() {
+			if value, set := p.Settings[setting.Name]; set && value != setting.Values[0] {
+				shrunk = try(func(q *Plan) { q.Settings[setting.Name] = setting.Values[0] }) || shrunk
+			}
+		}
+	}
+	return p, v
+}

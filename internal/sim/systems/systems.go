@@ -1,0 +1,12 @@
+// Package systems lists the systems that the simulator runs: one for each service
+// on the host.
+package systems
+
+import "github.com/tenet-go/tenet/internal/sim"
+
+// All returns all systems.
+func All() []*sim.System {
+	return []*sim.System{
+		Replicated,
+	}
+}

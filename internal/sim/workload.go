@@ -1,0 +1,104 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// worker is the clients of one call of Work.
+type worker struct {
+	p  *Process
+	op func(context.Context) error
+	// busy counts the operations in progress. served is when the last one began
+	// that has succeeded, and err is the last error.
+	busy   int
+	served time.Duration
+	err    error
+}
+
+// Work starts the clients of a process. Each calls op again and again, with a
+// context that has a deadline, until the process stops. op must be safe for
+// concurrent calls, and need not lock: it is interrupted only where it waits. Once
+// the faults are over, a call must return nil within RecoveryBound. Each node
+// calls Work at least once, when it has started.
+func (p *Process) Work(op func(context.Context) error) {
+	w := p.world
+	k := &worker{p: p, op: op}
+	w.workers = append(slices.DeleteFunc(w.workers, (*worker).gone), k)
+	// The load of a cluster does not grow with its size.
+	think, election := w.Duration("think")*time.Duration(max(w.Int("nodes"), 3))/3, w.Duration("election-timeout")
+	for range w.Int("clients") {
+		p.Go(func() {
+			for p.Sleep(p.Jitter(think)); !w.idle && !k.gone(); p.Sleep(p.Jitter(think)) {
+				timeout := 10 * election
+				if !w.healing || w.faults > 0 {
+					timeout = between(p.Rand(), election/100, 20*election)
+				}
+				k.call(timeout)
+			}
+		})
+	}
+}
+
+func (k *worker) gone() bool { return k.p.Stopping.Err() != nil }
+
+func (k *worker) call(timeout time.Duration) {
+	w := k.p.world
+	ctx, cancel := k.p.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	begun := w.Elapsed()
+	w.result.Operations++
+	k.busy++
+	err := k.op(ctx)
+	k.busy--
+	if err != nil {
+		k.err = err
+		return
+	}
+	w.result.Succeeded++
+	k.served = max(k.served, begun)
+}
+
+// overload adds a burst of calls to the clients of one process.
+func (w *World) overload(f Fault, _ *Machine) func() {
+	w.workers = slices.DeleteFunc(w.workers, (*worker).gone)
+	if len(w.workers) == 0 {
+		return nil
+	}
+	r := f.Rand()
+	k := w.workers[r.IntN(len(w.workers))]
+	spread, timeout := between(r, time.Microsecond, time.Second), between(r, 10*time.Millisecond, 10*time.Second)
+	for range 8 << r.IntN(5) {
+		k.p.AfterFunc(k.p.Jitter(spread), func() {
+			if !w.idle && !k.gone() {
+				k.call(timeout)
+			}
+		})
+	}
+	return func() {}
+}
+
+// awaitService waits until all nodes run and all clients are served, and then
+// stops the clients.
+func (w *World) awaitService() {
+	healed := w.Elapsed()
+	w.Eventually(func() error {
+		for _, m := range w.InUse() {
+			if p := m.Process; p == nil || !slices.ContainsFunc(w.workers, func(k *worker) bool { return k.p == p }) {
+				return fmt.Errorf("%s has not started", m.name)
+			}
+		}
+		for _, k := range w.workers {
+			if retired := k.p.Machine != nil && k.p.Machine.retired; !k.gone() && !retired && k.served <= healed {
+				return fmt.Errorf("no operation succeeds at %s; the last error is: %w", k.p.Name, k.err)
+			}
+		}
+		return nil
+	})
+	w.idle = true
+	w.Await("operations return after their deadlines", func() bool {
+		return !slices.ContainsFunc(w.workers, func(k *worker) bool { return k.busy > 0 && !k.p.Killed() })
+	})
+}
