@@ -128,6 +128,7 @@ func (h *Host) openLog() (*wal.Log, error) {
 	if s := log.Stats(); s.Truncated {
 		h.config.Logger.Error("the end of the write-ahead log was corrupt; acknowledged data is lost", "node", h.config.ID, "found", s.Recovery)
 	} else if s.Recovery != "" {
+		h.rt.Reach(markRecovered)
 		h.config.Logger.Warn("the end of the write-ahead log was recovered; nothing acknowledged is lost", "node", h.config.ID, "found", s.Recovery)
 	}
 	return log, nil

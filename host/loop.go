@@ -106,6 +106,7 @@ func (l *loop) paused() bool {
 		return false
 	}
 	if l.inbox.lastDurable() == l.durable {
+		l.rt.Reach(markPaused)
 		return true
 	}
 	l.host.config.Logger.Warn("the disk had not answered, so the node was paused", "group", l.config.ID, "for", stalled)
@@ -159,6 +160,9 @@ func (l *loop) handle(e *event) {
 // storage names the blob. Then the message is dropped.
 func (l *loop) arrive(e *event) {
 	defer l.blobs.release(e.blob)
+	if e.missing {
+		l.rt.Reach(markGap)
+	}
 	if e.missing && slices.Contains(blobsOf(l.storage), e.blob) {
 		l.host.config.Logger.Warn("a part of a snapshot came before those that it follows, so it is dropped", "group", l.config.ID, "from", e.from, "message", e.message)
 		return

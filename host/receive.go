@@ -93,6 +93,7 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 		g.host.config.Logger.Warn("a message came with the wrong bytes, so it is dropped", "group", g.config.ID, "from", from, "message", m, "bytes", len(body))
 		return
 	}
+	g.rt.Reach(markPart)
 	part := with.Part()
 	g.blobs.hold(part.Blob)
 	err := g.blobs.store.WritePart(part, body)
@@ -101,6 +102,7 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 		g.host.config.Logger.Warn("a part of a snapshot could not be written", "group", g.config.ID, "error", err)
 		g.blobs.release(part.Blob)
 		if errors.Is(err, blob.ErrDamaged) {
+			g.rt.Reach(markRejected)
 			// The machine would request the last part forever. Only another blob helps.
 			g.host.network.Send(from, controlChannel, control{Group: g.config.ID, Rejected: part.Blob})
 		}

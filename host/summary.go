@@ -76,6 +76,7 @@ func (l *loop) summarize() {
 	if !ok || l.fold.isLent() {
 		return
 	}
+	l.rt.Reach(markSummary)
 	finish := l.host.log.BeginReplace(l.config.ID)
 	if _, keeper := s.(machine.BlobKeeper); keeper {
 		// The loop asks this storage for its blobs after each write, so it cannot

@@ -14,6 +14,7 @@ func (g *Group) throttle(m machine.Message) machine.Message {
 	if t, ok := g.app.(Throttler); !ok || !t.Throttled() {
 		return m
 	}
+	g.rt.Reach(markThrottled)
 	switch m := m.(type) {
 	case machine.Bulk:
 		return nil

@@ -130,6 +130,7 @@ func (a *admission) reset() {
 func (a *admission) announce(tickets ...*ticket) {
 	for _, t := range tickets {
 		if t.verdict == late {
+			a.rt.Reach(markOverloaded)
 			a.rejected.Add(1)
 		}
 		t.decided(t.slot, t.verdict)

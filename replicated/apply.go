@@ -138,6 +138,7 @@ func (n *Node) carryOut(w *work) error {
 	}
 	switch {
 	case !a.begin(w) || a.hasStopped():
+		n.rt.Reach(markSkipped)
 		n.skip(w.entries)
 	case w.snapshot != nil:
 		if err := n.restoreSnapshot(w.snapshot); err != nil {

@@ -128,5 +128,6 @@ func (n application) Reply(id machine.RequestID, result machine.Result) {
 		n.tell(c, rsm.Outcome{Kind: rsm.NotApplied})
 	default:
 		n.tell(c, rsm.Outcome{Kind: rsm.Unknown})
+		n.rt.Reach(markInDoubt)
 	}
 }

@@ -103,5 +103,6 @@ func (n *Node) relieve(committed uint64) {
 		return
 	}
 	n.config.Logger.Warn("the leader's application is behind, so leadership is transferred", "group", n.number, "to", best, "applied", applied, "committed", committed)
+	n.rt.Reach(markRelieved)
 	_, _ = n.request(n.running, n.log.TransferLeadership(best)) // watchLag retries
 }

@@ -151,6 +151,7 @@ func (n *Node) sendsTimeouts(v *view) bool {
 
 // sendProbe sends a probe, or repeats one that has no response yet.
 func (n *Node) sendProbe(v *view, p *proposal) {
+	n.rt.Reach(markProbe)
 	if p.probed == nil {
 		p.probed = make(chan rsm.Outcome, 1)
 		p.probe = n.calls.add(call{outcome: p.probed})

@@ -115,6 +115,7 @@ func (n *Node) readAnswered(q *question, a replog.Answer) {
 }
 
 func (n *Node) retryReads(q *question) {
+	n.rt.Reach(markReadRetry)
 	if index, err := n.askIndex(); err == nil { // otherwise the node stops, which waiting reads see
 		n.releaseReads(q, index)
 	}

@@ -14,6 +14,7 @@ const maxReclaimed = 4096
 // applier's goroutine.
 func (n *Node) boundResults() {
 	if n.applier.replica.ResultBytes() > retention.Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
+		n.rt.Reach(markReclaimed)
 		n.background.Go(n.rt, n.reclaim)
 	}
 }

@@ -107,6 +107,7 @@ func (n *Node) replace(bad machine.Blob, why error, rejected bool) {
 	}
 	problem := fmt.Sprintf("the snapshot of entry %d is unusable, and is being replaced: %v", bad.Index, why)
 	n.config.Logger.Error("the snapshot is unusable, so the node takes a new one: check the disks", "group", n.number, "index", bad.Index, "error", why)
+	n.rt.Reach(markScrubbed)
 	n.snapshots.problem.Store(&problem)
 	defer n.snapshots.problem.Store(nil)
 	for attempt := 0; ; attempt++ {

@@ -109,6 +109,9 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		known = client.Settle(seq, reclaimed(outcome))
 		over := client.Over()
 		s.mu.Unlock()
+		if over {
+			s.rt.Reach(markExpired)
+		}
 		if err != nil || known.Kind == rsm.Applied || over {
 			return known, err
 		}

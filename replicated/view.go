@@ -55,6 +55,7 @@ func (n application) Stepped(m machine.Machine) {
 	if !v.Changing || v.leader != n.config.ID {
 		v.version = v.Index + 1
 	}
+	n.mark(&v, old)
 	n.show(v)
 }
 

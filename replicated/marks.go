@@ -1,0 +1,34 @@
+package replicated
+
+import "github.com/tenet-go/tenet/internal/sched"
+
+// The rare branches of this package, for the simulator.
+var (
+	markElected    = sched.NewMark("replicated: a node becomes the leader")
+	markDeposed    = sched.NewMark("replicated: a leader steps down")
+	markChanging   = sched.NewMark("replicated: a leader enters a joint configuration")
+	markRemoved    = sched.NewMark("replicated: a node learns of its removal")
+	markProbe      = sched.NewMark("replicated: a forwarded command is probed")
+	markInDoubt    = sched.NewMark("replicated: the log reports an unknown outcome")
+	markExpired    = sched.NewMark("replicated: a session has expired")
+	markOverloaded = sched.NewMark("replicated: a command is rejected under overload")
+	markReadRetry  = sched.NewMark("replicated: a read is retried")
+	markSkipped    = sched.NewMark("replicated: committed entries are skipped")
+	markScrubbed   = sched.NewMark("replicated: a corrupt snapshot is replaced")
+	markRelieved   = sched.NewMark("replicated: a slow leader transfers leadership")
+	markReclaimed  = sched.NewMark("replicated: results of idle sessions are freed")
+)
+
+// mark notes the rare changes of a view.
+func (n *Node) mark(v, old *view) {
+	switch leads, led := v.leader == n.config.ID, old.leader == n.config.ID; {
+	case v.Removed:
+		n.rt.Reach(markRemoved)
+	case leads && !led:
+		n.rt.Reach(markElected)
+	case led && !leads:
+		n.rt.Reach(markDeposed)
+	case leads && len(v.Outgoing) > 0 && !v.Equal(old.Membership):
+		n.rt.Reach(markChanging)
+	}
+}
