@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
@@ -15,7 +16,7 @@ import (
 func TestMutantsSaysWhatIsWrong(t *testing.T) {
 	for args, want := range map[string]string{
 		"mutants":                                       "accepts 1 arg(s)",
-		"mutants threepc":                               `no mutants of "threepc": expected ` + strings.Join(protocolNames(verified), " or ") + " or rsm",
+		"mutants threepc":                               `no mutants of "threepc": expected ` + strings.Join(protocolNames(protocols.All()), " or ") + " or rsm",
 		"mutants twopc --only (":                        "--only: error parsing regexp",
 		"mutants twopc --group bugs":                    `--group "bugs": expected some of syntax, scenario, spec`,
 		"mutants twopc --rungs luck":                    `--rungs "luck": expected some of unit tests, scenarios`,

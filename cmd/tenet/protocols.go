@@ -12,7 +12,7 @@ import (
 )
 
 // verified has the protocols that tenet verify knows.
-var verified = protocols.All()
+var verified = append(protocols.All(), wholeNodes)
 
 // explored has the protocols that can be explored: all protocols of tenet
 // verify, and an example from a textbook.

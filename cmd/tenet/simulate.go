@@ -33,8 +33,10 @@ After the faults everything is healed, and then what must happen eventually has 
 shrunk to a short schedule.`,
 		Example: `  tenet simulate twopc --seed 7
   tenet simulate twopc --seed 1 --runs 10000
-  tenet simulate raft --nodes 5 --seed 1 --runs 100`,
+  tenet simulate raft --nodes 5 --seed 1 --runs 100
+  tenet simulate cluster --seed 7`,
 	}
+	command.AddCommand(newSimulateCluster())
 	for _, p := range explored {
 		if p.Simulated.Systems != nil {
 			command.AddCommand(newSimulateProtocol(p))

@@ -41,6 +41,7 @@ func newVerify() *cobra.Command {
 		Long: `The checks: 1 the specification; 2 the code, in all schedules within bounds, with every step checked against the
 specification; 3 random schedules; 4 simulated clusters under faults; 5 real processes; 6 injected bugs.
 A protocol is verified with its parts: kv with eventual, causal and shard, twopc with paxoscommit.
+The name cluster stands for the deterministic simulation of whole nodes, with each service.
 
 Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
 		Example: `  tenet verify
@@ -107,10 +108,10 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 	meant := chosen[max(0, slices.IndexFunc(chosen, func(p *evidence.Protocol) bool {
 		return strings.HasPrefix(strings.TrimPrefix(f.only, "^"), p.Name+"/")
 	}))]
-	chosen = slices.DeleteFunc(chosen, func(p *evidence.Protocol) bool { return len(p.Checks(o)) == 0 })
+	chosen = slices.DeleteFunc(chosen, func(p *evidence.Protocol) bool { return len(checksOf(p, o)) == 0 })
 	if len(chosen) == 0 {
 		return nil, fmt.Errorf("--only %q matches no check: with --deep=%t, %s has %s",
-			f.only, f.deep, meant.Name, strings.Join(meant.Checks(evidence.Options{Deep: f.deep}), ", "))
+			f.only, f.deep, meant.Name, strings.Join(checksOf(meant, evidence.Options{Deep: f.deep}), ", "))
 	}
 	return chosen, nil
 }
@@ -165,7 +166,7 @@ func climb(command *cobra.Command, chosen []*evidence.Protocol, o evidence.Optio
 			if c == all[0] || command.Context().Err() == nil {
 				own := o
 				own.Progress, own.Report = c.show, func(r evidence.Rung) { c.rungs <- r }
-				c.ladder = c.protocol.Climb(command.Context(), own)
+				c.ladder = runChecks(command.Context(), c.protocol, own)
 			}
 			close(c.rungs)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/protocols/models"
+	"github.com/tenet-go/tenet/internal/sim/systems"
 	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
@@ -59,7 +60,7 @@ func (c *catalog) checks() ([]check, error) {
 		return nil, err
 	}
 	return slices.Concat(
-		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.longTests(),
+		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
 		tlcModels(all), c.outsideTests(), c.mutants(), c.fuzzTargets(), otherSystems(), c.benchmarks(),
 	), nil
 }
@@ -159,6 +160,15 @@ func (c *catalog) verifyRuns() (all []check) {
 				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held})
 			}
 		}
+	}
+	return all
+}
+
+// clusterRuns simulate whole nodes with each service.
+func (c *catalog) clusterRuns() (all []check) {
+	for _, s := range systems.All() {
+		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed %d --shorten %d", c.seed, c.shorten(20))
+		all = append(all, check{name: name, command: verify(name, flags), expect: held})
 	}
 	return all
 }

@@ -25,6 +25,18 @@ type System struct {
 	New func(*World) Service
 }
 
+// Find returns the system with a name.
+func Find(systems []*System, name string) (*System, error) {
+	var names []string
+	for _, s := range systems {
+		if s.Name == name {
+			return s, nil
+		}
+		names = append(names, s.Name)
+	}
+	return nil, fmt.Errorf("unknown system %q, expected one of: %s", name, strings.Join(names, " "))
+}
+
 // Setting is a choice that the seed makes. The first value is the plainest, and a
 // value that is repeated is more likely.
 type Setting struct {
@@ -95,6 +107,23 @@ func (f Fault) String() string {
 
 // Rand returns the source of the fault's details.
 func (f Fault) Rand() *rand.Rand { return rand.New(rand.NewPCG(f.Seed, 0)) }
+
+// Describe lists the settings that are not the plainest, and the faults, one a line.
+func (s *System) Describe(p Plan) string {
+	text := "settings:"
+	for _, setting := range s.AllSettings() {
+		if value, set := p.Settings[setting.Name]; set && value != setting.Values[0] {
+			text += fmt.Sprintf(" %s=%s", setting.Name, value)
+		}
+	}
+	if text == "settings:" {
+		text += " the defaults"
+	}
+	for _, f := range p.Faults {
+		text += fmt.Sprint("\nfault: ", f)
+	}
+	return text
+}
 
 // Limits of a plan.
 const (

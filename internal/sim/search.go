@@ -2,6 +2,8 @@ package sim
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"maps"
 	"runtime"
 	"slices"
@@ -43,13 +45,30 @@ func (s *Search) Draw(seed uint64) (*System, Plan) {
 	return system, plan
 }
 
-// Run searches until the first violation, or until ctx ends.
-func (s *Search) Run(ctx context.Context) (*Totals, error) {
-	for i := range s.Systems {
-		if system, plan := s.Draw(uint64(i)); system.Check(plan) != nil {
-			return nil, system.Check(plan)
+// Check returns an error unless each system accepts Settings.
+func (s *Search) Check() error {
+	for _, system := range s.Systems {
+		if err := system.Check(Plan{System: system.Name, Settings: s.Settings}); err != nil {
+			return fmt.Errorf("%s: %w", system.Name, err)
 		}
 	}
+	return nil
+}
+
+// RunOnce is Run with the totals of a search.
+func (s *System) RunOnce(p Plan, log io.Writer) *Totals {
+	t := newTotals()
+	t.System, t.Plan = s, p
+	t.add(s.Run(p, log))
+	return t
+}
+
+func newTotals() *Totals {
+	return &Totals{Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
+}
+
+// Run searches until the first violation, or until ctx ends.
+func (s *Search) Run(ctx context.Context) *Totals {
 	workers := s.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -77,7 +96,7 @@ func (s *Search) Run(ctx context.Context) (*Totals, error) {
 			})
 		}
 	})
-	t := &Totals{Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
+	t := newTotals()
 	for result := range queue {
 		if t.add(<-result); t.Violation != nil {
 			t.System, t.Plan = s.Draw(s.Seed + uint64(t.Runs-1))
@@ -87,7 +106,7 @@ func (s *Search) Run(ctx context.Context) (*Totals, error) {
 			s.Progress(t)
 		}
 	}
-	return t, nil
+	return t
 }
 
 func (t *Totals) add(r *Result) {
@@ -125,7 +144,7 @@ const shrinkRuns = 200
 func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Violation) {
 	runs := 0
 	try := func(change func(*Plan)) bool {
-		if runs++; runs > shrinkRuns || ctx.Err() != nil {
+		if runs++; runs > shrinkRuns || v.Escaped() || ctx.Err() != nil {
 			return false
 		}
 		q := p

@@ -82,6 +82,10 @@ func (v *Violation) Error() string {
 	return fmt.Sprintf("%s, at %v: %s", v.Property, v.At.Round(time.Microsecond), v.Message)
 }
 
+// Escaped reports whether code has blocked outside the scheduler. Its goroutine
+// cannot be stopped, so the plan should not be run again.
+func (v *Violation) Escaped() bool { return v.Message == sched.ErrEscaped.Error() }
+
 // RecoveryBound is how long the service may take for anything once the faults are
 // over. It includes the transport's fixed timeouts and backoffs.
 const RecoveryBound = 90 * time.Second
@@ -99,6 +103,7 @@ func (s *System) Run(p Plan, log io.Writer) *Result {
 			w.settings[setting.Name] = setting.Values[0]
 		}
 	}
+	w.Logf("%s, seed %d: %v", s.Name, p.Seed, w.settings)
 	if w.sim.MaxLag = w.Duration("lag"); w.sim.MaxLag > 0 {
 		w.sim.Lag = 0.01
 	}

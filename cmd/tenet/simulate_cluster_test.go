@@ -1,0 +1,45 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sim/systems"
+)
+
+func TestSimulateCluster(t *testing.T) {
+	hash := func(args ...string) string {
+		code, out, errs := tenet(t, "", append([]string{"simulate", "cluster", "--json"}, args...)...)
+		require.Equal(t, exitHolds, code, errs)
+		var report struct {
+			TraceHash string `json:"trace_hash"`
+		}
+		require.NoError(t, json.Unmarshal([]byte(out), &report))
+		require.Len(t, report.TraceHash, 16)
+		return report.TraceHash
+	}
+	plan, name := systems.Replicated.Draw(2), filepath.Join(t.TempDir(), "plan.json")
+	plan.Settings["nodes"] = "1"
+	require.NoError(t, plan.Save(name))
+	first := hash("--seed", "2", "--set", "nodes=1")
+	require.Equal(t, first, hash("--replay", name, "--log"))
+	require.NotEqual(t, first, hash("--seed", "3", "--set", "nodes=1"))
+
+	for args, want := range map[string]string{
+		"--runs 0":               "expected at least 1 run",
+		"--runs 2 --log":         "exactly 1 with --log",
+		"--system raft":          `--system: unknown system "raft", expected one of: replicated`,
+		"--set nodes=9":          `--set: replicated: the setting nodes is "9"`,
+		"--replay a --seed 2":    "none of the others can be",
+		"--replay " + os.DevNull: "is not a saved plan",
+	} {
+		code, _, errs := tenet(t, "", append([]string{"simulate", "cluster"}, strings.Fields(args)...)...)
+		require.Equal(t, exitUsage, code, args)
+		require.Contains(t, errs, want)
+	}
+}

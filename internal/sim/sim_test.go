@@ -1,0 +1,104 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// toy is a system whose nodes call node, and then serve until they are stopped.
+func toy(node func(*World, *Process) error, op func(context.Context) error) *System {
+	return &System{Name: "toy", New: func(w *World) Service {
+		return Service{Node: func(p *Process) error {
+			if err := node(w, p); err != nil {
+				return err
+			}
+			p.Work(op)
+			<-sched.Wait(p.Scheduler, p.Stopping.Done())
+			return nil
+		}}
+	}}
+}
+
+func nothing(*World, *Process) error { return nil }
+func succeed(context.Context) error  { return nil }
+
+func TestEachCheckCanFail(t *testing.T) {
+	for want, s := range map[string]*System{
+		"no operation succeeds at node": toy(nothing, func(context.Context) error { return errors.New("no") }),
+		"no node stops without a cause": toy(func(*World, *Process) error { return errors.New("no") }, succeed),
+		"no panic":                      toy(func(*World, *Process) error { panic("no") }, succeed),
+		"leaves no goroutine": toy(func(_ *World, p *Process) error {
+			p.Go(func() { p.Sleep(time.Hour) })
+			return nil
+		}, succeed),
+	} {
+		v := s.Run(Plan{Duration: time.Second}, nil).Violation
+		require.NotNil(t, v, want)
+		require.ErrorContains(t, v, want)
+	}
+	require.Nil(t, toy(nothing, succeed).Run(Plan{Duration: time.Second}, nil).Violation)
+}
+
+// unsynced writes a file at its first start without a sync, and expects it later.
+func unsynced() *System {
+	return toy(func(w *World, p *Process) error {
+		if _, err := p.Folder.Create("file"); err == nil {
+			if p.Machine.excuses == 0 && w.result.Reached["created "+sched.Mark(p.Name)] > 0 {
+				w.Failf("durability", "%s has lost its file", p.Name)
+			}
+			p.Reach("created " + sched.Mark(p.Name))
+		}
+		return nil
+	}, succeed)
+}
+
+func TestAViolationIsFoundShrunkSavedAndReplayed(t *testing.T) {
+	s := unsynced()
+	search := Search{Systems: []*System{s}, Seed: 1, Runs: 100, Workers: 1}
+	totals := search.Run(t.Context())
+	require.NotNil(t, totals.Violation)
+	search.Workers = 3
+	require.Equal(t, totals, search.Run(t.Context()))
+
+	plan, v := s.Shrink(t.Context(), totals.Plan, totals.Violation)
+	require.Greater(t, len(totals.Plan.Faults), 1)
+	require.Len(t, plan.Faults, 1)
+	require.Contains(t, []string{"power", "blackout"}, plan.Faults[0].Kind)
+
+	name := filepath.Join(t.TempDir(), "plan.json")
+	require.NoError(t, plan.Save(name))
+	_, loaded, err := Load(name, s)
+	require.NoError(t, err)
+	require.Equal(t, v, s.Run(loaded, nil).Violation)
+}
+
+func TestLoadRefusesWhatIsNoPlan(t *testing.T) {
+	for text, want := range map[string]string{
+		``:                             "is not a saved plan",
+		`{"system": "toy"} {}`:         "more after its end",
+		`{"system": "toy", "sead": 1}`: `unknown field "sead"`,
+		`{"system": "boy"}`:            `unknown system "boy", expected one of: toy`,
+		`{"system": "toy", "settings": {"nodes": "0"}}`:                        `nodes is "0", expected one of: 3 1 2`,
+		`{"system": "toy", "settings": {"node": "3"}}`:                         `unknown setting "node"`,
+		`{"system": "toy", "duration_nanoseconds": -1}`:                        "expected at most",
+		`{"system": "toy", "faults": [{"kind": "fire"}]}`:                      `unknown fault "fire"`,
+		`{"system": "toy", "faults": [{"kind": "kill", "at_nanoseconds": 1}]}`: "expected a start within",
+		`{"system": "toy", "faults": [{"kind": "kill", "on": "x"}]}`:           "unknown mark",
+	} {
+		name := filepath.Join(t.TempDir(), "plan.json")
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+		_, _, err := Load(name, toy(nothing, succeed))
+		require.ErrorContains(t, err, want)
+	}
+}

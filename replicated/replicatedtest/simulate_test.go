@@ -1,0 +1,119 @@
+package replicatedtest_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// stock is the application of docs/simulation.md.
+type stock struct{ Items, Sold int }
+
+func (s *stock) Apply(_ uint64, command string) string {
+	switch {
+	case command == "deliver":
+		s.Items++
+	case s.Items > 0:
+		s.Items, s.Sold = s.Items-1, s.Sold+1
+	}
+	return fmt.Sprint(*s)
+}
+
+func (s *stock) Snapshot() io.WriterTo {
+	text, _ := json.Marshal(s)
+	return strings.NewReader(string(text))
+}
+
+func (s *stock) Restore(r io.Reader) error { return json.NewDecoder(r).Decode(s) }
+
+func order(r *rand.Rand) string { return []string{"deliver", "sell"}[r.IntN(2)] }
+
+func TestStock(t *testing.T) {
+	replicatedtest.Simulate(t, replicatedtest.Simulation[*stock]{
+		App:     func() *stock { return new(stock) },
+		Command: order,
+		Invariant: func(s *stock) error {
+			if s.Items < 0 {
+				return fmt.Errorf("%d items in stock", s.Items)
+			}
+			return nil
+		},
+		Runs: 2,
+	})
+}
+
+type (
+	clocked   struct{ stock }
+	forgetful struct{ stock }
+	aliased   struct{ stock }
+	panicking struct{ stock }
+)
+
+func (c *clocked) Apply(uint64, string) string { return fmt.Sprint(time.Now().UnixNano(), rand.Int()) }
+func (f *forgetful) Snapshot() io.WriterTo     { return (&stock{Items: f.Items}).Snapshot() }
+func (a *aliased) Snapshot() io.WriterTo       { return a }
+func (*panicking) Apply(uint64, string) string { panic("out of range") }
+
+func (a *aliased) WriteTo(w io.Writer) (int64, error) { return a.stock.Snapshot().WriteTo(w) }
+
+// failing is a test that records why it has failed.
+type failing struct {
+	testing.TB
+	message string
+}
+
+func (f *failing) Fatalf(format string, args ...any) {
+	f.message = fmt.Sprintf(format, args...)
+	runtime.Goexit()
+}
+
+func failure(t *testing.T, s replicatedtest.Simulation[rsm.StateMachine]) string {
+	t.Helper()
+	f, done := &failing{TB: t}, make(chan struct{})
+	go func() {
+		defer close(done)
+		replicatedtest.Simulate(f, s)
+	}()
+	<-done
+	return f.message
+}
+
+func TestSimulateFindsTheMistakesOfAnApplication(t *testing.T) {
+	for name, c := range map[string]struct {
+		app       func() rsm.StateMachine
+		invariant func(rsm.StateMachine) error
+		want      string
+	}{
+		"a clock":           {func() rsm.StateMachine { return new(clocked) }, nil, "Apply depends on something else, such as a clock"},
+		"a forgotten field": {func() rsm.StateMachine { return new(forgetful) }, nil, "Snapshot leaves out a part of the state"},
+		"a view":            {func() rsm.StateMachine { return new(aliased) }, nil, "returns a view that later commands change"},
+		"a panic":           {func() rsm.StateMachine { return new(panicking) }, nil, "out of range"},
+		"an invariant":      {func() rsm.StateMachine { return new(stock) }, func(rsm.StateMachine) error { return errors.New("sold out") }, "sold out"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if name != "a clock" && name != "a forgotten field" {
+				sample.Deep(t)
+			}
+			t.Chdir(t.TempDir())
+			s := replicatedtest.Simulation[rsm.StateMachine]{App: c.app, Command: order, Invariant: c.invariant}
+			first := failure(t, s)
+			require.Contains(t, first, c.want)
+			require.Contains(t, first, "saved as")
+			again := failure(t, s)
+			require.Contains(t, again, c.want)
+			require.Contains(t, again, "replayed from")
+		})
+	}
+}
