@@ -40,9 +40,13 @@ type Application struct {
 	Groups int
 	// New returns the state machine of a group, counted from 0, for a node's start.
 	New func(p *sim.Process, group int) rsm.StateMachine
+	// Start replaces New for a service that opens its server itself. It sets the
+	// node's Groups, and returns what closes the groups and the server.
+	Start func(*Node, replicated.Config) (stop func(context.Context) error, _ error)
 	// Serve starts the clients in a node's process, with Work.
 	Serve func(*Node)
 	// Remote starts those in a process outside, which has a client for each group.
+	// If it is nil, there is no such process.
 	Remote func(*sim.Process, []*replicated.Client)
 	// Backup is called before a backup is requested. Its result is called with the
 	// backup's log index when all processes are gone, and the cluster is about to
@@ -99,7 +103,7 @@ func (c *Cluster) found(machines []*sim.Machine) {
 	for _, m := range machines {
 		c.starts[m.ID] = &start{peers: c.peers()}
 	}
-	for i := range c.w.Int("remote-clients") {
+	for i := 0; c.app.Remote != nil && i < c.w.Int("remote-clients"); i++ {
 		p := c.w.Outside(fmt.Sprint("client", i+1))
 		c.outside = append(c.outside, p)
 		p.Go(func() { c.remote(p) })
@@ -158,7 +162,7 @@ func (c *Cluster) run(p *sim.Process) error {
 }
 
 func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
-	server, n, err := c.open(p, config)
+	stop, n, err := c.open(p, config)
 	if err != nil {
 		return err
 	}
@@ -171,20 +175,19 @@ func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
 	}
 	ctx, cancel := p.WithTimeout(context.Background(), 3*config.ElectionTimeout)
 	defer cancel()
-	for _, g := range n.Groups {
-		if closed := g.Close(ctx); !errors.Is(closed, context.DeadlineExceeded) {
-			err = errors.Join(err, closed)
-		}
-	}
-	return errors.Join(err, server.Close())
+	return errors.Join(err, stop(ctx))
 }
 
-func (c *Cluster) open(p *sim.Process, config replicated.Config) (*replicated.Server, *Node, error) {
+func (c *Cluster) open(p *sim.Process, config replicated.Config) (stop func(context.Context) error, _ *Node, err error) {
+	n := &Node{Process: p}
+	if c.app.Start != nil {
+		stop, err = c.app.Start(n, config)
+		return stop, n, err
+	}
 	server, err := replicated.Open(config)
 	if err != nil {
 		return nil, nil, err
 	}
-	n := &Node{Process: p}
 	for i := range c.app.Groups {
 		app := c.app.New(p, i)
 		g, err := server.Start(context.Background(), uint64(i+1), app)
@@ -193,7 +196,20 @@ func (c *Cluster) open(p *sim.Process, config replicated.Config) (*replicated.Se
 		}
 		n.Groups, n.Apps = append(n.Groups, g), append(n.Apps, app)
 	}
-	return server, n, nil
+	return func(ctx context.Context) (err error) {
+		for _, g := range n.Groups {
+			err = errors.Join(err, Closed(g.Close(ctx)))
+		}
+		return errors.Join(err, server.Close())
+	}, n, nil
+}
+
+// Closed returns the error of a Close, or nil if it was only not graceful.
+func Closed(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil
+	}
+	return err
 }
 
 // remote is the main function of a process outside. It knows only the members of
