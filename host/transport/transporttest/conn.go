@@ -233,7 +233,7 @@ func (c *conn) Close() error {
 	c.in.unheard = true
 	c.in.changed.Notify()
 	c.out.changed.Notify()
-	delete(c.net.conns, c)
+	c.net.forget(c)
 	return nil
 }
 

@@ -141,7 +141,7 @@ func (n *Net) join(from, to *Host, port, asked string) (net.Conn, error) {
 	there, back := newPipe(way{from.name, to.name}), newPipe(way{to.name, from.name})
 	near := &conn{net: n, in: back, out: there, local: local, remote: l.address}
 	far := &conn{net: n, in: there, out: back, local: l.address, remote: local}
-	n.conns[near], n.conns[far] = struct{}{}, struct{}{}
+	n.conns = append(n.conns, near, far)
 	l.waiting = append(l.waiting, far)
 	l.changed.Notify()
 	return near, nil
@@ -189,7 +189,7 @@ func (l *listener) end() {
 	l.closed = true
 	delete(l.host.listeners, l.port)
 	for _, c := range l.waiting {
-		delete(l.host.net.conns, c)
+		l.host.net.forget(c)
 		c.in.reset()
 		c.out.reset()
 	}

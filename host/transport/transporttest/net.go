@@ -1,7 +1,9 @@
 package transporttest
 
 import (
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,8 +18,8 @@ type Net struct {
 	hosts   map[string]*Host
 	names   map[string]string // to hosts, see Name
 	links   map[way]*link
-	conns   map[*conn]struct{} // open at this end
-	changed sched.Notifier     // links, hosts, listeners
+	conns   []*conn        // open at this end; a simulation depends on their order
+	changed sched.Notifier // links, hosts, listeners
 }
 
 // way is one direction between two hosts.
@@ -37,7 +39,7 @@ func New(seed uint64) *Net {
 	return &Net{
 		random: rand.New(rand.NewPCG(seed, 0)),
 		hosts:  map[string]*Host{}, names: map[string]string{},
-		links: map[way]*link{}, conns: map[*conn]struct{}{},
+		links: map[way]*link{},
 	}
 }
 
@@ -112,7 +114,7 @@ func (n *Net) change(from, to string, do func(*link)) {
 	defer n.mu.Unlock()
 	do(n.link(way{from, to}))
 	n.changed.Notify()
-	for c := range n.conns {
+	for _, c := range n.conns {
 		if c.between(from, to) {
 			for _, p := range []*pipe{c.in, c.out} {
 				p.acknowledge(n)
@@ -120,6 +122,10 @@ func (n *Net) change(from, to string, do func(*link)) {
 			}
 		}
 	}
+}
+
+func (n *Net) forget(c *conn) {
+	n.conns = slices.DeleteFunc(n.conns, func(other *conn) bool { return other == c })
 }
 
 func (n *Net) link(w way) *link {
@@ -135,7 +141,7 @@ func (n *Net) link(w way) *link {
 func (n *Net) Reset(a, b string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for c := range n.conns {
+	for _, c := range n.conns {
 		if c.between(a, b) {
 			c.out.reset()
 			c.in.reset()
@@ -154,7 +160,7 @@ func (n *Net) Crash(name string) {
 		return
 	}
 	h.down = true
-	for c := range n.conns {
+	for _, c := range n.conns {
 		if c.out.from == name {
 			c.crashed = true
 			c.in.lost, c.out.lost = true, true
@@ -162,8 +168,8 @@ func (n *Net) Crash(name string) {
 			c.out.changed.Notify()
 		}
 	}
-	for _, l := range h.listeners {
-		l.end()
+	for _, port := range slices.Sorted(maps.Keys(h.listeners)) {
+		h.listeners[port].end()
 	}
 	n.changed.Notify()
 }
