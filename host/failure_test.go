@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/outcome"
@@ -20,4 +21,25 @@ func TestAFailureByAClosedServiceIsReported(t *testing.T) {
 		g.Fail(failure)
 		require.ErrorIs(t, h.Close(), failure)
 	})
+}
+
+// The first start fails after it has renamed IDENTITY, and the second after it has
+// begun the log. A power loss must not leave that log without its identity.
+func TestAStartDoesNotBuildOnAnUnsyncedIdentity(t *testing.T) {
+	for seed := range uint64(10) {
+		d := disktest.New(seed)
+		open := func() (*host.Host, error) {
+			return host.Open(host.Config{ID: 1, Cluster: "c", Folder: d.Folder(), SegmentBytes: 1024})
+		}
+		for _, failing := range []string{"IDENTITY.copy.new", "IDENTITY.new"} {
+			d.FailWrite(failing)
+			_, err := open()
+			require.Error(t, err)
+			d.Kill()
+		}
+		d.Crash()
+		h, err := open()
+		require.NoError(t, err)
+		require.NoError(t, h.Close())
+	}
 }

@@ -83,6 +83,11 @@ func (h *Host) openFolder(identify func(disk.Folder, *Config) (Identity, error))
 	if h.unlock, err = h.folder.Lock(); err != nil {
 		return fmt.Errorf("host: lock the data folder: %w", err)
 	}
+	// The last process may have ended between a rename and its sync. This one must
+	// not build on a file that a power loss would take back.
+	if err = h.folder.Sync(); err != nil {
+		return errors.Join(fmt.Errorf("host: sync the data directory: %w", err), h.unlock())
+	}
 	if h.identity, err = identify(h.folder, &h.config); err == nil {
 		h.config.ID, h.config.Cluster = h.identity.Node, h.identity.Cluster
 		h.mu.Lock() // the log may call summarize at once, which needs h.log

@@ -54,7 +54,8 @@ func (s *Store) arrival(b machine.Blob) (*arrival, error) {
 	}
 	whole, err := s.folder.Open(nameOf(b) + wholeSuffix)
 	if err == nil {
-		return nil, whole.Close()
+		// The sync after its rename may have failed, or the process ended before it.
+		return nil, errors.Join(whole.Close(), s.folder.Sync())
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

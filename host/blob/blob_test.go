@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -58,4 +59,34 @@ func TestOnTheRealDisk(t *testing.T) {
 	require.NoError(t, err)
 	require.True(t, bytes.Equal(data, got))
 	require.NoError(t, r.Close())
+}
+
+// renameOnly is a directory whose syncs fail once a file is renamed.
+type renameOnly struct {
+	disk.Folder
+	simulated *disktest.Disk
+}
+
+func (r renameOnly) Rename(from, to string) error {
+	r.simulated.FailSync(".")
+	return r.Folder.Rename(from, to)
+}
+
+func TestALastPartThatComesAgainMakesTheNameDurable(t *testing.T) {
+	sender, err := blob.Open(disktest.New(0).Folder())
+	require.NoError(t, err)
+	data := []byte("state")
+	part := machine.Part{Blob: make1(t, sender, 1, data), Length: uint64(len(data))}
+	for seed := range uint64(10) {
+		d := disktest.New(seed)
+		s, err := blob.Open(renameOnly{d.Folder(), d})
+		require.NoError(t, err)
+		require.Error(t, s.WritePart(part, data))
+		require.NoError(t, s.WritePart(part, data))
+		d.Crash()
+		s, err = blob.Open(d.Folder())
+		require.NoError(t, err)
+		_, err = s.Open(part.Blob)
+		require.NoError(t, err)
+	}
 }

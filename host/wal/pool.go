@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -24,6 +25,9 @@ const (
 	// zeroBytes is how many zeros are written and synced at once. It is small,
 	// because the log's own syncs wait for them.
 	zeroBytes = 256 << 10
+	// retryInterval is how long the pool waits after an error, unless it has a
+	// reason to try earlier.
+	retryInterval = 30 * time.Second
 )
 
 // pool prepares the next segment in its own goroutine, while the current one is
@@ -45,6 +49,7 @@ type pool struct {
 	number  uint32     // of the segment that is prepared next
 	ready   []*segment // by number; more than one only after a crash
 	err     error      // why none is ready; it is tried again when something has changed
+	failing error      // the last err, until a segment is ready
 	broken  error      // a sync of the folder has failed, after which nothing is known about its names
 	old     []*segment
 	spares  []string
@@ -67,6 +72,9 @@ func newPool(folder disk.Folder, names []string, salt, number uint32, size int64
 // run is the goroutine of the pool.
 func (p *pool) run() {
 	defer close(p.done)
+	retry := p.rt.AfterFunc(retryInterval, p.retry)
+	defer retry.Stop()
+	retry.Stop()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for {
@@ -81,11 +89,14 @@ func (p *pool) run() {
 			name, err := "", error(nil)
 			unlocked(&p.mu, func() { name, err = p.retire(s, spare) })
 			if err != nil {
-				p.err = err
+				p.err, p.failing = err, err
 				p.changed.Broadcast()
 				continue
 			}
 			p.old = p.old[1:]
+			if len(p.ready) > 0 {
+				p.failing = nil
+			}
 			if name != "" {
 				p.spares = append(p.spares, name)
 			}
@@ -97,7 +108,7 @@ func (p *pool) run() {
 			number := p.number
 			s, err := (*segment)(nil), error(nil)
 			unlocked(&p.mu, func() { s, err = p.prepare(number, spare) })
-			p.err = err
+			p.err, p.failing = err, err
 			if err == nil {
 				p.ready = append(p.ready, s)
 				p.number++
@@ -107,9 +118,21 @@ func (p *pool) run() {
 				unlocked(&p.mu, p.short)
 			}
 		default:
+			if p.err != nil {
+				retry.Reset(retryInterval)
+			}
 			p.changed.Wait(p.rt)
 		}
 	}
+}
+
+// retry lets the pool try again, so that a disk that has space again is no longer
+// reported as full.
+func (p *pool) retry() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.err = nil
+	p.changed.Broadcast()
 }
 
 // unlocked releases mu during f.
@@ -271,7 +294,7 @@ func (p *pool) release(s *segment) {
 func (p *pool) problem() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return cmp.Or(p.broken, p.err)
+	return cmp.Or(p.broken, p.failing)
 }
 
 // close ends the goroutine and closes what was not used.

@@ -363,6 +363,19 @@ func TestScenarioH14_AFullDiskIsSeenEarlyAndDoesNotPreventAStart(t *testing.T) {
 	})
 }
 
+func TestScenarioH14_ADiskWithSpaceAgainIsNoLongerReported(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.append(strings.Repeat("a", 1000))
+		n.disk.Limit(1)
+		n.append(strings.Repeat("b", 3000))
+		time.Sleep(time.Hour) // virtual
+		require.ErrorIs(t, n.log.Stats().Ahead, syscall.ENOSPC)
+		n.disk.Limit(0)
+		time.Sleep(time.Minute)
+		require.NoError(t, n.log.Stats().Ahead)
+	})
+}
+
 func replayAgain(n *node) []string {
 	n.restart(n.disk.Crash)
 	return replay(n.t, n.log, 1)

@@ -33,7 +33,7 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 	"slow-disk": func(_ *World, f Fault, m *Machine) func() {
 		more := between(f.Rand(), 10*time.Millisecond, time.Second)
 		m.slowness += more
-		return func() { m.slowness -= more }
+		return all([]func(){m.failDisk(), func() { m.slowness -= more }})
 	},
 	"stalled-disk": func(w *World, f Fault, m *Machine) func() {
 		m.stalled = max(m.stalled, w.Elapsed()+f.For)

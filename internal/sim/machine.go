@@ -1,7 +1,10 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
+	"regexp"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -78,15 +81,21 @@ func (m *Machine) Excuse() (end func()) {
 	return func() { m.excuses-- }
 }
 
-// failDisk is Excuse for a fault of the disk.
+// failDisk is Excuse for a fault of the disk, which excuses only a DiskError.
 func (m *Machine) failDisk() (end func()) {
 	m.diskFaults++
-	return all([]func(){m.Excuse(), func() { m.world.AfterFunc(2*restartDelay, func() { m.diskFaults-- }) }})
+	if m.Process != nil {
+		m.Process.diskFailed = true
+	}
+	return func() { m.diskFaults-- }
 }
 
-// DiskFailing reports whether a recent error of the node may come from a disk that
-// is full, hangs or fails.
-func (m *Machine) DiskFailing() bool { return m.diskFaults > 0 }
+// DiskError reports whether err names a disk that is full, fails or hangs.
+func DiskError(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EIO) || hangs.MatchString(err.Error())
+}
+
+var hangs = regexp.MustCompile(`the disk has not answered|a disk that does not answer`)
 
 // Kill ends the node like kill -9: the disk keeps all that was written.
 func (m *Machine) Kill() {
@@ -123,7 +132,7 @@ func (m *Machine) supervise() {
 			continue
 		}
 		p := w.newProcess(m.name, m)
-		m.Process, p.excused = p, m.excuses > 0
+		m.Process, p.excused, p.diskFailed = p, m.excuses > 0, m.diskFaults > 0
 		w.Logf("%s starts", m.name)
 		returned := make(chan error, 1)
 		p.Go(func() { returned <- w.service.Node(p) })
@@ -131,7 +140,7 @@ func (m *Machine) supervise() {
 		case <-sched.Case(w.Scheduler, p.ended):
 		case err := <-sched.Wait(w.Scheduler, returned):
 			w.Logf("%s exits: %v", m.name, err)
-			if err != nil && !p.excused {
+			if err != nil && !p.excused && (!p.diskFailed || !DiskError(err)) {
 				w.Failf("no node stops without a cause", "%s: %v", m.name, err)
 			}
 			if m.Process == p && !p.checked {

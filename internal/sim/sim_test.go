@@ -54,7 +54,7 @@ func TestEachCheckCanFail(t *testing.T) {
 func unsynced() *System {
 	return toy(func(w *World, p *Process) error {
 		if _, err := p.Folder.Create("file"); err == nil {
-			if p.Machine.excuses == 0 && w.result.Reached["created "+sched.Mark(p.Name)] > 0 {
+			if w.result.Reached["created "+sched.Mark(p.Name)] > 0 {
 				w.Failf("durability", "%s has lost its file", p.Name)
 			}
 			p.Reach("created " + sched.Mark(p.Name))

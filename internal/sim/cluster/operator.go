@@ -58,7 +58,7 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 	s := c.starts[m.ID]
 	s.err = nil
 	c.w.Retry(fmt.Sprintf("bring node %d back", m.ID), func() error {
-		if s.err != nil && !m.DiskFailing() {
+		if s.err != nil && !sim.DiskError(s.err) {
 			c.repair(m)
 		}
 		return c.At(m.ID, ready)
