@@ -104,10 +104,27 @@ func (c *Cluster) found(machines []*sim.Machine) {
 		c.starts[m.ID] = &start{peers: c.peers()}
 	}
 	for i := 0; c.app.Remote != nil && i < c.w.Int("remote-clients"); i++ {
-		p := c.w.Outside(fmt.Sprint("client", i+1))
-		c.outside = append(c.outside, p)
-		p.Go(func() { c.remote(p) })
+		c.outside = append(c.outside, nil)
+		c.startRemote(i)
 	}
+}
+
+// startRemote starts a process outside. A client that was partitioned while all
+// members were replaced cannot find the new ones, so the operator restarts it some
+// time after the last of its first members has gone.
+func (c *Cluster) startRemote(i int) {
+	p, first := c.w.Outside(fmt.Sprint("client", i+1)), c.Replicas()
+	c.outside[i] = p
+	p.Go(func() { c.remote(p) })
+	c.w.Go(func() {
+		for !p.Killed() && slices.ContainsFunc(first, func(id machine.NodeID) bool { return !c.w.Machines[id-1].Retired() }) {
+			c.w.Sleep(10 * time.Second)
+		}
+		if !p.Killed() {
+			p.Kill()
+			c.startRemote(i)
+		}
+	})
 }
 
 func (c *Cluster) peers() replicated.Peers {
