@@ -3,6 +3,7 @@ package host
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -65,8 +66,8 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 		return id, err
 	}
 	return build(c, begin, func(h *Host) error {
-		for group, all := range fresh {
-			h.log.Replace(group, all)
+		for _, group := range slices.Sorted(maps.Keys(fresh)) {
+			h.log.Replace(group, fresh[group])
 		}
 		return nil
 	})
