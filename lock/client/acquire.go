@@ -18,6 +18,8 @@ const (
 	toldPause = 2 * lock.Tick
 )
 
+var markAbandoned = sched.NewMark("lock: a request of unknown outcome is abandoned")
+
 // acquire makes a request that the session expects.
 func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) {
 	s.mu.Lock()
@@ -77,6 +79,7 @@ func (s *session) abandon(number uint64, err error) error {
 		s.leave()
 		return s.cause(err)
 	}
+	s.rt.Reach(markAbandoned)
 	s.mu.Lock()
 	s.last = true
 	s.mu.Unlock()

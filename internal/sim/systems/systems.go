@@ -8,5 +8,9 @@ import "github.com/tenet-go/tenet/internal/sim"
 func All() []*sim.System {
 	return []*sim.System{
 		Replicated,
+		Lock,
+		KV,
+		Shard,
+		KVCluster,
 	}
 }

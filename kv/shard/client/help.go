@@ -8,6 +8,8 @@ import (
 	"github.com/tenet-go/tenet/kv/shard"
 )
 
+var markHelping = sched.NewMark("shard: a helper takes over a request")
+
 // help carries out the errands that this node has seen for Config.Timeout, until
 // the store is closed. All nodes do. The first one mostly leaves the others
 // nothing to do, and an errand that is done twice changes nothing.
@@ -36,6 +38,7 @@ func (s *Store) help() {
 					continue
 				}
 				if _, busy := underWay.LoadOrStore(key.request, true); !busy {
+					s.rt.Reach(markHelping)
 					s.spawn(&s.loops, func() {
 						defer underWay.Delete(key.request)
 						s.relay(s.life, []shard.Request{e.Request})
