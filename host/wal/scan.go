@@ -237,6 +237,9 @@ func (c *scanner) confirm() error {
 // take its place. If that one is cut off too, and both end with the same bytes, the
 // beginning of the old frame and the end of the new one would make the old frame
 // whole again, although it was dropped. Wiping needs no free space.
+//
+// It wipes even if it reads no header: after a failed sync of an earlier wipe,
+// the header is still on the disk.
 func (c *scanner) wipe() error {
 	// The frame was written at the end or, if there was no room, in the next file.
 	for _, where := range []position{c.end, at(c.end.segment()+1, framesBegin)} {
@@ -248,10 +251,10 @@ func (c *scanner) wipe() error {
 		if err != nil {
 			return err
 		}
-		if wrong == "" || h.position != where && !c.torn[where] {
+		if wrong == "" || where.offset()+frameHeader > s.size {
 			continue
 		}
-		if !c.truncated {
+		if (h.position == where || c.torn[where]) && !c.truncated {
 			c.notes = append(c.notes, fmt.Sprintf("the frame at %s was torn by a crash before it was acknowledged, and was dropped", c.place(where)))
 		}
 		if _, err := s.file.WriteAt(make([]byte, frameHeader), where.offset()); err != nil {
