@@ -198,6 +198,7 @@ func (c *catalog) longTests() (all []check) {
 			command: fmt.Sprintf("TENET_FULL=1 go test -count=1 -v ./%s -run '%s' %s -timeout 0", t.dir, t.tests, flags),
 		})
 	}
+	all = append(all, check{name: "long/wal-spec", command: "TENET_FULL=1 go test -count=1 -v ./host/wal -run AllBehaviors -large", expect: passed})
 	return append(all, check{name: "long/multipaxos-leases", command: "TENET_FULL=1 go test -count=1 -v ./multipaxos -run WithLeases -leases", expect: passed})
 }
 
