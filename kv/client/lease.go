@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
@@ -27,6 +28,9 @@ type Lease struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	ended  chan struct{} // when it is no longer renewed
+	// until is when the lease may be over, as the time since began.
+	began time.Time
+	until atomic.Int64
 }
 
 // Lease makes a lease that lives for ttl, in ticks of half a second, after it was
@@ -39,9 +43,10 @@ func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
 		return nil, fmt.Errorf("make a lease of %v: %w", ttl, err)
 	}
 	belief.Renewed(0)
-	l := &Lease{id: grant.Lease, store: s, ended: make(chan struct{})}
+	l := &Lease{id: grant.Lease, store: s, ended: make(chan struct{}), began: began}
+	l.until.Store(int64(belief.Until))
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
-	s.rt.Go(func() { l.keep(belief, began) })
+	s.rt.Go(func() { l.keep(belief) })
 	return l, nil
 }
 
@@ -50,7 +55,34 @@ func (l *Lease) ID() uint64 { return l.id }
 
 // Context returns a context that ends when the lease may have ended. context.Cause
 // says why: ErrLost, kv.ErrNoLease, or what has ended the context of Store.Lease.
-func (l *Lease) Context() context.Context { return l.ctx }
+//
+// Err and Done read the clock, so a process that was paused finds out at once,
+// before its timers run. Contexts that are derived from this one rely on timers.
+func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l} }
+
+type leaseContext struct {
+	context.Context
+	lease *Lease
+}
+
+// Err implements context.Context.
+func (c leaseContext) Err() error {
+	c.lease.check()
+	return c.Context.Err()
+}
+
+// Done implements context.Context.
+func (c leaseContext) Done() <-chan struct{} {
+	c.lease.check()
+	return c.Context.Done()
+}
+
+// check ends the context if the lease may be over.
+func (l *Lease) check() {
+	if l.store.rt.Since(l.began) >= time.Duration(l.until.Load()) {
+		l.cancel(ErrLost)
+	}
+}
 
 // Revoke ends the lease and deletes its keys.
 func (l *Lease) Revoke(ctx context.Context) error {
@@ -61,10 +93,10 @@ func (l *Lease) Revoke(ctx context.Context) error {
 }
 
 // keep renews the lease until its context ends, or until it may be over. Times are
-// since began.
-func (l *Lease) keep(belief lock.Lease, began time.Time) {
+// since l.began.
+func (l *Lease) keep(belief lock.Lease) {
 	defer close(l.ended)
-	rt := l.store.rt
+	rt, began := l.store.rt, l.began
 	for {
 		select {
 		case <-sched.Case(rt, rt.After(min(belief.Span/3, belief.Until-rt.Since(began)))):
@@ -85,6 +117,7 @@ func (l *Lease) keep(belief lock.Lease, began time.Time) {
 		}
 		if err == nil {
 			belief.Renewed(sent)
+			l.until.Store(int64(belief.Until))
 		}
 	}
 }
