@@ -48,6 +48,10 @@ type Application struct {
 	// Remote starts those in a process outside, which has a client for each group.
 	// If it is nil, there is no such process.
 	Remote func(*sim.Process, []*replicated.Client)
+	// Change, unless it is nil, is how the operator changes the members, also of
+	// several groups. It is called at a node that stays. All members are voters,
+	// and never fewer than at the start.
+	Change func(context.Context, *Node, []replicated.Member) error
 	// Backup is called before a backup is requested. Its result is called with the
 	// backup's log index when all processes are gone, and the cluster is about to
 	// start from the backup. If it is nil, the operator never restores.

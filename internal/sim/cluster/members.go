@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/machine"
@@ -60,13 +61,21 @@ const maxMembers, maxMachines = 7, 12
 // changeMembers adds, promotes, removes or replaces members, until it is done.
 func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 	at := slices.IndexFunc(c.members, func(m replicated.Member) bool { return m.ID == target.ID })
-	if !c.consensus() || c.app.Groups > 1 || at < 0 || len(c.w.Machines) >= maxMachines {
+	if !c.consensus() || c.app.Groups > 1 && c.app.Change == nil || at < 0 || len(c.w.Machines) >= maxMachines {
 		return false
 	}
 	r, old, after := f.Rand(), c.members[at], slices.Clone(c.members)
 	voters, witnesses := c.count(replicated.Voter), c.count(replicated.Witness)
 	do := func(ctx context.Context, e editor) error { return e.Change(ctx, after...) }
 	switch choice := r.IntN(6); {
+	case c.app.Change != nil:
+		remove := len(after) > 1 && (choice > 1 || len(after) == maxMembers)
+		if !remove || choice > 3 || len(after) == c.w.Int("nodes") {
+			after = append(after, c.recruit(replicated.Voter))
+		}
+		if remove {
+			after = slices.Delete(after, at, at+1)
+		}
 	case old.Kind == replicated.Learner && choice < 3:
 		after[at].Kind = replicated.Voter
 		do = func(ctx context.Context, e editor) error { return e.Promote(ctx, old.ID) }
@@ -102,7 +111,16 @@ func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 			c.members = append(c.members, m)
 		}
 	}
-	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error { return c.edit(0, do) })
+	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error {
+		if c.app.Change == nil {
+			return c.edit(0, do)
+		}
+		n := c.Node(after[0].ID)
+		if n == nil {
+			return sim.ErrKilled
+		}
+		return c.w.Call(n.Process, 20*time.Second, func(ctx context.Context) error { return c.app.Change(ctx, n, after) })
+	})
 	c.members = after
 	for _, m := range leaving {
 		m.Retire()

@@ -251,7 +251,9 @@ func (r *kvRun) write(ctx context.Context, p *sim.Process, store *client.Store, 
 	keys := p.Rand().Perm(6)
 	key := func(i int) string { return string(rune('a' + keys[i])) }
 	put := kv.Put(key(0), fmt.Sprintf("write %d of %s", len(r.writes), p.Name))
-	put.Lease = lease
+	if put.Lease = lease; lease != 0 && p.Rand().IntN(4) > 0 {
+		put.Key += " with a lease" // which other writes leave alone
+	}
 	write := &kvWrite{floor: r.floor, Txn: kv.Txn{Then: []kv.Op{put, kv.Get(allKeys)}, Else: []kv.Op{kv.Get(allKeys)}}}
 	if p.Rand().IntN(2) == 0 {
 		write.If = []kv.Condition{kv.Unchanged(key(2), r.latest().keys[key(2)].ModRevision)}

@@ -18,10 +18,11 @@ import (
 var KVCluster = &sim.System{
 	Name:     "kv-cluster",
 	Settings: shardSettings,
-	Faults:   []string{"transfer", "wrong-setting"},
+	Faults:   []string{"transfer", "members", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
 		r, stores := newShardRun(w), map[*cluster.Node]*kvcluster.Store{}
-		weak := []*weakKeys{{w: w, consistency: kv.Causal}, {w: w, consistency: kv.Eventual}}
+		leaving := map[*sim.Machine]bool{}
+		weak := []*weakKeys{{w: w, consistency: kv.Causal, leaving: leaving}, {w: w, consistency: kv.Eventual, leaving: leaving}}
 		c := cluster.New(w, cluster.Application{
 			Groups: len(r.splits) + 1,
 			Start: func(n *cluster.Node, config replicated.Config) (func(context.Context) error, error) {
@@ -31,6 +32,16 @@ var KVCluster = &sim.System{
 				}
 				n.Groups, r.stores[n], stores[n] = store.Shards().Nodes(), store.Shards(), store
 				return func(ctx context.Context) error { return cluster.Closed(store.Close(ctx)) }, nil
+			},
+			Change: func(ctx context.Context, n *cluster.Node, after []replicated.Member) error {
+				var members []kvcluster.Member
+				for _, m := range after {
+					members = append(members, kvcluster.Member{ID: m.ID, Address: m.Address})
+				}
+				for _, m := range w.InUse() {
+					leaving[m] = !slices.ContainsFunc(after, func(a replicated.Member) bool { return a.ID == m.ID })
+				}
+				return stores[n].Change(ctx, members...)
 			},
 			Serve: func(n *cluster.Node) {
 				n.Work(func(ctx context.Context) error { return r.do(ctx, n) })
@@ -57,20 +68,31 @@ type weakKeys struct {
 	w           *sim.World
 	consistency kv.Consistency
 	writes      []*weakWrite
+	leaving     map[*sim.Machine]bool
 }
 
 type weakWrite struct {
 	key     string
+	at      *sim.Machine
 	done    bool
 	refused error
 	session kv.Session // the writer's
 }
 
+// kept reports whether a write must not be lost. One that only a removed node has
+// may be.
+func (k *weakKeys) kept(write *weakWrite) bool {
+	return write.done && !(k.leaving[write.at] && (k.consistency == kv.Causal || k.w.Int("nodes") == 1))
+}
+
 // do writes a new key, or reads a recent one in its writer's session. That read
 // must see an acknowledged write: eventual keys have majority quorums.
 func (k *weakKeys) do(ctx context.Context, p *sim.Process, store kv.Weak) error {
+	if k.leaving[p.Machine] {
+		return replicated.ErrRemoved
+	}
 	if len(k.writes) == 0 || p.Rand().IntN(2) == 0 {
-		write := &weakWrite{key: fmt.Sprint("key", len(k.writes))}
+		write := &weakWrite{key: fmt.Sprint("key", len(k.writes)), at: p.Machine}
 		k.writes = append(k.writes, write)
 		err := store.Write(kv.WithSession(ctx, &write.session), kv.Write{Key: write.key, Value: k.consistency.String()})
 		if write.done = err == nil; wasRefused(k.w, "Write", err) {
@@ -79,9 +101,9 @@ func (k *weakKeys) do(ctx context.Context, p *sim.Process, store kv.Weak) error 
 		return err
 	}
 	write := k.writes[len(k.writes)-1-p.Rand().IntN(min(len(k.writes), 16))]
-	done := write.done
+	done := k.kept(write)
 	found, err := store.Read(kv.WithSession(ctx, &write.session), write.key)
-	if err == nil && (done || len(found.Values) > 0) && !slices.Equal(found.Values, []string{k.consistency.String()}) {
+	if err == nil && (done && k.kept(write) || len(found.Values) > 0) && !slices.Equal(found.Values, []string{k.consistency.String()}) {
 		k.w.Failf("a read sees an acknowledged write", "%s reads %q from the %v %s", p.Name, found.Values, k.consistency, write.key)
 	}
 	return err
@@ -93,7 +115,7 @@ func (k *weakKeys) check(ctx context.Context, store kv.Weak) error {
 	for _, write := range k.writes {
 		if _, found := slices.BinarySearch(keys, write.key); found && write.refused != nil {
 			k.w.Failf(notAppliedIsTrue, "the %v %s exists, but its writer was told: %v", k.consistency, write.key, write.refused)
-		} else if !found && write.done && err == nil {
+		} else if !found && k.kept(write) && err == nil {
 			err = fmt.Errorf("the %v %s was acknowledged, but is missing", k.consistency, write.key)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/cluster"
 	"github.com/tenet-go/tenet/kv"
@@ -50,22 +51,24 @@ var Shard = &sim.System{
 
 var shardSettings = append(
 	slices.DeleteFunc(slices.Clone(cluster.Settings), func(s sim.Setting) bool { return s.Name == "remote-clients" }),
+	sim.Choice("nodes", "3 3 3 3 3 3 1 2 4 5"),               // more are slow, with a group for each shard
 	sim.Choice("shards", "2 3"), sim.Choice("keys", "1 2 2"), // in each shard
 	sim.Choice("txn-timeout", "2s 500ms"),
-	sim.Choice("pause", "20ms 200ms 1s"), // at most, between the steps of a function
+	sim.Choice("pause", "2ms 20ms 300ms"), // at most, between the steps of a function
 )
 
 type shardRun struct {
 	w            *sim.World
 	splits, keys []string
 	stores       map[*cluster.Node]*client.Store
+	known        map[string]string // a recent list of each key
 	operations   []*history.Operation
 	// events orders calls and returns, and numbers the elements of lists.
 	events int64
 }
 
 func newShardRun(w *sim.World) *shardRun {
-	r := &shardRun{w: w, splits: []string{"b", "c"}[:w.Int("shards")-1], stores: map[*cluster.Node]*client.Store{}}
+	r := &shardRun{w: w, splits: []string{"b", "c"}[:w.Int("shards")-1], known: map[string]string{}, stores: map[*cluster.Node]*client.Store{}}
 	for i := range w.Int("shards") * w.Int("keys") {
 		r.keys = append(r.keys, fmt.Sprintf("%c%d", 'a'+i/w.Int("keys"), i))
 	}
@@ -82,9 +85,10 @@ func microOp(verb, key string, v history.Value) history.Value {
 }
 
 // listIn returns the list of a key, as text and as a read.
-func listIn(pairs []kv.Pair, key string) (text string, read history.Value) {
+func (r *shardRun) listIn(pairs []kv.Pair, key string) (text string, read history.Value) {
 	if at := slices.IndexFunc(pairs, func(p kv.Pair) bool { return p.Key == key }); at >= 0 {
 		text = pairs[at].Value
+		r.known[key] = text
 	}
 	var list []history.Value
 	for field := range strings.FieldsSeq(text) {
@@ -129,28 +133,60 @@ func (r *shardRun) do(ctx context.Context, n *cluster.Node) error {
 		err := store.Resize(ctx, kv.Limits{Total: kv.DefaultLimits.Total, History: 1 << (8 + random.IntN(12))})
 		wasRefused(r.w, "Resize", err)
 		return err
-	case choice < 10:
+	case choice < 6:
 		return r.run(ctx, n.Process, store.View, keys, 0)
-	case choice < 18:
+	case choice < 12: // a writer makes the view read a snapshot, and races with that
+		var writer sched.WaitGroup
+		writer.Go(n.Scheduler, func() { _ = r.appends(ctx, n, 12) })
+		err := r.run(ctx, n.Process, store.View, keys, 0)
+		writer.Wait(n.Scheduler)
+		return err
+	case choice < 22:
 		return r.run(ctx, n.Process, store.Txn, keys[:1+random.IntN(min(len(keys), 3))], 1+random.IntN(7))
+	case choice < 28:
+		return r.appends(ctx, n, 1+random.IntN(2))
 	}
-	// A read and a conditional write, outside of functions.
-	call, key := r.event(), keys[0]
-	a, err := store.Strong().Get(ctx, kv.Get(kv.Span{Key: key}), 0)
+	return r.get(ctx, n, kv.Span{Key: keys[0]})
+}
+
+// get reads outside of a function.
+func (r *shardRun) get(ctx context.Context, n *cluster.Node, span kv.Span) error {
+	call := r.event()
+	a, err := r.stores[n].Strong().Get(ctx, kv.Get(span), 0)
 	if err != nil {
 		return err
 	}
-	pairs := append(a.Results[0].Pairs, kv.Pair{})
-	text, read := listIn(pairs, key)
-	r.record(n.Process, call, []history.Value{read})(history.OK)
-	linger(ctx, n.Process, r.w.Duration("pause")/4)
-	call = r.event()
-	complete := r.record(n.Process, call, []history.Value{microOp("append", key, history.Int(call))})
-	a, err = store.Strong().Txn(ctx, kv.Txn{If: []kv.Condition{kv.Unchanged(key, pairs[0].ModRevision)}, Then: []kv.Op{kv.Put(key, fmt.Sprint(text, " ", call))}})
-	if err == nil && a.Outcome == kv.Otherwise {
-		complete(history.Fail)
-	} else {
-		complete(r.status(err))
+	var reads []history.Value
+	for _, key := range r.keys {
+		if _, read := r.listIn(a.Results[0].Pairs, key); span.Contains(key) {
+			reads = append(reads, read)
+		}
+	}
+	r.record(n.Process, call, reads)(history.OK)
+	return nil
+}
+
+// appends makes conditional writes one after the other, with no read before them.
+func (r *shardRun) appends(ctx context.Context, n *cluster.Node, count int) (err error) {
+	for ; count > 0 && err == nil; count-- {
+		call, key := r.event(), r.keys[n.Rand().IntN(len(r.keys))]
+		unchanged := kv.Condition{Span: kv.Span{Key: key}, Target: kv.Value, Relation: kv.Equal, Text: r.known[key]}
+		if unchanged.Text == "" {
+			unchanged = kv.Missing(key)
+		}
+		complete := r.record(n.Process, call, []history.Value{microOp("append", key, history.Int(call))})
+		get := kv.Get(kv.Span{Key: key})
+		var a kv.Answer
+		a, err = r.stores[n].Strong().Txn(ctx, kv.Txn{
+			If: []kv.Condition{unchanged}, Then: []kv.Op{kv.Put(key, fmt.Sprint(r.known[key], " ", call)), get}, Else: []kv.Op{get},
+		})
+		status := r.status(err)
+		if err == nil {
+			if r.listIn(a.Results[len(a.Results)-1].Pairs, key); a.Outcome == kv.Otherwise {
+				status = history.Fail
+			}
+		}
+		complete(status)
 	}
 	return err
 }
@@ -173,7 +209,7 @@ func (r *shardRun) run(ctx context.Context, p *sim.Process, run func(context.Con
 			if pairs, err = t.Read(ctx, span); err != nil {
 				break
 			}
-			text, read := listIn(pairs, keys[i])
+			text, read := r.listIn(pairs, keys[i])
 			if reads = append(reads, read); writes>>i&1 != 0 {
 				n := r.event()
 				appends, err = append(appends, microOp("append", keys[i], history.Int(n))), t.Put(keys[i], fmt.Sprint(text, " ", n))
@@ -200,15 +236,7 @@ func (r *shardRun) run(ctx context.Context, p *sim.Process, run func(context.Con
 func (r *shardRun) check(c *cluster.Cluster) {
 	for _, id := range c.Replicas() {
 		r.w.Eventually(func() error {
-			return c.At(id, func(ctx context.Context, n *cluster.Node) error {
-				call := r.event()
-				a, err := r.stores[n].Strong().Get(ctx, kv.Get(allKeys), 0)
-				for i := 0; err == nil && i < len(r.keys); i++ {
-					_, read := listIn(a.Results[0].Pairs, r.keys[i])
-					r.record(n.Process, call, []history.Value{read})(history.OK)
-				}
-				return err
-			})
+			return c.At(id, func(ctx context.Context, n *cluster.Node) error { return r.get(ctx, n, allKeys) })
 		})
 	}
 	h := &history.History{Name: "simulation"}
