@@ -121,6 +121,7 @@ func (c *Cluster) startRemote(i int) {
 	c.outside[i] = p
 	p.Go(func() { c.remote(p) })
 	c.w.Go(func() {
+		c.w.Sleep(10 * time.Second) // at the end of a run, all machines are retired
 		for !p.Killed() && slices.ContainsFunc(first, func(id machine.NodeID) bool { return !c.w.Machines[id-1].Retired() }) {
 			c.w.Sleep(10 * time.Second)
 		}
