@@ -74,6 +74,26 @@ func TestFewAcceptorsAreConfirmedOnce(t *testing.T) {
 	})
 }
 
+// A record would have the wrong list as its stamp, and keep the right one out.
+func TestAWrongListCanBeCorrectedAfterARequest(t *testing.T) {
+	for _, wrong := range [][]machine.NodeID{{3}, {2, 3}} {
+		run(t, false, func(c *cluster) {
+			c.startAll(8, nil, nil, wrong)
+			ctx, cancel := context.WithTimeout(c.Context(), time.Minute)
+			defer cancel()
+			requireKind(c, c.at[3].Resolve(ctx, c.begin(2).ID()), twopc.ErrUnknown, "settings differ")
+			_, err := c.at[3].Begin(ctx)
+			requireKind(c, err, twopc.ErrNotApplied, "settings differ")
+
+			c.crash(3)
+			c.at[3].Node, err = group.Start(c.open(3), group.Config{ID: 8, Manager: c.at[3].diary})
+			require.NoError(c, err)
+			_, err = c.at[3].Begin(ctx)
+			require.NoError(c, err)
+		})
+	}
+}
+
 func TestTheAcceptorsCannotChange(t *testing.T) {
 	run(t, false, func(c *cluster) {
 		for range 8 { // so that the log is summarized

@@ -38,8 +38,8 @@ type Config struct {
 	// Acceptors are the nodes that keep the votes; nil means all nodes of the
 	// cluster. A majority of them must run. Nodes that differ in this list do
 	// not hear each other, and Start fails if the data directory has stored another.
-	// If a majority of the acceptors is not a majority of all nodes, Begin and
-	// Resolve wait, once, until a majority of all nodes was seen with this list.
+	// Begin and Resolve wait, once, until a majority of all nodes was seen with
+	// this list. Until then a restart can correct it.
 	Acceptors []machine.NodeID
 	// The timeouts are those of paxoscommit.Config: 0 for 10 s and for 500 ms.
 	TransactionTimeout, TakeoverTimeout time.Duration
@@ -56,7 +56,8 @@ type Node struct {
 	runner    *host.Runner
 	manager   Manager
 	patience  time.Duration // for the answer to an Enlist
-	// confirm returns nil if no node can decide with other acceptors.
+	// confirm returns nil if no node can decide with other acceptors. It precedes
+	// the first record, whose stamp would make a wrong list permanent.
 	confirm func(context.Context) error
 
 	requests chan note     // wait for the manager
@@ -106,10 +107,6 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
-	if quorum := len(protocol.Acceptors())/2 + 1; 2*quorum > len(n.nodes) {
-		// Each decision needs a majority of all nodes with the same stamp.
-		n.confirm = func(context.Context) error { return nil }
-	}
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
 	peers := map[machine.NodeID]string{}
 	for _, id := range n.nodes {

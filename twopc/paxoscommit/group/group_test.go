@@ -313,6 +313,8 @@ func TestWrongStarts(t *testing.T) {
 		require.ErrorContains(c, err, "not all among the nodes")
 		bare, err := group.Start(c.at[1].host, group.Config{})
 		require.NoError(c, err)
+		_, err = group.Start(c.at[2].host, group.Config{}) // Begin needs a majority once
+		require.NoError(c, err)
 		txn, err := bare.Begin(c.Context())
 		require.NoError(c, err)
 		_, err = txn.Enlist(c.Context(), 1, "a")
