@@ -12,5 +12,11 @@ func All() []*sim.System {
 		KV,
 		Shard,
 		KVCluster,
+		Counter,
+		Detector,
+		Register,
+		Causal,
+		Eventual,
+		PaxosCommit,
 	}
 }
