@@ -33,7 +33,7 @@ func (p *Process) Work(op func(context.Context) error) {
 		p.Go(func() {
 			for p.Sleep(p.Jitter(think)); !w.idle && !k.gone(); p.Sleep(p.Jitter(think)) {
 				timeout := 10 * election
-				if !w.healing || w.faults > 0 {
+				if !w.Healed() {
 					timeout = between(p.Rand(), election/100, 20*election)
 				}
 				k.call(timeout)

@@ -169,6 +169,9 @@ func (w *World) Logf(format string, args ...any) {
 // Elapsed returns the exact time since the start, for histories.
 func (w *World) Elapsed() time.Duration { return w.sim.Elapsed() }
 
+// Healed reports whether all faults are over.
+func (w *World) Healed() bool { return w.healing && w.faults == 0 }
+
 // pollInterval is how often the main process looks at what it waits for.
 const pollInterval = 50 * time.Millisecond
 

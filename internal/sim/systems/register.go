@@ -41,6 +41,7 @@ type registerRun struct {
 	// chain has the observed versions and their ancestors, by depth.
 	chain  []int
 	joined map[*sim.Machine]bool
+	calls  int // in progress
 }
 
 type version struct {
@@ -65,6 +66,13 @@ func majority(ids []machine.NodeID) quorum.System {
 }
 
 func (r *registerRun) operate(ctx context.Context, p *sim.Process, g *group.Register[int]) error {
+	// The register is not fair: under heavy contention a node may starve. So service
+	// in bounded time is demanded only among three calls. See docs/paxos.md.
+	if r.w.Healed() && r.calls >= 3 {
+		return errors.New("three other calls are in progress")
+	}
+	r.calls++
+	defer func() { r.calls-- }()
 	if !r.joined[p.Machine] { // no disk is lost, so Join may be retried
 		if err := g.Join(ctx); err != nil && !errors.Is(err, group.ErrJoined) {
 			return err
