@@ -95,7 +95,10 @@ func (r *lockRun) work(p *sim.Process, log client.Log) {
 		} else if err != nil {
 			return err
 		}
-		linger(ctx, p, 5*time.Millisecond<<p.Rand().IntN(11))
+		linger(ctx, p, 5*time.Millisecond<<p.Rand().IntN(10))
+		if p.Rand().IntN(2) == 0 { // the holder keeps the lock while it is partitioned
+			_, _ = r.who(held.Context(), locks, q.Name)
+		}
 		err = held.Unlock(ctx)
 		if !slices.ContainsFunc([]error{nil, client.ErrLost, client.ErrExpired, client.ErrReleased, replicated.ErrUnknown},
 			func(e error) bool { return errors.Is(err, e) }) || errors.Is(err, replicated.ErrNotApplied) || held.Context().Err() == nil {
