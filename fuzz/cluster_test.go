@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/systems"
 	"github.com/tenet-go/tenet/machine"
@@ -17,9 +16,9 @@ func FuzzCluster(f *testing.F) {
 	f.Add(uint8(0), uint64(1), []byte{6, 100, 20, 0, 0, 9, 150, 40, 2, 0})
 	f.Fuzz(func(t *testing.T, which uint8, seed uint64, faults []byte) {
 		const unit, most = 20 * time.Millisecond, 40
-		all, marks := systems.All(), sched.Marks()
+		all := systems.All()
 		system := all[int(which)%len(all)]
-		plan, kinds := system.Draw(seed), system.AllFaults()
+		plan, kinds, marks := system.Draw(seed), system.AllFaults(), system.AllMarks()
 		plan.Duration, plan.Faults = 256*unit, nil
 		for b := range slices.Chunk(faults[:5*min(len(faults)/5, most)], 5) {
 			f := sim.Fault{

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -28,6 +29,7 @@ type loop struct {
 	holder  machine.Leaseholder // the machine, if it is one
 	auditor machine.Auditor     // likewise
 	sender  machine.SnapshotSender
+	tap     tap.Group // nil outside of a simulation
 
 	issued, durable machine.Seq
 	// written is when the oldest batch in flight became the oldest.
@@ -36,6 +38,9 @@ type loop struct {
 
 func newLoop(g *Group) *loop {
 	l := &loop{Group: g, timers: newTimers(g.rt, g.config.Protocol), fold: fold{rt: g.rt, group: g.config.ID, storage: g.storage}}
+	if source, ok := g.host.folder.(tap.Source); ok {
+		l.tap = source.Tap(g.config.ID, g.storage)
+	}
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
 	l.pacing = newPacing(g, l.machine)
@@ -121,6 +126,9 @@ func (l *loop) acknowledge(durable machine.Seq) {
 		return
 	}
 	l.written = l.rt.Now()
+	if l.tap != nil {
+		l.tap.Persisted(durable)
+	}
 	l.effects.release(durable, l.leave)
 	l.blobs.durable(durable)
 	for l.durable < durable {
@@ -224,6 +232,9 @@ func (l *loop) write(out *machine.Output) {
 		return
 	}
 	l.fold.add(out.Records)
+	if l.tap != nil {
+		l.tap.Wrote(out.Seq, out.Records)
+	}
 	if l.issued == l.durable {
 		l.written = l.rt.Now()
 	}
@@ -256,6 +267,9 @@ func (l *loop) leave(e *effect) {
 }
 
 func (l *loop) send(to machine.NodeID, m machine.Message) {
+	if l.tap != nil {
+		l.tap.Sends(to, m)
+	}
 	if to == l.host.config.ID { // the network would drop it
 		l.inbox.put(event{kind: receive, from: to, message: m})
 		return

@@ -72,13 +72,13 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		if err != nil {
 			return err
 		}
-		return f.print(command, newClusterReport(system.Name, plan.Seed, 1, system.RunOnce(plan, log)))
+		return f.print(command, newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(plan, log)))
 	}
 	totals, err := f.find(command, log)
 	if err != nil {
 		return err
 	}
-	r := newClusterReport(f.system, f.search.Seed, f.search.Runs, totals)
+	r := newClusterReport(f.system, &f.search, totals)
 	if totals.Violation != nil {
 		line := newStatusLine(command)
 		line.show(fmt.Sprintf("seed %d violates %s: shrinking its plan", totals.Plan.Seed, totals.Violation.Property))
@@ -163,16 +163,16 @@ type clusterViolation struct {
 	described string
 }
 
-func newClusterReport(system string, seed uint64, runs int, t *sim.Totals) *clusterReport {
+func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterReport {
 	r := &clusterReport{
-		System: system, Outcome: "holds", Seed: seed, Runs: t.Runs, TraceHash: fmt.Sprintf("%016x", t.Trace),
+		System: system, Outcome: "holds", Seed: s.Seed, Runs: t.Runs, TraceHash: fmt.Sprintf("%016x", t.Trace),
 		VirtualSeconds: t.Elapsed.Seconds(), Steps: t.Steps, Operations: t.Operations, Succeeded: t.Succeeded,
-		Faults: t.Faults, Reached: t.Reached, Unreached: t.Unreached(), totals: t,
+		Faults: t.Faults, Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t,
 	}
 	switch {
 	case t.Violation != nil:
 		r.Outcome, r.Violation = "violated", &clusterViolation{Violation: t.Violation, Plan: t.Plan, described: t.System.Describe(t.Plan)}
-	case t.Runs < runs:
+	case t.Runs < s.Runs:
 		r.Outcome = "undecided"
 	}
 	return r
@@ -192,7 +192,7 @@ func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 			}
 			return nil
 		}
-		fmt.Fprintf(w, "  %d of %d rare branches were reached\n", len(r.Reached), len(sched.Marks()))
+		fmt.Fprintf(w, "  %d of %d rare branches were reached\n", len(r.Reached), len(r.Reached)+len(r.Unreached))
 		if r.Runs > 1 {
 			for _, mark := range r.Unreached {
 				fmt.Fprintf(w, "    not reached: %s\n", mark)

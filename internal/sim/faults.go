@@ -130,7 +130,11 @@ func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {
 	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Process != nil && m.Process.Scheduler == s })
 	if len(waiting) > 0 && i >= 0 {
 		w.triggers[mark] = waiting[1:]
-		w.Go(func() { w.inject(waiting[0], w.Machines[i].ID) })
+		f, delay := waiting[0], time.Duration(0)
+		if r := f.Rand(); r.IntN(2) == 0 { // within the next syncs or round trips
+			delay = between(r, w.syncTime/8, 8*max(w.syncTime, w.Duration("latency")))
+		}
+		w.AfterFunc(delay, func() { w.inject(f, w.Machines[i].ID) })
 	}
 }
 

@@ -21,6 +21,8 @@ type System struct {
 	Settings []Setting
 	// Faults are the keys of Service.Faults.
 	Faults []string
+	// Marks are the prefixes of the marks that it can reach, besides disk and host.
+	Marks []string
 	// New returns the service of one run. It is called in the main process.
 	New func(*World) Service
 }
@@ -70,6 +72,14 @@ func (s *System) AllSettings() []Setting {
 // AllFaults returns the kinds of faults that the system is given, sorted.
 func (s *System) AllFaults() []string {
 	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Keys(commonFaults)), s.Faults)))
+}
+
+// AllMarks returns the marks that the system can reach, sorted.
+func (s *System) AllMarks() []sched.Mark {
+	return slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool {
+		prefix, _, _ := strings.Cut(string(m), ":")
+		return prefix != "disk" && prefix != "host" && !slices.Contains(s.Marks, prefix)
+	})
 }
 
 // Plan decides a run completely. It can be written as JSON.
@@ -139,7 +149,11 @@ func (s *System) Draw(seed uint64) Plan {
 	for _, setting := range s.AllSettings() {
 		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
 	}
-	marks, share := sched.Marks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
+	marks, share := s.AllMarks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
+	if r.IntN(2) == 0 {
+		share = 0.05
+		p.Faults = s.storm(r, p.Duration)
+	}
 	for _, kind := range s.AllFaults() {
 		if r.Float64() >= share {
 			continue
@@ -159,6 +173,33 @@ func (s *System) Draw(seed uint64) Plan {
 	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return p
+}
+
+// storm returns many short faults of two or three kinds. Each kind keeps to one mark,
+// or to none, so that a narrow window is hit again and again.
+func (s *System) storm(r *rand.Rand, d time.Duration) (faults []Fault) {
+	kinds, marks := s.AllFaults(), s.AllMarks()
+	hard := []string{"power", "power", "kill", "blackout", "isolate", "isolate", "partition", "one-way", "reset"}
+	for i := range 2 + r.IntN(2) {
+		like := Fault{Kind: kinds[r.IntN(len(kinds))]}
+		if i == 0 || r.IntN(4) == 0 {
+			like.Kind = hard[r.IntN(len(hard))]
+		}
+		gap := between(r, 200*time.Millisecond, 4*time.Second)
+		longest := gap * time.Duration(1+r.IntN(4)) / 3
+		on := marks[r.IntN(len(marks))]
+		for at := time.Duration(r.Int64N(int64(gap))); at < d; at += time.Duration(r.Int64N(int64(gap))) {
+			f := like
+			f.At, f.For, f.Seed = at, between(r, longest/8, longest), uint64(r.Uint32())
+			if choice := r.IntN(4); choice < 2 {
+				f.On = on
+			} else if choice == 2 {
+				f.Node = machine.NodeID(1 + r.IntN(420))
+			}
+			faults = append(faults, f)
+		}
+	}
+	return faults
 }
 
 // between returns a duration from least to most, with each order of magnitude
@@ -200,7 +241,7 @@ func (s *System) Check(p Plan) error {
 			return fmt.Errorf("unknown fault %q, expected one of: %s", f.Kind, strings.Join(kinds, " "))
 		case f.At < 0 || f.At > p.Duration || f.For < 0 || f.For > maxDuration:
 			return fmt.Errorf("fault %v: expected a start within the plan's %v, and a length of 0 to %v", f, p.Duration, maxDuration)
-		case f.On != "" && !slices.Contains(sched.Marks(), f.On):
+		case f.On != "" && !slices.Contains(s.AllMarks(), f.On):
 			return fmt.Errorf("fault %v: unknown mark: the plan is from another version", f)
 		}
 	}

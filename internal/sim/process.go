@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"maps"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -79,6 +80,7 @@ func (w *World) Outside(name string) *Process {
 // Tool runs f in a new process on the machine, whose node must be held down. It
 // returns ErrKilled if a fault ends the process first.
 func (m *Machine) Tool(f func(*Process) error) error {
+	maps.DeleteFunc(m.world.audits, func(key auditKey, _ *audit) bool { return key.disk == m.Disk })
 	p := m.world.newProcess(m.name, m)
 	m.Process = p
 	err := m.world.Call(p, RecoveryBound, func(context.Context) error { return f(p) })

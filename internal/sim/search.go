@@ -130,9 +130,11 @@ func (r *Result) Injected() (sum int) {
 	return sum
 }
 
-// Unreached returns the marks that were never reached.
-func (r *Result) Unreached() []sched.Mark {
-	return slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return r.Reached[m] > 0 })
+// Unreached returns the marks of the systems that were never reached.
+func (r *Result) Unreached(systems ...*System) []sched.Mark {
+	return slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool {
+		return r.Reached[m] > 0 || !slices.ContainsFunc(systems, func(s *System) bool { return slices.Contains(s.AllMarks(), m) })
+	})
 }
 
 // shrinkRuns bounds the runs of Shrink.

@@ -62,13 +62,16 @@ func (k *worker) call(timeout time.Duration) {
 }
 
 // overload adds a burst of calls to the clients of one process.
-func (w *World) overload(f Fault, _ *Machine) func() {
+func (w *World) overload(f Fault, m *Machine) func() {
 	w.workers = slices.DeleteFunc(w.workers, (*worker).gone)
 	if len(w.workers) == 0 {
 		return nil
 	}
 	r := f.Rand()
 	k := w.workers[r.IntN(len(w.workers))]
+	if i := slices.IndexFunc(w.workers, func(k *worker) bool { return k.p == m.Process }); i >= 0 && (f.On != "" || r.IntN(2) == 0) {
+		k = w.workers[i]
+	}
 	spread, timeout := between(r, time.Microsecond, time.Second), between(r, 10*time.Millisecond, 10*time.Second)
 	for range 8 << r.IntN(5) {
 		k.p.AfterFunc(k.p.Jitter(spread), func() {

@@ -24,6 +24,8 @@ type Service struct {
 	// Faults inject the system's own faults, in the main process. They return
 	// when the fault is over, and report whether it was injected.
 	Faults map[string]func(f Fault, target *Machine) bool
+	// Backed reports whether a node may send a message, given its durable storage.
+	Backed func(durable machine.Durable, to machine.NodeID, m machine.Message) bool
 	// Check checks the final state, in the main process. The faults are over,
 	// all nodes run, and no client's operation is in progress.
 	Check func()
@@ -48,6 +50,7 @@ type World struct {
 	hosts   []string
 	cuts    map[[2]string]int
 	workers []*worker
+	audits  map[auditKey]*audit
 	// triggers are the faults that wait for a mark.
 	triggers map[sched.Mark][]Fault
 	faults   int           // in progress
@@ -94,7 +97,7 @@ const RecoveryBound = 90 * time.Second
 // and the nodes' log messages, which does not change the run.
 func (s *System) Run(p Plan, log io.Writer) *Result {
 	w := &World{
-		sim: sched.New(p.Seed), plan: p, settings: map[string]string{}, log: log,
+		sim: sched.New(p.Seed), plan: p, settings: map[string]string{}, audits: map[auditKey]*audit{}, log: log,
 		result: &Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}},
 		net:    transporttest.New(p.Seed), cuts: map[[2]string]int{}, triggers: map[sched.Mark][]Fault{},
 	}

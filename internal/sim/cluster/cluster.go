@@ -33,6 +33,9 @@ var Settings = []sim.Setting{
 // Faults are the keys of the faults in Cluster.Service.
 var Faults = []string{"transfer", "members", "corruption", "restore", "wrong-setting"}
 
+// Marks returns the prefixes of the marks of a cluster, with those of its application.
+func Marks(own ...string) []string { return append(own, "replicated", "operator") }
+
 // Application is what runs on the cluster.
 type Application struct {
 	// Groups is how many instances share each node, at least 1. With more, the
@@ -143,7 +146,7 @@ func (c *Cluster) peers() replicated.Peers {
 // Service returns the service, to which the application may add faults and checks.
 func (c *Cluster) Service() sim.Service {
 	return sim.Service{
-		Node: c.run, Leader: c.leader, Check: c.check,
+		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
 			"restore": c.alone(c.restore), "wrong-setting": c.alone(c.misconfigure),

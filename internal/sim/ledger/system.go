@@ -48,6 +48,7 @@ func (a *App) hash(app rsm.StateMachine) uint64 {
 func System(name string, app App) *sim.System {
 	return &sim.System{
 		Name:     name,
+		Marks:    cluster.Marks("application"),
 		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3")),
 		Faults:   append(slices.Clone(cluster.Faults), "slow-apply", "large-commands"),
 		New:      func(w *sim.World) sim.Service { return newRun(w, &app) },

@@ -21,7 +21,7 @@ import (
 // revisions are the witness of linearizability: each must follow from the one
 // before by a client's write or a lease's end, and each response must agree with
 // a revision that was the latest at some moment of its call.
-var KV = &sim.System{Name: "kv", Settings: cluster.Settings, Faults: cluster.Faults, New: newKVRun}
+var KV = &sim.System{Name: "kv", Marks: cluster.Marks(), Settings: cluster.Settings, Faults: cluster.Faults, New: newKVRun}
 
 type kvRun struct {
 	w *sim.World

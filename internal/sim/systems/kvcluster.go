@@ -17,6 +17,7 @@ import (
 // repaired must not start, so there is no corruption.
 var KVCluster = &sim.System{
 	Name:     "kv-cluster",
+	Marks:    cluster.Marks("shard"),
 	Settings: shardSettings,
 	Faults:   []string{"transfer", "members", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {

@@ -19,6 +19,7 @@ import (
 // Lock is the lock service, with clients inside and outside the nodes.
 var Lock = &sim.System{
 	Name:     "lock",
+	Marks:    cluster.Marks("lock"),
 	Settings: append(slices.Clone(cluster.Settings), sim.Choice("ttl", "2s 2s 4s 10s")),
 	Faults:   cluster.Faults,
 	New:      newLockRun,

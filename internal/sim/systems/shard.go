@@ -25,6 +25,7 @@ import (
 // package transaction checks that the history is strictly serializable.
 var Shard = &sim.System{
 	Name:     "shard",
+	Marks:    cluster.Marks("shard"),
 	Settings: shardSettings,
 	Faults:   []string{"transfer", "corruption", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
