@@ -39,7 +39,7 @@ type Simulation struct {
 var (
 	ErrPanic    = errors.New("panic")
 	ErrDeadlock = errors.New("deadlock: all goroutines wait, and no timer is set")
-	ErrLivelock = errors.New("livelock: goroutines keep running, and never wait for time to pass")
+	ErrLivelock = errors.New("livelock: goroutines keep running, and virtual time hardly passes")
 	ErrEscaped  = errors.New("a goroutine blocks or loops outside the simulation: " +
 		"simulated code must not wait for a plain channel, mutex or timer, or for real I/O")
 )
@@ -47,6 +47,8 @@ var (
 const (
 	// maxStepsAtOnce is how many steps may take no virtual time.
 	maxStepsAtOnce = 1_000_000
+	// maxSteps ends a storm of messages. A run of package sim has about 50,000.
+	maxSteps = 20_000_000
 	// escapeTimeout is how much real time one step may take.
 	escapeTimeout = time.Minute
 )
@@ -138,7 +140,7 @@ func (sim *Simulation) loop() {
 			sim.poll()
 		}
 		switch {
-		case atOnce > maxStepsAtOnce:
+		case atOnce > maxStepsAtOnce || sim.steps.Load() > maxSteps:
 			sim.Fail(ErrLivelock)
 		case len(sim.runnable) > 0:
 			atOnce++
