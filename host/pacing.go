@@ -12,7 +12,7 @@ import (
 // what a read can lose if a follower that was prompt so far does not respond.
 const spareInterval = time.Millisecond
 
-// pacing carries out what the pacer of a machine.Paced decides.
+// pacing executes what the pacer of a machine.Paced decides.
 type pacing struct {
 	rt    *sched.Scheduler
 	pacer machine.Pacer // nil if the machine has none

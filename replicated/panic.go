@@ -30,7 +30,7 @@ func (n *Node) panicked(index uint64, value any) error {
 	err := &PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())}
 	n.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
 	if !n.config.Logger.Enabled(n.running, slog.LevelError) {
-		slog.Error("the node has stopped", "node", n.config.ID, "error", err) // nobody may ever call Err
+		slog.Error("the node has stopped", "node", n.config.ID, "error", err) // Err may never be called
 	}
 	return err
 }

@@ -43,7 +43,7 @@ func (n *Node) reclaim() {
 	}
 }
 
-// proposeOwn proposes an entry if this node leads. Nobody waits for the outcome.
+// proposeOwn proposes an entry if this node leads. No caller waits for the outcome.
 func (n *Node) proposeOwn(entry string) {
 	if leader, _ := n.Leader(); leader == n.config.ID {
 		id := n.calls.add(call{})

@@ -188,7 +188,7 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 		if err := n.permitEdit(f.conn, m); err != nil {
 			a.outcome = refusal(cannot("%v", err))
 		} else {
-			a.outcome, _ = n.attempt(ctx, m) // the client asks again
+			a.outcome, _ = n.attempt(ctx, m) // the client retries
 		}
 	default:
 		return

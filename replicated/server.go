@@ -9,7 +9,7 @@ import (
 )
 
 // Server is one process of a cluster that replicates several applications. They
-// share its log, its connections and its data folder.
+// share its log, its connections and its data directory.
 type Server struct {
 	config Config
 	host   *host.Host
@@ -17,7 +17,7 @@ type Server struct {
 	derived bool
 }
 
-// Open opens a data folder and listens for the other nodes.
+// Open opens a data directory and listens for the other nodes.
 func Open(c Config) (*Server, error) {
 	if err := c.complete(); err != nil {
 		return nil, err
