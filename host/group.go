@@ -82,7 +82,7 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &Group{rt: h.rt, host: h, config: c, begun: h.rt.Now(), inbox: inbox{wake: make(chan struct{}, 1)}, quit: make(chan struct{}), stopped: make(chan struct{})}
+	g := &Group{rt: h.rt, host: h, config: c, begun: h.rt.Now(), inbox: inbox{rt: h.rt, wake: make(chan struct{}, 1)}, quit: make(chan struct{}), stopped: make(chan struct{})}
 	if g.storage, err = g.recoverStorage(); err == nil {
 		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
 	}

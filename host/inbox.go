@@ -3,6 +3,7 @@ package host
 import (
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -36,6 +37,7 @@ type event struct {
 
 // inbox is what waits for a group's goroutine, which takes all of it at once.
 type inbox struct {
+	rt      *sched.Scheduler
 	mu      sync.Mutex
 	events  []event
 	bytes   int // of the messages among them
@@ -53,10 +55,13 @@ const inboxBytes = 128 << 20
 // waits for it.
 func (b *inbox) put(e event) bool {
 	b.mu.Lock()
-	taken := !b.closed && (e.size == 0 || b.bytes < inboxBytes)
+	taken := !b.closed && (e.size == 0 || b.bytes < b.rt.Scale(inboxBytes))
 	if taken {
 		b.events = append(b.events, e)
 		b.bytes += e.size
+		if e.size > 0 {
+			b.rt.Observe(sched.Inbox, b.bytes-e.size)
+		}
 	}
 	b.mu.Unlock()
 	if taken {

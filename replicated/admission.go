@@ -68,12 +68,16 @@ func (a *admission) wait(bytes int, deadline time.Time, decided func(permit, ver
 	switch t.slot, ok = g.pass(now, bytes); {
 	case ok:
 		t.verdict = admitted
-	case a.bounded && (g.queue.Len() >= maxQueued || g.bytes >= maxQueuedBytes):
+	case a.bounded && (g.queue.Len() >= a.rt.Scale(maxQueued) || g.bytes >= a.rt.Scale(maxQueuedBytes)):
 		t.verdict = deferred
 	default:
 		g.wait(now, t)
 	}
 	waits := t.verdict == queued
+	if waits && a.bounded {
+		a.rt.Observe(sched.Queued, g.queue.Len())
+		a.rt.Observe(sched.QueuedBytes, g.bytes-bytes)
+	}
 	a.mu.Unlock()
 	if !waits {
 		a.announce(t)
@@ -122,7 +126,7 @@ func (a *admission) leave(p permit, served bool) {
 func (a *admission) reset() {
 	a.mu.Lock()
 	decided := a.gate.flush()
-	a.gate = newGate()
+	a.gate = newGate(a.rt)
 	a.mu.Unlock()
 	a.announce(decided...)
 }

@@ -47,7 +47,7 @@ type work struct {
 }
 
 func newApplier(rt *sched.Scheduler, replica *rsm.Replica, snapshotBytes int64) *applier {
-	return &applier{rt: rt, replica: replica, backlog: newBacklog(snapshotBytes), wake: make(chan struct{}, 1)}
+	return &applier{rt: rt, replica: replica, backlog: newBacklog(rt, snapshotBytes), wake: make(chan struct{}, 1)}
 }
 
 // Apply queues a command. It opens snapshots at once: they may be removed later.
@@ -73,6 +73,7 @@ func (a *applier) put(w work) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	w.item = a.backlog.add(now, w.entries)
+	a.rt.Observe(sched.Backlog, int(a.backlog.bytes))
 	a.full.Store(a.backlog.full())
 	a.queue = append(a.queue, w)
 	a.mu.Unlock()
@@ -154,6 +155,7 @@ func (n *Node) carryOut(w *work) error {
 		a.move(applied)
 		n.grow(bytes)
 	}
+	n.rt.Observe(sched.Results, int(a.replica.ResultBytes()))
 	return nil
 }
 

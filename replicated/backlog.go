@@ -3,6 +3,7 @@ package replicated
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -36,8 +37,8 @@ type backlogItem struct {
 // newBacklog derives the limit from Config.SnapshotBytes: the leader has
 // probably replaced that much of its log by a snapshot, which is the faster way
 // to catch up.
-func newBacklog(snapshotBytes int64) backlog {
-	return backlog{limit: max(2*min(snapshotBytes, 1<<60), minBacklog)}
+func newBacklog(rt *sched.Scheduler, snapshotBytes int64) backlog {
+	return backlog{limit: max(2*min(snapshotBytes, 1<<60), int64(rt.Scale(minBacklog)))}
 }
 
 // add records committed entries, or a snapshot if entries is nil.

@@ -47,12 +47,15 @@ type loan struct {
 func (l *loan) raise(bytes int) error {
 	for b := l.budget; b != nil; {
 		b.mu.Lock()
-		fits := b.used-l.bytes+bytes <= maxReceiving
+		fits := b.used-l.bytes+bytes <= b.rt.Scale(maxReceiving)
 		if !fits && !b.overdrawn {
 			b.overdrawn, l.exempt = true, true
 		}
 		if fits || l.exempt {
 			b.used, l.bytes = b.used-l.bytes+bytes, bytes
+			if !l.exempt {
+				b.rt.Observe(sched.Receiving, b.used)
+			}
 			b.mu.Unlock()
 			return nil
 		}

@@ -136,7 +136,10 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	// The log waits for new voters, but not for those that it has: without enough
 	// of them, the change would stop the cluster.
 	voters := slices.DeleteFunc(slices.Clone(after), func(m Member) bool { return m.Kind == Learner })
-	away := n.unreachable(voters...)
+	away := n.unreachable(slices.DeleteFunc(slices.Clone(voters), func(m Member) bool {
+		old, _ := replog.Find(before, m.ID)
+		return old.Kind == Learner && old.Address != m.Address // it was dialed at a mistyped address
+	})...)
 	if 2*len(away) >= len(voters) {
 		return nil, refusal(fmt.Errorf("the new members would have no majority: %s", strings.Join(away, "; ")))
 	}

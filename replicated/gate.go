@@ -3,6 +3,8 @@ package replicated
 import (
 	"container/list"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // gate is admission control: a window, and a FIFO queue of commands that wait
@@ -39,7 +41,9 @@ const (
 	deferred         // it may be tried again: the queue is full, or was flushed
 )
 
-func newGate() *gate { return &gate{window: window{limit: initialWindow}} }
+func newGate(rt *sched.Scheduler) *gate {
+	return &gate{window: window{limit: initialWindow, maxBytes: rt.Scale(windowBytes)}}
+}
 
 // maxWait returns the longest predicted wait that a caller accepts, given the
 // time until its deadline: a tenth of that, but at least a second, and at most

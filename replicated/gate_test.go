@@ -41,7 +41,7 @@ func saturate(w *window, now time.Time, commands int, delay, cost time.Duration)
 func TestWindowKeepsTheBottleneckBusyWithAShortQueue(t *testing.T) {
 	const ms = time.Millisecond
 	for _, test := range []struct{ delay, cost time.Duration }{{ms, ms / 100}, {ms, 2 * ms}, {ms, 200 * ms}, {300 * ms, ms}} {
-		w := &window{limit: initialWindow}
+		w := &newGate(nil).window
 		now := saturate(w, epoch, 20_000, ms, ms/100) // what it learns here is wrong later
 		now = saturate(w, now, 20_000, test.delay, test.cost)
 		end := saturate(w, now, 20_000, test.delay, test.cost)
@@ -51,7 +51,7 @@ func TestWindowKeepsTheBottleneckBusyWithAShortQueue(t *testing.T) {
 }
 
 func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
-	w := &window{limit: initialWindow}
+	w := &newGate(nil).window
 	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)
 	require.Greater(t, w.limit, 1000)
 	now = now.Add(2 * windowDecay)
@@ -63,7 +63,7 @@ func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
 
 func TestLeadersQueueIsBounded(t *testing.T) {
 	for bytes, want := range map[int]int{1: initialWindow + maxQueued, 1 << 20: (windowBytes + maxQueuedBytes) >> 20} {
-		a := admission{gate: newGate(), bounded: true}
+		a := admission{gate: newGate(nil), bounded: true}
 		accepted, verdicts := -1, map[verdict]int{}
 		for ; verdicts[deferred] == 0; accepted++ {
 			a.wait(bytes, time.Time{}, func(_ permit, v verdict) { verdicts[v]++ })

@@ -44,9 +44,17 @@ func (c LogConfig) lease() (lease, drift time.Duration) {
 	return c.ElectionTimeout / 2, c.ElectionTimeout / 20
 }
 
+// shrink lowers the default sizes of a log in a simulation that scales limits.
+func (c LogConfig) shrink(message, inflight *int, chunk, trailing *uint64) {
+	if mib := c.rt.Scale(1 << 20); mib < 1<<20 {
+		*message, *inflight, *chunk, *trailing = mib, 64*mib, uint64(16*mib), uint64(c.rt.Scale(10_000))
+	}
+}
+
 // Raft is the Log that is used if Config has none. See package raft.
 func Raft(c LogConfig) (replog.Protocol, error) {
 	config := raft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, ElectionTimeout: c.ElectionTimeout, Quiet: c.Quiet}
+	c.shrink(&config.MaxMessageBytes, &config.MaxInflightBytes, &config.ChunkBytes, &config.TrailingEntries)
 	if c.Join {
 		config.Voters, config.Join = nil, nonce(c.rt)
 	} else if c.Repaired {
@@ -74,6 +82,7 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	} else if c.Repaired {
 		config.Join = nonce(c.rt)
 	}
+	c.shrink(&config.MaxMessageBytes, &config.MaxInflightBytes, &config.ChunkBytes, &config.TrailingEntries)
 	if c.Leases {
 		lease, drift := c.lease()
 		return multipaxos.NewLeased(config, lease, drift)

@@ -99,7 +99,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
 	}
 	n.editing = make(chan struct{}, 1)
-	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(), true
+	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(rt), true
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
 		first.Members = replog.Voters(s.host.Identity().Nodes...)

@@ -62,7 +62,7 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 // The first commands after an outage have a long latency, which says nothing
 // about the next ones.
 func TestAnOutageIsNoOverload(t *testing.T) {
-	g := newGate()
+	g := newGate(nil)
 	first, _ := g.pass(epoch, 1)
 	for ok := true; ok; {
 		_, ok = g.pass(epoch, 1)

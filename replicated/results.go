@@ -7,13 +7,17 @@ import "github.com/tenet-go/tenet/rsm"
 // two results of the largest size.
 var retention = rsm.Retention{Bytes: 2 * MaxCommand, Idle: 10_000}
 
+func (n *Node) retention() rsm.Retention {
+	return rsm.Retention{Bytes: uint64(n.rt.Scale(int(retention.Bytes))), Idle: retention.Idle}
+}
+
 // maxReclaimed is how many sessions are freed in one election timeout.
 const maxReclaimed = 4096
 
 // boundResults starts reclaim if the sessions keep too much. It is called by the
 // applier's goroutine.
 func (n *Node) boundResults() {
-	if n.applier.replica.ResultBytes() > retention.Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
+	if n.applier.replica.ResultBytes() > n.retention().Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
 		n.rt.Reach(markReclaimed)
 		n.background.Go(n.rt, n.reclaim)
 	}
@@ -22,6 +26,7 @@ func (n *Node) boundResults() {
 // reclaim runs until the results are within the bound. Only the leader proposes
 // entries, but any node may become the leader.
 func (n *Node) reclaim() {
+	retention := n.retention()
 	for done := false; !done && n.sleep(); {
 		var entries []rsm.Command
 		err := n.applier.look(func() {

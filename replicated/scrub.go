@@ -39,7 +39,10 @@ func (s *scrubber) due(t host.Transfer, now time.Time) bool {
 // scrub is the goroutine that keeps the snapshot intact.
 func (n *Node) scrub() {
 	var s scrubber
-	timer := n.rt.NewTimer(scrubInterval(machine.Blob{}))
+	interval := func(b machine.Blob) time.Duration {
+		return time.Duration(n.rt.Scale(int(scrubInterval(b)/time.Second))) * time.Second
+	}
+	timer := n.rt.NewTimer(interval(machine.Blob{}))
 	defer timer.Stop()
 	for {
 		var t host.Transfer
@@ -65,7 +68,7 @@ func (n *Node) scrub() {
 			}
 		}
 		s = scrubber{b, n.rt.Now()}
-		timer.Reset(scrubInterval(b))
+		timer.Reset(interval(b))
 	}
 }
 

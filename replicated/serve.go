@@ -75,10 +75,13 @@ func (n *Node) serve(conn net.Conn) {
 			n.serving.Add(-size)
 			<-sched.Wait(n.rt, free)
 		}
-		if n.serving.Add(size) > maxServing {
+		if n.serving.Add(size) > int64(n.rt.Scale(maxServing)) {
 			release()
 			reject(ctx, f, m)
 			continue
+		}
+		if n.rt != nil { // which saves production the load
+			n.rt.Observe(sched.Serving, int(n.serving.Load()))
 		}
 		answering.Go(n.rt, func() {
 			defer release()

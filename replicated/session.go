@@ -40,7 +40,7 @@ type proposer func(ctx context.Context, entry []byte, deadline time.Time) (rsm.O
 
 func newSession(rt *sched.Scheduler, limits rsm.Limits, propose proposer) *session {
 	s := &session{rt: rt, limits: limits, propose: propose, registering: make(chan struct{}, 1)}
-	s.admission.rt, s.admission.gate = rt, newGate()
+	s.admission.rt, s.admission.gate = rt, newGate(rt)
 	s.registering <- struct{}{}
 	return s
 }

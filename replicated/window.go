@@ -20,7 +20,7 @@ const (
 // latency. It measures only latencies, so it adapts to any bottleneck: Apply, a
 // disk or a link. It is deterministic: methods take the time as an argument.
 type window struct {
-	limit           int
+	limit, maxBytes int
 	commands, bytes int // in flight
 	// base is the latency without queueing, and latency that of the last
 	// command. Both are valid if measured is true.
@@ -54,7 +54,7 @@ func (w *window) open(now time.Time) bool {
 		w.limit = min(w.limit, max(2*w.peak, initialWindow))
 		w.peak, w.decayed = w.commands, now
 	}
-	return w.commands < w.limit && w.bytes < windowBytes
+	return w.commands < w.limit && w.bytes < w.maxBytes
 }
 
 // add counts a command as in flight.

@@ -62,7 +62,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	seed := binary.LittleEndian.Uint64(t.config.Folder[:])
 	p := &peer{
 		t: t, id: id, address: address,
-		messages: newQueue(t.rt, t.config.QueueBytes),
+		messages: newQueue(t.rt, t.rt.Scale(t.config.QueueBytes)),
 		parts:    newPartQueue(t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, expressBytes),
 		stats:    PeerStats{Since: t.rt.Now()},

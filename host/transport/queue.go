@@ -86,6 +86,7 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	seal(b[start:])
 	last.frames = b
 	last.messages++
+	q.rt.Observe(sched.SendQueue, q.size)
 	q.size += added
 	if q.sleeping {
 		q.sleeping = false

@@ -20,6 +20,10 @@ type Simulation struct {
 	MaxLag time.Duration
 	// Reached is called by Scheduler.Reach. It must not wait.
 	Reached func(*Scheduler, Mark)
+	// Observed is called by Scheduler.Observe. It must not wait.
+	Observed func(*Scheduler, Gauge, int)
+	// Divisor is that of Scheduler.Scale, 0 for none.
+	Divisor int
 
 	random    *rand.Rand
 	now       time.Duration

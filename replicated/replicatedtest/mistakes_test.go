@@ -48,6 +48,16 @@ func TestAMistypedAddressCanBeCorrected(t *testing.T) {
 	}
 }
 
+// Without the two new nodes, the new members have no majority.
+func TestMistypedAddressesOfAMajorityCanBeCorrected(t *testing.T) {
+	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+		stays := replicated.Member{ID: 1}
+		require.Error(t, c.Node(1).Change(limited(t, 10*time.Second), stays, replicated.Member{ID: 4, Address: "node4:7001"}, replicated.Member{ID: 5, Address: "node5:7001"}))
+		require.NoError(t, c.Node(1).Change(limited(t, 10*time.Second), stays, c.Join(), c.Join()))
+		countTo(t, c.Node(5), 2)
+	})
+}
+
 func TestRecoverRefusesANodeThatLacksTheData(t *testing.T) {
 	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, log replicated.Log) {
 		joined := c.Join().ID
