@@ -59,6 +59,33 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 	})
 }
 
+// Calls must be rejected at the gate, not wait for a number until their deadlines.
+func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		limits, applying := DefaultLimits, make(chan struct{}, 1)
+		limits.Outstanding = 1
+		s := newSession(nil, limits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
+			applying <- struct{}{}
+			time.Sleep(40 * time.Millisecond) // virtual
+			<-applying
+			return rsm.Outcome{Kind: rsm.Applied}, nil
+		})
+		s.client = rsm.NewClient(1, limits)
+		var calls sync.WaitGroup
+		for i := range 750 {
+			calls.Go(func() {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				if _, err := s.do(ctx, "command"); err != nil && i >= 500 {
+					assert.ErrorIs(t, err, ErrOverloaded)
+				}
+			})
+			time.Sleep(4 * time.Millisecond) // virtual
+		}
+		calls.Wait()
+	})
+}
+
 // The first commands after an outage have a long latency, which says nothing
 // about the next ones.
 func TestAnOutageIsNoOverload(t *testing.T) {

@@ -41,6 +41,8 @@ type proposer func(ctx context.Context, entry []byte, deadline time.Time) (rsm.O
 func newSession(rt *sched.Scheduler, limits rsm.Limits, propose proposer) *session {
 	s := &session{rt: rt, limits: limits, propose: propose, registering: make(chan struct{}, 1)}
 	s.admission.rt, s.admission.gate = rt, newGate(rt)
+	// Further commands would wait in begin, out of order and until their deadlines.
+	s.admission.gate.window.maxCommands = limits.Outstanding
 	s.registering <- struct{}{}
 	return s
 }

@@ -21,6 +21,8 @@ const (
 // disk or a link. It is deterministic: methods take the time as an argument.
 type window struct {
 	limit, maxBytes int
+	// maxCommands, unless it is 0, caps limit.
+	maxCommands     uint64
 	commands, bytes int // in flight
 	// base is the latency without queueing, and latency that of the last
 	// command. Both are valid if measured is true.
@@ -54,7 +56,7 @@ func (w *window) open(now time.Time) bool {
 		w.limit = min(w.limit, max(2*w.peak, initialWindow))
 		w.peak, w.decayed = w.commands, now
 	}
-	return w.commands < w.limit && w.bytes < w.maxBytes
+	return w.commands < w.limit && w.bytes < w.maxBytes && (w.maxCommands == 0 || uint64(w.commands) < w.maxCommands)
 }
 
 // add counts a command as in flight.
