@@ -78,6 +78,9 @@ func (f file) Sync() error {
 func (p *Process) awaitDisk() {
 	p.Reach(markSyncing)
 	w, m := p.world, p.Machine
+	if m == nil {
+		return
+	}
 	for p.Sleep(p.Jitter(w.syncTime + m.slowness)); w.Elapsed() < m.stalled; {
 		p.Sleep(m.stalled - w.Elapsed())
 	}

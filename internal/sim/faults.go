@@ -71,6 +71,14 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		}
 		return w.cut(func(from, to string) bool { return side[from] != side[to] })
 	},
+	// Machines that were added together are often in one zone.
+	"split": func(w *World, f Fault, m *Machine) func() {
+		side, machines := map[string]bool{m.name: true}, w.InUse()
+		for _, newest := range machines[max(len(machines)-1-int(f.Seed%2), 0):] {
+			side[newest.name] = true
+		}
+		return w.cut(func(from, to string) bool { return side[from] != side[to] })
+	},
 	"one-way": func(w *World, f Fault, m *Machine) func() {
 		return w.cut(func(from, to string) bool { return []string{from, to}[f.Seed%2] == m.name })
 	},
@@ -174,6 +182,13 @@ func (w *World) addHost(name string) {
 		w.hosts = append(w.hosts, name)
 		w.net.Host(name)
 		w.shape(name, 0, w.Duration("latency"))
+	}
+}
+
+// LimitBandwidth gives each link between hosts this rate, or with 0 any.
+func (w *World) LimitBandwidth(bytesPerSecond int) {
+	for _, name := range w.hosts {
+		w.shape(name, bytesPerSecond, w.Duration("latency"))
 	}
 }
 

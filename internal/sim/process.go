@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -88,6 +89,15 @@ func (m *Machine) Tool(f func(*Process) error) error {
 		m.Kill()
 	}
 	return err
+}
+
+// Mount returns the root directory of a further disk, whose groups are not audited.
+func (p *Process) Mount(d *disktest.Disk) disk.Folder {
+	type scheduled interface {
+		disk.Folder
+		Scheduler() *sched.Scheduler
+	}
+	return struct{ scheduled }{folder{d.Folder(), p}}
 }
 
 // Kill ends a process outside the cluster. For a node, use Machine.Kill.

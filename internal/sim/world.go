@@ -169,6 +169,15 @@ func (w *World) Logf(format string, args ...any) {
 	}
 }
 
+// ScaleLimits divides the limits of all nodes (see sched.Scheduler.Scale), and
+// passes their gauges to observe. It is called before the first node starts.
+func (w *World) ScaleLimits(divisor int, observe func(*sched.Scheduler, sched.Gauge, int)) {
+	w.sim.Divisor, w.sim.Observed = divisor, observe
+}
+
+// Healing reports whether the time in which faults begin is over.
+func (w *World) Healing() bool { return w.healing }
+
 // Elapsed returns the exact time since the start, for histories.
 func (w *World) Elapsed() time.Duration { return w.sim.Elapsed() }
 

@@ -28,10 +28,12 @@ var Settings = []sim.Setting{
 	sim.Choice("sessions", "10000 10000 10000 12"),
 	sim.Choice("outstanding", "4096 4096 1 4"),
 	sim.Choice("remote-clients", "0 1 1 2"),
+	sim.Choice("limits-divisor", "1 1 1024 4096"),
+	sim.Choice("first-start", "right right right right invalid other-limits"),
 }
 
 // Faults are the keys of the faults in Cluster.Service.
-var Faults = []string{"transfer", "members", "corruption", "restore", "wrong-setting"}
+var Faults = []string{"transfer", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests"}
 
 // Marks returns the prefixes of the marks of a cluster, with those of its application.
 func Marks(own ...string) []string { return append(own, "replicated", "operator") }
@@ -59,6 +61,11 @@ type Application struct {
 	// backup's log index when all processes are gone, and the cluster is about to
 	// start from the backup. If it is nil, the operator never restores.
 	Backup func() (restored func(index uint64))
+	// Recovered is called when all processes are gone, and one node is about to
+	// start after replicated.Recover. It must keep the entries up to index, and may
+	// apply any other command that was sent. If it is nil, the operator never
+	// recovers.
+	Recovered func(index uint64)
 }
 
 // Node is a node that has started.
@@ -82,11 +89,15 @@ type Cluster struct {
 	console *sim.Process
 	busy    bool // the operator does one task at a time
 	formed  bool // each member has been ready
+	// results has the last value of the gauge sched.Results, by process.
+	results map[*sched.Scheduler]int
 }
 
 type start struct {
 	peers replicated.Peers
 	join  bool
+	// mistake, unless it is nil, changes the configuration.
+	mistake func(*replicated.Config)
 	// started ends the excuse of a node that joins.
 	started func()
 	// leaving says that the node is being removed, and err is that of its last run.
@@ -97,7 +108,9 @@ type start struct {
 // New returns a cluster on the machines of w.
 func New(w *sim.World, app Application) *Cluster {
 	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
+	c.watchBounds()
 	c.found(w.Machines)
+	c.spoilFirstStart(w.Machines[w.Rand().IntN(len(w.Machines))])
 	return c
 }
 
@@ -149,7 +162,8 @@ func (c *Cluster) Service() sim.Service {
 		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
-			"restore": c.alone(c.restore), "wrong-setting": c.alone(c.misconfigure),
+			"restore": c.alone(c.restore), "recover": c.alone(c.recoverNode), "half-requests": c.sendHalfRequests,
+			"wrong-setting": c.alone(c.misconfigure), "wrong-node": c.alone(c.runWrongNode),
 		},
 	}
 }
@@ -179,7 +193,11 @@ func (c *Cluster) config(p *sim.Process) replicated.Config {
 func (c *Cluster) run(p *sim.Process) error {
 	s := c.starts[p.Machine.ID]
 	s.err = nil
-	s.err = c.serve(p, c.config(p))
+	config := c.config(p)
+	if s.mistake != nil {
+		s.mistake(&config)
+	}
+	s.err = c.serve(p, config)
 	if s.leaving && errors.Is(s.err, replicated.ErrRemoved) {
 		return nil
 	}
@@ -279,7 +297,7 @@ func (c *Cluster) Replicas() (ids []machine.NodeID) {
 func (c *Cluster) At(id machine.NodeID, f func(context.Context, *Node) error) error {
 	n := c.Node(id)
 	if n == nil {
-		return fmt.Errorf("node %d does not run: its last error is: %w", id, c.starts[id].err)
+		return errors.Join(fmt.Errorf("node %d does not run", id), c.starts[id].err)
 	}
 	return c.w.Call(n.Process, 5*c.w.Duration("election-timeout"), func(ctx context.Context) error { return f(ctx, n) })
 }
@@ -304,9 +322,15 @@ func ready(ctx context.Context, n *Node) (err error) {
 	return err
 }
 
-// check demands that each member is ready, knows the members, and reports no
-// problem except for corruption that it has survived.
+// check demands that each member is ready, knows the members, reports no problem
+// except for corruption that it has survived, and has released its resources.
 func (c *Cluster) check() {
+	// An idle node takes no snapshot that would hide whether it verifies the last one.
+	if r := c.w.Rand(); c.scaled() && c.consensus() && r.IntN(4) == 0 {
+		if replaced := c.corruptSnapshot(r, c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]); replaced != nil {
+			c.w.Eventually(replaced)
+		}
+	}
 	for _, m := range c.members {
 		c.w.Eventually(func() error {
 			return c.At(m.ID, func(ctx context.Context, n *Node) error {
@@ -323,7 +347,7 @@ func (c *Cluster) check() {
 						return fmt.Errorf("node %d has the members %v, expected %v", m.ID, g.Members(), c.members)
 					}
 				}
-				return nil
+				return c.checkIdle(n)
 			})
 		})
 	}

@@ -66,7 +66,7 @@ func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 	}
 	r, old, after := f.Rand(), c.members[at], slices.Clone(c.members)
 	voters, witnesses := c.count(replicated.Voter), c.count(replicated.Witness)
-	do := func(ctx context.Context, e editor) error { return e.Change(ctx, after...) }
+	do := change
 	switch choice := r.IntN(6); {
 	case c.app.Change != nil:
 		remove := len(after) > 1 && (choice > 1 || len(after) == maxMembers)
@@ -78,7 +78,7 @@ func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 		}
 	case old.Kind == replicated.Learner && choice < 3:
 		after[at].Kind = replicated.Voter
-		do = func(ctx context.Context, e editor) error { return e.Promote(ctx, old.ID) }
+		do = func(ctx context.Context, e editor, _ []replicated.Member) error { return e.Promote(ctx, old.ID) }
 	case choice < 2 && len(after) < maxMembers:
 		added := c.recruit(replicated.Voter)
 		if kind := r.IntN(3); kind == 0 {
@@ -87,10 +87,10 @@ func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 			added.Kind = replicated.Witness
 		}
 		after = append(after, added)
-		do = func(ctx context.Context, e editor) error { return e.Add(ctx, added) }
+		do = func(ctx context.Context, e editor, all []replicated.Member) error { return e.Add(ctx, all[len(all)-1]) }
 	case choice == 2 && (old.Kind != replicated.Voter || voters > 1+witnesses):
 		after = slices.Delete(after, at, at+1)
-		do = func(ctx context.Context, e editor) error { return e.Remove(ctx, old.ID) }
+		do = func(ctx context.Context, e editor, _ []replicated.Member) error { return e.Remove(ctx, old.ID) }
 	default:
 		for _, i := range r.Perm(len(after))[:min(1+r.IntN(2), len(after))] {
 			after[i].ID = 0
@@ -98,34 +98,49 @@ func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
 		}
 		after = slices.DeleteFunc(after, func(m replicated.Member) bool { return m.ID == 0 })
 	}
+	c.reach(after, do)
+	return true
+}
+
+func change(ctx context.Context, e editor, members []replicated.Member) error {
+	return e.Change(ctx, members...)
+}
+
+// reach repeats an edit until the members are after. Its first attempt may have
+// mistyped addresses of the new members.
+func (c *Cluster) reach(after []replicated.Member, do func(context.Context, editor, []replicated.Member) error) {
 	var leaving []*sim.Machine
 	for _, m := range c.members {
 		if !slices.ContainsFunc(after, func(a replicated.Member) bool { return a.ID == m.ID }) {
 			leaving, c.starts[m.ID].leaving = append(leaving, c.w.Machines[m.ID-1]), true
 		}
 	}
-	for _, m := range after { // so that the operator and new clients can reach them
+	mistyped := slices.Clone(after)
+	for i, m := range after { // so that the operator and new clients can reach them
 		if !slices.ContainsFunc(c.members, func(b replicated.Member) bool { return b.ID == m.ID }) {
 			c.w.Retry(fmt.Sprintf("start node %d", m.ID), func() error { return c.At(m.ID, func(context.Context, *Node) error { return nil }) })
 			c.starts[m.ID].started()
-			c.members = append(c.members, m)
+			c.members, mistyped[i].Address = append(c.members, m), m.Address+"0"
 		}
 	}
-	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error {
+	attempt := func(members []replicated.Member) error {
 		if c.app.Change == nil {
-			return c.edit(0, do)
+			return c.edit(0, func(ctx context.Context, e editor) error { return do(ctx, e, members) })
 		}
 		n := c.Node(after[0].ID)
 		if n == nil {
 			return sim.ErrKilled
 		}
-		return c.w.Call(n.Process, 20*time.Second, func(ctx context.Context) error { return c.app.Change(ctx, n, after) })
-	})
+		return c.w.Call(n.Process, 20*time.Second, func(ctx context.Context) error { return c.app.Change(ctx, n, members) })
+	}
+	if c.w.Rand().IntN(5) == 0 {
+		c.w.Logf("operator: change the members to %v: %v", mistyped, attempt(mistyped))
+	}
+	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error { return attempt(after) })
 	c.members = after
 	for _, m := range leaving {
 		m.Retire()
 	}
-	return true
 }
 
 // recruit starts a node that joins. It may fail to start while it

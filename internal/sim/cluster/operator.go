@@ -3,13 +3,14 @@ package cluster
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/sim"
@@ -34,26 +35,34 @@ func (c *Cluster) alone(task func(sim.Fault, *sim.Machine) bool) func(sim.Fault,
 	}
 }
 
+// repairable reports whether the nodes other than any one are a majority with data.
+func (c *Cluster) repairable() bool {
+	return c.consensus() && c.count(replicated.Voter) >= 3 && c.count(replicated.Witness) == 0
+}
+
 // corrupt corrupts the data directory of one node, and repairs the node if it
-// refuses to start. The others must be a majority that has data.
+// refuses to start.
 func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
-	if !c.consensus() || c.count(replicated.Voter) < 3 || c.count(replicated.Witness) > 0 {
+	if !c.repairable() {
 		return false
 	}
 	r := f.Rand()
 	defer m.Excuse()()
-	if r.IntN(3) == 0 && c.corruptSnapshot(f, m) {
+	if r.IntN(3) == 0 && c.corruptSnapshot(r, m) != nil {
 		c.w.Sleep(f.For)
 		m.Kill()
 	} else {
+		acknowledged := c.acknowledged(m)
 		[]func(){m.Kill, m.PowerOff, m.Stop}[r.IntN(3)]()
 		m.Kill()
 		image := must(corrupt.Read(m.Disk.Folder()))
 		faults := image.Faults(1 + r.IntN(2000))
-		fault := faults[r.IntN(len(faults))]
+		for i := 0; i < 12 && acknowledged > 0; i++ { // on copies, which costs little
+			c.checkKept(m, image, drawCorruption(r, faults), acknowledged)
+		}
+		fault := drawCorruption(r, faults)
 		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
-		m.ReplaceDisk()
-		must(0, image.With(fault).Write(m.Disk.Folder()))
+		m.Disk = c.diskWith(image.With(fault))
 	}
 	s := c.starts[m.ID]
 	s.err = nil
@@ -66,17 +75,65 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 	return true
 }
 
-// corruptSnapshot changes a byte of each snapshot under a running node.
-func (c *Cluster) corruptSnapshot(f sim.Fault, m *sim.Machine) (done bool) {
+// drawCorruption draws a kind first, since some have far more faults than others.
+func drawCorruption(r *rand.Rand, faults []corrupt.Fault) corrupt.Fault {
+	kind := []string{"delete", "flip", "zero a page", "zero a sector", "zero the rest", "truncate"}[r.IntN(6)]
+	faults = slices.DeleteFunc(slices.Clone(faults), func(f corrupt.Fault) bool { return !strings.HasPrefix(f.Name, kind) })
+	return faults[r.IntN(len(faults))]
+}
+
+// acknowledged returns a committed index that m has acknowledged to the leader, or 0.
+func (c *Cluster) acknowledged(m *sim.Machine) uint64 {
+	var s replicated.Status
+	if leader := c.leader(); leader == 0 || c.At(leader, func(_ context.Context, n *Node) (err error) {
+		s, err = n.Groups[0].Status()
+		return err
+	}) != nil {
+		return 0
+	}
+	for _, f := range s.Followers {
+		if f.ID == m.ID {
+			return min(f.Match, s.Committed)
+		}
+	}
+	return 0
+}
+
+// checkKept demands that a data directory is refused, or has the log up to index. A
+// loss would otherwise show only if this node formed a majority with a lagging one.
+func (c *Cluster) checkKept(m *sim.Machine, image corrupt.Image, fault corrupt.Fault, index uint64) {
+	must(0, c.w.Call(c.console, sim.RecoveryBound, func(context.Context) error {
+		left, err := replicated.Inspect(replicated.Config{Folder: c.console.Mount(c.diskWith(image.With(fault)))})
+		if err == nil && len(left.Groups) > 0 && left.Groups[0].Group == 1 && left.Groups[0].Last < index {
+			c.w.Failf("corruption is never silent", "node %d has acknowledged log index %d, but its log opens with %d entries after: %s", m.ID, index, left.Groups[0].Last, fault.Name)
+		}
+		return nil
+	}))
+}
+
+func (c *Cluster) diskWith(image corrupt.Image) *disktest.Disk {
+	d := disktest.New(c.w.Rand().Uint64())
+	must(0, image.Write(d.Folder()))
+	return d
+}
+
+// corruptSnapshot changes a byte of each snapshot under a running node. It returns
+// nil if there is none, or else a check that the node has replaced them.
+func (c *Cluster) corruptSnapshot(r *rand.Rand, m *sim.Machine) (replaced func() error) {
 	image := must(corrupt.Read(m.Disk.Folder()))
 	for _, name := range slices.Sorted(maps.Keys(image)) {
 		if strings.HasPrefix(name, "blobs-1/") && strings.HasSuffix(name, ".blob") && len(image[name]) > 0 {
 			c.w.Logf("corruption at node %d, which runs: %s", m.ID, name)
-			m.Disk.Damage(name, f.Rand().Int64N(int64(len(image[name]))))
-			done = true
+			m.Disk.Damage(name, r.Int64N(int64(len(image[name]))))
+			replaced = func() error {
+				if now, exists := must(corrupt.Read(m.Disk.Folder()))[name]; exists && !bytes.Equal(now, image[name]) {
+					return fmt.Errorf("node %d has not replaced its corrupt snapshot %s", m.ID, name)
+				}
+				return nil
+			}
 		}
 	}
-	return done
+	return replaced
 }
 
 func (c *Cluster) repair(m *sim.Machine) {
@@ -108,16 +165,13 @@ func (c *Cluster) restore(f sim.Fault, m *sim.Machine) bool {
 		return false
 	}
 	c.w.Sleep(f.For / 4)
-	for _, p := range append(c.outside, c.console) {
-		p.Kill()
-	}
+	c.abandon()
 	for _, m := range c.w.Machines {
 		defer m.Hold()()
 		m.Kill()
 		m.ReplaceDisk()
 	}
 	restored(info.Index)
-	c.console = c.w.Outside("operator")
 	c.found(c.w.InUse())
 	for _, m := range c.w.InUse() {
 		c.w.Retry(fmt.Sprintf("restore node %d", m.ID), func() error {
@@ -130,32 +184,12 @@ func (c *Cluster) restore(f sim.Fault, m *sim.Machine) bool {
 	return true
 }
 
-// misconfigure starts a node with a wrong setting. The node must refuse, and the
-// attempt must do no harm.
-func (c *Cluster) misconfigure(f sim.Fault, m *sim.Machine) bool {
-	mistakes := []struct {
-		name string
-		make func(*replicated.Config)
-	}{
-		{"Limits", func(c *replicated.Config) { c.Limits.Sessions++ }},
-		{"Application", func(c *replicated.Config) { c.Application += "x" }},
-		{"Cluster", func(c *replicated.Config) { c.Cluster = "other" }},
-		{"ID", func(c *replicated.Config) { c.ID, c.Peers[99] = 99, m.Address }},
+// abandon ends the clients of a cluster that is lost.
+func (c *Cluster) abandon() {
+	for _, p := range append(c.outside, c.console) {
+		p.Kill()
 	}
-	mistake := mistakes[f.Rand().IntN(len(mistakes))]
-	defer m.Hold()()
-	m.Kill()
-	err := m.Tool(func(p *sim.Process) error {
-		config := c.config(p)
-		mistake.make(&config)
-		_, _, err := c.open(p, config)
-		return err
-	})
-	c.w.Logf("operator: start node %d with a wrong %s: %v", m.ID, mistake.name, err)
-	if err == nil {
-		c.w.Failf("wrong settings are refused", "node %d has started with another %s than its data directory was made with", m.ID, mistake.name)
-	}
-	return !errors.Is(err, sim.ErrKilled)
+	c.console = c.w.Outside("operator")
 }
 
 // must is for operations on a simulated disk that no fault can reach.

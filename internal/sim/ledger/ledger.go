@@ -2,7 +2,9 @@ package ledger
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/rsm"
@@ -36,14 +38,17 @@ type ledger struct {
 	// floor is the last position that a completed operation has seen.
 	floor int
 	// restores counts how often the cluster has started from a backup.
-	restores int32
+	// Commands up to the ID inherited may be applied before Renumber.
+	restores  int32
+	inherited int
 }
 
 type entry struct {
 	index           uint64
 	id              int
 	command, result string
-	state           uint64 // a hash
+	state           uint64        // a hash
+	at              time.Duration // when it was first applied
 }
 
 func newLedger(w *sim.World, app *App) *ledger {
@@ -68,7 +73,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
 	}
 	e.result = l.reference.Apply(e.index, e.command)
-	e.state = l.app.hash(l.reference)
+	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
 	l.entries, l.positions[e.id] = append(l.entries, e), position
 	if l.app.Invariant != nil {
 		if err := l.app.Invariant(l.reference); err != nil {
@@ -124,4 +129,13 @@ func (l *ledger) rollBack(index uint64, floor int) {
 	}
 	l.reference, _ = l.replay(l.floor)
 	l.restores++
+}
+
+// recover keeps the entries up to index. Any other of the commands up to lastID may
+// still be in the log of the recovered node.
+func (l *ledger) recover(index uint64, lastID int) {
+	l.rollBack(index, 0)
+	maps.DeleteFunc(l.positions, func(id, position int) bool { return position > l.floor || l.entries[position].id != id })
+	clear(l.refused)
+	l.inherited = lastID
 }

@@ -24,8 +24,7 @@ type replica struct {
 	l   *ledger
 	p   *sim.Process
 	app rsm.StateMachine
-	// slowness is how long Apply takes at most, for the machine.
-	slowness *time.Duration
+	*health
 
 	// position counts the commands that were applied, and renumbered is the
 	// ledger's restores at the last Renumber. Both are part of a snapshot.
@@ -35,25 +34,42 @@ type replica struct {
 	views      int // snapshots that are not closed
 }
 
-// wrap puts a command's ID and padding before it.
+// health is the state of the faults that hit Apply on one machine.
+type health struct {
+	// Apply takes cost, and up to slowness more.
+	cost, slowness time.Duration
+	// panics makes the next Apply panic, and panicked has the log indexes of those
+	// that did.
+	panics   bool
+	panicked []uint64
+}
+
+// wrap puts a command's ID and padding before it. Its result gets the same padding.
 func wrap(id, padding int, command string) string {
-	return strconv.Itoa(id) + strings.Repeat(" ", padding) + "|" + command
+	return strconv.Itoa(id) + " " + strings.Repeat(" ", padding) + "|" + command
 }
 
 // compareEvery is after how many commands a replica's whole state is compared.
 const compareEvery = 16
 
 func (r *replica) Apply(index uint64, wrapped string) string {
-	if *r.slowness > 0 {
-		r.p.Sleep(r.p.Jitter(*r.slowness))
+	if r.cost+r.slowness > 0 {
+		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
+	}
+	if r.panics {
+		r.panics, r.panicked = false, append(r.panicked, index)
+		panic("an injected fault")
 	}
 	head, command, _ := strings.Cut(wrapped, "|")
-	id, err := strconv.Atoi(strings.TrimRight(head, " "))
+	digits, padding, _ := strings.Cut(head, " ")
+	id, err := strconv.Atoi(digits)
 	if err != nil {
 		r.l.w.Failf(equalReplicas, "%s applies %.60q, which no client has sent", r.p.Name, wrapped)
 		return ""
 	}
-	r.checkRenumbered()
+	if id > r.l.inherited {
+		r.checkRenumbered()
+	}
 	r.position++
 	want := r.l.entryAt(r.position, entry{index: index, id: id, command: command}, r.p.Name)
 	result := r.app.Apply(index, command)
@@ -62,7 +78,7 @@ func (r *replica) Apply(index uint64, wrapped string) string {
 	} else if r.position%compareEvery == 0 {
 		r.compare()
 	}
-	return result
+	return padding + result
 }
 
 func (r *replica) compare() {

@@ -47,11 +47,12 @@ func (a *App) hash(app rsm.StateMachine) uint64 {
 // System returns the system that runs an application.
 func System(name string, app App) *sim.System {
 	return &sim.System{
-		Name:     name,
-		Marks:    cluster.Marks("application"),
-		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3")),
-		Faults:   append(slices.Clone(cluster.Faults), "slow-apply", "large-commands"),
-		New:      func(w *sim.World) sim.Service { return newRun(w, &app) },
+		Name:  name,
+		Marks: cluster.Marks("application"),
+		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3"),
+			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link")),
+		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
+		New:    func(w *sim.World) sim.Service { return newRun(w, &app) },
 	}
 }
 
@@ -60,37 +61,43 @@ type run struct {
 	w        *sim.World
 	cluster  *cluster.Cluster
 	ledgers  []*ledger // by group
-	slowness map[machine.NodeID]*time.Duration
+	healths  map[machine.NodeID]*health
 	commands int
+	largest  int // command, in bytes
 	large    int // faults in progress
 }
 
 func newRun(w *sim.World, app *App) sim.Service {
-	r := &run{w: w, slowness: map[machine.NodeID]*time.Duration{}}
+	r := &run{w: w, healths: map[machine.NodeID]*health{}}
 	for range w.Int("groups") {
 		r.ledgers = append(r.ledgers, newLedger(w, app))
 	}
 	r.cluster = cluster.New(w, cluster.Application{
 		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote,
 		New: func(p *sim.Process, group int) rsm.StateMachine {
-			return &replica{l: r.ledgers[group], p: p, app: app.New(), slowness: r.slownessOf(p.Machine), restoredAt: -1}
+			return &replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1}
 		},
 		Backup: func() func(uint64) {
 			floor := r.ledgers[0].floor
 			return func(index uint64) { r.ledgers[0].rollBack(index, floor) }
 		},
+		Recovered: func(index uint64) { r.ledgers[0].recover(index, r.commands) },
 	})
 	s := r.cluster.Service()
 	checkCluster := s.Check
 	s.Check = func() {
 		checkCluster()
 		r.check()
+		if r.load() {
+			r.check()
+		}
 	}
+	s.Faults["panic"] = r.panicInApply
 	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
 		more := time.Millisecond << f.Rand().IntN(12)
-		*r.slownessOf(m) += more
+		r.healthOf(m.ID).slowness += more
 		w.Sleep(f.For)
-		*r.slownessOf(m) -= more
+		r.healthOf(m.ID).slowness -= more
 		return true
 	}
 	s.Faults["large-commands"] = func(f sim.Fault, _ *sim.Machine) bool {
@@ -102,11 +109,30 @@ func newRun(w *sim.World, app *App) sim.Service {
 	return s
 }
 
-func (r *run) slownessOf(m *sim.Machine) *time.Duration {
-	if r.slowness[m.ID] == nil {
-		r.slowness[m.ID] = new(time.Duration)
+func (r *run) healthOf(id machine.NodeID) *health {
+	if r.healths[id] == nil {
+		r.healths[id] = &health{}
 	}
-	return r.slowness[m.ID]
+	return r.healths[id]
+}
+
+// panicInApply lets one call of Apply panic. The node must stop, and name the index.
+func (r *run) panicInApply(f sim.Fault, m *sim.Machine) bool {
+	h, n := r.healthOf(m.ID), r.cluster.Node(m.ID)
+	if n == nil || h.panics {
+		return false
+	}
+	defer m.Excuse()()
+	before := len(h.panicked)
+	h.panics = true
+	for end := r.w.Elapsed() + f.For; h.panics && r.w.Elapsed() < end; {
+		r.w.Sleep(10 * time.Millisecond)
+	}
+	h.panics = false
+	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.Contains(h.panicked, e.Index) {
+		r.w.Failf(contract, "Apply panics at the log indexes %v, but %s reports %d", h.panicked, n.Name, e.Index)
+	}
+	return len(h.panicked) > before
 }
 
 // serve starts the clients that call a node directly.
@@ -143,14 +169,23 @@ func (r *run) remote(p *sim.Process, clients []*replicated.Client) {
 
 // do sends a new command, and checks the response.
 func (r *run) do(ctx context.Context, p *sim.Process, group int, do func(context.Context, string) (string, error)) error {
-	r.commands++
-	l, id, padding := r.ledgers[group], r.commands, 0
-	if r.large > 0 && p.Rand().IntN(4) == 0 {
+	padding, limit := 0, p.Scale(replicated.MaxCommand)
+	if scaled := limit < replicated.MaxCommand; scaled && (r.large > 0 || r.w.Bool("large") && !r.w.Healing()) {
+		padding = p.Rand().IntN(limit)
+	} else if r.large > 0 && p.Rand().IntN(4) == 0 {
 		padding = p.Rand().IntN(1 << (10 + p.Rand().IntN(10)))
 	}
+	return r.send(ctx, p, group, padding, do)
+}
+
+func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do func(context.Context, string) (string, error)) error {
+	r.commands++
+	command := wrap(r.commands, padding, r.ledgers[group].app.Command(p.Rand()))
+	r.largest = max(r.largest, len(command))
+	l, id := r.ledgers[group], r.commands
 	r.w.Logf("%s: command %d begins", p.Name, id)
-	result, err := do(ctx, wrap(id, padding, l.app.Command(p.Rand())))
-	position := l.positions[id]
+	result, err := do(ctx, command)
+	result, position := result[min(padding, len(result)):], l.positions[id]
 	r.w.Logf("%s: command %d ends at position %d: %v", p.Name, id, position, err)
 	switch no, unknown := errors.Is(err, replicated.ErrNotApplied), errors.Is(err, replicated.ErrUnknown); {
 	case err == nil && position == 0:
@@ -196,7 +231,7 @@ func (r *run) check() {
 					if replica.compare(); err == nil && (replica.position != len(l.entries)-1 || replica.views != 0) {
 						err = fmt.Errorf("%s has applied %d of %d commands, and has %d open snapshots", n.Name, replica.position, len(l.entries)-1, replica.views)
 					}
-					return err
+					return errors.Join(err, r.cluster.CheckLogSize(n, r.largest))
 				})
 			})
 		}
