@@ -2,7 +2,11 @@ package wal
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -27,6 +31,37 @@ func replay(t testing.TB, l *Log, group uint64) []string {
 	var found []string
 	require.NoError(t, l.Replay(group, func(b []byte) error { found = append(found, string(b)); return nil }))
 	return found
+}
+
+// slowFile pauses after each sync.
+type slowFile struct{ disk.File }
+
+func (f slowFile) Sync() error {
+	defer time.Sleep(2 * time.Second) // of the bubble
+	return f.File.Sync()
+}
+
+// The race detector checks this test. Each Replay runs after a sync, and before
+// the log's goroutine takes a lock again.
+func TestReplayRunsWhileAnotherGroupAppends(t *testing.T) {
+	for _, size := range []int{1, 9000} { // the second makes its segment grow
+		scenario(t, func(n *node) {
+			n.append("a")
+			n.restart(n.disk.Kill)
+			synctest.Wait()
+			for _, s := range slices.Concat(n.log.segments, n.log.pool.ready) {
+				s.whole = slowFile{s.whole}
+			}
+			n.log.Append(2, 1, texts(strings.Repeat("b", size)))
+			for range 10 {
+				time.Sleep(time.Second)
+				n.has("a")
+				time.Sleep(time.Second)
+			}
+			synctest.Wait()
+			require.Equal(t, machine.Seq(1), n.acked)
+		})
+	}
 }
 
 func TestOnTheRealDisk(t *testing.T) {

@@ -187,8 +187,11 @@ func (l *Log) write(f *frame) error {
 	}
 	l.end += position(size)
 	l.synced = l.end
-	// A frame that is larger than a segment has made this one grow.
-	s.size = max(s.size, l.end.offset())
+	if l.end.offset() > s.size { // a frame that is larger than a segment
+		l.mu.Lock() // for Replay
+		s.size = l.end.offset()
+		l.mu.Unlock()
+	}
 	if !protected {
 		return l.protect()
 	}
