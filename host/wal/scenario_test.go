@@ -449,16 +449,23 @@ func TestScenarioH17_NothingIsAcknowledgedBeforeItIsSynced(t *testing.T) {
 }
 
 func TestScenarioH18_ARefusedWriteIsNotAcknowledged(t *testing.T) {
-	scenario(t, func(n *node) {
-		n.disk.FailWrite("*.wal")
-		n.append("vote")
-		n.append("vote again")
-		require.Zero(t, n.acked)
-		require.Len(t, n.failed, 1)
-		require.ErrorContains(t, n.failed[0], "wal: write 00000001.wal")
-		n.restart(n.disk.Crash)
-		require.NotContains(t, replay(t, n.log, 1), "vote again") // half a write has one copy of "vote"
-	})
+	for _, size := range []int{1, 4027, 9000} { // staged, copied to a slot, not copied
+		scenario(t, func(n *node) {
+			n.widen()
+			n.disk.FailWrite("*.wal")
+			vote := n.fill(size)
+			n.append("vote again")
+			require.Zero(t, n.acked)
+			require.Len(t, n.failed, 1)
+			require.ErrorContains(t, n.failed[0], "wal: write 00000001.wal")
+			n.restart(n.disk.Kill) // keeps the half that was written
+			if size == 1 {
+				n.has(vote...) // that half is a whole page of the stage
+			} else {
+				n.has()
+			}
+		})
+	}
 }
 
 func TestScenarioH19_ADiskThatHangsIsSeen(t *testing.T) {
