@@ -276,6 +276,17 @@ func TestASmallCommitCostsOneWrite(t *testing.T) {
 	})
 }
 
+func TestTruncateRefusesCorruptionBeforeAStagedFrame(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.widen()
+		n.fill(5000, 1)
+		n.disk.Kill()
+		n.disk.Damage(segmentName(1), firstFrame+frameHeader)
+		_, err := Open(n.disk.Folder(), Options{SegmentBytes: 4096, Truncate: true})
+		require.ErrorAs(t, err, new(*DamageError))
+	})
+}
+
 func TestTruncateDropsOnlyACorruptEnd(t *testing.T) {
 	scenario(t, func(n *node) {
 		n.widen()

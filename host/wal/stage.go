@@ -113,3 +113,14 @@ func (c *scanner) readStage(s *segment) error {
 	}
 	return nil
 }
+
+// endsInStage reports whether the newest frame is staged, and no mark says that
+// it was written in place. Such a frame is as valid as one in place, so
+// Options.Truncate must not drop it.
+func (c *scanner) endsInStage() bool {
+	var newest position
+	for where := range c.copies {
+		newest = max(newest, where)
+	}
+	return c.staged[newest] > 0 && newest >= c.mark.durable
+}
