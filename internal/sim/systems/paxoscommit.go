@@ -138,6 +138,7 @@ func (r *commitRun) operate(ctx context.Context, p *sim.Process, n *group.Node) 
 	switch kind {
 	case 2:
 		txn.Abort()
+		r.learn(id, "aborted", "Abort at "+p.Name)
 	case 3:
 		return errors.New("the client abandons its transaction")
 	case 4:

@@ -28,8 +28,9 @@ type siblingWrite struct {
 	kv.Write
 	// past has this write, and those that come with it.
 	past *big.Int
-	// replaces are the writes that it must replace. A blind write may replace all
-	// with a number below until.
+	// replaces are the writes that it must replace. A blind write may replace
+	// all with a number below until: those that began before it was
+	// acknowledged or read.
 	replaces []int
 	until    int
 	refused  error
@@ -97,9 +98,11 @@ func (r *siblingRun) explain(key string, values []string, past *big.Int) (found 
 		found = append(found, id)
 		past.Or(past, r.writes[id].past)
 		r.durable.SetBit(&r.durable, id, 1)
+		r.writes[id].until = min(r.writes[id].until, len(r.writes))
 	}
 	// A write is accounted for if it is found, is a deletion, or may have been
-	// replaced by one that is accounted for.
+	// replaced by one that is accounted for. What a blind write has replaced
+	// took effect before it, and so cannot account for later writes.
 	accounted, below := make([]bool, len(r.writes)), 0
 	var account func(int)
 	account = func(id int) {
@@ -108,10 +111,7 @@ func (r *siblingRun) explain(key string, values []string, past *big.Int) (found 
 			for _, old := range w.replaces {
 				account(old)
 			}
-			for below < min(w.until, len(r.writes)) {
-				below++
-				account(below - 1)
-			}
+			below = max(below, w.until)
 		}
 	}
 	for id, w := range r.writes {
@@ -122,7 +122,7 @@ func (r *siblingRun) explain(key string, values []string, past *big.Int) (found 
 	for id, w := range r.writes {
 		switch {
 		case w.Key != key || past.Bit(id) == 0:
-		case !accounted[id]:
+		case !accounted[id] && id >= below:
 			return nil, fmt.Errorf("key %s has the values %v, and lacks %d, which none of them has replaced", key, values, id)
 		case slices.ContainsFunc(found, func(old int) bool { return slices.Contains(w.replaces, old) }):
 			return nil, fmt.Errorf("key %s has the values %v, although write %d has replaced %v", key, values, id, w.replaces)
