@@ -12,10 +12,10 @@ import (
 // later one lacks an entry that this node knows to be committed, which violates
 // Leader Completeness (Raft §5.4.3). It makes Node a machine.Auditor.
 //
-// Terms alone do not show every contradiction: a node that has lost its vote can
-// give a term a second leader, and Log Matching then fails. So Audit compares
-// the data too, and the probe is a Digest of the entries that the leader assumes
-// a follower to have.
+// Terms alone do not show every contradiction: a node that has lost its vote
+// can give a term a second leader, and Log Matching then fails. So Audit
+// compares the data too, and the probe is a Digest of the entries that the
+// leader assumes a follower to have.
 func (n *Node) Audit(from machine.NodeID, m machine.Message) (probe machine.Message, err error) {
 	switch m := m.(type) {
 	case AppendRequest:

@@ -126,8 +126,8 @@ func (p *pool) run() {
 	}
 }
 
-// retry lets the pool try again, so that a disk that has space again is no longer
-// reported as full.
+// retry lets the pool try again, so that a disk that has space again is no
+// longer reported as full.
 func (p *pool) retry() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -28,7 +28,8 @@ type node struct {
 	acked  machine.Seq
 	failed []error
 	asked  []uint64
-	// segmentBytes is 4096 if it is 0. The stage holds a whole segment of that size.
+	// segmentBytes is 4096 if it is 0. The stage holds a whole segment of that
+	// size.
 	segmentBytes int64
 }
 

@@ -59,8 +59,8 @@ func (f *file) importsMachine() bool {
 	return slices.ContainsFunc(f.imports(), func(i imported) bool { return i.path == module+"/machine" })
 }
 
-// isMachineMethod reports whether a method is Step of a machine.Machine, Recover
-// of a machine.Protocol, or Add of a machine.Durable.
+// isMachineMethod reports whether a method is Step of a machine.Machine,
+// Recover of a machine.Protocol, or Add of a machine.Durable.
 func (f *file) isMachineMethod(name string, signature *ast.FuncType) bool {
 	last := map[string]string{"Step": "machine.Output", "Recover": "machine.Output", "Add": "machine.Record"}[name]
 	params := signature.Params.List

@@ -97,8 +97,8 @@ func (n *Node) Queued() (ids []machine.RequestID) {
 
 // flush makes updates of the queued writes, and writes them in one batch with the
 // held messages that need wait no longer. When that is durable, it pushes its own
-// updates to all peers that are not silent, and answers the clients (action Flush
-// in spec/causal/Causal.tla).
+// updates to all peers that are not silent, and answers the clients (action
+// Flush in spec/causal/Causal.tla).
 func (n *Node) flush(out *machine.Output) {
 	released, changed := n.release()
 	if !changed && len(n.queued) == 0 {

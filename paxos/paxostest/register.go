@@ -180,8 +180,8 @@ func (c RegisterConfig) allows(n *explore.Node, e explore.Event) bool {
 	return e.Kind != explore.Fire && e.Kind != explore.Ask || n.Innermost().(*register.Node).NextRound()%register.EpochRounds <= c.Rounds
 }
 
-// joined is a protocol whose nodes have joined a new cluster before the first world,
-// except the late ones.
+// joined is a protocol whose nodes have joined a new cluster before the first
+// world, except the late ones.
 type joined struct {
 	*register.Protocol
 	late []machine.NodeID

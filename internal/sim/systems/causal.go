@@ -10,8 +10,9 @@ import (
 	"github.com/tenet-go/tenet/kv/causal/group"
 )
 
-// Causal is package kv/causal/group. It checks causal consistency and convergence,
-// for sessions that move between nodes and for clients that stay at one.
+// Causal is package kv/causal/group. It checks causal consistency and
+// convergence, for sessions that move between nodes and for clients that stay
+// at one.
 var Causal = &sim.System{
 	Name: "causal",
 	Settings: []sim.Setting{

@@ -11,8 +11,9 @@ import (
 	"github.com/tenet-go/tenet/internal/sim"
 )
 
-// Counter is package counter/group. It checks the bounds of each value, that the
-// nodes converge to a sum that counts each call once, and that no right is lost.
+// Counter is package counter/group. It checks the bounds of each value, that
+// the nodes converge to a sum that counts each call once, and that no right is
+// lost.
 var Counter = &sim.System{
 	Name:     "counter",
 	Settings: []sim.Setting{sim.Choice("counter", "growing signed bounded")},

@@ -13,8 +13,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Detector is package detector/group. It checks that the dead stay dead, that each
-// start is a new incarnation, completeness, and eventual accuracy.
+// Detector is package detector/group. It checks that the dead stay dead, that
+// each start is a new incarnation, completeness, and eventual accuracy.
 var Detector = &sim.System{
 	Name:     "detector",
 	Settings: []sim.Setting{sim.Choice("detection", "probes probes probes fixed chen phi")},
@@ -29,7 +29,8 @@ var Detector = &sim.System{
 
 type detectorRun struct {
 	*hosted[*member]
-	// lives has the latest life in which another node has reported a node alive.
+	// lives has the latest Incarnation.Life in which another node has reported
+	// a node alive.
 	lives   map[machine.NodeID]uint32
 	left    map[machine.NodeID]bool // has ever called Leave
 	changes int
@@ -91,8 +92,8 @@ func (r *detectorRun) node(p *sim.Process) error {
 	return nil
 }
 
-// check waits until all nodes trust each other, and then until they have detected
-// a crash.
+// check waits until all nodes trust each other, and then until they have
+// detected a crash.
 func (r *detectorRun) check() {
 	r.settle(nil)
 	down := r.w.Machines[r.w.Rand().IntN(len(r.w.Machines))]
@@ -101,7 +102,7 @@ func (r *detectorRun) check() {
 	r.settle(down)
 }
 
-// settle waits until exactly the machine down is taken for dead, and nothing has
+// settle waits until exactly the machine down is reported dead, and nothing has
 // changed for five intervals.
 func (r *detectorRun) settle(down *sim.Machine) {
 	right := func(ctx context.Context, m *member) error {

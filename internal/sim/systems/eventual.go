@@ -13,8 +13,8 @@ import (
 )
 
 // Eventual is package kv/eventual/group. It checks convergence without a lost
-// write, also while the ring changes. With majorities, a read must also reflect all
-// that was acknowledged or read before it began.
+// write, also while the ring changes. With majorities, a read must also reflect
+// all that was acknowledged or read before it began.
 var Eventual = &sim.System{
 	Name: "eventual",
 	Settings: []sim.Setting{

@@ -99,9 +99,9 @@ func (s *hosted[T]) someNodes(f sim.Fault, m *sim.Machine, least int) (ids []mac
 }
 
 // corrupt corrupts the data directory of a node. If a host opens it, the node
-// continues with it, and must have all that it has acknowledged. Otherwise the node
-// gets the intact directory back, since these services have no repair. That is no
-// old copy: no group has run in between.
+// continues with it, and must have all that it has acknowledged. Otherwise the
+// node gets the intact directory back, since these services have no repair.
+// That is no old copy: no group has run in between.
 func (s *hosted[T]) corrupt(f sim.Fault, m *sim.Machine) bool {
 	if len(s.w.Machines) == 1 { // may truncate its log: see docs/corruption.md
 		return false

@@ -19,8 +19,8 @@ import (
 
 // KV is the key-value store, with clients inside and outside the nodes. Its
 // revisions are the witness of linearizability: each must follow from the one
-// before by a client's write or a lease's end, and each response must agree with
-// a revision that was the latest at some moment of its call.
+// before by a client's write or a lease's end, and each response must agree
+// with a revision that was the latest at some moment of its call.
 var KV = &sim.System{Name: "kv", Marks: cluster.Marks(), Settings: cluster.Settings, Faults: cluster.Faults, New: newKVRun}
 
 type kvRun struct {
@@ -52,7 +52,9 @@ type kvWrite struct {
 	refused        error
 }
 
-// watcher has seen all changes before next. 0 stands for the start of its watch.
+// watcher has seen all changes before next. 0 stands for the start of its
+// watch, which is unknown: no change is required of a watcher that has not had
+// one.
 type watcher struct {
 	p    *sim.Process
 	span kv.Span
@@ -154,7 +156,7 @@ func (r *kvRun) follow(v revision, changes []kv.Pair) revision {
 	if write := r.writes[changes[0].Value]; write != nil {
 		switch {
 		case write.refused != nil:
-			r.w.Failf(notAppliedIsTrue, "revision %d has %v, but its writer was told: %v", next.number, changes, write.refused)
+			r.w.Failf(notAppliedIsTrue, "revision %d has %v, but its write returned: %v", next.number, changes, write.refused)
 		case write.applied != 0 || next.number <= write.floor || !write.holds(v):
 			r.w.Failf(linearizability, "revision %d has %v after %v, by the write %+v", next.number, changes, v.keys, *write)
 		}
@@ -190,7 +192,8 @@ func (w *kvWrite) holds(v revision) bool {
 	return len(w.If) == 0 || v.keys[w.If[0].Key].ModRevision == w.If[0].Number
 }
 
-// seen checks a response whose last result has all keys, and returns its revision.
+// seen checks a response whose last result has all keys, and returns its
+// revision.
 func (r *kvRun) seen(p *sim.Process, a kv.Answer, floor uint64) revision {
 	r.latest()
 	later, pairs := r.from(a.Revision), a.Results[len(a.Results)-1].Pairs
@@ -274,7 +277,7 @@ func (r *kvRun) write(ctx context.Context, p *sim.Process, store *client.Store, 
 		}
 	}
 	if write.refused != nil && write.applied != 0 {
-		r.w.Failf(notAppliedIsTrue, "%s is in revision %d, but its writer is told: %v", put.Value, write.applied, write.refused)
+		r.w.Failf(notAppliedIsTrue, "%s is in revision %d, but its write returns: %v", put.Value, write.applied, write.refused)
 	}
 	return err
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// KVCluster is package kv/cluster: the workload of Shard, and beside it causal and
-// eventual keys on the same host. Each of those is written once. A node that was
-// repaired must not start, so there is no corruption.
+// KVCluster is package kv/cluster: the workload of Shard, and beside it causal
+// and eventual keys on the same host. Each of those is written once. A node
+// that was repaired must not start, so there is no corruption.
 var KVCluster = &sim.System{
 	Name:     "kv-cluster",
 	Marks:    cluster.Marks("shard"),
@@ -80,8 +80,8 @@ type weakWrite struct {
 	session kv.Session // the writer's
 }
 
-// kept reports whether a write must not be lost. One that only a removed node has
-// may be.
+// kept reports whether a write must not be lost. One that only a removed node
+// has may be.
 func (k *weakKeys) kept(write *weakWrite) bool {
 	return write.done && !(k.leaving[write.at] && (k.consistency == kv.Causal || k.w.Int("nodes") == 1))
 }
@@ -115,7 +115,7 @@ func (k *weakKeys) check(ctx context.Context, store kv.Weak) error {
 	keys, err := store.Keys(ctx, "")
 	for _, write := range k.writes {
 		if _, found := slices.BinarySearch(keys, write.key); found && write.refused != nil {
-			k.w.Failf(notAppliedIsTrue, "the %v %s exists, but its writer was told: %v", k.consistency, write.key, write.refused)
+			k.w.Failf(notAppliedIsTrue, "the %v %s exists, but its write returned: %v", k.consistency, write.key, write.refused)
 		} else if !found && k.kept(write) && err == nil {
 			err = fmt.Errorf("the %v %s was acknowledged, but is missing", k.consistency, write.key)
 		}

@@ -16,7 +16,9 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Lock is the lock service, with clients inside and outside the nodes.
+// Lock is the lock service, with clients inside and outside the nodes. It
+// checks mutual exclusion, that fencing tokens grow, and that a dead holder's
+// lock is released in bounded time.
 var Lock = &sim.System{
 	Name:     "lock",
 	Marks:    cluster.Marks("lock"),
@@ -138,8 +140,8 @@ func (r *lockRun) request(ctx context.Context, p *sim.Process, locks *client.Loc
 	return held, nil
 }
 
-// who checks that Who lists all who hold a lock throughout the call, and no
-// request that was not applied.
+// who checks that Who lists each client that holds a lock throughout the call,
+// and no request that was not applied.
 func (r *lockRun) who(ctx context.Context, locks *client.Locks, name string) (lock.Holding, error) {
 	before := len(r.holds)
 	found, err := locks.Who(ctx, name)
@@ -150,14 +152,15 @@ func (r *lockRun) who(ctx context.Context, locks *client.Locks, name string) (lo
 	}
 	for _, o := range found.Holders {
 		if err := r.refused[o.Note]; err != nil {
-			r.w.Failf(notAppliedIsTrue, "%s holds %q, but its caller was told: %v", o.Note, name, err)
+			r.w.Failf(notAppliedIsTrue, "%s holds %q, but its call returned: %v", o.Note, name, err)
 		}
 	}
 	return found, err
 }
 
-// check demands that all locks become free. Then a holder dies, and one TryLock,
-// with no call before it that could advance the time, must get its lock.
+// check demands that all locks become free. Then a holder dies, and one
+// TryLock, with no call before it that could advance the time, must get its
+// lock.
 func (r *lockRun) check() {
 	w := r.w
 	call := func(f func(context.Context, *sim.Process, *client.Locks) error) error {
@@ -201,7 +204,8 @@ const (
 	apiContract      = "the contract of the API"
 )
 
-// wasRefused reports whether an error is ErrNotApplied. Any other must be ErrUnknown.
+// wasRefused reports whether an error is ErrNotApplied. Any other must be
+// ErrUnknown.
 func wasRefused(w *sim.World, what string, err error) bool {
 	no := errors.Is(err, replicated.ErrNotApplied)
 	if err != nil && no == errors.Is(err, replicated.ErrUnknown) {

@@ -15,8 +15,9 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
 
-// PaxosCommit is package twopc/paxoscommit/group. It checks atomicity, the calls
-// of the resource managers, and that each transaction is decided and forgotten.
+// PaxosCommit is package twopc/paxoscommit/group. It checks atomicity, the
+// calls of the resource managers, and that each transaction is decided and
+// forgotten.
 var PaxosCommit = &sim.System{
 	Name:     "paxoscommit",
 	Settings: []sim.Setting{sim.Choice("max-acceptors", "7 3 3 1"), sim.Choice("wrong-first-start", "off off off on")},
@@ -54,7 +55,7 @@ type lockAt struct {
 type txnRecord struct {
 	// participants are set when the client calls Commit.
 	participants, committed, forgotten []machine.NodeID
-	// outcome is the first that anybody has learned, and witness says who.
+	// outcome is the first that was observed, and witness names the observer.
 	outcome, witness string
 }
 
@@ -89,7 +90,7 @@ func (r *commitRun) misconfigure(f sim.Fault, m *sim.Machine) bool {
 	return true
 }
 
-// learn records that somebody has learned an outcome.
+// learn records an outcome that a client or a manager has observed.
 func (r *commitRun) learn(id twopc.Txn, outcome, witness string) {
 	r.w.Logf("%v is %s for %s", id, outcome, witness)
 	switch t := r.txns[id]; {
@@ -148,8 +149,8 @@ func (r *commitRun) operate(ctx context.Context, p *sim.Process, n *group.Node) 
 	return r.told(id, "Commit", p, txn.Commit(ctx))
 }
 
-// check waits until no node keeps a transaction or a lock. Then each participant
-// of a committed transaction must have committed it.
+// check waits until no node keeps a transaction or a lock. Then each
+// participant of a committed transaction must have committed it.
 func (r *commitRun) check() {
 	r.w.Eventually(func() error {
 		return r.everywhere(func(ctx context.Context, n *group.Node) error {

@@ -12,8 +12,8 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 )
 
-// Register is package paxos/group. It checks linearizability, also during moves,
-// that an update takes effect at most once, and deletion.
+// Register is package paxos/group. It checks linearizability, also during
+// moves, that an update takes effect at most once, and deletion.
 var Register = &sim.System{
 	Name:   "register",
 	Faults: []string{"corruption", "move"},
@@ -34,7 +34,8 @@ var Register = &sim.System{
 }
 
 // registerRun gives each value that is proposed a number, and that is what the
-// register stores. So an observed value shows the order of all updates before it.
+// register stores. So an observed value shows the order of all updates before
+// it.
 type registerRun struct {
 	*hosted[*group.Register[int]]
 	versions []version
@@ -66,8 +67,9 @@ func majority(ids []machine.NodeID) quorum.System {
 }
 
 func (r *registerRun) operate(ctx context.Context, p *sim.Process, g *group.Register[int]) error {
-	// The register is not fair: under heavy contention a node may starve. So service
-	// in bounded time is demanded only among three calls. See docs/paxos.md.
+	// The register is not fair: under heavy contention a node may starve. So
+	// service in bounded time is demanded only among three calls. See
+	// docs/paxos.md.
 	if r.w.Healed() && r.calls >= 3 {
 		return errors.New("three other calls are in progress")
 	}
@@ -113,7 +115,8 @@ func (r *registerRun) read(ctx context.Context, g *group.Register[int]) error {
 	return r.readOnly(err)
 }
 
-// observe adds a version to the chain. floor is the least depth that it may have.
+// observe adds a version to the chain. floor is the least depth that it may
+// have.
 func (r *registerRun) observe(id, floor int) {
 	v := r.versions[id]
 	if v.depth > len(r.chain) {

@@ -167,7 +167,8 @@ func (r *shardRun) get(ctx context.Context, n *cluster.Node, span kv.Span) error
 	return nil
 }
 
-// appends makes conditional writes one after the other, with no read before them.
+// appends makes conditional writes one after the other, with no read before
+// them.
 func (r *shardRun) appends(ctx context.Context, n *cluster.Node, count int) (err error) {
 	for ; count > 0 && err == nil; count-- {
 		call, key := r.event(), r.keys[n.Rand().IntN(len(r.keys))]
@@ -192,9 +193,9 @@ func (r *shardRun) appends(ctx context.Context, n *cluster.Node, count int) (err
 	return err
 }
 
-// run reads keys in a function, and appends to those whose bit is set in writes.
-// The reads of each run of the function count as a transaction of their own, since
-// they must be of one state also if the run fails.
+// run reads keys in a function, and appends to those whose bit is set in
+// writes. The reads of each run of the function count as a transaction of their
+// own, since they must be of one state also if the run fails.
 func (r *shardRun) run(ctx context.Context, p *sim.Process, run func(context.Context, func(*kv.Txn) error) error, keys []string, writes int) error {
 	call, complete := r.event(), func(history.Status) {}
 	err := run(ctx, func(t *kv.Txn) (err error) {

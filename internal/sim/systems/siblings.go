@@ -12,8 +12,8 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// siblingRun is the workload and the checks of a kv.Weak. The value of a write is
-// its number, and a set of writes is a bit set of those numbers.
+// siblingRun is the workload and the checks of a kv.Weak. The value of a write
+// is its number, and a set of writes is a bit set of those numbers.
 //
 // Each operation has a past: the writes that it must reflect. The consistency
 // model decides which operations share one.
@@ -84,8 +84,8 @@ func (r *siblingRun) operate(ctx context.Context, p *sim.Process, store kv.Weak,
 	return err
 }
 
-// explain checks the values of a key against a past, to which it adds theirs. It
-// returns their numbers.
+// explain checks the values of a key against a past, to which it adds theirs.
+// It returns their numbers.
 func (r *siblingRun) explain(key string, values []string, past *big.Int) (found []int, _ error) {
 	for _, value := range values {
 		id, err := strconv.Atoi(value)

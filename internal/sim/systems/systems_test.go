@@ -36,8 +36,8 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 	}
 }
 
-// BenchmarkLightLoad reports how much faster than real time three Raft nodes run,
-// with about 10 operations a second and no faults. Run it with -cpu 1.
+// BenchmarkLightLoad reports how much faster than real time three Raft nodes
+// run, with about 10 operations a second and no faults. Run it with -cpu 1.
 func BenchmarkLightLoad(b *testing.B) {
 	plan, virtual := sim.Plan{System: Replicated.Name, Duration: time.Minute}, time.Duration(0)
 	for b.Loop() {

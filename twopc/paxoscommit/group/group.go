@@ -36,8 +36,8 @@ type Config struct {
 	// no branches.
 	Manager Manager
 	// Acceptors are the nodes that keep the votes; nil means all nodes of the
-	// cluster. A majority of them must run. Nodes that differ in this list do
-	// not hear each other, and Start fails if the data directory has stored another.
+	// cluster. A majority of them must run. Nodes that differ in this list
+	// ignore each other, and Start fails if the data directory has stored another.
 	// Begin and Resolve wait, once, until a majority of all nodes was seen with
 	// this list. Until then a restart can correct it.
 	Acceptors []machine.NodeID
@@ -140,8 +140,9 @@ func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 	return n.decide(ctx, t, paxoscommit.Resolve{Txn: t})
 }
 
-// decide makes a request whose response is the outcome of t. Its errors describe
-// the transaction, which may commit even if this request is not applied.
+// decide makes a request whose response is the outcome of t. Its errors
+// describe the transaction, which may commit even if this request is not
+// applied.
 func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 	c, err := n.deciderOf(t, op)
 	if err == nil {
@@ -199,9 +200,9 @@ func (n *Node) Close() {
 	<-sched.Wait(n.rt, n.done)
 }
 
-// ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted. An
-// errgroup cancels with the error of another transaction, whose outcome must not
-// be taken for this one's. outcome.ContextErr hides the other two outcomes.
+// ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted.
+// An errgroup cancels with the error of another transaction, whose outcome must
+// not be taken for this one's. outcome.ContextErr hides the other two outcomes.
 func ownErr(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, twopc.ErrCommitted) {
 		return ctx.Err()

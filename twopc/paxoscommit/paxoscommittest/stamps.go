@@ -41,8 +41,8 @@ func unstamped(d machine.Data) machine.Data {
 	return d
 }
 
-// hasForeignPrepare reports whether a misconfigured node was sent a Prepare with
-// the acceptors of the other nodes.
+// hasForeignPrepare reports whether a misconfigured node was sent a Prepare
+// with the acceptors of the other nodes.
 func hasForeignPrepare(w *explore.World, id machine.NodeID) bool {
 	own, wrong := ghost(w).config.Misconfigured[id]
 	inbox := w.Inboxes[id-1]
