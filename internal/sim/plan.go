@@ -149,6 +149,9 @@ func (s *System) Draw(seed uint64) Plan {
 	for _, setting := range s.AllSettings() {
 		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
 	}
+	// The cost of a second grows with the square of the nodes.
+	nodes, _ := strconv.Atoi(p.Settings["nodes"])
+	p.Duration = p.Duration * 3 / time.Duration(max(nodes, 3))
 	marks, share := s.AllMarks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
 	if r.IntN(2) == 0 {
 		share = 0.05

@@ -24,8 +24,8 @@ var Settings = []sim.Setting{
 	sim.Choice("log", "raft raft raft raft multipaxos multipaxos multipaxos primary-backup chain replay"),
 	sim.Choice("leases", "off on"),
 	sim.Choice("quiet", "off off on"),
-	sim.Choice("snapshot-bytes", "2048 256 256 16384 1048576"),
-	sim.Choice("sessions", "10000 10000 10000 12"),
+	sim.Choice("snapshot-bytes", "2048 1 256 256 16384 1048576"),
+	sim.Choice("sessions", "10000 10000 10000 12 3"),
 	sim.Choice("outstanding", "4096 4096 1 4"),
 	sim.Choice("remote-clients", "0 1 1 2"),
 	sim.Choice("limits-divisor", "1 1 1024 4096"),
@@ -325,6 +325,7 @@ func ready(ctx context.Context, n *Node) (err error) {
 // check demands that each member is ready, knows the members, reports no problem
 // except for corruption that it has survived, and has released its resources.
 func (c *Cluster) check() {
+	c.checkOutage()
 	// An idle node takes no snapshot that would hide whether it verifies the last one.
 	if r := c.w.Rand(); c.scaled() && c.consensus() && r.IntN(4) == 0 {
 		if replaced := c.corruptSnapshot(r, c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]); replaced != nil {

@@ -194,6 +194,7 @@ func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do f
 		r.w.Failf(linearizable, "%v returns %.60q to %s, but its result was %.60q", l.entries[position], result, p.Name, l.entries[position].result)
 	case err == nil:
 		l.floor = max(l.floor, position)
+		r.chase(group)
 	case no == unknown:
 		r.w.Failf(contract, "an error of Do must be either ErrNotApplied or ErrUnknown: %v", err)
 	case no && position != 0:
