@@ -175,3 +175,20 @@ func TestFailures(t *testing.T) {
 		}
 	}), sched.ErrLivelock)
 }
+
+func TestAnEscapedGoroutineIsShown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		plain := make(chan struct{})
+		defer close(plain)
+		err := sched.New(1).Run(func(s *sched.Scheduler) {
+			s.Go(func() { s.Sleep(time.Hour) })
+			s.Sleep(time.Second)
+			s.Go(func() { blockOn(plain) })
+			s.Sleep(time.Second)
+		})
+		require.ErrorIs(t, err, sched.ErrEscaped)
+		require.ErrorContains(t, err, "blockOn")
+	})
+}
+
+func blockOn(c chan struct{}) { <-c }

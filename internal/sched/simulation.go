@@ -53,8 +53,6 @@ const (
 	maxStepsAtOnce = 1_000_000
 	// maxSteps ends a storm of messages. A run of package sim has about 50,000.
 	maxSteps = 20_000_000
-	// escapeTimeout is how much real time one step may take.
-	escapeTimeout = time.Minute
 )
 
 // New returns a simulation whose choices all come from the seed.
@@ -71,24 +69,17 @@ func (sim *Simulation) Run(main func(*Scheduler)) error {
 		main(s)
 		sim.ended = true
 	})
-	done := make(chan struct{})
+	done, id := make(chan struct{}), make(chan string, 1)
 	go func() {
 		defer close(done)
 		defer sim.end()
+		id <- goroutineID()
 		sim.loop()
 	}()
-	watchdog := time.NewTicker(escapeTimeout)
-	defer watchdog.Stop()
-	for seen := uint64(0); ; seen = sim.steps.Load() {
-		select {
-		case <-done:
-			return sim.err
-		case <-watchdog.C:
-			if sim.steps.Load() == seen {
-				return ErrEscaped
-			}
-		}
+	if !sim.watch(done) {
+		return fmt.Errorf("%w\n%s", ErrEscaped, escapedStack(<-id))
 	}
+	return sim.err
 }
 
 // Fail ends the simulation at the caller's next wait. Run returns the first err.

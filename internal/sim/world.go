@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport/transporttest"
@@ -82,12 +83,15 @@ type Violation struct {
 }
 
 func (v *Violation) Error() string {
+	if v.Escaped() { // its time is unknown
+		return v.Property + ": " + v.Message
+	}
 	return fmt.Sprintf("%s, at %v: %s", v.Property, v.At.Round(time.Microsecond), v.Message)
 }
 
 // Escaped reports whether code has blocked outside the scheduler. Its goroutine
 // cannot be stopped, so the plan should not be run again.
-func (v *Violation) Escaped() bool { return v.Message == sched.ErrEscaped.Error() }
+func (v *Violation) Escaped() bool { return strings.HasPrefix(v.Message, sched.ErrEscaped.Error()) }
 
 // RecoveryBound is how long the service may take for anything once the faults are
 // over. It includes the transport's fixed timeouts and backoffs.
