@@ -97,8 +97,13 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 // find makes the runs.
 func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals, error) {
 	s := &f.search
-	if s.Runs < 1 || s.Workers < 0 || f.log && s.Runs > 1 {
-		return nil, fmt.Errorf("--runs %d --workers %d: expected at least 1 run, exactly 1 with --log, and 0 or more workers", s.Runs, s.Workers)
+	switch {
+	case s.Runs < 1:
+		return nil, fmt.Errorf("--runs %d: expected at least 1 run", s.Runs)
+	case s.Workers < 0:
+		return nil, fmt.Errorf("--workers %d: expected 0 or more", s.Workers)
+	case f.log && s.Runs > 1:
+		return nil, fmt.Errorf("--runs %d: expected exactly 1 with --log; choose the run with --seed", s.Runs)
 	}
 	if s.Systems = systems.All(); f.system != "all" {
 		system, err := sim.Find(s.Systems, f.system)

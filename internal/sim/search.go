@@ -67,12 +67,16 @@ func newTotals() *Totals {
 	return &Totals{Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
 }
 
+// maxWorkers bounds the queue of a search.
+const maxWorkers = 1024
+
 // Run searches until the first violation, or until ctx ends.
 func (s *Search) Run(ctx context.Context) *Totals {
 	workers := s.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
 	}
+	workers = min(workers, maxWorkers)
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -81,17 +85,23 @@ func (s *Search) Run(ctx context.Context) *Totals {
 	queue, free := make(chan chan *Result, 16*workers), make(chan struct{}, workers)
 	running.Go(func() {
 		defer close(queue)
-		for i := 0; i < s.Runs && ctx.Err() == nil; i++ {
+		for i := range s.Runs {
+			if free <- struct{}{}; ctx.Err() != nil {
+				return
+			}
 			result := make(chan *Result, 1)
 			select {
 			case queue <- result:
 			case <-ctx.Done():
 				return
 			}
-			free <- struct{}{}
 			running.Go(func() {
 				system, plan := s.Draw(s.Seed + uint64(i))
-				result <- system.Run(plan, nil)
+				r := system.Run(plan, nil)
+				if r.Violation != nil {
+					cancel() // all earlier seeds have begun
+				}
+				result <- r
 				<-free
 			})
 		}
@@ -144,15 +154,16 @@ const shrinkRuns = 200
 // same property, and its violation. A change to a plan changes all later steps, so
 // the result is small but not minimal.
 func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Violation) {
-	runs := 0
+	runs, escaped := 0, v.Escaped()
 	try := func(change func(*Plan)) bool {
-		if runs++; runs > shrinkRuns || v.Escaped() || ctx.Err() != nil {
+		if runs++; runs > shrinkRuns || escaped || ctx.Err() != nil {
 			return false
 		}
 		q := p
 		q.Faults, q.Settings = slices.Clone(p.Faults), maps.Clone(p.Settings)
 		change(&q)
 		found := s.Run(q, nil).Violation
+		escaped = found != nil && found.Escaped() // each such run takes a minute
 		if found == nil || found.Property != v.Property {
 			return false
 		}

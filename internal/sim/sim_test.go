@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"errors"
+	"math"
 	"os"
 	"path/filepath"
 	"testing"
@@ -69,6 +70,8 @@ func TestAViolationIsFoundShrunkSavedAndReplayed(t *testing.T) {
 	totals := search.Run(t.Context())
 	require.NotNil(t, totals.Violation)
 	search.Workers = 3
+	require.Equal(t, totals, search.Run(t.Context()))
+	search.Workers, search.Runs = math.MaxInt, totals.Runs
 	require.Equal(t, totals, search.Run(t.Context()))
 
 	plan, v := s.Shrink(t.Context(), totals.Plan, totals.Violation)

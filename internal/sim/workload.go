@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -25,7 +26,7 @@ type worker struct {
 // calls Work at least once, when it has started.
 func (p *Process) Work(op func(context.Context) error) {
 	w := p.world
-	k := &worker{p: p, op: op}
+	k := &worker{p: p, op: op, err: errors.New("none")}
 	w.workers = append(slices.DeleteFunc(w.workers, (*worker).gone), k)
 	// The load of a cluster does not grow with its size.
 	think, election := w.Duration("think")*time.Duration(max(w.Int("nodes"), 3))/3, w.Duration("election-timeout")
