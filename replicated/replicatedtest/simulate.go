@@ -1,12 +1,15 @@
 package replicatedtest
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -21,9 +24,10 @@ import (
 // Several runs are made at a time, so the functions must not share mutable state.
 // They must not block, start goroutines, or call t.FailNow.
 type Simulation[A rsm.StateMachine] struct {
-	// App returns the application in its initial state.
+	// App returns a new instance of the application in its initial state.
 	App func() A
-	// Command returns a command for a client to send. It draws only from r.
+	// Command returns a command for a client to send. It depends only on r. A
+	// run keeps many copies, so commands may have 256 KiB on average.
 	Command func(r *rand.Rand) string
 	// Invariant, unless it is nil, must return nil after each command.
 	Invariant func(A) error
@@ -49,6 +53,9 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	if s.App == nil || s.Command == nil || s.Runs < 0 {
 		t.Fatal("replicatedtest: expected a Simulation with App, Command, and 0 or more Runs")
 	}
+	if err := s.check(); err != nil {
+		t.Fatalf("replicatedtest: %v", err)
+	}
 	system := s.system()
 	dir := filepath.Join("testdata", "simulation", regexp.MustCompile(`[^\w-]`).ReplaceAllString(t.Name(), "_"))
 	saved, err := os.ReadDir(dir)
@@ -72,6 +79,9 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	}
 	totals := search.Run(t.Context())
 	if totals.Violation == nil {
+		if err := s.checkRestore(search.Seed); err != nil {
+			t.Fatalf("violated: snapshots are complete: %v", err)
+		}
 		t.Logf("%d runs from seed %d: %d faults, %d operations", totals.Runs, search.Seed, totals.Injected(), totals.Operations)
 		return
 	}
@@ -81,6 +91,81 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 		t.Fatalf("%s\nthe plan is not saved: %v", explain(system, plan, v), err)
 	}
 	t.Fatalf("%s\nsaved as %s, which this test replays from now on", explain(system, plan, v), name)
+}
+
+// maxAverageCommand bounds the memory of a run, which can be a thousand times that.
+const maxAverageCommand = 256 << 10
+
+// check finds the mistakes that runs would blame on Apply, or would not survive.
+func (s *Simulation[A]) check() error {
+	a, b := reflect.ValueOf(s.App()), reflect.ValueOf(s.App())
+	if a.Kind() == reflect.Pointer && !a.IsNil() && a.Type().Elem().Size() > 0 && a.Equal(b) {
+		return errors.New("two calls of App return the same pointer, but each node needs its own instance: allocate it within App")
+	}
+	const samples = 100
+	one, other, size := rand.New(rand.NewPCG(1, 1)), rand.New(rand.NewPCG(1, 1)), 0
+	for range samples {
+		command := s.Command(one)
+		if again := s.Command(other); again != command {
+			return fmt.Errorf("for the same random numbers, Command returns %.60q and %.60q, so a failure could not be replayed: "+
+				"use only its argument, and no counter, clock, map order or other random source", command, again)
+		}
+		if size += len(command); size > samples*maxAverageCommand {
+			return fmt.Errorf("commands have more than %d bytes on average, and a run keeps many copies in memory: make large ones rare", maxAverageCommand)
+		}
+	}
+	return nil
+}
+
+// checkRestore restores snapshots into instances that have an earlier state, as at
+// a node that has fallen behind. Runs do so too rarely to show a Restore that merges.
+func (s *Simulation[A]) checkRestore(seed uint64) error {
+	r := rand.New(rand.NewPCG(seed, 2))
+	for range 50 {
+		leader, behind, fresh := s.App(), s.App(), s.App()
+		applied := 1 + r.Uint64N(50)
+		all := applied + 1 + r.Uint64N(50)
+		for index := uint64(1); index <= all; index++ {
+			command := s.Command(r)
+			if leader.Apply(index, command); index <= applied {
+				behind.Apply(index, command)
+			}
+		}
+		snapshot, err := snapshotOf(leader)
+		if err == nil {
+			err = errors.Join(behind.Restore(bytes.NewReader(snapshot)), fresh.Restore(bytes.NewReader(snapshot)))
+		}
+		if err != nil {
+			return fmt.Errorf("a snapshot after %d commands cannot be written and restored: %w", all, err)
+		}
+		if got, want := s.state(behind), s.state(fresh); got != want {
+			return fmt.Errorf("after Restore of the same snapshot, an instance that had applied %d commands has the state %.200q, but a new one has %.200q. "+
+				"So Restore does not replace the whole state: decoders such as json and gob keep the old keys of a map, and fields that the snapshot omits",
+				applied, got, want)
+		}
+	}
+	return nil
+}
+
+func (s *Simulation[A]) state(app A) string {
+	if s.State != nil {
+		return s.State(app)
+	}
+	snapshot, err := snapshotOf(app)
+	if err != nil {
+		return err.Error()
+	}
+	return string(snapshot)
+}
+
+func snapshotOf(app rsm.StateMachine) ([]byte, error) {
+	var b bytes.Buffer
+	snapshot := app.Snapshot()
+	_, err := snapshot.WriteTo(&b)
+	if c, ok := snapshot.(io.Closer); ok {
+		err = errors.Join(err, c.Close())
+	}
+	return b.Bytes(), err
 }
 
 func (s *Simulation[A]) system() *sim.System {
@@ -99,10 +184,16 @@ const shownEvents = 10
 
 // explain describes a violation, with the events that led to it.
 func explain(system *sim.System, plan sim.Plan, v *sim.Violation) string {
-	var log strings.Builder
-	if !v.Escaped() { // otherwise the run would hang again
-		system.Run(plan, &log)
+	if v.Escaped() { // the run would hang again
+		return fmt.Sprintf("violated: %v\n%s", v, system.Describe(plan))
 	}
+	var log strings.Builder
+	again := system.Run(plan, &log).Violation
+	if again == nil || again.Property != v.Property {
+		return fmt.Sprintf("violated: %v\n%s\nanother run of this plan ends differently, so a replay may pass: "+
+			"the application depends on more than its commands", v, system.Describe(plan))
+	}
+	v = again // the events are those of this run
 	before, _, _ := strings.Cut(log.String(), " VIOLATION of ")
 	events := strings.Split(before, "\n")
 	if events = events[:len(events)-1]; !testing.Verbose() {

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -116,4 +117,52 @@ func TestSimulateFindsTheMistakesOfAnApplication(t *testing.T) {
 			require.Contains(t, again, "replayed from")
 		})
 	}
+}
+
+func TestSimulateRefusesAWrongSimulation(t *testing.T) {
+	t.Chdir(t.TempDir())
+	fresh, shared := func() rsm.StateMachine { return new(stock) }, new(stock)
+	large, count := strings.Repeat("x", 300<<10), 0
+	for want, s := range map[string]replicatedtest.Simulation[rsm.StateMachine]{
+		"the same pointer":        {App: func() rsm.StateMachine { return shared }, Command: order},
+		"the same random numbers": {App: fresh, Command: func(*rand.Rand) string { count++; return fmt.Sprint(count) }},
+		"bytes on average":        {App: fresh, Command: func(*rand.Rand) string { return large }},
+	} {
+		require.Contains(t, failure(t, s), want)
+	}
+}
+
+func TestSimulateShowsNoEventsOfAnotherRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var failed atomic.Bool
+	message := failure(t, replicatedtest.Simulation[rsm.StateMachine]{
+		App: func() rsm.StateMachine { return new(stock) }, Command: order, Runs: 1,
+		Settings: map[string]string{"nodes": "1"},
+		Invariant: func(rsm.StateMachine) error {
+			if failed.Swap(true) {
+				return nil
+			}
+			return errors.New("only once")
+		},
+	})
+	require.Contains(t, message, "ends differently")
+	require.NotContains(t, message, "the last events")
+}
+
+// merging omits an empty stock from its snapshots, so Restore keeps the old one.
+type merging struct{ stock }
+
+func (m *merging) Snapshot() io.WriterTo {
+	if m.Items == 0 {
+		return strings.NewReader(fmt.Sprintf(`{"Sold": %d}`, m.Sold))
+	}
+	return m.stock.Snapshot()
+}
+
+func TestSimulateFindsARestoreThatMerges(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.Contains(t, failure(t, replicatedtest.Simulation[rsm.StateMachine]{
+		App: func() rsm.StateMachine { return new(merging) }, Command: order, Runs: 1,
+		Settings: map[string]string{"nodes": "1"},
+	}), "Restore does not replace the whole state")
 }
