@@ -87,7 +87,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	}
 	plan, v := system.Shrink(t.Context(), totals.Plan, totals.Violation)
 	name := filepath.Join(dir, fmt.Sprintf("seed-%d.json", plan.Seed))
-	if err := errors.Join(os.MkdirAll(dir, 0o777), plan.Save(name)); err != nil {
+	if err := cmp.Or(os.MkdirAll(dir, 0o777), plan.Save(name)); err != nil {
 		t.Fatalf("%s\nthe plan is not saved: %v", explain(system, plan, v), err)
 	}
 	t.Fatalf("%s\nsaved as %s, which this test replays from now on", explain(system, plan, v), name)
