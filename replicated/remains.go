@@ -3,6 +3,8 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/machine"
@@ -114,12 +116,12 @@ func (r *remains) rewrite(records map[uint64][]machine.Record) error {
 		r.groups[i].Rewrite(records[group])
 		delete(records, group)
 	}
-	for group, all := range records { // of which only other nodes had something
+	for _, group := range slices.Sorted(maps.Keys(records)) { // of which only other nodes had something
 		g, err := r.host.Recover(host.GroupConfig{ID: group, Protocol: r.log, Codec: r.log.Codec()})
 		if err != nil {
 			return err
 		}
-		g.Rewrite(all)
+		g.Rewrite(records[group])
 	}
 	return nil
 }
