@@ -104,7 +104,7 @@ func fill(h *host.Host, c *Config, head BackupInfo, in io.Reader) error {
 		w.Abort()
 		return err
 	}
-	b, err := g.CommitBlob(w, head.Index)
+	b, err := g.CommitBlob(w, max(head.Index, 1))
 	if err != nil {
 		return err
 	}

@@ -128,7 +128,8 @@ func SnapshotLimits(in io.Reader) (Limits, error) {
 
 // CopySnapshot checks a snapshot as CheckSnapshot does, and writes it with the
 // given limits. If these differ from its own, all sessions expire. The copy is
-// for a new log, all of whose replicas start from the same limits.
+// for a new log, all of whose replicas start from the same limits. A log cannot
+// begin with a snapshot of index 0, so the copy of one has index 1.
 func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err error) {
 	frames := &frameReader{in: in}
 	index, sessions, err := readHead(frames)
@@ -136,7 +137,7 @@ func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err e
 		sessions, err = &Sessions{limits: limits, time: sessions.time}, limits.Check()
 	}
 	if err == nil {
-		_, err = (&Snapshot{index, sessions.AppendTo(nil), bufio.NewReader(frames)}).WriteTo(w)
+		_, err = (&Snapshot{max(index, 1), sessions.AppendTo(nil), bufio.NewReader(frames)}).WriteTo(w)
 	}
 	if err == nil {
 		err = frames.end()

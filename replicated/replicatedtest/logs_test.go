@@ -173,3 +173,29 @@ func TestBackupsMoveBetweenLogs(t *testing.T) {
 		})
 	}
 }
+
+// Multi-Paxos has no entry before the first command.
+func TestABackupOfAnEmptyLogIsRestored(t *testing.T) {
+	config := replicatedtest.Config{Nodes: 1, App: newCounter, Change: func(c *replicated.Config) { c.Log = replicated.MultiPaxos }}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		var backup bytes.Buffer
+		require.NoError(t, c.Node(1).Backup(t.Context(), &backup))
+		info, err := replicated.CheckBackup(bytes.NewReader(backup.Bytes()))
+		require.NoError(t, err)
+		require.Zero(t, info.Index)
+		for _, l := range logs {
+			moved := replicated.Config{
+				ID: 2, Peers: replicated.Peers{2: "node2:7000"}, Folder: disktest.New(1).Folder(), Network: c.Network.Host("node2"),
+				Log: l.log, SegmentBytes: 1 << 16,
+			}
+			require.NoError(t, replicated.Restore(moved, bytes.NewReader(backup.Bytes())))
+			node, err := replicated.Start(t.Context(), newCounter(), moved)
+			require.NoError(t, err)
+			require.NoError(t, node.Read(t.Context(), func() {}))
+			result, err := node.Do(t.Context(), "1")
+			require.NoError(t, err)
+			require.Equal(t, "1", result)
+			require.NoError(t, node.Close(t.Context()))
+		}
+	})
+}

@@ -17,6 +17,7 @@ const (
 	notApplied    = "\"not applied\" is true"
 	equalReplicas = "replicas are equal"
 	deterministic = "Apply is deterministic"
+	canonical     = "equal states have equal snapshots"
 	complete      = "snapshots are complete"
 	invariant     = "the application's invariant"
 	contract      = "the contract of the API"
@@ -109,7 +110,7 @@ func (l *ledger) diagnose(r *replica, difference string) {
 	}
 	switch {
 	case !stable:
-		l.w.Failf(deterministic, "two snapshots of the same state have different bytes, so replicas cannot be compared: "+
+		l.w.Failf(canonical, "two snapshots of the same state have different bytes, so replicas cannot be compared: "+
 			"write maps in the order of their keys, or set State")
 	case reproducible && r.restoredAt >= 0:
 		l.w.Failf(complete, "%s. It was restored from a snapshot taken after %d commands, and instances that never were agree with each other. "+

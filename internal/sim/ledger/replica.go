@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -123,11 +124,13 @@ func (r *replica) Snapshot() io.WriterTo {
 
 func (v *view) WriteTo(w io.Writer) (int64, error) {
 	v.r.p.Sleep(v.r.p.Jitter(v.r.l.w.Duration("think") / 4))
-	if err := binary.Write(w, binary.BigEndian, v.head); err != nil {
-		return 0, err
+	// The application may hold a lock while it writes, so it must not wait for w.
+	var b bytes.Buffer
+	_ = binary.Write(&b, binary.BigEndian, v.head) // a header has a fixed size
+	if _, err := v.app.WriteTo(&b); err != nil {
+		v.r.l.w.Failf(complete, "a snapshot cannot be written to memory: %v", err)
 	}
-	n, err := v.app.WriteTo(w)
-	return n + int64(binary.Size(v.head)), err
+	return b.WriteTo(w)
 }
 
 func (v *view) Close() error {

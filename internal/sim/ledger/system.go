@@ -4,6 +4,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sim"
@@ -37,9 +39,12 @@ func (a *App) hash(app rsm.StateMachine) uint64 {
 		return h.Sum64()
 	}
 	snapshot := app.Snapshot()
+	if snapshot == nil {
+		panic("the application's Snapshot returns nil, expected an io.WriterTo")
+	}
 	_, err := snapshot.WriteTo(h)
 	if err := errors.Join(err, release(snapshot)); err != nil {
-		panic(fmt.Sprintf("a snapshot cannot be written to memory: %v", err))
+		panic(fmt.Sprintf("the result of the application's Snapshot cannot be written to memory: %v", err))
 	}
 	return h.Sum64()
 }
@@ -183,10 +188,10 @@ func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do f
 	command := wrap(r.commands, padding, r.ledgers[group].app.Command(p.Rand()))
 	r.largest = max(r.largest, len(command))
 	l, id := r.ledgers[group], r.commands
-	r.w.Logf("%s: command %d begins", p.Name, id)
+	r.w.Logf("%s: command %d begins: %.60q", p.Name, id, command[strings.IndexByte(command, '|')+1:])
 	result, err := do(ctx, command)
 	result, position := result[min(padding, len(result)):], l.positions[id]
-	r.w.Logf("%s: command %d ends at position %d: %v", p.Name, id, position, err)
+	r.w.Logf("%s: command %d ends: %v", p.Name, id, cmp.Or[any](err, "applied"))
 	switch no, unknown := errors.Is(err, replicated.ErrNotApplied), errors.Is(err, replicated.ErrUnknown); {
 	case err == nil && position == 0:
 		r.w.Failf(exactlyOnce, "command %d succeeds at %s, but no replica has applied it", id, p.Name)
