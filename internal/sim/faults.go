@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -130,6 +131,23 @@ func (w *World) arm(f Fault) {
 		target = w.service.Leader()
 	}
 	w.inject(f, target)
+}
+
+// Ambush arms a random fault at each mark with a prefix, until end is called. It is for
+// an operator's task, whose steps are too short and rare for the plan's faults to meet.
+func (w *World) Ambush(prefix string) (end func()) {
+	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause"}
+	f := Fault{Kind: kinds[r.IntN(len(kinds))], At: w.Elapsed(), Seed: uint64(r.Uint32())}
+	f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
+	marks := slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return !strings.HasPrefix(string(m), prefix) })
+	for _, f.On = range marks {
+		w.triggers[f.On] = append(w.triggers[f.On], f)
+	}
+	return func() {
+		for _, f.On = range marks {
+			w.triggers[f.On] = slices.DeleteFunc(w.triggers[f.On], func(armed Fault) bool { return armed == f })
+		}
+	}
 }
 
 func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {

@@ -174,16 +174,6 @@ func (s *System) Draw(seed uint64) Plan {
 			p.Faults = append(p.Faults, Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), On: on, Seed: uint64(r.Uint32())})
 		}
 	}
-	// Half of the plans without a storm meet most marks with one kind of fault, for
-	// long enough that the other nodes react.
-	if kinds := []string{"split", "split", "isolate", "power", "pause"}; share > 0.05 && r.IntN(2) == 0 {
-		kind := kinds[r.IntN(len(kinds))]
-		for _, on := range marks {
-			if r.IntN(4) > 0 {
-				p.Faults = append(p.Faults, Fault{Kind: kind, At: between(r, 100*time.Millisecond, p.Duration), For: between(r, time.Second, 4*time.Second), On: on, Seed: uint64(r.Uint32())})
-			}
-		}
-	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	return p
 }

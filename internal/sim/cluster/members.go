@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -58,13 +59,22 @@ func (c *Cluster) count(kind replog.Kind) (n int) {
 // maxMembers and maxMachines bound the cost of a run.
 const maxMembers, maxMachines = 7, 12
 
-// changeMembers adds, promotes, removes or replaces members, until it is done.
-func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) bool {
+// changeMembers makes up to four changes in a row, as a rolling replacement does.
+func (c *Cluster) changeMembers(f sim.Fault, target *sim.Machine) (changed bool) {
+	r := f.Rand()
+	for left := 1 + r.IntN(4); left > 0 && !c.w.Healing() && c.changeMember(r, target); left-- {
+		changed, target = true, c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]
+	}
+	return changed
+}
+
+// changeMember adds, promotes, removes or replaces members, until it is done.
+func (c *Cluster) changeMember(r *rand.Rand, target *sim.Machine) bool {
 	at := slices.IndexFunc(c.members, func(m replicated.Member) bool { return m.ID == target.ID })
 	if !c.consensus() || c.app.Groups > 1 && c.app.Change == nil || at < 0 || len(c.w.Machines) >= maxMachines {
 		return false
 	}
-	r, old, after := f.Rand(), c.members[at], slices.Clone(c.members)
+	old, after := c.members[at], slices.Clone(c.members)
 	voters, witnesses := c.count(replicated.Voter), c.count(replicated.Witness)
 	do := change
 	switch choice := r.IntN(6); {
@@ -135,6 +145,9 @@ func (c *Cluster) reach(after []replicated.Member, do func(context.Context, edit
 	}
 	if c.w.Rand().IntN(5) == 0 {
 		c.w.Logf("operator: change the members to %v: %v", mistyped, attempt(mistyped))
+	}
+	if c.w.Rand().IntN(3) > 0 {
+		defer c.w.Ambush("replicated")()
 	}
 	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error { return attempt(after) })
 	c.members = after
