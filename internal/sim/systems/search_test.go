@@ -1,0 +1,28 @@
+package systems
+
+import (
+	"flag"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sim"
+)
+
+var (
+	searchSystem = flag.String("system", "replicated", "the system of TestSearch")
+	searchRuns   = flag.Int("runs", 0, "how many seeds TestSearch tries, from 1")
+)
+
+// TestSearch is the search of tenet simulate cluster, as a check for tenet mutants.
+func TestSearch(t *testing.T) {
+	if *searchRuns == 0 {
+		t.Skip("it needs -runs")
+	}
+	system, err := sim.Find(All(), *searchSystem)
+	require.NoError(t, err)
+	totals := (&sim.Search{Systems: []*sim.System{system}, Seed: 1, Runs: *searchRuns}).Run(t.Context())
+	if totals.Violation != nil {
+		t.Fatalf("seed %d: %v", totals.Plan.Seed, totals.Violation)
+	}
+}

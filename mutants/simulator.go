@@ -1,0 +1,48 @@
+package mutants
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/mutants/matrix"
+)
+
+// simulator returns faults that the running system once had. Only the simulator of
+// whole nodes looks for them, from random seeds. Those that it does not find in so
+// few runs are in the subdirectory missed.
+func simulator() *matrix.Subject {
+	return &matrix.Subject{Name: "simulator", Bugs: "internal/sim/testdata/bugs", Rungs: func(string) (rungs []matrix.Rung) {
+		for _, s := range []search{
+			{"replicated", 1000, []string{"host/", "replicated/", "rsm/", "raft/"}},
+			{"lock", 100, []string{"lock/"}},
+			{"kv", 100, []string{"kv/"}},
+			{"paxoscommit", 100, []string{"twopc/"}},
+		} {
+			rungs = append(rungs, matrix.Rung{Name: s.system, Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}})
+		}
+		return rungs
+	}}
+}
+
+// search is the check "tenet simulate cluster --system system --runs runs", for the
+// bugs in some directories.
+type search struct {
+	system string
+	runs   int
+	dirs   []string
+}
+
+// Run implements matrix.Check.
+func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
+	if w.Mutant != nil {
+		for file := range w.Mutant.Files {
+			if !slices.ContainsFunc(s.dirs, func(dir string) bool { return strings.HasPrefix(file, dir) }) {
+				return matrix.Result{Outcome: matrix.NotMeant}, nil
+			}
+		}
+	}
+	args := []string{"-system=" + s.system, fmt.Sprint("-runs=", s.runs)}
+	return matrix.GoTest{Package: "internal/sim/systems", Tests: "^TestSearch$", Args: args}.Run(ctx, w)
+}
