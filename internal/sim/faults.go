@@ -28,7 +28,7 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 			return nil
 		}
 		m.Process.Pause(f.For)
-		return func() {}
+		return m.failDisk() // to Close, a pause looks like a disk that hangs
 	},
 
 	"slow-disk": func(_ *World, f Fault, m *Machine) func() {
