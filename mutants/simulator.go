@@ -15,8 +15,8 @@ import (
 func simulator() *matrix.Subject {
 	return &matrix.Subject{Name: "simulator", Bugs: "internal/sim/testdata/bugs", Rungs: func(string) (rungs []matrix.Rung) {
 		for _, s := range []search{
-			{"replicated", 1000, []string{"host/", "replicated/", "rsm/", "raft/"}},
-			{"lock", 100, []string{"lock/"}},
+			{"replicated", 2000, []string{"host/", "replicated/", "rsm/", "raft/"}},
+			{"lock", 300, []string{"lock/"}},
 			{"kv", 100, []string{"kv/"}},
 			{"paxoscommit", 100, []string{"twopc/"}},
 		} {
