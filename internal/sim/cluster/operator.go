@@ -57,8 +57,16 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 		m.Kill()
 		image := must(corrupt.Read(m.Disk.Folder()))
 		faults := image.Faults(1 + r.IntN(2000))
-		for i := 0; i < 12 && acknowledged > 0; i++ { // on copies, which costs little
-			c.checkKept(m, image, drawCorruption(r, faults), acknowledged)
+		// Copies cost little, so they get the deletions and some other faults.
+		tried := ofKind(faults, "delete")
+		if len(tried) > 64 { // of a long log, only those of the newest segments
+			tried = tried[len(tried)-64:]
+		}
+		for range 12 {
+			tried = append(tried, drawCorruption(r, faults))
+		}
+		for i := 0; i < len(tried) && acknowledged > 0; i++ {
+			c.checkKept(m, image, tried[i], acknowledged)
 		}
 		fault := drawCorruption(r, faults)
 		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
@@ -78,8 +86,12 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 // drawCorruption draws a kind first, since some have far more faults than others.
 func drawCorruption(r *rand.Rand, faults []corrupt.Fault) corrupt.Fault {
 	kind := []string{"delete", "flip", "zero a page", "zero a sector", "zero the rest", "truncate"}[r.IntN(6)]
-	faults = slices.DeleteFunc(slices.Clone(faults), func(f corrupt.Fault) bool { return !strings.HasPrefix(f.Name, kind) })
+	faults = ofKind(faults, kind)
 	return faults[r.IntN(len(faults))]
+}
+
+func ofKind(faults []corrupt.Fault, kind string) []corrupt.Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f corrupt.Fault) bool { return !strings.HasPrefix(f.Name, kind) })
 }
 
 // acknowledged returns a committed index that m has acknowledged to the leader, or 0.

@@ -28,7 +28,6 @@ func (r *run) load() bool {
 		r.overload(caller, ids)
 	case kind == "slow-follower" && len(ids) > 1:
 		r.slowFollower(caller, r.cluster.Node(ids[1]))
-		_, term = caller.Groups[0].Leader()
 	case kind == "slow-link" && w.Int("limits-divisor") == 1:
 		// At 10 Mbit/s for an election timeout of 1 s, a command takes up to 2.5 of these.
 		rate := int(1_250_000 * time.Second / election)
@@ -42,8 +41,9 @@ func (r *run) load() bool {
 	if err := r.command(caller, 0, 2*time.Second); err != nil {
 		w.Failf(degrades, "2 s after the load %s, a command fails at %s: %v", kind, caller.Name, err)
 	}
-	if _, now := caller.Groups[0].Leader(); now != term {
-		w.Failf(degrades, "the load %s has caused an election: the term was %d, and is %d", kind, term, now)
+	// A slow Apply may make the leader transfer leadership.
+	if _, now := caller.Groups[0].Leader(); now != term && kind == "slow-link" {
+		w.Failf(degrades, "a large command has caused an election: the term was %d, and is %d", term, now)
 	}
 	for _, id := range ids {
 		r.healthOf(id).cost = 0
