@@ -53,6 +53,7 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 		m.Kill()
 	} else {
 		acknowledged := c.acknowledged(m)
+		release := m.Hold() // checking the copies takes time
 		[]func(){m.Kill, m.PowerOff, m.Stop}[r.IntN(3)]()
 		m.Kill()
 		image := must(corrupt.Read(m.Disk.Folder()))
@@ -71,6 +72,7 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 		fault := drawCorruption(r, faults)
 		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
 		m.Disk = c.diskWith(image.With(fault))
+		release()
 	}
 	s := c.starts[m.ID]
 	s.err = nil
