@@ -41,6 +41,14 @@ func (d *directory) Address(id machine.NodeID) string {
 	return cmp.Or(d.configured[id], d.agreed[id], d.told[id])
 }
 
+// Fallback returns the address that a node has told, unless one is configured. The
+// agreed one may be a mistake whose correction this node can get only from that node.
+func (d *directory) Fallback(id machine.NodeID) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return cmp.Or(d.configured[id], d.told[id])
+}
+
 // Introduce remembers the address that a node has told.
 func (d *directory) Introduce(id machine.NodeID, address string) {
 	sched.Of(d.folder).Lock(&d.writing)

@@ -58,10 +58,13 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 		select {
 		case o = <-sched.Case(n.rt, planned):
 		case r := <-sched.Case(n.rt, result):
+			if len(planned) > 0 {
+				o = <-sched.Wait(n.rt, planned)
+			}
 			switch {
 			case r.err != nil:
 				return refusal(r.err)
-			case r.answer.Outcome == replog.Done && e.verb != transferLead: // which the next leader confirms
+			case r.answer.Outcome == replog.Done && e.verb != transferLead && o.Result != correcting: // the next attempt confirms these
 				return rsm.Outcome{Kind: rsm.Applied}
 			}
 			return o
@@ -133,17 +136,36 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	if !v.Changing && slices.Equal(before, after) {
 		return nil, rsm.Outcome{Kind: rsm.Applied}
 	}
+	if corrected := correctAddresses(before, after); corrected != nil {
+		return log.Change(corrected), rsm.Outcome{Result: correcting}
+	}
 	// The log waits for new voters, but not for those that it has: without enough
 	// of them, the change would stop the cluster.
 	voters := slices.DeleteFunc(slices.Clone(after), func(m Member) bool { return m.Kind == Learner })
-	away := n.unreachable(slices.DeleteFunc(slices.Clone(voters), func(m Member) bool {
-		old, _ := replog.Find(before, m.ID)
-		return old.Kind == Learner && old.Address != m.Address // it was dialed at a mistyped address
-	})...)
+	away := n.unreachable(voters...)
 	if 2*len(away) >= len(voters) {
 		return nil, refusal(fmt.Errorf("the new members would have no majority: %s", strings.Join(away, "; ")))
 	}
 	return log.Change(after), rsm.Outcome{Result: strings.Join(append([]string{"the change waits for nodes to catch up"}, away...), "; ")}
+}
+
+// correcting is the result of an attempt that only corrects addresses.
+const correcting = "the addresses of learners are being corrected"
+
+// correctAddresses returns before with the new addresses of the learners that become
+// voters, or nil if there are none. That is a change of its own, because a log dials a
+// learner at its old address until it has caught up.
+func correctAddresses(before, after []Member) []Member {
+	corrected := slices.Clone(before)
+	for i, old := range before {
+		if m, _ := replog.Find(after, old.ID); old.Kind == Learner && m.ID != 0 && m.Kind == Voter {
+			corrected[i].Address = m.Address
+		}
+	}
+	if slices.Equal(before, corrected) {
+		return nil
+	}
+	return corrected
 }
 
 func (n *Node) planTransfer(members []Member, id machine.NodeID) (machine.Op, rsm.Outcome) {

@@ -81,6 +81,7 @@ func ForgetSetting(c Config, name string) error {
 // Commands that were not acknowledged may take effect. If one of the others has
 // more than the node of c, the error says so, and nothing is changed. Recover
 // also refuses a node whose repair is unfinished, and others of another cluster.
+// It is not atomic: copy the directory first, and after a crash repeat it on the copy.
 func Recover(c Config, others ...Config) error {
 	if err := recoverNode(c, others); err != nil {
 		return fmt.Errorf("replicated: recover a node: %w", err)
@@ -140,6 +141,9 @@ func (r *remains) surviveOthers(log Log, configs []Config) (records map[uint64][
 				its.Node, its.Cluster, o.name, own.Node, own.Cluster, r.name)
 		}
 		if err := r.host.SameCluster(o.host); err != nil {
+			if own.Restored && len(own.Nodes) == 1 {
+				err = fmt.Errorf("%w; if an earlier recovery of node %d was interrupted, repeat it on a copy of its directory from before", err, own.Node)
+			}
 			return nil, err
 		}
 	}

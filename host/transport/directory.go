@@ -17,6 +17,11 @@ type Directory interface {
 	Introduce(id machine.NodeID, address string)
 }
 
+// fallback is a Directory with a second address for a node, or "".
+type fallback interface {
+	Fallback(id machine.NodeID) string
+}
+
 // maxPeers bounds the peers beyond which unknown nodes are refused.
 const maxPeers = 4096
 

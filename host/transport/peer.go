@@ -108,9 +108,9 @@ func (p *peer) run(why purpose, from source) {
 		p.t.senders.Go(p.t.rt, func() { p.run(forExpress, p.express) })
 	}
 	backOff := leastBackOff
-	for p.await(why) {
+	for attempt := 0; p.await(why); attempt++ {
 		began := p.t.rt.Now()
-		err := p.connect(why, from)
+		err := p.connect(why, from, p.addressFor(attempt))
 		if p.t.closing.Err() != nil {
 			return
 		}
@@ -143,6 +143,15 @@ func (p *peer) await(why purpose) bool {
 // where returns the peer's address, or "".
 func (p *peer) where() string { return cmp.Or(p.address, p.t.lookUp(p.id)) }
 
+// addressFor returns the address of an attempt to connect. Every other one goes to
+// the fallback of the Directory, if it has one.
+func (p *peer) addressFor(attempt int) string {
+	if d, ok := p.t.config.Directory.(fallback); ok && p.address == "" && attempt%2 == 1 {
+		return cmp.Or(d.Fallback(p.id), p.where())
+	}
+	return p.where()
+}
+
 // pause waits for about d, or less if the peer shows that it is alive. It
 // returns false if the transport is closed.
 func (p *peer) pause(why purpose, d time.Duration) bool {
@@ -168,10 +177,9 @@ func (p *peer) pause(why purpose, d time.Duration) bool {
 }
 
 // connect makes a connection, and uses it until it breaks.
-func (p *peer) connect(why purpose, from source) error {
+func (p *peer) connect(why purpose, from source, address string) error {
 	ctx, cancel := p.t.rt.WithTimeout(p.t.closing, handshakeTimeout)
 	defer cancel()
-	address := p.where()
 	if address == "" {
 		from.discard()
 		return errors.New("its address is not known")
@@ -197,7 +205,7 @@ func (p *peer) connect(why purpose, from source) error {
 	if why == forMessages {
 		p.messagesUp.Store(true)
 		defer p.messagesUp.Store(false)
-		p.connected(answer.version)
+		p.connected(address, answer.version)
 		p.t.config.Changed(p.id)
 		defer p.t.config.Changed(p.id)
 		signal(p.needed[forExpress])
@@ -269,12 +277,12 @@ func (p *peer) leave() {
 	p.live--
 }
 
-func (p *peer) connected(version uint16) {
+func (p *peer) connected(address string, version uint16) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stats.Connected, p.stats.Since, p.stats.Version = true, p.t.rt.Now(), version
 	clear(p.reported)
-	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", p.where(), "version", version)
+	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", address, "version", version)
 }
 
 // failed notes why there is no connection. Of each kind of error, only the

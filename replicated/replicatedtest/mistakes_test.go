@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
@@ -55,6 +56,21 @@ func TestMistypedAddressesOfAMajorityCanBeCorrected(t *testing.T) {
 		require.Error(t, c.Node(1).Change(limited(t, 10*time.Second), stays, replicated.Member{ID: 4, Address: "node4:7001"}, replicated.Member{ID: 5, Address: "node5:7001"}))
 		require.NoError(t, c.Node(1).Change(limited(t, 10*time.Second), stays, c.Join(), c.Join()))
 		countTo(t, c.Node(5), 2)
+	})
+}
+
+func TestAMemberThatMissesTheCorrectionOfAnAddressCatchesUp(t *testing.T) {
+	onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
+		for _, id := range []machine.NodeID{4, 5} {
+			require.NoError(t, c.Node(1).Add(soon(t), replicated.Member{ID: id, Kind: replicated.Learner, Address: replicatedtest.Host(id) + ":7001"}))
+		}
+		require.NoError(t, c.Node(1).Ready(soon(t)))
+		c.Stop(1)
+		require.NoError(t, c.Node(2).Change(limited(t, time.Minute), replicated.Member{ID: 1}, c.Join(), c.Join()))
+		c.Crash(2)
+		c.Crash(3)
+		c.Start(1)
+		countTo(t, c.Node(1), 2)
 	})
 }
 

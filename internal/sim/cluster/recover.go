@@ -73,7 +73,7 @@ func (c *Cluster) recoverNode(f sim.Fault, m *sim.Machine) bool {
 
 // runRecover reports whether the node belongs to a new cluster afterwards.
 func (c *Cluster) runRecover(m *sim.Machine, others []*disktest.Disk) (recovered bool) {
-	before := must(host.ReadIdentity(m.Disk.Folder())).Origin
+	before, copied := must(host.ReadIdentity(m.Disk.Folder())).Origin, must(corrupt.Read(m.Disk.Folder()))
 	c.w.Retry(fmt.Sprintf("recover node %d beside %d others", m.ID, len(others)), func() error {
 		err := m.Tool(func(p *sim.Process) error {
 			var beside []replicated.Config
@@ -86,6 +86,9 @@ func (c *Cluster) runRecover(m *sim.Machine, others []*disktest.Disk) (recovered
 		if recovered = must(host.ReadIdentity(m.Disk.Folder())).Origin != before; !recovered {
 			c.w.Logf("operator: node %d is not recovered: %v", m.ID, err)
 			return nil
+		}
+		if err != nil { // as the manual says
+			m.Disk = c.diskWith(copied)
 		}
 		return err
 	})
