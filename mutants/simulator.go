@@ -17,6 +17,7 @@ func simulator() *matrix.Subject {
 		for _, s := range []search{
 			{"replicated", 2000, []string{"host/", "replicated/", "rsm/", "raft/"}},
 			{"lock", 300, []string{"lock/"}},
+			{"shard", 300, []string{"kv/shard/"}},
 			{"kv", 100, []string{"kv/"}},
 			{"paxoscommit", 100, []string{"twopc/"}},
 		} {
