@@ -118,6 +118,9 @@ func (a *admission) leave(p permit, served bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	decided := p.gate.leave(now, p.slot, served)
+	if !a.bounded {
+		a.rt.Observe(sched.Admitted, p.gate.window.commands)
+	}
 	a.mu.Unlock()
 	a.announce(decided...)
 }

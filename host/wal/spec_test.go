@@ -238,7 +238,7 @@ func TestAllBehaviorsFollowTheSpec(t *testing.T) {
 			r, err := c.model.Check(t.Context(), check.Options{})
 			require.NoError(t, err)
 			require.Equal(t, check.OK, r.Verdict)
-			require.EqualValues(t, r.Stats.Distinct, len(seen))
+			require.Len(t, seen, int(r.Stats.Distinct))
 			c.requireGoals()
 		})
 	}

@@ -21,6 +21,7 @@ const (
 	Queued      Gauge = "commands queued at the leader"
 	QueuedBytes Gauge = "bytes queued at the leader"
 	Backlog     Gauge = "bytes of entries that wait for Apply"
+	Admitted    Gauge = "commands that a session has admitted"
 	Results     Gauge = "bytes of results that sessions keep"
 )
 

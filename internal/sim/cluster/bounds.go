@@ -31,12 +31,15 @@ func (c *Cluster) scaled() bool { return c.w.Int("limits-divisor") > 1 }
 // watchBounds scales the limits down, and checks each change of a queue.
 func (c *Cluster) watchBounds() {
 	w := c.w
-	c.results = map[*sched.Scheduler]int{}
+	c.results, c.admitted = map[*sched.Scheduler]int{}, map[*sched.Scheduler]int{}
 	w.ScaleLimits(w.Int("limits-divisor"), func(s *sched.Scheduler, g sched.Gauge, size int) {
 		bound := w.Scale(bounds[g])
 		switch {
 		case g == sched.Results: // they may exceed their bound for a while
 			c.results[s] = size
+			return
+		case g == sched.Admitted:
+			c.admitted[s] = size
 			return
 		case g == sched.Backlog && !c.consensus():
 			return
@@ -53,6 +56,9 @@ func (c *Cluster) watchBounds() {
 func (c *Cluster) checkIdle(n *Node) error {
 	if size, bound := c.results[n.Scheduler], c.w.Scale(maxResults); size > bound && c.w.Setting("log") != "replay" { // a cold standby applies nothing
 		return fmt.Errorf("%s has %d %s, expected at most %d", n.Name, size, sched.Results, bound)
+	}
+	if size := c.admitted[n.Scheduler]; size > 0 {
+		return fmt.Errorf("%s is idle and has %d %s", n.Name, size, sched.Admitted)
 	}
 	if bound := 40 + 10*len(c.w.Machines) + 16*len(n.Groups); n.Goroutines() > bound {
 		return fmt.Errorf("%s is idle and has %d goroutines, expected at most %d", n.Name, n.Goroutines(), bound)
@@ -85,12 +91,16 @@ func (c *Cluster) sendHalfRequests(f sim.Fault, m *sim.Machine) bool {
 	p, r := c.console, f.Rand()
 	return c.w.Call(p, 10*time.Second, func(ctx context.Context) error {
 		var conns []net.Conn
+		defer func() {
+			for _, conn := range conns {
+				conn.Close()
+			}
+		}()
 		for range 1 + r.IntN(6) {
 			conn, err := transport.Dial(ctx, p.Network, m.Address, "tenet", "client of group 1", nil)
 			if err != nil {
 				return err
 			}
-			defer conn.Close()
 			conns = append(conns, conn)
 			_ = conn.SetDeadline(p.Now().Add(10 * time.Second)) // the read below sees a failure
 			_, _ = conn.Write(append(binary.BigEndian.AppendUint32(nil, replicated.MaxCommand), make([]byte, r.IntN(16<<10))...))

@@ -89,8 +89,8 @@ type Cluster struct {
 	console *sim.Process
 	busy    bool // the operator does one task at a time
 	formed  bool // each member has been ready
-	// results has the last value of the gauge sched.Results, by process.
-	results map[*sched.Scheduler]int
+	// results and admitted have the last values of these gauges, by process.
+	results, admitted map[*sched.Scheduler]int
 }
 
 type start struct {

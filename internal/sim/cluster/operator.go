@@ -181,7 +181,7 @@ func (c *Cluster) restore(f sim.Fault, m *sim.Machine) bool {
 	c.w.Sleep(f.For / 4)
 	c.abandon()
 	for _, m := range c.w.Machines {
-		defer m.Hold()()
+		defer m.Hold()() //nolint:gocritic // all are held until the end
 		m.Kill()
 		m.ReplaceDisk()
 	}

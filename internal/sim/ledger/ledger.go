@@ -103,10 +103,10 @@ const replays = 20
 
 // diagnose reports why a replica differs from the reference after the same commands.
 func (l *ledger) diagnose(r *replica, difference string) {
-	reproducible, stable := true, true
+	reproducible, stable, first := true, true, l.app.hash(r.app)
 	for range replays {
 		_, agrees := l.replay(r.position)
-		reproducible, stable = reproducible && agrees, stable && l.app.hash(r.app) == l.app.hash(r.app) //nolint:staticcheck // each call takes a snapshot
+		reproducible, stable = reproducible && agrees, stable && l.app.hash(r.app) == first
 	}
 	switch {
 	case !stable:

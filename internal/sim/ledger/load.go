@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -106,4 +107,28 @@ func (r *run) offer(n *cluster.Node, gap, d time.Duration) (succeeded int) {
 		return nil
 	})
 	return succeeded
+}
+
+// checkSnapshotsGoOn demands a new snapshot at each replica, where few commands
+// call for one.
+func (r *run) checkSnapshotsGoOn() {
+	w := r.w
+	if _, err := replicated.LogNamed(w.Setting("log")); err != nil || w.Int("snapshot-bytes") > 256 {
+		return
+	}
+	entries := r.ledgers[0].entries
+	last := entries[len(entries)-1].index
+	for _, id := range r.cluster.Replicas() {
+		w.Eventually(func() error {
+			return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
+				s, err := n.Groups[0].Status()
+				if err != nil || s.Snapshot > last {
+					return err
+				}
+				// The log must grow by the size of the last snapshot.
+				_ = r.send(ctx, n.Process, 0, min(int(s.SnapshotBytes), w.Scale(replicated.MaxCommand)), n.Groups[0].Do)
+				return fmt.Errorf("%s has applied the log up to %d, and takes no snapshot after that of %d", n.Name, s.Applied, s.Snapshot)
+			})
+		})
+	}
 }

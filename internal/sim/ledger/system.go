@@ -92,6 +92,7 @@ func newRun(w *sim.World, app *App) sim.Service {
 	checkCluster := s.Check
 	s.Check = func() {
 		checkCluster()
+		r.checkSnapshotsGoOn()
 		r.check()
 		if r.load() {
 			r.check()
