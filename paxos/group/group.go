@@ -76,6 +76,8 @@ type Register[T any] struct {
 	// turn holds a token during a call, which may make several requests.
 	turn chan struct{}
 	app  *application
+	// joining says that the outcome of the last Join is unknown. turn guards it.
+	joining bool
 }
 
 // Open opens a register on a host, which runs it until the host is closed. The values
@@ -125,14 +127,17 @@ func (r *Register[T]) Join(ctx context.Context) error {
 		return err
 	}
 	defer r.end()
-	// Join does not wait for an abandoned request, which may lack a quorum.
+	// Join does not wait for an abandoned request, which may lack a quorum. But an
+	// abandoned Join may not be durable yet, and ErrJoined must outlast a power loss.
 	op := paxos.Join{New: true}
 	var refusal error
-	if r.group.Look(ctx, func(m machine.Machine) { refusal = m.(*register.Node).Check(op) }) == nil && errors.Is(refusal, register.ErrJoined) {
+	if !r.joining && r.group.Look(ctx, func(m machine.Machine) { refusal = m.(*register.Node).Check(op) }) == nil && errors.Is(refusal, register.ErrJoined) {
 		return ErrJoined
 	}
 	_, err := r.ask(ctx, op)
-	if errors.Is(err, register.ErrJoined) {
+	joined := errors.Is(err, register.ErrJoined)
+	r.joining = err != nil && !joined && (r.joining || errors.Is(err, ErrUnknown))
+	if joined {
 		return ErrJoined
 	}
 	return err

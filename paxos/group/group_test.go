@@ -107,6 +107,22 @@ func TestCounter(t *testing.T) {
 
 // TestANodeWithoutAddressIsRefused: a quorum system has a node that the host does not
 // know.
+func TestJoinReportsErrJoinedOnlyWhenThatIsDurable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		defer c.close()
+		r := register[int](c, 1)
+		c.disks[1].Stall("*.wal")
+		for range 3 {
+			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			require.ErrorIs(t, r.Join(ctx), context.DeadlineExceeded)
+			cancel()
+		}
+		c.disks[1].Resume()
+		require.ErrorIs(t, r.Join(t.Context()), group.ErrJoined)
+	})
+}
+
 func TestANodeWithoutAddressIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
