@@ -9,13 +9,13 @@ import (
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-// simulator returns faults that the running system once had. Only the simulator of
-// whole nodes looks for them, from random seeds. Those that it does not find in so
-// few runs are in the subdirectory missed.
+// simulator returns faults that the running system once had, and the bugs of a
+// blind trial. Only the simulator of whole nodes looks for them, from random
+// seeds. Those that it has not found are in the subdirectory missed.
 func simulator() *matrix.Subject {
 	return &matrix.Subject{Name: "simulator", Bugs: "internal/sim/testdata/bugs", Rungs: func(string) (rungs []matrix.Rung) {
 		for _, s := range []search{
-			{"replicated", 2000, []string{"host/", "replicated/", "rsm/", "raft/"}},
+			{"replicated", 2000, []string{"host/", "replicated/", "rsm/", "raft/", "multipaxos/", "recovery/"}},
 			{"lock", 300, []string{"lock/"}},
 			{"shard", 300, []string{"kv/shard/"}},
 			{"kv", 100, []string{"kv/"}},
