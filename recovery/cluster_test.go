@@ -152,22 +152,24 @@ func (c cluster) whole() bool {
 	return false
 }
 
-// damage changes a byte of a command in the log of a node that does not run.
+// damage changes a byte of each copy of a command in the log of a node that does
+// not run. The log would restore it from an intact copy.
 func (c cluster) damage(id machine.NodeID, command string) {
 	log, err := c.Disk(id).Folder().Sub("log")
 	require.NoError(c.t, err)
 	names, err := log.Names()
 	require.NoError(c.t, err)
+	found := false
 	for _, name := range names {
 		file, err := log.Open(name)
 		require.NoError(c.t, err)
 		content, err := io.ReadAll(io.NewSectionReader(file, 0, math.MaxInt64))
 		require.NoError(c.t, err)
 		require.NoError(c.t, file.Close())
-		if at := bytes.Index(content, []byte(command)); at >= 0 {
+		for at := bytes.LastIndex(content, []byte(command)); at >= 0; at = bytes.LastIndex(content[:at], []byte(command)) {
 			c.Disk(id).Damage("log/"+name, int64(at))
-			return
+			found = true
 		}
 	}
-	c.t.Fatalf("node %d does not have %q", id, command)
+	require.True(c.t, found, "node %d does not have %q", id, command)
 }

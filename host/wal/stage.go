@@ -104,6 +104,7 @@ func (c *scanner) readStage(s *segment) error {
 			where, frame := decodeHeader(rest).position, s.validFrame(rest, c.salt)
 			if frame == nil {
 				c.torn[where] = true
+				c.readBeyond(s, rest)
 				break
 			}
 			c.addCopy(frame)
@@ -112,6 +113,17 @@ func (c *scanner) readStage(s *segment) error {
 		}
 	}
 	return nil
+}
+
+// readBeyond looks for valid frames after an invalid one in a page of the stage.
+// Each shows how far the log was durable, so a frame that is corrupt in both
+// pages does not pass for a torn write.
+func (c *scanner) readBeyond(s *segment, rest []byte) {
+	for ; len(rest) >= frameHeader; rest = rest[frameAlign:] {
+		if s.validFrame(rest, c.salt) != nil {
+			c.copied = max(c.copied, decodeHeader(rest).synced)
+		}
+	}
 }
 
 // endsInStage reports whether the newest frame is staged, and no mark says that
