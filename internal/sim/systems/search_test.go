@@ -17,7 +17,7 @@ var (
 // TestSearch is the search of tenet simulate cluster, as a check for tenet mutants.
 func TestSearch(t *testing.T) {
 	if *searchRuns == 0 {
-		t.Skip("it needs -runs")
+		t.Skip("tenet mutants simulator runs it; to run it alone, add -args -runs=100")
 	}
 	system, err := sim.Find(All(), *searchSystem)
 	require.NoError(t, err)
