@@ -29,6 +29,9 @@ type System struct {
 	// Abstraction maps worlds to states of the specification, nil if there is
 	// none.
 	Abstraction *Abstraction
+	// Monitor, if not nil, checks each step of simulations, of replays and of
+	// exhaustive.CheckMonitor.
+	Monitor Monitor
 
 	tried map[trial]*Step // see Remembering
 }

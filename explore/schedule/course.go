@@ -15,6 +15,8 @@ type Course struct {
 	spec   explore.Spec
 	run    explore.Run
 	state  value.State // of the specification, if there is one
+
+	monitored explore.MonitorState // of the system's Monitor, if there is one
 }
 
 // Begin begins a run of system, judged by spec too unless it is nil. The
@@ -32,6 +34,12 @@ func Begin(system *explore.System, spec explore.Spec) (*Course, *explore.Violati
 	}
 	if property, why := system.Broken(initial); why != nil {
 		return c, c.violation(property, why)
+	}
+	if system.Monitor != nil {
+		var why error
+		if c.monitored, why = system.Monitor.Start(initial); why != nil {
+			return c, c.violation(explore.Rules, why)
+		}
 	}
 	if c.spec != nil {
 		c.state = system.Abstraction.State(initial)
@@ -84,6 +92,12 @@ func (c *Course) Take(t explore.Transition) *explore.Violation {
 	}
 	if property, why := c.system.Broken(t.World); why != nil {
 		return c.violation(property, why)
+	}
+	if c.monitored != nil {
+		var why error
+		if c.monitored, why = c.system.Monitor.Step(c.monitored, t.Step); why != nil {
+			return c.violation(explore.Rules, why)
+		}
 	}
 	if c.spec == nil {
 		return nil

@@ -36,6 +36,8 @@ type judge struct {
 	// they make.
 	parts  []value.Value
 	before value.State
+	// monitored is the state of the system's Monitor, nil if it is not followed.
+	monitored explore.MonitorState
 }
 
 type unseen struct {
@@ -57,6 +59,12 @@ func (j *judge) refines() bool { return j.opts.Spec != nil && j.system.Abstracti
 
 // first judges the initial world.
 func (j *judge) first(w *explore.World) *finding {
+	if m := j.system.Monitor; m != nil {
+		var why error
+		if j.monitored, why = m.Start(w); why != nil {
+			return &finding{explore.Rules, explore.Always, why}
+		}
+	}
 	if f := j.properties(w); f != nil || !j.refines() {
 		return f
 	}
@@ -75,6 +83,12 @@ func (j *judge) step(w *explore.World, place int, step *explore.Step) *finding {
 	if j.steps++; j.steps%j.opts.CheckEvery == 0 {
 		if f := j.properties(w); f != nil {
 			return f
+		}
+	}
+	if j.monitored != nil {
+		var why error
+		if j.monitored, why = j.system.Monitor.Step(j.monitored, step); why != nil {
+			return &finding{explore.Rules, explore.Always, why}
 		}
 	}
 	if !j.refines() {

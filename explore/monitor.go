@@ -1,0 +1,20 @@
+package explore
+
+// Rules is the property that a step breaks if System.Monitor rejects it.
+const Rules = "rules"
+
+// Monitor follows a run step by step with a state of its own, which is not part
+// of the world. Package explore/rules implements it. Several goroutines may use
+// a Monitor.
+type Monitor interface {
+	// Start returns the state of the monitor in the initial world.
+	Start(initial *World) (MonitorState, error)
+	// Step returns the state after a step, or says why the step is not allowed.
+	Step(before MonitorState, step *Step) (MonitorState, error)
+	// Remembering returns the same monitor with a cache, for drivers that pass
+	// the same *Step many times. Only one goroutine may use it.
+	Remembering() Monitor
+}
+
+// MonitorState is an immutable value that only its Monitor can read.
+type MonitorState any
