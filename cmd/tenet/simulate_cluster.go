@@ -1,11 +1,15 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -23,6 +27,9 @@ type clusterFlags struct {
 	search               sim.Search
 	system, keep, replay string
 	json, log            bool
+	timeout              time.Duration
+	keepGoing            string
+	found                []*clusterViolation // with keepGoing
 }
 
 func newSimulateCluster() *cobra.Command {
@@ -32,12 +39,13 @@ func newSimulateCluster() *cobra.Command {
 		Short: "Whole nodes with their clients, on simulated disks and networks",
 		Long: `Runs the code of a real node, from the write-ahead log to the clients, deterministically. The seed
 draws the settings, the faults and the order of goroutines. A violation is shrunk and saved.
-See docs/simulation.md.
+With --faults or --timeout, the runs go on until one of them is reached. See docs/simulation.md.
 
 Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
 		Example: `  tenet simulate cluster --seed 7 --log
   tenet simulate cluster --runs 1000 --set nodes=5,log=multipaxos
   tenet simulate cluster --runs 1000 --system all
+  tenet simulate cluster --system all --set density=dense --faults 1000000 --keep-going plans
   tenet simulate cluster --replay violation.json`,
 		RunE: func(command *cobra.Command, _ []string) error { return f.run(command) },
 	}
@@ -48,6 +56,9 @@ Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.
 	flags := command.Flags()
 	flags.Uint64Var(&f.search.Seed, "seed", 1, "the seed of the first run; each run after it has the next one")
 	flags.IntVar(&f.search.Runs, "runs", 1, "how many runs")
+	flags.IntVar(&f.search.Faults, "faults", 0, "stop once so many faults have had an effect (0: never)")
+	flags.DurationVar(&f.timeout, "timeout", 0, "begin no run after this time (0: never)")
+	flags.StringVar(&f.keepGoing, "keep-going", "", "go on after a violation, and write its plan, not shrunk, into this `directory`")
 	flags.IntVar(&f.search.Workers, "workers", 0, "how many runs at a time (default one for each processor); the result does not depend on it")
 	flags.StringVar(&f.system, "system", names[0], "the service: "+strings.Join(names, ", ")+", or all in turn")
 	flags.StringToStringVar(&f.search.Settings, "set", nil, "fix settings that the seed would draw, as name=value,...")
@@ -55,9 +66,13 @@ Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.
 	flags.StringVar(&f.keep, "keep", "", "write the plan of a violation to this `file` (default a temporary one)")
 	flags.BoolVar(&f.log, "log", false, "print the faults, commands and log messages of a single run to standard error")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
-	for _, drawn := range []string{"seed", "runs", "system", "set", "keep"} {
+	for _, drawn := range []string{"seed", "runs", "system", "set", "keep", "faults", "timeout", "keep-going"} {
 		command.MarkFlagsMutuallyExclusive("replay", drawn)
 	}
+	for _, campaign := range []string{"faults", "timeout", "keep-going"} {
+		command.MarkFlagsMutuallyExclusive("log", campaign)
+	}
+	command.MarkFlagsMutuallyExclusive("keep", "keep-going")
 	return command
 }
 
@@ -79,6 +94,11 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		return err
 	}
 	r := newClusterReport(f.system, &f.search, totals)
+	if r.Violations = f.found; len(f.found) > 0 {
+		r.Outcome = "violated"
+	} else if r.Outcome == "undecided" && r.Runs > 0 && command.Context().Err() == nil { // --faults or --timeout
+		r.Outcome = "holds"
+	}
 	if totals.Violation != nil {
 		line := newStatusLine(command)
 		line.show(fmt.Sprintf("seed %d violates %s: shrinking its plan", totals.Plan.Seed, totals.Violation.Property))
@@ -102,6 +122,10 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 		return nil, fmt.Errorf("--runs %d: expected at least 1 run", s.Runs)
 	case s.Workers < 0:
 		return nil, fmt.Errorf("--workers %d: expected 0 or more", s.Workers)
+	case s.Faults < 0:
+		return nil, fmt.Errorf("--faults %d: expected 0 or more", s.Faults)
+	case f.timeout < 0:
+		return nil, fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
 	case f.log && s.Runs > 1:
 		return nil, fmt.Errorf("--runs %d: expected exactly 1 with --log; choose the run with --seed", s.Runs)
 	}
@@ -122,7 +146,34 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 	line := newStatusLine(command)
 	defer line.end()
 	s.Progress = func(t *sim.Totals) { line.show(summarizeRuns(t)) }
-	return s.Run(command.Context()), nil
+	if f.keepGoing != "" {
+		if err := os.MkdirAll(f.keepGoing, 0o777); err != nil {
+			return nil, fmt.Errorf("--keep-going: %w", err)
+		}
+		s.Violated = func(plan sim.Plan, v *sim.Violation) {
+			line.clear()
+			f.note(command.ErrOrStderr(), plan, v)
+		}
+	}
+	if (s.Faults > 0 || f.timeout > 0) && !command.Flags().Changed("runs") {
+		s.Runs = math.MaxInt
+	}
+	ctx, cancel := context.WithTimeout(command.Context(), cmp.Or(f.timeout, math.MaxInt64))
+	defer cancel()
+	return s.Run(ctx), nil
+}
+
+// note saves and reports a violation after which the search goes on.
+func (f *clusterFlags) note(w io.Writer, plan sim.Plan, v *sim.Violation) {
+	name := filepath.Join(f.keepGoing, fmt.Sprintf("%s-%d.json", plan.System, plan.Seed))
+	found := &clusterViolation{Violation: v, Plan: plan}
+	if err := plan.Save(name); err != nil {
+		fmt.Fprintf(w, "tenet: the plan is not saved: %v\n", err)
+	} else {
+		found.Replay = "tenet simulate cluster --log --replay " + quote(name)
+	}
+	f.found = append(f.found, found)
+	fmt.Fprintf(w, "%s, seed %d: %v\n", plan.System, plan.Seed, v)
 }
 
 func savePlan(plan sim.Plan, name string) (string, error) {
@@ -143,21 +194,37 @@ func summarizeRuns(t *sim.Totals) string {
 
 // clusterReport is the result of simulations of whole nodes.
 type clusterReport struct {
-	System         string             `json:"system"`
-	Outcome        string             `json:"outcome"` // holds, violated or undecided
-	Seed           uint64             `json:"seed"`
-	Runs           int                `json:"runs"`
-	TraceHash      string             `json:"trace_hash"`
-	VirtualSeconds float64            `json:"virtual_seconds"`
-	Steps          uint64             `json:"steps"`
-	Operations     int                `json:"operations"`
-	Succeeded      int                `json:"succeeded"`
-	Faults         map[string]int     `json:"faults"`
-	Reached        map[sched.Mark]int `json:"reached"` // in how many runs
-	Unreached      []sched.Mark       `json:"unreached"`
-	Violation      *clusterViolation  `json:"violation,omitempty"`
+	System  string `json:"system"`
+	Outcome string `json:"outcome"` // holds, violated or undecided
+	Seed    uint64 `json:"seed"`
+	clusterTotals
+	Systems    map[string]clusterTotals `json:"systems"`
+	Reached    map[sched.Mark]int       `json:"reached"` // in how many runs
+	Unreached  []sched.Mark             `json:"unreached"`
+	Violation  *clusterViolation        `json:"violation,omitempty"`
+	Violations []*clusterViolation      `json:"violations,omitempty"` // with --keep-going
 
 	totals *sim.Totals
+}
+
+type clusterTotals struct {
+	Runs           int            `json:"runs"`
+	TraceHash      string         `json:"trace_hash"`
+	VirtualSeconds float64        `json:"virtual_seconds"`
+	Steps          uint64         `json:"steps"`
+	Operations     int            `json:"operations"`
+	Succeeded      int            `json:"succeeded"`
+	AmidFaults     int            `json:"succeeded_amid_faults"`
+	Restarts       int            `json:"restarts"`
+	Elections      int            `json:"elections"`
+	Faults         map[string]int `json:"faults"`
+}
+
+func newClusterTotals(t *sim.Totals) clusterTotals {
+	return clusterTotals{
+		Runs: t.Runs, TraceHash: fmt.Sprintf("%016x", t.Trace), VirtualSeconds: t.Elapsed.Seconds(), Steps: t.Steps,
+		Operations: t.Operations, Succeeded: t.Succeeded, AmidFaults: t.AmidFaults, Restarts: t.Restarts, Elections: t.Elections, Faults: t.Faults,
+	}
 }
 
 type clusterViolation struct {
@@ -170,9 +237,11 @@ type clusterViolation struct {
 
 func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterReport {
 	r := &clusterReport{
-		System: system, Outcome: "holds", Seed: s.Seed, Runs: t.Runs, TraceHash: fmt.Sprintf("%016x", t.Trace),
-		VirtualSeconds: t.Elapsed.Seconds(), Steps: t.Steps, Operations: t.Operations, Succeeded: t.Succeeded,
-		Faults: t.Faults, Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t,
+		System: system, Outcome: "holds", Seed: s.Seed, clusterTotals: newClusterTotals(t), Systems: map[string]clusterTotals{},
+		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t,
+	}
+	for name, own := range t.Systems {
+		r.Systems[name] = newClusterTotals(own)
 	}
 	switch {
 	case t.Violation != nil:
@@ -187,8 +256,17 @@ func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error {
 		headline := map[string]string{"holds": "HOLDS: no run shows a violation", "violated": "VIOLATION", "undecided": "UNDECIDED: interrupted"}[r.Outcome]
 		fmt.Fprintf(w, "%s: %s\n  seeds %d to %d, trace %s\n  %s\n", r.System, headline, r.Seed, r.Seed+uint64(max(r.Runs, 1)-1), r.TraceHash, summarizeRuns(r.totals))
+		fmt.Fprintf(w, "  %s operations succeeded amid the faults, %s restarts, %s elections\n", digits.Grouped(r.AmidFaults), digits.Grouped(r.Restarts), digits.Grouped(r.Elections))
+		for _, name := range slices.Sorted(maps.Keys(r.Systems)) {
+			if len(r.Systems) > 1 {
+				fmt.Fprintf(w, "    %s: %s\n", name, summarizeRuns(r.totals.Systems[name]))
+			}
+		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Faults)) {
 			fmt.Fprintf(w, "  %11s %s\n", digits.Grouped(r.Faults[kind]), kind)
+		}
+		for _, v := range r.Violations {
+			fmt.Fprintf(w, "\n%s, seed %d: %v\nreplay: %s\n", v.Plan.System, v.Plan.Seed, v.Violation, cmp.Or(v.Replay, "the plan is not saved"))
 		}
 		if v := r.Violation; v != nil {
 			fmt.Fprintf(w, "\n%s, seed %d: %v\n%s\n", v.Plan.System, v.Plan.Seed, v.Violation, v.described)

@@ -29,9 +29,11 @@ func TestSimulateCluster(t *testing.T) {
 	first := hash("--seed", "2", "--set", "nodes=1")
 	require.Equal(t, first, hash("--replay", name, "--log"))
 	require.NotEqual(t, first, hash("--seed", "3", "--set", "nodes=1"))
+	require.Equal(t, first, hash("--seed", "2", "--set", "nodes=1", "--faults", "1", "--keep-going", t.TempDir()))
 
 	for args, want := range map[string]string{
 		"--runs 0":               "expected at least 1 run",
+		"--faults -1":            "--faults -1: expected 0 or more",
 		"--runs 2 --log":         "exactly 1 with --log",
 		"--system raft":          `--system: unknown system "raft", expected one of: replicated`,
 		"--set nodes=9":          `--set: replicated: the setting nodes is "9"`,

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // A frame is
@@ -53,7 +55,7 @@ type frameReader struct {
 }
 
 func newFrameReader(r io.Reader) *frameReader {
-	return &frameReader{r: r, buffer: make([]byte, readSize)}
+	return &frameReader{r: r, buffer: make([]byte, sched.Of(r).Buffer(readSize))}
 }
 
 // next returns the payload of the next frame, which is valid until the next

@@ -19,6 +19,9 @@ type stream struct {
 	silence time.Duration // after which the other end counts as vanished
 }
 
+// Scheduler is for sched.Of.
+func (s stream) Scheduler() *sched.Scheduler { return s.rt }
+
 // Read fails if nothing comes for too long.
 func (s stream) Read(b []byte) (int, error) {
 	if err := s.SetReadDeadline(s.rt.Now().Add(s.silence)); err != nil {

@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"cmp"
 	"container/heap"
 	"time"
 )
@@ -118,7 +117,7 @@ type alarms []*alarm
 func (h alarms) Len() int { return len(h) }
 
 func (h alarms) Less(i, j int) bool {
-	return cmp.Or(cmp.Compare(h[i].at, h[j].at), cmp.Compare(h[i].order, h[j].order)) < 0
+	return h[i].at < h[j].at || h[i].at == h[j].at && h[i].order < h[j].order
 }
 
 func (h alarms) Swap(i, j int) {

@@ -83,8 +83,8 @@ func (o *operation) complete() bool {
 	switch {
 	case o.signal != nil:
 		return forward(o.signal, &o.proxy.signal)
-	case o.timer != nil:
-		return forward(o.timer, &o.proxy.timer)
+	case o.timer != nil: // which is never closed
+		return len(o.timer) > 0 && forward(o.timer, &o.proxy.timer)
 	}
 	return o.try()
 }

@@ -9,6 +9,15 @@ func (s *Scheduler) Scale(limit int) int {
 	return max(limit/s.sim.Divisor, 1)
 }
 
+// Buffer returns the first size of a buffer that grows on demand. It is small in a
+// simulation, which would otherwise spend much of its time on clearing memory.
+func (s *Scheduler) Buffer(size int) int {
+	if s == nil {
+		return size
+	}
+	return min(size, 1<<10)
+}
+
 // Gauge names a size that has a documented bound.
 type Gauge string
 

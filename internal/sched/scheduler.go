@@ -9,6 +9,9 @@ import (
 
 // Scheduler is a simulated process, or the Go runtime if it is nil.
 type Scheduler struct {
+	// Paused counts how often Pause has held back a goroutine.
+	Paused int
+
 	sim   *Simulation
 	name  string
 	clock Clock

@@ -177,6 +177,9 @@ func (sim *Simulation) poll() {
 func (sim *Simulation) step(t *task) {
 	s, main := t.process, sim.processes[0]
 	until := s.resumes
+	if until > sim.now {
+		s.Paused++
+	}
 	if s != main && sim.Lag > 0 && sim.random.Float64() < sim.Lag {
 		until = max(until, sim.now+s.Jitter(sim.MaxLag))
 	}

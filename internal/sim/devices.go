@@ -17,6 +17,7 @@ var (
 	markRenamed = sched.NewMark("disk: a file is renamed")
 	markRemoved = sched.NewMark("disk: a file is removed")
 	markSyncing = sched.NewMark("disk: a sync begins")
+	markSending = sched.NewMark("host: bytes are sent")
 )
 
 type folder struct {
@@ -56,7 +57,7 @@ func (f folder) Remove(name string) error {
 
 func (f folder) Sync() error {
 	f.p.awaitDisk()
-	return f.Folder.Sync()
+	return f.p.fromDisk(f.Folder.Sync())
 }
 
 type file struct {
@@ -66,12 +67,21 @@ type file struct {
 
 func (f file) WriteAt(b []byte, offset int64) (int, error) {
 	f.p.world.sim.Record(b)
-	return f.File.WriteAt(b, offset)
+	n, err := f.File.WriteAt(b, offset)
+	return n, f.p.fromDisk(err)
 }
 
 func (f file) Sync() error {
 	f.p.awaitDisk()
-	return f.File.Sync()
+	return f.p.fromDisk(f.File.Sync())
+}
+
+// fromDisk counts the errors that faults cause.
+func (p *Process) fromDisk(err error) error {
+	if err != nil && p.Machine != nil && DiskError(err) {
+		p.Machine.effects.diskErrors++
+	}
+	return err
 }
 
 // awaitDisk takes the time of a sync.
@@ -81,7 +91,11 @@ func (p *Process) awaitDisk() {
 	if m == nil {
 		return
 	}
+	if m.slowness > 0 {
+		m.effects.syncs++
+	}
 	for p.Sleep(p.Jitter(w.syncTime + m.slowness)); w.Elapsed() < m.stalled; {
+		m.effects.syncs++
 		p.Sleep(m.stalled - w.Elapsed())
 	}
 }
@@ -130,6 +144,10 @@ func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }
 
 func (c *conn) Write(b []byte) (int, error) {
 	c.p.world.sim.Record(b)
+	if m := c.p.Machine; m != nil {
+		m.effects.writes++
+		c.p.Reach(markSending)
+	}
 	return c.Conn.Write(b)
 }
 

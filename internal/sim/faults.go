@@ -87,14 +87,17 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		r := f.Rand()
 		return w.cut(func(_, _ string) bool { return r.IntN(4) == 0 })
 	},
-	"reset": func(w *World, f Fault, m *Machine) func() {
+	"reset": func(w *World, f Fault, m *Machine) (end func()) {
 		r := f.Rand()
 		for _, h := range w.hosts {
 			if r.IntN(2) == 0 {
+				if w.net.Connected(m.name, h) {
+					end = func() {}
+				}
 				w.net.Reset(m.name, h)
 			}
 		}
-		return func() {}
+		return end
 	},
 	"slow-link": func(w *World, f Fault, m *Machine) func() {
 		r := f.Rand()
@@ -153,6 +156,10 @@ func (w *World) Ambush(prefix string) (end func()) {
 func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {
 	w.result.Reached[mark]++
 	waiting := w.triggers[mark]
+	for len(waiting) > 0 && waiting[0].Within > 0 && w.Elapsed()-waiting[0].At > waiting[0].Within {
+		waiting = waiting[1:]
+		w.triggers[mark] = waiting
+	}
 	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Process != nil && m.Process.Scheduler == s })
 	if len(waiting) > 0 && i >= 0 {
 		w.triggers[mark] = waiting[1:]
@@ -177,17 +184,17 @@ func (w *World) inject(f Fault, target machine.NodeID) {
 	w.faults++
 	w.over = max(w.over, w.Elapsed()+f.For)
 	w.Logf("FAULT at %s: %v", m.name, f)
-	injected := false
+	injected, hit := false, w.watch(f, m)
 	if own := w.service.Faults[f.Kind]; own != nil {
 		injected = own(f, m)
 	} else if end := commonFaults[f.Kind](w, f, m); end != nil {
-		injected = true
 		w.Sleep(f.For)
 		end()
+		injected = hit()
 	}
 	w.faults--
 	if !injected {
-		w.Logf("not injected at %s: %v", m.name, f)
+		w.Logf("without effect at %s: %v", m.name, f)
 		return
 	}
 	w.result.Faults[f.Kind]++
@@ -237,8 +244,12 @@ func (w *World) cut(chosen func(from, to string) bool) (heal func()) {
 	}
 	w.Logf("cut: %v", ways)
 	return func() {
+		before := w.heldUp
 		for _, way := range ways {
 			if w.cuts[way]--; w.cuts[way] == 0 {
+				if w.net.Blocked(way[0], way[1]) {
+					w.heldUp = before + 1
+				}
 				w.net.Heal(way[0], way[1])
 			}
 		}

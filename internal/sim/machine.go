@@ -32,6 +32,8 @@ type Machine struct {
 	// The disk takes up to slowness more for each sync, and none ends before
 	// stalled.
 	slowness, stalled time.Duration
+	effects           effects
+	released          sched.Notifier // a hold has ended
 }
 
 // AddMachine adds the machine of the next node ID, and starts the node soon.
@@ -68,7 +70,10 @@ func (m *Machine) Retired() bool { return m.retired }
 // Hold keeps the node from starting until release is called.
 func (m *Machine) Hold() (release func()) {
 	m.holds++
-	return func() { m.holds-- }
+	return func() {
+		m.holds--
+		m.released.Notify()
+	}
 }
 
 // Excuse allows the node to stop with an error: its current process, and those
@@ -127,10 +132,14 @@ const restartDelay = 500 * time.Millisecond
 
 func (m *Machine) supervise() {
 	w := m.world
-	for w.Sleep(w.Jitter(pollInterval)); !m.retired; w.Sleep(w.Jitter(pollInterval)) {
-		if m.holds > 0 {
-			continue
+	for starts := 0; ; starts++ {
+		for w.Sleep(w.Jitter(w.startTime)); m.holds > 0; w.Sleep(w.Jitter(w.startTime)) {
+			<-sched.Wait(w.Scheduler, m.released.Next(w.Scheduler))
 		}
+		if m.retired {
+			return
+		}
+		w.result.Restarts += min(starts, 1)
 		p := w.newProcess(m.name, m)
 		m.Process, p.excused, p.diskFailed = p, m.excuses > 0, m.diskFaults > 0
 		w.Logf("%s starts", m.name)

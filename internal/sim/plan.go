@@ -59,6 +59,7 @@ var commonSettings = []Setting{
 	Choice("segment-bytes", "262144 1024 4096 4096 32768"),
 	Choice("clients", "1 1 1 2 3"),                        // in each process that has some
 	Choice("think", "600ms 600ms 600ms 200ms 200ms 60ms"), // at most, between two operations
+	Choice("density", strings.Repeat("sparse ", 15)+"dense"),
 }
 
 // AllSettings returns the common settings and the system's own.
@@ -103,6 +104,8 @@ type Fault struct {
 	Node machine.NodeID `json:"node"`
 	// On delays the fault until a node reaches this mark, unless it is "".
 	On sched.Mark `json:"on,omitempty"`
+	// Within, unless it is 0, drops the fault if On is not reached so soon after At.
+	Within time.Duration `json:"within_nanoseconds,omitempty"`
 	// Seed is for the details, such as the sides of a partition.
 	Seed uint64 `json:"seed"`
 }
@@ -129,10 +132,11 @@ func (s *System) Describe(p Plan) string {
 	if text == "settings:" {
 		text += " the defaults"
 	}
+	lines := []string{text}
 	for _, f := range p.Faults {
-		text += fmt.Sprint("\nfault: ", f)
+		lines = append(lines, f.String())
 	}
-	return text
+	return strings.Join(lines, "\nfault: ")
 }
 
 // Limits of a plan.
@@ -143,7 +147,10 @@ const (
 
 // Draw returns the plan of a seed. Each plan has only some kinds of faults, at
 // rates of their own (Groce et al., "Swarm Testing", 2012).
-func (s *System) Draw(seed uint64) Plan {
+func (s *System) Draw(seed uint64) Plan { return s.draw(seed, nil) }
+
+// draw is Draw with some settings fixed.
+func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 	r := rand.New(rand.NewPCG(seed, 1))
 	p := Plan{System: s.Name, Seed: seed, Settings: map[string]string{}, Duration: between(r, 5*time.Second, 30*time.Second)}
 	for _, setting := range s.AllSettings() {
@@ -153,7 +160,10 @@ func (s *System) Draw(seed uint64) Plan {
 	nodes, _ := strconv.Atoi(p.Settings["nodes"])
 	p.Duration = p.Duration * 3 / time.Duration(max(nodes, 3))
 	marks, share := s.AllMarks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
-	if r.IntN(2) == 0 {
+	if maps.Copy(p.Settings, fixed); p.Settings["density"] == "dense" {
+		share = 0.05
+		s.densify(r, &p, fixed)
+	} else if r.IntN(2) == 0 {
 		share = 0.05
 		p.Faults = s.storm(r, p.Duration)
 	}
@@ -174,9 +184,11 @@ func (s *System) Draw(seed uint64) Plan {
 			p.Faults = append(p.Faults, Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), On: on, Seed: uint64(r.Uint32())})
 		}
 	}
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(p.Faults, byStart)
 	return p
 }
+
+func byStart(a, b Fault) int { return cmp.Compare(a.At, b.At) }
 
 // storm returns many short faults of two or three kinds. Each kind keeps to one mark,
 // or to none, so that a narrow window is hit again and again.

@@ -26,12 +26,19 @@ type Search struct {
 	Workers int
 	// Progress, unless it is nil, is called after each run.
 	Progress func(*Totals)
+	// Faults, unless it is 0, ends the search once so many were injected.
+	Faults int
+	// Violated, unless it is nil, receives each violation, and the search goes on.
+	// Only one that has Escaped still ends it.
+	Violated func(Plan, *Violation)
 }
 
-// Totals sums up the runs of a search, up to the first violation.
+// Totals sums up the runs of a search, up to the violation that ends it.
 type Totals struct {
 	Result
 	Runs int
+	// Systems has the totals of each system, by name.
+	Systems map[string]*Totals
 	// System and Plan are those of the run with the violation.
 	System *System
 	Plan   Plan
@@ -39,11 +46,11 @@ type Totals struct {
 
 // Draw returns the system and the plan of a seed.
 func (s *Search) Draw(seed uint64) (*System, Plan) {
-	system := s.Systems[seed%uint64(len(s.Systems))]
-	plan := system.Draw(seed)
-	maps.Copy(plan.Settings, s.Settings)
-	return system, plan
+	system := s.system(seed)
+	return system, system.draw(seed, s.Settings)
 }
+
+func (s *Search) system(seed uint64) *System { return s.Systems[seed%uint64(len(s.Systems))] }
 
 // Check returns an error unless each system accepts Settings.
 func (s *Search) Check() error {
@@ -59,18 +66,18 @@ func (s *Search) Check() error {
 func (s *System) RunOnce(p Plan, log io.Writer) *Totals {
 	t := newTotals()
 	t.System, t.Plan = s, p
-	t.add(s.Run(p, log))
+	t.add(s, s.Run(p, log))
 	return t
 }
 
 func newTotals() *Totals {
-	return &Totals{Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
+	return &Totals{Systems: map[string]*Totals{}, Result: Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}}}
 }
 
 // maxWorkers bounds the queue of a search.
 const maxWorkers = 1024
 
-// Run searches until the first violation, or until ctx ends.
+// Run searches until the first violation, the target of faults, or the end of ctx.
 func (s *Search) Run(ctx context.Context) *Totals {
 	workers := s.Workers
 	if workers <= 0 {
@@ -98,7 +105,7 @@ func (s *Search) Run(ctx context.Context) *Totals {
 			running.Go(func() {
 				system, plan := s.Draw(s.Seed + uint64(i))
 				r := system.Run(plan, nil)
-				if r.Violation != nil {
+				if s.ends(r.Violation) {
 					cancel() // all earlier seeds have begun
 				}
 				result <- r
@@ -108,22 +115,42 @@ func (s *Search) Run(ctx context.Context) *Totals {
 	})
 	t := newTotals()
 	for result := range queue {
-		if t.add(<-result); t.Violation != nil {
-			t.System, t.Plan = s.Draw(s.Seed + uint64(t.Runs-1))
+		seed := s.Seed + uint64(t.Runs)
+		if t.add(s.system(seed), <-result); s.ends(t.Violation) {
+			t.System, t.Plan = s.Draw(seed)
 			break
+		}
+		if t.Violation != nil {
+			_, plan := s.Draw(seed)
+			s.Violated(plan, t.Violation)
+			t.Violation = nil
 		}
 		if s.Progress != nil {
 			s.Progress(t)
+		}
+		if s.Faults > 0 && t.Injected() >= s.Faults {
+			break
 		}
 	}
 	return t
 }
 
-func (t *Totals) add(r *Result) {
+func (s *Search) ends(v *Violation) bool { return v != nil && (s.Violated == nil || v.Escaped()) }
+
+func (t *Totals) add(s *System, r *Result) {
+	if t.Systems[s.Name] == nil {
+		t.Systems[s.Name] = newTotals()
+	}
+	t.Systems[s.Name].sum(r)
+	t.sum(r)
+}
+
+func (t *Totals) sum(r *Result) {
 	t.Runs++
 	t.Violation, t.Trace = r.Violation, t.Trace*0x100000001b3^r.Trace
 	t.Elapsed, t.Steps = t.Elapsed+r.Elapsed, t.Steps+r.Steps
 	t.Operations, t.Succeeded = t.Operations+r.Operations, t.Succeeded+r.Succeeded
+	t.AmidFaults, t.Restarts, t.Elections = t.AmidFaults+r.AmidFaults, t.Restarts+r.Restarts, t.Elections+r.Elections
 	for kind, n := range r.Faults {
 		t.Faults[kind] += n
 	}

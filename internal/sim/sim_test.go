@@ -86,6 +86,27 @@ func TestAViolationIsFoundShrunkSavedAndReplayed(t *testing.T) {
 	require.Equal(t, v, s.Run(loaded, nil).Violation)
 }
 
+func TestASearchKeepsGoingUpToItsFaults(t *testing.T) {
+	found := 0
+	search := Search{Systems: []*System{unsynced()}, Runs: math.MaxInt, Faults: 3000, Violated: func(Plan, *Violation) { found++ }}
+	totals := search.Run(t.Context())
+	require.Greater(t, found, 1)
+	require.GreaterOrEqual(t, totals.Injected(), search.Faults)
+	require.Equal(t, totals.Result, totals.Systems["toy"].Result)
+}
+
+// The nodes of the toy use neither disk nor network.
+func TestOnlyFaultsWithAnEffectCount(t *testing.T) {
+	s := toy(nothing, succeed)
+	plan := Plan{Duration: time.Minute, Faults: []Fault{{Kind: "kill", Node: 2, At: time.Second, For: time.Minute}}}
+	for _, kind := range s.AllFaults() {
+		if kind != "blackout" && kind != "overload" {
+			plan.Faults = append(plan.Faults, Fault{Kind: kind, Node: 2, At: 2 * time.Second, For: time.Second})
+		}
+	}
+	require.Equal(t, map[string]int{"kill": 1}, s.Run(plan, nil).Faults)
+}
+
 func TestLoadRefusesWhatIsNoPlan(t *testing.T) {
 	for text, want := range map[string]string{
 		``:                             "is not a saved plan",

@@ -59,6 +59,9 @@ func (k *worker) call(timeout time.Duration) {
 		return
 	}
 	w.result.Succeeded++
+	if !w.healing {
+		w.result.AmidFaults++
+	}
 	k.served = max(k.served, begun)
 }
 

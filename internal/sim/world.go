@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,11 +46,14 @@ type World struct {
 	result   *Result
 	log      io.Writer
 	syncTime time.Duration
-	retried  string
+	// startTime is the most that the start of a process takes.
+	startTime time.Duration
+	retried   string
 
 	net     *transporttest.Net
 	hosts   []string
 	cuts    map[[2]string]int
+	heldUp  int // cuts that have delayed something
 	workers []*worker
 	audits  map[auditKey]*audit
 	// triggers are the faults that wait for a mark.
@@ -70,7 +74,10 @@ type Result struct {
 	Steps   uint64
 	// Operations counts the calls of clients, and Succeeded those without an error.
 	Operations, Succeeded int
-	// Faults counts the faults that were injected, by kind.
+	// AmidFaults counts those that have succeeded while faults still began.
+	AmidFaults          int
+	Restarts, Elections int
+	// Faults counts the faults that have had an effect, by kind.
 	Faults  map[string]int
 	Reached map[sched.Mark]int
 }
@@ -115,6 +122,9 @@ func (s *System) Run(p Plan, log io.Writer) *Result {
 		w.sim.Lag = 0.01
 	}
 	w.sim.Reached, w.syncTime = w.reached, w.Duration("sync")
+	if w.startTime = pollInterval; w.Setting("density") == "dense" {
+		w.startTime = beat(w.settings)
+	}
 	err := w.sim.Run(func(main *sched.Scheduler) {
 		w.Scheduler = main
 		w.net.Simulate(main)
@@ -125,6 +135,7 @@ func (s *System) Run(p Plan, log io.Writer) *Result {
 	}
 	r := w.result
 	r.Trace, r.Elapsed, r.Steps = w.sim.Trace(), w.sim.Elapsed(), w.sim.Steps()
+	r.Elections = r.Reached["replicated: a node becomes the leader"]
 	if err != nil && !errors.As(err, &r.Violation) {
 		r.Violation = &Violation{"liveness", err.Error(), r.Elapsed}
 		if errors.Is(err, sched.ErrPanic) {
@@ -139,10 +150,11 @@ func (w *World) run(s *System) {
 		w.AddMachine()
 	}
 	w.service = s.New(w)
-	for _, f := range w.plan.Faults {
-		w.AfterFunc(f.At, func() { w.arm(f) })
+	for _, f := range slices.SortedStableFunc(slices.Values(w.plan.Faults), byStart) {
+		w.Sleep(f.At - w.Elapsed())
+		w.Go(func() { w.arm(f) })
 	}
-	w.Sleep(w.plan.Duration)
+	w.Sleep(w.plan.Duration - w.Elapsed())
 	w.healing = true
 	w.Sleep(w.over - w.Elapsed())
 	w.Eventually(func() error {

@@ -1,6 +1,7 @@
 package disktest
 
 import (
+	"bytes"
 	"io"
 	"io/fs"
 	"maps"
@@ -61,12 +62,14 @@ func (n *inode) write(b []byte, offset int64) {
 	if old == nil {
 		old = &zeros
 	}
-	changed := *old
-	copy(changed[start:], b)
-	if changed == zeros {
+	switch {
+	case bytes.Equal(b, zeros[:]):
 		n.now.pages[number] = &zeros
-	} else {
-		n.now.pages[number] = &changed
+	case bytes.Equal(b, old[start:start+len(b)]):
+		n.now.pages[number] = old
+	default:
+		n.now.pages[number] = (*page)(bytes.Clone(old[:]))
+		copy(n.now.pages[number][start:], b)
 	}
 	n.now.size = max(n.now.size, offset+int64(len(b)))
 	n.dirty[number] |= touched
@@ -138,7 +141,7 @@ func (c content) cut() {
 	for number, p := range c.pages {
 		if inside := c.size - number*pageBytes; inside <= 0 {
 			delete(c.pages, number)
-		} else if inside < pageBytes {
+		} else if inside < pageBytes && !bytes.Equal(p[inside:], zeros[inside:]) {
 			changed := *p
 			clear(changed[inside:])
 			c.pages[number] = &changed

@@ -92,6 +92,9 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 			return nil, failed("dial", nil, address(to), fmt.Errorf("%w: %q", ErrNoSuchHost, target))
 		}
 		out, back := n.link(way{h.name, target}), n.link(way{target, h.name})
+		if !there.down {
+			out.dialed, back.dialed = out.cut, back.cut
+		}
 		var until time.Duration
 		if !there.down && !out.cut && !back.cut {
 			until = n.delay(out) + n.delay(back)

@@ -28,6 +28,7 @@ type way struct{ from, to string }
 // link has the properties of a way.
 type link struct {
 	cut         bool
+	dialed      bool          // during this cut
 	least, most time.Duration // of delay
 	rate        int           // bytes a second, 0 without bound
 	busy        time.Time     // until then, at that rate
@@ -74,7 +75,27 @@ func (n *Net) Name(name, host string) {
 func (n *Net) Cut(from, to string) { n.change(from, to, func(l *link) { l.cut = true }) }
 
 // Heal ends a cut in that direction.
-func (n *Net) Heal(from, to string) { n.change(from, to, func(l *link) { l.cut = false }) }
+func (n *Net) Heal(from, to string) {
+	n.change(from, to, func(l *link) { l.cut, l.dialed = false, false })
+}
+
+// Blocked reports whether a cut in that direction has held up a dial, or holds up
+// bytes that would have arrived.
+func (n *Net) Blocked(from, to string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	l := n.link(way{from, to})
+	return l.dialed || l.cut && slices.ContainsFunc(n.conns, func(c *conn) bool {
+		return len(c.in.segments) > 0 && c.in.way == way{from, to} && !c.in.lost && c.in.segments[0].at.Before(n.rt.Now())
+	})
+}
+
+// Connected reports whether there is an intact connection between two hosts.
+func (n *Net) Connected(a, b string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.ContainsFunc(n.conns, func(c *conn) bool { return !c.in.broken && !c.in.lost && !c.out.unheard && c.between(a, b) })
+}
 
 // Isolate cuts a host off from all other existing hosts, in both directions.
 func (n *Net) Isolate(name string) { n.around(name, n.Cut) }
@@ -117,8 +138,10 @@ func (n *Net) change(from, to string, do func(*link)) {
 	for _, c := range n.conns {
 		if c.between(from, to) {
 			for _, p := range []*pipe{c.in, c.out} {
-				p.acknowledge(n)
-				p.changed.Notify()
+				if len(p.segments) > 0 || p.held > 0 { // others wait for a write
+					p.acknowledge(n)
+					p.changed.Notify()
+				}
 			}
 		}
 	}

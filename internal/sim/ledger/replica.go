@@ -39,6 +39,7 @@ type replica struct {
 type health struct {
 	// Apply takes cost, and up to slowness more.
 	cost, slowness time.Duration
+	applied        int
 	// panics makes the next Apply panic, and panicked has the log indexes of those
 	// that did.
 	panics   bool
@@ -54,7 +55,7 @@ func wrap(id, padding int, command string) string {
 const compareEvery = 16
 
 func (r *replica) Apply(index uint64, wrapped string) string {
-	if r.cost+r.slowness > 0 {
+	if r.applied++; r.cost+r.slowness > 0 {
 		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
 	}
 	if r.panics {

@@ -100,17 +100,18 @@ func newRun(w *sim.World, app *App) sim.Service {
 	}
 	s.Faults["panic"] = r.panicInApply
 	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
-		more := time.Millisecond << f.Rand().IntN(12)
+		more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&r.healthOf(m.ID).applied)
 		r.healthOf(m.ID).slowness += more
 		w.Sleep(f.For)
 		r.healthOf(m.ID).slowness -= more
-		return true
+		return hit()
 	}
 	s.Faults["large-commands"] = func(f sim.Fault, _ *sim.Machine) bool {
+		before := r.commands
 		r.large++
 		w.Sleep(f.For)
 		r.large--
-		return true
+		return r.commands > before
 	}
 	return s
 }
