@@ -1,0 +1,181 @@
+package ground
+
+import (
+	"math"
+	"slices"
+
+	"github.com/tenet-go/tenet/tla/smt/internal/checker"
+)
+
+// A truth is a value of Kleene's three-valued logic.
+type truth int
+
+const (
+	no truth = iota - 1
+	maybe
+	yes
+)
+
+// perRound limits the instances of one formula in one round.
+var perRound = 4
+
+// instantiate adds the cheapest steps that the model violates. A step costs
+// nothing unless it creates terms, and otherwise their depth.
+func (m *model) instantiate() {
+	m.values = slices.Repeat([]int{unknown}, len(m.script.Symbols))
+	var best []step
+	least := math.MaxInt
+	offer := func(cost int, st step) {
+		if cost < least {
+			best, least = best[:0], cost
+		}
+		if cost == least {
+			best = append(best, st)
+		}
+	}
+	for _, q := range m.existent {
+		if len(m.Nodes[q].Args) == 0 {
+			offer(-1, step{q: q})
+		}
+	}
+	for _, q := range m.universal {
+		n, found, cheapest := m.Nodes[q], 0, math.MaxInt
+		if least < 0 || slices.ContainsFunc(m.orders, func(o order) bool { return o.antisymmetric == q }) {
+			continue
+		}
+		m.bind(n.Free, n.Args)
+		terms := make([]ref, len(n.Bound))
+		m.violations(n.Body, n.Bound, func(truth) bool {
+			for i, v := range n.Bound {
+				terms[i] = m.shallow[m.values[v.ID]]
+			}
+			cost := 0
+			if m.creates(n.Body) {
+				cost = max(m.depthAbove(terms), m.depthAbove(n.Args))
+			}
+			if cost <= least && (cost < cheapest || found < perRound) && !m.done[key(0, q, terms)] {
+				if found++; cost < cheapest {
+					found, cheapest = 1, cost
+				}
+				offer(cost, step{q: q, terms: slices.Clone(terms)})
+			}
+			return cheapest > 0 || found < perRound
+		})
+		m.bind(n.Free, nil)
+	}
+	for _, q := range m.existent {
+		if n := m.Nodes[q]; len(n.Args) > 0 && m.depthAbove(n.Args) <= least {
+			if m.bind(n.Free, n.Args); m.forall(n.Symbol) != no {
+				offer(m.depthAbove(n.Args), step{q: q})
+			}
+			m.bind(n.Free, nil)
+		}
+	}
+	for _, st := range best {
+		m.expand(st.q, st.terms...)
+	}
+}
+
+// bind assigns terms to variables, or unassigns them if terms is nil.
+func (m *model) bind(variables []*checker.Symbol, terms []ref) {
+	for i, v := range variables {
+		if m.values[v.ID] = unknown; terms != nil {
+			m.values[v.ID] = m.element[terms[i]]
+		}
+	}
+}
+
+// violations calls visit for each assignment of the variables that does not
+// make body true, while visit returns true and work is left. It skips partial
+// assignments that already make body true, which amounts to a relational join.
+func (m *model) violations(body *checker.Expr, variables []*checker.Symbol, visit func(truth) bool) (more bool) {
+	t := m.formula(body)
+	if t == yes {
+		return true
+	} else if len(variables) == 0 {
+		return visit(t)
+	}
+	v := variables[0]
+	for _, m.values[v.ID] = range m.domain[v.Sort] {
+		if more = m.solver.Work <= maxWork && m.violations(body, variables[1:], visit); !more {
+			break
+		}
+	}
+	m.values[v.ID] = unknown
+	return more
+}
+
+func (m *model) forall(q *checker.Symbol) truth {
+	result := yes
+	m.violations(q.Body, q.Bound, func(t truth) bool {
+		result = t
+		return t != no
+	})
+	return result
+}
+
+func (m *model) formula(e *checker.Expr) truth {
+	m.solver.Work++
+	switch e.Op {
+	case checker.Not:
+		return -m.formula(e.Args[0])
+	case checker.And:
+		result := yes
+		for i := 0; i < len(e.Args) && result != no; i++ {
+			result = min(result, m.formula(e.Args[i]))
+		}
+		return result
+	}
+	var buffer [8]int
+	args, known := m.arguments(e, buffer[:0])
+	rank, holds := m.tables[e.ID].rank, false
+	switch {
+	case e.Op == checker.Forall && known:
+		return m.forall(e.Symbol)
+	case e.Op == checker.Forall:
+		return m.formula(e.Body)
+	case e.Op == checker.Equal:
+		holds = !known || args[0] == args[1]
+	case rank != nil:
+		holds = !known || rank[args[0]] <= rank[args[1]]
+	default:
+		holds = m.lookup(e.Symbol, args) != 0
+	}
+	if !holds {
+		return no
+	} else if !known {
+		return maybe
+	}
+	return yes
+}
+
+func (m *model) arguments(e *checker.Expr, args []int) (_ []int, known bool) {
+	known = true
+	for _, a := range e.Args {
+		x := m.values[a.ID]
+		if a.Op != checker.Variable {
+			x = m.term(a)
+		}
+		args, known = append(args, x), known && x != unknown
+	}
+	return args, known
+}
+
+// term returns the element of the application of a function.
+func (m *model) term(e *checker.Expr) int {
+	var buffer [8]int
+	if args, known := m.arguments(e, buffer[:0]); known {
+		if row := m.lookup(e.Symbol, args); row != 0 {
+			return m.element[row]
+		}
+	}
+	return unknown
+}
+
+// creates reports whether e applies a function where the model has no value.
+func (m *model) creates(e *checker.Expr) bool {
+	if m.solver.Work++; e.Op == checker.Function && e.Sort != checker.Bool {
+		return len(e.Args) > 0 && m.term(e) == unknown
+	}
+	return slices.ContainsFunc(e.Args, m.creates)
+}

@@ -1,0 +1,186 @@
+// Package ground proves, without an SMT solver, that an SMT-LIB script over
+// uninterpreted sorts and functions is unsatisfiable. [Find] searches for the
+// quantifier instances that a proof needs, and [Check] verifies them. Package
+// checker defines the certificate; nothing in this package is trusted.
+//
+// The search is model-based instantiation. A SAT solver satisfies the instances
+// found so far. The literals that justify its assignment describe a finite
+// structure, in which all other atoms are false. The search adds instances that
+// this structure violates, and repeats. It creates terms only when no other
+// instance is violated, and then the shallowest first.
+package ground
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/tla/smt/internal/checker"
+	"github.com/tenet-go/tenet/tla/smt/internal/sat"
+)
+
+// The errors with which a search ends without a proof.
+var (
+	ErrSatisfiable = errors.New("the formulas have a model")
+	ErrGaveUp      = errors.New("found neither a proof nor a model within the work limit")
+)
+
+// maxWork bounds one search, in steps of evaluation and propagation.
+var maxWork = 500_000_000
+
+// Check returns nil only if certificate proves that script is unsatisfiable.
+func Check(script, certificate string) error { return checker.Check(script, certificate) }
+
+// Find returns a certificate that Check accepts, or ErrSatisfiable, ErrGaveUp,
+// the error of ctx, or a syntax error. The result depends only on the script.
+func Find(ctx context.Context, script string) (certificate string, err error) {
+	parsed, err := checker.Parse(script)
+	if err != nil {
+		return "", err
+	}
+	s := newSearch(parsed)
+	if err := s.run(ctx); err != nil {
+		return "", err
+	}
+	if certificate, err = s.minimize(ctx); err != nil {
+		return "", err
+	}
+	if err := Check(script, certificate); err != nil {
+		return "", fmt.Errorf("%w: %w", ErrGaveUp, err)
+	}
+	return certificate, nil
+}
+
+type ref = checker.Ref
+
+// A step asserts a formula by name, or Skolemizes or instantiates q.
+type step struct {
+	name   string
+	q      ref
+	skolem bool
+	terms  []ref // for the variables of q
+	result ref   // the formula that the step makes true
+	clause int   // index in Problem.Clauses
+}
+
+// A note holds what the search knows about a node.
+type note struct {
+	origin    *step // the step that created it
+	depth     int   // of nested function and Skolem terms
+	witness   *step
+	instances []*step
+}
+
+type search struct {
+	*checker.Problem
+	script  *checker.Script
+	solver  sat.Solver
+	loaded  []int32 // the solver's index of each clause
+	steps   []*step
+	notes   []note // by node
+	done    map[string]bool
+	orders  []order
+	builtin map[ref]bool // axioms that each model satisfies by construction
+	rounds  int
+}
+
+func newSearch(script *checker.Script) *search {
+	s := &search{Problem: checker.NewProblem(script), script: script, done: map[string]bool{}, builtin: map[ref]bool{}}
+	s.annotate(nil)
+	for _, name := range script.Names {
+		s.record(&step{name: name, result: s.Assert(name)})
+	}
+	s.findOrders()
+	return s
+}
+
+func (s *search) annotate(origin *step) {
+	for _, n := range s.Nodes[len(s.notes):] {
+		depth := 0
+		if n.Symbol != nil && n.Op == checker.Variable && origin != nil {
+			depth = s.depthAbove(s.Nodes[origin.q].Args)
+		} else if n.Symbol != nil && n.Sort != checker.Bool {
+			depth = s.depthAbove(n.Args)
+		}
+		s.notes = append(s.notes, note{origin: origin, depth: depth})
+	}
+}
+
+// depthAbove returns the depth of a term with these arguments.
+func (s *search) depthAbove(args []ref) (depth int) {
+	for _, a := range args {
+		depth = max(depth, s.notes[a].depth+1)
+	}
+	return depth
+}
+
+func (s *search) record(st *step) {
+	st.clause = len(s.Clauses) - 1
+	s.steps = append(s.steps, st)
+	s.annotate(st)
+}
+
+func key(kind, first ref, rest []ref) string {
+	return string(encode(encode(nil, kind, first), rest...))
+}
+
+func encode(b []byte, refs ...ref) []byte {
+	for _, r := range refs {
+		b = append(b, byte(r), byte(r>>8), byte(r>>16), byte(r>>24))
+	}
+	return b
+}
+
+// once reports whether it is called with these arguments for the first time.
+func (s *search) once(kind, first ref, rest ...ref) bool {
+	k := key(kind, first, rest)
+	seen := s.done[k]
+	s.done[k] = true
+	return !seen
+}
+
+// expand instantiates q with terms, or Skolemizes it if there are none.
+func (s *search) expand(q ref, terms ...ref) {
+	if !s.once(0, q, terms...) {
+		return
+	}
+	st := &step{q: q, terms: terms, skolem: terms == nil}
+	if st.skolem {
+		st.result, st.terms = s.Skolemize(q)
+		s.notes[q].witness = st
+	} else {
+		st.result = s.Instantiate(q, terms)
+		s.notes[q].instances = append(s.notes[q].instances, st)
+	}
+	s.record(st)
+}
+
+// run returns nil once the solver has refuted the steps.
+func (s *search) run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		s.rounds++
+		s.annotate(nil)
+		s.solver.Grow(ref(len(s.Nodes)))
+		for _, c := range s.Clauses[len(s.loaded):] {
+			s.loaded = append(s.loaded, s.solver.Add(c))
+		}
+		if found, refuted := s.solver.Solve(maxWork); refuted {
+			return nil
+		} else if !found {
+			return ErrGaveUp
+		}
+		m := newModel(s)
+		if len(s.Clauses) == len(s.loaded) {
+			m.instantiate()
+		}
+		if len(s.Clauses) == len(s.loaded) && s.solver.Work <= maxWork {
+			return ErrSatisfiable
+		}
+		s.solver.Reset(func(v ref) bool {
+			return int(v) < len(m.relevant) && !m.relevant[v] && s.Nodes[v].Op <= checker.Equal &&
+				!slices.ContainsFunc(s.orders, func(o order) bool { return o.relation == s.Nodes[v].Symbol })
+		})
+	}
+	return ctx.Err()
+}
