@@ -1,5 +1,7 @@
 package explore
 
+import "github.com/tenet-go/tenet/machine"
+
 // Rules is the property that a step breaks if System.Monitor rejects it.
 const Rules = "rules"
 
@@ -18,3 +20,16 @@ type Monitor interface {
 
 // MonitorState is an immutable value that only its Monitor can read.
 type MonitorState any
+
+// Synced returns the records that became durable in the step: the oldest batch
+// for Persist, and the records that survive for Crash.
+func (s *Step) Synced() []machine.Record {
+	if s.Event.Kind == Persist {
+		return s.Before.Unsynced[0].Records
+	}
+	var records []machine.Record
+	for i := 0; s.Event.Kind == Crash && len(records) < s.Event.Kept; i++ {
+		records = append(records, s.Before.Unsynced[i].Records...)
+	}
+	return records[:min(len(records), s.Event.Kept)]
+}

@@ -30,6 +30,9 @@ Exit codes: 0 nothing is violated, 1 a property is, 2 the schedule does not fit 
 			return err
 		}
 		system, err := evidence.Named(explored, s.Value(schedule.SystemKey))
+		if err == nil && s.Value(schedule.PropertyKey) == explore.Rules {
+			err = evidence.Monitor(explored, system)
+		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}

@@ -50,7 +50,7 @@ Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3
 	}
 	command.Flags().BoolVar(&f.deep, "deep", false, "use the larger bounds too: hours, and 10 GB in the directory for temporary files")
 	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the time of real processes by this")
-	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /schedules, /simulation, /processes or /planted")
+	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /rules, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "the seed of schedules and simulations")
 	command.RunE = func(command *cobra.Command, args []string) error {

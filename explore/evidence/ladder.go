@@ -103,6 +103,7 @@ func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}, Partial: o.Only != nil}}
 	finishProcesses := c.processes(ctx)
 	c.models(ctx)
+	c.rules(ctx)
 	c.schedules(ctx)
 	if ctx.Err() == nil {
 		c.simulations(ctx)

@@ -49,6 +49,7 @@ func scaled[N int | time.Duration](o *Options, quick, deep N) N {
 
 // The names of the checks other than models.
 const (
+	checkRules      = "rules"
 	checkSchedules  = "schedules"
 	checkSimulation = "simulation"
 	checkProcesses  = "processes"
@@ -56,9 +57,9 @@ const (
 )
 
 // Checks returns the names of the checks that the protocol has with these
-// options: "raft/MCTerms" for a model, "raft/schedules", "raft/simulation",
-// "raft/processes" and "raft/planted". The schedules include the default
-// models, which they run on.
+// options: "raft/MCTerms" for a model, "raft/rules", "raft/schedules",
+// "raft/simulation", "raft/processes" and "raft/planted". The schedules include
+// the default models, which they run on.
 func (p *Protocol) Checks(o Options) []string {
 	var all []string
 	add := func(name string, exists bool) {
@@ -72,6 +73,7 @@ func (p *Protocol) Checks(o Options) []string {
 	for _, name := range p.Specification.Liveness {
 		add(name, true)
 	}
+	add(checkRules, len(p.Rules) > 0)
 	add(checkSchedules, o.Count(p.Schedules) > 0)
 	add(checkSimulation, p.Simulator != nil || len(p.Simulated.Runs) > 0)
 	add(checkProcesses, p.Processes != nil)

@@ -34,6 +34,8 @@ type Protocol struct {
 	Specification Specification
 	// Models are the bounds at which code and specification are compared.
 	Models []Model
+	// Rules are the modules of proved rules against which the code is checked.
+	Rules []Rules
 	// Explored are the systems that can be searched besides the models, nil if
 	// there are none.
 	Explored Systems

@@ -47,7 +47,7 @@ func protocolRungs(p *evidence.Protocol, packages []string, tests, scratch strin
 	if !slices.Contains(packages, p.Folder()) { // the package that runs the core may have its scenarios
 		scenarios = append(scenarios, scenariosOf(p.Folder()))
 	}
-	return []Rung{
+	rungs := []Rung{
 		rung("unit tests", units...),
 		rung("scenarios", scenarios...),
 		named("exhaustive"),
@@ -57,6 +57,10 @@ func protocolRungs(p *evidence.Protocol, packages []string, tests, scratch strin
 		named("machinetest", Drawing(30)...),
 		{Name: "spec check", Groups: []string{Spec}, Checks: []Check{spec}},
 	}
+	if len(p.Rules) > 0 {
+		rungs = append(rungs, named("rules"))
+	}
+	return rungs
 }
 
 // scenariosOf is a check by the scenario tests of a package, which may have none.

@@ -38,6 +38,7 @@ func Evidence() *evidence.Protocol {
 				},
 			},
 		},
+		Rules:   provedRules(),
 		Planted: planted(),
 		Missing: map[int]string{5: "no application runs two-phase commit as processes"},
 	}

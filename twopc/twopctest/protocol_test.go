@@ -24,3 +24,5 @@ func TestRungs(t *testing.T) {
 func BenchmarkRefinement(b *testing.B) {
 	evidencetest.Speed(b, Evidence(), "MCOneTransaction", "MCTwoTransactions")
 }
+
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }

@@ -26,6 +26,9 @@ func Rungs(t *testing.T, p *evidence.Protocol) {
 	collectLess(t)
 	t.Run("exhaustive", func(t *testing.T) { searchAll(t, p) })
 	t.Run("refinement", func(t *testing.T) { refinement(t, p) })
+	if len(p.Rules) > 0 {
+		t.Run("rules", func(t *testing.T) { Rules(t, p) })
+	}
 	t.Run("walk", func(t *testing.T) { simulate(t, p) })
 	t.Run("rapid", func(t *testing.T) { rapidtest.Check(t, drawn(t, p), rapidtest.Options{Steps: 96}) })
 	t.Run("machinetest", func(t *testing.T) { machinetest.Run(t, drawn(t, p), p.Codec) })

@@ -1,0 +1,44 @@
+package evidencetest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+// Rules requires that the proved rules allow each step of the code, in the quick
+// models (or those of -models) and in the simulations of Protocol.Rules. With
+// TENET_FULL it makes all runs instead of a quarter, and each rule must fire.
+func Rules(t *testing.T, p *evidence.Protocol) {
+	collectLess(t)
+	for _, tie := range p.Rules {
+		var searched []*evidence.Model
+		for i := range p.Models {
+			if m := &p.Models[i]; chosen(t, p, m) && (*models != "" || !slices.Contains(tie.Deep, m.Name)) {
+				searched = append(searched, m)
+			}
+		}
+		tie.Runs = slices.Clone(tie.Runs)
+		for i := range tie.Runs {
+			tie.Runs[i].Runs.Default = sample.Of(tie.Runs[i].Runs.Default)
+		}
+		r, err := tie.Check(t.Context(), p, searched, evidence.Options{Seed: 1})
+		require.NoError(t, err)
+		if r.Violation != nil {
+			var report strings.Builder
+			require.NoError(t, schedule.Report(&report, r.Violation, ""))
+			t.Fatalf("%s: %v\n%s", r.System.Name, r.Violation, &report)
+		}
+		t.Logf("%s: models %v: %+v; %d runs: %+v", tie.Module, r.Models, r.Searched, r.Runs, r.Simulated)
+		require.Positive(t, r.Searched.Steps+r.Simulated.Steps)
+		if sample.Full() && *models == "" {
+			require.Empty(t, r.Unfired(), "these rules never fired")
+		}
+	}
+}
