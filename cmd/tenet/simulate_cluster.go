@@ -10,6 +10,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -77,7 +78,8 @@ Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.
 }
 
 func (f *clusterFlags) run(command *cobra.Command) error {
-	debug.SetGCPercent(gcPercent) // heaps are small and short-lived
+	debug.SetGCPercent(gcPercent)                 // heaps are small and short-lived
+	defer runtime.KeepAlive(make([]byte, 24<<20)) // ballast, for fewer collections
 	var log io.Writer
 	if f.log {
 		log = command.ErrOrStderr()

@@ -45,7 +45,7 @@ func (s *System) densify(r *rand.Rand, p *Plan, fixed map[string]string) {
 	for range 8 + r.IntN(8) {
 		// A burst that crashes only one node often leaves a quorum at work.
 		victim, spread := machine.NodeID(1+r.IntN(420)), r.IntN(3)
-		gap, crashes := between(r, beat/4, 2*beat), 2+r.IntN(4)
+		gap, crashes := between(r, beat/4, 2*beat), 1+r.IntN(4)
 		for range 200 + r.IntN(400) {
 			f := Fault{Kind: pick(linkKinds), At: at, For: between(r, beat/2, 4*beat), On: markSending, Seed: uint64(r.Uint32())}
 			switch choice := r.IntN(20); {

@@ -150,11 +150,18 @@ func (w *World) run(s *System) {
 		w.AddMachine()
 	}
 	w.service = s.New(w)
-	for _, f := range slices.SortedStableFunc(slices.Values(w.plan.Faults), byStart) {
-		w.Sleep(f.At - w.Elapsed())
-		w.Go(func() { w.arm(f) })
-	}
-	w.Sleep(w.plan.Duration - w.Elapsed())
+	// Not in the main process, after whose steps all goroutines are polled.
+	clock := w.sim.Process("plan", sched.Clock{})
+	clock.Go(func() {
+		for _, f := range slices.SortedStableFunc(slices.Values(w.plan.Faults), byStart) {
+			if clock.Sleep(f.At - w.Elapsed()); f.On != "" {
+				w.arm(f)
+			} else {
+				w.Go(func() { w.arm(f) })
+			}
+		}
+	})
+	w.Sleep(w.plan.Duration)
 	w.healing = true
 	w.Sleep(w.over - w.Elapsed())
 	w.Eventually(func() error {
