@@ -25,6 +25,7 @@ func Evidence() *evidence.Protocol {
 				"MCInstall", "MCTimers", "MCJoint", "MCLearner",
 			},
 		},
+		Rules:     provedRules(),
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},
 		Simulated: evidence.Simulated{
