@@ -34,7 +34,7 @@ func newSpec() *cobra.Command {
 Modules are looked for in the folder of the configuration or module, in abstract/ beside that folder, in the folders that --library
 names, and then among those that tenet brings: the standard ones, and the most used of the CommunityModules.`,
 	}
-	command.AddCommand(newSpecCheck(), newSpecParse(), newSpecEval(), newSpecTrace())
+	command.AddCommand(newSpecCheck(), newSpecProve(), newSpecParse(), newSpecEval(), newSpecTrace())
 	return command
 }
 

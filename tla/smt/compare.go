@@ -3,50 +3,122 @@ package smt
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// Comparison says how many states and steps Compare has judged.
+// Comparison says how many states and steps were compared.
 type Comparison struct {
 	States, Steps int
 	// True has how often each definition was true, by name.
 	True map[string]int
 }
 
-// Compare judges the definitions of the theory twice in a finite model of the
+// Compare evaluates the definitions of the theory twice in a finite model of the
 // specification: as the theory has them, and as the engine of package tla
 // evaluates their text. The states are the model's initial states, and the
 // steps are all pairs of them. So the model's initial predicate must allow more
 // than the specification reaches, best all states of the right types. The error
 // says in which states the two differ.
 func (th *Theory) Compare(m *tla.Model) (*Comparison, error) {
-	s, err := newStructure(th, m)
+	states, err := initialStates(m)
 	if err != nil {
 		return nil, err
 	}
-	result := &Comparison{States: len(s.states), Steps: len(s.states) * len(s.states), True: map[string]int{}}
+	return th.compare(m, states, func(int) []eval.State { return states })
+}
+
+// CompareOnWalks is Theory.Compare for the translation that Prove uses. The states
+// are those of random walks with so many steps in all. Each is paired with its
+// predecessor and its next two successors.
+func CompareOnWalks(m *tla.Model, steps int, seed uint64) (*Comparison, error) {
+	p, err := translate(m, nil)
+	if err != nil {
+		return nil, err
+	}
+	initial, err := initialStates(m)
+	if err != nil {
+		return nil, err
+	}
+	const depth = 60
+	r, evaluator := rand.New(rand.NewPCG(seed, 0)), m.Program.Evaluator(eval.Host{})
+	var states []eval.State
+	for i := 0; i <= steps && err == nil; i++ {
+		next := map[int][]eval.State{}
+		if i%depth > 0 {
+			err = evaluator.Next(states[i-1], func(action int, s eval.State) bool {
+				next[action] = append(next[action], slices.Clone(s))
+				return true
+			})
+		}
+		choices := initial
+		if len(next) > 0 {
+			choices = next[slices.Sorted(maps.Keys(next))[r.IntN(len(next))]]
+		}
+		states = append(states, choices[r.IntN(len(choices))])
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p.theory.compare(m, states, func(i int) []eval.State { return states[max(i-1, 0):min(i+3, len(states))] })
+}
+
+func initialStates(m *tla.Model) (states []eval.State, err error) {
+	err = m.Program.Evaluator(eval.Host{}).Initial(func(state eval.State) bool {
+		states = append(states, slices.Clone(state))
+		return true
+	})
+	if err == nil && len(states) == 0 {
+		err = errors.New("the model has no initial states")
+	}
+	return states, err
+}
+
+func (th *Theory) compare(m *tla.Model, states []eval.State, after func(i int) []eval.State) (*Comparison, error) {
+	var from, to eval.State
+	s, err := th.structure(m, states, &from, &to)
+	if err != nil {
+		return nil, err
+	}
+	result := &Comparison{States: len(states), True: map[string]int{}}
+	for i := range states {
+		result.Steps += len(after(i))
+	}
+	evaluator := m.Program.Evaluator(eval.Host{})
 	for _, d := range th.definitions {
-		judge, err := s.judge(m, d)
+		expr, err := m.Spec.Expr(d.text())
 		if err != nil {
 			return nil, err
 		}
-		before, after := s.states, s.states
-		if !s.mentions(d.formula, "") {
-			before = before[:1]
+		original, err := m.Program.Expression(d.name, expr)
+		if err != nil {
+			return nil, err
 		}
-		if !s.mentions(d.formula, nextState) {
-			after = after[:1]
-		}
-		for _, from := range before {
-			for _, to := range after {
-				holds, err := judge(from, to)
+		translated := s.compile(d.formula, nil)
+		current := d.formula.has(func(x *term) bool { return x.is(declared) && x.symbol.place.variable && !x.primed() })
+		next := d.formula.has((*term).primed)
+		for i := 0; i < len(states) && (current || i == 0); i++ {
+			successors := after(i)
+			if !current {
+				successors = states
+			}
+			if !next {
+				successors = successors[:1]
+			}
+			for _, to = range successors {
+				from = states[i]
+				want, err := evaluator.Value(original, from, to)
 				if err != nil {
 					return nil, fmt.Errorf("%s: %w", d.name, err)
+				}
+				holds := translated().Bool()
+				if holds != want.Bool() {
+					return nil, fmt.Errorf("%s: the translation is %t, and the specification %v, in the step from %v to %v", d.name, holds, want, from, to)
 				}
 				if holds {
 					result.True[d.name]++
@@ -57,65 +129,85 @@ func (th *Theory) Compare(m *tla.Model) (*Comparison, error) {
 	return result, nil
 }
 
-// structure is a finite model of a theory: what its sorts and symbols are.
-type structure struct {
-	elements  map[string][]datum.Datum // of each sort
-	constants map[string]datum.Datum
-	variables []string
-	types     map[string]*Type // of the symbols
-	states    []eval.State
-}
-
-func newStructure(th *Theory, m *tla.Model) (*structure, error) {
-	s := &structure{elements: map[string][]datum.Datum{}, constants: map[string]datum.Datum{}, variables: m.Program.Variables, types: map[string]*Type{}}
-	if !slices.Equal(th.variables, s.variables) {
-		return nil, fmt.Errorf("the model has the variables %v, and the theory %v", s.variables, th.variables)
+// structure returns the structure whose elements are those in the model's
+// constants and in some states. Its variables are those of *from and *to.
+func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.State) (*structure, error) {
+	if !slices.Equal(th.variables, m.Program.Variables) {
+		return nil, fmt.Errorf("the model has the variables %v, and the theory %v", m.Program.Variables, th.variables)
 	}
-	for _, sort := range th.sorts {
-		if sort.kind == numbers {
-			s.collect(sort, datum.Int(0))
+	s, constants := &structure{elements: map[string][]datum.Datum{}}, map[string]datum.Datum{}
+	used := signatureOf(th.definitions)
+	for _, x := range used.symbols {
+		if x.role == literal {
+			s.add(x.sort, fixedMeaning(x)(nil))
 		}
 	}
-	for _, c := range th.symbols {
-		s.types[c.name] = c.of
-		if slices.Contains(s.variables, strings.TrimSuffix(c.name, nextState)) {
+	for _, name := range slices.Sorted(maps.Keys(th.types)) {
+		if i := slices.Index(th.variables, name); i >= 0 {
+			for _, state := range states {
+				s.collect(th.types[name], state[i])
+			}
 			continue
 		}
-		value, err := m.Evaluate(c.name)
+		value, err := m.Evaluate(name)
 		if err != nil {
 			return nil, err
 		}
 		if value.IsSet() && !datum.IsFinite(value) {
-			return nil, fmt.Errorf("%s is infinite: all elements are needed for a comparison", c.name)
+			return nil, fmt.Errorf("%s is infinite: all elements are needed for a comparison", name)
 		}
-		s.constants[c.name] = value
-		s.collect(c.of, value)
+		constants[name] = value
+		s.collect(th.types[name], value)
 	}
-	err := m.Program.Evaluator(eval.Host{}).Initial(func(state eval.State) bool {
-		s.states = append(s.states, slices.Clone(state))
-		for i, name := range s.variables {
-			s.collect(s.types[name], state[i])
-		}
-		return true
-	})
-	if err == nil && len(s.states) == 0 {
-		err = errors.New("the model has no initial states")
-	}
-	for _, sort := range th.sorts {
-		if err == nil && len(s.elements[sort.name]) == 0 {
-			err = fmt.Errorf("the model has no %s: in a theory no sort is empty", sort.name)
+	for _, t := range used.sorts {
+		if t.kind == setElements && t.name == "" { // \E S \in SUBSET T
+			for _, subset := range datum.Elements(datum.Powerset(datum.Set(slices.Clone(s.elements[t.of.sort()])))) {
+				s.add(t, subset)
+			}
 		}
 	}
-	return s, err
+	for _, t := range slices.Concat(th.sorts, used.sorts) {
+		if t.kind == numbers {
+			s.add(t, datum.Int(0))
+		}
+		if t.kind != enumerations && len(s.elements[t.sort()]) == 0 {
+			return nil, fmt.Errorf("the model has no %s: in a theory no sort is empty", t)
+		}
+	}
+	s.meaning = func(x *symbol) func([]datum.Datum) datum.Datum {
+		p, state := x.place, from
+		if p.primed {
+			state = to
+		}
+		constant, i := constants[p.root], slices.Index(th.variables, p.root)
+		return func(args []datum.Datum) datum.Datum {
+			d := constant
+			if i >= 0 {
+				d = (*state)[i]
+			}
+			next := func() (arg datum.Datum) { arg, args = args[0], args[1:]; return arg }
+			for _, k := range p.path {
+				if d.IsSet() {
+					return datum.Bool(datum.Contains(d, k.datum(next)))
+				}
+				var defined bool
+				if d, defined = datum.Apply(d, k.datum(next)); !defined {
+					return s.any(x.sort)
+				}
+			}
+			return d
+		}
+	}
+	return s, nil
 }
 
 // collect adds the elements of sorts that are in a value.
 func (s *structure) collect(of *Type, d datum.Datum) {
-	if of.name != "" && !slices.ContainsFunc(s.elements[of.name], func(e datum.Datum) bool { return datum.Equal(e, d) }) {
-		s.elements[of.name] = append(s.elements[of.name], d)
+	if of.scalar() {
+		s.add(of, d)
 	}
 	switch of.kind {
-	case sets:
+	case sets, setElements:
 		for _, e := range datum.Elements(d) {
 			s.collect(of.of, e)
 		}
@@ -125,176 +217,13 @@ func (s *structure) collect(of *Type, d datum.Datum) {
 			s.collect(of.from, x)
 			s.collect(of.to, y)
 		}
-	}
-}
-
-// mentions reports whether a formula has variables that end in a suffix.
-func (s *structure) mentions(x *term, suffix string) bool {
-	name, found := strings.CutSuffix(x.symbol, suffix)
-	return found && slices.Contains(s.variables, name) || slices.ContainsFunc(x.args, func(arg *term) bool { return s.mentions(arg, suffix) })
-}
-
-// judge returns a function that judges a definition in both ways.
-func (s *structure) judge(m *tla.Model, d definition) (func(from, to eval.State) (bool, error), error) {
-	expr, err := m.Spec.Expr(d.text)
-	if err != nil {
-		return nil, err
-	}
-	original, err := m.Program.Expression(d.name, expr)
-	if err != nil {
-		return nil, err
-	}
-	evaluator := m.Program.Evaluator(eval.Host{})
-	translated := s.compile(d.formula, nil)
-	now := &moment{}
-	return func(from, to eval.State) (bool, error) {
-		now.from, now.to = from, to
-		want, err := evaluator.Value(original, from, to)
-		if err != nil {
-			return false, err
-		}
-		holds := translated(now).Bool()
-		if holds != want.Bool() {
-			return false, fmt.Errorf("the translation is %t, and the specification %v, in the step from %v to %v", holds, want, from, to)
-		}
-		return holds, nil
-	}, nil
-}
-
-// moment is what a term is evaluated in.
-type moment struct {
-	from, to eval.State
-	bound    []datum.Datum
-}
-
-// code computes a term.
-type code func(*moment) datum.Datum
-
-// compile turns a term into code. bound are the names around it.
-func (s *structure) compile(x *term, bound []string) code {
-	if x.bound != nil {
-		return s.quantifier(x, bound)
-	}
-	if i := slices.Index(bound, x.symbol); i >= 0 {
-		return func(m *moment) datum.Datum { return m.bound[i] }
-	}
-	args := make([]code, len(x.args))
-	for i, arg := range x.args {
-		args[i] = s.compile(arg, bound)
-	}
-	if of, ok := s.types[x.symbol]; ok {
-		return s.symbol(x.symbol, of, args)
-	}
-	if connective, ok := connectives[x.symbol]; ok {
-		return connective(args)
-	}
-	switch x.symbol[strings.LastIndex(x.symbol, ".")+1:] {
-	case "0":
-		return func(*moment) datum.Datum { return datum.Int(0) }
-	case "<=":
-		return func(m *moment) datum.Datum { return datum.Bool(args[0](m).Int() <= args[1](m).Int()) }
-	case "has":
-		return func(m *moment) datum.Datum { return datum.Bool(datum.Contains(args[0](m), args[1](m))) }
-	}
-	panic("smt: a formula has the symbol " + x.symbol + ", which the theory does not declare")
-}
-
-// connectives are the symbols of SMT-LIB itself.
-var connectives = map[string]func(args []code) code{
-	"true":  func([]code) code { return func(*moment) datum.Datum { return datum.Bool(true) } },
-	"false": func([]code) code { return func(*moment) datum.Datum { return datum.Bool(false) } },
-	"not":   func(args []code) code { return func(m *moment) datum.Datum { return datum.Bool(!args[0](m).Bool()) } },
-	"and":   func(args []code) code { return until(false, args) },
-	"or":    func(args []code) code { return until(true, args) },
-	"=>": func(args []code) code {
-		return func(m *moment) datum.Datum { return datum.Bool(!args[0](m).Bool() || args[1](m).Bool()) }
-	},
-	"=": func(args []code) code {
-		return func(m *moment) datum.Datum { return datum.Bool(datum.Equal(args[0](m), args[1](m))) }
-	},
-	"ite": func(args []code) code {
-		return func(m *moment) datum.Datum {
-			if args[0](m).Bool() {
-				return args[1](m)
-			}
-			return args[2](m)
-		}
-	},
-}
-
-// until is an "or" that ends with the first argument that is true, or an "and"
-// that ends with the first that is false.
-func until(end bool, args []code) code {
-	return func(m *moment) datum.Datum {
-		for _, arg := range args {
-			if arg(m).Bool() == end {
-				return datum.Bool(end)
+	case records, unions:
+		for _, shape := range of.shapes() {
+			for i, label := range shape.labels {
+				if field, ok := datum.Apply(d, labelDatum(label)); ok && datum.Len(d) == len(shape.labels) {
+					s.collect(shape.parts[i], field)
+				}
 			}
 		}
-		return datum.Bool(!end)
 	}
-}
-
-func (s *structure) quantifier(x *term, bound []string) code {
-	inner := slices.Clone(bound)
-	for _, b := range x.bound {
-		inner = append(inner, b.name)
-	}
-	body := s.compile(x.args[0], inner)
-	for i := len(x.bound) - 1; i >= 0; i-- {
-		body = each(s.elements[x.bound[i].sort], len(bound)+i, x.symbol == "exists", body)
-	}
-	return body
-}
-
-// each binds the elements of a sort in turn, at a place in moment.bound, until
-// the body is decisive.
-func each(elements []datum.Datum, at int, decisive bool, body code) code {
-	return func(m *moment) datum.Datum {
-		for _, e := range elements {
-			m.bound = append(m.bound[:at], e)
-			if body(m).Bool() == decisive {
-				return datum.Bool(decisive)
-			}
-		}
-		return datum.Bool(!decisive)
-	}
-}
-
-// symbol looks up a constant or variable, and applies it to its arguments.
-func (s *structure) symbol(name string, of *Type, args []code) code {
-	constant := s.constants[name]
-	root := func(*moment) datum.Datum { return constant }
-	if i := slices.Index(s.variables, name); i >= 0 {
-		root = func(m *moment) datum.Datum { return m.from[i] }
-	} else if i := slices.Index(s.variables, strings.TrimSuffix(name, nextState)); i >= 0 {
-		root = func(m *moment) datum.Datum { return m.to[i] }
-	}
-	return func(m *moment) datum.Datum {
-		d, t := root(m), of
-		for _, arg := range args {
-			x := arg(m)
-			if t.kind == sets {
-				return datum.Bool(datum.Contains(d, x))
-			}
-			y, defined := datum.Apply(d, x)
-			if t = t.to; !defined {
-				y = s.any(t)
-			}
-			d = y
-		}
-		return d
-	}
-}
-
-// any is the value that a function has outside of its domain, where a theory
-// does not say what it is.
-func (s *structure) any(of *Type) datum.Datum {
-	switch {
-	case of.name != "":
-		return s.elements[of.name][0]
-	case of.kind == sets:
-		return datum.EmptySet
-	}
-	panic(fmt.Sprintf("smt: a function of several arguments, %v, is used outside of its domain", of))
 }

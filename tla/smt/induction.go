@@ -34,23 +34,23 @@ type Induction struct {
 // *syntax.Error.
 func (in *Induction) Theory() (th *Theory, err error) {
 	th = &Theory{module: in.Spec.Root.Name}
-	w := &writer{translator{info: in.Spec.Info, types: in.Types}, th, in.Spec.Root}
+	w := &writer{translator: translator{info: in.Spec.Info}, theory: th, root: in.Spec.Root}
+	w.typeOf = func(o *semantic.Object) *Type {
+		if in.Types[o.Name] == nil {
+			refuse("no type is given for %s", o.Name)
+		}
+		return in.Types[o.Name]
+	}
 	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case refusal:
-			th, err = nil, w.mistake(string(r))
-		default:
-			panic(r)
+		if err != nil {
+			th = nil
 		}
 	}()
+	defer w.catch(&err)
 	w.declare()
-	for _, o := range w.root.Assumptions {
-		th.assumptions = append(th.assumptions, w.formula(part{"", o.Module, o.Body}, false))
-	}
 	invariant, preserved := w.define(`/\`, false, in.Invariant), w.define(`/\`, true, in.Invariant)
 	given := w.define("", false, in.Given)
-	begin, actions := w.premises("", cmp.Or(in.Init, "Init"), given), w.premises(`\/`, cmp.Or(in.Next, "Next"), given)
+	begin, actions := w.premises("", w.whole(cmp.Or(in.Init, "Init")), given), w.premises(`\/`, w.whole(cmp.Or(in.Next, "Next")), given)
 	for _, p := range invariant {
 		th.prove("Init implies "+p, begin, p)
 	}

@@ -20,11 +20,10 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	case o.Kind == semantic.Definition:
 		return t.expand(o, use.Args, c)
 	}
-	name := o.Name
-	if o.Kind == semantic.Variable && c.primed {
-		name += nextState
+	if len(use.Args) > 0 {
+		refuse("the constant operator %s has no translation: declare a function or a set of tuples", o.Name)
 	}
-	return t.typeOf(o).value(name)
+	return place{root: o.Name, variable: o.Kind == semantic.Variable, primed: o.Kind == semantic.Variable && c.primed}.value(t.typeOf(o))
 }
 
 // expand translates a definition where it is used. Its parameters stand for the
@@ -74,19 +73,26 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 	case "~":
 		return not(t.truth(args[0], c))
 	case "=>":
-		return implies(t.truth(args[0], c), t.truth(args[1], c))
+		return guarded(implication, t.truth(args[0], c), func() *term { return t.truth(args[1], c) })
 	case "<=>":
 		return same(t.truth(args[0], c), t.truth(args[1], c))
 	case "'":
 		return t.expr(args[0], next)
 	case "UNCHANGED":
-		return t.equal(t.expr(args[0], next), t.expr(args[0], c))
+		return equal(t.expr(args[0], next), t.expr(args[0], c))
 	case "SUBSET":
-		all := setOf(t.expr(args[0], c))
-		return set{has: func(s value) *term { return t.subset(setOf(s), all) }}
+		whole := setOf(t.expr(args[0], c))
+		return set{of: Set(whole.of), has: func(s value) *term { return subset(setOf(s), whole) }}
+	case "BOOLEAN":
+		return enumerated([]value{yes, no})
+	case "Nat", "Int":
+		zero := scalar{of: someNumbers()}
+		return set{of: zero.of, has: func(x value) *term { return or(truth(name == "Int"), atMost(zero, numberOf(x), 0)) }}
+	case "-.":
+		return plus(scalar{of: someNumbers()}, numberOf(t.expr(args[0], c)), -1)
 	}
 	if relation, ok := relations[name]; ok {
-		return t.closed(func() *term { return relation(t, t.expr(args[0], c), t.expr(args[1], c)) })
+		return relation(t.expr(args[0], c), t.expr(args[1], c))
 	}
 	if infix, ok := infixes[name]; ok && len(args) == 2 {
 		return infix(t.expr(args[0], c), t.expr(args[1], c))
@@ -95,21 +101,17 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 	return nil
 }
 
-func (t *translator) subset(x, y set) *term {
-	return t.all(either(x.of, y.of), func(e value) *term { return implies(x.has(e), y.has(e)) })
-}
-
 // relations are the operators that say something of two values.
-var relations = map[string]func(t *translator, x, y value) *term{
-	"=":         func(t *translator, x, y value) *term { return t.equal(x, y) },
-	"#":         func(t *translator, x, y value) *term { return not(t.equal(x, y)) },
-	`\in`:       func(_ *translator, x, y value) *term { return setOf(y).has(x) },
-	`\notin`:    func(_ *translator, x, y value) *term { return not(setOf(y).has(x)) },
-	`\subseteq`: func(t *translator, x, y value) *term { return t.subset(setOf(x), setOf(y)) },
-	"<=":        func(_ *translator, x, y value) *term { return atMost(numberOf(x), numberOf(y), 0) },
-	"<":         func(_ *translator, x, y value) *term { return atMost(numberOf(x), numberOf(y), -1) },
-	">=":        func(_ *translator, x, y value) *term { return atMost(numberOf(y), numberOf(x), 0) },
-	">":         func(_ *translator, x, y value) *term { return atMost(numberOf(y), numberOf(x), -1) },
+var relations = map[string]func(x, y value) *term{
+	"=":         func(x, y value) *term { return equal(x, y) },
+	"#":         func(x, y value) *term { return not(equal(x, y)) },
+	`\in`:       func(x, y value) *term { return setOf(y).has(x) },
+	`\notin`:    func(x, y value) *term { return not(setOf(y).has(x)) },
+	`\subseteq`: func(x, y value) *term { return subset(setOf(x), setOf(y)) },
+	"<=":        func(x, y value) *term { return atMost(numberOf(x), numberOf(y), 0) },
+	"<":         func(x, y value) *term { return atMost(numberOf(x), numberOf(y), -1) },
+	">=":        func(x, y value) *term { return atMost(numberOf(y), numberOf(x), 0) },
+	">":         func(x, y value) *term { return atMost(numberOf(y), numberOf(x), -1) },
 }
 
 // infixes are the operators that make a set or a number of two values.
@@ -118,7 +120,7 @@ var infixes = map[string]func(x, y value) value{
 	"-": func(x, y value) value { return plus(numberOf(x), numberOf(y), -1) },
 	"..": func(x, y value) value {
 		low, high := numberOf(x), numberOf(y)
-		return set{of: either(low.of, high.of), has: func(x value) *term {
+		return set{of: join(low.of, high.of), has: func(x value) *term {
 			return and(atMost(low, numberOf(x), 0), atMost(numberOf(x), high, 0))
 		}}
 	},
@@ -129,15 +131,18 @@ var infixes = map[string]func(x, y value) value{
 
 // plus adds a number of the text to x, or subtracts it.
 func plus(x, y scalar, sign int) value {
-	if y.of != nil {
-		refuse("numbers are only known by their order: only those of the text can be added and subtracted")
+	if x.term == nil && sign > 0 {
+		x, y = y, x
+	}
+	if y.term != nil || x.of.kind != numbers || y.of.kind != numbers {
+		refuse("only a literal can be added to a number or subtracted from it: the solver knows no other arithmetic")
 	}
 	x.offset += sign * y.offset
 	return x
 }
 
 // joined is the set whose elements follow from whether they are in x and in y.
-func joined(x, y value, join func(inX, inY *term) *term) value {
+func joined(x, y value, has func(inX, inY *term) *term) value {
 	a, b := setOf(x), setOf(y)
-	return set{of: either(a.of, b.of), has: func(x value) *term { return join(a.has(x), b.has(x)) }}
+	return set{of: join(a.of, b.of), has: func(x value) *term { return has(a.has(x), b.has(x)) }}
 }

@@ -43,6 +43,16 @@ func FindSolver() (*Solver, error) {
 	return nil, fmt.Errorf("%w: put z3 or cvc5 in the path, or let $%s name one of them; pip install z3-solver installs the command z3", ErrUnavailable, SolverVariable)
 }
 
+// NewSolver returns the solver with this name or path. If its file name contains
+// "cvc5", it is run as cvc5, and otherwise as Z3.
+func NewSolver(name string) (*Solver, error) {
+	path, err := exec.LookPath(name)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s is no program; install it, as with apt-get install z3 cvc5, or pip install z3-solver", ErrUnavailable, name)
+	}
+	return &Solver{path}, nil
+}
+
 // String returns the solver's path.
 func (s *Solver) String() string { return s.path }
 
@@ -78,11 +88,30 @@ func (s *Solver) Ask(ctx context.Context, th *Theory, queries ...Query) ([]Answe
 
 // run runs a script and returns the answers that the solver prints.
 func (s *Solver) run(ctx context.Context, script string, few bool) (answers []Answer, err error) {
-	args := []string{"-in", fmt.Sprintf("-t:%d", limit.Milliseconds())}
+	out, err := s.output(ctx, script, attempt{limit: limit, finite: few})
+	for line := range strings.Lines(out) {
+		if a := Answer(strings.TrimSpace(line)); a == Sat || a == Unsat || a == Unknown {
+			answers = append(answers, a)
+		}
+	}
+	return answers, err
+}
+
+// attempt is one way to run a solver.
+type attempt struct {
+	limit time.Duration // for each query
+	seed  int
+	// finite prefers a strategy that finds finite models, where there is a choice.
+	finite bool
+}
+
+// output runs a script and returns what the solver prints, also with an error.
+func (s *Solver) output(ctx context.Context, script string, a attempt) (string, error) {
+	args := []string{"-in", fmt.Sprintf("-t:%d", a.limit.Milliseconds()), fmt.Sprintf("smt.random_seed=%d", a.seed)}
 	if strings.Contains(filepath.Base(s.path), "cvc5") {
-		args = []string{"--lang=smt2", "--incremental", fmt.Sprintf("--tlimit-per=%d", limit.Milliseconds()), "--full-saturate-quant"}
-		if few {
-			args[len(args)-1] = "--mbqi"
+		args = []string{"--lang=smt2", "--incremental", fmt.Sprintf("--tlimit-per=%d", a.limit.Milliseconds()), fmt.Sprintf("--seed=%d", a.seed), "--full-saturate-quant"}
+		if a.finite {
+			args[len(args)-1] = "--finite-model-find"
 		}
 	}
 	cmd := exec.CommandContext(ctx, s.path, args...)
@@ -90,17 +119,38 @@ func (s *Solver) run(ctx context.Context, script string, few bool) (answers []An
 	var complaints bytes.Buffer
 	cmd.Stderr = &complaints
 	out, err := cmd.Output()
+	if ctx.Err() != nil {
+		return "", context.Cause(ctx)
+	}
 	for line := range strings.Lines(string(out)) {
-		line = strings.TrimSpace(line)
-		switch a := Answer(line); {
-		case a == Sat || a == Unsat || a == Unknown:
-			answers = append(answers, a)
-		case strings.HasPrefix(line, "(error"):
-			return nil, fmt.Errorf("%s: %s", s, line)
+		if strings.HasPrefix(line, "(error") {
+			return string(out), fmt.Errorf("%s: %s", s, strings.TrimSpace(line))
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", s, err, strings.TrimSpace(complaints.String()))
+		return string(out), fmt.Errorf("%s: %w: %s", s, err, strings.TrimSpace(complaints.String()))
 	}
-	return answers, nil
+	return string(out), nil
 }
+
+// decide runs a script that has one query, and returns the answer and what the
+// solver prints after it.
+func (s *Solver) decide(ctx context.Context, script string, a attempt) (Answer, string, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, 2*a.limit+time.Second, errOverdue)
+	defer cancel()
+	out, err := s.output(ctx, script, a)
+	first, rest, _ := strings.Cut(out, "\n")
+	switch answer := Answer(strings.TrimSpace(first)); {
+	case errors.Is(err, errOverdue):
+		return Unknown, "", nil
+	case answer == Unsat || answer == Unknown: // asking for a model is an error then
+		return answer, "", nil
+	case err == nil && answer != Sat:
+		return "", "", fmt.Errorf("%s printed %q, expected sat, unsat or unknown", s, first)
+	default:
+		return answer, rest, err
+	}
+}
+
+// errOverdue ends a solver that does not keep to its time limit.
+var errOverdue = errors.New("the solver has exceeded its time limit")

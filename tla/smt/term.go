@@ -2,49 +2,43 @@ package smt
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
-// term is a term or formula of SMT-LIB: a symbol with its arguments or, if
-// bound is set, a quantifier whose one argument is its body.
+// term is a term or formula of SMT-LIB: a symbol or a connective with its
+// arguments, or a quantifier whose one argument is its body.
 type term struct {
-	symbol string
-	bound  []binding
+	op     string  // the connective or quantifier
+	symbol *symbol // if there is no op
+	bound  []*symbol
 	args   []*term
 }
 
-// binding is a name that a quantifier binds.
-type binding struct {
-	name, sort string
-	chosen     bool // it is what a CHOOSE means
-}
-
 var (
-	yes = symbol("true")
-	no  = symbol("false")
+	yes = &term{op: "true"}
+	no  = &term{op: "false"}
 )
 
-// symbol returns the application of a symbol.
-func symbol(name string, args ...*term) *term { return &term{symbol: name, args: args} }
+func connect(op string, args ...*term) *term { return &term{op: op, args: args} }
 
-// not negates a formula. Quantifiers are turned round, so that "some element"
-// is not written as "not every element does not".
+// not negates a formula. It moves the negation below quantifiers.
 func not(x *term) *term {
-	switch {
-	case x == yes:
+	switch x.op {
+	case "true":
 		return no
-	case x == no:
+	case "false":
 		return yes
-	case x.symbol == "not":
+	case "not":
 		return x.args[0]
-	case x.symbol == "forall":
+	case "forall":
 		return quantified("exists", x.bound, not(x.args[0]))
-	case x.symbol == "exists":
+	case "exists":
 		return quantified("forall", x.bound, not(x.args[0]))
-	case x.symbol == "=>":
+	case "=>":
 		return and(x.args[0], not(x.args[1]))
 	}
-	return symbol("not", x)
+	return connect("not", x)
 }
 
 func and(all ...*term) *term { return junction("and", yes, no, all) }
@@ -58,7 +52,7 @@ func junction(op string, neutral, decisive *term, all []*term) *term {
 		switch {
 		case x == decisive:
 			return decisive
-		case x.symbol == op:
+		case x.op == op:
 			parts = append(parts, x.args...)
 		case x != neutral:
 			parts = append(parts, x)
@@ -70,7 +64,15 @@ func junction(op string, neutral, decisive *term, all []*term) *term {
 	case 1:
 		return parts[0]
 	}
-	return symbol(op, parts...)
+	return connect(op, parts...)
+}
+
+// conjuncts returns the arguments of a conjunction, or the formula itself.
+func (x *term) conjuncts() []*term {
+	if x.op == "and" {
+		return x.args
+	}
+	return []*term{x}
 }
 
 func implies(x, y *term) *term {
@@ -81,10 +83,10 @@ func implies(x, y *term) *term {
 		return yes
 	case y == no:
 		return not(x)
-	case y.symbol == "=>":
+	case y.op == "=>":
 		return implies(and(x, y.args[0]), y.args[1])
 	}
-	return symbol("=>", x, y)
+	return connect("=>", x, y)
 }
 
 // same says that two terms are equal, or that two formulas are equivalent.
@@ -98,8 +100,19 @@ func same(x, y *term) *term {
 		return not(y)
 	case y == no:
 		return not(x)
+	case x.is(literal) && y.is(literal):
+		return truth(x.symbol.name == y.symbol.name)
+	case x.symbol != nil && x.symbol == y.symbol && len(x.args) == 0:
+		return yes
 	}
-	return symbol("=", x, y)
+	return connect("=", x, y)
+}
+
+func truth(b bool) *term {
+	if b {
+		return yes
+	}
+	return no
 }
 
 // choose is x if the condition holds, and otherwise y. Both are terms, or both
@@ -113,87 +126,167 @@ func choose(condition, x, y *term) *term {
 	case x == yes || x == no || y == yes || y == no:
 		return or(and(condition, x), and(not(condition), y))
 	}
-	return symbol("ite", condition, x, y)
+	return connect("ite", condition, x, y)
 }
 
-// quantified binds names in a formula.
-func quantified(op string, bound []binding, body *term) *term {
-	if body == yes || body == no {
+// quantified binds names in a formula. A name that the formula equates with a
+// term is replaced by it, which keeps sets such as {<<n, t>> : t \in S} from
+// adding a quantifier.
+func quantified(op string, bound []*symbol, body *term) *term {
+	if body == yes || body == no || len(bound) == 0 {
 		return body // no sort is empty
 	}
-	if body.symbol == op {
-		bound, body = append(slices.Clone(bound), body.bound...), body.args[0]
+	if body.op == op {
+		bound, body = slices.Concat(bound, body.bound), body.args[0]
 	}
-	return &term{symbol: op, bound: bound, args: []*term{body}}
+	var guards []*term
+	if op == "exists" {
+		guards = body.conjuncts()
+	} else if body.op == "=>" {
+		guards = body.args[0].conjuncts()
+	}
+	for _, g := range guards {
+		for side := 0; g.op == "=" && side < 2; side++ {
+			name, other := g.args[side].symbol, g.args[1-side]
+			i := slices.Index(bound, name)
+			if i >= 0 && !name.chosen && other.is(variable) && other.symbol != name {
+				return quantified(op, slices.Delete(slices.Clone(bound), i, i+1), body.with([]*symbol{name}, []*term{other}))
+			}
+		}
+	}
+	return &term{op: op, bound: bound, args: []*term{body}}
 }
+
+// is reports whether x is the application of a symbol with this role.
+func (x *term) is(r role) bool { return x.symbol != nil && x.symbol.role == r }
+
+// rewrite rebuilds a term from the leaves up. replace returns what a symbol
+// with the rebuilt arguments becomes, or nil to keep it. Bound names are made
+// anew, so none captures a name in a replacement.
+func (x *term) rewrite(replace func(s *symbol, args []*term) *term) *term {
+	if x.bound != nil {
+		fresh := make([]*symbol, len(x.bound))
+		for i, b := range x.bound {
+			c := *b
+			fresh[i] = &c
+		}
+		return quantified(x.op, fresh, x.args[0].rewrite(func(s *symbol, args []*term) *term {
+			if i := slices.Index(x.bound, s); i >= 0 {
+				return fresh[i].of()
+			}
+			return replace(s, args)
+		}))
+	}
+	args := make([]*term, len(x.args))
+	for i, arg := range x.args {
+		args[i] = arg.rewrite(replace)
+	}
+	switch x.op {
+	case "not":
+		return not(args[0])
+	case "and":
+		return and(args...)
+	case "or":
+		return or(args...)
+	case "=>":
+		return implies(args[0], args[1])
+	case "=":
+		return same(args[0], args[1])
+	case "ite":
+		return choose(args[0], args[1], args[2])
+	case "":
+		if y := replace(x.symbol, args); y != nil {
+			return y
+		}
+		return x.symbol.of(args...)
+	}
+	return x
+}
+
+// with substitutes terms for bound names.
+func (x *term) with(names []*symbol, terms []*term) *term {
+	return x.rewrite(func(s *symbol, _ []*term) *term {
+		if i := slices.Index(names, s); i >= 0 {
+			return terms[i]
+		}
+		return nil
+	})
+}
+
+// has reports whether x or a part of it fits.
+func (x *term) has(fits func(*term) bool) bool {
+	return fits(x) || slices.ContainsFunc(x.args, func(arg *term) bool { return arg.has(fits) })
+}
+
+// each visits x and all its parts.
+func (x *term) each(visit func(*term)) { x.has(func(y *term) bool { visit(y); return false }) }
 
 // holdsForSome reports whether the formula says that it holds for some of the
 // elements that a CHOOSE could mean, and never that it holds for all of them.
 func (x *term) holdsForSome(positive bool) bool {
-	if slices.ContainsFunc(x.bound, func(b binding) bool { return b.chosen }) && (x.symbol == "exists") != positive {
+	if x.bindsChosen() && (x.op == "exists") != positive {
 		return false
 	}
 	for i, arg := range x.args {
-		var ok bool
-		switch {
-		case x.symbol == "not" || x.symbol == "=>" && i == 0:
-			ok = arg.holdsForSome(!positive)
-		case x.symbol == "and" || x.symbol == "or" || x.symbol == "=>" || x.bound != nil:
-			ok = arg.holdsForSome(positive)
-		default:
-			ok = arg.holdsForSome(true) && arg.holdsForSome(false)
-		}
-		if !ok {
-			return false
+		for _, sign := range x.signs(i, positive) {
+			if !arg.holdsForSome(sign) {
+				return false
+			}
 		}
 	}
 	return true
 }
 
-// chooses reports whether the formula has a CHOOSE.
-func (x *term) chooses() bool {
-	return slices.ContainsFunc(x.bound, func(b binding) bool { return b.chosen }) || slices.ContainsFunc(x.args, (*term).chooses)
+// signs returns the polarities of an argument, given that of x.
+func (x *term) signs(i int, positive bool) []bool {
+	switch {
+	case x.op == "not" || x.op == "=>" && i == 0:
+		return []bool{!positive}
+	case x.op == "=" || x.op == "" || x.op == "ite" && i == 0:
+		return []bool{true, false}
+	}
+	return []bool{positive}
 }
 
-// width is the number of columns that a term may take before it is written on
-// several lines.
-const width = 110
+func (x *term) bindsChosen() bool {
+	return slices.ContainsFunc(x.bound, func(b *symbol) bool { return b.chosen })
+}
 
-// String returns the term as SMT-LIB writes it, on one line.
+// String returns the term in SMT-LIB. Bound names are numbered by their depth,
+// so equal formulas have equal texts.
 func (x *term) String() string {
-	if x.bound == nil && len(x.args) == 0 {
-		return x.symbol
-	}
-	parts := []string{x.head()}
-	for _, arg := range x.args {
-		parts = append(parts, arg.String())
-	}
-	return "(" + strings.Join(parts, " ") + ")"
-}
-
-// head is what stands before the arguments.
-func (x *term) head() string {
-	if x.bound == nil {
-		return x.symbol
-	}
-	var names []string
-	for _, b := range x.bound {
-		names = append(names, "("+b.name+" "+b.sort+")")
-	}
-	return x.symbol + " (" + strings.Join(names, " ") + ")"
-}
-
-// indented returns the term as it is written after some spaces: on one line if
-// there is room, and otherwise with each argument on a line of its own.
-func (x *term) indented(spaces int) string {
-	flat := x.String()
-	if spaces+len(flat) <= width || len(x.args) == 0 {
-		return flat
-	}
 	var b strings.Builder
-	b.WriteString("(" + x.head())
-	for _, arg := range x.args {
-		b.WriteString("\n" + strings.Repeat(" ", spaces+2) + arg.indented(spaces+2))
+	x.write(&b, nil)
+	return b.String()
+}
+
+func (x *term) write(b *strings.Builder, around []*symbol) {
+	name := func(s *symbol) string {
+		if s.role == variable {
+			return "?" + s.name + "." + strconv.Itoa(slices.Index(around, s))
+		}
+		return s.String()
 	}
-	return b.String() + ")"
+	head := x.op
+	if x.symbol != nil {
+		head = name(x.symbol)
+	}
+	if len(x.args) == 0 {
+		b.WriteString(head)
+		return
+	}
+	b.WriteString("(" + head)
+	if x.bound != nil {
+		around = slices.Concat(around, x.bound)
+		var names []string
+		for _, s := range x.bound {
+			names = append(names, "("+name(s)+" "+sortName(s.sort)+")")
+		}
+		b.WriteString(" (" + strings.Join(names, " ") + ")")
+	}
+	for _, arg := range x.args {
+		b.WriteByte(' ')
+		arg.write(b, around)
+	}
+	b.WriteByte(')')
 }

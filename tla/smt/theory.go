@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/tenet-go/tenet/tla/syntax"
 )
 
 // Theory is a specification as formulas of first order, with the questions to a
@@ -12,24 +14,31 @@ type Theory struct {
 	Queries []Query
 
 	module      string
+	types       map[string]*Type // of the constants and variables
 	sorts       []*Type
-	symbols     []declared
 	variables   []string
-	assumptions []*term // about the constants
+	assumptions []definition // about the constants
 	definitions []definition
-}
-
-// declared is a constant or variable.
-type declared struct {
-	name string
-	of   *Type
 }
 
 // definition is a formula about a state or a step.
 type definition struct {
 	name    string
-	text    string // in TLA+
+	source  part // its expr is nil if the formula is not in the specification
 	formula *term
+}
+
+// text returns the formula in TLA+.
+func (d definition) text() string {
+	if strings.HasSuffix(d.source.name, nextState) {
+		return "(" + syntax.PrintExpr(d.source.expr) + ")'"
+	}
+	return syntax.PrintExpr(d.source.expr)
+}
+
+// definition returns the definition with a name.
+func (th *Theory) definition(name string) definition {
+	return th.definitions[slices.IndexFunc(th.definitions, func(d definition) bool { return d.name == name })]
 }
 
 // Query is a question to a solver: whether there are constants and states in
@@ -74,10 +83,13 @@ func (th *Theory) find(name string, formulas ...string) {
 
 // declare adds a constant or variable, and the sorts of its type.
 func (th *Theory) declare(name string, of *Type) {
-	of.signature() // refuses types that are not of first order
-	th.symbols = append(th.symbols, declared{name, of})
+	of.check(of, false)
+	if th.types == nil {
+		th.types = map[string]*Type{}
+	}
+	th.types[name] = of
 	for _, t := range of.sorts() {
-		if i := slices.IndexFunc(th.sorts, func(s *Type) bool { return s.name == t.name }); i < 0 {
+		if i := slices.IndexFunc(th.sorts, func(s *Type) bool { return s.name == t.name }); i < 0 || t.inferred || t.name == "" {
 			th.sorts = append(th.sorts, t)
 		} else if th.sorts[i] != t {
 			refuse("two types have the name %s", t.name)
@@ -94,44 +106,40 @@ func (th *Theory) String() string { return th.Script(th.Queries...) }
 func (th *Theory) Script(queries ...Query) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	line("; %s.tla as formulas of first order, written by the Go package tla/smt.\n(set-logic ALL)", th.module)
-	for _, s := range th.sorts {
-		line("\n%s", s.declaration())
-	}
-	line("\n; Constants and variables. The name of a variable after a step ends in %s.", nextState)
-	for _, s := range th.symbols {
-		args, result := s.of.signature()
-		line("(declare-fun %s (%s) %s)", s.name, strings.Join(args, " "), result)
-	}
-	line("\n; What is assumed of the constants.")
-	for _, a := range th.assumptions {
-		line("(assert\n  %s)", a.indented(2))
-	}
+	s := signatureOf(slices.Concat(th.assumptions, th.definitions))
+	axioms := s.axioms()
+	line("; %s.tla as formulas of first order, written by the Go package tla/smt.\n(set-logic UF)", th.module)
+	line("%s%s", s.declarations(), assertions(slices.Concat(axioms, th.assumptions)))
 	for _, d := range th.definitions {
-		line("\n; %s", strings.ReplaceAll(d.text, "\n", "\n; "))
-		line("(define-fun %s () Bool\n  %s)", d.name, d.formula.indented(2))
+		line("; %s", strings.ReplaceAll(d.text(), "\n", "\n; "))
+		line("(define-fun %%%s () Bool\n  %s)\n", d.name, d.formula)
 	}
 	var small []*term
-	for _, s := range th.sorts {
-		small = append(small, s.small())
+	for _, t := range s.sorts {
+		if t.kind != enumerations {
+			elems := make([]*symbol, few+len(s.literals(t))/2)
+			for i := range elems {
+				elems[i] = &symbol{role: variable, name: "x", sort: t}
+			}
+			small = append(small, quantified("exists", elems, allAmong(t, elems)))
+		}
 	}
-	line("\n; Each sort has at most %d elements.\n(define-fun few () Bool\n  %s)", few, and(small...).indented(2))
+	line("; Each sort has few elements.\n(define-fun few () Bool\n  %s)", and(small...))
 	for _, q := range queries {
-		line("\n%s", q.script())
+		line("\n(echo \"%s\")\n(push 1)", q.Name)
+		if q.Few {
+			line("(assert few)")
+		}
+		for _, name := range q.True {
+			line("(assert %%%s)", name)
+		}
+		if q.False != "" {
+			line("(assert (not %%%s))", q.False)
+		}
+		line("(check-sat)\n(pop 1)")
 	}
 	return b.String()
 }
 
-func (q Query) script() string {
-	var all []*term
-	if q.Few {
-		all = append(all, symbol("few"))
-	}
-	for _, name := range q.True {
-		all = append(all, symbol(name))
-	}
-	if q.False != "" {
-		all = append(all, not(symbol(q.False)))
-	}
-	return "(echo \"" + q.Name + "\")\n(push 1)\n(assert " + and(all...).indented(0) + ")\n(check-sat)\n(pop 1)"
-}
+// few is how many elements each sort has at most if a query asks for few.
+const few = 4

@@ -2,7 +2,9 @@ package smt
 
 import (
 	"errors"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -10,21 +12,22 @@ import (
 
 // translator turns expressions of TLA+ into terms.
 type translator struct {
-	info  *semantic.Info
-	types map[string]*Type
-	used  map[string]int // how often each name was bound in the term that is being made
+	info *semantic.Info
+	// typeOf returns the type of a constant or variable.
+	typeOf func(*semantic.Object) *Type
 	// chosen are the elements that CHOOSE has named since the innermost formula
 	// began around which they can be bound.
 	chosen []chosen
 	// lenient says that CHOOSE may name any element if none fits. Otherwise the
 	// formula around it is false then.
 	lenient bool
+	dropped syntax.Expr      // a guard that is translated as TRUE
 	at      syntax.Expr      // the innermost expression, for errors
 	module  *semantic.Module // where it stands
 }
 
 type chosen struct {
-	name  binding
+	bound []*symbol
 	which *term
 }
 
@@ -55,20 +58,25 @@ const nextState = ".next"
 
 // formula translates a formula.
 func (t *translator) formula(p part, primed bool) *term {
-	t.used, t.at, t.module = map[string]int{}, p.expr, p.module
+	t.at, t.module = p.expr, p.module
 	return t.truth(p.expr, scope{module: p.module, primed: primed})
 }
 
-// mistake is an error at the innermost expression.
-func (t *translator) mistake(message string) error {
-	if t.at == nil {
-		return errors.New(message)
+// catch, when deferred, turns a refusal into an error at the innermost expression.
+func (t *translator) catch(err *error) {
+	switch r := recover().(type) {
+	case nil:
+	case refusal:
+		if *err = errors.New(string(r)); t.at != nil {
+			e := &syntax.Error{File: t.module.Syntax.File, Pos: t.at.Place().Start, Message: string(r)}
+			if lines := t.module.Syntax.Lines; e.Pos.Line <= len(lines) {
+				e.Line = lines[e.Pos.Line-1]
+			}
+			*err = e
+		}
+	default:
+		panic(r)
 	}
-	e := &syntax.Error{File: t.module.Syntax.File, Pos: t.at.Place().Start, Message: message}
-	if lines := t.module.Syntax.Lines; e.Pos.Line <= len(lines) {
-		e.Line = lines[e.Pos.Line-1]
-	}
-	return e
 }
 
 // truth translates a formula inside of an expression.
@@ -76,90 +84,27 @@ func (t *translator) truth(e syntax.Expr, c scope) *term {
 	return t.closed(func() *term { return formula(t.expr(e, c)) })
 }
 
-// typeOf returns the type of a constant or variable.
-func (t *translator) typeOf(o *semantic.Object) *Type {
-	of, ok := t.types[o.Name]
-	if !ok {
-		refuse("no type is given for %s", o.Name)
-	}
-	return of
-}
-
-// fresh makes a name for an element of a type.
-func (t *translator) fresh(name string, of *Type) (binding, value) {
-	if of == nil {
-		refuse("the set does not say which type %s has", name)
-	}
-	if of.name == "" {
-		refuse("%s would be any of %v: a solver can speak of all elements of a sort only", name, of)
-	}
-	t.used[name]++
-	if n := t.used[name]; n > 1 {
-		name += strconv.Itoa(n)
-	}
-	return binding{name: name, sort: of.name}, of.value(name)
-}
-
-// closed makes a formula, and binds in it what CHOOSE has named there.
+// closed makes a formula, and binds in it what CHOOSE has named there. t may be
+// nil if making the formula translates nothing.
 func (t *translator) closed(make func() *term) *term {
+	if t == nil {
+		return make()
+	}
 	outer := t.chosen
 	t.chosen = nil
 	f := make()
-	for i := len(t.chosen) - 1; i >= 0; i-- {
-		f = quantified("exists", []binding{t.chosen[i].name}, and(t.chosen[i].which, f))
+	for _, x := range slices.Backward(t.chosen) {
+		f = quantified("exists", x.bound, and(x.which, f))
 	}
 	t.chosen = outer
 	return f
 }
 
-// all says that something is true of all elements of a type.
-func (t *translator) all(of *Type, body func(value) *term) *term {
-	b, v := t.fresh("x", of)
-	return quantified("forall", []binding{b}, t.closed(func() *term { return body(v) }))
-}
-
-// equal says that two values are equal. Sets are if they have the same
-// elements, and functions if they have the same values.
-func (t *translator) equal(x, y value) *term {
-	switch x := x.(type) {
-	case *term:
-		return same(x, formula(y))
-	case scalar:
-		y := numberOf(y)
-		if x.of == nil && y.of == nil {
-			return and(atMost(x, y, 0), atMost(y, x, 0))
-		}
-		x, y = x.typed(y.of), y.typed(x.of)
-		if x.offset != y.offset {
-			refuse("numbers are only known by their order: %v and %v cannot be equated", x, y)
-		}
-		return same(x.term, y.term)
-	case set:
-		y := setOf(y)
-		return t.all(either(x.of, y.of), func(e value) *term { return same(x.has(e), y.has(e)) })
-	case function:
-		y := as[function](y, "a function")
-		return t.all(either(x.from, y.from), func(e value) *term {
-			f := implies(and(x.defined(e), y.defined(e)), t.equal(x.at(e), y.at(e)))
-			if x.in != nil && y.in != nil {
-				f = and(same(x.in(e), y.in(e)), f)
-			}
-			return f
-		})
-	}
-	y2 := as[tuple](y, "a tuple")
-	if len(x.(tuple)) != len(y2) {
-		return no
-	}
-	parts := make([]*term, len(y2))
-	for i := range y2 {
-		parts[i] = t.equal(x.(tuple)[i], y2[i])
-	}
-	return and(parts...)
-}
-
 // expr translates an expression.
 func (t *translator) expr(e syntax.Expr, c scope) value {
+	if e == t.dropped {
+		return yes
+	}
 	at, module := t.at, t.module
 	t.at, t.module = e, c.module
 	v := t.meaning(e, c)
@@ -167,174 +112,318 @@ func (t *translator) expr(e syntax.Expr, c scope) value {
 	return v
 }
 
+func (t *translator) exprs(list []syntax.Expr, c scope) (all []value) {
+	for _, e := range list {
+		all = append(all, t.expr(e, c))
+	}
+	return all
+}
+
+// argument translates the brackets of f[a] and of f[a, b].
+func (t *translator) argument(list []syntax.Expr, c scope) value { return single(t.exprs(list, c)) }
+
+func single(values []value) value {
+	if len(values) == 1 {
+		return values[0]
+	}
+	return tuple(values...)
+}
+
 func (t *translator) meaning(e syntax.Expr, c scope) value {
 	switch e := e.(type) {
 	case *syntax.Paren:
 		return t.expr(e.X, c)
+	case *syntax.Labeled:
+		return t.expr(e.Body, c)
 	case *syntax.Let:
 		return t.expr(e.Body, c)
 	case *syntax.Number:
-		n, err := strconv.Atoi(e.Text)
+		n, err := strconv.ParseInt(e.Text, 10, 31)
 		if err != nil {
-			refuse("found the number %s, expected an integer in decimal notation, of 64 bits", e.Text)
+			refuse("found the number %s, expected an integer in decimal notation, below 2^30", e.Text)
 		}
-		return scalar{offset: n}
+		return scalar{of: someNumbers(), offset: int(n)}
+	case *syntax.String:
+		return text(e.Value)
 	case *syntax.Apply:
 		return t.apply(e, c)
 	case *syntax.Junction:
 		return t.junction(e.Op, e.Items, c)
 	case *syntax.Quantifier:
-		return t.quantifier(e, c)
+		return t.quantifier(e.Op, e.Bounds, c, func(c scope) *term { return t.truth(e.Body, c) })
 	case *syntax.Choose:
 		return t.choose(e, c)
 	case *syntax.If:
-		return pick(t.truth(e.Cond, c), t.expr(e.Then, c), t.expr(e.Else, c))
+		return t.cases([]*syntax.Arm{{Cond: e.Cond, Body: e.Then}}, e.Else, c)
+	case *syntax.Case:
+		return t.cases(e.Arms, e.Other, c)
 	case *syntax.SetEnum:
-		return t.enumerated(e, c)
+		return enumerated(t.exprs(e.Elems, c))
 	case *syntax.SetFilter:
-		return t.filter(e, c)
+		from := t.from(e.Bound, c)
+		return set{of: from.of, has: func(x value) *term {
+			return guarded(and, from.has(x), func() *term { return t.truth(e.Body, t.bind(e.Bound, 0, x, c)) })
+		}}
+	case *syntax.SetMap:
+		return t.image(e, c)
+	case *syntax.Product:
+		return recordSet(tuple(t.exprs(e.Factors, c)...))
+	case *syntax.RecordSet:
+		return recordSet(t.record(e.Fields, c))
+	case *syntax.Record:
+		return t.record(e.Fields, c)
+	case *syntax.Tuple:
+		return tuple(t.exprs(e.Elems, c)...)
+	case *syntax.FieldAccess:
+		return lookUp(t.expr(e.Record, c), text(e.Field.Text))
 	case *syntax.FunctionMap:
 		return t.rule(e, c)
 	case *syntax.FunctionSet:
-		return t.functionSet(e, c)
+		return functionSet(setOf(t.expr(e.Domain, c)), setOf(t.expr(e.Range, c)))
 	case *syntax.FunctionApply:
-		return as[function](t.expr(e.Function, c), "a function").at(t.expr(one(e.Args), c))
+		return lookUp(t.expr(e.Function, c), t.argument(e.Args, c))
 	case *syntax.Except:
 		return t.except(e, c)
+	case *syntax.Box:
+		if !e.Angle {
+			return or(t.truth(e.Action, c), formula(t.operator("UNCHANGED", []syntax.Expr{e.Subscript}, c)))
+		}
 	case *syntax.At:
 		return t.lookup(nil, c)
-	case *syntax.Tuple:
-		var all tuple
-		for _, x := range e.Elems {
-			all = append(all, t.expr(x, c))
-		}
-		return all
 	}
 	refuse("%s has no translation", syntax.PrintExpr(e))
 	return nil
 }
 
-func one[T any](list []T) T {
-	if len(list) != 1 {
-		refuse("found %d names or arguments, expected one: the others have no translation", len(list))
+// guarded joins a guard and a formula, which is not translated if the guard is
+// false: it may use a field that the record does not have.
+func guarded(op func(...*term) *term, guard *term, body func() *term) *term {
+	if guard == no {
+		return op(no, no)
 	}
-	return list[0]
+	return op(guard, body())
 }
 
+func implication(x ...*term) *term { return implies(x[0], x[1]) }
+
+// junction ends at the first item that decides it, as the engine does.
 func (t *translator) junction(op string, items []syntax.Expr, c scope) value {
-	parts := make([]*term, len(items))
-	for i, item := range items {
-		parts[i] = t.truth(item, c)
-	}
+	connective, decisive := or, yes
 	if op == `/\` {
-		return and(parts...)
+		connective, decisive = and, no
 	}
-	return or(parts...)
+	f := connective()
+	for i := 0; i < len(items) && f != decisive; i++ {
+		f = connective(f, t.truth(items[i], c))
+	}
+	return f
+}
+
+// cases translates IF and CASE. As in TLC, the first arm that fits counts. A
+// CASE without OTHER must have one.
+func (t *translator) cases(arms []*syntax.Arm, other syntax.Expr, c scope) value {
+	if len(arms) == 0 {
+		return t.expr(other, c)
+	}
+	switch condition := t.truth(arms[0].Cond, c); {
+	case condition == yes || len(arms) == 1 && other == nil:
+		return t.expr(arms[0].Body, c)
+	case condition == no:
+		return t.cases(arms[1:], other, c)
+	default:
+		return pick(condition, t.expr(arms[0].Body, c), t.cases(arms[1:], other, c))
+	}
 }
 
 // from returns the set in which names are bound.
 func (t *translator) from(b *syntax.Bound, c scope) set {
-	if b.Tuple || b.Set == nil {
-		refuse("%s is bound without a set, or in a tuple, which has no translation", b.Names[0].Text)
+	if b.Set == nil {
+		refuse("%s is bound without a set, which has no translation; for a value such as None, "+
+			"declare a CONSTANT and ASSUME that it is not in the set", b.Names[0].Text)
 	}
 	return setOf(t.expr(b.Set, c))
 }
 
-func (t *translator) quantifier(e *syntax.Quantifier, c scope) value {
-	inner := c
-	var bound []binding
-	var guards []*term
-	for _, b := range e.Bounds {
+// bind gives a value to name i of a bound, or to its tuple of names.
+func (t *translator) bind(b *syntax.Bound, i int, x value, c scope) scope {
+	if !b.Tuple {
+		return c.bind(t.info.Bounds[&b.Names[i]], x)
+	}
+	r := as[record](x, "a tuple")
+	if len(r.fields) != len(b.Names) || !isTuple(r.labels) {
+		refuse("found an element of %v, expected a tuple of %d", typeOf(r), len(b.Names))
+	}
+	for i := range b.Names {
+		c = c.bind(t.info.Bounds[&b.Names[i]], r.fields[i])
+	}
+	return c
+}
+
+// binder is a bound name, or a tuple of names, with its set.
+type binder struct {
+	bound *syntax.Bound
+	index int
+	from  set
+}
+
+func (t *translator) binders(bounds []*syntax.Bound, c scope) (all []binder) {
+	for _, b := range bounds {
 		from := t.from(b, c)
 		for i := range b.Names {
-			name, v := t.fresh(b.Names[i].Text, from.of)
-			bound, guards = append(bound, name), append(guards, from.has(v))
-			inner = inner.bind(t.info.Bounds[&b.Names[i]], v)
+			if i == 0 || !b.Tuple {
+				all = append(all, binder{b, i, from})
+			}
 		}
 	}
-	body := t.truth(e.Body, inner)
-	switch e.Op {
-	case `\A`:
-		return quantified("forall", bound, implies(and(guards...), body))
-	case `\E`:
-		return quantified("exists", bound, and(append(guards, body)...))
+	return all
+}
+
+func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body func(scope) *term) *term {
+	name, each, guard := "forall", and, implication
+	if op == `\E` {
+		name, each, guard = "exists", or, and
+	} else if op != `\A` {
+		refuse("%s has no translation", op)
 	}
-	refuse("%s has no translation", e.Op)
-	return nil
+	binders := t.binders(bounds, c)
+	var choices [][]instance
+	for _, b := range binders {
+		choices = append(choices, instances(b.bound.Names[b.index].Text, b.from.of))
+	}
+	var cases []*term
+	for _, chosen := range product(choices) {
+		inner, within := c, yes
+		var bound []*symbol
+		for i, b := range binders {
+			inner, within = t.bind(b.bound, b.index, chosen[i].value, inner), and(within, b.from.has(chosen[i].value))
+			if bound = append(bound, chosen[i].bound...); b.bound.Tuple && len(chosen[i].bound) == len(b.bound.Names) {
+				for j, s := range chosen[i].bound {
+					s.name = b.bound.Names[j].Text
+				}
+			}
+		}
+		cases = append(cases, quantified(name, bound, guarded(guard, within, func() *term { return body(inner) })))
+	}
+	return each(cases...)
 }
 
 // choose gives the element that CHOOSE means a name. The formula around it says
 // that there is such an element: see the package comment.
 func (t *translator) choose(e *syntax.Choose, c scope) value {
 	from := t.from(e.Bound, c)
-	text := &e.Bound.Names[0]
-	fits := func(v value) *term { return and(from.has(v), t.truth(e.Body, c.bind(t.info.Bounds[text], v))) }
-	name, v := t.fresh(text.Text, from.of)
-	name.chosen = true
-	which := fits(v)
-	if t.lenient {
-		other, w := t.fresh(text.Text, from.of)
-		which = implies(quantified("exists", []binding{other}, fits(w)), which)
+	fits := func(v value) *term { return and(from.has(v), t.truth(e.Body, t.bind(e.Bound, 0, v, c))) }
+	all := instances(e.Bound.Names[0].Text, from.of)
+	if len(all) != 1 || len(all[0].bound) == 0 {
+		refuse("CHOOSE is not translated for Booleans and strings")
 	}
-	t.chosen = append(t.chosen, chosen{name, which})
-	return v
+	for _, s := range all[0].bound {
+		s.chosen = true
+	}
+	which := fits(all[0].value)
+	if t.lenient {
+		which = implies(some(from.of, fits), which)
+	}
+	t.chosen = append(t.chosen, chosen{all[0].bound, which})
+	return all[0].value
 }
 
-func (t *translator) enumerated(e *syntax.SetEnum, c scope) value {
-	var s set
-	var elems []value
-	for _, x := range e.Elems {
-		v := t.expr(x, c)
-		elems = append(elems, v)
-		if x, ok := v.(scalar); ok {
-			s.of = either(s.of, x.of)
-		}
+func enumerated(elems []value) (s set) {
+	for _, x := range elems {
+		s.of = join(s.of, typeOf(x))
 	}
 	s.has = func(x value) *term {
 		var any []*term
 		for _, elem := range elems {
-			any = append(any, t.equal(x, elem))
+			any = append(any, equal(x, elem))
 		}
 		return or(any...)
 	}
 	return s
 }
 
-func (t *translator) filter(e *syntax.SetFilter, c scope) value {
-	from := t.from(e.Bound, c)
-	object := t.info.Bounds[&e.Bound.Names[0]]
-	return set{of: from.of, has: func(x value) *term {
-		return and(from.has(x), t.truth(e.Body, c.bind(object, x)))
+// image translates {e : x \in S}.
+func (t *translator) image(e *syntax.SetMap, c scope) (s set) {
+	some := func(fits func(value) *term) *term {
+		return t.quantifier(`\E`, e.Bounds, c, func(c scope) *term {
+			return t.closed(func() *term { return fits(t.expr(e.Body, c)) })
+		})
+	}
+	some(func(y value) *term { s.of = join(s.of, typeOf(y)); return no })
+	s.has = func(x value) *term { return some(func(y value) *term { return equal(y, x) }) }
+	return s
+}
+
+func (t *translator) record(fields []*syntax.Field, c scope) (r record) {
+	byName := func(a, b *syntax.Field) int { return strings.Compare(a.Name.Text, b.Name.Text) }
+	for _, f := range slices.SortedFunc(slices.Values(fields), byName) {
+		r.labels, r.fields = append(r.labels, f.Name.Text), append(r.fields, t.expr(f.Expr, c))
+	}
+	return r
+}
+
+// recordSet translates [a : S, b : T] and S \X T, given a record of the sets.
+func recordSet(sets record) set {
+	of := &Type{kind: records, labels: sets.labels}
+	for _, s := range sets.fields {
+		of.parts = append(of.parts, setOf(s).of)
+	}
+	return set{of: of, has: func(x value) *term {
+		r := as[record](x, "a tuple or record")
+		f := truth(slices.Equal(r.labels, sets.labels))
+		for i := 0; i < len(r.fields) && f != no; i++ {
+			f = and(f, setOf(sets.fields[i]).has(r.fields[i]))
+		}
+		return f
 	}}
 }
 
-// rule translates [x \in S |-> e].
+// rule translates [x \in S |-> e] and [x \in S, y \in T |-> e].
 func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
-	b := one(e.Bounds)
-	one(b.Names)
-	domain := t.from(b, c)
-	object := t.info.Bounds[&b.Names[0]]
-	return function{from: domain.of, in: domain.has, at: func(x value) value { return t.expr(e.Body, c.bind(object, x)) }}
+	binders := t.binders(e.Bounds, c)
+	domain := binders[0].from
+	if len(binders) > 1 {
+		var sets []value
+		for _, b := range binders {
+			sets = append(sets, b.from)
+		}
+		domain = recordSet(tuple(sets...))
+	}
+	return function{from: domain.of, in: domain.has, by: t, at: func(x value) value {
+		inner := c
+		for i, b := range binders {
+			arg := x
+			if len(binders) > 1 {
+				arg = lookUp(x, scalar{offset: i + 1})
+			}
+			inner = t.bind(b.bound, b.index, arg, inner)
+		}
+		return t.expr(e.Body, inner)
+	}}
 }
 
 // functionSet translates [S -> T]. That the domain is S is not said, since
 // functions have the domains that their types say.
-func (t *translator) functionSet(e *syntax.FunctionSet, c scope) value {
-	domain, to := setOf(t.expr(e.Domain, c)), setOf(t.expr(e.Range, c))
-	return set{has: func(f value) *term {
-		return t.all(domain.of, func(x value) *term {
-			return implies(domain.has(x), to.has(as[function](f, "a function").at(x)))
+func functionSet(domain, to set) set {
+	return set{of: &Type{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
+		g := as[function](f, "a function")
+		return all(domain.of, func(x value) *term {
+			return g.by.closed(func() *term { return guarded(implication, domain.has(x), func() *term { return to.has(g.at(x)) }) })
 		})
 	}}
 }
 
 func (t *translator) except(e *syntax.Except, c scope) value {
-	f := as[function](t.expr(e.Function, c), "a function")
+	f := t.expr(e.Function, c)
 	for _, u := range e.Updates {
-		index := one(u.Path)
-		before, key := f, t.expr(one(index.Args), c)
-		v := t.expr(u.Value, c.bind(nil, before.at(key)))
-		f.at = func(x value) value { return pick(t.equal(x, key), v, before.at(x)) }
+		var path []value
+		for _, index := range u.Path {
+			if index.Args == nil {
+				path = append(path, text(index.Field.Text))
+			} else {
+				path = append(path, t.argument(index.Args, c))
+			}
+		}
+		f = updated(f, path, func(at value) value { return t.expr(u.Value, c.bind(nil, at)) })
 	}
 	return f
 }

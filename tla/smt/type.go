@@ -1,14 +1,28 @@
 package smt
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // Type says which values a constant, a variable or a bound name has.
 type Type struct {
 	kind kind
-	name string // of the sort whose elements the values are; "" if they are no elements of a sort
+	name string // of the sort, for the kinds that have one
 	of   *Type  // of the elements of a set
 	from *Type  // of the arguments of a function
 	to   *Type  // of the values of a function
+	// in is the domain of a function, if it is known. It is only for printing.
+	in func(value) *term
+	// labels are the strings of an enumeration, or the sorted fields of a record.
+	labels []string
+	// parts are the types of a record's fields, or the records of a union.
+	parts []*Type
+	// Numbers that were inferred share a sort once they are compared. merged is
+	// then the type that stands for both.
+	inferred, declared bool
+	merged             *Type
 }
 
 type kind uint8
@@ -16,16 +30,21 @@ type kind uint8
 const (
 	elements kind = iota
 	numbers
+	enumerations
+	setElements // sets that are elements of a sort
+	booleans
 	sets
 	functions
+	records // and tuples, whose fields are numbers
+	unions  // of records with different fields
 )
 
 // Sort is the type of things about which nothing is known but whether two of
 // them are the same.
 func Sort(name string) *Type { return &Type{kind: elements, name: name} }
 
-// Numbers is the type of integers that are only compared. The solver knows that
-// they are in a total order, and which of them is 0.
+// Numbers is the type of integers. The solver knows their order, the literals,
+// and which number follows which.
 func Numbers(name string) *Type { return &Type{kind: numbers, name: name} }
 
 // Set is the type of sets. Formulas may ask for their elements, but not
@@ -34,109 +53,165 @@ func Set(of *Type) *Type { return &Type{kind: sets, of: of} }
 
 // Sets is the type of sets over which formulas quantify. They are elements of a
 // sort of their own.
-func Sets(name string, of *Type) *Type { return &Type{kind: sets, name: name, of: of} }
+func Sets(name string, of *Type) *Type { return &Type{kind: setElements, name: name, of: of} }
 
 // Function is the type of functions.
 func Function(from, to *Type) *Type { return &Type{kind: functions, from: from, to: to} }
 
-// zero is the symbol for 0.
-func (t *Type) zero() string { return t.name + ".0" }
+var boolean = &Type{kind: booleans}
 
-// atMost is the symbol for the order of numbers.
-func (t *Type) atMost() string { return t.name + ".<=" }
+// someNumbers returns a type of numbers that has not been compared with any other.
+func someNumbers() *Type { return &Type{kind: numbers, inferred: true} }
 
-// has is the symbol for the elements of sets that are elements of a sort.
-func (t *Type) has() string { return t.name + ".has" }
+// scalar reports whether the values are elements of a sort.
+func (t *Type) scalar() bool { return t.kind <= setElements }
+
+// root returns the type that stands for all that t was merged with.
+func (t *Type) root() *Type {
+	for t.merged != nil {
+		t = t.merged
+	}
+	return t
+}
+
+// sort returns the name of a scalar type's sort. It may change until all
+// formulas are translated.
+func (t *Type) sort() string {
+	switch t = t.root(); {
+	case t.name != "":
+		return t.name
+	case t.kind == enumerations:
+		return "STRING"
+	case t.kind == setElements:
+		return "SUBSET." + t.of.sort()
+	}
+	return "Int"
+}
 
 // String returns the type as TLA+ would write the set of its values.
 func (t *Type) String() string {
 	switch {
 	case t == nil:
 		return "unknown"
-	case t.name != "":
-		return t.name
+	case t.kind == enumerations:
+		return `{"` + strings.Join(t.labels, `", "`) + `"}`
+	case t.scalar():
+		return t.sort()
+	case t.kind == booleans:
+		return "BOOLEAN"
 	case t.kind == sets:
 		return fmt.Sprintf("SUBSET %v", t.of)
+	case t.kind == functions:
+		return fmt.Sprintf("[%v -> %v]", t.from, t.to)
 	}
-	return fmt.Sprintf("[%v -> %v]", t.from, t.to)
-}
-
-// signature returns the sorts of the arguments and of the result of a symbol
-// with this type.
-func (t *Type) signature() (args []string, result string) {
-	for {
-		switch {
-		case t.name != "":
-			return args, t.name
-		case t.kind == sets && t.of.name != "":
-			return append(args, t.of.name), "Bool"
-		case t.kind == functions && t.from.name != "":
-			args, t = append(args, t.from.name), t.to
-		default:
-			refuse("%v is not a type of first order: the elements of its sets and the arguments of its functions need sorts", t)
+	var parts []string
+	for i, p := range t.parts {
+		if parts = append(parts, p.String()); t.kind == records && !isTuple(t.labels) {
+			parts[i] = t.labels[i] + " : " + parts[i]
 		}
 	}
+	switch {
+	case t.kind == unions:
+		return strings.Join(parts, ` \cup `)
+	case isTuple(t.labels):
+		return "(" + strings.Join(parts, ` \X `) + ")"
+	}
+	return "[" + strings.Join(parts, ", ") + "]"
 }
 
-// sorts returns the types in t whose values are elements of a sort, each after
-// those that it needs.
+// shapes returns the records of a union, or t itself.
+func (t *Type) shapes() []*Type {
+	if t.kind == unions {
+		return t.parts
+	}
+	return []*Type{t}
+}
+
+// join returns a type that has the values of both. nil is an unknown type.
+func join(x, y *Type) *Type {
+	switch {
+	case x == nil:
+		return y
+	case y == nil || x.root() == y.root():
+		return x
+	case x.kind >= records && y.kind >= records:
+		return joinRecords(x, y)
+	case x.of != nil && y.kind == sets || x.kind == setElements && y.of != nil:
+		if of := join(x.of, y.of); x.kind == sets {
+			return Set(of)
+		}
+		return x
+	case x.kind == sets && y.of != nil:
+		return join(y, Set(join(x.of, y.of)))
+	case x.kind != y.kind:
+	case x.kind == sets:
+		return x
+	case x.kind == enumerations:
+		return &Type{kind: enumerations, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
+	case x.kind == functions:
+		return Function(join(x.from, y.from), join(x.to, y.to))
+	case x.kind == numbers && (x.root().inferred || y.root().inferred):
+		keep, other := x.root(), y.root()
+		if keep.inferred && (!other.inferred || keep.name == "" || other.declared && !keep.declared) {
+			keep, other = other, keep
+		}
+		other.merged = keep
+		return x
+	}
+	refuse("found an element of %v, expected one of %v", x, y)
+	return nil
+}
+
+func joinRecords(x, y *Type) *Type {
+	all := slices.Clone(x.shapes())
+	for _, shape := range y.shapes() {
+		i := slices.IndexFunc(all, func(t *Type) bool { return slices.Equal(t.labels, shape.labels) })
+		if i < 0 {
+			all = append(all, shape)
+			continue
+		}
+		both := &Type{kind: records, labels: shape.labels}
+		for j, part := range shape.parts {
+			both.parts = append(both.parts, join(all[i].parts[j], part))
+		}
+		all[i] = both
+	}
+	if len(all) == 1 {
+		return all[0]
+	}
+	return &Type{kind: unions, parts: all}
+}
+
+// check refuses a type that first-order symbols cannot represent. A key is the
+// element of a set or the argument of a function.
+func (t *Type) check(whole *Type, key bool) {
+	switch {
+	case t == nil:
+		refuse("the type %v is incomplete", whole)
+	case t.kind == setElements && (t.of == nil || t.of.kind > numbers),
+		key && (t.kind == sets || t.kind == functions), !key && t.kind == unions:
+		refuse("%v is not a type of first order: elements of sets and arguments of functions must be "+
+			"scalars or flat records, and only they may be records with different fields", whole)
+	case t.kind == sets:
+		t.of.check(whole, true)
+	case t.kind == functions:
+		t.from.check(whole, true)
+		t.to.check(whole, false)
+	}
+	for _, part := range t.parts {
+		part.check(whole, key)
+	}
+}
+
+// sorts returns the scalar types in t.
 func (t *Type) sorts() (all []*Type) {
-	for _, part := range []*Type{t.of, t.from, t.to} {
+	for _, part := range append([]*Type{t.of, t.from, t.to}, t.parts...) {
 		if part != nil {
 			all = append(all, part.sorts()...)
 		}
 	}
-	if t.name != "" {
+	if t.scalar() {
 		all = append(all, t)
 	}
 	return all
-}
-
-// few is how many elements each sort has at most if a query asks for few.
-const few = 4
-
-// small says that a sort has few elements.
-func (t *Type) small() *term {
-	x := symbol("x")
-	var some []binding
-	var any []*term
-	for i := range few {
-		name := fmt.Sprintf("x%d", i+1)
-		some, any = append(some, binding{name: name, sort: t.name}), append(any, same(x, symbol(name)))
-	}
-	return quantified("exists", some, quantified("forall", []binding{{name: "x", sort: t.name}}, or(any...)))
-}
-
-// declaration declares a sort and what a solver knows of it.
-func (t *Type) declaration() string {
-	text := fmt.Sprintf("(declare-sort %s 0)", t.name)
-	switch t.kind {
-	case numbers:
-		return fmt.Sprintf(`; %[1]s: integers, of which only the order is known, and which of them is 0
-%[2]s
-(declare-const %[3]s %[1]s)
-(declare-fun %[4]s (%[1]s %[1]s) Bool)
-(assert (forall ((x %[1]s) (y %[1]s)) (or (%[4]s x y) (%[4]s y x))))
-(assert (forall ((x %[1]s) (y %[1]s)) (=> (and (%[4]s x y) (%[4]s y x)) (= x y))))
-(assert (forall ((x %[1]s) (y %[1]s) (z %[1]s)) (=> (and (%[4]s x y) (%[4]s y z)) (%[4]s x z))))`,
-			t.name, text, t.zero(), t.atMost())
-	case sets:
-		return fmt.Sprintf("; %s: sets of %s\n%s\n(declare-fun %s (%s %s) Bool)", t.name, t.of.name, text, t.has(), t.name, t.of.name)
-	}
-	return text
-}
-
-// value returns the value that a symbol with this type has for some arguments.
-func (t *Type) value(name string, args ...*term) value {
-	with := func(x *term) []*term { return append(args[:len(args):len(args)], x) }
-	switch {
-	case t.kind == sets && t.name != "":
-		self := symbol(name, args...)
-		return set{of: t.of, term: self, has: func(x value) *term { return symbol(t.has(), self, termOf(x, t.of)) }}
-	case t.kind == sets:
-		return set{of: t.of, has: func(x value) *term { return symbol(name, with(termOf(x, t.of))...) }}
-	case t.kind == functions:
-		return function{from: t.from, at: func(x value) value { return t.to.value(name, with(termOf(x, t.from))...) }}
-	}
-	return scalar{of: t, term: symbol(name, args...)}
 }

@@ -1,12 +1,14 @@
 package smt
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 )
 
 // value is what a TLA+ expression means: a *term if it is a formula, or a
-// scalar, set, function or tuple.
+// scalar, set, function or record.
 //
 // Sets and functions are not terms. They are what formulas ask of them: whether
 // something is an element, and the value for an argument. So set operations,
@@ -14,25 +16,31 @@ import (
 type value any
 
 type (
-	// scalar is an element of a sort or, if an offset is given, the number that
-	// many after it. A number in the text is an offset to 0 of a type that
-	// follows from what it is compared with.
+	// scalar is an element of a sort plus an offset. A literal number has only
+	// the offset.
 	scalar struct {
 		of     *Type
 		term   *term
 		offset int
 	}
 	set struct {
-		of   *Type // nil if the text does not tell
-		term *term // nil if the set is not an element of a sort
-		has  func(value) *term
+		of  *Type // nil if the text does not tell
+		has func(value) *term
+		// sort and term are nil unless the set is an element of a sort.
+		sort *Type
+		term *term
 	}
 	function struct {
 		from *Type
 		in   func(value) *term // whether an argument is in the domain; nil if the type says it
 		at   func(value) value
+		by   *translator // which translates the values when they are needed, or nil
 	}
-	tuple []value
+	// record is a record with sorted labels, or a tuple with the labels 1, 2, ...
+	record struct {
+		labels []string
+		fields []value
+	}
 )
 
 // refusal is the value of the panic that ends a translation.
@@ -51,7 +59,7 @@ func kindOf(x value) string {
 	case function:
 		return "a function"
 	}
-	return "a tuple"
+	return "a tuple or record"
 }
 
 func as[T value](x value, want string) T {
@@ -66,61 +74,238 @@ func formula(x value) *term   { return as[*term](x, "a formula") }
 func setOf(x value) set       { return as[set](x, "a set") }
 func numberOf(x value) scalar { return as[scalar](x, "a number or an element") }
 
-// String returns the number as TLA+ would write it.
-func (x scalar) String() string {
-	switch {
-	case x.term == nil:
-		return strconv.Itoa(x.offset)
-	case x.offset < 0:
-		return fmt.Sprintf("%v - %d", x.term, -x.offset)
-	case x.offset > 0:
-		return fmt.Sprintf("%v + %d", x.term, x.offset)
+func tuple(fields ...value) record {
+	r := record{fields: fields}
+	for i := range fields {
+		r.labels = append(r.labels, strconv.Itoa(i+1))
 	}
-	return x.term.String()
+	return r
 }
 
-// typed gives a number of the text the type of what it is used with.
-func (x scalar) typed(of *Type) scalar {
+func isTuple(labels []string) bool { return len(labels) == 0 || labels[0] == "1" }
+
+// index returns the position of the field that a literal names.
+func (r record) index(label value) int {
+	x, name := numberOf(label), ""
 	switch {
-	case x.of != nil && of != nil && x.of != of:
-		refuse("found an element of %v, expected one of %v", x.of, of)
-	case x.of != nil:
-		return x
-	case of == nil || of.kind != numbers:
-		refuse("found the number %v, expected an element of %v", x, of)
+	case x.term == nil:
+		name = strconv.Itoa(x.offset)
+	case x.term.is(literal):
+		name = x.term.symbol.name
+	default:
+		refuse("found a computed index of a tuple or record, expected a literal")
 	}
-	return scalar{of, symbol(of.zero()), x.offset}
+	i := slices.Index(r.labels, name)
+	if i < 0 {
+		refuse("%v has no field %s", typeOf(r), name)
+	}
+	return i
 }
+
+// typeOf returns the type of a value, as far as it is known.
+func typeOf(x value) *Type {
+	switch x := x.(type) {
+	case *term:
+		return boolean
+	case scalar:
+		return x.of
+	case set:
+		if x.sort != nil {
+			return x.sort
+		}
+		return Set(x.of)
+	case record:
+		t := &Type{kind: records, labels: x.labels}
+		for _, field := range x.fields {
+			t.parts = append(t.parts, typeOf(field))
+		}
+		return t
+	}
+	return Function(x.(function).from, nil)
+}
+
+// isOf reports whether the set is an element of a type's sort.
+func (s set) isOf(t *Type) bool {
+	return s.sort != nil && t != nil && t.kind == setElements && s.sort.name == t.name && join(s.of, t.of) != nil
+}
+
+// maxOffset limits the literal that is added to a number.
+const maxOffset = 8
 
 // termOf returns the term of an element of a sort.
 func termOf(x value, of *Type) *term {
-	if s, ok := x.(set); ok && s.term != nil {
+	if s, ok := x.(set); ok && of.kind == setElements {
+		if !s.isOf(of) {
+			refuse("found a computed set, expected a bound name or a variable that is an element of %v", of)
+		}
 		return s.term
 	}
-	s := numberOf(x).typed(of)
-	if s.offset != 0 {
-		refuse("numbers are only known by their order: %v can be compared, but is no argument or value", s)
+	s := numberOf(x)
+	join(s.of, of)
+	if s.term == nil {
+		return number(of, s.offset)
+	}
+	op, steps := nextOp, s.offset
+	if steps < 0 {
+		op, steps = previousOp, -steps
+	}
+	if steps > maxOffset {
+		refuse("found the offset %d, expected at most %d: the solver knows only which number follows which", s.offset, maxOffset)
+	}
+	for range steps {
+		s.term = (&symbol{role: builtin, name: op, args: []*Type{of}, sort: of}).of(s.term)
 	}
 	return s.term
 }
 
+// balanced moves the offsets of x and of y + distance to one side: to a
+// literal, or else to y.
+func balanced(x, y scalar, distance int) (scalar, scalar) {
+	if of := join(x.of, y.of); of.kind != numbers {
+		refuse("elements of %v are not numbers, and have no order", of)
+	}
+	if x.term == nil {
+		x.offset, y.offset = x.offset-y.offset-distance, 0
+	} else {
+		x.offset, y.offset = 0, y.offset+distance-x.offset
+	}
+	return x, y
+}
+
 // atMost says that x <= y + distance. With distance 0 and -1 this is <= and <.
 func atMost(x, y scalar, distance int) *term {
-	if x.of == nil && y.of == nil {
-		return map[bool]*term{true: yes, false: no}[x.offset <= y.offset+distance]
+	if x.term == nil && y.term == nil {
+		return truth(x.offset <= y.offset+distance)
 	}
-	x, y = x.typed(y.of), y.typed(x.of)
-	if x.of.kind != numbers {
-		refuse("elements of %v are not numbers, and have no order", x.of)
+	if distance == -1 {
+		return not(atMost(y, x, 0))
 	}
-	switch y.offset - x.offset + distance {
-	case 0:
-		return symbol(x.of.atMost(), x.term, y.term)
-	case -1:
-		return not(symbol(x.of.atMost(), y.term, x.term))
+	if x, y = balanced(x, y, 0); y.term != nil && y.offset == -1 {
+		return not(relate(atMostOp, x.of, y.term, termOf(x, x.of)))
 	}
-	refuse("numbers are only known by their order: %v and %v cannot be compared", x, y)
-	return nil
+	return relate(atMostOp, x.of, termOf(x, x.of), termOf(y, x.of))
+}
+
+func equalScalars(x, y scalar) *term {
+	if of := join(x.of, y.of); of.kind != numbers {
+		return same(x.term, y.term)
+	}
+	if x.term == nil && y.term == nil {
+		return truth(x.offset == y.offset)
+	}
+	// A relation, unlike the function +1, stays in the decidable fragment. But a
+	// variable of the next state is better defined by a term.
+	x, y = balanced(x, y, 0)
+	if x.term != nil && y.term != nil && !x.term.primed() {
+		switch y.offset {
+		case 1:
+			return relate(followsOp, x.of, y.term, x.term)
+		case -1:
+			return relate(followsOp, x.of, x.term, y.term)
+		}
+	}
+	return same(termOf(x, x.of), termOf(y, x.of))
+}
+
+// primed reports whether x applies a variable of the next state.
+func (x *term) primed() bool { return x.is(declared) && x.symbol.place.primed }
+
+// equal says that two values are equal. Sets are if they have the same
+// elements, and functions if they have the same values.
+func equal(x, y value) *term {
+	switch x := x.(type) {
+	case *term:
+		return same(x, formula(y))
+	case scalar:
+		return equalScalars(x, numberOf(y))
+	case set:
+		y := setOf(y)
+		if x.isOf(y.sort) {
+			return same(x.term, y.term)
+		}
+		return all(join(x.of, y.of), func(e value) *term { return same(x.has(e), y.has(e)) })
+	case function:
+		y := as[function](y, "a function")
+		return all(join(x.from, y.from), func(e value) *term {
+			f := guarded(implication, and(x.defined(e), y.defined(e)), func() *term {
+				return cmp.Or(x.by, y.by).closed(func() *term { return equal(x.at(e), y.at(e)) })
+			})
+			if x.in != nil && y.in != nil {
+				f = and(same(x.in(e), y.in(e)), f)
+			}
+			return f
+		})
+	}
+	a, b := x.(record), as[record](y, "a tuple or record")
+	parts := []*term{truth(slices.Equal(a.labels, b.labels))}
+	for i := 0; i < len(a.fields) && parts[i] != no; i++ {
+		parts = append(parts, equal(a.fields[i], b.fields[i]))
+	}
+	return and(parts...)
+}
+
+func subset(x, y set) *term {
+	return all(join(x.of, y.of), func(e value) *term { return implies(x.has(e), y.has(e)) })
+}
+
+// instance is a value with new bound names. The instances of a type cover all
+// its values: there is one for each Boolean, string and shape of record.
+type instance struct {
+	bound []*symbol
+	value value
+}
+
+func instances(name string, of *Type) (all []instance) {
+	if of != nil && of.kind == sets && of.of != nil && of.of.kind <= numbers {
+		of = Sets("", of.of)
+	}
+	switch {
+	case of == nil:
+		refuse("the set does not say which type %s has", name)
+	case of.kind == booleans:
+		return []instance{{value: yes}, {value: no}}
+	case of.kind == enumerations:
+		for _, label := range of.labels {
+			all = append(all, instance{value: text(label)})
+		}
+	case of.scalar():
+		s := &symbol{role: variable, name: name, sort: of}
+		return []instance{{[]*symbol{s}, element(of, s.of())}}
+	case of.kind < records:
+		refuse("%s would be any of %v: formulas can quantify over scalars, flat records and sets of elements", name, of)
+	}
+	for _, shape := range of.shapes() {
+		if shape.kind != records {
+			continue
+		}
+		var fields [][]instance
+		for _, part := range shape.parts {
+			fields = append(fields, instances(name, part))
+		}
+		for _, chosen := range product(fields) {
+			var bound []*symbol
+			r := record{labels: shape.labels}
+			for _, field := range chosen {
+				bound, r.fields = append(bound, field.bound...), append(r.fields, field.value)
+			}
+			all = append(all, instance{bound, r})
+		}
+	}
+	return all
+}
+
+// all says that something is true of all values of a type.
+func all(of *Type, body func(value) *term) *term {
+	var cases []*term
+	for _, x := range instances("x", of) {
+		cases = append(cases, quantified("forall", x.bound, body(x.value)))
+	}
+	return and(cases...)
+}
+
+// some says that something is true of a value of a type.
+func some(of *Type, body func(value) *term) *term {
+	return not(all(of, func(x value) *term { return not(body(x)) }))
 }
 
 // defined says that an argument is in the domain, as far as it is known.
@@ -131,40 +316,59 @@ func (f function) defined(x value) *term {
 	return f.in(x)
 }
 
-// either returns the type that is known.
-func either(x, y *Type) *Type {
-	if x != nil {
-		return x
-	}
-	return y
-}
-
 // pick is x if the condition holds, and otherwise y.
 func pick(condition *term, x, y value) value {
 	switch x := x.(type) {
 	case *term:
 		return choose(condition, x, formula(y))
 	case scalar:
-		y := numberOf(y)
-		if x.of == nil && y.of == nil && x.offset != y.offset {
-			refuse("the type of the numbers %d and %d is not known", x.offset, y.offset)
-		}
-		if x.of == nil && y.of == nil {
-			return x
-		}
-		of := either(x.of, y.of)
+		of := join(x.of, numberOf(y).of)
 		return scalar{of: of, term: choose(condition, termOf(x, of), termOf(y, of))}
 	case set:
 		y := setOf(y)
-		return set{of: either(x.of, y.of), has: func(e value) *term { return choose(condition, x.has(e), y.has(e)) }}
+		if x.isOf(y.sort) {
+			return element(x.sort, choose(condition, x.term, y.term))
+		}
+		return set{of: join(x.of, y.of), has: func(e value) *term { return choose(condition, x.has(e), y.has(e)) }}
 	case function:
 		y := as[function](y, "a function")
-		f := function{from: either(x.from, y.from), at: func(e value) value { return pick(condition, x.at(e), y.at(e)) }}
+		f := function{from: join(x.from, y.from), by: cmp.Or(x.by, y.by), at: func(e value) value { return pick(condition, x.at(e), y.at(e)) }}
 		if x.in != nil || y.in != nil {
 			f.in = func(e value) *term { return choose(condition, x.defined(e), y.defined(e)) }
 		}
 		return f
 	}
-	refuse("IF chooses between tuples")
-	return nil
+	a, b := x.(record), as[record](y, "a tuple or record")
+	if !slices.Equal(a.labels, b.labels) {
+		refuse("found a choice between %v and %v, expected equal fields", typeOf(a), typeOf(b))
+	}
+	r := record{labels: a.labels}
+	for i := range a.fields {
+		r.fields = append(r.fields, pick(condition, a.fields[i], b.fields[i]))
+	}
+	return r
+}
+
+// lookUp returns f[x].
+func lookUp(f, x value) value {
+	if r, ok := f.(record); ok {
+		return r.fields[r.index(x)]
+	}
+	return as[function](f, "a function").at(x)
+}
+
+// updated returns [f EXCEPT !path = change(@)].
+func updated(f value, path []value, change func(value) value) value {
+	if len(path) == 0 {
+		return change(f)
+	}
+	v := updated(lookUp(f, path[0]), path[1:], change)
+	if r, ok := f.(record); ok {
+		r.fields = slices.Clone(r.fields)
+		r.fields[r.index(path[0])] = v
+		return r
+	}
+	before, after := f.(function), f.(function)
+	after.at = func(x value) value { return pick(equal(x, path[0]), v, before.at(x)) }
+	return after
 }

@@ -13,6 +13,7 @@ type writer struct {
 	translator
 	theory *Theory
 	root   *semantic.Module
+	deep   bool // disjunctions are divided through definitions too
 }
 
 // part is a part of a definition, with the name that the theory gives it.
@@ -22,18 +23,19 @@ type part struct {
 	expr   syntax.Expr
 }
 
-// declare declares the constants and variables, and the variables once more for
-// the state after a step.
+// declare declares the constants and variables, and translates the assumptions.
 func (w *writer) declare() {
 	for _, o := range w.root.Constants {
 		w.theory.declare(o.Name, w.typeOf(o))
 	}
 	for _, o := range w.root.Variables {
 		w.theory.variables = append(w.theory.variables, o.Name)
+		w.theory.declare(o.Name, w.typeOf(o))
 	}
-	for _, suffix := range []string{"", nextState} {
-		for _, o := range w.root.Variables {
-			w.theory.declare(o.Name+suffix, w.typeOf(o))
+	for _, o := range w.root.Assumptions {
+		for _, p := range w.parts(`/\`, part{"ASSUME", o.Module, o.Body}) {
+			name := fmt.Sprintf("ASSUME.%d", len(w.theory.assumptions)+1)
+			w.theory.assumptions = append(w.theory.assumptions, w.refuseChoose(p, definition{name, p, w.formula(p, false)}))
 		}
 	}
 }
@@ -43,24 +45,27 @@ func (w *writer) declare() {
 func (w *writer) define(op string, primed bool, definitions []string) (names []string) {
 	for _, name := range definitions {
 		for _, p := range w.parts(op, w.whole(name)) {
-			d := w.add(p, primed)
-			if d.formula.chooses() {
-				w.refuseAt(p, "CHOOSE is translated only in the initial predicate and in actions")
-			}
-			names = append(names, d.name)
+			names = append(names, w.refuseChoose(p, w.add(p, primed)).name)
 		}
 	}
 	return names
 }
 
+func (w *writer) refuseChoose(p part, d definition) definition {
+	if d.formula.has((*term).bindsChosen) {
+		w.refuseAt(p, "CHOOSE is translated only in the initial predicate and in actions")
+	}
+	return d
+}
+
 // premises translates the initial predicate or the next-state relation. No query
 // asks to prove them. So they may allow more than in TLA+, and CHOOSE may name
 // any element that fits. The solver is asked to prove that there is one.
-func (w *writer) premises(op, name string, given []string) (names []string) {
-	for _, p := range w.parts(op, w.whole(name)) {
+func (w *writer) premises(op string, whole part, given []string) (names []string) {
+	for _, p := range w.parts(op, whole) {
 		d := w.add(p, false)
 		names = append(names, d.name)
-		if !d.formula.chooses() {
+		if !d.formula.has((*term).bindsChosen) {
 			continue
 		}
 		if !d.formula.holdsForSome(true) {
@@ -92,16 +97,15 @@ func (w *writer) refuseAt(p part, why string) {
 // add translates a part. If several have the same name, the later ones get a
 // number.
 func (w *writer) add(p part, primed bool) definition {
-	text := syntax.PrintExpr(p.expr)
 	if primed {
-		p.name, text = p.name+nextState, "("+text+")'"
+		p.name += nextState
 	}
 	name := p.name
 	taken := func(d definition) bool { return d.name == name }
 	for n := 2; slices.ContainsFunc(w.theory.definitions, taken); n++ {
 		name = fmt.Sprintf("%s.%d", p.name, n)
 	}
-	d := definition{name, text, w.formula(p, primed)}
+	d := definition{name, p, w.formula(p, primed)}
 	w.theory.definitions = append(w.theory.definitions, d)
 	return d
 }
@@ -133,8 +137,8 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		switch {
 		case e.Name.Text == op:
 			items = e.Args
-		case o.Kind != semantic.Definition || o.Module.Standard:
-		case op == `/\` && len(o.Params) == 0 && o.Body != nil:
+		case o.Kind != semantic.Definition || o.Module == nil || o.Module.Standard:
+		case (op == `/\` || op == `\/` && w.deep) && len(o.Params) == 0 && o.Body != nil:
 			return w.parts(op, part{o.Name, o.Module, o.Body})
 		default:
 			return []part{{o.Name, whole.module, e}}

@@ -1,0 +1,262 @@
+package smt
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+)
+
+// obligation is a part of a proof: its facts cannot all be true.
+type obligation struct {
+	name, action, lemma string
+	// facts are what the solver gets. A variable that the step defines by an
+	// equation is replaced in them.
+	facts []definition
+	// unchanged says that the step does not touch the lemma. There are no facts then.
+	unchanged bool
+	// original are equivalent facts that still have all variables, for counterexamples.
+	original   []definition
+	parameters []*symbol // of the action
+	witnesses  []*symbol // the elements for which the lemma is false
+	step       bool
+}
+
+// obligations returns all that must be shown.
+func (p *proof) obligations() (all []obligation) {
+	th := p.theory
+	for _, q := range th.Queries { // that CHOOSE finds an element
+		o := obligation{name: q.Name, action: q.False, step: slices.Contains(p.actions, q.False)}
+		facts := slices.Concat(th.assumptions, []definition{th.definition(q.True[0])})
+		if o.step {
+			facts = append(facts, p.hypotheses(nil)...)
+		}
+		o.facts = append(facts, definition{name: "goal", formula: not(th.definition(q.False).formula)})
+		o.original = o.facts
+		all = append(all, o)
+	}
+	init := definition{name: "Init", formula: yes}
+	for _, name := range p.init {
+		init.formula = and(init.formula, th.definition(name).formula)
+	}
+	for _, c := range casesOf(init, false) {
+		for _, l := range p.lemmas {
+			if !l.derived {
+				all = append(all, c.obligation(c.name+" implies "+l.now.name, th.assumptions, l.now.name, l.now.formula))
+			}
+		}
+	}
+	for _, name := range p.actions {
+		for _, c := range casesOf(th.definition(name), true) {
+			for _, l := range p.lemmas {
+				if l.derived {
+					continue
+				}
+				o := obligation{name: c.name + " preserves " + l.now.name, action: name, lemma: l.now.name}
+				if o.unchanged = c.replace(l.next.formula).String() == c.replace(l.now.formula).String(); !o.unchanged {
+					o = c.obligation(o.name, slices.Concat(th.assumptions, p.hypotheses(l)), o.lemma, l.next.formula)
+				}
+				all = append(all, o)
+			}
+			for _, d := range p.properties {
+				all = append(all, c.obligation(c.name+" satisfies "+d.name, slices.Concat(th.assumptions, p.hypotheses(nil)), d.name, d.formula))
+			}
+		}
+	}
+	for _, l := range p.lemmas {
+		if l.derived {
+			all = append(all, p.derivation(l))
+		}
+	}
+	return all
+}
+
+// hypotheses returns the lemmas that the proof of l may use. nil may use all.
+func (p *proof) hypotheses(l *lemma) (all []definition) {
+	for _, h := range p.lemmas {
+		if l == nil || !l.restricted || h.typing || slices.Contains(l.uses, h) {
+			all = append(all, h.now)
+		}
+	}
+	return all
+}
+
+// derivation is the obligation of a THEOREM about one state.
+func (p *proof) derivation(l *lemma) obligation {
+	o := obligation{name: "THEOREM " + l.now.name, lemma: l.now.name, facts: slices.Concat(p.theory.assumptions, p.hypotheses(l))}
+	f := l.now.formula
+	goal := open(not(f), "goal", &o.witnesses)
+	if l.byInduction {
+		// Tuples of natural numbers have no infinite descending chain, so a lemma that
+		// is false has a counterexample with no smaller one.
+		natural, smaller, equalSoFar := yes, no, yes
+		for i := 0; f.op == "forall" && i < len(f.bound) && f.bound[i].sort.kind == numbers; i++ {
+			t, x, limit := f.bound[i].sort, f.bound[i].of(), o.witnesses[i].of()
+			natural = and(natural, relate(atMostOp, t, number(t, 0), x))
+			smaller = or(smaller, and(equalSoFar, not(relate(atMostOp, t, limit, x))))
+			equalSoFar = and(equalSoFar, same(x, limit))
+		}
+		if smaller != no {
+			hypothesis := quantified("forall", f.bound, implies(and(natural, smaller), f.args[0]))
+			o.facts = append(o.facts, definition{name: "induction.hypothesis", formula: hypothesis})
+		}
+	}
+	o.facts = append(o.facts, definition{name: "goal", formula: goal})
+	o.original = o.facts
+	return o
+}
+
+// open replaces the names that a formula binds by its outermost \E with
+// constants, and appends these to parameters.
+func open(f *term, prefix string, parameters *[]*symbol) *term {
+	switch f.op {
+	case "exists":
+		var constants []*term
+		for _, b := range f.bound {
+			c := &symbol{role: parameter, name: prefix + "." + strconv.Itoa(len(*parameters)+1) + "." + b.name, sort: b.sort}
+			*parameters, constants = append(*parameters, c), append(constants, c.of())
+		}
+		return open(f.args[0].with(f.bound, constants), prefix, parameters)
+	case "and":
+		var all []*term
+		for _, x := range f.args {
+			all = append(all, open(x, prefix, parameters))
+		}
+		return and(all...)
+	}
+	return f
+}
+
+// stepCase is one way in which an action or the initial predicate can be true.
+type stepCase struct {
+	name, action string
+	step         bool
+	parameters   []*symbol
+	whole        *term
+	// equations define variables. guard is the rest, with those replaced.
+	equations []equation
+	guard     *term
+}
+
+// equation says that symbol(bound...) is body.
+type equation struct {
+	symbol *symbol
+	bound  []*symbol
+	body   *term
+}
+
+func (e equation) replace(f *term) *term {
+	name := e.symbol.String()
+	return f.rewrite(func(s *symbol, args []*term) *term {
+		if s.role == declared && s.String() == name {
+			return e.body.with(e.bound, args)
+		}
+		return nil
+	})
+}
+
+func (c *stepCase) replace(f *term) *term {
+	for _, e := range c.equations {
+		f = e.replace(f)
+	}
+	return f
+}
+
+func (c *stepCase) obligation(name string, hypotheses []definition, lemma string, goal *term) obligation {
+	o := obligation{name: name, action: c.action, lemma: lemma, parameters: c.parameters, step: c.step}
+	goal = open(not(goal), "goal", &o.witnesses)
+	o.facts = append(slices.Clip(hypotheses), definition{name: "step", formula: c.guard}, definition{name: "goal", formula: c.replace(goal)})
+	o.original = append(slices.Clip(hypotheses), definition{name: "step", formula: c.whole}, definition{name: "goal", formula: goal})
+	return o
+}
+
+// maxSplit is the number of cases from which an action is not split further.
+const maxSplit = 32
+
+// casesOf splits an action at the disjunctions and conditions around its
+// equations. Unless step is set, it is the initial predicate.
+func casesOf(d definition, step bool) (all []*stepCase) {
+	defined := func(x *term) bool { return x.is(declared) && x.symbol.place.variable && x.primed() == step }
+	for todo := []*stepCase{{whole: d.formula}}; len(todo) > 0; {
+		c := todo[0]
+		todo = todo[1:]
+		c.whole = open(c.whole, "step", &c.parameters)
+		conjuncts := c.whole.conjuncts()
+		i := slices.IndexFunc(conjuncts, func(x *term) bool { return (x.op == "or" || x.op == "ite") && step && x.has(defined) })
+		if i < 0 || len(all)+len(todo) >= maxSplit {
+			c.name, c.action, c.step = d.name, d.name, step
+			c.solve(defined)
+			all = append(all, c)
+			continue
+		}
+		ways := conjuncts[i].args
+		if conjuncts[i].op == "ite" {
+			ways = []*term{and(ways[0], ways[1]), and(not(ways[0]), ways[2])}
+		}
+		for _, way := range ways {
+			todo = append(todo, &stepCase{parameters: slices.Clone(c.parameters), whole: and(slices.Replace(slices.Clone(conjuncts), i, i+1, way)...)})
+		}
+	}
+	for i := 0; len(all) > 1 && i < len(all); i++ {
+		all[i].name = fmt.Sprintf("%s (case %d)", d.name, i+1)
+	}
+	return all
+}
+
+// solve takes the equations for defined symbols out of the case.
+func (c *stepCase) solve(defined func(*term) bool) {
+	c.guard = yes
+	var walk func(f *term, bound []*symbol, guard *term)
+	walk = func(f *term, bound []*symbol, guard *term) {
+		switch f.op {
+		case "and":
+			for _, x := range f.args {
+				walk(x, bound, guard)
+			}
+			return
+		case "forall":
+			walk(f.args[0], slices.Concat(bound, f.bound), guard)
+			return
+		case "=>":
+			walk(f.args[1], bound, and(guard, f.args[0]))
+			return
+		}
+		sides := [][2]*term{{f, yes}}
+		switch f.op {
+		case "not":
+			sides = [][2]*term{{f.args[0], no}}
+		case "=":
+			sides = [][2]*term{{f.args[0], f.args[1]}, {f.args[1], f.args[0]}}
+		}
+		for _, side := range sides {
+			if e, ok := c.equation(side[0], side[1], bound, guard, defined); ok {
+				c.equations, c.guard = append(c.equations, e), e.replace(c.guard)
+				return
+			}
+		}
+		c.guard = and(c.guard, c.replace(quantified("forall", bound, implies(guard, f))))
+	}
+	walk(c.whole, nil, yes)
+}
+
+// equation returns the equation that \A bound : guard => left = right is, if it
+// defines a symbol that has no equation yet.
+func (c *stepCase) equation(left, right *term, bound []*symbol, guard *term, defined func(*term) bool) (equation, bool) {
+	if !defined(left) || len(left.args) != len(bound) {
+		return equation{}, false
+	}
+	e := equation{symbol: left.symbol}
+	for _, arg := range left.args {
+		if !slices.Contains(bound, arg.symbol) || slices.Contains(e.bound, arg.symbol) {
+			return equation{}, false
+		}
+		e.bound = append(e.bound, arg.symbol)
+	}
+	itself := func(s *symbol) bool { return s != nil && s.role == declared && s.String() == e.symbol.String() }
+	right, guard = c.replace(right), c.replace(guard)
+	if slices.ContainsFunc(c.equations, func(other equation) bool { return itself(other.symbol) }) ||
+		connect("", right, guard).has(func(x *term) bool { return itself(x.symbol) }) {
+		return equation{}, false
+	}
+	e.body = choose(guard, right, left) // where the guard is false, the symbol stays free
+	return e, true
+}

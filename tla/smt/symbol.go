@@ -1,0 +1,276 @@
+package smt
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/tla/datum"
+)
+
+// symbol is a function, relation or bound name of the solver. Bound names are
+// compared by identity, and all others by their String.
+type symbol struct {
+	role role
+	name string
+	args []*Type
+	sort *Type // of the result; nil for a relation
+	// chosen says that a bound name is what a CHOOSE means.
+	chosen bool
+	// place is the part of a TLA+ constant or variable that the symbol stands for.
+	place *place
+}
+
+type role uint8
+
+const (
+	variable  role = iota // a bound name
+	declared              // a part of a TLA+ constant or variable
+	parameter             // a constant that replaces a bound name
+	literal               // a number or string
+	builtin               // an operator of the sort of its first argument
+)
+
+// Names of built-in operators.
+const (
+	atMostOp   = "<="
+	followsOp  = "succ" // the second number is the first plus 1
+	nextOp     = "+1"
+	previousOp = "-1."
+	hasOp      = "has"
+)
+
+// of applies the symbol.
+func (s *symbol) of(args ...*term) *term { return &term{symbol: s, args: args} }
+
+// String returns the name in scripts. Names from the specification begin with $,
+// so that none is a reserved word.
+func (s *symbol) String() string {
+	switch s.role {
+	case builtin:
+		return sortName(s.args[0]) + "." + s.name
+	case literal:
+		if s.sort.kind == enumerations {
+			return sortName(s.sort) + "." + escaped(s.name)
+		}
+		return sortName(s.sort) + "." + s.name
+	}
+	return "$" + s.name
+}
+
+func sortName(t *Type) string {
+	if t == nil {
+		return "Bool"
+	}
+	return "$" + t.sort()
+}
+
+// escaped makes a string a part of a symbol.
+func escaped(text string) string {
+	var b strings.Builder
+	for _, c := range []byte(text) {
+		if 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' {
+			b.WriteByte(c)
+		} else {
+			fmt.Fprintf(&b, "_%02x", c)
+		}
+	}
+	return b.String()
+}
+
+func number(of *Type, n int) *term {
+	return (&symbol{role: literal, name: strconv.Itoa(n), sort: of}).of()
+}
+
+func text(s string) scalar {
+	of := &Type{kind: enumerations, labels: []string{s}}
+	return scalar{of: of, term: (&symbol{role: literal, name: s, sort: of}).of()}
+}
+
+// relate applies a built-in relation of numbers.
+func relate(op string, of *Type, x, y *term) *term {
+	return (&symbol{role: builtin, name: op, args: []*Type{of, of}}).of(x, y)
+}
+
+// place is a part of a constant or variable, such as log[n].term. It becomes one
+// symbol, whose arguments are the scalars on the path. Booleans, strings and the
+// fields of records are part of the symbol's name instead: a set of messages has
+// one relation for each type of message.
+type place struct {
+	root             string
+	variable, primed bool
+	path             []key
+}
+
+// key is a step of a path: a field, the argument of a function, or an element
+// that is looked for in a set.
+type key struct {
+	when  *term // under which the value is this key
+	name  string
+	args  []*term
+	sorts []*Type
+	// datum makes the key from the values of args, which next returns in turn.
+	datum func(next func() datum.Datum) datum.Datum
+}
+
+func constantKey(when *term, name string, d datum.Datum) key {
+	return key{when: when, name: name, datum: func(func() datum.Datum) datum.Datum { return d }}
+}
+
+func (p place) at(k key) place {
+	p.path = append(slices.Clip(p.path), k)
+	return p
+}
+
+// term applies the place's symbol. sort is nil for a relation.
+func (p place) term(sort *Type) *term {
+	s, args := &symbol{role: declared, name: p.root, sort: sort, place: &p}, []*term(nil)
+	for _, k := range p.path {
+		s.name, s.args, args = s.name+k.name, append(s.args, k.sorts...), append(args, k.args...)
+	}
+	if p.primed {
+		s.name += nextState
+	}
+	return s.of(args...)
+}
+
+// value returns what the place holds.
+func (p place) value(t *Type) value {
+	switch t.kind {
+	case booleans:
+		return p.term(nil)
+	case sets:
+		return set{of: t.of, has: func(x value) *term {
+			if s, ok := x.(set); ok && t.of.kind == setElements && !s.isOf(t.of) {
+				return some(t.of, func(y value) *term { return and(p.at(keys(y, t.of)[0]).term(nil), equal(x, y)) })
+			}
+			var any []*term
+			for _, k := range keys(x, t.of) {
+				any = append(any, and(k.when, p.at(k).term(nil)))
+			}
+			return or(any...)
+		}}
+	case functions:
+		return function{from: t.from, at: func(x value) (v value) {
+			for _, k := range keys(x, t.from) {
+				if w := p.at(k).value(t.to); v == nil {
+					v = w
+				} else {
+					v = pick(k.when, w, v)
+				}
+			}
+			return v
+		}}
+	case records:
+		r := record{labels: t.labels}
+		for i, label := range t.labels {
+			r.fields = append(r.fields, p.at(constantKey(yes, "/"+label, labelDatum(label))).value(t.parts[i]))
+		}
+		return r
+	}
+	return element(t, p.term(t))
+}
+
+// element returns the value that a term of a scalar type stands for.
+func element(t *Type, self *term) value {
+	if t.kind != setElements {
+		return scalar{of: t, term: self}
+	}
+	has := &symbol{role: builtin, name: hasOp, args: []*Type{t, t.of}}
+	return set{of: t.of, sort: t, term: self, has: func(x value) *term { return has.of(self, termOf(x, t.of)) }}
+}
+
+// keys returns the keys that a value of a type can be.
+func keys(x value, t *Type) (all []key) {
+	switch t.kind {
+	case booleans:
+		f := formula(x)
+		all = []key{constantKey(f, "+T", datum.Bool(true)), constantKey(not(f), "+F", datum.Bool(false))}
+	case enumerations:
+		s := numberOf(x)
+		if len(join(s.of, t).labels) > len(t.labels) {
+			refuse("found an element of %v, expected one of %v", s.of, t)
+		}
+		for _, label := range s.of.labels {
+			all = append(all, constantKey(same(s.term, text(label).term), "="+escaped(label), datum.String(label)))
+		}
+	case records, unions:
+		r := as[record](x, "a tuple or record")
+		i := slices.IndexFunc(t.shapes(), func(shape *Type) bool { return slices.Equal(shape.labels, r.labels) })
+		if i < 0 {
+			refuse("found an element of %v, expected one of %v", typeOf(r), t)
+		}
+		all = recordKeys(r, t.shapes()[i], "~"+strconv.Itoa(i))
+	default:
+		next := func(next func() datum.Datum) datum.Datum { return next() }
+		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*Type{t}, datum: next}}
+	}
+	return slices.DeleteFunc(all, func(k key) bool { return k.when == no })
+}
+
+func recordKeys(r record, t *Type, name string) (all []key) {
+	var fields [][]key
+	for i, field := range r.fields {
+		fields = append(fields, keys(field, t.parts[i]))
+	}
+	for _, chosen := range product(fields) {
+		whole := key{when: yes, name: name, datum: func(next func() datum.Datum) datum.Datum {
+			var values []datum.Datum
+			for _, k := range chosen {
+				values = append(values, k.datum(next))
+			}
+			return recordDatum(r.labels, values)
+		}}
+		for _, k := range chosen {
+			whole.when, whole.name = and(whole.when, k.when), whole.name+k.name
+			whole.args, whole.sorts = append(whole.args, k.args...), append(whole.sorts, k.sorts...)
+		}
+		all = append(all, whole)
+	}
+	return all
+}
+
+// maxCases limits the combinations of Booleans and strings in a key or a quantifier.
+const maxCases = 4096
+
+// product is combinations for at most maxCases of them.
+func product[T any](lists [][]T) [][]T {
+	count := 1
+	for _, list := range lists {
+		if count *= len(list); count > maxCases {
+			refuse("the Booleans and strings have more than %d combinations", maxCases)
+		}
+	}
+	return combinations(lists)
+}
+
+// combinations returns all ways to choose one element of each list.
+func combinations[T any](lists [][]T) [][]T {
+	all := [][]T{nil}
+	for _, list := range lists {
+		var longer [][]T
+		for _, begun := range all {
+			for _, x := range list {
+				longer = append(longer, append(slices.Clip(begun), x))
+			}
+		}
+		all = longer
+	}
+	return all
+}
+
+func labelDatum(label string) datum.Datum {
+	if n, err := strconv.Atoi(label); err == nil {
+		return datum.Int(int64(n))
+	}
+	return datum.String(label)
+}
+
+func recordDatum(labels []string, values []datum.Datum) datum.Datum {
+	var domain []datum.Datum
+	for _, label := range labels {
+		domain = append(domain, labelDatum(label))
+	}
+	return datum.Pairs(domain, values)
+}

@@ -1,0 +1,108 @@
+package smt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/semantic"
+	"github.com/tenet-go/tenet/tla/syntax"
+)
+
+// Weakening is the outcome of a proof without one guard.
+type Weakening struct {
+	// Definition has the guard, whose Text is at Place.
+	Definition string `json:"definition"`
+	Place      string `json:"place"`
+	Text       string `json:"text"`
+	// Status is Proved if the proof does not need the guard. Otherwise it is the
+	// status of Obligation.
+	Status     Status `json:"status"`
+	Obligation string `json:"obligation,omitempty"`
+}
+
+// Weaken drops each guard of each action in turn, and tries the proof without it.
+// A guard is a conjunct that has no prime. The proof should have passed with all
+// of them: only obligations that change are tried again. Options.Only selects
+// guards by their definition.
+func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
+	p, err := translate(m, nil)
+	if err != nil {
+		return nil, err
+	}
+	var guards []part
+	for _, name := range p.actions {
+		p.guards(p.theory.definition(name).source, &guards)
+	}
+	guards = slices.DeleteFunc(guards, func(g part) bool { return !strings.Contains(g.name, o.Only) })
+	if len(guards) == 0 {
+		return nil, errors.New("found no guard to drop")
+	}
+	whole := map[string]bool{}
+	for _, x := range p.obligations() {
+		whole[script(x.facts)] = true
+	}
+	all := make([]Weakening, len(guards))
+	return all, o.each(ctx, len(guards), func(ctx context.Context, i int) error {
+		g := guards[i]
+		all[i] = Weakening{
+			Definition: g.name, Place: fmt.Sprintf("%s.tla:%d", g.module.Name, g.expr.Place().Start.Line),
+			Text: strings.Join(strings.Fields(syntax.PrintExpr(g.expr)), " "), Status: Proved,
+		}
+		weak, err := translate(m, g.expr)
+		if err != nil { // as when the guard selected the records that have a field
+			all[i].Status, all[i].Obligation = Undecided, "the translation"
+			return nil
+		}
+		for _, x := range weak.obligations() {
+			if x.unchanged || whole[script(x.facts)] {
+				continue
+			}
+			r, err := o.decide(ctx, x)
+			if r.Status != Proved {
+				all[i].Status, all[i].Obligation = r.Status, r.Name
+			}
+			if err != nil || r.Status == Failed {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// guards appends the guards in an action, with the names of their definitions.
+func (p *proof) guards(action part, all *[]part) {
+	var inner []syntax.Expr
+	conjunction := false
+	switch e := action.expr.(type) {
+	case *syntax.Paren:
+		inner = []syntax.Expr{e.X}
+	case *syntax.Let:
+		inner = []syntax.Expr{e.Body}
+	case *syntax.Quantifier:
+		inner = []syntax.Expr{e.Body}
+	case *syntax.If:
+		inner = []syntax.Expr{e.Then, e.Else}
+	case *syntax.Junction:
+		inner, conjunction = e.Items, e.Op == `/\`
+	case *syntax.Apply:
+		if o := p.info.Uses[e].Object; o.Kind == semantic.Definition && o.Body != nil && o.Module != nil && !o.Module.Standard {
+			p.guards(part{o.Name, o.Module, o.Body}, all)
+		} else if conjunction = e.Name.Text == `/\`; conjunction || e.Name.Text == `\/` {
+			inner = e.Args
+		}
+	}
+	for _, e := range inner {
+		x := part{action.name, action.module, e}
+		nested, ok := e.(*syntax.Apply)
+		switch {
+		case p.info.Levels[e] >= semantic.ActionLevel || conjunction && ok && nested.Name.Text == `/\`:
+			p.guards(x, all)
+		case conjunction && !slices.ContainsFunc(*all, func(g part) bool { return g.expr == e }):
+			*all = append(*all, x)
+		}
+	}
+}
