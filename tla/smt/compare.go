@@ -1,10 +1,10 @@
 package smt
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/tenet-go/tenet/tla"
@@ -30,42 +30,26 @@ func (th *Theory) Compare(m *tla.Model) (*Comparison, error) {
 	if err != nil {
 		return nil, err
 	}
-	return th.compare(m, states, func(int) []eval.State { return states })
+	return th.compare(m, states, nil, func(int) []eval.State { return states })
 }
 
-// CompareOnWalks is Theory.Compare for the translation that Prove uses. The states
-// are those of random walks with so many steps in all. Each is paired with its
-// predecessor and its next two successors.
-func CompareOnWalks(m *tla.Model, steps int, seed uint64) (*Comparison, error) {
+// CompareOnWalks is Theory.Compare for the translation that Prove uses. It takes
+// about so many random steps of the model. Each state before a step is paired
+// with the state after it, and with those after the neighboring steps.
+func CompareOnWalks(ctx context.Context, m *tla.Model, steps int) (*Comparison, error) {
 	p, err := translate(m, nil)
 	if err != nil {
 		return nil, err
 	}
-	initial, err := initialStates(m)
+	taken, err := walk(ctx, m, 1, func(n, actions int) bool { return n >= steps })
 	if err != nil {
 		return nil, err
 	}
-	const depth = 60
-	r, evaluator := rand.New(rand.NewPCG(seed, 0)), m.Program.Evaluator(eval.Host{})
-	var states []eval.State
-	for i := 0; i <= steps && err == nil; i++ {
-		next := map[int][]eval.State{}
-		if i%depth > 0 {
-			err = evaluator.Next(states[i-1], func(action int, s eval.State) bool {
-				next[action] = append(next[action], slices.Clone(s))
-				return true
-			})
-		}
-		choices := initial
-		if len(next) > 0 {
-			choices = next[slices.Sorted(maps.Keys(next))[r.IntN(len(next))]]
-		}
-		states = append(states, choices[r.IntN(len(choices))])
+	var before, after []eval.State
+	for _, s := range taken {
+		before, after = append(before, s.from), append(after, s.to)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return p.theory.compare(m, states, func(i int) []eval.State { return states[max(i-1, 0):min(i+3, len(states))] })
+	return p.theory.compare(m, before, after, func(i int) []eval.State { return after[max(i-1, 0):min(i+2, len(after))] })
 }
 
 func initialStates(m *tla.Model) (states []eval.State, err error) {
@@ -79,9 +63,9 @@ func initialStates(m *tla.Model) (states []eval.State, err error) {
 	return states, err
 }
 
-func (th *Theory) compare(m *tla.Model, states []eval.State, after func(i int) []eval.State) (*Comparison, error) {
+func (th *Theory) compare(m *tla.Model, states, others []eval.State, after func(i int) []eval.State) (*Comparison, error) {
 	var from, to eval.State
-	s, err := th.structure(m, states, &from, &to)
+	s, err := th.structure(m, slices.Concat(states, others), &from, &to)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ type Result struct {
 	// Test is the result of the test on reachable states, unless it was skipped.
 	// If that finds an error, or NotTaken names actions, there are no Obligations.
 	Test *check.Result `json:"test,omitempty"`
-	// Tested counts the states that the test has generated.
+	// Tested counts the distinct states of the test.
 	Tested   int64    `json:"tested"`
 	NotTaken []string `json:"not_taken,omitempty"`
 
@@ -103,7 +103,7 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	}
 	r := &Result{Lemmas: len(p.lemmas), Actions: len(p.actions)}
 	if !o.NoTest {
-		if err := r.test(ctx, m, o); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
+		if err := r.test(ctx, m); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
 			return r, err
 		}
 	}
@@ -133,42 +133,6 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 		}
 	}
 	return r, err
-}
-
-// Bounds of the test on reachable states. The walks come in rounds, until each
-// action has been taken.
-const (
-	testStates = 2000
-	testWalks  = 20
-	testDepth  = 80
-	testRounds = 7 // each with twice as many walks
-)
-
-// test checks the invariants in the states near the initial ones, and on random walks.
-func (r *Result) test(ctx context.Context, m *tla.Model, o Options) (err error) {
-	program, small := *m.Program, *m
-	program.CheckDeadlock, small.Program = false, &program
-	taken := map[string]bool{}
-	r.Test, err = small.Check(ctx, check.Options{MaxStates: testStates, Workers: 1})
-	for round := 0; err == nil && ctx.Err() == nil; round++ {
-		r.Tested, r.NotTaken = r.Tested+r.Test.Stats.Generated, nil
-		if r.Test.Verdict != check.OK && r.Test.Verdict != check.Undecided {
-			return nil
-		}
-		for _, a := range r.Test.Actions {
-			taken[a.Name] = taken[a.Name] || a.Generated > 0
-		}
-		for _, a := range r.Test.Actions {
-			if !taken[a.Name] && !slices.Contains(r.NotTaken, a.Name) {
-				r.NotTaken = append(r.NotTaken, a.Name)
-			}
-		}
-		if r.Test.Complete || round > 0 && r.NotTaken == nil || round == testRounds {
-			return nil
-		}
-		r.Test, err = small.Simulate(ctx, check.SimulateOptions{Seed: uint64(round), Traces: testWalks << round, Depth: testDepth, Workers: o.Workers})
-	}
-	return cmp.Or(context.Cause(ctx), err)
 }
 
 // each runs n tasks on the workers. The first error ends them.
