@@ -131,6 +131,7 @@ func (t *Rules) simulate(ctx context.Context, p *Protocol, s *Simulation, o *Opt
 	}
 	w := s.Options(o)
 	w.Timing, w.AskEvery = p.Simulated.Timing, p.Simulated.AskEvery
+	w.Bound = 2 * time.Second // no liveness is checked, and an idle cluster fires no rule
 	w.Progress = func(t *walk.Totals) { o.Say("rules in simulations: %d of %d runs", t.Runs, w.Runs) }
 	totals, err := walk.Many(ctx, func() *explore.System {
 		own, _ := p.SimulatedSystem(s.Flags...) // the same call has succeeded above
