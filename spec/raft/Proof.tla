@@ -38,4 +38,66 @@ THEOREM LeaderCompleteness /\ AppliedIsCommitted /\ CommitsAreSettled
         /\ SnapshotsAreSettled /\ EntriesExist /\ LogsAreRooted /\ TermsAscend
         /\ OneCommand => StateMachineSafety
 THEOREM AnswersCover /\ AnswersAreCommitted /\ ResultsAreAnswers => ReadSafety
+
+---------------------------------------------------------------------------
+(* What the steps that preserve each lemma may use *)
+
+THEOREM TermsAreOrdered /\ Next => TermsAreOrdered'
+THEOREM VotesAreDurable /\ Next => VotesAreDurable'
+THEOREM OneVote /\ Next => OneVote'
+THEOREM OneRequest /\ Next => OneRequest'
+THEOREM VotesAreRequested /\ Next => VotesAreRequested'
+THEOREM TermsAreOrdered /\ VotesAreDurable /\ Next => RolesAreElected'
+THEOREM TermsAreOrdered /\ LogsAreRooted /\ WinnersAreFirst /\ Next
+        => ElectorsVoted'
+THEOREM RolesAreElected /\ Next => LeadersAreElected'
+THEOREM LeaderHasItsLog /\ LogsAreRooted /\ Next => LogsAreRooted'
+THEOREM EntriesAreOlder /\ Next => EntriesAreOlder'
+THEOREM RolesAreElected /\ ElectorsVoted /\ WinnersAreFirst /\ ElectionSafety
+        /\ Next => LeaderHasItsLog'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst /\ DisksAreInherited
+        /\ LeaderLogsAreInherited /\ CommitsAreStable /\ Next
+        => LogsAreInherited'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ LeaderLogsAreInherited /\ SnapshotsAreStable /\ Next
+        => DisksAreInherited'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst /\ LogsAreInherited
+        /\ Next => LeaderLogsAreInherited'
+THEOREM EntriesAreOlder /\ LeaderHasItsLog /\ LogsAreInherited /\ Next
+        => TermsAscend'
+THEOREM LogsAreRooted /\ EntriesAreOlder /\ WinnersAreFirst /\ DisksAreInherited
+        /\ EntriesExist /\ Next => EntriesExist'
+THEOREM EntriesExist /\ LeaderHasItsLog /\ Next => OneCommand'
+THEOREM LogsAreRooted /\ EntriesExist /\ WinnersAreFirst /\ DisksAreInherited
+        /\ LeaderLogsAreInherited /\ SnapshotsAreStable /\ Next => AckedIsKept'
+THEOREM VotesAreDurable /\ OneRequest /\ LogsAreRooted /\ EntriesExist
+        /\ TermsAscend /\ WinnersAreFirst /\ AckedIsKept /\ VotesAreRequested
+        /\ Next => VotesProtectAcked'
+THEOREM VotesAreDurable /\ LogsAreRooted /\ EntriesExist /\ LogsAreInherited
+        /\ WinnersAreFirst /\ VotesProtectAcked /\ Next => ElectorsProtectAcked'
+THEOREM LogsAreRooted /\ EntriesExist /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ LogsAreInherited /\ LeaderLogsAreInherited /\ LeaderCompleteness
+        /\ SnapshotsAreSettled /\ CommitsAreStable /\ Next => CommitsAreSettled'
+THEOREM LogsAreRooted /\ EntriesExist /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ DisksAreInherited /\ LeaderLogsAreInherited /\ LeaderCompleteness
+        /\ SnapshotsAreStable /\ Next => SnapshotsAreSettled'
+THEOREM LogsAreRooted /\ EntriesExist /\ WinnersAreFirst /\ CommitsAreSettled
+        /\ Next => AppliedIsCommitted'
+THEOREM LogsAreRooted /\ EntriesExist /\ RolesAreElected /\ WinnersAreFirst
+        /\ ElectionSafety /\ Next => LeaderKnowsItsCommits'
+THEOREM ReadsHaveBegun /\ Next => ReadsHaveBegun'
+THEOREM RoundsHaveBegun /\ Next => RoundsHaveBegun'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ LeadersHaveCommitted
+        /\ LeaderKnowsItsCommits /\ ReadsHaveBegun /\ Next
+        => WaitingCoversOlderTerms'
+THEOREM TermsAreOrdered /\ VotesAreDurable /\ LogsAreRooted /\ EntriesExist
+        /\ WinnersAreFirst /\ ReadsHaveBegun /\ RoundsHaveBegun /\ Next
+        => EchoesExcludeLaterTerms'
+THEOREM LogsAreRooted /\ EntriesExist /\ ElectorsAreQuorums /\ ReadsHaveBegun
+        /\ WaitingCoversOlderTerms /\ EchoesExcludeLaterTerms /\ Next
+        => AnswersCover'
+THEOREM CommitsAreSettled /\ Next => AnswersAreCommitted'
+THEOREM ResultsAreAnswers /\ Next => ResultsAreAnswers'
+THEOREM RolesAreElected /\ Next => ElectorsAreQuorums'
+THEOREM CommitsHaveQuorums /\ Next => CommitsHaveQuorums'
 =============================================================================

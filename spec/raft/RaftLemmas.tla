@@ -45,7 +45,7 @@ LeadersAreElected ==
 (* Logs *)
 
 LogsAreRooted ==
-  /\ HasLeader(0)
+  /\ <<0, 0>> \in leaderLog[0]
   /\ \A n \in Node : <<0, 0>> \in log[n] /\ <<0, 0>> \in diskLog[n]
   /\ \A t \in Term : \A e \in leaderLog[t] : HasLeader(t)
 
