@@ -42,11 +42,11 @@ func (s *System) densify(r *rand.Rand, p *Plan, fixed map[string]string) {
 	}
 	beat, election := beat(p.Settings), must(time.ParseDuration(p.Settings["election-timeout"]))
 	at := 2 * election
-	for range 8 + r.IntN(8) {
+	for range 6 + r.IntN(5) {
 		// A burst that crashes only one node often leaves a quorum at work.
 		victim, spread := machine.NodeID(1+r.IntN(420)), r.IntN(3)
-		gap, crashes := between(r, beat/4, 2*beat), 1+r.IntN(4)
-		for range 200 + r.IntN(400) {
+		gap, crashes := between(r, beat/4, 2*beat), 1+r.IntN(3)
+		for range 100 + r.IntN(1200) {
 			f := Fault{Kind: pick(linkKinds), At: at, For: between(r, beat/2, 4*beat), On: markSending, Seed: uint64(r.Uint32())}
 			switch choice := r.IntN(20); {
 			case choice < crashes:
@@ -56,7 +56,7 @@ func (s *System) densify(r *rand.Rand, p *Plan, fixed map[string]string) {
 				}
 			case choice < crashes+4:
 				f.Kind, f.On = pick(syncKinds), markSyncing
-			case r.IntN(150) == 0:
+			case r.IntN(250) == 0:
 				f.Kind, f.For, f.On, f.Node = pick(kinds), between(r, beat, election), "", victim
 			case r.IntN(40) == 0:
 				f.On = marks[r.IntN(len(marks))]

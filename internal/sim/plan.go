@@ -142,7 +142,7 @@ func (s *System) Describe(p Plan) string {
 // Limits of a plan.
 const (
 	maxDuration = time.Hour
-	maxFaults   = 10_000
+	maxFaults   = 20_000
 )
 
 // Draw returns the plan of a seed. Each plan has only some kinds of faults, at

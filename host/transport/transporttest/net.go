@@ -136,12 +136,10 @@ func (n *Net) change(from, to string, do func(*link)) {
 	do(n.link(way{from, to}))
 	n.changed.Notify()
 	for _, c := range n.conns {
-		if c.between(from, to) {
-			for _, p := range []*pipe{c.in, c.out} {
-				if len(p.segments) > 0 || p.held > 0 { // others wait for a write
-					p.acknowledge(n)
-					p.changed.Notify()
-				}
+		for _, p := range []*pipe{c.in, c.out} {
+			if (len(p.segments) > 0 || p.held > 0) && c.between(from, to) { // no link matters to an empty pipe
+				p.acknowledge(n)
+				p.changed.Notify()
 			}
 		}
 	}
