@@ -45,7 +45,7 @@ func (m *model) instantiate() {
 		}
 		m.bind(n.Free, n.Args)
 		terms := make([]ref, len(n.Bound))
-		m.violations(n.Body, n.Bound, func(truth) bool {
+		m.violations(n.Body, n.Bound, func() bool {
 			for i, v := range n.Bound {
 				terms[i] = m.shallow[m.values[v.ID]]
 			}
@@ -85,15 +85,14 @@ func (m *model) bind(variables []*checker.Symbol, terms []ref) {
 	}
 }
 
-// violations calls visit for each assignment of the variables that does not
-// make body true, while visit returns true and work is left. It skips partial
+// violations calls visit for each assignment of the variables that makes
+// body false, while visit returns true and work is left. It skips partial
 // assignments that already make body true, which amounts to a relational join.
-func (m *model) violations(body *checker.Expr, variables []*checker.Symbol, visit func(truth) bool) (more bool) {
-	t := m.formula(body)
-	if t == yes {
+func (m *model) violations(body *checker.Expr, variables []*checker.Symbol, visit func() bool) (more bool) {
+	if m.formula(body) == yes {
 		return true
 	} else if len(variables) == 0 {
-		return visit(t)
+		return visit()
 	}
 	v := variables[0]
 	for _, m.values[v.ID] = range m.domain[v.Sort] {
@@ -106,12 +105,10 @@ func (m *model) violations(body *checker.Expr, variables []*checker.Symbol, visi
 }
 
 func (m *model) forall(q *checker.Symbol) truth {
-	result := yes
-	m.violations(q.Body, q.Bound, func(t truth) bool {
-		result = t
-		return t != no
-	})
-	return result
+	if m.violations(q.Body, q.Bound, func() bool { return false }) {
+		return yes
+	}
+	return no
 }
 
 func (m *model) formula(e *checker.Expr) truth {
@@ -126,8 +123,7 @@ func (m *model) formula(e *checker.Expr) truth {
 		}
 		return result
 	}
-	var buffer [8]int
-	args, known := m.arguments(e, buffer[:0])
+	args, known := m.arguments(e)
 	rank, holds := m.tables[e.ID].rank, false
 	switch {
 	case e.Op == checker.Forall && known:
@@ -149,33 +145,42 @@ func (m *model) formula(e *checker.Expr) truth {
 	return yes
 }
 
-func (m *model) arguments(e *checker.Expr, args []int) (_ []int, known bool) {
+// arguments evaluates the arguments of e. The next call overwrites the result.
+func (m *model) arguments(e *checker.Expr) (args []int, known bool) {
+	base := len(m.stack)
 	known = true
 	for _, a := range e.Args {
 		x := m.values[a.ID]
-		if a.Op != checker.Variable {
-			x = m.term(a)
+		if a.Op == checker.Function && len(a.Args) == 0 && len(m.tables[a.ID].rows) > 0 {
+			x = m.element[m.tables[a.ID].rows[0]]
+		} else if a.Op == checker.Function {
+			x, _ = m.term(a)
 		}
-		args, known = append(args, x), known && x != unknown
+		m.stack, known = append(m.stack, x), known && x != unknown
 	}
+	args, m.stack = m.stack[base:], m.stack[:base]
 	return args, known
 }
 
-// term returns the element of the application of a function.
-func (m *model) term(e *checker.Expr) int {
-	var buffer [8]int
-	if args, known := m.arguments(e, buffer[:0]); known {
-		if row := m.lookup(e.Symbol, args); row != 0 {
-			return m.element[row]
-		}
+// term evaluates the application of a function. Outside its table, a function
+// has the first element of its sort, which tends to be 0 for numbers.
+func (m *model) term(e *checker.Expr) (element int, inTable bool) {
+	m.solver.Work++
+	args, known := m.arguments(e)
+	if !known {
+		return unknown, false
+	} else if row := m.lookup(e.Symbol, args); row != 0 {
+		return m.element[row], true
 	}
-	return unknown
+	return m.domain[e.Sort][0], false
 }
 
-// creates reports whether e applies a function where the model has no value.
+// creates reports whether e applies a function outside its table.
 func (m *model) creates(e *checker.Expr) bool {
-	if m.solver.Work++; e.Op == checker.Function && e.Sort != checker.Bool {
-		return len(e.Args) > 0 && m.term(e) == unknown
+	if e.Op == checker.Function && e.Sort != checker.Bool && len(e.Args) > 0 {
+		if _, inTable := m.term(e); !inTable {
+			return true
+		}
 	}
 	return slices.ContainsFunc(e.Args, m.creates)
 }

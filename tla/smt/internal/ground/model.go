@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/tla/smt/internal/checker"
 )
 
-// unknown is the element of an unassigned variable or an undefined function.
+// unknown is the element of an unassigned variable.
 const unknown = -1
 
 // A model is the finite structure that the SAT assignment describes. Its
@@ -24,6 +24,7 @@ type model struct {
 	domain  [][]int // by sort
 	tables  []table // by Symbol.ID
 	values  []int   // of the variables, by Symbol.ID
+	stack   []int   // of evaluated arguments
 }
 
 // A table holds a function's defined terms or a predicate's true atoms, or for
