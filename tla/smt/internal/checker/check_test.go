@@ -34,6 +34,21 @@ func TestCheck(t *testing.T) {
 	assert.ErrorContains(t, Check(mortals, "Goal;"+strings.Repeat("0 ", 200)), "too large")
 }
 
+// TestSatisfiable has steps that a checker with a classic bug would accept.
+func TestSatisfiable(t *testing.T) {
+	const both = `(declare-sort S 0) (declare-fun p (S) Bool)
+		(assert (exists ((x S)) (p x))) (assert (exists ((x S)) (not (p x))))`
+	for _, c := range []struct{ bug, formula, steps string }{
+		{"Skolem constants are not fresh", "true", "0 1"},
+		{"a witness ignores outer variables", "(forall ((x S)) (exists ((y S)) (= x y)))", "0 1 2:1 2:2 3 4"},
+		{"a free variable is lost", "(forall ((x S) (y S)) (= (p y) (forall ((z S)) (and (= x x) (p y)))))", "0 1 2:0,1 2:0,2"},
+		{"a false formula is instantiated", "(or (p c) (forall ((x S)) (p x)))", "1 2:2"},
+	} {
+		script := both + "(declare-const c S) (assert " + c.formula + ") (check-sat)"
+		assert.ErrorContains(t, Check(script, "_;"+c.steps), "does not yield a contradiction", c.bug)
+	}
+}
+
 func TestParseErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"(push 1)":                                 "line 3: unsupported command push",

@@ -17,10 +17,10 @@ const (
 )
 
 // perRound limits the instances of one formula in one round.
-var perRound = 4
+const perRound = 8
 
 // instantiate adds the cheapest steps that the model violates. A step costs
-// nothing unless it creates terms, and otherwise their depth.
+// nothing unless it creates terms, and otherwise its price.
 func (m *model) instantiate() {
 	m.values = slices.Repeat([]int{unknown}, len(m.script.Symbols))
 	var best []step
@@ -51,9 +51,9 @@ func (m *model) instantiate() {
 			}
 			cost := 0
 			if m.creates(n.Body) {
-				cost = max(m.depthAbove(terms), m.depthAbove(n.Args))
+				cost = m.price(q, terms)
 			}
-			if cost <= least && (cost < cheapest || found < perRound) && !m.done[key(0, q, terms)] {
+			if cost <= least && (cost < cheapest || found < perRound) && !m.done[key(expansion, q, terms)] {
 				if found++; cost < cheapest {
 					found, cheapest = 1, cost
 				}
@@ -64,9 +64,9 @@ func (m *model) instantiate() {
 		m.bind(n.Free, nil)
 	}
 	for _, q := range m.existent {
-		if n := m.Nodes[q]; len(n.Args) > 0 && m.depthAbove(n.Args) <= least {
+		if n := m.Nodes[q]; len(n.Args) > 0 && m.price(q, nil) <= least {
 			if m.bind(n.Free, n.Args); m.forall(n.Symbol) != no {
-				offer(m.depthAbove(n.Args), step{q: q})
+				offer(m.price(q, nil), step{q: q})
 			}
 			m.bind(n.Free, nil)
 		}
@@ -74,6 +74,20 @@ func (m *model) instantiate() {
 	for _, st := range best {
 		m.expand(st.q, st.terms...)
 	}
+}
+
+// price returns the cost of a step on q that creates terms: their depth, and one
+// more unless q stems from the last assertion, which is usually the goal.
+func (s *search) price(q ref, terms []ref) int {
+	depth := max(s.depthAbove(terms), s.depthAbove(s.Nodes[q].Args))
+	source := s.notes[q].origin
+	for source.q != 0 {
+		source = s.notes[source.q].origin
+	}
+	if source != s.steps[len(s.script.Names)-1] {
+		depth++
+	}
+	return depth
 }
 
 // bind assigns terms to variables, or unassigns them if terms is nil.
@@ -96,7 +110,7 @@ func (m *model) violations(body *checker.Expr, variables []*checker.Symbol, visi
 	}
 	v := variables[0]
 	for _, m.values[v.ID] = range m.domain[v.Sort] {
-		if more = m.solver.Work <= maxWork && m.violations(body, variables[1:], visit); !more {
+		if more = m.working() && m.violations(body, variables[1:], visit); !more {
 			break
 		}
 	}

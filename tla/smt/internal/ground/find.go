@@ -5,16 +5,19 @@
 //
 // The search is model-based instantiation. A SAT solver satisfies the instances
 // found so far. The literals that justify its assignment describe a finite
-// structure, in which all other atoms are false. The search adds instances that
-// this structure violates, and repeats. It creates terms only when no other
-// instance is violated, and then the shallowest first.
+// structure, in which all other atoms are false and functions have a default
+// value. The search adds instances that this structure violates, and repeats.
+// It creates terms only when no other instance is violated: the shallowest
+// first, with a preference for those of the script's last assertion.
 package ground
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/tla/smt/internal/checker"
 	"github.com/tenet-go/tenet/tla/smt/internal/sat"
@@ -26,7 +29,8 @@ var (
 	ErrGaveUp      = errors.New("found neither a proof nor a model within the work limit")
 )
 
-// maxWork bounds one search, in steps of evaluation and propagation.
+// maxWork bounds one search, in steps of evaluation and propagation. Tests
+// lower it.
 var maxWork = 500_000_000
 
 // Check returns nil only if certificate proves that script is unsatisfiable.
@@ -74,15 +78,15 @@ type note struct {
 
 type search struct {
 	*checker.Problem
-	script  *checker.Script
-	solver  sat.Solver
-	loaded  []int32 // the solver's index of each clause
-	steps   []*step
-	notes   []note // by node
-	done    map[string]bool
-	orders  []order
-	builtin map[ref]bool // axioms that each model satisfies by construction
-	rounds  int
+	script   *checker.Script
+	solver   sat.Solver
+	loaded   []int32 // the solver's index of each clause
+	steps    []*step
+	notes    []note // by node
+	done     map[string]bool
+	orders   []order
+	builtin  map[ref]bool // axioms that each model satisfies by construction
+	canceled atomic.Bool
 }
 
 func newSearch(script *checker.Script) *search {
@@ -95,6 +99,7 @@ func newSearch(script *checker.Script) *search {
 	return s
 }
 
+// annotate adds a note for each node that has none.
 func (s *search) annotate(origin *step) {
 	for _, n := range s.Nodes[len(s.notes):] {
 		depth := 0
@@ -121,19 +126,23 @@ func (s *search) record(st *step) {
 	s.annotate(st)
 }
 
-func key(kind, first ref, rest []ref) string {
-	return string(encode(encode(nil, kind, first), rest...))
-}
+// The kinds of clauses that a search adds.
+const (
+	expansion = iota
+	transitivity
+	congruence
+)
 
-func encode(b []byte, refs ...ref) []byte {
-	for _, r := range refs {
-		b = append(b, byte(r), byte(r>>8), byte(r>>16), byte(r>>24))
+func key(kind byte, first ref, rest []ref) string {
+	b := binary.AppendUvarint([]byte{kind}, uint64(first))
+	for _, r := range rest {
+		b = binary.AppendUvarint(b, uint64(r))
 	}
-	return b
+	return string(b)
 }
 
 // once reports whether it is called with these arguments for the first time.
-func (s *search) once(kind, first ref, rest ...ref) bool {
+func (s *search) once(kind byte, first ref, rest ...ref) bool {
 	k := key(kind, first, rest)
 	seen := s.done[k]
 	s.done[k] = true
@@ -142,7 +151,7 @@ func (s *search) once(kind, first ref, rest ...ref) bool {
 
 // expand instantiates q with terms, or Skolemizes it if there are none.
 func (s *search) expand(q ref, terms ...ref) {
-	if !s.once(0, q, terms...) {
+	if !s.once(expansion, q, terms...) {
 		return
 	}
 	st := &step{q: q, terms: terms, skolem: terms == nil}
@@ -156,31 +165,37 @@ func (s *search) expand(q ref, terms ...ref) {
 	s.record(st)
 }
 
+func (s *search) working() bool { return s.solver.Work <= maxWork && !s.canceled.Load() }
+
 // run returns nil once the solver has refuted the steps.
 func (s *search) run(ctx context.Context) error {
-	for ctx.Err() == nil {
-		s.rounds++
+	defer context.AfterFunc(ctx, func() { s.canceled.Store(true) })()
+	for ctx.Err() == nil && s.working() {
 		s.annotate(nil)
 		s.solver.Grow(ref(len(s.Nodes)))
 		for _, c := range s.Clauses[len(s.loaded):] {
 			s.loaded = append(s.loaded, s.solver.Add(c))
 		}
-		if found, refuted := s.solver.Solve(maxWork); refuted {
+		if found, refuted := s.solver.Solve(s.solver.Work + maxWork/100); refuted {
 			return nil
 		} else if !found {
-			return ErrGaveUp
+			continue
 		}
 		m := newModel(s)
 		if len(s.Clauses) == len(s.loaded) {
 			m.instantiate()
 		}
-		if len(s.Clauses) == len(s.loaded) && s.solver.Work <= maxWork {
+		if len(s.Clauses) == len(s.loaded) && s.working() {
 			return ErrSatisfiable
 		}
+		// Atoms that the model did not need fall back to false. Orders stay.
 		s.solver.Reset(func(v ref) bool {
-			return int(v) < len(m.relevant) && !m.relevant[v] && s.Nodes[v].Op <= checker.Equal &&
-				!slices.ContainsFunc(s.orders, func(o order) bool { return o.relation == s.Nodes[v].Symbol })
+			if int(v) >= len(m.relevant) || m.relevant[v] {
+				return false
+			}
+			n := s.Nodes[v]
+			return n.Op == checker.Equal || n.Op == checker.Function && m.tables[n.ID].rank == nil
 		})
 	}
-	return ctx.Err()
+	return cmp.Or(ctx.Err(), ErrGaveUp)
 }

@@ -251,7 +251,7 @@ func (m *model) explainEqual(a, b ref) {
 		if eq := m.Equal(x, y); int(eq) >= len(m.relevant) || !m.relevant[eq] || !m.solver.Holds(eq) {
 			m.explainCongruence(x, y)
 		}
-		if i > 0 && m.once(1, a, x, y) {
+		if i > 0 && m.once(transitivity, a, x, y) {
 			m.Transitivity(a, x, y)
 		}
 	}
@@ -262,7 +262,7 @@ func (m *model) explainCongruence(a, b ref) {
 	for i, x := range m.Nodes[a].Args {
 		m.explainEqual(x, m.Nodes[b].Args[i])
 	}
-	if a != b && m.once(2, min(a, b), max(a, b)) {
+	if a != b && m.once(congruence, min(a, b), max(a, b)) {
 		m.Congruence(a, b)
 	}
 }
