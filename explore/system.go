@@ -32,6 +32,8 @@ type System struct {
 	// Monitor, if not nil, checks each step of simulations, of replays and of
 	// exhaustive.CheckMonitor.
 	Monitor Monitor
+	// Reducible, if not nil, allows exhaustive.Options.Reduce.
+	Reducible *Reducible
 
 	tried map[trial]*Step // see Remembering
 }

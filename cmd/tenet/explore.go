@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,6 +35,28 @@ type exploreFlags struct {
 	maxWorlds uint64
 	json      bool
 	keep      string
+	reduce    bool
+	without   []string
+}
+
+// reductionNames are the names of exhaustive.Reductions, by their bits.
+var reductionNames = []string{"subsumption", "dead-messages", "eager-steps", "symmetry"}
+
+// reductions returns the reductions that the flags select, and their names.
+func (f *exploreFlags) reductions() (set exhaustive.Reductions, names []string, err error) {
+	for _, name := range f.without {
+		if !slices.Contains(reductionNames, name) {
+			return 0, nil, fmt.Errorf("--without %q: expected some of %s", name, strings.Join(reductionNames, ","))
+		} else if !f.reduce {
+			return 0, nil, errors.New("--without needs --reduce")
+		}
+	}
+	for bit, name := range reductionNames {
+		if f.reduce && !slices.Contains(f.without, name) {
+			set, names = set|1<<bit, append(names, name)
+		}
+	}
+	return set, names, nil
 }
 
 func newExplore() *cobra.Command {
@@ -47,6 +70,7 @@ is reached. A violation comes with a shortest schedule, as a transcript, and the
 		Example: `  tenet explore twopc --model MCOneTransaction
   tenet explore twopc --participants 3 --scopes 1,2/2,3 --crashes 1
   tenet explore raft --max-term 2 --campaigning 1 --commands 0
+  tenet explore raft --max-term 2 --campaigning 1,2 --reduce
   tenet explore textbook-2pc --resource-managers 7 --json`,
 	}
 	for _, p := range explored {
@@ -66,6 +90,8 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 	command.Flags().Uint64Var(&f.maxWorlds, "max-worlds", 0, "stop with the level that brings the worlds to this many (0: never)")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().StringVar(&f.keep, "keep", "", "write the schedule of a violation to this file")
+	command.Flags().BoolVar(&f.reduce, "reduce", false, "use state space reductions (raft, multipaxos): one worker, in memory; a schedule may not be a shortest one")
+	command.Flags().StringSliceVar(&f.without, "without", nil, "turn off some of the reductions: "+strings.Join(reductionNames, ","))
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		system, err := p.System(chosen()...)
 		if err != nil {
@@ -87,6 +113,10 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 	if f.timeout < 0 {
 		return fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
 	}
+	reduce, reductions, err := f.reductions()
+	if err != nil {
+		return err
+	}
 	ctx := command.Context()
 	if f.timeout > 0 {
 		var cancel context.CancelFunc
@@ -95,7 +125,7 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 	}
 	line := newStatusLine(command)
 	r, err := exhaustive.Check(ctx, system, exhaustive.Options{
-		Workers: f.workers, Memory: memory, MaxDepth: f.maxDepth, MaxWorlds: f.maxWorlds,
+		Workers: f.workers, Memory: memory, MaxDepth: f.maxDepth, MaxWorlds: f.maxWorlds, Reduce: reduce,
 		Progress: func(p exhaustive.Progress) { line.show(p.String()) },
 		Interval: pace,
 	})
@@ -104,6 +134,7 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 		return err
 	}
 	report := newExploreReport(system, r)
+	report.Reductions = reductions
 	if cause := context.Cause(ctx); cause != nil && !r.Complete && r.Violation == nil {
 		report.Limit = causeOf(cause).Error()
 	}
@@ -126,6 +157,8 @@ type exploreReport struct {
 	Finally   []string                  `json:"eventually"`
 	Actions   map[machine.Action]uint64 `json:"actions"`
 	Violation *violationReport          `json:"violation,omitempty"`
+
+	Reductions []string `json:"reductions,omitempty"`
 
 	system    *explore.System
 	violation *explore.Violation
@@ -235,13 +268,17 @@ func (r *exploreReport) write(w io.Writer, replay string) error {
 		"undecided": "UNDECIDED: not all worlds were searched (" + r.Limit + ")",
 	}[r.Outcome]
 	fmt.Fprintf(w, "%s: %s\n", r.System, headline)
-	fmt.Fprintf(w, "  searched    %s worlds, %s generated, depth %d, %.1f s; two of them taken for one with a probability below %.1g\n",
-		digits.Grouped(r.Distinct), digits.Grouped(r.Generated), r.Depth, r.Seconds, r.Collision)
+	depth := fmt.Sprintf("depth %d, ", r.Depth)
+	if r.Reductions != nil {
+		depth = ""
+	}
+	fmt.Fprintf(w, "  searched    %s worlds, %s generated, %s%.1f s; two of them taken for one with a probability below %.1g\n",
+		digits.Grouped(r.Distinct), digits.Grouped(r.Generated), depth, r.Seconds, r.Collision)
 	for _, row := range []struct {
 		title string
 		names []string
 	}{
-		{"always", r.Always}, {"reached", r.Reached}, {"NOT REACHED", r.Unreached}, {"eventually", r.Finally},
+		{"reduced by", r.Reductions}, {"always", r.Always}, {"reached", r.Reached}, {"NOT REACHED", r.Unreached}, {"eventually", r.Finally},
 	} {
 		if len(row.names) > 0 {
 			fmt.Fprintf(w, "  %-11s %s\n", row.title, strings.Join(row.names, "; "))

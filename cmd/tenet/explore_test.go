@@ -33,6 +33,22 @@ func TestCalibration(t *testing.T) {
 	}
 }
 
+func TestEachReductionCanBeTurnedOff(t *testing.T) {
+	search := func(flags ...string) (r exploreReport) {
+		code, out, errs := tenet(t, "", append([]string{"explore", "raft", "--campaigning=1,2", "--commands=0", "--json", "--reduce"}, flags...)...)
+		require.Zero(t, code, errs)
+		require.NoError(t, json.Unmarshal([]byte(out), &r))
+		return r
+	}
+	all := search()
+	require.Equal(t, reductionNames, all.Reductions)
+	for _, name := range reductionNames {
+		r := search("--without", name)
+		require.NotContains(t, r.Reductions, name)
+		require.Greater(t, r.Distinct, all.Distinct, name)
+	}
+}
+
 // exploring adds a protocol to those that can be explored, for the time of one
 // test.
 func exploring(t *testing.T, p *evidence.Protocol) {
@@ -142,6 +158,11 @@ func TestExploreSaysWhatIsWrong(t *testing.T) {
 		{[]string{"explore", "twopc", "--crashing", "7"}, "node 7 is to crash, but is not there"},
 		{[]string{"explore", "twopc", "--model", "MC"}, `--model "MC": expected MC`},
 		{[]string{"explore", "twopc", "--model", "MCOneTransaction", "--crashes", "3"}, "a model has its own bounds"},
+		{[]string{"explore", "twopc", "--reduce"}, "search it without reductions"},
+		{[]string{"explore", "raft", "--reduce", "--network", "once"}, "need the unreliable network"},
+		{[]string{"explore", "raft", "--reduce", "--max-depth", "3"}, "its depth cannot be limited"},
+		{[]string{"explore", "raft", "--reduce", "--without", "magic"}, "expected some of subsumption,"},
+		{[]string{"explore", "raft", "--without", "symmetry"}, "--without needs --reduce"},
 		{[]string{"explore", "twopc", "--memory", "much"}, "expected a size such as 500MB"},
 		{[]string{"explore", "twopc", "--timeout", "-1s"}, "expected 0 or more"},
 		{[]string{"explore", "twopc", "--workers", "1000000"}, "--workers 1000000: expected 0 to 256"},

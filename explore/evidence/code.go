@@ -23,7 +23,7 @@ func (c *climb) code(ctx context.Context, m *run) {
 		return
 	}
 	result, err := exhaustive.Check(ctx, m.system, exhaustive.Options{
-		Spec: m.spec(), Memory: memory, Interval: pace,
+		Spec: m.spec(), Reduce: m.reductions(), Memory: memory, Interval: pace,
 		Progress: func(p exhaustive.Progress) { c.Say("code %s, %s", m.Name, p) },
 	})
 	if err != nil && result == nil {
@@ -38,6 +38,9 @@ func (c *climb) code(ctx context.Context, m *run) {
 	}
 	r.Result = fmt.Sprintf("%s worlds, %s transitions; %d properties always, %d eventually, %d situations reached",
 		digits.Grouped(result.Distinct), digits.Grouped(result.Generated), len(f.Always), len(f.Finally), len(f.Reached))
+	if m.Reduced {
+		r.Result, r.Figures["reduced"] = r.Result+"; with reductions, no spec model", true
+	}
 	switch {
 	case result.Violation != nil:
 		c.violation(&r, m.system, result.Violation)
@@ -47,9 +50,16 @@ func (c *climb) code(ctx context.Context, m *run) {
 		r.Outcome, r.Result = Violated, "never reached, so that checks may be vacuous: "+strings.Join(f.Unreached, "; ")
 	}
 	c.add(begin, r)
-	if c.Specification.Files != nil {
+	if c.Specification.Files != nil && !m.CodeOnly {
 		c.refinement(m, result, r.Outcome)
 	}
+}
+
+func (m *Model) reductions() exhaustive.Reductions {
+	if m.Reduced {
+		return exhaustive.AllReductions
+	}
+	return 0
 }
 
 // refinement reports how the code was compared with its specification.

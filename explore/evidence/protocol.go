@@ -92,6 +92,9 @@ type Model struct {
 	Deep bool
 	// CodeOnly means that the specification has no such model.
 	CodeOnly bool
+	// Reduced means that a CodeOnly model is searched with all reductions. Unlike
+	// other CodeOnly models, it is part of the ladder.
+	Reduced bool
 }
 
 // Amount is how much is done by default, and how much if Options.Deep is set.

@@ -108,7 +108,7 @@ func (t *Rules) search(ctx context.Context, p *Protocol, m *Model, r *RulesRepor
 	} else if err != nil {
 		return err
 	}
-	var o exhaustive.Options
+	o := exhaustive.Options{Reduce: m.reductions()}
 	if m.Quick {
 		o.MaxWorlds = maxQuickWorlds
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,6 +28,9 @@ type drawn struct {
 	violated *Rung
 }
 
+// isDrawn reports whether a model has a share of the random schedules.
+func (m *Model) isDrawn() bool { return !m.Deep && !m.Reduced }
+
 // draw runs a model's share of the random schedules: they are numbered from 0,
 // and go to the default models in turn. Where there are judges, it also checks
 // the steps against the specification.
@@ -38,7 +42,7 @@ func (c *climb) draw(ctx context.Context, m *run) {
 	if m.system.Abstraction != nil {
 		m.system.Abstraction = m.system.Abstraction.Remembering()
 	}
-	d := &drawing{model: m, seed: c.Seed, next: len(c.drawn.models), stride: len(c.searched(&Options{})), count: count}
+	d := &drawing{model: m, seed: c.Seed, next: len(c.drawn.models), stride: len(slices.DeleteFunc(c.searched(&Options{}), func(m *Model) bool { return !m.isDrawn() })), count: count}
 	d.progress = func(n int) { c.Say("schedules: %s of %s", digits.Grouped(before+n), digits.Grouped(count)) }
 	if v := d.run(ctx); v != nil {
 		c.drawn.violated = &Rung{Rung: 3, Name: rungNames[3]}

@@ -62,12 +62,12 @@ func (c *climb) models(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		drawn := !model.Deep && c.wants(checkSchedules)
+		drawn := model.isDrawn() && c.wants(checkSchedules)
 		if !drawn && !c.wants(model.Name) {
 			continue
 		}
 		m := &run{Model: model}
-		if c.Specification.Files != nil {
+		if c.Specification.Files != nil && !m.CodeOnly {
 			c.specification(ctx, m)
 		}
 		c.code(ctx, m)

@@ -41,6 +41,11 @@
 //     the specification, or leaves the state unchanged and is allowed to. The
 //     specification is asked about each (state, action, state) once.
 //
+// # Reductions
+//
+// [Options.Reduce] reaches much larger systems with an unreliable network, by
+// skipping worlds that a stored world can simulate. See [Reductions].
+//
 // # Files
 //
 //   - options.go: options and results
@@ -52,4 +57,6 @@
 //   - table.go, archive.go, spill.go: what was visited, in memory and in files
 //   - graph.go, fair.go: properties of the kind Eventually
 //   - symmetry.go, canonical.go: nodes that can be exchanged
+//   - reduce.go: the reduced search; cover.go: how it compares worlds;
+//     outlook.go: dead messages; mirror.go: its symmetry
 package exhaustive

@@ -72,10 +72,14 @@ func (s *space) stepOf(p *place, taken *explore.Step) *step {
 // take lets an event happen at a node. It returns nil if the machine or the
 // guard refuses it.
 func (s *space) take(p *place, n *node, e explore.Event) *step {
-	if !s.sys.Allows(n.node, e) {
-		return nil
+	var t *step
+	if s.sys.Allows(n.node, e) {
+		t = s.stepOf(p, n.node.Step(s.sys.Protocol, e))
 	}
-	return s.stepOf(p, n.node.Step(s.sys.Protocol, e))
+	if s.mirror != nil {
+		s.mirror.trials = append(s.mirror.trials, trial{p.at, n, e, t})
+	}
+	return t
 }
 
 // local returns the steps that need neither envelope nor request nor fault.

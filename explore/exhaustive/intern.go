@@ -189,8 +189,7 @@ func (p *place) mode(crash, tick bool, offers []explore.Offer) uint32 {
 		if o.Node != p.id {
 			continue
 		}
-		request := binary.AppendUvarint(nil, uint64(o.Request.ID))
-		ask := p.requests.number(string(o.Request.Op.AppendTo(request)), o.Request)
+		ask := p.request(o.Request)
 		m.asks = append(m.asks, ask)
 		key = binary.AppendUvarint(key, uint64(ask))
 	}
@@ -198,6 +197,11 @@ func (p *place) mode(crash, tick bool, offers []explore.Offer) uint32 {
 		return 0
 	}
 	return p.modes.number(string(key), m)
+}
+
+// request numbers a request. Concurrent callers must hold p.mu.
+func (p *place) request(r machine.Request) uint32 {
+	return p.requests.number(string(r.Op.AppendTo(binary.AppendUvarint(nil, uint64(r.ID)))), r)
 }
 
 func (p *place) modeOf(number uint32) mode {

@@ -38,8 +38,11 @@ func CheckMonitor(ctx context.Context, sys *explore.System, o Options) (result *
 	if err := s.begin(); err != nil || s.result.Violation != nil {
 		return s.result, err
 	}
-	m := &monitoring{tracer: newTracer(ctx, s), monitor: sys.Monitor.Remembering(), seen: map[uint64]struct{}{}}
-	err = m.search()
+	if o.Reduce != 0 {
+		err = s.reduce(ctx, sys.Monitor.Remembering())
+	} else {
+		err = (&monitoring{tracer: newTracer(ctx, s), monitor: sys.Monitor.Remembering(), seen: map[uint64]struct{}{}}).search()
+	}
 	s.result.Collision, s.result.Elapsed = collision(s.result.Distinct), time.Since(s.start)
 	return s.result, err
 }

@@ -39,6 +39,12 @@ type Options struct {
 	// Symmetry, if not nil, searches one world of each class of worlds that
 	// differ by a permutation of nodes.
 	Symmetry *Symmetry
+	// Reduce selects reductions for a system that is explore.System.Reducible.
+	// A reduced search uses one goroutine, ignores Memory, and cannot be
+	// combined with MaxDepth, Spec, Symmetry or Eventually properties. The run to
+	// a violation need not be a shortest one. Result.Distinct counts the worlds
+	// that its last pass has stored, and Result.Depth is 0.
+	Reduce Reductions
 	// Progress, if not nil, is called with the progress of the search, by one
 	// goroutine at a time.
 	Progress func(Progress)
@@ -157,10 +163,17 @@ func (o *Options) validate(sys *explore.System) error {
 	demand(o.Memory >= 0, "Memory is negative")
 	demand(o.Interval >= 0, "Interval is negative")
 	demand(o.Spec == nil || sys.Abstraction != nil, "there is a Spec, but the system has no Abstraction to show it")
+	if o.Reduce != 0 {
+		demand(sys.Reducible != nil || sys.Network != explore.Unreliable, "the system is not declared Reducible; search it without reductions")
+		demand(sys.Network == explore.Unreliable, "reductions need the unreliable network")
+		demand(o.MaxDepth == 0, "a reduced search has no levels, so its depth cannot be limited")
+		demand(o.Spec == nil && o.Symmetry == nil, "Reduce cannot be combined with Spec or Symmetry")
+	}
 	for _, p := range sys.Properties {
 		demand(p.Holds != nil, "property "+p.Name+" has no Holds")
 		demand(o.Symmetry == nil || p.Kind != explore.Eventually,
 			"property "+p.Name+" says eventually, which Symmetry may not be combined with")
+		demand(o.Reduce == 0 || p.Kind != explore.Eventually, "property "+p.Name+" says eventually, which reductions do not preserve")
 	}
 	seen := map[machine.NodeID]bool{}
 	for _, id := range sys.Nodes {

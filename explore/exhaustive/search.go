@@ -116,6 +116,11 @@ func (s *search) run(ctx context.Context) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
+	if s.o.Reduce != 0 && s.result.Violation == nil {
+		if err := s.reduce(ctx, nil); err != nil {
+			return err
+		}
+	}
 	for !s.result.Complete && s.result.Violation == nil && s.result.Limit == "" {
 		if err := s.expandLevel(ctx); err != nil {
 			return err

@@ -15,6 +15,7 @@ type space struct {
 	sys         *explore.System
 	abstraction *explore.Abstraction // nil if no refinement is checked
 	classes     *classes             // nil if each step is judged by itself
+	mirror      *mirror              // nil unless a reduced search uses symmetry
 	places      []*place
 	steps       atomic.Uint32
 
@@ -135,6 +136,9 @@ func (s *space) observe(before *environment, t *step) *environment {
 	memo.Lock()
 	memo.after[key] = after
 	memo.Unlock()
+	if s.mirror != nil {
+		s.mirror.observations = append(s.mirror.observations, observation{before, t, after})
+	}
 	return after
 }
 

@@ -126,7 +126,7 @@ func largeModels() (all []check) {
 			}
 		}
 		for _, m := range p.Models {
-			if m.CodeOnly && !m.Quick { // tenet verify needs a specification for each model
+			if m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify needs a specification for each model
 				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: "tenet explore " + p.Name + " --model " + m.Name, expect: "HOLDS"})
 			}
 		}
@@ -198,6 +198,10 @@ func (c *catalog) longTests() (all []check) {
 			command: fmt.Sprintf("TENET_FULL=1 go test -count=1 -v ./%s -run '%s' %s -timeout 0", t.dir, t.tests, flags),
 		})
 	}
+	all = append(all, check{
+		name: "long/reductions", expect: passed,
+		command: fmt.Sprintf("TENET_SEED=%d go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.seed, c.shorten(20)),
+	})
 	all = append(all, check{name: "long/wal-spec", command: "TENET_FULL=1 go test -count=1 -v ./host/wal -run AllBehaviors -large", expect: passed})
 	return append(all, check{name: "long/multipaxos-leases", command: "TENET_FULL=1 go test -count=1 -v ./multipaxos -run WithLeases -leases", expect: passed})
 }

@@ -121,7 +121,7 @@ func System(c Config) (*explore.System, error) {
 		s.Properties = append(s.Properties, liveness()...)
 	}
 	if c.Network == explore.Unreliable {
-		s.Abstraction = c.abstraction()
+		s.Abstraction, s.Reducible = c.abstraction(), c.reducible()
 	}
 	return s, nil
 }

@@ -46,6 +46,12 @@ func Evidence() *evidence.Protocol {
 			System: func() (*explore.System, error) { return System(m.Config) },
 		})
 	}
+	for _, m := range reduced {
+		p.Models = append(p.Models, evidence.Model{
+			Name: m.Name, Bounds: m.Config.String(), Deep: m.Deep, CodeOnly: true, Reduced: true,
+			System: func() (*explore.System, error) { return System(m.Config) },
+		})
+	}
 	return p
 }
 

@@ -32,6 +32,8 @@ const (
 	SeatedSeen        Situation = "a node with new storage has a seat"
 	StoppedSeen       Situation = "a leader has votes after the roster at which it stops"
 	LeaseSeen         Situation = "a leader has a lease"
+	InheritedSeen     Situation = "a leader has the command of another leader chosen"
+	ReadInChangeSeen  Situation = "a read that began before new voters chose their first slot is answered"
 )
 
 var situations = map[Situation]func(w *explore.World) bool{
@@ -90,6 +92,17 @@ var situations = map[Situation]func(w *explore.World) bool{
 	StoppedSeen: someNode(func(n *multipaxos.Node) bool { return n.Stop() != 0 && n.Last() > n.Stop() }),
 	LeaseSeen:   func(w *explore.World) bool { return slices.ContainsFunc(w.Nodes, hasLease) },
 	MoreSeen:    someMessage(func(m multipaxos.Promise) bool { return m.More }),
+	InheritedSeen: someNode(func(n *multipaxos.Node) bool {
+		return n.Role() == multipaxos.Leader && slices.ContainsFunc(votesOf(n.Base(), n.Votes())[:n.Chosen()-n.Base()], func(v vote) bool {
+			return v.ballot == n.Promised() && v.entry.Ballot.Proposer != n.ID() && !v.entry.IsNoOp() && !v.entry.IsRoster()
+		})
+	}),
+	ReadInChangeSeen: func(w *explore.World) bool {
+		g := ghostOf(w)
+		return slices.ContainsFunc(g.Asked.Reads, func(r logtest.Read) bool {
+			return len(r.Answers) > 0 && r.From > 0 && g.rosterOf(r.From+1).Index == r.From
+		})
+	},
 	SteppedDownSeen: someNode(func(n *multipaxos.Node) bool {
 		return n.Role() == multipaxos.Follower && n.Promised().Proposer == n.ID() && len(n.Votes()) > 0
 	}),

@@ -150,7 +150,7 @@ func System(c Config) (*explore.System, error) {
 		s.Properties = append(s.Properties, liveness()...)
 	}
 	if c.Network == explore.Unreliable {
-		s.Abstraction = Abstraction(&c)
+		s.Abstraction, s.Reducible = Abstraction(&c), c.reducible()
 	}
 	return s, nil
 }

@@ -48,6 +48,11 @@ func Evidence() *evidence.Protocol {
 	for _, m := range beyond {
 		p.Models = append(p.Models, evidenceOf(m, true))
 	}
+	for _, m := range reduced {
+		model := evidenceOf(m, true)
+		model.Reduced = true
+		p.Models = append(p.Models, model)
+	}
 	return p
 }
 

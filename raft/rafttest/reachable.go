@@ -60,6 +60,8 @@ const (
 	OldLeaseSeen        Situation = "a leader has a lease after the next one is elected"
 	QuietSeen           Situation = "all nodes are quiet"
 	RepairedSeen        Situation = "a node that has lost its storage votes again"
+	InheritedSeen       Situation = "a leader commits the command of another leader"
+	ReadInChangeSeen    Situation = "a read that began in a joint configuration is answered"
 )
 
 var situations = map[Situation]func(w *World) bool{
@@ -143,6 +145,24 @@ var situations = map[Situation]func(w *World) bool{
 	},
 	QuietSeen: func(w *World) bool {
 		return !slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return !n.Up() || len(n.Timers) > 0 })
+	},
+	InheritedSeen: func(w *World) bool {
+		h := w.history()
+		for i := raft.Index(1); i <= h.Committed.Len(); i++ {
+			e := h.Committed.At(i)
+			for _, took := range h.Elections {
+				if e.Kind == raft.Command && took.Term == e.Term && e.At > e.Term && !slices.Contains(h.Elections, Election{e.At, took.Leader}) {
+					return true
+				}
+			}
+		}
+		return false
+	},
+	ReadInChangeSeen: func(w *World) bool {
+		log := &w.history().Committed
+		return someRead(func(r *Read) bool {
+			return len(r.Answers) > 0 && r.From > 0 && log.At(r.From).Kind == raft.Members && configuration(log.At(r.From).Data).Phase == raft.Joint
+		})(w)
 	},
 	RepairedSeen: func(w *World) bool {
 		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return forgets(n) && storageOf(n).Standing().Repair == 0 })

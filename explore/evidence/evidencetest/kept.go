@@ -73,7 +73,7 @@ func replay(t *testing.T, p *evidence.Protocol, file string) {
 // first model that has such a schedule.
 func keepSchedule(t *testing.T, p *evidence.Protocol, path string) {
 	for _, m := range p.Models {
-		if wanted, err := regexp.MatchString(*keepIn, m.Name); err != nil || !wanted || m.Deep && *keepIn == "" {
+		if wanted, err := regexp.MatchString(*keepIn, m.Name); err != nil || !wanted || (m.Deep || m.Reduced) && *keepIn == "" {
 			continue
 		}
 		s, err := p.System("--model=" + m.Name)

@@ -1,0 +1,66 @@
+package multipaxostest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos"
+)
+
+// reduced are the models that are searched with all reductions. The
+// specification has no models of their size.
+var reduced = []Model{
+	// The settings of replicated.MultiPaxos: majorities, default limits.
+	{Name: "shipped", Config: Config{
+		Name: "shipped", Nodes: 3, MaxRound: 1, Campaigning: ids(1), Heartbeats: true, LeaderTimeouts: true, QuorumTimeouts: true, Commands: 1,
+		Reaches: []Situation{SteppedDownSeen},
+	}},
+	modelOf("leader-change", Config{
+		Nodes: 3, MaxRound: 1, Campaigning: ids(1, 2), LeaderTimeouts: true, Commands: 1, Reaches: []Situation{TwoLeadersSeen, InheritedSeen},
+	}),
+	modelOf("read-in-change", Config{
+		Nodes: 3, MaxRound: 2, Campaigning: ids(1), Reads: 1, Readers: ids(1), Changes: []multipaxos.Change{to(1, 2)},
+		Reaches: []Situation{ReadInChangeSeen, ChangedSeen},
+	}),
+	deep("whole", Config{
+		Nodes: 3, MaxRound: 2, Campaigning: ids(1, 2), LeaderTimeouts: true, Commands: 1,
+		Reaches: []Situation{TwoLeadersSeen, InheritedSeen},
+	}),
+	deep("whole-crash", Config{
+		Nodes: 3, MaxRound: 2, Campaigning: ids(1, 2), LeaderTimeouts: true, Commands: 1, Crashes: 1,
+		Reaches: []Situation{TwoLeadersSeen, InheritedSeen},
+	}),
+}
+
+// reducible returns what a reduced search may rely on. Ballots are ordered by
+// the IDs of their proposers, so only nodes that never begin a ballot can be
+// symmetric. They are if they have the same settings, unless messages or
+// requests name nodes, or the network tells them apart.
+func (c *Config) reducible() *explore.Reducible {
+	r := &explore.Reducible{Observed: observed}
+	if c.Founders < c.Nodes || c.Lost != nil || c.Changes != nil || c.Transferring != nil || c.Cut != nil || c.Disks != nil {
+		return r
+	}
+	r.Symmetric = explore.Alike(c.nodes(), func(id machine.NodeID) string {
+		if among(c.Campaigning, id) || slices.Contains(c.Snapshotting, id) {
+			return fmt.Sprint(id)
+		}
+		return fmt.Sprint(among(c.Readers, id), among(c.Crashing, id))
+	})
+	return r
+}
+
+// observed returns what PromiseIsDurable, MoreSeen and ForwardedReadSeen read of
+// an envelope.
+func observed(_ *explore.Node, e explore.Envelope) string {
+	if _, is := e.Message.(multipaxos.ReadResponse); is {
+		return "read"
+	}
+	if b := relied(e.Message); b.Round > 0 {
+		promise, _ := e.Message.(multipaxos.Promise)
+		return fmt.Sprint(e.From, b, promise.More)
+	}
+	return ""
+}

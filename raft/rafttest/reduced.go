@@ -1,0 +1,71 @@
+package rafttest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// reduced are the models that are searched with all reductions. The
+// specification has no models of their size.
+var reduced = []Model{
+	// The settings of replicated.Raft: pre-vote, check-quorum, default limits.
+	{Name: "shipped", Config: Config{
+		Name: "shipped", Nodes: 3, MaxTerm: 1, Campaigning: ids(1), PreVote: all, CheckQuorum: all, LeaderTimeouts: true, Commands: 1,
+		Reaches: []Situation{PreCandidateSeen, SteppedDownSeen, EverybodyHasSeen},
+	}},
+	modelOf("leader-change", false, Config{
+		Nodes: 3, MaxTerm: 2, Campaigning: ids(1, 2), Commands: 1, Prompt: true, MaxEntries: wholeLog,
+		Reaches: []Situation{InheritedSeen, ToldNotAppliedSeen},
+	}),
+	modelOf("read-in-change", false, Config{
+		Nodes: 3, MaxTerm: 1, Campaigning: ids(1), Reads: 1, Readers: ids(1), Changes: [][]replog.Member{voters(1, 2)}, ChangeUntil: 1,
+		Prompt: true, MaxEntries: wholeLog, Reaches: []Situation{ReadInChangeSeen, ChangedSeen},
+	}),
+	modelOf("whole", true, Config{
+		Nodes: 3, MaxTerm: 2, Campaigning: ids(1, 2), Commands: 1,
+		Reaches: []Situation{TwoLeadersSeen, InheritedSeen, OverwritingSeen, ToldNotAppliedSeen, EverybodyHasSeen},
+	}),
+	modelOf("whole-crash", true, Config{
+		Nodes: 3, MaxTerm: 2, Campaigning: ids(1, 2), Commands: 1, Crashes: 1,
+		Reaches: []Situation{TwoLeadersSeen, InheritedSeen, OverwritingSeen, ToldNotAppliedSeen, EverybodyHasSeen},
+	}),
+}
+
+// reducible returns what a reduced search may rely on. Nodes with the same
+// settings are symmetric, unless messages or requests name nodes, or the
+// network tells them apart.
+func (c *Config) reducible() *explore.Reducible {
+	r := &explore.Reducible{Observed: observed}
+	if c.Spare+c.Witnesses > 0 || c.Changes != nil || c.Transferring != nil || c.Cut != nil || c.Sides != nil || c.Disks != nil {
+		return r
+	}
+	r.Symmetric = explore.Alike(c.nodes(), func(id machine.NodeID) string {
+		if slices.Contains(c.Snapshotting, id) || slices.Contains(c.Losing, id) {
+			return fmt.Sprint(id) // snapshots name their node
+		}
+		return fmt.Sprint(among(c.Campaigning, id), among(c.Readers, id), among(c.Crashing, id), slices.Contains(c.PreVote, id), slices.Contains(c.CheckQuorum, id))
+	})
+	return r
+}
+
+// observed returns what VoteIsDurable, AcknowledgementIsDurable and
+// ForwardedReadSeen read of an envelope.
+func observed(n *explore.Node, e explore.Envelope) string {
+	if term, votedFor := voteIn(e); term != 0 {
+		return fmt.Sprint("vote ", e.From, term, votedFor)
+	}
+	switch m := e.Message.(type) {
+	case raft.AppendResponse:
+		if !m.Rejected && leads(n) && m.Term == nodeOf(n).Term() {
+			return fmt.Sprint("acknowledgement ", e.From, m.Index)
+		}
+	case raft.ReadResponse:
+		return fmt.Sprint("read ", m.ID)
+	}
+	return ""
+}
