@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -48,7 +49,7 @@ func compile(t *Tie, b *Binding) (*program, error) {
 		return nil, err
 	}
 	p := &program{views: map[string]*eval.Expression{}}
-	if p.rules, err = rulesOf(module); err != nil {
+	if p.rules, err = rulesOf(module, cmp.Or(t.Next, "Next")); err != nil {
 		return nil, err
 	}
 	views := map[string]string{}
@@ -81,10 +82,10 @@ func compile(t *Tie, b *Binding) (*program, error) {
 }
 
 // rulesOf returns the actions of Next, in the order of their first calls.
-func rulesOf(module *semantic.Spec) (rules []rule, err error) {
-	next := module.Root.Lookup("Next")
+func rulesOf(module *semantic.Spec, name string) (rules []rule, err error) {
+	next := module.Root.Lookup(name)
 	if next == nil || next.Body == nil {
-		return nil, errors.New("the module does not define Next")
+		return nil, errors.New("the module does not define " + name)
 	}
 	all, other := disjuncts(module.Info, next.Body, nil)
 	if other != nil {

@@ -15,6 +15,8 @@ type Tie struct {
 	// Module is the path of the .tla file in Files.
 	Files  fs.FS
 	Module string
+	// Next names the next-state relation. The default is "Next".
+	Next string
 	// Bind maps a system to the rules. It returns nil if the system uses a
 	// feature that the rules do not have.
 	Bind func(*explore.System) *Binding
