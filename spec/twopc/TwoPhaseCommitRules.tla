@@ -10,10 +10,12 @@
 (* prepare unasked, and a coordinator may abort without a vote of no.      *)
 (***************************************************************************)
 CONSTANTS Coordinator, Participant, Tx
+ASSUME Coordinator # {} /\ Participant # {}
 
 Outcome == {"committed", "aborted"}
 Mode == {"reading", "writing"}
 Record == {"prepared", "committed", "aborted", "forgotten"}
+State == Mode \cup Record
 
 VARIABLES
     \* Clients.
@@ -51,19 +53,18 @@ TypeOK ==
     /\ outcomes \in [Coordinator -> SUBSET (Tx \X Outcome)]
     /\ pending \in [Coordinator -> SUBSET (Tx \X {"commit", "end"})]
     /\ commits \in [Coordinator -> SUBSET Tx]
-    /\ branch \in [Participant -> SUBSET (Tx \X (Mode \cup Record))]
-    /\ unsynced \in [Participant -> SUBSET (Tx \X Record)]
-    /\ stored \in [Participant -> SUBSET (Tx \X Record)]
+    /\ branch \in [Participant -> SUBSET (Tx \X State)]
+    /\ unsynced \in [Participant -> SUBSET (Tx \X State)]
+    /\ stored \in [Participant -> SUBSET (Tx \X State)]
     /\ begun \subseteq Coordinator \X Tx
     /\ replies \subseteq Participant \X Tx \X {"yes", "read-only", "ack"}
     /\ decisions \subseteq Tx \X Outcome /\ answered \subseteq Tx \X Outcome
     /\ decided \subseteq Tx /\ applied \subseteq Participant \X Tx \X Outcome
 
 Init ==
-    /\ open = [c \in Coordinator |-> {}] /\ outcomes = open
-    /\ pending = open /\ commits = open
-    /\ branch = [p \in Participant |-> {}]
-    /\ unsynced = branch /\ stored = branch
+    LET C == [c \in Coordinator |-> {}]  P == [p \in Participant |-> {}] IN
+    /\ open = C /\ outcomes = C /\ pending = C /\ commits = C
+    /\ branch = P /\ unsynced = P /\ stored = P
     /\ enlisted = {} /\ closed = {} /\ begun = {} /\ replies = {}
     /\ decisions = {} /\ decided = {} /\ answered = {} /\ applied = {}
 
@@ -75,8 +76,8 @@ Put(f, p, t, s) == [f EXCEPT ![p] = {e \in @ : e[1] # t} \cup
 In(p, t, states) == \E s \in states : <<t, s>> \in branch[p]
 Enlisted(p, t) == \E m \in Mode : <<p, t, m>> \in enlisted
 \* Each participant that the client has named has sent one of these replies.
-AllReplied(t, R) ==
-    \A p \in Participant : Enlisted(p, t) => \E r \in R : <<p, t, r>> \in replies
+AllReplied(t, R) == \A p \in Participant :
+    Enlisted(p, t) => \E r \in R : <<p, t, r>> \in replies
 -----------------------------------------------------------------------------
 \* A client enlists each participant once, then requests the commit of all.
 Enlist(p, t, m) ==
@@ -144,7 +145,8 @@ SendDecision(c, t, o) ==
     /\ o = "committed" => t \in commits[c]
     /\ o = "aborted" => Unknown(c, t)
     /\ decisions' = decisions \cup {<<t, o>>}
-    /\ UNCHANGED <<clients, coordinators, participants, begun, replies, history>>
+    /\ UNCHANGED <<clients, coordinators, participants, begun, replies,
+                   history>>
 
 \* For clients, nothing is presumed.
 AnswerClient(c, t, o) ==
@@ -183,7 +185,8 @@ Forget(p, t) ==
 \* Records may be synced in any order.
 Sync(p, t, r) ==
     /\ <<t, r>> \in unsynced[p]
-    /\ unsynced' = Remove(unsynced, p, <<t, r>>) /\ stored' = Put(stored, p, t, r)
+    /\ unsynced' = Remove(unsynced, p, <<t, r>>)
+    /\ stored' = Put(stored, p, t, r)
     /\ UNCHANGED <<clients, coordinators, branch, messages, history>>
 
 Reply(p, t, r) ==
@@ -202,7 +205,7 @@ VoteReadOnly(p, t) ==
 \* p has committed on disk, or has forgotten a branch that it is told to commit.
 Acknowledge(p, t) ==
     /\ \/ <<t, "committed">> \in stored[p]
-       \/ <<t, "committed">> \in decisions /\ ~In(p, t, Mode \cup Record)
+       \/ <<t, "committed">> \in decisions /\ ~In(p, t, State)
     /\ Reply(p, t, "ack") /\ UNCHANGED branch
 
 Knows(p, t, o) == <<t, o>> \in IF o = "committed" THEN stored[p] ELSE branch[p]
@@ -211,7 +214,8 @@ Knows(p, t, o) == <<t, o>> \in IF o = "committed" THEN stored[p] ELSE branch[p]
 AnswerPeer(p, t, o) ==
     /\ Knows(p, t, o)
     /\ decisions' = decisions \cup {<<t, o>>}
-    /\ UNCHANGED <<clients, coordinators, participants, begun, replies, history>>
+    /\ UNCHANGED <<clients, coordinators, participants, begun, replies,
+                   history>>
 
 Apply(p, t, o) ==
     /\ Knows(p, t, o)

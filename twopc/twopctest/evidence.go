@@ -81,6 +81,7 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 	participants := flags.Int("participants", 6, "how many participants there are")
 	coordinators := flags.Int("coordinators", 2, "how many coordinators there are")
 	clients := flags.Int("clients", 64, "how many clients there are, each with one transaction")
+	impatient := flags.Bool("impatient", false, "clients may give up, and repeat their requests to commit")
 	return func() (*explore.System, error) {
 		for _, flag := range []struct {
 			name    string
@@ -92,7 +93,9 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 				return nil, err
 			}
 		}
-		return System(Workload(*clients, *participants, *coordinators))
+		c := Workload(*clients, *participants, *coordinators)
+		c.Abort, c.Repeat = *impatient, *impatient
+		return System(c)
 	}
 }
 

@@ -18,7 +18,10 @@ func provedRules() []evidence.Rules {
 		Tie: rules.Tie{Files: spec.Files, Module: "twopc/TwoPhaseCommitRules.tla", Bind: bind},
 		Runs: []evidence.Simulation{{
 			Flags: []string{"--participants=5", "--clients=24"},
-			Runs:  evidence.Amount{Default: 20, Deep: 5_000}, Events: evidence.Amount{Default: 600, Deep: 1_000},
+			Runs:  evidence.Amount{Default: 20, Deep: 4_000}, Events: evidence.Amount{Default: 600, Deep: 1_000},
+		}, {
+			Flags: []string{"--participants=3", "--clients=12", "--impatient"},
+			Runs:  evidence.Amount{Default: 12, Deep: 4_000}, Events: evidence.Amount{Default: 400, Deep: 1_000},
 		}},
 		Outside: []string{"locks and work of applications", "Coordinator.Adopt"},
 	}}

@@ -46,6 +46,7 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Processes: processes.Evidence,
+		Rules:     provedRules(),
 		Planted:   planted(),
 	}
 	for _, m := range Models {
@@ -98,6 +99,7 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 	nodes := flags.Int("nodes", 5, "how many nodes there are")
 	acceptors := flags.Int("acceptors", 3, "how many of them are acceptors")
 	clients := flags.Int("clients", 24, "how many clients there are, each with one transaction")
+	abort := flags.Bool("abort", false, "clients may give up")
 	return func() (*explore.System, error) {
 		if err := errors.Join(
 			evidence.Between("nodes", *nodes, 1, evidence.MostNodes), evidence.Between("acceptors", *acceptors, 1, max(1, *nodes)),
@@ -105,6 +107,8 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 		); err != nil {
 			return nil, err
 		}
-		return System(Workload(*clients, *nodes, *acceptors))
+		c := Workload(*clients, *nodes, *acceptors)
+		c.Abort = *abort
+		return System(c)
 	}
 }

@@ -73,3 +73,5 @@ func TestWrongConfigurations(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
