@@ -63,6 +63,9 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, configs)
 	for _, config := range configs {
+		if strings.HasSuffix(config, "Proof.cfg") {
+			continue // tenet spec prove --weaken shows that proofs can fail
+		}
 		names, err := tlc.Properties(config)
 		require.NoError(t, err)
 		require.NotEmpty(t, names, config)

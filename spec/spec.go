@@ -9,9 +9,10 @@ import (
 	"path/filepath"
 )
 
-// Files has the modules and models, by their paths below this folder.
+// Files has the modules, the models and the certificates of proofs, by their
+// paths below this directory.
 //
-//go:embed */*.tla */*.cfg
+//go:embed */*.tla */*.cfg */*.cert
 var Files embed.FS
 
 // Write writes all files into a folder, where TLC can read them.

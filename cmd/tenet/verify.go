@@ -38,8 +38,10 @@ func newVerify() *cobra.Command {
 		Args:      cobra.ArbitraryArgs,
 		ValidArgs: protocolNames(verified),
 		Short:     "Run all checks for each protocol, and print the results",
-		Long: `The checks: 1 the specification; 2 the code, in all schedules within bounds, with every step checked against the
-specification; 3 random schedules; 4 simulated clusters under faults; 5 real processes; 6 injected bugs.
+		Long: `The checks: 1 the specification, and the proofs of its rules for any size; 2 the code, in all schedules within bounds,
+with every step checked against the specification, and against the proved rules there and in simulations; 3 random
+schedules; 4 simulated clusters under faults; 5 real processes; 6 injected bugs.
+Proofs are checked with only Go. With --deep, z3 or cvc5 proves them too, if one is installed.
 A protocol is verified with its parts: kv with eventual, causal and shard, twopc with paxoscommit.
 The name cluster stands for the deterministic simulation of whole nodes, with each service.
 
@@ -50,7 +52,7 @@ Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3
 	}
 	command.Flags().BoolVar(&f.deep, "deep", false, "use the larger bounds too: hours, and 10 GB in the directory for temporary files")
 	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the time of real processes by this")
-	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /rules, /schedules, /simulation, /processes or /planted")
+	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /proof, /rules, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "the seed of schedules and simulations")
 	command.RunE = func(command *cobra.Command, args []string) error {

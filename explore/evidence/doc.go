@@ -19,7 +19,8 @@
 //   - options.go: how much is checked, and the names of the checks;
 //   - ladder.go: the ladder, its rungs, and their results;
 //   - specification.go, judges.go: rung 1, and who judges steps;
-//   - code.go: rung 2;
+//   - proof.go: rung 1 for any size;
+//   - code.go, rules.go: rung 2, against the specification and the proved rules;
 //   - schedules.go: rung 3;
 //   - simulation.go, operations.go: rung 4;
 //   - found.go: rung 6.

@@ -49,6 +49,7 @@ func scaled[N int | time.Duration](o *Options, quick, deep N) N {
 
 // The names of the checks other than models.
 const (
+	checkProof      = "proof"
 	checkRules      = "rules"
 	checkSchedules  = "schedules"
 	checkSimulation = "simulation"
@@ -57,9 +58,9 @@ const (
 )
 
 // Checks returns the names of the checks that the protocol has with these
-// options: "raft/MCTerms" for a model, "raft/rules", "raft/schedules",
-// "raft/simulation", "raft/processes" and "raft/planted". The schedules include
-// the default models, which they run on.
+// options: "raft/MCTerms" for a model, "raft/proof", "raft/rules",
+// "raft/schedules", "raft/simulation", "raft/processes" and "raft/planted". The
+// schedules include the default models, which they run on.
 func (p *Protocol) Checks(o Options) []string {
 	var all []string
 	add := func(name string, exists bool) {
@@ -67,6 +68,7 @@ func (p *Protocol) Checks(o Options) []string {
 			all = append(all, p.Name+"/"+name)
 		}
 	}
+	add(checkProof, len(p.Specification.Proofs()) > 0)
 	for _, m := range p.searched(&o) {
 		add(m.Name, true)
 	}

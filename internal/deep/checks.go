@@ -153,7 +153,7 @@ func (c *catalog) verifyRuns() (all []check) {
 	for _, run := range []struct {
 		kind    string
 		divisor int
-	}{{"schedules", 100}, {"simulation", 40}, {"processes", 120}} {
+	}{{"rules", 40}, {"schedules", 100}, {"simulation", 40}, {"processes", 120}} {
 		for _, p := range protocols.All() {
 			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
 				flags := fmt.Sprintf(" --seed %d --shorten %d", c.seed, c.shorten(run.divisor))

@@ -69,7 +69,7 @@ func TestNothingIsInNoTier(t *testing.T) {
 		quick := p.Checks(evidence.Options{})
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
 			switch kind := path.Base(name); {
-			case kind == "schedules", kind == "simulation", kind == "processes":
+			case kind == "rules", kind == "schedules", kind == "simulation", kind == "processes":
 				require.Contains(t, listed, kind+"/"+p.Name)
 			case !slices.Contains(quick, name):
 				require.Contains(t, listed, "model/"+name)
@@ -89,7 +89,9 @@ func TestNothingIsInNoTier(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, configs)
 	for _, config := range configs {
-		require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
+		if !strings.HasSuffix(config, "Proof.cfg") {
+			require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
+		}
 	}
 	require.Subset(t, listed, []string{"fuzz/fuzz/FuzzRaftSchedules", "fuzz/kv/server/FuzzParsePermissions", "race/kv/server", "race/tla/value", "peers/bench/host"})
 }

@@ -98,8 +98,9 @@ func (p *proof) guards(action part, all *[]part) {
 	for _, e := range inner {
 		x := part{action.name, action.module, e}
 		nested, ok := e.(*syntax.Apply)
+		level, written := p.info.Levels[e] // a quantifier that was distributed over a disjunction has no level
 		switch {
-		case p.info.Levels[e] >= semantic.ActionLevel || conjunction && ok && nested.Name.Text == `/\`:
+		case !written || level >= semantic.ActionLevel || conjunction && ok && nested.Name.Text == `/\`:
 			p.guards(x, all)
 		case conjunction && !slices.ContainsFunc(*all, func(g part) bool { return g.expr == e }):
 			*all = append(*all, x)

@@ -24,7 +24,8 @@ type Model struct {
 var row = regexp.MustCompile("^\\| `(MC\\w+)`([^|]*)\\|.*\\| ([\\d,]+) \\| ([\\d,]+) \\| ([\\d,]*) ?\\|$")
 
 // Read returns a model for each configuration file in the subdirectories of
-// spec. A file without a row, or a row without a file, is an error.
+// spec, except for proofs (*Proof.cfg). A file without a row, or a row without a
+// file, is an error.
 func Read(spec fs.FS) ([]Model, error) {
 	configs, err := fs.Glob(spec, "*/*.cfg")
 	if err != nil {
@@ -58,7 +59,7 @@ func Read(spec fs.FS) ([]Model, error) {
 		}
 	}
 	for _, config := range configs {
-		if !listed[strings.TrimSuffix(config, ".cfg")] {
+		if !listed[strings.TrimSuffix(config, ".cfg")] && !strings.HasSuffix(config, "Proof.cfg") {
 			return nil, fmt.Errorf("%s is not in the table of %s/README.md: add a row with its state counts", config, path.Dir(config))
 		}
 	}
