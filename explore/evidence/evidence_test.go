@@ -25,8 +25,14 @@ func small() *evidence.Protocol {
 	p := twopctest.Evidence()
 	p.Models = slices.DeleteFunc(p.Models, func(m evidence.Model) bool { return m.Name != "MCOneParticipant" })
 	p.Schedules, p.Simulated.Runs, p.Planted, p.Specification.Liveness = evidence.Amount{}, nil, nil, nil
+	p.Rules, p.Specification.Files = nil, withoutProofs{spec.Files}
 	return p
 }
+
+// withoutProofs hides files from fs.Glob, by which proofs are found.
+type withoutProofs struct{ fs.FS }
+
+func (withoutProofs) Glob(string) ([]string, error) { return nil, nil }
 
 func climb(t *testing.T, p *evidence.Protocol) []evidence.Rung {
 	t.Helper()
@@ -43,7 +49,7 @@ func TestNoRungNeedsJava(t *testing.T) {
 	p := small()
 	p.Specification = twopctest.Evidence().Specification
 	all := climb(t, p)
-	require.Len(t, all, 8)
+	require.Len(t, all, 9)
 	for i, want := range []struct {
 		outcome evidence.Outcome
 		result  string
@@ -52,6 +58,7 @@ func TestNoRungNeedsJava(t *testing.T) {
 		{evidence.Holds, "4,436 worlds, 15,843 transitions"},
 		{evidence.Holds, "15,783 edges, each a step of the action it names by formula and graph, 28.5 % of transitions stutter; seen 4,436 of 4,436 states, 15,783 of 15,783 edges of the spec"},
 		{evidence.Holds, "8,263 states, 47,676 generated; 4 properties"},
+		{evidence.Holds, "obligations checked in Go from certificates"},
 		{evidence.NotRun, "the protocol has none"},
 		{evidence.NotRun, "the protocol has none"},
 		{evidence.NotRun, "no application runs two-phase commit as processes"},
@@ -78,7 +85,7 @@ func respecified(t *testing.T, file, before, after string) *evidence.Protocol {
 		return err
 	}))
 	p := small()
-	p.Specification.Files, p.Specification.Liveness = files, nil
+	p.Specification.Files, p.Specification.Liveness = withoutProofs{files}, nil
 	return p
 }
 

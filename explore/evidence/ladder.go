@@ -102,8 +102,8 @@ func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	begin := time.Now()
 	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}, Partial: o.Only != nil}}
 	finishProcesses := c.processes(ctx)
-	c.proofs(ctx)
 	c.models(ctx)
+	c.proofs(ctx)
 	c.rules(ctx)
 	c.schedules(ctx)
 	if ctx.Err() == nil {

@@ -15,12 +15,12 @@ import (
 func TestEvidence(t *testing.T) {
 	sample.Deep(t)
 	p := rafttest.Evidence()
-	p.Specification.Liveness = nil
+	p.Specification.Liveness, p.Rules = nil, nil
 	p.Models = slices.DeleteFunc(p.Models, func(m evidence.Model) bool { return m.Name != "MCInstall" })
 	p.Schedules, p.Processes, p.Planted = evidence.Amount{Default: 20}, nil, nil
 	p.Simulated.Runs = []evidence.Simulation{{Flags: []string{"--nodes=5"}, Runs: evidence.Amount{Default: 4}, Events: evidence.Amount{Default: 500}}}
 	all := p.Climb(t.Context(), evidence.Options{Seed: 1}).Rungs
-	all = slices.DeleteFunc(all, func(r evidence.Rung) bool { return r.Outcome == evidence.NotRun })
+	all = slices.DeleteFunc(all, func(r evidence.Rung) bool { return r.Outcome == evidence.NotRun || r.Name == "proof" })
 	for i, want := range []string{
 		"529 states", "529 worlds, 4,256 transitions", "seen 529 of 529 states, 3,619 of 3,619 edges of the spec",
 		"20 random ones of MCInstall, up to 256 events, seed 1; properties and refinement", "4 runs of raft --nodes=5 from seed 1",

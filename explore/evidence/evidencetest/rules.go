@@ -1,6 +1,8 @@
 package evidencetest
 
 import (
+	"cmp"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -10,14 +12,17 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/tla/syntax"
 )
 
 // Rules requires that the proved rules allow each step of the code, in the quick
 // models (or those of -models) and in the simulations of Protocol.Rules. With
 // TENET_FULL it makes all runs instead of a quarter, and each rule must fire.
+// The SPECIFICATION of a proof must be Init /\ [][Next]_vars of the same module.
 func Rules(t *testing.T, p *evidence.Protocol) {
 	collectLess(t)
 	for _, tie := range p.Rules {
+		require.True(t, proved(t, p, &tie), "no *Proof.cfg of %s has the Init and Next of %s", p.Name, tie.Module)
 		var searched []*evidence.Model
 		for i := range p.Models {
 			if m := &p.Models[i]; chosen(t, p, m) && (*models != "" || !slices.Contains(tie.Deep, m.Name)) {
@@ -41,4 +46,19 @@ func Rules(t *testing.T, p *evidence.Protocol) {
 			require.Empty(t, r.Unfired(), "these rules never fired")
 		}
 	}
+}
+
+// proved reports whether one of the protocol's proofs is about the same initial
+// predicate and next-state relation as the tie.
+func proved(t *testing.T, p *evidence.Protocol, tie *evidence.Rules) bool {
+	return slices.ContainsFunc(p.Specification.Proofs(), func(name string) bool {
+		m, err := p.Specification.Load(name)
+		require.NoError(t, err)
+		if m.Config.Specification == nil {
+			return false
+		}
+		spec := m.Spec.Root.Lookup(m.Config.Specification.Text)
+		return spec.Module.Name+".tla" == path.Base(tie.Module) &&
+			strings.HasPrefix(syntax.PrintExpr(spec.Body), `Init /\ [][`+cmp.Or(tie.Next, "Next")+"]_")
+	})
 }
