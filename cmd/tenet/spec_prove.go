@@ -84,10 +84,11 @@ func (f *specProveFlags) prepare(config string) (err error) {
 		return errors.New("--save: it needs the whole proof from the prover in Go: give it without --only and --solver")
 	case f.save || f.solver == engineGo:
 	case f.solver != "":
-		f.Solver, err = smt.NewSolver(f.solver)
-		return err
+		if f.Solver, err = smt.NewSolver(f.solver); err != nil {
+			return err
+		}
 	default:
-		if f.Solver, err = smt.FindSolver(); err == nil || os.Getenv(smt.SolverVariable) != "" {
+		if f.Solver, err = smt.FindSolver(); err != nil && os.Getenv(smt.SolverVariable) != "" {
 			return err
 		}
 	}

@@ -133,6 +133,17 @@ THEOREM Logs /\ LeaderCompleteness /\ AppliedIsCommitted /\ CommitsAreSettled
         /\ SnapshotsAreSettled /\ OneCommand => StateMachineSafety
 THEOREM AnswersCover /\ AnswersAreCommitted /\ ResultsAreAnswers => ReadSafety
 
+\* What the steps that preserve the lemmas of this module may use.
+Steps == Logs /\ LeaderHasItsLog /\ WinnersAreFirst /\ JointNext
+THEOREM Steps /\ TermsAreOrdered => CommandsHaveLeaders'
+THEOREM Steps => ConfigsAreChained'
+THEOREM Steps => EarlierConfigsAreCommitted'
+THEOREM Steps /\ TermsAreOrdered => ElectionsHaveConfigs'
+THEOREM Steps /\ LeaderKnowsItsCommits /\ EarlierConfigsAreCommitted
+        => CommitsHaveConfigs'
+THEOREM Steps /\ ReadsHaveBegun /\ EarlierConfigsAreCommitted
+        => ReadsFollowConfigs'
+
 ---------------------------------------------------------------------------
 (* A small model, for the test on reachable states *)
 

@@ -1,14 +1,10 @@
 package smt
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/tla"
@@ -20,7 +16,7 @@ type Options struct {
 	// Solver decides the obligations. If it is nil, the prover in Go does.
 	Solver *Solver
 	// Certificates spare the prover in Go its search. One that is missing or
-	// stale is searched for again.
+	// stale is searched for again. A Solver first tries the lemmas that they name.
 	Certificates Certificates
 	// NoTest skips the test on reachable states.
 	NoTest bool
@@ -73,7 +69,8 @@ type Obligation struct {
 	Cycle string `json:"cycle,omitempty"`
 	// Counterexample is set for the first obligation that a Solver refutes.
 	Counterexample *Counterexample `json:"counterexample,omitempty"`
-	Duration       time.Duration   `json:"duration_nanoseconds"`
+	// Duration is an average for obligations that a Solver has proved together.
+	Duration time.Duration `json:"duration_nanoseconds"`
 	// Script is the obligation in SMT-LIB 2.6. "unsat" proves it.
 	Script string `json:"-"`
 	// Certificate is set if the prover in Go has proved it. Searched says that it
@@ -112,12 +109,7 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	if len(chosen) == 0 {
 		return nil, fmt.Errorf("no obligation has %q in its name, as %q has", o.Only, all[0].name)
 	}
-	r.Obligations = make([]Obligation, len(chosen))
-	err = o.each(ctx, len(chosen), func(ctx context.Context, i int) (err error) {
-		r.Obligations[i], err = o.decide(ctx, chosen[i])
-		return err
-	})
-	if err != nil {
+	if r.Obligations, err = o.decideAll(ctx, chosen); err != nil {
 		return nil, err
 	}
 	r.Proved = r.Count(Proved)+r.Count(Unchanged) == len(all)
@@ -132,55 +124,5 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 			x.Status = Failed
 		}
 	}
-	return r, err
-}
-
-// each runs n tasks on the workers. The first error ends them.
-func (o Options) each(ctx context.Context, n int, task func(ctx context.Context, i int) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var (
-		workers sync.WaitGroup
-		next    atomic.Int64
-		mu      sync.Mutex
-		done    int
-	)
-	for range min(cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)), n) {
-		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				if err := task(ctx, i); err != nil {
-					cancel(err)
-				}
-				mu.Lock()
-				if done++; o.Progress != nil {
-					o.Progress(done, n)
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	workers.Wait()
-	return context.Cause(ctx)
-}
-
-func (o Options) decide(ctx context.Context, x obligation) (r Obligation, err error) {
-	r = Obligation{Name: x.name, Action: x.action, Lemma: x.lemma, Status: Unchanged}
-	if x.unchanged {
-		return r, nil
-	}
-	r.Script, r.Cycle = script(x.facts), cycle(x.facts)
-	defer func(begin time.Time) { r.Duration = time.Since(begin) }(time.Now())
-	timeout := cmp.Or(o.Timeout, limit)
-	if o.Solver == nil {
-		return r, r.certify(ctx, o.Certificates[x.name], timeout)
-	}
-	// The time of a solver varies widely with its seed, so short attempts come first.
-	answer := Unknown
-	for seed, share := range []time.Duration{16, 16, 8, 4, 1} {
-		if answer, _, err = o.Solver.decide(ctx, r.Script, attempt{timeout / share, seed, seed%2 == 0}); answer != Unknown {
-			break
-		}
-	}
-	r.Status = map[Answer]Status{Unsat: Proved, Sat: Failed, Unknown: Undecided}[answer]
 	return r, err
 }

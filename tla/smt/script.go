@@ -179,8 +179,10 @@ func withAxioms(facts []definition) ([]definition, *signature) {
 // script returns a script that asks whether all facts can be true.
 func script(facts []definition) string {
 	facts, s := withAxioms(facts)
-	return "(set-logic UF)\n" + s.declarations() + assertions(facts) + "(check-sat)\n"
+	return logic + s.declarations() + assertions(facts) + "(check-sat)\n"
 }
+
+const logic = "(set-logic UF)\n"
 
 // allAmong says that a sort has no other elements than these.
 func allAmong(t *Type, elems []*symbol) *term {

@@ -72,7 +72,7 @@ func (s *Solver) Ask(ctx context.Context, th *Theory, queries ...Query) ([]Answe
 		if len(some) == 0 {
 			continue
 		}
-		found, err := s.run(ctx, th.Script(some...), few)
+		found, err := s.run(ctx, th.Script(some...), attempt{limit: limit, finite: few})
 		if err != nil {
 			return nil, err
 		}
@@ -87,8 +87,8 @@ func (s *Solver) Ask(ctx context.Context, th *Theory, queries ...Query) ([]Answe
 }
 
 // run runs a script and returns the answers that the solver prints.
-func (s *Solver) run(ctx context.Context, script string, few bool) (answers []Answer, err error) {
-	out, err := s.output(ctx, script, attempt{limit: limit, finite: few})
+func (s *Solver) run(ctx context.Context, script string, a attempt) (answers []Answer, err error) {
+	out, err := s.output(ctx, script, a)
 	for line := range strings.Lines(out) {
 		if a := Answer(strings.TrimSpace(line)); a == Sat || a == Unsat || a == Unknown {
 			answers = append(answers, a)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/semantic"
+	"github.com/tenet-go/tenet/tla/smt/internal/ground"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
@@ -58,14 +59,19 @@ func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
 			return nil
 		}
 		for _, x := range weak.obligations() {
-			if x.unchanged || whole[script(x.facts)] {
+			r := x.result()
+			if x.unchanged || whole[r.Script] {
 				continue
 			}
-			r, err := o.decide(ctx, x)
+			// A stored certificate is the cheapest way to see that nothing is lost.
+			if ground.Check(r.Script, o.Certificates[r.Name]) == nil {
+				continue
+			}
+			err := o.decide(ctx, &r)
 			if r.Status != Proved {
 				all[i].Status, all[i].Obligation = r.Status, r.Name
 			}
-			if err != nil || r.Status == Failed {
+			if err != nil || r.Status != Proved {
 				return err
 			}
 		}
@@ -98,12 +104,20 @@ func (p *proof) guards(action part, all *[]part) {
 	for _, e := range inner {
 		x := part{action.name, action.module, e}
 		nested, ok := e.(*syntax.Apply)
-		level, written := p.info.Levels[e] // a quantifier that was distributed over a disjunction has no level
 		switch {
-		case !written || level >= semantic.ActionLevel || conjunction && ok && nested.Name.Text == `/\`:
+		case p.isAction(e) || conjunction && ok && nested.Name.Text == `/\`:
 			p.guards(x, all)
 		case conjunction && !slices.ContainsFunc(*all, func(g part) bool { return g.expr == e }):
 			*all = append(*all, x)
 		}
 	}
+}
+
+// isAction reports whether an expression has a prime. The quantifiers that
+// writer.parts makes have no level of their own.
+func (p *proof) isAction(e syntax.Expr) bool {
+	if q, ok := e.(*syntax.Quantifier); ok {
+		return p.isAction(q.Body)
+	}
+	return p.info.Levels[e] >= semantic.ActionLevel
 }

@@ -13,7 +13,7 @@ type writer struct {
 	translator
 	theory *Theory
 	root   *semantic.Module
-	deep   bool // disjunctions are divided through definitions too
+	deep   bool // disjunctions are divided through definitions too, and nested lists are one
 }
 
 // part is a part of a definition, with the name that the theory gives it.
@@ -147,8 +147,23 @@ func (w *writer) parts(op string, whole part) (all []part) {
 	if items == nil {
 		return []part{whole}
 	}
+	if w.deep {
+		items = flattened(op, items)
+	}
 	for i, item := range items {
 		all = append(all, w.parts(op, part{fmt.Sprintf("%s!%d", whole.name, i+1), whole.module, item})...)
+	}
+	return all
+}
+
+// flattened replaces each item that is a op b with a and b.
+func flattened(op string, items []syntax.Expr) (all []syntax.Expr) {
+	for _, item := range items {
+		if e, ok := item.(*syntax.Apply); ok && e.Name.Text == op {
+			all = append(all, flattened(op, e.Args)...)
+		} else {
+			all = append(all, item)
+		}
 	}
 	return all
 }
