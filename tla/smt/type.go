@@ -66,6 +66,8 @@ func someNumbers() *Type { return &Type{kind: numbers, inferred: true} }
 // scalar reports whether the values are elements of a sort.
 func (t *Type) scalar() bool { return t.kind <= setElements }
 
+func (t *Type) isSet() bool { return t.kind == sets || t.kind == setElements }
+
 // root returns the type that stands for all that t was merged with.
 func (t *Type) root() *Type {
 	for t.merged != nil {
@@ -136,15 +138,16 @@ func join(x, y *Type) *Type {
 		return x
 	case x.kind >= records && y.kind >= records:
 		return joinRecords(x, y)
-	case x.of != nil && y.kind == sets || x.kind == setElements && y.of != nil:
-		if of := join(x.of, y.of); x.kind == sets {
-			return Set(of)
+	case x.isSet() && y.isSet():
+		of := join(x.of, y.of)
+		if x.kind == setElements {
+			return x
+		} else if y.kind == setElements {
+			return y
 		}
-		return x
-	case x.kind == sets && y.of != nil:
-		return join(y, Set(join(x.of, y.of)))
+		return Set(of)
 	case x.kind != y.kind:
-	case x.kind == sets:
+	case x.kind == booleans:
 		return x
 	case x.kind == enumerations:
 		return &Type{kind: enumerations, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}

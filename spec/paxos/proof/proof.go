@@ -1,11 +1,10 @@
 // Package proof proves that Paxos is safe for any acceptors, quorums, values
 // and number of ballots.
 //
-// Package [github.com/tenet-go/tenet/tla/smt] turns PaxosProof.tla, and so the
-// rules in Paxos.tla, into formulas of first order and into queries for a
-// solver. PaxosProof.smt2 has them; a solver runs it as it is. The tests of
-// this package ask the solver, and check that it finds a counterexample if a
-// rule is missing:
+// It states the proof with the Go types of package
+// [github.com/tenet-go/tenet/tla/smt]. The command tenet spec prove needs none of
+// them. The tests of this package ask a solver, and check that it finds a
+// counterexample if a rule is wrong:
 //
 //	go test ./spec/paxos/proof -v
 package proof

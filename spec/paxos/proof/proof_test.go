@@ -1,9 +1,7 @@
 package proof_test
 
 import (
-	"flag"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,8 +15,6 @@ import (
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/smt"
 )
-
-var rewrite = flag.Bool("rewrite", false, "write the scripts anew")
 
 // subject is a specification and its proof.
 type subject struct {
@@ -89,20 +85,6 @@ func TestProofs(t *testing.T) {
 				t.Run(q.Name, func(t *testing.T) { require.Equal(t, q.Want, answers[i], "%s", solver) })
 			}
 		})
-	}
-}
-
-// TestScripts checks that the scripts are the translations of the
-// specifications.
-func TestScripts(t *testing.T) {
-	for _, s := range subjects {
-		file, text := s.proof+".smt2", s.theory(t).String()
-		if *rewrite {
-			require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
-		}
-		kept, err := os.ReadFile(file)
-		require.NoError(t, err)
-		require.Equal(t, string(kept), text, "if the specification has changed: go test ./spec/paxos/proof -run Scripts -rewrite")
 	}
 }
 
