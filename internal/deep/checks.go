@@ -242,7 +242,9 @@ func (c *catalog) outsideTests() (all []check) {
 		{"tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", tlc, []string{"twopc/...", "spec/twopc"}},
 		{"tlc/mutants", "./spec -run TestMutantsAreCaught -deep", tlc, nil},
 		{"proof/paxos", "./spec/paxos/proof", []string{"z3"}, []string{"spec/paxos/...", "tla/smt"}},
-		{"proof/solver", "./tla/smt -run 'TestSolver$'", []string{"z3"}, []string{"tla/smt"}},
+		{"proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", []string{"z3", "cvc5"}, []string{"tla/smt"}},
+		{"proof/cvc5", "./spec -run TestSecondOpinion -deep", []string{"cvc5"}, nil},
+		{"proof/weakened", "./spec -run TestGuardsAreNeeded -deep", []string{"z3"}, nil},
 		{"corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", corpora, engine},
 		{"corpus/examples", "./tla -run TestExamples", corpora[:1], engine},
 	} {

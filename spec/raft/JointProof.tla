@@ -11,8 +11,6 @@ EXTENDS JointRules, RaftLemmas
 ---------------------------------------------------------------------------
 (* The tree of configurations *)
 
-AllConfigs == {<<i, t, c>> \in Index \X Term \X Config : IsConfig(i, t, c)}
-
 CommandsHaveLeaders == \A <<i, t, v>> \in commands : i > 0 /\ t > 0
 
 \* The configurations before entry <<k, s>>.

@@ -22,12 +22,10 @@ ASSUME Config \subseteq Command
 ASSUME Old \in [Config -> Group] /\ New \in [Config -> Group]
 ASSUME First \in Config /\ Old[First] = New[First]
 
-\* Entry <<i, t>> is configuration c. Every log begins with First.
-IsConfig(i, t, c) == <<i, t, c>> \in commands \/ <<i, t, c>> = <<0, 0, First>>
+\* The configurations, each with its index and term. Every log begins with First.
+AllConfigs == {<<i, t, c>> \in commands : c \in Config} \cup {<<0, 0, First>>}
 
-\* The configurations in log l, each with its index and term.
-Configs(l) ==
-  {<<i, t, c>> \in Index \X Term \X Config : <<i, t>> \in l /\ IsConfig(i, t, c)}
+Configs(l) == {<<i, t, c>> \in AllConfigs : <<i, t>> \in l}
 
 IsLast(l, i) == \A <<j, t, c>> \in Configs(l) : j <= i
 

@@ -48,10 +48,13 @@ func (x obligation) result() Obligation {
 func (o Options) tryBatch(ctx context.Context, batch []int, all []obligation, results []Obligation) error {
 	text, begin := logic, time.Now()
 	for _, i := range batch {
-		facts := all[i].facts
-		if names, _, ok := strings.Cut(o.Certificates[all[i].name], ";"); ok {
-			facts = slices.DeleteFunc(slices.Clone(facts), func(d definition) bool { return !slices.Contains(strings.Fields(names), "%"+d.name) })
-		}
+		names, _, certified := strings.Cut(o.Certificates[all[i].name], ";")
+		facts := slices.DeleteFunc(slices.Clone(all[i].facts), func(d definition) bool {
+			if certified {
+				return !slices.Contains(strings.Fields(names), "%"+d.name)
+			}
+			return slices.Contains(all[i].unlikely, d.name)
+		})
 		text += "(push 1)\n" + strings.TrimPrefix(script(facts), logic) + "(pop 1)\n"
 	}
 	answers, err := o.Solver.run(ctx, text, attempt{limit: cmp.Or(o.Timeout, limit) / 32, finite: true})

@@ -12,6 +12,8 @@ type obligation struct {
 	// facts are what the solver gets. A variable that the step defines by an
 	// equation is replaced in them.
 	facts []definition
+	// unlikely names facts that the proof probably does not need.
+	unlikely []string
 	// unchanged says that the step does not touch the lemma. There are no facts then.
 	unchanged bool
 	// original are equivalent facts that still have all variables, for counterexamples.
@@ -52,8 +54,13 @@ func (p *proof) obligations() (all []obligation) {
 					continue
 				}
 				o := obligation{name: c.name + " preserves " + l.now.name, action: name, lemma: l.now.name}
-				if o.unchanged = c.replace(l.next.formula).String() == c.replace(l.now.formula).String(); !o.unchanged {
+				if o.unchanged = c.replace(l.next.formula).String() == l.now.formula.String(); !o.unchanged {
 					o = c.obligation(o.name, slices.Concat(th.assumptions, p.hypotheses(l)), o.lemma, l.next.formula)
+				}
+				for _, h := range p.lemmas {
+					if l.typing && !h.typing {
+						o.unlikely = append(o.unlikely, h.now.name)
+					}
 				}
 				all = append(all, o)
 			}
@@ -144,10 +151,16 @@ type equation struct {
 	body   *term
 }
 
+func (e equation) defines(s *symbol) bool {
+	return s != nil && s.role == declared && s.name == e.symbol.name
+}
+
 func (e equation) replace(f *term) *term {
-	name := e.symbol.String()
+	if !f.has(func(x *term) bool { return e.defines(x.symbol) }) {
+		return f
+	}
 	return f.rewrite(func(s *symbol, args []*term) *term {
-		if s.role == declared && s.String() == name {
+		if e.defines(s) {
 			return e.body.with(e.bound, args)
 		}
 		return nil
@@ -251,10 +264,9 @@ func (c *stepCase) equation(left, right *term, bound []*symbol, guard *term, def
 		}
 		e.bound = append(e.bound, arg.symbol)
 	}
-	itself := func(s *symbol) bool { return s != nil && s.role == declared && s.String() == e.symbol.String() }
 	right, guard = c.replace(right), c.replace(guard)
-	if slices.ContainsFunc(c.equations, func(other equation) bool { return itself(other.symbol) }) ||
-		connect("", right, guard).has(func(x *term) bool { return itself(x.symbol) }) {
+	if slices.ContainsFunc(c.equations, func(other equation) bool { return e.defines(other.symbol) }) ||
+		connect("", right, guard).has(func(x *term) bool { return e.defines(x.symbol) }) {
 		return equation{}, false
 	}
 	e.body = choose(guard, right, left) // where the guard is false, the symbol stays free

@@ -240,7 +240,7 @@ func TestCertificates(t *testing.T) {
 }
 
 func TestWeaken(t *testing.T) {
-	all, err := smt.Weaken(t.Context(), edited(t), smt.Options{})
+	all, err := smt.Weaken(t.Context(), edited(t), smt.Options{}) // Next nests quantifiers
 	require.NoError(t, err)
 	require.Equal(t, []smt.Weakening{
 		{"Vote", "M.tla:11", `\A v \in votes : v.from # n`, smt.Failed, "Vote preserves OneVote"},
