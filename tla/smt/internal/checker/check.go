@@ -72,7 +72,7 @@ func Check(script, certificate string) error {
 	return nil
 }
 
-// step applies one step of a certificate, and reports whether it is well formed.
+// step applies a step of a certificate, and reports whether it is well formed.
 func (p *Problem) step(text string) bool {
 	pick := func(from []Ref, number string) Ref {
 		if i, err := strconv.Atoi(number); err == nil && 0 <= i && i < len(from) {

@@ -76,8 +76,8 @@ func (m *model) instantiate() {
 	}
 }
 
-// price returns the cost of a step on q that creates terms: their depth, and one
-// more unless q stems from the last assertion, which is usually the goal.
+// price returns the cost of a step on q that creates terms: their depth, and
+// one more unless q stems from the last assertion, which is usually the goal.
 func (s *search) price(q ref, terms []ref) int {
 	depth := max(s.depthAbove(terms), s.depthAbove(s.Nodes[q].Args))
 	source := s.notes[q].origin

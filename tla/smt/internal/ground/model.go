@@ -204,7 +204,7 @@ func (m *model) elements(terms []ref) []int {
 	return elements
 }
 
-// insert returns the row that is congruent to r, which it adds if there is none.
+// insert returns the row that is congruent to r, and adds r if there is none.
 func (m *model) insert(r ref) ref {
 	n := m.Nodes[r]
 	if row := m.lookup(n.Symbol, m.elements(n.Args)); row != 0 {
