@@ -32,3 +32,14 @@ func TestTokensGrowAfterARestoreDespiteAFastClock(t *testing.T) {
 		require.Equal(t, renumbered, written(t, table), "a repeat has no effect")
 	}
 }
+
+func TestAReaderThatJoinsThoseOfABackupGetsALargerToken(t *testing.T) {
+	table := NewTable()
+	session := do(t, table, 0, Open{1}).Session
+	read := func(request uint64) Token {
+		return do(t, table, 0, Acquire{Session: session, Request: request, Name: "a", Limit: Unlimited}).Grant.Token
+	}
+	before := read(1)
+	table.Renumber("a", time.Unix(1e9, 0))
+	require.Greater(t, read(2), before)
+}

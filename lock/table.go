@@ -1,6 +1,7 @@
 package lock
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -68,10 +69,18 @@ func (t *Table) Apply(_ uint64, command string) string {
 }
 
 // Renumber implements replicated.Renumberer. Later tokens are above all that the
-// lost cluster has issued. Locks that are held keep their tokens.
+// lost cluster has issued. Locks that are held keep their tokens, except those
+// without a limit, whose token later holders share.
 func (t *Table) Renumber(origin string, now time.Time) {
 	if origin != "" && origin != t.origin {
 		t.origin, t.last = origin, renumber.After(t.last, now)
+		for _, name := range slices.Sorted(maps.Keys(t.locks)) {
+			for i, h := range t.locks[name].holding {
+				if h.limit == Unlimited {
+					t.locks[name].holding[i].grant.Token = Token(t.last)
+				}
+			}
+		}
 	}
 }
 
