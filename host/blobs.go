@@ -32,8 +32,8 @@ type blobs struct {
 // Transfer is an event of sending a blob to a peer.
 type Transfer struct {
 	Blob machine.Blob
-	// RejectedBy is the peer at which the blob has arrived with a wrong checksum,
-	// or 0 if a part is being sent.
+	// RejectedBy is the peer at which the blob has arrived incomplete or with a
+	// wrong checksum, or 0 if a part is being sent.
 	RejectedBy machine.NodeID
 }
 

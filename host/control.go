@@ -15,7 +15,8 @@ const controlChannel = math.MaxUint64
 type control struct {
 	// Groups announces the settings of Host.Require.
 	Groups map[uint64]values `json:"groups,omitempty"`
-	// Rejected is a blob of Group that has arrived with a wrong checksum.
+	// Rejected is a blob of Group that has arrived incomplete, or with a wrong
+	// checksum.
 	Rejected machine.Blob `json:"rejected,omitzero"`
 	Group    uint64       `json:"group,omitempty"`
 }

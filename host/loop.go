@@ -165,7 +165,9 @@ func (l *loop) handle(e *event) {
 //
 // If the part is missing, the machine refuses the message, because it accepts
 // the parts of a blob only in order. It might accept the message only if its
-// storage names the blob. Then the message is dropped.
+// storage names the blob. Then the earlier parts were lost, and the machine would
+// request the next one forever. So the message is dropped, and the sender is told
+// to make another blob.
 func (l *loop) arrive(e *event) {
 	defer l.blobs.release(e.blob)
 	if e.missing {
@@ -173,6 +175,7 @@ func (l *loop) arrive(e *event) {
 	}
 	if e.missing && slices.Contains(blobsOf(l.storage), e.blob) {
 		l.host.config.Logger.Warn("a part of a snapshot came before those that it follows, so it is dropped", "group", l.config.ID, "from", e.from, "message", e.message)
+		l.host.network.Send(e.from, controlChannel, control{Group: l.config.ID, Rejected: e.blob})
 		return
 	}
 	l.deliver(e.from, e.message)

@@ -29,13 +29,13 @@ func blobFile(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID, suffix
 	return folder, name
 }
 
-var harms = map[string]func(*testing.T, *replicatedtest.Cluster, machine.NodeID){
-	"corrupt": func(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID) {
-		_, name := blobFile(t, c, id, ".blob")
+var harms = map[string]func(*testing.T, *replicatedtest.Cluster, machine.NodeID, string){
+	"corrupt": func(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID, suffix string) {
+		_, name := blobFile(t, c, id, suffix)
 		c.Disk(id).Damage("blobs-1/"+name, 20)
 	},
-	"deleted": func(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID) {
-		folder, name := blobFile(t, c, id, ".blob")
+	"deleted": func(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID, suffix string) {
+		folder, name := blobFile(t, c, id, suffix)
 		require.NoError(t, folder.Remove(name))
 	},
 }
@@ -70,7 +70,7 @@ func TestScenarioH43_TheLeaderReplacesABadSnapshot(t *testing.T) {
 			t.Run(l.name+"/"+name, func(t *testing.T) {
 				onRestored(t, l.log, "state", func(t *testing.T, c *replicatedtest.Cluster) {
 					leader := c.Leader()
-					harm(t, c, leader)
+					harm(t, c, leader, ".blob")
 					require.NoError(t, c.Node(leader).Add(soon(t), c.Join()))
 					requireReplaced(t, c, leader)
 				})
@@ -81,22 +81,26 @@ func TestScenarioH43_TheLeaderReplacesABadSnapshot(t *testing.T) {
 
 func TestScenarioH43_AFollowerWithCorruptPartsGetsAnotherSnapshot(t *testing.T) {
 	sample.Deep(t)
-	onRestored(t, replicated.Raft, strings.Repeat("x", 3<<20), func(t *testing.T, c *replicatedtest.Cluster) {
-		leader, m := c.Leader(), c.Join()
-		c.Network.Slow(replicatedtest.Host(leader), replicatedtest.Host(m.ID), 2<<20)
-		m.Kind = replicated.Learner
-		require.NoError(t, c.Node(leader).Add(soon(t), m))
-		part := ""
-		for ctx := soon(t); part == ""; time.Sleep(10 * time.Millisecond) {
-			require.NoError(t, ctx.Err())
-			_, part = blobFile(t, c, m.ID, ".part")
-		}
-		c.Stop(m.ID) // so that it reads the parts again
-		c.Disk(m.ID).Damage("blobs-1/"+part, 20)
-		c.Start(m.ID)
-		require.NoError(t, c.Node(leader).Promote(soon(t), m.ID))
-		requireReplaced(t, c, leader)
-	})
+	for name, harm := range harms {
+		t.Run(name, func(t *testing.T) {
+			onRestored(t, replicated.Raft, strings.Repeat("x", 3<<20), func(t *testing.T, c *replicatedtest.Cluster) {
+				leader, m := c.Leader(), c.Join()
+				c.Network.Slow(replicatedtest.Host(leader), replicatedtest.Host(m.ID), 2<<20)
+				m.Kind = replicated.Learner
+				require.NoError(t, c.Node(leader).Add(soon(t), m))
+				part := ""
+				for ctx := soon(t); part == ""; time.Sleep(10 * time.Millisecond) {
+					require.NoError(t, ctx.Err())
+					_, part = blobFile(t, c, m.ID, ".part")
+				}
+				c.Stop(m.ID) // so that it reads the parts again
+				harm(t, c, m.ID, ".part")
+				c.Start(m.ID)
+				require.NoError(t, c.Node(leader).Promote(soon(t), m.ID))
+				requireReplaced(t, c, leader)
+			})
+		})
+	}
 }
 
 // No entry follows the snapshot, and nobody needs it until the restart.
@@ -109,7 +113,7 @@ func TestAnIdleNodeRestoresItsSnapshot(t *testing.T) {
 				_, err := c.Node(1).Do(soon(t), strings.Repeat("0", 1000)+"1")
 				require.NoError(t, err)
 				time.Sleep(time.Second) // virtual
-				harm(t, c, 1)
+				harm(t, c, 1, ".blob")
 				time.Sleep(5 * time.Minute)
 				requireReplaced(t, c, 1)
 				c.Crash(1)
@@ -123,7 +127,7 @@ func TestAnIdleNodeRestoresItsSnapshot(t *testing.T) {
 func TestASnapshotThatCannotBeReplacedIsAProblem(t *testing.T) {
 	onRestored(t, replicated.Raft, "state", func(t *testing.T, c *replicatedtest.Cluster) {
 		leader := c.Leader()
-		harms["corrupt"](t, c, leader)
+		harms["corrupt"](t, c, leader, ".blob")
 		c.Disk(leader).Stall("blobs-1/*.writing")
 		require.Error(t, c.Node(leader).Add(limited(t, 5*time.Second), c.Join()))
 		s, err := c.Node(leader).Status()
