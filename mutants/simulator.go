@@ -3,47 +3,70 @@ package mutants
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
+
+const simulatorBugs = "internal/sim/testdata/bugs"
+
+// searches are the systems that look for bugs. Each bug belongs to the first one
+// whose directory has its file.
+var searches = []search{
+	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
+	{"paxoscommit", "twopc/", 200}, {"register", "paxos/group/", 100}, {"replicated", "", 3000},
+}
 
 // simulator returns faults that the running system once had, and the bugs of a
 // blind trial. Only the simulator of whole nodes looks for them, from random
 // seeds. Those that it has not found are in the subdirectory missed.
 func simulator() *matrix.Subject {
-	return &matrix.Subject{Name: "simulator", Bugs: "internal/sim/testdata/bugs", Rungs: func(string) (rungs []matrix.Rung) {
-		for _, s := range []search{
-			{"replicated", 2000, []string{"host/", "replicated/", "rsm/", "raft/", "multipaxos/", "recovery/"}},
-			{"lock", 300, []string{"lock/"}},
-			{"shard", 300, []string{"kv/shard/"}},
-			{"kv", 100, []string{"kv/"}},
-			{"paxoscommit", 100, []string{"twopc/"}},
-		} {
-			rungs = append(rungs, matrix.Rung{Name: s.system, Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}})
+	return &matrix.Subject{Name: "simulator", Bugs: simulatorBugs, Rungs: func(string) (rungs []matrix.Rung) {
+		for _, s := range searches {
+			rungs = append(rungs, matrix.Rung{Name: s.system, Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}, OneBuild: true})
 		}
 		return rungs
 	}}
 }
 
-// search is the check "tenet simulate cluster --system system --runs runs", for the
-// bugs in some directories.
+// search is the check "tenet simulate cluster --system system --runs runs".
 type search struct {
-	system string
-	runs   int
-	dirs   []string
+	system, dir string
+	runs        int
 }
 
-// Run implements matrix.Check.
-func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
-	if w.Mutant != nil {
-		for file := range w.Mutant.Files {
-			if !slices.ContainsFunc(s.dirs, func(dir string) bool { return strings.HasPrefix(file, dir) }) {
-				return matrix.Result{Outcome: matrix.NotMeant}, nil
-			}
-		}
+func searchFor(file string) search {
+	i := 0
+	for !strings.HasPrefix(file, searches[i].dir) {
+		i++
 	}
-	args := []string{"-system=" + s.system, fmt.Sprint("-runs=", s.runs)}
-	return matrix.GoTest{Package: "internal/sim/systems", Tests: "^TestSearch$", Args: args}.Run(ctx, w)
+	return searches[i]
+}
+
+// Run implements matrix.Check. The unchanged code does not run all seeds, only
+// the first one and each that has found a bug.
+func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
+	test := func(seed uint64, runs int) matrix.GoTest {
+		args := []string{"-system=" + s.system, fmt.Sprint("-first=", seed), fmt.Sprint("-runs=", runs)}
+		return matrix.GoTest{Package: "internal/sim/systems", Tests: "^TestSearch$", Args: args}
+	}
+	w.Limit = max(w.Limit, time.Duration(s.runs)*5*time.Second) // a timeout counts as caught
+	switch {
+	case w.Mutant == nil || w.Mutant.Patched == "":
+		return test(1, 1).Run(ctx, w)
+	case searchFor(w.Mutant.Patched) != s:
+		return matrix.Result{Outcome: matrix.NotMeant}, nil
+	}
+	result, err := test(1, s.runs).Run(ctx, w)
+	if n, _ := fmt.Sscanf(result.Why, "seed %d:", &result.Seed); n == 0 || err != nil {
+		return result, err
+	}
+	unchanged := *w
+	unchanged.Mutant = nil
+	control, err := test(result.Seed, 1).Run(ctx, &unchanged)
+	if err == nil && control.Outcome != matrix.Passed {
+		err = fmt.Errorf("the unchanged code fails too: %s", control.Why)
+	}
+	return result, err
 }

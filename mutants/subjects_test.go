@@ -56,6 +56,13 @@ func TestPlantedBugsApply(t *testing.T) {
 	}
 }
 
+func TestBugsThatTheSimulatorMissesApply(t *testing.T) {
+	patches, err := matrix.ReadPatches(root, simulatorBugs+"/missed")
+	require.NoError(t, err)
+	_, err = matrix.Patched(root, matrix.Scenario, patches)
+	require.NoError(t, err)
+}
+
 // TestSurvivorsAreMutants checks that each argument about a surviving mutant
 // belongs to an existing mutant. When the code changes, it needs a new
 // argument.

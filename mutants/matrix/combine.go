@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -47,6 +48,17 @@ func combine(root string, mutants []Mutant) []*Mutant {
 		}
 	}
 	return combined
+}
+
+// mergeBuilds gives the combined mutants of all packages one build.
+func mergeBuilds(combined []*Mutant) {
+	files := map[string][]byte{}
+	for _, m := range combined {
+		if m != nil {
+			maps.Copy(files, m.Files)
+			m.Files, m.Build = files, "patches"
+		}
+	}
 }
 
 // source is a Go file, cut at the bodies of its functions.
@@ -94,7 +106,11 @@ func call(f *ast.FuncDecl, between func(from, to token.Pos) string) string {
 			if name.Name == "_" {
 				continue
 			}
-			parameters, arguments = append(parameters, name.Name+" "+between(field.Type.Pos(), field.Type.End())), append(arguments, name.Name)
+			kind := between(field.Type.Pos(), field.Type.End())
+			if name.Name == strings.TrimLeft(kind, "*[].") { // in the body it hides its type
+				return ""
+			}
+			parameters, arguments = append(parameters, name.Name+" "+kind), append(arguments, name.Name)
 			if _, variadic := field.Type.(*ast.Ellipsis); variadic {
 				arguments[len(arguments)-1] += "..."
 			}

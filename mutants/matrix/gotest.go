@@ -74,6 +74,9 @@ func (g GoTest) execute(ctx context.Context, w *Workspace, binary string, flags 
 	start := time.Now()
 	output, err := command.CombinedOutput()
 	result := Result{Seconds: time.Since(start).Seconds()}
+	if state := command.ProcessState; state != nil {
+		result.CPUSeconds = (state.UserTime() + state.SystemTime()).Seconds()
+	}
 	if ctx.Err() != nil {
 		return result, ctx.Err()
 	}

@@ -19,6 +19,8 @@ type Mutant struct {
 	// Files are the changed files, by their paths from the module's root, with
 	// slashes.
 	Files map[string][]byte
+	// Patched is the file that a patch changes. Files may have other patches too.
+	Patched string
 	// Build, if it is not "", is the same for mutants that have the same Files,
 	// which are compiled once. Env then plants this one.
 	Build string
@@ -68,7 +70,7 @@ func (p Patch) Mutant(root, group string) (Mutant, error) {
 	changed := bytes.Replace(source, []byte(p.Before), []byte(p.After), 1)
 	name := strings.TrimSpace(p.Scenario + " " + p.Name)
 	return Mutant{
-		Name: name, Group: group, Mistake: p.Mistake, Files: map[string][]byte{p.File: changed}, Model: p.Model, Property: p.Property,
+		Name: name, Group: group, Mistake: p.Mistake, Files: map[string][]byte{p.File: changed}, Patched: p.File, Model: p.Model, Property: p.Property,
 	}, nil
 }
 

@@ -20,7 +20,9 @@ func (r *Report) Print(w io.Writer) error {
 	for _, row := range r.Rows {
 		cells := make([]string, len(row.Results))
 		for i, result := range row.Results {
-			cells[i] = string(result.Outcome)
+			if cells[i] = string(result.Outcome); result.Seed != 0 {
+				cells[i] = fmt.Sprintf("seed %d, %.1f CPU-s", result.Seed, result.CPUSeconds)
+			}
 		}
 		line(row.Name, cells...)
 	}

@@ -72,6 +72,9 @@ func Run(ctx context.Context, root string, rungs []Rung, mutants []Mutant, o Opt
 		return report, err
 	}
 	rows, combined := make([]*Row, len(mutants)), combine(root, mutants)
+	if slices.ContainsFunc(rungs, func(r Rung) bool { return r.OneBuild }) {
+		mergeBuilds(combined)
+	}
 	err = each(ctx, len(mutants), max(1, o.Parallel), func(ctx context.Context, i int) error {
 		row, err := r.tryEither(ctx, combined[i], &mutants[i])
 		rows[i] = row

@@ -13,6 +13,9 @@ type Rung struct {
 	Groups []string
 	// Checks are what it runs: the rung catches a mutant if one of them does.
 	Checks []Check
+	// OneBuild compiles the patches of all packages together. It is for checks
+	// whose test binary has all these packages.
+	OneBuild bool
 }
 
 // Check looks for mistakes in a mutant.
@@ -45,6 +48,10 @@ type Result struct {
 	// Why is a line about what was caught, or what is missing.
 	Why     string  `json:"why,omitempty"`
 	Seconds float64 `json:"seconds"`
+	// CPUSeconds is the processor time of the tests, without compilation.
+	CPUSeconds float64 `json:"cpu_seconds,omitempty"`
+	// Seed is the one with which a search has caught the mutant, or 0.
+	Seed uint64 `json:"seed,omitempty"`
 }
 
 // Workspace is where one mutant is planted.
@@ -78,9 +85,9 @@ func (r *Rung) run(ctx context.Context, w *Workspace) (Result, error) {
 		if err != nil {
 			return sum, err
 		}
-		sum.Seconds += result.Seconds
+		sum.Seconds, sum.CPUSeconds = sum.Seconds+result.Seconds, sum.CPUSeconds+result.CPUSeconds
 		if sum.Outcome == NotRun || result.Outcome.Catches() {
-			sum.Outcome, sum.Why = result.Outcome, result.Why
+			sum.Outcome, sum.Why, sum.Seed = result.Outcome, result.Why, result.Seed
 		}
 		if sum.Outcome.Catches() {
 			break

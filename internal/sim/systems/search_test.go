@@ -11,7 +11,8 @@ import (
 
 var (
 	searchSystem = flag.String("system", "replicated", "the system of TestSearch")
-	searchRuns   = flag.Int("runs", 0, "how many seeds TestSearch tries, from 1")
+	searchFirst  = flag.Uint64("first", 1, "the first seed of TestSearch")
+	searchRuns   = flag.Int("runs", 0, "how many seeds TestSearch tries")
 )
 
 // TestSearch is the search of tenet simulate cluster, as a check for tenet mutants.
@@ -21,7 +22,7 @@ func TestSearch(t *testing.T) {
 	}
 	system, err := sim.Find(All(), *searchSystem)
 	require.NoError(t, err)
-	totals := (&sim.Search{Systems: []*sim.System{system}, Seed: 1, Runs: *searchRuns}).Run(t.Context())
+	totals := (&sim.Search{Systems: []*sim.System{system}, Seed: *searchFirst, Runs: *searchRuns}).Run(t.Context())
 	if totals.Violation != nil {
 		t.Fatalf("seed %d: %v", totals.Plan.Seed, totals.Violation)
 	}
