@@ -205,6 +205,9 @@ func (l *loop) step(in machine.Input) bool {
 		in = &l.reading
 	}
 	l.machine.Step(in, &l.out)
+	if l.tap != nil {
+		l.tap.Stepped(in, l.machine, &l.out)
+	}
 	if l.holder != nil {
 		l.publish()
 	}

@@ -26,7 +26,11 @@ type audit struct {
 	p       *Process
 	durable machine.Durable
 	pending []batch
+	watcher Watcher
 }
+
+// Watcher checks a step of a machine. The output is valid only during the call.
+type Watcher func(machine.Input, machine.Machine, *machine.Output)
 
 type batch struct {
 	seq     machine.Seq
@@ -39,8 +43,24 @@ func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	if last := w.audits[key]; last != nil && !last.explains(recovered) {
 		w.Failf("a restart keeps what was durable", "group %d at %s recovers a state that is not that of its acknowledged records and some later ones", group, f.p.Name)
 	}
-	w.audits[key] = &audit{p: f.p, durable: recovered.Clone()}
-	return w.audits[key]
+	a := &audit{p: f.p, durable: recovered.Clone()}
+	if w.audits[key] = a; w.service.Watch != nil {
+		a.watcher = w.service.Watch(f.p, a.durable)
+	}
+	return a
+}
+
+// Synced reports whether the log has acknowledged all records of a group.
+func (m *Machine) Synced(group uint64) bool {
+	a := m.world.audits[auditKey{m.Disk, group}]
+	return a != nil && len(a.pending) == 0
+}
+
+func (a *audit) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
+	if a.watcher != nil {
+		_, in = machine.Reading(in)
+		a.watcher(in, m, out)
+	}
 }
 
 // explains reports whether a state is the durable one with a prefix of the pending records.

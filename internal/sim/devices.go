@@ -2,7 +2,9 @@ package sim
 
 import (
 	"context"
+	"io/fs"
 	"net"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -27,8 +29,14 @@ type folder struct {
 
 func (f folder) Scheduler() *sched.Scheduler { return f.p.Scheduler }
 
-func (f folder) Create(name string) (disk.File, error) { return f.file(f.Folder.Create(name)) }
-func (f folder) Open(name string) (disk.File, error)   { return f.file(f.Folder.Open(name)) }
+func (f folder) Create(name string) (disk.File, error) {
+	if m := f.p.Machine; m != nil && m.noFiles {
+		return nil, f.p.fromDisk(&fs.PathError{Op: "create", Path: name, Err: syscall.ENOSPC})
+	}
+	return f.file(f.Folder.Create(name))
+}
+
+func (f folder) Open(name string) (disk.File, error) { return f.file(f.Folder.Open(name)) }
 
 func (f folder) file(opened disk.File, err error) (disk.File, error) {
 	if err != nil {
@@ -67,6 +75,9 @@ type file struct {
 
 func (f file) WriteAt(b []byte, offset int64) (int, error) {
 	f.p.world.sim.Record(b)
+	if m := f.p.Machine; m != nil {
+		m.LastWrite = offset
+	}
 	n, err := f.File.WriteAt(b, offset)
 	return n, f.p.fromDisk(err)
 }

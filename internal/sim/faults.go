@@ -43,7 +43,8 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 	"full-disk": func(_ *World, f Fault, m *Machine) func() {
 		d := m.Disk
 		d.Limit(d.Used() + 1 + f.Rand().Int64N(64<<10))
-		return all([]func(){m.failDisk(), func() { d.Limit(0) }})
+		m.noFiles = f.Seed%2 == 0
+		return all([]func(){m.failDisk(), func() { d.Limit(0); m.noFiles = false }})
 	},
 	"disk-error": func(_ *World, f Fault, m *Machine) func() {
 		if m.Process == nil {
@@ -62,9 +63,8 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		}})
 	},
 
-	"isolate": func(w *World, _ Fault, m *Machine) func() {
-		return w.cut(func(from, to string) bool { return from == m.name || to == m.name })
-	},
+	"isolate": func(w *World, _ Fault, m *Machine) func() { return w.isolate(m) },
+	"depose":  (*World).depose,
 	"partition": func(w *World, f Fault, _ *Machine) func() {
 		r, side := f.Rand(), map[string]bool{}
 		for _, h := range w.hosts {
@@ -109,6 +109,30 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 	"overload": (*World).overload,
 }
 
+// depose isolates a leader that has just taken many calls. Soon after the next one is
+// elected, they swap places, a few times. So logs of different terms compete.
+func (w *World) depose(f Fault, m *Machine) (heal func()) {
+	if w.service.Leader == nil || len(w.cuts) > 0 || len(w.InUse()) < 3 {
+		return nil
+	}
+	r := f.Rand()
+	for left := 2 + r.IntN(3); ; left-- {
+		heal = w.isolate(m)
+		w.overload(Fault{Seed: r.Uint64(), On: markSyncing}, m) // with any mark it aims at m
+		for end := w.Elapsed() + 4*w.Duration("election-timeout"); w.Elapsed() < end; w.Sleep(pollInterval) {
+			if id := w.service.Leader(); id != 0 && id != m.ID {
+				m = w.Machines[id-1]
+				break
+			}
+		}
+		if left == 1 || w.healing {
+			return heal
+		}
+		w.Sleep(between(r, time.Millisecond, time.Second))
+		heal()
+	}
+}
+
 func down(m *Machine, end func()) func() {
 	release := m.Hold()
 	end()
@@ -139,7 +163,7 @@ func (w *World) arm(f Fault) {
 // Ambush arms a random fault at each mark with a prefix, until end is called. It is for
 // an operator's task, whose steps are too short and rare for the plan's faults to meet.
 func (w *World) Ambush(prefix string) (end func()) {
-	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause"}
+	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause", "overload", "overload"}
 	f := Fault{Kind: kinds[r.IntN(len(kinds))], At: w.Elapsed(), Seed: uint64(r.Uint32())}
 	f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
 	marks := slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return !strings.HasPrefix(string(m), prefix) })
@@ -227,6 +251,10 @@ func (w *World) shape(name string, bytesPerSecond int, latency time.Duration) {
 	}
 }
 
+func (w *World) isolate(m *Machine) (heal func()) {
+	return w.cut(func(from, to string) bool { return from == m.name || to == m.name })
+}
+
 // cut cuts the chosen links. Cuts may overlap.
 func (w *World) cut(chosen func(from, to string) bool) (heal func()) {
 	var ways [][2]string
@@ -250,6 +278,7 @@ func (w *World) cut(chosen func(from, to string) bool) (heal func()) {
 				if w.net.Blocked(way[0], way[1]) {
 					w.heldUp = before + 1
 				}
+				delete(w.cuts, way)
 				w.net.Heal(way[0], way[1])
 			}
 		}

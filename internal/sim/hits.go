@@ -27,7 +27,7 @@ func (w *World) watch(f Fault, m *Machine) (hit func() bool) {
 		return Claim(&m.effects.diskErrors)
 	case "slow-link":
 		return Claim(&m.effects.writes)
-	case "isolate", "partition", "split", "one-way", "cut-links":
+	case "isolate", "depose", "partition", "split", "one-way", "cut-links":
 		return Claim(&w.heldUp)
 	}
 	return func() bool { return known }

@@ -20,6 +20,8 @@ type Machine struct {
 	Disk    *disktest.Disk
 	// Process is the node's process, or nil while the node is down.
 	Process *Process
+	// LastWrite is the offset of the last write, in whichever file.
+	LastWrite int64
 
 	world *World
 	name  string
@@ -29,6 +31,7 @@ type Machine struct {
 	retired        bool
 	// diskFaults counts the faults that can make the disk return errors.
 	diskFaults int
+	noFiles    bool // the disk is too full to create a file
 	// The disk takes up to slowness more for each sync, and none ends before
 	// stalled.
 	slowness, stalled time.Duration
@@ -76,17 +79,14 @@ func (m *Machine) Hold() (release func()) {
 	}
 }
 
-// Excuse allows the node to stop with an error: its current process, and those
-// that start until end is called.
+// Excuse allows the node to stop with an error until end is called.
 func (m *Machine) Excuse() (end func()) {
 	m.excuses++
-	if m.Process != nil {
-		m.Process.excused = true
-	}
 	return func() { m.excuses-- }
 }
 
-// failDisk is Excuse for a fault of the disk, which excuses only a DiskError.
+// failDisk allows the current process to stop with a DiskError, and so those that
+// start until end is called.
 func (m *Machine) failDisk() (end func()) {
 	m.diskFaults++
 	if m.Process != nil {
@@ -141,7 +141,7 @@ func (m *Machine) supervise() {
 		}
 		w.result.Restarts += min(starts, 1)
 		p := w.newProcess(m.name, m)
-		m.Process, p.excused, p.diskFailed = p, m.excuses > 0, m.diskFaults > 0
+		m.Process, p.diskFailed = p, m.diskFaults > 0
 		w.Logf("%s starts", m.name)
 		returned := make(chan error, 1)
 		p.Go(func() { returned <- w.service.Node(p) })
@@ -149,7 +149,7 @@ func (m *Machine) supervise() {
 		case <-sched.Case(w.Scheduler, p.ended):
 		case err := <-sched.Wait(w.Scheduler, returned):
 			w.Logf("%s exits: %v", m.name, err)
-			if err != nil && !p.excused && (!p.diskFailed || !DiskError(err)) {
+			if err != nil && m.excuses == 0 && (!p.diskFailed || !DiskError(err)) {
 				w.Failf("no node stops without a cause", "%s: %v", m.name, err)
 			}
 			if m.Process == p && !p.checked {

@@ -32,8 +32,8 @@ type Process struct {
 	ended chan struct{}
 	// sockets are its connections and listeners, which its end closes.
 	sockets []io.Closer
-	// excused allows any error at its end, and diskFailed a DiskError.
-	excused, diskFailed bool
+	// diskFailed allows a DiskError at its end.
+	diskFailed bool
 	// checked says that the end of the run waits for its goroutines.
 	checked bool
 }

@@ -11,6 +11,8 @@ type Source interface {
 
 // Group watches one group. Its methods are called by the group's goroutine.
 type Group interface {
+	// Stepped reports a step of the machine, before its output takes effect.
+	Stepped(machine.Input, machine.Machine, *machine.Output)
 	// Wrote reports a batch that is given to the log.
 	Wrote(machine.Seq, []machine.Record)
 	// Persisted reports that the log has acknowledged all batches up to one.

@@ -89,6 +89,8 @@ type Cluster struct {
 	console *sim.Process
 	busy    bool // the operator does one task at a time
 	formed  bool // each member has been ready
+	// receiving has the nodes that have stored a part of a snapshot, and not the last.
+	receiving map[machine.NodeID]bool
 	// results and admitted have the last values of these gauges, by process.
 	results, admitted map[*sched.Scheduler]int
 }
@@ -108,6 +110,7 @@ type start struct {
 // New returns a cluster on the machines of w.
 func New(w *sim.World, app Application) *Cluster {
 	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
+	c.receiving = map[machine.NodeID]bool{}
 	c.watchBounds()
 	c.found(w.Machines)
 	c.spoilFirstStart(w.Machines[w.Rand().IntN(len(w.Machines))])
@@ -159,7 +162,7 @@ func (c *Cluster) peers() replicated.Peers {
 // Service returns the service, to which the application may add faults and checks.
 func (c *Cluster) Service() sim.Service {
 	return sim.Service{
-		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed,
+		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed, Watch: c.watch,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
 			"restore": c.alone(c.restore), "recover": c.alone(c.recoverNode), "half-requests": c.sendHalfRequests,

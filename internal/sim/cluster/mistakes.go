@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -86,6 +87,11 @@ func (c *Cluster) spoilFirstStart(m *sim.Machine) {
 		release := m.Hold()
 		c.w.Go(func() {
 			defer release()
+			if own := m.Disk; c.w.Rand().IntN(4) == 0 {
+				m.Disk = c.diskWith(corrupt.Image{"member/wal/0.wal": {1}, "member/snap/db": {1}})
+				c.expectRefusal(m, mistake{"the data directory of etcd", func(*replicated.Config) {}})
+				m.Disk = own
+			}
 			c.expectRefusal(m, invalid[c.w.Rand().IntN(len(invalid))])
 		})
 	case how == "other-limits" && c.consensus() && len(c.members) > 1:

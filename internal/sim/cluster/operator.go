@@ -5,9 +5,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -17,7 +20,10 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-var markRepaired = sched.NewMark("operator: a node is repaired")
+var (
+	markRepaired  = sched.NewMark("operator: a node is repaired")
+	markRecovered = sched.NewMark("operator: a node is recovered")
+)
 
 // alone runs a task unless the operator is busy, once the cluster has formed.
 func (c *Cluster) alone(task func(sim.Fault, *sim.Machine) bool) func(sim.Fault, *sim.Machine) bool {
@@ -48,26 +54,34 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 	}
 	r := f.Rand()
 	defer m.Excuse()()
-	if r.IntN(3) == 0 && c.corruptSnapshot(r, m) != nil {
+	switch choice := r.IntN(4); {
+	case choice == 0 && c.corruptSnapshot(r, m) != nil:
 		c.w.Sleep(f.For)
 		m.Kill()
-	} else {
+	case choice == 1 && c.scaled() && c.corruptTransfer(r, m, f.For):
+	default:
 		acknowledged := c.acknowledged(m)
 		release := m.Hold() // checking the copies takes time
 		[]func(){m.Kill, m.PowerOff, m.Stop}[r.IntN(3)]()
 		m.Kill()
 		image := must(corrupt.Read(m.Disk.Folder()))
 		faults := image.Faults(1 + r.IntN(2000))
-		// Copies cost little, so they get the deletions and some other faults.
-		tried := ofKind(faults, "delete")
-		if len(tried) > 64 { // of a long log, only those of the newest segments
-			tried = tried[len(tried)-64:]
+		if last := c.lastIn(image); m.Synced(1) && last != refusedLog {
+			acknowledged = max(acknowledged, last)
 		}
+		// Copies cost little, so they get the deletions, the loss of the sector that was
+		// written last, and some other faults. Of a long log, only the newest segments do.
+		sector := fmt.Sprint(" at ", m.LastWrite&^511)
+		sectors := slices.DeleteFunc(ofKind(faults, "zero a sector"), func(f corrupt.Fault) bool { return !strings.HasSuffix(f.Name, sector) })
+		tried := slices.Concat(newest(ofKind(faults, "delete"), 64), newest(sectors, 4))
 		for range 12 {
 			tried = append(tried, drawCorruption(r, faults))
 		}
 		for i := 0; i < len(tried) && acknowledged > 0; i++ {
-			c.checkKept(m, image, tried[i], acknowledged)
+			// A loss would otherwise show only if this node formed a majority with a lagging one.
+			if last := c.lastIn(image.With(tried[i])); last < acknowledged {
+				c.w.Failf("corruption is never silent", "node %d has acknowledged log index %d, but its log opens with %d entries after: %s", m.ID, acknowledged, last, tried[i].Name)
+			}
 		}
 		fault := drawCorruption(r, faults)
 		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
@@ -96,6 +110,8 @@ func ofKind(faults []corrupt.Fault, kind string) []corrupt.Fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f corrupt.Fault) bool { return !strings.HasPrefix(f.Name, kind) })
 }
 
+func newest(faults []corrupt.Fault, n int) []corrupt.Fault { return faults[max(len(faults)-n, 0):] }
+
 // acknowledged returns a committed index that m has acknowledged to the leader, or 0.
 func (c *Cluster) acknowledged(m *sim.Machine) uint64 {
 	var s replicated.Status
@@ -113,16 +129,41 @@ func (c *Cluster) acknowledged(m *sim.Machine) uint64 {
 	return 0
 }
 
-// checkKept demands that a data directory is refused, or has the log up to index. A
-// loss would otherwise show only if this node formed a majority with a lagging one.
-func (c *Cluster) checkKept(m *sim.Machine, image corrupt.Image, fault corrupt.Fault, index uint64) {
+// lastIn returns the end of the first group's log in a data directory, or refusedLog.
+func (c *Cluster) lastIn(image corrupt.Image) (last uint64) {
 	must(0, c.w.Call(c.console, sim.RecoveryBound, func(context.Context) error {
-		left, err := replicated.Inspect(replicated.Config{Folder: c.console.Mount(c.diskWith(image.With(fault)))})
-		if err == nil && len(left.Groups) > 0 && left.Groups[0].Group == 1 && left.Groups[0].Last < index {
-			c.w.Failf("corruption is never silent", "node %d has acknowledged log index %d, but its log opens with %d entries after: %s", m.ID, index, left.Groups[0].Last, fault.Name)
+		if left, err := replicated.Inspect(replicated.Config{Folder: c.console.Mount(c.diskWith(image))}); err != nil {
+			last = refusedLog
+		} else if len(left.Groups) > 0 && left.Groups[0].Group == 1 {
+			last = left.Groups[0].Last
 		}
 		return nil
 	}))
+	return last
+}
+
+const refusedLog = math.MaxUint64
+
+// corruptTransfer lets a node fall behind. If it then receives a snapshot in several
+// parts, it is killed between two of them, and those that it has are corrupted.
+func (c *Cluster) corruptTransfer(r *rand.Rand, m *sim.Machine, behind time.Duration) bool {
+	release := m.Hold()
+	m.Kill()
+	c.w.Sleep(behind)
+	release()
+	delete(c.receiving, m.ID)
+	for end := c.w.Elapsed() + 3*time.Second; !c.receiving[m.ID] && c.w.Elapsed() < end; {
+		c.w.Sleep(c.w.Duration("latency") + time.Millisecond)
+	}
+	m.Kill()
+	image := must(corrupt.Read(m.Disk.Folder()))
+	faults := slices.DeleteFunc(image.Faults(1000), func(f corrupt.Fault) bool { return !strings.Contains(f.Name, ".part") })
+	if len(faults) > 0 {
+		fault := faults[r.IntN(2)*r.IntN(len(faults))] // the first is the deletion
+		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
+		m.Disk = c.diskWith(image.With(fault))
+	}
+	return len(faults) > 0
 }
 
 func (c *Cluster) diskWith(image corrupt.Image) *disktest.Disk {
@@ -131,16 +172,20 @@ func (c *Cluster) diskWith(image corrupt.Image) *disktest.Disk {
 	return d
 }
 
-// corruptSnapshot changes a byte of each snapshot under a running node. It returns
-// nil if there is none, or else a check that the node has replaced them.
+// corruptSnapshot deletes each snapshot under a running node, or changes a byte. It
+// returns nil if there is none, or else a check that the node has replaced them.
 func (c *Cluster) corruptSnapshot(r *rand.Rand, m *sim.Machine) (replaced func() error) {
-	image := must(corrupt.Read(m.Disk.Folder()))
+	image, deletes := must(corrupt.Read(m.Disk.Folder())), r.IntN(3) == 0
+	isSnapshot := func(name string) bool { return path.Dir(name) == "blobs-1" && path.Ext(name) == ".blob" }
 	for _, name := range slices.Sorted(maps.Keys(image)) {
-		if strings.HasPrefix(name, "blobs-1/") && strings.HasSuffix(name, ".blob") && len(image[name]) > 0 {
+		if isSnapshot(name) && len(image[name]) > 0 {
 			c.w.Logf("corruption at node %d, which runs: %s", m.ID, name)
-			m.Disk.Damage(name, r.Int64N(int64(len(image[name]))))
+			if m.Disk.Damage(name, r.Int64N(int64(len(image[name])))); deletes {
+				must(0, must(m.Disk.Folder().Sub("blobs-1")).Remove(path.Base(name)))
+			}
 			replaced = func() error {
-				if now, exists := must(corrupt.Read(m.Disk.Folder()))[name]; exists && !bytes.Equal(now, image[name]) {
+				files := must(corrupt.Read(m.Disk.Folder()))
+				if now, exists := files[name]; exists && !bytes.Equal(now, image[name]) || !slices.ContainsFunc(slices.Collect(maps.Keys(files)), isSnapshot) {
 					return fmt.Errorf("node %d has not replaced its corrupt snapshot %s", m.ID, name)
 				}
 				return nil

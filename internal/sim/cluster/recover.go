@@ -48,6 +48,7 @@ func (c *Cluster) recoverNode(f sim.Fault, m *sim.Machine) bool {
 		c.w.Failf(refused, "Recover has accepted the data directory of another cluster")
 	}
 	if recovered {
+		c.w.Reach(markRecovered)
 		c.abandon()
 		for _, o := range c.w.InUse() {
 			if o != m {

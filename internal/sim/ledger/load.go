@@ -60,7 +60,7 @@ func (r *run) overload(caller *cluster.Node, ids []machine.NodeID) {
 		r.healthOf(id).cost = cost
 	}
 	peak, goodput := r.offer(caller, cost, 3*time.Second), r.offer(caller, cost/10, 5*time.Second)
-	if 10*goodput < 8*peak {
+	if peak == 0 || 10*goodput < 8*peak {
 		r.w.Failf(degrades, "%d commands succeed at the capacity of Apply, but only %d at ten times that load", peak, goodput)
 	}
 }

@@ -41,9 +41,10 @@ type health struct {
 	cost, slowness time.Duration
 	applied        int
 	// panics makes the next Apply panic, and panicked has the log indexes of those
-	// that did.
+	// that did. victim is the process of the last one.
 	panics   bool
 	panicked []uint64
+	victim   *sim.Process
 }
 
 // wrap puts a command's ID and padding before it. Its result gets the same padding.
@@ -59,7 +60,7 @@ func (r *replica) Apply(index uint64, wrapped string) string {
 		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
 	}
 	if r.panics {
-		r.panics, r.panicked = false, append(r.panicked, index)
+		r.panics, r.panicked, r.victim = false, append(r.panicked, index), r.p
 		panic("an injected fault")
 	}
 	head, command, _ := strings.Cut(wrapped, "|")

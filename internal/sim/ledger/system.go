@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/cluster"
 	"github.com/tenet-go/tenet/machine"
@@ -70,10 +71,12 @@ type run struct {
 	commands int
 	largest  int // command, in bytes
 	large    int // faults in progress
+	// cancels end calls when another one in their process returns, as in an errgroup.
+	cancels map[*sim.Process][]context.CancelFunc
 }
 
 func newRun(w *sim.World, app *App) sim.Service {
-	r := &run{w: w, healths: map[machine.NodeID]*health{}}
+	r := &run{w: w, healths: map[machine.NodeID]*health{}, cancels: map[*sim.Process][]context.CancelFunc{}}
 	for range w.Int("groups") {
 		r.ledgers = append(r.ledgers, newLedger(w, app))
 	}
@@ -136,6 +139,9 @@ func (r *run) panicInApply(f sim.Fault, m *sim.Machine) bool {
 		r.w.Sleep(10 * time.Millisecond)
 	}
 	h.panics = false
+	for len(h.panicked) > before && !h.victim.Killed() {
+		r.w.Sleep(10 * time.Millisecond)
+	}
 	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.Contains(h.panicked, e.Index) {
 		r.w.Failf(contract, "Apply panics at the log indexes %v, but %s reports %d", h.panicked, n.Name, e.Index)
 	}
@@ -182,7 +188,17 @@ func (r *run) do(ctx context.Context, p *sim.Process, group int, do func(context
 	} else if r.large > 0 && p.Rand().IntN(4) == 0 {
 		padding = p.Rand().IntN(1 << (10 + p.Rand().IntN(10)))
 	}
-	return r.send(ctx, p, group, padding, do)
+	if !r.w.Healing() && p.Rand().IntN(4) == 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		r.cancels[p] = append(r.cancels[p], cancel)
+	}
+	err := r.send(ctx, p, group, padding, do)
+	for _, cancel := range r.cancels[p] {
+		cancel()
+	}
+	delete(r.cancels, p)
+	return err
 }
 
 func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do func(context.Context, string) (string, error)) error {
@@ -204,6 +220,8 @@ func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do f
 		r.chase(group)
 	case no == unknown:
 		r.w.Failf(contract, "an error of Do must be either ErrNotApplied or ErrUnknown: %v", err)
+	case errors.Is(err, replicated.ErrClosed) && !errors.Is(err, host.ErrClosed):
+		r.w.Failf(contract, "the ErrClosed of one package must be that of all: %v", err)
 	case no && position != 0:
 		r.w.Failf(notApplied, "%v was applied, but %s is told: %v", l.entries[position], p.Name, err)
 	case no:

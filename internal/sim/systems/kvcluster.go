@@ -3,6 +3,7 @@ package systems
 import (
 	"context"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/sim"
@@ -53,6 +54,9 @@ var KVCluster = &sim.System{
 		})
 		return checking(c.Service(), func() {
 			r.check(c)
+			if c.At(c.Replicas()[0], func(ctx context.Context, n *cluster.Node) error { return n.Groups[0].Backup(ctx, io.Discard) }) == nil {
+				w.Failf(apiContract, "a backup of one shard passes for one of the store")
+			}
 			for _, id := range c.Replicas() {
 				for _, k := range weak {
 					w.Eventually(func() error {

@@ -34,6 +34,45 @@ type lockRun struct {
 	// refused has the errors of the requests that were not applied, by note.
 	refused  map[string]error
 	requests int
+	// applied is the highest log index that a replica has applied. renewed has the
+	// time of each session's last command, and sessions the session of each note.
+	applied  uint64
+	renewed  map[uint64]time.Duration
+	sessions map[string]uint64
+}
+
+// timedService checks that a client gives up its locks within the TTL, less its margin
+// for drift, after the session's last command was first applied. The service seldom
+// expires them as early as it may.
+type timedService struct {
+	*client.Service
+	r *lockRun
+}
+
+func (s timedService) Apply(index uint64, command string) string {
+	r, result := s.r, s.Service.Apply(index, command)
+	c, _ := lock.DecodeCommand(command)
+	var session uint64
+	switch op := c.Op.(type) {
+	case lock.Acquire:
+		session, r.sessions[op.Note] = op.Session, op.Session
+	case lock.Renew:
+		session = op.Session
+	case lock.Release:
+		session = op.Session
+	}
+	if now := r.w.Elapsed(); index > r.applied && session != 0 {
+		r.applied, r.renewed[session] = index, now
+		span := float64(r.w.Duration("ttl")) * (1 - r.drift()) / (1 - float64(r.w.Int("drift"))/100) // on the slowest clock
+		r.w.AfterFunc(time.Duration(span)+time.Microsecond, func() {
+			for _, h := range r.holds {
+				if r.renewed[session] == now && r.sessions[h.Note] == session && h.valid() {
+					r.w.Failf("a lease ends in time", "%s still holds %q, and its session was last renewed at %v", h.Note, h.Name, now)
+				}
+			}
+		})
+	}
+	return result
 }
 
 // hold is a request that was granted.
@@ -57,14 +96,15 @@ func (h hold) conflicts(o hold) bool {
 }
 
 func newLockRun(w *sim.World) sim.Service {
-	r := &lockRun{w: w, refused: map[string]error{}}
+	r := &lockRun{w: w, refused: map[string]error{}, renewed: map[uint64]time.Duration{}, sessions: map[string]uint64{}}
 	r.cluster = cluster.New(w, cluster.Application{
 		Groups: 1,
-		New:    func(*sim.Process, int) rsm.StateMachine { return client.NewService() },
-		Serve:  func(n *cluster.Node) { r.work(n.Process, n.Apps[0].(*client.Service).At(n.Groups[0])) },
+		New:    func(*sim.Process, int) rsm.StateMachine { return timedService{client.NewService(), r} },
+		Serve:  func(n *cluster.Node) { r.work(n.Process, n.Apps[0].(timedService).At(n.Groups[0])) },
 		Remote: func(p *sim.Process, clients []*replicated.Client) { r.work(p, clients[0]) },
 		Backup: func() func(uint64) {
-			return func(uint64) {
+			return func(index uint64) {
+				r.applied = index
 				for i := range r.holds {
 					r.holds[i].lost = true
 				}
@@ -74,8 +114,10 @@ func newLockRun(w *sim.World) sim.Service {
 	return checking(r.cluster.Service(), r.check)
 }
 
+func (r *lockRun) drift() float64 { return float64(max(2*r.w.Int("drift"), 1)) / 100 }
+
 func (r *lockRun) locks(log client.Log) *client.Locks {
-	locks, err := client.New(log, client.Config{TTL: r.w.Duration("ttl"), Drift: 2 * float64(r.w.Int("drift")) / 100})
+	locks, err := client.New(log, client.Config{TTL: r.w.Duration("ttl"), Drift: r.drift()})
 	if err != nil {
 		panic(err)
 	}
