@@ -12,8 +12,8 @@ import (
 // an initial world. In each term, the node with the most entries of that term
 // is elected, and replicates them. It returns false if such a node lacks the
 // votes of a majority, or if a log begins with a change of the members.
-func prehistory(w *World) ([]rules.Application, bool) {
-	var m mapping
+func prehistory(w *World, joint bool) ([]rules.Application, bool) {
+	m := mapping{joint: joint}
 	committed := &w.history().Committed
 	logs, lastTerm := make([][]raft.Entry, len(w.Nodes)), raft.Term(0)
 	for k, n := range w.Nodes {
@@ -69,7 +69,7 @@ func prehistory(w *World) ([]rules.Application, bool) {
 		}
 		m.do("BecomeLeader", leader, voters)
 		for i := prev; i < last; i++ {
-			m.do("AppendEntry", leader, i+1, logs[leader-1][i].String())
+			m.appendEntry(leader, i+1, logs[leader-1][i])
 		}
 		for _, id := range present {
 			if i, term := end(id, t); term == t {

@@ -14,14 +14,15 @@ import (
 // the node did, and each quorum from what the node itself has counted.
 type mapping struct {
 	*explore.Step
+	joint         bool // the rules are JointRules
 	id            machine.NodeID
 	before, after *raft.Node
 	all           []rules.Application
 }
 
 // applications returns the rules that a step of the code applies, in order.
-func applications(step *explore.Step) []rules.Application {
-	m := &mapping{Step: step, id: step.After.ID}
+func applications(step *explore.Step, joint bool) []rules.Application {
+	m := &mapping{Step: step, joint: joint, id: step.After.ID}
 	switch step.Event.Kind {
 	case explore.Recover: // Crash has reloaded the memory
 		return nil
@@ -48,7 +49,23 @@ func applications(step *explore.Step) []rules.Application {
 	return m.all
 }
 
-func (m *mapping) do(rule string, args ...any) { m.all = append(m.all, rules.Do(rule, args...)) }
+func (m *mapping) do(rule string, args ...any) {
+	if m.joint && (rule == "BecomeLeader" || rule == "Commit" || rule == "ConfirmRead") {
+		rule = "Joint" + rule
+	}
+	m.all = append(m.all, rules.Do(rule, args...))
+}
+
+func (m *mapping) appendEntry(leader machine.NodeID, i raft.Index, e raft.Entry) {
+	switch {
+	case !m.joint:
+		m.do("AppendEntry", leader, i, commandOf(e))
+	case e.Kind == raft.Members:
+		m.do("Reconfigure", leader, i, commandOf(e))
+	default:
+		m.do("Propose", leader, i, commandOf(e))
+	}
+}
 
 // sync maps the records that have become durable.
 func (m *mapping) sync(records []machine.Record) {
@@ -116,7 +133,7 @@ func (m *mapping) replication() {
 				continue
 			}
 			for i, e := range r.Entries {
-				m.do("AppendEntry", m.id, r.PrevIndex+1+raft.Index(i), e.String())
+				m.appendEntry(m.id, r.PrevIndex+1+raft.Index(i), e)
 			}
 		case raft.Install:
 			commit = r.Snapshot.Index
@@ -217,7 +234,7 @@ func (m *mapping) effects() {
 	for _, a := range m.Applies {
 		if c, is := a.Command.(raft.ApplyEntries); is {
 			for i, e := range c.Entries {
-				m.do("Apply", m.id, c.First+raft.Index(i), e.Term, e.String())
+				m.do("Apply", m.id, c.First+raft.Index(i), e.Term, commandOf(e))
 			}
 		}
 	}

@@ -37,7 +37,6 @@ func TestRulesCoverModels(t *testing.T) {
 	require.ElementsMatch(t, []string{
 		"MCLease", "MCLeaseRead", "MCLeaseRenewal", "MCRepair", "MCRepairElection",
 		"MCOlderTerm", "MCJoint", "MCLearner", // no run leads to their initial disks
-		"MCReplace", "MCRemove", "MCSwap", "MCSwapCrash", "read-in-change",
 	}, outside)
 }
 
