@@ -93,8 +93,8 @@ Logs == /\ LogsAreRooted /\ EntriesAreOlder /\ EntriesExist /\ TermsAscend
 THEOREM Logs /\ OneCommand /\ ConfigsAreChained => NearConfigsOverlap
 
 \* Take the first leader that lacks a committed entry, and the first such entry.
-\* The leader has what was committed before that entry, and the entry's leader has
-\* what was committed before the election's configuration. So the two
+\* The leader has what was committed before that entry, and the entry's leader
+\* has what was committed before the election's configuration. So the two
 \* configurations are near, and a node has both acknowledged and voted.
 THEOREM CompletenessByInduction ==
   /\ Logs /\ NearConfigsOverlap /\ EarlierConfigsAreCommitted
@@ -114,8 +114,9 @@ THEOREM
   /\ LeadersAreElected
   => WinnersAreFirst
 
-\* Take the first later term that committed before the read began. Its election's
-\* configuration is near the reader's, so one of its electors would have echoed.
+\* Take the first later term that committed before the read began. The
+\* configuration of its election is near the reader's, so one of its electors
+\* would have echoed.
 THEOREM ReadsByInduction ==
   /\ Logs /\ LeaderHasItsLog /\ NearConfigsOverlap /\ LeadersHaveCommitted
   /\ EarlierConfigsAreCommitted /\ ElectionsHaveConfigs /\ ReadsFollowConfigs
@@ -141,6 +142,67 @@ THEOREM Steps /\ LeaderKnowsItsCommits /\ EarlierConfigsAreCommitted
         => CommitsHaveConfigs'
 THEOREM Steps /\ ReadsHaveBegun /\ EarlierConfigsAreCommitted
         => ReadsFollowConfigs'
+
+\* The same for the lemmas of RaftLemmas.
+THEOREM TermsAreOrdered /\ JointNext => TermsAreOrdered'
+THEOREM VotesAreDurable /\ JointNext => VotesAreDurable'
+THEOREM OneVote /\ JointNext => OneVote'
+THEOREM OneRequest /\ JointNext => OneRequest'
+THEOREM VotesAreRequested /\ JointNext => VotesAreRequested'
+THEOREM TermsAreOrdered /\ VotesAreDurable /\ JointNext => RolesAreElected'
+THEOREM TermsAreOrdered /\ LogsAreRooted /\ WinnersAreFirst /\ JointNext
+        => ElectorsVoted'
+THEOREM RolesAreElected /\ JointNext => LeadersAreElected'
+THEOREM LeaderHasItsLog /\ LogsAreRooted /\ JointNext => LogsAreRooted'
+THEOREM EntriesAreOlder /\ JointNext => EntriesAreOlder'
+THEOREM RolesAreElected /\ ElectorsVoted /\ WinnersAreFirst /\ ElectionSafety
+        /\ JointNext => LeaderHasItsLog'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst /\ DisksAreInherited
+        /\ LeaderLogsAreInherited /\ CommitsAreStable /\ JointNext
+        => LogsAreInherited'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ LeaderLogsAreInherited /\ SnapshotsAreStable /\ JointNext
+        => DisksAreInherited'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ WinnersAreFirst /\ LogsAreInherited
+        /\ JointNext => LeaderLogsAreInherited'
+THEOREM EntriesAreOlder /\ LeaderHasItsLog /\ LogsAreInherited /\ JointNext
+        => TermsAscend'
+THEOREM LogsAreRooted /\ EntriesAreOlder /\ WinnersAreFirst /\ DisksAreInherited
+        /\ EntriesExist /\ JointNext => EntriesExist'
+THEOREM EntriesExist /\ LeaderHasItsLog /\ JointNext => OneCommand'
+THEOREM LogsAreRooted /\ EntriesExist /\ WinnersAreFirst /\ DisksAreInherited
+        /\ LeaderLogsAreInherited /\ SnapshotsAreStable /\ JointNext
+        => AckedIsKept'
+THEOREM VotesAreDurable /\ OneRequest /\ LogsAreRooted /\ EntriesExist
+        /\ TermsAscend /\ WinnersAreFirst /\ AckedIsKept /\ VotesAreRequested
+        /\ JointNext => VotesProtectAcked'
+THEOREM VotesAreDurable /\ LogsAreRooted /\ EntriesExist /\ LogsAreInherited
+        /\ WinnersAreFirst /\ VotesProtectAcked /\ JointNext
+        => ElectorsProtectAcked'
+THEOREM LogsAreRooted /\ EntriesExist /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ LogsAreInherited /\ LeaderLogsAreInherited /\ LeaderCompleteness
+        /\ SnapshotsAreSettled /\ CommitsAreStable /\ JointNext
+        => CommitsAreSettled'
+THEOREM LogsAreRooted /\ EntriesExist /\ LeaderHasItsLog /\ WinnersAreFirst
+        /\ DisksAreInherited /\ LeaderLogsAreInherited /\ LeaderCompleteness
+        /\ SnapshotsAreStable /\ JointNext => SnapshotsAreSettled'
+THEOREM LogsAreRooted /\ EntriesExist /\ WinnersAreFirst /\ CommitsAreSettled
+        /\ JointNext => AppliedIsCommitted'
+THEOREM LogsAreRooted /\ EntriesExist /\ RolesAreElected /\ WinnersAreFirst
+        /\ ElectionSafety /\ JointNext => LeaderKnowsItsCommits'
+THEOREM ReadsHaveBegun /\ JointNext => ReadsHaveBegun'
+THEOREM RoundsHaveBegun /\ JointNext => RoundsHaveBegun'
+THEOREM LogsAreRooted /\ LeaderHasItsLog /\ LeadersHaveCommitted
+        /\ LeaderKnowsItsCommits /\ ReadsHaveBegun /\ JointNext
+        => WaitingCoversOlderTerms'
+THEOREM TermsAreOrdered /\ VotesAreDurable /\ LogsAreRooted /\ EntriesExist
+        /\ WinnersAreFirst /\ ReadsHaveBegun /\ RoundsHaveBegun /\ JointNext
+        => EchoesExcludeLaterTerms'
+THEOREM ReadsHaveBegun /\ WaitingCoversOlderTerms /\ ReadersAreCurrent
+        /\ JointNext => AnswersCover'
+THEOREM CommitsAreSettled /\ JointNext => AnswersAreCommitted'
+THEOREM ResultsAreAnswers /\ JointNext => ResultsAreAnswers'
+THEOREM ElectorsVoted /\ WinnersAreFirst /\ JointNext => ElectionSafety'
 
 ---------------------------------------------------------------------------
 (* A small model, for the test on reachable states *)

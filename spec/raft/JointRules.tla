@@ -22,7 +22,7 @@ ASSUME Config \subseteq Command
 ASSUME Old \in [Config -> Group] /\ New \in [Config -> Group]
 ASSUME First \in Config /\ Old[First] = New[First]
 
-\* The configurations, each with its index and term. Every log begins with First.
+\* The configurations with their indexes and terms. Every log begins with First.
 AllConfigs == {<<i, t, c>> \in commands : c \in Config} \cup {<<0, 0, First>>}
 
 Configs(l) == {<<i, t, c>> \in AllConfigs : <<i, t>> \in l}
