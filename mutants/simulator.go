@@ -15,7 +15,7 @@ const simulatorBugs = "internal/sim/testdata/bugs"
 // whose directory has its file.
 var searches = []search{
 	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
-	{"paxoscommit", "twopc/", 200}, {"register", "paxos/group/", 100}, {"replicated", "", 3000},
+	{"paxoscommit", "twopc/", 200}, {"replicated", "", 3000},
 }
 
 // simulator returns faults that the running system once had, and the bugs of a

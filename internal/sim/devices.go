@@ -75,7 +75,7 @@ type file struct {
 
 func (f file) WriteAt(b []byte, offset int64) (int, error) {
 	f.p.world.sim.Record(b)
-	if m := f.p.Machine; m != nil {
+	if m := f.p.Machine; m != nil && offset > 0 && len(b) > 512 && b[0] != 0 {
 		m.LastWrite = offset
 	}
 	n, err := f.File.WriteAt(b, offset)

@@ -20,7 +20,8 @@ type Machine struct {
 	Disk    *disktest.Disk
 	// Process is the node's process, or nil while the node is down.
 	Process *Process
-	// LastWrite is the offset of the last write, in whichever file.
+	// LastWrite is the offset of the last write of several sectors, in whichever file.
+	// Writes that begin a file or fill it with zeros do not count.
 	LastWrite int64
 
 	world *World

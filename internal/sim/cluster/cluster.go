@@ -53,6 +53,9 @@ type Application struct {
 	// Remote starts those in a process outside, which has a client for each group.
 	// If it is nil, there is no such process.
 	Remote func(*sim.Process, []*replicated.Client)
+	// Read, unless it is nil, starts a read at a leader whose voters have just
+	// changed. Clients seldom meet that moment. It must not wait.
+	Read func(*Node)
 	// Change, unless it is nil, is how the operator changes the members, also of
 	// several groups. It is called at a node that stays. All members are voters,
 	// and never fewer than at the start.

@@ -80,6 +80,9 @@ func (r *rules) step(in machine.Input, m machine.Machine, out *machine.Output) {
 		}
 	}
 	r.note(in, out)
+	if before.leads && r.c.app.Read != nil && !slices.Equal(before.voters[1], now.voters[1]) && r.c.Node(self) != nil {
+		r.c.app.Read(r.c.Node(self))
+	}
 	if n, ok := m.(*raft.Node); ok && len(out.Records) > 0 {
 		r.checkConfiguration(n)
 	}

@@ -16,10 +16,14 @@ func (r *run) chase(group int) {
 	if n == nil || r.w.Healing() || random.IntN(2) == 0 {
 		return
 	}
+	r.chaseAt(n, group)
+}
+
+func (r *run) chaseAt(n *cluster.Node, group int) {
 	n.Go(func() {
 		ctx, cancel := n.WithTimeout(n.Stopping, 3*r.w.Duration("election-timeout"))
 		defer cancel()
-		if random.IntN(8) == 0 {
+		if r.w.Rand().IntN(8) == 0 {
 			r.backUp(ctx, n, group)
 		} else {
 			_ = r.readAt(ctx, n, group) // other clients show that reads succeed

@@ -81,7 +81,7 @@ func newRun(w *sim.World, app *App) sim.Service {
 		r.ledgers = append(r.ledgers, newLedger(w, app))
 	}
 	r.cluster = cluster.New(w, cluster.Application{
-		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote,
+		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote, Read: func(n *cluster.Node) { r.chaseAt(n, 0) },
 		New: func(p *sim.Process, group int) rsm.StateMachine {
 			return &replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1}
 		},
