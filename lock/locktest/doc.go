@@ -8,6 +8,9 @@
 //     users run, without its goroutines
 //   - ghost.go, properties.go: the users, what must hold, and what must be seen
 //   - abstraction.go: from worlds to states of spec/lock/Lock.tla
+//   - simulation.go: clients that contend for exclusive locks, shared locks and
+//     semaphores, and whose calls overlap at the guards
+//   - rules.go: the steps of both systems as applications of the proved rules
 //   - evidence.go, planted.go: all of it for tools, and bugs that the properties
 //     find
 //   - processes.go: real processes that compete for a lock under faults

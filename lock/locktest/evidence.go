@@ -26,6 +26,8 @@ func Evidence() *evidence.Protocol {
 		},
 		Explored:  exploredFlags,
 		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
+		Simulated: evidence.Simulated{Systems: simulatedFlags, AskEvery: time.Millisecond},
+		Rules:     provedRules(),
 		Planted:   planted(),
 		Processes: processes{time: 3 * time.Second, name: oneLock}.evidence,
 		Missing: map[int]string{

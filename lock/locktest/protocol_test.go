@@ -15,6 +15,8 @@ func TestCodeRefinesSpec(t *testing.T) {
 		ActionGet, ActionUse, ActionUnlock, ActionHandleTold, ActionHandleAsk, ActionHandleWrite, ActionRecover, "Tick")
 }
 
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
+
 func TestRungs(t *testing.T) {
 	sample.Rapid(t)
 	evidencetest.Rungs(t, Evidence())
