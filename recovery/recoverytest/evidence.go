@@ -33,6 +33,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Processes: realProcesses,
 		Planted:   planted(),
+		Rules:     provedRules(),
 	}
 	for _, s := range strategies {
 		strategy := "--strategy=" + s.String()

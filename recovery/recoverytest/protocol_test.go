@@ -15,6 +15,8 @@ func TestCodeRefinesSpec(t *testing.T) {
 		"Read", "HandleQuery", "HandleConfirm", "Tick", "Recover")
 }
 
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, recoverytest.Evidence()) }
+
 func TestRungs(t *testing.T) {
 	sample.Deep(t)
 	evidencetest.Rungs(t, recoverytest.Evidence())
