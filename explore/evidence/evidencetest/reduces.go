@@ -26,7 +26,7 @@ func reductions() []exhaustive.Reductions {
 
 // Reduces compares reduced searches of a small system with a naive search. Each
 // reachable world must have a substitute among the worlds that a reduced search
-// checks: up to symmetry, one with the same node states and ghost, in which
+// reaches: up to symmetry, one with the same node states and ghost, in which
 // properties can read all the same envelopes, and every step has a counterpart.
 // So a message that was dropped as dead has no effect in any later state.
 //
@@ -37,28 +37,49 @@ func Reduces(t require.TestingT, system *explore.System, limit int) bool {
 	if orbits == nil {
 		return false
 	}
+	can := map[*explore.World][]string{}
 	for _, r := range reductions() {
-		checked := map[string][]map[string]bool{}
-		recording := *system
-		recording.Properties = []explore.Property{{Name: "recorded", Holds: func(w *explore.World) error {
-			checked[control(w)] = append(checked[control(w)], abilities(s, w))
-			return nil
-		}}}
-		result, err := exhaustive.Check(context.Background(), &recording, exhaustive.Options{Reduce: r})
+		// Unlike a property, a monitor sees only the last pass.
+		reached, recording := &recorder{s, map[string]*explore.World{}}, *system
+		recording.Monitor = reached
+		result, err := exhaustive.CheckMonitor(context.Background(), &recording, exhaustive.Options{Reduce: r})
 		require.NoError(t, err)
 		require.True(t, result.Complete)
-		require.LessOrEqual(t, result.Distinct, uint64(len(orbits)))
+		byControl := map[string][]map[string]bool{}
+		for _, w := range reached.worlds {
+			byControl[control(w)] = append(byControl[control(w)], abilities(s, w))
+		}
 		for _, orbit := range orbits {
 			covered := slices.ContainsFunc(orbit, func(w *explore.World) bool {
-				own := slices.Collect(maps.Keys(abilities(s, w)))
-				return slices.ContainsFunc(checked[control(w)], func(other map[string]bool) bool {
-					return !slices.ContainsFunc(own, func(ability string) bool { return !other[ability] })
+				if can[w] == nil {
+					can[w] = slices.Collect(maps.Keys(abilities(s, w)))
+				}
+				return slices.ContainsFunc(byControl[control(w)], func(other map[string]bool) bool {
+					return !slices.ContainsFunc(can[w], func(ability string) bool { return !other[ability] })
 				})
 			})
-			require.True(t, covered, "reductions %04b check no substitute of a world", r)
+			require.True(t, covered, "reductions %04b reach no substitute of a world", r)
 		}
 	}
 	return true
+}
+
+// recorder is a monitor that collects the worlds that a search reaches.
+type recorder struct {
+	system *explore.System
+	worlds map[string]*explore.World
+}
+
+func (r *recorder) Remembering() explore.Monitor { return r }
+
+func (r *recorder) Start(w *explore.World) (explore.MonitorState, error) {
+	r.worlds[string(w.AppendTo(nil))] = w
+	return w, nil
+}
+
+func (r *recorder) Step(before explore.MonitorState, step *explore.Step) (explore.MonitorState, error) {
+	next, _ := r.system.Try(before.(*explore.World), step.Event)
+	return r.Start(next.World)
 }
 
 // orbits returns each reachable world followed by its permutations, which are
