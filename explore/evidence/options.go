@@ -90,7 +90,7 @@ func (p *Protocol) selected(o *Options, check string) bool {
 // searched returns the models within the bounds of the options.
 func (p *Protocol) searched(o *Options) (models []*Model) {
 	for i := range p.Models {
-		if m := &p.Models[i]; (o.Deep || !m.Deep) && (!m.CodeOnly || m.Reduced || p.Specification.Files == nil) {
+		if m := &p.Models[i]; (o.Deep || !m.Deep) && (!m.CodeOnly || m.Reduced && !m.Huge || p.Specification.Files == nil) {
 			models = append(models, m)
 		}
 	}

@@ -95,6 +95,9 @@ type Model struct {
 	// Reduced means that a CodeOnly model is searched with all reductions. Unlike
 	// other CodeOnly models, it is part of the ladder.
 	Reduced bool
+	// Huge means that a Reduced model takes minutes and gigabytes. The ladder
+	// leaves it to tenet explore, also with Options.Deep.
+	Huge bool
 }
 
 // Amount is how much is done by default, and how much if Options.Deep is set.

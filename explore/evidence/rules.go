@@ -156,7 +156,7 @@ func (c *climb) rules(ctx context.Context) {
 		t, begin := &c.Rules[i], time.Now()
 		var models []*Model
 		for i := range c.Models {
-			if m := &c.Models[i]; c.Deep || !m.Deep && !slices.Contains(t.Deep, m.Name) {
+			if m := &c.Models[i]; c.Deep && !m.Huge || !m.Deep && !slices.Contains(t.Deep, m.Name) {
 				models = append(models, m)
 			}
 		}

@@ -126,8 +126,12 @@ func largeModels() (all []check) {
 			}
 		}
 		for _, m := range p.Models {
-			if m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify needs a specification for each model
-				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: "tenet explore " + p.Name + " --model " + m.Name, expect: "HOLDS"})
+			command := "tenet explore " + p.Name + " --model " + m.Name
+			if m.Huge {
+				command += " --reduce"
+			}
+			if m.Huge || m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify does not search these
+				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS"})
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func Evidence() *evidence.Protocol {
 	}
 	for _, m := range reduced {
 		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Deep: m.Deep, CodeOnly: true, Reduced: true,
+			Name: m.Name, Bounds: m.Config.String(), Deep: m.Deep, CodeOnly: true, Reduced: true, Huge: m.Config.Crashes > 0,
 			System: func() (*explore.System, error) { return System(m.Config) },
 		})
 	}

@@ -50,7 +50,7 @@ func Evidence() *evidence.Protocol {
 	}
 	for _, m := range reduced {
 		model := evidenceOf(m, true)
-		model.Reduced = true
+		model.Reduced, model.Huge = true, m.Config.Crashes > 0
 		p.Models = append(p.Models, model)
 	}
 	return p
