@@ -50,6 +50,7 @@ func Evidence() *evidence.Protocol {
 				},
 			},
 		},
+		Rules:     provedRules(),
 		Processes: processes.Evidence,
 		Planted:   planted(),
 	}

@@ -66,6 +66,5 @@ func induction(files fs.FS, module string) (*smt.Induction, error) {
 			"voted":         smt.Function(acceptor, smt.Set(ballot)),
 		},
 		Possible: []string{"ChosenTwice"},
-		Given:    []string{"VotesHaveHighest"},
 	}, nil
 }

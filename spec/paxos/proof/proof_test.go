@@ -97,13 +97,13 @@ func TestWrongRules(t *testing.T) {
 		rule, wrong string
 		query       string
 	}{
-		{"quorums need not meet", paxos, `P \cap Q # {} /\ `, ``, "Phase2a preserves ProposalsAreSafe"},
+		{"quorums need not meet", paxos, `P \cap Q # {}`, `TRUE`, "Phase2a preserves ProposalsAreSafe"},
 		{"a proposer needs no promises", paxos, `promised[a] >= b`, `TRUE`, "Phase2a preserves ProposalsAreSafe"},
-		{"a proposer ignores votes", paxos, `votes # {} =>`, `votes = {} =>`, "Phase2a preserves ProposalsAreSafe"},
-		{"a proposer takes the lowest vote", paxos, `d <= c]`, `d >= c]`, "Phase2a preserves ProposalsAreSafe"},
+		{"a proposer ignores votes", paxos, `\/ votes = {}`, `\/ TRUE`, "Phase2a preserves ProposalsAreSafe"},
+		{"a proposer takes the lowest vote", paxos, `d <= c`, `d >= c`, "Phase2a preserves ProposalsAreSafe"},
 		{"a proposer proposes twice in a ballot", paxos, `/\ proposed[b] = 0`, ``, "Phase2a preserves ProposalsAreSafe"},
 		{"an acceptor votes below its promise", paxos, `/\ promised[a] <= b`, ``, "Phase2b preserves ProposalsAreSafe"},
-		{"an acceptor votes for nothing", paxos, "Phase2b(a, b) ==\n    /\\ proposed[b] # 0", `Phase2b(a, b) ==`, "Phase2b preserves VotesAreProposed"},
+		{"an acceptor votes for nothing", paxos, "Phase2b(a, b, c) ==\n    /\\ proposed[b] # 0", `Phase2b(a, b, c) ==`, "Phase2b preserves VotesAreProposed"},
 		{"an acceptor takes back a promise", paxos, `/\ b > promised[a]`, ``, "Phase1b preserves ProposalsAreSafe"},
 		{"the invariant does not say that votes are for proposals", paxos, `proposed[b] # 0 /\ b <= promised[a]`, `b <= promised[a]`, "the invariant implies Agreement"},
 		{"the invariant does not say that proposals are safe", paxos, `VotesAreProposed /\ ProposalsAreSafe`, `VotesAreProposed`, "the invariant implies Agreement"},
@@ -185,7 +185,6 @@ func TestTranslation(t *testing.T) {
 			for name, count := range c.True {
 				require.Positive(t, count, name)
 			}
-			require.Equal(t, c.States, c.True["VotesHaveHighest"], "what the solver takes for given is true in all states")
 			t.Logf("equal in all %d states and all %d pairs of them", c.States, c.Steps)
 		})
 	}
@@ -196,9 +195,9 @@ func TestWrongTranslation(t *testing.T) {
 	model := ballots.model(t)
 	for _, c := range []struct{ formula, rule, wrong string }{
 		{"Phase1b", `b > promised[a]`, `b >= promised[a]`},
-		{"Phase2a", `d <= c]`, `d >= c]`},
-		{"Phase2a", `c < b /\`, `c <= b /\`},
-		{"Phase2b", `\E c \in b..Last`, `\E c \in {b}`},
+		{"Phase2a", `d <= c`, `d >= c`},
+		{"Phase2a", `c < b /\ \E`, `c <= b /\ \E`},
+		{"Phase2b", `/\ b <= c`, `/\ b = c`},
 		{"ProposalsAreSafe", `\/ promised[a] <= b`, `\/ promised[a] < b`},
 	} {
 		t.Run(c.wrong, func(t *testing.T) {
