@@ -74,7 +74,7 @@ func compile(t *Tie, b *Binding) (*program, error) {
 	p.evaluators.New = func() any { return p.Evaluator(eval.Host{}) }
 	e := p.Evaluator(eval.Host{})
 	for _, a := range p.Assumptions {
-		if holds, err := e.Holds(a, nil, nil); !holds {
+		if holds, err := e.Holds(a, nil, nil); !holds && (err == nil || !b.Infinite) {
 			return nil, errors.Join(fmt.Errorf("the constants violate the ASSUME at %s:%d", a.File, a.Span.Start.Line), err)
 		}
 	}

@@ -37,6 +37,7 @@ func Evidence() *evidence.Protocol {
 			Runs:       []evidence.Simulation{simulation(40, 2_500), simulation(40, 2_500, "--nodes=5", "--phase2=2"), simulation(6, 1_000, "--joining=3")},
 			Quick:      []evidence.Simulation{simulation(5, 0, "--nodes=1"), simulation(30, 0), simulation(10, 0, "--nodes=5", "--phase2=2"), simulation(2, 0, "--joining=3")},
 		},
+		Rules:     provedRules(),
 		Processes: processes.Evidence(processes.MultiPaxos),
 		Planted:   planted(),
 	}

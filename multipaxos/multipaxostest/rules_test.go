@@ -1,0 +1,59 @@
+package multipaxostest
+
+import (
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/rules"
+)
+
+// The counts of rules do not show membership changes, so this test counts them.
+func TestCodeFollowsRules(t *testing.T) {
+	var changes atomic.Int64
+	p := Evidence()
+	p.Rules[0].Bind = func(s *explore.System) *rules.Binding {
+		b := bind(s)
+		if b == nil || len(s.Nodes) < 5 {
+			return b
+		}
+		apply := b.Apply
+		b.Apply = func(step *explore.Step) []rules.Application {
+			if step.Before.Up() && step.After.Up() && nodeOf(step.Before).Stop() > 0 && nodeOf(step.After).Roster().Index == nodeOf(step.Before).Stop() {
+				changes.Add(1)
+			}
+			return apply(step)
+		}
+		return b
+	}
+	evidencetest.Rules(t, p)
+	t.Logf("simulated leaders decided %d membership changes", changes.Load())
+	require.Positive(t, changes.Load())
+}
+
+func TestRulesRejectInjectedBugs(t *testing.T) {
+	for name, want := range map[string]string{
+		"chosen-entries-are-left-out":            "s = known[n] + 1 is false",
+		"an-entry-is-changed-on-its-way":         "Vote(2, 101, 1, ",
+		"votes-are-told-before-they-are-durable": "Learn(1, 1, ",
+		"followers-miss-rosters":                 "Vote(2, 101, 1, ",
+	} {
+		t.Run(name, func(t *testing.T) {
+			bugs := planted()
+			s, err := bugs[slices.IndexFunc(bugs, func(b evidence.Planted) bool { return b.Name == name })].System(true)
+			require.NoError(t, err)
+			s.Monitor, err = provedRules()[0].Monitor(s)
+			require.NoError(t, err)
+			r, err := exhaustive.CheckMonitor(t.Context(), s, exhaustive.Options{})
+			require.NoError(t, err)
+			require.NotNil(t, r.Violation)
+			require.ErrorContains(t, r.Violation, want)
+		})
+	}
+}
