@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -76,16 +77,28 @@ func TestSecondOpinion(t *testing.T) {
 		o.Solver = cvc5
 		r, err := smt.Prove(t.Context(), m, o)
 		require.NoError(t, err)
-		for _, x := range r.Obligations {
-			assert.Contains(t, []smt.Status{smt.Proved, smt.Unchanged}, x.Status, x.Name)
-		}
+		require.True(t, r.Proved)
+		t.Logf("%d obligations; left to the certificates: %q", r.Count(smt.Proved), r.Certified())
+		require.Less(t, 10*len(r.Certified()), r.Count(smt.Proved), "cvc5 decides nine in ten")
+	})
+}
+
+// TestSearchFindsTheProofs shows that the certificates can be made again.
+func TestSearchFindsTheProofs(t *testing.T) {
+	sample.Deep(t)
+	eachProof(t, func(t *testing.T, m *tla.Model, _ smt.Options) {
+		r, err := smt.Prove(t.Context(), m, smt.Options{})
+		require.NoError(t, err)
+		require.True(t, r.Proved)
 	})
 }
 
 func TestGuardsAreNeeded(t *testing.T) {
-	z3 := withSolver(t, "z3")
+	if !*deep {
+		t.Skip("it takes minutes: go test ./spec -run TestGuardsAreNeeded -deep -timeout 1h")
+	}
 	eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
-		o.Solver = z3
+		o.Timeout = 10 * time.Second
 		all, err := smt.Weaken(t.Context(), m, o)
 		require.NoError(t, err)
 		for _, x := range all {

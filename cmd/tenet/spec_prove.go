@@ -45,7 +45,7 @@ Types come from the ASSUMEs and from invariants such as TypeOK. docs/proofs.md i
 
 The default solver is $SMT_SOLVER, z3 or cvc5. Without one, or with --solver go, the prover in Go
 checks the certificates in MODEL.cert and searches for those that are missing. It prints no
-counterexamples.
+counterexamples. It also takes the obligations that a solver does not decide within seconds.
 
 Exit codes: 0 proved, 18 not proved, 16 undecided or interrupted, 2 wrong usage. An error in the
 model or on a reachable state has the code that tenet spec check gives it.`,
@@ -109,6 +109,8 @@ type proofReport struct {
 	Model  string `json:"model"`
 	Solver string `json:"solver"`
 	*smt.Result
+	// LeftToGo are the obligations that the prover in Go has proved in the solver's place.
+	LeftToGo []string        `json:"left_to_go,omitempty"`
 	Weakened []smt.Weakening `json:"weakened,omitempty"`
 	Seconds  float64         `json:"seconds"`
 }
@@ -136,7 +138,11 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 		proof.Only = ""
 	}
 	if r.Result, err = smt.Prove(ctx, m, proof); err == nil && f.weaken && r.Proved {
-		r.Weakened, err = smt.Weaken(ctx, m, f.Options)
+		weak := f.Options
+		if f.solver == "" { // the prover in Go finds that a proof fails much sooner
+			weak.Solver = nil
+		}
+		r.Weakened, err = smt.Weaken(ctx, m, weak)
 	}
 	line.end()
 	if ctx.Err() != nil {
@@ -146,7 +152,9 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
-	r.Seconds = time.Since(begin).Seconds()
+	if r.Seconds = time.Since(begin).Seconds(); f.Solver != nil {
+		r.LeftToGo = r.Certified()
+	}
 	if err := f.writeFiles(config, r.Result); err != nil {
 		return err
 	}
@@ -222,6 +230,9 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	fmt.Fprintf(w, "%s: %s (%s, %.1f s).\n%d lemmas, %d actions. Obligations: %d proved, %d unchanged, %d failed, %d undecided; "+
 		"%d outside the decidable fragment.\n", r.Model, verdict, r.Solver, r.Seconds, r.Lemmas, r.Actions,
 		r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
+	if len(r.LeftToGo) > 0 {
+		fmt.Fprintf(w, "%s did not decide these soon; they are proved by certificates: %s.\n", r.Solver, strings.Join(r.LeftToGo, ", "))
+	}
 	if r.Test != nil {
 		fmt.Fprintf(w, "Tested first on %d states of the model, in which every action was taken.\n", r.Tested)
 	}

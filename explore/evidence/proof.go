@@ -91,7 +91,9 @@ func describeProof(r *Rung, config string, result *smt.Result, solver *smt.Solve
 	prover, how := "go", "checked in Go from certificates"
 	if solver != nil {
 		prover = filepath.Base(solver.String())
-		how = "proved by " + prover
+		if how = "proved by " + prover; len(result.Certified()) > 0 {
+			how += fmt.Sprintf(", except %d from certificates", len(result.Certified()))
+		}
 	} else if slices.ContainsFunc(result.Obligations, func(o smt.Obligation) bool { return o.Searched }) {
 		how = "proved in Go; certificates are missing or stale: run tenet spec prove --save"
 	}

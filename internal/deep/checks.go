@@ -248,7 +248,7 @@ func (c *catalog) outsideTests() (all []check) {
 		{"proof/paxos", "./spec/paxos/proof", []string{"z3"}, []string{"spec/paxos/...", "tla/smt"}},
 		{"proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", []string{"z3", "cvc5"}, []string{"tla/smt"}},
 		{"proof/cvc5", "./spec -run TestSecondOpinion -deep", []string{"cvc5"}, nil},
-		{"proof/weakened", "./spec -run TestGuardsAreNeeded -deep", []string{"z3"}, nil},
+		{"proof/weakened", "./spec -run TestGuardsAreNeeded -deep", nil, nil},
 		{"corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", corpora, engine},
 		{"corpus/examples", "./tla -run TestExamples", corpora[:1], engine},
 	} {

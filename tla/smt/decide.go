@@ -23,14 +23,16 @@ func (o Options) decideAll(ctx context.Context, all []obligation) ([]Obligation,
 			todo = append(todo, i)
 		}
 	}
-	if o.Solver != nil {
+	// The time of a solver varies widely with its seed, so short attempts come first.
+	for seed := 0; seed < 2 && o.Solver != nil; seed++ {
+		a := attempt{cmp.Or(o.Timeout, limit) / 60, seed, seed == 0}
 		batches := slices.Collect(slices.Chunk(todo, batchSize))
-		err := o.each(ctx, len(batches), func(ctx context.Context, b int) error { return o.tryBatch(ctx, batches[b], all, results) })
+		err := o.each(ctx, len(batches), func(ctx context.Context, b int) error { return o.tryBatch(ctx, a, batches[b], all, results) })
 		if err != nil {
 			return nil, err
 		}
+		todo = slices.DeleteFunc(todo, func(i int) bool { return results[i].Status == Proved })
 	}
-	todo = slices.DeleteFunc(todo, func(i int) bool { return results[i].Status == Proved })
 	return results, o.each(ctx, len(todo), func(ctx context.Context, i int) error { return o.decide(ctx, &results[todo[i]]) })
 }
 
@@ -45,7 +47,7 @@ func (x obligation) result() Obligation {
 
 // tryBatch gives each obligation one short attempt. Where a certificate names the
 // facts that a proof needs, the solver gets only those.
-func (o Options) tryBatch(ctx context.Context, batch []int, all []obligation, results []Obligation) error {
+func (o Options) tryBatch(ctx context.Context, a attempt, batch []int, all []obligation, results []Obligation) error {
 	text, begin := logic, time.Now()
 	for _, i := range batch {
 		names, _, certified := strings.Cut(o.Certificates[all[i].name], ";")
@@ -57,7 +59,7 @@ func (o Options) tryBatch(ctx context.Context, batch []int, all []obligation, re
 		})
 		text += "(push 1)\n" + strings.TrimPrefix(script(facts), logic) + "(pop 1)\n"
 	}
-	answers, err := o.Solver.run(ctx, text, attempt{limit: cmp.Or(o.Timeout, limit) / 32, finite: true})
+	answers, err := o.Solver.run(ctx, text, a)
 	for j := 0; err == nil && len(answers) == len(batch) && j < len(batch); j++ {
 		if r := &results[batch[j]]; answers[j] == Unsat {
 			r.Status, r.Duration = Proved, time.Since(begin)/time.Duration(len(batch))
@@ -66,21 +68,23 @@ func (o Options) tryBatch(ctx context.Context, batch []int, all []obligation, re
 	return err
 }
 
-// decide tries an obligation by itself.
+// decide tries an obligation by itself. If a Solver does not decide it soon, the
+// prover in Go tries, and then the Solver for longer.
 func (o Options) decide(ctx context.Context, r *Obligation) (err error) {
 	defer func(begin time.Time) { r.Duration = time.Since(begin) }(time.Now())
 	timeout := cmp.Or(o.Timeout, limit)
-	if o.Solver == nil {
-		return r.certify(ctx, o.Certificates[r.Name], timeout)
-	}
-	// The time of a solver varies widely with its seed, so short attempts come first.
-	answer := Unknown
-	for seed, share := range []time.Duration{16, 16, 8, 4, 1} {
-		if answer, _, err = o.Solver.decide(ctx, r.Script, attempt{timeout / share, seed, seed%2 == 0}); answer != Unknown {
-			break
+	solve := func(a attempt) {
+		if o.Solver != nil && err == nil && r.Status == Undecided {
+			var answer Answer
+			answer, _, err = o.Solver.decide(ctx, r.Script, a)
+			r.Status = map[Answer]Status{Unsat: Proved, Sat: Failed, Unknown: Undecided}[answer]
 		}
 	}
-	r.Status = map[Answer]Status{Unsat: Proved, Sat: Failed, Unknown: Undecided}[answer]
+	if solve(attempt{timeout / 30, 2, true}); err == nil && r.Status == Undecided {
+		err = r.certify(ctx, o.Certificates[r.Name], timeout)
+	}
+	solve(attempt{timeout / 4, 3, false})
+	solve(attempt{timeout, 4, true})
 	return err
 }
 

@@ -13,7 +13,8 @@ import (
 
 // Options say how to prove a model. The zero value needs only Go.
 type Options struct {
-	// Solver decides the obligations. If it is nil, the prover in Go does.
+	// Solver decides the obligations. The prover in Go takes those that it does
+	// not decide within seconds, or all if it is nil.
 	Solver *Solver
 	// Certificates spare the prover in Go its search. One that is missing or
 	// stale is searched for again. A Solver first tries the lemmas that they name.
@@ -87,6 +88,16 @@ func (r *Result) Count(s Status) (n int) {
 		}
 	}
 	return n
+}
+
+// Certified returns the names of the obligations that the prover in Go has proved.
+func (r *Result) Certified() (names []string) {
+	for _, o := range r.Obligations {
+		if o.Certificate != "" {
+			names = append(names, o.Name)
+		}
+	}
+	return names
 }
 
 // Prove proves that the invariants of a model hold for all values of the
