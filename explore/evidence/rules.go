@@ -18,7 +18,8 @@ import (
 )
 
 // Rules says how the code is checked against a module of proved rules: in each
-// model that the tie covers, and in simulations. Each rule must fire.
+// model that the tie covers and that is not Huge, and in simulations. Each rule
+// must fire.
 type Rules struct {
 	rules.Tie
 	// Runs are simulations of 5 to 7 nodes with all features of the rules.
@@ -180,13 +181,19 @@ func (t *Rules) describe(r *Rung, report *RulesReport, deep bool) {
 	r.Result = fmt.Sprintf("%s: %s steps in %d models, %s in %s simulated runs of %s nodes; ", path.Base(t.Module),
 		digits.Grouped(report.Searched.Steps), len(report.Models), digits.Grouped(report.Simulated.Steps), digits.Grouped(report.Runs),
 		strings.ReplaceAll(strings.Trim(fmt.Sprint(report.Nodes), "[]"), " ", ", "))
-	if len(unfired) > 0 {
+	switch {
+	case report.Searched.Steps+report.Simulated.Steps == 0:
+		r.Outcome, r.Result = Undecided, r.Result+"no step was checked"
+	case len(unfired) > 0:
 		r.Outcome, r.Result = Violated, r.Result+"never fired: "+strings.Join(unfired, ", ")
-	} else {
+	default:
 		r.Result += fmt.Sprintf("all %d rules fired", max(len(report.Searched.Fired), len(report.Simulated.Fired)))
 	}
 	if len(t.Outside) > 0 {
 		r.Details += "checked only within bounds: " + strings.Join(t.Outside, ", ") + "\n"
+	}
+	if len(report.Uncovered) > 0 {
+		r.Details += "skipped models that this module does not cover: " + strings.Join(report.Uncovered, ", ") + "\n"
 	}
 	if len(t.Deep) > 0 && !deep {
 		r.Details += "checked against the rules only with --deep: " + strings.Join(t.Deep, ", ") + "\n"

@@ -52,6 +52,11 @@ func TestRulesMustFire(t *testing.T) {
 
 	p.Rules[0].Bind = func(*explore.System) *rules.Binding { return nil }
 	require.Equal(t, evidence.Undecided, only(t, p, "rules").Outcome, "the rules do not cover their own simulation")
+
+	p.Rules[0].Runs, p.Rules[0].Deep = nil, nil
+	r = only(t, p, "rules")
+	require.Contains(t, r.Details, "does not cover: MCOneParticipant")
+	require.Equal(t, evidence.Undecided, r.Outcome, "no step was checked")
 }
 
 // The rules alone catch a bug, in a model and in a simulation, and the saved

@@ -48,15 +48,22 @@
 //
 // It defines Init and Next. Next consists of disjunctions, \E over constant
 // sets, definitions without parameters that have the same form, and calls of
-// actions, which are the rules. Executing a rule does not enumerate Next's sets,
-// so they may be large. Whatever a rule chooses should be one of its parameters:
-// if it has several successors, the first is taken.
+// actions, which are the rules. Executing a rule does not enumerate Next's
+// sets, so they may be large. Whatever a rule chooses should be one of its
+// parameters: if it has several successors, the first is taken.
 //
 // # Limits
 //
 // An exhaustive search checks every transition of every state, but with the
 // history of only the first path to that state: see exhaustive.CheckMonitor.
-// States of the rules are compared by 64-bit hashes. [Binding.Apply] and
-// [Binding.Project] are trusted to report what the code did: an effect that
-// neither of them mentions is not checked.
+// A search with reductions checks only the transitions that it takes. The count
+// of steps includes those that apply no rule. States of the rules are compared
+// by 64-bit hashes.
+//
+// A guard reads all messages that were sent, not those that the node received.
+// So a node that acts without the evidence is rejected only in a run in which
+// the evidence does not exist.
+//
+// [Binding.Apply] and [Binding.Project] are trusted to report what the code
+// did: an effect that neither of them mentions is not checked.
 package rules

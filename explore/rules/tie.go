@@ -29,8 +29,8 @@ type Binding struct {
 	// expression "None" for the constant None makes it a model value. The
 	// constants must satisfy the module's ASSUMEs.
 	Constants map[string]string
-	// Infinite skips the ASSUMEs that the engine cannot evaluate because they
-	// range over infinite constants. These must hold by construction.
+	// Infinite skips each ASSUME that the engine cannot evaluate, as when it
+	// ranges over an infinite constant. These must hold by construction.
 	Infinite bool
 	// Start leads from Init to the initial world, in which all nodes have
 	// started from empty storage. It is usually empty.

@@ -117,7 +117,8 @@ RequestVotes(n, t, i, u) ==
   /\ UNCHANGED <<memory, disk, votes, elected, electors, entries, progress>>
   /\ UNCHANGED reads
 
-\* One vote in a term, for a candidate whose log is at least as up to date.
+\* One vote in a term, for a candidate whose log is at least as up to date. A
+\* node's own entries in votes stand for the vote on its disk.
 Vote(n, t, c) ==
   /\ t = diskTerm[n]
   /\ \A d \in Node : <<n, t, d>> \in votes => d = c
@@ -211,7 +212,8 @@ SyncTerm(n, t) ==
   /\ diskTerm' = [diskTerm EXCEPT ![n] = t]
   /\ UNCHANGED <<memory, diskLog, snapshot, election, entries, progress, reads>>
 
-\* The disk repeats AppendEntry, Accept, or (with p = 0) InstallSnapshot.
+\* The disk repeats AppendEntry, Accept, or (with p = 0) InstallSnapshot. The
+\* rule allows more: it does not require that the memory took this step.
 SyncEntries(n, p, i) ==
   /\ p <= snapshot[n] \/ Matches(diskLog[n], diskTerm[n], p)
   /\ \E e \in leaderLog[diskTerm[n]] : e[1] = i /\ e \notin diskLog[n]
