@@ -14,7 +14,7 @@ import (
 //     The ghost reads Step.Sends only to record a violation.
 //   - The ghost observes a delivery only through the node before and after it,
 //     and its effects. A delivery without effects leaves the ghost unchanged.
-//   - Properties treat the nodes of a Symmetric set alike.
+//   - Observed treats the nodes of a Symmetric set alike.
 //
 // evidencetest.Reduces tests a declaration against the unreduced search.
 type Reducible struct {
@@ -22,8 +22,9 @@ type Reducible struct {
 	// "" if they ignore it. Nil means that properties read no inbox.
 	Observed func(n *Node, e Envelope) string
 	// Symmetric are disjoint sets of interchangeable nodes. Their IDs must not
-	// occur inside messages, timers or requests. The search checks that protocol,
-	// guard and ghost treat them alike.
+	// occur inside messages, timers or requests. The search checks that they take
+	// the same steps, send the same messages and get the same requests, and it
+	// evaluates properties under each permutation.
 	Symmetric [][]machine.NodeID
 }
 

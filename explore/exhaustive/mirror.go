@@ -11,7 +11,8 @@ import (
 // mirror permutes nodes and ghosts without looking inside them. The image of a
 // state is the result of the permuted event on the image of the state before.
 // Every event that the search tries is repeated in this way, and an asymmetry of
-// protocol, guard or ghost that shows there is an error.
+// protocol, guard or ghost that shows there is an error. One inside a node does
+// not show, so properties are also evaluated in the images of each world.
 type mirror struct {
 	s      *space
 	images []*image
@@ -23,10 +24,11 @@ type mirror struct {
 // image is what one permutation does.
 type image struct {
 	Permutation
-	to    []int // by place
-	nodes map[*node]*node
-	steps map[*step]*step
-	envs  map[*environment]*environment
+	to      []int // by place
+	nodes   map[*node]*node
+	steps   map[*step]*step
+	envs    map[*environment]*environment
+	inboxes map[*inbox]explore.Inbox
 }
 
 // trial is an event that was tried at a node. The step is nil if it was refused.
@@ -77,7 +79,7 @@ func newMirror(x *expander, initial []uint32) (*mirror, error) {
 	}
 	m := &mirror{s: x.s}
 	for _, p := range group(sys)[1:] {
-		im := &image{p, nil, map[*node]*node{}, map[*step]*step{}, map[*environment]*environment{}}
+		im := &image{p, nil, map[*node]*node{}, map[*step]*step{}, map[*environment]*environment{}, map[*inbox]explore.Inbox{}}
 		for at, id := range sys.Nodes {
 			to := sys.Place(p.Of(id))
 			if sys.MayCrash(id) != sys.MayCrash(p.Of(id)) {
@@ -101,6 +103,22 @@ func (im *image) broken(what any) error {
 
 func (im *image) envelope(e explore.Envelope) explore.Envelope {
 	return explore.Envelope{From: im.Of(e.From), To: im.Of(e.To), Message: e.Message}
+}
+
+// world changes w, which is the world ids or one of its images, into this image.
+func (im *image) world(x *expander, ids []uint32, w *explore.World) {
+	for place, to := range im.to {
+		at := x.site(place, ids[place])
+		box, known := im.inboxes[at.inbox]
+		if !known {
+			for i := range at.inbox.inbox.Len() {
+				box = box.Add(im.envelope(at.inbox.inbox.At(i)))
+			}
+			im.inboxes[at.inbox] = box
+		}
+		w.Nodes[to], w.Inboxes[to] = im.nodes[at.node].node, box
+	}
+	w.Ghost = im.envs[x.environment(ids[len(ids)-1])].ghost
 }
 
 // catchUp repeats what was tried, and then the repetitions themselves.

@@ -187,6 +187,8 @@ func (p *pass) expand(ctx context.Context, at uint32) error {
 		found, onlyNovel = found[i:i+1], false
 	} else if property, why := p.check(ids); why != nil {
 		return p.reject(ctx, at, nil, property, why)
+	} else if err := p.checkImages(ids); err != nil {
+		return err
 	}
 	for i := range found {
 		if t := found[i].edge.step; p.monitor != nil {
@@ -204,6 +206,26 @@ func (p *pass) expand(ctx context.Context, at uint32) error {
 // check evaluates the properties of a world.
 func (p *pass) check(ids []uint32) (violated string, why error) {
 	p.x.world(ids, &p.world)
+	return p.evaluate()
+}
+
+// checkImages evaluates the properties in the images of a world that has passed
+// check. The search stores none of them.
+func (p *pass) checkImages(ids []uint32) error {
+	if len(p.sys.Properties) == 0 {
+		return nil
+	}
+	for _, im := range p.images[1:] {
+		im.world(p.x, ids, &p.world)
+		if property, why := p.evaluate(); why != nil {
+			return im.broken(fmt.Sprintf("only one of two symmetric worlds violates %q (%v)", property, why))
+		}
+	}
+	return nil
+}
+
+// evaluate evaluates the properties of p.world.
+func (p *pass) evaluate() (violated string, why error) {
 	for i, property := range p.sys.Properties {
 		if property.Kind == explore.Reachable && !p.reached[i].Load() && property.Holds(&p.world) == nil {
 			p.reached[i].Store(true)
