@@ -117,6 +117,9 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 	if err != nil {
 		return err
 	}
+	if reduce != 0 && memory > 0 && command.Flags().Changed("memory") {
+		return errors.New("--memory cannot limit a reduced search, which keeps everything in memory; use --max-worlds")
+	}
 	ctx := command.Context()
 	if f.timeout > 0 {
 		var cancel context.CancelFunc

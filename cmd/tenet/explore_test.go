@@ -163,6 +163,7 @@ func TestExploreSaysWhatIsWrong(t *testing.T) {
 		{[]string{"explore", "raft", "--reduce", "--max-depth", "3"}, "its depth cannot be limited"},
 		{[]string{"explore", "raft", "--reduce", "--without", "magic"}, "expected some of subsumption,"},
 		{[]string{"explore", "raft", "--without", "symmetry"}, "--without needs --reduce"},
+		{[]string{"explore", "raft", "--reduce", "--memory", "1GiB"}, "--memory cannot limit a reduced search"},
 		{[]string{"explore", "twopc", "--memory", "much"}, "expected a size such as 500MB"},
 		{[]string{"explore", "twopc", "--timeout", "-1s"}, "expected 0 or more"},
 		{[]string{"explore", "twopc", "--workers", "1000000"}, "--workers 1000000: expected 0 to 256"},
