@@ -19,9 +19,10 @@
 // false: a proof that needs more arithmetic fails.
 //
 // Theories do not know the domains of functions, and [S -> T] only says which
-// values they have. So a specification must not apply a function outside of its
-// domain, nor have a CASE without OTHER in which no arm fits. The engines report
-// both on reachable states.
+// values they have. [Prove] refuses a function whose domain is not written as in
+// its type. A specification must not apply a function outside of its domain,
+// have a CASE without OTHER in which no arm fits, or leave a variable without a
+// value in a step. The engines report these on reachable states.
 //
 // CHOOSE is translated in the initial predicate and in actions only, as "there
 // is such an element, and". This allows more than TLA+, which always means the

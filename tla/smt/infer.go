@@ -70,6 +70,10 @@ func (in *inference) typeOf(o *semantic.Object) *Type {
 	if t = setOf(in.w.expr(e.Args[1], scope{module: p.module})).of; e.Name.Text == `\subseteq` {
 		t = Set(t)
 	}
+	if e.Name.Text == `\notin` && t != nil && t.kind != elements {
+		refuse(`%[1]s has no type: \notin gives one only next to a CONSTANT set of model values; `+
+			`use a string or a number instead, or ASSUME %[1]s \in S for a larger set S`, o.Name)
+	}
 	count := 0
 	t = named(t, false, func(t *Type) {
 		if t.name = o.Name; count > 0 {
@@ -94,6 +98,8 @@ func named(t *Type, key bool, name func(*Type)) *Type {
 		return t
 	case t.scalar():
 		return t
+	case t.kind == functions && !key && t.in == nil:
+		refuse("a set of functions in a type must have one domain: write it as [S -> T]")
 	case t.kind == sets && key && t.of != nil && t.of.kind <= numbers:
 		sort := Sets("", t.of)
 		name(sort)

@@ -37,6 +37,11 @@ func translate(m *tla.Model, dropped syntax.Expr) (p *proof, err error) {
 	w := &writer{translator: translator{info: m.Spec.Info, dropped: dropped}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
 	defer w.catch(&err)
 	p = &proof{writer: w}
+	for _, c := range m.Config.Constants {
+		if o := w.root.Lookup(c.Name.Text); o != nil && o.Kind == semantic.Definition && o.Level > semantic.ConstantLevel {
+			refuse("%s replaces the definition %s, but a proof is about the module as it is written: remove the replacement", m.Config.File, o.Name)
+		}
+	}
 	var conjuncts []part
 	for _, name := range m.Config.Invariants {
 		for _, c := range w.parts(`/\`, w.whole(name.Text)) {
@@ -79,6 +84,13 @@ func (p *proof) behavior(m *tla.Model) (init []part, next part) {
 		switch box := always(conjunct.expr); {
 		case box != nil && next.expr == nil:
 			next = part{"Next", conjunct.module, box.Action}
+			listed := p.listed(box.Subscript)
+			for _, v := range p.root.Variables {
+				if !slices.Contains(listed, v) {
+					p.refuseAt(part{"", conjunct.module, box.Subscript}, "the subscript does not list the variable "+
+						v.Name+", so a step may change it in any way: use a tuple of all variables")
+				}
+			}
 		case p.info.Levels[conjunct.expr] <= semantic.StateLevel:
 			init = append(init, conjunct)
 		}
@@ -87,6 +99,25 @@ func (p *proof) behavior(m *tla.Model) (init []part, next part) {
 		p.refuseAt(p.whole(c.Specification.Text), `expected a specification of the form Init /\ [][Next]_vars`)
 	}
 	return init, next
+}
+
+// listed returns the names in a tuple, through definitions and nested tuples.
+func (p *proof) listed(e syntax.Expr) (all []*semantic.Object) {
+	switch e := e.(type) {
+	case *syntax.Paren:
+		return p.listed(e.X)
+	case *syntax.Tuple:
+		for _, elem := range e.Elems {
+			all = append(all, p.listed(elem)...)
+		}
+	case *syntax.Apply:
+		o := p.info.Uses[e].Object
+		if isAbbreviation(e, o) {
+			return p.listed(o.Body)
+		}
+		return []*semantic.Object{o}
+	}
+	return all
 }
 
 // always returns [A]_v if e is [][A]_v.

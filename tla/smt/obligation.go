@@ -91,7 +91,11 @@ func (p *proof) hypotheses(l *lemma) (all []definition) {
 func (p *proof) derivation(l *lemma) obligation {
 	o := obligation{name: "THEOREM " + l.now.name, lemma: l.now.name, facts: slices.Concat(p.theory.assumptions, p.hypotheses(l))}
 	f := l.now.formula
-	goal := open(not(f), "goal", &o.witnesses)
+	goal := not(f)
+	if l.byInduction && f.op == "forall" { // not may eliminate names, and each needs its witness
+		goal = &term{op: "exists", bound: f.bound, args: []*term{not(f.args[0])}}
+	}
+	goal = open(goal, "goal", &o.witnesses)
 	if l.byInduction {
 		// Tuples of natural numbers have no infinite descending chain, so a lemma that
 		// is false has a counterexample with no smaller one.

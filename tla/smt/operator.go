@@ -23,13 +23,22 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	if len(use.Args) > 0 {
 		refuse("the constant operator %s has no translation: declare a function or a set of tuples", o.Name)
 	}
-	return place{root: o.Name, variable: o.Kind == semantic.Variable, primed: o.Kind == semantic.Variable && c.primed}.value(t.typeOf(o))
+	p := place{root: o.Name, variable: o.Kind == semantic.Variable}
+	p.primed = p.variable && c.primed
+	p.assigned = p.variable && t.assignsNow || p.primed && t.assignsNext
+	return p.value(t.typeOf(o))
 }
 
 // expand translates a definition where it is used. Its parameters stand for the
 // text of the arguments, as in TLA+, so that priming reaches them.
 func (t *translator) expand(o *semantic.Object, args []syntax.Expr, c scope) value {
 	inner := c
+	for n := c.names; n != nil; n = n.outer {
+		if n.object == o { // of a LET: @ means what it means there
+			inner.names = n.of.names
+			break
+		}
+	}
 	for i, p := range o.Params {
 		if p.Arity > 0 {
 			refuse("%s takes an operator as an argument, which has no translation", o.Name)

@@ -101,6 +101,9 @@ type place struct {
 	root             string
 	variable, primed bool
 	path             []key
+	// assigned says that the formula gives the variable its value. That the value
+	// has its type is yet to be proved, so no case may be dropped for that reason.
+	assigned bool
 }
 
 // key is a step of a path: a field, the argument of a function, or an element
@@ -152,7 +155,7 @@ func (p place) value(t *Type) value {
 			return or(any...)
 		}}
 	case functions:
-		return function{from: t.from, at: func(x value) (v value) {
+		return function{from: t.from, domain: t.in, stored: true, assigned: p.assigned, at: func(x value) (v value) {
 			for _, k := range keys(x, t.from) {
 				if w := p.at(k).value(t.to); v == nil {
 					v = w
@@ -163,11 +166,13 @@ func (p place) value(t *Type) value {
 			return v
 		}}
 	case records:
-		r := record{labels: t.labels}
+		r := record{labels: t.labels, assigned: p.assigned}
 		for i, label := range t.labels {
 			r.fields = append(r.fields, p.at(constantKey(yes, "/"+label, labelDatum(label))).value(t.parts[i]))
 		}
 		return r
+	case enumerations:
+		t = &Type{kind: enumerations, labels: t.labels, open: p.assigned}
 	}
 	return element(t, p.term(t))
 }
@@ -192,7 +197,10 @@ func keys(x value, t *Type) (all []key) {
 		if len(join(s.of, t).labels) > len(t.labels) {
 			refuse("found an element of %v, expected one of %v", s.of, t)
 		}
-		for _, label := range s.of.labels {
+		if !s.of.open {
+			t = s.of
+		}
+		for _, label := range t.labels {
 			all = append(all, constantKey(same(s.term, text(label).term), "="+escaped(label), datum.String(label)))
 		}
 	case records, unions:
@@ -200,6 +208,9 @@ func keys(x value, t *Type) (all []key) {
 		i := slices.IndexFunc(t.shapes(), func(shape *Type) bool { return slices.Equal(shape.labels, r.labels) })
 		if i < 0 {
 			refuse("found an element of %v, expected one of %v", typeOf(r), t)
+		}
+		for _, shape := range t.shapes() {
+			r.hasLabels(shape.labels)
 		}
 		all = recordKeys(r, t.shapes()[i], "~"+strconv.Itoa(i))
 	default:

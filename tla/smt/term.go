@@ -221,6 +221,21 @@ func (x *term) has(fits func(*term) bool) bool {
 // each visits x and all its parts.
 func (x *term) each(visit func(*term)) { x.has(func(y *term) bool { visit(y); return false }) }
 
+// identical reports whether two terms differ only in the names that they bind.
+func identical(x, y *term) bool {
+	if x.bound != nil && slices.EqualFunc(x.bound, y.bound, func(a, b *symbol) bool { return a.sort.sort() == b.sort.sort() }) {
+		var names []*term
+		for _, b := range x.bound {
+			names = append(names, b.of())
+		}
+		return x.op == y.op && identical(x.args[0], y.args[0].with(y.bound, names))
+	}
+	if x.symbol != y.symbol && (x.symbol == nil || y.symbol == nil || x.is(variable) || y.is(variable) || x.symbol.String() != y.symbol.String()) {
+		return false
+	}
+	return x.op == y.op && x.bound == nil && slices.EqualFunc(x.args, y.args, identical)
+}
+
 // holdsForSome reports whether the formula says that it holds for some of the
 // elements that a CHOOSE could mean, and never that it holds for all of them.
 func (x *term) holdsForSome(positive bool) bool {

@@ -21,6 +21,10 @@ type translator struct {
 	// lenient says that CHOOSE may name any element if none fits. Otherwise the
 	// formula around it is false then.
 	lenient bool
+	// assignsNow and assignsNext say that the formula is the initial predicate or
+	// an action: see place.assigned.
+	assignsNow, assignsNext bool
+
 	dropped syntax.Expr      // a guard that is translated as TRUE
 	at      syntax.Expr      // the innermost expression, for errors
 	module  *semantic.Module // where it stands
@@ -43,7 +47,7 @@ type names struct {
 	object *semantic.Object // nil for @
 	value  value            // nil if the name stands for an argument
 	arg    syntax.Expr
-	of     scope // of the argument
+	of     scope // of the argument, or of a definition in a LET
 	outer  *names
 }
 
@@ -136,6 +140,11 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 	case *syntax.Labeled:
 		return t.expr(e.Body, c)
 	case *syntax.Let:
+		for _, d := range e.Defs {
+			if o := t.info.LetDefs[d]; o != nil {
+				c.names = &names{object: o, of: c, outer: c.names}
+			}
+		}
 		return t.expr(e.Body, c)
 	case *syntax.Number:
 		n, err := strconv.ParseInt(e.Text, 10, 31)
@@ -320,6 +329,9 @@ func (t *translator) choose(e *syntax.Choose, c scope) value {
 		s.chosen = true
 	}
 	which := fits(all[0].value)
+	if which == no {
+		refuse("no element fits this CHOOSE")
+	}
 	if t.lenient {
 		which = implies(some(from.of, fits), which)
 	}
@@ -369,7 +381,7 @@ func recordSet(sets record) set {
 	}
 	return set{of: of, has: func(x value) *term {
 		r := as[record](x, "a tuple or record")
-		f := truth(slices.Equal(r.labels, sets.labels))
+		f := truth(r.hasLabels(sets.labels))
 		for i := 0; i < len(r.fields) && f != no; i++ {
 			f = and(f, setOf(sets.fields[i]).has(r.fields[i]))
 		}
@@ -388,7 +400,7 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 		}
 		domain = recordSet(tuple(sets...))
 	}
-	return function{from: domain.of, in: domain.has, by: t, at: func(x value) value {
+	return function{from: domain.of, domain: domain.has, in: domain.has, by: t, at: func(x value) value {
 		inner := c
 		for i, b := range binders {
 			arg := x
@@ -401,11 +413,12 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 	}}
 }
 
-// functionSet translates [S -> T]. That the domain is S is not said, since
-// functions have the domains that their types say.
+// functionSet translates [S -> T]. That the domain is S is not said, but
+// checked on the text.
 func functionSet(domain, to set) set {
 	return set{of: &Type{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
 		g := as[function](f, "a function")
+		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
 		return all(domain.of, func(x value) *term {
 			return g.by.closed(func() *term { return guarded(implication, domain.has(x), func() *term { return to.has(g.at(x)) }) })
 		})

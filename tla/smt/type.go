@@ -13,10 +13,12 @@ type Type struct {
 	of   *Type  // of the elements of a set
 	from *Type  // of the arguments of a function
 	to   *Type  // of the values of a function
-	// in is the domain of a function, if it is known. It is only for printing.
+	// in is the domain of a function, if it is known.
 	in func(value) *term
 	// labels are the strings of an enumeration, or the sorted fields of a record.
 	labels []string
+	// open says that a string may be none of the labels: see place.assigned.
+	open bool
 	// parts are the types of a record's fields, or the records of a union.
 	parts []*Type
 	// Numbers that were inferred share a sort once they are compared. merged is
@@ -150,7 +152,7 @@ func join(x, y *Type) *Type {
 	case x.kind == booleans:
 		return x
 	case x.kind == enumerations:
-		return &Type{kind: enumerations, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
+		return &Type{kind: enumerations, open: x.open || y.open, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
 	case x.kind == functions:
 		return Function(join(x.from, y.from), join(x.to, y.to))
 	case x.kind == numbers && (x.root().inferred || y.root().inferred):

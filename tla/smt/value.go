@@ -35,11 +35,16 @@ type (
 		in   func(value) *term // whether an argument is in the domain; nil if the type says it
 		at   func(value) value
 		by   *translator // which translates the values when they are needed, or nil
+		// domain is in, or what the type says. It is nil for a type given in Go.
+		domain   func(value) *term
+		stored   bool // it may be a constant or variable, whose domain only its type says
+		assigned bool // see place.assigned
 	}
 	// record is a record with sorted labels, or a tuple with the labels 1, 2, ...
 	record struct {
-		labels []string
-		fields []value
+		labels   []string
+		fields   []value
+		assigned bool // see place.assigned
 	}
 )
 
@@ -84,13 +89,23 @@ func tuple(fields ...value) record {
 
 func isTuple(labels []string) bool { return len(labels) == 0 || labels[0] == "1" }
 
+// hasLabels reports whether the record has these fields. It refuses to say no of
+// a variable that is being assigned, which would hide the step.
+func (r record) hasLabels(labels []string) bool {
+	ok := slices.Equal(r.labels, labels)
+	if !ok && r.assigned {
+		refuse("a variable may get a value with the fields %v, expected the fields %v of its type", labels, r.labels)
+	}
+	return ok
+}
+
 // index returns the position of the field that a literal names.
 func (r record) index(label value) int {
 	x, name := numberOf(label), ""
 	switch {
 	case x.term == nil:
 		name = strconv.Itoa(x.offset)
-	case x.term.is(literal):
+	case x.term.is(literal) && x.offset == 0:
 		name = x.term.symbol.name
 	default:
 		refuse("found a computed index of a tuple or record, expected a literal")
@@ -226,22 +241,48 @@ func equal(x, y value) *term {
 		return all(join(x.of, y.of), func(e value) *term { return same(x.has(e), y.has(e)) })
 	case function:
 		y := as[function](y, "a function")
+		domain := commonDomain(x, y)
 		return all(join(x.from, y.from), func(e value) *term {
-			f := guarded(implication, and(x.defined(e), y.defined(e)), func() *term {
+			within := and(x.defined(e), y.defined(e))
+			// An assignment copies the values outside the domain too, which makes it
+			// an equation for the symbol. A comparison must ignore them.
+			if within == yes && domain != nil && !x.assigned && !y.assigned {
+				within = domain(e)
+			}
+			f := guarded(implication, within, func() *term {
 				return cmp.Or(x.by, y.by).closed(func() *term { return equal(x.at(e), y.at(e)) })
 			})
-			if x.in != nil && y.in != nil {
+			if domain == nil && x.in != nil && y.in != nil {
 				f = and(same(x.in(e), y.in(e)), f)
 			}
 			return f
 		})
 	}
 	a, b := x.(record), as[record](y, "a tuple or record")
-	parts := []*term{truth(slices.Equal(a.labels, b.labels))}
+	parts := []*term{truth(a.hasLabels(b.labels) || b.hasLabels(a.labels))}
 	for i := 0; i < len(a.fields) && parts[i] != no; i++ {
 		parts = append(parts, equal(a.fields[i], b.fields[i]))
 	}
 	return and(parts...)
+}
+
+// commonDomain returns the domain of two functions, if it is known to be the same.
+// Formulas do not say which domain a variable has, so for stored functions it
+// must be: then each of them keeps the domain of its type.
+func commonDomain(x, y function) func(value) *term {
+	if x.domain == nil || y.domain == nil {
+		return nil
+	}
+	for _, e := range instances("x", join(x.from, y.from)) {
+		if !identical(x.domain(e.value), y.domain(e.value)) {
+			if !x.stored && !y.stored {
+				return nil
+			}
+			refuse("functions must have the same domain, written in the same way, as their type and as each other: " +
+				"use one set of constants, and a value such as None where a function is not defined")
+		}
+	}
+	return x.domain
 }
 
 func subset(x, y set) *term {
@@ -264,6 +305,8 @@ func instances(name string, of *Type) (all []instance) {
 		refuse("the set does not say which type %s has", name)
 	case of.kind == booleans:
 		return []instance{{value: yes}, {value: no}}
+	case of.kind == enumerations && of.open:
+		refuse("a set has a string that is being assigned to a variable: use the expression that gives the variable its value")
 	case of.kind == enumerations:
 		for _, label := range of.labels {
 			all = append(all, instance{value: text(label)})
@@ -336,13 +379,16 @@ func pick(condition *term, x, y value) value {
 		if x.in != nil || y.in != nil {
 			f.in = func(e value) *term { return choose(condition, x.defined(e), y.defined(e)) }
 		}
+		if f.domain, f.stored = commonDomain(x, y), x.stored || y.stored; f.domain == nil && !f.stored {
+			f.domain = f.in
+		}
 		return f
 	}
 	a, b := x.(record), as[record](y, "a tuple or record")
 	if !slices.Equal(a.labels, b.labels) {
 		refuse("found a choice between %v and %v, expected equal fields", typeOf(a), typeOf(b))
 	}
-	r := record{labels: a.labels}
+	r := record{labels: a.labels, assigned: a.assigned || b.assigned}
 	for i := range a.fields {
 		r.fields = append(r.fields, pick(condition, a.fields[i], b.fields[i]))
 	}

@@ -62,6 +62,8 @@ func (w *writer) refuseChoose(p part, d definition) definition {
 // asks to prove them. So they may allow more than in TLA+, and CHOOSE may name
 // any element that fits. The solver is asked to prove that there is one.
 func (w *writer) premises(op string, whole part, given []string) (names []string) {
+	w.assignsNow, w.assignsNext = op == "", op != ""
+	defer func() { w.assignsNow, w.assignsNext = false, false }()
 	for _, p := range w.parts(op, whole) {
 		d := w.add(p, false)
 		names = append(names, d.name)
@@ -95,14 +97,14 @@ func (w *writer) refuseAt(p part, why string) {
 }
 
 // add translates a part. If several have the same name, the later ones get a
-// number.
+// number. So do "step" and "goal", which name facts of obligations.
 func (w *writer) add(p part, primed bool) definition {
 	if primed {
 		p.name += nextState
 	}
 	name := p.name
 	taken := func(d definition) bool { return d.name == name }
-	for n := 2; slices.ContainsFunc(w.theory.definitions, taken); n++ {
+	for n := 2; name == "step" || name == "goal" || slices.ContainsFunc(w.theory.definitions, taken); n++ {
 		name = fmt.Sprintf("%s.%d", p.name, n)
 	}
 	d := definition{name, p, w.formula(p, primed)}
@@ -138,7 +140,7 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		case e.Name.Text == op:
 			items = e.Args
 		case o.Kind != semantic.Definition || o.Module == nil || o.Module.Standard:
-		case (op == `/\` || op == `\/` && w.deep) && len(o.Params) == 0 && o.Body != nil:
+		case (op == `/\` || op == `\/` && w.deep) && isAbbreviation(e, o):
 			return w.parts(op, part{o.Name, o.Module, o.Body})
 		default:
 			return []part{{o.Name, whole.module, e}}
@@ -154,6 +156,11 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		all = append(all, w.parts(op, part{fmt.Sprintf("%s!%d", whole.name, i+1), whole.module, item})...)
 	}
 	return all
+}
+
+// isAbbreviation reports whether e, a use of o, means the same as o's body.
+func isAbbreviation(e *syntax.Apply, o *semantic.Object) bool {
+	return o.Body != nil && len(o.Params) == 0 && len(e.Selectors) == 0 && o.Function == nil && !o.Recursive
 }
 
 // flattened replaces each item that is a op b with a and b.
