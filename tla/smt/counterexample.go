@@ -145,7 +145,7 @@ func findExample(ctx context.Context, s *Solver, facts []definition, used *signa
 			}
 		}
 	}
-	asked = append(asked, entries...)
+	asked = append(append(asked, entries...), yes) // get-value needs a term
 	script := "(set-option :produce-models true)\n(set-logic UFLIA)\n" + used.declarations() + declarations.String() + assertions(facts) +
 		constraints.String() + "(check-sat)\n(get-value " + strings.Replace(connect("", asked...).String(), "( ", "(", 1) + ")\n"
 	answer, out, err := s.decide(ctx, script, attempt{limit: exampleLimit, finite: true})

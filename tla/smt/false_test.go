@@ -50,7 +50,6 @@ func TestFalseInvariants(t *testing.T) {
 			name: "EXCEPT outside the domain", text: `ASSUME None \notin S`, inv: `x \in [S -> {0}] /\ x # [x EXCEPT ![None] = IF @ = 0 THEN 1 ELSE 0]`,
 			init: `x = [n \in S |-> 0]`,
 		},
-		{name: "a lemma named goal", text: `goal == x \in {0}`, inv: `goal`, init: `x = 0`, next: `x' = 1`},
 		{name: "endless recursion", text: "RECURSIVE R\nR == R", inv: `x \in {0} /\ R`, init: `x = 0`, err: "is recursive"},
 		{
 			name: "@ in a LET", inv: `x \in {0}`, init: `x = 0`,
@@ -77,4 +76,21 @@ func TestFalseInvariants(t *testing.T) {
 			require.False(t, r.Proved)
 		})
 	}
+}
+
+// TestScriptsAreWellFormed has false invariants that a solver must refute, and
+// not reject with an error.
+func TestScriptsAreWellFormed(t *testing.T) {
+	eachSolver(t, func(t *testing.T, s *smt.Solver) {
+		for _, text := range []string{
+			"Inv == FALSE Init == TRUE Next == TRUE",
+			`VARIABLE x goal == x \in {0} Inv == goal Init == x = 0 Next == x' = 1`,
+			`VARIABLE x a \prec b == a = b Inv == x \in {0, 1} /\ x \prec 0 Init == x = 0 Next == x' = 1`,
+		} {
+			m := load(t, "---- MODULE M ----\n"+text+"\n====", "INIT Init NEXT Next INVARIANT Inv")
+			r, err := smt.Prove(t.Context(), m, smt.Options{Solver: s, NoTest: true})
+			require.NoError(t, err, text)
+			require.Equal(t, 1, r.Count(smt.Failed), text)
+		}
+	})
 }

@@ -3,6 +3,7 @@ package smt
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -140,6 +141,7 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		case e.Name.Text == op:
 			items = e.Args
 		case o.Kind != semantic.Definition || o.Module == nil || o.Module.Standard:
+		case strings.ContainsAny(o.Name, `\|#:()`): // an infix operator that is no symbol of SMT-LIB
 		case (op == `/\` || op == `\/` && w.deep) && isAbbreviation(e, o):
 			return w.parts(op, part{o.Name, o.Module, o.Body})
 		default:
