@@ -45,7 +45,7 @@ func TestSpecProve(t *testing.T) {
 		{all, "-v", nil, 0, "outside the decidable fragment: Quorum -> Node (ASSUME.2 at Election.tla:4)"},
 		{all, "", []string{`\notin votes`, `\notin {}`}, 12, "the test on reachable states fails"},
 		{all, "", []string{"UNCHANGED votes", `UNCHANGED votes /\ c \in leaders`}, 18, "never took Lead"},
-		{all, "", []string{`\A n \in Q :`, `\A n \in DOMAIN Q :`}, 150, "Election.tla:12:27: DOMAIN has no translation"},
+		{all, "", []string{`\A n \in Q :`, `\A n \in DOMAIN Q :`}, 150, "Election.tla:20:58: DOMAIN has no translation"},
 		{all, "--only Nothing", nil, 255, `no obligation has "Nothing"`},
 		{all, "--solver no-such-solver", nil, 2, "no-such-solver is no program"},
 		{all, "--save --only Vote", nil, 2, "--save: it needs the whole proof"},
