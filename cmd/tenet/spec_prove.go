@@ -96,8 +96,8 @@ func (f *specProveFlags) prepare(config string) (err error) {
 	if err == nil {
 		f.Certificates, err = smt.ParseCertificates(string(text))
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s: %w; delete the file, and write it again with --save", certificateFile(config), err)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !f.save {
+		return fmt.Errorf("%s: %w; write it again with --save", certificateFile(config), err)
 	}
 	return nil
 }
@@ -227,7 +227,7 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	case !r.Proved:
 		verdict = "only a part was tried, which holds"
 	}
-	fmt.Fprintf(w, "%s: %s (%s, %.1f s).\n%d lemmas, %d actions. Obligations: %d proved, %d unchanged, %d failed, %d undecided; "+
+	fmt.Fprintf(w, "%s: %s (%s, %.1f s).\nLemmas: %d. Actions: %d. Obligations: %d proved, %d unchanged, %d failed, %d undecided; "+
 		"%d outside the decidable fragment.\n", r.Model, verdict, r.Solver, r.Seconds, r.Lemmas, r.Actions,
 		r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
 	if len(r.LeftToGo) > 0 {
@@ -235,6 +235,11 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	}
 	if r.Test != nil {
 		fmt.Fprintf(w, "Tested first on %d states of the model, in which every action was taken.\n", r.Tested)
+	} else {
+		w.WriteString("Not tested: the ASSUMEs may contradict each other, and actions may be impossible or leave a variable unset.\n")
+	}
+	if len(r.Overridden) > 0 {
+		fmt.Fprintf(w, "The proof uses the module's own %s, not the model's replacement.\n", strings.Join(r.Overridden, ", "))
 	}
 	for _, x := range r.Weakened {
 		outcome := fmt.Sprintf("%s: %s", x.Status, x.Obligation)

@@ -41,6 +41,8 @@ func TestSpecProve(t *testing.T) {
 		{all, "", nil, 0, "proved for any size"},
 		{all, "--weaken", nil, 0, "Vote without \\A d \\in Node : <<n, d>> \\notin votes (Election.tla:10)\n    failed: Vote preserves OneVote"},
 		{all, "--weaken", []string{"UNCHANGED votes", `UNCHANGED votes /\ c \notin leaders`}, 18, "NOT NEEDED"},
+		{all, "--no-test", nil, 0, "Not tested: the ASSUMEs may contradict each other"},
+		{all + " CONSTANT Size = 2", "", []string{"VARIABLES", "Size == 3 VARIABLES"}, 0, "the module's own Size"},
 		{all, "--only Vote", nil, 0, "only a part was tried"},
 		{all, "-v", nil, 0, "outside the decidable fragment: Quorum -> Node (ASSUME.2 at Election.tla:4)"},
 		{all, "", []string{`\notin votes`, `\notin {}`}, 12, "the test on reachable states fails"},
@@ -70,6 +72,8 @@ func TestSpecProveSavesCertificates(t *testing.T) {
 	code, _, errs := tenet(t, "", "spec", "prove", model, "--solver=go")
 	require.Equal(t, 2, code)
 	require.Contains(t, errs, "Election.cert: line 1")
+	code, _, errs = tenet(t, "", "spec", "prove", model, "--save")
+	require.Zero(t, code, errs)
 }
 
 func TestSpecProvePrintsACounterexample(t *testing.T) {

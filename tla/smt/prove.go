@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/semantic"
 )
 
 // Options say how to prove a model. The zero value needs only Go.
@@ -39,6 +40,9 @@ type Result struct {
 	// Tested counts the distinct states of the test.
 	Tested   int64    `json:"tested"`
 	NotTaken []string `json:"not_taken,omitempty"`
+
+	// Overridden are the definitions that the model replaces, for the test only.
+	Overridden []string `json:"overridden,omitempty"`
 
 	Lemmas      int          `json:"lemmas"`
 	Actions     int          `json:"actions"`
@@ -110,6 +114,11 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{Lemmas: len(p.lemmas), Actions: len(p.actions)}
+	for _, c := range m.Config.Constants {
+		if d := m.Spec.Root.Lookup(c.Name.Text); d == nil || d.Kind != semantic.Constant {
+			r.Overridden = append(r.Overridden, c.Name.Text)
+		}
+	}
 	if !o.NoTest {
 		if err := r.test(ctx, m); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
 			return r, err
