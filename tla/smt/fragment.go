@@ -2,6 +2,7 @@ package smt
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -70,12 +71,12 @@ func findEdges(x *term, positive bool, depends map[*symbol][]*symbol, add func(f
 	switch {
 	case x.bound != nil:
 		around := universals()
+		depends = maps.Clone(depends)
 		for _, b := range x.bound {
 			if depends[b] = []*symbol{b}; (x.op == "exists") == positive {
 				depends[b] = around
 				add(around, b.sort)
 			}
-			defer delete(depends, b)
 		}
 	case x.symbol != nil && x.symbol.sort != nil && x.symbol.sort.kind != enumerations && len(x.args) > 0:
 		add(universals(), x.symbol.sort)

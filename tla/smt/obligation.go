@@ -28,11 +28,11 @@ func (p *proof) obligations() (all []obligation) {
 	th := p.theory
 	for _, q := range th.Queries { // that CHOOSE finds an element
 		o := obligation{name: q.Name, action: q.False, step: slices.Contains(p.actions, q.False)}
-		facts := slices.Concat(th.assumptions, []definition{th.definition(q.True[0])})
+		o.facts = slices.Concat(th.assumptions, []definition{th.definition(q.True[0])})
 		if o.step {
-			facts = append(facts, p.hypotheses(nil)...)
+			o.facts = append(o.facts, p.hypotheses(nil)...)
 		}
-		o.facts = append(facts, definition{name: "goal", formula: not(th.definition(q.False).formula)})
+		o.facts = append(o.facts, definition{name: "goal", formula: not(th.definition(q.False).formula)})
 		o.original = o.facts
 		all = append(all, o)
 	}

@@ -112,7 +112,7 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 
 // relations are the operators that say something of two values.
 var relations = map[string]func(x, y value) *term{
-	"=":         func(x, y value) *term { return equal(x, y) },
+	"=":         equal,
 	"#":         func(x, y value) *term { return not(equal(x, y)) },
 	`\in`:       func(x, y value) *term { return setOf(y).has(x) },
 	`\notin`:    func(x, y value) *term { return not(setOf(y).has(x)) },

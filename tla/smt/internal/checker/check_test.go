@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/tla/smt/internal/sat"
 )
@@ -29,7 +30,7 @@ func TestCheck(t *testing.T) {
 		"All_Mortal Goal;-1":      `step "-1"`,
 		"All_Mortal Goal;1 0:":    `step "0:"`,
 	} {
-		assert.ErrorContains(t, Check(mortals, certificate), want, certificate)
+		require.ErrorContains(t, Check(mortals, certificate), want, certificate)
 	}
 	assert.ErrorContains(t, Check(mortals, "Goal;"+strings.Repeat("0 ", 200)), "too large")
 }
@@ -65,7 +66,7 @@ func TestParseErrors(t *testing.T) {
 		"(assert " + strings.Repeat("(= true ", 50) + "(= zeus zeus)" + strings.Repeat(")", 51): "too large",
 	} {
 		_, err := Parse(strings.Replace(mortals, "(assert", text+"(assert", 1))
-		assert.ErrorContains(t, err, want)
+		require.ErrorContains(t, err, want)
 	}
 	for end := range strings.Index(mortals, "(check-sat)") + len("(check-sat)") {
 		assert.Error(t, Check(mortals[:end], "Absurd;"), "truncated at %d", end)

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -205,11 +206,14 @@ func (p *parser) expr(depth int) (e *Expr, name string) {
 }
 
 func (p *parser) quantifier(head string, depth int) *Expr {
-	q := p.symbol(Forall, Bool)
+	q, outer := p.symbol(Forall, Bool), map[string]*Symbol{}
+	defer maps.Copy(p.scope, outer)
 	for p.expect('('); !p.accept(')'); p.expect(')') {
 		p.expect('(')
 		name := p.word()
-		defer func(outer *Symbol) { p.scope[name] = outer }(p.scope[name])
+		if _, saved := outer[name]; !saved {
+			outer[name] = p.scope[name]
+		}
 		p.scope[name] = p.symbol(Variable, p.sort(false))
 		q.Bound = append(q.Bound, p.scope[name])
 	}

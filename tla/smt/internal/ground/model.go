@@ -245,7 +245,7 @@ func (m *model) explainEqual(a, b ref) {
 		up, down = up[:len(up)-1], down[:len(down)-1]
 	}
 	slices.Reverse(down)
-	path := append(up, down[1:]...)
+	path := slices.Concat(up, down[1:])
 	for i, y := range path[1:] {
 		x := path[i]
 		if eq := m.Equal(x, y); int(eq) >= len(m.relevant) || !m.relevant[eq] || !m.solver.Holds(eq) {
