@@ -7,7 +7,7 @@ replace github.com/tenet-go/tenet => ../..
 require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261226121041-a8ed23269f82
+	github.com/tenet-go/tenet v0.0.0-20261226145919-09c79898dc65
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000
 	go.etcd.io/etcd/client/v3 v3.7.4
 	go.etcd.io/etcd/server/v3 v3.7.4
