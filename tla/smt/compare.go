@@ -186,7 +186,7 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 }
 
 // collect adds the elements of sorts that are in a value.
-func (s *structure) collect(of *Type, d datum.Datum) {
+func (s *structure) collect(of *valueType, d datum.Datum) {
 	if of.scalar() {
 		s.add(of, d)
 	}

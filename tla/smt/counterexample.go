@@ -86,7 +86,9 @@ func findExample(ctx context.Context, s *Solver, facts []definition, used *signa
 	universe := map[string][]*term{}
 	var declarations, constraints strings.Builder
 	var asked []*term
-	integer := func(t *Type, x *term) *term { return (&symbol{role: builtin, name: "int", args: []*Type{t}}).of(x) }
+	integer := func(t *valueType, x *term) *term {
+		return (&symbol{role: builtin, name: "int", args: []*valueType{t}}).of(x)
+	}
 	for _, t := range used.sorts {
 		var elems []*symbol
 		if t.kind == enumerations {
@@ -164,7 +166,7 @@ func findExample(ctx context.Context, s *Solver, facts []definition, used *signa
 }
 
 // readExample makes TLA+ values of what the solver has printed for each term.
-func readExample(used *signature, universe map[string][]*term, entries []*term, printed func(*term) string, integer func(*Type, *term) *term) *example {
+func readExample(used *signature, universe map[string][]*term, entries []*term, printed func(*term) string, integer func(*valueType, *term) *term) *example {
 	e := &example{structure{elements: map[string][]datum.Datum{}}, map[string]map[string]datum.Datum{}}
 	meant := map[string]datum.Datum{"true": datum.Bool(true), "false": datum.Bool(false)}
 	for _, ofSets := range []bool{false, true} { // sets need their elements
@@ -287,8 +289,8 @@ func (e *example) thin(ctx context.Context, facts []definition) {
 
 // read returns the TLA+ value of x, in which the names around have the values
 // that the structure has bound.
-func (e *example) read(x value, t *Type, around []*symbol) datum.Datum {
-	each := func(of *Type, has func(value) *term, visit func(x value, around []*symbol)) {
+func (e *example) read(x value, t *valueType, around []*symbol) datum.Datum {
+	each := func(of *valueType, has func(value) *term, visit func(x value, around []*symbol)) {
 		for _, i := range instances("x", of) {
 			inner := slices.Concat(around, i.bound)
 			within := e.compile(has(i.value), inner)

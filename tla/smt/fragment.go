@@ -21,7 +21,7 @@ func cycle(facts []definition) string {
 	facts, _ = withAxioms(facts)
 	var edges []edge
 	for _, d := range facts {
-		add := func(from []*symbol, to *Type) {
+		add := func(from []*symbol, to *valueType) {
 			for _, b := range from {
 				if !slices.ContainsFunc(edges, func(e edge) bool { return e.from == b.sort.sort() && e.to == to.sort() }) {
 					edges = append(edges, edge{b.sort.sort(), to.sort(), d})
@@ -63,7 +63,7 @@ func describe(cycle []edge) string {
 
 // findEdges walks a formula. depends has, for each name that is bound around it,
 // the universally bound names on which it depends.
-func findEdges(x *term, positive bool, depends map[*symbol][]*symbol, add func(from []*symbol, to *Type)) {
+func findEdges(x *term, positive bool, depends map[*symbol][]*symbol, add func(from []*symbol, to *valueType)) {
 	universals := func() (all []*symbol) {
 		x.each(func(y *term) { all = append(all, depends[y.symbol]...) })
 		return all

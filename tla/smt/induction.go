@@ -35,11 +35,12 @@ type Induction struct {
 func (in *Induction) Theory() (th *Theory, err error) {
 	th = &Theory{module: in.Spec.Root.Name}
 	w := &writer{translator: translator{info: in.Spec.Info}, theory: th, root: in.Spec.Root}
-	w.typeOf = func(o *semantic.Object) *Type {
+	converted := map[*Type]*valueType{}
+	w.typeOf = func(o *semantic.Object) *valueType {
 		if in.Types[o.Name] == nil {
 			refuse("no type is given for %s", o.Name)
 		}
-		return in.Types[o.Name]
+		return in.Types[o.Name].convert(converted)
 	}
 	defer func() {
 		if err != nil {

@@ -15,13 +15,13 @@ type inference struct {
 	w *writer
 	// typing has the formula that gives each name its type.
 	typing map[*semantic.Object]part
-	types  map[*semantic.Object]*Type // nil while it is being inferred
+	types  map[*semantic.Object]*valueType // nil while it is being inferred
 }
 
 // infer makes the writer take types from the assumptions and from these
 // conjuncts of invariants. It returns the conjuncts that give types.
 func infer(w *writer, invariants []part) (typing []part) {
-	in := &inference{w, map[*semantic.Object]part{}, map[*semantic.Object]*Type{}}
+	in := &inference{w, map[*semantic.Object]part{}, map[*semantic.Object]*valueType{}}
 	var assumptions []part
 	for _, o := range w.root.Assumptions {
 		assumptions = append(assumptions, w.parts(`/\`, part{"ASSUME", o.Module, o.Body})...)
@@ -49,7 +49,7 @@ func (in *inference) find(formulas []part, kind semantic.Kind, operators ...stri
 	return found
 }
 
-func (in *inference) typeOf(o *semantic.Object) *Type {
+func (in *inference) typeOf(o *semantic.Object) *valueType {
 	t, begun := in.types[o]
 	p, typed := in.typing[o]
 	switch {
@@ -60,7 +60,7 @@ func (in *inference) typeOf(o *semantic.Object) *Type {
 	case !typed && o.Kind == semantic.Variable:
 		refuse(`the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`, o.Name)
 	case !typed:
-		in.types[o] = Set(Sort(o.Name))
+		in.types[o] = setType(&valueType{kind: elements, name: o.Name})
 		return in.types[o]
 	}
 	in.types[o] = nil
@@ -68,14 +68,14 @@ func (in *inference) typeOf(o *semantic.Object) *Type {
 	at, module := in.w.at, in.w.module
 	in.w.at, in.w.module = e, p.module
 	if t = setOf(in.w.expr(e.Args[1], scope{module: p.module})).of; e.Name.Text == `\subseteq` {
-		t = Set(t)
+		t = setType(t)
 	}
 	if e.Name.Text == `\notin` && t != nil && t.kind != elements {
 		refuse(`%[1]s has no type: \notin gives one only next to a CONSTANT set of model values; `+
 			`use a string or a number instead, or ASSUME %[1]s \in S for a larger set S`, o.Name)
 	}
 	count := 0
-	t = named(t, false, func(t *Type) {
+	t = named(t, false, func(t *valueType) {
 		if t.name = o.Name; count > 0 {
 			t.name += "." + strconv.Itoa(count+1)
 		}
@@ -89,7 +89,7 @@ func (in *inference) typeOf(o *semantic.Object) *Type {
 
 // named returns a type in which sets of sets have a sort for their elements. It
 // calls name for each sort that has no name yet.
-func named(t *Type, key bool, name func(*Type)) *Type {
+func named(t *valueType, key bool, name func(*valueType)) *valueType {
 	switch {
 	case t == nil:
 		return nil
@@ -101,7 +101,7 @@ func named(t *Type, key bool, name func(*Type)) *Type {
 	case t.kind == functions && !key && t.in == nil:
 		refuse("a set of functions in a type must have one domain: write it as [S -> T]")
 	case t.kind == sets && key && t.of != nil && t.of.kind <= numbers:
-		sort := Sets("", t.of)
+		sort := &valueType{kind: setElements, of: t.of}
 		name(sort)
 		named(t.of, true, name)
 		return sort

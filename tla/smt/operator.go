@@ -91,7 +91,7 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 		return equal(t.expr(args[0], next), t.expr(args[0], c))
 	case "SUBSET":
 		whole := setOf(t.expr(args[0], c))
-		return set{of: Set(whole.of), has: func(s value) *term { return subset(setOf(s), whole) }}
+		return set{of: setType(whole.of), has: func(s value) *term { return subset(setOf(s), whole) }}
 	case "BOOLEAN":
 		return enumerated([]value{yes, no})
 	case "Nat", "Int":

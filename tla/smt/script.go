@@ -10,7 +10,7 @@ import (
 
 // signature is what some formulas use, in the order of first use.
 type signature struct {
-	sorts   []*Type
+	sorts   []*valueType
 	symbols []*symbol
 	// steps are the terms x + 1 and x - 1.
 	steps []*term
@@ -30,7 +30,7 @@ func (s *signature) first(name string) bool {
 	return !s.seen[name]
 }
 
-func (s *signature) addSorts(sorts ...*Type) {
+func (s *signature) addSorts(sorts ...*valueType) {
 	for _, t := range sorts {
 		if t != nil && s.first("sort "+t.sort()) {
 			s.sorts = append(s.sorts, t)
@@ -58,7 +58,7 @@ func (s *signature) add(f *term) {
 }
 
 // literals returns the literals of a sort, numbers in ascending order.
-func (s *signature) literals(t *Type) []*symbol {
+func (s *signature) literals(t *valueType) []*symbol {
 	all := slices.DeleteFunc(slices.Clone(s.symbols), func(x *symbol) bool { return x.role != literal || x.sort.sort() != t.sort() })
 	slices.SortStableFunc(all, func(a, b *symbol) int { return cmp.Compare(a.number(), b.number()) })
 	return all
@@ -141,7 +141,7 @@ func (s *signature) axioms() (all []definition) {
 	return all
 }
 
-func numberVariable(t *Type) *term { return (&symbol{role: variable, name: "x", sort: t}).of() }
+func numberVariable(t *valueType) *term { return (&symbol{role: variable, name: "x", sort: t}).of() }
 
 // declarations declares the sorts and symbols.
 func (s *signature) declarations() string {
@@ -185,7 +185,7 @@ func script(facts []definition) string {
 const logic = "(set-logic UF)\n"
 
 // allAmong says that a sort has no other elements than these.
-func allAmong(t *Type, elems []*symbol) *term {
+func allAmong(t *valueType, elems []*symbol) *term {
 	x := &symbol{role: variable, name: "x", sort: t}
 	var any []*term
 	for _, e := range elems {

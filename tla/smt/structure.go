@@ -114,14 +114,14 @@ func (s *structure) each(sort string, at int, decisive bool, body code) code {
 }
 
 // add makes a value an element of a sort.
-func (s *structure) add(sort *Type, d datum.Datum) {
+func (s *structure) add(sort *valueType, d datum.Datum) {
 	if name := sort.sort(); !slices.ContainsFunc(s.elements[name], func(e datum.Datum) bool { return datum.Equal(e, d) }) {
 		s.elements[name] = append(s.elements[name], d)
 	}
 }
 
 // any is the value of a symbol where nothing says what it is.
-func (s *structure) any(sort *Type) datum.Datum {
+func (s *structure) any(sort *valueType) datum.Datum {
 	switch {
 	case sort == nil:
 		return datum.Bool(false)

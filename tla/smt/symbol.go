@@ -14,8 +14,8 @@ import (
 type symbol struct {
 	role role
 	name string
-	args []*Type
-	sort *Type // of the result; nil for a relation
+	args []*valueType
+	sort *valueType // of the result; nil for a relation
 	// chosen says that a bound name is what a CHOOSE means.
 	chosen bool
 	// place is the part of a TLA+ constant or variable that the symbol stands for.
@@ -59,7 +59,7 @@ func (s *symbol) String() string {
 	return "$" + s.name
 }
 
-func sortName(t *Type) string {
+func sortName(t *valueType) string {
 	if t == nil {
 		return "Bool"
 	}
@@ -79,18 +79,18 @@ func escaped(text string) string {
 	return b.String()
 }
 
-func number(of *Type, n int) *term {
+func number(of *valueType, n int) *term {
 	return (&symbol{role: literal, name: strconv.Itoa(n), sort: of}).of()
 }
 
 func text(s string) scalar {
-	of := &Type{kind: enumerations, labels: []string{s}}
+	of := &valueType{kind: enumerations, labels: []string{s}}
 	return scalar{of: of, term: (&symbol{role: literal, name: s, sort: of}).of()}
 }
 
 // relate applies a built-in relation of numbers.
-func relate(op string, of *Type, x, y *term) *term {
-	return (&symbol{role: builtin, name: op, args: []*Type{of, of}}).of(x, y)
+func relate(op string, of *valueType, x, y *term) *term {
+	return (&symbol{role: builtin, name: op, args: []*valueType{of, of}}).of(x, y)
 }
 
 // place is a part of a constant or variable, such as log[n].term. It becomes one
@@ -112,7 +112,7 @@ type key struct {
 	when  *term // under which the value is this key
 	name  string
 	args  []*term
-	sorts []*Type
+	sorts []*valueType
 	// datum makes the key from the values of args, which next returns in turn.
 	datum func(next func() datum.Datum) datum.Datum
 }
@@ -127,7 +127,7 @@ func (p place) at(k key) place {
 }
 
 // term applies the place's symbol. sort is nil for a relation.
-func (p place) term(sort *Type) *term {
+func (p place) term(sort *valueType) *term {
 	s, args := &symbol{role: declared, name: p.root, sort: sort, place: &p}, []*term(nil)
 	for _, k := range p.path {
 		s.name, s.args, args = s.name+k.name, append(s.args, k.sorts...), append(args, k.args...)
@@ -139,7 +139,7 @@ func (p place) term(sort *Type) *term {
 }
 
 // value returns what the place holds.
-func (p place) value(t *Type) value {
+func (p place) value(t *valueType) value {
 	switch t.kind {
 	case booleans:
 		return p.term(nil)
@@ -172,22 +172,22 @@ func (p place) value(t *Type) value {
 		}
 		return r
 	case enumerations:
-		t = &Type{kind: enumerations, labels: t.labels, open: p.assigned}
+		t = &valueType{kind: enumerations, labels: t.labels, open: p.assigned}
 	}
 	return element(t, p.term(t))
 }
 
 // element returns the value that a term of a scalar type stands for.
-func element(t *Type, self *term) value {
+func element(t *valueType, self *term) value {
 	if t.kind != setElements {
 		return scalar{of: t, term: self}
 	}
-	has := &symbol{role: builtin, name: hasOp, args: []*Type{t, t.of}}
+	has := &symbol{role: builtin, name: hasOp, args: []*valueType{t, t.of}}
 	return set{of: t.of, sort: t, term: self, has: func(x value) *term { return has.of(self, termOf(x, t.of)) }}
 }
 
 // keys returns the keys that a value of a type can be.
-func keys(x value, t *Type) (all []key) {
+func keys(x value, t *valueType) (all []key) {
 	switch t.kind {
 	case booleans:
 		f := formula(x)
@@ -205,7 +205,7 @@ func keys(x value, t *Type) (all []key) {
 		}
 	case records, unions:
 		r := as[record](x, "a tuple or record")
-		i := slices.IndexFunc(t.shapes(), func(shape *Type) bool { return slices.Equal(shape.labels, r.labels) })
+		i := slices.IndexFunc(t.shapes(), func(shape *valueType) bool { return slices.Equal(shape.labels, r.labels) })
 		if i < 0 {
 			refuse("found an element of %v, expected one of %v", typeOf(r), t)
 		}
@@ -215,12 +215,12 @@ func keys(x value, t *Type) (all []key) {
 		all = recordKeys(r, t.shapes()[i], "~"+strconv.Itoa(i))
 	default:
 		next := func(next func() datum.Datum) datum.Datum { return next() }
-		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*Type{t}, datum: next}}
+		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*valueType{t}, datum: next}}
 	}
 	return slices.DeleteFunc(all, func(k key) bool { return k.when == no })
 }
 
-func recordKeys(r record, t *Type, name string) (all []key) {
+func recordKeys(r record, t *valueType, name string) (all []key) {
 	var fields [][]key
 	for i, field := range r.fields {
 		fields = append(fields, keys(field, t.parts[i]))

@@ -14,8 +14,8 @@ type Theory struct {
 	Queries []Query
 
 	module      string
-	types       map[string]*Type // of the constants and variables
-	sorts       []*Type
+	types       map[string]*valueType // of the constants and variables
+	sorts       []*valueType
 	variables   []string
 	assumptions []definition // about the constants
 	definitions []definition
@@ -82,14 +82,14 @@ func (th *Theory) find(name string, formulas ...string) {
 }
 
 // declare adds a constant or variable, and the sorts of its type.
-func (th *Theory) declare(name string, of *Type) {
+func (th *Theory) declare(name string, of *valueType) {
 	of.check(of, false)
 	if th.types == nil {
-		th.types = map[string]*Type{}
+		th.types = map[string]*valueType{}
 	}
 	th.types[name] = of
 	for _, t := range of.sorts() {
-		if i := slices.IndexFunc(th.sorts, func(s *Type) bool { return s.name == t.name }); i < 0 || t.inferred || t.name == "" {
+		if i := slices.IndexFunc(th.sorts, func(s *valueType) bool { return s.name == t.name }); i < 0 || t.inferred || t.name == "" {
 			th.sorts = append(th.sorts, t)
 		} else if th.sorts[i] != t {
 			refuse("two types have the name %s", t.name)

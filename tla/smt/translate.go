@@ -14,7 +14,7 @@ import (
 type translator struct {
 	info *semantic.Info
 	// typeOf returns the type of a constant or variable.
-	typeOf func(*semantic.Object) *Type
+	typeOf func(*semantic.Object) *valueType
 	// chosen are the elements that CHOOSE has named since the innermost formula
 	// began around which they can be bound.
 	chosen []chosen
@@ -375,7 +375,7 @@ func (t *translator) record(fields []*syntax.Field, c scope) (r record) {
 
 // recordSet translates [a : S, b : T] and S \X T, given a record of the sets.
 func recordSet(sets record) set {
-	of := &Type{kind: records, labels: sets.labels}
+	of := &valueType{kind: records, labels: sets.labels}
 	for _, s := range sets.fields {
 		of.parts = append(of.parts, setOf(s).of)
 	}
@@ -416,7 +416,7 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 // functionSet translates [S -> T]. That the domain is S is not said, but
 // checked on the text.
 func functionSet(domain, to set) set {
-	return set{of: &Type{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
+	return set{of: &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
 		g := as[function](f, "a function")
 		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
 		return all(domain.of, func(x value) *term {

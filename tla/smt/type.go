@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Type says which values a constant, a variable or a bound name has.
-type Type struct {
+// valueType says which values a constant, a variable or a bound name has.
+type valueType struct {
 	kind kind
-	name string // of the sort, for the kinds that have one
-	of   *Type  // of the elements of a set
-	from *Type  // of the arguments of a function
-	to   *Type  // of the values of a function
+	name string     // of the sort, for the kinds that have one
+	of   *valueType // of the elements of a set
+	from *valueType // of the arguments of a function
+	to   *valueType // of the values of a function
 	// in is the domain of a function, if it is known.
 	in func(value) *term
 	// labels are the strings of an enumeration, or the sorted fields of a record.
@@ -20,11 +20,11 @@ type Type struct {
 	// open says that a string may be none of the labels: see place.assigned.
 	open bool
 	// parts are the types of a record's fields, or the records of a union.
-	parts []*Type
+	parts []*valueType
 	// Numbers that were inferred share a sort once they are compared. merged is
 	// then the type that stands for both.
 	inferred, declared bool
-	merged             *Type
+	merged             *valueType
 }
 
 type kind uint8
@@ -41,37 +41,24 @@ const (
 	unions  // of records with different fields
 )
 
-// Sort is the type of things about which nothing is known but whether two of
-// them are the same.
-func Sort(name string) *Type { return &Type{kind: elements, name: name} }
+func setType(of *valueType) *valueType { return &valueType{kind: sets, of: of} }
 
-// Numbers is the type of integers. The solver knows their order, the literals,
-// and which number follows which.
-func Numbers(name string) *Type { return &Type{kind: numbers, name: name} }
+func functionType(from, to *valueType) *valueType {
+	return &valueType{kind: functions, from: from, to: to}
+}
 
-// Set is the type of sets. Formulas may ask for their elements, but not
-// quantify over such sets.
-func Set(of *Type) *Type { return &Type{kind: sets, of: of} }
-
-// Sets is the type of sets over which formulas quantify. They are elements of a
-// sort of their own.
-func Sets(name string, of *Type) *Type { return &Type{kind: setElements, name: name, of: of} }
-
-// Function is the type of functions.
-func Function(from, to *Type) *Type { return &Type{kind: functions, from: from, to: to} }
-
-var boolean = &Type{kind: booleans}
+var boolean = &valueType{kind: booleans}
 
 // someNumbers returns a type of numbers that has not been compared with any other.
-func someNumbers() *Type { return &Type{kind: numbers, inferred: true} }
+func someNumbers() *valueType { return &valueType{kind: numbers, inferred: true} }
 
 // scalar reports whether the values are elements of a sort.
-func (t *Type) scalar() bool { return t.kind <= setElements }
+func (t *valueType) scalar() bool { return t.kind <= setElements }
 
-func (t *Type) isSet() bool { return t.kind == sets || t.kind == setElements }
+func (t *valueType) isSet() bool { return t.kind == sets || t.kind == setElements }
 
 // root returns the type that stands for all that t was merged with.
-func (t *Type) root() *Type {
+func (t *valueType) root() *valueType {
 	for t.merged != nil {
 		t = t.merged
 	}
@@ -80,7 +67,7 @@ func (t *Type) root() *Type {
 
 // sort returns the name of a scalar type's sort. It may change until all
 // formulas are translated.
-func (t *Type) sort() string {
+func (t *valueType) sort() string {
 	switch t = t.root(); {
 	case t.name != "":
 		return t.name
@@ -93,7 +80,7 @@ func (t *Type) sort() string {
 }
 
 // String returns the type as TLA+ would write the set of its values.
-func (t *Type) String() string {
+func (t *valueType) String() string {
 	switch {
 	case t == nil:
 		return "unknown"
@@ -124,15 +111,15 @@ func (t *Type) String() string {
 }
 
 // shapes returns the records of a union, or t itself.
-func (t *Type) shapes() []*Type {
+func (t *valueType) shapes() []*valueType {
 	if t.kind == unions {
 		return t.parts
 	}
-	return []*Type{t}
+	return []*valueType{t}
 }
 
 // join returns a type that has the values of both. nil is an unknown type.
-func join(x, y *Type) *Type {
+func join(x, y *valueType) *valueType {
 	switch {
 	case x == nil:
 		return y
@@ -147,14 +134,14 @@ func join(x, y *Type) *Type {
 		} else if y.kind == setElements {
 			return y
 		}
-		return Set(of)
+		return setType(of)
 	case x.kind != y.kind:
 	case x.kind == booleans:
 		return x
 	case x.kind == enumerations:
-		return &Type{kind: enumerations, open: x.open || y.open, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
+		return &valueType{kind: enumerations, open: x.open || y.open, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
 	case x.kind == functions:
-		return Function(join(x.from, y.from), join(x.to, y.to))
+		return functionType(join(x.from, y.from), join(x.to, y.to))
 	case x.kind == numbers && (x.root().inferred || y.root().inferred):
 		keep, other := x.root(), y.root()
 		if keep.inferred && (!other.inferred || keep.name == "" || other.declared && !keep.declared) {
@@ -167,15 +154,15 @@ func join(x, y *Type) *Type {
 	return nil
 }
 
-func joinRecords(x, y *Type) *Type {
+func joinRecords(x, y *valueType) *valueType {
 	all := slices.Clone(x.shapes())
 	for _, shape := range y.shapes() {
-		i := slices.IndexFunc(all, func(t *Type) bool { return slices.Equal(t.labels, shape.labels) })
+		i := slices.IndexFunc(all, func(t *valueType) bool { return slices.Equal(t.labels, shape.labels) })
 		if i < 0 {
 			all = append(all, shape)
 			continue
 		}
-		both := &Type{kind: records, labels: shape.labels}
+		both := &valueType{kind: records, labels: shape.labels}
 		for j, part := range shape.parts {
 			both.parts = append(both.parts, join(all[i].parts[j], part))
 		}
@@ -184,12 +171,12 @@ func joinRecords(x, y *Type) *Type {
 	if len(all) == 1 {
 		return all[0]
 	}
-	return &Type{kind: unions, parts: all}
+	return &valueType{kind: unions, parts: all}
 }
 
 // check refuses a type that first-order symbols cannot represent. A key is the
 // element of a set or the argument of a function.
-func (t *Type) check(whole *Type, key bool) {
+func (t *valueType) check(whole *valueType, key bool) {
 	switch {
 	case t == nil:
 		refuse("the type %v is incomplete", whole)
@@ -209,8 +196,8 @@ func (t *Type) check(whole *Type, key bool) {
 }
 
 // sorts returns the scalar types in t.
-func (t *Type) sorts() (all []*Type) {
-	for _, part := range append([]*Type{t.of, t.from, t.to}, t.parts...) {
+func (t *valueType) sorts() (all []*valueType) {
+	for _, part := range append([]*valueType{t.of, t.from, t.to}, t.parts...) {
 		if part != nil {
 			all = append(all, part.sorts()...)
 		}

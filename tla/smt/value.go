@@ -19,19 +19,19 @@ type (
 	// scalar is an element of a sort plus an offset. A literal number has only
 	// the offset.
 	scalar struct {
-		of     *Type
+		of     *valueType
 		term   *term
 		offset int
 	}
 	set struct {
-		of  *Type // nil if the text does not tell
+		of  *valueType // nil if the text does not tell
 		has func(value) *term
 		// sort and term are nil unless the set is an element of a sort.
-		sort *Type
+		sort *valueType
 		term *term
 	}
 	function struct {
-		from *Type
+		from *valueType
 		in   func(value) *term // whether an argument is in the domain; nil if the type says it
 		at   func(value) value
 		by   *translator // which translates the values when they are needed, or nil
@@ -118,7 +118,7 @@ func (r record) index(label value) int {
 }
 
 // typeOf returns the type of a value, as far as it is known.
-func typeOf(x value) *Type {
+func typeOf(x value) *valueType {
 	switch x := x.(type) {
 	case *term:
 		return boolean
@@ -128,19 +128,19 @@ func typeOf(x value) *Type {
 		if x.sort != nil {
 			return x.sort
 		}
-		return Set(x.of)
+		return setType(x.of)
 	case record:
-		t := &Type{kind: records, labels: x.labels}
+		t := &valueType{kind: records, labels: x.labels}
 		for _, field := range x.fields {
 			t.parts = append(t.parts, typeOf(field))
 		}
 		return t
 	}
-	return Function(x.(function).from, nil)
+	return functionType(x.(function).from, nil)
 }
 
 // isOf reports whether the set is an element of a type's sort.
-func (s set) isOf(t *Type) bool {
+func (s set) isOf(t *valueType) bool {
 	return s.sort != nil && t != nil && t.kind == setElements && s.sort.name == t.name && join(s.of, t.of) != nil
 }
 
@@ -148,7 +148,7 @@ func (s set) isOf(t *Type) bool {
 const maxOffset = 8
 
 // termOf returns the term of an element of a sort.
-func termOf(x value, of *Type) *term {
+func termOf(x value, of *valueType) *term {
 	if s, ok := x.(set); ok && of.kind == setElements {
 		if !s.isOf(of) {
 			refuse("found a computed set, expected a bound name or a variable that is an element of %v", of)
@@ -168,7 +168,7 @@ func termOf(x value, of *Type) *term {
 		refuse("found the offset %d, expected at most %d: the solver knows only which number follows which", s.offset, maxOffset)
 	}
 	for range steps {
-		s.term = (&symbol{role: builtin, name: op, args: []*Type{of}, sort: of}).of(s.term)
+		s.term = (&symbol{role: builtin, name: op, args: []*valueType{of}, sort: of}).of(s.term)
 	}
 	return s.term
 }
@@ -296,9 +296,9 @@ type instance struct {
 	value value
 }
 
-func instances(name string, of *Type) (all []instance) {
+func instances(name string, of *valueType) (all []instance) {
 	if of != nil && of.kind == sets && of.of != nil && of.of.kind <= numbers {
-		of = Sets("", of.of)
+		of = &valueType{kind: setElements, of: of.of}
 	}
 	switch {
 	case of == nil:
@@ -338,7 +338,7 @@ func instances(name string, of *Type) (all []instance) {
 }
 
 // all says that something is true of all values of a type.
-func all(of *Type, body func(value) *term) *term {
+func all(of *valueType, body func(value) *term) *term {
 	var cases []*term
 	for _, x := range instances("x", of) {
 		cases = append(cases, quantified("forall", x.bound, body(x.value)))
@@ -347,7 +347,7 @@ func all(of *Type, body func(value) *term) *term {
 }
 
 // some says that something is true of a value of a type.
-func some(of *Type, body func(value) *term) *term {
+func some(of *valueType, body func(value) *term) *term {
 	return not(all(of, func(x value) *term { return not(body(x)) }))
 }
 
