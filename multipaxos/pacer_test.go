@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/quorum"
 )
 
 // Requests whose responses were lost must not add up: each would hide one
@@ -25,4 +27,17 @@ func TestPacerForgetsLostRequests(t *testing.T) {
 		hidden++
 	}
 	require.LessOrEqual(t, hidden, 10)
+}
+
+func TestAReadNeedsHeartbeatsOnlyToAPromptQuorum(t *testing.T) {
+	nodes, err := quorum.Majority(1, 2, 3)
+	require.NoError(t, err)
+	n := &Node{roster: firstRoster(nodes), lead: &leadership{
+		self:      nodes.Add(0, 1),
+		followers: []follower{{id: 2, self: nodes.Add(0, 2)}, {id: 3, self: nodes.Add(0, 3), round: 1}},
+	}}
+	spare := func(h Heartbeat) []bool { return []bool{n.Pacer().Sending(2, h), n.Pacer().Sending(3, h)} }
+	require.Equal(t, []bool{false, true}, spare(Heartbeat{Round: 1}), "the lower ID is preferred")
+	require.Equal(t, []bool{true, false}, spare(Heartbeat{Round: 2}), "node 2 has missed a round")
+	require.Equal(t, []bool{false, false}, spare(Heartbeat{Round: 2, Ask: true}))
 }
