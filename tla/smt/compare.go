@@ -154,6 +154,9 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 		if t.kind == numbers {
 			s.add(t, datum.Int(0))
 		}
+		if t.kind == setElements && len(s.elements[t.sort()]) == 0 {
+			s.add(t, datum.EmptySet)
+		}
 		if t.kind != enumerations && len(s.elements[t.sort()]) == 0 {
 			return nil, fmt.Errorf("the model has no %s: in a theory no sort is empty", t)
 		}

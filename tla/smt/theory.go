@@ -31,7 +31,7 @@ type definition struct {
 // text returns the formula in TLA+.
 func (d definition) text() string {
 	if strings.HasSuffix(d.source.name, nextState) {
-		return "(" + syntax.PrintExpr(d.source.expr) + ")'"
+		return "(\n" + syntax.PrintExpr(d.source.expr) + ")'" // bulleted lists keep their columns
 	}
 	return syntax.PrintExpr(d.source.expr)
 }
