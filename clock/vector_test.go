@@ -85,13 +85,13 @@ func TestVectorsAreCanonical(t *testing.T) {
 
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
-		"the number of nodes is cut off":                    {},
-		"the number of nodes is cut off, too large, or not": {0x81, 0},
-		"the number of nodes is 9, but 2 bytes":             {9, 1, 1},
-		"node 1 after node 1, expected them":                {2, 1, 1, 1, 1},
-		"the count of node 1 is 0, expected 1 to":           {1, 1, 0},
-		"the count of node 1 is 9223372036854775808,":       {1, 1, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1},
-		"the encoding has ended, but 1 bytes":               {0, 0},
+		"the number of nodes is cut off":                  {},
+		"the number of nodes is not in its shortest form": {0x81, 0},
+		"the number of nodes is 9, but 2 bytes":           {9, 1, 1},
+		"node 1 after node 1, expected them":              {2, 1, 1, 1, 1},
+		"the count of node 1 is 0, expected 1 to":         {1, 1, 0},
+		"the count of node 1 is 9223372036854775808,":     {1, 1, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1},
+		"the encoding has ended, but 1 bytes":             {0, 0},
 	} {
 		v, err := clock.DecodeVector(b)
 		require.ErrorIs(t, err, clock.ErrMalformed)

@@ -65,7 +65,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		"9 is no delta, expected 2 or 3":                     {9},
 		"the length of the name of the counter is 5, but":    {2, 5, 'x'},
 		"the number of shares is 3, but 4 bytes follow":      {2, 0, 3, 1, 0, 2, 0},
-		"node 4294967296, expected at most":                  {2, 0, 1, 0x80, 0x80, 0x80, 0x80, 0x10, 0, 2, 0},
+		"a node is 4294967296, expected at most":             {2, 0, 1, 0x80, 0x80, 0x80, 0x80, 0x10, 0, 2, 0},
 		"the share of 1 has version 0, expected at least":    {2, 0, 1, 1, 0, 0, 0},
 		"the share of 1 after that of 1, expected them":      {2, 0, 2, 1, 0, 2, 0, 1, 0, 2, 0},
 		"the share of 1 has a list of transfers, which":      {2, 0, 1, 1, 0, 3, 0, 0, 0, 0},

@@ -127,11 +127,7 @@ func DecodeDigest(b []byte) (Digest, error) {
 	if tag := r.Byte("the kind of message"); tag != tagDigest {
 		r.Fail("%d is no digest, expected %d", tag, tagDigest)
 	}
-	d := readDigest(r)
-	if err := r.End(); err != nil {
-		return Digest{}, fmt.Errorf("counter: digest: %w", err)
-	}
-	return d, nil
+	return wire.Finish(r, "counter: digest", readDigest(r))
 }
 
 func readDigest(r *wire.Reader) Digest {

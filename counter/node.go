@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -232,7 +233,7 @@ func (n *Node) Clone() machine.Machine {
 // AppendTo appends the canonical encoding to b. The node's own latest share
 // follows from the rest.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = appendShares(append(b, bit(n.lost)), n.state.shares)
+	b = appendShares(append(b, wire.Bit(n.lost)), n.state.shares)
 	for _, k := range n.writing {
 		b = k.AppendTo(b)
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
-	"math"
 	"slices"
 	"strings"
 
@@ -46,13 +45,7 @@ func (r Replica) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.Node)), r.Incarnation)
 }
 
-func readReplica(r *wire.Reader) Replica {
-	id := r.Uvarint("a node")
-	if id > math.MaxUint32 {
-		r.Fail("node %d, expected at most %d", id, uint32(math.MaxUint32))
-	}
-	return Replica{machine.NodeID(id), r.Uvarint("its incarnation")}
-}
+func readReplica(r *wire.Reader) Replica { return Replica{r.Node(), r.Uvarint("its incarnation")} }
 
 // Replicas is a set of replicas. Incarnations of a node that follow one another
 // take the space of one. The zero value is empty. It is immutable.

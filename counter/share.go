@@ -146,7 +146,7 @@ func (s Share) AppendTo(b []byte) []byte { return s.appendTo(b) }
 func (s *Share) appendTo(b []byte) []byte {
 	b = s.Replica.AppendTo(b)
 	plain := s.Transfers == nil
-	b = binary.AppendUvarint(b, s.Version<<1|uint64(bit(!plain)))
+	b = binary.AppendUvarint(b, s.Version<<1|uint64(wire.Bit(!plain)))
 	b = binary.AppendVarint(b, s.Total)
 	if plain {
 		return b
@@ -157,18 +157,11 @@ func (s *Share) appendTo(b []byte) []byte {
 	for _, g := range t.Given {
 		b = binary.AppendUvarint(g.To.AppendTo(b), uint64(g.Amount))
 	}
-	b = append(b, bit(t.Closed))
+	b = append(b, wire.Bit(t.Closed))
 	if t.Closed {
 		b = t.Heir.AppendTo(b)
 	}
 	return b
-}
-
-func bit(v bool) byte {
-	if v {
-		return 1
-	}
-	return 0
 }
 
 // readShares reads a list of shares of different replicas, in order.

@@ -1,7 +1,6 @@
 package detector
 
 import (
-	"fmt"
 	"math"
 	"time"
 
@@ -16,21 +15,17 @@ type Codec struct{}
 // DecodeMessage decodes a message.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	m := readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("detector: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "detector: message", readMessage(r))
 }
 
 func readMessage(r *wire.Reader) machine.Message {
 	switch tag := r.Byte("the kind of message"); tag {
 	case tagPing:
-		return Ping{readTime(r), readNode(r), readNews(r)}
+		return Ping{readTime(r), r.Node(), readNews(r)}
 	case tagAck:
-		return Ack{readTime(r), readNode(r), readNode(r), readNews(r)}
+		return Ack{readTime(r), r.Node(), r.Node(), readNews(r)}
 	case tagAsk:
-		return Ask{readTime(r), readNode(r), readNews(r)}
+		return Ask{readTime(r), r.Node(), readNews(r)}
 	case tagTell:
 		return Tell{readNews(r)}
 	case tagBeat:
@@ -46,34 +41,10 @@ func readMessage(r *wire.Reader) machine.Message {
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := Life{readUint32(r, "the life", MaxLife)}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("detector: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish[machine.Record](r, "detector: record", Life{uint32(r.AtMost("the life", MaxLife))})
 }
 
-func readUint32(r *wire.Reader, what string, most uint64) uint32 {
-	n := r.Uvarint(what)
-	if n > most {
-		r.Fail("%s is %d, expected at most %d", what, n, most)
-		return 0
-	}
-	return uint32(n)
-}
-
-func readNode(r *wire.Reader) machine.NodeID {
-	return machine.NodeID(readUint32(r, "a node", math.MaxUint32))
-}
-
-func readTime(r *wire.Reader) time.Duration {
-	n := r.Uvarint("a time")
-	if n > math.MaxInt64 {
-		r.Fail("a time is %d, expected at most %d", n, int64(math.MaxInt64))
-		return 0
-	}
-	return time.Duration(n)
-}
+func readTime(r *wire.Reader) time.Duration { return time.Duration(r.AtMost("a time", math.MaxInt64)) }
 
 // leastNews is how many bytes an element of News takes at least.
 const leastNews = 5
@@ -85,13 +56,13 @@ func readNews(r *wire.Reader) []News {
 	}
 	news := make([]News, n)
 	for i := range news {
-		id := readNode(r)
-		incarnation := NewIncarnation(readUint32(r, "a life", MaxLife), readUint32(r, "a turn", math.MaxUint32))
+		id := r.Node()
+		incarnation := NewIncarnation(uint32(r.AtMost("a life", MaxLife)), uint32(r.AtMost("a turn", math.MaxUint32)))
 		status := r.Byte("a status")
 		if status > byte(Left) {
 			r.Fail("a status is %d, expected at most %d", status, Left)
 		}
-		news[i] = News{Member{id, incarnation, Status(status)}, readNode(r)}
+		news[i] = News{Member{id, incarnation, Status(status)}, r.Node()}
 		if r.Failed() {
 			return nil
 		}

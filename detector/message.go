@@ -1,11 +1,11 @@
 package detector
 
 import (
-	"encoding/binary"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -74,41 +74,26 @@ const (
 	tagMeet
 )
 
-func appendNews(b []byte, news []News) []byte {
-	b = binary.AppendUvarint(b, uint64(len(news)))
-	for _, n := range news {
-		b = n.AppendTo(b)
-	}
-	return b
-}
-
-func appendNumbers(b []byte, numbers ...uint64) []byte {
-	for _, n := range numbers {
-		b = binary.AppendUvarint(b, n)
-	}
-	return b
-}
-
 // AppendTo appends the canonical encoding to b.
 func (m Ping) AppendTo(b []byte) []byte {
-	return appendNews(appendNumbers(append(b, tagPing), uint64(m.At), uint64(m.For)), m.News)
+	return wire.AppendList(wire.AppendUints(append(b, tagPing), uint64(m.At), uint64(m.For)), m.News)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Ack) AppendTo(b []byte) []byte {
-	return appendNews(appendNumbers(append(b, tagAck), uint64(m.At), uint64(m.For), uint64(m.Of)), m.News)
+	return wire.AppendList(wire.AppendUints(append(b, tagAck), uint64(m.At), uint64(m.For), uint64(m.Of)), m.News)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Ask) AppendTo(b []byte) []byte {
-	return appendNews(appendNumbers(append(b, tagAsk), uint64(m.At), uint64(m.Target)), m.News)
+	return wire.AppendList(wire.AppendUints(append(b, tagAsk), uint64(m.At), uint64(m.Target)), m.News)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m Tell) AppendTo(b []byte) []byte { return appendNews(append(b, tagTell), m.News) }
+func (m Tell) AppendTo(b []byte) []byte { return wire.AppendList(append(b, tagTell), m.News) }
 
 // AppendTo appends the canonical encoding to b.
-func (m Meet) AppendTo(b []byte) []byte { return appendNews(append(b, tagMeet), m.News) }
+func (m Meet) AppendTo(b []byte) []byte { return wire.AppendList(append(b, tagMeet), m.News) }
 
 // AppendTo appends the canonical encoding to b.
-func (m Beat) AppendTo(b []byte) []byte { return appendNews(append(b, tagBeat), m.News) }
+func (m Beat) AppendTo(b []byte) []byte { return wire.AppendList(append(b, tagBeat), m.News) }

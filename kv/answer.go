@@ -143,10 +143,8 @@ func appendHead(b []byte, a Answer) []byte {
 }
 
 func appendPair(b []byte, p *Pair) []byte {
-	b = appendString(appendString(b, p.Key), p.Value)
-	for _, n := range [...]uint64{p.CreateRevision, p.ModRevision, p.Version, p.Lease} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendString(wire.AppendString(b, p.Key), p.Value)
+	b = wire.AppendUints(b, p.CreateRevision, p.ModRevision, p.Version, p.Lease)
 	return b
 }
 
@@ -181,16 +179,11 @@ func DecodeAnswer(s string) (Answer, error) {
 	for range r.CountOf("number of results", 2) {
 		a.Results = append(a.Results, Result{r.Uvarint("count"), readPairs(r)})
 	}
-	if err := r.End(); err != nil {
-		return Answer{}, fmt.Errorf("kv: decode an answer: %w", err)
-	}
-	return a, nil
+	return wire.Finish(r, "kv: decode an answer", a)
 }
 
-func appendCount(b []byte, n int) []byte { return binary.AppendUvarint(b, uint64(n)) }
-
 func appendPairs(b []byte, pairs []*Pair, without Without) []byte {
-	b = appendCount(b, len(pairs))
+	b = wire.AppendUint(b, len(pairs))
 	for _, p := range pairs {
 		if without != WithoutNothing {
 			bare := *p

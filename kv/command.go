@@ -103,10 +103,10 @@ func (t *Txn) appendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(t.If)))
 	for i := range t.If {
 		c := &t.If[i]
-		b = appendString(appendString(b, c.Key), c.End)
+		b = wire.AppendString(wire.AppendString(b, c.Key), c.End)
 		b = append(b, byte(c.Target), byte(c.Relation))
 		if c.Target == Value {
-			b = appendString(b, c.Text)
+			b = wire.AppendString(b, c.Text)
 		} else {
 			b = binary.AppendUvarint(b, c.Number)
 		}
@@ -124,17 +124,17 @@ func (o *Op) appendTo(b []byte) []byte {
 	if o.Kind == KindTxn && o.Txn != nil {
 		return o.Txn.appendTo(append(b, byte(o.Kind)))
 	}
-	b = appendString(append(b, byte(o.Kind)), o.Key)
+	b = wire.AppendString(append(b, byte(o.Kind)), o.Key)
 	switch o.Kind {
 	case KindGet:
-		b = binary.AppendUvarint(binary.AppendUvarint(appendString(b, o.End), o.Revision), o.Limit)
+		b = binary.AppendUvarint(binary.AppendUvarint(wire.AppendString(b, o.End), o.Revision), o.Limit)
 		return append(b, byte(o.Without))
 	case KindPut:
-		b = append(binary.AppendUvarint(appendString(b, o.Value), o.Lease), byte(o.Keep))
+		b = append(binary.AppendUvarint(wire.AppendString(b, o.Value), o.Lease), byte(o.Keep))
 	default:
-		b = appendString(b, o.End)
+		b = wire.AppendString(b, o.End)
 	}
-	return appendBool(b, o.Previous)
+	return wire.AppendBool(b, o.Previous)
 }
 
 // Encode returns the encoding, which is what is given to the log.
@@ -148,7 +148,7 @@ func (c Command) Encode() string {
 	b := append(make([]byte, 0, size), c.Do.kind())
 	if c.User != "" {
 		b[0] |= withUser
-		b = appendString(b, c.User)
+		b = wire.AppendString(b, c.User)
 	}
 	return string(c.Do.appendTo(binary.AppendUvarint(b, c.Seen)))
 }
@@ -284,15 +284,4 @@ func readOp(r *wire.Reader, n *nesting) Op {
 	}
 	o.Previous = r.Bool("previous")
 	return o
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
 }

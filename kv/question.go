@@ -34,8 +34,8 @@ const (
 
 // Encode returns the encoding.
 func (c Changes) Encode() string {
-	b := appendString(appendString([]byte{askChanges}, c.Key), c.End)
-	return string(appendBool(binary.AppendUvarint(b, c.From), c.Previous))
+	b := wire.AppendString(wire.AppendString([]byte{askChanges}, c.Key), c.End)
+	return string(wire.AppendBool(binary.AppendUvarint(b, c.From), c.Previous))
 }
 
 // Question returns a Get as a question to a State: its answer has one result.
@@ -80,8 +80,8 @@ func (s *State) encodedGet(o *Op) string {
 	for _, p := range found {
 		size += len(p.Key) + len(p.Value) + 32
 	}
-	b := appendCount(appendHead(make([]byte, 0, size), a), 1)
-	return string(appendPairs(appendCount(b, count), found, o.Without))
+	b := wire.AppendUint(appendHead(make([]byte, 0, size), a), 1)
+	return string(appendPairs(wire.AppendUint(b, count), found, o.Without))
 }
 
 // Get answers an operation that the function Get has made.

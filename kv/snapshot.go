@@ -30,11 +30,9 @@ type snapshot struct {
 // copy the parts of the state that they change.
 func (s *State) Snapshot() io.WriterTo {
 	var head []byte
-	for _, n := range [...]uint64{s.tick, s.revision, s.compacted, s.limits.Total, s.limits.History} {
-		head = binary.AppendUvarint(head, n)
-	}
+	head = wire.AppendUints(head, s.tick, s.revision, s.compacted, s.limits.Total, s.limits.History)
 	if s.origin != "" { // otherwise older versions can read the snapshot
-		head = appendString(head, s.origin)
+		head = wire.AppendString(head, s.origin)
 	}
 	var leases []byte
 	for _, l := range s.leases {
@@ -48,7 +46,7 @@ func (s *State) Snapshot() io.WriterTo {
 func (l *lease) record() []byte {
 	b := binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(nil, l.id), l.ttl), l.renewed)
 	if l.user != "" {
-		b = appendString(b, l.user)
+		b = wire.AppendString(b, l.user)
 	}
 	return b
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // State is the replicated state: all keys with their changes since the last
@@ -151,7 +153,7 @@ func (s *State) transact(t *Txn, user string, size int) string {
 		s.revision++
 	}
 	s.out = appendHead(s.out[:0], s.answer(outcome))
-	s.out = appendCount(s.out, len(ops))
+	s.out = wire.AppendUint(s.out, len(ops))
 	for i := range ops {
 		s.run(&ops[i], size)
 	}
@@ -374,7 +376,7 @@ func (s *State) run(o *Op, size int) {
 			s.found = s.found[:0]
 		}
 	}
-	s.out = appendPairs(appendCount(s.out, count), s.found, o.Without)
+	s.out = appendPairs(wire.AppendUint(s.out, count), s.found, o.Without)
 	clear(s.found)
 }
 

@@ -1,7 +1,6 @@
 package lock
 
 import (
-	"encoding/binary"
 	"fmt"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -61,9 +60,7 @@ type Answer struct {
 // Encode returns the encoding.
 func (a Answer) Encode() string {
 	b := append(make([]byte, 0, 32), byte(a.Outcome))
-	for _, n := range [...]uint64{a.Tick, a.Session, uint64(a.Grant.Token), a.Grant.Permit} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendUints(b, a.Tick, a.Session, uint64(a.Grant.Token), a.Grant.Permit)
 	return string(b)
 }
 
@@ -76,8 +73,5 @@ func DecodeAnswer(s string) (Answer, error) {
 	}
 	a.Tick, a.Session = r.Uvarint("tick"), r.Uvarint("session")
 	a.Grant = Grant{Token(r.Uvarint("token")), r.Uvarint("permit")}
-	if err := r.End(); err != nil {
-		return Answer{}, fmt.Errorf("lock: decode an answer: %w", err)
-	}
-	return a, nil
+	return wire.Finish(r, "lock: decode an answer", a)
 }

@@ -104,14 +104,14 @@ func (o Close) appendTo(b []byte) []byte { return binary.AppendUvarint(b, o.Sess
 func (o Acquire) appendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, o.Session)
 	b = binary.AppendUvarint(b, o.Request)
-	b = appendString(b, o.Name)
+	b = wire.AppendString(b, o.Name)
 	b = binary.AppendUvarint(b, o.Limit)
-	return appendString(appendBool(b, o.Try), o.Note)
+	return wire.AppendString(wire.AppendBool(b, o.Try), o.Note)
 }
 
 func (o Release) appendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, o.Session)
-	return appendBool(binary.AppendUvarint(b, o.Request), o.Last)
+	return wire.AppendBool(binary.AppendUvarint(b, o.Request), o.Last)
 }
 
 // Encode returns the encoding, which is what is given to the log.
@@ -202,15 +202,4 @@ func DecodeCommand(s string) (Command, error) {
 		return Command{}, fmt.Errorf("lock: decode a command: %w", err)
 	}
 	return c, c.Check()
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
 }

@@ -29,7 +29,7 @@ func (q Standing) Encode() string {
 }
 
 // Encode returns the encoding.
-func (q Who) Encode() string { return string(appendString([]byte{askWho}, q.Name)) }
+func (q Who) Encode() string { return string(wire.AppendString([]byte{askWho}, q.Name)) }
 
 func decodeQuestion(s string) (Question, error) {
 	r := wire.NewReader([]byte(s))
@@ -65,7 +65,7 @@ func (h Holding) Encode() string {
 	for _, one := range h.Holders {
 		b = binary.AppendUvarint(b, one.Session)
 		b = binary.AppendUvarint(b, uint64(one.Grant.Token))
-		b = appendString(binary.AppendUvarint(b, one.Grant.Permit), one.Note)
+		b = wire.AppendString(binary.AppendUvarint(b, one.Grant.Permit), one.Note)
 	}
 	return string(b)
 }
@@ -91,10 +91,7 @@ func DecodeHolding(s string) (Holding, error) {
 	for range r.CountOf("number of holders", holderSize) {
 		h.Holders = append(h.Holders, Holder{r.Uvarint("session"), Grant{Token(r.Uvarint("token")), r.Uvarint("permit")}, r.String("note")})
 	}
-	if err := r.End(); err != nil {
-		return Holding{}, fmt.Errorf("lock: decode who holds a lock: %w", err)
-	}
-	return h, nil
+	return wire.Finish(r, "lock: decode who holds a lock", h)
 }
 
 // Query answers a Question. Bytes that are none get the answer Malformed.

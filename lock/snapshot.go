@@ -23,16 +23,16 @@ func (t *Table) Snapshot() io.WriterTo {
 	for _, s := range t.sessions {
 		b = binary.AppendUvarint(b, s.id)
 		b = binary.AppendUvarint(b, s.ttl)
-		b = appendBool(binary.AppendUvarint(b, s.renewed), s.last)
+		b = wire.AppendBool(binary.AppendUvarint(b, s.renewed), s.last)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.locks)))
 	for _, name := range slices.Sorted(maps.Keys(t.locks)) {
 		q := t.locks[name]
-		b = appendString(b, name)
+		b = wire.AppendString(b, name)
 		b = appendRequests(appendRequests(b, q.holding), q.waiting)
 	}
 	if t.origin != "" { // otherwise older versions can read the snapshot
-		b = appendString(b, t.origin)
+		b = wire.AppendString(b, t.origin)
 	}
 	return strings.NewReader(string(b))
 }
@@ -41,10 +41,8 @@ func appendRequests(b []byte, all []request) []byte {
 	b = binary.AppendUvarint(b, uint64(len(all)))
 	for i := range all {
 		r := &all[i]
-		for _, n := range [...]uint64{r.session, r.number, r.limit, uint64(r.grant.Token), r.grant.Permit} {
-			b = binary.AppendUvarint(b, n)
-		}
-		b = appendString(b, r.note)
+		b = wire.AppendUints(b, r.session, r.number, r.limit, uint64(r.grant.Token), r.grant.Permit)
+		b = wire.AppendString(b, r.note)
 	}
 	return b
 }

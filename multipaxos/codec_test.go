@@ -208,7 +208,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		"3 is no kind of message of Multi-Paxos; it belongs to":  {3, 1},
 		"99 is no kind of message":                               {99},
 		"the round of a ballot is cut off":                       {0x41},
-		"node 4294967296, expected at most":                      {0x41, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
+		"a node is 4294967296, expected at most":                 {0x41, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"whether it asks what is accepted is 2, expected 0 or 1": {0x47, 1, 1, 1, 2},
 		"the number of ballots is 2, but 4 bytes follow":         {0x43, 1, 1, 0, 0, 2, 1, 1, 1, 0},
 		"the number of entries is 2, but 3 bytes follow":         {0x45, 1, 1, 1, 1, 2, 1, 1, 0},

@@ -1,9 +1,6 @@
 package multipaxos
 
 import (
-	"fmt"
-	"math"
-
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
@@ -20,11 +17,7 @@ type Codec struct{}
 // DecodeMessage decodes a message.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	m := readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("multipaxos: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "multipaxos: message", readMessage(r))
 }
 
 func readMessage(r *wire.Reader) machine.Message {
@@ -120,11 +113,7 @@ func readPromise(r *wire.Reader) Promise {
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := readRecord(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("multipaxos: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r, "multipaxos: record", readRecord(r))
 }
 
 func readRecord(r *wire.Reader) machine.Record {
@@ -179,11 +168,7 @@ func (d *Decoder) DecodeInPlace(b []byte) (machine.Message, error) {
 }
 
 func (d *Decoder) decode(r *wire.Reader) (machine.Message, error) {
-	m := d.readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("multipaxos: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "multipaxos: message", d.readMessage(r))
 }
 
 func (d *Decoder) readMessage(r *wire.Reader) machine.Message {
@@ -219,7 +204,7 @@ func readVotes(r *wire.Reader, memory []Entry) Votes {
 	v.Entries = memory[:n]
 	for i := range v.Entries {
 		e := &v.Entries[i]
-		e.Ballot.Round, e.Ballot.Proposer, e.Data = r.Uvarint("the round of a ballot"), readNode(r), r.String("the data")
+		e.Ballot.Round, e.Ballot.Proposer, e.Data = r.Uvarint("the round of a ballot"), r.Node(), r.String("the data")
 		if e.IsRoster() {
 			checkRoster(r, e.Data)
 		}
@@ -255,16 +240,7 @@ func checkRoster(r *wire.Reader, data string) {
 }
 
 func readBallot(r *wire.Reader) paxos.Ballot {
-	return paxos.Ballot{Round: r.Uvarint("the round of a ballot"), Proposer: readNode(r)}
-}
-
-func readNode(r *wire.Reader) machine.NodeID {
-	id := r.Uvarint("a node")
-	if id > math.MaxUint32 {
-		r.Fail("node %d, expected at most %d", id, uint32(math.MaxUint32))
-		return None
-	}
-	return machine.NodeID(id)
+	return paxos.Ballot{Round: r.Uvarint("the round of a ballot"), Proposer: r.Node()}
 }
 
 func readBlob(r *wire.Reader) machine.Blob {

@@ -1,8 +1,7 @@
 package multipaxos
 
 import (
-	"encoding/binary"
-
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -77,23 +76,23 @@ const (
 
 // AppendTo appends the canonical encoding to b.
 func (m Canvass) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(m.Ballot.AppendTo(append(b, tagCanvass)), m.Chosen), m.Last)
+	return wire.AppendUint(wire.AppendUint(m.Ballot.AppendTo(append(b, tagCanvass)), m.Chosen), m.Last)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Support) AppendTo(b []byte) []byte {
-	return appendNumber(m.Ballot.AppendTo(append(b, tagSupport)), m.Life)
+	return wire.AppendUint(m.Ballot.AppendTo(append(b, tagSupport)), m.Life)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Prepare) AppendTo(b []byte) []byte {
-	return m.Succeeds.AppendTo(appendNumber(m.Ballot.AppendTo(append(b, tagPrepare)), m.After))
+	return m.Succeeds.AppendTo(wire.AppendUint(m.Ballot.AppendTo(append(b, tagPrepare)), m.After))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Promise) AppendTo(b []byte) []byte {
-	b = appendNumber(appendBool(m.Ballot.AppendTo(append(b, tagPromise)), m.More), m.Life)
-	b = appendNumber(b, uint64(len(m.Votes)))
+	b = wire.AppendUint(wire.AppendBool(m.Ballot.AppendTo(append(b, tagPromise)), m.More), m.Life)
+	b = wire.AppendUint(b, uint64(len(m.Votes)))
 	for i := range m.Votes {
 		b = m.Votes[i].appendTo(b)
 	}
@@ -105,22 +104,22 @@ func (m Reject) AppendTo(b []byte) []byte { return m.Ballot.AppendTo(append(b, t
 
 // AppendTo appends the canonical encoding to b.
 func (m Accept) AppendTo(b []byte) []byte {
-	return m.Votes.appendTo(appendNumber(append(b, tagAccept), m.Chosen))
+	return m.Votes.appendTo(wire.AppendUint(append(b, tagAccept), m.Chosen))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Accepted) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(m.Ballot.AppendTo(append(b, tagAccepted)), m.After), m.Last), m.Life)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(m.Ballot.AppendTo(append(b, tagAccepted)), m.After), m.Last), m.Life)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Heartbeat) AppendTo(b []byte) []byte {
-	return appendBool(appendNumber(m.Ballot.AppendTo(append(b, tagHeartbeat)), m.Round), m.Ask)
+	return wire.AppendBool(wire.AppendUint(m.Ballot.AppendTo(append(b, tagHeartbeat)), m.Round), m.Ask)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m HeartbeatResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(m.Ballot.AppendTo(append(b, tagHeartbeatResponse)), m.Round), m.Roster), m.Life)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(m.Ballot.AppendTo(append(b, tagHeartbeatResponse)), m.Round), m.Roster), m.Life)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -129,12 +128,12 @@ func (m TakeOver) AppendTo(b []byte) []byte { return m.Ballot.AppendTo(append(b,
 // AppendTo appends the canonical encoding to b.
 func (m SnapshotRequest) AppendTo(b []byte) []byte {
 	b = appendBlob(m.Ballot.AppendTo(append(b, tagSnapshotRequest)), m.Snapshot)
-	return appendString(appendNumber(appendNumber(b, m.Offset), m.Length), m.Roster)
+	return wire.AppendString(wire.AppendUint(wire.AppendUint(b, m.Offset), m.Length), m.Roster)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m SnapshotResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendBlob(m.Ballot.AppendTo(append(b, tagSnapshotResponse)), m.Snapshot), m.Offset)
+	return wire.AppendUint(appendBlob(m.Ballot.AppendTo(append(b, tagSnapshotResponse)), m.Snapshot), m.Offset)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -142,35 +141,37 @@ func (Dismiss) AppendTo(b []byte) []byte { return append(b, tagDismiss) }
 
 // AppendTo appends the canonical encoding to b.
 func (m Digest) AppendTo(b []byte) []byte {
-	return appendString(appendNumber(m.Ballot.AppendTo(append(b, tagDigest)), m.First), m.Sums)
+	return wire.AppendString(wire.AppendUint(m.Ballot.AppendTo(append(b, tagDigest)), m.First), m.Sums)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m ReadRequest) AppendTo(b []byte) []byte { return appendNumber(append(b, tagReadRequest), m.ID) }
+func (m ReadRequest) AppendTo(b []byte) []byte {
+	return wire.AppendUint(append(b, tagReadRequest), m.ID)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (m ReadResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagReadResponse), m.ID), m.Index)
+	return wire.AppendUint(wire.AppendUint(append(b, tagReadResponse), m.ID), m.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Promised) AppendTo(b []byte) []byte {
-	return appendNumber(r.Ballot.AppendTo(append(b, tagPromised)), r.Chosen)
+	return wire.AppendUint(r.Ballot.AppendTo(append(b, tagPromised)), r.Chosen)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Voted) AppendTo(b []byte) []byte {
-	return r.Votes.appendTo(appendNumber(append(b, tagVoted), r.Chosen))
+	return r.Votes.appendTo(wire.AppendUint(append(b, tagVoted), r.Chosen))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Compact) AppendTo(b []byte) []byte {
-	return appendNumber(appendBlob(append(b, tagCompact), r.Snapshot), r.Base)
+	return wire.AppendUint(appendBlob(append(b, tagCompact), r.Snapshot), r.Base)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Chunk) AppendTo(b []byte) []byte {
-	return appendNumber(appendBlob(append(b, tagChunk), r.Snapshot), r.Offset)
+	return wire.AppendUint(appendBlob(append(b, tagChunk), r.Snapshot), r.Offset)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -178,27 +179,23 @@ func (r Install) AppendTo(b []byte) []byte {
 	if r.Roster == "" {
 		return appendBlob(append(b, tagInstall), r.Snapshot)
 	}
-	return appendString(appendBlob(append(b, tagInstallWithRoster), r.Snapshot), r.Roster)
+	return wire.AppendString(appendBlob(append(b, tagInstallWithRoster), r.Snapshot), r.Roster)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (r Joined) AppendTo(b []byte) []byte { return appendNumber(append(b, tagJoined), r.Life) }
+func (r Joined) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagJoined), r.Life) }
 
 // AppendTo appends the canonical encoding to b.
 func (o Change) AppendTo(b []byte) []byte {
-	return appendNumber(replog.AppendMembers(append(b, tagChange), o.Members), uint64(o.Phase2))
+	return wire.AppendUint(replog.AppendMembers(append(b, tagChange), o.Members), uint64(o.Phase2))
 }
 
 // AppendTo appends the canonical encoding to b.
-func (o Propose) AppendTo(b []byte) []byte { return appendString(append(b, tagPropose), o.Data) }
+func (o Propose) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagPropose), o.Data) }
 
 // AppendTo appends the canonical encoding to b.
 func (o ProposeAll) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagProposeAll), uint64(len(o.Data)))
-	for _, data := range o.Data {
-		b = appendString(b, data)
-	}
-	return b
+	return wire.AppendStrings(append(b, tagProposeAll), o.Data)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -211,7 +208,7 @@ func (o TakeSnapshot) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (o TransferLeadership) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagTransferLeadership), o.To)
+	return wire.AppendUint(append(b, tagTransferLeadership), o.To)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -224,14 +221,14 @@ func (Changed) AppendTo(b []byte) []byte { return append(b, tagChanged) }
 func (Unknown) AppendTo(b []byte) []byte { return append(b, tagUnknown) }
 
 // AppendTo appends the canonical encoding to b.
-func (r ReadAt) AppendTo(b []byte) []byte { return appendNumber(append(b, tagReadAt), r.Index) }
+func (r ReadAt) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagReadAt), r.Index) }
 
 // AppendTo appends the canonical encoding to b.
 func (ReadFailed) AppendTo(b []byte) []byte { return append(b, tagReadFailed) }
 
 // AppendTo appends the canonical encoding to b.
 func (r SnapshotTaken) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagSnapshotTaken), r.Index)
+	return wire.AppendUint(append(b, tagSnapshotTaken), r.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -242,8 +239,8 @@ func (TransferFailed) AppendTo(b []byte) []byte { return append(b, tagTransferFa
 
 // AppendTo appends the canonical encoding to b.
 func (c ApplyEntries) AppendTo(b []byte) []byte {
-	b = appendEntries(appendNumber(append(b, tagApplyEntries), c.First), c.Entries)
-	b = appendNumber(b, uint64(len(c.Requests)))
+	b = appendEntries(wire.AppendUint(append(b, tagApplyEntries), c.First), c.Entries)
+	b = wire.AppendUint(b, uint64(len(c.Requests)))
 	for _, p := range c.Requests {
 		b = p.appendTo(b)
 	}
@@ -256,41 +253,23 @@ func (c RestoreSnapshot) AppendTo(b []byte) []byte {
 }
 
 func (p Proposal) appendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(b, p.Index), p.Round), p.ID)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(b, p.Index), p.Round), p.ID)
 }
 
 func (v *Votes) appendTo(b []byte) []byte {
-	return appendEntries(appendNumber(v.Ballot.AppendTo(b), v.First), v.Entries)
+	return appendEntries(wire.AppendUint(v.Ballot.AppendTo(b), v.First), v.Entries)
 }
 
 func appendEntries(b []byte, entries []Entry) []byte {
-	b = appendNumber(b, uint64(len(entries)))
+	b = wire.AppendUint(b, uint64(len(entries)))
 	for i := range entries {
 		e := &entries[i]
-		b = appendNumber(appendNumber(b, e.Ballot.Round), e.Ballot.Proposer)
-		b = appendString(b, e.Data)
+		b = wire.AppendUint(wire.AppendUint(b, e.Ballot.Round), e.Ballot.Proposer)
+		b = wire.AppendString(b, e.Data)
 	}
 	return b
 }
 
 func appendBlob(b []byte, s machine.Blob) []byte {
-	return appendNumber(appendNumber(appendNumber(b, s.Index), s.Size), s.Handle)
-}
-
-func appendNumber[N ~uint32 | ~uint64](b []byte, n N) []byte {
-	if n < 0x80 {
-		return append(b, byte(n))
-	}
-	return binary.AppendUvarint(b, uint64(n))
-}
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(appendNumber(b, uint64(len(s))), s...)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(b, s.Index), s.Size), s.Handle)
 }

@@ -1,6 +1,7 @@
 package multipaxos
 
 import (
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -70,10 +71,10 @@ func (f *follower) full(c *Config) bool {
 func (f *follower) appendTo(b []byte) []byte {
 	b = append(b, byte(f.sending))
 	for _, is := range [...]bool{f.active, f.late, f.paused, f.stalled} {
-		b = appendBool(b, is)
+		b = wire.AppendBool(b, is)
 	}
 	for _, v := range [...]uint64{f.match, f.next, f.told, f.round, f.offset, uint64(f.id), f.life, f.goal} {
-		b = appendNumber(b, v)
+		b = wire.AppendUint(b, v)
 	}
 	return b
 }

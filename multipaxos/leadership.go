@@ -3,6 +3,7 @@ package multipaxos
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -64,13 +65,13 @@ func (l *leadership) appendTo(b []byte) []byte {
 	}
 	b = append(b, 1)
 	for _, v := range [...]uint64{l.start, l.written, l.stable, l.round, uint64(l.transfer.id), uint64(l.transfer.to), uint64(len(l.reads))} {
-		b = appendNumber(b, v)
+		b = wire.AppendUint(b, v)
 	}
 	for _, r := range l.reads {
-		b = appendNumber(appendNumber(appendNumber(appendNumber(b, r.id), r.from), r.index), r.round)
+		b = wire.AppendUint(wire.AppendUint(wire.AppendUint(wire.AppendUint(b, r.id), r.from), r.index), r.round)
 	}
-	b = l.lease.appendTo(l.change.AppendTo(appendNumber(appendNumber(b, l.stop), l.change.id)))
-	b = appendNumber(b, uint64(len(l.followers)))
+	b = l.lease.appendTo(l.change.AppendTo(wire.AppendUint(wire.AppendUint(b, l.stop), l.change.id)))
+	b = wire.AppendUint(b, uint64(len(l.followers)))
 	for i := range l.followers {
 		b = l.followers[i].appendTo(b)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -123,9 +124,9 @@ func (n *Node) Lease() (index uint64, until time.Duration) {
 }
 
 func (g *Grant) appendTo(b []byte) []byte {
-	return appendBool(appendNumber(appendNumber(g.To.AppendTo(b), uint64(g.Until)), uint64(g.Earlier)), g.Unknown)
+	return wire.AppendBool(wire.AppendUint(wire.AppendUint(g.To.AppendTo(b), uint64(g.Until)), uint64(g.Earlier)), g.Unknown)
 }
 
 func (l *Lease) appendTo(b []byte) []byte {
-	return appendBool(appendNumber(appendNumber(appendNumber(b, l.Round), uint64(l.Until)), uint64(l.Next)), l.Released)
+	return wire.AppendBool(wire.AppendUint(wire.AppendUint(wire.AppendUint(b, l.Round), uint64(l.Until)), uint64(l.Next)), l.Released)
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/paxos"
 )
 
@@ -269,10 +270,10 @@ func (l *log) clone() log {
 }
 
 func (l *log) appendTo(b []byte) []byte {
-	b = appendEntries(l.baseBallot.AppendTo(appendNumber(b, l.base)), l.entries)
-	b = appendNumber(b, uint64(len(l.spans)))
+	b = appendEntries(l.baseBallot.AppendTo(wire.AppendUint(b, l.base)), l.entries)
+	b = wire.AppendUint(b, uint64(len(l.spans)))
 	for _, s := range l.spans {
-		b = s.ballot.AppendTo(appendNumber(b, s.last))
+		b = s.ballot.AppendTo(wire.AppendUint(b, s.last))
 	}
 	return b
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -282,18 +283,18 @@ func (n *Node) Clone() machine.Machine {
 
 // AppendTo appends the canonical encoding of the state to b.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = appendNumber(n.promised.AppendTo(appendNumber(b, n.id)), n.chosen)
-	b = appendNumber(appendNumber(append(b, byte(n.role)), n.leader), uint64(n.answers))
+	b = wire.AppendUint(n.promised.AppendTo(wire.AppendUint(b, n.id)), n.chosen)
+	b = wire.AppendUint(wire.AppendUint(append(b, byte(n.role)), n.leader), uint64(n.answers))
 	b = n.highest.appendTo(n.incoming.appendTo(n.log.appendTo(appendBlob(b, n.snapshot))))
-	b = appendString(appendNumber(b, n.life), n.snapshotRoster) // roster follows from this and the log
-	b = n.grant.appendTo(appendBool(appendNumber(b, n.changed), n.removed))
-	b = appendNumber(b, uint64(len(n.proposals)))
+	b = wire.AppendString(wire.AppendUint(b, n.life), n.snapshotRoster) // roster follows from this and the log
+	b = n.grant.appendTo(wire.AppendBool(wire.AppendUint(b, n.changed), n.removed))
+	b = wire.AppendUint(b, uint64(len(n.proposals)))
 	for _, p := range n.proposals {
 		b = p.appendTo(b)
 	}
-	b = appendNumber(b, uint64(len(n.batches)))
+	b = wire.AppendUint(b, uint64(len(n.batches)))
 	for _, batch := range n.batches {
-		b = appendNumber(batch.promised.AppendTo(b), batch.written)
+		b = wire.AppendUint(batch.promised.AppendTo(b), batch.written)
 	}
 	return n.lead.appendTo(b)
 }

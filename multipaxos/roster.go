@@ -146,20 +146,17 @@ func quorumsOf(members []replog.Member, phase2 int) (quorum.System, error) {
 
 // Entry returns the entry that has the roster.
 func (r *Roster) Entry() Entry {
-	b := appendNumber(appendNumber(appendNumber(nil, r.Index), r.Follows), uint64(r.Phase2))
-	b = appendNumber(b, uint64(len(r.Seats)))
+	b := wire.AppendUint(wire.AppendUint(wire.AppendUint(nil, r.Index), r.Follows), uint64(r.Phase2))
+	b = wire.AppendUint(b, uint64(len(r.Seats)))
 	for _, s := range r.Seats {
-		b = appendNumber(appendNumber(b, s.ID), s.Life)
+		b = wire.AppendUint(wire.AppendUint(b, s.ID), s.Life)
 	}
-	b = appendNumber(b, uint64(len(r.Retired)))
-	for _, id := range r.Retired {
-		b = appendNumber(b, id)
-	}
+	b = wire.AppendUintList(b, r.Retired)
 	return Entry{Data: string(appendMembers(appendMembers(b, r.Members), r.Outgoing))}
 }
 
 func appendMembers(b []byte, members []replog.Member) []byte {
-	return appendString(b, string(replog.AppendMembers(nil, members)))
+	return wire.AppendString(b, string(replog.AppendMembers(nil, members)))
 }
 
 // DecodeRoster decodes the Data of an entry that is a roster.
@@ -168,10 +165,10 @@ func DecodeRoster(data string) (*Roster, error) {
 	r := &Roster{Index: readIndex(in), Follows: readIndex(in), data: data}
 	r.Phase2 = int(min(in.Uvarint("the size of quorums"), quorum.MostMembers+1))
 	for range in.CountOf("the number of seats", 2) {
-		r.Seats = append(r.Seats, Seat{readNode(in), readLife(in)})
+		r.Seats = append(r.Seats, Seat{in.Node(), readLife(in)})
 	}
 	for range in.Count("the number of removed nodes") {
-		r.Retired = append(r.Retired, readNode(in))
+		r.Retired = append(r.Retired, in.Node())
 	}
 	r.Members, r.Outgoing = readMembers(in), readMembers(in)
 	if r.Follows >= r.Index {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -135,11 +136,11 @@ func (s *Storage) Clone() machine.Durable {
 
 // AppendTo appends the canonical encoding to b.
 func (s *Storage) AppendTo(b []byte) []byte {
-	b = appendBlob(appendNumber(s.promised.AppendTo(b), s.chosen), s.snapshot)
-	b = appendString(appendNumber(b, s.life), s.roster)
+	b = appendBlob(wire.AppendUint(s.promised.AppendTo(b), s.chosen), s.snapshot)
+	b = wire.AppendString(wire.AppendUint(b, s.life), s.roster)
 	return s.incoming.appendTo(s.log.appendTo(b))
 }
 
 func (i *Incoming) appendTo(b []byte) []byte {
-	return appendNumber(appendBlob(b, i.Snapshot), i.Offset)
+	return wire.AppendUint(appendBlob(b, i.Snapshot), i.Offset)
 }

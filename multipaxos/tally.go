@@ -1,6 +1,9 @@
 package multipaxos
 
-import "github.com/tenet-go/tenet/quorum"
+import (
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/quorum"
+)
 
 // tally counts the votes of phase 2 for the slots after chosen: for each slot,
 // the acceptors that have accepted what the leader has proposed.
@@ -48,9 +51,9 @@ func (t *tally) clone() tally {
 }
 
 func (t *tally) appendTo(b []byte) []byte {
-	b = appendNumber(b, uint64(len(t.votes)-t.done))
+	b = wire.AppendUint(b, uint64(len(t.votes)-t.done))
 	for _, votes := range t.votes[t.done:] {
-		b = appendNumber(b, uint64(votes))
+		b = wire.AppendUint(b, uint64(votes))
 	}
 	return b
 }

@@ -1,6 +1,9 @@
 package paxos
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // Acceptor is the machine that votes. Make it with Protocol.Recover.
 //
@@ -119,5 +122,5 @@ func (a *Acceptor) Clone() machine.Machine {
 
 // AppendTo appends the canonical encoding of the state to b.
 func (a *Acceptor) AppendTo(b []byte) []byte {
-	return a.journal.AppendTo(a.state.AppendTo(appendNumber(b, uint64(a.id))))
+	return a.journal.AppendTo(a.state.AppendTo(wire.AppendUint(b, uint64(a.id))))
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -52,4 +53,4 @@ func (v Vote) String() string {
 }
 
 // AppendTo appends the canonical encoding to b.
-func (v Vote) AppendTo(b []byte) []byte { return appendString(v.Ballot.AppendTo(b), v.Value) }
+func (v Vote) AppendTo(b []byte) []byte { return wire.AppendString(v.Ballot.AppendTo(b), v.Value) }

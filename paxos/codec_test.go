@@ -69,7 +69,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		"the kind of message is missing":                 {},
 		"8 is no kind of message":                        {8},
 		"the proposer is cut off":                        {1, 1},
-		"proposer 4294967296, expected at most":          {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
+		"a node is 4294967296, expected at most":         {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"there is the value \"x\" without a ballot":      {2, 1, 1, 0, 0, 1, 'x'},
 		"the length of the value is 5, but 1 bytes":      {6, 5, 'x'},
 		"the encoding has ended, but 1 bytes":            {7, 0},

@@ -1,9 +1,6 @@
 package paxos
 
 import (
-	"fmt"
-	"math"
-
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -15,11 +12,7 @@ type Codec struct{}
 // DecodeMessage decodes a message.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	m := readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("paxos: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "paxos: message", readMessage(r))
 }
 
 func readMessage(r *wire.Reader) machine.Message {
@@ -47,11 +40,7 @@ func readMessage(r *wire.Reader) machine.Message {
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := readRecord(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("paxos: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r, "paxos: record", readRecord(r))
 }
 
 func readRecord(r *wire.Reader) machine.Record {
@@ -72,14 +61,7 @@ func readRecord(r *wire.Reader) machine.Record {
 	}
 }
 
-func readBallot(r *wire.Reader) Ballot {
-	round, id := r.Uvarint("the round"), r.Uvarint("the proposer")
-	if id > math.MaxUint32 {
-		r.Fail("proposer %d, expected at most %d", id, uint32(math.MaxUint32))
-		return Ballot{}
-	}
-	return Ballot{round, machine.NodeID(id)}
-}
+func readBallot(r *wire.Reader) Ballot { return Ballot{r.Uvarint("the round"), r.Node()} }
 
 // readVote reads a vote, which has no value if it is none: otherwise there would
 // be two values with the same string.

@@ -3,6 +3,7 @@ package paxos
 import (
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -29,7 +30,7 @@ func (s *ProposerStorage) Add(r machine.Record) error {
 func (s *ProposerStorage) Clone() machine.Durable { return &ProposerStorage{s.round} }
 
 // AppendTo appends the canonical encoding to b.
-func (s *ProposerStorage) AppendTo(b []byte) []byte { return appendNumber(b, s.round) }
+func (s *ProposerStorage) AppendTo(b []byte) []byte { return wire.AppendUint(b, s.round) }
 
 // AcceptorStorage is the storage of an acceptor. The zero value is empty.
 type AcceptorStorage struct {

@@ -1,6 +1,10 @@
 package paxos
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The messages. They may be lost, repeated and reordered. None is sent again by
 // itself: if answers are missing, the proposer begins another ballot.
@@ -62,7 +66,7 @@ func (m Promise) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (m Accept) AppendTo(b []byte) []byte {
-	return appendString(m.Ballot.AppendTo(append(b, tagAccept)), m.Value)
+	return wire.AppendString(m.Ballot.AppendTo(append(b, tagAccept)), m.Value)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -70,11 +74,13 @@ func (m Accepted) AppendTo(b []byte) []byte { return m.Ballot.AppendTo(append(b,
 
 // AppendTo appends the canonical encoding to b.
 func (m Reject) AppendTo(b []byte) []byte {
-	return appendNumber(m.Ballot.AppendTo(append(b, tagReject)), m.Round)
+	return wire.AppendUint(m.Ballot.AppendTo(append(b, tagReject)), m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m Decision) AppendTo(b []byte) []byte { return appendString(append(b, tagDecision), m.Value) }
+func (m Decision) AppendTo(b []byte) []byte {
+	return wire.AppendString(append(b, tagDecision), m.Value)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (Inquiry) AppendTo(b []byte) []byte { return append(b, tagInquiry) }

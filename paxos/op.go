@@ -1,6 +1,10 @@
 package paxos
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The requests, and their results.
 type (
@@ -45,13 +49,13 @@ const (
 )
 
 // AppendTo appends the canonical encoding to b.
-func (o Propose) AppendTo(b []byte) []byte { return appendString(append(b, tagPropose), o.Value) }
+func (o Propose) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagPropose), o.Value) }
 
 // AppendTo appends the canonical encoding to b.
-func (r Chosen) AppendTo(b []byte) []byte { return appendString(append(b, tagChosen), r.Value) }
+func (r Chosen) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagChosen), r.Value) }
 
 // AppendTo appends the canonical encoding to b.
-func (o Join) AppendTo(b []byte) []byte { return appendBool(append(b, tagJoinOp), o.New) }
+func (o Join) AppendTo(b []byte) []byte { return wire.AppendBool(append(b, tagJoinOp), o.New) }
 
 // AppendTo appends the canonical encoding to b.
 func (Joined) AppendTo(b []byte) []byte { return append(b, tagJoined) }

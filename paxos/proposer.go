@@ -3,6 +3,7 @@ package paxos
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -233,10 +234,7 @@ func (p *Proposer) Clone() machine.Machine {
 
 // AppendTo appends the canonical encoding of the state to b.
 func (p *Proposer) AppendTo(b []byte) []byte {
-	b = appendNumber(append(appendNumber(b, uint64(p.id)), byte(p.phase)), p.round)
-	b = appendNumber(appendString(appendNumber(appendNumber(b, p.heard), p.failed), p.own), uint64(len(p.requests)))
-	for _, id := range p.requests {
-		b = appendNumber(b, uint64(id))
-	}
-	return p.journal.AppendTo(appendNumber(p.vote.AppendTo(b), uint64(p.answers)))
+	b = wire.AppendUint(append(wire.AppendUint(b, uint64(p.id)), byte(p.phase)), p.round)
+	b = wire.AppendUintList(wire.AppendString(wire.AppendUint(wire.AppendUint(b, p.heard), p.failed), p.own), p.requests)
+	return p.journal.AppendTo(wire.AppendUint(p.vote.AppendTo(b), uint64(p.answers)))
 }

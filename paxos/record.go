@@ -1,6 +1,10 @@
 package paxos
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The records of a proposer and of acceptors.
 type (
@@ -41,10 +45,10 @@ const (
 )
 
 // AppendTo appends the canonical encoding to b.
-func (r RoundRecord) AppendTo(b []byte) []byte { return appendNumber(append(b, tagRound), r.Round) }
+func (r RoundRecord) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagRound), r.Round) }
 
 // AppendTo appends the canonical encoding to b.
-func (r JoinRecord) AppendTo(b []byte) []byte { return appendBool(append(b, tagJoin), r.New) }
+func (r JoinRecord) AppendTo(b []byte) []byte { return wire.AppendBool(append(b, tagJoin), r.New) }
 
 // AppendTo appends the canonical encoding to b.
 func (r PromiseRecord) AppendTo(b []byte) []byte { return r.Ballot.AppendTo(append(b, tagPromised)) }
@@ -54,5 +58,5 @@ func (r VoteRecord) AppendTo(b []byte) []byte { return r.Vote.AppendTo(append(b,
 
 // AppendTo appends the canonical encoding to b.
 func (r DecisionRecord) AppendTo(b []byte) []byte {
-	return appendString(append(b, tagDecided), r.Value)
+	return wire.AppendString(append(b, tagDecided), r.Value)
 }

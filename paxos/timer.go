@@ -1,6 +1,10 @@
 package paxos
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The timers. Safety does not depend on them.
 type (
@@ -39,7 +43,7 @@ const (
 
 // AppendTo appends the canonical encoding to b.
 func (t RetryTimer) AppendTo(b []byte) []byte {
-	return appendBool(appendNumber(appendNumber(append(b, tagRetryTimer), t.Round), t.Failed), t.Overtaken)
+	return wire.AppendBool(wire.AppendUint(wire.AppendUint(append(b, tagRetryTimer), t.Round), t.Failed), t.Overtaken)
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -225,7 +225,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
 		"the kind of record is missing":          {},
 		"7 is no kind of record":                 {7},
-		"node 4294967296, expected at most":      {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
+		"a node is 4294967296, expected at most": {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"the number of entries is 1, but 2 byte": {2, 0, 1, 0, 1},
 		"the size of the snapshot is cut off":    {3, 1, 1},
 		"the handle of the snapshot is cut off":  {5, 1, 1, 1},

@@ -43,10 +43,7 @@ type Configuration struct {
 // Data returns the data of the entry.
 func (c Configuration) Data() string {
 	b := append(replog.AppendMembers(replog.AppendMembers(nil, c.Old), c.New), byte(c.Phase))
-	b = appendNumber(b, uint64(len(c.Gone)))
-	for _, id := range c.Gone {
-		b = appendNumber(b, id)
-	}
+	b = wire.AppendUintList(b, c.Gone)
 	return string(b)
 }
 
@@ -65,14 +62,11 @@ func DecodeConfiguration(data string) (Configuration, error) {
 		r.Fail("%d is no phase", c.Phase)
 	}
 	for i := range r.Count("the number of removed nodes") {
-		if c.Gone = append(c.Gone, readNode(r)); i > 0 && c.Gone[i] <= c.Gone[i-1] {
+		if c.Gone = append(c.Gone, r.Node()); i > 0 && c.Gone[i] <= c.Gone[i-1] {
 			r.Fail("removed node %d follows node %d, expected a higher number", c.Gone[i], c.Gone[i-1])
 		}
 	}
-	if err := r.End(); err != nil {
-		return Configuration{}, fmt.Errorf("raft: members: %w", err)
-	}
-	return c, nil
+	return wire.Finish(r, "raft: members", c)
 }
 
 // checkMembers returns an error unless a cluster can have these members. Every

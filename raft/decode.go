@@ -1,9 +1,6 @@
 package raft
 
 import (
-	"fmt"
-	"math"
-
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -19,11 +16,7 @@ type Codec struct{}
 // DecodeMessage decodes a message.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	m := readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("raft: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "raft: message", readMessage(r))
 }
 
 func readMessage(r *wire.Reader) machine.Message {
@@ -106,17 +99,13 @@ func (m *AppendResponse) read(r *wire.Reader) {
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := readRecord(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("raft: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r, "raft: record", readRecord(r))
 }
 
 func readRecord(r *wire.Reader) machine.Record {
 	switch tag := r.Byte("the kind of record"); tag {
 	case tagHardState:
-		return HardState{readTerm(r), readNode(r)}
+		return HardState{readTerm(r), r.Node()}
 	case tagStanding:
 		return Standing{r.Uvarint("the nonce"), r.Bool("whether the node is removed")}
 	case tagAppend:
@@ -171,11 +160,7 @@ func (d *Decoder) DecodeInPlace(b []byte) (machine.Message, error) {
 }
 
 func (d *Decoder) decode(r *wire.Reader) (machine.Message, error) {
-	m := d.readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("raft: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "raft: message", d.readMessage(r))
 }
 
 func (d *Decoder) readMessage(r *wire.Reader) machine.Message {
@@ -252,15 +237,6 @@ func readSnapshot(tag byte, r *wire.Reader) SnapshotMeta {
 		r.Fail("the snapshot has no members and is not bare, expected the short form")
 	}
 	return s
-}
-
-func readNode(r *wire.Reader) machine.NodeID {
-	id := r.Uvarint("a node")
-	if id > math.MaxUint32 {
-		r.Fail("node %d, expected at most %d", id, uint32(math.MaxUint32))
-		return None
-	}
-	return machine.NodeID(id)
 }
 
 func readTerm(r *wire.Reader) Term     { return Term(r.Uvarint("a term")) }

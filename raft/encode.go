@@ -1,8 +1,7 @@
 package raft
 
 import (
-	"encoding/binary"
-
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -83,16 +82,18 @@ func (m VoteRequest) AppendTo(b []byte) []byte {
 	if m.Transfer {
 		tag = tagTransferVoteRequest
 	}
-	b = appendNumber(append(b, tag), m.Term)
-	return appendNumber(appendNumber(appendBool(b, m.Pre), m.LastIndex), m.LastTerm)
+	b = wire.AppendUint(append(b, tag), m.Term)
+	return wire.AppendUint(wire.AppendUint(wire.AppendBool(b, m.Pre), m.LastIndex), m.LastTerm)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m TimeoutNow) AppendTo(b []byte) []byte { return appendNumber(append(b, tagTimeoutNow), m.Term) }
+func (m TimeoutNow) AppendTo(b []byte) []byte {
+	return wire.AppendUint(append(b, tagTimeoutNow), m.Term)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (o TransferLeadership) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagTransferLeadership), o.To)
+	return wire.AppendUint(append(b, tagTransferLeadership), o.To)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -103,79 +104,81 @@ func (TransferFailed) AppendTo(b []byte) []byte { return append(b, tagTransferFa
 
 // AppendTo appends the canonical encoding to b.
 func (m VoteResponse) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagVoteResponse), m.Term)
-	return appendBool(appendBool(b, m.Pre), m.Granted)
+	b = wire.AppendUint(append(b, tagVoteResponse), m.Term)
+	return wire.AppendBool(wire.AppendBool(b, m.Pre), m.Granted)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Heartbeat) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagHeartbeat), m.Term), m.Round)
+	return wire.AppendUint(wire.AppendUint(append(b, tagHeartbeat), m.Term), m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m HeartbeatResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagHeartbeatResponse), m.Term), m.Round)
+	return wire.AppendUint(wire.AppendUint(append(b, tagHeartbeatResponse), m.Term), m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m AppendRequest) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagAppendRequest), m.Term)
-	b = appendNumber(appendNumber(b, m.PrevIndex), m.PrevTerm)
-	b = appendNumber(appendNumber(b, m.Commit), m.Round)
+	b = wire.AppendUint(append(b, tagAppendRequest), m.Term)
+	b = wire.AppendUint(wire.AppendUint(b, m.PrevIndex), m.PrevTerm)
+	b = wire.AppendUint(wire.AppendUint(b, m.Commit), m.Round)
 	return appendEntries(b, m.Entries)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m AppendResponse) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagAppendResponse), m.Term)
-	b = appendNumber(appendBool(b, m.Rejected), m.Index)
-	return appendNumber(appendNumber(appendNumber(b, m.HintIndex), m.HintTerm), m.Round)
+	b = wire.AppendUint(append(b, tagAppendResponse), m.Term)
+	b = wire.AppendUint(wire.AppendBool(b, m.Rejected), m.Index)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(b, m.HintIndex), m.HintTerm), m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Digest) AppendTo(b []byte) []byte {
-	return appendString(appendNumber(appendNumber(append(b, tagDigest), m.Term), m.First), m.Sums)
+	return wire.AppendString(wire.AppendUint(wire.AppendUint(append(b, tagDigest), m.Term), m.First), m.Sums)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m SnapshotRequest) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagSnapshotRequest|m.Snapshot.extended()), m.Term)
-	b = appendNumber(appendNumber(m.Snapshot.appendTo(b), m.Offset), m.Length)
-	return appendNumber(b, m.Round)
+	b = wire.AppendUint(append(b, tagSnapshotRequest|m.Snapshot.extended()), m.Term)
+	b = wire.AppendUint(wire.AppendUint(m.Snapshot.appendTo(b), m.Offset), m.Length)
+	return wire.AppendUint(b, m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m SnapshotResponse) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagSnapshotResponse|m.Snapshot.extended()), m.Term)
-	return appendNumber(appendNumber(m.Snapshot.appendTo(b), m.Offset), m.Round)
+	b = wire.AppendUint(append(b, tagSnapshotResponse|m.Snapshot.extended()), m.Term)
+	return wire.AppendUint(wire.AppendUint(m.Snapshot.appendTo(b), m.Offset), m.Round)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m ReadRequest) AppendTo(b []byte) []byte { return appendNumber(append(b, tagReadRequest), m.ID) }
+func (m ReadRequest) AppendTo(b []byte) []byte {
+	return wire.AppendUint(append(b, tagReadRequest), m.ID)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (m ReadResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagReadResponse), m.ID), m.Index)
+	return wire.AppendUint(wire.AppendUint(append(b, tagReadResponse), m.ID), m.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r HardState) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagHardState), r.Term), r.VotedFor)
+	return wire.AppendUint(wire.AppendUint(append(b, tagHardState), r.Term), r.VotedFor)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Append) AppendTo(b []byte) []byte {
-	return appendEntries(appendNumber(append(b, tagAppend), r.PrevIndex), r.Entries)
+	return appendEntries(wire.AppendUint(append(b, tagAppend), r.PrevIndex), r.Entries)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Compact) AppendTo(b []byte) []byte {
-	return appendNumber(r.Snapshot.appendTo(append(b, tagCompact|r.Snapshot.extended())), r.Base)
+	return wire.AppendUint(r.Snapshot.appendTo(append(b, tagCompact|r.Snapshot.extended())), r.Base)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Chunk) AppendTo(b []byte) []byte {
-	return appendNumber(r.Snapshot.appendTo(append(b, tagChunk|r.Snapshot.extended())), r.Offset)
+	return wire.AppendUint(r.Snapshot.appendTo(append(b, tagChunk|r.Snapshot.extended())), r.Offset)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -184,15 +187,11 @@ func (r Install) AppendTo(b []byte) []byte {
 }
 
 // AppendTo appends the canonical encoding to b.
-func (o Propose) AppendTo(b []byte) []byte { return appendString(append(b, tagPropose), o.Data) }
+func (o Propose) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagPropose), o.Data) }
 
 // AppendTo appends the canonical encoding to b.
 func (o ProposeAll) AppendTo(b []byte) []byte {
-	b = appendNumber(append(b, tagProposeAll), uint64(len(o.Data)))
-	for _, data := range o.Data {
-		b = appendString(b, data)
-	}
-	return b
+	return wire.AppendStrings(append(b, tagProposeAll), o.Data)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -200,7 +199,7 @@ func (Read) AppendTo(b []byte) []byte { return append(b, tagRead) }
 
 // AppendTo appends the canonical encoding to b.
 func (o TakeSnapshot) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(append(b, tagTakeSnapshot), o.Index), o.Size), o.Handle)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(append(b, tagTakeSnapshot), o.Index), o.Size), o.Handle)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -210,20 +209,20 @@ func (NotApplied) AppendTo(b []byte) []byte { return append(b, tagNotApplied) }
 func (Unknown) AppendTo(b []byte) []byte { return append(b, tagUnknown) }
 
 // AppendTo appends the canonical encoding to b.
-func (r ReadAt) AppendTo(b []byte) []byte { return appendNumber(append(b, tagReadAt), r.Index) }
+func (r ReadAt) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagReadAt), r.Index) }
 
 // AppendTo appends the canonical encoding to b.
 func (ReadFailed) AppendTo(b []byte) []byte { return append(b, tagReadFailed) }
 
 // AppendTo appends the canonical encoding to b.
 func (r SnapshotTaken) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagSnapshotTaken), r.Index)
+	return wire.AppendUint(append(b, tagSnapshotTaken), r.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (c ApplyEntries) AppendTo(b []byte) []byte {
-	b = appendEntries(appendNumber(append(b, tagApplyEntries), c.First), c.Entries)
-	b = appendNumber(b, uint64(len(c.Requests)))
+	b = appendEntries(wire.AppendUint(append(b, tagApplyEntries), c.First), c.Entries)
+	b = wire.AppendUint(b, uint64(len(c.Requests)))
 	for _, p := range c.Requests {
 		b = p.appendTo(b)
 	}
@@ -237,7 +236,7 @@ func (c RestoreSnapshot) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (m BareSnapshot) AppendTo(b []byte) []byte {
-	return m.Snapshot.appendTo(appendNumber(append(b, tagBareSnapshot|m.Snapshot.extended()), m.Term))
+	return m.Snapshot.appendTo(wire.AppendUint(append(b, tagBareSnapshot|m.Snapshot.extended()), m.Term))
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -252,22 +251,22 @@ func (Call) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (m SleepRequest) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(append(b, tagSleepRequest), m.Term), m.Index)
+	return wire.AppendUint(wire.AppendUint(append(b, tagSleepRequest), m.Term), m.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m RepairRequest) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagRepairRequest), m.Nonce)
+	return wire.AppendUint(append(b, tagRepairRequest), m.Nonce)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m RepairResponse) AppendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(append(b, tagRepairResponse), m.Term), m.Nonce), m.Index)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(append(b, tagRepairResponse), m.Term), m.Nonce), m.Index)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Standing) AppendTo(b []byte) []byte {
-	return appendBool(appendNumber(append(b, tagStanding), r.Repair), r.Removed)
+	return wire.AppendBool(wire.AppendUint(append(b, tagStanding), r.Repair), r.Removed)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -277,19 +276,19 @@ func (o ChangeMembers) AppendTo(b []byte) []byte {
 
 // AppendTo appends the canonical encoding to b.
 func (r MembersChanged) AppendTo(b []byte) []byte {
-	return appendNumber(append(b, tagMembersChanged), r.Index)
+	return wire.AppendUint(append(b, tagMembersChanged), r.Index)
 }
 
 func (p Proposal) appendTo(b []byte) []byte {
-	return appendNumber(appendNumber(appendNumber(b, p.Index), p.Term), p.ID)
+	return wire.AppendUint(wire.AppendUint(wire.AppendUint(b, p.Index), p.Term), p.ID)
 }
 
 func (s SnapshotMeta) appendTo(b []byte) []byte {
-	b = appendNumber(appendNumber(appendNumber(appendNumber(b, s.Index), s.Term), s.Size), s.Handle)
+	b = wire.AppendUint(wire.AppendUint(wire.AppendUint(wire.AppendUint(b, s.Index), s.Term), s.Size), s.Handle)
 	if s.extended() == 0 {
 		return b
 	}
-	return appendBool(appendNumber(appendString(b, s.Members), s.MembersIndex), s.Bare)
+	return wire.AppendBool(wire.AppendUint(wire.AppendString(b, s.Members), s.MembersIndex), s.Bare)
 }
 
 // extended returns what the snapshot adds to the tag before it.
@@ -301,7 +300,7 @@ func (s SnapshotMeta) extended() byte {
 }
 
 func appendEntries(b []byte, entries []Entry) []byte {
-	b = appendNumber(b, uint64(len(entries)))
+	b = wire.AppendUint(b, uint64(len(entries)))
 	for i := range entries {
 		b = entries[i].appendTo(b)
 	}
@@ -309,23 +308,5 @@ func appendEntries(b []byte, entries []Entry) []byte {
 }
 
 func (e *Entry) appendTo(b []byte) []byte {
-	return appendString(appendNumber(append(b, byte(e.Kind)), e.Term), e.Data)
-}
-
-func appendNumber[N ~uint32 | ~uint64](b []byte, n N) []byte {
-	if n < 0x80 {
-		return append(b, byte(n))
-	}
-	return binary.AppendUvarint(b, uint64(n))
-}
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(appendNumber(b, uint64(len(s))), s...)
+	return wire.AppendString(wire.AppendUint(append(b, byte(e.Kind)), e.Term), e.Data)
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
 )
@@ -73,12 +74,12 @@ func (l *leadership) appendTo(b []byte) []byte {
 			b = binary.AppendUvarint(b, v)
 		}
 	}
-	b = appendBool(append(b, l.idle), l.reliance.On)
+	b = wire.AppendBool(append(b, l.idle), l.reliance.On)
 	for _, v := range [...]uint64{uint64(l.change), l.reliance.Due, uint64(l.lease.Until), uint64(l.lease.Next), l.lease.Index, uint64(len(l.readmissions))} {
 		b = binary.AppendUvarint(b, v)
 	}
 	for _, r := range l.readmissions {
-		b = appendNumber(appendNumber(appendNumber(b, r.Node), r.Nonce), r.Index)
+		b = wire.AppendUint(wire.AppendUint(wire.AppendUint(b, r.Node), r.Nonce), r.Index)
 	}
 	for i := range l.followers {
 		b = appendFollower(b, &l.followers[i])
@@ -87,7 +88,7 @@ func (l *leadership) appendTo(b []byte) []byte {
 }
 
 func appendFollower(b []byte, f *progress.Follower) []byte {
-	b = appendBool(appendBool(appendBool(appendBool(append(b, byte(f.State)), f.Paused), f.CommitSent), f.Active), f.Stalled)
+	b = wire.AppendBool(wire.AppendBool(wire.AppendBool(wire.AppendBool(append(b, byte(f.State)), f.Paused), f.CommitSent), f.Active), f.Stalled)
 	for _, v := range [...]uint64{f.Match, f.Next, f.Offset, f.Round, uint64(f.Inflight.Len())} {
 		b = binary.AppendUvarint(b, v)
 	}

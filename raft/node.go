@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/quorum"
 )
@@ -323,7 +324,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	for _, id := range n.votes {
 		b = binary.AppendUvarint(b, uint64(id))
 	}
-	b = appendBool(appendNumber(binary.AppendVarint(n.standing.AppendTo(b), int64(n.barrier)), n.readmitted), n.quiet)
+	b = wire.AppendBool(wire.AppendUint(binary.AppendVarint(n.standing.AppendTo(b), int64(n.barrier)), n.readmitted), n.quiet)
 	b = n.incoming.appendTo(n.log.appendTo(n.snapshot.appendTo(append(b, n.snapshot.extended(), n.incoming.Snapshot.extended()))))
 	b = binary.AppendUvarint(b, uint64(len(n.proposals)))
 	for _, p := range n.proposals {
@@ -331,7 +332,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	}
 	b = binary.AppendUvarint(b, uint64(len(n.batches)))
 	for _, batch := range n.batches {
-		b = appendBool(appendNumber(appendNumber(b, batch.term), batch.written), batch.voted)
+		b = wire.AppendBool(wire.AppendUint(wire.AppendUint(b, batch.term), batch.written), batch.voted)
 	}
 	return n.lead.appendTo(b)
 }

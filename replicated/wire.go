@@ -113,12 +113,12 @@ func (a answer) AppendTo(b []byte) []byte {
 	if o.Cached {
 		b[len(b)-1] = 1
 	}
-	return appendString(b, o.Result)
+	return wire.AppendString(b, o.Result)
 }
 
 // AppendTo appends the encoding to b.
 func (q query) AppendTo(b []byte) []byte {
-	return appendString(binary.AppendUvarint(append(b, tagQuery), uint64(q.id)), q.question)
+	return wire.AppendString(binary.AppendUvarint(append(b, tagQuery), uint64(q.id)), q.question)
 }
 
 // AppendTo appends the encoding to b.
@@ -131,7 +131,7 @@ func (h hello) AppendTo(b []byte) []byte {
 	for _, limit := range [...]uint64{h.limits.Sessions, h.limits.Outstanding, h.limits.Idle} {
 		b = binary.AppendUvarint(b, limit)
 	}
-	return appendMembers(appendString(appendString(b, h.origin), h.leader), h.version, h.members)
+	return appendMembers(wire.AppendString(wire.AppendString(b, h.origin), h.leader), h.version, h.members)
 }
 
 // AppendTo appends the encoding to b.
@@ -147,25 +147,13 @@ func appendMembers(b []byte, version uint64, members []Member) []byte {
 // readMembers reads any list, not only one that can be the members of a log: the
 // leader says what is wrong with it.
 func readMembers(r *wire.Reader) (version uint64, members []Member) {
-	number := func(what string, most uint64) uint64 {
-		n := r.Uvarint(what)
-		if n > most {
-			r.Fail("%s is %d, expected at most %d", what, n, most)
-			return 0
-		}
-		return n
-	}
 	version = r.Uvarint("the version of the members")
-	for range number("the number of members", replog.MostMembers) {
+	for range r.AtMost("the number of members", replog.MostMembers) {
 		members = append(members, Member{
-			ID: machine.NodeID(number("a node", math.MaxUint32)), Kind: replog.Kind(number("a kind", math.MaxUint8)), Address: r.String("an address"),
+			ID: r.Node(), Kind: replog.Kind(r.AtMost("a kind", math.MaxUint8)), Address: r.String("an address"),
 		})
 	}
 	return version, members
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
 // valid reports whether an edit has as many members as its verb takes.
@@ -209,10 +197,7 @@ func decode(b []byte) (any, error) {
 	default:
 		r.Fail("%d is no kind of message", tag)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("replicated: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "replicated: message", m)
 }
 
 // Tell handles a forward, an edit or an answer from another node.

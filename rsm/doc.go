@@ -27,7 +27,7 @@
 // # Files, in reading order
 //
 //   - statemachine.go: the interface of an application
-//   - entry.go, reader.go: the content of log entries, and their encoding
+//   - entry.go: the content of log entries, and their encoding
 //   - limits.go, session.go, sessions.go: exactly once
 //   - outcome.go, errors.go: the outcome of a proposal
 //   - state.go: the encoding of sessions

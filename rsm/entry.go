@@ -2,7 +2,10 @@ package rsm
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // Entry is the content of a log entry: a Register or a Command. Its encoding is
@@ -63,15 +66,13 @@ func (e Register) AppendTo(b []byte) []byte {
 // AppendTo appends the canonical encoding to b.
 func (e Command) AppendTo(b []byte) []byte {
 	b = append(b, tagCommand)
-	for _, n := range [...]uint64{e.Session, e.Seq, e.Acknowledged, e.Now} {
-		b = binary.AppendUvarint(b, n)
-	}
-	return appendString(b, e.Data)
+	b = wire.AppendUints(b, e.Session, e.Seq, e.Acknowledged, e.Now)
+	return wire.AppendString(b, e.Data)
 }
 
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
+// ErrMalformed means that bytes are not an encoding of the expected value. As
+// the error of an Outcome it is ErrNotApplied too.
+var ErrMalformed = errors.New("malformed encoding")
 
 // DecodeEntry decodes an entry. It accepts only what AppendTo appends: each
 // entry has one encoding. Its error is an ErrMalformed. The entry shares memory
@@ -91,30 +92,30 @@ func DecodeEntry(data string) (Entry, error) {
 // readEntry decodes an entry without allocating. For a Register, only Now is
 // set.
 func readEntry(data string) (tag byte, e Command, err error) {
-	r := reader{all: data, rest: data}
-	tag = r.byte("the kind of entry")
+	r := wire.OfString(data)
+	tag = r.Byte("the kind of entry")
 	switch tag {
 	case tagRegister:
-		e.Now = r.uvarint("the time")
+		e.Now = r.Uvarint("the time")
 	case tagCommand:
-		e = readCommand(&r)
+		e = readCommand(r)
 	default:
-		r.fail("%d is no kind of entry", tag)
+		r.Fail("%d is no kind of entry", tag)
 	}
-	if err := r.end(); err != nil {
+	if err := r.EndAs(ErrMalformed); err != nil {
 		return 0, Command{}, fmt.Errorf("rsm: entry: %w", err)
 	}
 	return tag, e, nil
 }
 
-func readCommand(r *reader) Command {
-	e := Command{Session: r.uvarint("the session"), Seq: r.uvarint("the sequence number"), Acknowledged: r.uvarint("the acknowledged number"), Now: r.uvarint("the time")}
+func readCommand(r *wire.Reader) Command {
+	e := Command{Session: r.Uvarint("the session"), Seq: r.Uvarint("the sequence number"), Acknowledged: r.Uvarint("the acknowledged number"), Now: r.Uvarint("the time")}
 	switch {
 	case e.Session == 0:
-		r.fail("the session is 0, expected at least 1")
+		r.Fail("the session is 0, expected at least 1")
 	case e.Acknowledged >= e.Seq:
-		r.fail("%d is acknowledged by the command of number %d, expected less", e.Acknowledged, e.Seq)
+		r.Fail("%d is acknowledged by the command of number %d, expected less", e.Acknowledged, e.Seq)
 	}
-	e.Data = r.string("the length of the command")
+	e.Data = r.String("the command")
 	return e
 }

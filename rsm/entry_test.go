@@ -58,7 +58,7 @@ func TestEntriesOfOtherBytesAreErrors(t *testing.T) {
 		{"no session", "\x02\x00\x01\x00\x00\x00", "the session is 0, expected at least 1"},
 		{"number 0", "\x02\x01\x00\x00\x00\x00", "0 is acknowledged by the command of number 0, expected less"},
 		{"acknowledges itself", "\x02\x01\x05\x05\x00\x00", "5 is acknowledged by the command of number 5, expected less"},
-		{"no command", "\x02\x01\x05\x04\x00", "the length of the command is cut off"},
+		{"no command", "\x02\x01\x05\x04\x00", "the command is cut off"},
 		{"half a command", "\x02\x01\x05\x04\x00\x03ab", "the length of the command is 3, but 2 bytes follow"},
 		{"a huge command", "\x02\x01\x05\x04\x00\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01ab", "but 2 bytes follow"},
 	} {

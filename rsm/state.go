@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strings"
+
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // AppendTo appends the canonical encoding to b. Sessions with equal encodings
@@ -11,9 +13,7 @@ import (
 // replicas. The encoding has the limits, the time, and the sessions in the
 // order of their last use.
 func (s *Sessions) AppendTo(b []byte) []byte {
-	for _, n := range [...]uint64{s.limits.Sessions, s.limits.Outstanding, s.limits.Idle, s.time, uint64(len(s.byID))} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendUints(b, s.limits.Sessions, s.limits.Outstanding, s.limits.Idle, s.time, uint64(len(s.byID)))
 	for x := s.order.first; x != nil; x = x.after {
 		b = x.appendTo(b)
 	}
@@ -21,11 +21,9 @@ func (s *Sessions) AppendTo(b []byte) []byte {
 }
 
 func (s *session) appendTo(b []byte) []byte {
-	for _, n := range [...]uint64{s.id, s.active, s.acknowledged, uint64(len(s.results))} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendUints(b, s.id, s.active, s.acknowledged, uint64(len(s.results)))
 	for _, r := range s.results {
-		b = appendString(binary.AppendUvarint(b, r.seq), r.text)
+		b = wire.AppendString(binary.AppendUvarint(b, r.seq), r.text)
 	}
 	return b
 }
@@ -49,62 +47,62 @@ func DecodeSessions(b []byte) (*Sessions, error) {
 
 func decodeSessions(b []byte) (*Sessions, error) {
 	text := string(b)
-	r := reader{all: text, rest: text}
+	r := wire.OfString(text)
 	s := &Sessions{byID: map[uint64]*session{}}
-	s.limits = Limits{r.uvarint("the limit of sessions"), r.uvarint("the limit of outstanding commands"), r.uvarint("the limit of idleness")}
+	s.limits = Limits{r.Uvarint("the limit of sessions"), r.Uvarint("the limit of outstanding commands"), r.Uvarint("the limit of idleness")}
 	if err := s.limits.Check(); err != nil {
-		r.fail("%v", err)
+		r.Fail("%v", err)
 	}
-	s.time = r.uvarint("the time")
-	n := r.count("the number of sessions", sessionSize)
+	s.time = r.Uvarint("the time")
+	n := r.CountOf("the number of sessions", sessionSize)
 	if uint64(n) > s.limits.Sessions {
-		r.fail("the number of sessions is %d, expected at most %d", n, s.limits.Sessions)
+		r.Fail("the number of sessions is %d, expected at most %d", n, s.limits.Sessions)
 	}
 	for range n {
-		x := readSession(&r, s.limits.Outstanding)
-		s.checkNext(&r, x)
-		if r.err != nil {
+		x := readSession(r, s.limits.Outstanding)
+		s.checkNext(r, x)
+		if r.Failed() {
 			break
 		}
 		s.add(x)
 	}
-	return s, r.end()
+	return s, r.EndAs(ErrMalformed)
 }
 
-func readSession(r *reader, outstanding uint64) *session {
-	x := &session{id: r.uvarint("a session"), active: r.uvarint("the time of its last entry"), acknowledged: r.uvarint("its acknowledged number")}
-	n := r.count("the number of results", resultSize)
+func readSession(r *wire.Reader, outstanding uint64) *session {
+	x := &session{id: r.Uvarint("a session"), active: r.Uvarint("the time of its last entry"), acknowledged: r.Uvarint("its acknowledged number")}
+	n := r.CountOf("the number of results", resultSize)
 	if n == 0 {
 		return x
 	}
 	x.results = make([]result, n)
 	last := x.acknowledged
 	for i := range x.results {
-		seq := r.uvarint("the number of a result")
+		seq := r.Uvarint("the number of a result")
 		switch {
 		case seq <= last:
-			r.fail("the number of a result is %d, expected more than %d", seq, last)
+			r.Fail("the number of a result is %d, expected more than %d", seq, last)
 		case seq-x.acknowledged > outstanding:
-			r.fail("the number of a result is %d, expected at most %d more than %d", seq, outstanding, x.acknowledged)
+			r.Fail("the number of a result is %d, expected at most %d more than %d", seq, outstanding, x.acknowledged)
 		}
 		last = seq
 		// This is a copy, because a substring would keep the whole snapshot in
 		// memory.
-		x.results[i] = result{seq, strings.Clone(r.string("the length of a result"))}
+		x.results[i] = result{seq, strings.Clone(r.String("a result"))}
 	}
 	return x
 }
 
 // checkNext checks that x can be the most recently used session.
-func (s *Sessions) checkNext(r *reader, x *session) {
+func (s *Sessions) checkNext(r *wire.Reader, x *session) {
 	switch {
 	case x.id == 0 || s.byID[x.id] != nil:
-		r.fail("session %d, expected another name", x.id)
+		r.Fail("session %d, expected another name", x.id)
 	case x.active > s.time:
-		r.fail("session %d was active at time %d, expected at most %d", x.id, x.active, s.time)
+		r.Fail("session %d was active at time %d, expected at most %d", x.id, x.active, s.time)
 	case s.time-x.active > s.limits.Idle:
-		r.fail("session %d was active at time %d, expected it to have expired by time %d", x.id, x.active, s.time)
+		r.Fail("session %d was active at time %d, expected it to have expired by time %d", x.id, x.active, s.time)
 	case s.order.last != nil && x.active < s.order.last.active:
-		r.fail("session %d was active at time %d, expected at least %d", x.id, x.active, s.order.last.active)
+		r.Fail("session %d was active at time %d, expected at least %d", x.id, x.active, s.order.last.active)
 	}
 }

@@ -88,7 +88,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		"the kind of message is missing":           {},
 		"9 is no kind of message":                  {9},
 		"a node is cut off":                        {1},
-		"node 4294967296, expected at most":        {4, 0x80, 0x80, 0x80, 0x80, 0x10, 1, 1},
+		"a node is 4294967296, expected at most":   {4, 0x80, 0x80, 0x80, 0x80, 0x10, 1, 1},
 		"the number of nodes is 5, but 1 bytes":    {1, 0, 1, 1, 5, 1},
 		"node 1 after node 1, expected them":       {1, 0, 1, 1, 2, 1, 1},
 		"the vote is 3, expected at most 2":        {2, 0, 1, 1, 3},

@@ -1,6 +1,10 @@
 package twopc
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The commands to the application at a participant. It must accept each of them
 // more than once: after a crash it is told again how branches have ended, until
@@ -40,12 +44,12 @@ const (
 
 // AppendTo appends the canonical encoding to b.
 func (c RestoreBranch) AppendTo(b []byte) []byte {
-	return appendString(c.Txn.AppendTo(append(b, tagRestore)), c.Work)
+	return wire.AppendString(c.Txn.AppendTo(append(b, tagRestore)), c.Work)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (c CommitBranch) AppendTo(b []byte) []byte {
-	return appendString(c.Txn.AppendTo(append(b, tagCommitBranch)), c.Work)
+	return wire.AppendString(c.Txn.AppendTo(append(b, tagCommitBranch)), c.Work)
 }
 
 // AppendTo appends the canonical encoding to b.

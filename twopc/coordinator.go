@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -184,7 +185,7 @@ func (c *Coordinator) Clone() machine.Machine {
 func (c *Coordinator) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(c.id))
 	b = binary.AppendUvarint(b, c.epoch)
-	b = binary.AppendUvarint(appendBool(b, c.ready), c.next)
+	b = binary.AppendUvarint(wire.AppendBool(b, c.ready), c.next)
 	for _, o := range c.outcomes { // next says how many there are
 		b = append(b, byte(o))
 	}

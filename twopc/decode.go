@@ -1,9 +1,6 @@
 package twopc
 
 import (
-	"fmt"
-	"math"
-
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -15,11 +12,7 @@ type Codec struct{}
 // DecodeMessage decodes a message.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	m := readMessage(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("twopc: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "twopc: message", readMessage(r))
 }
 
 func readMessage(r *wire.Reader) machine.Message {
@@ -43,11 +36,7 @@ func readMessage(r *wire.Reader) machine.Message {
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := readRecord(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("twopc: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r, "twopc: record", readRecord(r))
 }
 
 func readRecord(r *wire.Reader) machine.Record {
@@ -75,16 +64,7 @@ func readRecord(r *wire.Reader) machine.Record {
 }
 
 func readTxn(r *wire.Reader) Txn {
-	return Txn{readNode(r), r.Uvarint("the epoch"), r.Uvarint("the number")}
-}
-
-func readNode(r *wire.Reader) machine.NodeID {
-	id := r.Uvarint("a node")
-	if id > math.MaxUint32 {
-		r.Fail("node %d, expected at most %d", id, uint32(math.MaxUint32))
-		return 0
-	}
-	return machine.NodeID(id)
+	return Txn{r.Node(), r.Uvarint("the epoch"), r.Uvarint("the number")}
 }
 
 // readNodeSet reads a set, whose nodes must ascend.
@@ -95,7 +75,7 @@ func readNodeSet(r *wire.Reader) NodeSet {
 	}
 	set := make(NodeSet, n)
 	for i := range set {
-		set[i] = readNode(r)
+		set[i] = r.Node()
 		if i > 0 && set[i-1] >= set[i] {
 			r.Fail("node %d after node %d, expected them to ascend", set[i], set[i-1])
 			return nil

@@ -1,9 +1,9 @@
 package twopc
 
 import (
-	"encoding/binary"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -36,9 +36,5 @@ func (j *journal) clone() journal {
 }
 
 func (j *journal) appendTo(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(j.records)))
-	for _, r := range j.records {
-		b = r.AppendTo(b)
-	}
-	return b
+	return wire.AppendList(b, j.records)
 }

@@ -1,10 +1,10 @@
 package twopc
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -66,9 +66,5 @@ func (s NodeSet) String() string { return fmt.Sprint([]machine.NodeID(s)) }
 
 // AppendTo appends the canonical encoding to b.
 func (s NodeSet) AppendTo(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(s)))
-	for _, id := range s {
-		b = binary.AppendUvarint(b, uint64(id))
-	}
-	return b
+	return wire.AppendUintList(b, s)
 }

@@ -1,6 +1,10 @@
 package twopc
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
 
 // The requests of clients to a coordinator. Abort may also be sent to a
 // participant.
@@ -74,7 +78,7 @@ func (o Abort) AppendTo(b []byte) []byte { return o.Txn.AppendTo(append(b, tagAb
 
 // AppendTo appends the canonical encoding to b.
 func (o Enlist) AppendTo(b []byte) []byte {
-	return appendString(appendBool(o.Txn.AppendTo(append(b, tagEnlist)), o.ReadOnly), o.Work)
+	return wire.AppendString(wire.AppendBool(o.Txn.AppendTo(append(b, tagEnlist)), o.ReadOnly), o.Work)
 }
 
 // AppendTo appends the canonical encoding to b.

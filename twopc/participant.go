@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -179,8 +180,8 @@ func appendBranches(b []byte, branches table[Branch]) []byte {
 	for i := range branches {
 		branch := &branches[i]
 		b = append(branch.Txn.AppendTo(b), byte(branch.State))
-		b = branch.Peers.AppendTo(appendBool(b, branch.ReadOnly))
-		b = appendString(b, branch.Work)
+		b = branch.Peers.AppendTo(wire.AppendBool(b, branch.ReadOnly))
+		b = wire.AppendString(b, branch.Work)
 	}
 	return b
 }

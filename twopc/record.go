@@ -3,6 +3,8 @@ package twopc
 import (
 	"encoding/binary"
 	"fmt"
+
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // The records of a coordinator. There is no record of an abort: a transaction
@@ -85,7 +87,7 @@ func (r EndRecord) AppendTo(b []byte) []byte { return r.Txn.AppendTo(append(b, t
 
 // AppendTo appends the canonical encoding to b.
 func (r PreparedRecord) AppendTo(b []byte) []byte {
-	return appendString(r.Peers.AppendTo(r.Txn.AppendTo(append(b, tagPrepared))), r.Work)
+	return wire.AppendString(r.Peers.AppendTo(r.Txn.AppendTo(append(b, tagPrepared))), r.Work)
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -86,12 +86,13 @@ var importFixtures = []fixture{
 	{"machine imports only the standard library", "what it may import", map[string]string{
 		"machine/a.go": importing("machine", "fmt"), "machine/machinetest/a.go": importing("machinetest", "~/machine", "~/explore")}, nil},
 	{"machine imports only the standard library", "a driver", one("machine/a.go", importing("machine", "~/explore")), []string{"machine/a.go:3"}},
-	{"quorum and clock import only machine", "what they may import", one("clock/a.go", importing("clock", "fmt", "~/machine")), nil},
-	{"quorum and clock import only machine", "a protocol", one("quorum/a.go", importing("quorum", "~/raft")), []string{"quorum/a.go:3"}},
-	{"rsm imports only machine", "what it may import", one("rsm/a.go", importing("rsm", "sort", "~/machine", "~/rsm/session")), nil},
-	{"rsm imports only machine", "the conformance suite", one("rsm/replog/logtest/a.go", importing("logtest", "~/explore")), nil},
-	{"rsm imports only machine", "consensus", one("rsm/a.go", importing("rsm", "~/raft")), []string{"rsm/a.go:3"}},
-	{"rsm imports only machine", "internal", one("rsm/session/a.go", importing("session", "~/internal/x")), []string{"rsm/session/a.go:3"}},
+	{"quorum and clock import only machine and wire", "what they may import", one("clock/a.go", importing("clock", "fmt", "~/machine")), nil},
+	{"quorum and clock import only machine and wire", "a protocol", one("quorum/a.go", importing("quorum", "~/raft")), []string{"quorum/a.go:3"}},
+	{"shared parts of cores import only machine", "a protocol", one("internal/wire/a.go", importing("wire", "~/machine", "~/raft")), []string{"internal/wire/a.go:4"}},
+	{"rsm imports only machine and wire", "what it may import", one("rsm/a.go", importing("rsm", "sort", "~/machine", "~/rsm/session")), nil},
+	{"rsm imports only machine and wire", "the conformance suite", one("rsm/replog/logtest/a.go", importing("logtest", "~/explore")), nil},
+	{"rsm imports only machine and wire", "consensus", one("rsm/a.go", importing("rsm", "~/raft")), []string{"rsm/a.go:3"}},
+	{"rsm imports only machine and wire", "internal", one("rsm/session/a.go", importing("session", "~/internal/x")), []string{"rsm/session/a.go:3"}},
 
 	{checkersImports, "a protocol", map[string]string{
 		"explore/a.go": importing("explore", "~/raft"), "linearizability/engine/a.go": importing("engine", "~/kv/kvtest"), "tla/a.go": importing("tla", "~/machine", "~/paxos"),
@@ -139,6 +140,7 @@ var purityFixtures = []fixture{
 	{pure, "keys in no order", one("paxos/a.go", goFile("paxos", `import "maps"`, "func f(m map[int]int) { for range maps.Keys(m) {} }")), []string{"uses maps.Keys"}},
 	{pure, "replicated state", one("rsm/a.go", importing("rsm", "math/rand")), []string{"rsm/a.go:3: imports math/rand"}},
 	{pure, "what protocols share", one("clock/a.go", importing("clock", "os")), []string{"clock/a.go:3: imports os"}},
+	{pure, "a shared part of cores", one("internal/wire/a.go", importing("wire", "os")), []string{"internal/wire/a.go:3: imports os"}},
 	{pure, "what runs a protocol", one("detector/group/a.go", importing("group", "os")), nil},
 	{pure, "not of a protocol", one("host/a.go", goFile("host", `import "time"`, "func f() { go f(); select {} }", "var x = time.Now()")), nil},
 	{pure, "tests may", one("raft/a_test.go", goFile("raft", "func f() { go f() }")), nil},

@@ -17,6 +17,9 @@ var (
 	// foundations are what protocols have in common. They are as pure as a
 	// protocol's core.
 	foundations = []string{"quorum", "clock"}
+	// coreParts are the internal packages that hold code of several cores. They
+	// are as pure as the cores.
+	coreParts = []string{"internal/wire"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users. They are not part of the core.
 	hosted = []string{"counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/shard/workload"}
@@ -141,23 +144,32 @@ var importRules = []rule{
 			}
 			return "machine may import the standard library"
 		}),
-	importRule("quorum and clock import only machine",
+	importRule("quorum and clock import only machine and wire",
 		"what protocols share does not depend on any of them",
 		func(f *file, importPath string) string {
 			dir, isLocal := local(importPath)
-			if !underAny(f.dir(), foundations...) || isStandard(importPath) || isLocal && underAny(dir, "machine", f.dir()) {
+			if !underAny(f.dir(), foundations...) || isStandard(importPath) || isLocal && underAny(dir, "machine", "internal/wire", f.dir()) {
 				return ""
 			}
-			return "quorum and clock may import machine"
+			return "quorum and clock may import machine and internal/wire"
 		}),
-	importRule("rsm imports only machine",
+	importRule("shared parts of cores import only machine",
+		"code that several protocols share does not depend on any of them",
+		func(f *file, importPath string) string {
+			dir, _ := local(importPath)
+			if !underAny(f.dir(), coreParts...) || isStandard(importPath) || dir == "machine" || underAny(dir, coreParts...) {
+				return ""
+			}
+			return "these packages may import machine and each other"
+		}),
+	importRule("rsm imports only machine and wire",
 		"what consensus packages share does not depend on any of them",
 		func(f *file, importPath string) string {
 			dir, isLocal := local(importPath)
-			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) || isLocal && underAny(dir, "machine", "rsm") {
+			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) || isLocal && underAny(dir, "machine", "internal/wire", "rsm") {
 				return ""
 			}
-			return "rsm may import machine"
+			return "rsm may import machine and internal/wire"
 		}),
 	importRule("explore, tla and linearizability know no protocol",
 		"a checker that knows what it checks can share its mistakes",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -203,13 +204,9 @@ func (m *Machine) Clone() machine.Machine {
 // AppendTo appends the canonical encoding of the state to b.
 func (m *Machine) AppendTo(b []byte) []byte {
 	b = m.entry.AppendTo(m.journal.AppendTo(b))
-	b = append(b, flag(m.busy)|flag(m.durable)<<1|flag(m.recovered)<<2)
+	b = append(b, wire.Bit(m.busy)|wire.Bit(m.durable)<<1|wire.Bit(m.recovered)<<2)
 	b = binary.AppendUvarint(b, uint64(m.client))
-	b = binary.AppendUvarint(b, uint64(len(m.acked)))
-	for _, id := range m.acked {
-		b = binary.AppendUvarint(b, uint64(id))
-	}
-	return b
+	return wire.AppendUintList(b, m.acked)
 }
 
 // Describe describes the state in lines.
@@ -219,11 +216,4 @@ func (m *Machine) Describe() []string {
 		lines = append(lines, fmt.Sprintf("waits for acknowledgements, has them of %v", m.acked))
 	}
 	return lines
-}
-
-func flag(b bool) byte {
-	if b {
-		return 1
-	}
-	return 0
 }

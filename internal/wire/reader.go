@@ -1,20 +1,27 @@
-// Package wire reads the canonical encodings of protocol data from bytes that
-// may be anything.
+// Package wire has the building blocks of Tenet's canonical binary encodings,
+// for protocol authors within this module. Numbers are uvarints in their
+// shortest form, strings and lists follow their length, and a bool is one byte.
+// So each value has exactly one encoding.
 //
-// A [Reader] remembers its first error, and returns only zero values after it.
-// So decoders read all fields, and check for an error once, with [Reader.End].
-// It allocates only what [Reader.String] copies from its input: each string by
-// itself, all of them at once after [Reader.ShareStrings], or none if the
-// reader is [InPlace].
+// The Append functions allocate only to grow their buffer.
+//
+// A [Reader] decodes untrusted bytes. It keeps its first error and returns zero
+// values after it, so a decoder reads all fields and checks once, with
+// [Reader.End] or [Finish]. It allocates only for [Reader.String]: once per
+// string, once in all after [Reader.ShareStrings], and never if it comes from
+// [InPlace] or [OfString].
 package wire
 
 import (
 	"errors"
 	"fmt"
+	"math"
 	"unsafe"
+
+	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrMalformed matches every error of a Reader with errors.Is.
+// ErrMalformed matches every error of [Reader.End] with errors.Is.
 var ErrMalformed = errors.New("malformed encoding")
 
 // Reader reads one encoding from front to back.
@@ -25,7 +32,8 @@ type Reader struct {
 	// shared is a copy of the last bytes of all. String returns parts of it. It
 	// is "" if String copies.
 	shared string
-	err    error
+	// err is the first error, without the sentinel that End adds.
+	err error
 }
 
 // NewReader returns a reader of b, which must not change while it is read.
@@ -37,13 +45,18 @@ func InPlace(b []byte) *Reader {
 	return &Reader{all: b, shared: unsafe.String(unsafe.SliceData(b), len(b))}
 }
 
-// left counts the bytes that are left to read.
+// OfString returns a reader of s whose strings are substrings of s.
+func OfString(s string) *Reader {
+	return &Reader{all: unsafe.Slice(unsafe.StringData(s), len(s)), shared: s}
+}
+
+// left returns the number of unread bytes.
 func (r *Reader) left() int { return len(r.all) - r.at }
 
-// Fail notes that what was read last is wrong, unless there is an error already.
+// Fail records an error at the current position, unless there is one already.
 func (r *Reader) Fail(format string, args ...any) {
 	if r.err == nil {
-		r.err = fmt.Errorf("%w, before byte %d of %d: %s", ErrMalformed, r.at, len(r.all), fmt.Sprintf(format, args...))
+		r.err = fmt.Errorf("before byte %d of %d: %s", r.at, len(r.all), fmt.Sprintf(format, args...))
 	}
 	r.at = len(r.all)
 }
@@ -99,6 +112,19 @@ func (r *Reader) long(what string) uint64 {
 // maxUvarint is how many bytes a number takes at most. The last of these bytes
 // has only the highest bit of the number.
 const maxUvarint = 10
+
+// AtMost reads an unsigned number that must not exceed limit.
+func (r *Reader) AtMost(what string, limit uint64) uint64 {
+	n := r.Uvarint(what)
+	if n > limit {
+		r.Fail("%s is %d, expected at most %d", what, n, limit)
+		return 0
+	}
+	return n
+}
+
+// Node reads a node ID.
+func (r *Reader) Node() machine.NodeID { return machine.NodeID(r.AtMost("a node", math.MaxUint32)) }
 
 // Count reads the length of a list whose elements take at least one byte each.
 func (r *Reader) Count(what string) int { return r.CountOf(what, 1) }
@@ -161,10 +187,27 @@ func (r *Reader) Bool(what string) bool {
 // More reports whether something is left to read, such as an optional field.
 func (r *Reader) More() bool { return r.err == nil && r.left() > 0 }
 
-// End returns the first error, or an error if something is left to read.
-func (r *Reader) End() error {
-	if r.err == nil && r.left() > 0 {
+// End returns the first error, or an error if bytes are left to read.
+func (r *Reader) End() error { return r.EndAs(ErrMalformed) }
+
+// EndAs is End for a package that exports its own sentinel error. The error
+// matches malformed instead of [ErrMalformed].
+func (r *Reader) EndAs(malformed error) error {
+	if r.left() > 0 {
 		r.Fail("the encoding has ended, but %d bytes follow", r.left())
 	}
-	return r.err
+	if r.err != nil {
+		return fmt.Errorf("%w, %w", malformed, r.err)
+	}
+	return nil
+}
+
+// Finish ends a decoder. It returns v, or else the zero value and the error of
+// [Reader.End] after prefix.
+func Finish[T any](r *Reader, prefix string, v T) (T, error) {
+	if err := r.End(); err != nil {
+		var zero T
+		return zero, fmt.Errorf("%s: %w", prefix, err)
+	}
+	return v, nil
 }

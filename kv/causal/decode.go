@@ -32,10 +32,7 @@ func (Codec) DecodeMessage(b []byte) (m machine.Message, err error) {
 	default:
 		r.Fail("the kind of message is %d, expected %d to %d", tag, tagUpdates, tagFetch)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("causal: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "causal: message", m)
 }
 
 // DecodeRecord decodes a record.
@@ -51,10 +48,7 @@ func (Codec) DecodeRecord(b []byte) (record machine.Record, err error) {
 	default:
 		r.Fail("the kind of record is %d, expected %d, %d or %d", tag, tagPart, tagBatch, tagRecent)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("causal: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r, "causal: record", record)
 }
 
 func readPart(r *wire.Reader) Part {

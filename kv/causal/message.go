@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // The messages. They are immutable, and may be lost, repeated or late.
@@ -65,7 +66,7 @@ const (
 
 // AppendTo appends the canonical encoding to b.
 func (m Updates) AppendTo(b []byte) []byte {
-	return appendBool(appendUpdates(m.After.AppendTo(append(b, tagUpdates)), m.List), m.More)
+	return wire.AppendBool(wire.AppendList(m.After.AppendTo(append(b, tagUpdates)), m.List), m.More)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -74,7 +75,7 @@ func (m Digest) AppendTo(b []byte) []byte { return m.Have.AppendTo(append(b, tag
 // AppendTo appends the canonical encoding to b.
 func (m Part) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(m.Of.AppendTo(append(b, tagPart)), m.Offset)
-	return appendBool(appendUpdates(b, m.Values), m.Last)
+	return wire.AppendBool(wire.AppendList(b, m.Values), m.Last)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -83,10 +84,10 @@ func (m Fetch) AppendTo(b []byte) []byte {
 }
 
 // AppendTo appends the canonical encoding to b.
-func (r Batch) AppendTo(b []byte) []byte { return appendUpdates(append(b, tagBatch), r) }
+func (r Batch) AppendTo(b []byte) []byte { return wire.AppendList(append(b, tagBatch), r) }
 
 // AppendTo appends the canonical encoding to b.
-func (r Recent) AppendTo(b []byte) []byte { return appendUpdates(append(b, tagRecent), r) }
+func (r Recent) AppendTo(b []byte) []byte { return wire.AppendList(append(b, tagRecent), r) }
 
 func (m Updates) String() string {
 	return fmt.Sprintf("updates after %v %s%s", m.After, list(m.List), when(m.More, " and more"))

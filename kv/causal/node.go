@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -220,15 +221,12 @@ func (n *Node) Clone() machine.Machine {
 // AppendTo appends the canonical encoding to b. What is accepted follows from the
 // rest.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = n.shown.AppendTo(appendNodes(appendNodes(appendBool(b, n.lost), n.peers), n.silent))
+	b = n.shown.AppendTo(wire.AppendUintList(wire.AppendUintList(wire.AppendBool(b, n.lost), n.peers), n.silent))
 	for _, length := range []int{len(n.writing), len(n.queued), len(n.held), len(n.offers)} {
 		b = binary.AppendUvarint(b, uint64(length))
 	}
 	for _, records := range n.writing {
-		b = binary.AppendUvarint(b, uint64(len(records)))
-		for _, r := range records {
-			b = r.AppendTo(b)
-		}
+		b = wire.AppendList(b, records)
 	}
 	for _, q := range n.queued {
 		b = q.AppendTo(binary.AppendUvarint(b, uint64(q.id)))

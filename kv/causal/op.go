@@ -1,11 +1,11 @@
 package causal
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -83,21 +83,23 @@ func (o Write) Check() error {
 
 // AppendTo appends the canonical encoding to b.
 func (o Read) AppendTo(b []byte) []byte {
-	return o.Session.AppendTo(appendString(append(b, tagRead), o.Key))
+	return o.Session.AppendTo(wire.AppendString(append(b, tagRead), o.Key))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (o Write) AppendTo(b []byte) []byte {
-	b = appendString(appendString(append(b, tagWrite), o.Key), o.Value)
-	return o.Session.AppendTo(o.Context.AppendTo(appendBool(appendBool(b, o.Delete), o.Blind)))
+	b = wire.AppendString(wire.AppendString(append(b, tagWrite), o.Key), o.Value)
+	return o.Session.AppendTo(o.Context.AppendTo(wire.AppendBool(wire.AppendBool(b, o.Delete), o.Blind)))
 }
 
 // AppendTo appends the canonical encoding to b.
-func (o SetPeers) AppendTo(b []byte) []byte { return appendNodes(append(b, tagSetPeers), o.Nodes) }
+func (o SetPeers) AppendTo(b []byte) []byte {
+	return wire.AppendUintList(append(b, tagSetPeers), o.Nodes)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (r Found) AppendTo(b []byte) []byte {
-	return r.Seen.AppendTo(appendUpdates(append(b, tagFound), r.Values))
+	return r.Seen.AppendTo(wire.AppendList(append(b, tagFound), r.Values))
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -105,14 +107,6 @@ func (r Written) AppendTo(b []byte) []byte { return r.Dot.AppendTo(append(b, tag
 
 // AppendTo appends the canonical encoding to b.
 func (Done) AppendTo(b []byte) []byte { return append(b, tagDone) }
-
-func appendNodes(b []byte, nodes []machine.NodeID) []byte {
-	b = binary.AppendUvarint(b, uint64(len(nodes)))
-	for _, id := range nodes {
-		b = binary.AppendUvarint(b, uint64(id))
-	}
-	return b
-}
 
 func (o Write) String() string {
 	return fmt.Sprintf("%s%s over %v after %v", when(o.Blind, "blind "), change(o.Key, o.Value, o.Delete), o.Context, o.Session)

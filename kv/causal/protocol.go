@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -114,7 +115,7 @@ func (t Timer) String() string { return fmt.Sprintf("%s %d", t.Action, t.Peer) }
 
 // AppendTo appends the canonical encoding to b.
 func (t Timer) AppendTo(b []byte) []byte {
-	return binary.AppendUvarint(appendString(b, string(t.Action)), uint64(t.Peer))
+	return binary.AppendUvarint(wire.AppendString(b, string(t.Action)), uint64(t.Peer))
 }
 
 // Timeout returns the shortest and the longest time for which a timer runs. It

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -187,10 +188,10 @@ func (r *Replica) clone() *Replica {
 
 // AppendTo appends the canonical encoding to b.
 func (r *Replica) AppendTo(b []byte) []byte {
-	return r.staged.appendTo(appendUpdates(image{r.seen, r.values.all()}.appendTo(b), r.log.all()))
+	return r.staged.appendTo(wire.AppendList(image{r.seen, r.values.all()}.appendTo(b), r.log.all()))
 }
 
-func (m image) appendTo(b []byte) []byte { return appendUpdates(m.of.AppendTo(b), m.values) }
+func (m image) appendTo(b []byte) []byte { return wire.AppendList(m.of.AppendTo(b), m.values) }
 
 // String returns the vector and the values.
 func (r *Replica) String() string { return fmt.Sprintf("%v %s", r.seen, list(r.values.all())) }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // The greatest lengths of keys and values, in bytes.
@@ -60,9 +61,9 @@ func change(key, value string, deletes bool) string {
 // AppendTo appends the canonical encoding to b.
 func (u *Update) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(u.Dot.AppendTo(b), u.Rank)
-	b = appendBool(appendString(b, u.Key), u.Delete)
+	b = wire.AppendBool(wire.AppendString(b, u.Key), u.Delete)
 	if !u.Delete {
-		b = appendString(b, u.Value)
+		b = wire.AppendString(b, u.Value)
 	}
 	return u.Replaces.AppendTo(b)
 }
@@ -90,23 +91,4 @@ func list(updates []*Update) string {
 		words[i] = u.String()
 	}
 	return "[" + strings.Join(words, "; ") + "]"
-}
-
-func appendUpdates(b []byte, updates []*Update) []byte {
-	b = binary.AppendUvarint(b, uint64(len(updates)))
-	for _, u := range updates {
-		b = u.AppendTo(b)
-	}
-	return b
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
-func appendBool(b []byte, set bool) []byte {
-	if set {
-		return append(b, 1)
-	}
-	return append(b, 0)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -17,7 +18,9 @@ type Congestion struct{ Peers []machine.NodeID }
 func (c Congestion) String() string { return fmt.Sprintf("congestion towards %v", c.Peers) }
 
 // AppendTo appends the canonical encoding to b.
-func (c Congestion) AppendTo(b []byte) []byte { return appendIDs(append(b, tagCongestion), c.Peers) }
+func (c Congestion) AppendTo(b []byte) []byte {
+	return wire.AppendUintList(append(b, tagCongestion), c.Peers)
+}
 
 // congestion notes the peers, unless it knows them.
 func (n *Node) congestion(c Congestion) machine.Action {

@@ -1,7 +1,6 @@
 package eventual
 
 import (
-	"fmt"
 	"math"
 
 	"github.com/tenet-go/tenet/clock"
@@ -20,10 +19,7 @@ func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 		r.Fail("the tag is %d, expected %d", tag, tagPacket)
 	}
 	p := Packet{Epoch{r.Uvarint("the version"), r.Uvarint("the fingerprint")}, list(r, "the number of messages", 2, r.message)}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("eventual: packet: %w", err)
-	}
-	return p, nil
+	return wire.Finish[machine.Message](r.Reader, "eventual: packet", p)
 }
 
 // DecodeRecord decodes an Update, a Dropped or an Adopted, and nothing else.
@@ -32,7 +28,7 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	var record machine.Record
 	switch tag := r.Byte("the tag"); tag {
 	case tagUpdate:
-		record = Update{r.partition(), r.upTo("the count", clock.MaxCount), r.dots(), r.entries(), r.Bool("joined")}
+		record = Update{r.partition(), r.AtMost("the count", clock.MaxCount), r.dots(), r.entries(), r.Bool("joined")}
 	case tagDropped:
 		record = Dropped{r.partition()}
 	case tagAdopted:
@@ -40,20 +36,13 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	default:
 		r.Fail("the tag is %d, expected %d to %d", tag, tagUpdate, tagAdopted)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("eventual: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r.Reader, "eventual: record", record)
 }
 
 // DecodeDots decodes what Dots.AppendTo appends, and nothing else.
 func DecodeDots(b []byte) (Dots, error) {
 	r := reader{wire.NewReader(b)}
-	d := r.dots()
-	if err := r.End(); err != nil {
-		return Dots{}, fmt.Errorf("eventual: set of writes: %w", err)
-	}
-	return d, nil
+	return wire.Finish(r.Reader, "eventual: set of writes", r.dots())
 }
 
 type reader struct{ *wire.Reader }
@@ -71,15 +60,6 @@ func list[T any](r reader, what string, size int, element func() T) []T {
 	return all
 }
 
-func (r reader) upTo(what string, most uint64) uint64 {
-	n := r.Uvarint(what)
-	if n > most {
-		r.Fail("%s is %d, expected at most %d", what, n, most)
-		return 0
-	}
-	return n
-}
-
 func (r reader) message() Message {
 	switch tag := r.Byte("the tag of a message"); tag {
 	case tagPut:
@@ -95,7 +75,7 @@ func (r reader) message() Message {
 	case tagRoot:
 		return Root{r.partition(), r.dots(), r.hash()}
 	case tagPull:
-		return Pull{r.sweep(), r.keys(maxDepth), int(r.upTo("the first child", Fanout-1))}
+		return Pull{r.sweep(), r.keys(maxDepth), int(r.AtMost("the first child", Fanout-1))}
 	case tagSums:
 		m := Sums{r.sweep(), r.keys(maxDepth - 1), list(r, "the number of sums", 4, r.sum)}
 		if len(m.Children) == 0 || len(m.Children) > Fanout {
@@ -121,32 +101,32 @@ func (r reader) message() Message {
 }
 
 func (r reader) request() machine.RequestID { return machine.RequestID(r.Uvarint("the request")) }
-func (r reader) partition() int             { return int(r.upTo("the partition", ring.MaxPartitions-1)) }
+func (r reader) partition() int             { return int(r.AtMost("the partition", ring.MaxPartitions-1)) }
 func (r reader) hash() Hash                 { return Hash{r.Uvarint("a hash"), r.Uvarint("a hash")} }
 func (r reader) sum() Sum                   { return Sum{r.hash(), r.hash()} }
 func (r reader) entries() []Entry           { return list(r, "the number of entries", 3, r.entry) }
 
 func (r reader) sweep() Sweep {
-	return Sweep{r.partition(), Purpose(r.upTo("the purpose", uint64(Rejoin))), r.dots(), r.sum()}
+	return Sweep{r.partition(), Purpose(r.AtMost("the purpose", uint64(Rejoin))), r.dots(), r.sum()}
 }
 
 func (r reader) keys(deepest uint64) Range {
-	depth := r.upTo("the depth of a range", deepest)
-	return Range{uint8(depth), r.upTo("the prefix of a range", 1<<(levelBits*depth)-1)}
+	depth := r.AtMost("the depth of a range", deepest)
+	return Range{uint8(depth), r.AtMost("the prefix of a range", 1<<(levelBits*depth)-1)}
 }
 
 func (r reader) ring() Ring {
 	node := func() ring.Node {
-		return ring.Node{ID: machine.NodeID(r.upTo("a node", math.MaxUint32)), Zone: r.String("a zone")}
+		return ring.Node{ID: r.Node(), Zone: r.String("a zone")}
 	}
 	return Ring{
-		r.upTo("the version", math.MaxInt64), int(r.upTo("the number of replicas", ring.MaxNodes)), int(r.upTo("the number of partitions", ring.MaxPartitions)),
+		r.AtMost("the version", math.MaxInt64), int(r.AtMost("the number of replicas", ring.MaxNodes)), int(r.AtMost("the number of partitions", ring.MaxPartitions)),
 		list(r, "the number of nodes", 2, node), list(r, "the number of previous nodes", 2, node),
 	}
 }
 
 func (r reader) count() uint64 {
-	n := r.upTo("the count of a write", clock.MaxCount)
+	n := r.AtMost("the count of a write", clock.MaxCount)
 	if n == 0 {
 		r.Fail("the count of a write is 0, expected at least 1")
 	}
@@ -178,7 +158,7 @@ func (r reader) entry() Entry {
 func (r reader) sibling() Sibling {
 	return Sibling{
 		clock.Dot{Node: r.Uvarint("a node"), Count: r.count()},
-		clock.Timestamp{Wall: int64(r.Uvarint("a time")), Logical: uint32(r.upTo("a logical time", math.MaxUint32))},
+		clock.Timestamp{Wall: int64(r.Uvarint("a time")), Logical: uint32(r.AtMost("a logical time", math.MaxUint32))},
 		r.String("a value"),
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // Dots is a set of writes of one partition: a version vector that may have
@@ -129,7 +130,7 @@ func (d Dots) String() string {
 func (d Dots) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(d.spans)))
 	for _, s := range d.spans {
-		b = appendNumbers(b, s.node, s.first, s.last)
+		b = wire.AppendUints(b, s.node, s.first, s.last)
 	}
 	return b
 }

@@ -1,11 +1,9 @@
 package eventual
 
 import (
-	"encoding/binary"
-
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/ring"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // The first bytes of encodings. Records are stored, so their numbers stay.
@@ -32,55 +30,23 @@ const (
 	tagCongestion
 )
 
-func appendNumbers(b []byte, numbers ...uint64) []byte {
-	for _, n := range numbers {
-		b = binary.AppendUvarint(b, n)
-	}
-	return b
-}
-
-func appendString(b []byte, s string) []byte { return append(appendNumbers(b, uint64(len(s))), s...) }
-
-func appendBool(b []byte, is bool) []byte {
-	if is {
-		return append(b, 1)
-	}
-	return append(b, 0)
-}
-
 func appendTime(b []byte, t clock.Timestamp) []byte {
-	return appendNumbers(b, uint64(t.Wall), uint64(t.Logical))
-}
-
-func appendList[T machine.Data](b []byte, list []T) []byte {
-	b = appendNumbers(b, uint64(len(list)))
-	for _, element := range list {
-		b = element.AppendTo(b)
-	}
-	return b
-}
-
-func appendIDs[T machine.NodeID | int](b []byte, ids []T) []byte {
-	b = appendNumbers(b, uint64(len(ids)))
-	for _, id := range ids {
-		b = appendNumbers(b, uint64(id))
-	}
-	return b
+	return wire.AppendUints(b, uint64(t.Wall), uint64(t.Logical))
 }
 
 func appendNodes(b []byte, nodes []ring.Node) []byte {
-	b = appendNumbers(b, uint64(len(nodes)))
+	b = wire.AppendUints(b, uint64(len(nodes)))
 	for _, n := range nodes {
-		b = appendString(appendNumbers(b, uint64(n.ID)), n.Zone)
+		b = wire.AppendString(wire.AppendUints(b, uint64(n.ID)), n.Zone)
 	}
 	return b
 }
 
-func (h Hash) appendTo(b []byte) []byte  { return appendNumbers(b, h[0], h[1]) }
-func (r Range) appendTo(b []byte) []byte { return appendNumbers(b, uint64(r.Depth), r.Prefix) }
+func (h Hash) appendTo(b []byte) []byte  { return wire.AppendUints(b, h[0], h[1]) }
+func (r Range) appendTo(b []byte) []byte { return wire.AppendUints(b, uint64(r.Depth), r.Prefix) }
 
 func (s Sweep) appendTo(b []byte) []byte {
-	return s.Start.AppendTo(s.Promise.AppendTo(appendNumbers(b, uint64(s.Partition), uint64(s.Purpose))))
+	return s.Start.AppendTo(s.Promise.AppendTo(wire.AppendUints(b, uint64(s.Partition), uint64(s.Purpose))))
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -88,41 +54,41 @@ func (s Sum) AppendTo(b []byte) []byte { return s.Seen.appendTo(s.Live.appendTo(
 
 // AppendTo appends the canonical encoding to b.
 func (u Update) AppendTo(b []byte) []byte {
-	b = u.Covered.AppendTo(appendNumbers(append(b, tagUpdate), uint64(u.Partition), u.Count))
-	return appendBool(appendList(b, u.Entries), u.Joined)
+	b = u.Covered.AppendTo(wire.AppendUints(append(b, tagUpdate), uint64(u.Partition), u.Count))
+	return wire.AppendBool(wire.AppendList(b, u.Entries), u.Joined)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (d Dropped) AppendTo(b []byte) []byte {
-	return appendNumbers(append(b, tagDropped), uint64(d.Partition))
+	return wire.AppendUints(append(b, tagDropped), uint64(d.Partition))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (a Adopted) AppendTo(b []byte) []byte {
-	return appendIDs(a.Ring.appendTo(append(b, tagAdopted)), a.Waiting)
+	return wire.AppendUintList(a.Ring.appendTo(append(b, tagAdopted)), a.Waiting)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (p Packet) AppendTo(b []byte) []byte {
-	return appendList(appendNumbers(append(b, tagPacket), p.Epoch.Version, p.Epoch.Fingerprint), p.Messages)
+	return wire.AppendList(wire.AppendUints(append(b, tagPacket), p.Epoch.Version, p.Epoch.Fingerprint), p.Messages)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Put) AppendTo(b []byte) []byte {
-	return m.Entry.AppendTo(appendNumbers(append(b, tagPut), uint64(m.Request)))
+	return m.Entry.AppendTo(wire.AppendUints(append(b, tagPut), uint64(m.Request)))
 }
 
 // AppendTo appends the canonical encoding to b.
-func (m Ack) AppendTo(b []byte) []byte { return appendNumbers(append(b, tagAck), uint64(m.Request)) }
+func (m Ack) AppendTo(b []byte) []byte { return wire.AppendUints(append(b, tagAck), uint64(m.Request)) }
 
 // AppendTo appends the canonical encoding to b.
 func (m Get) AppendTo(b []byte) []byte {
-	return appendString(appendNumbers(append(b, tagGet), uint64(m.Request)), m.Key)
+	return wire.AppendString(wire.AppendUints(append(b, tagGet), uint64(m.Request)), m.Key)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Got) AppendTo(b []byte) []byte {
-	return m.Entry.AppendTo(appendNumbers(append(b, tagGot), uint64(m.Request)))
+	return m.Entry.AppendTo(wire.AppendUints(append(b, tagGot), uint64(m.Request)))
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -130,22 +96,22 @@ func (m Digest) AppendTo(b []byte) []byte { return m.Hash.appendTo(append(b, tag
 
 // AppendTo appends the canonical encoding to b.
 func (m Root) AppendTo(b []byte) []byte {
-	return m.Live.appendTo(m.Covered.AppendTo(appendNumbers(append(b, tagRoot), uint64(m.Partition))))
+	return m.Live.appendTo(m.Covered.AppendTo(wire.AppendUints(append(b, tagRoot), uint64(m.Partition))))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Pull) AppendTo(b []byte) []byte {
-	return appendNumbers(m.Range.appendTo(m.Sweep.appendTo(append(b, tagPull))), uint64(m.First))
+	return wire.AppendUints(m.Range.appendTo(m.Sweep.appendTo(append(b, tagPull))), uint64(m.First))
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Sums) AppendTo(b []byte) []byte {
-	return appendList(m.Range.appendTo(m.Sweep.appendTo(append(b, tagSums))), m.Children)
+	return wire.AppendList(m.Range.appendTo(m.Sweep.appendTo(append(b, tagSums))), m.Children)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (m Page) AppendTo(b []byte) []byte {
-	return appendList(m.Covered.AppendTo(m.Range.appendTo(m.Sweep.appendTo(append(b, tagPage)))), m.Entries)
+	return wire.AppendList(m.Covered.AppendTo(m.Range.appendTo(m.Sweep.appendTo(append(b, tagPage)))), m.Entries)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -155,18 +121,18 @@ func (m Done) AppendTo(b []byte) []byte { return m.Sweep.appendTo(append(b, tagD
 func (r Ring) AppendTo(b []byte) []byte { return r.appendTo(append(b, tagRing)) }
 
 func (r Ring) appendTo(b []byte) []byte {
-	return appendNodes(appendNodes(appendNumbers(b, r.Version, uint64(r.Replicas), uint64(r.Partitions)), r.Nodes), r.Previous)
+	return appendNodes(appendNodes(wire.AppendUints(b, r.Version, uint64(r.Replicas), uint64(r.Partitions)), r.Nodes), r.Previous)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (r Read) AppendTo(b []byte) []byte {
-	return appendIDs(appendString(append(b, tagRead), r.Key), r.Suspects)
+	return wire.AppendUintList(wire.AppendString(append(b, tagRead), r.Key), r.Suspects)
 }
 
 // AppendTo appends the canonical encoding to b.
 func (w Write) AppendTo(b []byte) []byte {
-	b = appendBool(appendString(appendString(append(b, tagWrite), w.Key), w.Value), w.Delete)
-	return appendIDs(appendTime(w.Context.AppendTo(b), w.Time), w.Suspects)
+	b = wire.AppendBool(wire.AppendString(wire.AppendString(append(b, tagWrite), w.Key), w.Value), w.Delete)
+	return wire.AppendUintList(appendTime(w.Context.AppendTo(b), w.Time), w.Suspects)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -176,10 +142,10 @@ func (c Change) AppendTo(b []byte) []byte { return appendNodes(append(b, tagChan
 func (Cancel) AppendTo(b []byte) []byte { return append(b, tagCancel) }
 
 // AppendTo appends the canonical encoding to b.
-func (a Answer) AppendTo(b []byte) []byte { return a.Entry.AppendTo(appendBool(b, a.Failed)) }
+func (a Answer) AppendTo(b []byte) []byte { return a.Entry.AppendTo(wire.AppendBool(b, a.Failed)) }
 
 // AppendTo appends the canonical encoding to b.
-func (t PeerTimer) AppendTo(b []byte) []byte { return appendNumbers(append(b, 1), uint64(t.Peer)) }
+func (t PeerTimer) AppendTo(b []byte) []byte { return wire.AppendUints(append(b, 1), uint64(t.Peer)) }
 
 // AppendTo appends the canonical encoding to b.
 func (ResendTimer) AppendTo(b []byte) []byte { return append(b, 0) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // Sibling is a value and the write that made it.
@@ -91,9 +92,9 @@ func (e Entry) String() string { return fmt.Sprintf("%q %v seen %v", e.Key, e.Si
 
 // AppendTo appends the canonical encoding to b.
 func (e Entry) AppendTo(b []byte) []byte {
-	b = appendNumbers(appendString(b, e.Key), uint64(len(e.Siblings)))
+	b = wire.AppendUints(wire.AppendString(b, e.Key), uint64(len(e.Siblings)))
 	for _, s := range e.Siblings {
-		b = appendString(appendTime(s.Dot.AppendTo(b), s.Time), s.Value)
+		b = wire.AppendString(appendTime(s.Dot.AppendTo(b), s.Time), s.Value)
 	}
 	return e.Seen.AppendTo(b)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -258,16 +259,16 @@ func (n *Node) Clone() machine.Machine {
 
 // AppendTo implements machine.Machine.
 func (n *Node) AppendTo(b []byte) []byte {
-	b = appendIDs(appendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests), n.congested)
+	b = wire.AppendUintList(wire.AppendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests), n.congested)
 	for _, m := range n.moves {
-		b = appendIDs(appendIDs(appendIDs(b, m.Told), m.Handed), m.Sources)
+		b = wire.AppendUintList(wire.AppendUintList(wire.AppendUintList(b, m.Told), m.Handed), m.Sources)
 	}
-	b = appendNumbers(appendList(b, n.burst.records), uint64(len(n.burst.packets)), uint64(len(n.burst.replies)))
+	b = wire.AppendUints(wire.AppendList(b, n.burst.records), uint64(len(n.burst.packets)), uint64(len(n.burst.replies)))
 	for _, p := range n.burst.packets {
-		b = p.AppendTo(appendNumbers(b, uint64(p.to)))
+		b = p.AppendTo(wire.AppendUints(b, uint64(p.to)))
 	}
 	for _, r := range n.burst.replies {
-		b = r.Result.AppendTo(appendNumbers(b, uint64(r.ID)))
+		b = r.Result.AppendTo(wire.AppendUints(b, uint64(r.ID)))
 	}
 	return b
 }

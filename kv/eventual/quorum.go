@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -44,8 +45,8 @@ func (r *Request) String() string {
 
 // AppendTo appends the canonical encoding to b.
 func (r *Request) AppendTo(b []byte) []byte {
-	b = r.Entry.AppendTo(appendNumbers(b, uint64(r.ID), uint64(r.Phase), uint64(r.waited)))
-	return appendIDs(appendIDs(appendIDs(b, r.Asked), r.Heard), r.Have)
+	b = r.Entry.AppendTo(wire.AppendUints(b, uint64(r.ID), uint64(r.Phase), uint64(r.waited)))
+	return wire.AppendUintList(wire.AppendUintList(wire.AppendUintList(b, r.Asked), r.Heard), r.Have)
 }
 
 // write makes a write here, and sends its entry to the owners, and to a stand-in

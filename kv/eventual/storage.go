@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -173,10 +174,10 @@ func (s *Storage) clone() *Storage {
 
 // AppendTo appends the canonical encoding to b.
 func (s *Storage) AppendTo(b []byte) []byte {
-	b = appendBool(s.view.AppendTo(b), s.placed)
+	b = wire.AppendBool(s.view.AppendTo(b), s.placed)
 	for p := range s.parts {
 		part := &s.parts[p]
-		b = appendNumbers(part.covered.AppendTo(appendBool(b, part.waiting)), part.count, uint64(part.tree.keys))
+		b = wire.AppendUints(part.covered.AppendTo(wire.AppendBool(b, part.waiting)), part.count, uint64(part.tree.keys))
 		part.tree.walk(0, 0, func(it *item) bool {
 			b = it.AppendTo(b)
 			return true

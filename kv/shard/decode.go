@@ -1,8 +1,6 @@
 package shard
 
 import (
-	"fmt"
-
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/twopc"
@@ -11,11 +9,7 @@ import (
 // DecodeCommand reads what Command.AppendTo has written. It takes any bytes.
 func DecodeCommand(s string) (Command, error) {
 	r := wire.InPlace([]byte(s))
-	c := readCommand(r)
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("shard: decode a command: %w", err)
-	}
-	return c, nil
+	return wire.Finish(r, "shard: decode a command", readCommand(r))
 }
 
 // DecodeAnswer reads what Answer.AppendTo has written. It takes any bytes.
@@ -32,10 +26,7 @@ func DecodeAnswer(s string) (Answer, error) {
 	for range r.CountOf("number of sends", 3) {
 		a.Sends = append(a.Sends, Request{readShard(r), readCommand(r)})
 	}
-	if err := r.End(); err != nil {
-		return Answer{}, fmt.Errorf("shard: decode an answer: %w", err)
-	}
-	return a, nil
+	return wire.Finish(r, "shard: decode an answer", a)
 }
 
 func readCommand(r *wire.Reader) Command {
@@ -45,9 +36,9 @@ func readCommand(r *wire.Reader) Command {
 	case tagLook:
 		return readLook(r)
 	case tagRecall:
-		return Recall{readSpan(r), readCounter(r, "era")}
+		return Recall{readSpan(r), r.AtMost("the era", maxCounter)}
 	case tagAdvance:
-		return Advance{readCounter(r, "era")}
+		return Advance{r.AtMost("the era", maxCounter)}
 	case tagClaim:
 		return Claim{readID(r), readFootprint(r)}
 	case tagWait:
@@ -59,7 +50,7 @@ func readCommand(r *wire.Reader) Command {
 	case tagPrepare:
 		return Prepare{readTxn(r), readPart(r)}
 	case tagCommit:
-		return Commit{readPart(r), readCounter(r, "epoch"), readVotes(r), readCounter(r, "era")}
+		return Commit{readPart(r), r.AtMost("the epoch", maxCounter), readVotes(r), r.AtMost("the era", maxCounter)}
 	case tagDeliver:
 		return readDeliver(r)
 	case tagMaintain:
@@ -101,7 +92,7 @@ func readDeliver(r *wire.Reader) Deliver {
 	if err != nil {
 		r.Fail("%v", err)
 	}
-	return Deliver{from, m, readCounter(r, "era")}
+	return Deliver{from, m, r.AtMost("the era", maxCounter)}
 }
 
 func readVotes(r *wire.Reader) (votes []Vote) {
@@ -127,21 +118,13 @@ func readShard(r *wire.Reader) int {
 // maxCounter bounds eras and epochs, so that the next one does not overflow.
 const maxCounter = 1 << 62
 
-func readCounter(r *wire.Reader, what string) uint64 {
-	n := r.Uvarint(what)
-	if n > maxCounter {
-		r.Fail("the %s is %d, expected at most %d", what, n, uint64(maxCounter))
-	}
-	return n
-}
-
 func readTxn(r *wire.Reader) twopc.Txn {
 	id := r.Uvarint("coordinator")
 	if id%2 != 0 || id/2 >= MaxShards {
 		r.Fail("node %d is not the coordinator of a shard", id)
 		id = 0
 	}
-	return twopc.Txn{Coordinator: Coordinator(int(id / 2)), Epoch: readCounter(r, "epoch"), Number: r.Uvarint("number")}
+	return twopc.Txn{Coordinator: Coordinator(int(id / 2)), Epoch: r.AtMost("the epoch", maxCounter), Number: r.Uvarint("number")}
 }
 
 func readID(r *wire.Reader) ID { return ID{r.Uvarint("time"), r.Uvarint("number")} }

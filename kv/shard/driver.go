@@ -1,11 +1,11 @@
 package shard
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -250,17 +250,15 @@ func (d *Driver) txn() twopc.Txn {
 
 // AppendTo appends the canonical encoding of what changes in a driver to b.
 func (d *Driver) AppendTo(b []byte) []byte {
-	b = appendBool(append(b, byte(d.Stage)), d.Again)
-	for _, n := range [...]uint64{d.Era, d.Reached, uint64(d.Home), d.Epoch, uint64(len(d.Visits))} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendBool(append(b, byte(d.Stage)), d.Again)
+	b = wire.AppendUints(b, d.Era, d.Reached, uint64(d.Home), d.Epoch, uint64(len(d.Visits)))
 	for i := range d.Visits {
 		v := &d.Visits[i]
-		b = appendBool(v.Touched.appendTo(v.Seen.appendTo(appendCount(b, v.Shard))), v.Claimed)
-		if b = appendBool(b, v.Txn != nil); v.Txn != nil {
+		b = wire.AppendBool(v.Touched.appendTo(v.Seen.appendTo(wire.AppendUint(b, v.Shard))), v.Claimed)
+		if b = wire.AppendBool(b, v.Txn != nil); v.Txn != nil {
 			b = appendAction(b, v.Txn)
 		}
 	}
 	b = Answer{Keys: d.Result, Sends: d.Requests}.AppendTo(Look{Get: d.Get}.AppendTo(b))
-	return appendString(Answer{Sends: d.Owed}.AppendTo(b), fmt.Sprint(d.Err))
+	return wire.AppendString(Answer{Sends: d.Owed}.AppendTo(b), fmt.Sprint(d.Err))
 }

@@ -3,6 +3,7 @@ package shard
 import (
 	"encoding/binary"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -24,11 +25,8 @@ const (
 
 // AppendTo implements Command.
 func (c Open) AppendTo(b []byte) []byte {
-	b = appendCount(append(b, tagOpen), len(c.Splits))
-	for _, key := range c.Splits {
-		b = appendString(b, key)
-	}
-	return appendCount(b, c.Shard)
+	b = wire.AppendStrings(append(b, tagOpen), c.Splits)
+	return wire.AppendUint(b, c.Shard)
 }
 
 // AppendTo implements Command.
@@ -68,16 +66,16 @@ func (c Prepare) AppendTo(b []byte) []byte {
 // AppendTo implements Command.
 func (c Commit) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(c.Part.appendTo(append(b, tagCommit)), c.Epoch)
-	b = appendCount(b, len(c.Votes))
+	b = wire.AppendUint(b, len(c.Votes))
 	for _, v := range c.Votes {
-		b = appendBool(appendCount(b, v.Shard), v.Yes)
+		b = wire.AppendBool(wire.AppendUint(b, v.Shard), v.Yes)
 	}
 	return binary.AppendUvarint(b, c.Era)
 }
 
 // AppendTo implements Command.
 func (c Deliver) AppendTo(b []byte) []byte {
-	b = appendString(appendCount(append(b, tagDeliver), c.From), string(c.Message.AppendTo(nil)))
+	b = wire.AppendString(wire.AppendUint(append(b, tagDeliver), c.From), string(c.Message.AppendTo(nil)))
 	return binary.AppendUvarint(b, c.Era)
 }
 
@@ -85,16 +83,12 @@ func (c Deliver) AppendTo(b []byte) []byte {
 func (c Maintain) AppendTo(b []byte) []byte { return appendAction(append(b, tagMaintain), c.Action) }
 
 // AppendTo appends the encoding to b.
-func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(appendCount(b, r.Shard)) }
+func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(wire.AppendUint(b, r.Shard)) }
 
 // AppendTo appends the encoding to b.
 func (a Answer) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(binary.AppendUvarint(append(b, byte(a.Outcome)), a.Era), a.Epoch)
-	b = appendCount(appendString(b, a.Keys.Encode()), len(a.Sends))
-	for _, r := range a.Sends {
-		b = r.AppendTo(b)
-	}
-	return b
+	return wire.AppendList(wire.AppendString(b, a.Keys.Encode()), a.Sends)
 }
 
 func (id ID) appendTo(b []byte) []byte {
@@ -102,7 +96,7 @@ func (id ID) appendTo(b []byte) []byte {
 }
 
 func (s Spans) appendTo(b []byte) []byte {
-	b = appendCount(b, s.Len())
+	b = wire.AppendUint(b, s.Len())
 	for span := range s.All() {
 		b = appendSpan(b, span)
 	}
@@ -117,17 +111,10 @@ func (p *Part) appendTo(b []byte) []byte {
 	return appendAction(p.Seen.appendTo(p.ID.appendTo(b)), &p.Txn)
 }
 
-func appendAction(b []byte, a kv.Action) []byte { return appendString(b, kv.Command{Do: a}.Encode()) }
+func appendAction(b []byte, a kv.Action) []byte {
+	return wire.AppendString(b, kv.Command{Do: a}.Encode())
+}
 
-func appendSpan(b []byte, s kv.Span) []byte { return appendString(appendString(b, s.Key), s.End) }
-
-func appendCount(b []byte, n int) []byte { return binary.AppendUvarint(b, uint64(n)) }
-
-func appendString(b []byte, s string) []byte { return append(appendCount(b, len(s)), s...) }
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
+func appendSpan(b []byte, s kv.Span) []byte {
+	return wire.AppendString(wire.AppendString(b, s.Key), s.End)
 }

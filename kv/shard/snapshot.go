@@ -40,27 +40,24 @@ func (s *State) appendHead(b []byte) []byte {
 		return b
 	}
 	b = binary.AppendUvarint(s.place.AppendTo(b), s.era)
-	b = appendCount(b, len(s.stamps))
+	b = wire.AppendUint(b, len(s.stamps))
 	for _, t := range s.stamps {
 		b = binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(b, t.revision), t.era), t.peak)
 	}
-	b = appendCount(b, len(s.claims))
+	b = wire.AppendUint(b, len(s.claims))
 	for i := range s.claims {
 		c := &s.claims[i]
 		b = binary.AppendUvarint(c.appendTo(c.ID.appendTo(b)), c.Renewals)
 	}
-	b = appendCount(b, len(s.branches))
+	b = wire.AppendUint(b, len(s.branches))
 	for i := range s.branches {
 		branch := &s.branches[i]
 		b = binary.AppendUvarint(branch.Part.appendTo(branch.Txn.AppendTo(b)), branch.Era)
 	}
 	decisions := s.Decisions()
-	b = appendCount(binary.AppendUvarint(b, s.Epoch()), len(decisions))
+	b = wire.AppendUint(binary.AppendUvarint(b, s.Epoch()), len(decisions))
 	for _, d := range decisions {
-		b = appendCount(binary.AppendUvarint(d.Txn.AppendTo(b), d.Era), len(d.Shards))
-		for _, shard := range d.Shards {
-			b = appendCount(b, shard)
-		}
+		b = wire.AppendUintList(binary.AppendUvarint(d.Txn.AppendTo(b), d.Era), d.Shards)
 	}
 	return b
 }
@@ -101,7 +98,7 @@ func (s *State) restore(in io.Reader) error {
 		return r.End()
 	}
 	s.open(place)
-	s.era = readCounter(r, "era")
+	s.era = r.AtMost("the era", maxCounter)
 	s.readStamps(r)
 	s.readClaims(r)
 	s.readBranches(r)
@@ -145,7 +142,7 @@ func (s *State) readBranches(r *wire.Reader) {
 }
 
 func (s *State) readDecisions(r *wire.Reader) {
-	epoch := readCounter(r, "epoch")
+	epoch := r.AtMost("the epoch", maxCounter)
 	if epoch == 0 {
 		r.Fail("the epoch is 0, expected at least 1")
 	}

@@ -5,14 +5,16 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-// Subject returns the sessions, and what else package rsm has.
+// Subject returns package rsm, and internal/wire, which has the encoding
+// primitives of rsm and the protocols.
 func Subject() *matrix.Subject {
 	return &matrix.Subject{
-		Name: "rsm", Packages: []string{"rsm"}, Bugs: "rsm/testdata/bugs", Rungs: rungs,
+		Name: "rsm", Packages: []string{"rsm", "internal/wire"}, Bugs: "rsm/testdata/bugs", Rungs: rungs,
 	}
 }
 
@@ -25,8 +27,10 @@ func rungs(scratch string) []matrix.Rung {
 		check.Package, check.Args = "rsm", matrix.Drawing(50)
 		return matrix.Rung{Name: name, Groups: []string{matrix.Syntax, matrix.Scenario}, Checks: []matrix.Check{check}}
 	}
+	units := test("unit tests", matrix.GoTest{Tests: "^(Test|Example)", Skip: reference + "|" + specification + "|" + scenarios + "|" + large})
+	units.Checks = slices.Insert(units.Checks, 0, matrix.Check(matrix.GoTest{Package: "internal/wire", Tests: "^(Test|Fuzz)"}))
 	return []matrix.Rung{
-		test("unit tests", matrix.GoTest{Tests: "^(Test|Example)", Skip: reference + "|" + specification + "|" + scenarios + "|" + large}),
+		units,
 		test("scenarios", matrix.GoTest{Tests: scenarios}),
 		test("reference", matrix.GoTest{Tests: reference}),
 		test("specification", matrix.GoTest{Tests: specification}),

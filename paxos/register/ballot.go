@@ -1,8 +1,6 @@
 package register
 
 import (
-	"encoding/binary"
-
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -246,5 +244,3 @@ func mustDecode(encoded string) Cell {
 	}
 	return c
 }
-
-func appendNumber(b []byte, n uint64) []byte { return binary.AppendUvarint(b, n) }

@@ -2,8 +2,6 @@ package register
 
 import (
 	"cmp"
-	"encoding/binary"
-	"math"
 	"slices"
 	"strings"
 
@@ -71,15 +69,12 @@ func (c Cell) encode() string {
 	if c.Epoch > 0 {
 		b = c.appendTo(append(b, hasMoved...))
 	}
-	b = binary.AppendUvarint(b, uint64(len(c.Changes)))
-	for _, change := range c.Changes {
-		b = change.AppendTo(b)
-	}
-	return string(appendString(b, c.Value))
+	b = wire.AppendList(b, c.Changes)
+	return string(wire.AppendString(b, c.Value))
 }
 
 func (m Membership) appendTo(b []byte) []byte {
-	return appendString(appendString(appendString(appendNumber(b, m.Epoch), m.Nodes), m.Former), m.Note)
+	return wire.AppendString(wire.AppendString(wire.AppendString(wire.AppendUint(b, m.Epoch), m.Nodes), m.Former), m.Note)
 }
 
 // isDeleted and hasMoved begin the encodings of such registers. Others begin with the
@@ -124,9 +119,5 @@ func membershipOf(encoded string) Membership {
 }
 
 func readBallot(r *wire.Reader) paxos.Ballot {
-	round, id := r.Uvarint("the round"), r.Uvarint("the node")
-	if id > math.MaxUint32 {
-		r.Fail("node %d, expected at most %d", id, uint32(math.MaxUint32))
-	}
-	return paxos.Ballot{Round: round, Proposer: machine.NodeID(id)}
+	return paxos.Ballot{Round: r.Uvarint("the round"), Proposer: r.Node()}
 }

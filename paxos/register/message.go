@@ -35,10 +35,10 @@ const (
 func (m Handover) AppendTo(b []byte) []byte { return m.Vote.AppendTo(append(b, tagHandover)) }
 
 // AppendTo appends the canonical encoding to b.
-func (m Referral) AppendTo(b []byte) []byte { return appendString(append(b, tagReferral), m.Cell) }
+func (m Referral) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagReferral), m.Cell) }
 
 // AppendTo appends the canonical encoding to b.
-func (m Behind) AppendTo(b []byte) []byte { return appendNumber(append(b, tagBehind), m.Epoch) }
+func (m Behind) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagBehind), m.Epoch) }
 
 // Codec decodes the messages and records of registers, and so those of package
 // paxos too. It is a machine.Codec.
@@ -63,10 +63,7 @@ func (c Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	case tagBehind:
 		m = Behind{r.Uvarint("the epoch")}
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("register: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r, "register: message", m)
 }
 
 // sound reports whether a node of this protocol may have sent m. For the codec,

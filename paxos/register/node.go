@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -290,14 +291,11 @@ func (n *Node) AppendTo(b []byte) []byte {
 	}
 	b = n.ballot.AppendTo(append(b, byte(n.phase)))
 	for _, number := range []uint64{n.heard, n.failed, uint64(n.request), uint64(n.answers)} {
-		b = appendNumber(b, number)
+		b = wire.AppendUint(b, number)
 	}
 	b = n.task.change.AppendTo(append(n.found.AppendTo(b), byte(n.task.kind)))
-	b = n.task.to.appendTo(appendString(appendString(b, n.task.before), n.task.after))
-	b = appendNumber(n.next.found.AppendTo(n.next.ballot.AppendTo(b)), uint64(n.next.answers))
-	b = appendString(b, n.ended)
-	if n.task.in {
-		return append(b, 1)
-	}
-	return append(b, 0)
+	b = n.task.to.appendTo(wire.AppendString(wire.AppendString(b, n.task.before), n.task.after))
+	b = wire.AppendUint(n.next.found.AppendTo(n.next.ballot.AppendTo(b)), uint64(n.next.answers))
+	b = wire.AppendString(b, n.ended)
+	return wire.AppendBool(b, n.task.in)
 }

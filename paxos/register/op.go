@@ -1,9 +1,9 @@
 package register
 
 import (
-	"encoding/binary"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -123,15 +123,15 @@ func (Change) AppendTo(b []byte) []byte { return append(b, tagChange) }
 
 // AppendTo appends the canonical encoding to b.
 func (o Write) AppendTo(b []byte) []byte {
-	return appendString(o.Ballot.AppendTo(append(b, tagWrite)), o.Value)
+	return wire.AppendString(o.Ballot.AppendTo(append(b, tagWrite)), o.Value)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (r Value) AppendTo(b []byte) []byte { return appendString(append(b, tagValue), r.Value) }
+func (r Value) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagValue), r.Value) }
 
 // AppendTo appends the canonical encoding to b.
 func (r Held) AppendTo(b []byte) []byte {
-	return appendString(r.Ballot.AppendTo(append(b, tagHeld)), r.Value)
+	return wire.AppendString(r.Ballot.AppendTo(append(b, tagHeld)), r.Value)
 }
 
 // AppendTo appends the canonical encoding to b.
@@ -148,15 +148,11 @@ func (Deleted) AppendTo(b []byte) []byte { return append(b, tagDeleted) }
 
 // AppendTo appends the canonical encoding to b.
 func (o Move) AppendTo(b []byte) []byte {
-	return appendString(appendString(appendString(append(b, tagMove), o.Nodes), o.From), o.Note)
+	return wire.AppendString(wire.AppendString(wire.AppendString(append(b, tagMove), o.Nodes), o.From), o.Note)
 }
 
 // AppendTo appends the canonical encoding to b.
-func (r Moved) AppendTo(b []byte) []byte { return appendString(append(b, tagMoved), r.Nodes) }
+func (r Moved) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagMoved), r.Nodes) }
 
 // AppendTo appends the canonical encoding to b.
 func (Elsewhere) AppendTo(b []byte) []byte { return append(b, tagElsewhere) }
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}

@@ -1,9 +1,6 @@
 package vr
 
 import (
-	"encoding/binary"
-	"fmt"
-	"math"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -53,51 +50,37 @@ func encode(b []byte, fields ...any) []byte {
 	for _, f := range fields {
 		switch f := f.(type) {
 		case uint64:
-			b = appendNumbers(b, f)
+			b = wire.AppendUint(b, f)
 		case machine.NodeID:
-			b = appendNumbers(b, f)
+			b = wire.AppendUint(b, f)
 		case machine.RequestID:
-			b = appendNumbers(b, f)
+			b = wire.AppendUint(b, f)
 		case quorum.Set:
-			b = appendNumbers(b, f)
+			b = wire.AppendUint(b, f)
 		case time.Duration:
-			b = appendNumbers(b, f)
+			b = wire.AppendUint(b, f)
 		case machine.Blob:
-			b = appendNumbers(b, f.Index, f.Handle, f.Size)
+			b = wire.AppendUints(b, f.Index, f.Handle, f.Size)
 		case Strategy:
 			b = append(b, byte(f))
 		case bool:
-			if b = append(b, 0); f {
-				b[len(b)-1] = 1
-			}
+			b = wire.AppendBool(b, f)
 		case string:
-			b = appendString(b, f)
+			b = wire.AppendString(b, f)
 		case []string:
-			b = appendNumbers(b, len(f))
-			for _, s := range f {
-				b = appendString(b, s)
-			}
+			b = wire.AppendStrings(b, f)
 		case []uint64:
-			b = appendNumbers(appendNumbers(b, len(f)), f...)
+			b = wire.AppendUintList(b, f)
 		case []machine.NodeID:
-			b = appendNumbers(appendNumbers(b, len(f)), f...)
+			b = wire.AppendUintList(b, f)
 		case []machine.RequestID:
-			b = appendNumbers(appendNumbers(b, len(f)), f...)
+			b = wire.AppendUintList(b, f)
 		default:
 			panic("vr: a field has no encoding")
 		}
 	}
 	return b
 }
-
-func appendNumbers[N ~int | ~int64 | ~uint32 | ~uint64](b []byte, numbers ...N) []byte {
-	for _, n := range numbers {
-		b = binary.AppendUvarint(b, uint64(n))
-	}
-	return b
-}
-
-func appendString(b []byte, s string) []byte { return append(appendNumbers(b, len(s)), s...) }
 
 // Codec decodes messages and records. It refuses the heartbeats of nodes with another
 // strategy, so that the host reports them.
@@ -137,10 +120,7 @@ func (c Codec) DecodeMessage(b []byte) (m machine.Message, err error) {
 	default:
 		r.Fail("the kind of message is %d, expected %d to %d", tag, tagPrepare, tagTakeOver)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("vr: decode a message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r.Reader, "vr: decode a message", m)
 }
 
 // DecodeRecord implements machine.Codec.
@@ -160,10 +140,7 @@ func (Codec) DecodeRecord(b []byte) (record machine.Record, err error) {
 	default:
 		r.Fail("the kind of record is %d, expected %d to %d", tag, tagEntered, tagReceived)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("vr: decode a record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r.Reader, "vr: decode a record", record)
 }
 
 type reader struct{ *wire.Reader }
@@ -171,15 +148,7 @@ type reader struct{ *wire.Reader }
 // mostNumber bounds views, indexes and sizes, so that their sums do not overflow.
 const mostNumber = 1 << 62
 
-func (r reader) number(what string) uint64 { return r.atMost(what, mostNumber) }
-
-func (r reader) atMost(what string, most uint64) uint64 {
-	n := r.Uvarint(what)
-	if n > most {
-		r.Fail("%s is %d, expected at most %d", what, n, most)
-	}
-	return n
-}
+func (r reader) number(what string) uint64 { return r.AtMost(what, mostNumber) }
 
 func (r reader) blob() machine.Blob {
 	return machine.Blob{Index: r.number("snapshot index"), Handle: r.Uvarint("snapshot handle"), Size: r.number("snapshot size")}
@@ -188,7 +157,7 @@ func (r reader) blob() machine.Blob {
 func (r reader) chain() []machine.NodeID {
 	chain := make([]machine.NodeID, r.Count("members"))
 	for i := range chain {
-		chain[i] = machine.NodeID(r.atMost("member", math.MaxUint32))
+		chain[i] = r.Node()
 	}
 	return chain
 }

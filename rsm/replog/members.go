@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -111,7 +112,7 @@ func AppendMembers(b []byte, members []Member) []byte {
 	b = binary.AppendUvarint(b, uint64(len(members)))
 	for _, m := range members {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(m.ID)), uint64(m.Kind))
-		b = append(binary.AppendUvarint(b, uint64(len(m.Address))), m.Address...)
+		b = wire.AppendString(b, m.Address)
 	}
 	return b
 }

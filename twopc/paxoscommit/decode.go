@@ -2,7 +2,6 @@ package paxoscommit
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -45,10 +44,7 @@ func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 		}
 		r.Fail("%v is a message of two-phase commit only", shared)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("paxoscommit: message: %w", err)
-	}
-	return m, nil
+	return wire.Finish(r.Reader, "paxoscommit: message", m)
 }
 
 // DecodeRecord decodes a record.
@@ -78,35 +74,22 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 		}
 		r.Fail("%v is a record of two-phase commit only", shared)
 	}
-	if err := r.End(); err != nil {
-		return nil, fmt.Errorf("paxoscommit: record: %w", err)
-	}
-	return record, nil
+	return wire.Finish(r.Reader, "paxoscommit: record", record)
 }
 
 type reader struct{ *wire.Reader }
 
-func (r reader) atMost(what string, most uint64) uint64 {
-	n := r.Uvarint(what)
-	if n > most {
-		r.Fail("%s is %d, expected at most %d", what, n, most)
-	}
-	return n
-}
-
-func (r reader) node() machine.NodeID { return machine.NodeID(r.atMost("a node", math.MaxUint32)) }
-
 func (r reader) txn() twopc.Txn {
-	return twopc.Txn{Coordinator: r.node(), Epoch: r.Uvarint("the epoch"), Number: r.Uvarint("the number")}
+	return twopc.Txn{Coordinator: r.Node(), Epoch: r.Uvarint("the epoch"), Number: r.Uvarint("the number")}
 }
 
 func (r reader) ballot() paxos.Ballot {
-	return paxos.Ballot{Round: r.atMost("the round", paxos.MaxRound), Proposer: r.node()}
+	return paxos.Ballot{Round: r.AtMost("the round", paxos.MaxRound), Proposer: r.Node()}
 }
 
 func (r reader) nodes() (set twopc.NodeSet) {
 	for i := range r.Count("the number of nodes") {
-		if set = append(set, r.node()); i > 0 && set[i-1] >= set[i] {
+		if set = append(set, r.Node()); i > 0 && set[i-1] >= set[i] {
 			r.Fail("node %d after node %d, expected them to ascend", set[i], set[i-1])
 			return nil
 		}

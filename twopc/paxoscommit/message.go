@@ -1,9 +1,9 @@
 package paxoscommit
 
 import (
-	"encoding/binary"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -145,11 +145,7 @@ func (Inquiry) AppendTo(b []byte) []byte { return append(b, tagInquiry) }
 
 // AppendTo appends the canonical encoding to b.
 func (m Horizon) AppendTo(b []byte) []byte {
-	b = binary.AppendUvarint(m.Next.AppendTo(append(b, tagHorizon)), uint64(len(m.Open)))
-	for _, t := range m.Open {
-		b = t.AppendTo(b)
-	}
-	return b
+	return wire.AppendList(m.Next.AppendTo(append(b, tagHorizon)), m.Open)
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -1,10 +1,10 @@
 package paxoscommit
 
 import (
-	"encoding/binary"
 	"slices"
 	"sort"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -57,11 +57,7 @@ func (s *table[R]) drop(t twopc.Txn) {
 }
 
 func (s table[R]) appendTo(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(s)))
-	for i := range s {
-		b = s[i].AppendTo(b)
-	}
-	return b
+	return wire.AppendList(b, s)
 }
 
 func (r Report) key() twopc.Txn       { return r.Txn }

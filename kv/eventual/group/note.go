@@ -1,7 +1,6 @@
 package group
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -137,69 +136,41 @@ func (w written) String() string     { return fmt.Sprintf("written #%d", w.id) }
 func (l list) String() string        { return fmt.Sprintf("list #%d", l.id) }
 func (l listing) String() string     { return fmt.Sprintf("listing #%d", l.id) }
 
-func numbers(b []byte, all ...uint64) []byte {
-	for _, n := range all {
-		b = binary.AppendUvarint(b, n)
-	}
-	return b
-}
-
-func text(b []byte, s string) []byte { return append(numbers(b, uint64(len(s))), s...) }
-
-func bit(is bool) uint64 {
-	if is {
-		return 1
-	}
-	return 0
-}
-
 func (h heartbeat) AppendTo(b []byte) []byte {
-	return numbers(append(b, tagHeartbeat), h.epoch.Version, h.epoch.Fingerprint, bit(h.joins), bit(h.holds))
+	return wire.AppendUints(append(b, tagHeartbeat), h.epoch.Version, h.epoch.Fingerprint, uint64(wire.Bit(h.joins)), uint64(wire.Bit(h.holds)))
 }
 
 func (w whereabouts) AppendTo(b []byte) []byte {
-	return text(numbers(append(b, tagWhereabouts), uint64(w.node)), w.address)
+	return wire.AppendString(wire.AppendUints(append(b, tagWhereabouts), uint64(w.node)), w.address)
 }
 
 func (f forward) AppendTo(b []byte) []byte {
 	w := &f.write
-	b = numbers(append(b, tagForward), uint64(f.id), bit(w.Delete), uint64(w.Time.Wall), uint64(w.Time.Logical))
-	return text(text(text(b, w.Key), w.Value), string(w.Context.AppendTo(nil)))
+	b = wire.AppendUints(append(b, tagForward), uint64(f.id), uint64(wire.Bit(w.Delete)), uint64(w.Time.Wall), uint64(w.Time.Logical))
+	return wire.AppendString(wire.AppendString(wire.AppendString(b, w.Key), w.Value), string(w.Context.AppendTo(nil)))
 }
 
 func (w written) AppendTo(b []byte) []byte {
-	return text(numbers(append(b, tagWritten), uint64(w.id), w.is), w.text)
+	return wire.AppendString(wire.AppendUints(append(b, tagWritten), uint64(w.id), w.is), w.text)
 }
 
 func (l list) AppendTo(b []byte) []byte {
-	b = numbers(append(b, tagList), uint64(l.id), l.epoch.Version, l.epoch.Fingerprint)
-	return numbers(text(b, l.prefix), uint64(l.from.partition), l.from.position)
+	b = wire.AppendUints(append(b, tagList), uint64(l.id), l.epoch.Version, l.epoch.Fingerprint)
+	return wire.AppendUints(wire.AppendString(b, l.prefix), uint64(l.from.partition), l.from.position)
 }
 
 func (l listing) AppendTo(b []byte) []byte {
-	b = numbers(append(b, tagListing), uint64(l.id), uint64(l.next.partition), l.next.position, uint64(len(l.keys)))
+	b = wire.AppendUints(append(b, tagListing), uint64(l.id), uint64(l.next.partition), l.next.position, uint64(len(l.keys)))
 	for _, k := range l.keys {
-		b = numbers(text(b, k.key), k.siblings)
+		b = wire.AppendUints(wire.AppendString(b, k.key), k.siblings)
 	}
-	b = numbers(b, uint64(len(l.served)))
-	for _, p := range l.served {
-		b = numbers(b, uint64(p))
-	}
-	return b
+	return wire.AppendUintList(b, l.served)
 }
 
 type reader struct{ *wire.Reader }
 
-func (r reader) upTo(what string, most uint64) uint64 {
-	n := r.Uvarint(what)
-	if n > most {
-		r.Fail("%s is %d, expected at most %d", what, n, most)
-	}
-	return n
-}
-
 func (r reader) id() machine.RequestID { return machine.RequestID(r.Uvarint("the request")) }
-func (r reader) partition() int        { return int(r.upTo("a partition", ring.MaxPartitions)) }
+func (r reader) partition() int        { return int(r.AtMost("a partition", ring.MaxPartitions)) }
 func (r reader) cursor() cursor        { return cursor{r.partition(), r.Uvarint("a position")} }
 
 func (r reader) epoch() eventual.Epoch {
@@ -213,11 +184,11 @@ func decodeNote(b []byte) (note machine.Data, err error) {
 	case tagHeartbeat:
 		note = heartbeat{r.epoch(), true, r.Bool("joins"), r.Bool("holds")}
 	case tagWhereabouts:
-		note = whereabouts{machine.NodeID(r.upTo("the node", math.MaxUint32)), r.String("the address")}
+		note = whereabouts{machine.NodeID(r.AtMost("the node", math.MaxUint32)), r.String("the address")}
 	case tagForward:
 		f := forward{r.id(), eventual.Write{
 			Delete: r.Bool("delete"),
-			Time:   clock.Timestamp{Wall: int64(r.Uvarint("the time")), Logical: uint32(r.upTo("the logical time", math.MaxUint32))},
+			Time:   clock.Timestamp{Wall: int64(r.Uvarint("the time")), Logical: uint32(r.AtMost("the logical time", math.MaxUint32))},
 			Key:    r.String("the key"), Value: r.String("the value"),
 		}}
 		if f.write.Context, err = eventual.DecodeDots([]byte(r.String("the context"))); err != nil {

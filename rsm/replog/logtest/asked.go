@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -174,11 +175,8 @@ func (a *Asked) AppendTo(b []byte) []byte {
 		}
 	}
 	for _, r := range a.Reads {
-		b = append(b, bit(r.Asked), bit(r.Failed))
-		b = binary.AppendUvarint(binary.AppendUvarint(b, r.From), uint64(len(r.Answers)))
-		for _, index := range r.Answers {
-			b = binary.AppendUvarint(b, index)
-		}
+		b = append(b, wire.Bit(r.Asked), wire.Bit(r.Failed))
+		b = wire.AppendUintList(binary.AppendUvarint(b, r.From), r.Answers)
 	}
 	return b
 }

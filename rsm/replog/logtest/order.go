@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -106,19 +107,12 @@ func (o *Order) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, o.Len())
 	for i := range o.Log.Len() {
 		e := o.Log.At(i)
-		b = append(b, bit(e.Internal))
-		b = append(binary.AppendUvarint(b, uint64(len(e.Data))), e.Data...)
+		b = append(b, wire.Bit(e.Internal))
+		b = wire.AppendString(b, e.Data)
 	}
 	for _, applied := range o.Applied {
 		b = binary.AppendUvarint(b, applied)
 	}
-	b = append(b, bit(o.Missed))
-	return append(binary.AppendUvarint(b, uint64(len(o.Wrong))), o.Wrong...)
-}
-
-func bit(is bool) byte {
-	if is {
-		return 1
-	}
-	return 0
+	b = append(b, wire.Bit(o.Missed))
+	return wire.AppendString(b, o.Wrong)
 }

@@ -2,7 +2,6 @@ package group
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -33,7 +32,7 @@ func (m note) String() string { return fmt.Sprintf("note %d about %v: %q", m.kin
 
 // AppendTo appends the encoding to b.
 func (m note) AppendTo(b []byte) []byte {
-	return append(binary.AppendUvarint(m.txn.AppendTo(append(b, m.kind)), uint64(len(m.text))), m.text...)
+	return wire.AppendString(m.txn.AppendTo(append(b, m.kind)), m.text)
 }
 
 func decodeNote(b []byte) (note, error) {
