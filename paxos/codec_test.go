@@ -68,7 +68,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
 		"the kind of message is missing":                 {},
 		"8 is no kind of message":                        {8},
-		"the proposer is cut off":                        {1, 1},
+		"a node is cut off":                              {1, 1},
 		"a node is 4294967296, expected at most":         {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"there is the value \"x\" without a ballot":      {2, 1, 1, 0, 0, 1, 'x'},
 		"the length of the value is 5, but 1 bytes":      {6, 5, 'x'},
