@@ -1,0 +1,13 @@
+// Package docs checks the Markdown pages, for Tenet's own tests.
+//
+//   - Relative links and their anchors resolve.
+//   - A go block is an excerpt of one Go file of the repository. Whitespace and
+//     comments are ignored, and a line "// ..." skips any code.
+//   - Each tenet command, in an sh block or in inline code, has real subcommands
+//     and flags. Each go test command has a real package and test.
+//   - The blocks that open with "sh run" are executed by bash, in a directory
+//     that holds a copy of spec and that the blocks of a page share. A command
+//     must succeed, or end its line with "# exits with N".
+//   - No line outside a code block is wider than 160 columns, and the words that
+//     docs/glossary.md replaces do not occur.
+package docs
