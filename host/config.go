@@ -76,6 +76,9 @@ type Config struct {
 	// run. The host takes and makes no connections. The folder must have data,
 	// but their identity is not checked.
 	Offline bool
+	// Dedicated makes the host stop with its group: closing the group also
+	// closes the host and unlocks the data directory. Run only one group on it.
+	Dedicated bool
 	// Logger gets the messages for operators. nil discards it.
 	Logger *slog.Logger
 

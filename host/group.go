@@ -130,8 +130,11 @@ func (g *Group) Start(app Application) error {
 // Close stops the group. The other groups of the host continue. The records of
 // the group stay in the log.
 func (g *Group) Close() {
-	g.closing.Do(func() { close(g.quit) })
 	h := g.host
+	if h.config.Dedicated {
+		_ = h.Close() // Runner.Shutdown returns the error
+	}
+	g.closing.Do(func() { close(g.quit) })
 	h.mu.RLock()
 	started := g.app != nil
 	h.mu.RUnlock()

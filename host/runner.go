@@ -30,6 +30,7 @@ type Runner struct {
 	rt    *sched.Scheduler
 	group *Group
 	slots chan struct{} // has one value for each pending request
+	drain drain
 
 	mu sync.Mutex
 	// last starts at a random value, so that a response to an earlier
@@ -45,7 +46,8 @@ func NewRunner(g *Group, limit int) *Runner {
 	rt := sched.Of(g.host)
 	return &Runner{
 		rt: rt, group: g, slots: make(chan struct{}, max(limit, 1)),
-		last: machine.RequestID(rt.Rand().Uint64() >> 1), pending: map[machine.RequestID]*Call{},
+		drain: drain{idle: make(chan struct{}, 1)},
+		last:  machine.RequestID(rt.Rand().Uint64() >> 1), pending: map[machine.RequestID]*Call{},
 	}
 }
 
@@ -97,6 +99,11 @@ type Call struct {
 // Do submits a request and returns its response. At the limit, it first waits
 // for another request to end. It cancels a request that it stops waiting for.
 func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
+	if err := r.closed(); err != nil {
+		return nil, outcome.NotApplied(err)
+	}
+	r.drain.enter()
+	defer r.drain.leave()
 	if err := r.acquire(ctx, q.Deadline); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
@@ -180,14 +187,14 @@ func (r *Runner) submit(q Request) (*Call, error) {
 	r.last++
 	c := &Call{runner: r, id: r.last, request: q, done: make(chan struct{})}
 	// The lock keeps Request.Cancel from overtaking the request.
-	submitted := r.group.Err() == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
+	submitted := r.closed() == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
 	if submitted {
 		r.pending[c.id] = c
 	}
 	r.mu.Unlock()
 	if !submitted {
 		r.release()
-		return nil, outcome.NotApplied(r.group.Err())
+		return nil, outcome.NotApplied(r.closed())
 	}
 	if q.Op == nil {
 		q.Send(c.id)
@@ -198,6 +205,8 @@ func (r *Runner) submit(q Request) (*Call, error) {
 // Wait returns the response. Several goroutines may wait for one call, and the
 // request continues if they give up.
 func (c *Call) Wait(ctx context.Context) (machine.Result, error) {
+	c.runner.drain.enter()
+	defer c.runner.drain.leave()
 	if why := c.await(ctx); why != nil {
 		return nil, c.unanswered(why)
 	}

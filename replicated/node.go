@@ -222,6 +222,9 @@ func (n *Node) Close(ctx context.Context) error {
 	return err
 }
 
+// Shutdown is [Node.Close], under the name that all services share.
+func (n *Node) Shutdown(ctx context.Context) error { return n.Close(ctx) }
+
 // both joins two errors, unless one wraps the other.
 func both(a, b error) error {
 	switch {

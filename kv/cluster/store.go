@@ -175,6 +175,9 @@ func (s *Store) Close(ctx context.Context) error {
 	return err
 }
 
+// Shutdown is [Store.Close], under the name that all services share.
+func (s *Store) Shutdown(ctx context.Context) error { return s.Close(ctx) }
+
 // closeBelow stops all that was started before the shards.
 func (s *Store) closeBelow() error {
 	err := s.server.Close() // first, since it does not wait long for a disk that hangs

@@ -46,7 +46,7 @@ type Server struct {
 	// Config.Memory is in effect.
 	ready      chan struct{}
 	background sync.WaitGroup
-	failed     error // why no more clients are accepted
+	failed     atomic.Value // why no more clients are accepted
 }
 
 // Start starts a server, and returns when it takes connections. It does not wait
@@ -93,7 +93,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	s.background.Go(s.prepare)
 	s.background.Go(func() {
 		if err := s.grpc.Serve(c.Listener); !errors.Is(err, grpc.ErrServerStopped) {
-			s.failed = err
+			s.failed.Store(err)
 		}
 		s.stop(rpctypes.ErrGRPCStopped)
 	})
@@ -212,5 +212,6 @@ func (s *Server) Close(ctx context.Context) error {
 	err := s.node.Close(ctx)
 	stopping.Wait()
 	s.background.Wait()
-	return errors.Join(s.failed, err)
+	failed, _ := s.failed.Load().(error)
+	return errors.Join(failed, err)
 }

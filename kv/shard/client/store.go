@@ -54,6 +54,9 @@ type Store struct {
 	chores, loops sched.WaitGroup
 	mu            sync.Mutex
 	closing       bool
+
+	watching sync.Once // starts the goroutine that closes done
+	done     chan struct{}
 }
 
 // Start starts a node of each shard on a server. It does not wait for the other
@@ -62,7 +65,7 @@ type Store struct {
 // The first node that reaches a majority fixes the splits. At a node with other
 // splits, every call fails with shard.ErrForeign.
 func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
-	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{})}
+	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{}), done: make(chan struct{})}
 	wrong := []error{s.splits.Check()}
 	if server == nil {
 		wrong = append(wrong, errors.New("the server is nil, expected one from replicated.Open"))

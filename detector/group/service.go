@@ -1,0 +1,12 @@
+package group
+
+import "context"
+
+// Shutdown is [Detector.Leave], under the name that all services share.
+func (d *Detector) Shutdown(ctx context.Context) error { return d.Leave(ctx) }
+
+// Done returns a channel that is closed when the member has stopped.
+func (d *Detector) Done() <-chan struct{} { return d.group.Stopped() }
+
+// Err returns why the member has stopped, or nil while it runs.
+func (d *Detector) Err() error { return d.runner.Err() }

@@ -1,0 +1,22 @@
+package tenet
+
+import (
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// The errors that the services share. They wrap a cause, so use errors.Is.
+var (
+	// ErrNotApplied means that the call had no effect and will have none. A retry
+	// is safe, but is useless if the cause is permanent, such as kv.ErrChanged.
+	ErrNotApplied = machine.ErrNotApplied
+	// ErrUnknown means that the call may have taken effect, or may do so later.
+	// Retry it only if it is idempotent.
+	ErrUnknown = machine.ErrUnknown
+	// ErrClosed means that the service was shut down. It matches the ErrClosed of
+	// every service's package.
+	ErrClosed = replicated.ErrClosed
+	// ErrOverloaded means that a service with a replicated log rejected the call
+	// because it would have missed its deadline. Retry with backoff.
+	ErrOverloaded = replicated.ErrOverloaded
+)

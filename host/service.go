@@ -1,0 +1,78 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// drain counts the callers that wait for a response, so that Shutdown can wait
+// for them.
+type drain struct {
+	callers atomic.Int64
+	begun   atomic.Bool
+	idle    chan struct{} // has a value if callers may have fallen to 0
+}
+
+func (d *drain) enter() { d.callers.Add(1) }
+
+func (d *drain) leave() {
+	if d.callers.Add(-1) == 0 && d.begun.Load() {
+		select {
+		case d.idle <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// closed returns why the runner takes no more requests, or nil.
+func (r *Runner) closed() error {
+	if err := r.group.Err(); err != nil || !r.drain.begun.Load() {
+		return err
+	}
+	return ErrClosed
+}
+
+// Shutdown stops the group gracefully. It rejects new requests with ErrClosed,
+// waits for those that a caller is waiting for, and closes the group and a
+// Dedicated host. If ctx ends first, it closes them at once and returns the
+// error of ctx.
+func (r *Runner) Shutdown(ctx context.Context) error {
+	r.drain.begun.Store(true)
+	err := r.awaitCallers(ctx)
+	if h := r.group.host; h.config.Dedicated {
+		err = errors.Join(err, h.Close())
+	}
+	r.group.Close()
+	return err
+}
+
+func (r *Runner) awaitCallers(ctx context.Context) error {
+	for r.drain.callers.Load() > 0 {
+		select {
+		case <-sched.Case(r.rt, r.drain.idle):
+		case <-sched.Case(r.rt, r.group.Stopped()):
+			return nil
+		case <-sched.Wait(r.rt, ctx.Done()):
+			return fmt.Errorf("host: requests were in flight at the shutdown: %w", ctx.Err())
+		}
+	}
+	return nil
+}
+
+// Err returns nil until the group has stopped. Then it returns the failure of
+// the host, or ErrClosed if there was none.
+func (r *Runner) Err() error {
+	select {
+	case <-r.group.Stopped():
+	default:
+		return nil
+	}
+	if h := r.group.host; h.failed() {
+		return h.Err()
+	}
+	return r.group.Err()
+}

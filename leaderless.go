@@ -1,0 +1,114 @@
+package tenet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	counter "github.com/tenet-go/tenet/counter/group"
+	"github.com/tenet-go/tenet/detector"
+	membership "github.com/tenet-go/tenet/detector/group"
+	"github.com/tenet-go/tenet/host"
+	causal "github.com/tenet-go/tenet/kv/causal/group"
+	eventual "github.com/tenet-go/tenet/kv/eventual/group"
+	register "github.com/tenet-go/tenet/paxos/group"
+	"github.com/tenet-go/tenet/quorum"
+	commit "github.com/tenet-go/tenet/twopc/paxoscommit/group"
+)
+
+// StartCounter starts a node of a counter that accepts increments during
+// partitions. To add or replace a node, restart the others with the new Peers.
+// ctx applies only to the start.
+func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.Counter, error) {
+	if err := check("counter", node, setting{"Join", node.Join}); err != nil {
+		return nil, err
+	}
+	config := hostConfig("counter", node)
+	config.MembersChange = true
+	return start(ctx, config, counter.Start, c)
+}
+
+// StartCausal starts a node of a causally consistent store. To add a node, start
+// it with Join and call SetPeers at every node. ctx applies only to the start.
+func StartCausal(ctx context.Context, node Config, c causal.Config) (*causal.Store, error) {
+	return startDynamic(ctx, "kv/causal", node, causal.Start, c)
+}
+
+// StartEventual starts a node of an eventually consistent store. To add a node,
+// start it with Join and call Change at a node of the ring. ctx applies only to
+// the start.
+func StartEventual(ctx context.Context, node Config, c eventual.Config) (*eventual.Store, error) {
+	if c.Logger == nil {
+		c.Logger = node.Logger
+	}
+	return startDynamic(ctx, "kv/eventual", node, eventual.Start, c)
+}
+
+// StartRegister starts a node of a linearizable register. c.Nodes defaults to a
+// majority of the cluster's initial nodes. To add a node, start it with Join and
+// call Move. ctx applies only to the start.
+//
+// A new node does not vote until you call [register.Register.Join], once.
+// StartRegister cannot do that for you, because a node that has lost its data
+// looks like a new one.
+func StartRegister[T any](ctx context.Context, node Config, c register.Config) (*register.Register[T], error) {
+	return startDynamic(ctx, "paxos/register", node, func(h *host.Host, c register.Config) (_ *register.Register[T], err error) {
+		if id := h.Identity(); len(c.Nodes.Members()) == 0 && !id.Joined() {
+			if c.Nodes, err = quorum.Majority(id.Nodes...); err != nil {
+				return nil, h.Retract(fmt.Errorf("tenet: configuration of paxos/register: %w", err))
+			}
+		}
+		return register.Open[T](h, c)
+	}, c)
+}
+
+// StartCommit starts a node of Paxos Commit, with the resource manager c.Manager.
+// The set of nodes is fixed. ctx applies only to the start.
+func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Node, error) {
+	if err := check("paxoscommit", node, setting{"Join", node.Join}); err != nil {
+		return nil, err
+	}
+	return start(ctx, hostConfig("paxoscommit", node), commit.Start, c)
+}
+
+// StartDetector starts a member of a failure detection group. The members are
+// the Peers, and an empty Cluster means "detector". ctx applies only to the start.
+func StartDetector(ctx context.Context, node Config, c detector.Config) (*membership.Detector, error) {
+	if err := errors.Join(ctx.Err(), check("detector", node,
+		setting{"Join", node.Join}, setting{"Application", node.Application != ""},
+		setting{"Shared", node.Shared != nil}, setting{"Check", node.Check != nil},
+		setting{"StallTimeout", node.StallTimeout != 0}, setting{"SegmentBytes", node.SegmentBytes != 0},
+	)); err != nil {
+		return nil, err
+	}
+	return membership.Join(membership.Config{
+		ID: node.ID, Dir: node.Dir, Folder: node.Folder, Listen: node.Listen, Peers: node.Peers,
+		Group: node.Cluster, TLS: node.TLS, Network: node.Network, Logger: node.Logger, Detection: c,
+	})
+}
+
+// startDynamic starts a service whose nodes change while it runs.
+func startDynamic[C, S any](ctx context.Context, service string, node Config, run func(*host.Host, C) (*S, error), c C) (*S, error) {
+	if err := check(service, node); err != nil {
+		return nil, err
+	}
+	config := hostConfig(service, node)
+	config.Dynamic = true
+	return start(ctx, config, run, c)
+}
+
+// start opens a host and runs a service on it.
+func start[C, S any](ctx context.Context, config host.Config, run func(*host.Host, C) (*S, error), c C) (*S, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	h, err := host.Open(config)
+	if err != nil {
+		return nil, err
+	}
+	s, err := run(h, c)
+	if err != nil {
+		return nil, errors.Join(err, h.Close())
+	}
+	return s, nil
+}
