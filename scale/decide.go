@@ -44,6 +44,13 @@ const (
 // only raise it. For an empty history the answer is Max, which alone is sure to
 // remove no replica that is needed.
 func (p Policy) Decide(now time.Time, history History) Decision {
+	return p.DecideWith(now, history, p.Predict.Forecast)
+}
+
+// DecideWith is like [Policy.Decide], but gets the forecast from a function, such
+// as a cache of [Prediction.Forecast]. The function receives the samples up to
+// now. It is not called if Predict.Lead is 0.
+func (p Policy) DecideWith(now time.Time, history History, forecast func(History) Forecast) Decision {
 	if len(history) == 0 {
 		return Decision{p.Max, NoData, fmt.Sprintf("Use the maximum of %d, because no sample says how many replicas there are.", p.Max)}
 	}
@@ -65,7 +72,7 @@ func (p Policy) Decide(now time.Time, history History) Decision {
 	default:
 		p.follow(&d, h.latest())
 		p.stabilize(&d, h)
-		p.predict(&d, h)
+		p.predict(&d, h, forecast)
 		p.hesitate(&d, h)
 		p.limit(&d, h)
 		p.stayAwake(&d, h)

@@ -51,17 +51,31 @@ func (p *Prediction) validate(w *faults, in string) {
 
 func (p *Prediction) reach() time.Duration { return time.Duration(p.Days)*day + max(p.Trend, p.Lead) }
 
+// Forecast has two estimates of the peak load within the lead time. An estimate
+// is 0 if there are too few samples for it.
+type Forecast struct{ Trend, Daily float64 }
+
+// Forecast estimates the load after the latest sample. The prediction must be
+// valid.
+func (p *Prediction) Forecast(h History) Forecast {
+	if len(h) == 0 {
+		return Forecast{}
+	}
+	return Forecast{p.trend(h), p.daily(h)}
+}
+
 // predict raises the decision to what the forecast needs.
-func (p *Policy) predict(d *Decision, h History) {
+func (p *Policy) predict(d *Decision, h History, forecast func(History) Forecast) {
 	if p.Predict.Lead == 0 {
 		return
 	}
-	load, source := p.Predict.trend(h), "trend and its variation"
+	f := forecast(h)
+	load, source := f.Trend, "trend and its variation"
 	if p.idle(h) {
 		load = 0 // or the last request would keep a replica for all of Trend
 	}
-	if daily := p.Predict.daily(h); daily > load {
-		load, source = daily, "earlier days"
+	if f.Daily > load {
+		load, source = f.Daily, "earlier days"
 	}
 	if !(load > 0) || !finite(load) {
 		return
@@ -81,9 +95,10 @@ func (p *Prediction) trend(h History) float64 {
 	h = h.window(p.Trend)
 	last := h.latest() // the origin, which keeps the sums small
 	var n, x, y, xx, xy, yy, back float64
+	now := last.At.UnixMilli()
 	for i := range h {
 		if s := &h[i]; s.whole() {
-			dx, dy := float64(s.At.UnixMilli()-last.At.UnixMilli()), s.Load-last.Load
+			dx, dy := float64(s.At.UnixMilli()-now), s.Load-last.Load
 			if n == 0 {
 				back = -dx
 			}

@@ -71,7 +71,7 @@ func nothingUnwritten(h *history.History, target format.Format) error {
 // writeHistory writes a history to a file, or to standard output if the path is -.
 func writeHistory(command *cobra.Command, h *history.History, f format.Format, path string) error {
 	if path == "-" {
-		return format.Write(command.OutOrStdout(), f, h)
+		return format.Write(dataOut(command), f, h)
 	}
 	return createFile(path, func(w io.Writer) error { return format.Write(w, f, h) })
 }

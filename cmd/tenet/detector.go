@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -17,7 +18,7 @@ func newDetector() *cobra.Command {
 		Use:   "detector",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Choose how failures are detected",
+		Short: "Compare failure detectors and their settings",
 	}
 	command.AddCommand(newDetectorPlot())
 	return command
@@ -26,6 +27,7 @@ func newDetector() *cobra.Command {
 // plotFlags has the flags of tenet detector plot.
 type plotFlags struct {
 	network              tradeoff.Network
+	input                tradeoff.Format
 	acceptable           []time.Duration
 	format, theme        string
 	output, heartbeatsTo string
@@ -35,12 +37,17 @@ func newDetectorPlot() *cobra.Command {
 	f := &plotFlags{}
 	command := &cobra.Command{
 		Use:   "plot [FILE]",
-		Short: "Draw what a quick detection costs in mistakes",
-		Long: `Plot runs the failure detectors over the arrival times of heartbeats, each with many thresholds, and draws an SVG picture:
-how soon each would detect a crash, and how often it would suspect a node that is up. The best settings are at the lower left.
+		Short: "Plot detection time against false suspicions for each failure detector",
+		Long: `Plot runs each failure detector with many thresholds over the arrival times of heartbeats. The SVG
+chart shows how soon each would detect a crash, and how often it would suspect a live node. The best
+settings are at the lower left. Without FILE, the heartbeats are generated.
 
-FILE has recorded arrival times as CSV: a line for each heartbeat, with the time in seconds or as a date of RFC 3339, and the name of
-the node if there are several. - is standard input. All these nodes must have been up. Without FILE the heartbeats are generated.`,
+FILE has one row per heartbeat: the time, and the node if there are several. All nodes must have
+been up throughout. "-" reads standard input.
+
+  text     UTF-8 or UTF-16, separated by commas, semicolons, tabs or spaces; the header is optional
+  times    seconds, Unix times in s, ms, us or ns, or ISO 8601; a decimal point or comma
+  columns  by name (time, timestamp, time_ms; node, host, peer), by flag, or by position`,
 		Example: `  tenet detector plot -o detectors.svg
   tenet detector plot --jitter 200ms --loss 0.02 --pauses 6 --pause 2s -o detectors.svg
   tenet detector plot --acceptable-pause 3s -o detectors.svg heartbeats.csv`,
@@ -49,20 +56,22 @@ the node if there are several. - is standard input. All these nodes must have be
 		RunE:              f.run,
 	}
 	flags := command.Flags()
-	flags.DurationVar(&f.network.Interval, "interval", time.Second, "time between two heartbeats (of a FILE: measured)")
-	flags.DurationVar(&f.network.Duration, "duration", 24*time.Hour, "how long heartbeats are generated")
-	flags.DurationVar(&f.network.Jitter, "jitter", 20*time.Millisecond, "mean delay in the network, distributed exponentially")
-	flags.DurationVar(&f.network.Busy, "busy-jitter", 200*time.Millisecond, "the same in every other hour, when the network is busy")
-	flags.Float64Var(&f.network.Loss, "loss", 0.001, "rate of heartbeats that are lost")
-	flags.Float64Var(&f.network.Pauses, "pauses", 1, "how often an hour the sender stands still")
-	flags.DurationVar(&f.network.Pause, "pause", time.Second, "how long it stands still, on average")
-	flags.Uint64Var(&f.network.Seed, "seed", 1, "seed")
-	flags.DurationSliceVar(&f.acceptable, "acceptable-pause", nil, "acceptable pauses of phi accrual, as `times` at most 4 with commas between them, with a curve for each (default: 0s and the interval)")
+	flags.DurationVar(&f.network.Interval, "interval", time.Second, "heartbeat interval; measured if FILE is given")
+	flags.DurationVar(&f.network.Duration, "duration", 24*time.Hour, "duration of the generated trace")
+	flags.DurationVar(&f.network.Jitter, "jitter", 20*time.Millisecond, "mean network delay, exponentially distributed")
+	flags.DurationVar(&f.network.Busy, "busy-jitter", 200*time.Millisecond, "mean network delay during every second hour")
+	flags.Float64Var(&f.network.Loss, "loss", 0.001, "fraction of heartbeats lost")
+	flags.Float64Var(&f.network.Pauses, "pauses", 1, "sender pauses per hour")
+	flags.DurationVar(&f.network.Pause, "pause", time.Second, "mean length of a sender pause")
+	flags.Uint64Var(&f.network.Seed, "seed", 1, "random seed")
+	flags.DurationSliceVar(&f.acceptable, "acceptable-pause", nil, "acceptable pauses for phi accrual: up to 4 `durations`, one curve each (default: 0s and the interval)")
 	flags.Lookup("acceptable-pause").DefValue = "" // not []
-	flags.StringVar(&f.format, "format", "svg", "format of the output: svg, or csv for the figures in the picture")
-	flags.StringVar(&f.theme, "theme", "auto", "colors: light, dark, or auto for those that the viewer prefers")
-	flags.StringVarP(&f.output, "output", "o", "-", "file to write; - is standard output")
-	flags.StringVar(&f.heartbeatsTo, "keep", "", "file for the generated heartbeats, as CSV")
+	flags.StringVar(&f.format, "format", "svg", "output format: svg, or csv for the plotted values")
+	flags.StringVar(&f.theme, "theme", "auto", "color theme: light, dark, or auto to follow the viewer")
+	flags.StringVarP(&f.output, "output", "o", "-", "output file; - is standard output")
+	flags.StringVar(&f.heartbeatsTo, "keep", "", "save the generated heartbeats to this CSV file")
+	flags.StringVar(&f.input.NodeColumn, "node-column", "", `name or number of the node column; "none" for a single node`)
+	timeFlags(command, &f.input.TimeColumn, &f.input.TimeFormat, &f.input.Decimal)
 	complete(command, "format", []string{"svg", "csv"})
 	complete(command, "theme", []string{"auto", "light", "dark"})
 	return command
@@ -84,6 +93,9 @@ func (f *plotFlags) run(command *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if i := slices.IndexFunc(traces, func(t tradeoff.Trace) bool { return len(t.Arrivals) == 1 }); i >= 0 {
+		command.PrintErrf("warning: nodes with a single heartbeat are ignored, such as %.40q\n", traces[i].Node)
+	}
 	options := tradeoff.Options{Pauses: f.acceptable}
 	if len(args) == 0 || command.Flags().Changed("interval") {
 		options.Interval = f.network.Interval
@@ -100,7 +112,7 @@ func (f *plotFlags) run(command *cobra.Command, args []string) error {
 		return tradeoff.WriteSVG(w, curves, picture)
 	}
 	if f.output == "-" {
-		return write(command.OutOrStdout())
+		return write(dataOut(command))
 	}
 	return createFile(f.output, write)
 }
@@ -108,6 +120,9 @@ func (f *plotFlags) run(command *cobra.Command, args []string) error {
 // heartbeats reads or generates the heartbeats.
 func (f *plotFlags) heartbeats(command *cobra.Command, args []string) ([]tradeoff.Trace, error) {
 	if len(args) == 0 {
+		if f.input != (tradeoff.Format{}) {
+			return nil, errors.New("--time-column, --node-column, --time-format and --decimal need a FILE")
+		}
 		trace, err := f.network.Trace()
 		traces := []tradeoff.Trace{trace}
 		if err == nil && f.heartbeatsTo != "" {
@@ -117,25 +132,25 @@ func (f *plotFlags) heartbeats(command *cobra.Command, args []string) ([]tradeof
 	}
 	for _, flag := range []string{"duration", "jitter", "busy-jitter", "loss", "pauses", "pause", "seed", "keep"} {
 		if command.Flags().Changed(flag) {
-			return nil, fmt.Errorf("--%s is for generated heartbeats: expected it without a FILE", flag)
+			return nil, fmt.Errorf("--%s is for generated heartbeats: omit it, or omit FILE", flag)
 		}
 	}
 	if args[0] == "-" {
-		return tradeoff.ReadCSV(command.InOrStdin())
+		return f.input.ReadCSV(command.InOrStdin())
 	}
 	file, err := os.Open(args[0])
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close() //nolint:errcheck // it was only read
-	traces, err := tradeoff.ReadCSV(file)
+	traces, err := f.input.ReadCSV(file)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", args[0], err)
 	}
 	return traces, nil
 }
 
-// note says where the heartbeats come from.
+// note describes the source of the heartbeats.
 func (f *plotFlags) note(args []string, traces []tradeoff.Trace) string {
 	count, watched := 0, time.Duration(0)
 	for _, t := range traces {
@@ -147,7 +162,7 @@ func (f *plotFlags) note(args []string, traces []tradeoff.Trace) string {
 		if source == "-" {
 			source = "standard input"
 		}
-		return fmt.Sprintf("%d heartbeats in %v, of %d nodes that were up, from %s", count, watched.Round(time.Second), len(traces), source)
+		return fmt.Sprintf("%d heartbeats of %s over %v, from %s", count, counted(len(traces), "live node"), watched.Round(time.Second), source)
 	}
 	n := f.network
 	note := fmt.Sprintf("%d generated heartbeats, one every %v; jitter %v", count, n.Interval, n.Jitter)
@@ -156,7 +171,7 @@ func (f *plotFlags) note(args []string, traces []tradeoff.Trace) string {
 	}
 	note += fmt.Sprintf("; %.3g%% lost", 100*n.Loss)
 	if n.Pauses > 0 {
-		note += fmt.Sprintf("; pauses of %v, %g an hour", n.Pause, n.Pauses)
+		note += fmt.Sprintf("; pauses of %v, %g per hour", n.Pause, n.Pauses)
 	}
 	return note
 }

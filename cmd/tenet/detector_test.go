@@ -36,7 +36,7 @@ func TestDetectorPlot(t *testing.T) {
 	}
 	drawn, err := runDetector(t, "", "plot", "--theme", "dark", heartbeats)
 	require.NoError(t, err)
-	require.Contains(t, drawn[:2000], "of 1 nodes that were up, from "+heartbeats)
+	require.Contains(t, drawn[:2000], "of 1 live node over 1h0m0s, from "+heartbeats)
 
 	figures, err := runDetector(t, "", "plot", "--duration", "1h", "--loss", "0.02", "--format", "csv")
 	require.NoError(t, err)
@@ -63,7 +63,9 @@ func TestDetectorPlotRefuses(t *testing.T) {
 		{"--theme blue", "", "expected auto, light or dark"},
 		{"--loss 2", "", "expected at least 0 and less than 1"},
 		{"--jitter 1s -", "1\n2\n", "--jitter is for generated heartbeats"},
-		{"-", "what\nis\nthis\n", "line 2"},
+		{"-", "what\nis\nthis\n", `line 1: time "what"`},
+		{"--node-column peer -", "1,a\n2,a\n", `--node-column "peer"`},
+		{"--decimal ,", "", "need a FILE"},
 		{"nowhere.csv", "", "nowhere.csv"},
 		{"--acceptable-pause=-1s", "", "Pause is -1s"},
 		{"--acceptable-pause 1s,2s,3s,4s,5s", "", "expected at most 4"},

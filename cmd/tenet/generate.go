@@ -132,7 +132,7 @@ func (f *generateFlags) run(command *cobra.Command) error {
 		}
 		stream := func(w io.Writer) error { return f.stream(command, g, w, target) }
 		if f.output == "-" {
-			return stream(command.OutOrStdout())
+			return stream(dataOut(command))
 		}
 		return createFile(f.output, stream)
 	}

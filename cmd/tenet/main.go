@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/tenet-go/tenet/internal/terminal"
 	"github.com/tenet-go/tenet/replicated/processes"
 )
 
@@ -42,8 +43,10 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	command := newRoot()
 	command.SetArgs(args)
 	command.SetIn(in)
-	command.SetOut(out)
-	command.SetErr(errs)
+	stdout, stderr := terminal.NewWriter(out), terminal.NewWriter(errs)
+	defer func() { _, _ = stdout.Flush(), stderr.Flush() }()
+	command.SetOut(stdout)
+	command.SetErr(stderr)
 	err := command.ExecuteContext(ctx)
 	var code exitCode
 	switch {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -43,11 +42,11 @@ a part, which restore refuses; the exit code is 2 then.`,
 				info, err = replicated.FetchBackup(ctx, args[0], from.client(), w)
 				return err
 			}
-			out := command.OutOrStdout()
+			out := dataOut(command)
 			var err error
 			if output != "-" {
 				err = replaceFile(output, fetch)
-			} else if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+			} else if asTerminal(out) != nil {
 				return errors.New("a backup is not for a terminal: use -o FILE, or > FILE")
 			} else {
 				err = fetch(out)

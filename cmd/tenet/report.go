@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -155,7 +154,7 @@ func (r *report) writeJSON(w io.Writer) error {
 
 // width returns the number of columns if w is a terminal, otherwise 0.
 func width(w io.Writer) int {
-	if f, ok := w.(*os.File); ok {
+	if f := asTerminal(w); f != nil {
 		if columns, _, err := term.GetSize(int(f.Fd())); err == nil {
 			return columns
 		}

@@ -26,7 +26,7 @@ func newScale() *cobra.Command {
 		Use:   "scale",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Choose how a service is scaled",
+		Short: "Compare autoscaling policies",
 	}
 	command.AddCommand(newScaleSimulate())
 	return command
@@ -48,13 +48,19 @@ func newScaleSimulate() *cobra.Command {
 	f := &scaleFlags{policy: scale.New(0, 1, 1000)}
 	command := &cobra.Command{
 		Use:   "simulate FILE",
-		Short: "Replay a recorded load under several scaling policies, and draw what each costs",
-		Long: `Simulate replays a load under scaling policies. It prints the cost and the time under capacity of each, and draws an SVG picture.
+		Short: "Replay a recorded load under several scaling policies and compare their costs",
+		Long: `Simulate replays a load under several scaling policies. It prints the cost and the time under
+capacity of each, and writes an SVG chart.
 
-FILE has times and loads, as CSV or JSON; answers of Prometheus and CloudWatch are read as they are. - is standard input.
-The load is that of the whole service, in any unit. Each value holds until the next, and an empty one is a missing metric.
+FILE has one series: the load of the whole service, in any unit, as a rate and not a counter. Each
+value holds until the next. An empty value is a missing metric. "-" reads standard input.
 
-The policies:
+  CSV    UTF-8 or UTF-16, separated by commas, semicolons, tabs or spaces; the header is optional
+  JSON   pairs or objects, or a response of Prometheus, Graphite or CloudWatch
+  times  seconds, Unix times in s, ms, us or ns, or dates such as 2026-03-01 12:00:00
+  loads  numbers with a decimal point or comma, also as Grafana formats them: 1.43K req/s
+
+Policies:
   hpa         Kubernetes' horizontal pod autoscaler, without a behavior field
   reactive    package scale without prediction
   predictive  package scale with prediction from trend and daily pattern
@@ -67,29 +73,34 @@ The policies:
 		RunE:              f.run,
 	}
 	flags, p := command.Flags(), &f.policy
-	flags.Float64Var(&f.service.Capacity, "capacity", 0, "most load that one replica can take (default: a 40th of the peak)")
-	flags.DurationVar(&f.service.Startup, "startup", 2*time.Minute, "how long a replica needs to start")
-	flags.DurationVar(&f.service.Every, "every", 15*time.Second, "time between two decisions")
-	flags.Float64Var(&f.percent, "target", 70, "`percent` of its capacity that a replica should use")
-	flags.IntVar(&p.Min, "min", p.Min, "fewest replicas; 0 scales to zero, except under hpa")
-	flags.IntVar(&p.Max, "max", p.Max, "most replicas")
+	flags.Float64Var(&f.service.Capacity, "capacity", 0, "maximum load per replica (default: 1/40 of the peak)")
+	flags.DurationVar(&f.service.Startup, "startup", 2*time.Minute, "startup time of a replica")
+	flags.DurationVar(&f.service.Every, "every", 15*time.Second, "interval between scaling decisions")
+	flags.Float64Var(&f.percent, "target", 70, "target utilization of a replica, in `percent`")
+	flags.IntVar(&p.Min, "min", p.Min, "minimum number of replicas; 0 scales to zero, except under hpa")
+	flags.IntVar(&p.Max, "max", p.Max, "maximum number of replicas")
 	flags.DurationVar(&p.Down.Window, "window", p.Down.Window, "stabilization window for scaling down")
 	flags.DurationVar(&p.Idle, "idle", p.Idle, "time without load before scaling to zero")
 	flags.StringSliceVar(&f.policies, "policy", simulate.Policies(), "`names` of the policies to run")
-	flags.StringVar(&f.read.TimeColumn, "time-column", "", "name or number of the column with the times")
-	flags.StringVar(&f.read.LoadColumn, "load-column", "", "name or number of the column with the loads")
-	flags.StringVar(&f.read.TimeFormat, "time-format", "", `unit of the times (ns, us, ms, s, m, h, d), or a Go layout such as "2/1/2006 15:04"`)
-	flags.StringVar(&f.read.Decimal, "decimal", "", `decimal mark of numbers: "." or ","`)
-	flags.StringVarP(&f.output, "output", "o", "", `file for the picture; "" for none, - for standard output (default: NAME.scale.svg in this folder)`)
-	flags.DurationVar(&f.last, "last", 0, "draw only so much of the end of the trace")
+	flags.StringVar(&f.read.LoadColumn, "load-column", "", "name or number of the load column")
+	timeFlags(command, &f.read.TimeColumn, &f.read.TimeFormat, &f.read.Decimal)
+	flags.StringVarP(&f.output, "output", "o", "", `file for the chart; "" for none, - for standard output (default: NAME.scale.svg in the current directory)`)
+	flags.DurationVar(&f.last, "last", 0, "plot only this duration at the end of the trace")
 	flags.BoolVar(&f.why, "why", false, "print each change with its reason")
-	flags.BoolVar(&f.json, "json", false, "print the figures as JSON")
+	flags.BoolVar(&f.json, "json", false, "print the results as JSON")
 	command.MarkFlagsMutuallyExclusive("why", "json")
 	complete(command, "policy", simulate.Policies())
 	return command
 }
 
-// check lists what is wrong with the flags.
+// timeFlags registers the flags that the errors of package table refer to.
+func timeFlags(command *cobra.Command, column, format, decimal *string) {
+	command.Flags().StringVar(column, "time-column", "", "name or number of the time column")
+	command.Flags().StringVar(format, "time-format", "", `unit of the times (ns, us, ms, s, m, h, d), or a Go layout such as "2/1/2006 15:04"`)
+	command.Flags().StringVar(decimal, "decimal", "", `decimal mark: "." or ","`)
+}
+
+// check returns an error for each invalid flag.
 func (f *scaleFlags) check(command *cobra.Command, file string) error {
 	var wrong []error
 	expect := func(ok bool, flag, expected string) {
@@ -111,7 +122,7 @@ func (f *scaleFlags) check(command *cobra.Command, file string) error {
 	expect(len(f.policies) > 0 && !slices.ContainsFunc(f.policies, unknown), "policy", "some of "+strings.Join(simulate.Policies(), ", "))
 	in, _ := os.Stat(file)
 	out, _ := os.Stat(f.output)
-	expect(!os.SameFile(in, out), "output", "another file than the trace")
+	expect(!os.SameFile(in, out), "output", "a file other than the input")
 	expect(f.output != "-" || !f.json && !f.why, "output", "a file, since --json and --why use standard output")
 	return errors.Join(wrong...)
 }
@@ -153,10 +164,13 @@ func (f *scaleFlags) run(command *cobra.Command, args []string) error {
 	if err := f.load(command.InOrStdin(), args[0]); err != nil {
 		return err
 	}
+	if f.service.Demand.LooksCumulative() {
+		command.PrintErrf("warning: %s: the load keeps rising like a counter; if it is one, export its rate, as with rate(...) in PromQL\n", args[0])
+	}
 	var results []*simulate.Result
 	for i, policy := range f.policies {
 		if decisions := f.service.Length() / f.service.Every; decisions > 50_000 && decisions <= simulate.MaxSteps {
-			command.PrintErrf("policy %d of %d: %s, %d decisions a run\n", i+1, len(f.policies), policy, decisions)
+			command.PrintErrf("policy %d of %d: %s, %d decisions per run\n", i+1, len(f.policies), policy, decisions)
 		}
 		r, err := f.service.Compare(command.Context(), policy, f.policy)
 		if err != nil {
@@ -166,7 +180,7 @@ func (f *scaleFlags) run(command *cobra.Command, args []string) error {
 	}
 	draw := func(w io.Writer) error { return f.service.WriteSVG(w, "Scaling for "+name, results, f.last) }
 	if f.output == "-" {
-		return draw(command.OutOrStdout())
+		return draw(dataOut(command))
 	}
 	if f.output != "" {
 		if err := createFile(f.output, draw); err != nil {
@@ -202,7 +216,7 @@ func (f *scaleFlags) print(out io.Writer, results []*simulate.Result) error {
 		fmt.Fprintf(table, "%s\t%.0f%%\t%.1f\t%.1f\t%.3f%%\t%d\t\n", r.Name, 100*r.Target/s.Capacity, r.Cost, r.Under.Minutes(), 100*r.Unserved, len(r.Changes))
 	}
 	if f.output != "" {
-		fmt.Fprintf(table, "\nThe picture is in %s.\n", f.output)
+		fmt.Fprintf(table, "\nWrote the chart to %s.\n", f.output)
 	}
 	return table.Flush()
 }

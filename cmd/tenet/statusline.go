@@ -3,12 +3,13 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"github.com/tenet-go/tenet/internal/terminal"
 )
 
 // patience is the time after which a status line appears. pace is the time
@@ -31,7 +32,7 @@ type statusLine struct {
 
 func newStatusLine(command *cobra.Command) *statusLine {
 	l := &statusLine{start: time.Now()}
-	if f, ok := command.ErrOrStderr().(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+	if f := asTerminal(command.ErrOrStderr()); f != nil {
 		l.out = f
 		l.width, _, _ = term.GetSize(int(f.Fd()))
 	}
@@ -57,7 +58,8 @@ func (l *statusLine) draw(text func() string) {
 	if l.width > 0 && len(line) >= l.width {
 		line = line[:l.width-1]
 	}
-	fmt.Fprintf(l.out, "\r\x1b[K%s", line)
+	fmt.Fprint(l.out, "\r\x1b[K")
+	fmt.Fprint(terminal.NewWriter(l.out), line)
 }
 
 // clear removes the line until there is new text.

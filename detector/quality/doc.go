@@ -1,14 +1,17 @@
-// Package quality measures a failure detector by the three figures of Chen,
+// Package quality measures the quality of service of a failure detector, for
+// protocol authors; applications read the result from
+// [github.com/tenet-go/tenet/detector/group]. The metrics are those of Chen,
 // Toueg and Aguilera (On the Quality of Service of Failure Detectors, 2002):
 //
-//   - the detection time: from a crash until the node is suspected for good;
-//   - the mistake rate: how often a node that is up becomes suspected;
-//   - the mistake duration: how long that lasts.
+//   - detection time: from a crash until the node is permanently suspected;
+//   - mistake rate: how often a live node becomes suspected;
+//   - mistake duration: how long such a suspicion lasts.
 //
-// A [Meter] is told of each change that a detector reports, and [Quality] has
-// the figures. A test also tells it of each crash. A detector in production does
-// not know when a node crashed: there, a suspicion that nobody has taken back
-// counts as a detection, which began when the node was last heard.
+// Pass each change that a detector reports to a [Meter], which returns the
+// metrics as a [Quality]. Tests also pass each crash. In production, crash
+// times are unknown, so a suspicion that was never withdrawn counts as the
+// detection of a crash at the node's last heartbeat.
 //
-// Package tradeoff, below this one, compares the methods of package estimate.
+// Package [github.com/tenet-go/tenet/detector/quality/tradeoff] compares
+// detection methods by these metrics.
 package quality

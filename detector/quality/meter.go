@@ -2,18 +2,18 @@ package quality
 
 import "time"
 
-// Meter measures what one or several observers report. K says who is watched:
-// a node and its incarnation, say, and the observer if there are several. The
-// zero Meter is ready for use. It is not safe for concurrent use.
+// Meter measures the reports of one or more observers. K identifies a monitored
+// node: for example its ID and incarnation, plus the observer if there are
+// several. The zero Meter is ready for use. It is not safe for concurrent use.
 //
-// Times are readings of one monotonic clock. The times of one node must not go
-// back. What is said of a node that is not watched is ignored.
+// Times are readings of one monotonic clock, and must not decrease for a node.
+// Calls for a node that is not monitored are ignored.
 type Meter[K comparable] struct {
 	// settled is the sum over nodes that are no longer watched, and over the
 	// mistakes of the others that are over.
 	settled Quality
 	watched []node[K]
-	// places says where in watched a node is.
+	// places maps a node to its index in watched.
 	places map[K]int
 }
 
@@ -21,8 +21,8 @@ type Meter[K comparable] struct {
 type node[K comparable] struct {
 	key   K
 	since time.Duration
-	// suspected is when the suspicion began, if there is one, and heard when the
-	// node had been heard last.
+	// suspected is the start of the suspicion, if any. heard is the time of the
+	// last heartbeat before it.
 	suspect          bool
 	suspected, heard time.Duration
 	// crashed is when the node crashed, if that is known.
@@ -30,8 +30,8 @@ type node[K comparable] struct {
 	crashed time.Duration
 }
 
-// Watch begins to measure how a node is watched, which is up and not suspected. A
-// node that is already watched begins anew, as after Forget.
+// Watch starts monitoring a node that is up and not suspected. For a node that
+// is already monitored, it acts like Forget followed by Watch.
 func (m *Meter[K]) Watch(k K, now time.Duration) {
 	m.Forget(k, now)
 	if m.places == nil {
@@ -41,17 +41,17 @@ func (m *Meter[K]) Watch(k K, now time.Duration) {
 	m.watched = append(m.watched, node[K]{key: k, since: now})
 }
 
-// Suspect notes that a node, which was last heard at the time heard, is suspected
-// from now on. If it is suspected already, that changes nothing.
+// Suspect records that a node is suspected from now on. heard is the time of
+// its last heartbeat. It does nothing if the node is already suspected.
 func (m *Meter[K]) Suspect(k K, now, heard time.Duration) {
 	if n := m.find(k); n != nil && !n.suspect {
 		n.suspect, n.suspected, n.heard = true, now, heard
 	}
 }
 
-// Trust notes that a node is no longer suspected. The suspicion was a mistake,
-// unless the node has crashed: then an old message came late, and the detection
-// is still to come.
+// Trust records that a node is no longer suspected. The suspicion counts as a
+// mistake unless the node has crashed. In that case a delayed message arrived,
+// and the crash is still undetected.
 func (m *Meter[K]) Trust(k K, now time.Duration) {
 	n := m.find(k)
 	if n == nil || !n.suspect {
@@ -63,8 +63,9 @@ func (m *Meter[K]) Trust(k K, now time.Duration) {
 	}
 }
 
-// Crash notes that a node crashed at a time, which may be before the suspicion
-// that followed. A suspicion that began earlier was a mistake until the crash.
+// Crash records the time at which a node crashed. It may be called after
+// Suspect. A suspicion that began before the crash counts as a mistake until
+// the crash.
 func (m *Meter[K]) Crash(k K, at time.Duration) {
 	n := m.find(k)
 	if n == nil || n.crash {
@@ -77,8 +78,8 @@ func (m *Meter[K]) Crash(k K, at time.Duration) {
 	}
 }
 
-// Forget notes that a node is no longer watched: it has left, it was removed, or a
-// new incarnation takes its place.
+// Forget stops monitoring a node that left, was removed, or restarted as a new
+// incarnation.
 func (m *Meter[K]) Forget(k K, now time.Duration) {
 	n := m.find(k)
 	if n == nil {

@@ -5,13 +5,12 @@ import (
 	"time"
 )
 
-// Quality has sums over all nodes that were watched. Add joins those of several
-// observers.
+// Quality holds totals over all monitored nodes. Add combines the totals of
+// several observers.
 type Quality struct {
-	// Watched is how long nodes were watched while they were up, as far as known.
+	// Watched is the total time for which live nodes were monitored.
 	Watched time.Duration
-	// Mistakes counts suspicions of nodes that were up, and Mistaken is how long
-	// they lasted together.
+	// Mistakes counts suspicions of live nodes. Mistaken is their total duration.
 	Mistakes int
 	Mistaken time.Duration
 	// Detections counts crashes of nodes that are suspected. Detecting is the sum
@@ -26,8 +25,8 @@ type Quality struct {
 // was none (T_D in the paper).
 func (q Quality) DetectionTime() time.Duration { return mean(q.Detecting, q.Detections) }
 
-// MistakesPerHour returns how often a node that is up becomes suspected in an
-// hour, by one observer (lambda_M in the paper). It is 0 if nothing was watched.
+// MistakesPerHour returns how often per hour one observer suspects a live node
+// (lambda_M in the paper). It is 0 if no node was monitored.
 func (q Quality) MistakesPerHour() float64 {
 	if q.Watched <= 0 {
 		return 0
@@ -49,7 +48,7 @@ func (q Quality) Add(other Quality) Quality {
 	}
 }
 
-// String returns the figures in a line.
+// String returns the metrics on one line.
 func (q Quality) String() string {
 	s := fmt.Sprintf("%d crashes detected after %v on average, %v at most; %d mistakes in %v, %.3g an hour, which lasted %v on average",
 		q.Detections, q.DetectionTime(), q.Slowest, q.Mistakes, q.Watched, q.MistakesPerHour(), q.MistakeDuration())

@@ -3,17 +3,25 @@ package server
 import (
 	"context"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/kv"
 )
 
 // Permissions say which keys each user may read and write. The zero value allows
 // nothing.
-type Permissions struct{ users map[string]*user }
+type Permissions struct {
+	users    map[string]*user
+	warnings []string
+}
+
+// Warnings describes the lines that probably do not mean what was intended.
+func (p *Permissions) Warnings() []string { return p.warnings }
 
 const word = `("(?:[^"\\]|\\.)*"|[^\s"#]\S*)`
 
@@ -26,19 +34,37 @@ var permission = regexp.MustCompile(`^` + word + `\s+(read|write)\s+` + word + `
 //	billing  read   users/
 //	root     write  ""
 //
-// A user is the common name of a certificate. Who may write may read too. User and
-// prefix may be quoted as strings of Go.
+// A user is the common name of a client certificate. Write permission includes
+// read permission. The user and the prefix may be quoted as Go strings, which
+// also suppresses [Permissions.Warnings]. The text may be UTF-8 or UTF-16, with
+// a byte order mark and any line endings.
 func ParsePermissions(text string) (*Permissions, error) {
-	p := &Permissions{map[string]*user{}}
-	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !p.add(line) {
-			return nil, fmt.Errorf(`line %d is %.100q, expected a user, "read" or "write", and a prefix ("" for all keys)`, i+1, line)
+	p := &Permissions{users: map[string]*user{}}
+	for lines := table.NewLines(strings.NewReader(text)); ; {
+		line, err := lines.Next()
+		if err == io.EOF {
+			return p, nil
+		} else if err != nil {
+			return nil, err
+		}
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !p.add(lines.Number, line) {
+			return nil, fmt.Errorf(`line %d is %.100q, expected a user, "read" or "write", and a prefix ("" for all keys)`, lines.Number, line)
 		}
 	}
-	return p, nil
 }
 
-func (p *Permissions) add(line string) (ok bool) {
+// mistakes are patterns in unquoted words that are taken literally.
+var mistakes = []struct {
+	pattern *regexp.Regexp
+	warning string
+}{
+	{regexp.MustCompile(`[*?]|^\^`), `has no wildcards: a prefix covers all keys that begin with it, and each user needs a line`},
+	{regexp.MustCompile("^['`\\p{Pi}\\p{Pf}„‚]|['`\"\\p{Pi}\\p{Pf}]$"), `includes its quotes: only straight double quotes are removed, and "" covers all keys`},
+	{regexp.MustCompile(`[,;]`), `includes its comma or semicolon: write one user and one prefix per line`},
+	{regexp.MustCompile(`[\pC\pZ\x{fffd}]`), `includes an invisible character or invalid UTF-8`},
+}
+
+func (p *Permissions) add(number int, line string) (ok bool) {
 	words := permission.FindStringSubmatch(line)
 	if words == nil {
 		return false
@@ -47,6 +73,13 @@ func (p *Permissions) add(line string) (ok bool) {
 	prefix, prefixErr := unquote(words[3])
 	if name == "" || nameErr != nil || prefixErr != nil {
 		return false
+	}
+	for _, word := range []string{words[1], words[3]} {
+		for _, m := range mistakes {
+			if word[0] != '"' && m.pattern.MatchString(word) {
+				p.warnings = append(p.warnings, fmt.Sprintf("line %d: %+.100q is taken literally and %s", number, word, m.warning))
+			}
+		}
 	}
 	if p.users[name] == nil {
 		p.users[name] = &user{name: name}

@@ -24,7 +24,7 @@ type HPA struct {
 	// for a target average value. When scaling down, a pod without a metric counts
 	// as using the larger of Request and Target.
 	Request float64
-	// Behavior says that the autoscaler has a behavior field, whose default limit
+	// Behavior reports that the autoscaler has a behavior field, whose default limit
 	// is 100% or 4 more pods in 15 seconds. Without one, each decision goes to the
 	// highest recommendation of the window, but from n pods to at most max(2n, 4).
 	Behavior bool

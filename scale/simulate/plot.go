@@ -48,8 +48,8 @@ type picture struct {
 }
 
 // WriteSVG draws a panel for each result of s: demand and capacity over time,
-// cost, and time under capacity. If last is above 0, the charts show only so much
-// of the end. The figures are always those of the whole trace.
+// cost, and time under capacity. If last is above 0, the charts show only that
+// duration at the end. The figures are always those of the whole trace.
 func (s *Service) WriteSVG(w io.Writer, title string, results []*Result, last time.Duration) error {
 	if len(results) == 0 {
 		return errors.New("there is no result to draw")
@@ -89,7 +89,7 @@ func (s *Service) WriteSVG(w io.Writer, title string, results []*Result, last ti
 
 // String describes the service in a line.
 func (s *Service) String() string {
-	return fmt.Sprintf("%.1f hours of load up to %s. A replica takes %s and starts in %v. A decision every %v.",
+	return fmt.Sprintf("%.1f hours of load up to %s. A replica serves %s and starts in %v. Decisions are %v apart.",
 		s.Length().Hours(), short(s.Demand.Peak()), short(s.Capacity), s.Startup, s.Every)
 }
 

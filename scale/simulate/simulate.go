@@ -1,14 +1,13 @@
-// Package simulate replays a recorded load under scaling policies, and draws what
-// each would have cost.
+// Package simulate replays a recorded load under scaling policies and plots
+// their costs, for applications that need to choose a policy.
 //
-//   - simulate.go: a service whose replicas need time to start;
-//   - hpa.go: the documented algorithm of Kubernetes, to compare with;
-//   - compare.go: several policies, also at equal cost;
-//   - plot.go: the picture.
+//	service := simulate.Service{Demand: demand, Capacity: 100, Every: 15 * time.Second, Initial: 1}
+//	result, err := service.Compare(ctx, "reactive", scale.New(70, 1, 50))
 //
 // The model is simple. Each load holds until the next point of the trace. Ready
-// replicas share it evenly and report all of it at once, also what is beyond
-// their capacity. Load that is not served does not queue.
+// replicas share it evenly and report all of it immediately, including load
+// beyond their capacity. Unserved load does not queue. A run takes time linear
+// in the number of decisions.
 package simulate
 
 import (
@@ -23,27 +22,27 @@ import (
 	"github.com/tenet-go/tenet/scale/trace"
 )
 
-// Scaler decides. [scale.Policy] and [HPA] are scalers.
+// Scaler chooses the number of replicas. [scale.Policy] and [HPA] implement it.
 type Scaler interface {
 	Decide(now time.Time, history scale.History) scale.Decision
 }
 
-// Service is what is scaled.
+// Service describes the simulated service and its load.
 type Service struct {
 	Demand trace.Trace
-	// Capacity is the most load that one replica can take.
+	// Capacity is the maximum load per replica.
 	Capacity float64
-	// Startup is how long a new replica costs before it serves, and Every the time
-	// between two decisions. Startup is rounded up to a multiple of Every.
+	// Startup is the startup time of a replica, and Every is the interval
+	// between decisions. Startup is rounded up to a multiple of Every.
 	Startup, Every time.Duration
 	// Initial is how many replicas are ready at the start.
 	Initial int
 }
 
-// MaxSteps is how many decisions a run may have.
+// MaxSteps is the maximum number of decisions in a run.
 const MaxSteps = 2_000_000
 
-// Step is the service between two decisions.
+// Step is the state of the service between two decisions.
 type Step struct {
 	// Demand is the mean load, NaN if it is not known.
 	Demand          float64
@@ -52,7 +51,7 @@ type Step struct {
 	Under time.Duration
 }
 
-// Change is a decision for another number of replicas.
+// Change is a decision that changes the number of replicas.
 type Change struct {
 	At time.Time
 	scale.Decision
@@ -66,23 +65,28 @@ type Result struct {
 
 	Steps   []Step
 	Changes []Change
-	// Cost is in replica-hours, with the time for starting.
+	// Cost is in replica-hours, including startup time.
 	Cost float64
-	// Under is the time under capacity, and Unserved the part of all load that was
+	// Under is the time under capacity, and Unserved the fraction of all load that was
 	// beyond the capacity.
 	Under    time.Duration
 	Unserved float64
 }
 
-// Length returns the time of the trace. Its last load holds as long as the one
-// before it.
+// Length returns the duration of the trace. The last load holds as long as the
+// one before it, but no longer than the median time between two points.
 func (s *Service) Length() time.Duration {
 	n := len(s.Demand)
 	if n < 2 {
 		return 0
 	}
-	last := s.Demand[n-1].At
-	return last.Add(last.Sub(s.Demand[n-2].At)).Sub(s.Demand[0].At)
+	gaps := make([]time.Duration, n-1)
+	for i := range gaps {
+		gaps[i] = s.Demand[i+1].At.Sub(s.Demand[i].At)
+	}
+	last := gaps[n-2]
+	slices.Sort(gaps)
+	return s.Demand[n-1].At.Add(min(last, gaps[(n-2)/2])).Sub(s.Demand[0].At)
 }
 
 func (s *Service) validate() error {
@@ -94,7 +98,7 @@ func (s *Service) validate() error {
 	case s.Initial < 0 || s.Initial > scale.MaxReplicas:
 		return fmt.Errorf("%d replicas at the start: expected 0 to a million", s.Initial)
 	case !slices.IsSortedFunc(s.Demand, func(a, b trace.Point) int { return a.At.Compare(b.At) }):
-		return errors.New("the points of the trace are not in the order of their times")
+		return errors.New("the points of the trace are not sorted by time")
 	}
 	if n := s.Length() / s.Every; n < 2 || n > MaxSteps {
 		return fmt.Errorf("the trace lasts %v, which is %d decisions at one every %v: expected 2 to %d; check the unit of its times, or change the time between decisions",

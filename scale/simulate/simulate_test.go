@@ -158,3 +158,26 @@ func printRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *
 	fmt.Printf("| %s | %s | %s | **%s** (%.0f%%) | %s (%.0f min) | %d, %d |\n",
 		name, cell(hpa), cell(plain), cell(ours), 100*ours.Target/s.Capacity, cell(tuned), window.Minutes(), len(hpa.Changes), len(ours.Changes))
 }
+
+func TestLastLoadIsNotHeldAsLongAsAGap(t *testing.T) {
+	demand, err := trace.Read(strings.NewReader("minute,load\n0,5\n5,6\n10,6\n1450,700"), trace.Options{})
+	require.NoError(t, err)
+	require.Equal(t, 1455*time.Minute, (&Service{Demand: demand}).Length())
+}
+
+func TestCachedForecastsChangeNothing(t *testing.T) {
+	demand, err := trace.Read(strings.NewReader("hour,load\n0,0\n5,600\n9,\n10,0\n29,900\n34,0\n53,700\n60,50"), trace.Options{})
+	require.NoError(t, err)
+	s := &Service{Demand: demand, Capacity: 100, Startup: 20 * time.Minute, Every: 10 * time.Minute, Initial: 1}
+	for _, least := range []int{0, 1} {
+		p := scale.New(70, least, 50)
+		p.Predict, p.MaxAge = scale.Predictive(30*time.Minute), time.Hour
+		hpa, err := s.Compare(t.Context(), "hpa", p)
+		require.NoError(t, err)
+		got, err := s.Compare(t.Context(), "same-cost", p)
+		require.NoError(t, err)
+		want, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) Scaler { p.Target = target; return p })
+		require.NoError(t, err)
+		require.Equal(t, want.Changes, got.Changes)
+	}
+}

@@ -1,30 +1,32 @@
-// Package trace reads a load over time from CSV or JSON, as spreadsheets and
-// monitoring systems write them. What could mean two things is an error that
-// names the setting that decides it.
+// Package trace reads a load over time from CSV or JSON, for applications that
+// replay it with [github.com/tenet-go/tenet/scale/simulate].
 //
-//   - trace.go: [Read], and which columns it takes;
-//   - rows.go: from CSV and JSON to rows of text;
-//   - cells.go: from text to times and numbers.
+//	demand, err := trace.Read(file, trace.Options{})
+//
+// It accepts exports of spreadsheets and Grafana, and responses of Prometheus,
+// Graphite and CloudWatch. Ambiguous input is an error that names the option
+// that resolves it. The input must have one series and at most [MaxSize] bytes.
 package trace
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/table"
 )
 
-// Point is the load from a moment on. It is NaN if it is not known.
+// Point is the load from a time on. An unknown load is NaN.
 type Point struct {
 	At   time.Time
 	Load float64
 }
 
-// Trace is points in the order of their times.
+// Trace is a list of points, sorted by time.
 type Trace []Point
 
 // Peak returns the highest load.
@@ -37,7 +39,25 @@ func (t Trace) Peak() (peak float64) {
 	return peak
 }
 
-// Options decide what a file leaves open. Errors call them by their flags in
+// LooksCumulative reports whether the loads look like a counter instead of a
+// rate: at least four of them, which mostly rise and fall only in rare resets.
+func (t Trace) LooksCumulative() bool {
+	t = slices.DeleteFunc(slices.Clone(t), func(p Point) bool { return math.IsNaN(p.Load) })
+	rises, resets := 0, 0
+	for i := 1; i < len(t); i++ {
+		switch before, load := t[i-1].Load, t[i].Load; {
+		case load > before:
+			rises++
+		case load < before/2:
+			resets++
+		case load < before:
+			return false
+		}
+	}
+	return rises >= 3 && 2*rises >= len(t) && 8*resets <= rises
+}
+
+// Options resolve ambiguous input. Errors refer to them by their flags in
 // tenet scale simulate.
 type Options struct {
 	// TimeColumn and LoadColumn are names, or numbers from 1.
@@ -49,122 +69,91 @@ type Options struct {
 	Decimal string
 }
 
-// MaxSize is how many bytes Read accepts.
+// MaxSize is the maximum size of the input, in bytes.
 const MaxSize = 64 << 20
 
 // Read reads a trace of at least two points. Rows may be in any order. A load
-// that is empty, null, NaN or N/A is not known.
+// that is empty, null, NaN or N/A is unknown. Times are rounded to
+// milliseconds.
 func Read(r io.Reader, o Options) (Trace, error) {
 	if o.Decimal != "" && o.Decimal != "." && o.Decimal != "," {
 		return nil, fmt.Errorf(`--decimal %q: expected "." or ","`, o.Decimal)
 	}
-	data, err := io.ReadAll(io.LimitReader(r, MaxSize+1))
-	if err != nil {
+	limited := &io.LimitedReader{R: r, N: MaxSize + 1}
+	t, err := readSheet(limited)
+	switch {
+	case limited.N == 0:
+		return nil, fmt.Errorf("the trace is larger than %d MiB: export it with a longer step", MaxSize>>20)
+	case err != nil:
 		return nil, err
-	}
-	if len(data) > MaxSize {
-		return nil, fmt.Errorf("the trace has more than %d MiB: expected fewer rows", MaxSize>>20)
-	}
-	t, err := readTable(data)
-	if err != nil {
-		return nil, err
-	}
-	if len(t.rows) == 0 {
+	case len(t.Sample) == 0:
 		return nil, errTooShort
 	}
-	timeColumn, loadColumn, err := t.columns(o)
-	if err != nil {
-		return nil, err
-	}
-	times, err := t.times(timeColumn, o.TimeFormat, o.Decimal)
-	if err != nil {
-		return nil, err
-	}
-	loads, err := t.loads(loadColumn, o.Decimal)
-	if err != nil {
-		return nil, err
-	}
-	return t.points(times, loads)
+	return t.points(o)
 }
 
 var errTooShort = errors.New(`expected at least two rows of a time and a load, such as "2026-03-01 12:00:00,410"`)
 
-func (t *table) points(times []time.Time, loads []float64) (Trace, error) {
+func readSheet(r io.Reader) (*sheet, error) {
+	in := table.Decode(r)
+	start, err := in.Peek(in.Size())
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	if start = bytes.TrimSpace(start); len(start) > 0 && (start[0] == '[' || start[0] == '{') {
+		return readJSON(in)
+	}
+	reader, err := table.NewReader(in, func(name string) bool { return isTimeName(name) || isLoadName(name) })
+	if err != nil {
+		return nil, err
+	}
+	var rows []table.Row
+	for row, err := range reader.All() {
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, row)
+	}
+	reader.Sample = rows
+	return &sheet{reader, "line"}, nil
+}
+
+func (t *sheet) points(o Options) (Trace, error) {
+	at, load, err := t.columns(o)
+	if err != nil {
+		return nil, err
+	}
+	times, err := t.times(at, o)
+	if err != nil {
+		return nil, err
+	}
+	loads, err := t.loads(load, o.Decimal)
+	if err != nil {
+		return nil, err
+	}
+	order := make([]int, len(times))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(i, j int) int { return times[i].Compare(times[j]) })
+	if err := t.checkLabels(order, at, load); err != nil {
+		return nil, err
+	}
 	var trace Trace
-	seen, known := map[time.Time]int{}, 0
-	for i, at := range times {
-		if j, twice := seen[at.UTC()]; twice {
+	known := 0
+	for k, i := range order {
+		if j := order[max(k-1, 0)]; k > 0 && times[i].Equal(times[j]) {
 			if math.Float64bits(loads[i]) != math.Float64bits(loads[j]) {
-				return nil, t.errorf(i, "another load for the time of %s %d: expected one series, and a time zone if clocks were set back", t.unit, t.rows[j].number)
+				return nil, t.errorf(i, "another load for the time of %s %d: expected one series, and a time zone if clocks were set back", t.unit, t.Sample[j].Line)
 			}
 			continue
 		}
-		seen[at.UTC()] = i
-		trace = append(trace, Point{at, loads[i]})
-		if !math.IsNaN(loads[i]) {
+		if trace = append(trace, Point{times[i], loads[i]}); !math.IsNaN(loads[i]) {
 			known++
 		}
 	}
 	if known < 2 {
 		return nil, errTooShort
 	}
-	slices.SortFunc(trace, func(a, b Point) int { return a.At.Compare(b.At) })
 	return trace, nil
-}
-
-var (
-	timeNames = []string{"time", "timestamp", "@timestamp", "_time", "date", "datetime", "at", "t", "ts"}
-	loadNames = []string{"load", "value", "_value", "demand", "requests", "rps", "count", "sum", "average"}
-)
-
-func isTimeName(name string) bool { return slices.Contains(timeNames, strings.ToLower(name)) }
-func isLoadName(name string) bool { return slices.Contains(loadNames, strings.ToLower(name)) }
-
-// columns finds the columns by the options, or else by their names. Of two
-// columns, one decides the other.
-func (t *table) columns(o Options) (at, load int, err error) {
-	at, timeErr := t.column("--time-column", o.TimeColumn, func(name string) bool { return isTimeName(name) || unitOfColumn(name) > 0 })
-	load, loadErr := t.column("--load-column", o.LoadColumn, isLoadName)
-	if err := errors.Join(timeErr, loadErr); err != nil {
-		return 0, 0, err
-	}
-	var used []int
-	for c := range t.header {
-		if slices.ContainsFunc(t.rows, func(r row) bool { return r.cell(c) != "" }) {
-			used = append(used, c)
-		}
-	}
-	if len(used) < 2 {
-		return 0, 0, errTooShort
-	}
-	if len(used) == 2 {
-		other := func(c int) int { return used[slices.IndexFunc(used, func(u int) bool { return u != c })] }
-		if at < 0 {
-			at = other(load)
-		}
-		if load < 0 {
-			load = other(at)
-		}
-	}
-	if at < 0 || load < 0 || at == load {
-		return 0, 0, fmt.Errorf("the columns are %.40q: choose two with --time-column and --load-column, by name or number", t.header)
-	}
-	return at, load, nil
-}
-
-// column returns the chosen column, or else the only one with a usual name, or -1.
-func (t *table) column(flag, chosen string, usual func(name string) bool) (int, error) {
-	var found []int
-	for c, name := range t.header {
-		if chosen == "" && usual(name) || chosen != "" && (strings.EqualFold(name, chosen) || chosen == strconv.Itoa(c+1)) {
-			found = append(found, c)
-		}
-	}
-	switch {
-	case len(found) == 1:
-		return found[0], nil
-	case chosen != "":
-		return 0, fmt.Errorf("%s %q: expected the name or number of exactly one of the columns %.40q", flag, chosen, t.header)
-	}
-	return -1, nil
 }

@@ -38,10 +38,14 @@ func TestFormsOfOneTrace(t *testing.T) {
 		`[[0, 1200.5], [60, 7]]`, `{"t": 0, "qps": 1200.5}` + "\n" + `{"t": 60, "qps": 7}`,
 		`{"status":"success","data":{"result":[{"metric":{"job":"a"},"values":[[1772366400,"1200.5"],[1772366460,"7"]]}]}}`,
 		`{"Datapoints":[{"Timestamp":"2026-03-01T12:01:00Z","Sum":7,"Unit":"Count"},{"Timestamp":"2026-03-01T12:00:00Z","Sum":1200.5,"Unit":"Count"}]}`,
+		`[{"target":"api","datapoints":[[1200.5,1772366400],[7,1772366460]]}]`, "1200.5,2026-03-01 12:00\n7,2026-03-01 12:01",
+		`{"MetricDataResults":[{"Id":"m1","Timestamps":["2026-03-01T12:01:00Z","2026-03-01T12:00:00Z"],"Values":[7,1200.5]}],"Messages":[]}`,
+		"\"Time\",\"api\"\n2026-03-01 12:00:00,1.2005K req/s\n2026-03-01 12:01:00,7 req/s",
 	} {
 		require.Equal(t, usual, read(text, Options{}), text)
 	}
 	require.Equal(t, "0s=1 1s=NaN 2s=NaN 3s=4", read("0,1\n1,\n2,N/A\n3,4", Options{}))
+	require.Equal(t, "0s=1 1s=5 2s=3", read("1,1772366400\n5,1772366401\n3,1772366402", Options{}))
 	trace, err := Read(strings.NewReader("1772366400000000000,1\n1772366460000000000,2"), Options{})
 	require.NoError(t, err)
 	require.Equal(t, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), trace[0].At)
@@ -60,6 +64,8 @@ func TestWhatIsAmbiguousNeedsAnOption(t *testing.T) {
 		{"0;1.200\n1;7", "may be 1.2 or 1200", Options{Decimal: ","}, "0s=1200 1s=7"},
 		{"0,\"1,200\"\n1,7", "may be 1200 or 1.2", Options{Decimal: "."}, "0s=1200 1s=7"},
 		{"time,a,b\n0,1,2\n1,3,4", "--load-column", Options{LoadColumn: "B"}, "0s=2 1s=4"},
+		{"1,0\n5,1\n3,2", "column 2 looks more like times", Options{TimeColumn: "2"}, "0s=1 1s=5 2s=3"},
+		{"time,load\n1,1772366400\n2,1772366401", "column 2 looks more", Options{TimeColumn: "2", LoadColumn: "1"}, "0s=1 1s=2"},
 		{"0,1,2\n1,3,4", "--time-column", Options{TimeColumn: "2", LoadColumn: "3"}, "0s=2 2s=4"},
 	} {
 		require.Contains(t, read(c.text, Options{}), c.message)
@@ -74,13 +80,26 @@ func TestNamesOfZonesAreNotTakenForTheSame(t *testing.T) {
 	require.Equal(t, "0s=1 1m0s=2", read("2026-03-08 01:59 -0500 EST,1\n2026-03-08 03:00 -0400 EDT,2", Options{TimeFormat: "2006-01-02 15:04 -0700 MST"}))
 }
 
+func TestLooksCumulative(t *testing.T) {
+	for loads, want := range map[string]bool{"5 6 NaN 8 9": true, "1 2 3 4 5 6 7 8 0 1": true, "1 2 3 4 3": false, "1 1 1 1": false, "1 2": false} {
+		text := ""
+		for i, load := range strings.Fields(loads) {
+			text += fmt.Sprintln(i, load)
+		}
+		trace, err := Read(strings.NewReader(text), Options{})
+		require.NoError(t, err)
+		require.Equal(t, want, trace.LooksCumulative(), loads)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	for text, message := range map[string]string{
 		"": "at least two rows", "time,load\n0,1": "at least two rows", "1\n2\n3": "at least two rows", "PK\x03\x04\x00": "not text",
-		"0,1\n1,-2": `line 2: load "-2"`, "0,1\n1,Inf": `line 2: load "Inf"`, "0,1\n1,2 K": `line 2: load "2 K"`,
+		"0,1\n1,-2": `line 2: load "-2"`, "0,1\n1,Inf": `line 2: load "Inf"`, "0,1 MB\n1,2 GB": `line 2: load "2 GB"`,
 		"0,1\n1,2\nTotal,3": `line 3: time "Total"`, "0,1\n1e300,2": "line 2: time", "0,1\n0,2": "line 2: another load for the time of line 1",
 		"time,load\noops,oops\n1,2\n2,3": `line 2: time "oops"`, "time,load\n0,1,5\n1,2,5": "line 2: 3 columns", "0,1\n1,\"2": "line 2",
-		"[[0,1],\n[1,2],\n]": "line 3: expected JSON", "[[0,1],2]": "entry 2", "[1,2]": "0 series", `{"a":[[0,1],[1,2]],"b":[[0,1],[1,2]]}`: "2 series",
+		"[[0,1],\n[1,2],\n]": "line 3: expected JSON", "[[0,1],2]": "entry 2", "[1,2]": "no series", `{"a":[[0,1],[1,2]],"b":[[0,1],[1,2]]}`: "2 series",
+		"pod,time,value\n1,0,1\n1,10,1\n2,5,2": `"pod" has 2 series`, "x,time,value\na,0,1\nb,1,5\na,2,1\nb,3,5": `"a": expected the load of the whole service`,
 		`[{"t":0,"load":1},{"t":1,"laod":2}]`: "entry 2: expected the fields",
 	} {
 		require.Contains(t, read(text, Options{}), message, text)

@@ -2,7 +2,7 @@ package tradeoff
 
 import "fmt"
 
-// Theme says for which background a picture is.
+// Theme selects the colors of a chart.
 type Theme string
 
 const (
@@ -25,8 +25,8 @@ const (
 	curve0
 )
 
-// colors has the light and the dark color of each role. Those of curves can be told
-// apart by most color-blind people. Markers and labels tell them apart too.
+// colors has the light and the dark color of each role. Most color-blind people
+// can distinguish the curves by color; markers and labels also identify them.
 var colors = [...][2]string{
 	{"#ffffff", "#14171c"}, {"#1b1f24", "#e8eaed"}, {"#59636e", "#a3abb5"}, {"#dfe3e8", "#30363e"},
 	{"#0a66c2", "#6db3ff"}, {"#c4500c", "#ffa066"}, {"#0c7d56", "#4fd6a4"}, {"#8b3fb0", "#d7a1f2"}, {"#8a6a00", "#e5c04b"}, {"#b32d54", "#ff8fae"},

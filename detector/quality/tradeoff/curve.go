@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/detector/quality"
 )
 
-// Point is what one choice of settings gives.
+// Point is the measured quality of one setting.
 type Point struct {
 	Settings estimate.Settings
 	// Label is the value of the parameter that differs along the curve.
@@ -27,13 +27,13 @@ type Curve struct {
 	Points []Point
 }
 
-// Options say which settings are compared.
+// Options select the settings to compare.
 type Options struct {
-	// Interval is the time between two heartbeats, as the sender has it. 0 stands for
-	// the median of the traces, rounded to three digits.
+	// Interval is the sender's heartbeat interval. The default is the median of
+	// the traces, rounded to three digits.
 	Interval time.Duration
-	// Pauses are the acceptable pauses for phi accrual, at most 4. There is a curve for
-	// each. None stands for 0 and Interval.
+	// Pauses are the acceptable pauses for phi accrual, at most 4, with one curve
+	// each. The default is 0 and Interval.
 	Pauses []time.Duration
 }
 
@@ -126,9 +126,9 @@ func threeDigits(d time.Duration) time.Duration {
 	return d.Round(unit)
 }
 
-// Measure returns how good a method is on the heartbeats of nodes that were up all
-// the time. Each interval between two heartbeats adds a detection: of a crash at a
-// random moment in it. The delay of the network is not in the detection time.
+// Measure returns the quality of a method on the heartbeats of nodes that were
+// up throughout. Each interval between two heartbeats adds one detection, of a
+// crash at a random time within it. The detection time excludes network delay.
 func Measure(m *estimate.Method, traces []Trace) quality.Quality {
 	var q quality.Quality
 	for _, t := range traces {
@@ -152,9 +152,9 @@ func Measure(m *estimate.Method, traces []Trace) quality.Quality {
 	return q
 }
 
-// detection returns the mean time from a crash to the suspicion, if the crash is
-// at a random moment of an interval, and the suspicion patience after its begin.
-// A node that is suspected when it crashes is detected at once.
+// detection returns the mean time from a crash to the suspicion, for a crash at
+// a random time of an interval and a given timeout. A node that is already
+// suspected when it crashes is detected immediately.
 func detection(patience, interval time.Duration) time.Duration {
 	if patience >= interval {
 		return patience - interval/2

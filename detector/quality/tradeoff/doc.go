@@ -1,14 +1,11 @@
-// Package tradeoff shows what detection time costs: the methods of package
-// estimate run over the arrival times of heartbeats, each with many thresholds,
-// and a picture has their detection times and their mistakes.
+// Package tradeoff plots detection time against mistake rate, for applications
+// that need to choose a failure detector's settings. It runs each method of
+// package estimate with many thresholds over the arrival times of heartbeats.
 //
 //	traces, err := tradeoff.ReadCSV(file)
 //	curves, err := tradeoff.Compare(ctx, traces, tradeoff.Options{})
 //	err = tradeoff.WriteSVG(out, curves, tradeoff.Picture{})
 //
-// [Network] generates traces. The command tenet detector plot does all this.
-//
-//   - trace.go: recorded traces; network.go: generated ones;
-//   - curve.go: the measurement;
-//   - svg.go, axis.go, label.go, color.go: the picture.
+// All nodes of a trace must have been up throughout. [Network] generates
+// traces. The command tenet detector plot wraps this package.
 package tradeoff

@@ -10,33 +10,33 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 )
 
-// Network describes the heartbeats of a node that is up all the time, and the way
-// that they take.
+// Network describes the heartbeats of a live node and the network that carries
+// them.
 type Network struct {
 	// Interval is the time between two heartbeats.
 	Interval time.Duration
-	// Duration is how long the node is watched.
+	// Duration is the length of the trace.
 	Duration time.Duration
-	// Jitter is the mean of the delay, which is distributed exponentially. What all
-	// heartbeats need makes no difference.
+	// Jitter is the mean of the exponentially distributed delay. A constant delay
+	// would not affect the results.
 	Jitter time.Duration
-	// Busy is the same for every other hour, in which the network is busy. 0 stands for
-	// Jitter.
+	// Busy replaces Jitter during every second hour. The default is Jitter.
 	Busy time.Duration
 	// Loss is the probability that a heartbeat is lost, from 0 to less than 1.
 	Loss float64
-	// Pauses is how often an hour the sender stands still, for Pause on average. Then
-	// it sends one heartbeat, and keeps to its schedule again.
+	// Pauses is the number of sender pauses per hour, and Pause their mean
+	// length. After a pause, the sender sends one heartbeat and resumes its
+	// schedule.
 	Pauses float64
 	Pause  time.Duration
-	// Seed chooses one of the traces of such a network.
+	// Seed is the random seed.
 	Seed uint64
 }
 
 // maxHeartbeats is how many heartbeats a generated trace can have.
 const maxHeartbeats = 20_000_000
 
-// Validate returns all that is wrong with the description.
+// Validate returns an error that lists the invalid fields.
 func (n Network) Validate() error {
 	var wrong []error
 	check := func(ok bool, format string, args ...any) {

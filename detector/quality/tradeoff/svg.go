@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// Picture says how a picture looks.
+// Picture holds the display options of a chart.
 type Picture struct {
-	// Note is a line below the title: where the heartbeats come from.
+	// Note is a line below the title, such as the source of the heartbeats.
 	Note  string
 	Theme Theme
 }
@@ -31,9 +31,9 @@ var marks = []string{
 	`<path d="M0-5.4 5 0 0 5.4-5 0Z"/>`, `<path d="M0 5 4.8-3.6H-4.8Z"/>`, `<rect x="-5" y="-2" width="10" height="4"/>`,
 }
 
-// WriteSVG draws curves: from left to right the detection time, upwards the mistakes
-// an hour on a logarithmic scale, so that the best settings are at the lower left.
-// Each point shows its figures when the mouse is over it.
+// WriteSVG plots mistakes per hour, on a logarithmic scale, against detection
+// time. The best settings are at the lower left. Each point has a tooltip with
+// its values.
 func WriteSVG(w io.Writer, curves []Curve, p Picture) error {
 	d := drawing{Picture: p}
 	if err := d.scales(curves); err != nil {

@@ -3,13 +3,9 @@ package tradeoff
 import (
 	"cmp"
 	"encoding/csv"
-	"errors"
-	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -17,8 +13,7 @@ import (
 type Trace struct {
 	// Node is the name of the node, which may be empty.
 	Node string
-	// Arrivals are the times at which heartbeats came, in order. They begin
-	// anywhere.
+	// Arrivals are the sorted arrival times, relative to any origin.
 	Arrivals []time.Duration
 }
 
@@ -45,80 +40,6 @@ func Interval(traces []Trace) time.Duration {
 	slices.Sort(all)
 	return all[len(all)/2]
 }
-
-// ErrTrace matches the errors of ReadCSV about the text, with errors.Is.
-var ErrTrace = errors.New("not a trace of heartbeats")
-
-// ReadCSV reads the arrival times of heartbeats. Each line has the time, in
-// seconds or as a date of RFC 3339, and may have the name of the node after it.
-// The first line may be a header. Heartbeats of one node that are not in order
-// are sorted.
-//
-//	time,node
-//	0.000,a
-//	0.012,b
-//	1.001,a
-func ReadCSV(r io.Reader) ([]Trace, error) {
-	lines := csv.NewReader(r)
-	lines.FieldsPerRecord, lines.Comment, lines.TrimLeadingSpace = -1, '#', true
-	var traces []Trace
-	places := map[string]int{}
-	for first := true; ; first = false {
-		fields, err := lines.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		var wrong *csv.ParseError
-		if errors.As(err, &wrong) {
-			return nil, fmt.Errorf("%w: %w", ErrTrace, err)
-		}
-		if err != nil {
-			return nil, err
-		}
-		line, _ := lines.FieldPos(0)
-		at, err := parseTime(fields[0])
-		if err != nil && first {
-			continue // a header
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%w: line %d: %w", ErrTrace, line, err)
-		}
-		node := ""
-		if len(fields) > 1 {
-			node = strings.TrimSpace(fields[1])
-		}
-		place, found := places[node]
-		if !found {
-			place = len(traces)
-			places[node] = place
-			traces = append(traces, Trace{Node: node})
-		}
-		traces[place].Arrivals = append(traces[place].Arrivals, at)
-	}
-	if !slices.ContainsFunc(traces, func(t Trace) bool { return len(t.Arrivals) > 1 }) {
-		return nil, fmt.Errorf("%w: no node has two heartbeats: expected lines such as 12.345 or 12.345,name", ErrTrace)
-	}
-	for i := range traces {
-		slices.Sort(traces[i].Arrivals)
-	}
-	return traces, nil
-}
-
-// parseTime reads seconds, or a date.
-func parseTime(s string) (time.Duration, error) {
-	s = strings.TrimSpace(s)
-	if date, err := time.Parse(time.RFC3339Nano, s); err == nil {
-		return time.Duration(date.UnixNano()), nil
-	}
-	seconds, err := strconv.ParseFloat(s, 64)
-	if err != nil || !(math.Abs(seconds) <= maxSeconds) {
-		return 0, fmt.Errorf("%q is no time: expected seconds, or a date such as 2006-01-02T15:04:05.123Z", s)
-	}
-	return time.Duration(math.Round(seconds * 1e9)), nil
-}
-
-// maxSeconds is some 60 years, so that seconds since 1970 are times too.
-const maxSeconds = 2e9
 
 // WriteCSV writes traces so that ReadCSV reads them, in the order of arrival.
 func WriteCSV(w io.Writer, traces []Trace) error {

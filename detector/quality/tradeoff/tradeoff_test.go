@@ -27,17 +27,23 @@ func TestReadCSV(t *testing.T) {
 		want []Trace
 		err  string
 	}{
-		"times":        {"0\n1.5\n3\n", []Trace{{"", []time.Duration{0, 1500 * time.Millisecond, 3 * second}}}, ""},
-		"a header":     {"time,node\n0,a\n1,b\n0.5,b\n2,a\n", []Trace{{"a", []time.Duration{0, 2 * second}}, {"b", []time.Duration{second / 2, second}}}, ""},
-		"dates":        {"2026-01-02T03:04:05Z\n2026-01-02T03:04:05.25Z\n", []Trace{{"", []time.Duration{day, day + second/4}}}, ""},
-		"notes":        {"# by a\n 1\n\n2\n", []Trace{{"", []time.Duration{second, 2 * second}}}, ""},
-		"nothing":      {"", nil, "no node has two heartbeats"},
-		"one":          {"time\n1\n", nil, "no node has two heartbeats"},
-		"a wrong time": {"1\n2\nthree\n", nil, `line 3: "three" is no time`},
-		"not a number": {"1\nNaN\n", nil, "line 2"},
-		"no end":       {"1\n+Inf\n", nil, "line 2"},
-		"far away":     {"1\n1e300\n", nil, "line 2"},
-		"no CSV":       {"1\n\"2\n", nil, "line"},
+		"times":          {"0\n1.5\n3\n", []Trace{{"", []time.Duration{0, 1500 * time.Millisecond, 3 * second}}}, ""},
+		"a header":       {"time,node\n0,a\n1,b\n0.5,b\n2,a\n", []Trace{{"a", []time.Duration{0, 2 * second}}, {"b", []time.Duration{second / 2, second}}}, ""},
+		"dates":          {"2026-01-02T03:04:05Z\n2026-01-02T03:04:05.25Z\n", []Trace{{"", []time.Duration{day, day + second/4}}}, ""},
+		"notes":          {"# by a\n 1\n\n2\n", []Trace{{"", []time.Duration{second, 2 * second}}}, ""},
+		"nothing":        {"", nil, "no node has two heartbeats"},
+		"one":            {"time\n1\n", nil, "no node has two heartbeats"},
+		"a wrong time":   {"1\n2\nthree\n", nil, `line 3: time "three"`},
+		"decimal comma":  {"time;node\n0,10;a\n1,20;a\n", []Trace{{"a", []time.Duration{second / 10, 12 * second / 10}}}, ""},
+		"milliseconds":   {"\ufeff1767323045000\r\n1767323046000\r\n", []Trace{{"", []time.Duration{day, day + second}}}, ""},
+		"node first":     {"a\t40000\na\t40001\n", []Trace{{"a", []time.Duration{40000 * second, 40001 * second}}}, ""},
+		"by name":        {"seq,node,time_ms\n1,7,0\n2,7,1000\n", []Trace{{"7", []time.Duration{0, second}}}, ""},
+		"ID or decimals": {"0,10\n1,20\n2,10\n", nil, "--node-column 2"},
+		"long line":      {strings.Repeat("1", 2<<20), nil, "line 1: longer than 1 MiB"},
+		"not a number":   {"1\nNaN\n", nil, "line 2"},
+		"no end":         {"1\n+Inf\n", nil, "line 2"},
+		"far away":       {"1\n1e300\n", nil, "line 2"},
+		"no CSV":         {"1\n\"2\n", nil, "line"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := ReadCSV(strings.NewReader(test.text))

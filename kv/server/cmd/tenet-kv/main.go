@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/terminal"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -43,12 +44,14 @@ Exit codes: 0 done, 1 the key is not there or has changed, 2 wrong usage or refu
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
-	root.SetErr(errs)
+	escaped := terminal.NewWriter(errs)
+	defer escaped.Flush() //nolint:errcheck // nowhere to report it
+	root.SetErr(escaped)
 	err := root.ExecuteContext(ctx)
 	if err == nil {
 		return 0
 	}
-	fmt.Fprintf(errs, "tenet kv: %s\n", strings.TrimPrefix(err.Error(), "kv: "))
+	fmt.Fprintf(escaped, "tenet kv: %s\n", strings.TrimPrefix(err.Error(), "kv: "))
 	switch {
 	case errors.Is(err, kv.ErrNotFound), errors.Is(err, kv.ErrChanged):
 		return 1

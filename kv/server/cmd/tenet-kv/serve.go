@@ -61,6 +61,9 @@ func newServe() *cobra.Command {
 			if c.Permissions, err = readPermissions(*permissions); err != nil {
 				return err
 			}
+			for _, warning := range c.Permissions.Warnings() {
+				command.PrintErrf("warning: %s: %s\n", *permissions, warning)
+			}
 		}
 		if len(node.Peers) == 0 {
 			node.ID = cmp.Or(node.ID, 1)
