@@ -124,15 +124,16 @@ func zip(object map[string]any) (entries []any) {
 		}
 		return entries
 	}
-	for name, v := range object {
-		if times, ok := v.([]any); ok && isTimeName(name) && len(times) > len(entries) {
+	names := slices.Sorted(maps.Keys(object))
+	for _, name := range names {
+		if times, ok := object[name].([]any); ok && isTimeName(name) && len(times) > len(entries) {
 			entries = make([]any, len(times))
 		}
 	}
 	for i := range entries {
 		entry := map[string]any{}
-		for name, v := range object {
-			if column, ok := v.([]any); ok && len(column) == len(entries) {
+		for _, name := range names {
+			if column, ok := object[name].([]any); ok && len(column) == len(entries) {
 				entry[name] = column[i]
 			}
 		}
