@@ -8,10 +8,11 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// ErrMalformed means that bytes are not an encoding of this package.
+// ErrMalformed means that the input is not a valid encoding.
 var ErrMalformed = errors.New("malformed encoding")
 
-// DecodeVector decodes what Vector.AppendTo appends. It accepts nothing else.
+// DecodeVector decodes the output of [Vector.AppendTo] and rejects any other
+// input.
 func DecodeVector(b []byte) (Vector, error) {
 	r := wire.NewReader(b)
 	v := readVector(r)
@@ -21,7 +22,8 @@ func DecodeVector(b []byte) (Vector, error) {
 	return v, nil
 }
 
-// DecodeDotted decodes what Dotted.AppendTo appends. It accepts nothing else.
+// DecodeDotted decodes the output of [Dotted.AppendTo] and rejects any other
+// input.
 func DecodeDotted(b []byte) (Dotted, error) {
 	r := wire.NewReader(b)
 	d := Dotted{readDot(r), readVector(r)}
@@ -34,8 +36,8 @@ func DecodeDotted(b []byte) (Dotted, error) {
 	return d, nil
 }
 
-// DecodeTimestamp decodes what Timestamp.AppendTo appends. It accepts nothing
-// else.
+// DecodeTimestamp decodes the output of [Timestamp.AppendTo] and rejects any
+// other input.
 func DecodeTimestamp(b []byte) (Timestamp, error) {
 	const size = 12
 	if len(b) != size {

@@ -1,24 +1,29 @@
-// Package clock orders events in a distributed system: version vectors, dots,
-// dotted version vectors, and hybrid logical clocks.
+// Package clock provides version vectors, dotted version vectors and hybrid
+// logical clocks, for applications that order events across nodes.
 //
-//   - vector.go: [Dot] names an event, and [Vector] says which events are known.
-//     Two vectors show whether one state is older than the other, or whether
-//     both have something that the other lacks.
-//   - dotted.go: [Dotted] is the version of one value, and [Siblings] holds the
-//     values that were written concurrently.
-//   - hybrid.go: [Hybrid] makes timestamps that follow physical time, and that
-//     never contradict the order of events.
-//   - decode.go: all of them from bytes
+//   - [Vector] is a version vector. It detects whether one state precedes
+//     another or the two are concurrent. [Dot] identifies one event.
+//   - [Siblings] holds the concurrent values of a key. [Dotted] is the version
+//     of a single value.
+//   - [Hybrid] issues timestamps that stay close to physical time and respect
+//     causality.
 //
-// Nothing here reads a clock: physical time is an argument. Everything has one
-// canonical encoding. Methods that are called for each event do not allocate.
+// For example, a write replaces only the values that its client has read:
 //
-// # Nodes
+//	var cart clock.Siblings[string]
+//	cart.Put(1, clock.Vector{}, "milk")
+//	read := cart.Context()
+//	cart.Put(1, read, "milk, eggs")  // replaces "milk"
+//	cart.Put(1, read, "milk, bread") // concurrent: the cart has two values
 //
-// Nodes are numbers. A node counts its own events, so it must keep its count. If
-// it has lost its data, it continues under a number that was never used: under
-// the old number it would name two events alike.
+// The package reads no clock; physical time is an argument. Each encoding is
+// canonical. Methods that run for every event do not allocate.
 //
-// Vectors are never shortened. A vector without its oldest entries seems to be
-// older than others that it follows.
+// # Limits
+//
+// A node must persist its event count. After losing its data, it must use a new
+// node ID, or two events would get the same dot.
+//
+// Vectors are never pruned, because a pruned vector can appear older than one
+// that it follows. The types are not safe for concurrent use.
 package clock

@@ -5,18 +5,16 @@ import (
 	"slices"
 )
 
-// Dotted is a dotted version vector: the version of one value (Preguiça et al.,
+// Dotted is a dotted version vector, the version of one value (Preguiça et al.,
 // "Dotted Version Vectors: Logical Clocks for Optimistic Replication", 2010).
-// Dot is the write that made the value, and Past are the writes that its writer
-// had seen.
+// Dot identifies the write, and Past holds the writes that its writer had seen.
 type Dotted struct {
 	Dot  Dot
 	Past Vector
 }
 
-// Compare says how the value relates to another one. A value is before all that
-// were written by those who had seen it. It takes time logarithmic in the
-// number of nodes.
+// Compare returns the causal order of d relative to o: d is Before o if the
+// writer of o had seen d. It takes time logarithmic in the number of nodes.
 func (d Dotted) Compare(o Dotted) Order {
 	switch {
 	case d.Dot == o.Dot:
@@ -34,31 +32,31 @@ func (d Dotted) String() string { return fmt.Sprintf("%v after %v", d.Dot, d.Pas
 // AppendTo appends the canonical encoding to b.
 func (d Dotted) AppendTo(b []byte) []byte { return d.Past.AppendTo(d.Dot.AppendTo(b)) }
 
-// Siblings are the values of one key that no later write has replaced. Usually
-// there is one. Writes that do not know of each other leave several, for the
-// next reader to reconcile. The zero Siblings has no value.
+// Siblings holds the values of one key that no later write has replaced.
+// Usually there is one. Concurrent writes leave several, which the next reader
+// reconciles. The zero value is empty.
 type Siblings[V any] struct {
 	seen   Vector
 	values []Sibling[V] // in the order of their dots
 }
 
-// Sibling is a value and the write that made it.
+// Sibling is a value with the dot of its write.
 type Sibling[V any] struct {
 	Dot   Dot
 	Value V
 }
 
-// Values returns the values, in the order of their dots. The result must not be
-// changed.
+// Values returns the values, sorted by dot. The caller must not modify the
+// result.
 func (s *Siblings[V]) Values() []Sibling[V] { return s.values }
 
-// Context returns the writes that a reader of the values has seen. A writer
-// gives it back to Put.
+// Context returns the causal context of the current values. Pass it to Put or
+// Delete to replace them.
 func (s *Siblings[V]) Context() Vector { return s.seen.Clone() }
 
-// Put writes a value at a node. It replaces the values that the writer has seen:
-// context is what Context returned with them, and the zero Vector for a writer
-// that has read nothing.
+// Put writes a value at a node and returns its dot. It replaces the values
+// covered by context, which is the result of Context when the writer read them,
+// or the zero Vector if the writer has read nothing.
 func (s *Siblings[V]) Put(node uint64, context Vector, value V) Dot {
 	s.Delete(context)
 	d := s.seen.Next(node)
@@ -67,14 +65,14 @@ func (s *Siblings[V]) Put(node uint64, context Vector, value V) Dot {
 	return d
 }
 
-// Delete removes the values that the writer has seen.
+// Delete removes the values covered by context.
 func (s *Siblings[V]) Delete(context Vector) {
 	s.values = slices.DeleteFunc(s.values, func(v Sibling[V]) bool { return context.Has(v.Dot) })
 	s.seen.Merge(context)
 }
 
-// Merge takes over the values of another replica. A value that one side has seen
-// and no longer has was replaced.
+// Merge merges another replica's values into s. It drops a value that either
+// side has seen and since replaced.
 func (s *Siblings[V]) Merge(o *Siblings[V]) {
 	has := func(all []Sibling[V], d Dot) bool {
 		_, found := slices.BinarySearchFunc(all, d, Sibling[V].compare)

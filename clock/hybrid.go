@@ -9,16 +9,16 @@ import (
 	"time"
 )
 
-// Timestamp is a time of a hybrid logical clock. It compares with ==.
+// Timestamp is a reading of a hybrid logical clock. It is comparable with ==.
 type Timestamp struct {
-	// Wall is a physical time, in nanoseconds since 1970 (UTC).
+	// Wall is the physical time, in nanoseconds since the Unix epoch.
 	Wall int64
-	// Logical orders events of the same Wall.
+	// Logical orders events that have the same Wall.
 	Logical uint32
 }
 
-// Compare returns -1, 0 or 1 if t is before, equal to, or after u. If one event
-// may have caused another, its timestamp is before that of the other.
+// Compare returns -1, 0 or 1 if t is before, equal to, or after u. An event
+// that happens before another has the earlier timestamp.
 func (t Timestamp) Compare(u Timestamp) int {
 	return cmp.Or(cmp.Compare(t.Wall, u.Wall), cmp.Compare(t.Logical, u.Logical))
 }
@@ -40,8 +40,8 @@ func (t Timestamp) String() string {
 	return fmt.Sprintf("%s+%d", t.Time().UTC().Format("2006-01-02T15:04:05.000000000Z07:00"), t.Logical)
 }
 
-// AppendTo appends the canonical encoding to b: 12 bytes, which are in the order
-// of the timestamps.
+// AppendTo appends the canonical encoding to b: 12 bytes that sort in timestamp
+// order.
 func (t Timestamp) AppendTo(b []byte) []byte {
 	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(b, uint64(t.Wall)^sign), t.Logical)
 }
@@ -50,60 +50,60 @@ func (t Timestamp) AppendTo(b []byte) []byte {
 const sign = 1 << 63
 
 // Hybrid is a hybrid logical clock (Kulkarni et al., "Logical Physical Clocks",
-// 2014). Its timestamps only ascend, also if the physical clock goes back, and
-// an event that is caused by another one has the later timestamp.
+// 2014). Its timestamps always increase, even if the physical clock steps back,
+// and an effect has a later timestamp than its cause.
 //
-// Make one with NewHybrid. It is not for use by several goroutines at once.
+// Create one with [NewHybrid]. It is not safe for concurrent use.
 type Hybrid struct {
 	last  Timestamp
 	ahead time.Duration
 }
 
-// NewHybrid returns a clock that accepts timestamps of others up to ahead of its
-// own physical time. Give it more than the clocks of the system may differ, and
-// the time that messages take need not be added. A clock that runs faster than
-// that is refused, so it cannot pull the others forward. If ahead is 0 or
-// negative, the error says so.
+// NewHybrid returns a clock that rejects remote timestamps more than ahead in
+// the future, so that a fast node cannot drag the others forward. ahead must be
+// positive and should exceed the maximum clock skew; it need not include
+// message delay.
 //
-// After a restart, last is the latest timestamp that this node has given out,
-// or the zero Timestamp if the physical time has passed it for certain.
+// After a restart, last must be the latest timestamp that this node issued. It
+// may be zero if physical time has certainly passed that timestamp.
 func NewHybrid(ahead time.Duration, last Timestamp) (*Hybrid, error) {
 	if ahead <= 0 {
-		return nil, fmt.Errorf("clock: a hybrid clock that accepts timestamps %v ahead: expected more than 0, such as 500ms", ahead)
+		return nil, fmt.Errorf("clock: the limit for timestamps ahead of local time is %v, expected more than 0, such as 500ms", ahead)
 	}
 	return &Hybrid{last, ahead}, nil
 }
 
-// ErrAhead means that a timestamp is further ahead of the physical time than the
-// clock accepts.
+// ErrAhead means that a remote timestamp is too far ahead of local physical
+// time.
 var ErrAhead = errors.New("timestamp too far ahead")
 
-// AheadError says which timestamp was refused. It is an ErrAhead.
+// AheadError describes a rejected timestamp. It matches ErrAhead.
 type AheadError struct {
 	Timestamp Timestamp
-	// By is how far it is ahead of the physical time, and Limit is how far it
-	// may be.
+	// By is how far the timestamp is ahead of physical time, and Limit is the
+	// allowed maximum.
 	By, Limit time.Duration
 }
 
 func (e *AheadError) Error() string {
 	return fmt.Sprintf("clock: the timestamp %v is %v ahead of this node's clock, expected at most %v: "+
-		"the clock of its sender is fast, or this one is slow; compare both with a time server", e.Timestamp, e.By, e.Limit)
+		"the sender's clock is fast or this node's is slow; compare both with a time server", e.Timestamp, e.By, e.Limit)
 }
 
 // Is reports whether target is ErrAhead.
 func (e *AheadError) Is(target error) bool { return target == ErrAhead }
 
-// Now returns the timestamp of an event at this node, such as sending a message.
-// physical is the time that the node's clock shows.
+// Now returns the timestamp for a local event, such as sending a message.
+// physical is the node's current wall time.
 func (h *Hybrid) Now(physical time.Time) Timestamp {
 	h.last = later(Timestamp{Wall: physical.UnixNano()}, h.last.next())
 	return h.last
 }
 
-// Receive returns the timestamp of the arrival of a message that was sent at
-// sent. It is later than sent. If sent is too far ahead of the physical time,
-// the error is an AheadError, and the clock does not change: drop the message.
+// Receive returns the timestamp for the receipt of a message, which is later
+// than the message's timestamp sent. If sent is too far ahead of physical,
+// Receive returns an [*AheadError] and leaves the clock unchanged; drop the
+// message in that case.
 func (h *Hybrid) Receive(sent Timestamp, physical time.Time) (Timestamp, error) {
 	if wall := physical.UnixNano(); sent.Wall > wall {
 		by := time.Duration(sent.Wall - wall)
@@ -118,7 +118,7 @@ func (h *Hybrid) Receive(sent Timestamp, physical time.Time) (Timestamp, error) 
 	return h.last, nil
 }
 
-// Last returns the latest timestamp that the clock has given out.
+// Last returns the latest timestamp that the clock has issued.
 func (h *Hybrid) Last() Timestamp { return h.last }
 
 func later(a, b Timestamp) Timestamp {

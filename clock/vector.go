@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-// Dot names an event: the Count-th of a node, from 1.
+// Dot identifies an event by its node and its sequence number on that node,
+// counted from 1.
 type Dot struct{ Node, Count uint64 }
 
 func (d Dot) String() string { return fmt.Sprintf("%d:%d", d.Node, d.Count) }
@@ -24,33 +25,34 @@ func (d Dot) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, d.Node), d.Count)
 }
 
-// Order says how two states of knowledge relate.
+// Order is the causal order of two versions.
 type Order uint8
 
 // The orders.
 const (
-	// Equal means that both know the same events.
+	// Equal means that both contain the same events.
 	Equal Order = iota
-	// Before means that the second knows all events of the first, and more.
+	// Before means that the second contains all events of the first, and more.
 	Before
-	// After means that the first knows all events of the second, and more.
+	// After means that the first contains all events of the second, and more.
 	After
-	// Concurrent means that each knows an event that the other does not.
+	// Concurrent means that each contains an event that the other lacks.
 	Concurrent
 )
 
 func (o Order) String() string { return [...]string{"equal", "before", "after", "concurrent"}[o] }
 
-// Vector is a version vector: for each node, how many of its events are known
-// (Parker et al., "Detection of Mutual Inconsistency in Distributed Systems",
-// 1983). The zero Vector knows nothing. Vectors that are assigned share memory;
-// see Clone.
+// Vector is a version vector: it counts the known events of each node (Parker
+// et al., "Detection of Mutual Inconsistency in Distributed Systems", 1983).
+// The zero Vector is empty. Assignment shares memory; use [Vector.Clone] to
+// copy.
 type Vector struct{ last []Dot } // the last known event of each node, in the order of the nodes
 
-// MaxCount is the largest count that decoders accept. No node counts so far. But
-// if a node learns from a damaged or forged encoding that it has, then what Next
-// returns is still later than all that it knows, and decoders refuse it. So a
-// node takes its own count from its storage, and not from others.
+// MaxCount is the largest count that the decoders accept. No node reaches it in
+// practice. If a corrupt or forged vector raises a node's own count to
+// MaxCount, Next still returns a later dot, but decoders reject that dot. A
+// node should therefore load its own count from its storage, never from its
+// peers.
 const MaxCount = 1<<63 - 1
 
 func (v Vector) find(node uint64) (at int, found bool) {
@@ -66,7 +68,7 @@ func (v Vector) find(node uint64) (at int, found bool) {
 	return low, low < len(v.last) && v.last[low].Node == node
 }
 
-// Count returns how many events of a node are known.
+// Count returns the number of known events of a node.
 func (v Vector) Count(node uint64) uint64 {
 	if at, found := v.find(node); found {
 		return v.last[at].Count
@@ -74,13 +76,13 @@ func (v Vector) Count(node uint64) uint64 {
 	return 0
 }
 
-// Has reports whether the event is known.
+// Has reports whether v contains the event.
 func (v Vector) Has(d Dot) bool { return d.Count <= v.Count(d.Node) }
 
-// Len returns of how many nodes events are known.
+// Len returns the number of nodes with known events.
 func (v Vector) Len() int { return len(v.last) }
 
-// All yields the nodes in order, each with the number of its known events.
+// All yields each node and its count, in node order.
 func (v Vector) All() iter.Seq2[uint64, uint64] {
 	return func(yield func(node, count uint64) bool) {
 		for _, d := range v.last {
@@ -91,16 +93,15 @@ func (v Vector) All() iter.Seq2[uint64, uint64] {
 	}
 }
 
-// Next counts an event of a node, and returns its name. Only the node itself
-// may count its events.
+// Next records a new event of a node and returns its dot. Only that node may
+// call Next with its ID.
 func (v *Vector) Next(node uint64) Dot {
 	d := Dot{node, v.Count(node) + 1}
 	v.Learn(d)
 	return d
 }
 
-// Learn notes that an event is known, and with it all earlier events of its
-// node.
+// Learn adds an event to v, along with all earlier events of the same node.
 func (v *Vector) Learn(d Dot) {
 	at, found := v.find(d.Node)
 	switch {
@@ -111,7 +112,7 @@ func (v *Vector) Learn(d Dot) {
 	}
 }
 
-// Merge notes all events that o knows.
+// Merge adds all events of o to v.
 func (v *Vector) Merge(o Vector) {
 	missing, i := 0, 0
 	for _, d := range o.last {
@@ -146,7 +147,7 @@ func (v *Vector) Merge(o Vector) {
 	}
 }
 
-// Compare says how v relates to o.
+// Compare returns the causal order of v relative to o.
 func (v Vector) Compare(o Vector) Order {
 	less, more := false, false
 	i, j := 0, 0

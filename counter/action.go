@@ -2,8 +2,7 @@ package counter
 
 import "github.com/tenet-go/tenet/machine"
 
-// The actions, as spec/counter/Counter.tla names them. Each has a handler of the
-// same name.
+// The actions of spec/counter/Counter.tla. Each has a handler of the same name.
 const (
 	ActionRecover      machine.Action = "Recover"
 	ActionAdd          machine.Action = "Add"

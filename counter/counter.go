@@ -5,33 +5,32 @@ import (
 	"slices"
 )
 
-// Counter is one replica of a counter. Make it with New. It is not for use by
-// several goroutines at once.
+// Counter is one in-memory replica of a counter. Create it with [New]. It is
+// not safe for concurrent use.
 type Counter struct {
 	kind  kind
-	own   Share // the latest of this replica
-	told  Share // the latest own one that others may know
+	own   Share // this replica's latest share
+	told  Share // the latest own share that was sent
 	state state
 	// changed are the replicas whose shares have changed since the last Delta, in
 	// order.
 	changed []Replica
 }
 
-// Option changes what New makes. All replicas of a counter have the same
+// Option configures a [Counter]. All replicas of a counter must use the same
 // options.
 type Option func(*Counter)
 
-// Named names the counter, so that deltas of others are refused. The name is
-// part of each delta.
+// Named sets the counter's name. Every delta carries the name, and Merge
+// rejects deltas with a different one.
 func Named(name string) Option { return func(c *Counter) { c.kind.name = name } }
 
-// Bounded makes a counter that is never below zero. A replica decrements only
-// by what it has rights to: see Rights and Give.
+// Bounded keeps the counter from going below zero: a replica can decrement only
+// by the rights that it holds. See [Counter.Rights] and [Counter.Give].
 func Bounded() Option { return func(c *Counter) { c.kind.bounded = true } }
 
-// New returns a replica that has counted nothing. Its identity was never used:
-// see Replica. It learns what others have counted by Merge. A process that has
-// saved its state continues with Restore.
+// New returns an empty replica. The identity r must never have been used; see
+// [Replica]. To continue from saved state, use [Restore].
 func New(r Replica, options ...Option) *Counter {
 	c := &Counter{own: Share{Replica: r}, told: Share{Replica: r}}
 	for _, option := range options {
@@ -40,15 +39,15 @@ func New(r Replica, options ...Option) *Counter {
 	return c
 }
 
-// Restore returns a replica that continues from the state with which it ended,
-// under its old identity and with its rights. The state is what Missing returned
-// for the zero Digest. The error is an ErrOther.
+// Restore recreates a replica from its saved state, with its old identity and
+// rights. state is the result of [Counter.Missing] for the zero Digest. Restore
+// returns ErrOther if state belongs to a different counter.
 //
-// Only the latest state may be restored: one that was saved after the last Add,
-// Give, Retire or Merge, or at least before anything later was sent. After an
-// older one, versions are used again, and counts are lost; see ErrConflict. Then
-// start a new incarnation with New. It has all counts that others know, and none
-// of the rights.
+// Restore only the latest state: one saved after the last Add, Give, Retire or
+// Merge, or at least before any later change was sent. An older state reuses
+// versions and loses counts; see ErrConflict. If the latest state is
+// unavailable, start a new incarnation with [New]. It learns the counts that
+// its peers know, but has no rights.
 func Restore(r Replica, state Delta, options ...Option) (*Counter, error) {
 	c := New(r, options...)
 	if at, found := search(state.shares, r, 0); found {
@@ -63,13 +62,12 @@ func Restore(r Replica, state Delta, options ...Option) (*Counter, error) {
 // Replica returns the identity of the replica.
 func (c *Counter) Replica() Replica { return c.own.Replica }
 
-// Value returns the sum of all that is known to be counted. The error is an
-// ErrOverflow if the sum does not fit into 64 bits.
+// Value returns the sum of all known increments and decrements. It returns
+// ErrOverflow if the sum does not fit in an int64.
 func (c *Counter) Value() (int64, error) { return c.state.value(c.kind.bounded) }
 
-// Add counts n, which may be negative. It works while the replica is cut off
-// from others. The error is an ErrOverflow, ErrRetired, or, for bounded
-// counters, ErrRights.
+// Add adds n, which may be negative. It needs no other replica. It returns
+// ErrOverflow, ErrRetired or, for a bounded counter, ErrRights.
 func (c *Counter) Add(n int64) error {
 	next, err := c.kind.plus(&c.state, c.own, n)
 	if err != nil {
@@ -86,7 +84,7 @@ func (k kind) plus(s *state, own Share, n int64) (Share, error) {
 	}
 	if k.bounded && n < 0 {
 		if rights := s.rights(&own); rights+n < 0 {
-			return own, fmt.Errorf("counter: replica %v: %w: it may decrement by %d, and was asked to count %d", own.Replica, ErrRights, rights, n)
+			return own, fmt.Errorf("counter: replica %v: %w: it may decrement by %d, so it cannot add %d", own.Replica, ErrRights, rights, n)
 		}
 	}
 	return own.plus(n)
@@ -95,7 +93,7 @@ func (k kind) plus(s *state, own Share, n int64) (Share, error) {
 // counting returns an error if a replica has retired.
 func counting(s *state, own *Share) error {
 	if own.transfers().Closed || s.retired.Has(own.Replica) {
-		return fmt.Errorf("counter: replica %v: %w: count at another one, or under a new incarnation", own.Replica, ErrRetired)
+		return fmt.Errorf("counter: replica %v: %w: use another replica or a new incarnation", own.Replica, ErrRetired)
 	}
 	return nil
 }
@@ -120,16 +118,15 @@ func (c *Counter) note(r Replica) {
 	}
 }
 
-// Merge takes over what another replica knows. Merging again, or in another
-// order, makes no difference. The error is an ErrOther or an ErrConflict, and
-// then nothing has changed.
+// Merge merges a delta from another replica. It is idempotent and commutative.
+// If it returns ErrOther or ErrConflict, nothing has changed.
 func (c *Counter) Merge(d Delta) error {
 	if d.kind != c.kind {
 		return fmt.Errorf("counter: merge: a delta of %w: expected one of %s, not of %s", ErrOther, c.kind.one(), d.kind.one())
 	}
 	if c.state.contradicts(&c.told, d.shares) {
-		return fmt.Errorf("counter: merge: %w: others know of replica %v what it does not know itself: it has lost its state, or another process counts as %[2]v: "+
-			"start it under an incarnation that it never had", ErrConflict, c.own.Replica)
+		return fmt.Errorf("counter: merge: %w: a peer has an update of replica %v that the replica itself lacks, so it lost its state or another process runs as %[2]v: "+
+			"restart it with a new incarnation", ErrConflict, c.own.Replica)
 	}
 	news, err := c.state.news(d.shares)
 	if err != nil {
@@ -143,9 +140,9 @@ func (c *Counter) Merge(d Delta) error {
 	return nil
 }
 
-// Delta returns what has changed since the last call, at this replica and by
-// merging. Send it to any other replicas, or to nobody: what a lost delta had
-// is in the answer to the next Digest.
+// Delta returns the local and merged changes since the last call. Sending it is
+// optional: the response to a peer's next Digest includes whatever that peer
+// missed.
 func (c *Counter) Delta() Delta {
 	shares := make([]Share, 0, len(c.changed))
 	for _, r := range c.changed {
@@ -157,7 +154,8 @@ func (c *Counter) Delta() Delta {
 	return c.tell(shares)
 }
 
-// tell returns a delta, and notes which own share others may know from now on.
+// tell returns a delta and records the own share that peers may know from now
+// on.
 func (c *Counter) tell(shares []Share) Delta {
 	if at, found := search(shares, c.own.Replica, 0); found {
 		c.told = shares[at]
@@ -165,9 +163,10 @@ func (c *Counter) tell(shares []Share) Delta {
 	return Delta{c.kind, shares}
 }
 
-// Digest says what the replica knows. Another one answers with Missing. Of its
-// own share it names the version that others may know. So if they know a later
-// one, it was counted under the same identity elsewhere, and is in the answer.
+// Digest summarizes the versions that the replica knows. A peer responds with
+// [Counter.Missing]. For its own share, the replica lists the last version that
+// it sent. If a peer has a later one, another process has used this identity,
+// and the response reveals the conflict.
 func (c *Counter) Digest() Digest {
 	d := c.state.digest()
 	if at, found := c.state.find(c.own.Replica, 0); found {
@@ -179,10 +178,10 @@ func (c *Counter) Digest() Digest {
 	return d
 }
 
-// Missing returns what the replica knows and the sender of a digest does not.
-// For the zero Digest this is everything. If the sender knows a later version of
-// the replica's own share than was ever sent, that share is left out, so that the
-// sender keeps the one that it has: see ErrConflict.
+// Missing returns the shares that the sender of a digest lacks; for the zero
+// Digest, it returns the whole state. If the digest lists a later version of
+// this replica's share than the replica ever sent, Missing omits that share, so
+// that the sender keeps its copy. See ErrConflict.
 func (c *Counter) Missing(d Digest) Delta {
 	shares := c.state.missing(d)
 	if d.Version(c.own.Replica) > c.told.Version {

@@ -8,13 +8,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Known is the record of a node: these shares are known. A share of its own is
-// what the node has counted. It is encoded as a Delta, which says to which kind
-// of counter it belongs.
+// Known is a node's log record: a set of shares, which may include its own. It
+// is encoded as a [Delta], which also identifies the kind of counter.
 type Known Delta
 
-// Shares returns the shares, in the order of the replicas. They must not be
-// changed.
+// Shares returns the shares, sorted by replica. The caller must not modify
+// them.
 func (k Known) Shares() []Share { return k.shares }
 
 // String lists the shares.
@@ -29,27 +28,27 @@ func (k Known) String() string {
 // AppendTo appends the canonical encoding to b.
 func (k Known) AppendTo(b []byte) []byte { return Delta(k).AppendTo(b) }
 
-// Storage is the storage of a node: the latest known share of each replica.
-// Protocol.Empty makes it. The zero value is that of a counter that is not
-// bounded.
+// Storage is a node's durable state: the latest known share of each replica.
+// [Protocol.Empty] creates it. The zero value is the storage of an unbounded
+// counter.
 type Storage struct {
 	kind  kind
 	state state
 }
 
-// Shares returns the shares, in the order of the replicas. They must not be
-// changed.
+// Shares returns the shares, sorted by replica. The caller must not modify
+// them.
 func (s *Storage) Shares() []Share { return s.state.shares }
 
-// Add adds a record. The error is an ErrOther for one of a bounded counter, if
-// this one is not, and the other way round.
+// Add applies a record. It returns ErrOther if only one of the record and the
+// storage belongs to a bounded counter.
 func (s *Storage) Add(r machine.Record) error {
 	known, ok := r.(Known)
 	if !ok {
 		return fmt.Errorf("counter: storage: a record of type %T (%v)", r, r)
 	}
 	if known.kind != s.kind {
-		return fmt.Errorf("counter: storage: a record of %w: it is of a %v, expected one of a %v. Whether a counter is bounded cannot change", ErrOther, known.kind, s.kind)
+		return fmt.Errorf("counter: storage: a record of %w: found a %v, expected a %v; Bounded cannot be changed", ErrOther, known.kind, s.kind)
 	}
 	news, err := s.state.news(known.shares)
 	if err != nil {
@@ -65,8 +64,8 @@ func (s *Storage) Clone() machine.Durable { return &Storage{s.kind, s.state.clon
 // AppendTo appends the canonical encoding to b.
 func (s *Storage) AppendTo(b []byte) []byte { return Delta{s.kind, s.state.shares}.AppendTo(b) }
 
-// Records returns one record with everything, or none. It makes Storage a
-// machine.Summarized.
+// Records returns the whole state as one record, or none if it is empty. It
+// implements machine.Summarized.
 func (s *Storage) Records() []machine.Record {
 	if len(s.state.shares) == 0 {
 		return nil
@@ -74,8 +73,8 @@ func (s *Storage) Records() []machine.Record {
 	return []machine.Record{Known{s.kind, s.state.clone().shares}}
 }
 
-// Codec decodes messages and records. It is a machine.Codec. It accepts only
-// what AppendTo appends: each value has one encoding.
+// Codec implements machine.Codec. It accepts only the canonical encodings that
+// AppendTo produces.
 type Codec struct{}
 
 // DecodeMessage decodes a message.

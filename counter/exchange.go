@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Digest says which version of each share a replica knows. Whoever knows later
-// ones answers with a Delta. It is immutable.
+// Digest lists the version of each share that a replica knows. A peer with
+// later versions responds with a [Delta]. A Digest is immutable.
 type Digest struct{ versions []mark }
 
 type mark struct {
@@ -19,7 +19,7 @@ type mark struct {
 	version uint64
 }
 
-// Version returns which version of a replica's share is known, or 0.
+// Version returns the known version of a replica's share, or 0.
 func (d Digest) Version(r Replica) uint64 {
 	at, found := slices.BinarySearchFunc(d.versions, r, func(m mark, r Replica) int { return m.replica.Compare(r) })
 	if !found {
@@ -48,14 +48,14 @@ func (d Digest) String() string {
 	return "digest [" + strings.Join(words, ", ") + "]"
 }
 
-// Delta is a part of what a replica knows: some shares, each as a whole. So a
-// delta that is lost, repeated or late does no harm. It is immutable.
+// Delta is a set of complete shares. It is safe to lose, duplicate or delay. A
+// Delta is immutable.
 type Delta struct {
 	kind   kind
 	shares []Share // in the order of the replicas
 }
 
-// kind tells counters apart.
+// kind distinguishes counters.
 type kind struct {
 	name    string
 	bounded bool
@@ -83,7 +83,7 @@ func (k kind) String() string {
 // Empty reports whether the delta has no shares, and need not be sent.
 func (d Delta) Empty() bool { return len(d.shares) == 0 }
 
-// Shares returns the shares, in the order of the replicas.
+// Shares returns the shares, sorted by replica.
 func (d Delta) Shares() []Share { return slices.Clone(d.shares) }
 
 // String lists the shares.
@@ -121,11 +121,12 @@ func (d Delta) AppendTo(b []byte) []byte {
 	return appendShares(append(b, d.kind.name...), d.shares)
 }
 
-// DecodeDigest decodes what Digest.AppendTo appends. It accepts nothing else.
+// DecodeDigest decodes the output of [Digest.AppendTo] and rejects any other
+// input.
 func DecodeDigest(b []byte) (Digest, error) {
 	r := wire.NewReader(b)
 	if tag := r.Byte("the kind of message"); tag != tagDigest {
-		r.Fail("%d is no digest, expected %d", tag, tagDigest)
+		r.Fail("tag %d is not a digest, expected %d", tag, tagDigest)
 	}
 	return wire.Finish(r, "counter: digest", readDigest(r))
 }
@@ -145,7 +146,8 @@ func readDigest(r *wire.Reader) Digest {
 	return d
 }
 
-// DecodeDelta decodes what Delta.AppendTo appends. It accepts nothing else.
+// DecodeDelta decodes the output of [Delta.AppendTo] and rejects any other
+// input.
 func DecodeDelta(b []byte) (Delta, error) {
 	d, err := readDelta(b)
 	if err != nil {
@@ -158,7 +160,7 @@ func readDelta(b []byte) (Delta, error) {
 	r := wire.NewReader(b)
 	tag := r.Byte("the kind of message")
 	if tag != tagDelta && tag != tagBoundedDelta {
-		r.Fail("%d is no delta, expected %d or %d", tag, tagDelta, tagBoundedDelta)
+		r.Fail("tag %d is not a delta, expected %d or %d", tag, tagDelta, tagBoundedDelta)
 	}
 	d := Delta{kind{r.String("the name of the counter"), tag == tagBoundedDelta}, readShares(r)}
 	return d, r.End()

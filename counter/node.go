@@ -8,12 +8,11 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Node is the machine that keeps one replica of a counter. Make it with
-// Protocol.Recover.
+// Node is the state machine of one durable replica. Create it with
+// [Protocol.Recover].
 //
-// Its own share is sent only when it is durable. So no version is ever used for
-// two contents, and a node that recovers from its storage continues with the
-// next one.
+// A node sends its own share only once it is durable. A version therefore never
+// has two different contents, even across a crash and recovery.
 type Node struct {
 	protocol *Protocol
 	id       machine.NodeID
@@ -21,12 +20,12 @@ type Node struct {
 	state    state // with the own share that is durable
 	numbers  machine.Journal
 	writing  []Known // in flight, oldest first
-	// lost says that others know more of this node than it does itself. It has
-	// lost its storage, and must not count under this identity.
+	// lost reports that a peer has an update of this node that the node lacks.
+	// The node has lost its storage and must not use this identity.
 	lost bool
 }
 
-// Step gives the node an input.
+// Step processes one input.
 func (n *Node) Step(in machine.Input, out *machine.Output) {
 	switch in := machine.Value(in).(type) {
 	case machine.Request:
@@ -57,9 +56,9 @@ func (n *Node) request(id machine.RequestID, op machine.Op, out *machine.Output)
 	out.Reply(id, Done{}, n.write([]Share{next}, out))
 }
 
-// Check returns nil if the node accepts a request, and otherwise says why not. A
-// machine does not answer a request that it refuses: the host answers with this
-// error. For errors.Is it is one of the errors of this package.
+// Check returns the reason the node would reject a request, or nil. The machine
+// ignores a rejected request; the host returns this error to the caller. Use
+// [errors.Is] to match it with the errors of this package.
 func (n *Node) Check(op machine.Op) error {
 	_, _, err := n.after(op)
 	return err
@@ -68,8 +67,8 @@ func (n *Node) Check(op machine.Op) error {
 // after returns the node's own share after an operation.
 func (n *Node) after(op machine.Op) (next Share, action machine.Action, err error) {
 	if n.lost {
-		return next, action, fmt.Errorf("counter: node %d: %w: others know more of it than it does itself, because its storage was lost or is an old copy: "+
-			"start it with empty storage under a number that was never used", n.id, ErrConflict)
+		return next, action, fmt.Errorf("counter: node %d: %w: a peer has an update of this node that the node lacks, so its storage was lost or is an old copy: "+
+			"restart it with empty storage and a new node ID", n.id, ErrConflict)
 	}
 	switch op := op.(type) {
 	case Add:
@@ -115,9 +114,9 @@ func (n *Node) write(shares []Share, out *machine.Output) machine.Seq {
 	return seq
 }
 
-// persist notes that the oldest record in flight is durable (action Persist in
-// spec/counter/Counter.tla). What the node has counted is part of the value from
-// then on, and others may know of it.
+// persist records that the oldest in-flight record is durable (action Persist
+// in spec/counter/Counter.tla). From then on, its updates are part of the value
+// and may be sent to peers.
 func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 	out.Action = ActionPersist
 	n.numbers.Acknowledge(seq)
@@ -125,16 +124,16 @@ func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 	n.writing = n.writing[1:]
 }
 
-// gossip tells a peer which versions are known (action Gossip in
-// spec/counter/Counter.tla). A peer that knows nothing more does not answer.
+// gossip sends a digest to a peer (action Gossip in spec/counter/Counter.tla).
+// A peer that has nothing newer does not respond.
 func (n *Node) gossip(peer machine.NodeID, out *machine.Output) {
 	out.Action = ActionGossip
 	out.Send(peer, n.state.digest(), 0)
 	out.SetTimer(GossipTimer{peer})
 }
 
-// handleDigest answers with what the sender does not know (action HandleDigest in
-// spec/counter/Counter.tla).
+// handleDigest responds with the shares that the sender lacks (action
+// HandleDigest in spec/counter/Counter.tla).
 func (n *Node) handleDigest(from machine.NodeID, m Digest, out *machine.Output) {
 	shares := n.state.missing(m)
 	if len(shares) == 0 {
@@ -144,13 +143,13 @@ func (n *Node) handleDigest(from machine.NodeID, m Digest, out *machine.Output) 
 	out.Send(from, Delta{n.protocol.kind, shares}, 0)
 }
 
-// handleDelta takes over what is news (action HandleDelta in
-// spec/counter/Counter.tla). If a replica has retired whose heir is this node,
-// its total moves into this node's own share, in the same record.
+// handleDelta merges newer shares (action HandleDelta in
+// spec/counter/Counter.tla). If this node is the heir of a retired replica, it
+// absorbs that total in the same record.
 //
-// A delta that knows more of this node than was durable here ends its counting.
-// This cannot happen while storage is kept, so the specification does not have
-// it.
+// If the delta has a later version of this node's share than is durable here,
+// the node stops accepting updates. That requires lost storage, which the
+// specification does not model.
 func (n *Node) handleDelta(m Delta, out *machine.Output) {
 	if m.kind != n.protocol.kind {
 		return
@@ -194,27 +193,28 @@ func recoverNode(p *Protocol, id machine.NodeID, storage *Storage, out *machine.
 	return n
 }
 
-// Value returns the sum of all that is known to be counted. What this node has
-// counted is part of it as soon as it is durable. The error is an ErrOverflow.
+// Value returns the sum of all known updates. The node's own updates are
+// included once they are durable. It returns ErrOverflow if the sum does not
+// fit in an int64.
 func (n *Node) Value() (int64, error) { return n.state.value(n.protocol.kind.bounded) }
 
-// Rights returns by how much this node may decrement a bounded counter.
+// Rights returns the amount by which this node may decrement a bounded counter.
 func (n *Node) Rights() int64 {
 	return n.protocol.kind.rights(&n.state, &n.own)
 }
 
-// Retired reports whether the node has retired. Handed says that its heir has
-// taken over: then the node can be removed.
+// Retired reports whether the node has retired, and whether its heir has taken
+// over its share. Once handed is true, the node can be removed.
 func (n *Node) Retired() (retired, handed bool) {
 	handed = n.state.retired.Has(Replica{Node: n.id})
 	return handed || n.own.transfers().Closed, handed
 }
 
-// Shares returns the known shares, in the order of the replicas. They must not
-// be changed.
+// Shares returns the known shares, sorted by replica. The caller must not
+// modify them.
 func (n *Node) Shares() []Share { return n.state.shares }
 
-// Describe returns the state in lines of text, one share a line, for people.
+// Describe returns the state in readable form, one line per share.
 func (n *Node) Describe() []string {
 	lines := make([]string, len(n.state.shares))
 	for i := range lines {
@@ -230,8 +230,8 @@ func (n *Node) Clone() machine.Machine {
 	return &c
 }
 
-// AppendTo appends the canonical encoding to b. The node's own latest share
-// follows from the rest.
+// AppendTo appends the canonical encoding to b. It omits the node's latest own
+// share, which can be derived from the rest.
 func (n *Node) AppendTo(b []byte) []byte {
 	b = appendShares(append(b, wire.Bit(n.lost)), n.state.shares)
 	for _, k := range n.writing {

@@ -7,18 +7,19 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// What clients ask of a Node. The answer is Done, when the effect is durable.
+// The client operations of a [Node]. Each returns [Done] once its effect is
+// durable.
 type (
-	// Add counts an amount, which may be negative.
+	// Add adds an amount, which may be negative.
 	Add struct{ Amount int64 }
-	// Give gives rights to decrement a bounded counter to another node.
+	// Give transfers decrement rights of a bounded counter to another node.
 	Give struct {
 		To     machine.NodeID
 		Amount int64
 	}
-	// Retire ends the node, which does not count any more. Heir takes over its
-	// total. When Node.Retired says that this is done, the node can be removed.
-	// Heir must go on counting: see Counter.Retire.
+	// Retire stops the node from accepting updates and passes its total to Heir.
+	// The node can be removed once [Node.Retired] reports the handover. Heir must
+	// stay active; see [Counter.Retire].
 	Retire struct{ Heir machine.NodeID }
 )
 
@@ -46,8 +47,8 @@ func (o Retire) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(append(b, tagRetire), uint64(o.Heir))
 }
 
-// Done is the answer to every operation: its effect is durable at this node, and
-// will reach all others.
+// Done is the result of every operation. The effect is durable on this node and
+// will propagate to the others.
 type Done struct{}
 
 // String returns "done".
@@ -56,7 +57,7 @@ func (Done) String() string { return "done" }
 // AppendTo appends the canonical encoding to b.
 func (Done) AppendTo(b []byte) []byte { return append(b, 1) }
 
-// GossipTimer makes a node tell Peer what it knows.
+// GossipTimer makes a node send its digest to Peer.
 type GossipTimer struct{ Peer machine.NodeID }
 
 func (t GossipTimer) String() string { return fmt.Sprintf("gossip timer for %d", t.Peer) }

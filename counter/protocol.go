@@ -10,31 +10,30 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes the nodes that keep a counter together.
+// Config configures the nodes of a counter.
 type Config struct {
-	// Nodes are the nodes that exchange what they know. The lists of different
-	// nodes may differ for a while, when some were started anew: a node that is
-	// missing in all lists learns nothing and tells nothing.
+	// Nodes lists the nodes that gossip with each other. The lists may differ
+	// between nodes during a rolling restart. Updates spread only between nodes
+	// of which at least one lists the other.
 	Nodes []machine.NodeID
-	// Bounded makes a counter that is never below zero: see Counter.Rights. It is
-	// the same at all nodes, for ever.
+	// Bounded keeps the counter from going below zero; see [Counter.Rights]. It
+	// must be the same on all nodes and cannot be changed.
 	Bounded bool
-	// Interval is the mean time between two digests that a node sends, 0 for
-	// 100 ms. It sends one to each peer in turn. So what one node counts reaches
-	// another, if both are connected, after half of Interval for each peer on
-	// average.
+	// Interval is the mean time between the digests that a node sends; 0 means
+	// 100 ms. A node contacts its peers in turn, so with n peers an update
+	// reaches a connected node after about n/2 intervals.
 	Interval time.Duration
 }
 
-// Protocol makes the nodes that keep a counter. It is a machine.Protocol.
+// Protocol creates the nodes of a counter. It implements machine.Protocol.
 type Protocol struct {
 	nodes    []machine.NodeID // in order
 	kind     kind
 	interval time.Duration
 }
 
-// NewProtocol returns the protocol of some nodes, or an error that lists all that
-// is wrong with the configuration.
+// NewProtocol returns the protocol for c. If c is invalid, the error lists
+// every problem.
 func NewProtocol(c Config) (*Protocol, error) {
 	p := &Protocol{slices.Compact(slices.Sorted(slices.Values(c.Nodes))), kind{bounded: c.Bounded}, cmp.Or(c.Interval, 100*time.Millisecond)}
 	var wrong []error
@@ -58,8 +57,8 @@ func (p *Protocol) has(id machine.NodeID) bool {
 	return found
 }
 
-// Empty returns the storage of a node that has never written. It panics if the
-// node is not in the configuration.
+// Empty returns the initial storage of a node. It panics if the node is not in
+// the configuration.
 func (p *Protocol) Empty(id machine.NodeID) machine.Durable {
 	if !p.has(id) {
 		panic(fmt.Sprintf("counter: node %d is not among %v", id, p.nodes))
@@ -67,8 +66,8 @@ func (p *Protocol) Empty(id machine.NodeID) machine.Durable {
 	return &Storage{kind: p.kind}
 }
 
-// Recover makes a node from its storage. It panics if the storage is not of the
-// type that Empty returns, or the node is not in the configuration.
+// Recover creates a node from its storage. It panics if storage is not a
+// *Storage or the node is not in the configuration.
 func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	s, ok := storage.(*Storage)
 	if !ok || !p.has(id) {
@@ -77,8 +76,8 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 	return recoverNode(p, id, s, out)
 }
 
-// Timeout returns the shortest and the longest time for which a timer runs. It
-// makes Protocol a machine.Timed.
+// Timeout returns the minimum and maximum duration of a timer. It implements
+// machine.Timed.
 func (p *Protocol) Timeout(machine.Timer) (least, most time.Duration) {
 	round := p.interval * time.Duration(len(p.nodes)-1)
 	return round / 2, round + round/2

@@ -12,10 +12,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Replica names one life of a node. A process that starts without the state
-// with which the last one ended needs an Incarnation that its node never had,
-// such as a higher number for each start. Otherwise counts can be lost, and this
-// is not always noticed: see ErrConflict.
+// Replica identifies one incarnation of a node. A process that starts without
+// its predecessor's final state needs an Incarnation that the node has never
+// used, such as a restart counter. Otherwise updates can be lost, possibly
+// undetected; see ErrConflict.
 type Replica struct {
 	Node        machine.NodeID
 	Incarnation uint64
@@ -47,8 +47,8 @@ func (r Replica) AppendTo(b []byte) []byte {
 
 func readReplica(r *wire.Reader) Replica { return Replica{r.Node(), r.Uvarint("its incarnation")} }
 
-// Replicas is a set of replicas. Incarnations of a node that follow one another
-// take the space of one. The zero value is empty. It is immutable.
+// Replicas is an immutable set of replicas. Consecutive incarnations of a node
+// take the space of one. The zero value is empty.
 type Replicas struct{ runs []run } // in order, and neither overlapping nor adjacent
 
 // run is a node with its incarnations from first to last.
@@ -140,14 +140,14 @@ func readReplicas(r *wire.Reader) Replicas {
 		more := r.Uvarint("the number of further incarnations")
 		next := run{first.Node, first.Incarnation, first.Incarnation + more}
 		if next.last < next.first {
-			r.Fail("%d incarnations after %v: there are not so many", more, first)
+			r.Fail("%d incarnations after %v overflow 64 bits", more, first)
 		}
 		runs = append(runs, next)
 		if i == 0 {
 			continue
 		}
 		if last := runs[i-1]; next.node < last.node || last.joins(next) {
-			r.Fail("the retired replica %v after %v, expected them to ascend, and those that follow one another to be one run", first, Replica{last.node, last.last})
+			r.Fail("retired replica %v after %v, expected ascending order with consecutive incarnations in one run", first, Replica{last.node, last.last})
 		}
 	}
 	return Replicas{runs}

@@ -2,22 +2,22 @@ package counter
 
 import "fmt"
 
-// Retire ends the replica, which does not count any more. Its heir takes over
-// its total and rights when it merges the share, and then all others forget the
-// retired replica. That may take any time: the value stays right meanwhile, and
-// also when a replica returns that still knows the old share. The heir may be
-// the next incarnation of the same node, which need not have started.
+// Retire stops the replica from accepting updates. When heir merges the closed
+// share, it takes over the total and the rights, and the other replicas then
+// drop the share. The value stays correct however long this takes, even if a
+// replica returns with the old share. The heir may be the node's next
+// incarnation, which need not be running yet.
 //
-// If the heir has retired too, its own heir takes over both. So name one that
-// goes on counting. An heir that is known to have retired is refused, but
-// replicas that are cut off can retire in a circle, such as two to each other.
-// Then nobody takes over: the value stays right, the shares keep their places,
-// and the rights of a bounded counter are lost. The share also stays, and counts,
-// as long as its sums do not fit into those of the heir.
+// Choose an heir that stays active. Retire rejects an heir that is known to
+// have retired; if the heir retires later, its own heir takes over both shares.
+// Partitioned replicas can still retire to each other in a cycle. The value
+// then stays correct, but the shares are never dropped and the rights of a
+// bounded counter are lost. A share also remains if adding it to the heir's
+// would overflow.
 //
-// Before the process ends, another replica must have merged its last Delta. A
-// replica that ends without retiring keeps its share for ever, which is right
-// too, but takes some bytes.
+// Before the process exits, another replica must merge its last Delta. A
+// replica that exits without retiring keeps its share forever, which is correct
+// but costs a few bytes.
 func (c *Counter) Retire(heir Replica) error {
 	next, err := closing(&c.state, c.own, heir)
 	if err != nil {
@@ -27,8 +27,8 @@ func (c *Counter) Retire(heir Replica) error {
 	return nil
 }
 
-// Retired reports whether the replica has retired. Handed says that its heir has
-// taken over.
+// Retired reports whether the replica has retired, and whether its heir has
+// taken over its share.
 func (c *Counter) Retired() (retired, handed bool) {
 	return c.own.transfers().Closed, c.state.retired.Has(c.own.Replica)
 }
@@ -39,7 +39,7 @@ func closing(s *state, own Share, heir Replica) (Share, error) {
 		return own, err
 	}
 	if heir == own.Replica || s.retired.Has(heir) || own.transfers().Retired.Has(heir) || s.closed(heir) {
-		return own, fmt.Errorf("counter: replica %v cannot retire to %v: the heir is itself %w, or the same: name one that counts", own.Replica, heir, ErrRetired)
+		return own, fmt.Errorf("counter: replica %v cannot retire to %v: the heir has %w or is the same replica: name another active replica", own.Replica, heir, ErrRetired)
 	}
 	return own.closed(heir), nil
 }
@@ -49,9 +49,9 @@ func (s *state) closed(r Replica) bool {
 	return share.transfers().Closed
 }
 
-// inherit returns the share of a replica after it has taken over those of which
-// it is the heir, and whether there are any. Who takes over an heir is the heir
-// of those that had retired to it.
+// inherit returns a replica's share after it absorbs the shares whose heir it
+// is, and reports whether there were any. Absorbing a replica also makes it the
+// heir of those that retired to that replica.
 func (s *state) inherit(own Share) (next Share, changed bool) {
 	if counting(s, &own) != nil {
 		return own, false

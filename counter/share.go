@@ -10,27 +10,26 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Share is what one replica has counted. Only that replica changes it, and each
-// time it gives it the next Version. So of two versions the higher one has
-// everything, and merging is to keep that.
+// Share is one replica's contribution to the counter. Only that replica
+// modifies it, incrementing Version each time, so merging keeps the higher
+// version.
 type Share struct {
 	Replica Replica
 	Version uint64
-	// Total is the sum of its increments and decrements, and of the totals of
-	// the replicas that it has taken over.
+	// Total is the sum of the replica's updates and of the totals that it has
+	// inherited.
 	Total int64
 	// Transfers is nil for most shares.
 	Transfers *Transfers
 }
 
-// Transfers is what a replica has taken over from others, and has handed to
-// them. It is immutable.
+// Transfers records what a replica has inherited from others and given to them.
+// It is immutable.
 type Transfers struct {
-	// Retired are the replicas whose totals are part of Total. Their own shares
-	// do not count any more, wherever they appear.
+	// Retired holds the replicas whose totals are included in Share.Total. Their
+	// own shares are ignored.
 	Retired Replicas
-	// Given are the rights that a bounded counter has given away, in the order of
-	// the receivers.
+	// Given lists the rights given to other replicas, sorted by recipient.
 	Given []Gift
 	// Closed means that the replica has retired, and that Heir takes over its
 	// total.

@@ -36,9 +36,9 @@ func search(shares []Share, r Replica, from int) (at int, found bool) {
 // find returns the place of a replica's share, which is at from or after it.
 func (s *state) find(r Replica, from int) (at int, found bool) { return search(s.shares, r, from) }
 
-// contradicts reports whether a delta knows more of a replica than it has told.
-// Then it was counted under the same identity elsewhere, or the replica has lost
-// its state.
+// contradicts reports whether a delta has a version of a replica's share that
+// the replica did not send. That means its identity is in use elsewhere or it
+// has lost its state.
 func (s *state) contradicts(told *Share, delta []Share) bool {
 	at, found := search(delta, told.Replica, 0)
 	if !found || s.retired.Has(told.Replica) {
@@ -156,9 +156,8 @@ func (s *state) retire(replicas Replicas) {
 // clone returns an independent copy.
 func (s *state) clone() state { return state{slices.Clone(s.shares), s.retired, s.sum} }
 
-// value returns the sum of all totals. A bounded counter is never below zero,
-// although those who have decremented may be known before those who had given
-// them the right to.
+// value returns the sum of all totals. A bounded counter is clamped at zero,
+// because a decrement may arrive before the increment that supplied its rights.
 func (s *state) value(bounded bool) (int64, error) {
 	if bounded && s.sum.negative() {
 		return 0, nil

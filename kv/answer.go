@@ -8,97 +8,103 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Outcome says what became of a command or question.
+// Outcome is the status of a command or query.
 type Outcome byte
 
-// The outcomes. All but Done and Otherwise mean that nothing was changed.
+// The outcomes. Only Done and Otherwise mean that the command was executed.
 const (
-	// Malformed means that the bytes were no command or question, or one that is
-	// refused.
+	// Malformed means that the command or query could not be decoded or is
+	// invalid.
 	Malformed Outcome = iota
-	// Done means that it was carried out, by the operations of Then if it was a
-	// transaction.
+	// Done means success. For a transaction, all conditions held and Then was
+	// executed.
 	Done
-	// Otherwise means that a condition did not hold, and the operations of Else
-	// were carried out.
+	// Otherwise means that a condition failed and Else was executed.
 	Otherwise
-	// Compacted means that a revision is older than the compaction.
+	// Compacted means that the requested revision has been compacted.
 	Compacted
-	// Future means that a revision is not there yet.
+	// Future means that the requested revision does not exist yet.
 	Future
-	// NoLease means that there is no such lease.
+	// NoLease means that the lease does not exist.
 	NoLease
-	// LeaseExists means that the number of a new lease is taken.
+	// LeaseExists means that the ID of a new lease is already in use.
 	LeaseExists
-	// Full means that Limits.Total leaves no room.
+	// Full means that the command would exceed Limits.Total.
 	Full
-	// NoKey means that a put was to keep what a key has that is not there.
+	// NoKey means that a put with Op.Keep named a key that does not exist.
 	NoKey
-	// TooLarge means that the answer might exceed MaxAnswer.
+	// TooLarge means that the response might exceed MaxAnswer.
 	TooLarge
-	// NotOwner means that a lease was not granted to Command.User.
+	// NotOwner means that the lease was not granted to Command.User.
 	NotOwner
 	lastOutcome = NotOwner
 )
 
-// The errors of the store, for errors.Is.
+// Errors returned by the store. Test for them with [errors.Is].
 var (
 	// ErrCompacted matches every CompactedError.
-	ErrCompacted = errors.New("the revision is older than the compaction")
-	// ErrFuture means that a revision is not there yet.
-	ErrFuture = errors.New("the revision is not there yet")
-	// ErrNoLease means that there is no such lease: it has expired or was revoked.
-	ErrNoLease = errors.New("there is no such lease")
-	// ErrLeaseExists means that the number of a new lease is taken.
-	ErrLeaseExists = errors.New("the number of the lease is taken")
-	// ErrFull means that the store has no room: see Limits. Deletions are possible.
+	ErrCompacted = errors.New("revision has been compacted")
+	// ErrFuture means that the requested revision does not exist yet.
+	ErrFuture = errors.New("revision does not exist yet")
+	// ErrNoLease means that the lease has expired, was revoked or never existed.
+	ErrNoLease = errors.New("lease not found")
+	// ErrLeaseExists means that the ID of a new lease is already in use.
+	ErrLeaseExists = errors.New("lease ID already in use")
+	// ErrFull means that a write would exceed Limits.Total. Deletes still
+	// succeed.
 	ErrFull = errors.New("the store is full")
-	// ErrNotFound means that a key is not there.
-	ErrNotFound = errors.New("the key is not there")
-	// ErrChanged means that a key is not as it was expected to be.
+	// ErrNotFound means that the key does not exist.
+	ErrNotFound = errors.New("key not found")
+	// ErrChanged means that a conditional write failed because the key is not at
+	// the expected revision.
 	ErrChanged = errors.New("the key has changed")
-	// ErrTwice means that a transaction has two changes of one key.
+	// ErrTwice means that a transaction writes the same key twice.
 	ErrTwice = errors.New("a transaction may change a key only once")
-	// ErrTooLarge means that a transaction reads too much: see MaxAnswer.
+	// ErrTooLarge means that a transaction's response might exceed MaxAnswer. Its
+	// text must not change: kv/server/remote matches on it.
 	ErrTooLarge = errors.New("the answer of the transaction might exceed 32 MiB: read large ranges outside of transactions")
-	// ErrNotOwner means that a lease was not granted to Command.User.
+	// ErrNotOwner means that the lease was not granted to Command.User.
 	ErrNotOwner = errors.New("the lease belongs to another user")
-	errUnknown  = errors.New("the command is malformed: does the cluster run an older version?")
+	errUnknown  = errors.New("malformed command: the cluster may be running an older version")
 )
 
-// CompactedError says that the changes or the state of a revision are forgotten.
+// CompactedError reports that a requested revision has been compacted.
 type CompactedError struct {
-	// Revision is the oldest one that can be read.
+	// Revision is the oldest revision that can still be read.
 	Revision uint64
 }
 
 func (e *CompactedError) Error() string {
-	return fmt.Sprintf("%v, which was at %d: read the present state, and watch from the revision after it", ErrCompacted, e.Revision)
+	return fmt.Sprintf("%v (the oldest available is %d): read the current state and watch from the next revision", ErrCompacted, e.Revision)
 }
 
 // Is reports whether target is ErrCompacted.
 func (*CompactedError) Is(target error) bool { return target == ErrCompacted }
 
-// Result is what an operation returned.
+// Result is the result of one operation.
 type Result struct {
-	// Count is how many keys were read, whatever the limit, or deleted.
+	// Count is the number of keys that a get matched, ignoring Op.Limit, or that
+	// a delete removed.
 	Count uint64
-	// Pairs are those that were read, or replaced or deleted if Op.Previous is set.
+	// Pairs holds the pairs that a get read. For a put or delete with
+	// Op.Previous, it holds the previous pairs.
 	Pairs []Pair
 }
 
-// Answer is what a State answers to a command, and to a Get as a question.
+// Answer is a [State]'s response to a command or query.
 type Answer struct {
 	Outcome Outcome
-	// Tick is the time after the command, and Revision the last revision.
+	// Tick and Revision are the state's logical time and latest revision after
+	// the command.
 	Tick, Revision uint64
 	// Compacted is the revision of the last compaction.
 	Compacted uint64
-	// Results has one element for each operation that was carried out.
+	// Results has one element for each executed operation.
 	Results []Result
 }
 
-// Err returns the error of an outcome, or nil if the command was carried out.
+// Err returns the error that corresponds to the outcome, or nil if the command
+// was executed.
 func (a Answer) Err() error {
 	switch a.Outcome {
 	case Done, Otherwise:
@@ -123,7 +129,7 @@ func (a Answer) Err() error {
 	return errUnknown
 }
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of a.
 func (a Answer) Encode() string {
 	b := appendHead(make([]byte, 0, 64), a)
 	b = binary.AppendUvarint(b, uint64(len(a.Results)))
@@ -172,14 +178,15 @@ func readHead(r *wire.Reader) Answer {
 	return a
 }
 
-// DecodeAnswer reads what Answer.Encode has written. It takes any bytes.
+// DecodeAnswer decodes the output of [Answer.Encode]. It returns an error for
+// malformed input.
 func DecodeAnswer(s string) (Answer, error) {
 	r := wire.InPlace([]byte(s))
 	a := readHead(r)
 	for range r.CountOf("number of results", 2) {
 		a.Results = append(a.Results, Result{r.Uvarint("count"), readPairs(r)})
 	}
-	return wire.Finish(r, "kv: decode an answer", a)
+	return wire.Finish(r, "kv: decode response", a)
 }
 
 func appendPairs(b []byte, pairs []*Pair, without Without) []byte {

@@ -25,7 +25,7 @@ func (n *nesting) count(length int) error {
 	return nil
 }
 
-// check returns what is wrong with a transaction, or nil.
+// check validates a transaction.
 func (t *Txn) check() error { return t.checkWithin(&nesting{}) }
 
 func (t *Txn) checkWithin(n *nesting) error {
@@ -57,7 +57,7 @@ func (c *Condition) check() error {
 	case c.Relation < Equal || c.Relation > NotEqual:
 		return fmt.Errorf("the relation is %d, expected %d to %d", c.Relation, Equal, NotEqual)
 	case c.Target == Value && c.Number != 0 || c.Target != Value && c.Text != "":
-		return errors.New("a value is compared with Text, everything else with Number: the other one must be zero")
+		return errors.New("a condition must use Text if Target is Value and Number otherwise; the other field must be zero")
 	}
 	return c.Span.check()
 }
@@ -80,14 +80,14 @@ func (o *Op) check() error {
 		allowed.Previous = o.Previous
 	case KindTxn:
 		if o.Txn == nil || *o != (Op{Kind: KindTxn, Txn: o.Txn}) {
-			return errors.New("a nested transaction must have the field Txn, and no other")
+			return errors.New("a nested transaction must set Op.Txn and no other field")
 		}
 		return nil
 	default:
 		return fmt.Errorf("the kind is %d, expected %d to %d", o.Kind, KindGet, KindTxn)
 	}
 	if *o != allowed {
-		return fmt.Errorf("an operation of kind %d has fields that are not for it: %.200v", o.Kind, *o)
+		return fmt.Errorf("an operation of kind %d sets fields that do not apply to it: %.200v", o.Kind, *o)
 	}
 	return o.Span.check()
 }
@@ -113,13 +113,13 @@ func checkOps(ops []Op, n *nesting) error {
 	return checkOnce(ops)
 }
 
-// write is a put or deletion that the operation with the index op may carry out.
+// write is a put or delete that the operation at index op may execute.
 type write struct {
 	Span
 	op int
 }
 
-// appendWrites appends the writes of one kind that o may carry out.
+// appendWrites appends the writes of one kind that o may execute.
 func appendWrites(all []write, kind Kind, o *Op, op int) []write {
 	switch o.Kind {
 	case kind:
@@ -134,9 +134,9 @@ func appendWrites(all []write, kind Kind, o *Op, op int) []write {
 	return all
 }
 
-// checkOnce refuses operations of which one may put a key that another one may
-// put or delete: a revision has one change of each key. Then and Else of one
-// nested transaction exclude each other, and may change the same keys.
+// checkOnce returns an error if one operation may put a key that another may
+// put or delete, because a revision changes each key at most once. Then and
+// Else of a nested transaction are exclusive, so they may write the same keys.
 func checkOnce(ops []Op) error {
 	var puts, deletions []write
 	for i := range ops {

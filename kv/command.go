@@ -8,20 +8,20 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Command is a command to a State.
+// Command is an entry of the replicated log that a [State] applies.
 type Command struct {
-	// Seen is a tick that the sender has seen for as long as a tick takes at
-	// least, by its monotonic clock, or 0: see State.
+	// Seen is a tick that the sender has observed for at least one tick interval
+	// on its monotonic clock, or 0. See [State].
 	Seen uint64
 	Do   Action
-	// User is for servers that know who their clients are. A lease belongs to the
-	// user to whom it was granted: no other one can renew it, revoke it, or put
-	// keys with it. A command without a user may use every lease.
+	// User identifies the client, for servers that authenticate clients. Only the
+	// user to whom a lease was granted can renew it, revoke it or attach keys to
+	// it. A command without a user may use any lease.
 	User string
 }
 
-// Action is what a command does: Txn, Grant, Renew, Revoke, Compact, Resize or
-// Pass.
+// Action is the operation of a command: *[Txn], [Grant], [Renew], [Revoke],
+// [Compact], [Resize] or [Pass].
 type Action interface {
 	kind() byte
 	appendTo(b []byte) []byte
@@ -29,42 +29,44 @@ type Action interface {
 }
 
 type (
-	// Grant makes a lease.
+	// Grant creates a lease.
 	Grant struct {
-		// Lease is its number: one that no lease has, from 1 to MaxLease. Draw it at
-		// random.
+		// Lease is an unused lease ID from 1 to MaxLease. Choose it at random.
 		Lease uint64
-		// TTL is how many ticks it lives without Renew: 1 to MaxTTL.
+		// TTL is the time to live in ticks, from 1 to MaxTTL.
 		TTL uint64
 	}
-	// Renew lets a lease live for its whole time again.
+	// Renew resets a lease to its full time to live.
 	Renew struct{ Lease uint64 }
 	// Revoke ends a lease and deletes its keys, in one revision.
 	Revoke struct{ Lease uint64 }
-	// Compact forgets what no read of Revision or a later one sees.
+	// Compact discards the history that reads at Revision or later do not need.
 	Compact struct{ Revision uint64 }
-	// Resize changes how much memory the state may take.
+	// Resize sets the memory limits of the state.
 	Resize struct{ Limits }
-	// Pass does nothing. Its command moves the time.
+	// Pass is a no-op. It carries Command.Seen, which advances logical time.
 	Pass struct{}
 )
 
-// Limits bound the memory of a State, in bytes as it counts them.
+// Limits bounds the memory of a [State], in bytes. Sizes are estimates: a pair
+// counts as its key and value plus a fixed overhead.
 type Limits struct {
-	// Total is for everything. What would exceed it is refused.
+	// Total limits keys, values, history and leases together. A write that would
+	// exceed it fails with ErrFull.
 	Total uint64
-	// History is for the changes since the compaction. Older ones are forgotten by
-	// themselves when there are more, or when Total has no room for something new.
+	// History limits the changes kept since the last compaction. The state
+	// compacts itself when they exceed History, or when a write would exceed
+	// Total.
 	History uint64
 }
 
-// DefaultLimits are those of a State that nobody has resized.
+// DefaultLimits are the limits of a new [State].
 var DefaultLimits = Limits{Total: 1 << 30, History: 128 << 20}
 
-// Limits of commands.
+// Upper bounds for the fields of [Grant].
 const (
 	MaxTTL   = 1 << 30   // in ticks
-	MaxLease = 1<<63 - 1 // etcd has signed numbers
+	MaxLease = 1<<63 - 1 // etcd's lease IDs are signed
 )
 
 const (
@@ -137,7 +139,7 @@ func (o *Op) appendTo(b []byte) []byte {
 	return wire.AppendBool(b, o.Previous)
 }
 
-// Encode returns the encoding, which is what is given to the log.
+// Encode returns the binary encoding of c, which is proposed to the log.
 func (c Command) Encode() string {
 	size := 64
 	if t, is := c.Do.(*Txn); is {
@@ -153,10 +155,10 @@ func (c Command) Encode() string {
 	return string(c.Do.appendTo(binary.AppendUvarint(b, c.Seen)))
 }
 
-// Check returns an error that says what is wrong with a command, or nil.
+// Check returns an error if the command is invalid.
 func (c Command) Check() error {
 	if c.Do == nil {
-		return errors.New("kv: a command does nothing: expected an Action")
+		return errors.New("kv: Command.Do is nil, expected an Action")
 	}
 	if err := c.Do.check(); err != nil {
 		return fmt.Errorf("kv: %w", err)
@@ -166,7 +168,7 @@ func (c Command) Check() error {
 
 func (a Grant) check() error {
 	if a.Lease == 0 || a.Lease > MaxLease || a.TTL == 0 || a.TTL > MaxTTL {
-		return fmt.Errorf("lease %d with a time to live of %d ticks, expected a number from 1 to %d and 1 to %d ticks", a.Lease, a.TTL, uint64(MaxLease), MaxTTL)
+		return fmt.Errorf("lease %d with a TTL of %d ticks, expected an ID from 1 to %d and a TTL of 1 to %d ticks", a.Lease, a.TTL, uint64(MaxLease), MaxTTL)
 	}
 	return nil
 }
@@ -177,11 +179,12 @@ func (Compact) check() error { return nil }
 func (Resize) check() error  { return nil }
 func (Pass) check() error    { return nil }
 
-// DecodeCommand reads what Command.Encode has written. It takes any bytes.
+// DecodeCommand decodes the output of [Command.Encode]. It returns an error for
+// malformed input or an invalid command.
 func DecodeCommand(s string) (Command, error) { return decodeCommand([]byte(s), new(Txn)) }
 
-// decodeCommand reads a command whose strings are parts of b. A transaction is
-// put into t, whose memory is used again.
+// decodeCommand decodes a command whose strings alias b. It decodes a
+// transaction into t, reusing its memory.
 func decodeCommand(b []byte, t *Txn) (Command, error) {
 	r := wire.InPlace(b)
 	kind := r.Byte("kind of command")
@@ -218,7 +221,7 @@ func decodeCommand(b []byte, t *Txn) (Command, error) {
 func readUser(r *wire.Reader) string {
 	user := r.String("user")
 	if user == "" {
-		r.Fail("the name of the user is empty")
+		r.Fail("the user name is empty")
 	}
 	return user
 }
@@ -245,8 +248,8 @@ func (t *Txn) read(r *wire.Reader, n *nesting) {
 	t.Else = readOps(r, n, t.Else[:0])
 }
 
-// countOps reads the length of a list. What is decoded is larger than its bytes, so
-// that a list must not be as long as they allow.
+// countOps reads the length of a list. Decoded elements are larger than their
+// encoding, so the input size alone is not a sufficient bound.
 func countOps(r *wire.Reader, n *nesting, what string, size int) int {
 	length := r.CountOf(what, size)
 	if err := n.count(length); err != nil {

@@ -7,21 +7,21 @@ import (
 	"time"
 )
 
-// Consistency says what the readers of a key may see. Each consistency has keys
-// of its own: "a" with Causal is not "a" with Strong. docs/consistency.md
-// compares them.
+// Consistency is a consistency level. Each level has its own key space: the
+// Causal key "a" is unrelated to the Strong key "a". docs/consistency.md
+// compares the levels.
 type Consistency uint8
 
-// The consistencies.
+// The consistency levels.
 const (
-	// Strong is linearizable: a read sees all that was acknowledged before it.
-	// It needs a majority of the nodes.
+	// Strong is linearizable: a read sees every write that was acknowledged
+	// before it began. It needs a majority of the nodes.
 	Strong Consistency = iota
-	// Causal shows no write without those that its writer had seen, and a
-	// [Session] never sees less than before. It needs one node.
+	// Causal makes a write visible only after the writes it depends on, and gives
+	// a [Session] monotonic reads. It needs only one node.
 	Causal
-	// Eventual promises that the replicas of a key agree when they can talk. It
-	// needs as many nodes as the quorums that were configured.
+	// Eventual guarantees that the replicas of a key converge once they can
+	// communicate. It needs the configured read and write quorums.
 	Eventual
 )
 
@@ -32,23 +32,24 @@ func (c Consistency) String() string {
 	return [...]string{"strong", "causal", "eventual"}[c]
 }
 
-// ErrConsistency means that a call is not possible with the consistency of its
-// keys, or that a store does not have that consistency.
-var ErrConsistency = errors.New("not possible with this consistency")
+// ErrConsistency means that the consistency level does not support the call, or
+// that the store does not offer that level.
+var ErrConsistency = errors.New("not supported at this consistency level")
 
-// Source is where typed maps and references have their values: a [Store], a
-// [Mixed], or the [Txn] that a transaction's function is given.
+// Source is the storage behind a [Map] or [Ref]: a [Store], a [Mixed], or the
+// [Txn] passed to a transaction function.
 type Source interface {
-	// Get is that of Store.
+	// Get is the same as [Store.Get].
 	Get(ctx context.Context, get Op, age time.Duration) (Answer, error)
 }
 
-// Mixed is a store with all consistencies. Package kv/cluster has one.
+// Mixed is a store that offers every consistency level. Package kv/cluster
+// implements it.
 type Mixed interface {
 	Source
-	// Strong returns the keys that are Strong.
+	// Strong returns the store for Strong keys.
 	Strong() Store
-	// Weak returns the keys that are Causal or Eventual, and nil for any other
-	// consistency.
+	// Weak returns the store for Causal or Eventual keys, and nil for any other
+	// level.
 	Weak(Consistency) Weak
 }

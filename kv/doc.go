@@ -1,28 +1,26 @@
-// Package kv is a key-value store on a replicated log, with the semantics of
-// etcd: ordered keys, transactions under conditions, revisions, watches, leases
-// and compaction.
+// Package kv is the typed API and data model of Tenet's key-value stores, for
+// applications. It follows etcd's semantics: ordered keys, conditional
+// transactions, revisions, watches, leases and compaction.
 //
-// Users reach it by package kv/client, and by [In] for values of a Go type.
+// To run a store, use one of these packages:
 //
-// A [State] is the replicated state, an rsm.StateMachine. It depends on the
-// commands alone: time, too, comes with them.
+//   - [github.com/tenet-go/tenet/kv/client]: one replicated log, with watches
+//     and leases.
+//   - [github.com/tenet-go/tenet/kv/cluster]: strong, causal and eventual keys,
+//     and transactions across shards.
+//   - [github.com/tenet-go/tenet/kv/server]: a server for etcd's gRPC API.
 //
-// Package kv/cluster has a store with the same typed calls in which each use
-// chooses its [Consistency], and functions run as transactions across shards.
+// [In] gives typed access to the keys under a prefix:
 //
-// docs/kv.md and docs/consistency.md are the manuals.
+//	users := kv.In[User](store, "users/")
+//	revision, err := users.Put(ctx, "ann", User{Name: "Ann"})
+//	ann, err := users.Get(ctx, "ann")
 //
-// # Files, in reading order
+// Reads and writes are linearizable unless you choose a weaker [Consistency] or
+// a read with bounded staleness. All data is held in memory, within [Limits].
 //
-//   - pair.go, txn.go: [Pair], [Span] and [Txn], what users read and write;
-//     check.go: which transactions are refused
-//   - command.go, answer.go, question.go: what clients say to a state, and hear
-//   - state.go, lease.go: [State]; snapshot.go: its snapshots
-//   - index.go, history.go: the keys in their order, each with its versions;
-//     versions.go: what transactions across shards need to know of them
-//   - store.go, weak.go, consistency.go: [Store], [Weak], and [Mixed], which
-//     has both; session.go: [Session], for keys that are [Causal]
-//   - transaction.go: a [Txn] that a function reads and writes through
-//   - typed.go, ref.go: [In] and [Ref], for values of a Go type; keeper.go: how
-//     they reach each kind of store
+// [State] is the deterministic state machine behind a store. Applications
+// rarely use it directly.
+//
+// See docs/kv.md and docs/consistency.md.
 package kv

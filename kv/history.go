@@ -19,7 +19,7 @@ func (h *history) add(p *Pair) {
 	h.newest = p
 }
 
-// live returns the present pair, or nil if the key is not there.
+// live returns the current pair, or nil if the key does not exist.
 func (h *history) live() *Pair {
 	if h == nil || h.newest.Version == 0 {
 		return nil
@@ -27,7 +27,7 @@ func (h *history) live() *Pair {
 	return h.newest
 }
 
-// at returns the pair as it was in a revision, or nil if the key was not there.
+// at returns the pair as of a revision, or nil if the key did not exist.
 func (h *history) at(revision uint64) *Pair {
 	if h == nil {
 		return nil
@@ -46,9 +46,9 @@ func (h *history) at(revision uint64) *Pair {
 	return p
 }
 
-// compact drops what no read of the revision or a later one sees, and returns how
-// much memory that frees. Changes of the revision itself stay, deletions too:
-// they are still told.
+// compact drops the versions that reads at revision or later do not need, and
+// returns the bytes freed. It keeps the changes of revision itself, including
+// deletions, because watches still deliver them.
 func (h *history) compact(revision uint64) (freed uint64) {
 	keep := sort.Search(len(h.older), func(i int) bool { return h.older[i].ModRevision > revision })
 	last := h.newest

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// index has the versions of all keys, in the order of the keys. It is a sorted
-// list that is cut into pieces, so that an insertion moves little. A copy that
-// freeze returns is never changed: who changes a piece later copies it first.
+// index holds the versions of all keys in key order. It is a sorted list split
+// into pieces, so an insertion moves little data. Pieces are copied on write,
+// so the result of freeze never changes.
 type index struct {
 	edition *edition
 	pieces  []piece

@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 )
 
-// keeper is what a Map needs of a Source. There is one for a Store, one for a
-// running transaction, and one for a Weak store.
+// keeper adapts a Source for use by a Map. There is one implementation each for
+// a Store, a running transaction and a Weak store.
 type keeper interface {
 	// get returns a key without values if it is not there.
 	get(ctx context.Context, key string, age time.Duration) (held, error)
@@ -25,7 +25,7 @@ type keeper interface {
 	watch(ctx context.Context, prefix string, from uint64) iter.Seq2[Change, error]
 }
 
-// held is what a store has of a key.
+// held is a key with its stored values.
 type held struct {
 	key      string
 	revision uint64
@@ -58,11 +58,11 @@ func keeperOf(s Source, c Consistency) (keeper, error) {
 		if c == Strong {
 			return txnKeeper{reads{s}, s}, nil
 		}
-		return nil, fmt.Errorf("%w: the keys are %v, and a transaction has only strong ones", ErrConsistency, c)
+		return nil, fmt.Errorf("%w: the keys are %v, but transactions support only strong keys", ErrConsistency, c)
 	default:
 		return nil, fmt.Errorf("the source is a %T, expected a Store, a Mixed or a *Txn", s)
 	}
-	return nil, fmt.Errorf("%w: the store has no keys that are %v (package kv/cluster has strong, causal and eventual ones)", ErrConsistency, c)
+	return nil, fmt.Errorf("%w: the store has no %v keys (package kv/cluster offers every level)", ErrConsistency, c)
 }
 
 // reads reads keys that are Strong.
@@ -156,7 +156,7 @@ func (k txnKeeper) delete(ctx context.Context, key string) (uint64, error) {
 }
 
 func (txnKeeper) watch(context.Context, string, uint64) iter.Seq2[Change, error] {
-	return failing(errors.New("a transaction cannot watch"))
+	return failing(errors.New("watches are not supported inside a transaction"))
 }
 
 // weakKeeper has no revisions, and so nothing that depends on one order of all
@@ -167,12 +167,12 @@ type weakKeeper struct {
 }
 
 func (k weakKeeper) lacks(what string) error {
-	return fmt.Errorf("%w: the keys are %v, and only strong ones have %s", ErrConsistency, k.consistency, what)
+	return fmt.Errorf("%w: the keys are %v, but only strong keys support %s", ErrConsistency, k.consistency, what)
 }
 
 func (k weakKeeper) get(ctx context.Context, key string, age time.Duration) (held, error) {
 	if age != 0 {
-		return held{}, k.lacks("a bound on the age of a read")
+		return held{}, k.lacks("bounded staleness")
 	}
 	s, err := k.store.Read(ctx, key)
 	return held{key: key, Siblings: s}, err

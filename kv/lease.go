@@ -20,13 +20,13 @@ const leaseOverhead = 256
 
 func (l *lease) size() uint64 { return leaseOverhead + uint64(len(l.user)) }
 
-// LeaseState says how a lease stands.
+// LeaseState describes a lease.
 type LeaseState struct {
 	Lease uint64
-	// TTL is the time to live that was granted, and Left what is left of it, both
-	// in ticks.
+	// TTL is the granted time to live and Left is the remaining time, both in
+	// ticks.
 	TTL, Left uint64
-	// User is the Command.User to whom it was granted.
+	// User is the Command.User to whom the lease was granted.
 	User string
 }
 
@@ -56,7 +56,7 @@ func (s *State) foreign(id uint64, user string) bool {
 	return l != nil && user != "" && l.user != user
 }
 
-// Lease says how a lease stands, and whether it is there.
+// Lease returns the state of a lease and reports whether it exists.
 func (s *State) Lease(id uint64) (LeaseState, bool) {
 	if l := s.lease(id); l != nil {
 		return l.state(s.tick), true
@@ -64,7 +64,7 @@ func (s *State) Lease(id uint64) (LeaseState, bool) {
 	return LeaseState{}, false
 }
 
-// Leases returns all leases, by number.
+// Leases returns all leases, sorted by ID.
 func (s *State) Leases() []LeaseState {
 	all := make([]LeaseState, len(s.leases))
 	for i, l := range s.leases {
@@ -73,8 +73,8 @@ func (s *State) Leases() []LeaseState {
 	return all
 }
 
-// LeaseKeys returns the keys of a lease in their order. It has none if there is
-// no such lease.
+// LeaseKeys returns the sorted keys attached to a lease, or nil if the lease
+// does not exist.
 func (s *State) LeaseKeys(id uint64) []string {
 	l := s.lease(id)
 	if l == nil {
@@ -83,8 +83,8 @@ func (s *State) LeaseKeys(id uint64) []string {
 	return slices.Sorted(maps.Keys(l.keys))
 }
 
-// pass moves the time if the sender of a command has seen the present tick for
-// long enough, and ends the leases that expire then.
+// pass advances to the next tick if seen is the current one, and revokes the
+// leases that have then expired.
 func (s *State) pass(seen uint64) {
 	if seen != s.tick {
 		return
@@ -155,5 +155,5 @@ func (s *State) attach(before, after *Pair) {
 	}
 }
 
-// Time returns the present tick, and how many leases wait for the next ones.
+// Time returns the current tick and the number of leases.
 func (s *State) Time() (tick uint64, leases int) { return s.tick, len(s.leases) }

@@ -1,15 +1,16 @@
 package kv
 
-// Pair is a key with its value, as one revision has left it.
+// Pair is one version of a key and its value.
 type Pair struct {
 	Key, Value string
-	// CreateRevision is the revision in which the key was put when it was not
-	// there, and ModRevision that of its last change.
+	// CreateRevision is the revision that created the key, and ModRevision is the
+	// revision that last modified it.
 	CreateRevision, ModRevision uint64
-	// Version counts the puts since then, from 1. It is 0 if ModRevision has
-	// deleted the key: then Value, CreateRevision and Lease are zero too.
+	// Version counts the puts since the key was created, starting at 1. It is 0
+	// if ModRevision deleted the key; Value, CreateRevision and Lease are then
+	// zero too.
 	Version uint64
-	// Lease is the lease with which the key ends, or 0.
+	// Lease is the ID of the lease that the key is attached to, or 0.
 	Lease uint64
 }
 
@@ -20,11 +21,11 @@ const pairOverhead = 200
 // size is how much memory a pair is counted for, in bytes.
 func (p *Pair) size() uint64 { return pairOverhead + uint64(len(p.Key)+len(p.Value)) }
 
-// Span is a range of keys: the one key Key if End is empty, all keys from Key on
-// if End is Last, and otherwise those from Key to before End.
+// Span is the key range [Key, End). If End is empty, it is the single key Key.
+// If End is [Last], it has no upper bound.
 type Span struct{ Key, End string }
 
-// Last is the End of a span without an end.
+// Last is the End of a span that has no upper bound.
 const Last = "\x00"
 
 // Prefix returns the span of all keys that begin with p.

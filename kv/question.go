@@ -7,16 +7,17 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Changes is a question to a State: what has changed from a revision on. The
-// answer has the changes of whole revisions in Results[0].Pairs, in their order;
-// a deletion is a pair with Version 0. Answer.Revision is the last one that was
-// looked at: ask from the next one to go on. Revisions that are not there yet have
-// no changes.
+// Changes is a query for the changes to a span from revision From on.
+//
+// The response holds the changes of whole revisions, in order, in
+// Results[0].Pairs. A deletion is a pair with Version 0. Answer.Revision is the
+// last revision scanned; to continue, query from the next one. A future
+// revision has no changes.
 type Changes struct {
 	Span
 	From uint64
-	// Previous asks for Results[1] with the pairs that the changes have replaced or
-	// deleted. A pair is zero if the key was not there, or if it is forgotten.
+	// Previous requests the previous pair of each change, in Results[1]. That
+	// pair is zero if the key did not exist or has been compacted.
 	Previous bool
 }
 
@@ -25,24 +26,26 @@ const (
 	askChanges
 )
 
-// An answer about changes ends with the revision in which it has so many bytes, or
-// has looked at so many changes.
+// A response to Changes ends with the revision in which it exceeds maxTold
+// bytes or maxLooked scanned changes.
 const (
 	maxTold   = 1 << 20
 	maxLooked = 1 << 14
 )
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of c, for [State.Query].
 func (c Changes) Encode() string {
 	b := wire.AppendString(wire.AppendString([]byte{askChanges}, c.Key), c.End)
 	return string(wire.AppendBool(binary.AppendUvarint(b, c.From), c.Previous))
 }
 
-// Question returns a Get as a question to a State: its answer has one result.
+// Question encodes a get operation for [State.Query]. The response has one
+// result.
 func (o Op) Question() string { return string(o.appendTo([]byte{askGet})) }
 
-// Query answers a Get or Changes. It changes nothing, and several calls may run
-// at the same time.
+// Query executes an encoded get or [Changes] query and returns an encoded
+// [Answer]. It does not modify the state, so queries may run concurrently with
+// each other.
 func (s *State) Query(question string) string {
 	r := wire.InPlace([]byte(question))
 	switch kind := r.Byte("kind of question"); kind {
@@ -84,7 +87,7 @@ func (s *State) encodedGet(o *Op) string {
 	return string(appendPairs(wire.AppendUint(b, count), found, o.Without))
 }
 
-// Get answers an operation that the function Get has made.
+// Get executes an operation built by the function [Get].
 func (s *State) Get(o Op) Answer {
 	a := s.head(&o)
 	if a.Outcome != Done {
@@ -106,7 +109,8 @@ func (s *State) Get(o Op) Answer {
 	return a
 }
 
-// Look answers a transaction that is ReadOnly as Apply would, without a command.
+// Look executes a read-only transaction without a log entry. It returns the
+// same response as Apply would.
 func (s *State) Look(t *Txn) Answer {
 	if t.check() != nil || !t.ReadOnly() {
 		return s.answer(Malformed)
@@ -126,7 +130,7 @@ func (s *State) Look(t *Txn) Answer {
 	return a
 }
 
-// Changes answers the question what has changed.
+// Changes executes a [Changes] query.
 func (s *State) Changes(c Changes) Answer {
 	a := s.answer(Done)
 	if c.From < s.compacted {
@@ -161,7 +165,7 @@ func (s *State) Changes(c Changes) Answer {
 	return a
 }
 
-// CheckGet returns what is wrong with an operation that should be a Get, or nil.
+// CheckGet returns an error unless o is a valid get operation.
 func (o Op) CheckGet() error {
 	err := o.check()
 	if err == nil && o.Kind != KindGet {

@@ -7,25 +7,25 @@ import (
 	"strconv"
 )
 
-// Ref refers to a key that is Strong and has a T as JSON. It can be stored inside
-// other values, and compares with ==. Its methods take a store, or a running
-// transaction. The zero Ref refers to nothing.
+// Ref is a reference to a Strong key that holds a T encoded as JSON. A Ref is
+// comparable and can be stored inside other values. Its methods take a store or
+// a running transaction. The zero Ref refers to nothing.
 //
-// A Ref does not keep its key from being deleted: Get then returns ErrNotFound.
+// A Ref does not prevent the deletion of its key. Get then returns ErrNotFound.
 type Ref[T any] struct {
 	key string
 	// problem says why the Ref cannot be used, or is "".
 	problem string
 }
 
-// ErrNoRef means that a Ref refers to nothing.
-var ErrNoRef = errors.New("the reference refers to nothing")
+// ErrNoRef means that a [Ref] is zero or invalid.
+var ErrNoRef = errors.New("invalid reference")
 
-// RefTo returns a reference to a key, which is given with its prefix.
+// RefTo returns a reference to a key. The key must include its prefix.
 func RefTo[T any](key string) Ref[T] { return Ref[T]{key: key} }
 
-// Ref returns a reference to a key of the map. If the map is not Strong or not
-// JSON, the reference can be neither used nor stored: its methods say so.
+// Ref returns a reference to a key of the map. If the map is not Strong or does
+// not use JSON, using or marshaling the reference fails with ErrNoRef.
 func (m *Map[T]) Ref(key string) Ref[T] {
 	r := RefTo[T](m.prefix + key)
 	if _, isJSON := m.codec.(JSON[T]); !isJSON || m.consistency != Strong {
@@ -34,7 +34,7 @@ func (m *Map[T]) Ref(key string) Ref[T] {
 	return r
 }
 
-// Key returns the key with its prefix, "" for the zero Ref.
+// Key returns the key, including its prefix, or "" for the zero Ref.
 func (r Ref[T]) Key() string { return r.key }
 
 func (r Ref[T]) String() string { return r.key }
@@ -54,7 +54,7 @@ func (r Ref[T]) refused() error {
 	return fmt.Errorf("%w: %s", ErrNoRef, r.problem)
 }
 
-// Get reads the value. The error is ErrNotFound if it is not there.
+// Get reads the value. It returns ErrNotFound if the key does not exist.
 func (r Ref[T]) Get(ctx context.Context, s Source) (T, error) {
 	e, err := r.in(s).Get(ctx, r.key)
 	return e.Value, err
@@ -66,20 +66,20 @@ func (r Ref[T]) Put(ctx context.Context, s Source, value T) error {
 	return err
 }
 
-// Update changes the value as Map.Update does, and returns the new one.
+// Update modifies the value like [Map.Update] and returns the new value.
 func (r Ref[T]) Update(ctx context.Context, s Source, change func(T) (T, error)) (T, error) {
 	e, err := r.in(s).Update(ctx, r.key, change)
 	return e.Value, err
 }
 
-// Delete deletes the value. The error is ErrNotFound if it is not there.
+// Delete deletes the key. It returns ErrNotFound if the key does not exist.
 func (r Ref[T]) Delete(ctx context.Context, s Source) error {
 	_, err := r.in(s).Delete(ctx, r.key)
 	return err
 }
 
-// MarshalText implements encoding.TextMarshaler. The text is the key, with the
-// escapes of a Go string: a key need not be valid UTF-8, and JSON must be.
+// MarshalText implements encoding.TextMarshaler. It escapes the key like a Go
+// string literal, because a key need not be valid UTF-8.
 func (r Ref[T]) MarshalText() ([]byte, error) {
 	if r.problem != "" {
 		return nil, r.refused()

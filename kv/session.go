@@ -10,19 +10,19 @@ import (
 	"github.com/tenet-go/tenet/clock"
 )
 
-// Session is what one user has read and written of the keys that are Causal.
-// With it, no node shows that user less (Terry et al., "Session Guarantees for
-// Weakly Consistent Replicated Data", 1994). The zero Session has seen nothing.
-// Its methods may be called by several goroutines at once.
+// Session records the Causal writes that one client has made or observed, so
+// that no node serves that client an older state (Terry et al., "Session
+// Guarantees for Weakly Consistent Replicated Data", 1994). The zero Session is
+// empty and ready to use. A Session is safe for concurrent use.
 type Session struct {
 	mu   sync.Mutex
 	seen clock.Vector
 }
 
-// ErrToken means that a text is not the token of a session.
-var ErrToken = errors.New("not the token of a session")
+// ErrToken means that a string is not a valid session token.
+var ErrToken = errors.New("not a valid session token")
 
-// MaxToken is the greatest length of a token that is accepted, in bytes.
+// MaxToken is the maximum length of a session token, in bytes.
 const MaxToken = 4096
 
 type sessionKey struct{}
@@ -38,15 +38,15 @@ func SessionOf(ctx context.Context) *Session {
 	return s
 }
 
-// Token returns the session as text that is safe in HTTP headers, cookies and
-// URLs. It has a few bytes for each node at which something was written. It is
-// neither secret nor signed. A nil session has seen nothing.
+// Token encodes the session as a string that is safe in HTTP headers, cookies
+// and URLs. It takes a few bytes for each node that has accepted a write. It is
+// neither secret nor signed. A nil session is treated as empty.
 func (s *Session) Token() string {
 	return base64.RawURLEncoding.EncodeToString(s.Seen().AppendTo(nil))
 }
 
-// Resume adds to the session what another one had seen when it returned a token.
-// "" is the token of a session that has seen nothing. The error is an ErrToken.
+// Resume merges a token from [Session.Token] into the session. An empty token
+// has no effect. An invalid token returns an error that wraps ErrToken.
 func (s *Session) Resume(token string) error {
 	if token == "" {
 		return nil
@@ -66,8 +66,8 @@ func (s *Session) Resume(token string) error {
 	return nil
 }
 
-// Seen returns a copy of what the session has seen. It is for stores. A nil
-// session has seen nothing.
+// Seen returns a copy of the session's version vector, which is empty for a nil
+// session. It is for store implementations.
 func (s *Session) Seen() clock.Vector {
 	if s == nil {
 		return clock.Vector{}
@@ -77,8 +77,8 @@ func (s *Session) Seen() clock.Vector {
 	return s.seen.Clone()
 }
 
-// See adds to what the session has seen. It is for stores, and does nothing to a
-// nil session.
+// See merges v into the session's version vector. It does nothing on a nil
+// session. It is for store implementations.
 func (s *Session) See(v clock.Vector) {
 	if s == nil {
 		return

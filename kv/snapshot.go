@@ -26,8 +26,8 @@ type snapshot struct {
 	changes   []*Pair
 }
 
-// Snapshot implements rsm.StateMachine. It copies only the leases. Later commands
-// copy the parts of the state that they change.
+// Snapshot implements rsm.StateMachine. It copies only the leases; the rest of
+// the state is copied on write.
 func (s *State) Snapshot() io.WriterTo {
 	var head []byte
 	head = wire.AppendUints(head, s.tick, s.revision, s.compacted, s.limits.Total, s.limits.History)
@@ -128,14 +128,14 @@ func (r *recordReader) fail(err error) {
 	}
 }
 
-// Restore implements rsm.StateMachine. It refuses what Snapshot cannot have
-// written.
+// Restore implements rsm.StateMachine. It rejects a malformed or inconsistent
+// snapshot.
 func (s *State) Restore(in io.Reader) error {
 	r := &recordReader{in: bufio.NewReaderSize(in, 1<<16)}
 	restored, err := restore(r)
 	if err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("it ends too early")
+			err = errors.New("unexpected end of data")
 		}
 		return fmt.Errorf("kv: restore a snapshot: %w", err)
 	}
@@ -161,7 +161,7 @@ func restore(r *recordReader) (*State, error) {
 		return nil, r.err
 	}
 	if _, err := r.in.ReadByte(); !errors.Is(err, io.EOF) {
-		return nil, errors.Join(err, errors.New("something follows its end"))
+		return nil, errors.Join(err, errors.New("trailing data"))
 	}
 	s.before = s.revision
 	return s, nil
@@ -170,7 +170,7 @@ func restore(r *recordReader) (*State, error) {
 func (s *State) readHead(r *recordReader) {
 	one, some := r.next()
 	if !some {
-		r.fail(errors.New("it has no numbers"))
+		r.fail(errors.New("missing header"))
 		return
 	}
 	s.tick, s.revision, s.compacted = one.Uvarint("tick"), one.Uvarint("revision"), one.Uvarint("compacted revision")
@@ -181,7 +181,7 @@ func (s *State) readHead(r *recordReader) {
 		}
 	}
 	if s.tick == 0 || s.revision == 0 || s.compacted > s.revision {
-		one.Fail("tick %d, revision %d, compacted at %d are not those of a state", s.tick, s.revision, s.compacted)
+		one.Fail("inconsistent header: tick %d, revision %d, compacted at %d", s.tick, s.revision, s.compacted)
 	}
 	r.fail(one.End())
 }
@@ -285,7 +285,7 @@ func (s *State) readAttached(r *recordReader) {
 	for h := range s.index.within(Span{End: Last}) {
 		if p := h.live(); p != nil && p.Lease != 0 {
 			if s.lease(p.Lease) == nil {
-				r.fail(fmt.Errorf("key %.100q has lease %d, which is not there", h.key, p.Lease))
+				r.fail(fmt.Errorf("key %.100q refers to lease %d, which does not exist", h.key, p.Lease))
 				return
 			}
 			s.attach(nil, p)

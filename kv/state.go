@@ -9,23 +9,23 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// State is the replicated state: all keys with their changes since the last
-// compaction, and leases. It is an rsm.StateMachine and a replicated.Querier. The
-// zero value is not ready: use NewState.
+// State is the state machine of the store. It holds all keys, their history
+// since the last compaction, and the leases. It implements rsm.StateMachine and
+// replicated.Querier. Create one with [NewState].
 //
 // # Revisions
 //
-// The first revision is 1, without keys. Each transaction that changes something
-// makes the next one, and so does each lease that ends with keys. The state of
-// any revision since the last compaction can be read, and its changes are told in
-// their order. A restored cluster skips revisions: see Renumber.
+// An empty store is at revision 1. Each transaction that modifies a key creates
+// the next revision, as does the end of a lease that has keys. Every revision
+// since the last compaction can be read and watched. A restored cluster skips
+// revisions; see [State.Renumber].
 //
 // # Time
 //
-// The time is a number of ticks, and only commands move it, as in package lock: a
-// command may say that its sender has seen the present tick for as long as a tick
-// takes at least. A lease that was renewed in a tick expires when TTL more have
-// passed in full, whoever leads the log.
+// The state reads no clock. As in package lock, it counts ticks: a command
+// advances the tick if its sender has observed the current one for a full tick
+// interval (Command.Seen). A lease expires TTL full ticks after the tick of its
+// last renewal, regardless of leader changes.
 type State struct {
 	tick, revision, compacted uint64
 	limits                    Limits
@@ -46,21 +46,21 @@ type State struct {
 	out    []byte
 }
 
-// NewState returns a state without keys.
+// NewState returns an empty state.
 func NewState() *State {
 	return &State{tick: 1, revision: 1, before: 1, limits: DefaultLimits, index: newIndex()}
 }
 
-// Revision returns the last revision.
+// Revision returns the latest revision.
 func (s *State) Revision() uint64 { return s.revision }
 
-// Usage returns how much memory the state takes, as Limits count it.
+// Usage returns the memory that counts against each of the limits.
 func (s *State) Usage() Limits { return Limits{s.size, s.recent} }
 
-// Limits returns the limits.
+// Limits returns the current memory limits.
 func (s *State) Limits() Limits { return s.limits }
 
-// Touched reports whether the last command has changed a key of the span.
+// Touched reports whether the last command modified a key in the span.
 func (s *State) Touched(span Span) bool {
 	for i := len(s.changes) - 1; i >= 0 && s.changes[i].ModRevision > s.before; i-- {
 		if span.Contains(s.changes[i].Key) {
@@ -70,7 +70,7 @@ func (s *State) Touched(span Span) bool {
 	return false
 }
 
-// TouchedKeys returns the keys that the last command has changed.
+// TouchedKeys returns the keys that the last command modified.
 func (s *State) TouchedKeys() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for i := len(s.changes) - 1; i >= 0 && s.changes[i].ModRevision > s.before; i-- {
@@ -81,7 +81,7 @@ func (s *State) TouchedKeys() iter.Seq[string] {
 	}
 }
 
-// Apply implements rsm.StateMachine. Its result is an Answer.
+// Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (s *State) Apply(_ uint64, command string) string {
 	s.before = s.revision
 	c, err := decodeCommand([]byte(command), &s.txn)
@@ -131,7 +131,7 @@ func (s *State) answer(o Outcome) Answer {
 	return Answer{Outcome: o, Tick: s.tick, Revision: s.revision, Compacted: s.compacted}
 }
 
-// readable says whether the state of a revision can be read.
+// readable returns Done if a revision can be read, and the reason otherwise.
 func (s *State) readable(revision uint64) Outcome {
 	switch {
 	case revision < s.compacted:
@@ -142,7 +142,7 @@ func (s *State) readable(revision uint64) Outcome {
 	return Done
 }
 
-// transact carries out a transaction that was in a command of the given size.
+// transact executes a transaction from a command of the given size.
 func (s *State) transact(t *Txn, user string, size int) string {
 	outcome, ops := s.choose(t)
 	changes, refused := s.prepare(ops, user)
@@ -165,7 +165,7 @@ func (s *State) transact(t *Txn, user string, size int) string {
 	return result
 }
 
-// maxKept is how large memory for answers may be to be used again.
+// maxKept is the size of the largest response buffer that is reused.
 const maxKept = 1 << 20
 
 // Among the operations that choose returns, these stand for a nested transaction
@@ -175,8 +175,8 @@ const (
 	kindThen
 )
 
-// choose decides all conditions, and returns the operations to carry out. Those of
-// nested transactions are among them.
+// choose evaluates all conditions and returns the operations to execute, with
+// nested transactions flattened.
 func (s *State) choose(t *Txn) (Outcome, []Op) {
 	outcome, ops := Done, t.Then
 	if !s.hold(t.If) {
@@ -252,8 +252,8 @@ func compare(a, b uint64) int {
 	return 0
 }
 
-// prepare finds out whether operations can be carried out, all of them or none,
-// and whether they change something. It makes room for what they put.
+// prepare checks that all operations can be executed, and reports whether they
+// modify a key. It makes room for their puts.
 func (s *State) prepare(ops []Op, user string) (changes bool, refused Outcome) {
 	room := uint64(0)
 	for i := range ops {
@@ -352,8 +352,7 @@ func (s *State) any(span Span) bool {
 	return false
 }
 
-// run carries out an operation that was prepared, and appends its Result to
-// s.out.
+// run executes a prepared operation and appends its Result to s.out.
 func (s *State) run(o *Op, size int) {
 	s.found = s.found[:0]
 	count := 0
@@ -417,8 +416,8 @@ func (s *State) put(o *Op, size int) *Pair {
 	return before
 }
 
-// keep returns a string that keeps not much more in memory than itself. It is part
-// of a command of the given size.
+// keep clones s if it would otherwise pin a much larger command of the given
+// size in memory.
 func keep(s string, size int) string {
 	if size-len(s) > pairOverhead/4 {
 		return strings.Clone(s)
@@ -467,9 +466,9 @@ func (s *State) forget() bool {
 	return true
 }
 
-// compact forgets what no read of the revision or a later one sees. The changes
-// of the revision itself are still told: who has read the state before it watches
-// from there.
+// compact discards the versions that reads at revision or later do not need. It
+// keeps the changes of revision itself, so a client that read the previous
+// revision can watch from there.
 func (s *State) compact(revision uint64) {
 	for _, p := range s.changes[:s.changed(revision+1)] {
 		h := s.index.get(p.Key)

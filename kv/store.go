@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// Store is a key-value store as its clients see it. Package kv/client has one.
+// Store is the client interface of a strongly consistent key-value store.
+// Package kv/client implements it.
 type Store interface {
-	// Txn carries out a transaction. It takes effect at most once.
+	// Txn executes a transaction. The transaction takes effect at most once.
 	Txn(ctx context.Context, t Txn) (Answer, error)
-	// Get carries out an operation that the function Get has made. The answer has
-	// one result. It sees all that was acknowledged before the call, or, if age is
-	// not 0, all that was acknowledged so long before it.
+	// Get executes an operation built by the function [Get]. The response has one
+	// result. If age is 0, the read is linearizable. Otherwise it sees at least
+	// the writes acknowledged more than age before the call.
 	Get(ctx context.Context, get Op, age time.Duration) (Answer, error)
-	// Watch tells the changes of a span from a revision on, or from now on if it is
-	// 0. Each element has all changes of one revision, so that the next watch can
-	// begin after it. The last element has an error: that of ctx, or ErrCompacted
-	// if the watcher was too slow.
+	// Watch yields the changes to a span, starting at revision from, or at the
+	// next revision if from is 0. Each element holds all changes of one revision,
+	// so a new watch can resume after it. The sequence ends with an error, such
+	// as ctx's error, or ErrCompacted if the watcher fell too far behind.
 	Watch(ctx context.Context, s Span, from uint64) iter.Seq2[Change, error]
 }
 
-// Change is what one revision has changed.
+// Change holds the changes made by one revision.
 type Change struct {
 	Revision uint64
-	// Pairs are in the order in which they were changed. A key that was deleted has
-	// Version 0.
+	// Pairs lists the changes in order. A deleted key has Version 0.
 	Pairs []Pair
 }

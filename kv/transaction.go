@@ -10,20 +10,19 @@ import (
 	"time"
 )
 
-// Reader reads for one run of a transaction's function. It is the store's side
-// of a Txn: it remembers or locks what was read.
+// Reader performs the reads of one attempt of a transaction function. A store
+// implements it to track or lock the keys that a [Txn] reads.
 type Reader interface {
-	// Read returns the pairs of a span, in the order of their keys. The caller
-	// does not change them.
+	// Read returns the pairs of a span in key order. The caller must not modify
+	// them.
 	Read(ctx context.Context, s Span) ([]Pair, error)
 }
 
-// Pending is the revision of what a running transaction has written itself.
+// Pending is the revision of a running transaction's own uncommitted writes.
 const Pending = math.MaxUint64
 
-// ErrNotRunning means that a Txn is used outside of the function that it was
-// given to.
-var ErrNotRunning = errors.New("the transaction is not running: use it only in the function that it is given to")
+// ErrNotRunning means that a [Txn] was used outside its transaction function.
+var ErrNotRunning = errors.New("the transaction is not running: use it only inside the transaction function")
 
 // running is a transaction whose function has not returned.
 type running struct {
@@ -32,12 +31,13 @@ type running struct {
 	writes []Op
 }
 
-// Begin returns a transaction for a function to read and write through. It is
-// for stores. The transaction must not be used by several goroutines at once.
+// Begin returns a running transaction that reads through r and buffers its
+// writes. It is for store implementations. The transaction is not safe for
+// concurrent use.
 func Begin(r Reader) *Txn { return &Txn{running: &running{reader: r}} }
 
-// End ends what Begin began, and returns the puts and deletions to commit: one
-// for each key, in the order of the keys. It is for stores.
+// End finishes a transaction started by [Begin] and returns the writes to
+// commit, one per key, in key order. It is for store implementations.
 func (t *Txn) End() ([]Op, error) {
 	r := t.running
 	if r == nil {
@@ -45,7 +45,7 @@ func (t *Txn) End() ([]Op, error) {
 	}
 	t.running = nil
 	if len(t.If)+len(t.Then)+len(t.Else) > 0 {
-		return nil, errors.New("kv: a transaction's function has set If, Then or Else: expected calls of Put and Delete")
+		return nil, errors.New("kv: the transaction function set If, Then or Else: call Put and Delete instead")
 	}
 	return r.writes, nil
 }
@@ -80,8 +80,8 @@ func (r *running) find(key string) (at int, found bool) {
 	return slices.BinarySearchFunc(r.writes, key, func(o Op, key string) int { return strings.Compare(o.Key, key) })
 }
 
-// Value reads a key in the running transaction. The error is ErrNotFound if it is
-// not there.
+// Value reads a key in the running transaction. It returns ErrNotFound if the
+// key does not exist.
 func (t *Txn) Value(ctx context.Context, key string) (string, error) {
 	pairs, err := t.Read(ctx, Span{Key: key})
 	switch {
@@ -93,8 +93,8 @@ func (t *Txn) Value(ctx context.Context, key string) (string, error) {
 	return pairs[0].Value, nil
 }
 
-// Read reads the keys of a span in the running transaction, in their order. It
-// sees the transaction's own changes, with the revision Pending.
+// Read reads a span in the running transaction, in key order. It sees the
+// transaction's own writes, with revision [Pending].
 func (t *Txn) Read(ctx context.Context, s Span) ([]Pair, error) {
 	r := t.running
 	if r == nil {
@@ -125,11 +125,11 @@ func (t *Txn) Read(ctx context.Context, s Span) ([]Pair, error) {
 	return append(pairs, stored...), nil
 }
 
-// Get implements Source by Read. The operation must have only a span, and the age
-// does not matter.
+// Get implements [Source] by calling Read. The operation must have no options,
+// and the age is ignored.
 func (t *Txn) Get(ctx context.Context, get Op, _ time.Duration) (Answer, error) {
 	if get != Get(get.Span) {
-		return Answer{}, errors.New("kv: a running transaction reads whole spans as they are now: expected an operation as Get returns it")
+		return Answer{}, errors.New("kv: a read in a running transaction cannot set Revision, Limit or Without: pass kv.Get(span)")
 	}
 	pairs, err := t.Read(ctx, get.Span)
 	if err != nil {

@@ -2,13 +2,13 @@ package kv
 
 import "slices"
 
-// Txn is a transaction: if all conditions hold, the operations of Then are
-// carried out, otherwise those of Else. All changes have one revision. Operations
-// see the changes of those before them; conditions see none.
+// Txn is a conditional transaction. If all conditions hold, it executes Then;
+// otherwise it executes Else. All its writes share one revision. An operation
+// sees the writes of earlier operations; conditions do not.
 //
-// A store that runs a function as a transaction gives it a Txn that is running.
-// The function leaves the fields alone. It reads and writes by the methods, or by
-// [Map.In] and [Ref].
+// A store that runs a function as a transaction passes it a running Txn. The
+// function must not set the fields. It reads and writes through the methods,
+// [Map.In] or [Ref].
 type Txn struct {
 	If         []Condition
 	Then, Else []Op
@@ -16,36 +16,36 @@ type Txn struct {
 	running *running
 }
 
-// MaxOps is how many conditions a transaction has at most, and how many operations
-// in Then and in Else. Its nested transactions together have at most as many
-// conditions and operations.
+// MaxOps is the maximum length of each of If, Then and Else. It also limits the
+// total number of conditions and operations in nested transactions.
 const MaxOps = 1 << 16
 
-// MaxDepth is how deep transactions may be nested.
+// MaxDepth is the maximum nesting depth of transactions.
 const MaxDepth = 128
 
-// MaxAnswer is how many bytes of pairs a transaction returns at most. Every node
-// computes the answer, and keeps it until the client has it.
+// MaxAnswer is the maximum size of the pairs that a transaction returns, in
+// bytes. The limit exists because every node computes the response and keeps it
+// until the client has received it.
 const MaxAnswer = 32 << 20
 
-// Target is what a condition is about.
+// Target is the field of a [Pair] that a condition tests.
 type Target byte
 
 // The targets.
 const (
-	// Version is Pair.Version, 0 for a key that is not there.
+	// Version is Pair.Version, or 0 for a missing key.
 	Version Target = iota + 1
-	// CreateRevision is Pair.CreateRevision, 0 for a key that is not there.
+	// CreateRevision is Pair.CreateRevision, or 0 for a missing key.
 	CreateRevision
-	// ModRevision is Pair.ModRevision, 0 for a key that is not there.
+	// ModRevision is Pair.ModRevision, or 0 for a missing key.
 	ModRevision
-	// Value is Pair.Value. No condition on it holds for a key that is not there.
+	// Value is Pair.Value. A condition on it always fails for a missing key.
 	Value
-	// Lease is Pair.Lease, 0 for a key that is not there.
+	// Lease is Pair.Lease, or 0 for a missing key.
 	Lease
 )
 
-// Relation is how the target must compare with what a condition names.
+// Relation is the comparison operator of a condition.
 type Relation byte
 
 // The relations.
@@ -56,24 +56,24 @@ const (
 	NotEqual
 )
 
-// Condition is a condition on a key, or on each key of a span. On a span without
-// keys it is one on a key that is not there.
+// Condition tests a key, or every key of a span. An empty span is tested like a
+// missing key.
 type Condition struct {
 	Span
 	Target   Target
 	Relation Relation
-	// Number is what the target is compared with, or Text if the target is Value.
+	// Number is the operand of the comparison. If Target is Value, Text is the
+	// operand instead.
 	Number uint64
 	Text   string
 }
 
-// Missing is the condition that a key is not there.
+// Missing returns the condition that a key does not exist.
 func Missing(key string) Condition {
 	return Condition{Span: Span{Key: key}, Target: Version, Relation: Equal}
 }
 
-// Unchanged is the condition that a revision was the last to change a key: the
-// ModRevision of a Pair that was read.
+// Unchanged returns the condition that a key's ModRevision equals revision.
 func Unchanged(key string, revision uint64) Condition {
 	return Condition{Span: Span{Key: key}, Target: ModRevision, Relation: Equal, Number: revision}
 }
@@ -89,33 +89,35 @@ const (
 	KindTxn
 )
 
-// Op is one operation of a transaction. The functions Get, Put, Delete and
-// Nested make one. Fields that are not for its kind are zero.
+// Op is one operation of a transaction. Build it with [Get], [Put], [Delete] or
+// [Nested]. Fields that do not apply to its kind must be zero.
 type Op struct {
 	Kind Kind
-	// Span is what is read or deleted. A put has the one key Span.Key.
+	// Span is the range to read or delete. A put uses only Span.Key.
 	Span
-	// Value and Lease are what is put. A Lease other than 0 must exist.
+	// Value is the value to put, and Lease is the lease to attach the key to, or
+	// 0. The lease must exist.
 	Value string
 	Lease uint64
-	// Keep has a put leave the value or the lease as they are. The key must be there.
+	// Keep makes a put preserve the current value or lease. The key must exist.
 	Keep Keep
-	// Revision is that whose state is read, 0 for the present one.
+	// Revision is the revision to read at, or 0 for the latest.
 	Revision uint64
-	// Limit is how many pairs a read returns at most, 0 for all.
+	// Limit is the maximum number of pairs to return, or 0 for no limit.
 	Limit uint64
-	// Without leaves out values, or pairs: then a read only counts.
+	// Without omits the values from a read, or the pairs, which leaves only the
+	// count.
 	Without Without
-	// Previous asks a put or delete for the pairs that it has replaced or deleted.
+	// Previous makes a put or delete return the previous pairs.
 	Previous bool
-	// Txn is the transaction that is nested.
+	// Txn is the nested transaction.
 	Txn *Txn
 }
 
-// Keep says what a put leaves as it is.
+// Keep selects the fields that a put preserves.
 type Keep byte
 
-// What a put can leave as it is.
+// The values of Op.Keep.
 const (
 	KeepNothing Keep = iota
 	KeepValue
@@ -123,31 +125,32 @@ const (
 	KeepBoth
 )
 
-// Without says what a read leaves out.
+// Without selects the data that a read omits.
 type Without byte
 
-// What a read can leave out.
+// The values of Op.Without.
 const (
 	WithoutNothing Without = iota
 	WithoutValues
 	WithoutPairs
 )
 
-// Get reads the keys of a span.
+// Get returns an operation that reads the keys of a span.
 func Get(s Span) Op { return Op{Kind: KindGet, Span: s} }
 
-// Put sets a key.
+// Put returns an operation that sets a key.
 func Put(key, value string) Op { return Op{Kind: KindPut, Span: Span{Key: key}, Value: value} }
 
-// Delete deletes the keys of a span.
+// Delete returns an operation that deletes the keys of a span.
 func Delete(s Span) Op { return Op{Kind: KindDelete, Span: s} }
 
-// Nested is a transaction within another one. Its conditions, too, see no change
-// of the outer one. Its Result has Count 1 if they hold and 0 if not, and is
-// followed by the results of the operations that it has carried out.
+// Nested returns an operation that runs t inside another transaction. The
+// conditions of t do not see the outer transaction's writes. Its [Result] has
+// Count 1 if they hold and 0 otherwise, and is followed by the results of the
+// operations that t executed.
 func Nested(t Txn) Op { return Op{Kind: KindTxn, Txn: &t} }
 
-// ReadOnly reports whether a transaction only reads, whichever conditions hold.
+// ReadOnly reports whether neither branch of the transaction writes.
 func (t *Txn) ReadOnly() bool {
 	writes := func(o Op) bool { return o.Kind != KindGet && (o.Txn == nil || !o.Txn.ReadOnly()) }
 	return !slices.ContainsFunc(t.Then, writes) && !slices.ContainsFunc(t.Else, writes)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Codec turns values of a Go type into those of a store.
+// Codec converts between values of type T and stored strings.
 type Codec[T any] interface {
 	Encode(value T) (string, error)
 	Decode(s string) (T, error)
@@ -29,11 +29,12 @@ func (JSON[T]) Decode(s string) (value T, err error) {
 	return value, json.Unmarshal([]byte(s), &value)
 }
 
-// Map is a part of a store with values of one Go type: the keys that begin with a
-// prefix, which is left out everywhere.
+// Map gives typed access to the keys under a prefix. Keys passed to and
+// returned by its methods omit the prefix.
 //
-// Keys that are Causal or Eventual have no revisions, so these are 0. For them
-// Create, Replace, GetWithin and Watch return ErrConsistency.
+// Causal and Eventual keys have no revisions. For them, revisions are reported
+// as 0, and Create, Replace, Watch and GetWithin with a nonzero age return
+// ErrConsistency.
 type Map[T any] struct {
 	prefix      string
 	consistency Consistency
@@ -44,13 +45,14 @@ type Map[T any] struct {
 	err    error
 }
 
-// In returns the part of a store below a prefix, such as "users/". Its keys are
-// Strong, unless one other consistency is given.
+// In returns a map of the keys under a prefix, such as "users/", with values
+// encoded as JSON. It accepts at most one consistency level; the default is
+// Strong.
 func In[T any](s Source, prefix string, c ...Consistency) *Map[T] {
 	return InWith(s, prefix, Codec[T](JSON[T]{}), c...)
 }
 
-// InWith is In with a codec other than JSON.
+// InWith is like [In] but uses the given codec.
 func InWith[T any](s Source, prefix string, codec Codec[T], c ...Consistency) *Map[T] {
 	m := &Map[T]{prefix: prefix, codec: codec}
 	switch len(c) {
@@ -58,14 +60,15 @@ func InWith[T any](s Source, prefix string, codec Codec[T], c ...Consistency) *M
 	case 1:
 		m.consistency = c[0]
 	default:
-		m.err = fmt.Errorf("the consistencies %v were given, expected one", c)
+		m.err = fmt.Errorf("got the consistency levels %v, expected at most one", c)
 		return m
 	}
 	m.keeper, m.err = keeperOf(s, m.consistency)
 	return m
 }
 
-// In returns the map as a running transaction sees and changes it.
+// In returns a copy of the map that reads and writes through the running
+// transaction t.
 func (m *Map[T]) In(t *Txn) *Map[T] {
 	inside := *m
 	if m.err == nil {
@@ -74,14 +77,14 @@ func (m *Map[T]) In(t *Txn) *Map[T] {
 	return &inside
 }
 
-// Merging returns the map with a function that makes one value of two that were
-// written concurrently. Reads call it with such values in the same order at every
-// node. Both may stem from one earlier value, so merge must not count that twice:
-// the union of sets is right, the sum of numbers is not.
+// Merging returns a copy of the map that resolves concurrent writes with merge.
+// Reads pass the values to merge in the same order on every node. Both values
+// may derive from the same earlier value, which merge must not count twice: set
+// union is correct, addition is not.
 //
-// Without such a function the last writer wins: reads do not show the other
-// values, and the next write removes them, although they were acknowledged. Keys
-// that are Strong never have two values.
+// Without a merge function, the last writer wins: reads hide the other values
+// and the next write discards them, even though they were acknowledged. Strong
+// keys never have concurrent values.
 func (m *Map[T]) Merging(merge func(older, newer T) T) *Map[T] {
 	merging := *m
 	merging.merge = merge
@@ -92,9 +95,10 @@ func (m *Map[T]) Merging(merge func(older, newer T) T) *Map[T] {
 type Entry[T any] struct {
 	Key   string
 	Value T
-	// Revision is the last that has changed the key.
+	// Revision is the revision that last modified the key.
 	Revision uint64
-	// Deleted says that it has deleted the key. Only watches tell such entries.
+	// Deleted reports that Revision deleted the key. Only Watch returns such
+	// entries.
 	Deleted bool
 }
 
@@ -108,9 +112,9 @@ func (m *Map[T]) entry(h *held) (e Entry[T], err error) {
 		value, err := m.codec.Decode(text)
 		switch {
 		case err != nil && m.consistency == Strong:
-			return e, fmt.Errorf("the value of revision %d: %w", h.revision, err)
+			return e, fmt.Errorf("decode the value of revision %d: %w", h.revision, err)
 		case err != nil:
-			return e, fmt.Errorf("the value: %w", err)
+			return e, fmt.Errorf("decode the value: %w", err)
 		case i > 0:
 			value = m.merge(e.Value, value)
 		}
@@ -123,12 +127,12 @@ func (m *Map[T]) fail(do, key string, err error) error {
 	return fmt.Errorf("kv: %s %.100q: %w", do, m.prefix+key, err)
 }
 
-// Get reads a key. The error is ErrNotFound if it is not there.
+// Get reads a key. It returns ErrNotFound if the key does not exist.
 func (m *Map[T]) Get(ctx context.Context, key string) (Entry[T], error) {
 	return m.GetWithin(ctx, key, 0)
 }
 
-// GetWithin is Get, but the state may be as old as age: see Store.
+// GetWithin is like Get, but the result may be stale by up to age. See [Store].
 func (m *Map[T]) GetWithin(ctx context.Context, key string, age time.Duration) (Entry[T], error) {
 	e, _, err := m.get(ctx, key, age)
 	if err == nil && e.Deleted {
@@ -151,15 +155,16 @@ func (m *Map[T]) get(ctx context.Context, key string, age time.Duration) (e Entr
 	return e, h, err
 }
 
-// All reads all keys in their order, as they are in one revision: watch from the
-// next one to follow them. Keys that are not Strong are read one by one.
+// All returns all entries in key order, as of the returned revision. To follow
+// later changes, watch from the next revision. Causal and Eventual keys are
+// read one at a time, so they do not form a snapshot.
 func (m *Map[T]) All(ctx context.Context) (entries []Entry[T], revision uint64, err error) {
 	var keys []held
 	if err = m.err; err == nil {
 		keys, revision, err = m.keeper.all(ctx, m.prefix)
 	}
 	if err != nil {
-		return nil, 0, m.fail("get all of", "", err)
+		return nil, 0, m.fail("list", "", err)
 	}
 	entries = make([]Entry[T], len(keys))
 	for i := range entries {
@@ -175,13 +180,14 @@ func (m *Map[T]) Put(ctx context.Context, key string, value T) (revision uint64,
 	return m.write("put", key, value, func(text string) (uint64, error) { return m.keeper.put(ctx, m.prefix+key, text) })
 }
 
-// Create sets a key that is not there. The error is ErrChanged if it is.
+// Create sets a key that does not exist yet. It returns ErrChanged if the key
+// exists.
 func (m *Map[T]) Create(ctx context.Context, key string, value T) (revision uint64, err error) {
 	return m.write("create", key, value, func(text string) (uint64, error) { return m.keeper.replace(ctx, m.prefix+key, text, 0) })
 }
 
-// Replace sets a key if the revision was the last to change it: that of an Entry
-// that was read. Otherwise the error is ErrChanged.
+// Replace sets a key if it was last modified at revision, which usually comes
+// from an [Entry]. Otherwise it returns ErrChanged.
 func (m *Map[T]) Replace(ctx context.Context, key string, value T, revision uint64) (newRevision uint64, err error) {
 	return m.write("replace", key, value, func(text string) (uint64, error) { return m.keeper.replace(ctx, m.prefix+key, text, revision) })
 }
@@ -201,12 +207,13 @@ func (m *Map[T]) write(do, key string, value T, put func(text string) (uint64, e
 	return revision, nil
 }
 
-// Update changes a key by a function, which is given the present value, or the
-// zero value if the key is not there. An error of change ends Update.
+// Update reads a key, calls change with its value, and writes the result. If
+// the key does not exist, change receives the zero value. If change fails,
+// Update writes nothing and returns the error.
 //
-// If the key is Strong, change is called again when somebody else has changed the
-// key meanwhile. Otherwise it is called once, and both values are kept: see
-// Merging.
+// For a Strong key, Update retries after a concurrent write, so change may run
+// several times. For other keys, change runs once and concurrent values are
+// both kept; see [Map.Merging].
 func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (Entry[T], error) {
 	for {
 		e, old, err := m.get(ctx, key, 0)
@@ -224,9 +231,9 @@ func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, erro
 	}
 }
 
-// Delete deletes a key and returns the revision. The error is ErrNotFound if it is
-// not there. If the key is not Strong, the values that a read returns are deleted,
-// and those that are written concurrently stay.
+// Delete deletes a key and returns the revision. It returns ErrNotFound if the
+// key does not exist. For a Causal or Eventual key, it deletes the values that
+// a read returns; concurrent writes survive.
 func (m *Map[T]) Delete(ctx context.Context, key string) (revision uint64, err error) {
 	if err = m.err; err == nil {
 		revision, err = m.keeper.delete(ctx, m.prefix+key)
@@ -237,11 +244,13 @@ func (m *Map[T]) Delete(ctx context.Context, key string) (revision uint64, err e
 	return revision, nil
 }
 
-// Watch tells all changes from a revision on, or from now on if it is 0: see
-// Store. After ErrCompacted, read All again and watch from the revision after it.
-// An entry whose value cannot be decoded has an error, and the watch goes on.
-// Changes of one revision come one after the other: a watch that goes on from the
-// revision of an entry tells all of them again.
+// Watch yields all changes starting at revision from, or at the next revision
+// if from is 0. See [Store]. After ErrCompacted, call All and watch from the
+// revision after the one it returns.
+//
+// A value that cannot be decoded yields an error, and the watch continues. The
+// changes of one revision are yielded one at a time; a watch that resumes at
+// that revision yields all of them again.
 func (m *Map[T]) Watch(ctx context.Context, from uint64) iter.Seq2[Entry[T], error] {
 	return func(yield func(Entry[T], error) bool) {
 		if m.err != nil {

@@ -2,15 +2,15 @@ package kv
 
 import "slices"
 
-// This file has what a store needs that joins several states by transactions, as
-// package kv/shard does.
+// This file supports transactions across several states, for package kv/shard.
 
 // Compacted returns the revision of the last compaction, or 0.
 func (s *State) Compacted() uint64 { return s.compacted }
 
-// ChangedSince reports whether a later revision may have changed a key of the
-// span. It is exact unless a compaction has passed the revision: then deletions
-// are forgotten, and only a single key that is there can be found unchanged.
+// ChangedSince reports whether a key of the span may have changed after
+// revision. The result is exact unless revision has been compacted. Compaction
+// discards deletions, so in that case only a single existing key can be
+// reported as unchanged.
 func (s *State) ChangedSince(span Span, revision uint64) bool {
 	if revision >= s.revision {
 		return false
@@ -25,8 +25,8 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 	return revision < s.compacted && (span.End != "" || !found)
 }
 
-// Visible reads a span as it would be without the revisions for which visible
-// returns false. The revisions up to the compaction must be visible.
+// Visible reads a span, ignoring the revisions for which visible returns false.
+// visible must return true for all revisions up to the last compaction.
 func (s *State) Visible(span Span, visible func(revision uint64) bool) []Pair {
 	var pairs []Pair
 	for h := range s.index.within(span) {
@@ -43,8 +43,8 @@ func (s *State) Visible(span Span, visible func(revision uint64) bool) []Pair {
 	return pairs
 }
 
-// MakeRoom forgets old changes until Limits.Total has room for the puts among the
-// operations, and reports whether it has.
+// MakeRoom compacts old history until the puts in ops fit within Limits.Total,
+// and reports whether they fit.
 func (s *State) MakeRoom(ops []Op) bool {
 	room := uint64(0)
 	for i := range ops {

@@ -2,38 +2,37 @@ package kv
 
 import "context"
 
-// Weak is a store that accepts writes without agreeing on their order. Writes to
-// one key that do not know of each other leave several values, until a later
-// write replaces them. Its methods may be called by several goroutines at once.
+// Weak is a store that accepts writes without agreeing on their order.
+// Concurrent writes to a key leave several values, called siblings, until a
+// later write replaces them. A Weak is safe for concurrent use.
 type Weak interface {
-	// Read returns the values of a key. A key that is not there has none.
+	// Read returns the values of a key. A missing key has no values.
 	Read(ctx context.Context, key string) (Siblings, error)
-	// Write replaces values of a key. An error is rsm.ErrNotApplied or
+	// Write replaces values of a key. Every error matches rsm.ErrNotApplied or
 	// rsm.ErrUnknown.
 	Write(ctx context.Context, w Write) error
-	// Keys returns the keys that begin with a prefix and have a value, in order.
-	// They need not be those of one moment.
+	// Keys returns the existing keys under a prefix, in order. The result is not
+	// a consistent snapshot.
 	Keys(ctx context.Context, prefix string) ([]string, error)
 }
 
 // Siblings are the values of a key that no write has replaced.
 type Siblings struct {
-	// Values have the same order at every replica, the one that was written last
-	// at the end.
+	// Values are in the same order on every replica, with the latest last.
 	Values []string
-	// Context names the writes that the reader has seen. It is opaque, and for
-	// this key only.
+	// Context identifies the writes that the reader has seen. It is opaque and
+	// valid only for this key.
 	Context string
 }
 
-// Write is a change of a key of a Weak store.
+// Write is a put or delete in a [Weak] store.
 type Write struct {
 	Key, Value string
 	// Delete removes values and adds none.
 	Delete bool
-	// Context is that of the Siblings that are replaced, "" for none.
+	// Context is the Siblings.Context of the values to replace, or "" to replace
+	// none.
 	Context string
-	// Blind replaces the values that a read would return now, instead of those of
-	// Context.
+	// Blind ignores Context and replaces the values that a read would return now.
 	Blind bool
 }

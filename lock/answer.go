@@ -6,26 +6,26 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Outcome says what became of a command, or how a request stands.
+// Outcome is the status of a command or of a lock request.
 type Outcome byte
 
 // The outcomes.
 const (
-	// Malformed means that the bytes were no command, or one that Check refuses.
+	// Malformed means that the command could not be decoded or failed Check.
 	Malformed Outcome = iota
 	// Done means that a session was opened, renewed or closed, or that a request
-	// has ended.
+	// was released.
 	Done
 	// Granted means that the request holds the lock.
 	Granted
-	// Waiting means that the request is in the queue.
+	// Waiting means that the request is queued.
 	Waiting
-	// Busy means that the lock was not free for a request that does not wait.
+	// Busy means that a request with Acquire.Try found the lock unavailable.
 	Busy
 	// Absent means that the session has no such request: it was released, or the
-	// session acquires no more.
+	// session accepts no more requests.
 	Absent
-	// Gone means that there is no such session: it has expired or was closed.
+	// Gone means that the session has expired or was closed.
 	Gone
 	lastOutcome = Gone
 )
@@ -38,33 +38,34 @@ func (o Outcome) String() string {
 	return names[o]
 }
 
-// Grant is a lock that is held.
+// Grant describes a granted lock.
 type Grant struct {
 	Token Token
-	// Permit is the holder's place among those that hold the lock at the same
-	// time, from 0. It is below every holder's limit.
+	// Permit is the holder's slot among the concurrent holders, counted from 0.
+	// It is less than the holder's limit.
 	Permit uint64
 }
 
-// Answer is what a Table answers to a command, and to the question Standing.
+// Answer is a [Table]'s response to a command or a [Standing] query.
 type Answer struct {
 	Outcome Outcome
-	// Tick is the time of the table after the command.
+	// Tick is the table's logical time after the command.
 	Tick uint64
-	// Session is the number of the session that was opened.
+	// Session is the ID of the session that [Open] created.
 	Session uint64
-	// Grant is not zero if the outcome is Granted.
+	// Grant is set if the outcome is Granted.
 	Grant Grant
 }
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of a.
 func (a Answer) Encode() string {
 	b := append(make([]byte, 0, 32), byte(a.Outcome))
 	b = wire.AppendUints(b, a.Tick, a.Session, uint64(a.Grant.Token), a.Grant.Permit)
 	return string(b)
 }
 
-// DecodeAnswer reads what Answer.Encode has written. It takes any bytes.
+// DecodeAnswer decodes the output of [Answer.Encode]. It returns an error for
+// malformed input.
 func DecodeAnswer(s string) (Answer, error) {
 	r := wire.NewReader([]byte(s))
 	a := Answer{Outcome: Outcome(r.Byte("outcome"))}
@@ -73,5 +74,5 @@ func DecodeAnswer(s string) (Answer, error) {
 	}
 	a.Tick, a.Session = r.Uvarint("tick"), r.Uvarint("session")
 	a.Grant = Grant{Token(r.Uvarint("token")), r.Uvarint("permit")}
-	return wire.Finish(r, "lock: decode an answer", a)
+	return wire.Finish(r, "lock: decode response", a)
 }

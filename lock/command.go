@@ -9,25 +9,24 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Command is a command to a [Table].
+// Command is an entry of the replicated log that a [Table] applies.
 type Command struct {
 	Stamp
 	Op
 }
 
-// Stamp is what a command says of time. Both clocks are read by whoever makes
-// the command.
+// Stamp holds the sender's clock readings.
 type Stamp struct {
-	// Seen is a tick that the sender has seen for at least the duration Tick, by
-	// its monotonic clock, or 0: see Lease.Seen.
+	// Seen is a tick that the sender has observed for at least [Tick] on its
+	// monotonic clock, or 0. See [Lease.Seen].
 	Seen uint64
-	// Wall is the wall clock in microseconds since 1970. Only numbers that are
-	// given out depend on it, never who holds a lock: see Table.
+	// Wall is the sender's wall clock, in microseconds since the Unix epoch. It
+	// affects session IDs and tokens, but never who holds a lock. See [Table].
 	Wall uint64
 }
 
-// Op is what a command does: Open, Renew, Acquire, Release or Close. Each but
-// Open is part of a session, and renews it.
+// Op is the operation of a command: [Open], [Renew], [Acquire], [Release] or
+// [Close]. Acquire and Release also renew their session.
 type Op interface {
 	kind() byte
 	appendTo(b []byte) []byte
@@ -35,51 +34,54 @@ type Op interface {
 }
 
 type (
-	// Open begins a session.
+	// Open creates a session.
 	Open struct {
-		// TTL is how many ticks the session lives without a command: 1 to MaxTTL.
+		// TTL is the number of ticks that the session survives without a command,
+		// from 1 to MaxTTL.
 		TTL uint64
 	}
 	// Renew keeps a session alive.
 	Renew struct{ Session uint64 }
-	// Acquire asks for a lock.
+	// Acquire requests a lock.
 	Acquire struct {
 		Session uint64
-		// Request is the client's number for this request: one that the session has
-		// not used before, and not 0.
+		// Request is a nonzero ID, chosen by the client, that the session has not
+		// used before.
 		Request uint64
-		// Name is that of the lock: 1 to MaxName bytes.
+		// Name is the name of the lock, 1 to MaxName bytes long.
 		Name string
-		// Limit is how many may hold the lock at the same time, this one included: 1
-		// for a lock of one's own, or more. Every holder's limit counts. Requests with
-		// the limit Unlimited hold the lock together, but not beside others.
+		// Limit is the maximum number of concurrent holders, including this one: 1
+		// for an exclusive lock, more for a semaphore. The limits of all holders
+		// apply. Requests with the limit Unlimited share the lock only with each
+		// other.
 		Limit uint64
-		// Try has the request fail instead of wait.
+		// Try makes the request fail instead of waiting.
 		Try bool
-		// Note is for others to read: at most MaxNote bytes.
+		// Note is shown to callers of [Who]. It is at most MaxNote bytes long.
 		Note string
 	}
-	// Release gives a lock back, or leaves the queue.
+	// Release releases a lock or cancels a queued request.
 	Release struct {
 		Session uint64
 		Request uint64
-		// Last says that the session acquires no more: an Acquire that comes later,
-		// because it was delayed, has no effect.
+		// Last stops the session from accepting new requests, so that a delayed
+		// Acquire has no effect.
 		Last bool
 	}
-	// Close ends a session and releases all that it has.
+	// Close ends a session and releases all its requests.
 	Close struct{ Session uint64 }
 )
 
-// Unlimited is the Limit of those that may hold a lock together in any number.
+// Unlimited is the Limit of a shared lock, which any number of readers may
+// hold.
 const Unlimited = math.MaxUint64
 
-// Limits of commands.
+// Upper bounds for the fields of commands.
 const (
 	MaxTTL  = 1 << 20 // in ticks: about six days
 	MaxName = 1 << 10 // in bytes
 	MaxNote = 1 << 12 // in bytes
-	// maxWall leaves as many numbers again before tokens are no int64.
+	// maxWall leaves 2^62 further tokens before they overflow an int64.
 	maxWall = 1 << 62
 )
 
@@ -114,7 +116,7 @@ func (o Release) appendTo(b []byte) []byte {
 	return wire.AppendBool(binary.AppendUvarint(b, o.Request), o.Last)
 }
 
-// Encode returns the encoding, which is what is given to the log.
+// Encode returns the binary encoding of c, which is proposed to the log.
 func (c Command) Encode() string {
 	b := append(make([]byte, 0, 64), c.kind())
 	b = binary.AppendUvarint(b, c.Seen)
@@ -122,10 +124,10 @@ func (c Command) Encode() string {
 	return string(c.appendTo(b))
 }
 
-// Check returns an error that says what is wrong with a command, or nil.
+// Check returns an error if the command is invalid.
 func (c Command) Check() error {
 	if c.Op == nil {
-		return fmt.Errorf("lock: a command does nothing: expected an Op")
+		return fmt.Errorf("lock: Command.Op is nil, expected an Op")
 	}
 	err := c.check()
 	if err == nil && c.Wall > maxWall {
@@ -151,13 +153,13 @@ func (Close) check() error   { return nil }
 func (o Acquire) check() error {
 	var wrong []string
 	if o.Request == 0 {
-		wrong = append(wrong, "the request has the number 0")
+		wrong = append(wrong, "the request ID is 0")
 	}
 	if err := CheckName(o.Name); err != nil {
 		wrong = append(wrong, err.Error())
 	}
 	if o.Limit == 0 {
-		wrong = append(wrong, "the limit is 0, so that nobody could hold the lock")
+		wrong = append(wrong, "the limit is 0, expected at least 1")
 	}
 	if len(o.Note) > MaxNote {
 		wrong = append(wrong, fmt.Sprintf("the note has %d bytes, expected at most %d", len(o.Note), MaxNote))
@@ -168,15 +170,16 @@ func (o Acquire) check() error {
 	return nil
 }
 
-// CheckName returns an error if a lock cannot have the name.
+// CheckName returns an error if name is not a valid lock name.
 func CheckName(name string) error {
 	if name == "" || len(name) > MaxName {
-		return fmt.Errorf("the name of the lock has %d bytes, expected 1 to %d", len(name), MaxName)
+		return fmt.Errorf("the lock name has %d bytes, expected 1 to %d", len(name), MaxName)
 	}
 	return nil
 }
 
-// DecodeCommand reads what Command.Encode has written. It takes any bytes.
+// DecodeCommand decodes the output of [Command.Encode]. It returns an error for
+// malformed input or an invalid command.
 func DecodeCommand(s string) (Command, error) {
 	r := wire.NewReader([]byte(s))
 	kind := r.Byte("kind of command")

@@ -4,8 +4,8 @@ import "context"
 
 type tokenKey struct{}
 
-// WithToken returns a context that carries a fencing token, for what is called
-// with it. The context of a lock that is held carries its token.
+// WithToken returns a context that carries a fencing token. The context of a
+// held lock already carries its token.
 func WithToken(ctx context.Context, token Token) context.Context {
 	return context.WithValue(ctx, tokenKey{}, token)
 }

@@ -1,17 +1,20 @@
-// Package lock is a lock service on a replicated log: locks for one or for many,
-// semaphores and elections, first come first served, with fencing tokens.
+// Package lock is the state machine of a lock service, for protocol authors;
+// applications take locks with [github.com/tenet-go/tenet/lock/client].
 //
-// Users take locks by package lock/client, and put a [Guard] in front of what the
-// locks protect, or what package lock/fence has for databases and HTTP.
+// The service offers exclusive and shared locks, semaphores and leader
+// election, granted in FIFO order. Each grant comes with a fencing [Token].
 //
-// A [Table] is the replicated state, an rsm.StateMachine. It depends on the
-// commands alone: time, too, comes with them. A [Lease] is what a client may
-// believe of its session, by its own clock.
+// Applications use this package for [Guard], which protects a resource in the
+// same process from holders that have lost the lock:
 //
-// # Files, in reading order
+//	var guard lock.Guard
+//	err := guard.Do(held.Token(), write) // ErrOldToken if the token is stale
 //
-//   - token.go, context.go, guard.go: [Token] and [Guard]
-//   - command.go, answer.go, question.go: what clients say to a table, and hear
-//   - table.go, session.go, queue.go: [Table]; snapshot.go: its snapshots
-//   - lease.go: [Lease]
+// For databases and HTTP services, use [github.com/tenet-go/tenet/lock/fence].
+//
+// [Table] is the deterministic rsm.StateMachine. It reads no clock; commands
+// advance its time. [Lease] computes how long a client may rely on its session.
+// Mutual exclusion assumes bounded clock drift, but fencing does not.
+//
+// See docs/lock.md, and the specification in spec/lock.
 package lock

@@ -9,22 +9,23 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// ErrOldToken means that somebody else has had the lock since: the caller holds
-// it no more, whatever it believes.
+// ErrOldToken means that a fencing token is stale: another client has acquired
+// the lock since.
 var ErrOldToken = errors.New("old fencing token")
 
-// Guard stands in front of what a lock protects, and lets nobody pass who has
-// lost the lock. Holding the lock is not enough: a process can pause between its
-// last look at the lock and its write, for longer than the lock lives.
+// Guard protects a resource by rejecting stale fencing tokens. A lock alone is
+// not enough, because a process can pause after it checks the lock and resume
+// its write after the lock has expired.
 //
-// A Guard must live as long as what it guards. If that is kept when the process
-// ends, keep Highest with it, and begin with NewGuard; package fence does so in a
-// database. The zero Guard is ready for use. A Guard must not be copied.
+// A Guard must last as long as its resource. If the resource outlives the
+// process, persist [Guard.Highest] with it and restore it with [NewGuard];
+// package fence does the equivalent in a database. The zero Guard is ready to
+// use. A Guard must not be copied.
 type Guard struct {
 	mu      sync.Mutex
 	highest Token
-	// inside is how many calls run. All have the token current, and their contexts
-	// end with lost, which is ended by lose.
+	// inside counts the running calls. They all have the token current, and their
+	// contexts are canceled with lost, which lose cancels.
 	inside  int
 	current Token
 	lost    context.Context
@@ -33,31 +34,30 @@ type Guard struct {
 	changed *sched.Cond
 }
 
-// NewGuard returns a guard that has seen a token, or none if it is 0.
+// NewGuard returns a guard that rejects tokens below highest.
 func NewGuard(highest Token) *Guard { return &Guard{highest: highest} }
 
-// Highest returns the highest token that was seen, or 0.
+// Highest returns the highest token seen so far, or 0.
 func (g *Guard) Highest() Token {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.highest
 }
 
-// Do calls f unless a higher token was seen, and returns its error. Otherwise it
-// returns ErrOldToken, or ErrNoToken if the token is 0. Calls with the same token
-// run together. A call with a higher token waits for them, and no further one of
-// them begins.
+// Do calls f and returns its error. It returns ErrOldToken instead if the guard
+// has seen a higher token, or ErrNoToken if token is 0.
 //
-// It waits for as long as they take. If f waits for somebody who may pause, use
-// DoContext.
+// Calls with the same token run concurrently. A call with a higher token
+// rejects new calls with lower tokens, and waits for the running ones without a
+// timeout. If f can block on a process that may pause, use [Guard.DoContext].
 func (g *Guard) Do(token Token, f func() error) error {
 	return g.DoContext(context.Background(), token, func(context.Context) error { return f() })
 }
 
-// DoContext is Do for calls that can end early. It waits for others until ctx
-// ends, and then returns the cause. The context of f ends with ctx, and as soon as
-// a higher token is seen, with the cause ErrOldToken: others wait for f from then
-// on.
+// DoContext is like Do but supports cancellation. If ctx is done while it waits
+// for older calls, it returns the cause. The context passed to f is canceled
+// with ctx, or with the cause ErrOldToken when a higher token arrives. f should
+// then return promptly, because the new holder is waiting for it.
 func (g *Guard) DoContext(ctx context.Context, token Token, f func(context.Context) error) error {
 	lost, err := g.enter(ctx, token)
 	if err != nil {
@@ -70,8 +70,8 @@ func (g *Guard) DoContext(ctx context.Context, token Token, f func(context.Conte
 	return f(running)
 }
 
-// enter returns when a call may run, with a context that ends when its lock is
-// lost.
+// enter blocks until a call may run. The returned context is canceled when a
+// higher token arrives.
 func (g *Guard) enter(ctx context.Context, token Token) (lost context.Context, err error) {
 	if token == 0 {
 		return nil, ErrNoToken
@@ -92,7 +92,7 @@ func (g *Guard) enter(ctx context.Context, token Token) (lost context.Context, e
 		return nil, err
 	}
 	if token < g.highest {
-		return nil, fmt.Errorf("%w: %d, but %d has come before", ErrOldToken, token, g.highest)
+		return nil, fmt.Errorf("%w: got %d, but the highest seen is %d", ErrOldToken, token, g.highest)
 	}
 	if g.inside == 0 {
 		g.current = token
@@ -102,8 +102,8 @@ func (g *Guard) enter(ctx context.Context, token Token) (lost context.Context, e
 	return g.lost, nil
 }
 
-// wait waits until no call with an older token runs, or a higher token was seen. mu
-// is held, but not meanwhile.
+// wait blocks until no call with an older token is running, or a higher token
+// arrives. The caller holds mu, which wait releases while it blocks.
 func (g *Guard) wait(ctx context.Context, token Token) error {
 	// A Guard has no host, so a simulation passes its scheduler as a method of ctx.
 	rt := sched.Of(ctx)
@@ -114,7 +114,7 @@ func (g *Guard) wait(ctx context.Context, token Token) error {
 	})()
 	for token == g.highest && g.inside > 0 && g.current != token {
 		if ctx.Err() != nil {
-			return fmt.Errorf("wait for those with an older token: %w", context.Cause(ctx))
+			return fmt.Errorf("wait for calls with an older token: %w", context.Cause(ctx))
 		}
 		g.changed.Wait(rt)
 	}

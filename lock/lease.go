@@ -2,54 +2,53 @@ package lock
 
 import "time"
 
-// Tick is how long a tick of a Table takes at least. It is the same for all
-// clients of all versions: sessions live as long as they were promised because
-// nobody calls a shorter time a tick.
+// Tick is the minimum duration of one tick of a [Table]. It is the same for all
+// clients and versions, because a client with a shorter tick would expire other
+// clients' sessions early.
 const Tick = 500 * time.Millisecond
 
-// Ticks returns how many ticks a time to live has, rounded up.
+// Ticks converts a time to live to ticks, rounding up.
 func Ticks(ttl time.Duration) uint64 { return uint64((max(ttl, 0) + Tick - 1) / Tick) }
 
-// Lease is what a client may believe of its session, by its own monotonic
-// clock, whose readings are given to the methods. It is not safe for use by
-// several goroutines at once.
+// Lease tracks how long a client may rely on its session. Its methods take
+// readings of the client's monotonic clock. It is not safe for concurrent use.
 //
-// A session is renewed when the log applies a command, which is after the client
-// has sent it. It expires when so many ticks have passed since then, each of
-// them at least Tick long by the clock of some client. So the client may believe
-// in the session for as long after it has sent the command, less what its own
-// clock may be slower than others'.
+// A session is renewed when the log applies a command, which happens after the
+// client sent it. The session then lasts for its TTL in ticks, each at least
+// [Tick] long on some client's or node's clock. The client may therefore rely
+// on it for the TTL, measured from the send time, minus an allowance for clock
+// drift.
 type Lease struct {
-	// Span is how long the client may believe after a command: see Span.
+	// Span is how long the session is valid after a command is sent. See [Span].
 	Span time.Duration
-	// Until is when the client must stop to believe in the session.
+	// Until is the time from which the client must treat the session as lost.
 	Until time.Duration
-	// Tick is the latest tick of the table that the client knows of, and Since
-	// when it was seen first.
+	// Tick is the latest tick that the client has observed, and Since is when it
+	// first observed it.
 	Tick  uint64
 	Since time.Duration
 }
 
-// Span returns how long a client may believe in a session that lives so many
-// ticks, if, while any client's clock measures a time d, each other client's
-// measures at least d*(1-drift).
+// Span returns how long a client may rely on a session of ttl ticks. It assumes
+// that while one clock advances by d, every other clock advances by at least
+// d*(1-drift).
 func Span(ttl uint64, drift float64) time.Duration {
 	return time.Duration(float64(time.Duration(ttl)*Tick) * (1 - drift))
 }
 
-// Renewed notes that a command of the session, which was sent at the given time,
-// had an answer other than Gone.
+// Renewed extends the lease. Call it with the send time of a command whose
+// outcome was not Gone.
 func (l *Lease) Renewed(sent time.Duration) { l.Until = max(l.Until, sent+l.Span) }
 
-// See notes the tick of an answer that has come.
+// See records the tick of a response received at time now.
 func (l *Lease) See(tick uint64, now time.Duration) {
 	if tick > l.Tick {
 		l.Tick, l.Since = tick, now
 	}
 }
 
-// Seen returns the tick that was seen for long enough to be over, or 0: the
-// value of Stamp.Seen for a command that is sent now.
+// Seen returns the value of Stamp.Seen for a command sent now: the latest tick
+// if the client has observed it for at least [Tick], and otherwise 0.
 func (l *Lease) Seen(now time.Duration) uint64 {
 	if l.Tick == 0 || now-l.Since < Tick {
 		return 0

@@ -8,13 +8,13 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Question is a question to a Table, which changes nothing: Standing or Who.
+// Question is a read-only query to a [Table]: [Standing] or [Who].
 type Question interface{ Encode() string }
 
 type (
-	// Standing asks how a request stands. The answer is an Answer.
+	// Standing queries the status of a request. The response is an [Answer].
 	Standing struct{ Session, Request uint64 }
-	// Who asks who holds a lock. The answer is a Holding.
+	// Who queries the holders of a lock. The response is a [Holding].
 	Who struct{ Name string }
 )
 
@@ -23,12 +23,12 @@ const (
 	askWho
 )
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of q.
 func (q Standing) Encode() string {
 	return string(binary.AppendUvarint(binary.AppendUvarint([]byte{askStanding}, q.Session), q.Request))
 }
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of q.
 func (q Who) Encode() string { return string(wire.AppendString([]byte{askWho}, q.Name)) }
 
 func decodeQuestion(s string) (Question, error) {
@@ -40,25 +40,26 @@ func decodeQuestion(s string) (Question, error) {
 	case askWho:
 		q = Who{r.String("name")}
 	default:
-		r.Fail("the question is of kind %d, expected %d or %d", kind, askStanding, askWho)
+		r.Fail("the query is of kind %d, expected %d or %d", kind, askStanding, askWho)
 	}
 	return q, r.End()
 }
 
-// Holder is one who holds a lock.
+// Holder describes one holder of a lock.
 type Holder struct {
 	Session uint64
 	Grant   Grant
 	Note    string
 }
 
-// Holding says who holds a lock, by permit, and how many requests wait for it.
+// Holding lists the holders of a lock, sorted by permit, and counts the waiting
+// requests.
 type Holding struct {
 	Holders []Holder
 	Waiting uint64
 }
 
-// Encode returns the encoding.
+// Encode returns the binary encoding of h.
 func (h Holding) Encode() string {
 	b := binary.AppendUvarint(nil, h.Waiting)
 	b = binary.AppendUvarint(b, uint64(len(h.Holders)))
@@ -84,17 +85,19 @@ func (h Holding) String() string {
 	return fmt.Sprintf("held by %s, %d wait", strings.Join(words, ", "), h.Waiting)
 }
 
-// DecodeHolding reads what Holding.Encode has written. It takes any bytes.
+// DecodeHolding decodes the output of [Holding.Encode]. It returns an error for
+// malformed input.
 func DecodeHolding(s string) (Holding, error) {
 	r := wire.NewReader([]byte(s))
-	h := Holding{Waiting: r.Uvarint("number of those that wait")}
+	h := Holding{Waiting: r.Uvarint("number of waiters")}
 	for range r.CountOf("number of holders", holderSize) {
 		h.Holders = append(h.Holders, Holder{r.Uvarint("session"), Grant{Token(r.Uvarint("token")), r.Uvarint("permit")}, r.String("note")})
 	}
-	return wire.Finish(r, "lock: decode who holds a lock", h)
+	return wire.Finish(r, "lock: decode lock holders", h)
 }
 
-// Query answers a Question. Bytes that are none get the answer Malformed.
+// Query executes an encoded [Question]. For invalid input it returns an
+// [Answer] with the outcome Malformed.
 func (t *Table) Query(question string) string {
 	q, err := decodeQuestion(question)
 	if err != nil {
@@ -106,7 +109,7 @@ func (t *Table) Query(question string) string {
 	case Who:
 		return t.who(q.Name).Encode()
 	}
-	panic("lock: a question that nobody answers")
+	panic("lock: unhandled query type")
 }
 
 func (t *Table) standing(q Standing) Answer {

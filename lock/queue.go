@@ -10,11 +10,11 @@ type request struct {
 	grant           Grant // zero while it waits
 }
 
-// queue is a lock that somebody holds: those that do, by permit, and those that
-// wait, in the order in which they came. Nobody waits who could hold it.
+// queue is a held lock: its holders, sorted by permit, and its waiters in
+// arrival order. The first waiter never fits.
 type queue struct{ holding, waiting []request }
 
-// fits reports whether a request can hold the lock beside those that do.
+// fits reports whether a request is compatible with the current holders.
 func (q *queue) fits(r *request) bool {
 	n := uint64(len(q.holding)) + 1
 	return n <= r.limit && !slices.ContainsFunc(q.holding, func(h request) bool {
@@ -22,10 +22,9 @@ func (q *queue) fits(r *request) bool {
 	})
 }
 
-// hold lets a request that fits hold the lock, under the lowest free permit.
-// Those without a limit have one token together: they are in no conflict, and the
-// guard must let all of them pass. It is the largest of the lock, because nobody
-// else gets the lock while one of them holds it.
+// hold grants the lowest free permit to a request that fits. Shared holders get
+// the same token, because the guard must admit all of them. That token is the
+// lock's highest, since no other request is granted while one of them holds it.
 func (q *queue) hold(r request, next func() uint64) Grant {
 	at := 0
 	for at < len(q.holding) && q.holding[at].grant.Permit == uint64(at) {

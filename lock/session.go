@@ -5,18 +5,18 @@ import (
 	"slices"
 )
 
-// session is a client that is thought to be alive.
+// session is a client that is presumed alive.
 type session struct {
 	id, ttl uint64
 	// renewed is the time of its last command.
 	renewed uint64
-	// last says that it acquires no more.
+	// last reports that the session accepts no more requests.
 	last bool
 	// requests are its requests, by number.
 	requests []place
 }
 
-// place says for which lock a request is.
+// place maps a request ID to its lock.
 type place struct {
 	number uint64
 	lock   string
@@ -43,8 +43,8 @@ func (t *Table) session(id uint64) *session {
 	return nil
 }
 
-// pass moves the time if the sender of a command has seen the current tick for
-// long enough, and ends the sessions that expire then.
+// pass advances to the next tick if seen is the current one, and ends the
+// sessions that have then expired.
 func (t *Table) pass(seen uint64) {
 	if seen != t.tick {
 		return
@@ -61,8 +61,8 @@ func (t *Table) pass(seen uint64) {
 	t.leave(over)
 }
 
-// leave takes the requests of sessions that have ended out of all queues. All go
-// before anybody is let in: no lock may pass to one that has ended.
+// leave removes the requests of ended sessions from all queues. It removes them
+// all before granting any lock, so that no lock passes to an ended session.
 func (t *Table) leave(ended []*session) {
 	for _, s := range ended {
 		for _, r := range s.requests {

@@ -54,8 +54,8 @@ const (
 	requestSize = 6
 )
 
-// Restore implements rsm.StateMachine. It refuses what Snapshot cannot have
-// written.
+// Restore implements rsm.StateMachine. It rejects a malformed or inconsistent
+// snapshot.
 func (t *Table) Restore(in io.Reader) error {
 	b, err := io.ReadAll(in)
 	if err != nil {
@@ -69,7 +69,7 @@ func (t *Table) Restore(in io.Reader) error {
 	restored := NewTable()
 	restored.tick, restored.last = r.Uvarint("tick"), r.Uvarint("last number")
 	if restored.tick == 0 || restored.last > 2*maxWall {
-		r.Fail("tick %d and the last number %d are not those of a table", restored.tick, restored.last)
+		r.Fail("inconsistent header: tick %d, last number %d", restored.tick, restored.last)
 	}
 	restored.readSessions(r)
 	restored.readLocks(r)
@@ -110,7 +110,7 @@ func (t *Table) readLocks(r *wire.Reader) {
 		before = name
 		holders := r.CountOf("number of holders", requestSize)
 		if holders == 0 {
-			r.Fail("nobody holds lock %.40q", name)
+			r.Fail("lock %.40q has no holder", name)
 		}
 		for range holders {
 			one := t.readRequest(r, name)
@@ -119,7 +119,7 @@ func (t *Table) readLocks(r *wire.Reader) {
 			}
 			q.holding = append(q.holding, one)
 		}
-		for range r.CountOf("number of those that wait", requestSize) {
+		for range r.CountOf("number of waiters", requestSize) {
 			one := t.readRequest(r, name)
 			if one.grant != (Grant{}) || len(q.waiting) == 0 && q.fits(&one) {
 				r.Fail("a request cannot wait for lock %.40q", name)
@@ -140,12 +140,12 @@ func (t *Table) readRequest(r *wire.Reader, lock string) request {
 	one.note = r.String("note")
 	s := t.session(one.session)
 	if s == nil {
-		r.Fail("session %d has a request for lock %.40q, but is not there", one.session, lock)
+		r.Fail("session %d has a request for lock %.40q, but does not exist", one.session, lock)
 		return one
 	}
 	at, found := s.find(one.number)
 	if found || one.number == 0 || one.limit == 0 || uint64(one.grant.Token) > t.last {
-		r.Fail("request %d of session %d, with token %d, cannot be there", one.number, one.session, one.grant.Token)
+		r.Fail("request %d of session %d with token %d is invalid", one.number, one.session, one.grant.Token)
 	}
 	s.requests = slices.Insert(s.requests, at, place{one.number, lock})
 	return one

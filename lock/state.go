@@ -2,18 +2,19 @@ package lock
 
 import "slices"
 
-// State is what a table has besides its locks.
+// State is the part of a [Table] other than its locks.
 type State struct {
-	// Tick is the time, and Last the last number that was given out.
+	// Tick is the logical time. Future session IDs and tokens are greater than
+	// Last.
 	Tick, Last uint64
-	// Sessions are in the order in which they were opened.
+	// Sessions are in creation order.
 	Sessions []Session
 }
 
-// Session is a session that has not ended.
+// Session describes an open session.
 type Session struct {
 	ID uint64
-	// TTL is how many ticks it lives after the tick Renewed.
+	// TTL is the number of ticks that the session lasts after tick Renewed.
 	TTL, Renewed uint64
 }
 
@@ -26,8 +27,8 @@ func (t *Table) State() State {
 	return s
 }
 
-// Queue returns the requests for a lock: those that hold it, by permit, and then
-// those that wait, whose Grant is zero, in their order.
+// Queue returns the requests for a lock: first the holders, sorted by permit,
+// then the waiters in FIFO order. A waiter's Grant is zero.
 func (t *Table) Queue(name string) []Handover {
 	q := t.locks[name]
 	if q == nil {

@@ -8,55 +8,53 @@ import (
 	"github.com/tenet-go/tenet/internal/renumber"
 )
 
-// Table is the replicated state: sessions, and the locks that they hold or wait
-// for. It is an rsm.StateMachine and a replicated.Querier. The zero value is not
-// ready: use NewTable.
+// Table is the state machine of the lock service. It holds the sessions and the
+// locks that they hold or wait for. It implements rsm.StateMachine and
+// replicated.Querier. Create one with [NewTable].
 //
 // # Time
 //
-// The table's time is a number of ticks, and only commands move it. A command
-// may say that its sender has seen the current tick for at least the duration
-// Tick, by its own monotonic clock. Then the next tick begins. So at least Tick
-// passes between the beginnings of two ticks, whoever measures it, whoever leads
-// the log, and however long commands are on their way: if another has moved the
-// time before, the command names an old tick, and moves nothing. A session that
-// was renewed in a tick expires when TTL more have passed in full.
+// The table reads no clock; it counts ticks. A command advances the tick if its
+// sender has observed the current one for at least [Tick] on its own monotonic
+// clock. A command that names an earlier tick does not advance it. Every tick
+// therefore lasts at least Tick, regardless of who leads and of how long
+// commands are in flight. A session expires TTL full ticks after the tick of
+// its last renewal.
 //
-// So a change of the leader neither ends a session early nor begins its time to
-// live anew. Clients and nodes send such commands, so the monotonic clocks of
-// all of them must keep to the drift bound.
+// A leader change neither expires a session early nor resets its TTL. Both
+// clients and nodes advance the tick, so all their clocks must respect the
+// drift bound.
 //
-// # Numbers
+// # Session IDs and tokens
 //
-// Sessions and tokens have numbers from one sequence, which only grows. After a
-// restore of a backup, the sequence would begin again at an old number. So each
-// number is also larger than the wall clock of every command so far, in
-// microseconds, and Renumber skips ahead in case such a clock was wrong. A wall
-// clock that is wrong does no harm otherwise.
+// Session IDs and tokens come from one increasing sequence. Restoring a backup
+// would rewind it, so each number is also kept above the wall clock of every
+// command so far, in microseconds. [Table.Renumber] skips further ahead in case
+// such a clock was wrong. Nothing else depends on wall clocks.
 type Table struct {
 	tick     uint64
-	last     uint64 // numbers that are given out are larger
+	last     uint64 // new session IDs and tokens are greater
 	sessions []*session
-	locks    map[string]*queue // those that somebody holds
+	locks    map[string]*queue // held locks only
 	origin   string            // of the last Renumber, or ""
 
 	handed []Handover
 }
 
-// Handover is a lock that was given to a request that had waited.
+// Handover records that a waiting request was granted a lock.
 type Handover struct {
 	Session, Request uint64
 	Grant            Grant
 }
 
-// NewTable returns a table without sessions.
+// NewTable returns an empty table.
 func NewTable() *Table { return &Table{tick: 1, locks: map[string]*queue{}} }
 
-// Handed returns to whom the last command has handed locks on. It is valid until
-// the next one, and not part of the state.
+// Handed returns the waiting requests that the last command granted. The result
+// is valid until the next command and is not part of the replicated state.
 func (t *Table) Handed() []Handover { return t.handed }
 
-// Apply implements rsm.StateMachine. Its result is an Answer.
+// Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (t *Table) Apply(_ uint64, command string) string {
 	t.handed = t.handed[:0]
 	c, err := DecodeCommand(command)
@@ -68,9 +66,9 @@ func (t *Table) Apply(_ uint64, command string) string {
 	return t.apply(c).Encode()
 }
 
-// Renumber implements replicated.Renumberer. Later tokens are above all that the
-// lost cluster has issued. Locks that are held keep their tokens, except those
-// without a limit, whose token later holders share.
+// Renumber implements replicated.Renumberer. After a restore, it makes new
+// tokens higher than any that the lost cluster issued. Held locks keep their
+// tokens, except shared locks, whose token later holders would inherit.
 func (t *Table) Renumber(origin string, now time.Time) {
 	if origin != "" && origin != t.origin {
 		t.origin, t.last = origin, renumber.After(t.last, now)
@@ -84,7 +82,7 @@ func (t *Table) Renumber(origin string, now time.Time) {
 	}
 }
 
-// Time returns the current tick, and how many locks are held.
+// Time returns the current tick and the number of held locks.
 func (t *Table) Time() (tick uint64, locks int) { return t.tick, len(t.locks) }
 
 func (t *Table) apply(c Command) Answer {
@@ -100,7 +98,7 @@ func (t *Table) apply(c Command) Answer {
 	case Close:
 		return t.close(op)
 	}
-	panic("lock: a command that nobody applies")
+	panic("lock: unhandled command type")
 }
 
 func (t *Table) answer(o Outcome) Answer { return Answer{Outcome: o, Tick: t.tick} }
@@ -120,10 +118,10 @@ func (t *Table) alive(id uint64) *session {
 	return s
 }
 
-// maxSessions is how many sessions there are before one ends that has no
-// requests. Its client opens another one, if it is still there. Without that,
-// clients that end without Close, and before they have seen a whole tick, could
-// leave sessions without end.
+// maxSessions is the number of sessions at which open starts to evict sessions
+// without requests. An evicted client opens a new one. Without the limit,
+// short-lived clients that exit without Close could accumulate sessions
+// indefinitely.
 const maxSessions = 10_000
 
 func (t *Table) open(op Open) Answer {
@@ -152,7 +150,7 @@ func (t *Table) acquire(op Acquire) Answer {
 	}
 	at, found := s.find(op.Request)
 	switch {
-	case found: // asked again
+	case found: // a retry
 		return t.stands(s.requests[at].lock, s.id, op.Request)
 	case s.last:
 		return t.answer(Absent)
@@ -176,7 +174,7 @@ func (t *Table) acquire(op Acquire) Answer {
 	return a
 }
 
-// stands says how a request that is there stands.
+// stands returns the status of an existing request.
 func (t *Table) stands(lock string, session, number uint64) Answer {
 	for _, r := range t.locks[lock].holding {
 		if r.session == session && r.number == number {
@@ -216,8 +214,8 @@ func (t *Table) close(op Close) Answer {
 	return t.answer(Done)
 }
 
-// handOn gives a lock to those that wait, first come first served, as long as
-// the first of them fits.
+// handOn grants a lock to its waiters in FIFO order, as long as the first one
+// fits.
 func (t *Table) handOn(lock string) {
 	q := t.locks[lock]
 	if q == nil {

@@ -6,15 +6,14 @@ import (
 	"strconv"
 )
 
-// Token is a fencing token: a number that comes with a lock and is larger than
-// that of every earlier holder who could be in conflict with this one. It is
-// never 0, and fits into a signed integer of 64 bits.
+// Token is a fencing token. Each grant's token is greater than that of every
+// earlier conflicting holder. A token is never 0 and fits in an int64.
 type Token uint64
 
-// String returns the token as ParseToken reads it.
+// String formats the token in decimal.
 func (t Token) String() string { return strconv.FormatUint(uint64(t), 10) }
 
-// ParseToken reads what Token.String has written. It refuses 0, signs, spaces
+// ParseToken parses the output of [Token.String]. It rejects 0, signs, spaces
 // and leading zeros.
 func ParseToken(s string) (Token, error) {
 	n, err := strconv.ParseUint(s, 10, 63)
@@ -24,5 +23,5 @@ func ParseToken(s string) (Token, error) {
 	return Token(n), nil
 }
 
-// ErrNoToken means that a fencing token is missing, or is no token.
+// ErrNoToken means that a fencing token is missing or malformed.
 var ErrNoToken = errors.New("no fencing token")

@@ -7,8 +7,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// codec refuses the deltas of counters of the other kind. The node would do so
-// without a word, and the host logs it.
+// codec rejects deltas whose Bounded setting differs. The node would drop them
+// silently, whereas the host logs a decoding error.
 type codec struct {
 	counter.Codec
 	bounded bool
@@ -27,7 +27,7 @@ func newCodec(bounded bool) codec {
 func (c codec) DecodeMessage(b []byte) (machine.Message, error) {
 	m, err := c.Codec.DecodeMessage(b)
 	if _, is := m.(counter.Delta); is && b[0] != c.kind {
-		return nil, fmt.Errorf("counter: a delta of %w: it has Bounded: %t, and this node has Bounded: %t, so the two never learn of each other", counter.ErrOther, !c.bounded, c.bounded)
+		return nil, fmt.Errorf("counter: a delta of %w: it has Bounded: %t, and this node has Bounded: %t, so the two cannot merge", counter.ErrOther, !c.bounded, c.bounded)
 	}
 	return m, err
 }

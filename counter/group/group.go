@@ -1,11 +1,15 @@
-// Package group runs a node of package counter on a host: a counter that every
-// process of a cluster can increment while it is cut off.
+// Package group runs a durable replicated counter, for applications. Every node
+// accepts updates, even while partitioned, and all nodes converge on the same
+// value.
 //
 //	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
 //	likes, err := group.Start(h, group.Config{})
-//	err = likes.Add(ctx, 1)        // returns when it is on this node's disk
-//	value, err := likes.Value(ctx) // of all that is known here
+//	err = likes.Add(ctx, 1)        // returns once durable on this node
+//	value, err := likes.Value(ctx) // may lag behind other nodes
 //	err = h.Close()
+//
+// Reads are local and may be stale. A lost disk loses the updates that had not
+// reached another node. See docs/counter.md.
 package group
 
 import (
@@ -21,26 +25,26 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes one counter of a host. All nodes have the same ID and
-// Bounded. The zero Config is a counter that may be negative.
+// Config configures one counter on a host. ID and Bounded must be the same on
+// all nodes. The zero Config is an unbounded counter.
 type Config struct {
-	// ID is the number of the group on the host: different for each counter.
+	// ID is the group ID on the host. Each counter needs its own.
 	ID uint64
-	// Bounded makes a counter that is never below zero: see
-	// counter.Counter.Rights.
+	// Bounded keeps the counter from going below zero. See
+	// [counter.Counter.Rights].
 	Bounded bool
-	// Interval is that of counter.Config: 100 µs to 2 years, or 0 for 100 ms.
+	// Interval is the gossip interval, from 100 µs to 2 years; 0 means 100 ms.
+	// See [counter.Config].
 	Interval time.Duration
-	// Changed, if not nil, is called with each new value. It must return soon.
+	// Changed, if not nil, is called with each new value. It must not block.
 	Changed func(value int64)
 }
 
-// ErrUnknown means that the node has stopped, or the context has ended, before
-// the answer. The operation may or may not have an effect.
+// ErrUnknown means that the node stopped or the context was done before the
+// result was known. The operation may or may not take effect.
 var ErrUnknown = machine.ErrUnknown
 
-// Counter is one node of a counter. Its methods may be called by several
-// goroutines at once.
+// Counter is one node of a counter. It is safe for concurrent use.
 type Counter struct {
 	group  *host.Group
 	runner *host.Runner
@@ -49,7 +53,7 @@ type Counter struct {
 // maxPending is how many requests may wait for the disk at the same time.
 const maxPending = 1024
 
-// Start starts the node, from the data that the host has of it. Its peers are the
+// Start starts the counter on h, recovering any stored state. Its peers are the
 // other nodes of the host's cluster.
 func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	defer func() { err = h.Retract(err) }()
@@ -71,21 +75,21 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	return &Counter{g, app.Runner}, nil
 }
 
-// Add counts n, which may be negative, and returns when this is durable at this
-// node. If the error is ErrUnknown, n may count or not. Any other error is
-// machine.ErrNotApplied, and wraps host.ErrClosed, the error of the context, or
-// an error of package counter.
+// Add adds n, which may be negative, and returns once the update is durable on
+// this node. After ErrUnknown, the update may or may not count. Every other
+// error matches machine.ErrNotApplied and wraps host.ErrClosed, the context's
+// error or an error of package counter.
 func (c *Counter) Add(ctx context.Context, n int64) error {
 	return c.ask(ctx, counter.Add{Amount: n})
 }
 
-// Give gives rights to decrement a bounded counter to another node.
+// Give transfers decrement rights of a bounded counter to another node.
 func (c *Counter) Give(ctx context.Context, to machine.NodeID, amount int64) error {
 	return c.ask(ctx, counter.Give{To: to, Amount: amount})
 }
 
-// Retire ends this node's part of the counter. Another node takes over what it
-// has counted. When Retired returns true, the process can be removed.
+// Retire stops this node from accepting updates and passes its total to heir.
+// The node can be removed once [Counter.Retired] returns true.
 func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 	return c.ask(ctx, counter.Retire{Heir: heir})
 }
@@ -101,8 +105,9 @@ func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 	return fmt.Errorf("counter: %v: %w", op, err)
 }
 
-// Value returns the sum of all that is known here. It waits for no other node.
-// The error is a counter.ErrOverflow, or host.ErrClosed.
+// Value returns the sum of all updates known to this node, without contacting
+// its peers. It can fail with counter.ErrOverflow, host.ErrClosed or the
+// context's error.
 func (c *Counter) Value(ctx context.Context) (int64, error) {
 	type result struct {
 		value int64
@@ -115,12 +120,12 @@ func (c *Counter) Value(ctx context.Context) (int64, error) {
 	return r.value, errors.Join(err, r.err)
 }
 
-// Rights returns by how much this node may decrement a bounded counter.
+// Rights returns the amount by which this node may decrement a bounded counter.
 func (c *Counter) Rights(ctx context.Context) (int64, error) {
 	return look(ctx, c.group, (*counter.Node).Rights)
 }
 
-// Retired reports whether another node has taken over what this one has counted.
+// Retired reports whether the heir has taken over this node's total.
 func (c *Counter) Retired(ctx context.Context) (handed bool, err error) {
 	return look(ctx, c.group, func(n *counter.Node) bool {
 		_, handed := n.Retired()
@@ -128,7 +133,7 @@ func (c *Counter) Retired(ctx context.Context) (handed bool, err error) {
 	})
 }
 
-// look returns what f says of the machine, at a moment when nothing changes it.
+// look calls f with the machine between two steps and returns the result.
 func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) (none T, err error) {
 	var found T // not read after an error: f may still be called
 	if err := g.Look(ctx, func(m machine.Machine) { found = f(m.(*counter.Node)) }); errors.Is(err, host.ErrClosed) {
@@ -139,7 +144,7 @@ func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) 
 	return found, nil
 }
 
-// Close stops the node. Its data stay on the host.
+// Close stops the counter. Its data stays on the host.
 func (c *Counter) Close() { c.group.Close() }
 
 // application reports changes of the value.

@@ -1,5 +1,6 @@
-// Command shop keeps its stock strong, its carts eventual and its comments causal,
-// in one store. docs/consistency.md shows how to run three of it.
+// Command shop is an example for applications: it keeps strong stock, eventual
+// carts and causal comments in one store. docs/consistency.md shows how to run
+// three nodes.
 package main
 
 import (
@@ -18,7 +19,7 @@ import (
 )
 
 func main() {
-	node, listen := replicated.Flags(flag.CommandLine), flag.String("http", ":8080", "the `address` for clients")
+	node, listen := replicated.Flags(flag.CommandLine), flag.String("http", ":8080", "HTTP `address` to listen on")
 	flag.Parse()
 	config := cluster.Config{Config: *node, Splits: []string{"p"}} // orders and stock are in two shards
 	config.Eventual.ReadQuorum, config.Eventual.WriteQuorum, config.Eventual.Sloppy = 1, 1, true

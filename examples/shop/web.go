@@ -20,7 +20,7 @@ import (
 // patience is how long a request waits for other nodes.
 const patience = 2 * time.Second
 
-// handler answers a request whose path has a key, and maybe a value.
+// handler serves a request whose path has a key and an optional value.
 type handler func(ctx context.Context, key, value string) (any, error)
 
 func handle(pattern string, h handler) {
@@ -49,8 +49,8 @@ func get[T any](m *kv.Map[T]) handler {
 	}
 }
 
-// serve adds the handlers that read, and serves until the process is told to end.
-// The session of a client travels in a header.
+// serve registers the read handlers and serves until SIGINT or SIGTERM. A
+// header carries each client's session.
 func serve(clients net.Listener, store *cluster.Store, reading map[string]handler) {
 	for name, h := range reading {
 		handle("GET /"+name+"/{key}", h)

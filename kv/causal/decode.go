@@ -9,8 +9,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Codec decodes messages and records. It is a machine.Codec. It accepts only
-// what AppendTo appends: each value has one encoding.
+// Codec implements machine.Codec. It accepts only the canonical encodings that
+// AppendTo produces.
 type Codec struct{}
 
 // DecodeMessage decodes a message.
@@ -131,7 +131,7 @@ func (m Part) check(before *Update) error {
 	for _, v := range m.Values {
 		switch {
 		case v.Delete || !m.Of.Has(v.Dot):
-			return fmt.Errorf("the update %v is no value of an image of %v", v.Dot, m.Of)
+			return fmt.Errorf("the update %v is not a value of an image of %v", v.Dot, m.Of)
 		case before != nil && byKey(before, v) >= 0:
 			return fmt.Errorf("the value %v after %v, expected keys and ranks to ascend", v.Dot, before.Dot)
 		}

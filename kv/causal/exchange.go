@@ -7,9 +7,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// gossip tells a peer what the node has (action Gossip in spec/causal/Causal.tla).
-// A node that fetches an image only asks for the next part again, so that not all
-// of its peers make an image for it.
+// gossip sends a digest to a peer (action Gossip in spec/causal/Causal.tla).
+// While fetching an image, the node only repeats its request for the next part,
+// so that its other peers do not build images too.
 func (n *Node) gossip(peer machine.NodeID, out *machine.Output) {
 	out.Action = ActionGossip
 	out.SetTimer(Timer{ActionGossip, peer})
@@ -21,8 +21,8 @@ func (n *Node) gossip(peer machine.NodeID, out *machine.Output) {
 	}
 }
 
-// handleDigest answers with what the sender lacks, whoever has written it (action
-// HandleDigest in spec/causal/Causal.tla).
+// handleDigest responds with the updates that the sender lacks, from any node
+// (action HandleDigest in spec/causal/Causal.tla).
 func (n *Node) handleDigest(from machine.NodeID, m Digest, out *machine.Output) {
 	if Covers(m.Have, n.shown.seen) {
 		return
@@ -43,10 +43,9 @@ func (n *Node) handleDigest(from machine.NodeID, m Digest, out *machine.Output) 
 	out.Send(from, Updates{both, updates, more}, 0)
 }
 
-// handleUpdates writes the updates that are news, or holds the message if it has
-// come before what it depends on (action HandleUpdates in spec/causal/Causal.tla).
-// It asks for more only when these are durable, so a node catches up at the speed
-// of its disk.
+// handleUpdates persists new updates, or holds the message if its dependencies
+// have not arrived (action HandleUpdates in spec/causal/Causal.tla). It
+// requests more only once these are durable, so the disk paces the catch-up.
 func (n *Node) handleUpdates(from machine.NodeID, m Updates, out *machine.Output) {
 	if m.within(n.accepted) {
 		return
@@ -125,8 +124,8 @@ func (n *Node) release() (updates []*Update, changed bool) {
 	return updates, changed
 }
 
-// Held returns the messages that wait for what they depend on, oldest first. They
-// must not be changed.
+// Held returns the messages that are waiting for their dependencies, oldest
+// first. The caller must not modify them.
 func (n *Node) Held() []Updates { return n.held }
 
 // ordered sorts updates, so that a batch is the same in whatever order its messages

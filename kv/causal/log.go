@@ -52,9 +52,8 @@ func (l *log) forget(node uint64) {
 	}
 }
 
-// trim drops updates until the log has at most limit bytes. It takes them from the
-// longest run, so that a node that writes much does not push out the few updates
-// of a node that is cut off.
+// trim drops updates until the log fits in limit bytes. It trims the longest
+// run, so that a busy node does not evict the few updates of a partitioned one.
 func (l *log) trim(limit int) {
 	for l.bytes > limit {
 		longest := &l.runs[0]

@@ -8,43 +8,42 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// The messages. They are immutable, and may be lost, repeated or late.
+// The messages. They are immutable, and may be lost, duplicated or delayed.
 type (
-	// Updates are the next updates for a node that has all of After: each depends
-	// only on After and on those before it in the list.
+	// Updates carries updates for a node whose vector covers After. Each depends
+	// only on After and on earlier entries of List.
 	Updates struct {
 		After clock.Vector
 		List  []*Update
-		// More says that the sender has more than fits into a message.
+		// More reports that the sender has further updates that did not fit.
 		More bool
 	}
-	// Digest says what the sender has. A node that has more answers with Updates,
-	// or with the first Part of an image.
+	// Digest carries the sender's version vector. A node that has more responds
+	// with Updates, or with the first Part of an image.
 	Digest struct{ Have clock.Vector }
-	// Part is a part of an image: of all values that a node shows whose vector is
-	// Of, in the order of their keys. It is a record too.
+	// Part is a chunk of an image: a snapshot, in key order, of the values
+	// visible at version vector Of. It is also a log record.
 	Part struct {
 		Of clock.Vector
-		// Offset counts the values before this part.
+		// Offset is the number of values before this part.
 		Offset uint64
 		Values []*Update
-		// Last says that no values follow.
+		// Last marks the final part.
 		Last bool
 	}
-	// Fetch asks for a Part.
+	// Fetch requests a Part.
 	Fetch struct {
 		Of     clock.Vector
 		Offset uint64
 	}
 )
 
-// The records, besides Part. They are immutable.
+// The log records other than Part. They are immutable.
 type (
-	// Batch has updates that are shown from now on, each after all that it depends
-	// on.
+	// Batch holds updates that become visible, in dependency order.
 	Batch []*Update
-	// Recent is the log, in the order of the dots. In a summary of the storage it
-	// follows the image that has these updates.
+	// Recent is the log of recent updates, sorted by dot. In a storage summary it
+	// follows the image that includes those updates.
 	Recent []*Update
 )
 

@@ -10,8 +10,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The actions, as spec/causal/Causal.tla names them. Each has a handler of the same
-// name.
+// The actions of spec/causal/Causal.tla. Each has a handler of the same name.
 const (
 	ActionRead          machine.Action = "Read"
 	ActionWrite         machine.Action = "Write"
@@ -29,17 +28,17 @@ const (
 	ActionRecover       machine.Action = "Recover"
 )
 
-// The actions that the specification does not have. In it any node may gossip to
-// any other, and storage is never lost.
+// Actions that are not in the specification, where any node may gossip with any
+// other and storage is never lost.
 const (
 	ActionSetPeers machine.Action = "SetPeers"
 	ActionHalt     machine.Action = "Halt"
 )
 
-// Node is the machine that keeps one replica. Make it with Protocol.Recover.
+// Node is the state machine of one replica. Create it with [Protocol.Recover].
 //
-// It shows and sends only what is durable. So no dot names two updates, and no
-// crash takes back what a session has seen.
+// A node exposes and sends only durable updates. A dot therefore never
+// identifies two updates, and a crash never undoes what a session has seen.
 type Node struct {
 	config *Config
 	id     machine.NodeID
@@ -61,7 +60,7 @@ type Node struct {
 	lost      bool     // see ErrLost
 }
 
-// Step gives the node an input.
+// Step processes one input.
 func (n *Node) Step(in machine.Input, out *machine.Output) {
 	switch in := machine.Value(in).(type) {
 	case machine.Request:
@@ -184,11 +183,12 @@ func (n *Node) setPeers(nodes []machine.NodeID, out *machine.Output) {
 	n.peers = peers
 }
 
-// Shown returns what the node shows. It is the same replica for the life of the
-// node, and only the input machine.Persisted changes it. Others must not.
+// Shown returns the node's visible state. It always returns the same Replica,
+// which changes only on the input machine.Persisted. The caller must not modify
+// it.
 func (n *Node) Shown() *Replica { return n.shown }
 
-// Describe returns the state in lines of text, for people.
+// Describe returns the state as readable lines.
 func (n *Node) Describe() []string {
 	lines := []string{fmt.Sprintf("shows %v", n.shown.seen)}
 	for _, v := range n.shown.Values() {
@@ -218,8 +218,8 @@ func (n *Node) Clone() machine.Machine {
 	return &c
 }
 
-// AppendTo appends the canonical encoding to b. What is accepted follows from the
-// rest.
+// AppendTo appends the canonical encoding to b. It omits the accepted vector,
+// which can be derived from the rest.
 func (n *Node) AppendTo(b []byte) []byte {
 	b = n.shown.AppendTo(wire.AppendUintList(wire.AppendUintList(wire.AppendBool(b, n.lost), n.peers), n.silent))
 	for _, length := range []int{len(n.writing), len(n.queued), len(n.held), len(n.offers)} {

@@ -1,11 +1,11 @@
 package causal
 
-// Observer lets other goroutines read a node's replica while the node runs,
-// typically under a lock. The node calls it from Recover and Step, and does the
-// same with or without one.
+// Observer lets other goroutines read a running node's replica, typically under
+// a lock. The node calls it from Recover and Step. It does not affect the
+// node's behavior.
 type Observer interface {
 	// BeginChange is called before the replica or the node's error changes. It
-	// must return only when no goroutine reads the replica.
+	// must block until no goroutine is reading the replica.
 	BeginChange()
 	// EndChange is called after the change, with the results of Node.Shown and
 	// Node.Err. The replica may be read until the next BeginChange. Recover

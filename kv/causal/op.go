@@ -9,60 +9,60 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The requests. A node refuses those for which Node.Check returns an error.
+// The client requests. A node rejects a request for which [Node.Check] returns
+// an error.
 type (
-	// Read asks for the values of a key. The answer is Found.
+	// Read requests the values of a key. The result is [Found].
 	Read struct {
 		Key string
-		// Session is what the client has seen.
+		// Session holds the updates that the client has seen.
 		Session clock.Vector
 	}
-	// Write replaces values of a key. The answer is Written.
+	// Write replaces values of a key. The result is [Written].
 	Write struct {
 		Key, Value string
 		// Delete adds no value.
 		Delete bool
-		// Context is that of the values that are replaced: see ContextOf.
+		// Context identifies the values to replace. See [ContextOf].
 		Context clock.Vector
-		// Blind replaces all values that the node shows, and those that it is
-		// writing itself.
+		// Blind replaces all visible values and the node's own pending writes.
 		Blind bool
-		// Session is what the client has seen.
+		// Session holds the updates that the client has seen.
 		Session clock.Vector
 	}
-	// SetPeers replaces Config.Nodes, until the node starts again. The time between
-	// two digests to one peer stays as it is. The answer is Done.
+	// SetPeers replaces Config.Nodes until the node restarts. It does not change
+	// the interval between digests to one peer. The result is [Done].
 	SetPeers struct{ Nodes []machine.NodeID }
 )
 
-// The answers.
+// The results.
 type (
-	// Found has the values of a key, in the order of Update.Compare. The client's
-	// session must merge Seen.
+	// Found holds the values of a key, sorted by [Update.Compare]. The client
+	// must merge Seen into its session.
 	Found struct {
 		Values []*Update
 		Seen   clock.Vector
 	}
-	// Written says that a write is durable. The client's session must learn Dot.
+	// Written reports that a write is durable. The client must add Dot to its
+	// session.
 	Written struct{ Dot clock.Dot }
-	// Done says that SetPeers is done.
+	// Done is the result of SetPeers.
 	Done struct{}
 )
 
-// The reasons for which a node refuses a request.
+// The errors with which a node rejects a request.
 var (
-	// ErrBehind means that the node does not show all that the session or the
-	// context has seen. It may do so later.
+	// ErrBehind means that the node lacks updates that the session or context has
+	// seen. A later attempt may succeed.
 	ErrBehind = errors.New("the node is behind the session")
-	// ErrTooLarge means that a key is longer than MaxKey, or a value than MaxValue.
+	// ErrTooLarge means that a key exceeds MaxKey or a value exceeds MaxValue.
 	ErrTooLarge = errors.New("too large")
-	// ErrLost means that a peer knows of updates of this node that the node does not
-	// have: its storage was lost, or is an old copy.
+	// ErrLost means that a peer has updates of this node that the node itself
+	// lacks: its storage was lost or is an old copy.
 	ErrLost = errors.New("the node has lost its storage")
 )
 
-// ContextOf returns the context with which a Write replaces these values of a
-// key.
+// ContextOf returns the Write.Context that replaces the given values of a key.
 func ContextOf(values []*Update) (context clock.Vector) {
 	for _, v := range values {
 		context.Learn(v.Dot)
@@ -70,7 +70,7 @@ func ContextOf(values []*Update) (context clock.Vector) {
 	return context
 }
 
-// Check returns an ErrTooLarge if no node accepts the write.
+// Check returns ErrTooLarge if the key or value is too long.
 func (o Write) Check() error {
 	if len(o.Key) > MaxKey {
 		return fmt.Errorf("the key is %w: it has %d bytes, expected at most %d", ErrTooLarge, len(o.Key), MaxKey)

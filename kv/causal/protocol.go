@@ -12,49 +12,49 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes the nodes of a store. Safety depends on none of it, and nodes
-// may have different ones.
+// Config configures a node. Safety does not depend on it, and it may differ
+// between nodes.
 type Config struct {
-	// Nodes are those to which a node pushes its updates, and which it asks for
-	// theirs. It answers others too.
+	// Nodes lists the peers that a node pushes to and pulls from. The node also
+	// responds to unlisted nodes.
 	Nodes []machine.NodeID
-	// Interval is the mean time between two digests of a node, 0 for 100 ms. It
-	// sends one to each peer in turn. That repairs lost messages, and brings the
-	// updates of nodes that it cannot reach.
+	// Interval is the mean time between the digests that a node sends, to each
+	// peer in turn; 0 means 100 ms. Digests recover lost messages and the updates
+	// of unreachable nodes.
 	Interval time.Duration
-	// Patience is how long a node waits for the next part of an image, in addition
-	// to two rounds of digests, before it asks other nodes. 0 is 5 s.
+	// Patience is the timeout for the next part of an image, on top of two rounds
+	// of digests. After it, the node tries other peers. 0 means 5 s.
 	Patience time.Duration
-	// MessageBytes is how many bytes of updates a message has at most, 0 for
-	// 256 KiB. A larger update travels alone. A node that is behind catches up by
-	// one message for each round trip.
+	// MessageBytes limits the size of the updates in one message; 0 means 256
+	// KiB. A larger update is sent alone. A lagging node catches up by one
+	// message per round trip.
 	MessageBytes int
-	// LogBytes is how many bytes of recent updates a node keeps, 0 for 16 MiB, at
-	// most 128 MiB. A peer that lacks older ones gets an image of all values.
+	// LogBytes limits the log of recent updates, up to 128 MiB; 0 means 16 MiB. A
+	// peer that needs older updates gets an image of all values.
 	LogBytes int
-	// HoldBytes is how many bytes of messages a node holds that have come before
-	// what they depend on, 0 for 8 MiB. Each counts for HoldOverhead more than its
-	// updates. Beyond that the oldest are dropped, and digests bring them again.
+	// HoldBytes limits the messages that are buffered until their dependencies
+	// arrive; 0 means 8 MiB. Each counts as its updates plus HoldOverhead. Beyond
+	// the limit, the oldest are dropped and later recovered through digests.
 	HoldBytes int
-	// SkipSilent stops the pushes to a peer that has sent nothing for Patience
-	// plus two rounds of digests, until its next message. That peer then
-	// catches up by its digests. Package group sets it, so that pushes do not
-	// queue up for a node that is down.
+	// SkipSilent suspends pushes to a peer that has sent nothing for Patience
+	// plus two rounds of digests, until its next message. The peer then catches
+	// up through digests. Package group sets it, so that pushes do not queue up
+	// for a node that is down.
 	SkipSilent bool
-	// Observer, if not nil, is notified when a node's replica changes. A
-	// protocol with an Observer is for one node.
+	// Observer, if not nil, is notified when the replica changes. A Protocol with
+	// an Observer must be used for only one node.
 	Observer Observer
 }
 
-// HoldOverhead is what a message counts for in Config.HoldBytes, besides its
-// updates. It bounds their number, and so the time that it takes to look at all.
+// HoldOverhead is the fixed cost of a message against Config.HoldBytes. It
+// bounds the number of held messages, and so the time to scan them.
 const HoldOverhead = 4096
 
-// Protocol makes the nodes of a store. It is a machine.Protocol.
+// Protocol creates the nodes of a store. It implements machine.Protocol.
 type Protocol struct{ config Config }
 
-// NewProtocol returns the protocol, or an error that lists all that is wrong with
-// the configuration.
+// NewProtocol returns the protocol for c. If c is invalid, the error lists
+// every problem.
 func NewProtocol(c Config) (*Protocol, error) {
 	var wrong []error
 	if len(c.Nodes) == 0 {
@@ -89,13 +89,13 @@ func distinct(nodes []machine.NodeID) []machine.NodeID {
 	return slices.Compact(slices.Sorted(slices.Values(nodes)))
 }
 
-// Empty returns the storage of a node that has never written.
+// Empty returns the initial storage of a node.
 func (p *Protocol) Empty(machine.NodeID) machine.Durable {
 	return &Replica{logBytes: p.config.LogBytes}
 }
 
-// Recover makes a node from its storage. It panics if the storage is not of the
-// type that Empty returns.
+// Recover creates a node from its storage. It panics if storage is not a
+// *Replica.
 func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	r, ok := storage.(*Replica)
 	if !ok {
@@ -104,8 +104,8 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 	return recoverNode(&p.config, id, r, out)
 }
 
-// Timer is a timer of a node. It is called by the action that it starts:
-// ActionGossip, ActionGiveUp, ActionDiscard or ActionSuspect.
+// Timer identifies a node's timer by the action that it triggers: ActionGossip,
+// ActionGiveUp, ActionDiscard or ActionSuspect.
 type Timer struct {
 	Action machine.Action
 	Peer   machine.NodeID
@@ -118,8 +118,8 @@ func (t Timer) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(wire.AppendString(b, string(t.Action)), uint64(t.Peer))
 }
 
-// Timeout returns the shortest and the longest time for which a timer runs. It
-// makes Protocol a machine.Timed.
+// Timeout returns the minimum and maximum duration of a timer. It implements
+// machine.Timed.
 func (p *Protocol) Timeout(timer machine.Timer) (least, most time.Duration) {
 	round := p.config.Interval * time.Duration(max(1, len(p.config.Nodes)-1))
 	patience := p.config.Patience + 2*round

@@ -10,10 +10,11 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Replica is the fold of the records of a node: its storage, and what it shows.
-// Protocol.Empty makes it. It is a machine.Summarized.
+// Replica is the result of applying a node's log records. It is both the node's
+// storage and its visible state. [Protocol.Empty] creates it. It implements
+// machine.Summarized.
 //
-// The updates that its methods return must not be changed.
+// Callers must not modify the updates that its methods return.
 type Replica struct {
 	logBytes int
 	seen     clock.Vector
@@ -34,30 +35,30 @@ type image struct {
 // summary. The log of a host limits the size of records.
 const recordBytes = 16 << 20
 
-// Seen returns the updates that are shown. The caller must not change the vector,
-// and Add changes it.
+// Seen returns the version vector of the visible updates. The caller must not
+// modify it, and it is valid only until the next Add.
 func (r *Replica) Seen() clock.Vector { return r.seen }
 
-// Get returns the values of a key, in the order of Update.Compare. The result
-// stays as it is when the replica changes.
+// Get returns the values of a key, sorted by [Update.Compare]. Later changes to
+// the replica do not affect the result.
 func (r *Replica) Get(key string) []*Update { return slices.Clip(r.values.get(key)) }
 
-// Keys returns the keys that begin with a prefix and have a value, in order.
+// Keys returns the existing keys under a prefix, in order.
 func (r *Replica) Keys(prefix string) []string { return r.values.keys(prefix) }
 
-// Values returns the values of all keys, in the order of the keys.
+// Values returns the values of all keys, in key order.
 func (r *Replica) Values() []*Update { return r.values.all() }
 
-// Log returns the updates that are kept for peers, in the order of their dots.
+// Log returns the recent updates that are kept for peers, sorted by dot.
 func (r *Replica) Log() []*Update { return r.log.all() }
 
-// Staged returns the vector and the first values of an image that is not complete.
-// They are not shown.
+// Staged returns the vector and the values received so far of an incomplete
+// image. They are not visible yet.
 func (r *Replica) Staged() (of clock.Vector, values []*Update) {
 	return r.staged.of, slices.Clip(r.staged.values)
 }
 
-// Add adds a record. After an error the replica is as it was.
+// Add applies a record. On error, the replica is unchanged.
 func (r *Replica) Add(record machine.Record) (err error) {
 	switch record := record.(type) {
 	case Batch:
@@ -162,7 +163,8 @@ func (m image) part(offset uint64, limit int) Part {
 	return Part{m.of, offset, values, len(values) == len(rest)}
 }
 
-// Records returns the values as an image, the log, and what is staged.
+// Records summarizes the replica as an image of its values, the log, and any
+// staged parts.
 func (r *Replica) Records() (records []machine.Record) {
 	shown := image{r.seen.Clone(), r.values.all()}
 	for p := (Part{}); !p.Last; {

@@ -14,9 +14,9 @@ type queued struct {
 	Write
 }
 
-// Check returns nil if the node accepts a request, and otherwise says why not. A
-// machine does not answer a request that it refuses: the host answers with this
-// error, or waits after an ErrBehind.
+// Check returns the reason the node would reject a request, or nil. The machine
+// ignores a rejected request; the host returns this error to the caller or, for
+// ErrBehind, waits.
 func (n *Node) Check(op machine.Op) error {
 	if err := n.Err(); err != nil {
 		return err
@@ -38,21 +38,21 @@ func (n *Node) Check(op machine.Op) error {
 	return fmt.Errorf("a request of type %T, expected Read, Write or SetPeers", op)
 }
 
-// Err returns an ErrLost if the node has halted, and nil otherwise.
+// Err returns ErrLost if the node has halted, and nil otherwise.
 func (n *Node) Err() error {
 	if !n.lost {
 		return nil
 	}
-	return fmt.Errorf("%w, or has an old copy: a peer knows of writes at node %d that it does not have. "+
-		"Start it with empty storage under a number that was never used", ErrLost, n.id)
+	return fmt.Errorf("%w or runs on an old copy: a peer has writes of node %d that the node itself lacks; "+
+		"restart it with empty storage and a new node ID", ErrLost, n.id)
 }
 
-// Behind returns nil if the replica shows all of a vector. Otherwise it returns an
-// ErrBehind that names the first node of which updates are missing.
+// Behind returns nil if the replica covers v. Otherwise it returns ErrBehind,
+// naming the first node whose updates are missing.
 func (r *Replica) Behind(v clock.Vector) error {
 	for node, count := range v.All() {
 		if has := r.seen.Count(node); has < count {
-			return fmt.Errorf("%w: that has seen write %d of node %d, and this node shows %d of them", ErrBehind, count, node, has)
+			return fmt.Errorf("%w: the session has seen write %d of node %d, but this node has only %d", ErrBehind, count, node, has)
 		}
 	}
 	return nil
@@ -74,8 +74,9 @@ func (n *Node) request(id machine.RequestID, op machine.Op, out *machine.Output)
 	}
 }
 
-// read answers with the values of a key (action Read in spec/causal/Causal.tla).
-// The session must see the whole vector: no value tells of a deletion.
+// read responds with the values of a key (action Read in
+// spec/causal/Causal.tla). The session must merge the whole vector, because no
+// value records a deletion.
 func (n *Node) read(id machine.RequestID, op Read, out *machine.Output) {
 	out.Action = ActionRead
 	out.Reply(id, Found{n.shown.Get(op.Key), n.shown.seen.Clone()}, 0)
@@ -95,10 +96,10 @@ func (n *Node) Queued() (ids []machine.RequestID) {
 	return ids
 }
 
-// flush makes updates of the queued writes, and writes them in one batch with the
-// held messages that need wait no longer. When that is durable, it pushes its own
-// updates to all peers that are not silent, and answers the clients (action
-// Flush in spec/causal/Causal.tla).
+// flush turns the queued writes into updates and persists them in one batch
+// with the held messages that are now ready. Once the batch is durable, it
+// pushes its own updates to all responsive peers and responds to the clients
+// (action Flush in spec/causal/Causal.tla).
 func (n *Node) flush(out *machine.Output) {
 	released, changed := n.release()
 	if !changed && len(n.queued) == 0 {

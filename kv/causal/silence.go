@@ -40,6 +40,6 @@ func (n *Node) watches(id machine.NodeID) bool {
 	return n.config.SkipSilent && slices.Contains(n.peers, id)
 }
 
-// Silent returns the peers that get no pushes, in order. The slice must not be
-// changed.
+// Silent returns the peers to which pushes are suspended, in order. The caller
+// must not modify the slice.
 func (n *Node) Silent() []machine.NodeID { return n.silent }

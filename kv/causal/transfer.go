@@ -46,8 +46,8 @@ func (n *Node) sendPart(o offer, offset uint64, out *machine.Output) {
 	out.SetTimer(Timer{ActionDiscard, o.peer})
 }
 
-// handleFetch answers with a part of the image that is kept for the sender (action
-// HandleFetch in spec/causal/Causal.tla).
+// handleFetch responds with a part of the image that is kept for the sender
+// (action HandleFetch in spec/causal/Causal.tla).
 func (n *Node) handleFetch(from machine.NodeID, m Fetch, out *machine.Output) {
 	at, found := n.findOffer(from)
 	if !found || n.offers[at].of.Compare(m.Of) != clock.Equal || m.Offset >= uint64(len(n.offers[at].values)) {
@@ -57,8 +57,8 @@ func (n *Node) handleFetch(from machine.NodeID, m Fetch, out *machine.Output) {
 	n.sendPart(n.offers[at], m.Offset, out)
 }
 
-// discard drops the image of a peer that has not asked for it for long (action
-// Discard in spec/causal/Causal.tla).
+// discard drops an image that its peer has stopped fetching (action Discard in
+// spec/causal/Causal.tla).
 func (n *Node) discard(peer machine.NodeID, out *machine.Output) {
 	if at, found := n.findOffer(peer); found {
 		out.Action = ActionDiscard
@@ -66,9 +66,9 @@ func (n *Node) discard(peer machine.NodeID, out *machine.Output) {
 	}
 }
 
-// handlePart writes the next part of an image, and asks for what follows when that
-// is durable (action HandlePart in spec/causal/Causal.tla). A vector has only one
-// image, so it does not matter who has sent the part.
+// handlePart persists the next part of an image and then requests the following
+// one (action HandlePart in spec/causal/Causal.tla). A vector determines its
+// image, so the part may come from any peer.
 func (n *Node) handlePart(from machine.NodeID, m Part, out *machine.Output) {
 	t := &n.transfer
 	if Covers(n.accepted, m.Of) || m.Offset != t.next.Offset || t.active() && m.Of.Compare(t.next.Of) != clock.Equal || m.check(t.last) != nil {
@@ -85,8 +85,8 @@ func (n *Node) handlePart(from machine.NodeID, m Part, out *machine.Output) {
 	out.SetTimer(Timer{Action: ActionGiveUp})
 }
 
-// giveUp ends a transfer whose next part has not come for long, so that the node
-// asks all peers again (action GiveUp in spec/causal/Causal.tla).
+// giveUp ends a stalled transfer, so that the node gossips with all peers again
+// (action GiveUp in spec/causal/Causal.tla).
 func (n *Node) giveUp(out *machine.Output) {
 	if n.transfer.active() {
 		out.Action = ActionGiveUp
@@ -99,14 +99,14 @@ func (n *Node) endTransfer(out *machine.Output) {
 	out.StopTimer(Timer{Action: ActionGiveUp})
 }
 
-// Fetching returns from which peer the node fetches an image, and the part that it
-// waits for. Both are zero if it fetches none.
+// Fetching returns the peer from which the node is fetching an image, and the
+// next part that it needs. Both are zero if no transfer is in progress.
 func (n *Node) Fetching() (source machine.NodeID, next Fetch) {
 	return n.transfer.source, n.transfer.next
 }
 
-// Offered returns the image that the node keeps for a peer, which is zero if there
-// is none. It must not be changed.
+// Offered returns the image that the node keeps for a peer, or zero values if
+// there is none. The caller must not modify it.
 func (n *Node) Offered(peer machine.NodeID) (of clock.Vector, values []*Update) {
 	if at, found := n.findOffer(peer); found {
 		return n.offers[at].of, n.offers[at].values

@@ -10,32 +10,32 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// The greatest lengths of keys and values, in bytes.
+// The maximum lengths of keys and values, in bytes.
 const (
 	MaxKey   = 1 << 16
 	MaxValue = 1 << 20
 )
 
-// Overhead is what an update counts for in the limits of Config, in bytes,
-// besides its key and its value.
+// Overhead is the fixed cost of an update against the limits in Config, in
+// bytes. Its key and value are added to it.
 const Overhead = 128
 
-// Update is a write that a node has made. It is immutable.
+// Update is a write accepted by a node. It is immutable.
 type Update struct {
-	// Dot names the node, and counts its updates.
+	// Dot identifies the update by its node and sequence number.
 	Dot clock.Dot
-	// Rank counts the update and all that it depends on. So it is higher than the
-	// rank of each of those.
+	// Rank is the number of updates that this one depends on, plus one. It is
+	// therefore higher than the rank of each dependency.
 	Rank uint64
-	// Value is what the update adds to the values of Key, unless Delete is set.
+	// Value is added to the values of Key, unless Delete is set.
 	Key, Value string
 	Delete     bool
-	// Replaces has the values of Key that the update removes.
+	// Replaces identifies the values of Key that the update removes.
 	Replaces clock.Vector
 }
 
-// Compare orders updates by rank and dot. The order is the same at all nodes,
-// and an update comes after all that it depends on.
+// Compare orders updates by rank, then dot. The order is the same on all nodes
+// and puts each update after its dependencies.
 func (u *Update) Compare(o *Update) int {
 	return cmp.Or(cmp.Compare(u.Rank, o.Rank), u.Dot.Compare(o.Dot))
 }
@@ -79,7 +79,7 @@ func fitting(updates []*Update, limit int) []*Update {
 	return updates[:len(updates):len(updates)]
 }
 
-// Covers reports whether v has all that o has.
+// Covers reports whether v contains every event of o.
 func Covers(v, o clock.Vector) bool {
 	order := v.Compare(o)
 	return order == clock.Equal || order == clock.After

@@ -1,22 +1,25 @@
-// Package client reads, changes and watches a key-value store that a cluster
-// replicates.
+// Package client runs and accesses a replicated key-value store, for
+// applications.
 //
-//	service := client.NewService()                    // at each node
-//	node, err := replicated.Start(ctx, service, replicated.Config{...})
+// On each node:
+//
+//	service := client.NewService()
+//	node, err := replicated.Start(ctx, service, config)
 //	store := client.New(service.At(node))
 //
+// From outside the cluster:
+//
 //	conn, err := replicated.Dial(ctx, addresses, replicated.ClientConfig{})
-//	store := client.New(conn)                         // or outside of the cluster
+//	store := client.New(conn)
+//
+// In both cases, [kv.In] gives typed access:
 //
 //	users := kv.In[User](store, "users/")
-//	revision, err := users.Put(ctx, "ann", User{...})
+//	revision, err := users.Put(ctx, "ann", User{Name: "Ann"})
 //
-// docs/kv.md is the manual.
+// Reads and transactions are linearizable, and watches deliver every revision
+// in order. A write that fails with replicated.ErrUnknown may still take
+// effect. Every node holds all keys in memory.
 //
-// # Files, in reading order
-//
-//   - store.go: [Store], which is a kv.Store; watch.go: how it follows changes
-//   - lease.go: [Lease], for keys that end with their owner
-//   - service.go: [Service], the application of the cluster; node.go: a node in the
-//     same process, and who keeps the time; notify.go: who waits for changes
+// See docs/kv.md.
 package client

@@ -13,15 +13,16 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// ErrLost means that a lease could not be renewed in time: its keys may be gone.
+// ErrLost means that a lease could not be renewed in time, so its keys may have
+// been deleted.
 var ErrLost = errors.New("the lease could not be renewed in time")
 
-// drift bounds how much the clocks of the nodes and of clients differ in speed: see
+// drift bounds the relative clock drift between nodes and clients. See
 // lock/client.
 const drift = 0.01
 
-// Lease is a lease that is renewed. Keys that are put with its ID are deleted when
-// it ends.
+// Lease is a lease that is renewed in the background. Keys put with its ID are
+// deleted when it expires or is revoked.
 type Lease struct {
 	id     uint64
 	store  *Store
@@ -33,14 +34,14 @@ type Lease struct {
 	until atomic.Int64
 }
 
-// Lease makes a lease that lives for ttl, in ticks of half a second, after it was
-// renewed last. It is renewed until ctx ends.
+// Lease grants a lease and renews it until ctx is done. The lease expires ttl
+// after its last renewal; ttl is rounded up to ticks of half a second.
 func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
 	grant := kv.Grant{Lease: s.rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
 	belief := lock.Lease{Span: lock.Span(grant.TTL, drift)}
 	began := s.rt.Now()
 	if _, err := s.Do(ctx, grant); err != nil {
-		return nil, fmt.Errorf("make a lease of %v: %w", ttl, err)
+		return nil, fmt.Errorf("grant a lease of %v: %w", ttl, err)
 	}
 	belief.Renewed(0)
 	l := &Lease{id: grant.Lease, store: s, ended: make(chan struct{}), began: began}
@@ -50,14 +51,15 @@ func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
 	return l, nil
 }
 
-// ID returns the number of the lease, for kv.Op.Lease.
+// ID returns the lease ID, for use in kv.Op.Lease.
 func (l *Lease) ID() uint64 { return l.id }
 
-// Context returns a context that ends when the lease may have ended. context.Cause
-// says why: ErrLost, kv.ErrNoLease, or what has ended the context of Store.Lease.
+// Context returns a context that is canceled as soon as the lease may have
+// ended. context.Cause returns ErrLost, kv.ErrNoLease, context.Canceled after
+// Revoke, or the cause of the context passed to [Store.Lease].
 //
-// Err and Done read the clock, so a process that was paused finds out at once,
-// before its timers run. Contexts that are derived from this one rely on timers.
+// Its Err and Done methods read the clock, so a process that was paused notices
+// the loss before its timers fire. Derived contexts rely on timers.
 func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l} }
 
 type leaseContext struct {

@@ -2,8 +2,8 @@ package client
 
 import "github.com/tenet-go/tenet/kv"
 
-// ApplicationName implements rsm.Named, so that a node refuses the data directory
-// of another application.
+// ApplicationName implements rsm.Named, so that a node rejects the data
+// directory of another application.
 func (*Service) ApplicationName() string { return "kv" }
 
 // Recognizes implements rsm.Recognizer.

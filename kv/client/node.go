@@ -9,28 +9,30 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Log brings commands and questions to a Service that is replicated. A
-// *replicated.Client is one. For a node in the same process, use Service.At.
+// Log submits commands and queries to a replicated [Service].
+// *replicated.Client implements it. For a node in the same process, use
+// [Service.At].
 type Log interface {
 	// Do applies a command, exactly once.
 	Do(ctx context.Context, command string) (string, error)
-	// Query answers a question with everything that was acknowledged before.
+	// Query runs a linearizable read-only query.
 	Query(ctx context.Context, question string) (string, error)
 }
 
-// Node is a node that replicates a Service: a *replicated.Node.
+// Node is a node that replicates a [Service]. *replicated.Node implements it.
 type Node interface {
 	Do(ctx context.Context, command string) (string, error)
 	Read(ctx context.Context, f func()) error
-	// Done is closed when the node has stopped, and Err says why.
+	// Done is closed when the node has stopped, and Err returns the reason.
 	Done() <-chan struct{}
 	Err() error
 }
 
-// At returns a log for clients in the process of a node that replicates s.
+// At returns a [Log] for clients in the same process as n, the node that
+// replicates s.
 //
-// If s is only a part of the node's application, call At at each node, also if no
-// client is there: leases expire by the commands that s then sends through n.
+// If s is embedded in a larger state machine, call At on every node, even one
+// without clients: it starts the tick commands that expire leases.
 func (s *Service) At(n Node) Log {
 	s.clock.Start(n)
 	return &local{Node: n, service: s, rt: sched.Of(n)}
@@ -43,8 +45,7 @@ type local struct {
 	rt      *sched.Scheduler
 
 	mu sync.Mutex
-	// fresh is when the last read began whose state the node has reached. It is zero
-	// if there was none.
+	// fresh is the start time of the latest completed linearizable read, or zero.
 	fresh time.Time
 }
 
@@ -57,8 +58,8 @@ func (l *local) Query(ctx context.Context, question string) (answer string, err 
 	return answer, err
 }
 
-// get reads the state of this node: at once if it is known to be new enough, and
-// otherwise when it has caught up with the leader.
+// get reads the local state: immediately if it is known to be fresh enough, and
+// otherwise after catching up with the leader.
 func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answer, err error) {
 	view := func() { l.service.View(func(s *kv.State) { a = s.Get(o) }) }
 	now := l.rt.Now()
@@ -79,7 +80,7 @@ func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answe
 	return a, err
 }
 
-// changes waits until this node has changes to tell.
+// changes waits until this node has changes to deliver.
 func (l *local) changes(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
 	for {
 		var a kv.Answer

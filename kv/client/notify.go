@@ -6,12 +6,13 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Notify calls f once, when the state of this node may have changes of a span in
-// the revision from or a later one. f is told from which revision to look: the
-// span has no changes between the two. It is called before anybody can see that
-// revision, or before Notify returns. It must neither wait nor use the service.
-// After stop has returned, f is not called. Watchers are called in no particular
-// order.
+// Notify calls f once, as soon as the local state may have changes to span at
+// revision from or later. The argument of f is the first revision that may have
+// such changes.
+//
+// f runs before any reader can see that revision, or before Notify returns. It
+// must not block or call the service. It is not called after stop returns.
+// Callbacks run in no particular order.
 func (s *Service) Notify(span kv.Span, from uint64, f func(from uint64)) (stop func()) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -28,8 +29,8 @@ type watcher struct {
 	tell func(from uint64)
 }
 
-// watchers are those who wait. A command takes time for each different range that
-// is watched, and none for single keys that it leaves alone.
+// watchers is the set of waiting watchers. Each command costs time for every
+// distinct watched range, but not for single keys that it does not modify.
 type watchers struct {
 	mu           sync.Mutex
 	keys, ranges bySpan

@@ -10,9 +10,9 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Service is the application that a cluster replicates to have a key-value store:
-// an rsm.StateMachine. It is a kv.State that also wakes the watchers in the same
-// process, and can be read at any time.
+// Service is the rsm.StateMachine that a cluster replicates to provide a
+// key-value store. It wraps a [kv.State], makes it safe for concurrent reads,
+// and wakes the watchers in the same process.
 type Service struct {
 	mu    sync.RWMutex
 	state *kv.State
@@ -25,7 +25,7 @@ type Service struct {
 
 type hook = tick.Hook
 
-// NewService returns a service without keys.
+// NewService returns an empty service.
 func NewService() *Service {
 	s := &Service{state: kv.NewState()}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
@@ -91,8 +91,8 @@ func (s *Service) Query(question string) string {
 	return s.state.Query(question)
 }
 
-// View calls f with the state of this node, which may be behind that of others. f
-// must not change it, and not wait for anything.
+// View calls f with the local state, which may be stale. f must not modify the
+// state or block.
 func (s *Service) View(f func(*kv.State)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

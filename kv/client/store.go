@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Store is a client of a key-value store: a kv.Store. Its methods may be called by
-// several goroutines at once.
+// Store is a client of a key-value store. It implements [kv.Store] and is safe
+// for concurrent use.
 type Store struct {
 	rt  *sched.Scheduler
 	log Log
@@ -21,18 +21,18 @@ type Store struct {
 
 var _ kv.Store = (*Store)(nil)
 
-// New returns a client of the store behind a log.
+// New returns a client that reaches the store through log.
 func New(log Log) *Store {
 	near, _ := log.(*local)
 	return &Store{sched.Of(log), log, near}
 }
 
-// Txn implements kv.Store. If its error is replicated.ErrUnknown, the transaction
-// may have taken effect, or may yet: see replicated.Node.Do. Any other error is
-// replicated.ErrNotApplied.
+// Txn implements [kv.Store]. If the error matches replicated.ErrUnknown, the
+// transaction may have taken effect or may do so later; see replicated.Node.Do.
+// Every other error matches replicated.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) { return s.Do(ctx, &t) }
 
-// Do carries out any action, such as kv.Compact and kv.Resize.
+// Do executes any action, such as [kv.Compact] or [kv.Resize].
 func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	c := kv.Command{Do: action}
 	if err := c.Check(); err != nil {
@@ -49,7 +49,7 @@ func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	return refused(a, outcome.NotApplied(a.Err()))
 }
 
-// answered reads an answer.
+// answered decodes a response.
 func answered(result string, err error) (kv.Answer, error) {
 	var a kv.Answer
 	if err == nil {
@@ -68,9 +68,9 @@ func refused(a kv.Answer, err error) (kv.Answer, error) {
 	return a, nil
 }
 
-// Get implements kv.Store. With an age, it reads the state of the node in this
-// process, which asks the leader only if it has not done so for that long. A client
-// outside of the cluster always reads the present state.
+// Get implements [kv.Store]. With a nonzero age, a client in a node's process
+// reads the local state, and contacts the leader only if its last linearizable
+// read is older than age. A client outside the cluster ignores age.
 func (s *Store) Get(ctx context.Context, get kv.Op, age time.Duration) (kv.Answer, error) {
 	if err := get.CheckGet(); err != nil {
 		return kv.Answer{}, err

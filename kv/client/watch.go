@@ -10,15 +10,16 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// A client outside of the cluster asks for changes after these times.
+// A client outside the cluster polls for changes, backing off from firstPause
+// to lastPause.
 const (
 	firstPause = 2 * time.Millisecond
 	lastPause  = 100 * time.Millisecond
 )
 
-// Watch implements kv.Store. Nothing is kept for a watcher but the revision that it
-// has come to: it takes changes from the history of the state, as fast as it likes.
-// So it holds up nobody, and goes on at any node, whoever leads.
+// Watch implements [kv.Store]. A watcher reads from the store's history at its
+// own pace, and nothing is queued for it. A slow watcher therefore blocks no
+// one, and a watch survives leader changes.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {
@@ -66,7 +67,7 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 	}
 }
 
-// poll asks for changes until there are some.
+// poll queries for changes until there are some.
 func (s *Store) poll(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		a, err := answered(s.log.Query(ctx, ask.Encode()))

@@ -1,7 +1,10 @@
-// Package cluster runs one node of a store in which each use chooses its
-// consistency, with transactions across shards.
+// Package cluster runs a node of a key-value store with strong, causal and
+// eventual keys and cross-shard transactions, for applications.
 //
-//	store, err := cluster.Start(ctx, cluster.Config{Config: node, Splits: []string{"m"}}) // node: a replicated.Config
+//	store, err := cluster.Start(ctx, cluster.Config{
+//		Config: node, // a replicated.Config
+//		Splits: []string{"m"},
+//	})
 //
 //	stock := kv.In[int](store, "stock/", kv.Strong)
 //	carts := kv.In[Cart](store, "carts/", kv.Eventual).Merging(union)
@@ -12,13 +15,13 @@
 //		return err
 //	})
 //
-// A node has one data folder and one port. On them run a replicated log for each
-// shard (kv/shard/client), and the stores kv/causal/group and kv/eventual/group.
-// docs/consistency.md is the manual.
+// Transactions on strong keys are strictly serializable. Each consistency level
+// has its own key space, and writes at different levels are not ordered.
 //
-// # Files, in reading order
+// A node has one data directory and one port, shared by a replicated log for
+// each shard (kv/shard/client), the causal store (kv/causal/group) and the
+// eventual store (kv/eventual/group). Clients run in the nodes' processes, all
+// data is held in memory, and there are no backups.
 //
-//   - store.go: from [Start] to Close
-//   - members.go: other nodes, while the store runs
-//   - http.go: sessions that travel in a header
+// See docs/consistency.md.
 package cluster

@@ -8,13 +8,14 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// SessionHeader is the HTTP header in which the token of a kv.Session travels.
+// SessionHeader is the HTTP header that carries a [kv.Session] token.
 const SessionHeader = "Tenet-Session"
 
-// Sessions gives each request a kv.Session in its context, which resumes the
-// request's SessionHeader. The response has that header too, with what the session
-// has seen when the response begins. A client that sends the last token it got may
-// go from server to server. A malformed token is answered with status 400.
+// Sessions is middleware that resumes a [kv.Session] from the request's
+// [SessionHeader] and adds it to the request context. It sets the same header
+// on the response, to the session's state when the response begins. A client
+// that always sends back its latest token keeps its session guarantees across
+// servers. A malformed token gets status 400.
 func Sessions(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		session := &kv.Session{}
@@ -33,7 +34,7 @@ func resume(s *kv.Session, h http.Header) error {
 	for _, tokens := range h.Values(SessionHeader) {
 		for token := range strings.SplitSeq(tokens, ",") {
 			if err := s.Resume(strings.TrimSpace(token)); err != nil {
-				return fmt.Errorf("the header %s: %w", SessionHeader, err)
+				return fmt.Errorf("header %s: %w", SessionHeader, err)
 			}
 		}
 	}
@@ -78,16 +79,16 @@ func (r *response) Flush() {
 // Unwrap is for http.ResponseController.
 func (r *response) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-// Transport is an http.RoundTripper that takes the kv.Session of a request's
-// context along to a server that uses Sessions, and adds to it what it has seen
-// there. Requests without a session pass unchanged.
+// Transport is an [http.RoundTripper] that sends the [kv.Session] of a
+// request's context to a server that uses [Sessions], and merges the response's
+// token into that session. Requests without a session pass unchanged.
 type Transport struct {
 	// Base sends the requests. nil means http.DefaultTransport.
 	Base http.RoundTripper
 }
 
-// RoundTrip implements http.RoundTripper. A malformed token in the response is a
-// kv.ErrToken.
+// RoundTrip implements [http.RoundTripper]. It returns kv.ErrToken if the
+// response has a malformed token.
 func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if t.Base == nil {
 		t.Base = http.DefaultTransport

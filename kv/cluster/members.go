@@ -20,35 +20,40 @@ import (
 // Member is a node of a store.
 type Member struct {
 	ID machine.NodeID
-	// Address is where the other nodes reach it. Only a new node needs one.
+	// Address is the host:port at which peers reach the node. It is required only
+	// for a new node.
 	Address string
-	// Zone keeps the replicas of an eventual key apart: see package kv/ring. A
-	// node that stays keeps its zone only if it is given again.
+	// Zone is the node's failure domain; the replicas of an eventual key are
+	// spread across zones (see package kv/ring). Repeat it in every call of
+	// Change, or the node loses its zone.
 	Zone string
 }
 
-// Change makes these nodes the members, and removes all others. New nodes must
-// run, with Config.Join. It moves the eventual keys, the causal keys, and then each
-// shard, while the store serves. A node that was removed stops with
-// replicated.ErrRemoved. Take its clients away first. If it is down or cut off,
-// Change waits about 5 s for it, and the writes that only it has are lost.
+// Change replaces the membership with members, while the store keeps serving.
+// It migrates the eventual keys, then the causal keys, then each shard. New
+// nodes must already be running with Config.Join.
 //
-// Call Change at a node that stays, and at one at a time. After an error that is a
-// replicated.ErrUnknown a part may be done: call it again with the same members,
-// or with the corrected address of a new node.
-// With replicated.ErrMembers it is of no use to ask for these again.
+// A removed node stops with replicated.ErrRemoved, so drain its clients first.
+// If it is down or partitioned, Change waits about 5 s for it, and writes that
+// exist only on that node are lost.
+//
+// Call Change on a node that remains a member, and run only one change at a
+// time. After replicated.ErrUnknown the change may be partly done: retry with
+// the same members, correcting a new node's address if necessary.
+// replicated.ErrMembers means that the membership is invalid and a retry will
+// not help.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
-		return fmt.Errorf("cluster: change the members: %w: %w", replicated.ErrMembers, err)
+		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
 	}
 	// A view fails if this node has other splits, and so may not know all shards.
 	if err := s.View(ctx, func(*kv.Txn) error { return nil }); err != nil {
-		return fmt.Errorf("cluster: change the members: %w", err)
+		return fmt.Errorf("cluster: change membership: %w", err)
 	}
 	// This node may have missed an earlier change, or a part of this one.
 	first := s.shards.Nodes()[0]
 	if err := first.Read(ctx, func() {}); err != nil {
-		return fmt.Errorf("cluster: change the members: %w", err)
+		return fmt.Errorf("cluster: change membership: %w", err)
 	}
 	if err := s.change(ctx, first.Members(), members); err != nil {
 		return unfinished{err}
@@ -56,11 +61,11 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	return nil
 }
 
-// check finds what a later step would refuse, when earlier ones are done.
+// check rejects up front a membership that a later step would reject.
 func (s *Store) check(members []Member) error {
 	own := s.server.Host().Identity().Node
 	if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == own }) {
-		return fmt.Errorf("node %d would remove itself: ask a node that stays", own)
+		return fmt.Errorf("node %d would remove itself: call Change on a node that remains a member", own)
 	}
 	for _, m := range members {
 		if _, _, err := net.SplitHostPort(m.Address); err != nil && m.Address != "" {
@@ -68,7 +73,7 @@ func (s *Store) check(members []Member) error {
 		}
 	}
 	if len(members) < s.replicas {
-		return fmt.Errorf("there are %d, expected at least the %d that keep each eventual key", len(members), s.replicas)
+		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.replicas)
 	}
 	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})
 	return err
@@ -81,7 +86,7 @@ func ringOf(members []Member) (nodes []ring.Node) {
 	return nodes
 }
 
-// change takes the steps. Each may be taken again.
+// change runs the steps of Change. Each step is idempotent.
 func (s *Store) change(ctx context.Context, before []replicated.Member, members []Member) error {
 	var voters []replicated.Member
 	var stay, leave []machine.NodeID
@@ -124,14 +129,14 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 type unfinished struct{ step error }
 
 func (u unfinished) Error() string {
-	return fmt.Sprintf("cluster: the change of the members may be done in part: %v", u.step)
+	return fmt.Sprintf("cluster: the membership change may be partly done: %v", u.step)
 }
 
 func (u unfinished) Is(target error) bool {
 	return target == replicated.ErrUnknown || target != replicated.ErrNotApplied && errors.Is(u.step, target)
 }
 
-// followInterval is how often the causal keys are told of other members.
+// followInterval is how often the causal store's peer list is updated.
 const followInterval = 200 * time.Millisecond
 
 // followMembers gives the causal keys the members of the first shard as peers,

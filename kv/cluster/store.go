@@ -18,28 +18,28 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Config describes one node. ID, Dir and Peers must be set, the rest may be left
-// out. Splits and Eventual must be the same at all nodes.
+// Config configures one node. ID, Dir and Peers are required. Splits and
+// Eventual must be the same on all nodes.
 type Config struct {
 	replicated.Config
-	// Splits are the keys at which shards of the strong keys begin, in ascending
-	// order: {"m"} makes one shard for the keys before "m" and one for the rest.
-	// They cannot be changed.
+	// Splits are the shard boundaries of the strong keys, in ascending order.
+	// {"m"} creates one shard for the keys before "m" and one for the rest.
+	// Splits cannot be changed later.
 	Splits []string
-	// TxnTimeout is how long a transaction may keep its locks without a sign of
-	// life, 0 for 2 s. No result depends on it.
+	// TxnTimeout is how long an unresponsive transaction may hold its locks. 0
+	// means 2 s. Safety does not depend on it.
 	TxnTimeout time.Duration
-	// Eventual has the replicas, quorums and zones of the eventual keys. Its ID must
-	// be 0.
+	// Eventual sets the replicas, quorums and zones of the eventual keys. Its ID
+	// must be 0.
 	Eventual eventual.Config
 }
 
-// The groups of the host. They are in the data folder, so they cannot be changed.
-// The shards have the groups from 1.
+// The group IDs on the host. They are stored in the data directory and must not
+// change. Shards use the IDs from 1 up.
 const causalGroup, eventualGroup = 1 << 30, 1<<30 + 1
 
-// Store is one node of a store: a kv.Mixed. Its methods may be called by several
-// goroutines at once.
+// Store is one node of a store. It implements [kv.Mixed] and is safe for
+// concurrent use.
 type Store struct {
 	rt       *sched.Scheduler
 	server   *replicated.Server
@@ -55,15 +55,15 @@ type Store struct {
 
 var _ kv.Mixed = (*Store)(nil)
 
-// Start starts a node, and returns when it runs. It does not wait for other nodes.
-// ctx applies only to the start.
+// Start starts a node and returns once it is running, without waiting for its
+// peers. ctx applies only to startup.
 func Start(ctx context.Context, c Config) (*Store, error) {
 	if c.Eventual.ID != 0 {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
 	}
 	node := c.Config
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
-	node.NoBackup = "a kv/cluster has no backups: this one would have a single shard, and no causal or eventual keys"
+	node.NoBackup = "a kv/cluster has no backups: a backup would contain only one shard, and no causal or eventual keys"
 	server, err := replicated.Open(node)
 	if err != nil {
 		return nil, err
@@ -78,12 +78,12 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		for _, n := range s.shards.Nodes() {
 			<-sched.Wait(s.rt, n.Done())
 		}
-		s.closeWeak() // nobody asks a node that was removed for its writes
+		s.closeWeak() // a removed node has no more writes to hand over
 	})
 	return s, nil
 }
 
-// check finds what start would refuse, before the first start stores anything.
+// check validates the configuration before the first start stores anything.
 func (c *Config) check(id host.Identity) error {
 	wrong := []error{c.Eventual.Check(id), sharding.Splits(c.Splits).Check()}
 	if c.TxnTimeout != 0 && c.TxnTimeout < time.Millisecond {
@@ -98,8 +98,8 @@ func (c *Config) check(id host.Identity) error {
 func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	h := s.server.Host()
 	if h.Identity().Repaired {
-		// It would give the names of its lost writes to new ones.
-		return fmt.Errorf("cluster: node %d was repaired, which only nodes without causal and eventual keys can be: replace it by a node with a new number", c.ID)
+		// The node would reuse the IDs of its lost writes.
+		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with a node that has a new ID", c.ID)
 	}
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup}); err != nil {
 		return err
@@ -115,16 +115,15 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	return err
 }
 
-// Txn runs a function as a transaction on the strong keys, in any shards.
-// Transactions are strictly serializable. After a conflict the function is run
-// again, so it must have no effects except through t. If it returns an error,
-// nothing is changed, and Txn returns that error.
+// Txn runs f as a strictly serializable transaction on the strong keys of any
+// shards. After a conflict f runs again, so it must have no side effects except
+// through t. If f returns an error, Txn writes nothing and returns that error.
 //
-// With replicated.ErrUnknown the transaction may have taken effect, or may yet.
-// With any other error it has none.
+// After replicated.ErrUnknown, the transaction may have taken effect or may do
+// so later. After any other error it has no effect.
 func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return s.shards.Txn(ctx, f) }
 
-// View is Txn for a function that only reads. It takes no locks.
+// View is like Txn for a read-only function. It takes no locks.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error {
 	return s.shards.View(ctx, f)
 }
@@ -149,15 +148,15 @@ func (s *Store) Weak(c kv.Consistency) kv.Weak {
 	}
 }
 
-// Shards returns the part that has the strong keys, for its limits and the status
-// of its nodes. Store.Close closes it.
+// Shards returns the sharded store that holds the strong keys, for setting
+// limits and reading node status. [Store.Close] closes it.
 func (s *Store) Shards() *shard.Store { return s.shards }
 
-// Done returns a channel that is closed when the node has stopped: by Close,
-// because it was removed, or because it cannot continue. Close it then.
+// Done returns a channel that is closed when the node has stopped because it
+// was closed, was removed or failed. Call Close in every case.
 func (s *Store) Done() <-chan struct{} { return s.done }
 
-// Err returns why the node has stopped, or nil while it runs.
+// Err returns the reason the node stopped, or nil while it is running.
 func (s *Store) Err() error {
 	select {
 	case <-s.done:
@@ -167,8 +166,8 @@ func (s *Store) Err() error {
 	}
 }
 
-// Close stops the node gracefully: it hands over the shards that it leads. When ctx
-// ends, it stops at once. Calls that still run get an error.
+// Close stops the node gracefully, transferring leadership of the shards that
+// it leads. If ctx is done first, it stops immediately. In-flight calls fail.
 func (s *Store) Close(ctx context.Context) error {
 	err := errors.Join(s.shards.Close(ctx), s.closeBelow())
 	s.background.Wait(s.rt)
@@ -197,9 +196,9 @@ func (s *Store) closeWeak() {
 // closeTimeout is how long Wait waits for Close.
 const closeTimeout = 10 * time.Second
 
-// Wait waits until the node has stopped by itself, and returns the reason. When
-// ctx ends, it closes the node gracefully, and returns the result of Close. It is
-// meant for the end of a main function.
+// Wait blocks until the node stops, closes it, and returns the reason it
+// stopped. If ctx is done first, Wait closes the node gracefully and returns
+// the result of Close. Call it at the end of main.
 func (s *Store) Wait(ctx context.Context) error {
 	select {
 	case <-sched.Case(s.rt, s.done):

@@ -2,8 +2,8 @@ package eventual
 
 import "github.com/tenet-go/tenet/machine"
 
-// The actions, as spec/eventual/Eventual.tla names them. Each has a handler of
-// the same name.
+// The actions of spec/eventual/Eventual.tla. Each has a handler of the same
+// name.
 const (
 	ActionRecover        machine.Action = "Recover"
 	ActionPersist        machine.Action = "Persist"
@@ -24,17 +24,17 @@ const (
 	ActionHandleOutdated machine.Action = "HandleOutdated"
 )
 
-// The actions that the specification does not have.
+// Actions that are not in the specification.
 const (
 	// ActionHandleDigest sends the roots of several partitions, as Offer does for
 	// one.
 	ActionHandleDigest machine.Action = "HandleDigest"
-	// ActionResend repeats messages.
+	// ActionResend retransmits messages.
 	ActionResend machine.Action = "Resend"
-	// ActionCancel forgets a request.
+	// ActionCancel abandons a request.
 	ActionCancel machine.Action = "Cancel"
-	// ActionCongestion notes which links are full.
+	// ActionCongestion records which links are congested.
 	ActionCongestion machine.Action = "Congestion"
-	// ActionFlush writes and sends what the steps of a burst have left.
+	// ActionFlush persists and sends the batched output of earlier steps.
 	ActionFlush machine.Action = "Flush"
 )

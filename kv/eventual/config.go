@@ -11,39 +11,39 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes a store. It is the same at all nodes.
+// Config configures a store. It must be the same on all nodes.
 type Config struct {
-	// Nodes are those of the first ring. A node that is added later is given the
-	// same, and learns the current ring from them.
+	// Nodes lists the members of the initial ring. A node that is added later
+	// gets the same list and learns the current ring from its peers.
 	Nodes []ring.Node
-	// Replicas is how many nodes own each key (N), 0 for 3, or for all nodes of
-	// the first ring if there are fewer. It cannot be changed.
+	// Replicas (N) is the number of nodes that own each key; 0 means 3, or the
+	// size of the initial ring if that is smaller. It cannot be changed.
 	Replicas int
-	// Partitions is into how many parts the keys are divided, 0 for 256. It cannot
-	// be changed.
+	// Partitions is the number of partitions; 0 means 256. It cannot be changed.
 	Partitions int
-	// ReadQuorum (R) and WriteQuorum (W) are how many nodes a read and a write
-	// wait for, 0 for a majority of Replicas. If R + W > N and Sloppy is false, a
-	// read sees every write that was acknowledged before it began.
+	// ReadQuorum (R) and WriteQuorum (W) are the numbers of nodes that a read and
+	// a write wait for; 0 means a majority of Replicas. If R + W > N and Sloppy
+	// is false, a read sees every write that was acknowledged before it began.
 	ReadQuorum, WriteQuorum int
-	// Sloppy lets nodes that stand in for suspected owners count towards quorums.
-	// Then a read may miss an acknowledged write. With Sloppy and quorums of 1, a
-	// node that is cut off reads and writes every key.
+	// Sloppy lets fallback nodes count toward quorums in place of suspected
+	// owners. A read may then miss an acknowledged write. With Sloppy and quorums
+	// of 1, a partitioned node can read and write every key.
 	Sloppy bool
-	// Interval is the mean time between two comparisons of a node with one peer,
-	// 0 for 500 ms.
+	// Interval is the mean time between anti-entropy rounds with each peer; 0
+	// means 500 ms.
 	Interval time.Duration
-	// PageKeys is how many keys one message of anti-entropy has at most, 0 for 128.
+	// PageKeys is the maximum number of keys in an anti-entropy message; 0 means
+	// 128.
 	PageKeys int
-	// Unbatched makes each step write and send at once, instead of at the next
-	// machine.Flush. That is the grain of the specification.
+	// Unbatched makes each step persist and send immediately instead of at the
+	// next machine.Flush, which matches the granularity of the specification.
 	Unbatched bool
-	// Place decides which nodes own which keys, nil for ring.New.
+	// Place assigns keys to nodes; nil means ring.New.
 	Place func(ring.Config) (Placement, error)
 }
 
-// Placement says which nodes own which keys. A *ring.Ring is one. The partition
-// of a key must not depend on the nodes.
+// Placement assigns keys to nodes. *ring.Ring implements it. A key's partition
+// must not depend on the set of nodes.
 type Placement interface {
 	Partition(key string) int
 	Owners(partition int) []machine.NodeID
@@ -51,14 +51,14 @@ type Placement interface {
 	Fingerprint() uint64
 }
 
-// Protocol makes the nodes of a store. It is a machine.Protocol.
+// Protocol creates the nodes of a store. It implements machine.Protocol.
 type Protocol struct {
 	config Config // without zeros
 	first  *view
 }
 
-// NewProtocol returns the protocol of a store, or an error that lists all that
-// is wrong with the configuration.
+// NewProtocol returns the protocol for c. If c is invalid, the error lists
+// every problem.
 func NewProtocol(c Config) (*Protocol, error) {
 	c.Replicas = cmp.Or(c.Replicas, min(ring.DefaultReplicas, len(c.Nodes)))
 	c.Partitions = cmp.Or(c.Partitions, ring.DefaultPartitions)
@@ -93,14 +93,14 @@ func NewProtocol(c Config) (*Protocol, error) {
 // Config returns the configuration, with the defaults filled in.
 func (p *Protocol) Config() Config { return p.config }
 
-// Empty returns the storage of a node that has never written. The node need not
-// be in the first ring.
+// Empty returns the initial storage of a node. The node need not be in the
+// initial ring.
 func (p *Protocol) Empty(machine.NodeID) machine.Durable {
 	return &Storage{protocol: p, view: p.first, parts: make([]partition, p.config.Partitions)}
 }
 
-// Recover makes a node from its storage. It panics if the storage is not of the
-// type that Empty returns.
+// Recover creates a node from its storage. It panics if storage is not a
+// *Storage.
 func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	s, ok := storage.(*Storage)
 	if !ok {
@@ -109,8 +109,8 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 	return recoverNode(id, s, out)
 }
 
-// Timeout returns the shortest and the longest time for which a timer runs. It
-// makes Protocol a machine.Timed.
+// Timeout returns the minimum and maximum duration of a timer. It implements
+// machine.Timed.
 func (p *Protocol) Timeout(t machine.Timer) (least, most time.Duration) {
 	if t == (ResendTimer{}) {
 		return p.config.Interval / 2, p.config.Interval / 2
@@ -118,10 +118,11 @@ func (p *Protocol) Timeout(t machine.Timer) (least, most time.Duration) {
 	return p.config.Interval / 2, p.config.Interval + p.config.Interval/2
 }
 
-// Sources returns from how many previous owners a new owner must have a
-// partition. They meet every write quorum of the previous ring, so it has all
-// acknowledged writes. They also meet every read quorum, and have left that ring,
-// so it has no quorum any more.
+// Sources returns the number of previous owners from which a new owner must
+// copy a partition. That many owners intersect every write quorum of the
+// previous ring, so the new owner gets all acknowledged writes. They also
+// intersect every read quorum and have left that ring, so it can no longer form
+// a quorum.
 func (p *Protocol) Sources() int {
 	c := &p.config
 	if c.Sloppy || c.ReadQuorum+c.WriteQuorum <= c.Replicas {

@@ -8,11 +8,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Congestion tells a node the peers for which much waits to be sent. It begins no
-// sweep as their giver until it is told otherwise. A sweep that is slow looks like
-// one that was lost, and each one beside it would make the link slower.
+// Congestion reports the peers that have a large send backlog. The node starts
+// no sweep that sends data to them until a later Congestion clears them. A slow
+// sweep is indistinguishable from a lost one, and duplicates would slow the
+// link further.
 //
-// To the protocol that is a loss of messages. The request has no answer.
+// To the protocol this is message loss. The request has no response.
 type Congestion struct{ Peers []machine.NodeID }
 
 func (c Congestion) String() string { return fmt.Sprintf("congestion towards %v", c.Peers) }

@@ -9,10 +9,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Codec decodes the packets and records of the store. It is a machine.Codec.
+// Codec decodes the packets and records of the store. It implements
+// machine.Codec.
 type Codec struct{}
 
-// DecodeMessage decodes what Packet.AppendTo appends, and nothing else.
+// DecodeMessage decodes the output of [Packet.AppendTo] and rejects any other
+// input.
 func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := reader{wire.NewReader(b)}
 	if tag := r.Byte("the tag"); tag != tagPacket {
@@ -22,7 +24,8 @@ func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	return wire.Finish[machine.Message](r.Reader, "eventual: packet", p)
 }
 
-// DecodeRecord decodes an Update, a Dropped or an Adopted, and nothing else.
+// DecodeRecord decodes an [Update], [Dropped] or [Adopted] record and rejects
+// any other input.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := reader{wire.NewReader(b)}
 	var record machine.Record
@@ -39,7 +42,7 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	return wire.Finish(r.Reader, "eventual: record", record)
 }
 
-// DecodeDots decodes what Dots.AppendTo appends, and nothing else.
+// DecodeDots decodes the output of [Dots.AppendTo] and rejects any other input.
 func DecodeDots(b []byte) (Dots, error) {
 	r := reader{wire.NewReader(b)}
 	return wire.Finish(r.Reader, "eventual: set of writes", r.dots())

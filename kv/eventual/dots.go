@@ -11,10 +11,9 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Dots is a set of writes of one partition: a version vector that may have
-// gaps. It has them while a node that stands in for the owners knows its later
-// writes and has handed over the earlier ones. The zero Dots is empty. It never
-// changes.
+// Dots is an immutable set of writes in one partition: a version vector that
+// may have gaps. Gaps arise when a fallback node has handed off its earlier
+// writes but still holds later ones. The zero Dots is empty.
 type Dots struct {
 	spans []span // in order, and none touches the next
 }
@@ -22,7 +21,7 @@ type Dots struct {
 // span is the writes of a node from first to last.
 type span struct{ node, first, last uint64 }
 
-// DotsOf returns the set of some writes.
+// DotsOf returns the set of the given dots.
 func DotsOf(all ...clock.Dot) Dots {
 	var d Dots
 	for _, dot := range all {
@@ -31,13 +30,13 @@ func DotsOf(all ...clock.Dot) Dots {
 	return d
 }
 
-// Empty reports whether the set has no write.
+// Empty reports whether the set is empty.
 func (d Dots) Empty() bool { return len(d.spans) == 0 }
 
 // Equal reports whether both sets have the same writes.
 func (d Dots) Equal(o Dots) bool { return slices.Equal(d.spans, o.spans) }
 
-// Has reports whether the set has a write.
+// Has reports whether the set contains dot.
 func (d Dots) Has(dot clock.Dot) bool {
 	return slices.ContainsFunc(d.spans, func(s span) bool {
 		return s.node == dot.Node && s.first <= dot.Count && dot.Count <= s.last
@@ -91,7 +90,7 @@ func (d Dots) Union(o Dots) Dots {
 	return Dots{all}
 }
 
-// Without returns the writes of d that o does not have.
+// Without returns the writes of d that are not in o.
 func (d Dots) Without(o Dots) Dots {
 	var left []span
 	cuts := o.spans

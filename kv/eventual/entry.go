@@ -9,10 +9,10 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Sibling is a value and the write that made it.
+// Sibling is a value with the dot of its write.
 type Sibling struct {
 	Dot clock.Dot
-	// Time orders siblings. It has no part in deciding which values are replaced.
+	// Time orders siblings. It never determines which values are replaced.
 	Time  clock.Timestamp
 	Value string
 }
@@ -27,19 +27,19 @@ func (s Sibling) String() string {
 	return fmt.Sprintf("%v=%q@%d+%d", s.Dot, s.Value, s.Time.Wall, s.Time.Logical)
 }
 
-// Entry is what is known of a key. A write that is in Seen and not among the
+// Entry is the known state of a key. A write that is in Seen but not among the
 // siblings was replaced or deleted. An entry without siblings is a tombstone.
-// The siblings of an entry never change.
+// The Siblings slice is never modified in place.
 type Entry struct {
 	Key string
-	// Siblings are in the order of their times, then of their dots.
+	// Siblings are sorted by time, then dot.
 	Siblings []Sibling
-	// Seen are the writes that are known, also of other keys of the partition.
-	// Storage leaves out those that the partition covers.
+	// Seen holds the known writes, which may include writes to other keys of the
+	// partition. Storage omits those that the partition covers.
 	Seen Dots
 }
 
-// Merge returns what both entries of a key know together.
+// Merge returns the join of two entries for the same key.
 func (e Entry) Merge(o Entry) Entry {
 	merged := Entry{Key: e.Key, Siblings: e.Siblings, Seen: e.Seen.Union(o.Seen)}
 	if e.agrees(o) {
@@ -76,7 +76,7 @@ func (e Entry) knowing(covered Dots) Entry { return Entry{e.Key, e.Siblings, e.S
 // writes.
 func (e Entry) beyond(covered Dots) Entry { return Entry{e.Key, e.Siblings, e.Seen.Without(covered)} }
 
-// void reports whether the entry says nothing.
+// void reports whether the entry carries no information.
 func (e Entry) void() bool { return len(e.Siblings) == 0 && e.Seen.Empty() }
 
 // size is about the number of bytes of the encoding.

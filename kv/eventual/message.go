@@ -7,10 +7,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Packet is all that a node has to tell another one after a burst of inputs. It
-// is the only machine.Message of the protocol.
+// Packet batches a node's messages to one peer. It is the protocol's only
+// machine.Message.
 type Packet struct {
-	// Epoch is that of the sender.
+	// Epoch is the sender's epoch.
 	Epoch    Epoch
 	Messages []Message
 }
@@ -33,41 +33,43 @@ type Message interface {
 
 // The messages of reads and writes.
 type (
-	// Put asks a node to merge an entry into its own.
+	// Put requests that the receiver merge an entry into its own.
 	Put struct {
 		Request machine.RequestID
 		Entry   Entry
 	}
-	// Ack says that the entry of a Put is durable.
+	// Ack reports that the entry of a Put is durable.
 	Ack struct{ Request machine.RequestID }
-	// Get asks for the entry of a key.
+	// Get requests the entry of a key.
 	Get struct {
 		Request machine.RequestID
 		Key     string
 	}
-	// Got answers a Get.
+	// Got is the response to a Get.
 	Got struct {
 		Request machine.RequestID
 		Entry   Entry
 	}
 )
 
-// Purpose says what a sweep is for.
+// Purpose is the reason for a sweep.
 type Purpose uint8
 
-// The purposes. All but Repair also transfer tombstones where the siblings agree.
+// The purposes. All but Repair transfer tombstones even where the siblings
+// agree.
 const (
 	// Repair is anti-entropy between two owners.
 	Repair Purpose = iota
-	// Handoff brings an owner what a node has of a partition that it does not own.
+	// Handoff sends an owner the data of a partition that the sender does not
+	// own.
 	Handoff
-	// Join brings a new owner what a previous owner has.
+	// Join copies a partition from a previous owner to a new one.
 	Join
-	// JoinBehind is a Join during which the giver has come to cover more writes.
-	// It may have removed tombstones that the taker has not got, so a Rejoin
+	// JoinBehind is a Join during which the source covered more writes. The
+	// source may have removed tombstones that the receiver never got, so a Rejoin
 	// follows.
 	JoinBehind
-	// Rejoin is the second and last sweep of a new owner.
+	// Rejoin is the second and final sweep of a new owner.
 	Rejoin
 )
 
@@ -75,16 +77,17 @@ func (p Purpose) String() string {
 	return [...]string{"repair", "handoff", "join", "join behind", "rejoin"}[p]
 }
 
-// Sweep is one pass through a partition, in which a taker gets from a giver the
-// ranges that differ, one after the other. All its state is in its messages: each
-// says that the taker has all that comes before the message's range.
+// Sweep is one pass through a partition, in which a receiver (the taker) copies
+// the differing ranges from a source (the giver), in order. Its state lives
+// entirely in its messages: each implies that the receiver has everything
+// before the message's range.
 type Sweep struct {
 	Partition int
 	Purpose   Purpose
-	// Promise are the writes that the giver covered when the sweep began. The taker
-	// covers them when it ends.
+	// Promise holds the writes that the source covered when the sweep began. The
+	// receiver covers them when it ends.
 	Promise Dots
-	// Start is the sum of the giver's partition when a Handoff began.
+	// Start is the hash of the source's partition when a Handoff began.
 	Start Sum
 }
 
@@ -102,30 +105,30 @@ type (
 		Covered   Dots
 		Live      Hash
 	}
-	// Pull asks for a range, from its child First on. A sweep begins with a Pull
-	// of the whole partition.
+	// Pull requests a range, starting at its child First. A sweep begins with a
+	// Pull of the whole partition.
 	Pull struct {
 		Sweep Sweep
 		Range Range
 		First int
 	}
-	// Sums answers a Pull of a range that is too large for a page.
+	// Sums is the response to a Pull whose range is too large for a page.
 	Sums struct {
 		Sweep Sweep
 		Range Range
-		// Children are the sums of the last children of the range: those from
-		// Pull.First on.
+		// Children holds the sums of the range's children from Pull.First on.
 		Children []Sum
 	}
-	// Page answers a Pull with all entries of the range.
+	// Page is the response to a Pull that carries all entries of the range.
 	Page struct {
 		Sweep Sweep
 		Range Range
-		// Covered is what the giver covers now. Its entries are as it stores them.
+		// Covered holds the writes that the source now covers. Entries omit those
+		// writes, as in storage.
 		Covered Dots
 		Entries []Entry
 	}
-	// Done says that a Handoff has ended, and that its data are durable.
+	// Done reports that a Handoff has finished and its data is durable.
 	Done struct{ Sweep Sweep }
 )
 

@@ -6,13 +6,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Move says how far a partition has moved from or to a node. A crash or another
-// ring begins it anew. Its sets are in order, and never change.
+// Move is the progress of a partition's transfer to or from a node. A crash or
+// ring change resets it. Its slices are sorted and never modified in place.
 type Move struct {
-	// Told are the owners that have ended a Handoff since the node's last own
-	// write, and Handed those that have all that the node has now.
+	// Told lists the owners that have completed a Handoff since the node's last
+	// own write. Handed lists those that have all of the node's current data.
 	Told, Handed []machine.NodeID
-	// Sources are the previous owners from which the node has the partition.
+	// Sources lists the previous owners from which the node has copied the
+	// partition.
 	Sources []machine.NodeID
 }
 

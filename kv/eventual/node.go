@@ -9,10 +9,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Node is one node of a store. It is a machine.Machine.
+// Node is the state machine of one node. It implements machine.Machine.
 //
-// Nothing leaves a node before all that it has written is durable. So no other
-// node learns of a write whose dot could be used again after a crash.
+// A node sends nothing until its earlier writes are durable, so no peer learns
+// of a dot that could be reused after a crash.
 type Node struct {
 	protocol *Protocol
 	id       machine.NodeID
@@ -193,8 +193,8 @@ func (n *Node) reply(id machine.RequestID, a Answer) {
 	n.burst.replies = append(n.burst.replies, machine.Reply{ID: id, Result: a})
 }
 
-// flush writes the records of a burst as one batch. Its packets and answers leave
-// when that is durable.
+// flush persists the records of a burst as one batch. Its packets and replies
+// are sent once the batch is durable.
 func (n *Node) flush() machine.Action {
 	b := &n.burst
 	if len(b.records)+len(b.packets)+len(b.replies) == 0 {
@@ -216,23 +216,24 @@ func (n *Node) flush() machine.Action {
 	return ActionFlush
 }
 
-// Data returns what the node has, also what is not durable yet. It must not be
-// changed, and the next step changes it.
+// Data returns the node's state, including changes that are not yet durable.
+// The caller must not modify it, and the next step may change it.
 func (n *Node) Data() *Storage { return n.data }
 
-// Requests returns the requests that wait for other nodes. They must not be
-// changed.
+// Requests returns the requests that are waiting for other nodes. The caller
+// must not modify them.
 func (n *Node) Requests() []*Request { return n.requests }
 
-// Move returns how far a partition has moved from or to this node.
+// Move returns the progress of a partition's transfer to or from this node.
 func (n *Node) Move(partition int) Move { return n.moves[partition] }
 
-// Serves reports whether the node owns a partition and does not wait for it.
+// Serves reports whether the node owns a partition and has its data.
 func (n *Node) Serves(partition int) bool {
 	return n.data.view.owns(n.id, partition) && !n.data.parts[partition].waiting
 }
 
-// Joins reports whether the node owns a partition and waits for it.
+// Joins reports whether the node owns a partition but is still waiting for its
+// data.
 func (n *Node) Joins(partition int) bool {
 	return n.data.parts[partition].waiting && n.data.view.owns(n.id, partition)
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// What clients ask. The ID of a request travels in messages, so a host must not
-// use it again, not even after a restart.
+// The client requests. Request IDs appear in messages, so a host must never
+// reuse one, even after a restart.
 type (
-	// Read asks for the siblings of a key.
+	// Read requests the siblings of a key.
 	Read struct {
 		Key string
-		// Suspects are the nodes that seem to be down.
+		// Suspects lists the nodes that are suspected to be down.
 		Suspects []machine.NodeID
 	}
 	// Write replaces the siblings of a key that its client has seen.
@@ -24,25 +24,26 @@ type (
 		Key, Value string
 		// Delete adds no value.
 		Delete bool
-		// Context is the Seen of a read of the same key, or empty.
+		// Context is Entry.Seen from a read of the same key, or empty.
 		Context Dots
-		// Time is that of the new sibling.
+		// Time is the timestamp of the new sibling.
 		Time clock.Timestamp
-		// Suspects are the nodes that seem to be down.
+		// Suspects lists the nodes that are suspected to be down.
 		Suspects []machine.NodeID
 	}
-	// Change begins a ring of other nodes. Only one may be asked for each version,
-	// and only when the nodes that stay wait for no partition.
+	// Change installs the next ring. Submit at most one per ring version, and
+	// only when no remaining node is waiting for a partition.
 	Change struct{ Nodes []ring.Node }
-	// Cancel lets the request of the same ID fail, if it waits for other nodes.
+	// Cancel fails the pending request that has the same ID.
 	Cancel struct{}
 )
 
 // Answer is the result of a request.
 type Answer struct {
-	// Failed says that the request was given up. A write may still take effect.
+	// Failed reports that the request was abandoned. A write may still take
+	// effect.
 	Failed bool
-	// Entry is what a read has found.
+	// Entry is the result of a read.
 	Entry Entry
 }
 
@@ -50,17 +51,17 @@ type Answer struct {
 type (
 	// PeerTimer makes a node compare its data with those of a peer.
 	PeerTimer struct{ Peer machine.NodeID }
-	// ResendTimer makes a node repeat the messages of requests that wait.
+	// ResendTimer makes a node retransmit the messages of pending requests.
 	ResendTimer struct{}
 )
 
-// The limits of writes.
+// Size limits for writes.
 const (
-	// MaxKey and MaxValue are the longest key and value, in bytes.
+	// MaxKey and MaxValue are the maximum lengths of a key and a value, in bytes.
 	MaxKey   = 4 << 10
 	MaxValue = 1 << 20
-	// MaxSiblings and MaxEntry limit the number and the bytes of the siblings that a
-	// write may leave at the node that is asked.
+	// MaxSiblings and MaxEntry limit the number and total size of the siblings
+	// that a write may leave on its coordinator.
 	MaxSiblings = 256
 	MaxEntry    = 4 << 20
 )
@@ -69,13 +70,14 @@ const (
 var (
 	// ErrTooLarge means that a key or a value is too long.
 	ErrTooLarge = errors.New("too large")
-	// ErrSiblings means that a key has too many siblings for one more.
+	// ErrSiblings means that a write would exceed MaxSiblings or MaxEntry.
 	ErrSiblings = errors.New("too many siblings")
-	// ErrContext means that a context is not that of a read of the key.
+	// ErrContext means that a context did not come from a read of the key.
 	ErrContext = errors.New("invalid context")
 )
 
-// Check returns why the node refuses a Read, Write or Change, or nil.
+// Check returns the reason the node would reject a Read, Write or Change, or
+// nil.
 func (n *Node) Check(op machine.Op) error {
 	var err error
 	switch op := op.(type) {
@@ -91,7 +93,7 @@ func (n *Node) Check(op machine.Op) error {
 	return err
 }
 
-// CheckSize returns an ErrTooLarge if a key or a value is too long.
+// CheckSize returns ErrTooLarge if a key or value is too long.
 func CheckSize(key, value string) error {
 	if len(key) > MaxKey || len(value) > MaxValue {
 		return fmt.Errorf("%w: a key of %d bytes and a value of %d, expected at most %d and %d", ErrTooLarge, len(key), len(value), MaxKey, MaxValue)
@@ -116,7 +118,7 @@ func (n *Node) written(w *Write) (e Entry, p int, err error) {
 	at, _ := slices.BinarySearchFunc(e.Siblings, s, Sibling.compare)
 	e.Siblings, e.Seen = slices.Insert(slices.Clip(e.Siblings), at, s), e.Seen.Union(DotsOf(s.Dot))
 	if len(e.Siblings) > MaxSiblings || e.size() > MaxEntry {
-		return e, p, fmt.Errorf("%w: %d of %d bytes, expected at most %d of %d: read the key, and write with that context", ErrSiblings, len(e.Siblings), e.size(), MaxSiblings, MaxEntry)
+		return e, p, fmt.Errorf("%w: %d siblings with %d bytes, expected at most %d with %d bytes: read the key and write with its context", ErrSiblings, len(e.Siblings), e.size(), MaxSiblings, MaxEntry)
 	}
 	return e, p, nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Phase says what a request waits for.
+// Phase is the stage of a pending request.
 type Phase uint8
 
 // The phases.
@@ -18,22 +18,23 @@ const (
 	Writing Phase = iota
 	// Reading waits for the entries of a read quorum.
 	Reading
-	// Repairing waits until a read quorum has what a read has found.
+	// Repairing waits until a read quorum has the merged result of a read.
 	Repairing
 )
 
 func (p Phase) String() string { return [...]string{"writing", "reading", "repairing"}[p] }
 
-// Request is a read or a write that waits for other nodes. Its sets of nodes are
-// in order, and may have the node itself.
+// Request is a read or write that is waiting for other nodes. Its node lists
+// are sorted and may include the node itself.
 type Request struct {
 	ID    machine.RequestID
 	Phase Phase
-	// Entry is what is written, or what a read has found so far.
+	// Entry is the entry being written, or the merged result of a read so far.
 	Entry Entry
-	// Asked are the nodes whose answers count.
+	// Asked lists the nodes whose responses count.
 	Asked []machine.NodeID
-	// Heard have answered while Reading. Have have the siblings of Entry.
+	// Heard lists the nodes that responded in the Reading phase. Have lists those
+	// that have the siblings of Entry.
 	Heard, Have []machine.NodeID
 	// waited counts the times that the ResendTimer has passed the request over.
 	waited int
@@ -83,9 +84,9 @@ func (n *Node) write(id machine.RequestID, w Write) machine.Action {
 	return ActionWrite
 }
 
-// read asks the owners for their entries of a key (action Read in
-// spec/eventual/Eventual.tla). Stand-ins know little, so a sloppy read asks them
-// only if too few owners are left.
+// read requests a key's entry from its owners (action Read in
+// spec/eventual/Eventual.tla). Fallback nodes have little data, so a sloppy
+// read includes them only if too few owners are left.
 func (n *Node) read(id machine.RequestID, op Read) machine.Action {
 	if CheckSize(op.Key, "") != nil {
 		return ""
@@ -180,8 +181,8 @@ func (n *Node) handleAck(from machine.NodeID, m Ack) machine.Action {
 	return ActionHandleAck
 }
 
-// handleGet answers with an entry, unless the node waits for its partition
-// (action HandleGet in spec/eventual/Eventual.tla).
+// handleGet responds with an entry, unless the node is waiting for its
+// partition (action HandleGet in spec/eventual/Eventual.tla).
 func (n *Node) handleGet(from machine.NodeID, m Get) machine.Action {
 	p := n.data.view.now.Partition(m.Key)
 	if n.Joins(p) {
@@ -191,7 +192,7 @@ func (n *Node) handleGet(from machine.NodeID, m Get) machine.Action {
 	return ActionHandleGet
 }
 
-// handleGot merges an answer into what a read has found (action HandleGot in
+// handleGot merges a response into a read's result (action HandleGot in
 // spec/eventual/Eventual.tla).
 func (n *Node) handleGot(from machine.NodeID, m Got) machine.Action {
 	r := n.request(m.Request)
@@ -214,8 +215,9 @@ func (r *Request) hear(from machine.NodeID, e Entry) {
 	r.Entry, r.Heard = merged, with(r.Heard, from)
 }
 
-// progress takes a request as far as its answers allow. A read is not answered
-// before a read quorum has what it returns, or the next read could miss it.
+// progress advances a request as far as its responses allow. A read completes
+// only when a read quorum has its result; otherwise the next read could miss
+// it.
 func (n *Node) progress(r *Request) {
 	c := &n.protocol.config
 	if r.Phase == Reading && len(r.Heard) >= c.ReadQuorum && len(r.Have) < c.ReadQuorum {
@@ -234,7 +236,7 @@ func (n *Node) progress(r *Request) {
 	}
 }
 
-// askAll sends the message of a request to the nodes that have not answered.
+// askAll sends a request's message to the nodes that have not responded.
 func (n *Node) askAll(r *Request) {
 	var m Message
 	answered := r.Have
@@ -254,9 +256,9 @@ func (n *Node) askAll(r *Request) {
 // ResendTimers.
 const resendBytes = 32 << 10
 
-// resend repeats the messages of the requests that wait. A request is passed over
-// while it and those before it may still be on their way: copies would make a full
-// link fuller, until no request ends in time.
+// resend retransmits the messages of pending requests. It skips a request that
+// may still be in flight behind earlier ones, because duplicates would congest
+// the link until every request times out.
 func (n *Node) resend() machine.Action {
 	if len(n.requests) == 0 {
 		return ""

@@ -8,17 +8,18 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Ring says which nodes a store has. A node takes any ring of a later version
-// than its own. Its lists never change.
+// Ring is a version of the store's membership. A node adopts any ring with a
+// higher version than its own. The slices are never modified in place.
 type Ring struct {
 	// Version is 0 for the first ring.
 	Version              uint64
 	Replicas, Partitions int
-	// Previous are the nodes of the version before, nil for the first ring.
+	// Previous lists the nodes of the preceding version, or is nil for the
+	// initial ring.
 	Nodes, Previous []ring.Node
 }
 
-// Epoch names a ring. Nodes exchange data only if they have the same epoch.
+// Epoch identifies a ring. Nodes exchange data only if their epochs match.
 type Epoch struct{ Version, Fingerprint uint64 }
 
 func (e Epoch) String() string { return fmt.Sprintf("ring %d.%x", e.Version, e.Fingerprint) }
@@ -106,9 +107,9 @@ func (n *Node) handleRing(r Ring) machine.Action {
 	return ActionHandleRing
 }
 
-// handleOutdated answers a packet of another version with this node's ring, and
-// with nothing else (action HandleOutdated in spec/eventual/Eventual.tla). A sender
-// that is behind takes that ring, and one that is ahead answers with its own.
+// handleOutdated responds to a packet of another ring version with only this
+// node's ring (action HandleOutdated in spec/eventual/Eventual.tla). A sender
+// that is behind adopts that ring, and one that is ahead responds with its own.
 func (n *Node) handleOutdated(from machine.NodeID) machine.Action {
 	n.send(from, n.data.view.Ring)
 	return ActionHandleOutdated

@@ -8,29 +8,30 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The records.
+// The log records.
 type (
 	// Update changes a partition.
 	Update struct {
 		Partition int
-		// Count is how many writes the node has made in the partition, 0 if that
-		// has not changed.
+		// Count is the number of writes that the node has made in the partition, or
+		// 0 if unchanged.
 		Count uint64
-		// Covered are the writes that the partition covers, empty if they have not
-		// changed.
+		// Covered holds the writes that the partition covers, or is empty if
+		// unchanged.
 		Covered Dots
-		// Entries replace those of their keys.
+		// Entries replace the stored entries of their keys.
 		Entries []Entry
-		// Joined says that the node no longer waits for the partition.
+		// Joined reports that the node has finished receiving the partition.
 		Joined bool
 	}
-	// Dropped says that all owners have what the node had of a partition.
+	// Dropped records that the node discarded a partition after handing it off to
+	// all owners.
 	Dropped struct{ Partition int }
-	// Adopted says that the node has taken a ring.
+	// Adopted records that the node adopted a ring.
 	Adopted struct {
 		Ring Ring
-		// Waiting are the partitions that the node owns, or owned in the previous
-		// ring, without having all their acknowledged writes.
+		// Waiting lists the partitions that the node owns, or owned in the previous
+		// ring, but for which it may lack acknowledged writes.
 		Waiting []int
 	}
 )
@@ -74,8 +75,8 @@ func (p *partition) update(u *Update) {
 
 func (p *partition) drop() { p.tree, p.covered = tree{}, Dots{} }
 
-// Storage is what a node keeps: the fold of its records. Its methods that take a
-// partition panic if there is no such partition.
+// Storage is a node's durable state, the result of applying its records.
+// Methods that take a partition panic if it is out of range.
 type Storage struct {
 	protocol *Protocol
 	view     *view
@@ -189,37 +190,37 @@ func (s *Storage) AppendTo(b []byte) []byte {
 // Ring returns the node's ring.
 func (s *Storage) Ring() Ring { return s.view.Ring }
 
-// Epoch returns the name of the node's ring.
+// Epoch returns the epoch of the node's ring.
 func (s *Storage) Epoch() Epoch { return s.view.epoch }
 
-// Placement returns who owns what in the node's ring.
+// Placement returns the key placement of the node's ring.
 func (s *Storage) Placement() Placement { return s.view.now }
 
-// Get returns all that is known of a key.
+// Get returns the entry of a key, with the partition's covered writes added to
+// Seen.
 func (s *Storage) Get(key string) Entry { return s.parts[s.view.now.Partition(key)].get(key) }
 
-// Entries returns the entries of a partition as they are stored, tombstones too.
+// Entries returns the stored entries of a partition, including tombstones.
 func (s *Storage) Entries(partition int) []Entry {
 	return s.parts[partition].tree.entries(Range{})
 }
 
-// Len returns how many entries a partition has, tombstones too.
+// Len returns the number of entries in a partition, including tombstones.
 func (s *Storage) Len(partition int) int { return s.parts[partition].tree.keys }
 
-// Covered returns the writes of a partition whose effect the storage has,
-// whatever their keys.
+// Covered returns the writes of a partition whose effect the storage reflects.
 func (s *Storage) Covered(partition int) Dots { return s.parts[partition].covered }
 
-// Count returns how many writes the node has made in a partition.
+// Count returns the number of writes that the node has made in a partition.
 func (s *Storage) Count(partition int) uint64 { return s.parts[partition].count }
 
-// Waiting reports whether a partition is among Adopted.Waiting, and was not
-// joined.
+// Waiting reports whether a partition was in Adopted.Waiting and has not been
+// joined since.
 func (s *Storage) Waiting(partition int) bool { return s.parts[partition].waiting }
 
-// Scan calls visit with the keys of a partition that have a value, from a
-// position on. It looks at about limit entries, and returns the position at which
-// to continue, or 0 at the end. The first position is 0.
+// Scan calls visit for each existing key of a partition, starting at position
+// from (0 for the beginning). It examines about limit entries and returns the
+// position at which to continue, or 0 at the end.
 func (s *Storage) Scan(partition int, from uint64, limit int, visit func(key string)) (next uint64) {
 	last := from
 	s.parts[partition].tree.walk(from, 0, func(it *item) bool {

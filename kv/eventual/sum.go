@@ -6,9 +6,9 @@ import (
 	"fmt"
 )
 
-// Hash is a hash of 128 bits. The hash of a set is the sum of those of its
-// elements, so a change costs one subtraction and one addition. It protects
-// against chance, not against a node that lies.
+// Hash is a 128-bit hash. The hash of a set is the sum of its elements' hashes,
+// so an update costs one subtraction and one addition. It guards against
+// accidental collisions, not malicious nodes.
 type Hash [2]uint64
 
 // with returns the hash of a sequence, from that of all but its last numbers.
@@ -38,16 +38,15 @@ func (h Hash) minus(o Hash) Hash { return Hash{h[0] - o[0], h[1] - o[1]} }
 
 func (h Hash) String() string { return fmt.Sprintf("%x.%x", h[0], h[1]) }
 
-// Sum is the hash of some entries of a partition.
+// Sum is the hash of a set of entries in a partition.
 type Sum struct {
 	// Live is the hash of the dots of their siblings.
 	Live Hash
-	// Seen is the hash of what they have seen beyond the writes that the partition
-	// covers.
+	// Seen is the hash of their seen writes that the partition does not cover.
 	Seen Hash
 }
 
-// SumOf returns the sum of entries as they are stored.
+// SumOf returns the sum of entries in their stored form.
 func SumOf(entries ...Entry) (sum Sum) {
 	for _, e := range entries {
 		sum = sum.plus(sumOf(position(e.Key), e))
@@ -86,7 +85,7 @@ func position(key string) uint64 {
 // The shape of the trees.
 const (
 	levelBits = 4
-	// Fanout is into how many ranges a range is divided.
+	// Fanout is the number of children of a range.
 	Fanout   = 1 << levelBits
 	maxDepth = 64 / levelBits
 )
@@ -104,7 +103,7 @@ func (r Range) Has(key string) bool { return r.has(position(key)) }
 
 func (r Range) has(at uint64) bool { return at>>(64-levelBits*r.Depth) == r.Prefix }
 
-// Child returns one of the parts of the range, counted from 0.
+// Child returns the i-th child of the range, counted from 0.
 func (r Range) Child(i int) Range { return Range{r.Depth + 1, r.Prefix<<levelBits | uint64(i)} }
 
 // next returns the smallest range around r that has more after r, and which of

@@ -60,7 +60,7 @@ func (n *Node) digest(partitions []int) (h Hash) {
 	return h
 }
 
-// handleDigest answers a digest that differs with the roots of the partitions.
+// handleDigest responds to a differing digest with the roots of the partitions.
 func (n *Node) handleDigest(from machine.NodeID, m Digest) machine.Action {
 	shared := n.shared(from)
 	if len(shared) == 0 || n.digest(shared) == m.Hash {
@@ -105,8 +105,8 @@ func (n *Node) covering(p int, more Dots) Dots {
 	return Dots{}
 }
 
-// handlePull answers with the entries of a range, or with the sums of its
-// children. A node that waits for a partition is no source of it (action
+// handlePull responds with the entries of a range or the sums of its children.
+// A node that is waiting for a partition cannot be its source (action
 // HandlePull in spec/eventual/Eventual.tla).
 func (n *Node) handlePull(from machine.NodeID, m Pull) machine.Action {
 	if p := m.Sweep.Partition; n.data.check(p) != nil || m.Sweep.Purpose >= Join && n.data.parts[p].waiting {

@@ -10,36 +10,36 @@ import (
 )
 
 const (
-	// DefaultReplicas is Config.Replicas if that is 0 and there are enough nodes.
+	// DefaultReplicas is the default of Config.Replicas.
 	DefaultReplicas = 3
-	// DefaultPartitions is Config.Partitions if that is 0.
+	// DefaultPartitions is the default of Config.Partitions.
 	DefaultPartitions = 256
-	// MaxPartitions is the largest Config.Partitions.
+	// MaxPartitions is the maximum of Config.Partitions.
 	MaxPartitions = 1 << 14
-	// MaxNodes is the largest number of nodes. A ring takes 4 bytes for each pair
-	// of a node and a partition.
+	// MaxNodes is the maximum number of nodes. A ring takes 4 bytes per node and
+	// partition.
 	MaxNodes = 1 << 10
 )
 
 // Node is a member of a ring.
 type Node struct {
-	// ID decides which partitions the node gets.
+	// ID determines which partitions the node owns.
 	ID machine.NodeID
-	// Zone names the nodes that may fail together, such as those of a rack or a
-	// data center. The empty name is a zone like any other.
+	// Zone is the node's failure domain, such as a rack or data center. The empty
+	// string is an ordinary zone name.
 	Zone string
 }
 
 // Config describes a ring. All nodes of a store must use the same one.
 type Config struct {
-	// Nodes are the members, 1 to MaxNodes with different IDs, in any order.
+	// Nodes lists 1 to MaxNodes members with distinct IDs, in any order.
 	Nodes []Node
-	// Replicas is how many nodes own each partition, at most all of them. 0 means
-	// DefaultReplicas, or all nodes if there are fewer.
+	// Replicas is the number of owners of each partition, at most len(Nodes). 0
+	// means DefaultReplicas, or len(Nodes) if that is smaller.
 	Replicas int
-	// Partitions is into how many parts the keys are divided, at most
-	// MaxPartitions. 0 means DefaultPartitions. More partitions spread the keys
-	// more evenly over many nodes. Changing the number moves nearly all keys.
+	// Partitions is the number of partitions, at most MaxPartitions. 0 means
+	// DefaultPartitions. More partitions balance large clusters better. Changing
+	// the number moves nearly all keys.
 	Partitions int
 }
 

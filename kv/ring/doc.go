@@ -1,27 +1,30 @@
-// Package ring decides which nodes keep a key, by consistent hashing with
-// bounded loads and zones.
+// Package ring places keys on nodes by consistent hashing with bounded loads
+// and zones, for applications that partition their own data.
 //
-// The circle of hashes is cut into equal partitions, as in Dynamo (DeCandia et
-// al., 2007, §6.2). Each partition ranks the nodes by a hash of both (Thaler and
-// Ravishankar, 1998), and takes its owners from the zones in turn. A node that
-// gets too many partitions passes some on (Mirrokni, Thorup and Zadimoghaddam,
-// 2018). So:
+//	r, err := ring.New(ring.Config{Nodes: nodes})
+//	owners := r.Owners(r.Partition("carts/17"))
 //
-//   - The owners of a partition are in as many zones as possible, and are spread
-//     over them as evenly as the sizes of the zones allow.
-//   - No node owns more than its share, rounded up, and an eighth of that.
-//   - A node that joins takes partitions from the others, and one that leaves
-//     gives them its own. Nothing else moves, except what the bound on loads
-//     passes on.
+// The hash space is divided into equal partitions, as in Dynamo (DeCandia et
+// al., 2007, §6.2). Each partition ranks the nodes by rendezvous hashing
+// (Thaler and Ravishankar, 1998) and picks its owners from each zone in turn.
+// An overloaded node gives up some partitions (Mirrokni, Thorup and
+// Zadimoghaddam, 2018).
 //
-// A [Ring] is a function of its [Config] alone, in every process and version.
-// It moves no data and does not know which nodes are up. Nodes have no weights.
-// The bound counts partitions, not bytes or requests.
+// # Guarantees
 //
-//   - config.go: nodes, zones and settings;
-//   - ring.go: the [Ring] and its lookups;
-//   - rank.go: the order in which a partition prefers the nodes;
-//   - bound.go: shares, and how a node passes partitions on.
+//   - The owners of a partition span as many zones as possible, as evenly as
+//     the zone sizes allow.
+//   - No node owns more than 9/8 of its fair share of partitions, with the
+//     share rounded up.
+//   - When a node joins or leaves, only its own partitions move, plus those
+//     that the load bound reassigns.
+//   - A [Ring] depends only on its [Config], in every process and every version
+//     of Tenet.
 //
-// docs/ring.md states the promises exactly.
+// # Limits
+//
+// A ring does not move data or track which nodes are up. Nodes have no weights.
+// The load bound counts partitions, not bytes or requests.
+//
+// See docs/ring.md.
 package ring

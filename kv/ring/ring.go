@@ -7,8 +7,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Ring maps keys to partitions, and partitions to nodes. It never changes, and
-// is safe for concurrent use.
+// Ring maps keys to partitions and partitions to nodes. It is immutable and
+// safe for concurrent use.
 type Ring struct {
 	nodes, replicas, partitions int
 	// table has a row of all nodes for each partition: its owners, then its
@@ -17,7 +17,7 @@ type Ring struct {
 	fingerprint uint64
 }
 
-// New returns the ring of c, or an error that lists what is wrong with c.
+// New builds the ring for c. If c is invalid, the error lists every problem.
 func New(c Config) (*Ring, error) {
 	c, err := c.complete()
 	if err != nil {
@@ -51,7 +51,7 @@ func (pl *placement) ring() *Ring {
 // Partitions returns the number of partitions.
 func (r *Ring) Partitions() int { return r.partitions }
 
-// Replicas returns how many owners each partition has.
+// Replicas returns the number of owners of each partition.
 func (r *Ring) Replicas() int { return r.replicas }
 
 // Partition returns the partition of a key, from 0 to Partitions()-1. It
@@ -61,14 +61,14 @@ func (r *Ring) Partition(key string) int {
 	return int(p)
 }
 
-// Owners returns the nodes that keep a partition, in order of preference, or
-// nil if there is no such partition. It does not allocate: the caller must not
-// change the elements.
+// Owners returns the nodes that store a partition, in order of preference, or
+// nil if the partition is out of range. It does not allocate; the caller must
+// not modify the result.
 func (r *Ring) Owners(partition int) []machine.NodeID { return r.row(partition, 0, r.replicas) }
 
-// Fallbacks returns all nodes that do not own a partition, in the order in
-// which they stand in for owners that are down, or nil if there is no such
-// partition. It does not allocate: the caller must not change the elements.
+// Fallbacks returns the nodes that do not own a partition, in the order in
+// which they substitute for failed owners, or nil if the partition is out of
+// range. It does not allocate; the caller must not modify the result.
 func (r *Ring) Fallbacks(partition int) []machine.NodeID {
 	return r.row(partition, r.replicas, r.nodes)
 }
@@ -82,5 +82,5 @@ func (r *Ring) row(partition, from, to int) []machine.NodeID {
 }
 
 // Fingerprint returns a hash of the owners and fallbacks of all partitions.
-// Nodes compare it to find out whether they place keys alike.
+// Nodes can compare fingerprints to check that they agree on placement.
 func (r *Ring) Fingerprint() uint64 { return r.fingerprint }

@@ -13,7 +13,8 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// cluster is what clients need of etcd's services Cluster and Maintenance.
+// cluster implements the parts of etcd's Cluster and Maintenance services that
+// clients need.
 type cluster struct {
 	pb.UnimplementedClusterServer
 	pb.UnimplementedMaintenanceServer
@@ -61,12 +62,13 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 		response.Errors = append(response.Errors, "no leader is known")
 	}
 	if node.Paused {
-		response.Errors = append(response.Errors, "the node does not answer: does its disk hang?")
+		response.Errors = append(response.Errors, "the node is unresponsive: its disk may be stalled")
 	}
 	return response, nil
 }
 
-// Alarm lists none: a store that was full takes puts again as soon as it has room.
+// Alarm always returns an empty list: a full store accepts puts again as soon
+// as it has room.
 func (s cluster) Alarm(_ context.Context, r *pb.AlarmRequest) (*pb.AlarmResponse, error) {
 	if r.Action != pb.AlarmRequest_GET {
 		return nil, status.Errorf(codes.Unimplemented, "method Alarm with action %v not implemented", r.Action)

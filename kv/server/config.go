@@ -12,39 +12,41 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// DefaultEndpoint is where etcd's clients look for a server.
+// DefaultEndpoint is the default client address, the same as etcd's.
 const DefaultEndpoint = "127.0.0.1:2379"
 
-// Config describes one server. Node must be set, the rest may be left out.
+// Config configures one server. Node is required.
 type Config struct {
-	// Node is the node of the cluster. Whoever it lets connect can read and change
-	// everything, so Node.TLS is required if TLS.CA is set.
+	// Node configures the cluster node. Its peer port gives full access to all
+	// keys, so Node.TLS is required if TLS.CA is set.
 	Node replicated.Config
-	// Endpoints has the address at which clients find each server, including this
-	// one. Clients that ask for the members are told them. A server that is alone
-	// may leave it out, for DefaultEndpoint.
+	// Endpoints lists the client address of every server, including this one.
+	// MemberList reports them. For a single server it defaults to Listen, or else
+	// DefaultEndpoint.
 	Endpoints replicated.Peers
-	// Listen is where this server takes clients, "" for its address in Endpoints.
+	// Listen is the address to listen on for clients. "" means this server's
+	// address in Endpoints.
 	Listen string
-	// Listener is used instead of Listen if it is not nil. A server that has
-	// started closes it.
+	// Listener, if not nil, is used instead of Listen. Once Start succeeds, the
+	// server owns and closes it.
 	Listener net.Listener
-	// TLS is for the connections of clients. The zero value means plain text.
+	// TLS secures client connections. The zero value means plaintext.
 	TLS TLS
-	// Permissions say what each user may do. They need TLS.CA, and should be the
-	// same at all servers. nil lets every client do everything.
+	// Permissions restricts the keys that each user may access. It requires
+	// TLS.CA and should be the same on all servers. nil gives every client full
+	// access.
 	Permissions *Permissions
-	// Memory, if it is not zero, replaces the limits of the store at all servers
-	// when this one has started. A field that is 0 is that of kv.DefaultLimits.
+	// Memory, if not zero, replaces the store's limits on all servers once this
+	// server has started. A zero field takes its value from kv.DefaultLimits.
 	Memory kv.Limits
-	// MaxRequest is the largest size of a request in bytes, up to 16 MiB. 0 is
-	// 1.5 MiB, as in etcd.
+	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
+	// MiB, as in etcd.
 	MaxRequest int
-	// MaxOps is how many conditions or operations a transaction may have, up to
-	// kv.MaxOps. 0 is 128, as in etcd.
+	// MaxOps is the maximum number of conditions or operations in a transaction,
+	// up to kv.MaxOps. 0 means 128, as in etcd.
 	MaxOps int
-	// Progress is how often idle watchers are told the revision, if they have asked
-	// for it. 0 is 10 minutes, as in etcd.
+	// Progress is the interval between progress notifications to idle watchers
+	// that request them. 0 means 10 minutes, as in etcd.
 	Progress time.Duration
 }
 
@@ -54,25 +56,25 @@ func (c *Config) complete() error {
 		c.Endpoints = replicated.Peers{c.Node.ID: cmp.Or(c.Listen, DefaultEndpoint)}
 	}
 	if c.Node.ID != 0 && c.Endpoints[c.Node.ID] == "" {
-		wrong = append(wrong, fmt.Errorf("the endpoints are %q, expected the address at which clients find node %d, which is this one", c.Endpoints, c.Node.ID))
+		wrong = append(wrong, fmt.Errorf("the endpoints are %q, expected a client address for this node (%d)", c.Endpoints, c.Node.ID))
 	}
 	if c.TLS != (TLS{}) && (c.TLS.Cert == "" || c.TLS.Key == "") {
 		wrong = append(wrong, errors.New("TLS for clients needs both a certificate and its key"))
 	}
 	if c.Permissions != nil && c.TLS.CA == "" {
-		wrong = append(wrong, errors.New("permissions need an authority for the certificates of clients, by which users are known"))
+		wrong = append(wrong, errors.New("permissions need a client CA, because users are identified by their certificates"))
 	}
 	if c.TLS.CA != "" && (c.Node.TLS == nil || c.Node.TLS.CA == "" || c.Node.TLS.Load != nil) {
-		wrong = append(wrong, errors.New("clients need certificates, so the port of the peers needs files for TLS too: it gives access to all keys"))
+		wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys"))
 	}
 	if c.MaxRequest < 0 || c.MaxRequest > replicated.MaxCommand/2 {
-		wrong = append(wrong, fmt.Errorf("the largest request has %d bytes, expected 0 to %d", c.MaxRequest, replicated.MaxCommand/2))
+		wrong = append(wrong, fmt.Errorf("the maximum request size is %d bytes, expected 0 to %d", c.MaxRequest, replicated.MaxCommand/2))
 	}
 	if c.MaxOps < 0 || c.MaxOps > kv.MaxOps {
-		wrong = append(wrong, fmt.Errorf("the largest transaction has %d operations, expected 0 to %d", c.MaxOps, kv.MaxOps))
+		wrong = append(wrong, fmt.Errorf("the maximum number of operations per transaction is %d, expected 0 to %d", c.MaxOps, kv.MaxOps))
 	}
 	if c.Progress != 0 && c.Progress < time.Millisecond {
-		wrong = append(wrong, fmt.Errorf("the interval of progress is %v, expected 0 or at least 1ms", c.Progress))
+		wrong = append(wrong, fmt.Errorf("the watch progress interval is %v, expected 0 or at least 1ms", c.Progress))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))

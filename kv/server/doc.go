@@ -1,17 +1,19 @@
-// Package server serves a key-value store of package kv by etcd's v3 gRPC API, so
-// that etcdctl and etcd's clients work unchanged: KV, Watch, Lease and Lock, and
-// Status, MemberList and the list of alarms. Other methods return Unimplemented
-// with their name.
+// Package server serves Tenet's key-value store over etcd's v3 gRPC API, for
+// applications that embed the server. The tenet-kv command runs it standalone.
 //
-// It is a module of its own, so that importers of the library do not download
-// gRPC. Command tenet-kv runs it, package remote is a client, and
-// docs/kv-server.md is the manual.
+//	s, err := server.Start(ctx, server.Config{Node: node})
+//	if err != nil {
+//		return err
+//	}
+//	return s.Wait(ctx)
 //
-// # Files, in reading order
+// etcdctl and etcd's clients work unchanged with the KV, Watch, Lease and Lock
+// services, Status, MemberList and the alarm list. Other methods return
+// Unimplemented. [github.com/tenet-go/tenet/kv/server/remote] adapts etcd's
+// client to the typed API of package kv.
 //
-//   - config.go, server.go: [Config], and a [Server] from start to end
-//   - request.go: what all requests have in common
-//   - keys.go: the service KV; parse.go, respond.go: its messages in terms of kv
-//   - watch.go, lease.go, lock.go, cluster.go: the other services
-//   - tls.go: who a client is; permissions.go: what it may do
+// Without [TLS] and [Permissions], every client has full access. The server is
+// a separate module, so that the library does not depend on gRPC.
+//
+// See docs/kv-server.md.
 package server

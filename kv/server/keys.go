@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// keys is etcd's service KV.
+// keys implements etcd's KV service.
 type keys struct {
 	pb.UnimplementedKVServer
 	*Server
@@ -101,7 +101,7 @@ func (s keys) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error
 	}
 	var a kv.Answer
 	if u := s.user(ctx); !t.ReadOnly() || (kv.Command{Do: t}).Check() != nil || !u.may(t) {
-		a, err = s.do(ctx, u, t) // which also says why it is refused
+		a, err = s.do(ctx, u, t) // do also reports why it is rejected
 	} else if err = s.read(ctx, serializable(r), func(state *kv.State) { a = state.Look(t) }); err == nil {
 		err = a.Err()
 	}
@@ -111,8 +111,8 @@ func (s keys) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error
 	return txnResponse(s.header(a.Revision), r, a), nil
 }
 
-// serializable reports whether a transaction has reads, and only such that may be
-// stale.
+// serializable reports whether a transaction consists of one or more
+// serializable reads.
 func serializable(r *pb.TxnRequest) bool {
 	ops := slices.Concat(r.Success, r.Failure)
 	return len(ops) > 0 && !slices.ContainsFunc(ops, func(o *pb.RequestOp) bool { return !o.GetRequestRange().GetSerializable() })

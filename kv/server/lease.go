@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// leases is etcd's service Lease.
+// leases implements etcd's Lease service.
 type leases struct {
 	pb.UnimplementedLeaseServer
 	*Server
@@ -25,19 +25,19 @@ type leases struct {
 
 const (
 	ticksPerSecond = uint64(time.Second / lock.Tick)
-	// maxTTL is the longest time to live that etcd lets clients ask for, in seconds.
+	// maxTTL is the longest TTL that etcd accepts, in seconds.
 	maxTTL = 9_000_000_000
-	// maxRenewals is how many renewals of one stream are under way at once.
+	// maxRenewals is the maximum number of in-flight renewals per stream.
 	maxRenewals = 256
 )
 
 func seconds(ticks uint64) int64 { return int64(ticks / ticksPerSecond) }
 
-// newID returns the number of a new lease. The numbers of one server grow, as in
-// etcd, but cannot be guessed and taken by another user.
+// newID returns a new lease ID. A server's IDs increase, as in etcd, but by
+// random steps, so that another user cannot predict and take them.
 func (s leases) newID() uint64 { return s.lastLease.Add(1+rand.Uint64N(1<<32))%kv.MaxLease + 1 }
 
-// LeaseGrant gives a lease at least the time that an election may take.
+// LeaseGrant raises the TTL to at least the time that an election may take.
 func (s leases) LeaseGrant(ctx context.Context, r *pb.LeaseGrantRequest) (*pb.LeaseGrantResponse, error) {
 	if r.TTL > maxTTL {
 		return nil, rpctypes.ErrGRPCLeaseTTLTooLarge
@@ -66,8 +66,8 @@ func (s leases) LeaseRevoke(ctx context.Context, r *pb.LeaseRevokeRequest) (*pb.
 	return &pb.LeaseRevokeResponse{Header: s.header(a.Revision)}, nil
 }
 
-// LeaseKeepAlive renews several leases at once, since each renewal is written to
-// the log, and answers in the order of the requests.
+// LeaseKeepAlive runs renewals concurrently, since each is written to the log,
+// and responds in request order.
 func (s leases) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
 	ctx, cancel := s.lasting(stream.Context())
 	defer cancel(nil)
@@ -108,8 +108,8 @@ func (s leases) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
 	return nil
 }
 
-// renew answers with a time to live of 0 if the user has no such lease. An error
-// would end the stream, and so the renewals of the client's other leases.
+// renew responds with a TTL of 0 if the user has no such lease. An error would
+// end the stream, and with it the renewals of the client's other leases.
 func (s leases) renew(ctx context.Context, id int64) (*pb.LeaseKeepAliveResponse, error) {
 	var l kv.LeaseState
 	a, err := s.do(ctx, s.user(ctx), kv.Renew{Lease: uint64(id)})

@@ -14,9 +14,9 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// locks is etcd's service Lock. Who wants a lock puts the key NAME/LEASE, and the
-// oldest such key holds it. etcd's package concurrency has the same keys, so the
-// two exclude each other.
+// locks implements etcd's Lock service. Each contender puts the key NAME/LEASE,
+// and the oldest such key holds the lock. etcd's concurrency package uses the
+// same keys, so the two are mutually exclusive.
 type locks struct {
 	v3lockpb.UnimplementedLockServer
 	*Server
@@ -25,7 +25,7 @@ type locks struct {
 // lockTTL is how many seconds a lock lives if the request has no lease.
 const lockTTL = 60
 
-var errPlaceLost = status.Error(codes.Aborted, "the lease has ended, or the key was deleted, before the lock was free")
+var errPlaceLost = status.Error(codes.Aborted, "the lease ended or the key was deleted while waiting for the lock")
 
 func (s locks) Lock(ctx context.Context, r *v3lockpb.LockRequest) (*v3lockpb.LockResponse, error) {
 	u, lease := s.user(ctx), r.Lease

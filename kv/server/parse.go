@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// natural returns a number of which etcd takes negative values for 0.
+// natural converts n to uint64, treating negative values as 0, as etcd does.
 func natural(n int64) uint64 { return uint64(max(n, 0)) }
 
 func parseSpan(key, end []byte) (kv.Span, error) {
@@ -17,8 +17,8 @@ func parseSpan(key, end []byte) (kv.Span, error) {
 	return kv.Span{Key: string(key), End: string(end)}, nil
 }
 
-// plain reports whether a range has all keys, in their order. The store knows no
-// other ones: they are read whole, and then selected.
+// plain reports whether a range request is unfiltered and in key order. Other
+// ranges are read in full, then filtered and sorted.
 func plain(r *pb.RangeRequest) bool {
 	return r.SortTarget == pb.RangeRequest_KEY && r.SortOrder != pb.RangeRequest_DESCEND &&
 		r.MinModRevision|r.MaxModRevision|r.MinCreateRevision|r.MaxCreateRevision == 0
@@ -131,7 +131,7 @@ func parseOps(requests []*pb.RequestOp, room int) (_ []kv.Op, err error) {
 			ops[i].Kind = kv.KindTxn
 			ops[i].Txn, err = parseTxn(r.RequestTxn, room)
 		default:
-			err = rpctypes.ErrGRPCKeyNotFound // what etcd says of an empty operation
+			err = rpctypes.ErrGRPCKeyNotFound // etcd's error for an empty operation
 		}
 	}
 	return ops, err

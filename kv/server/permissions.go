@@ -13,8 +13,8 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Permissions say which keys each user may read and write. The zero value allows
-// nothing.
+// Permissions lists the keys that each user may read and write. The zero value
+// allows nothing.
 type Permissions struct {
 	users    map[string]*user
 	warnings []string

@@ -19,7 +19,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// unary stands before and after each request.
+// unary intercepts every unary request.
 func (s *Server) unary(ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	if err := s.admit(ctx); err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func (s *Server) unary(ctx context.Context, request any, _ *grpc.UnaryServerInfo
 	return response, etcdError(err)
 }
 
-// streaming stands before and after each stream.
+// streaming intercepts every stream.
 func (s *Server) streaming(service any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
 	if err := s.admit(stream.Context()); err != nil {
 		return err
@@ -39,7 +39,8 @@ func (s *Server) streaming(service any, stream grpc.ServerStream, _ *grpc.Stream
 	return etcdError(handle(service, stream))
 }
 
-// admit refuses strangers, and those who do not want to wait for a leader.
+// admit rejects unknown users, and requests that require a leader while there
+// is none.
 func (s *Server) admit(ctx context.Context) error {
 	if len(s.user(ctx).read) == 0 {
 		return rpctypes.ErrGRPCPermissionDenied
@@ -54,14 +55,14 @@ func requiresLeader(ctx context.Context) bool {
 	return slices.Contains(metadata.ValueFromIncomingContext(ctx, rpctypes.MetadataRequireLeaderKey), rpctypes.MetadataHasLeader)
 }
 
-// unknown answers for the services that are not there.
+// unknown handles calls to unregistered services.
 func unknown(_ any, stream grpc.ServerStream) error {
 	method, _ := grpc.MethodFromServerStream(stream)
 	return status.Errorf(codes.Unimplemented, "method %s not implemented", method)
 }
 
-// lasting returns the context of a request that may last for ever. It ends with the
-// server, or with the leader if the client requires one.
+// lasting returns the context for a long-lived request. It is canceled when the
+// server stops, or when the leader is lost if the client requires one.
 func (s *Server) lasting(ctx context.Context) (context.Context, context.CancelCauseFunc) {
 	with := s.running
 	if requiresLeader(ctx) {
@@ -117,7 +118,7 @@ type noDeadline struct{ context.Context }
 
 func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
 
-// do carries out an action by the log, if the user may.
+// do executes an action through the log, if the user has permission.
 func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, error) {
 	c := kv.Command{Do: action, User: u.name}
 	if err := c.Check(); errors.Is(err, kv.ErrTwice) {
@@ -147,8 +148,8 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	return a, a.Err()
 }
 
-// read calls f with a state that has all that was acknowledged before: by any
-// server, or by this one if the read is serializable.
+// read calls f with a state that includes every write acknowledged by any
+// server, or only by this server if the read is serializable.
 func (s *Server) read(ctx context.Context, serializable bool, f func(*kv.State)) error {
 	if serializable && s.current() {
 		s.service.View(f)
@@ -197,7 +198,7 @@ var etcdErrors = []struct{ ours, theirs error }{
 	{context.DeadlineExceeded, rpctypes.ErrGRPCDeadlineExceeded},
 }
 
-// etcdError returns what a client is told of an error.
+// etcdError converts an error to the one that etcd's clients expect.
 func etcdError(err error) error {
 	if _, is := status.FromError(err); is {
 		return err

@@ -23,16 +23,17 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Server is one node of a key-value store, with a port for etcd's clients.
+// Server is one node of a key-value store, with a client port that serves
+// etcd's API.
 type Server struct {
 	config  Config
-	cluster uint64 // what etcd calls its ID
+	cluster uint64 // etcd's cluster ID
 	node    *replicated.Node
 	service *client.Service
 	store   *client.Store
 	grpc    *grpc.Server
-	// written is the highest revision that a command by this server has returned.
-	// A follower has the leader's answer before it has applied the command.
+	// written is the highest revision that this server has returned for a write.
+	// A follower receives the leader's response before it applies the command.
 	written atomic.Uint64
 	// lastLease is what the last number of a lease was made of.
 	lastLease atomic.Uint64
@@ -49,8 +50,8 @@ type Server struct {
 	failed     atomic.Value // why no more clients are accepted
 }
 
-// Start starts a server, and returns when it takes connections. It does not wait
-// for a leader. ctx applies only to the start.
+// Start starts a server and returns once it accepts connections, without
+// waiting for a leader. ctx applies only to startup.
 func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	if err := c.complete(); err != nil {
 		return nil, err
@@ -65,7 +66,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	}
 	if c.Listener == nil {
 		if c.Listener, err = net.Listen("tcp", c.Listen); err != nil {
-			return nil, fmt.Errorf("kv server: take clients: %w", err)
+			return nil, fmt.Errorf("kv server: listen for clients: %w", err)
 		}
 		defer func() {
 			if err != nil {
@@ -160,14 +161,15 @@ func (s *Server) followLeader(lose context.CancelCauseFunc) {
 	}
 }
 
-// Addr returns where the server takes clients.
+// Addr returns the address of the client port.
 func (s *Server) Addr() net.Addr { return s.config.Listener.Addr() }
 
-// Node returns the node, for its status and for backups. Close closes it.
+// Node returns the underlying node, for status and backups. [Server.Close]
+// closes it.
 func (s *Server) Node() *replicated.Node { return s.node }
 
-// Ready waits until the server has reached a majority, has caught up with it, and
-// Config.Memory is in effect.
+// Ready waits until the server has caught up with a majority and Config.Memory
+// is in effect.
 func (s *Server) Ready(ctx context.Context) error {
 	select {
 	case <-s.ready:
@@ -179,8 +181,8 @@ func (s *Server) Ready(ctx context.Context) error {
 	}
 }
 
-// Wait waits until ctx ends or the server cannot go on, and closes it. It is meant
-// for the end of a main function.
+// Wait blocks until ctx is done or the server fails, and then closes the
+// server. Call it at the end of main.
 func (s *Server) Wait(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -195,9 +197,9 @@ func (s *Server) Wait(ctx context.Context) error {
 	return failed
 }
 
-// Close stops the server gracefully. Streams end, so that their clients go on at
-// other servers, and other requests have two election timeouts to finish. Then
-// the node is closed. When ctx ends, the server stops at once.
+// Close stops the server gracefully. It ends streams, so that their clients
+// fail over, gives other requests two election timeouts to finish, and then
+// closes the node. If ctx is done first, it stops immediately.
 func (s *Server) Close(ctx context.Context) error {
 	s.stop(rpctypes.ErrGRPCStopped)
 	grace, cancel := context.WithTimeout(ctx, 2*s.config.Node.ElectionTimeout)

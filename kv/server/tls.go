@@ -18,15 +18,16 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// TLS names the files, in PEM format, for the connections of clients. They are read
-// for each connection, so that new ones are used without a restart. While they
-// cannot be used, the last good ones are.
+// TLS names the PEM files for the client port. They are reloaded for each
+// connection, so certificates can be rotated without a restart. If a reload
+// fails, the server keeps using the last valid files.
 type TLS struct {
-	// Cert and Key are the certificate that the server shows, and its key.
+	// Cert and Key are the server's certificate and private key.
 	Cert, Key string
-	// CA has the authorities of clients. If it is set, each client must show a
-	// certificate of theirs. None of them may be an authority of the peers, or be
-	// signed by one. The port of the peers refuses each chain that has one of them.
+	// CA holds the certificate authorities of clients. If it is set, every client
+	// must present a certificate issued by one of them. A client CA must not be a
+	// peer CA or be signed by one. The peer port rejects any chain that contains
+	// a client CA.
 	CA string
 }
 
@@ -40,8 +41,8 @@ func commonName(ctx context.Context) string {
 	return ""
 }
 
-// keyring reads the files of both ports together, so that authorities are apart
-// also after the files were replaced.
+// keyring loads the files of both ports together, so that the client and peer
+// CAs are checked for overlap after every rotation.
 type keyring struct {
 	clients TLS
 	peers   *replicated.TLS
@@ -69,12 +70,12 @@ func readPort(cert, key, ca string) (p port, err error) {
 	}
 	text, err := os.ReadFile(ca)
 	if err != nil {
-		return p, fmt.Errorf("read the authorities: %w", err)
+		return p, fmt.Errorf("read the CA file: %w", err)
 	}
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		authority, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			return p, fmt.Errorf("read the authorities in %s: %w", ca, err)
+			return p, fmt.Errorf("parse the CA file %s: %w", ca, err)
 		}
 		p.authorities = append(p.authorities, authority)
 		p.pool.AddCert(authority)
@@ -96,12 +97,13 @@ func (k *keyring) read() (_ *ports, err error) {
 	for _, ofClients := range p.clients.authorities {
 		for _, ofPeers := range p.peers.authorities {
 			if sameKey(ofClients, ofPeers) || ofClients.CheckSignatureFrom(ofPeers) == nil {
-				return nil, fmt.Errorf("clients of the authority %q in %s could use the port of the peers, which believes %s and gives access to all keys: give the peers an authority of their own",
+				return nil, fmt.Errorf("clients of the CA %q in %s could use the peer port, which trusts %s and gives access to all keys: use a separate CA for peers",
 					ofClients.Subject, k.clients.CA, k.peers.CA)
 			}
 		}
 	}
-	// A longer chain between the two is in neither file. It is seen when it is shown.
+	// A longer chain between the two CAs is in neither file, so it can only be
+	// detected in the handshake.
 	p.peers.pool = x509.NewCertPool()
 	for _, ofPeers := range p.peers.authorities {
 		p.peers.pool.AddCertWithConstraint(ofPeers, p.refuseClients)
@@ -109,12 +111,12 @@ func (k *keyring) read() (_ *ports, err error) {
 	return &p, nil
 }
 
-// refuseClients refuses a chain that leads through an authority of the clients.
+// refuseClients rejects a chain that contains a client CA.
 func (p *ports) refuseClients(chain []*x509.Certificate) error {
 	for _, link := range chain {
 		for _, ofClients := range p.clients.authorities {
 			if sameKey(link, ofClients) {
-				return fmt.Errorf("%q is an authority of clients, who may not use the port of the peers", ofClients.Subject)
+				return fmt.Errorf("%q is a client CA, and clients may not use the peer port", ofClients.Subject)
 			}
 		}
 	}
@@ -136,7 +138,7 @@ func (k *keyring) load() (*ports, error) {
 	case k.last == nil:
 		return nil, err
 	default:
-		k.logger.Warn("the files for TLS cannot be used, so the last good ones are", "error", err)
+		k.logger.Warn("cannot reload the TLS files; using the last valid ones", "error", err)
 	}
 	return k.last, nil
 }

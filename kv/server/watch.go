@@ -15,7 +15,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// watches is etcd's service Watch.
+// watches implements etcd's Watch service.
 type watches struct {
 	pb.UnimplementedWatchServer
 	*Server
@@ -24,7 +24,7 @@ type watches struct {
 // noWatcher is the ID in responses that are not for one watcher.
 const noWatcher = -1
 
-// interest is what a watcher is to be told next.
+// interest describes the events that a watcher needs next.
 type interest struct {
 	kv.Changes
 	noPuts, noDeletions bool
@@ -37,28 +37,27 @@ type interest struct {
 type watcher struct {
 	interest
 	id                 int64
-	start              uint64 // the revision that it has asked for, or the one in which it was made
+	start              uint64 // the requested revision, or the one at creation
 	fragment, progress bool
-	// busy says that it was told events in this interval of progress.
+	// busy reports that events were sent in this progress interval.
 	busy bool
 	stop func() // ends its Notify
 }
 
-// turn says that a watcher may have changes from a revision on, and has none
-// before.
+// turn records that a watcher's next changes are at revision from or later.
 type turn struct {
 	*watcher
 	from uint64
 }
 
-// watchStream serves the watchers of one stream, in one goroutine and in rounds.
-// In each round a watcher is told a bounded amount, so that none starves another.
+// watchStream serves the watchers of one stream from one goroutine, in rounds.
+// Each round sends a watcher a bounded amount, so none starves another.
 type watchStream struct {
 	*Server
 	stream   pb.Watch_WatchServer
 	watchers map[int64]*watcher
 	nextID   int64
-	// asked says that the client waits to hear of the progress of all watchers.
+	// asked reports that a progress request for all watchers is pending.
 	asked bool
 
 	mu    sync.Mutex
@@ -137,7 +136,7 @@ func (s *watchStream) create(r *pb.WatchCreateRequest) error {
 	return s.stream.Send(&pb.WatchResponse{Header: s.header(now), WatchId: w.id, Created: true})
 }
 
-// refusal says why a watcher cannot be made, in the words that clients expect.
+// refusal returns the reason a watcher cannot be created, in etcd's wording.
 func (s *watchStream) refusal(r *pb.WatchCreateRequest, span kv.Span) string {
 	switch {
 	case r.StartRevision < 0:
@@ -171,9 +170,9 @@ func (s *watchStream) await(w *watcher) {
 	})
 }
 
-// round serves the watchers whose turn it is. None is told of more than the
-// present revision, and those without a turn have no changes up to it. So that
-// revision is the progress of all, except for those who are still behind.
+// round serves the watchers that have a turn. None is sent events past the
+// current revision, and those without a turn have no changes up to it. That
+// revision is therefore the progress of every watcher that is not lagging.
 func (s *watchStream) round(intervalOver bool) error {
 	now := s.revision() // before the turns are taken
 	s.mu.Lock()
@@ -214,8 +213,8 @@ func (s *watchStream) round(intervalOver bool) error {
 	return s.stream.Send(&pb.WatchResponse{Header: s.header(now), WatchId: noWatcher})
 }
 
-// ahead reports whether a watcher begins after a revision. It must not be told
-// that as its progress: its client would resume from there.
+// ahead reports whether the watcher starts after revision. It must not get that
+// revision as progress, because its client would resume from there.
 func (w *watcher) ahead(revision uint64) bool { return w.start > revision }
 
 // tellIdle ends an interval of progress.
@@ -231,7 +230,7 @@ func (s *watchStream) tellIdle(now uint64) error {
 	return nil
 }
 
-// batch is what watchers with one interest are told in a round.
+// batch holds one round's events for the watchers that share an interest.
 type batch struct {
 	interest
 	// responses have the events of whole revisions, up to through.

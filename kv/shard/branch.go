@@ -9,8 +9,9 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Branch is a part that is prepared, and waits for the decision of its home. Until
-// then it locks what it has read against writers, and what it writes against all.
+// Branch is a prepared part of a transaction that awaits the decision of its
+// home shard. It holds read locks on the keys that it read and write locks on
+// those that it writes.
 type Branch struct {
 	Txn  twopc.Txn
 	Part Part
@@ -19,7 +20,7 @@ type Branch struct {
 	locks Footprint
 }
 
-// Branches returns the branches, in the order of their transactions.
+// Branches returns the branches, sorted by transaction.
 func (s *State) Branches() []Branch { return slices.Clone(s.branches) }
 
 func (s *State) findBranch(t twopc.Txn) (at int, found bool) {
@@ -86,8 +87,9 @@ func (s *State) decide(d twopc.Decision, era uint64) []Request {
 	return s.requests(out)
 }
 
-// write carries out a part of a transaction that is committed in an era. This
-// must not fail, so it may exceed the limit: there was room when it was admitted.
+// write applies a part of a transaction that committed in an era. It must not
+// fail, so it may exceed the memory limit; there was room when the part was
+// admitted.
 func (s *State) write(p *Part, era uint64) {
 	s.era = max(s.era, era)
 	s.release(p.ID)

@@ -2,16 +2,16 @@ package shard
 
 import "slices"
 
-// Claimed is what a transaction claims in a shard: what it is going to read and
-// write. Younger transactions wait for it, and older ones do not: they commit,
-// and so wound the attempt that has read the same keys (Rosenkrantz, Stearns and
-// Lewis, 1978). The claim stays for the next attempt.
+// Claimed is a transaction's claim in a shard: the keys that it intends to read
+// and write. Younger transactions wait for the claim. Older ones commit anyway,
+// which fails (wounds) the attempt that read those keys (Rosenkrantz, Stearns
+// and Lewis, 1978). The claim remains for the next attempt.
 //
-// Claims decide only who goes first. Whoever drops one makes no history wrong.
+// Claims affect only priority. Dropping one never violates serializability.
 type Claimed struct {
 	ID ID
 	Footprint
-	// Renewals counts the commands Renew.
+	// Renewals counts the Renew commands.
 	Renewals uint64
 }
 

@@ -9,12 +9,11 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// ID identifies a transaction through all its attempts, and is its age.
+// ID identifies a transaction across all its attempts and determines its age.
 type ID struct {
-	// Time is when the transaction began, by any clock. It decides only who goes
-	// first.
+	// Time is when the transaction began, on any clock. It affects only priority.
 	Time uint64
-	// Number must differ from that of all other transactions. Draw it at random.
+	// Number must be unique among transactions. Choose it at random.
 	Number uint64
 }
 
@@ -25,67 +24,68 @@ func (id ID) Compare(other ID) int {
 
 func (id ID) String() string { return fmt.Sprintf("%d.%d", id.Time, id.Number) }
 
-// Request is a command on its way to a shard.
+// Request is a command addressed to a shard.
 type Request struct {
 	Shard   int
 	Command Command
 }
 
-// Command is a command to a State: one of the types below.
+// Command is a command to a [State].
 type Command interface {
-	// AppendTo appends the encoding, which is what is given to the log.
+	// AppendTo appends the binary encoding, which is proposed to the log.
 	AppendTo(b []byte) []byte
 }
 
-// Question is a Command that changes nothing. It needs no entry in the log: any
-// state may answer it that has all that was acknowledged before it was asked.
+// Question is a read-only Command. It needs no log entry; a linearizable read
+// of any replica can execute it.
 type Question interface {
 	Command
 	question()
 }
 
-// Seen is what an attempt has read in a shard.
+// Seen is the read set of an attempt in one shard.
 type Seen struct {
 	Spans Spans
-	// Revision is one in which the spans were as they were read.
+	// Revision is a revision at which the spans had the values that were read.
 	Revision uint64
 }
 
-// Part is what an attempt commits in one shard.
+// Part is the portion of an attempt that commits in one shard.
 type Part struct {
 	ID   ID
 	Seen Seen
-	// Txn is carried out if what was seen is unchanged. In a transaction over
-	// several shards it has only Then, with plain puts and deletions.
+	// Txn is executed if the read set is unchanged. In a cross-shard transaction
+	// it has only Then, with plain puts and deletes.
 	Txn kv.Txn
 }
 
 // The commands.
 type (
-	// Open tells a shard its place. The first one counts for ever. Until then the
-	// shard has no keys.
+	// Open assigns a shard its key range. The first Open is permanent; until then
+	// the shard owns no keys.
 	Open struct {
 		Splits Splits
 		Shard  int
 	}
 
-	// Look asks whether what was seen is unchanged, and reads Get unless it is
-	// zero. It is Blocked by branches that write one of these keys.
+	// Look validates a read set and executes Get, unless Get is zero. It is
+	// Blocked by branches that write any of those keys.
 	Look struct {
 		Seen Seen
 		Get  kv.Op
 	}
-	// Recall reads a span as the transactions before an era have left it. It is
-	// Blocked until the shard has reached the era, and by branches of earlier eras
-	// that write one of the keys. Any state may answer it, however old.
+	// Recall is a snapshot read: it returns a span as written by the transactions
+	// before an era. It is Blocked until the shard reaches the era, and by
+	// branches of earlier eras that write any of the keys. Even a stale replica
+	// may execute it.
 	Recall struct {
 		Span kv.Span
 		Era  uint64
 	}
-	// Advance brings the shard to an era, unless it is there already.
+	// Advance raises the shard's era to at least Era.
 	Advance struct{ Era uint64 }
 
-	// Claim adds to what a transaction claims, and answers as Wait does.
+	// Claim extends a transaction's claim and responds like Wait.
 	Claim struct {
 		ID ID
 		Footprint
@@ -93,41 +93,42 @@ type (
 	// Wait is Blocked while a branch or an older claim conflicts with the claim of
 	// a transaction.
 	Wait struct{ ID ID }
-	// Renew shows that the driver of a transaction lives: see Errand.
+	// Renew signals that a transaction's driver is alive. See [Errand].
 	Renew struct{ ID ID }
 	// Release drops the claim of a transaction.
 	Release struct{ ID ID }
 
-	// Prepare makes a part a branch of Txn, which holds its locks until the
-	// decision. The outcome Done is the vote yes, any other the vote no.
+	// Prepare turns a part into a branch of Txn, which holds its locks until the
+	// decision. The outcome Done is a yes vote; any other is a no vote.
 	Prepare struct {
 		Txn  twopc.Txn
 		Part Part
 	}
-	// Commit commits a part. If the transaction has parts in other shards, this one
-	// is its home, and decides by their votes.
+	// Commit commits a part. If the transaction has parts in other shards, this
+	// shard is its home and decides from their votes.
 	Commit struct {
 		Part Part
-		// Epoch is the epoch of the Txn that the others were asked to prepare.
+		// Epoch is the epoch under which the other parts were prepared.
 		Epoch uint64
-		// Votes are in the order of their shards.
+		// Votes are sorted by shard.
 		Votes []Vote
-		// Era is the latest in which a branch was prepared.
+		// Era is the latest era in which a branch was prepared.
 		Era uint64
 	}
-	// Deliver brings a twopc.Decision, twopc.Ack or twopc.Inquiry from a shard.
+	// Deliver carries a twopc.Decision, twopc.Ack or twopc.Inquiry from another
+	// shard.
 	Deliver struct {
 		From    int
 		Message machine.Message
-		// Era is that of the transaction, in a decision to commit.
+		// Era is the transaction's era, in a commit decision.
 		Era uint64
 	}
 
-	// Maintain carries out a kv.Compact or kv.Resize.
+	// Maintain executes a kv.Compact or kv.Resize.
 	Maintain struct{ Action kv.Action }
 )
 
-// Vote is how a shard has answered Prepare.
+// Vote is a shard's response to Prepare.
 type Vote struct {
 	Shard int
 	Yes   bool
@@ -137,26 +138,27 @@ func (Look) question()   {}
 func (Recall) question() {}
 func (Wait) question()   {}
 
-// Outcome says what became of a command.
+// Outcome is the status of a command.
 type Outcome byte
 
-// The outcomes. After any but Done no key has changed.
+// The outcomes. Only Done can mean that a key has changed.
 const (
-	// Malformed means that the bytes were no command, or one that is refused.
+	// Malformed means that the command could not be decoded or is invalid.
 	Malformed Outcome = iota
-	// Done means that the command was carried out.
+	// Done means that the command was executed.
 	Done
-	// Blocked means that a branch or the claim of an older transaction is in the way.
+	// Blocked means that the command conflicts with a branch or with an older
+	// transaction's claim.
 	Blocked
-	// Stale means that what was seen has changed, or that what was to be recalled
-	// is forgotten.
+	// Stale means that the read set has changed, or that the snapshot has been
+	// compacted.
 	Stale
-	// Aborted means that a vote was no, or that the epoch is over.
+	// Aborted means that a shard voted no, or that the epoch has ended.
 	Aborted
-	// Full means that kv.Limits leave no room for a part.
+	// Full means that the part would exceed kv.Limits.
 	Full
-	// Foreign means that the keys are not those of this shard, or that the shard
-	// was opened with another place.
+	// Foreign means that the keys belong to another shard, or that the shard was
+	// opened with a different key range.
 	Foreign
 )
 
@@ -169,21 +171,21 @@ func (o Outcome) String() string {
 	return outcomes[o]
 }
 
-// Answer is what a State answers.
+// Answer is a [State]'s response to a command.
 type Answer struct {
 	Outcome Outcome
-	// Era is that of the shard after the command.
+	// Era is the shard's era after the command.
 	Era uint64
-	// Epoch is that of its coordinator. Only Commit tells it.
+	// Epoch is the epoch of the shard's coordinator. Only Commit sets it.
 	Epoch uint64
-	// Keys is what the keys have answered to Look, Recall, Commit or Maintain.
+	// Keys is the key-value result of a Look, Recall, Commit or Maintain.
 	Keys kv.Answer
-	// Sends are commands that whoever has the answer should bring to other shards.
+	// Sends holds follow-up commands that the caller should deliver to other
+	// shards.
 	Sends []Request
 }
 
-// Coordinator returns the node that the coordinator of a shard is in package
-// twopc.
+// Coordinator returns the twopc node ID of a shard's coordinator.
 func Coordinator(shard int) machine.NodeID { return machine.NodeID(2 * shard) }
 
 // participant does the same for its participant.

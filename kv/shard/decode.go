@@ -6,13 +6,15 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// DecodeCommand reads what Command.AppendTo has written. It takes any bytes.
+// DecodeCommand decodes the output of Command.AppendTo. It returns an error for
+// malformed input.
 func DecodeCommand(s string) (Command, error) {
 	r := wire.InPlace([]byte(s))
 	return wire.Finish(r, "shard: decode a command", readCommand(r))
 }
 
-// DecodeAnswer reads what Answer.AppendTo has written. It takes any bytes.
+// DecodeAnswer decodes the output of [Answer.AppendTo]. It returns an error for
+// malformed input.
 func DecodeAnswer(s string) (Answer, error) {
 	r := wire.InPlace([]byte(s))
 	a := Answer{Outcome: Outcome(r.Byte("outcome")), Era: r.Uvarint("era"), Epoch: r.Uvarint("epoch")}
@@ -26,7 +28,7 @@ func DecodeAnswer(s string) (Answer, error) {
 	for range r.CountOf("number of sends", 3) {
 		a.Sends = append(a.Sends, Request{readShard(r), readCommand(r)})
 	}
-	return wire.Finish(r, "shard: decode an answer", a)
+	return wire.Finish(r, "shard: decode response", a)
 }
 
 func readCommand(r *wire.Reader) Command {

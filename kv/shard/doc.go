@@ -1,39 +1,38 @@
-// Package shard has strictly serializable transactions over several replicated
-// logs, each of which holds a range of keys: a shard. Users reach it by package
-// kv/shard/client. docs/shard.md is the manual.
+// Package shard is the state machine of strictly serializable transactions
+// across shards, for protocol authors; applications use
+// [github.com/tenet-go/tenet/kv/shard/client].
 //
-// A [State] is the replicated state of one shard. A [Driver] makes the decisions
-// for one transaction. Both are pure, and neither reads a clock.
+// A shard is a key range with its own replicated log. [State] is the replicated
+// state of one shard, and [Driver] runs the client side of one transaction.
+// Both are deterministic and read no clock.
 //
 // # Commit
 //
-// An attempt reads without locks, and each read checks those before it. If all its
-// keys are in one shard, one [Commit] checks them again and writes. Otherwise the
-// first shard that is written is the transaction's home. The others [Prepare]:
-// they check, lock and vote. Then the home checks, decides and writes in one
-// Commit. The coordinators and participants are those of package twopc, inside
-// the states. Anybody can carry their messages: see [Errand].
+// An attempt reads without locks, and each read revalidates the earlier ones.
+// If all its keys are in one shard, a single [Commit] validates and writes.
+// Otherwise the first shard that it writes is the transaction's home. The other
+// shards [Prepare]: they validate, lock and vote. The home then validates,
+// decides and writes in one Commit. Each state embeds a coordinator and a
+// participant from package twopc. Any node can deliver their messages; see
+// [Errand].
 //
 // # Contention
 //
-// A transaction whose attempt has failed claims its keys. Claims are served by
-// wound-wait: see [Claimed].
+// After a failed attempt, a transaction claims its keys. Claims are ordered by
+// wound-wait; see [Claimed].
 //
 // # Eras
 //
-// A view whose attempt has failed reads a snapshot. Each shard is in an era, and a
-// transaction belongs to the latest era in which one of its parts was admitted.
-// The view brings all shards to the next era, and reads what the earlier ones have
-// written. No transaction depends on one of a later era, or begins after such a
-// one has ended: a commit brings its shards to its era before it frees its locks,
-// and a driver brings all shards to an era before it shows anything of it.
+// After a failed attempt, a read-only transaction (a view) reads a snapshot.
+// Snapshots are defined by eras. Each shard has a current era, and a
+// transaction belongs to the latest era in which any of its parts was admitted.
+// The view advances all shards to the next era and reads the writes of earlier
+// eras.
 //
-// # Files, in reading order
+// No transaction depends on a transaction of a later era, or begins after one
+// has ended. Two rules ensure this: a commit advances its shards to its era
+// before it releases its locks, and a driver advances all shards to an era
+// before it exposes any result from that era.
 //
-//   - splits.go, spans.go: which shard has a key; sets of keys
-//   - command.go: what is said to a shard; encode.go, decode.go: as bytes
-//   - state.go: [State], and its reads; claim.go; era.go
-//   - branch.go: a shard as participant; home.go: as coordinator; machines.go: how
-//     the machines of twopc run here; snapshot.go
-//   - driver.go: what a [Driver] is asked; hear.go: what it makes of answers
+// See docs/shard.md.
 package shard

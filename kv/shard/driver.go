@@ -10,32 +10,32 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Stage says what a Driver does.
+// Stage is the current step of a [Driver].
 type Stage byte
 
 // The stages. In Running, Failed and Ended the driver has no requests.
 const (
-	// Running means that the function has its turn: call Read or Commit.
+	// Running means that the driver is waiting for a call of Read or Commit.
 	Running Stage = iota
-	// Claiming and Waiting get the transaction its turn.
+	// Claiming and Waiting place claims and wait for conflicting transactions.
 	Claiming
 	Waiting
-	// Reading reads from one shard, and Checking asks the others whether what was
-	// read before is unchanged.
+	// Reading reads from one shard, and Checking revalidates earlier reads in the
+	// others.
 	Reading
 	Checking
-	// Spreading brings all shards to the latest era that was seen.
+	// Spreading advances all shards to the latest era seen.
 	Spreading
-	// Preparing collects the votes, Committing asks the home to decide, and
-	// Aborting tells the branches of an abort.
+	// Preparing collects the votes, Committing sends them to the home shard, and
+	// Aborting notifies the branches of an abort.
 	Preparing
 	Committing
 	Aborting
 	// Failed means that the attempt had no effect: call Retry.
 	Failed
-	// Tidying means that the result is known, and that shards are being told.
+	// Tidying means that the result is known and the shards are being notified.
 	Tidying
-	// Ended means that nothing is left to do.
+	// Ended means that the transaction is finished.
 	Ended
 )
 
@@ -45,65 +45,69 @@ var stages = [...]string{
 
 func (s Stage) String() string { return stages[s] }
 
-// ErrForeign means that a shard does not have the keys that the splits give it.
+// ErrForeign means that a shard does not own the keys that the configured
+// splits assign to it.
 var ErrForeign = errors.New("the shards were opened with other splits")
 
-// Driver makes all decisions for one transaction. Its owner carries out Requests,
-// all at once, and gives the answers to Hear, until there are no more. A command
-// must be applied at most once.
+// Driver runs the client side of one transaction, without I/O. The caller
+// executes Requests concurrently and passes the responses to Hear, until no
+// requests remain. Each command must be applied at most once.
 //
-// The first attempt is optimistic. In later ones a transaction claims what it
-// touches, and a view reads a snapshot.
+// The first attempt is optimistic. In later attempts, a transaction claims the
+// keys that it touches and a view reads a snapshot.
 //
-// The fields are for reading. A driver changes no slice in place, so a copy of it
-// is independent.
+// The fields are read-only. A driver never modifies a slice in place, so a
+// shallow copy is independent.
 type Driver struct {
 	Splits Splits
 	ID     ID
-	// View says that the transaction only reads, and claims nothing.
+	// View reports that the transaction is read-only and makes no claims.
 	View bool
 
 	Stage Stage
-	// Again says that this attempt is not the first.
+	// Again reports that this attempt is a retry.
 	Again bool
-	// Era is the latest era that was seen, and Reached one that all shards have.
+	// Era is the latest era seen, and Reached is an era that all shards have
+	// reached.
 	Era, Reached uint64
-	// Visits are in the order of their shards.
+	// Visits are sorted by shard.
 	Visits []Visit
-	// Get is the read that is under way, or zero.
+	// Get is the read in progress, or zero.
 	Get kv.Op
-	// Home is the shard that decides, and Epoch the epoch that it is thought to have.
-	// Epoch is 0 until the attempt is asked to commit.
+	// Home is the shard that decides, and Epoch is its last known epoch. Epoch is
+	// 0 until Commit is called.
 	Home  int
 	Epoch uint64
 
 	Requests []Request
-	// Owed are the requests that tell the branches of a commit. They wait while
-	// the era is spread.
+	// Owed holds the requests that notify the branches of a commit. They are
+	// deferred while the era is spread.
 	Owed []Request
-	// Result is that of the read when the stage is Running again, and that of the
-	// commit from Tidying on. If Err is not nil then, nothing was changed.
+	// Result is the read's result when the stage returns to Running, and the
+	// commit's result from Tidying on. If Err is then not nil, nothing was
+	// written.
 	Result kv.Answer
 	Err    error
 }
 
-// Visit is what a driver knows of one shard.
+// Visit is a driver's state for one shard.
 type Visit struct {
 	Shard int
-	// Seen is what this attempt has read, and Txn what it is to carry out, or nil.
+	// Seen is this attempt's read set, and Txn is the transaction to execute, or
+	// nil.
 	Seen Seen
 	Txn  *kv.Txn
-	// Touched is what all attempts have touched.
+	// Touched holds the keys that any attempt has touched.
 	Touched Footprint
-	// Claimed says that the shard may have a claim.
+	// Claimed reports that the shard may hold a claim.
 	Claimed bool
 }
 
 // takesPart reports whether the shard has a part in the commit of this attempt.
 func (v *Visit) takesPart() bool { return v.Seen.Spans.Len() > 0 || v.Txn != nil }
 
-// NewDriver returns the driver of a transaction that begins. All shards have
-// reached the given era, which may be 0.
+// NewDriver returns the driver of a new transaction. All shards must have
+// reached the era reached, which may be 0.
 func NewDriver(splits Splits, id ID, view bool, reached uint64) *Driver {
 	return &Driver{Splits: splits, ID: id, View: view, Era: reached, Reached: reached}
 }
@@ -132,8 +136,9 @@ func (d *Driver) ask(stage Stage, command func(*Visit) Command) bool {
 func (d *Driver) claims() bool  { return d.Again && !d.View }
 func (d *Driver) recalls() bool { return d.Again && d.View }
 
-// Read begins a read of keys of one shard. All results of one attempt belong to
-// one state of the whole store. A view that is tried again reads only get.Span.
+// Read starts a read within one shard. All reads of an attempt see the same
+// state of the whole store. A retried view uses only get.Span and ignores the
+// other fields.
 func (d *Driver) Read(get kv.Op) {
 	d.Get, d.Result = get, kv.Answer{}
 	v := d.visit(d.Splits.Of(get.Key))
@@ -150,10 +155,9 @@ func (d *Driver) Read(get kv.Op) {
 	d.Stage, d.Requests = Claiming, []Request{{v.Shard, Claim{d.ID, Footprint{Reads: SpansOf(get.Span)}}}}
 }
 
-// Commit begins to commit t, which is empty if the function has written nothing.
-// Unless its keys and those that were read are all in one shard, t must have only
-// Then, with plain puts and deletions. epoch returns the last known epoch of a
-// shard.
+// Commit starts to commit t, which is empty if the function wrote nothing.
+// Unless t and all earlier reads are within one shard, t must have only Then,
+// with plain puts and deletes. epoch returns the last known epoch of a shard.
 func (d *Driver) Commit(t *kv.Txn, epoch func(shard int) uint64) {
 	d.Result = kv.Answer{Outcome: kv.Done}
 	if len(t.If)+len(t.Then)+len(t.Else) == 0 {
@@ -220,11 +224,13 @@ func (d *Driver) Retry() {
 	})
 }
 
-// Abandon returns what ends a transaction that is given up while its requests may
-// be on their way. Without them, errands would end it later.
+// Abandon returns the requests that clean up a transaction that is given up
+// while its requests may be in flight. Without them, recovery tasks clean it up
+// later.
 //
-// It asks the home only if a Commit may be on its way. An inquiry can end the
-// epoch, and callers who give up all the time would let nobody commit.
+// It sends an inquiry to the home only if a Commit may be in flight. An inquiry
+// can end the epoch, so frequent inquiries would keep other transactions from
+// committing.
 func (d *Driver) Abandon() (requests []Request) {
 	for i := range d.Visits {
 		v := &d.Visits[i]
@@ -248,7 +254,7 @@ func (d *Driver) txn() twopc.Txn {
 	return twopc.Txn{Coordinator: Coordinator(d.Home), Epoch: d.Epoch, Number: d.ID.Number}
 }
 
-// AppendTo appends the canonical encoding of what changes in a driver to b.
+// AppendTo appends the canonical encoding of the driver's mutable state to b.
 func (d *Driver) AppendTo(b []byte) []byte {
 	b = wire.AppendBool(append(b, byte(d.Stage)), d.Again)
 	b = wire.AppendUints(b, d.Era, d.Reached, uint64(d.Home), d.Epoch, uint64(len(d.Visits)))

@@ -7,13 +7,13 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Era returns the era of the shard: no part is admitted in an earlier one any
-// more.
+// Era returns the shard's era. No part is admitted in an earlier era from now
+// on.
 func (s *State) Era() uint64 { return s.era }
 
-// EraOf returns the era of the transaction that has made a revision since the
-// compaction. It may be earlier than that of the revision before: a branch keeps
-// its era until it commits.
+// EraOf returns the era of the transaction that created a revision since the
+// last compaction. Eras need not increase with revisions, because a branch
+// keeps its era until it commits.
 func (s *State) EraOf(revision uint64) uint64 { return s.stamps.of(revision).era }
 
 // recall reads what the transactions before an era have written.

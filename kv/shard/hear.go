@@ -7,7 +7,8 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Hear takes the answers to Requests, in their order, and goes on.
+// Hear processes the responses to Requests, in the same order, and advances the
+// driver.
 func (d *Driver) Hear(answers []Answer) {
 	asked := d.Requests
 	d.Requests = nil
@@ -45,9 +46,9 @@ func refusal(shard int, o Outcome) error {
 	case Full:
 		return fmt.Errorf("shard %d: %w", shard, kv.ErrFull)
 	case Foreign:
-		return fmt.Errorf("shard %d refuses the keys: %w", shard, ErrForeign)
+		return fmt.Errorf("shard %d rejected the keys: %w", shard, ErrForeign)
 	case Malformed:
-		return fmt.Errorf("shard %d refuses the command as malformed: does the cluster run an older version?", shard)
+		return fmt.Errorf("shard %d rejected the command as malformed: the cluster may be running an older version", shard)
 	}
 	return nil
 }
@@ -60,7 +61,7 @@ func (d *Driver) fail() {
 	}
 }
 
-// wait asks those shards again in which the transaction does not have its turn.
+// wait queries again the shards in which the transaction is blocked.
 func (d *Driver) wait(asked []Request, answers []Answer) {
 	for i := range answers {
 		if answers[i].Outcome == Blocked {

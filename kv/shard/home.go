@@ -7,12 +7,12 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Decided is a transaction that has committed at its home, and of which other
-// shards have yet to say that they know it.
+// Decided is a transaction that has committed at its home but that some shards
+// have not yet acknowledged.
 type Decided struct {
 	Txn twopc.Txn
 	Era uint64
-	// Shards are those other shards, in their order.
+	// Shards lists those shards, in order.
 	Shards []int
 }
 
@@ -25,7 +25,7 @@ func (s *State) Epoch() uint64 {
 	return s.coordinator.Epoch()
 }
 
-// Decisions returns the commits that the coordinator remembers, in their order.
+// Decisions returns the commits that the coordinator still tracks, in order.
 func (s *State) Decisions() (all []Decided) {
 	if s.place == nil {
 		return nil
@@ -67,8 +67,9 @@ func (s *State) commit(c Commit) Answer {
 		s.eras[t] = max(s.era, c.Era)
 		s.write(&c.Part, s.eras[t])
 	}
-	// Each branch is told what it would hear if it asked. The epoch can stay after
-	// an abort, since no other Commit of this attempt is on its way.
+	// Each branch gets the response that it would get to an inquiry. The epoch
+	// can stay after an abort, since no other Commit of this attempt is in
+	// flight.
 	a := Answer{Outcome: outcome}
 	for _, v := range c.Votes {
 		if v.Yes {
@@ -99,9 +100,10 @@ func (s *State) count(t twopc.Txn, votes []Vote) bool {
 	return s.coordinator.Phase(t) == twopc.Decided
 }
 
-// inquire answers a shard that is in doubt. If the transaction has not committed,
-// its Commit may still be on its way. So its epoch ends, and with it every
-// transaction that was prepared under it: nothing is kept for a single one.
+// inquire responds to a shard that is in doubt. If the transaction has not
+// committed, its Commit may still be in flight, so inquire ends its epoch. That
+// aborts every transaction prepared under the epoch and needs no
+// per-transaction state.
 func (s *State) inquire(from int, m twopc.Inquiry) []Request {
 	if s.coordinator.Phase(m.Txn) == twopc.Absent && m.Txn.Epoch >= s.Epoch() {
 		s.recoverCoordinator(m.Txn.Epoch+1, s.Decisions())

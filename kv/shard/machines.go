@@ -102,13 +102,14 @@ func (s *State) requests(out *machine.Output) (all []Request) {
 	return all
 }
 
-// Errand is a request that brings a transaction nearer to its end. Its driver
-// needs no help as long as it lives. Whoever sees the same errand for long carries
-// it out, and then the Sends of each answer. This is safe at any time, but may
-// make attempts fail.
+// Errand is a recovery task: a request that moves a transaction toward
+// completion if its driver has died. A node that sees the same task for a long
+// time executes it, followed by the Sends of each response. This is safe at any
+// time but may make attempts fail.
 type Errand struct {
 	Request
-	// Renewals is that of a claim. An errand with more of them is not the same.
+	// Renewals is the claim's renewal count. A task with a different count is a
+	// different task.
 	Renewals uint64
 }
 

@@ -62,12 +62,12 @@ func (s *State) appendHead(b []byte) []byte {
 	return b
 }
 
-// Restore implements rsm.StateMachine. It takes any bytes.
+// Restore implements rsm.StateMachine. It returns an error for malformed input.
 func (s *State) Restore(in io.Reader) error {
 	restored := NewState()
 	if err := restored.restore(in); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = errors.New("it ends too early")
+			err = errors.New("unexpected end of data")
 		}
 		return fmt.Errorf("shard: restore a snapshot: %w", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Spans is a set of spans. It is an immutable value, and its zero value is empty.
+// Spans is an immutable set of spans. The zero value is empty.
 type Spans struct {
 	// Single keys are apart from ranges, so that they are found by binary search.
 	// Both lists are in order.
@@ -24,7 +24,7 @@ func compareSpans(a, b kv.Span) int {
 	return cmp.Or(strings.Compare(a.Key, b.Key), strings.Compare(a.End, b.End))
 }
 
-// With returns the set with further spans.
+// With returns the set with the given spans added.
 func (s Spans) With(spans ...kv.Span) Spans {
 	return Spans{merge(s.keys, spans, true), merge(s.ranges, spans, false)}
 }
@@ -47,7 +47,7 @@ func merge(list, spans []kv.Span, single bool) []kv.Span {
 // Len returns the number of spans.
 func (s Spans) Len() int { return len(s.keys) + len(s.ranges) }
 
-// All returns the single keys in their order, and then the ranges.
+// All yields the single keys in order, then the ranges.
 func (s Spans) All() iter.Seq[kv.Span] {
 	return func(yield func(kv.Span) bool) {
 		for _, list := range [...][]kv.Span{s.keys, s.ranges} {
@@ -112,7 +112,7 @@ func spanString(s kv.Span) string {
 	return fmt.Sprintf("%q..%q", s.Key, s.End)
 }
 
-// Footprint is what a transaction reads and writes in one shard.
+// Footprint holds a transaction's read and write sets in one shard.
 type Footprint struct{ Reads, Writes Spans }
 
 func (f Footprint) union(other Footprint) Footprint {

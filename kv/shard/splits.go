@@ -8,14 +8,15 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Splits are the keys at which shards begin, in ascending order. Shard 0 has the
-// keys before the first split, and the last shard those from the last split on.
+// Splits are the shard boundaries, in ascending order. Shard 0 owns the keys
+// before the first split, and the last shard owns the keys from the last split
+// on.
 type Splits []string
 
-// MaxShards is how many shards there are at most.
+// MaxShards is the maximum number of shards.
 const MaxShards = 1 << 10
 
-// Check returns an error that says what is wrong with the splits, or nil.
+// Check returns an error if the splits are invalid.
 func (s Splits) Check() error {
 	if s.Shards() > MaxShards {
 		return fmt.Errorf("%d shards, expected at most %d", s.Shards(), MaxShards)
@@ -33,7 +34,7 @@ func (s Splits) Check() error {
 // Shards returns the number of shards.
 func (s Splits) Shards() int { return len(s) + 1 }
 
-// Of returns the shard that has a key.
+// Of returns the shard that owns a key.
 func (s Splits) Of(key string) int {
 	at, found := slices.BinarySearch(s, key)
 	if found {
@@ -42,8 +43,8 @@ func (s Splits) Of(key string) int {
 	return at
 }
 
-// Cut returns the shards that have keys of a span, in their order, each with its
-// part of the span. There is at least one.
+// Cut yields, in order, each shard that overlaps a span, with its part of the
+// span. It yields at least one.
 func (s Splits) Cut(span kv.Span) iter.Seq2[int, kv.Span] {
 	return func(yield func(int, kv.Span) bool) {
 		rest, shard := span, s.Of(span.Key)
@@ -57,14 +58,15 @@ func (s Splits) Cut(span kv.Span) iter.Seq2[int, kv.Span] {
 	}
 }
 
-// Within returns the shard in which a span begins, and whether it ends there.
+// Within returns the shard in which a span begins, and reports whether the span
+// also ends there.
 func (s Splits) Within(span kv.Span) (shard int, whole bool) {
 	shard = s.Of(span.Key)
 	return shard, shard == len(s) || !span.Contains(s[shard])
 }
 
-// Home returns a shard of a transaction, and whether all its conditions and
-// operations are about keys of that shard.
+// Home returns a shard that t touches, and reports whether all keys of t are in
+// that shard.
 func (s Splits) Home(t *kv.Txn) (shard int, whole bool) {
 	var f Footprint
 	f.add(t)

@@ -8,11 +8,11 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// State is the replicated state of one shard: its keys, the locks and claims on
-// them, and the two machines of twopc. It is an rsm.StateMachine. The zero value
-// is not ready: use NewState.
+// State is the state machine of one shard: its keys, their locks and claims,
+// and a twopc coordinator and participant. It implements rsm.StateMachine.
+// Create one with [NewState].
 //
-// Methods that change nothing may run at the same time.
+// Read-only methods may run concurrently with each other.
 type State struct {
 	// place is nil until the shard is opened. Then the machines are made.
 	place *Open
@@ -32,10 +32,11 @@ type State struct {
 	eras map[twopc.Txn]uint64
 }
 
-// NewState returns a shard that is not opened.
+// NewState returns a shard that has not been opened.
 func NewState() *State { return &State{keys: kv.NewState(), eras: map[twopc.Txn]uint64{}} }
 
-// Place returns the command that has opened the shard, and whether there was one.
+// Place returns the command that opened the shard, and reports whether there
+// was one.
 func (s *State) Place() (Open, bool) {
 	if s.place == nil {
 		return Open{}, false
@@ -43,10 +44,11 @@ func (s *State) Place() (Open, bool) {
 	return *s.place, true
 }
 
-// Keys returns the keys, without regard to locks. They must not be changed.
+// Keys returns the key-value state, ignoring locks. The caller must not modify
+// it.
 func (s *State) Keys() *kv.State { return s.keys }
 
-// Apply implements rsm.StateMachine. Its result is an Answer.
+// Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (s *State) Apply(_ uint64, command string) string {
 	var a Answer
 	if c, err := DecodeCommand(command); err == nil {
@@ -134,8 +136,8 @@ func (s *State) change(action kv.Action, era uint64) kv.Answer {
 	return a
 }
 
-// Ask answers a question. If the outcome is Blocked by a transaction, it also
-// returns the first one that is in the way.
+// Ask executes a query. If a transaction blocks it, Ask also returns the ID of
+// the first such transaction.
 func (s *State) Ask(q Question) (a Answer, by ID) {
 	switch q := q.(type) {
 	case Look:

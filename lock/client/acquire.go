@@ -10,17 +10,19 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// A client that is told nothing asks after these times.
+// A client without notifications polls, backing off from firstPause to
+// lastPause.
 const (
 	firstPause = 2 * time.Millisecond
 	lastPause  = 100 * time.Millisecond
-	// toldPause is for those that are told, but may miss it.
+	// toldPause is the polling interval of a client that is notified, in case it
+	// misses a notification.
 	toldPause = 2 * lock.Tick
 )
 
 var markAbandoned = sched.NewMark("lock: a request of unknown outcome is abandoned")
 
-// acquire makes a request that the session expects.
+// acquire sends a request that has already joined the session.
 func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) {
 	s.mu.Lock()
 	ask.Session, ask.Request = s.id, s.next
@@ -71,9 +73,9 @@ func (s *session) cause(err error) error {
 	return err
 }
 
-// abandon ends a request without an answer. If it can still take effect, the
-// service must refuse it from now on. For that the session has to be the last of
-// its requests: others are made in another one.
+// abandon gives up a request that got no response. If the request may still be
+// applied, the service must reject it from now on. The session therefore
+// accepts no more requests, and later ones use a new session.
 func (s *session) abandon(number uint64, err error) error {
 	if errors.Is(err, rsm.ErrNotApplied) {
 		s.leave()
@@ -87,12 +89,12 @@ func (s *session) abandon(number uint64, err error) error {
 	return s.cause(err)
 }
 
-// place is that of a request in a queue.
+// place is a request's position in a queue.
 type place struct {
 	session  *session
 	standing lock.Standing
-	granted  <-chan lock.Grant // nil if nobody tells
-	// first and last are the shortest and the longest pause between two questions.
+	granted  <-chan lock.Grant // nil without notifications
+	// first and last are the shortest and longest polling intervals.
 	first, last time.Duration
 }
 
@@ -114,7 +116,7 @@ func (p *place) wait(ctx context.Context) (lock.Grant, error) {
 		}
 		a, err := s.ask(ctx, p.standing)
 		switch {
-		case err != nil: // asked again, until ctx or the session ends
+		case err != nil: // retry until ctx or the session ends
 		case a.Outcome == lock.Granted:
 			return a.Grant, nil
 		case a.Outcome != lock.Waiting:
@@ -123,7 +125,7 @@ func (p *place) wait(ctx context.Context) (lock.Grant, error) {
 	}
 }
 
-// ask asks how a request stands.
+// ask queries the status of a request.
 func (s *session) ask(ctx context.Context, q lock.Standing) (lock.Answer, error) {
 	result, err := s.log.Query(ctx, q.Encode())
 	if err != nil {

@@ -1,26 +1,28 @@
-// Package client takes locks of a lock service that a cluster replicates, and
-// knows when they are lost.
+// Package client provides distributed locks, semaphores and leader election
+// with fencing tokens, for applications.
 //
-//	service := client.NewService()                    // at each node
-//	node, err := replicated.Start(ctx, service, replicated.Config{...})
+// On each node:
+//
+//	service := client.NewService()
+//	node, err := replicated.Start(ctx, service, config)
 //	locks, err := client.New(service.At(node), client.Config{})
 //
-//	conn, err := replicated.Dial(ctx, addresses, replicated.ClientConfig{})
-//	locks, err := client.New(conn, client.Config{})   // or outside of the cluster
+// From outside the cluster:
 //
-//	held, err := locks.Lock(ctx, "orders/42")         // first come, first served
-//	err = guard.Do(held.Token(), func() error { ... }) // see lock.Guard
+//	conn, err := replicated.Dial(ctx, addresses, replicated.ClientConfig{})
+//	locks, err := client.New(conn, client.Config{})
+//
+// To work under a lock:
+//
+//	held, err := locks.Lock(ctx, "orders/42")
+//	err = guard.Do(held.Token(), write) // a lock.Guard
 //	err = held.Unlock(ctx)
 //
-// docs/lock.md is the manual.
+// Locks are granted in FIFO order. [Held.Context] is canceled before another
+// client can acquire the lock, provided that clock drift stays within
+// Config.Drift. A paused process can still write after it has lost the lock, so
+// the resource must check the fencing token with [lock.Guard] or package
+// lock/fence.
 //
-// # Files, in reading order
-//
-//   - locks.go: [Locks], which has a session when it needs one
-//   - held.go, errors.go: [Held], and why it is no longer held
-//   - session.go: what a client believes of its session; renew.go: how it keeps
-//     it; clock.go
-//   - acquire.go: from the request to the lock
-//   - service.go: [Service], the application of the cluster, and [Log], the way to
-//     it
+// See docs/lock.md.
 package client

@@ -9,8 +9,7 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Held is a lock that is held. Its methods may be called by several goroutines
-// at once.
+// Held is an acquired lock. It is safe for concurrent use.
 type Held struct {
 	session  *session
 	number   uint64
@@ -19,8 +18,8 @@ type Held struct {
 	released atomic.Bool
 }
 
-// newHeld returns a lock that the session was granted for a request that was made
-// with ctx, unless the session is over by now.
+// newHeld returns the lock granted to a request made with ctx, or an error if
+// the session has already ended.
 func newHeld(ctx context.Context, s *session, number uint64, g lock.Grant) (*Held, error) {
 	if err := s.check(); err != nil {
 		return nil, err
@@ -62,32 +61,30 @@ func (c heldContext) Done() <-chan struct{} {
 	return c.Context.Done()
 }
 
-// Token returns the fencing token. Give it to whatever the lock protects: see
-// lock.Guard.
+// Token returns the fencing token. Pass it to the protected resource; see
+// [lock.Guard].
 func (h *Held) Token() lock.Token { return h.grant.Token }
 
-// Permit returns the number of the permit that a holder of a semaphore has, from
-// 0. Two holders never have the same one, so that each permit can have a guard.
+// Permit returns the index of the semaphore permit, counted from 0. Concurrent
+// holders have different permits, so each permit can have its own guard.
 func (h *Held) Permit() int { return int(h.grant.Permit) }
 
-// Context returns a context that ends when the lock is no longer held, before
-// anybody else can hold it. It has the values of the context that Lock was given,
-// but does not end with it. context.Cause says why it has ended: ErrLost,
+// Context returns a context that is canceled when the lock is released or lost,
+// before another client can acquire it. It carries the values of the context
+// passed to Lock, but not its cancellation. context.Cause returns ErrLost,
 // ErrExpired or ErrReleased.
 //
-// Err and Done read the clock, so that a process that has paused finds out at
-// the first look, also if its timers are late. Contexts that are derived from
-// this one rely on timers.
+// Its Err and Done methods read the clock, so a process that was paused notices
+// the loss before its timers fire. Derived contexts rely on timers.
 func (h *Held) Context() context.Context { return h.ctx }
 
-// Unlock releases the lock. The context ends first. An error means that others
-// may have to wait: Unlock is then tried again in the background, until the
-// session ends. Or it is ErrLost, ErrExpired or ErrReleased, if the lock was no
-// longer held.
+// Unlock cancels the lock's context and then releases the lock. If the lock was
+// no longer held, it returns ErrLost, ErrExpired or ErrReleased. After any
+// other error the lock may still block other clients, and the release is
+// retried in the background until the session ends.
 //
-// If ctx ends before the lock is released, or has ended already, Unlock goes on for
-// up to 2 s. So a process that shuts down may defer it with the context that has
-// told it to.
+// Unlock keeps trying for up to 2 s after ctx is done, so it can be deferred
+// with a context that is canceled at shutdown.
 func (h *Held) Unlock(ctx context.Context) error {
 	if err := h.unlock(ctx); err != nil {
 		return fmt.Errorf("lock: unlock: %w", err)
@@ -107,7 +104,7 @@ func (h *Held) unlock(ctx context.Context) error {
 	a, err := s.giveBack(ctx, lock.Release{Session: s.id, Request: h.number})
 	if err != nil {
 		s.owe(h.number)
-		return fmt.Errorf("it may still be taken: %w", outcome.Unknown(err)) // retried in the background
+		return fmt.Errorf("the lock may still be held: %w", outcome.Unknown(err)) // retried in the background
 	}
 	s.leave()
 	if a.Outcome == lock.Gone {

@@ -13,17 +13,17 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Config says how a client keeps its locks. The zero value is ready for use.
+// Config configures a lock client. The zero value selects the defaults.
 type Config struct {
-	// TTL is how long others wait for a client that is gone before they get its
-	// locks: at least 2 s, 0 for 10 s. A client that is cut off must stop its work
-	// a little sooner. The smaller it is, the more often locks are lost to a pause
-	// or a change of the leader.
+	// TTL is how long the locks of an unresponsive client stay held. It must be
+	// at least 2 s; 0 means 10 s. A partitioned client must stop its work
+	// slightly sooner. With a shorter TTL, pauses and leader changes lose locks
+	// more often.
 	TTL time.Duration
-	// Drift bounds how much the monotonic clocks of clients and nodes differ:
-	// while one measures a second, the other one measures at least 1-Drift
-	// seconds. 0 stands for 0.01, which is 20 times what a clock that NTP
-	// disciplines may be off. All clients must keep to it.
+	// Drift bounds the relative drift of the monotonic clocks of all clients and
+	// nodes: while one advances by a second, every other advances by at least
+	// 1-Drift seconds. It is at most 0.5. 0 means 0.01, which is 20 times the
+	// maximum frequency error under NTP.
 	Drift float64
 
 	clock clock
@@ -57,18 +57,19 @@ func (c *Config) complete(rt *sched.Scheduler) error {
 	return err
 }
 
-// Locks takes locks for one process. Its methods may be called by several
-// goroutines at once, which all compete for locks as different processes do.
+// Locks is a client of the lock service. It is safe for concurrent use;
+// goroutines compete for locks just as separate processes do.
 //
-// The locks of a process have a session together. It begins with the first of
-// them, and is renewed as long as there is one: when the session is lost, all of
-// them are.
+// All locks of a client share a session, which is opened on first use and
+// renewed while any lock is held or awaited. If the session is lost, all its
+// locks are lost.
 type Locks struct {
 	rt     *sched.Scheduler
 	log    Log
 	config Config
 
-	// opening has a value while nobody opens a session.
+	// opening is a semaphore that allows one goroutine at a time to open a
+	// session.
 	opening chan struct{}
 
 	mu sync.Mutex
@@ -78,7 +79,7 @@ type Locks struct {
 	closed   bool
 }
 
-// New returns a client of the service behind a log.
+// New returns a client that reaches the service through log.
 func New(log Log, c Config) (*Locks, error) {
 	rt := sched.Of(log)
 	if err := c.complete(rt); err != nil {
@@ -89,28 +90,29 @@ func New(log Log, c Config) (*Locks, error) {
 	return l, nil
 }
 
-// Lock waits for a lock that only one can hold, first come first served. The
-// lock is held until Unlock or the end of Held.Context, whatever becomes of ctx.
+// Lock acquires an exclusive lock, waiting in FIFO order. ctx bounds only the
+// wait: the lock is held until Unlock is called or [Held.Context] is canceled.
 //
-// An error is that of ctx, or ErrLost or ErrExpired if the client has lost its
-// place: then Lock may be called again.
+// If the client loses its place in the queue, Lock returns ErrLost or
+// ErrExpired and can be retried. If ctx is done first, it returns ctx's error.
 func (l *Locks) Lock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name})
 }
 
-// TryLock takes a lock that is free. If it is not, the error is ErrBusy.
+// TryLock acquires an exclusive lock without waiting. It returns ErrBusy if the
+// lock is unavailable.
 func (l *Locks) TryLock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name, Try: true})
 }
 
-// RLock waits for a lock that any number can hold together, but none beside one
-// who has it from Lock. Who asks later than a Lock that waits, waits too.
+// RLock acquires a shared lock. Any number of readers can hold it, but not
+// while a writer holds it through Lock. A waiting writer blocks later readers.
 func (l *Locks) RLock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name, Limit: lock.Unlimited})
 }
 
-// Acquire waits for one of n permits of a semaphore. All must name the same n. Of
-// different ones, the smallest among the holders counts.
+// Acquire acquires one of the n permits of a semaphore. All callers should pass
+// the same n; otherwise the smallest n among the holders applies.
 func (l *Locks) Acquire(ctx context.Context, name string, n int) (*Held, error) {
 	if n < 1 {
 		return nil, fmt.Errorf("lock: a semaphore of %d permits, expected 1 or more", n)
@@ -118,25 +120,25 @@ func (l *Locks) Acquire(ctx context.Context, name string, n int) (*Held, error) 
 	return l.Request(ctx, Request{Name: name, Limit: uint64(n)})
 }
 
-// Lead waits until this process is elected to lead. note tells others about the
-// leader, such as its address: see Who.
+// Lead blocks until this client wins the election. note describes the leader to
+// callers of [Locks.Who], for example by its address.
 func (l *Locks) Lead(ctx context.Context, election, note string) (*Held, error) {
 	return l.Request(ctx, Request{Name: election, Note: note})
 }
 
-// Request is what a lock is asked for with: see lock.Acquire.
+// Request holds the parameters of a lock request. See [lock.Acquire].
 type Request struct {
 	Name string
-	// Limit is how many may hold the lock at the same time, 0 for 1, and
-	// lock.Unlimited for any number.
+	// Limit is the maximum number of concurrent holders. 0 means 1, and
+	// lock.Unlimited means a shared lock.
 	Limit uint64
-	// Try has the request fail with ErrBusy instead of wait.
+	// Try makes the request fail with ErrBusy instead of waiting.
 	Try bool
-	// Note is for others to read: see Locks.Who.
+	// Note is shown to callers of [Locks.Who].
 	Note string
 }
 
-// Request asks for a lock of any kind.
+// Request acquires a lock of any kind.
 func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 	ask := lock.Acquire{Request: 1, Name: r.Name, Limit: max(r.Limit, 1), Try: r.Try, Note: r.Note}
 	err := (lock.Command{Op: ask}).Check()
@@ -156,7 +158,8 @@ func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 	return nil, fmt.Errorf("lock: %.100q: %w", r.Name, err)
 }
 
-// Who says who holds a lock, or leads, with their notes.
+// Who returns the holders of a lock, or the leader of an election, with their
+// notes.
 func (l *Locks) Who(ctx context.Context, name string) (lock.Holding, error) {
 	err := lock.CheckName(name)
 	if err == nil {
@@ -165,11 +168,11 @@ func (l *Locks) Who(ctx context.Context, name string) (lock.Holding, error) {
 			return lock.DecodeHolding(answer)
 		}
 	}
-	return lock.Holding{}, fmt.Errorf("lock: who holds %.100q: %w", name, err)
+	return lock.Holding{}, fmt.Errorf("lock: query holders of %.100q: %w", name, err)
 }
 
-// enter returns a session that expects one more request, and opens it if there
-// is none. Of several first requests, one opens the session for all.
+// enter adds a request to the current session, opening one if necessary.
+// Concurrent first requests share one new session.
 func (l *Locks) enter(ctx context.Context) (*session, error) {
 	if s, err := l.join(); s != nil || err != nil {
 		return s, err
@@ -207,9 +210,9 @@ func (l *Locks) join() (*session, error) {
 	return nil, nil
 }
 
-// Close releases all locks, and has requests that wait fail. An error means that
-// some may not be released before their time to live is over. As Unlock does, it
-// goes on for up to 2 s for each session after ctx has ended.
+// Close releases all locks and fails all waiting requests. After an error, some
+// locks may stay held until their TTL expires. Like Unlock, Close keeps trying
+// after ctx is done, for up to 2 s per session.
 func (l *Locks) Close(ctx context.Context) error {
 	l.mu.Lock()
 	sessions := l.sessions

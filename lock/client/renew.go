@@ -6,10 +6,10 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// pause returns how long the session waits before it is renewed. While it waits
-// for a lock, it sends a command each tick, since the time of the service only
-// passes by commands, older nodes send none, and the holder may be gone. mu is
-// held, or nobody else knows the session.
+// pause returns the delay until the next renewal. A waiting session sends a
+// command every tick, because only commands advance time, older nodes send
+// none, and the holder may be dead. The caller holds mu or has the only
+// reference.
 func (s *session) pause() time.Duration {
 	if s.waiting > 0 || len(s.owed) > 0 {
 		return lock.Tick
@@ -37,9 +37,8 @@ func (s *session) renew() {
 	}
 }
 
-// keep renews the session, by releasing what could not be released before if
-// there is any. The command is tried again until it is answered or the session is
-// over.
+// keep renews the session. If releases are pending, it sends those instead. A
+// command is retried until it gets a response or the session ends.
 func (s *session) keep() {
 	s.mu.Lock()
 	owed := s.owed
@@ -55,7 +54,7 @@ func (s *session) keep() {
 		s.leave()
 	}
 	if len(owed) == 0 {
-		_, _ = s.send(s.ctx, lock.Renew{Session: s.id}) // without an answer, the lease ends
+		_, _ = s.send(s.ctx, lock.Renew{Session: s.id}) // without a response, the lease expires
 	}
 }
 
@@ -66,7 +65,7 @@ func (s *session) sealed() bool {
 	return s.last
 }
 
-// owe has a request released in the background, until the session is over.
+// owe schedules a background release, which is retried until the session ends.
 func (s *session) owe(number uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

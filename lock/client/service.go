@@ -10,25 +10,25 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Log brings commands and questions to a lock.Table that is replicated. A
-// *replicated.Client is one. For a node in the same process, use Service.At.
+// Log submits commands and queries to a replicated [lock.Table].
+// *replicated.Client implements it. For a node in the same process, use
+// [Service.At].
 type Log interface {
-	// Do applies a command, exactly once. Its error is rsm.ErrNotApplied if the
-	// command has had no effect and will have none.
+	// Do applies a command exactly once. Its error matches rsm.ErrNotApplied if
+	// the command has had no effect and never will.
 	Do(ctx context.Context, command string) (string, error)
-	// Query answers a question with everything that was acknowledged before.
+	// Query runs a linearizable read-only query.
 	Query(ctx context.Context, question string) (string, error)
 }
 
-// Node is a node that replicates a Service: a *replicated.Node.
+// Node is a node that replicates a [Service]. *replicated.Node implements it.
 type Node interface {
 	Do(ctx context.Context, command string) (string, error)
 	Read(ctx context.Context, f func()) error
 }
 
-// Service is the application that a cluster replicates to have locks: an
-// rsm.StateMachine. It is a lock.Table that also wakes the clients which wait in
-// the same process.
+// Service is the rsm.StateMachine that a cluster replicates to provide locks.
+// It wraps a [lock.Table] and wakes the waiting clients in the same process.
 type Service struct {
 	*lock.Table
 	// clock ends ticks while a lock is held.
@@ -41,7 +41,7 @@ type Service struct {
 
 type hook = tick.Hook
 
-// NewService returns a service without locks.
+// NewService returns an empty service.
 func NewService() *Service {
 	s := &Service{Table: lock.NewTable(), waiting: map[lock.Standing]chan lock.Grant{}}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string {
@@ -88,11 +88,12 @@ func (s *Service) wake(handed []lock.Handover) {
 	}
 }
 
-// At returns a log for clients in the process of a node that replicates s.
+// At returns a [Log] for clients in the same process as n, the node that
+// replicates s.
 //
-// If s is only a part of the node's application, call At at each node, also if no
-// client is there: a dead holder's locks expire by the commands that s then sends
-// through n.
+// If s is embedded in a larger state machine, call At on every node, even one
+// without clients: it starts the tick commands that expire the locks of dead
+// holders.
 func (s *Service) At(n Node) Log {
 	if s.clock != nil { // nil without NewService
 		s.clock.Start(n)
@@ -115,8 +116,8 @@ func (l local) Query(ctx context.Context, question string) (answer string, err e
 	return answer, err
 }
 
-// watcher is a Log that says when a request that has waited holds its lock. It
-// may miss that.
+// watcher is a Log that notifies a waiting request of its grant. Notifications
+// may be missed.
 type watcher interface {
 	watch(lock.Standing) (granted <-chan lock.Grant, stop func())
 }

@@ -23,7 +23,7 @@ type session struct {
 	id    uint64
 	log   Log
 	clock clock
-	// ctx ends with the session, and says why.
+	// ctx is canceled, with a cause, when the session ends.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	// renewing counts goroutines of the timer.
@@ -35,13 +35,13 @@ type session struct {
 	// released; waiting those that wait.
 	requests, waiting int
 	next              uint64 // number of a request
-	// last says that the session takes no further requests.
+	// last reports that the session accepts no more requests.
 	last bool
 	// owed are requests that could not be released yet.
 	owed []uint64
 	// expiry ends the session when it was not renewed, renewal renews it.
 	expiry, renewal timer
-	// renews says that a goroutine of the timer runs.
+	// renews reports that a renewal goroutine is running.
 	renews bool
 }
 
@@ -49,8 +49,8 @@ type session struct {
 // session.
 var errAgain = errors.New("the session takes no requests")
 
-// open opens a session. If its answer is lost, the service has a session without
-// locks, which expires.
+// open opens a session. If the response is lost, the service keeps an empty
+// session until it expires.
 func open(ctx context.Context, log Log, c Config) (*session, error) {
 	ttl := lock.Ticks(c.TTL)
 	s := &session{rt: sched.Of(log), log: log, clock: c.clock, next: 1, lease: lock.Lease{Span: lock.Span(ttl, c.Drift)}}
@@ -65,7 +65,7 @@ func open(ctx context.Context, log Log, c Config) (*session, error) {
 	return s, nil
 }
 
-// send sends a command, and notes what its answer says of the session.
+// send sends a command and updates the lease from the response.
 func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	s.mu.Lock()
 	sent := s.clock.now()
@@ -77,7 +77,7 @@ func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	}
 	a, err := lock.DecodeAnswer(result)
 	if err == nil && a.Outcome == lock.Malformed {
-		err = errors.New("the service does not know the command: does it run an older version?")
+		err = errors.New("the service rejected the command as malformed: it may be running an older version")
 	}
 	if err != nil {
 		return a, err
@@ -93,12 +93,11 @@ func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	return a, nil
 }
 
-// patience is how long a client tries to give something back after it was told to
-// stop.
+// patience is how long a release is retried after its context is done.
 const patience = 2 * time.Second
 
-// giveBack sends a command that others may wait for, so that it is not given up as
-// soon as ctx ends, nor rejected under overload. It may be applied twice.
+// giveBack sends a command that other clients may be waiting for. It outlasts
+// ctx and is exempt from load shedding. The command may be applied twice.
 func (s *session) giveBack(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	a, err := s.send(deadline.Hide(ctx), op)
 	if err == nil || ctx.Err() == nil {
@@ -126,8 +125,9 @@ func (s *session) check() error {
 	return context.Cause(s.ctx)
 }
 
-// join adds a request, if the session takes one. A session that nobody has used
-// for a while does not: it could end before the answer comes.
+// join adds a request and reports whether the session accepted it. A session
+// that has been idle for long does not, because it could expire before the
+// response arrives.
 func (s *session) join() bool {
 	if s.check() != nil {
 		return false
@@ -184,7 +184,7 @@ func (s *session) close(ctx context.Context) error {
 	s.mu.Unlock()
 	s.renewing.Wait(s.rt)
 	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {
-		return fmt.Errorf("session %d ends when its time to live is over: %w", s.id, outcome.Unknown(err))
+		return fmt.Errorf("session %d stays open until its TTL expires: %w", s.id, outcome.Unknown(err))
 	}
 	return nil
 }

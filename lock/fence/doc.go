@@ -1,10 +1,13 @@
-// Package fence brings fencing tokens to what a lock protects, when that is
-// another process.
+// Package fence enforces fencing tokens in HTTP services and SQL databases, for
+// applications that use lock/client.
 //
-//   - http.go: [Transport] sends the token of the request's context in a header,
-//     and [Handler] lets only requests pass whose token is not old;
-//   - sql.go: [Tokens] keeps tokens in a table of the database that they guard, so
-//     that an old holder's transaction fails.
+// Over HTTP, [Transport] sends the token of the request's context in a header,
+// and [Handler] rejects requests with a stale token.
 //
-// In the same process, use lock.Guard.
+// In a database, [Tokens] stores the highest token in the same transaction as
+// the write, so the transaction of a former holder fails:
+//
+//	err := fence.Tokens{}.Do(ctx, db, "orders/42", held.Token(), write)
+//
+// For a resource in the same process, use [lock.Guard].
 package fence

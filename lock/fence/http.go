@@ -10,14 +10,14 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Header is the name of the header with the fencing token.
+// Header is the HTTP header that carries the fencing token.
 const Header = "Fencing-Token"
 
-// Transport adds the fencing token of the request's context to each request. One
-// that has none fails with lock.ErrNoToken, and is not sent. Make requests with
-// the context of the lock that is held, or one that is derived from it.
+// Transport adds the fencing token of the request's context to each request.
+// Use the context of the held lock, or one derived from it. A request without a
+// token is not sent and fails with lock.ErrNoToken.
 type Transport struct {
-	// Base sends the requests, nil for http.DefaultTransport.
+	// Base sends the requests. nil means http.DefaultTransport.
 	Base http.RoundTripper
 }
 
@@ -38,22 +38,23 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.Base.RoundTrip(r)
 }
 
-// Handler calls next in g.DoContext, with the token of the request. A request
-// without one gets the status 428, Precondition Required, and one whose token is
-// old 412, Precondition Failed.
+// Handler runs next inside g.DoContext with the request's token. It responds
+// with 428 Precondition Required if the token is missing, 400 Bad Request if it
+// is malformed, and 412 Precondition Failed if it is stale.
 //
-// When a request with a higher token comes, it waits for those that next works on.
-// Their clients have lost the lock, and may have paused in the middle of a request.
-// So the context of these requests ends, and their bodies can be read no further:
-// next must not take what it has read for the whole. It has a second left to write
-// the response. This needs a server whose http.ResponseWriter has deadlines, as
-// that of net/http has. If it is wrapped by one without the method Unwrap, the
-// server needs a ReadTimeout and a WriteTimeout, which bound the wait instead.
+// A request with a higher token waits for the running requests, whose clients
+// have lost the lock and may have paused. Handler therefore cancels their
+// contexts, fails further reads of their bodies, and gives them one second to
+// write a response. next must not treat a partial body as complete.
+//
+// This relies on the deadlines of net/http's ResponseWriter. If middleware
+// wraps it without an Unwrap method, set the server's ReadTimeout and
+// WriteTimeout to bound the wait instead.
 func Handler(g *lock.Guard, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		values := r.Header.Values(Header)
 		if len(values) != 1 {
-			http.Error(w, fmt.Sprintf("there are %d headers %s, expected 1", len(values), Header), http.StatusPreconditionRequired)
+			http.Error(w, fmt.Sprintf("got %d %s headers, expected 1", len(values), Header), http.StatusPreconditionRequired)
 			return
 		}
 		token, err := lock.ParseToken(values[0])

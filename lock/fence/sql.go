@@ -11,37 +11,37 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// Tokens keeps the highest token of each lock in a table of the database that
-// the locks protect. The table must exist:
+// Tokens stores the highest token of each lock in a table of the protected
+// database. Create the table first:
 //
 //	CREATE TABLE fencing_tokens (name CHAR(64) PRIMARY KEY, token BIGINT NOT NULL)
 //
-// It has the SHA-256 of each name, in lower-case hexadecimal. Some databases take
-// names for the same that differ only in case, accents or spaces at the end, and
-// names of locks may be longer than a key can be.
+// The name column holds the SHA-256 of the lock name in lowercase hexadecimal.
+// Names are hashed because some databases ignore case, accents or trailing
+// spaces, and a lock name may exceed the maximum key length.
 type Tokens struct {
-	// Table is the name of the table, "" for fencing_tokens. It is part of the
-	// statements as it is, so it must not come from users.
+	// Table is the table name; "" means fencing_tokens. It is inserted into
+	// statements without quoting, so it must not come from untrusted input.
 	Table string
-	// Parameter is how the database writes the first parameter of a statement, ""
-	// for ?. It is $1 for PostgreSQL and @p1 for SQL Server.
+	// Parameter is the placeholder for a statement's first parameter; "" means ?.
+	// Use $1 for PostgreSQL and @p1 for SQL Server.
 	Parameter string
 }
 
-// Do calls f in a transaction, and commits it if f returns nil. If the database
-// has seen a higher token for the name, f is not called, and the error is
-// lock.ErrOldToken. What f writes is committed together with the token: a newer
-// holder's transaction waits for this one, or fails it.
+// Do calls f in a transaction and commits if f returns nil. If the database has
+// seen a higher token for name, Do returns lock.ErrOldToken without calling f.
+// The token is committed atomically with the writes of f, so a newer holder's
+// transaction either waits for this one or makes it fail.
 //
-// It waits until its ctx ends, or the database ends the older transaction, whose
-// process may have paused. So the database needs a limit for transactions in which
-// nothing happens: in PostgreSQL idle_in_transaction_session_timeout, in MySQL
-// wait_timeout, which is 8 hours if it is not set.
+// The newer holder waits until its ctx is done or the older transaction ends.
+// The older holder may have paused, so configure the database to abort idle
+// transactions: idle_in_transaction_session_timeout in PostgreSQL, or
+// wait_timeout (8 hours by default) in MySQL.
 //
 // Do is safe at every isolation level. Above READ COMMITTED, the database may
-// fail a transaction that overlaps with another one, and Do may be retried. The
-// first call for a name adds its row with the token 0, outside of the
-// transaction. Rows must not be deleted.
+// abort overlapping transactions; retry Do in that case. The first call for a
+// name inserts its row with token 0, outside the transaction. Never delete
+// rows.
 func (t Tokens) Do(ctx context.Context, db *sql.DB, name string, token lock.Token, f func(*sql.Tx) error) error {
 	if token == 0 {
 		return fmt.Errorf("fence: %q: %w", name, lock.ErrNoToken)
@@ -78,7 +78,7 @@ func (r row) begin(ctx context.Context, db *sql.DB, token lock.Token) (*sql.Tx, 
 		return nil, err
 	}
 	if err := r.raise(ctx, tx, token); err != nil {
-		_ = tx.Rollback() // err says more
+		_ = tx.Rollback() // err is the more useful error
 		return nil, err
 	}
 	return tx, nil
@@ -104,7 +104,7 @@ func (r row) raise(ctx context.Context, tx *sql.Tx, token lock.Token) error {
 		case err != nil:
 			return err
 		case highest > token:
-			return fmt.Errorf("%w: %d, but %d has come before", lock.ErrOldToken, token, highest)
+			return fmt.Errorf("%w: got %d, but the highest seen is %d", lock.ErrOldToken, token, highest)
 		case highest == token && (changed > 0 || seen):
 			return nil
 		}

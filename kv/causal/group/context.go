@@ -10,7 +10,8 @@ import (
 	"github.com/tenet-go/tenet/clock"
 )
 
-// ErrContext means that a text is not a context that Read has returned for the key.
+// ErrContext means that a write's context did not come from a Read of the same
+// key.
 var ErrContext = errors.New("not a context of this key")
 
 // encodeContext returns a vector and a checksum, as text. The checksum includes the
@@ -28,7 +29,7 @@ func decodeContext(key, text string) (clock.Vector, error) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
 	end := len(b) - crc32.Size
 	if err != nil || end < 0 || binary.BigEndian.Uint32(b[end:]) != checksum(key, b[:end]) {
-		return clock.Vector{}, fmt.Errorf("%.40q is %w: expected what a read of the key has returned", text, ErrContext)
+		return clock.Vector{}, fmt.Errorf("%.40q is %w: use the context returned by a read of the key", text, ErrContext)
 	}
 	v, err := clock.DecodeVector(b[:end])
 	if err != nil {

@@ -1,20 +1,20 @@
-// Package group runs a node of package causal on a host: a store that reads and
-// writes while it is cut off, and never shows a write without those before it.
+// Package group runs a causally consistent key-value store, for applications.
+// Every node serves reads and writes, even while partitioned, and makes a write
+// visible only after the writes it depends on.
 //
 //	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
 //	store, err := group.Start(h, group.Config{})
+//
 //	ctx = kv.WithSession(ctx, session)
-//	err = store.Write(ctx, kv.Write{Key: "k", Value: "v", Blind: true}) // returns when it is on this node's disk
-//	siblings, err := store.Read(ctx, "k")                               // has it at any node
+//	err = store.Write(ctx, kv.Write{Key: "k", Value: "v", Blind: true})
+//	siblings, err := store.Read(ctx, "k") // sees the write on any node
 //	err = h.Close()
 //
-// A [Store] is a kv.Weak. Reads take a lock and look into a map. They wait neither
-// for the disk nor for the goroutine of the group.
+// [Store] implements [kv.Weak]. A write returns once it is durable on the local
+// node. A read is a map lookup under a lock and does not wait for the disk.
 //
-//   - group.go: [Start], and the peers; store.go: reads and writes
-//   - context.go: the context of siblings, as text
-//   - handover.go: waiting for the writes of nodes that leave
-//   - node.go: what runs in the goroutine of the group
+// Every node holds all keys in memory. A lost disk loses the writes that had
+// not reached another node. See docs/causal.md.
 package group
 
 import (
@@ -30,19 +30,19 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes one store of a host. The zero Config has the defaults.
+// Config configures one store on a host. The zero value selects the defaults.
 type Config struct {
-	// ID is the number of the group on the host, the same at all nodes.
+	// ID is the group ID on the host. It must be the same on all nodes.
 	ID uint64
-	// Nodes are the nodes that keep the store, nil for those of the host's
-	// Identity. This node need not be among them.
+	// Nodes lists the nodes of the store; nil means those of the host's Identity.
+	// It need not include this node.
 	Nodes []machine.NodeID
-	// The other fields are those of causal.Config.
+	// The remaining fields are documented in [causal.Config].
 	Interval, Patience                time.Duration
 	MessageBytes, LogBytes, HoldBytes int
 }
 
-// Start starts the node, from the data that the host has of it.
+// Start starts the store on h, recovering any stored state.
 func Start(h *host.Host, c Config) (_ *Store, err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.Nodes == nil {
@@ -73,8 +73,8 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	return s, nil
 }
 
-// SetPeers replaces Config.Nodes, until the node starts again. The addresses are
-// for a host that is Dynamic, and may be "". Nodes need not change their lists at
+// SetPeers replaces Config.Nodes until the node restarts. The addresses are
+// used by a Dynamic host and may be "". Nodes need not update their lists at
 // the same time.
 func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) error {
 	if _, err := s.runner.Do(ctx, host.Request{Op: causal.SetPeers{Nodes: slices.Sorted(maps.Keys(peers))}}); err != nil {
@@ -84,5 +84,5 @@ func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) e
 	return nil
 }
 
-// Close stops the node. Its data stay on the host.
+// Close stops the store. Its data stays on the host.
 func (s *Store) Close() { s.group.Close() }

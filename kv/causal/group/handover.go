@@ -15,12 +15,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// HandOver waits until the nodes that stay show all that this node and those that
-// leave have shown before the call. Then those can be stopped. Call it at a node
-// that stays, while all are still in the lists of peers.
+// HandOver waits until the nodes in stay have every write that was visible on
+// this node or on the nodes in leave before the call. The leaving nodes can
+// then be stopped. Call it on a node that stays, before removing any node from
+// the peer lists.
 //
-// A node that leaves and does not answer for Patience and two rounds of digests is
-// taken for dead: the writes that only it has are not waited for.
+// A leaving node that does not respond within Patience plus two rounds of
+// digests is presumed dead, and HandOver does not wait for writes that only it
+// has.
 func (s *Store) HandOver(ctx context.Context, leave, stay []machine.NodeID) error {
 	if err := s.handOver(ctx, leave, stay); err != nil {
 		return fmt.Errorf("causal: hand over at node %d: %w", s.id, err)
@@ -45,12 +47,14 @@ func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) erro
 	return s.survey(ctx, stay, func(shown clock.Vector) bool { return causal.Covers(shown, all) })
 }
 
-// surveyPause is the time between two questions to one node.
+// surveyPause is the interval between queries to one node.
 const surveyPause = 100 * time.Millisecond
 
-// survey asks other nodes what they show, each until its answer is enough.
+// survey polls other nodes for their version vectors, each until enough accepts
+// its response.
 func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(clock.Vector) bool) error {
-	// The number is random, so that no answer to an earlier life of the node fits.
+	// The ID is random, so that a response to an earlier incarnation does not
+	// match.
 	question, answers := note{survey: s.rt.Rand().Uint64()}, make(chan report, len(nodes))
 	s.surveys.Store(question.survey, answers)
 	defer s.surveys.Delete(question.survey)
@@ -69,20 +73,20 @@ func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(
 		case <-sched.Case(s.rt, s.group.Stopped()):
 			return outcome.NotApplied(s.group.Err())
 		case <-sched.Wait(s.rt, ctx.Done()):
-			return outcome.NotApplied(fmt.Errorf("the nodes %v are behind, cut off or down: %w", nodes, outcome.ContextErr(ctx)))
+			return outcome.NotApplied(fmt.Errorf("the nodes %v are behind, partitioned or down: %w", nodes, outcome.ContextErr(ctx)))
 		}
 	}
 	return nil
 }
 
-// report is what another node has answered.
+// report is another node's response to a survey.
 type report struct {
 	from  machine.NodeID
 	shown clock.Vector
 }
 
-// note is the question of a survey or, with a vector, an answer. A digest would not
-// do: it may be old, and counts what is not durable.
+// note is a survey query or, with a vector, a response. A digest is not enough:
+// it may be stale, and it includes updates that are not durable.
 type note struct {
 	survey uint64
 	shown  *clock.Vector
@@ -100,8 +104,8 @@ func (n note) AppendTo(b []byte) []byte {
 
 func (n note) String() string { return fmt.Sprintf("survey %d: %v", n.survey, n.shown) }
 
-// told takes a note. One that is malformed counts as lost. A node that has halted
-// does not answer, since it passes nothing on.
+// told handles a note. A malformed note is treated as lost. A halted node does
+// not respond, since it no longer forwards updates.
 func (s *Store) told(from machine.NodeID, b []byte) {
 	if len(b) < surveyBytes {
 		return

@@ -26,9 +26,9 @@ func (n *node) EndChange(shown *causal.Replica, err error) {
 	}
 }
 
-// Reply implements host.Application. The host replies before it tells the machine
-// that the batch is durable. The answer waits for Stepped, so that a read after it
-// finds the write.
+// Reply implements host.Application. The host replies before it notifies the
+// machine that the batch is durable, so the reply is deferred to Stepped. A
+// following read then sees the write.
 func (n *node) Reply(id machine.RequestID, result machine.Result) {
 	n.replies = append(n.replies, machine.Reply{ID: id, Result: result})
 }

@@ -16,21 +16,20 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Store is one node of a store. Its methods may be called by several goroutines at
-// once.
+// Store is one node of a causal store. It is safe for concurrent use.
 //
-// If the context of a call has a kv.Session, the call waits until the node shows
-// all that the session has seen. If the context ends before, the error is a
-// causal.ErrBehind. Without a session no read waits.
+// If a call's context has a [kv.Session], the call waits until the node has
+// every write that the session has seen. If the context is done first, the
+// error matches causal.ErrBehind. Without a session, reads never wait.
 //
-// Every error is an rsm.ErrNotApplied, except that of a write that may have an
-// effect, which is an rsm.ErrUnknown.
+// Every error matches rsm.ErrNotApplied, except that a write that may have
+// taken effect returns rsm.ErrUnknown.
 type Store struct {
 	rt     *sched.Scheduler
 	id     machine.NodeID
 	group  *host.Group
 	runner *host.Runner
-	// patience is after how long a silent peer is taken for dead.
+	// patience is the timeout after which a silent peer is presumed dead.
 	patience time.Duration
 	// surveys has a chan report for the number of each survey that runs.
 	surveys sync.Map
@@ -45,7 +44,7 @@ type Store struct {
 
 var _ kv.Weak = (*Store)(nil)
 
-// Read returns the values of a key. Each comes after all that its writer had seen.
+// Read returns the values of a key, in an order consistent with causality.
 func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 	var values []*causal.Update
 	if err := s.look(ctx, func() { values = s.shown.Get(key) }); err != nil {
@@ -61,8 +60,8 @@ func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 	return found, nil
 }
 
-// Keys returns the keys that begin with a prefix and have a value, in order. They
-// are those of one moment.
+// Keys returns the existing keys under a prefix, in order, from a consistent
+// snapshot.
 func (s *Store) Keys(ctx context.Context, prefix string) (keys []string, err error) {
 	if err := s.look(ctx, func() { keys = s.shown.Keys(prefix) }); err != nil {
 		return nil, fmt.Errorf("causal: keys %.64q at node %d: %w", prefix, s.id, err)
@@ -70,8 +69,9 @@ func (s *Store) Keys(ctx context.Context, prefix string) (keys []string, err err
 	return keys, nil
 }
 
-// Write replaces values of a key, and returns when that is durable at this node. If
-// the context of the values comes from another node, it first waits for them.
+// Write replaces values of a key and returns once the write is durable on this
+// node. If w.Context was read on another node, Write first waits for those
+// values to arrive.
 func (s *Store) Write(ctx context.Context, w kv.Write) error {
 	if err := s.write(ctx, w); err != nil {
 		return fmt.Errorf("causal: write %.64q at node %d: %w", w.Key, s.id, err)
@@ -129,13 +129,13 @@ func (s *Store) await(ctx context.Context, v clock.Vector, f func()) error {
 		case <-sched.Case(s.rt, changed):
 		case <-sched.Case(s.rt, s.group.Stopped()):
 		case <-sched.Wait(s.rt, ctx.Done()):
-			return outcome.NotApplied(fmt.Errorf("%w. The nodes that have more are cut off or down, or the token is not of this store: %w", err, outcome.ContextErr(ctx)))
+			return outcome.NotApplied(fmt.Errorf("%w; the nodes with the missing writes are partitioned or down, or the token is from another store: %w", err, outcome.ContextErr(ctx)))
 		}
 	}
 }
 
-// try calls f if the node shows all of a vector. Otherwise it says why not, and
-// returns a channel if it is worth waiting for a change.
+// try calls f if the node covers v. Otherwise it returns the reason, and a
+// channel if waiting for a change may help.
 func (s *Store) try(v clock.Vector, f func()) (changed <-chan struct{}, err error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrUnavailable means that too few nodes have answered in time.
-var ErrUnavailable = errors.New("too few nodes answer")
+// ErrUnavailable means that too few nodes responded in time.
+var ErrUnavailable = errors.New("too few nodes responded")
 
 // errRingChanged ends requests that wait while the node takes another ring, or
 // begins to serve their partition.
@@ -53,7 +53,7 @@ type application struct {
 // Stepped implements host.Application.
 func (a application) Stepped(m machine.Machine) {
 	if data := m.(*eventual.Node).Data(); data.Epoch() != a.peers.view.Load().epoch {
-		a.logger.Info("the store has another ring", "version", data.Ring().Version, "nodes", data.Ring().Nodes)
+		a.logger.Info("the store's ring has changed", "version", data.Ring().Version, "nodes", data.Ring().Nodes)
 		a.follow(data)
 	}
 }

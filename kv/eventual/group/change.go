@@ -18,15 +18,17 @@ import (
 
 // Status is the state of one node.
 type Status struct {
-	// Version is that of the node's ring, and Nodes are in it.
+	// Version is the version of the node's ring, and Nodes lists the ring's
+	// members.
 	Version uint64
 	Nodes   []ring.Node
-	// Suspects are the nodes of the ring that are silent.
+	// Suspects lists the ring members that are suspected to be down.
 	Suspects []machine.NodeID
-	// Entries counts the keys that the node stores, with tombstones and hints.
+	// Entries counts the keys that the node stores, including tombstones and
+	// hints.
 	Entries int
-	// Joining counts the partitions that the node owns and still waits for. Holding
-	// counts those that it does not own and has yet to hand over.
+	// Joining counts the partitions that the node owns but has not received yet.
+	// Holding counts those that it does not own and has not handed off yet.
 	Joining, Holding int
 }
 
@@ -55,18 +57,21 @@ func (s *Store) status(n *eventual.Node) Status {
 	return status
 }
 
-// Change gives the store other nodes, while it runs. Start the new nodes first,
-// with the same Config as the others, and call Change at a node of the current
-// ring. It waits until it hears all nodes, the last change has ended, and each
-// partition that moves has enough owners to be taken from. Then it begins the next
-// ring. It returns when the new owners have their data, and the nodes that leave
-// have handed over theirs or are suspected. Then those can be stopped.
+// Change replaces the ring's members while the store keeps serving. Start the
+// new nodes first, with the same Config as the others, and call Change on a
+// member of the current ring.
 //
-// Only one Change may run in a store at a time. After an error, call it again
-// with the same nodes: it continues.
+// Change waits until all the given nodes are reachable, the previous change has
+// finished, and every moving partition has enough available owners. It then
+// installs the new ring. It returns once the new owners have their data and
+// each leaving node has handed off its data or is suspected. The leaving nodes
+// can then be stopped.
+//
+// Run only one Change at a time. After an error, call it again with the same
+// nodes to resume.
 func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 	if err := s.change(ctx, slices.Clone(nodes)); err != nil {
-		return fmt.Errorf("eventual: change the nodes: %w", err)
+		return fmt.Errorf("eventual: change membership: %w", err)
 	}
 	return nil
 }
@@ -100,13 +105,13 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 	return nil
 }
 
-// settlePause is the time between two looks at what the peers have said.
+// settlePause is the interval between checks of the peers' heartbeats.
 const settlePause = 20 * time.Millisecond
 
-// settle waits until some nodes have this node's ring and wait for no partition,
-// and could take those that they own in next. It returns the version of that ring.
-// With leaving, the other nodes that are heard must have handed over all that they
-// hold.
+// settle waits until the given nodes have this node's ring, are not joining any
+// partition, and could fetch the partitions that they own in next. It returns
+// that ring's version. With leaving, all other reachable nodes must also have
+// handed off their data.
 func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, leaving bool) (version uint64, err error) {
 	var late error
 	for {
@@ -125,7 +130,7 @@ func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, 
 	}
 }
 
-// unsettled says what settle waits for, or returns nil.
+// unsettled returns the condition that settle is waiting for, or nil.
 func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, leaving bool) error {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
@@ -143,13 +148,13 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 	for _, n := range nodes {
 		switch h := said[n.ID]; {
 		case !h.sent:
-			return fmt.Errorf("node %d is not heard", n.ID)
+			return fmt.Errorf("node %d is unreachable", n.ID)
 		case h.epoch.Version > own.epoch.Version || v.ring.Has(n.ID) && h.epoch != own.epoch:
-			return fmt.Errorf("node %d has another ring", n.ID)
+			return fmt.Errorf("node %d has a different ring", n.ID)
 		case h.epoch.Version == 0 && h.epoch != own.epoch && h.epoch != first: // it might never take the ring
-			return fmt.Errorf("node %d was started with other Nodes, Replicas or Partitions", n.ID)
+			return fmt.Errorf("node %d was started with different Nodes, Replicas or Partitions", n.ID)
 		case v.ring.Has(n.ID) && h.joins:
-			return fmt.Errorf("node %d waits for partitions", n.ID)
+			return fmt.Errorf("node %d is still receiving partitions", n.ID)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(said)) {
@@ -170,7 +175,7 @@ func (s *Store) unsourced(v *view, next *ring.Ring, ready func(machine.NodeID) b
 			continue
 		}
 		if late := slices.DeleteFunc(slices.Clone(owners), ready); len(owners)-len(late) < s.protocol.Sources() {
-			return fmt.Errorf("partition %d must be taken from %d of its owners %v, and %v are not heard or wait for partitions", p, s.protocol.Sources(), owners, late)
+			return fmt.Errorf("partition %d must be copied from %d of its owners %v, but %v are unreachable or still receiving partitions", p, s.protocol.Sources(), owners, late)
 		}
 	}
 	return nil

@@ -17,39 +17,39 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes one store of a host. It is the same at all nodes. With the
-// zero Config each key has 3 owners, and reads and writes wait for 2. Interval and
-// Heartbeat are 0 or 100 µs to 2 years.
+// Config configures one store on a host. It must be the same on all nodes. With
+// the zero Config, each key has 3 replicas and both quorums are 2. Interval and
+// Heartbeat must be 0 or between 100 µs and 2 years.
 type Config struct {
-	// ID is the number of the group on the host.
+	// ID is the group ID on the host.
 	ID uint64
-	// Nodes are those of the first ring, nil for those of the host's identity. Once
-	// a node has started, only Store.Change changes its ring.
+	// Nodes lists the members of the initial ring; nil means those of the host's
+	// Identity. After the first start, only [Store.Change] changes the ring.
 	Nodes []ring.Node
-	// Replicas is how many nodes own each key (N), 0 for 3, or for all nodes of the
-	// first ring if there are fewer. Partitions is into how many parts the keys are
-	// divided, 0 for 256. Neither can be changed.
+	// Replicas (N) is the number of nodes that own each key; 0 means 3, or the
+	// size of the initial ring if that is smaller. Partitions is the number of
+	// partitions; 0 means 256. Neither can be changed later.
 	Replicas, Partitions int
-	// ReadQuorum (R) and WriteQuorum (W) are how many nodes a read and a write
-	// wait for, 0 for a majority of Replicas. If R + W > N and Sloppy is false, a
-	// read sees every write that was acknowledged before it began.
+	// ReadQuorum (R) and WriteQuorum (W) are the numbers of nodes that a read and
+	// a write wait for; 0 means a majority of Replicas. If R + W > N and Sloppy
+	// is false, a read sees every write that was acknowledged before it began.
 	ReadQuorum, WriteQuorum int
-	// Sloppy lets nodes that stand in for suspected owners count towards quorums.
-	// Then a read may miss an acknowledged write. With Sloppy and quorums of 1, a
-	// node that is cut off reads and writes every key.
+	// Sloppy lets fallback nodes count toward quorums in place of suspected
+	// owners. A read may then miss an acknowledged write. With Sloppy and quorums
+	// of 1, a partitioned node can read and write every key.
 	Sloppy bool
-	// Interval is the mean time between two comparisons of a node with one peer,
-	// 0 for 500 ms.
+	// Interval is the mean time between anti-entropy rounds with each peer; 0
+	// means 500 ms.
 	Interval time.Duration
-	// Heartbeat is the time between two heartbeats to a peer, 0 for 100 ms.
+	// Heartbeat is the interval between heartbeats to a peer; 0 means 100 ms.
 	Heartbeat time.Duration
-	// Suspicion decides when the silence of a peer is suspicious. nil is
-	// estimate.Phi with the threshold 8 and a pause of 5 heartbeats.
+	// Suspicion configures the failure detector. nil means estimate.Phi with a
+	// threshold of 8 and a pause of 5 heartbeats.
 	Suspicion estimate.Settings
-	// Timeout is how long a read or a write waits for other nodes, 0 for 2 s. A
-	// blind write is a read and a write.
+	// Timeout is how long a read or write waits for other nodes; 0 means 2 s. A
+	// blind write is a read followed by a write, each with this timeout.
 	Timeout time.Duration
-	// Logger gets the messages for operators. nil discards them.
+	// Logger receives messages for operators. nil discards them.
 	Logger *slog.Logger
 }
 
@@ -57,8 +57,8 @@ type Config struct {
 // for later writes to be ordered after it.
 const clockSkew = time.Minute
 
-// Check returns the error with which Start would refuse c on a host with this
-// identity. It can be the host's Config.Check.
+// Check returns the configuration error that [Start] would report on a host
+// with this identity. Use it as host.Config.Check.
 func (c Config) Check(identity host.Identity) error {
 	_, _, err := c.complete(identity)
 	return err
@@ -105,14 +105,14 @@ func quorums(c eventual.Config) []host.Setting {
 	}
 }
 
-// Start starts the node, from the data that the host has of it.
+// Start starts the store on h, recovering any stored state.
 func Start(h *host.Host, c Config) (_ *Store, err error) {
 	defer func() { err = h.Retract(err) }()
 	identity := h.Identity()
 	if identity.Repaired {
 		// It would give the dots of its lost writes to new ones, which others would
 		// take for replaced.
-		return nil, fmt.Errorf("eventual: node %d was repaired, so it may have lost writes: replace it by a node with a new number", identity.Node)
+		return nil, fmt.Errorf("eventual: node %d was repaired and may have lost writes: replace it with a node that has a new ID", identity.Node)
 	}
 	protocol, method, err := c.complete(identity)
 	if err != nil {
@@ -141,7 +141,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	}
 	data := g.Storage().(*eventual.Storage)
 	if r := data.Ring(); r.Version == 0 && !sameNodes(r.Nodes, c.Nodes) {
-		s.logger.Warn("the store keeps its ring, although it was started with other nodes: Store.Change adds and removes nodes", "ring", r.Nodes, "configured", c.Nodes)
+		s.logger.Warn("the configured nodes differ from the stored ring and are ignored; use Store.Change to add or remove nodes", "ring", r.Nodes, "configured", c.Nodes)
 	}
 	s.follow(data)
 	if err := g.Start(application{s.runner, s}); err != nil {

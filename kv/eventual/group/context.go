@@ -41,7 +41,7 @@ func (c contexts) decode(key, text string) (eventual.Dots, error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	end := len(b) - checksumBytes
 	if err != nil || end < 0 || binary.BigEndian.Uint64(b[end:]) != c.checksum(key, b[:end]) {
-		return eventual.Dots{}, fmt.Errorf("%w: expected one that a read of this key in this store has returned", eventual.ErrContext)
+		return eventual.Dots{}, fmt.Errorf("%w: use the context returned by a read of this key in this store", eventual.ErrContext)
 	}
 	seen, err := eventual.DecodeDots(b[:end])
 	if err != nil {

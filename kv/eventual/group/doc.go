@@ -1,5 +1,5 @@
-// Package group runs a node of package eventual on a host: a key-value store
-// that needs no leader, and can take writes while it is cut off.
+// Package group runs a leaderless, eventually consistent key-value store in the
+// style of Dynamo, for applications.
 //
 //	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: "data", Listen: ":7001", Peers: peers})
 //	store, err := group.Start(h, group.Config{})
@@ -7,12 +7,11 @@
 //	err = store.Write(ctx, kv.Write{Key: "carts/ann", Value: "milk", Context: cart.Context})
 //	err = h.Close()
 //
-// A [Store] is a kv.Weak, on which package kv builds typed maps.
-// docs/eventual.md says what it promises.
+// [Store] implements [kv.Weak]. With the default quorums, a read sees every
+// write that was acknowledged before it began, but operations are not
+// linearizable: concurrent writes leave siblings. With Config.Sloppy and
+// quorums of 1, a partitioned node keeps accepting writes.
 //
-//   - config.go: the settings, and Start;
-//   - store.go: reads and writes; context.go: their contexts; keys.go: Keys;
-//   - calls.go: requests that wait; note.go: what nodes tell each other beside the
-//     packets of their machines;
-//   - peers.go: heartbeats and suspicion; change.go: adding and removing nodes.
+// All data is held in memory. For typed access, use package kv/cluster. See
+// docs/eventual.md.
 package group

@@ -18,9 +18,9 @@ import (
 // listEntries is how many entries a node looks at for one listing.
 const listEntries = 1024
 
-// Keys returns the keys that begin with a prefix and have a value, in order. It
-// promises of each key what a read does. Keys are placed by their hashes, so every
-// node looks at all that it has, whatever the prefix. An error is an
+// Keys returns the existing keys under a prefix, in order. For each key it
+// gives the same guarantees as Read. Keys are placed by hash, so every node
+// scans all its keys regardless of the prefix. Every error matches
 // rsm.ErrNotApplied.
 func (s *Store) Keys(ctx context.Context, prefix string) ([]string, error) {
 	keys, err := s.keys(ctx, prefix)
@@ -110,7 +110,7 @@ func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all
 	return all
 }
 
-// list gives answer the next keys of this node.
+// list calls answer with the next page of this node's keys.
 func (s *Store) list(l list, answer func(listing)) {
 	s.look(func(n *eventual.Node) {
 		page := listing{id: l.id}

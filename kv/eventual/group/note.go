@@ -19,22 +19,23 @@ import (
 type (
 	heartbeat struct {
 		epoch eventual.Epoch
-		// sent is false in the zero heartbeat. joins and holds say whether
-		// Status.Joining and Status.Holding are more than 0.
+		// sent is false in the zero heartbeat. joins and holds report whether
+		// Status.Joining and Status.Holding are nonzero.
 		sent, joins, holds bool
 	}
-	// whereabouts tells the address of a node, or asks for it if that is "". Nodes
-	// that have joined a host.Config.Dynamic cluster may not know each other.
+	// whereabouts announces the address of a node, or requests it if address is
+	// "". Nodes that have joined a host.Config.Dynamic cluster may not know each
+	// other.
 	whereabouts struct {
 		node    machine.NodeID
 		address string
 	}
-	// forward asks an owner to make a write.
+	// forward delegates a write to an owner.
 	forward struct {
 		id    machine.RequestID
 		write eventual.Write
 	}
-	// written answers a forward.
+	// written is the response to a forward.
 	written struct {
 		id machine.RequestID
 		// is has a bit for each of causes that the error matches. It is 0 without an
@@ -42,14 +43,14 @@ type (
 		is   uint64
 		text string
 	}
-	// list asks for keys.
+	// list requests a page of keys.
 	list struct {
 		id     machine.RequestID
 		epoch  eventual.Epoch
 		prefix string
 		from   cursor
 	}
-	// listing answers a list.
+	// listing is the response to a list.
 	listing struct {
 		id   machine.RequestID
 		keys []listed
@@ -79,8 +80,8 @@ const (
 	tagListing
 )
 
-// causes are the errors that callers can tell apart, also if another node has made
-// their write.
+// causes are the errors that callers can match even if another node coordinated
+// the write.
 var causes = []error{rsm.ErrNotApplied, rsm.ErrUnknown, ErrUnavailable, eventual.ErrContext, eventual.ErrSiblings}
 
 func writtenOf(id machine.RequestID, err error) written {
@@ -124,7 +125,7 @@ func (a application) Tell(from machine.NodeID, b []byte) {
 		a.Reply(note.id, note)
 	default:
 		a.unread.Do(func() {
-			a.logger.Warn("notes of a peer cannot be read, so they are dropped", "peer", from, "error", err)
+			a.logger.Warn("dropping undecodable messages from a peer", "peer", from, "error", err)
 		})
 	}
 }

@@ -106,7 +106,7 @@ func (s *Store) connect(r eventual.Ring, known whereabouts) {
 	s.group.SetPeers(addresses)
 }
 
-// locate answers the question for an address, or takes the answer.
+// locate handles an address request or its response.
 func (s *Store) locate(from machine.NodeID, w whereabouts) {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
@@ -124,7 +124,7 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 	defer s.peers.mu.Unlock()
 	peer, v := s.peers.watch(from), s.peers.view.Load()
 	if h.epoch != peer.last.epoch && h.epoch.Version == v.epoch.Version && h.epoch != v.epoch {
-		s.logger.Error("a peer has another ring of the same version, so no data are exchanged with it: were both started with the same Nodes, Replicas and Partitions, and was there only one Change?",
+		s.logger.Error("a peer has a different ring of the same version, so no data is exchanged with it; check that both started with the same Nodes, Replicas and Partitions, and that only one Change ran at a time",
 			"peer", from, "version", v.epoch.Version)
 	}
 	peer.last = h

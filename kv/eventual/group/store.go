@@ -19,8 +19,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Store is one node of a store. Every node takes every key. Its methods may be
-// called by several goroutines at once.
+// Store is one node of an eventually consistent store. It accepts requests for
+// any key and is safe for concurrent use.
 type Store struct {
 	rt       *sched.Scheduler
 	id       machine.NodeID
@@ -46,8 +46,8 @@ type Store struct {
 
 var _ kv.Weak = (*Store)(nil)
 
-// Read returns the values of a key that a read quorum has, and the context with
-// which a write replaces them. An error is an rsm.ErrNotApplied.
+// Read returns the values of a key from a read quorum, and the context that a
+// write needs to replace them. Every error matches rsm.ErrNotApplied.
 func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 	e, err := s.read(ctx, key)
 	if err != nil {
@@ -99,9 +99,9 @@ func (s *Store) now() clock.Timestamp {
 	return s.clock.Now(s.rt.Now())
 }
 
-// Write replaces values of a key, and returns when a write quorum has that on
-// its disks. An error is an rsm.ErrNotApplied, or an rsm.ErrUnknown: then the
-// write may take effect at any later time.
+// Write replaces values of a key and returns once the write is durable on a
+// write quorum. Every error matches rsm.ErrNotApplied or rsm.ErrUnknown. After
+// ErrUnknown, the write may take effect at any later time.
 func (s *Store) Write(ctx context.Context, w kv.Write) error {
 	if err := s.write(ctx, w); err != nil {
 		return fmt.Errorf("eventual: write %.64q: %w", w.Key, err)
@@ -201,7 +201,7 @@ func (s *Store) coordinate(from machine.NodeID, f forward) {
 	}
 }
 
-// Close stops the node. Its data stay on the host.
+// Close stops the store. Its data stays on the host.
 func (s *Store) Close() {
 	s.group.Close()
 	<-sched.Wait(s.rt, s.stopped)

@@ -1,11 +1,13 @@
-// Package remote is a kv.Store behind the port for clients of a server, with its
-// certificates and permissions:
+// Package remote adapts etcd's Go client to [kv.Store], for applications that
+// use the typed API through a server's client port, with its certificates and
+// permissions.
 //
 //	conn, err := clientv3.New(clientv3.Config{Endpoints: endpoints, TLS: config})
 //	users := kv.In[User](remote.New(conn), "users/")
 //
-// etcd's API has no sessions. So a change whose server fails is not tried again,
-// as it is by package kv/client: its error is rsm.ErrUnknown.
+// etcd's API cannot deduplicate requests. Unlike kv/client, this package
+// therefore does not retry a write whose server fails; it returns
+// rsm.ErrUnknown.
 package remote
 
 import (
@@ -25,17 +27,18 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Store is a kv.Store. Its answers have no Tick and no Compacted, and pairs that
-// are read without values have no Lease.
+// Store implements [kv.Store]. Its responses do not set Tick or Compacted, and
+// pairs read without values do not set Lease.
 type Store struct{ conn *clientv3.Client }
 
 var _ kv.Store = (*Store)(nil)
 
-// New returns the store behind a client of etcd.
+// New returns a store that sends its requests through conn.
 func New(conn *clientv3.Client) *Store { return &Store{conn} }
 
-// Txn implements kv.Store. If its error is rsm.ErrUnknown, the transaction may have
-// taken effect, or may yet. Any other error is rsm.ErrNotApplied.
+// Txn implements [kv.Store]. If the error matches rsm.ErrUnknown, the
+// transaction may have taken effect or may do so later. Every other error
+// matches rsm.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 	if err := (kv.Command{Do: &t}).Check(); err != nil {
 		return kv.Answer{}, fmt.Errorf("%w: %w", rsm.ErrNotApplied, err)
@@ -55,7 +58,7 @@ func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 	return a, nil
 }
 
-// Get implements kv.Store. It reads the present state, whatever the age.
+// Get implements [kv.Store]. It ignores the age; every read is linearizable.
 func (s *Store) Get(ctx context.Context, get kv.Op, _ time.Duration) (kv.Answer, error) {
 	if err := get.CheckGet(); err != nil {
 		return kv.Answer{}, err
@@ -68,8 +71,8 @@ func (s *Store) Get(ctx context.Context, get kv.Op, _ time.Duration) (kv.Answer,
 	return kv.Answer{Outcome: kv.Done, Revision: uint64(r.Header.GetRevision()), Results: []kv.Result{result(r.Count, r.Kvs...)}}, nil
 }
 
-// Watch implements kv.Store. It leaves a server that has no leader. Changes that
-// the caller has not taken yet pile up in etcd's client.
+// Watch implements [kv.Store]. It reopens the watch if its server loses the
+// leader. etcd's client buffers the changes that the caller has not consumed.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {
@@ -115,7 +118,7 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 	}
 }
 
-// refused reports whether an error says that nothing was changed.
+// refused reports whether an error guarantees that nothing was written.
 func refused(err error) bool {
 	code := status.Code(err)
 	if known, is := errors.AsType[rpctypes.EtcdError](err); is {

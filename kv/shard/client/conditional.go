@@ -7,8 +7,8 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// conditional carries out a transaction whose keys are in several shards, as a
-// function that does what a kv.State would.
+// conditional executes a conditional transaction that spans several shards, as
+// a transaction function with the semantics of kv.State.
 func (s *Store) conditional(ctx context.Context, txn *kv.Txn) (a kv.Answer, err error) {
 	err = s.run(ctx, txn.ReadOnly(), func(t *kv.Txn) error {
 		a = kv.Answer{Outcome: kv.Otherwise}
@@ -29,15 +29,15 @@ func (s *Store) conditional(ctx context.Context, txn *kv.Txn) (a kv.Answer, err 
 	return a, nil
 }
 
-// operation is one to carry out. For a nested transaction, held says whether its
-// conditions hold.
+// operation is an operation to execute. For a nested transaction, held reports
+// whether its conditions hold.
 type operation struct {
 	kv.Op
 	held bool
 }
 
-// choose decides all conditions, before anything is written, and returns the
-// operations to carry out. Those of nested transactions are among them.
+// choose evaluates all conditions before any write and returns the operations
+// to execute, with nested transactions flattened.
 func choose(ctx context.Context, t *kv.Txn, txn *kv.Txn) (held bool, all []operation, _ error) {
 	held = true
 	for i := 0; held && i < len(txn.If); i++ {
@@ -113,7 +113,7 @@ func (o *operation) shown(pairs []kv.Pair) kv.Result {
 	return result
 }
 
-// put carries out a put, given the pair that it replaces, if there is one.
+// put executes a put, given the previous pair, if any.
 func (o *operation) put(t *kv.Txn, before []kv.Pair) error {
 	switch {
 	case o.Keep != kv.KeepNothing && len(before) == 0:

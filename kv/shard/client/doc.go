@@ -1,22 +1,22 @@
-// Package client runs a node of each shard of a store, and transactions on them.
+// Package client runs a sharded key-value store with strictly serializable
+// transactions, for applications.
 //
-//	server, err := replicated.Open(replicated.Config{...})      // at each node
+// On each node:
+//
+//	server, err := replicated.Open(config)
 //	store, err := client.Start(ctx, server, client.Config{Splits: []string{"m"}})
 //
 //	err = store.Txn(ctx, func(t *kv.Txn) error {
 //		value, err := t.Value(ctx, "ann")
-//		...
+//		if err != nil {
+//			return err
+//		}
 //		return t.Put("zoe", value)
 //	})
 //
-// docs/shard.md is the manual.
+// Each shard is a key range with its own replicated log. A transaction function
+// may run several times, so it must have no side effects except through t.
 //
-// # Files, in reading order
-//
-//   - store.go: [Store], its start and its end
-//   - txn.go: transactions as functions; drive.go: how requests are carried out
-//   - strong.go: the store as a kv.Store; conditional.go: its transactions over
-//     several shards
-//   - replica.go: this node of one shard; help.go: for transactions whose drivers
-//     have died
+// The splits are fixed, every node stores every shard in memory, and clients
+// run in the nodes' processes. See docs/shard.md.
 package client

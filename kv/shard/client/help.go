@@ -10,12 +10,12 @@ import (
 
 var markHelping = sched.NewMark("shard: a helper takes over a request")
 
-// help carries out the errands that this node has seen for Config.Timeout, until
-// the store is closed. All nodes do. The first one mostly leaves the others
-// nothing to do, and an errand that is done twice changes nothing.
+// help executes the recovery tasks (shard.Errand) that this node has seen for
+// Config.Timeout, until the store is closed. Every node does so; the tasks are
+// idempotent.
 //
-// Nobody else comes after the helpers. So each errand takes as long as it needs,
-// and waits for no other one.
+// Helpers are the last resort, so each task runs without a timeout and
+// independently of the others.
 func (s *Store) help() {
 	type errand struct {
 		request  string

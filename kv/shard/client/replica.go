@@ -124,10 +124,10 @@ func (r *replica) until(ctx context.Context, f func(*shard.State) bool) error {
 	}
 }
 
-// carryOut carries out a command in the cheapest way.
+// carryOut executes a command, avoiding the log where possible.
 func (r *replica) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	switch c := c.(type) {
-	case shard.Recall: // which any state may answer
+	case shard.Recall: // a stale state may respond
 		return r.ask(ctx, c)
 	case shard.Question:
 		if err := r.catchUp(ctx); err != nil {
@@ -146,8 +146,8 @@ func (r *replica) catchUp(ctx context.Context) error {
 	return r.node.Read(ctx, func() { r.fresh.Store(&now) })
 }
 
-// ask answers a question. If a transaction is in the way, it waits until that one
-// has gone, but not for the next one: there may always be a next one.
+// ask runs a query. If a transaction blocks it, ask waits for that transaction,
+// but not for the next one, since there may always be another.
 func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, err error) {
 	var first *shard.ID
 	err = r.until(ctx, func(s *shard.State) bool {

@@ -17,36 +17,37 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Config describes the shards of a store.
+// Config configures the shards of a store.
 type Config struct {
-	// Splits are the keys at which shards begin, in ascending order: {"m"} makes
-	// one shard for the keys before "m" and one for the rest. They must be the same
-	// at all nodes, for as long as the cluster exists.
+	// Splits are the shard boundaries, in ascending order. {"m"} creates one
+	// shard for the keys before "m" and one for the rest. Splits must be the same
+	// on all nodes and cannot be changed.
 	Splits []string
-	// FirstGroup is the group of the server that has the first shard, 0 for 1. The
-	// other shards have the following groups. It must be the same at all nodes.
+	// FirstGroup is the group ID of the first shard; 0 means 1. The other shards
+	// use the following IDs. It must be the same on all nodes.
 	FirstGroup uint64
-	// Timeout is how long a transaction may hold locks or claims without a sign of
-	// life before this node ends it, 0 for 2 s. It must be well above the time of two
-	// writes to the log, or attempts fail needlessly. No result depends on it.
+	// Timeout is how long an unresponsive transaction may hold locks or claims
+	// before this node resolves it; 0 means 2 s. Keep it well above the latency
+	// of two log writes, or attempts fail needlessly. Safety does not depend on
+	// it.
 	Timeout time.Duration
 }
 
-// Store is one node of each shard, and a client of them all. Its methods may be
-// called by several goroutines at once.
+// Store runs one replica of every shard and is a client of them all. It is safe
+// for concurrent use.
 type Store struct {
 	rt       *sched.Scheduler
 	splits   shard.Splits
 	timeout  time.Duration
 	replicas []*replica
 
-	// opened is closed when the shards have their splits, or openErr says why not.
+	// opened is closed when the shards have their splits or openErr is set.
 	opened  chan struct{}
 	openErr error
 	// reached is an era that all shards have reached.
 	reached atomic.Uint64
 
-	// life ends when the store is closed.
+	// life is canceled when the store is closed.
 	life context.Context
 	end  context.CancelFunc
 	// chores are what is left to do for transactions that have returned, and
@@ -59,10 +60,10 @@ type Store struct {
 	done     chan struct{}
 }
 
-// Start starts a node of each shard on a server. It does not wait for the other
-// nodes: transactions do. ctx applies only to the start.
+// Start starts a replica of every shard on server. It does not wait for peers;
+// transactions do. ctx applies only to startup.
 //
-// The first node that reaches a majority fixes the splits. At a node with other
+// The first node to reach a majority fixes the splits. On a node with different
 // splits, every call fails with shard.ErrForeign.
 func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
 	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{}), done: make(chan struct{})}
@@ -102,8 +103,8 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 	return s, nil
 }
 
-// open tells the shards their places, in their order: so the first shard decides
-// between nodes whose splits differ.
+// open assigns each shard its key range, in order, so that the first shard
+// arbitrates between nodes with different splits.
 func (s *Store) open() error {
 	for i, r := range s.replicas {
 		place, opened := r.place()
@@ -118,7 +119,7 @@ func (s *Store) open() error {
 			place, opened = r.place()
 		}
 		if place.Shard != i || !slices.Equal(place.Splits, s.splits) {
-			return fmt.Errorf("%w: the group of shard %d of the splits %q has shard %d of the splits %q: give all nodes the same Splits and FirstGroup",
+			return fmt.Errorf("%w: expected shard %d of the splits %q, but the group holds shard %d of the splits %q: give all nodes the same Splits and FirstGroup",
 				shard.ErrForeign, i, s.splits, place.Shard, place.Splits)
 		}
 	}
@@ -157,9 +158,9 @@ func (s *Store) spawn(group *sched.WaitGroup, f func()) {
 	}
 }
 
-// Close stops the nodes gracefully: it tells the shards how the transactions have
-// ended that have returned, and hands the leads over. When ctx ends, it stops at
-// once. Transactions that still run get an error. The server stays open.
+// Close stops the replicas gracefully. It finishes the cleanup of completed
+// transactions and transfers leadership. If ctx is done first, it stops
+// immediately. In-flight transactions fail. The server stays open.
 func (s *Store) Close(ctx context.Context) error {
 	s.mu.Lock()
 	s.closing = true
@@ -174,7 +175,8 @@ func (s *Store) Close(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// Nodes returns this node of each shard, for its status and its members.
+// Nodes returns the local replica of each shard, for status and membership
+// changes.
 func (s *Store) Nodes() []*replicated.Node {
 	nodes := make([]*replicated.Node, len(s.replicas))
 	for i, r := range s.replicas {
@@ -183,8 +185,8 @@ func (s *Store) Nodes() []*replicated.Node {
 	return nodes
 }
 
-// Resize gives each shard these limits. After replicated.ErrUnknown some may
-// have them.
+// Resize sets the memory limits of every shard. After replicated.ErrUnknown,
+// only some shards may have the new limits.
 func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	if err := s.ready(ctx); err != nil {
 		return err

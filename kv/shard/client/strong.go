@@ -11,17 +11,17 @@ import (
 	"github.com/tenet-go/tenet/kv/shard"
 )
 
-// ErrSeveralShards means that a call needs one order of revisions, but has keys of
-// several shards. Each shard has its own revisions.
-var ErrSeveralShards = errors.New("the keys are in several shards, which have no revisions in common")
+// ErrSeveralShards means that a call needs a single sequence of revisions but
+// spans several shards, each of which has its own.
+var ErrSeveralShards = errors.New("the keys span several shards, which do not share revisions")
 
-// Strong returns the store as a kv.Store. Its calls take part in the one order of
-// all transactions.
+// Strong returns the store as a [kv.Store]. Its calls are serialized with all
+// other transactions, except for Watch and for Get with a nonzero age.
 //
-// Within one shard they work as in package kv/client, with the revisions of that
-// shard, except that there are no leases. Over several shards, Txn and Get run as
-// transactions, and Answer.Revision is 0; Watch and reads of an old revision fail
-// with ErrSeveralShards.
+// Within one shard, calls work as in package kv/client and use that shard's
+// revisions, but there are no leases. Across shards, Txn and Get run as
+// transactions and Answer.Revision is 0; Watch and reads at an old revision
+// fail with ErrSeveralShards.
 func (s *Store) Strong() kv.Store { return strong{s} }
 
 type strong struct{ store *Store }
@@ -57,8 +57,8 @@ func (s strong) Get(ctx context.Context, get kv.Op, age time.Duration) (kv.Answe
 		if a, err := s.store.begin(true).read(ctx, get); !errors.Is(err, errConflict) {
 			return a, err
 		}
-		// One branch after the other locks the keys. A snapshot has no revision to
-		// tell, so the read takes its turn among the writers.
+		// Successive transactions keep the keys locked. A snapshot read has no
+		// revision to report, so the read queues with the writers instead.
 	}
 	return s.Txn(ctx, kv.Txn{Then: []kv.Op{get}})
 }

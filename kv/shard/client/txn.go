@@ -7,24 +7,25 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// ErrReadOnly means that the function of a view has written.
+// ErrReadOnly means that the function passed to [Store.View] wrote a key.
 var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 
-// Txn runs f as a transaction, and commits its writes if it returns nil. All
-// transactions take effect in one order, each at a moment during its call.
+// Txn runs f as a strictly serializable transaction and commits its writes if f
+// returns nil.
 //
-// All that one run of f reads belongs to one state of the store. If another
-// transaction comes between, a read or the commit fails, and f is run again,
-// whatever it has returned. So f must have no effects except through t, and must
-// not call the store. It is run again only if the run before has had no effect.
+// Each run of f reads a consistent state. After a conflict, a read or the
+// commit fails and f runs again, whatever it returned. f must therefore have no
+// side effects except through t, and must not call the store. It is rerun only
+// if the previous run had no effect.
 //
-// The error is that of f, with nothing written; or replicated.ErrNotApplied; or
-// replicated.ErrUnknown, if the writes may have taken effect, or may yet.
+// If f fails, Txn writes nothing and returns f's error. Any other error matches
+// replicated.ErrNotApplied, or replicated.ErrUnknown if the writes may have
+// taken effect or may do so later.
 func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, false, f) }
 
-// View is Txn for a function that only reads. It takes no locks, and makes no
-// transaction fail. If a write comes between its reads, f is run a second time, on
-// a snapshot. Only a compaction of that snapshot leads to a third run.
+// View is like Txn for a read-only function. It takes no locks and never aborts
+// another transaction. After a conflicting write, f runs a second time on a
+// snapshot. It runs again only if that snapshot is compacted.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, true, f) }
 
 func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error {

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// Splits are the keys at which the second and the third shard must begin.
+// Splits returns the shard boundaries that the store must use.
 func Splits() []string { return []string{"b", "c"} }
 
 // Store is a store with transactions.
@@ -60,11 +60,11 @@ type request struct {
 // write. What it has read must be serializable all the same.
 var errDeclined = errors.New("declined")
 
-// Ready is a request that a node answers when all shards serve.
+// Ready is a request that succeeds once all shards are serving.
 const Ready = `{"Steps":[{"Verb":"r","Key":"a"},{"Verb":"r","Key":"b"},{"Verb":"r","Key":"c"}]}`
 
-// Serve carries out the request of a client at a store, and returns the answer.
-// Its errors are those of the store.
+// Serve executes a client's request on a store and returns the response or the
+// store's error.
 func Serve(ctx context.Context, s Store, text string) (string, error) {
 	var r request
 	if err := json.Unmarshal([]byte(text), &r); err != nil {

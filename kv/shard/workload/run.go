@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
 )
 
-// Run is all workloads at once, and what their clients have seen.
+// Run holds all workloads and their recorded histories.
 type Run struct {
 	workloads []*workload
 	unknown   error
@@ -27,9 +27,9 @@ type Run struct {
 	audited string
 }
 
-// New returns a run. Runs at one store need different rounds, which keep their
-// keys apart. unknown is the error of a request that may take effect. All other
-// errors mean that it has none.
+// New returns a run. Runs on the same store need different rounds, which keep
+// their keys apart. unknown is the error of a request that may take effect;
+// every other error means that it has none.
 func New(round int, unknown error) *Run {
 	r := &Run{workloads: workloads(), unknown: unknown}
 	for _, w := range r.workloads {
@@ -38,7 +38,7 @@ func New(round int, unknown error) *Run {
 	return r
 }
 
-// Client asks for the transactions of one workload, one after the other.
+// Client issues the transactions of one workload sequentially.
 type Client struct {
 	run      *Run
 	workload *workload
@@ -54,8 +54,8 @@ func (r *Run) Clients(random *rand.Rand) (all []*Client) {
 	return all
 }
 
-// Try draws a transaction, and lets ask bring it to Serve at some node. It returns
-// the error of ask.
+// Try generates a transaction and passes it to ask, which must deliver it to
+// [Serve] on some node. It returns the error of ask.
 func (c *Client) Try(ask func(request string) (answer string, err error)) error {
 	w := c.workload
 	r := w.draw(w, c.random, w.requests.Add(1))
@@ -85,21 +85,21 @@ func (c *Client) Try(ask func(request string) (answer string, err error)) error 
 	return err
 }
 
-// Verdict is what the check of one workload has found.
+// Verdict is the result of checking one workload.
 type Verdict struct {
-	// Workload is its name, and History what its clients saw.
+	// Workload is the workload's name, and History is its recorded history.
 	Workload string
 	History  *history.History
-	// Done counts the transactions that were answered, and Unknown those of unknown
+	// Done counts the completed transactions, and Unknown those with an unknown
 	// outcome.
 	Done, Unknown int
-	// Outcome says whether the history is strictly serializable. If it is not
-	// Valid, Why explains it.
+	// Outcome reports whether the history is strictly serializable. If it is not
+	// Valid, Why gives the reason.
 	Outcome engine.Outcome
 	Why     string
 }
 
-// Check checks the history of each workload. No client may work meanwhile.
+// Check checks the history of each workload. All clients must have stopped.
 func (r *Run) Check(ctx context.Context) ([]Verdict, error) {
 	var all []Verdict
 	for _, w := range r.workloads {

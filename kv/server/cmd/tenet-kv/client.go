@@ -21,7 +21,7 @@ const maxValue = 16 << 20
 
 // spanned adds the flag --prefix, and returns what makes a span of a key.
 func spanned(command *cobra.Command) func(key string) kv.Span {
-	prefix := command.Flags().Bool("prefix", false, "all keys that begin with KEY")
+	prefix := command.Flags().Bool("prefix", false, "treat KEY as a prefix")
 	return func(key string) kv.Span {
 		if *prefix {
 			return kv.Prefix(key)
@@ -40,11 +40,11 @@ func field(s string) string {
 }
 
 func newGet() *cobra.Command {
-	command := &cobra.Command{Use: "get KEY", Short: "Print a value, or revision, key and value of each key with a prefix", Args: cobra.ExactArgs(1)}
+	command := &cobra.Command{Use: "get KEY", Short: "Print the value of a key, or list the keys with a prefix", Args: cobra.ExactArgs(1)}
 	span, get := spanned(command), kv.Op{Kind: kv.KindGet}
-	command.Flags().Uint64Var(&get.Revision, "revision", 0, "read the state of this `revision`")
+	command.Flags().Uint64Var(&get.Revision, "revision", 0, "read at this `revision`")
 	command.Flags().Uint64Var(&get.Limit, "limit", 0, "print at most this `number` of keys")
-	long := command.Flags().BoolP("long", "l", false, "print revision and key also of a single key")
+	long := command.Flags().BoolP("long", "l", false, "also print the revision and key for a single key")
 	return connected(command, func(ctx context.Context, conn *clientv3.Client, args []string) error {
 		get.Span = span(args[0])
 		a, err := remote.New(conn).Get(ctx, get, 0)
@@ -68,8 +68,8 @@ func newGet() *cobra.Command {
 }
 
 func newPut() *cobra.Command {
-	command := &cobra.Command{Use: "put KEY [VALUE]", Short: "Set a key to a value, or to the standard input", Args: cobra.RangeArgs(1, 2)}
-	revision := command.Flags().Uint64("if-revision", 0, "only if this `revision` was the last to change the key; 0: only if it is not there")
+	command := &cobra.Command{Use: "put KEY [VALUE]", Short: "Set a key to VALUE, or to standard input", Args: cobra.RangeArgs(1, 2)}
+	revision := command.Flags().Uint64("if-revision", 0, "write only if the key was last modified at this `revision` (0: only if it does not exist)")
 	var value []byte
 	command.PreRunE = func(_ *cobra.Command, args []string) (err error) {
 		if len(args) == 2 {
@@ -111,7 +111,7 @@ func newDel() *cobra.Command {
 func newWatch() *cobra.Command {
 	command := &cobra.Command{Use: "watch KEY", Short: "Print changes until Ctrl-C: revision, put or del, key, value", Args: cobra.ExactArgs(1)}
 	span := spanned(command)
-	from := command.Flags().Uint64("from", 0, "begin with this `revision` instead of the next one")
+	from := command.Flags().Uint64("from", 0, "start at this `revision` instead of the next one")
 	return connected(command, func(_ context.Context, conn *clientv3.Client, args []string) error {
 		for change, err := range remote.New(conn).Watch(command.Context(), span(args[0]), *from) {
 			if err != nil && command.Context().Err() == nil {
@@ -132,7 +132,7 @@ func newWatch() *cobra.Command {
 }
 
 func newCompact() *cobra.Command {
-	command := &cobra.Command{Use: "compact REVISION", Short: "Forget the history before a revision", Args: cobra.ExactArgs(1)}
+	command := &cobra.Command{Use: "compact REVISION", Short: "Discard the history before a revision", Args: cobra.ExactArgs(1)}
 	return connected(command, func(ctx context.Context, conn *clientv3.Client, args []string) error {
 		revision, err := strconv.ParseUint(args[0], 10, 63)
 		if err != nil {
@@ -144,7 +144,7 @@ func newCompact() *cobra.Command {
 }
 
 func newStatus() *cobra.Command {
-	command := &cobra.Command{Use: "status", Short: "Print what each of the endpoints says of itself", Args: cobra.NoArgs}
+	command := &cobra.Command{Use: "status", Short: "Print the status of each endpoint", Args: cobra.NoArgs}
 	return connected(command, func(ctx context.Context, conn *clientv3.Client, _ []string) error {
 		lines, errs := make([]string, len(conn.Endpoints())), make([]error, len(conn.Endpoints()))
 		var asking sync.WaitGroup

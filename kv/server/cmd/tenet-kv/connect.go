@@ -20,18 +20,18 @@ import (
 	"github.com/tenet-go/tenet/kv/server"
 )
 
-var errNoAnswer = errors.New("no answer")
+var errNoAnswer = errors.New("no response")
 
 // connected makes a command a client. The context of do ends after --timeout.
 func connected(command *cobra.Command, do func(ctx context.Context, conn *clientv3.Client, args []string) error) *cobra.Command {
 	config := clientv3.Config{Logger: zap.NewNop(), DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 5 * time.Second, MaxCallSendMsgSize: 2 * maxValue}
 	var files transport.TLSInfo
 	f := command.Flags()
-	f.StringSliceVar(&config.Endpoints, "endpoints", []string{server.DefaultEndpoint}, "the servers: `host:port,host:port,...`")
-	f.StringVar(&files.TrustedCAFile, "ca", "", "use TLS: the `file` of the authorities of the servers")
-	f.StringVar(&files.CertFile, "cert", "", "the `file` of the user's certificate")
-	f.StringVar(&files.KeyFile, "key", "", "the `file` of the certificate's key")
-	timeout := f.Duration("timeout", 5*time.Second, "how long to wait for an answer")
+	f.StringSliceVar(&config.Endpoints, "endpoints", []string{server.DefaultEndpoint}, "server addresses: `host:port,host:port,...`")
+	f.StringVar(&files.TrustedCAFile, "ca", "", "use TLS, and verify servers with this CA `file`")
+	f.StringVar(&files.CertFile, "cert", "", "client certificate `file`")
+	f.StringVar(&files.KeyFile, "key", "", "client private key `file`")
+	timeout := f.Duration("timeout", 5*time.Second, "how long to wait for a response")
 	command.RunE = func(command *cobra.Command, args []string) (err error) {
 		if files.TrustedCAFile != "" || !files.Empty() {
 			if config.TLS, err = files.ClientConfig(); err != nil {
@@ -42,10 +42,10 @@ func connected(command *cobra.Command, do func(ctx context.Context, conn *client
 		if err != nil {
 			return fmt.Errorf("--endpoints: %w", err)
 		}
-		defer func() { _ = conn.Close() }() // all was answered, or given up
+		defer func() { _ = conn.Close() }() // no request is in flight
 		ctx, cancel := context.WithTimeout(command.Context(), *timeout)
 		defer cancel()
-		// etcd's client does not say why it finds no server. gRPC does.
+		// Unlike gRPC, etcd's client does not report why a connection fails.
 		_, err = pb.NewMaintenanceClient(conn.ActiveConnection()).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(false))
 		if code := status.Code(err); code == codes.Unavailable || code == codes.DeadlineExceeded {
 			return fmt.Errorf("%w from %s: %s", errNoAnswer, strings.Join(config.Endpoints, ", "), status.Convert(err).Message())

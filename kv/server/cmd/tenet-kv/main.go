@@ -1,5 +1,5 @@
-// Command tenet-kv serves a key-value store by etcd's API, and is a client of it.
-// "tenet kv" runs it. See tenet-kv help.
+// Command tenet-kv is a key-value server and client for etcd's API, for
+// applications and their operators. "tenet kv" runs it. See "tenet-kv help".
 package main
 
 import (
@@ -30,9 +30,14 @@ func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 	root := &cobra.Command{
 		Use:         "tenet-kv",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: "tenet kv"},
-		Long: `Serve a replicated key-value store by etcd's v3 API, and use it. etcdctl works too: it has transactions, leases and locks.
+		Long: `Run and query a replicated key-value store that serves etcd's v3 API.
+For transactions, leases and locks, use etcdctl.
 
-Exit codes: 0 done, 1 the key is not there or has changed, 2 wrong usage or refused, 3 no answer: a change may have taken effect.`,
+Exit codes:
+  0  success
+  1  key not found, or --if-revision did not match
+  2  usage error, or request rejected
+  3  no response; a write may have taken effect`,
 		Example: `  tenet kv serve --dir data
   tenet kv put users/ann Ann
   tenet kv get --prefix users/`,

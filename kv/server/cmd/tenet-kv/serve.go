@@ -22,11 +22,14 @@ import (
 
 func newServe() *cobra.Command {
 	command := &cobra.Command{
-		Use:   "serve --dir FOLDER",
+		Use:   "serve --dir DIR",
 		Short: "Run a server",
-		Long: `Run a server. Without --peers it is alone, with clients at 127.0.0.1:2379 and its port for peers at 127.0.0.1:2380.
+		Long: `Run a server. Without --peers it runs a single-node cluster, with the client
+port at 127.0.0.1:2379 and the peer port at 127.0.0.1:2380.
 
---listen, --cert, --key, --ca and --cert-roles are for the port of the peers, which gives access to all keys. The flags --client-... are for the port of etcd's API.`,
+--listen, --cert, --key, --ca and --cert-roles configure the peer port, which
+gives access to all keys. The --client-* flags configure the client port, which
+serves etcd's API.`,
 		Example: `  tenet kv serve --id 1 --dir data/1 \
     --peers     1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 \
     --endpoints 1=127.0.0.1:2371,2=127.0.0.1:2372,3=127.0.0.1:2373`,
@@ -35,26 +38,26 @@ func newServe() *cobra.Command {
 	var c server.Config
 	shared := flag.NewFlagSet("", flag.ContinueOnError)
 	node := replicated.Flags(shared)
-	shared.Var(&c.Endpoints, "endpoints", "where clients find all servers: `1=host:port,2=host:port,...`")
+	shared.Var(&c.Endpoints, "endpoints", "client addresses of all servers: `1=host:port,2=host:port,...`")
 	f := command.Flags()
-	f.StringVar(&c.Listen, "client-listen", "", "the `address` at which this server takes clients, if it is not that of --endpoints")
-	f.StringVar(&c.TLS.Cert, "client-cert", "", "encrypt the connections of clients: the `file` of the certificate that they are shown")
-	f.StringVar(&c.TLS.Key, "client-key", "", "the `file` of that certificate's key")
-	f.StringVar(&c.TLS.CA, "client-ca", "", "require certificates of clients: the `file` of their authorities")
-	permissions := f.String("permissions", "", "the `file` that says what users may do, in lines of: USER read|write PREFIX")
-	total := f.Uint32("memory", 0, "set the limit of the store at all servers, in `MiB` (1024 in a new store)")
-	history := f.Uint32("history", 0, "set how much of it old revisions may take, in `MiB` (128 in a new store)")
-	f.IntVar(&c.MaxRequest, "max-request-bytes", 3<<19, "the largest `size` of a request")
-	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "the largest `number` of operations in a transaction")
-	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "how often idle watchers are told the revision, if they ask for it")
-	f.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long the leader may be silent before another server takes over")
-	web := f.String("http", "", "serve /live, /ready, /status and /metrics at this `address`, to everybody")
+	f.StringVar(&c.Listen, "client-listen", "", "`address` to listen on for clients (default: this server's entry in --endpoints)")
+	f.StringVar(&c.TLS.Cert, "client-cert", "", "enable TLS on the client port with this server certificate `file`")
+	f.StringVar(&c.TLS.Key, "client-key", "", "private key `file` for --client-cert")
+	f.StringVar(&c.TLS.CA, "client-ca", "", "require client certificates issued by a CA in this `file`")
+	permissions := f.String("permissions", "", "permissions `file`, with lines of the form: USER read|write PREFIX")
+	total := f.Uint32("memory", 0, "set the store's size limit on all servers, in `MiB` (1024 in a new store)")
+	history := f.Uint32("history", 0, "set the part of --memory that old revisions may use, in `MiB` (128 in a new store)")
+	f.IntVar(&c.MaxRequest, "max-request-bytes", 3<<19, "maximum request `size`")
+	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "maximum `number` of operations in a transaction")
+	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "interval between progress notifications to idle watchers that request them")
+	f.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long to wait for the leader before starting an election")
+	web := f.String("http", "", "serve /live, /ready, /status and /metrics at this `address`, without authentication")
 	f.AddGoFlagSet(shared)
 	command.RunE = func(command *cobra.Command, _ []string) (err error) {
 		if node.Dir == "" {
-			return errors.New("--dir is not set, expected the folder of this server's data")
+			return errors.New("--dir is not set, expected this server's data directory")
 		}
-		if f.Changed("client-ca") && c.TLS.CA == "" { // a variable that is not set must not open the port
+		if f.Changed("client-ca") && c.TLS.CA == "" { // an unset shell variable must not disable authentication
 			return errors.New("--client-ca is empty, expected a file")
 		}
 		if f.Changed("permissions") {
@@ -109,7 +112,7 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		go h.Serve(l) //nolint:errcheck // it ends with the listener
 	}
 	if at, is := s.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && c.TLS.CA == "" {
-		c.Node.Logger.Warn("whoever reaches this server can read and change everything: see --client-ca")
+		c.Node.Logger.Warn("clients are not authenticated and can read and write all keys: set --client-ca")
 	}
 	if s.Ready(ctx) == nil {
 		fmt.Fprintf(command.OutOrStdout(), "node %d serves clients at %s\n", c.Node.ID, s.Addr())
