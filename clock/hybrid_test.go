@@ -109,7 +109,7 @@ func TestScenarioC14_OneFastClockDoesNotPullTheOthers(t *testing.T) {
 	require.ErrorAs(t, err, &ahead)
 	require.Equal(t, time.Hour, ahead.By)
 	require.EqualError(t, err, "clock: the timestamp 1970-01-01T01:16:40.000000000Z+0 is 1h0m0s ahead of this node's clock, expected at most 1s: "+
-		"the clock of its sender is fast, or this one is slow; compare both with a time server")
+		"the sender's clock is fast or this node's is slow; compare both with a time server")
 	require.Equal(t, before, h.Last())
 
 	_, err = h.Receive(clock.Timestamp{Wall: math.MaxInt64}, time.Unix(-1000, 0))

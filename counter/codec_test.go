@@ -62,7 +62,7 @@ func TestEncodingsAreCanonical(t *testing.T) {
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
 		"the kind of message is missing":                     {},
-		"9 is no delta, expected 2 or 3":                     {9},
+		"tag 9 is not a delta, expected 2 or 3":                     {9},
 		"the length of the name of the counter is 5, but":    {2, 5, 'x'},
 		"the number of shares is 3, but 4 bytes follow":      {2, 0, 3, 1, 0, 2, 0},
 		"a node is 4294967296, expected at most":             {2, 0, 1, 0x80, 0x80, 0x80, 0x80, 0x10, 0, 2, 0},
@@ -73,12 +73,12 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		"names itself or a retired replica as its heir":      {2, 0, 1, 1, 0, 3, 0, 0, 0, 1, 1, 0},
 		"a gift of 0, expected 1 to":                         {2, 0, 1, 1, 0, 3, 0, 0, 1, 2, 0, 0, 0},
 		"a gift to 2 after one to 2, expected them":          {2, 0, 1, 1, 0, 3, 0, 0, 2, 2, 0, 1, 2, 0, 1, 0},
-		"the retired replica 2.1 after 2, expected them":     {2, 0, 1, 1, 0, 3, 0, 2, 2, 0, 0, 2, 1, 0, 0, 0},
-		"18446744073709551615 incarnations after 2.1: there": {2, 0, 1, 1, 0, 3, 0, 1, 2, 1, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 0, 0},
+		"retired replica 2.1 after 2, expected ascending order":     {2, 0, 1, 1, 0, 3, 0, 2, 2, 0, 0, 2, 1, 0, 0, 0},
+		"18446744073709551615 incarnations after 2.1 overflow": {2, 0, 1, 1, 0, 3, 0, 1, 2, 1, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 0, 0},
 		"the encoding has ended, but 1 bytes follow":         {2, 0, 0, 7},
 		"the share of 2 after that of 3, expected them":      {2, 0, 2, 3, 0, 2, 0, 2, 0, 2, 0},
-		"the retired replica 2 after 3, expected them":       {2, 0, 1, 1, 0, 3, 0, 2, 3, 0, 0, 2, 0, 0, 0, 0},
-		"the retired replica 2.1 after 2.3, expected them":   {2, 0, 1, 1, 0, 3, 0, 2, 2, 1, 2, 2, 1, 0, 0, 0},
+		"retired replica 2 after 3, expected ascending order":       {2, 0, 1, 1, 0, 3, 0, 2, 3, 0, 0, 2, 0, 0, 0, 0},
+		"retired replica 2.1 after 2.3, expected ascending order":   {2, 0, 1, 1, 0, 3, 0, 2, 2, 1, 2, 2, 1, 0, 0, 0},
 		"its heir: [1], 0":                                   {2, 0, 1, 1, 0, 3, 0, 1, 1, 0, 0, 0, 0},
 		"its heir: [2], 2":                                   {2, 0, 1, 1, 0, 3, 0, 1, 2, 0, 0, 0, 1, 2, 0},
 		"a gift of 9223372036854775808, expected 1 to":       {2, 0, 1, 1, 0, 3, 0, 0, 1, 2, 0, 128, 128, 128, 128, 128, 128, 128, 128, 128, 1, 0},
@@ -92,7 +92,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		require.True(t, d.Empty())
 	}
 	for want, b := range map[string][]byte{
-		"2 is no digest, expected 1":                {2},
+		"tag 2 is not a digest, expected 1":                {2},
 		"replica 1 after 1, expected them":          {1, 2, 1, 0, 1, 1, 0, 1},
 		"replica 1 after 2, expected them":          {1, 2, 2, 0, 1, 1, 0, 1},
 		"version 0 of replica 1, expected at least": {1, 1, 1, 0, 0},

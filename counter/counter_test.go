@@ -26,7 +26,7 @@ func TestDeltasOfOtherCountersAreRefused(t *testing.T) {
 
 func TestRetiredReplicasDoNotCount(t *testing.T) {
 	a, b := started(1, 0, 1), started(2, 0)
-	require.ErrorContains(t, a.Retire(a.Replica()), "or the same")
+	require.ErrorContains(t, a.Retire(a.Replica()), "or is the same replica")
 	require.NoError(t, a.Retire(b.Replica()))
 	for range 2 { // before and after the heir has taken over
 		require.ErrorIs(t, a.Add(1), counter.ErrRetired)
@@ -51,7 +51,7 @@ func TestRightsAreNeeded(t *testing.T) {
 	a, b := counter.New(one, counter.Bounded()), counter.New(two, counter.Bounded())
 	require.NoError(t, a.Add(10))
 	require.NoError(t, b.Merge(a.Delta()))
-	require.EqualError(t, b.Add(-1), "counter: replica 2: not enough rights: it may decrement by 0, and was asked to count -1")
+	require.EqualError(t, b.Add(-1), "counter: replica 2: not enough rights: it may decrement by 0, so it cannot add -1")
 	require.NoError(t, a.Give(two, 4))
 	require.Equal(t, int64(6), a.Rights())
 	require.NoError(t, b.Merge(a.Delta()))
@@ -63,7 +63,7 @@ func TestRightsAreNeeded(t *testing.T) {
 		require.ErrorContains(t, a.Give(two, amount), "expected at least 1, to another replica")
 	}
 	require.ErrorContains(t, a.Give(one, 1), "expected at least 1, to another replica")
-	require.ErrorContains(t, started(3, 0, 5).Give(two, 1), "this counter has no bound")
+	require.ErrorContains(t, started(3, 0, 5).Give(two, 1), "an unbounded counter has no rights")
 
 	// Who has decremented may be known before who gave it the right to.
 	reader := counter.New(counter.Replica{Node: 3}, counter.Bounded())
@@ -216,7 +216,7 @@ func TestStorageRefusesWhatCannotFollow(t *testing.T) {
 	require.NoError(t, bounded.Add(1))
 	err := s.Add(record(bounded))
 	require.ErrorIs(t, err, counter.ErrOther)
-	require.ErrorContains(t, err, "it is of a bounded counter, expected one of a counter")
+	require.ErrorContains(t, err, "found a bounded counter, expected a counter")
 	require.Empty(t, (&counter.Storage{}).Records())
 
 	c := s.Clone()

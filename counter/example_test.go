@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/counter"
 )
 
-// Two replicas count while they are cut off from each other.
+// Two replicas count while they are partitioned.
 func Example() {
 	a := counter.New(counter.Replica{Node: 1, Incarnation: 3})
 	b := counter.New(counter.Replica{Node: 2, Incarnation: 1})
@@ -55,7 +55,7 @@ func ExampleCounter_Missing() {
 	// true
 }
 
-// Ten seats, which two replicas sell without asking each other.
+// Ten seats, which two replicas sell without coordination.
 func ExampleBounded() {
 	a := counter.New(counter.Replica{Node: 1}, counter.Bounded())
 	b := counter.New(counter.Replica{Node: 2}, counter.Bounded())

@@ -54,7 +54,7 @@ func TestRightsUpToTheHighest(t *testing.T) {
 	require.Equal(t, int64(math.MaxInt64), c[1].Rights(), "it has more than can be said")
 	give(t, c, 1, 2, math.MaxInt64-1)
 	give(t, c, 1, 2, 1)
-	require.ErrorIs(t, c[1].Give(c[2].Replica(), 1), counter.ErrOverflow, "what it has given in all")
+	require.ErrorIs(t, c[1].Give(c[2].Replica(), 1), counter.ErrOverflow, "the total given")
 	give(t, c, 1, 0, 5)
 	require.Equal(t, []int64{5, math.MaxInt64 - 5, math.MaxInt64, 0}, []int64{c[0].Rights(), c[1].Rights(), c[2].Rights(), c[3].Rights()})
 }

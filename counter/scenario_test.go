@@ -70,7 +70,7 @@ func TestScenarioC03_ARestartWithoutStateNeedsANewIncarnation(t *testing.T) {
 	again := started(1, 1, 3)
 	err := again.Merge(peer.Missing(again.Digest()))
 	require.ErrorIs(t, err, counter.ErrConflict)
-	require.ErrorContains(t, err, "others know of replica 1.1 what it does not know itself")
+	require.ErrorContains(t, err, "a peer has an update of replica 1.1 that the replica itself lacks")
 	require.Equal(t, int64(3), value(t, again), "the state has not changed")
 
 	fresh := started(1, 2, 3)
@@ -253,7 +253,7 @@ func TestScenarioC12_OldVersionsAreNotUsedAgain(t *testing.T) {
 	node.Step(machine.Receive{From: 2, Message: everything(peer)}, &out)
 	require.Equal(t, machine.Output{Action: counter.ActionHandleDelta, Records: out.Records, Sends: out.Sends, Replies: out.Replies, Applies: out.Applies, Timers: out.Timers}, out)
 	require.ErrorIs(t, node.Check(counter.Add{Amount: 1}), counter.ErrConflict)
-	require.ErrorContains(t, node.Check(counter.Add{Amount: 1}), "start it with empty storage under a number that was never used")
+	require.ErrorContains(t, node.Check(counter.Add{Amount: 1}), "restart it with empty storage and a new node ID")
 	out.Reset()
 	node.Step(machine.Request{ID: 1, Op: counter.Add{Amount: 1}}, &out)
 	require.True(t, out.Empty())

@@ -54,7 +54,7 @@ func TestNestingIsBounded(t *testing.T) {
 		_, err := DecodeCommand(c.Encode())
 		require.ErrorContains(t, err, want)
 	}
-	require.ErrorContains(t, Command{Do: &Txn{Then: []Op{{Kind: KindTxn}}}}.Check(), "must have the field Txn")
+	require.ErrorContains(t, Command{Do: &Txn{Then: []Op{{Kind: KindTxn}}}}.Check(), "must set Op.Txn")
 }
 
 // A small command must not make every node build a huge answer, in every replay.

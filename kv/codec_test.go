@@ -40,28 +40,28 @@ func TestBadCommandsAreRefused(t *testing.T) {
 		command Command
 		want    string
 	}{
-		{then(both), "has fields that are not for it"},
-		{then(neither), "has fields that are not for it"},
-		{Command{}, "does nothing"},
+		{then(both), "sets fields that do not apply to it"},
+		{then(neither), "sets fields that do not apply to it"},
+		{Command{}, "Command.Do is nil"},
 		{then(Put("", "x")), "operation 1: the key is empty"},
 		{then(Put("a", "x"), Get(Span{})), "operation 2: the key is empty"},
 		{then(Put("a", "x"), Put("b", "y"), Put("a", "z")), `key "a" is put twice`},
 		{then(Delete(Prefix("a")), Put("ab", "y")), `key "ab" is put and deleted`},
 		{Command{Do: &Txn{Else: []Op{Put("a", "x"), Delete(Span{Key: "a"})}}}, `key "a" is put and deleted`},
 		{then(Op{Span: Span{Key: "a"}}), "the kind is 0, expected 1 to 4"},
-		{then(get), "fields that are not for it"},
-		{then(half), "fields that are not for it"},
+		{then(get), "fields that do not apply to it"},
+		{then(half), "fields that do not apply to it"},
 		{with(Condition{Span: Span{Key: "a"}, Relation: Equal}), "the target is 0, expected 1 to 5"},
 		{with(Condition{Span: Span{Key: "a"}, Target: Version}), "the relation is 0, expected 1 to 4"},
 		{with(Condition{Span: Span{Key: "a"}, Target: Version, Relation: Equal, Text: "x"}), "must be zero"},
 		{with(Missing("")), "condition 1: the key is empty"},
 		{then(make([]Op, MaxOps+1)...), "65537 conditions or operations, expected at most 65536"},
-		{Command{Do: Grant{0, 1}}, "lease 0 with a time to live of 1 ticks"},
-		{Command{Do: Grant{1 << 63, 1}}, "expected a number from 1 to 9223372036854775807"},
+		{Command{Do: Grant{0, 1}}, "lease 0 with a TTL of 1 ticks"},
+		{Command{Do: Grant{1 << 63, 1}}, "expected an ID from 1 to 9223372036854775807"},
 		{Command{Do: Grant{1, MaxTTL + 1}}, "1 to 1073741824 ticks"},
 	} {
 		require.ErrorContains(t, c.command.Check(), c.want)
-		if c.command.Do != nil && !strings.Contains(c.want, "not for it") && !strings.Contains(c.want, "zero") { // those have no encoding
+		if c.command.Do != nil && !strings.Contains(c.want, "do not apply to it") && !strings.Contains(c.want, "zero") { // those have no encoding
 			s := NewState()
 			require.Equal(t, Malformed, decoded(t, s.Apply(1, c.command.Encode())).Outcome)
 			require.Equal(t, image(t, NewState().Snapshot()), image(t, s.Snapshot()))
@@ -90,11 +90,11 @@ func TestDamagedSnapshotsAreRefused(t *testing.T) {
 	restored := NewState()
 	require.NoError(t, restored.Restore(bytes.NewReader(good)))
 	require.Equal(t, good, image(t, restored.Snapshot()))
-	require.ErrorContains(t, restored.Restore(bytes.NewReader(append(good[:len(good):len(good)], 0))), "something follows its end")
+	require.ErrorContains(t, restored.Restore(bytes.NewReader(append(good[:len(good):len(good)], 0))), "trailing data")
 	require.ErrorContains(t, restored.Restore(strings.NewReader(strings.Repeat("x", 99))), "expected \"tenet kv, format 1\\n\"")
 	refused := 0
 	for i := range good {
-		require.ErrorContains(t, restored.Restore(bytes.NewReader(good[:i])), "it ends too early")
+		require.ErrorContains(t, restored.Restore(bytes.NewReader(good[:i])), "unexpected end of data")
 		for _, flip := range []byte{1, 2, 0x80} {
 			bad := bytes.Clone(good)
 			bad[i] ^= flip

@@ -62,7 +62,7 @@ func (s *State) Query(question string) string {
 	return s.answer(Malformed).Encode()
 }
 
-// head returns the answer to a read without its result.
+// head returns the response to a read without its result.
 func (s *State) head(o *Op) Answer {
 	a := s.answer(Done)
 	if o.Revision != 0 {

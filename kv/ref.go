@@ -14,7 +14,7 @@ import (
 // A Ref does not prevent the deletion of its key. Get then returns ErrNotFound.
 type Ref[T any] struct {
 	key string
-	// problem says why the Ref cannot be used, or is "".
+	// problem is the reason the Ref cannot be used, or "".
 	problem string
 }
 

@@ -97,7 +97,7 @@ func TestAMapInATransaction(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, []Entry[int]{e}, all)
 		for _, err := range m.Watch(ctx, 0) {
-			require.ErrorContains(t, err, "a transaction cannot watch")
+			require.ErrorContains(t, err, "watches are not supported inside a transaction")
 		}
 		_, err = outside.Get(ctx, "new")
 		require.ErrorIs(t, err, ErrNotFound, "nothing is visible before the commit")
@@ -119,7 +119,7 @@ func TestNoChangeOfATransactionIsDroppedSilently(t *testing.T) {
 		_, err := txn.Value(ctx, "")
 		require.ErrorContains(t, err, "the key is empty")
 		_, err = txn.Get(ctx, Op{Kind: KindGet, Span: Span{Key: "a"}, Revision: 1}, 0)
-		require.ErrorContains(t, err, "reads whole spans as they are now")
+		require.ErrorContains(t, err, "cannot set Revision, Limit or Without")
 		_, err = In[int](txn, "", Causal).Put(ctx, "a", 1)
 		require.ErrorIs(t, err, ErrConsistency)
 		return nil
@@ -133,5 +133,5 @@ func TestNoChangeOfATransactionIsDroppedSilently(t *testing.T) {
 	require.ErrorContains(t, store.run(ctx, func(txn *Txn) error {
 		txn.Then = append(txn.Then, Put("a", "x"))
 		return nil
-	}), "has set If, Then or Else")
+	}), "set If, Then or Else")
 }

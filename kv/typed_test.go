@@ -58,7 +58,7 @@ func TestCodecsCanBeReplaced(t *testing.T) {
 	_, err = In[string](store, "n/").Put(ctx, "b", "text")
 	require.NoError(t, err)
 	_, err = numbers.Get(ctx, "b")
-	require.ErrorContains(t, err, `kv: get "n/b": the value of revision 3: strconv.Atoi`)
+	require.ErrorContains(t, err, `kv: get "n/b": decode the value of revision 3: strconv.Atoi`)
 	_, _, err = numbers.All(ctx)
 	require.ErrorContains(t, err, `kv: get "n/b"`)
 	_, err = numbers.Put(ctx, "c", 43)

@@ -110,15 +110,15 @@ func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
 	ctx := t.Context()
 	m := In[int](newMixed(), "n/", Causal)
 	_, err := m.Create(ctx, "a", 1)
-	require.EqualError(t, err, `kv: create "n/a": not possible with this consistency: the keys are causal, and only strong ones have conditions`)
+	require.EqualError(t, err, `kv: create "n/a": not supported at this consistency level: the keys are causal, but only strong keys support conditions`)
 	_, err = m.GetWithin(ctx, "a", time.Second)
 	require.ErrorIs(t, err, ErrConsistency)
 
 	for says, m := range map[string]*Map[int]{
-		"the store has no keys that are eventual":      In[int](alone{NewState()}, "", Eventual),
+		"the store has no eventual keys":      In[int](alone{NewState()}, "", Eventual),
 		"the store has no keys that are consistency 7": In[int](newMixed(), "", 7),
 		"[causal eventual] were given":                 In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
-		"a transaction has only strong ones":           m.In(Begin(nil)),
+		"transactions support only strong keys":           m.In(Begin(nil)),
 		"the source is a <nil>":                        In[int](nil, ""),
 	} {
 		_, get := m.Get(ctx, "a")

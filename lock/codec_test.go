@@ -32,12 +32,12 @@ func TestBadCommandsAreRefused(t *testing.T) {
 		command Command
 		want    string
 	}{
-		{Command{}, "does nothing"},
+		{Command{}, "Command.Op is nil"},
 		{Command{Op: Open{}}, "a time to live of 0 ticks, expected 1 to 1048576"},
 		{Command{Op: Open{MaxTTL + 1}}, "a time to live of 1048577 ticks"},
 		{Command{Stamp{Wall: maxWall + 1}, Renew{1}}, "the wall clock is at 4611686018427387905"},
-		{change(func(a *Acquire) { a.Request = 0 }), "the request has the number 0"},
-		{change(func(a *Acquire) { a.Name, a.Request = "", 0 }), "the request has the number 0; the name of the lock has 0 bytes, expected 1 to 1024"},
+		{change(func(a *Acquire) { a.Request = 0 }), "the request ID is 0"},
+		{change(func(a *Acquire) { a.Name, a.Request = "", 0 }), "the request ID is 0; the lock name has 0 bytes, expected 1 to 1024"},
 		{change(func(a *Acquire) { a.Limit = 0 }), "the limit is 0"},
 		{change(func(a *Acquire) { a.Name = strings.Repeat("x", MaxName+1) }), "has 1025 bytes"},
 		{change(func(a *Acquire) { a.Note = strings.Repeat("x", MaxNote+1) }), "the note has 4097 bytes, expected at most 4096"},

@@ -21,7 +21,7 @@ func TestGuardRefusesOldTokens(t *testing.T) {
 	require.ErrorIs(t, g.Do(5, pass), passed)
 	require.ErrorIs(t, g.Do(5, pass), passed)
 	require.ErrorIs(t, g.Do(7, pass), passed)
-	require.EqualError(t, g.Do(5, pass), "lock: guard: old fencing token: 5, but 7 has come before")
+	require.EqualError(t, g.Do(5, pass), "lock: guard: old fencing token: got 5, but the highest seen is 7")
 	require.Equal(t, Token(7), g.Highest())
 	kept := NewGuard(g.Highest())
 	require.ErrorIs(t, kept.Do(6, pass), ErrOldToken)

@@ -3,6 +3,8 @@ package group_test
 import (
 	"context"
 	"fmt"
+	"log"
+	"os"
 
 	"github.com/tenet-go/tenet/counter/group"
 	"github.com/tenet-go/tenet/host"
@@ -42,4 +44,28 @@ func Example() {
 	fmt.Println((<-all)+(<-all)+(<-all) == 6, "all nodes have the same value")
 	// Output:
 	// true all nodes have the same value
+}
+
+// One node on a real disk. With Listen and Peers, it is one of several.
+func ExampleStart() {
+	check := func(err error) {
+		if err != nil {
+			log.Panic(err)
+		}
+	}
+	ctx := context.Background()
+	dir, err := os.MkdirTemp("", "likes")
+	check(err)
+	defer func() { check(os.RemoveAll(dir)) }()
+	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: dir, SegmentBytes: 1 << 20})
+	check(err)
+	defer func() { check(h.Close()) }()
+
+	likes, err := group.Start(h, group.Config{})
+	check(err)
+	check(likes.Add(ctx, 5))
+	value, err := likes.Value(ctx)
+	check(err)
+	fmt.Println(value)
+	// Output: 5
 }

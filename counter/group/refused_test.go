@@ -81,7 +81,7 @@ func TestAllNodesAreBoundedOrNone(t *testing.T) {
 		s.hosts[3] = h
 		_, err = group.Start(h, group.Config{})
 		require.ErrorIs(t, err, counter.ErrOther)
-		require.ErrorContains(t, err, "Whether a counter is bounded cannot change")
+		require.ErrorContains(t, err, "Bounded cannot be changed")
 		_, err = group.Start(h, group.Config{Bounded: true})
 		require.NoError(t, err)
 	})

@@ -60,8 +60,8 @@ func TestBadMessagesAreErrors(t *testing.T) {
 		{"the value is too large", causal.Updates{After: vector(1), List: of(causal.Update{Value: strings.Repeat("v", causal.MaxValue+1)})}.AppendTo(nil)},
 		{"to ascend", causal.Part{Of: vector(2), Values: append(of(causal.Update{Key: "b"}), of(causal.Update{Key: "a"})...)}.AppendTo(nil)},
 		{"a part has no values", causal.Part{Of: vector(1)}.AppendTo(nil)},
-		{"1:2 is no value of an image of {1:1}", causal.Part{Of: vector(1), Values: of(causal.Update{})}.AppendTo(nil)},
-		{"1:2 is no value of an image of {1:2}", causal.Part{Of: vector(2), Values: of(causal.Update{Delete: true})}.AppendTo(nil)},
+		{"1:2 is not a value of an image of {1:1}", causal.Part{Of: vector(1), Values: of(causal.Update{})}.AppendTo(nil)},
+		{"1:2 is not a value of an image of {1:2}", causal.Part{Of: vector(2), Values: of(causal.Update{Delete: true})}.AppendTo(nil)},
 		{"1 bytes follow", []byte{2, 0, 0}},
 	} {
 		_, err := causal.Codec{}.DecodeMessage(c.b)

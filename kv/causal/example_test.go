@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// A write is shown when its record is durable. Package group does what the host
-// does here.
+// A write becomes visible once its record is durable. This example drives the
+// machine by hand; package group runs it on a host.
 func Example() {
 	p, err := causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1}})
 	if err != nil {

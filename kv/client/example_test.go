@@ -23,16 +23,18 @@ func Example() {
 	// Output:
 	// revision 3: ann has the mail ann@example.org
 	// a second ann: true
+	// paid: true
 	// ann was put
 	// ann was put
 	// ann was deleted
 }
 
 func run(ctx context.Context) error {
-	service := client.NewService()
-	node, err := replicated.Start(ctx, service, replicated.Config{
+	config := replicated.Config{
 		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
-	})
+	}
+	service := client.NewService()
+	node, err := replicated.Start(ctx, service, config)
 	if err != nil {
 		return err
 	}
@@ -57,6 +59,15 @@ func run(ctx context.Context) error {
 	if _, err := users.Delete(ctx, "ann"); err != nil {
 		return err
 	}
+	result, err := store.Txn(ctx, kv.Txn{
+		If:   []kv.Condition{kv.Missing("payments/8")},
+		Then: []kv.Op{kv.Put("accounts/ann", "90"), kv.Put("payments/8", "10")},
+		Else: []kv.Op{kv.Get(kv.Prefix("accounts/"))},
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Println("paid:", result.Outcome == kv.Done)
 	for e, err := range users.Watch(ctx, first) {
 		switch {
 		case err != nil:

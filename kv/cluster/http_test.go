@@ -87,7 +87,7 @@ func TestTokensAreJoinedOrRefused(t *testing.T) {
 	status, body, err := get(t, nil, url, "?")
 	require.NoError(t, err)
 	require.Equal(t, http.StatusBadRequest, status)
-	require.Contains(t, body, `the header Tenet-Session: kv: "?" is not the token of a session`)
+	require.Contains(t, body, `header Tenet-Session: kv: "?" is not a valid session token`)
 
 	_, _, err = get(t, &kv.Session{}, serving(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(SessionHeader, "?") })))
 	require.ErrorIs(t, err, kv.ErrToken)

@@ -141,6 +141,6 @@ func TestAFailedStartSaysWhyAndLeavesTheFolderFree(t *testing.T) {
 
 		require.NoError(t, replicated.Repair(w.config(1).Config))
 		_, err := Start(t.Context(), w.config(1))
-		require.ErrorContains(t, err, "replace it by a node with a new number")
+		require.ErrorContains(t, err, "replace it with a node that has a new ID")
 	})
 }

@@ -81,7 +81,7 @@ type Storage struct {
 	protocol *Protocol
 	view     *view
 	parts    []partition
-	// placed says that a record has named the ring. Before that it is the first
+	// placed reports that a record has named the ring. Before that it is the first
 	// ring of the configuration.
 	placed bool
 }

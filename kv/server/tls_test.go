@@ -92,7 +92,7 @@ func TestUsersCannotUseThePortOfThePeers(t *testing.T) {
 	for _, authority := range []*certificate{s.peers, issue(t, "below", s.peers)} {
 		config := s.Config
 		config.TLS.CA = authority.cert
-		require.ErrorContains(t, failure(Start(t.Context(), config)), "give the peers an authority of their own")
+		require.ErrorContains(t, failure(Start(t.Context(), config)), "use a separate CA for peers")
 	}
 	simulate(t, s.Config, func(t *testing.T, c *three) {
 		for range 2 { // then somebody adds the users' authority to the file of the peers

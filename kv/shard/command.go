@@ -200,7 +200,7 @@ func (p *Part) footprint() Footprint {
 	return f
 }
 
-// plain reports whether a transaction is certain to be carried out if there is
+// plain reports whether a transaction is certain to be executed if there is
 // room: it has only puts and deletions that depend on nothing.
 func plain(t *kv.Txn) bool {
 	for _, o := range t.Then {

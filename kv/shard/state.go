@@ -184,7 +184,7 @@ func (s *State) changed(seen Seen) bool {
 	return false
 }
 
-// admit says whether a part with this footprint may commit now.
+// admit reports whether a part with this footprint may commit now.
 func (s *State) admit(p *Part, f Footprint) Outcome {
 	if !s.owns(f) {
 		return Foreign

@@ -148,7 +148,7 @@ func TestASnapshotThatIsCutOffIsRefused(t *testing.T) {
 	w.round(w.commit(w.begin(false), "1", "a", "i"))
 	whole := image(t, w.states[1])
 	for n := range whole {
-		require.ErrorContains(t, NewState().Restore(bytes.NewReader(whole[:n])), "it ends too early", n)
+		require.ErrorContains(t, NewState().Restore(bytes.NewReader(whole[:n])), "unexpected end of data", n)
 	}
 	require.ErrorContains(t, NewState().Restore(strings.NewReader("tenet kv, format 1\n, and more than that")), "expected \"tenet shard")
 }

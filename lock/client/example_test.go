@@ -2,6 +2,7 @@ package client_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -14,41 +15,46 @@ import (
 // A cluster of one node, on a simulated disk. With Dir instead of Folder and
 // Network, the same code runs on a real one.
 func Example() {
-	ctx := context.Background()
-	service := client.NewService()
-	node, err := replicated.Start(ctx, service, replicated.Config{
-		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
-	})
-	if err != nil {
+	if err := run(context.Background()); err != nil {
 		fmt.Println(err)
-		return
+	}
+	// Output:
+	// first: <nil>
+	// second: <nil>
+	// late write rejected: true
+}
+
+func run(ctx context.Context) error {
+	config := replicated.Config{
+		ID: 1, Peers: replicated.Peers{1: "one:7000"}, Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+	}
+	service := client.NewService()
+	node, err := replicated.Start(ctx, service, config)
+	if err != nil {
+		return err
 	}
 	defer func() { _ = node.Close(ctx) }()
 	locks, err := client.New(service.At(node), client.Config{})
 	if err != nil {
-		fmt.Println(err)
-		return
+		return err
 	}
-	var file lock.Guard // stands in front of what the lock protects
-	var old lock.Token
-	for _, text := range []string{"first", "second"} {
-		held, err := locks.Lock(ctx, "file")
+
+	var guard lock.Guard // protects the resource
+	write := func(context.Context) error { return nil }
+	var tokens []lock.Token
+	for _, holder := range []string{"first:", "second:"} {
+		held, err := locks.Lock(ctx, "orders/42")
 		if err != nil {
-			fmt.Println(err)
-			return
+			return err
 		}
-		fmt.Println(text, file.Do(held.Token(), func() error { return nil }))
+		err = guard.DoContext(held.Context(), held.Token(), write)
+		fmt.Println(holder, err)
+		tokens = append(tokens, held.Token())
 		if err := held.Unlock(ctx); err != nil {
-			fmt.Println(err)
-		}
-		if old == 0 {
-			old = held.Token()
+			return err
 		}
 	}
-	err = file.Do(old, func() error { return nil })
-	fmt.Println("late:", err != nil)
-	// Output:
-	// first <nil>
-	// second <nil>
-	// late: true
+	err = guard.DoContext(ctx, tokens[0], write)
+	fmt.Println("late write rejected:", errors.Is(err, lock.ErrOldToken))
+	return nil
 }

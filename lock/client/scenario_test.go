@@ -343,9 +343,9 @@ func TestBadConfigurations(t *testing.T) {
 	l, err := New(nil, Config{})
 	require.NoError(t, err)
 	_, err = l.Lock(t.Context(), "")
-	require.ErrorContains(t, err, "the name of the lock has 0 bytes")
+	require.ErrorContains(t, err, "the lock name has 0 bytes")
 	_, err = l.Acquire(t.Context(), "a", 0)
 	require.ErrorContains(t, err, "a semaphore of 0 permits")
 	_, err = l.Who(t.Context(), "")
-	require.ErrorContains(t, err, "the name of the lock has 0 bytes")
+	require.ErrorContains(t, err, "the lock name has 0 bytes")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/kv/causal/group"
 )
 
-// Two writes that do not know of each other leave two values. A write with their
+// Two concurrent writes leave two values. A write with their
 // context replaces both.
 func Example() {
 	check := func(err error) {

@@ -78,7 +78,7 @@ func TestASessionWaitsForWhatItHasSeen(t *testing.T) {
 				require.ErrorIs(t, err, is)
 			}
 			require.ErrorContains(t, err, "at node 3")
-			require.ErrorContains(t, err, "has seen write 1 of node 1, and this node shows 0 of them")
+			require.ErrorContains(t, err, "has seen write 1 of node 1, but this node has only 0")
 		}
 		time.AfterFunc(time.Second, func() { c.network.Rejoin(name(3)) })
 		c.has(writer, 3, "k", "v")
@@ -227,7 +227,7 @@ func TestAHandOverWaitsForAllButTheDead(t *testing.T) {
 
 		c.network.Isolate(name(3))
 		c.put(t.Context(), 3, "a", "of 3")
-		require.ErrorContains(t, handOver(2*time.Second), "the nodes [3] are behind, cut off or down")
+		require.ErrorContains(t, handOver(2*time.Second), "the nodes [3] are behind, partitioned or down")
 		c.crash(3) // so that nothing is pushed again
 		c.network.Rejoin(name(3))
 		c.start(3)

@@ -57,7 +57,7 @@ func TestChangeWaitsForOwnersToTakeFrom(t *testing.T) {
 		time.Sleep(suspicion)
 		err := s.try(time.Second, 1, 1, 2, 4)
 		require.ErrorIs(t, err, rsm.ErrNotApplied)
-		require.ErrorContains(t, err, "[3] are not heard")
+		require.ErrorContains(t, err, "[3] are unreachable")
 
 		s.config.Sloppy = true // gives up the promise
 		for _, id := range []machine.NodeID{1, 2, 4} {
@@ -77,7 +77,7 @@ func TestChangeRefusesANodeWithOtherSettings(t *testing.T) {
 		s.start(2)
 		err := s.try(time.Second, 1, 2)
 		require.ErrorIs(t, err, rsm.ErrNotApplied)
-		require.ErrorContains(t, err, "node 2 was started with other")
+		require.ErrorContains(t, err, "node 2 was started with different")
 		require.Equal(t, []string{"value"}, s.read(1, "k").Values)
 	})
 }

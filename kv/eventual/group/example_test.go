@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/kv/eventual/group"
 )
 
-// Two writes that do not know of each other leave siblings. A write with the
+// Two concurrent writes leave siblings. A write with the
 // context of a read replaces all that the read has returned.
 func Example() {
 	check := func(err error) {

@@ -279,7 +279,7 @@ func TestChangeRefusesWhatCannotWork(t *testing.T) {
 		require.NoError(t, s.nodes[1].Change(ctx, nodes(3, 2, 1)))
 		err := s.nodes[1].Change(ctx, nodes(1, 2, 9))
 		require.ErrorIs(t, err, rsm.ErrNotApplied)
-		require.ErrorContains(t, err, "node 9 is not heard")
+		require.ErrorContains(t, err, "node 9 is unreachable")
 		require.Zero(t, s.status(1).Version)
 	})
 }

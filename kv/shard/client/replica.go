@@ -21,7 +21,7 @@ type replica struct {
 
 	mu    sync.RWMutex
 	state *shard.State
-	// changed is closed by the next command, if wanted says that somebody waits.
+	// changed is closed by the next command, if wanted shows a waiter.
 	changed chan struct{}
 	wanted  atomic.Bool
 
@@ -73,7 +73,7 @@ func (r *replica) Restore(in io.Reader) error {
 	return nil
 }
 
-// wake tells that the state has changed. mu is held.
+// wake notifies waiters of a state change. mu is held.
 func (r *replica) wake() {
 	raise(&r.era, r.state.Era())
 	raise(&r.epoch, r.state.Epoch())

@@ -104,7 +104,7 @@ func TestScenarioT20_ANodeWithOtherSplitsSaysSo(t *testing.T) {
 		c.start(3)
 		_, err := c.stores[3].Strong().Get(ctx, kv.Get(kv.Span{Key: "a"}), 0)
 		require.ErrorIs(t, err, shard.ErrForeign)
-		require.ErrorContains(t, err, `the group of shard 0 of the splits ["m" "p"] has shard 0 of the splits ["h" "p"]`)
+		require.ErrorContains(t, err, `expected shard 0 of the splits ["m" "p"], but the group holds shard 0 of the splits ["h" "p"]`)
 		c.crash(2)
 		require.Equal(t, map[string]string{"k": "1"}, contents(ctx, t, c.stores[1]))
 	})

@@ -45,9 +45,9 @@ type step struct {
 // request is a transaction, and also the answer: the steps that it took.
 type request struct {
 	Steps []step
-	// Alone says that the one step is taken outside of a transaction.
+	// Alone means that the one step is taken outside of a transaction.
 	Alone bool `json:",omitempty"`
-	// Ranges says that a key is read by reading all keys up to its last slash.
+	// Ranges means that a key is read by reading all keys up to its last slash.
 	Ranges bool `json:",omitempty"`
 	// IfEmpty declines the writes if a read has found something.
 	IfEmpty bool `json:",omitempty"`

@@ -46,7 +46,7 @@ func TestCommands(t *testing.T) {
 		code int
 		want string
 	}{
-		{"get a", 1, "tenet kv: \"a\": the key is not there\n"},
+		{"get a", 1, "tenet kv: \"a\": key not found\n"},
 		{"put a 1 --if-revision 0", 0, "revision 2\n"},
 		{"put a 2 --if-revision 0", 1, "tenet kv: \"a\": the key has changed\n"},
 		{"put ab", 0, "revision 3\n"},
@@ -57,7 +57,7 @@ func TestCommands(t *testing.T) {
 		{"get --prefix a --revision 3 --limit 1", 0, "2\ta\t1\n"},
 		{"compact x", 2, "tenet kv: the revision is \"x\", expected a number\n"},
 		{"compact 3", 0, ""},
-		{"get a --revision 2", 2, "tenet kv: the revision is older than the compaction\n"},
+		{"get a --revision 2", 2, "tenet kv: revision has been compacted\n"},
 		{"status", 0, address + ": node 1, revision 4, 0 of 7 MiB, node 1 leads\n"},
 	} {
 		code, out := output(t.Context(), append(strings.Fields(c.line), "--endpoints", address, "--timeout=1m")...)
@@ -73,7 +73,7 @@ func TestASilentServerIsNamed(t *testing.T) {
 	require.NoError(t, err)
 	defer l.Close()
 	code, out := output(t.Context(), "watch", "a", "--endpoints", l.Addr().String(), "--timeout=50ms")
-	require.Contains(t, out, "no answer from "+l.Addr().String())
+	require.Contains(t, out, "no response from "+l.Addr().String())
 	require.Equal(t, 3, code)
 }
 
@@ -84,11 +84,11 @@ func TestBadSettingsStartNoServer(t *testing.T) {
 		"--dir=":                      "--dir is not set",
 		"--permissions=" + bad:        "bad: line 2",
 		"--permissions=":              "--permissions: open",
-		"--permissions=" + os.DevNull: "permissions need an authority",
+		"--permissions=" + os.DevNull: "permissions need a client CA",
 		"--client-ca=":                "--client-ca is empty",
-		"--client-ca=" + bad:          "the port of the peers needs files for TLS too",
+		"--client-ca=" + bad:          "the peer port needs TLS files too",
 		"--client-cert=" + bad:        "both a certificate and its key",
-		"--endpoints=2=127.0.0.1:0":   "clients find node 1",
+		"--endpoints=2=127.0.0.1:0":   "client address for this node (1)",
 		"--max-txn-ops=-1":            "expected 0 to 65536",
 		"--http=127.0.0.1":            "--http: ",
 		"--listen=127.0.0.1":          "missing port",
