@@ -93,7 +93,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	s.background.Go(func() { s.followLeader(lose) })
 	s.background.Go(s.prepare)
 	s.background.Go(func() {
-		if err := s.grpc.Serve(c.Listener); !errors.Is(err, grpc.ErrServerStopped) {
+		if err := s.grpc.Serve(c.Listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
 			s.failed.Store(err)
 		}
 		s.stop(rpctypes.ErrGRPCStopped)
