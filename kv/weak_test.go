@@ -116,8 +116,8 @@ func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
 
 	for says, m := range map[string]*Map[int]{
 		"the store has no eventual keys":      In[int](alone{NewState()}, "", Eventual),
-		"the store has no keys that are consistency 7": In[int](newMixed(), "", 7),
-		"[causal eventual] were given":                 In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
+		"the store has no consistency 7 keys": In[int](newMixed(), "", 7),
+		"[causal eventual], expected at most one":                 In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
 		"transactions support only strong keys":           m.In(Begin(nil)),
 		"the source is a <nil>":                        In[int](nil, ""),
 	} {
