@@ -115,11 +115,11 @@ func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
 	require.ErrorIs(t, err, ErrConsistency)
 
 	for says, m := range map[string]*Map[int]{
-		"the store has no eventual keys":      In[int](alone{NewState()}, "", Eventual),
-		"the store has no consistency 7 keys": In[int](newMixed(), "", 7),
-		"[causal eventual], expected at most one":                 In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
-		"transactions support only strong keys":           m.In(Begin(nil)),
-		"the source is a <nil>":                        In[int](nil, ""),
+		"the store has no eventual keys":          In[int](alone{NewState()}, "", Eventual),
+		"the store has no consistency 7 keys":     In[int](newMixed(), "", 7),
+		"[causal eventual], expected at most one": In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
+		"transactions support only strong keys":   m.In(Begin(nil)),
+		"the source is a <nil>":                   In[int](nil, ""),
 	} {
 		_, get := m.Get(ctx, "a")
 		_, put := m.Put(ctx, "a", 1)

@@ -17,15 +17,15 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// patience is how long a request waits for other nodes.
-const patience = 2 * time.Second
+// timeout is how long a request waits for other nodes.
+const timeout = 2 * time.Second
 
 // handler serves a request whose path has a key and an optional value.
 type handler func(ctx context.Context, key, value string) (any, error)
 
 func handle(pattern string, h handler) {
 	http.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), patience)
+		ctx, cancel := context.WithTimeout(r.Context(), timeout)
 		defer cancel()
 		result, err := h(ctx, r.PathValue("key"), r.PathValue("value"))
 		switch {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
-	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
 // A cluster of one node, on a simulated disk. With Dir instead of Folder and

@@ -67,7 +67,7 @@ func TestAChangeSaysWhetherAPartIsDone(t *testing.T) {
 	simulate(t, 1, func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }, func(t *testing.T, w *world) {
 		w.start(4)
 		for says, wrong := range map[string][]Member{
-			"at least 3":     members(1, 4),
+			"at least 3":         members(1, 4),
 			"4 more than once":   members(1, 2, 4, 4),
 			"expected host:port": append(members(1, 4), Member{ID: 2, Address: "node2"}),
 		} {

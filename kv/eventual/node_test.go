@@ -148,7 +148,7 @@ func TestBadRequestsAreRefused(t *testing.T) {
 		"a key of 4097 bytes":                        eventual.Read{Key: long},
 		"a value of 1048577":                         eventual.Write{Value: strings.Repeat("v", eventual.MaxValue+1)},
 		"it has write 4 of node 1, which has made 3": eventual.Write{Context: eventual.DotsOf(clock.Dot{Node: 1, Count: 4})},
-		"too many siblings: 4 siblings with":                    eventual.Write{Key: "full", Value: strings.Repeat("v", eventual.MaxValue)},
+		"too many siblings: 4 siblings with":         eventual.Write{Key: "full", Value: strings.Repeat("v", eventual.MaxValue)},
 		"ring":                                       eventual.Change{},
 		"is not a read":                              eventual.ResendTimer{},
 	} {
