@@ -64,51 +64,9 @@ func (n *Node) choose(index Index, out *machine.Output) {
 	}
 	first := n.chosen + 1
 	n.chosen = index
-	out.Apply(ApplyEntries{first, n.log.between(first, index), n.settle(out)}, 0)
+	out.Apply(ApplyEntries{first, n.log.between(first, index), proposalQueue.Settle(&n.proposals, index, n.applied, out)}, 0)
 	n.adopt(n.roster.after(first, n.log.between(first, index)), out)
 }
-
-// settle removes the proposals whose outcome is known, because their slot is
-// chosen. It returns the proposals that were chosen, and answers the others with
-// NotApplied. Until its slot is chosen, a proposal stays: another leader may still
-// have it chosen.
-func (n *Node) settle(out *machine.Output) []Proposal {
-	settled := 0
-	for settled < len(n.proposals) && n.decided(n.proposals[settled]) && n.applied(n.proposals[settled]) {
-		settled++
-	}
-	applied := n.proposals[:settled:settled]
-	n.proposals = n.proposals[settled:]
-	if len(n.proposals) == 0 || n.proposals[0].Round == n.proposals[len(n.proposals)-1].Round && !n.decided(n.proposals[0]) {
-		return applied // those of one ballot are in the order of their slots
-	}
-	for _, p := range n.proposals {
-		if n.decided(p) {
-			return n.settleEach(applied, out)
-		}
-	}
-	return applied
-}
-
-// settleEach does the same for proposals of several ballots, where the ones with
-// a known outcome need not come first.
-func (n *Node) settleEach(applied []Proposal, out *machine.Output) []Proposal {
-	var waiting []Proposal
-	for _, p := range n.proposals {
-		switch {
-		case !n.decided(p):
-			waiting = append(waiting, p)
-		case n.applied(p):
-			applied = append(applied, p)
-		default:
-			out.Reply(p.ID, NotApplied{}, 0)
-		}
-	}
-	n.proposals = waiting
-	return applied
-}
-
-func (n *Node) decided(p Proposal) bool { return p.Index <= n.chosen }
 
 // applied reports whether the proposal is what was chosen for its slot.
 func (n *Node) applied(p Proposal) bool {

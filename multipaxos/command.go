@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -31,6 +32,12 @@ type Proposal struct {
 	Index Index
 	Round uint64
 	ID    machine.RequestID
+}
+
+// proposalQueue has the operations on Node.proposals.
+var proposalQueue = pending.Proposals[Proposal]{
+	Of:         func(p Proposal) pending.Proposal { return pending.Proposal{Index: p.Index, Term: p.Round, ID: p.ID} },
+	NotApplied: NotApplied{}, Unknown: Unknown{},
 }
 
 func (c ApplyEntries) String() string {

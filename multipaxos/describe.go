@@ -40,8 +40,8 @@ func (n *Node) Describe() []string {
 	for i := range n.lead.followers {
 		lines = append(lines, n.lead.followers[i].describe())
 	}
-	for _, r := range n.lead.reads {
-		lines = append(lines, fmt.Sprintf("read %d of node %d waits for %d, round %d", r.id, r.from, r.index, r.round))
+	for _, r := range n.lead.reads.Waiting {
+		lines = append(lines, fmt.Sprintf("read %d of node %d waits for %d, round %d", r.ID, r.From, r.Index, r.Round))
 	}
 	return lines
 }

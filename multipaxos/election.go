@@ -285,11 +285,7 @@ func (n *Node) follow(b paxos.Ballot, leader machine.NodeID, out *machine.Output
 func (n *Node) abdicate(out *machine.Output) {
 	out.StopTimer(HeartbeatTimer)
 	out.StopTimer(QuorumTimer)
-	for _, r := range n.lead.reads {
-		if r.from == n.id {
-			out.Reply(r.id, ReadFailed{}, 0)
-		}
-	}
+	n.lead.reads.Fail(n.id, ReadFailed{}, out)
 	if id := n.lead.transfer.id; id != 0 {
 		out.Reply(id, LeadershipTransferred{}, 0)
 	}
@@ -298,14 +294,8 @@ func (n *Node) abdicate(out *machine.Output) {
 	} else if id != 0 {
 		out.Reply(id, Unknown{}, 0)
 	}
-	written, kept := n.Written(), len(n.proposals)
-	for kept > 0 && n.proposals[kept-1].Index > written && n.proposals[kept-1].Round == n.promised.Round {
-		kept--
-	}
-	for _, p := range n.proposals[kept:] {
-		out.Reply(p.ID, NotApplied{}, 0)
-	}
-	n.proposals = n.proposals[:kept:kept]
+	written := n.Written()
+	proposalQueue.DropUnwritten(&n.proposals, n.promised.Round, written, out)
 	n.lead = nil
 	n.log.truncate(written)
 }

@@ -1,10 +1,6 @@
 package multipaxos
 
-import (
-	"slices"
-
-	"github.com/tenet-go/tenet/machine"
-)
+import "github.com/tenet-go/tenet/machine"
 
 // heartbeatTimeout tells all followers that the leader is there (action
 // HeartbeatTimeout in spec/multipaxos/MultiPaxos.tla).
@@ -25,7 +21,7 @@ func (n *Node) heartbeat(out *machine.Output) {
 		f.late = f.sending == Replicate && f.next > f.match+1
 		n.sendAccept(f, nil, out)
 	}
-	n.sendAll(Heartbeat{n.promised, n.lead.round, true}, 0, out)
+	n.sendAll(Heartbeat{n.promised, n.lead.reads.Round, true}, 0, out)
 	out.SetTimer(HeartbeatTimer)
 }
 
@@ -67,20 +63,4 @@ func (n *Node) handleHeartbeatResponse(from machine.NodeID, m HeartbeatResponse,
 	}
 	n.extendLease()
 	n.confirmReads(out)
-}
-
-// beginRound begins a new round if there are reads that have no round yet, and
-// assigns them to it. It reports whether there were any.
-func (n *Node) beginRound() bool {
-	l := n.lead
-	if !slices.ContainsFunc(l.reads, func(r read) bool { return r.round == 0 }) {
-		return false
-	}
-	l.round++
-	for i := range l.reads {
-		if l.reads[i].round == 0 {
-			l.reads[i].round = l.round
-		}
-	}
-	return true
 }

@@ -86,7 +86,7 @@ func (n *Node) Round() uint64 {
 	if n.lead == nil {
 		return 0
 	}
-	return n.lead.round
+	return n.lead.reads.Round
 }
 
 // Accepted returns the acceptors whose votes in its ballot a leader has counted
@@ -178,9 +178,9 @@ func (n *Node) Reads() []PendingRead {
 	if n.lead == nil {
 		return nil
 	}
-	reads := make([]PendingRead, len(n.lead.reads))
-	for i, r := range n.lead.reads {
-		reads[i] = PendingRead{r.id, r.from, r.index, r.round}
+	reads := make([]PendingRead, len(n.lead.reads.Waiting))
+	for i, r := range n.lead.reads.Waiting {
+		reads[i] = PendingRead(r)
 	}
 	return reads
 }

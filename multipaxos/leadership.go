@@ -3,6 +3,7 @@ package multipaxos
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
@@ -17,8 +18,7 @@ type leadership struct {
 	written   Index      // later entries are neither written nor sent
 	stable    Index      // up to where the leader's own votes are durable
 	tally     tally
-	round     uint64
-	reads     []read
+	reads     pending.Reads
 	followers []follower // all other nodes, in order
 	transfer  transfer
 	change    change
@@ -26,14 +26,6 @@ type leadership struct {
 
 	members []replog.Member // the followers and the leader, for the host
 	waiting int             // bytes of entries that are not chosen; follows from log and chosen
-}
-
-// read is a read that waits for its answer.
-type read struct {
-	id    machine.RequestID
-	from  machine.NodeID // the node that has asked: the leader itself for its own clients
-	index Index          // must be chosen first
-	round uint64         // must be answered by a quorum first; 0 if the read has none yet
 }
 
 // follower returns what the leader knows of a node. It must be another one of the
@@ -55,7 +47,7 @@ func (l *leadership) clone() *leadership {
 		return nil
 	}
 	c := *l
-	c.tally, c.reads, c.followers = l.tally.clone(), slices.Clone(l.reads), slices.Clone(l.followers)
+	c.tally, c.reads, c.followers = l.tally.clone(), l.reads.Clone(), slices.Clone(l.followers)
 	return &c
 }
 
@@ -64,12 +56,8 @@ func (l *leadership) appendTo(b []byte) []byte {
 		return append(b, 0)
 	}
 	b = append(b, 1)
-	for _, v := range [...]uint64{l.start, l.written, l.stable, l.round, uint64(l.transfer.id), uint64(l.transfer.to), uint64(len(l.reads))} {
-		b = wire.AppendUint(b, v)
-	}
-	for _, r := range l.reads {
-		b = wire.AppendUint(wire.AppendUint(wire.AppendUint(wire.AppendUint(b, r.id), r.from), r.index), r.round)
-	}
+	b = wire.AppendUints(b, l.start, l.written, l.stable, l.reads.Round, uint64(l.transfer.id), uint64(l.transfer.to), uint64(len(l.reads.Waiting)))
+	b = l.reads.AppendWaiting(b)
 	b = l.lease.appendTo(l.change.AppendTo(wire.AppendUint(wire.AppendUint(b, l.stop), l.change.id)))
 	b = wire.AppendUint(b, uint64(len(l.followers)))
 	for i := range l.followers {

@@ -98,8 +98,8 @@ func (n *Node) askForLease() {
 	if n.config.lease == 0 || l.lease.Round != 0 {
 		return
 	}
-	l.round++
-	l.lease.Round, l.lease.Next = l.round, n.now+n.config.lease-n.config.drift
+	l.reads.Round++
+	l.lease.Round, l.lease.Next = l.reads.Round, n.now+n.config.lease-n.config.drift
 	n.extendLease()
 }
 

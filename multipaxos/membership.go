@@ -59,7 +59,7 @@ func (n *Node) changeMembers(id machine.RequestID, op Change, out *machine.Outpu
 	for i := range n.lead.followers {
 		if f := &n.lead.followers[i]; f.self == 0 {
 			f.goal = n.chosen
-			n.send(f.id, Heartbeat{n.promised, n.lead.round, true}, out)
+			n.send(f.id, Heartbeat{n.promised, n.lead.reads.Round, true}, out)
 		}
 	}
 }

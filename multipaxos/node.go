@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
@@ -74,10 +75,8 @@ type batch struct {
 	written  Index // up to where a leader's votes are durable then, 0 if the node did not lead
 }
 
-// waits is the After of effects that wait for everything written so far,
-// including the records of the same step. The method write replaces it with a
-// number.
-const waits = ^machine.Seq(0)
+// waits is the After of effects that wait for everything written so far.
+const waits = pending.AllWrites
 
 // Step gives the node an input, either as a value or as a pointer. The host may
 // reuse the memory behind the pointer, which saves an allocation for each input.
@@ -227,17 +226,7 @@ func (n *Node) write(out *machine.Output) {
 		}
 		n.batches = append(n.batches, b)
 	}
-	last := n.journal.Last()
-	for i := range out.Sends {
-		if out.Sends[i].After == waits {
-			out.Sends[i].After = last
-		}
-	}
-	for i := range out.Replies {
-		if out.Replies[i].After == waits {
-			out.Replies[i].After = last
-		}
-	}
+	pending.Resolve(out, n.journal.Last())
 }
 
 // persist notes that the oldest batch is durable (action Persist in

@@ -16,17 +16,11 @@ func (n *Node) propose(id machine.RequestID, data string, out *machine.Output) {
 	n.proposals = append(n.proposals, Proposal{n.log.last(), n.promised.Round, id})
 }
 
-// reserve makes room for that many proposals. Parts of the queue are handed to the
-// host together with their memory, so the queue would not grow with its use.
-// reserve makes it large at once instead.
+// reserve makes room for that many proposals and their entries.
 func (n *Node) reserve(proposals int) {
-	if cap(n.proposals)-len(n.proposals) < proposals {
-		n.proposals = slices.Grow(n.proposals, max(proposals, len(n.proposals), leastProposals))
-	}
+	proposalQueue.Reserve(&n.proposals, proposals)
 	n.log.entries = slices.Grow(n.log.entries, proposals)
 }
-
-const leastProposals = 64
 
 // flush votes for the entries that were added since the last flush, and sends
 // them (PMS, phase 2a; action Flush in spec/multipaxos/MultiPaxos.tla). The
@@ -44,8 +38,8 @@ func (n *Node) flush(out *machine.Output) {
 		out.Records = append(out.Records, Voted{Votes{n.promised, l.written + 1, entries}, n.chosen})
 		l.written = n.log.last()
 	}
-	if n.beginRound() {
-		n.sendAll(Heartbeat{n.promised, l.round, false}, 0, out)
+	if n.lead.reads.BeginRound() {
+		n.sendAll(Heartbeat{n.promised, l.reads.Round, false}, 0, out)
 		acts = true
 	}
 	for i := range l.followers {

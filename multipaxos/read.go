@@ -1,6 +1,9 @@
 package multipaxos
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"github.com/tenet-go/tenet/internal/pending"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // read notes a read. It is answered when the node is sure that it still leads
 // (action Read in spec/multipaxos/MultiPaxos.tla).
@@ -39,7 +42,7 @@ func (n *Node) handleReadRequest(from machine.NodeID, m ReadRequest, out *machin
 // waitForRound notes a read. What was applied anywhere before it is in the slots
 // that the leader knows to be chosen, or that phase 1 has found.
 func (n *Node) waitForRound(id machine.RequestID, from machine.NodeID) {
-	n.lead.reads = append(n.lead.reads, read{id, from, max(n.chosen, n.lead.start), 0})
+	n.lead.reads.Add(id, from, max(n.chosen, n.lead.start))
 }
 
 // handleReadResponse passes the leader's answer on (action HandleReadResponse in
@@ -52,22 +55,13 @@ func (n *Node) handleReadResponse(m ReadResponse, out *machine.Output) {
 // confirmReads answers the reads whose slot is chosen and whose round a quorum of
 // phase 2 has answered: only rounds that began after the read count.
 func (n *Node) confirmReads(out *machine.Output) {
-	l := n.lead
-	if len(l.reads) == 0 {
-		return
-	}
-	waiting := l.reads[:0]
-	for _, r := range l.reads {
-		switch {
-		case r.round == 0 || r.index > n.chosen || !n.confirmed(r.round):
-			waiting = append(waiting, r)
-		case r.from == n.id:
-			out.Reply(r.id, ReadAt{r.index}, 0)
-		default:
-			n.send(r.from, ReadResponse{r.id, r.index}, out)
+	n.lead.reads.Serve(n.chosen, n.confirmed, func(r pending.Read) {
+		if r.From == n.id {
+			out.Reply(r.ID, ReadAt{r.Index}, 0)
+		} else {
+			n.send(r.From, ReadResponse{r.ID, r.Index}, out)
 		}
-	}
-	l.reads = waiting
+	})
 }
 
 // confirmed reports whether a quorum of phase 2 has answered a round or a later

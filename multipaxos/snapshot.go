@@ -3,6 +3,7 @@ package multipaxos
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -78,8 +79,7 @@ func (n *Node) handleSnapshotRequest(from machine.NodeID, m SnapshotRequest, out
 
 // possible reports whether a leader can have sent m.
 func (m SnapshotRequest) possible() bool {
-	s := m.Snapshot
-	return s.Index > 0 && m.Offset <= s.Size && m.Length <= s.Size-m.Offset && (m.Length > 0 || s.Size == 0) && fits(m.Roster, s.Index)
+	return pending.ValidChunk(m.Part()) && fits(m.Roster, m.Snapshot.Index)
 }
 
 // install puts a snapshot in the place of the votes up to its index. What was
@@ -93,15 +93,7 @@ func (n *Node) install(s machine.Blob, roster string, out *machine.Output) {
 	n.snapshotRoster = roster
 	n.adopt(n.config.first.or(roster), out)
 	out.Apply(RestoreSnapshot{s}, 0)
-	var waiting []Proposal
-	for _, p := range n.proposals {
-		if n.decided(p) {
-			out.Reply(p.ID, Unknown{}, 0)
-		} else {
-			waiting = append(waiting, p)
-		}
-	}
-	n.proposals = waiting
+	proposalQueue.Abandon(&n.proposals, s.Index, out)
 }
 
 // handleSnapshotResponse continues with the chunk that the follower wants (action

@@ -15,7 +15,7 @@ type transfer struct {
 func (n *Node) transferLeadership(id machine.RequestID, op TransferLeadership, out *machine.Output) {
 	out.Action = ActionTransferLeadership
 	n.lead.transfer = transfer{id, op.To}
-	n.sendAll(Heartbeat{n.promised, n.lead.round, true}, 0, out)
+	n.sendAll(Heartbeat{n.promised, n.lead.reads.Round, true}, 0, out)
 	out.SetTimer(QuorumTimer)
 }
 

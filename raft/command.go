@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -30,6 +31,14 @@ type Proposal struct {
 	Index Index
 	Term  Term
 	ID    machine.RequestID
+}
+
+// proposalQueue has the operations on Node.proposals.
+var proposalQueue = pending.Proposals[Proposal]{
+	Of: func(p Proposal) pending.Proposal {
+		return pending.Proposal{Index: p.Index, Term: uint64(p.Term), ID: p.ID}
+	},
+	NotApplied: NotApplied{}, Unknown: Unknown{},
 }
 
 func (c ApplyEntries) String() string {

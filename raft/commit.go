@@ -47,47 +47,8 @@ func (n *Node) commit(index Index, out *machine.Output) {
 	entries := n.log.between(n.commitIndex+1, index)
 	first := n.commitIndex + 1
 	n.commitIndex = index
-	out.Apply(ApplyEntries{first, entries, n.settle(out)}, 0)
+	out.Apply(ApplyEntries{first, entries, proposalQueue.Settle(&n.proposals, index, n.applied, out)}, 0)
 }
 
-// settle removes the proposals whose outcome is known, because the entry at
-// their index is committed. It returns the proposals that were committed, and
-// answers the others with NotApplied. Until its index is committed, a proposal
-// stays: another leader may still commit it, even if it was removed from this
-// log.
-func (n *Node) settle(out *machine.Output) []Proposal {
-	settled := 0
-	for settled < len(n.proposals) && n.decided(n.proposals[settled]) && n.applied(n.proposals[settled]) {
-		settled++
-	}
-	applied := n.proposals[:settled:settled]
-	n.proposals = n.proposals[settled:]
-	for _, p := range n.proposals {
-		if n.decided(p) {
-			return n.settleEach(applied, out)
-		}
-	}
-	return applied
-}
-
-// settleEach does the same for proposals of several terms, where the ones with
-// a known outcome need not come first.
-func (n *Node) settleEach(applied []Proposal, out *machine.Output) []Proposal {
-	var waiting []Proposal
-	for _, p := range n.proposals {
-		switch {
-		case !n.decided(p):
-			waiting = append(waiting, p)
-		case n.applied(p):
-			applied = append(applied, p)
-		default:
-			out.Reply(p.ID, NotApplied{}, 0)
-		}
-	}
-	n.proposals = waiting
-	return applied
-}
-
-func (n *Node) decided(p Proposal) bool { return p.Index <= n.commitIndex }
-
+// applied reports whether the entry at the proposal's index is its own.
 func (n *Node) applied(p Proposal) bool { return n.log.matches(p.Index, p.Term) }

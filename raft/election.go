@@ -256,22 +256,12 @@ func (n *Node) abdicate(out *machine.Output) {
 	n.answerChange(Unknown{}, out)
 	out.StopTimer(HeartbeatTimer)
 	out.StopTimer(QuorumTimer)
-	for _, r := range n.lead.reads {
-		if r.from == n.id {
-			out.Reply(r.id, ReadFailed{}, 0)
-		}
-	}
+	n.lead.reads.Fail(n.id, ReadFailed{}, out)
 	if id := n.lead.transfer.id; id != 0 {
 		out.Reply(id, LeadershipTransferred{}, 0)
 	}
-	written, kept := n.lead.written, len(n.proposals)
-	for kept > 0 && n.proposals[kept-1].Index > written && n.proposals[kept-1].Term == n.currentTerm {
-		kept--
-	}
-	for _, p := range n.proposals[kept:] {
-		out.Reply(p.ID, NotApplied{}, 0)
-	}
-	n.proposals = slices.Clip(n.proposals[:kept])
+	written := n.lead.written
+	proposalQueue.DropUnwritten(&n.proposals, uint64(n.currentTerm), written, out)
 	n.lead = nil
 	n.log.truncate(written)
 	n.members = n.members.at(written)

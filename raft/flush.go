@@ -21,7 +21,7 @@ func (n *Node) flush(out *machine.Output) {
 		l.written = n.log.last()
 		n.stampLease()
 	}
-	if n.beginRound() {
+	if n.lead.reads.BeginRound() {
 		n.sendHeartbeats(out)
 		acts = true
 	}

@@ -1,10 +1,6 @@
 package raft
 
-import (
-	"slices"
-
-	"github.com/tenet-go/tenet/machine"
-)
+import "github.com/tenet-go/tenet/machine"
 
 // heartbeatTimeout tells all followers that the leader is there (Raft §5.2;
 // action HeartbeatTimeout in spec/raft/Raft.tla). Their answers show which
@@ -28,7 +24,7 @@ func (n *Node) heartbeatTimeout(out *machine.Output) {
 		n.lookForSnapshot(f)
 		n.tell(f, out)
 	}
-	if n.config.CheckQuorum || len(n.lead.reads) > 0 {
+	if n.config.CheckQuorum || len(n.lead.reads.Waiting) > 0 {
 		n.sendHeartbeats(out)
 	}
 	out.SetTimer(HeartbeatTimer)
@@ -36,7 +32,7 @@ func (n *Node) heartbeatTimeout(out *machine.Output) {
 
 // sendHeartbeats asks all followers whether they still follow the leader.
 func (n *Node) sendHeartbeats(out *machine.Output) {
-	var m machine.Message = Heartbeat{n.currentTerm, n.lead.round}
+	var m machine.Message = Heartbeat{n.currentTerm, n.lead.reads.Round}
 	for i := range n.lead.followers {
 		n.send(n.lead.followers[i].ID, m, out)
 	}
@@ -80,20 +76,4 @@ func (n *Node) handleHeartbeatResponse(from machine.NodeID, m HeartbeatResponse,
 	f.Active = n.config.CheckQuorum
 	f.Round = max(f.Round, m.Round)
 	n.confirmReads(out)
-}
-
-// beginRound begins a new round if there are reads that have no round yet, and
-// assigns them to it. It reports whether there were any.
-func (n *Node) beginRound() bool {
-	l := n.lead
-	if !slices.ContainsFunc(l.reads, func(r read) bool { return r.round == 0 }) {
-		return false
-	}
-	l.round++
-	for i := range l.reads {
-		if l.reads[i].round == 0 {
-			l.reads[i].round = l.round
-		}
-	}
-	return true
 }

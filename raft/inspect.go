@@ -80,7 +80,7 @@ func (n *Node) Round() uint64 {
 	if n.lead == nil {
 		return 0
 	}
-	return n.lead.round
+	return n.lead.reads.Round
 }
 
 // Followers returns what a leader knows of the other members, in the order of
@@ -123,9 +123,9 @@ func (n *Node) Reads() []PendingRead {
 	if n.lead == nil {
 		return nil
 	}
-	reads := make([]PendingRead, len(n.lead.reads))
-	for i, r := range n.lead.reads {
-		reads[i] = PendingRead{r.id, r.from, r.index, r.round}
+	reads := make([]PendingRead, len(n.lead.reads.Waiting))
+	for i, r := range n.lead.reads.Waiting {
+		reads[i] = PendingRead(r)
 	}
 	return reads
 }

@@ -2,8 +2,8 @@ package raft
 
 import (
 	"encoding/binary"
-	"slices"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
@@ -14,8 +14,7 @@ type leadership struct {
 	start     Index // of its no-op
 	written   Index // later entries are neither written nor sent
 	stable    Index // up to where the leader's own log is durable
-	round     uint64
-	reads     []read
+	reads     pending.Reads
 	followers []progress.Follower // all other members, in order
 	transfer  transfer
 
@@ -26,14 +25,6 @@ type leadership struct {
 	idle         uint8 // quorum timeouts since the last work, with Config.Quiet
 
 	uncommitted int // bytes of entries that are not committed; follows from log and commit index
-}
-
-// read is a read that waits for its answer.
-type read struct {
-	id    machine.RequestID
-	from  machine.NodeID // the node that has asked: the leader itself for its own clients
-	index Index          // must be committed first
-	round uint64         // must be answered by a quorum first; 0 if the read has none yet
 }
 
 // follower returns what the leader knows of a node, or nil if it is not another
@@ -52,7 +43,7 @@ func (l *leadership) clone() *leadership {
 		return nil
 	}
 	c := *l
-	c.reads = slices.Clone(l.reads)
+	c.reads = l.reads.Clone()
 	c.followers = make([]progress.Follower, len(l.followers))
 	for i := range l.followers {
 		c.followers[i] = l.followers[i].Clone()
@@ -65,19 +56,11 @@ func (l *leadership) appendTo(b []byte) []byte {
 		return append(b, 0)
 	}
 	b = append(b, 1)
-	for _, v := range [...]uint64{l.start, l.written, l.stable, l.round, uint64(len(l.reads))} {
-		b = binary.AppendUvarint(b, v)
-	}
+	b = wire.AppendUints(b, l.start, l.written, l.stable, l.reads.Round, uint64(len(l.reads.Waiting)))
 	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(l.transfer.id)), uint64(l.transfer.to))
-	for _, r := range l.reads {
-		for _, v := range [...]uint64{uint64(r.id), uint64(r.from), r.index, r.round} {
-			b = binary.AppendUvarint(b, v)
-		}
-	}
+	b = l.reads.AppendWaiting(b)
 	b = wire.AppendBool(append(b, l.idle), l.reliance.On)
-	for _, v := range [...]uint64{uint64(l.change), l.reliance.Due, uint64(l.lease.Until), uint64(l.lease.Next), l.lease.Index, uint64(len(l.readmissions))} {
-		b = binary.AppendUvarint(b, v)
-	}
+	b = wire.AppendUints(b, uint64(l.change), l.reliance.Due, uint64(l.lease.Until), uint64(l.lease.Next), l.lease.Index, uint64(len(l.readmissions)))
 	for _, r := range l.readmissions {
 		b = wire.AppendUint(wire.AppendUint(wire.AppendUint(b, r.Node), r.Nonce), r.Index)
 	}
@@ -89,9 +72,7 @@ func (l *leadership) appendTo(b []byte) []byte {
 
 func appendFollower(b []byte, f *progress.Follower) []byte {
 	b = wire.AppendBool(wire.AppendBool(wire.AppendBool(wire.AppendBool(append(b, byte(f.State)), f.Paused), f.CommitSent), f.Active), f.Stalled)
-	for _, v := range [...]uint64{f.Match, f.Next, f.Offset, f.Round, uint64(f.Inflight.Len())} {
-		b = binary.AppendUvarint(b, v)
-	}
+	b = wire.AppendUints(b, f.Match, f.Next, f.Offset, f.Round, uint64(f.Inflight.Len()))
 	for i := range f.Inflight.Len() {
 		b = binary.AppendUvarint(b, f.Inflight.Last(i))
 		b = binary.AppendUvarint(b, uint64(f.Inflight.Bytes(i)))

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"math"
 	"slices"
 
 	"github.com/tenet-go/tenet/machine"
@@ -182,10 +183,7 @@ func (n *Node) handleDismissal(out *machine.Output) {
 func (n *Node) leave(out *machine.Output) {
 	n.becomeFollower(n.currentTerm, None, out)
 	out.StopTimer(ElectionTimer)
-	for _, p := range n.proposals {
-		out.Reply(p.ID, Unknown{}, 0)
-	}
-	n.proposals = nil
+	proposalQueue.Abandon(&n.proposals, math.MaxUint64, out)
 	n.stand(Standing{Removed: true}, out)
 }
 

@@ -12,7 +12,7 @@ type pacer struct{ n *Node }
 func (p pacer) Sending(to machine.NodeID, m machine.Message) bool {
 	h, ok := m.(Heartbeat)
 	l := p.n.lead
-	if !ok || l == nil || len(l.reads) == 0 {
+	if !ok || l == nil || len(l.reads.Waiting) == 0 {
 		return false
 	}
 	prompt := func(id machine.NodeID) bool {

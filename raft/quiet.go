@@ -15,7 +15,7 @@ const idleTimeouts = 2
 func (n *Node) maySleep() bool {
 	l := n.lead
 	behind := func(f progress.Follower) bool { return f.Match < n.log.last() }
-	return l.idle == idleTimeouts && n.commitIndex == n.log.last() && len(l.reads) == 0 &&
+	return l.idle == idleTimeouts && n.commitIndex == n.log.last() && len(l.reads.Waiting) == 0 &&
 		n.takesEntries() && !slices.ContainsFunc(l.followers, behind)
 }
 

@@ -1,6 +1,9 @@
 package raft
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"github.com/tenet-go/tenet/internal/pending"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // read notes a read. It is answered when the node is sure that it still leads
 // (ReadIndex, thesis §6.4; action Read in spec/raft/Raft.tla).
@@ -37,7 +40,7 @@ func (n *Node) handleReadRequest(from machine.NodeID, m ReadRequest, out *machin
 // then, everything that was acknowledged before the read is committed, too (R05
 // in docs/scenarios.md).
 func (n *Node) waitForRound(id machine.RequestID, from machine.NodeID) {
-	n.lead.reads = append(n.lead.reads, read{id, from, max(n.commitIndex, n.lead.start), 0})
+	n.lead.reads.Add(id, from, max(n.commitIndex, n.lead.start))
 }
 
 // handleReadResponse passes the leader's answer on (thesis §6.4; action
@@ -52,25 +55,20 @@ func (n *Node) handleReadResponse(m ReadResponse, out *machine.Output) {
 // §6.4, R06 in docs/scenarios.md).
 func (n *Node) confirmReads(out *machine.Output) {
 	l := n.lead
-	if len(l.reads) == 0 {
+	if len(l.reads.Waiting) == 0 {
 		return
 	}
 	confirmed := n.quorum().Committed(func(id machine.NodeID) uint64 {
 		if f := l.follower(id); f != nil {
 			return f.Round
 		}
-		return l.round
+		return l.reads.Round
 	})
-	waiting := l.reads[:0]
-	for _, r := range l.reads {
-		switch {
-		case r.round == 0 || r.round > confirmed || r.index > n.commitIndex:
-			waiting = append(waiting, r)
-		case r.from == n.id:
-			out.Reply(r.id, ReadAt{r.index}, 0)
-		default:
-			n.send(r.from, ReadResponse{r.id, r.index}, out)
+	l.reads.Serve(n.commitIndex, func(round uint64) bool { return round <= confirmed }, func(r pending.Read) {
+		if r.From == n.id {
+			out.Reply(r.ID, ReadAt{r.Index}, 0)
+		} else {
+			n.send(r.From, ReadResponse{r.ID, r.Index}, out)
 		}
-	}
-	l.reads = waiting
+	})
 }

@@ -15,17 +15,11 @@ func (n *Node) propose(id machine.RequestID, data string, out *machine.Output) {
 	n.proposals = append(n.proposals, Proposal{n.log.last(), n.currentTerm, id})
 }
 
-// reserve makes room for that many proposals. Parts of the queue are handed to
-// the host together with their memory, so the queue would not grow with its
-// use. reserve makes it large at once instead.
+// reserve makes room for that many proposals and their entries.
 func (n *Node) reserve(proposals int) {
-	if cap(n.proposals)-len(n.proposals) < proposals {
-		n.proposals = slices.Grow(n.proposals, max(proposals, len(n.proposals), leastProposals))
-	}
+	proposalQueue.Reserve(&n.proposals, proposals)
 	n.log.entries = slices.Grow(n.log.entries, proposals)
 }
-
-const leastProposals = 64
 
 // add appends an entry to the leader's log.
 func (n *Node) add(e Entry) {

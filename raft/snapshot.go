@@ -3,6 +3,7 @@ package raft
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
 )
@@ -83,8 +84,7 @@ func (n *Node) handleSnapshotRequest(from machine.NodeID, m SnapshotRequest, out
 // possible reports whether a leader can have sent m.
 func (m *SnapshotRequest) possible() bool {
 	s := &m.Snapshot
-	return s.Index > 0 && s.Term > 0 && s.Term <= m.Term && m.Offset <= s.Size && m.Length <= s.Size-m.Offset &&
-		(m.Length > 0 || s.Size == 0) && s.check() == nil
+	return pending.ValidChunk(m.Part()) && s.Term > 0 && s.Term <= m.Term && s.check() == nil
 }
 
 // install replaces the log up to the snapshot's last entry with the snapshot,
@@ -102,15 +102,7 @@ func (n *Node) install(s SnapshotMeta, out *machine.Output) {
 	if !s.Bare {
 		out.Apply(RestoreSnapshot{s}, 0)
 	}
-	var waiting []Proposal
-	for _, p := range n.proposals {
-		if n.decided(p) {
-			out.Reply(p.ID, Unknown{}, 0)
-		} else {
-			waiting = append(waiting, p)
-		}
-	}
-	n.proposals = waiting
+	proposalQueue.Abandon(&n.proposals, s.Index, out)
 }
 
 // handleSnapshotResponse continues with the chunk that the follower wants

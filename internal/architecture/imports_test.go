@@ -19,7 +19,7 @@ var (
 	foundations = []string{"quorum", "clock"}
 	// coreParts are the internal packages that hold code of several cores. They
 	// are as pure as the cores.
-	coreParts = []string{"internal/wire"}
+	coreParts = []string{"internal/wire", "internal/pending"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users. They are not part of the core.
 	hosted = []string{"counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/shard/workload"}

@@ -18,10 +18,11 @@ import (
 // Evidence returns everything that tools need to know about Multi-Paxos.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:  "multipaxos",
-		Title: "Multi-Paxos: a replicated log, with flexible quorums",
-		Codec: multipaxos.Codec{},
-		Drawn: func() (*explore.System, error) { return System(broad) },
+		Name:     "multipaxos",
+		Title:    "Multi-Paxos: a replicated log, with flexible quorums",
+		Codec:    multipaxos.Codec{},
+		Packages: []string{"multipaxos", "internal/pending"},
+		Drawn:    func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{

@@ -15,7 +15,7 @@ func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "raft",
 		Title:    "Raft: elections, replication, reads, snapshots, members and leases",
-		Packages: []string{"raft", "raft/quorum", "raft/progress"},
+		Packages: []string{"raft", "raft/quorum", "raft/progress", "internal/pending"},
 		Codec:    raft.Codec{},
 		Drawn:    func() (*explore.System, error) { return System(broad) },
 		Specification: evidence.Specification{
