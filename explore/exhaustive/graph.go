@@ -3,8 +3,10 @@ package exhaustive
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/scc"
 )
 
 // graph holds the worlds in which a property of the kind Eventually does not
@@ -155,67 +157,18 @@ func (g *graph) ended(at uint32) bool {
 	return true
 }
 
-// components returns the strongly connected components (Tarjan 1972, without
-// recursion).
-func (g *graph) components() [][]uint32 {
-	type visit struct {
-		world uint32
-		next  uint64
-	}
-	var (
-		all     [][]uint32
-		stack   []uint32
-		path    []visit
-		order   = make([]uint32, len(g.fps)) // of discovery, from 1
-		low     = make([]uint32, len(g.fps))
-		onStack = make([]bool, len(g.fps))
-		count   uint32
-	)
-	enter := func(w uint32) {
-		count++
-		order[w], low[w], onStack[w] = count, count, true
-		stack = append(stack, w)
-		path = append(path, visit{w, g.first[w]})
-	}
-	root := uint32(0)
-	for {
-		for ; len(path) == 0 && int(root) < len(g.fps); root++ {
-			if order[root] == 0 {
-				enter(root)
+// components returns the strongly connected components, each after all that it
+// can reach.
+func (g *graph) components() (all [][]uint32) {
+	search := scc.Graph[uint32, []transition]{Len: len(g.fps), Edges: g.from, Next: func(rest *[]transition) (uint32, bool) {
+		for len(*rest) > 0 {
+			to := (*rest)[0].to
+			if *rest = (*rest)[1:]; to != outside {
+				return to, true
 			}
 		}
-		if len(path) == 0 {
-			return all
-		}
-		v := &path[len(path)-1]
-		if v.next < g.first[v.world+1] {
-			to := g.edges[v.next].to
-			v.next++
-			switch {
-			case to == outside:
-			case order[to] == 0:
-				enter(to)
-			case onStack[to]:
-				low[v.world] = min(low[v.world], order[to])
-			}
-			continue
-		}
-		w := v.world
-		path = path[:len(path)-1]
-		if len(path) > 0 {
-			above := path[len(path)-1].world
-			low[above] = min(low[above], low[w])
-		}
-		if low[w] != order[w] {
-			continue
-		}
-		at := len(stack)
-		for done := false; !done; {
-			at--
-			onStack[stack[at]] = false
-			done = stack[at] == w
-		}
-		all = append(all, append([]uint32(nil), stack[at:]...))
-		stack = stack[:at]
-	}
+		return 0, false
+	}}
+	_ = search.Components(context.Background(), nil, func(c []uint32) { all = append(all, slices.Clone(c)) }) // this context never ends
+	return all
 }

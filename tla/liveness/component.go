@@ -3,6 +3,8 @@ package liveness
 import (
 	"context"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/scc"
 )
 
 // duty says that a loop with an edge that asks must have an edge that answers. It
@@ -51,48 +53,36 @@ func fairComponent(ctx context.Context, edges []edge, duties []duty) []edge {
 	return nil
 }
 
-// components returns the edges inside of each strongly connected component, in
-// their order. It is Tarjan's algorithm, with a stack of its own.
+// components returns the edges inside each strongly connected component, in
+// their order, or nil if ctx ends.
 func components(ctx context.Context, edges []edge) (all [][]edge) {
-	type visit struct {
-		node, low int
-		rest      []edge
-	}
-	out, index, root := leaving(edges), map[int]int{}, map[int]int{}
-	var path []visit
-	var open []int // visited, and without a root
-	enter := func(n int) {
-		index[n] = len(index) + 1
-		path, open = append(path, visit{n, index[n], out[n]}), append(open, n)
-	}
+	// Vertex 0 stands for all nodes without outgoing edges, which are on no cycle.
+	by, vertex, out := leaving(edges), map[int]int32{}, [][]edge{nil}
 	for _, e := range edges {
-		if index[e.from] == 0 {
-			enter(e.from)
-		}
-		for len(path) > 0 {
-			switch v := &path[len(path)-1]; {
-			case ctx.Err() != nil:
-				return nil
-			case len(v.rest) > 0:
-				to := v.rest[0].to
-				if v.rest = v.rest[1:]; index[to] == 0 {
-					enter(to)
-				} else if root[to] == 0 {
-					v.low = min(v.low, index[to])
-				}
-			case v.low < index[v.node]:
-				path = path[:len(path)-1]
-				path[len(path)-1].low = min(path[len(path)-1].low, v.low)
-			default:
-				for path = path[:len(path)-1]; root[v.node] == 0; open = open[:len(open)-1] {
-					root[open[len(open)-1]] = v.low
-				}
-			}
+		if vertex[e.from] == 0 {
+			vertex[e.from], out = int32(len(out)), append(out, by[e.from])
 		}
 	}
-	places := map[int]int{}
+	search := scc.Graph[int32, []edge]{Len: len(out), Edges: func(v int32) []edge { return out[v] }, Next: func(rest *[]edge) (int32, bool) {
+		if len(*rest) == 0 {
+			return 0, false
+		}
+		to := (*rest)[0].to
+		*rest = (*rest)[1:]
+		return vertex[to], true
+	}}
+	root := make([]int32, len(out))
+	err := search.Components(ctx, nil, func(component []int32) {
+		for _, v := range component {
+			root[v] = component[0]
+		}
+	})
+	if err != nil || ctx.Err() != nil {
+		return nil
+	}
+	places := map[int32]int{}
 	for _, e := range edges {
-		if r := root[e.from]; r == root[e.to] {
+		if r := root[vertex[e.from]]; r == root[vertex[e.to]] {
 			if _, known := places[r]; !known {
 				places[r], all = len(all), append(all, nil)
 			}

@@ -3,6 +3,8 @@ package saturate
 import (
 	"context"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/scc"
 )
 
 // sorted is the commit order as far as there is one.
@@ -24,19 +26,24 @@ const patience = 1 << 14
 // near that of the places in the sessions. These are good guesses of the commit
 // order.
 func (g *graph) sort(ctx context.Context) (*sorted, error) {
-	s := &sorter{g: g, index: make([]int32, g.total), low: make([]int32, g.total)}
-	s.order, s.rank = make([]int32, 0, g.total), make([]int32, g.total)
-	for _, v := range g.roots() {
-		if s.index[v] == 0 {
-			if err := s.visit(ctx, v); err != nil {
-				return nil, err
-			}
+	s := &sorted{order: make([]int32, 0, g.total), rank: make([]int32, g.total)}
+	predecessors := scc.Graph[int32, cursor]{Len: int(g.total), Edges: g.cursor, Next: func(c *cursor) (int32, bool) {
+		u := g.next(c)
+		return u, u != none
+	}}
+	err := predecessors.Components(ctx, g.roots(), func(part []int32) {
+		s.order = append(s.order, part...)
+		if len(part) > 1 {
+			s.knots = append(s.knots, slices.Clone(part))
 		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	for i, v := range s.order {
 		s.rank[v] = int32(i)
 	}
-	return &s.sorted, nil
+	return s, nil
 }
 
 func (g *graph) roots() []int32 {
@@ -67,66 +74,4 @@ func (g *graph) roots() []int32 {
 		roots[v] = v
 	}
 	return roots
-}
-
-type sorter struct {
-	sorted
-	g          *graph
-	index, low []int32 // from 1; low is 0 for vertices that are done
-	count      int32
-	path       []cursor // of the search
-	open       []int32  // vertices that are not done
-}
-
-func (s *sorter) visit(ctx context.Context, root int32) error {
-	s.enter(root)
-	for len(s.path) > 0 {
-		c := &s.path[len(s.path)-1]
-		v := c.vertex
-		if u := s.g.next(c); u != none {
-			switch {
-			case s.index[u] == 0:
-				s.enter(u)
-				if s.count%patience == 0 && ctx.Err() != nil {
-					return ctx.Err()
-				}
-			case s.low[u] != 0:
-				s.low[v] = min(s.low[v], s.index[u])
-			}
-			continue
-		}
-		s.path = s.path[:len(s.path)-1]
-		if len(s.path) > 0 {
-			parent := s.path[len(s.path)-1].vertex
-			s.low[parent] = min(s.low[parent], s.low[v])
-		}
-		if s.low[v] == s.index[v] {
-			s.close(v)
-		}
-	}
-	return nil
-}
-
-func (s *sorter) enter(v int32) {
-	s.count++
-	s.index[v], s.low[v] = s.count, s.count
-	s.path = append(s.path, s.g.cursor(v))
-	s.open = append(s.open, v)
-}
-
-// close ends the part whose first vertex is v.
-func (s *sorter) close(v int32) {
-	i := len(s.open) - 1
-	for s.open[i] != v {
-		i--
-	}
-	part := s.open[i:]
-	s.open = s.open[:i]
-	for _, u := range part {
-		s.low[u] = 0
-	}
-	s.order = append(s.order, part...)
-	if len(part) > 1 {
-		s.knots = append(s.knots, slices.Clone(part))
-	}
 }

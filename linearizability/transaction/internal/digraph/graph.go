@@ -1,6 +1,11 @@
 package digraph
 
-import "slices"
+import (
+	"context"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/scc"
+)
 
 // Graph is a directed graph of nodes numbered from 0, with the edges of each
 // node in one run: those of node v lead to To[At[v]:At[v+1]].
@@ -36,77 +41,28 @@ func New(n int, from, to []int32) (g *Graph, edges []int32) {
 
 // Components returns the strongly connected component of each node, and their
 // number. An edge from one component to another leads to a smaller number, so
-// that the components from the last to the first are in topological order
-// (Tarjan, SIAM J. Comput. 1972).
+// the components from the last to the first are in topological order.
 func (g *Graph) Components() (component []int32, count int32) {
-	t := tarjan{graph: g, component: make([]int32, g.Len()), index: make([]int32, g.Len()), next: make([]int32, g.Len())}
-	copy(t.next, g.At)
-	for v := range int32(g.Len()) {
-		if t.index[v] == 0 {
-			t.walk(v)
-		}
-	}
-	return t.component, t.count
-}
-
-// tarjan is one run of the algorithm. The stack is explicit: paths can be as
-// long as the graph.
-type tarjan struct {
-	graph     *Graph
-	component []int32
-	count     int32
-	index     []int32 // from 1 in order of discovery, lowered to what the node reaches; done once it has a component
-	next      []int32 // the edge to follow next
-	visited   int32
-	path      []int32
-	open      []int32
-}
-
-// done is greater than all indices, so that edges to finished components lower
-// nothing.
-const done = 1<<31 - 1
-
-func (t *tarjan) walk(root int32) {
-	t.enter(root)
-	for len(t.path) > 0 {
-		v := t.path[len(t.path)-1]
-		if t.next[v] < t.graph.At[v+1] {
-			w := t.graph.To[t.next[v]]
-			if t.index[w] == 0 {
-				t.enter(w)
-				continue
+	type cursor struct{ at, end int32 }
+	search := scc.Graph[int32, cursor]{
+		Len:   g.Len(),
+		Edges: func(v int32) cursor { return cursor{g.At[v], g.At[v+1]} },
+		Next: func(c *cursor) (int32, bool) {
+			if c.at == c.end {
+				return 0, false
 			}
-			t.next[v]++
-			t.index[v] = min(t.index[v], t.index[w])
-			continue
+			c.at++
+			return g.To[c.at-1], true
+		},
+	}
+	component = make([]int32, g.Len())
+	_ = search.Components(context.Background(), nil, func(nodes []int32) { // this context never ends
+		for _, v := range nodes {
+			component[v] = count
 		}
-		t.leave(v)
-	}
-}
-
-func (t *tarjan) enter(v int32) {
-	t.visited++
-	t.index[v] = t.visited
-	t.component[v] = t.visited // until the node has one, its own place in the order of discovery
-	t.path = append(t.path, v)
-	t.open = append(t.open, v)
-}
-
-// leave closes the component of v, if v is the first of it that was discovered.
-func (t *tarjan) leave(v int32) {
-	t.path = t.path[:len(t.path)-1]
-	if t.index[v] != t.component[v] {
-		return
-	}
-	for {
-		w := t.open[len(t.open)-1]
-		t.open = t.open[:len(t.open)-1]
-		t.index[w], t.component[w] = done, t.count
-		if w == v {
-			break
-		}
-	}
-	t.count++
+		count++
+	})
+	return component, count
 }
 
 // Before returns the nodes that can be reached from roots. If the graph has no
