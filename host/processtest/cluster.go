@@ -19,18 +19,18 @@ const (
 	// After that it counts as stuck.
 	startTime = 60 * time.Second
 	endTime   = 30 * time.Second
-	// AnswerTime is how long a node may take to answer a request.
+	// AnswerTime is the timeout of [Member.Ask].
 	AnswerTime = 3 * time.Second
-	// HealTime is how long a cluster without faults may take to do what it must. After
-	// that it counts as stuck. It is generous, since the machine may be slow.
+	// HealTime is how long a cluster may take to recover after all faults have
+	// healed. It is generous, because the machine may be slow.
 	HealTime = 60 * time.Second
 )
 
 // Cluster is the nodes and the network between them.
 type Cluster struct {
-	// Dir is the folder of the cluster.
+	// Dir is the cluster's directory.
 	Dir string
-	// Members are the nodes 1, 2, 3...
+	// Members are the nodes, in order of their IDs, which start at 1.
 	Members []*Member
 
 	options Options
@@ -43,10 +43,10 @@ type Cluster struct {
 	watching sync.WaitGroup
 }
 
-// Member is a node through all of its processes. Only one process fault at a
-// time affects it.
+// Member is a node, across restarts of its process. At most one process fault
+// affects it at a time.
 type Member struct {
-	// ID is the number of the node.
+	// ID is the node ID.
 	ID machine.NodeID
 
 	*Cluster
@@ -60,23 +60,23 @@ type violation string
 
 func (v violation) Error() string { return string(v) }
 
-// Violate ends the run: something has happened that must not.
+// Violate reports a failed check and ends the run.
 func (c *Cluster) Violate(format string, args ...any) {
 	v := violation(fmt.Sprintf(format, args...))
 	c.Note("VIOLATION: %s", v)
 	c.end(v)
 }
 
-// Note writes a line into the log of what has happened.
+// Note writes a line to the fault log.
 func (c *Cluster) Note(format string, args ...any) { c.notes.add(format, args...) }
 
-// Elapsed returns how long the cluster exists.
+// Elapsed returns the time since the cluster was created.
 func (c *Cluster) Elapsed() time.Duration { return time.Since(c.notes.begin) }
 
-// Keep keeps the folder of the cluster, as a violation does.
+// Keep keeps the cluster's directory after the run, as a violation does.
 func (c *Cluster) Keep() { c.keep = true }
 
-// Reset ends all connections.
+// Reset closes all connections.
 func (c *Cluster) Reset() { c.network.reset() }
 
 func newCluster(dir string, o Options, n *notes, end context.CancelCauseFunc) (*Cluster, error) {
@@ -128,31 +128,32 @@ func (c *Cluster) close() error {
 	return c.network.close()
 }
 
-// member draws a node.
+// member returns a random node.
 func (c *Cluster) member(r *rand.Rand) *Member { return c.Members[r.IntN(len(c.Members))] }
 
-// Address returns where clients find the node, whether it runs or not.
+// Address returns the node's address for clients. It stays the same across
+// restarts.
 func (m *Member) Address() string { return m.network.address(clients, m.ID) }
 
-// PID returns the number of the node's latest process.
+// PID returns the ID of the node's latest process.
 func (m *Member) PID() int { return m.process.Load().handle.Pid }
 
-// Ask lets the node answer a request, within AnswerTime. Its error matches
-// ErrNoEffect or ErrUnknown.
+// Ask sends a request to the node, and waits up to [AnswerTime] for the
+// response. An error matches [ErrNoEffect] or [ErrUnknown].
 func (m *Member) Ask(ctx context.Context, request string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, AnswerTime)
 	defer cancel()
 	return m.process.Load().ask(ctx, request)
 }
 
-// Kill ends the node's process at once, and returns when it has ended.
+// Kill kills the node's process and waits for it to exit.
 func (m *Member) Kill() {
 	m.Note("kill node %d", m.ID)
 	m.process.Load().kill()
 }
 
-// Retire calls cause, after which the node must stop by itself. It returns the
-// error of cause, or else when the node's process has ended.
+// Retire calls cause, which must make the node stop itself, and waits for the
+// node's process to exit. It returns the error of cause.
 func (m *Member) Retire(ctx context.Context, cause func() error) error {
 	p := m.process.Load()
 	p.expect(exitFailed)
@@ -197,7 +198,7 @@ func (m *Member) runs(ctx context.Context, p *process) bool {
 	select {
 	case address := <-p.listen:
 		m.network.lead(m.ID, address)
-		m.Note("node %d runs", m.ID)
+		m.Note("node %d started", m.ID)
 		return true
 	case <-p.ended:
 	case <-time.After(startTime):
@@ -212,18 +213,18 @@ func (m *Member) watch(p *process) {
 	if m.process.Load() == p {
 		m.network.lead(m.ID, "")
 	}
-	m.Note("node %d has ended: %s", m.ID, m.state(p))
+	m.Note("node %d exited: %s", m.ID, m.state(p))
 	if !p.expected() {
-		m.Violate("node %d ended by itself: %s", m.ID, m.state(p))
+		m.Violate("node %d exited unexpectedly: %s", m.ID, m.state(p))
 	}
 }
 
-// state says how the process has ended.
+// state describes how the process exited.
 func (m *Member) state(p *process) string {
 	why := fmt.Sprintf("exit code %d", p.code)
 	switch p.code {
 	case killed:
-		why = "by a signal"
+		why = "killed by a signal"
 	case exitClosed:
 		why = "closed"
 	case exitFull:
@@ -232,7 +233,7 @@ func (m *Member) state(p *process) string {
 	return why + ", see " + filepath.Base(m.log.Name())
 }
 
-// notes is the log of what has happened.
+// notes is the fault log.
 type notes struct {
 	begin time.Time
 	file  *os.File

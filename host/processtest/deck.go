@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Deck lets faults happen in a random order.
+// Deck is a set of faults that are injected in random order.
 type Deck struct {
 	faults []Fault
 	random *rand.Rand
@@ -23,7 +23,7 @@ func (d *Deck) next() *Fault {
 	return f
 }
 
-// counts says how often each fault happened.
+// counts counts the injected faults by name.
 type counts struct {
 	mu sync.Mutex
 	of map[string]int
@@ -35,7 +35,7 @@ func (c *counts) add(name string) {
 	c.of[name]++
 }
 
-// run lets faults happen until the time is over or the context ends.
+// run injects faults until the deadline or the end of the context.
 func (d *Deck) run(ctx context.Context, c *Cluster, until time.Time) {
 	for ctx.Err() == nil {
 		gap := Between(d.random, 0, time.Second)

@@ -15,7 +15,7 @@ import (
 // unlimited is the space of a disk that does not fill up.
 const unlimited = -1
 
-// volatile is a folder on a real disk. When the process ends, unsynced writes
+// volatile is a directory on a real disk. When the process exits, unsynced writes
 // are lost, as in a power failure. Parts of them may still be on the disk. When
 // the space is used up, writing fails, even over existing bytes, as on file
 // systems that never overwrite.

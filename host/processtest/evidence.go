@@ -8,9 +8,9 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 )
 
-// Rung says what came of a run, with the error that Run has returned. If it
-// holds, the result has only the faults, and the caller adds what they have not
-// broken.
+// Rung converts the report and the error of [Run] into the result of a check.
+// If the check holds, the result describes only the faults, and the caller adds
+// what it has checked.
 func (r *Report) Rung(err error) evidence.Rung {
 	rung := evidence.Rung{Outcome: evidence.Holds, Figures: evidence.Figures{"faults": r.Faults, "seed": r.Seed}}
 	switch {
@@ -18,7 +18,7 @@ func (r *Report) Rung(err error) evidence.Rung {
 		return evidence.Rung{Outcome: evidence.NotRun, Result: err.Error()}
 	case r.Violation != "":
 		rung.Outcome, rung.Result = evidence.Violated, r.Violation
-		rung.Details = r.Evidence + " has the log of the faults, and the logs and data of the nodes."
+		rung.Details = r.Evidence + " has the fault log, and the logs and data of the nodes."
 	case errors.Is(err, context.Canceled):
 		rung.Outcome, rung.Result = evidence.Undecided, "interrupted"
 	case err != nil:

@@ -6,41 +6,42 @@ import (
 	"time"
 )
 
-// Fault is something that goes wrong, and is over when Do returns. Do returns
-// soon when its context ends.
+// Fault is a named fault. Do injects it and returns when it has healed, or soon
+// after the context ends.
 type Fault struct {
 	Name string
 	Do   func(context.Context, *Cluster, *rand.Rand)
 }
 
-// The faults. Only one at a time may be of processes, and only one of the
-// network: each finds a cluster without other faults of its kind.
+// The faults. At most one process fault and one network fault may be active at
+// a time.
 var (
-	// Kill ends a process, which is started again later.
+	// Kill kills a process, and restarts it after a delay.
 	Kill = Fault{"kill -9", kill}
 	// PowerFailure kills all nodes at once.
 	PowerFailure = Fault{"power failure", powerFailure}
-	// Pause stops a process for a while.
+	// Pause suspends a process for a while.
 	Pause = Fault{"pause", pause}
-	// FullDisk is for nodes that write all the time: it waits for the next write.
+	// FullDisk fills a node's disk, and waits for its next write to fail. It
+	// suits nodes that write continuously.
 	FullDisk = Fault{"full disk", fillDisk}
-	// RollingRestart ends and starts one node after the other.
+	// RollingRestart stops and restarts the nodes one at a time.
 	RollingRestart = Fault{"rolling restart", rollingRestart}
 
-	// OneWayPartition holds back what a node sends to another one, or to all.
+	// OneWayPartition blocks what a node sends to one other node, or to all.
 	OneWayPartition = Fault{"one-way partition", partitionOneWay}
-	// Partition cuts a node off, sometimes also from clients.
+	// Partition isolates a node from the others, and sometimes from clients.
 	Partition = Fault{"partition", partition}
 	// SlowLink delays what a node sends to another one.
 	SlowLink = Fault{"slow link", slowLink}
 )
 
-// Between draws a time.
+// Between returns a random duration in [least, most).
 func Between(r *rand.Rand, least, most time.Duration) time.Duration {
 	return least + time.Duration(r.Int64N(int64(most-least)))
 }
 
-// Sleep waits for a time, or until the context ends.
+// Sleep waits for d, or until the context ends.
 func Sleep(ctx context.Context, d time.Duration) {
 	select {
 	case <-time.After(d):
@@ -76,7 +77,7 @@ func pause(ctx context.Context, c *Cluster, r *rand.Rand) {
 	p, d := m.process.Load(), Between(r, 100*time.Millisecond, 3*time.Second)
 	c.Note("stop node %d for %v", m.ID, d)
 	if err := p.pause(); err != nil {
-		return // it has ended, which its watcher judges
+		return // it has exited, which watch checks
 	}
 	Sleep(ctx, d)
 	_ = p.resume()
@@ -89,10 +90,10 @@ func fillDisk(ctx context.Context, c *Cluster, r *rand.Rand) {
 	p, space := m.process.Load(), r.Int64N(32<<10)
 	c.Note("the disk of node %d has %d bytes left", m.ID, space)
 	p.expect(exitFull)
-	_ = p.limit(space) // or it has ended, which its watcher judges
+	_ = p.limit(space) // or it has exited, which watch checks
 	select {
 	case <-p.ended:
-	case <-time.After(5 * time.Second): // a node that is cut off writes nothing
+	case <-time.After(5 * time.Second): // a node that is partitioned writes nothing
 	case <-ctx.Done():
 	}
 	p.kill()
@@ -117,7 +118,7 @@ func rollingRestart(ctx context.Context, c *Cluster, r *rand.Rand) {
 		p := m.process.Load()
 		c.Note("end node %d with SIGTERM", m.ID)
 		p.expect(exitClosed)
-		_ = p.terminate() // or it has ended, which its watcher judges
+		_ = p.terminate() // or it has exited, which watch checks
 		select {
 		case <-p.ended:
 		case <-time.After(endTime):
@@ -129,15 +130,15 @@ func rollingRestart(ctx context.Context, c *Cluster, r *rand.Rand) {
 	}
 }
 
-// ready waits for a while until the node answers, as an operator does who
-// restarts the nodes of a cluster one by one.
+// ready waits briefly for the node to respond, as an operator would during a
+// rolling restart.
 func (m *Member) ready(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	_, _ = m.process.Load().ask(ctx, m.options.Ready) // a partition may keep it from answering
+	_, _ = m.process.Load().ask(ctx, m.options.Ready) // a partition may keep it from responding
 }
 
-// twoMembers draws two nodes.
+// twoMembers returns two random nodes.
 func twoMembers(c *Cluster, r *rand.Rand) route {
 	p := r.Perm(len(c.Members))
 	return route{c.Members[p[0]].ID, c.Members[p[1]].ID}
@@ -157,8 +158,8 @@ func partitionOneWay(ctx context.Context, c *Cluster, r *rand.Rand) {
 	c.hold(ctx, r, routes)
 }
 
-// partition cuts a node off from the others, and sometimes from its clients
-// too, which must then leave it although no connection breaks.
+// partition isolates a node from the others, and sometimes from its clients,
+// which must then fail over although no connection breaks.
 func partition(ctx context.Context, c *Cluster, r *rand.Rand) {
 	off := c.member(r).ID
 	var routes []route

@@ -32,34 +32,33 @@ const (
 	exitOrphan = 5 // the parent is gone
 )
 
-// closeTime is how long a node may take for requests in progress when it is
-// told to end.
+// closeTime is how long a stopping node may drain its requests.
 const closeTime = 5 * time.Second
 
-// Settings are what a program starts its node with.
+// Settings are what a program needs to start its node.
 type Settings struct {
 	ID machine.NodeID
-	// Listen is the address at which the node listens, at a port that the system
-	// chooses.
+	// Listen is the address to listen on. The system chooses its port.
 	Listen string
-	// Peers has the address of each node, through the network that has faults.
+	// Peers has the address of each node. These addresses lead through the
+	// proxies that inject faults.
 	Peers map[machine.NodeID]string
-	// Dir is the folder of the whole cluster, for files that its nodes share.
+	// Dir is the cluster's directory, for files that all nodes share.
 	Dir string
-	// Folder is the disk of the node, and Network the network. They must be
-	// used.
+	// Folder is the data directory and Network the network. The node must use
+	// both.
 	Folder  disk.Folder
 	Network transport.Network
 	// Logger writes to the log of the node.
 	Logger *slog.Logger
 }
 
-// Node is a node in its process.
+// Node is a running node, inside its process.
 type Node interface {
-	// Ask carries out a request, of a form that the program chooses. Its error
-	// matches ErrNoEffect if the request has none.
+	// Ask executes a request, whose format the program defines. The error must
+	// match [ErrNoEffect] only if the request has no effect.
 	Ask(ctx context.Context, request string) (string, error)
-	// Done is closed when the node has stopped by itself, and Err says why.
+	// Done is closed when the node has stopped, and Err returns the cause.
 	Done() <-chan struct{}
 	Err() error
 	Close(ctx context.Context) error
@@ -70,8 +69,9 @@ type Program func(*Settings) (Node, error)
 
 var programs = map[string]Program{}
 
-// Register names a program, which Main can then run. Variables of a package are
-// the place to call it: they have their values before main begins.
+// Register registers a program for [Main] and returns its name. Call it when a
+// package-level variable is initialized, so that it runs before main. It panics
+// if the name is taken.
 func Register(name string, p Program) string {
 	if programs[name] != nil {
 		panic("processtest: two programs have the name " + name)
@@ -80,8 +80,8 @@ func Register(name string, p Program) string {
 	return name
 }
 
-// Main runs a node if this process was started as one by Run, and does not
-// return then. Otherwise it does nothing. Call it before anything else.
+// Main runs a node and never returns if [Run] started this process. Otherwise
+// it does nothing. Call it before anything else.
 func Main() {
 	if os.Getenv(variable) != "" {
 		os.Exit(runNode(os.Stdin, os.Stdout))
@@ -100,8 +100,8 @@ type settings struct {
 	Space int64
 }
 
-// request asks a node's process for something: to answer a request, or to change
-// how much space the disk has.
+// request is a message to a node's process: a request for the node, or a new
+// limit of disk space.
 type request struct {
 	ID    uint64        `json:",omitempty"`
 	Text  string        `json:",omitempty"`
@@ -109,7 +109,8 @@ type request struct {
 	Time  time.Duration `json:",omitempty"`
 }
 
-// response answers a request. The first response says where the node listens.
+// response is the reply to a request. The first response has the listen
+// address.
 type response struct {
 	ID     uint64 `json:",omitempty"`
 	Listen string `json:",omitempty"`
@@ -155,7 +156,7 @@ func runNode(in io.Reader, out io.Writer) int {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
 	defer cancel()
 	if err := w.node.Close(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "closed with requests on their way:", err)
+		fmt.Fprintln(os.Stderr, "closed with requests in flight:", err)
 	}
 	return exitClosed
 }
@@ -183,7 +184,7 @@ func (w *worker) start(s *settings) error {
 	return nil
 }
 
-// exit says why the node has stopped, and returns the exit code.
+// exit logs why the node has stopped, and returns the exit code.
 func (w *worker) exit(err error) int {
 	fmt.Fprintln(os.Stderr, "stopped:", err)
 	if errors.Is(err, syscall.ENOSPC) {
@@ -206,7 +207,7 @@ func (n *listening) Listen(address string) (net.Listener, error) {
 	return l, err
 }
 
-// serve answers the parent until it is gone, and ends the process then.
+// serve serves the parent, and exits the process when the parent is gone.
 func (w *worker) serve(lines *json.Decoder) {
 	for {
 		var r request

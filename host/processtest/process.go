@@ -31,14 +31,14 @@ type process struct {
 	wanted []int
 }
 
-// ErrNoEffect means that a request has no effect, also not later.
+// ErrNoEffect means that a request had no effect, and never will.
 var ErrNoEffect = errors.New("no effect")
 
-// ErrUnknown means that it is not known whether a request has an effect.
+// ErrUnknown means that a request may or may not take effect.
 var ErrUnknown = errors.New("outcome unknown")
 
-// startProcess starts the running executable as a node. What the node says to
-// operators goes to log.
+// startProcess starts the running executable as a node whose stderr goes to
+// log.
 func startProcess(s *settings, log io.Writer) (*process, error) {
 	executable, err := os.Executable()
 	if err != nil {
@@ -78,7 +78,7 @@ func startProcess(s *settings, log io.Writer) (*process, error) {
 	return p, p.write(s)
 }
 
-// receive takes the node's answers until its process has ended.
+// receive reads the node's responses until its process exits.
 func (p *process) receive(out io.Reader) {
 	lines := json.NewDecoder(bufio.NewReader(out))
 	for {
@@ -109,8 +109,7 @@ func (p *process) write(line any) error {
 	return err
 }
 
-// ask lets the node answer a request. Its error matches ErrNoEffect or
-// ErrUnknown.
+// ask sends a request. An error matches ErrNoEffect or ErrUnknown.
 func (p *process) ask(ctx context.Context, text string) (string, error) {
 	r := request{Text: text}
 	answer := make(chan response, 1)
@@ -128,7 +127,7 @@ func (p *process) ask(ctx context.Context, text string) (string, error) {
 		r.Time = time.Until(deadline)
 	}
 	if err := p.write(r); err != nil {
-		return "", fmt.Errorf("%w: the node's process does not run: %w", ErrNoEffect, err)
+		return "", fmt.Errorf("%w: the node's process is not running: %w", ErrNoEffect, err)
 	}
 	select {
 	case a := <-answer:
@@ -140,7 +139,7 @@ func (p *process) ask(ctx context.Context, text string) (string, error) {
 		}
 		return "", fmt.Errorf("%w: %s", ErrUnknown, a.Error)
 	case <-p.ended:
-		return "", fmt.Errorf("%w: the process has ended", ErrUnknown)
+		return "", fmt.Errorf("%w: the process has exited", ErrUnknown)
 	case <-ctx.Done():
 		return "", fmt.Errorf("%w: %w", ErrUnknown, ctx.Err())
 	}
@@ -149,7 +148,7 @@ func (p *process) ask(ctx context.Context, text string) (string, error) {
 // limit sets how many bytes the node may still write.
 func (p *process) limit(space int64) error { return p.write(request{Space: &space}) }
 
-// expect says with which exit codes the process may end from now on.
+// expect sets the exit codes that are allowed from now on.
 func (p *process) expect(codes ...int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -12,42 +12,40 @@ import (
 	"time"
 )
 
-// ErrUnsupported says that this system has no signals that stop processes.
+// ErrUnsupported means that this system has no signals for pausing processes.
 var ErrUnsupported = errors.New("not on this system")
 
-// Options say what Run starts.
+// Options configure [Run].
 type Options struct {
 	// Program is the name of the program that each node runs.
 	Program string
 	// Nodes is the number of nodes.
 	Nodes int
-	// Ready is a request that a node answers when it serves again after a restart.
+	// Ready is a request that succeeds once a restarted node serves again.
 	Ready string
-	// Seed is what faults are drawn from.
+	// Seed determines the faults.
 	Seed uint64
-	// Dir is the folder in which Run makes a new folder for the nodes' folders
-	// and the evidence. "" is the system's folder for temporary files.
+	// Dir is where Run creates the cluster's directory. "" means os.TempDir.
 	Dir string
 }
 
-// Report says what Run has seen.
+// Report is the result of [Run].
 type Report struct {
-	// Seed is that of the options.
+	// Seed is Options.Seed.
 	Seed uint64
-	// Faults counts them by name.
+	// Faults counts the injected faults by name.
 	Faults map[string]int
-	// Violation says what has happened that must not happen, "" if there was
-	// nothing.
+	// Violation describes the check that failed, or is "".
 	Violation string
-	// Evidence is the folder of the cluster, if there was a violation or
-	// Cluster.Keep was called. It has the log of the faults (faults.log), those of
-	// the nodes, and their data. "" means that it was removed.
+	// Evidence is the cluster's directory, with the fault log (faults.log) and
+	// the logs and data of the nodes. It is kept after a violation or
+	// [Cluster.Keep]. Otherwise it is removed, and Evidence is "".
 	Evidence string
 }
 
-// Run makes a cluster and lets do start and use it. Its error says why it could
-// not, or that the context has ended. All processes have ended when it returns.
-// The context of do ends with the first violation.
+// Run creates a cluster and calls do, which starts and uses it. The context of
+// do ends with the first violation. Run returns an error if it cannot run the
+// cluster or ctx ends. All processes have exited when Run returns.
 func Run(ctx context.Context, o Options, do func(context.Context, *Cluster) error) (*Report, error) {
 	report := &Report{Seed: o.Seed, Faults: map[string]int{}}
 	if supported != nil {
@@ -68,13 +66,13 @@ func Run(ctx context.Context, o Options, do func(context.Context, *Cluster) erro
 	return report, errors.Join(err, os.RemoveAll(dir))
 }
 
-// run runs a cluster in a folder, and reports whether to keep the folder.
+// run runs a cluster in a directory, and reports whether to keep the directory.
 func (r *Report) run(ctx context.Context, dir string, o Options, do func(context.Context, *Cluster) error) (keep bool, err error) {
 	file, err := os.Create(filepath.Join(dir, "faults.log"))
 	if err != nil {
 		return false, err
 	}
-	defer func() { _ = file.Close() }() // notes for people: an error does not matter
+	defer func() { _ = file.Close() }() // the log is only informational
 	running, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	c, err := newCluster(dir, o, &notes{time.Now(), file}, end)
@@ -93,8 +91,8 @@ func (r *Report) run(ctx context.Context, dir string, o Options, do func(context
 	return c.keep, cmp.Or(ctx.Err(), err)
 }
 
-// Decks lets the faults of each list happen in a random order. Each happens once
-// before any of its list is repeated, also if Suffer is called several times.
+// Decks returns a shuffled deck for each list of faults. A deck injects each of
+// its faults once before it repeats any, even across calls of [Cluster.Suffer].
 func (c *Cluster) Decks(lists ...[]Fault) []*Deck {
 	decks := make([]*Deck, len(lists))
 	for i, faults := range lists {
@@ -103,19 +101,19 @@ func (c *Cluster) Decks(lists ...[]Fault) []*Deck {
 	return decks
 }
 
-// AllDecks returns two decks: all faults of nodes, and all faults of the network.
+// AllDecks returns two decks: all process faults, and all network faults.
 func (c *Cluster) AllDecks() []*Deck {
 	return c.Decks([]Fault{Kill, PowerFailure, Pause, FullDisk, RollingRestart}, []Fault{OneWayPartition, Partition, SlowLink})
 }
 
-// Random returns a source of random numbers. Sources of other numbers are
-// independent of it; Decks uses those from 1.
+// Random returns the random stream with that number for the run's seed. Streams
+// are independent. [Cluster.Decks] uses the numbers from 1 up.
 func (c *Cluster) Random(which uint64) *rand.Rand {
 	return rand.New(rand.NewPCG(c.options.Seed, which))
 }
 
-// Suffer has faults for a time, while clients work. The context of the clients
-// ends when all faults are over, and Suffer returns when they do.
+// Suffer injects faults for d while the clients run. It cancels the context of
+// the clients when all faults have healed, and waits for them to return.
 func (c *Cluster) Suffer(ctx context.Context, d time.Duration, decks []*Deck, clients ...func(context.Context)) {
 	asking, stop := context.WithCancel(ctx)
 	defer stop()
@@ -131,13 +129,13 @@ func (c *Cluster) Suffer(ctx context.Context, d time.Duration, decks []*Deck, cl
 	stop()
 	working.Wait()
 	if ctx.Err() == nil {
-		c.Note("all faults are over")
+		c.Note("all faults healed")
 	}
 }
 
-// Rounds has the faults of AllDecks for a time, while clients work. After each
-// minute of them, and at the end, faults and clients stop, and it calls judge. It
-// tells say how far it is.
+// Rounds injects the faults of [Cluster.AllDecks] for d while the clients run.
+// After each minute and at the end, it stops the faults and the clients, and
+// calls judge. It reports progress to say.
 func (c *Cluster) Rounds(ctx context.Context, d time.Duration, say func(format string, args ...any), judge func(), clients ...func(context.Context)) {
 	decks := c.AllDecks()
 	for left := d; left > 0 && ctx.Err() == nil; left -= time.Minute {
@@ -147,9 +145,9 @@ func (c *Cluster) Rounds(ctx context.Context, d time.Duration, say func(format s
 	}
 }
 
-// Await calls check again and again until it returns nil, and returns its last
-// error if that takes longer than limit. If the context ends before, it returns
-// nil: whoever has ended it knows why.
+// Await retries check until it returns nil. If that takes longer than limit,
+// Await returns the last error. If ctx ends first, Await returns nil, because
+// the cause is reported elsewhere.
 func Await(ctx context.Context, limit time.Duration, check func(context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -160,7 +158,7 @@ func Await(ctx context.Context, limit time.Duration, check func(context.Context)
 		case err == nil || ctx.Err() != nil:
 			return nil
 		case limited.Err() != nil:
-			return cmp.Or(last, err) // err may only say that the time is over
+			return cmp.Or(last, err) // err may be just the timeout
 		}
 		last = err
 		Sleep(limited, 20*time.Millisecond)

@@ -38,8 +38,8 @@ func TestWhatComesOfARun(t *testing.T) {
 			_, err = c.Members[1].Ask(t.Context(), "hello")
 			require.ErrorIs(t, err, ErrNoEffect)
 			return nil
-		}, evidence.Violated, "node 2 ended by itself: exit code 3, see node-2.log"},
-		{"no such program", "none", func(context.Context, *Cluster) error { return nil }, evidence.Violated, "ended by itself: exit code 3"},
+		}, evidence.Violated, "node 2 exited unexpectedly: exit code 3, see node-2.log"},
+		{"no such program", "none", func(context.Context, *Cluster) error { return nil }, evidence.Violated, "exited unexpectedly: exit code 3"},
 		{"the caller finds something", echoes, func(_ context.Context, c *Cluster) error {
 			c.Violate("%d is odd", 3)
 			return nil

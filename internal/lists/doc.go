@@ -1,11 +1,8 @@
-// Package lists is a workload for real processes that keep values which can be
-// read and updated. The values are lists. Clients append to them and read them,
-// each at its own node, while package processtest breaks what can break. It is
-// checked that
+// Package lists is a workload for real processes that store values which can be
+// read and updated, for Tenet's own tests. The values are lists. One client per
+// node appends to them and reads them under the faults of package processtest.
+// The checks are:
 //
-//   - what they saw is linearizable;
-//   - when all faults are over, each node reads and updates each list again.
-//
-// run.go has the [Workload], client.go the clients, and serve.go what the nodes
-// do.
+//   - The client history is linearizable.
+//   - After all faults heal, every node can read and update every list.
 package lists

@@ -7,9 +7,10 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 )
 
-// Count is how many lists there are: 1, 2, 3...
+// Count is the number of lists. They are numbered from 1.
 const Count = 4
 
 // The verbs of requests.
@@ -25,7 +26,7 @@ func Request(verb string, which int, number int64) string {
 	return fmt.Sprintf("%s %d %d", verb, which, number)
 }
 
-// Parse reads what Request has written.
+// Parse is the inverse of Request.
 func Parse(request string) (verb string, which int, number int64, err error) {
 	if _, err := fmt.Sscan(request, &verb, &which, &number); err != nil || which < 1 || which > Count {
 		return "", 0, 0, fmt.Errorf("%w: %q is not a request", processtest.ErrNoEffect, request)
@@ -33,14 +34,14 @@ func Parse(request string) (verb string, which int, number int64, err error) {
 	return verb, which, number, nil
 }
 
-// List is a list at one node. When an update has returned nil, no earlier one of
-// that node may take effect any more.
+// List is a list at one node. Once an update has returned nil, no earlier
+// update at that node may take effect.
 type List interface {
 	Read(ctx context.Context) ([]int64, error)
 	Update(ctx context.Context, f func(old []int64) ([]int64, error)) error
 }
 
-// Serve answers a request of the workload. An error of the list that does not
+// Serve serves a request of the workload. An error of the list that does not
 // match unknown means that the request has no effect.
 func Serve(ctx context.Context, l List, verb string, element int64, unknown error) (string, error) {
 	var list []int64
@@ -53,11 +54,11 @@ func Serve(ctx context.Context, l List, verb string, element int64, unknown erro
 	case forget:
 		err = l.Update(ctx, func([]int64) ([]int64, error) { return nil, nil })
 	default:
-		err = fmt.Errorf("there is no request %q", verb)
+		err = fmt.Errorf("unknown verb %q", verb)
 	}
 	if err != nil {
 		if !errors.Is(err, unknown) {
-			err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+			err = faultrun.NoEffect(err)
 		}
 		return "", err
 	}

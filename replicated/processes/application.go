@@ -19,7 +19,7 @@ func appendTo(list, element int64) string { return fmt.Sprintf("append %d %d", l
 // dropBefore is the command that removes the lists with smaller numbers.
 func dropBefore(list int64) string { return fmt.Sprintf("drop %d 0", list) }
 
-// Apply carries out a command.
+// Apply executes a command.
 func (l *lists) Apply(_ uint64, command string) string {
 	var what string
 	var list, element int64

@@ -24,18 +24,18 @@ type credentials struct {
 	authority *authority
 }
 
-// certificatesIn returns where these files are, in the folder of a cluster.
+// certificatesIn returns where these files are, in a cluster's directory.
 func certificatesIn(dir string) *replicated.TLS {
 	return &replicated.TLS{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem"), CA: filepath.Join(dir, "ca.pem")}
 }
 
-// authority signs certificates.
+// authority is a certificate authority (CA).
 type authority struct {
 	certificate *x509.Certificate
 	key         *ecdsa.PrivateKey
 }
 
-// newCredentials writes the first ones into a folder.
+// newCredentials writes the initial files to a directory.
 func newCredentials(dir string) (*credentials, error) {
 	c := &credentials{TLS: certificatesIn(dir)}
 	var err error
@@ -48,8 +48,8 @@ func newCredentials(dir string) (*credentials, error) {
 	return c, c.issue()
 }
 
-// issue writes a new certificate and its key. In between, they do not fit
-// together.
+// issue writes a new certificate and its key. Between the two writes, the
+// files do not match.
 func (c *credentials) issue() error {
 	cert, key, err := c.authority.issue()
 	if err != nil {
@@ -61,9 +61,9 @@ func (c *credentials) issue() error {
 	return replaceFile(c.Key, key)
 }
 
-// replace replaces the authority without an interruption: first both
-// authorities are trusted, then the new one issues certificates, and then the
-// old one is removed. In the end all connections are made again.
+// replace rotates the CA without downtime: first both CAs are trusted, then the
+// new one issues certificates, and then the old one is removed. Finally it
+// resets all connections.
 func (c *credentials) replace(ctx context.Context, in *processtest.Cluster, r *mathrand.Rand) {
 	next, err := newAuthority()
 	if err != nil {

@@ -2,7 +2,6 @@ package processes
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"math/rand/v2"
 	"strconv"
@@ -10,21 +9,26 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
+	workloads "github.com/tenet-go/tenet/internal/lists"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// caller is a way to ask the application.
+// caller sends requests to the application.
 type caller interface {
 	do(ctx context.Context, command string) error
 	query(ctx context.Context, question string) (string, error)
 }
 
-// remote asks as a program outside of the cluster.
+// remote is a client outside the cluster.
 type remote struct{ *replicated.Client }
 
 func (c remote) do(ctx context.Context, command string) error {
 	_, err := c.Do(ctx, command)
+	if errors.Is(err, replicated.ErrNotApplied) {
+		return faultrun.NoEffect(err)
+	}
 	return err
 }
 
@@ -32,7 +36,7 @@ func (c remote) query(ctx context.Context, question string) (string, error) {
 	return c.Query(ctx, question)
 }
 
-// local asks a node through its process.
+// local calls a node inside the node's process.
 type local struct{ *processtest.Member }
 
 func (c local) do(ctx context.Context, command string) error {
@@ -45,19 +49,19 @@ func (c local) query(ctx context.Context, list string) (string, error) {
 }
 
 const (
-	// operationTime is how long a client waits for an answer.
+	// operationTime is how long a client waits for a response.
 	operationTime = processtest.AnswerTime
 	// listLength is about how many elements a list gets.
 	listLength = 100
 )
 
-// workload is what all clients of a round ask for.
+// workload is the state that all clients of a round share.
 type workload struct {
 	recorder *history.Recorder
 	last     *atomic.Int64 // the element that was appended last, in any round
 	first    int64         // the first list of the round
-	patience time.Duration // of one operation
-	// failed, if it is not nil, is told each error of a client.
+	timeout  time.Duration // of one operation
+	// failed, if it is not nil, is called with each error of a client.
 	failed func(error)
 	done   atomic.Int64
 }
@@ -72,7 +76,7 @@ type client struct {
 
 func listOf(element int64) int64 { return element / listLength }
 
-// run asks until the context ends. The operation that runs then is completed.
+// run makes requests until the context ends. It completes the one in progress.
 func (c *client) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		var err error
@@ -95,41 +99,24 @@ func (c *client) run(ctx context.Context) {
 
 // append appends an element that was never appended before.
 func (c *client) append(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	element := c.last.Add(1)
-	c.record.Invoke("append", history.Int(listOf(element)), history.Int(element))
-	err := c.caller.do(ctx, appendTo(listOf(element), element))
-	switch {
-	case err == nil:
-		c.record.OK(history.Nil)
-		c.done.Add(1)
-	case errors.Is(err, replicated.ErrNotApplied), errors.Is(err, processtest.ErrNoEffect):
-		c.record.Fail(history.Nil)
-	default:
-		c.record.Info()
-	}
-	return err
+	return c.count(workloads.RecordAppend(c.record, listOf(element), element, func() error {
+		return c.caller.do(ctx, appendTo(listOf(element), element))
+	}))
 }
 
 func (c *client) read(ctx context.Context, list int64) error {
-	ctx, cancel := context.WithTimeout(ctx, c.patience)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	c.record.Invoke("read", history.Int(list), history.Nil)
-	answer, err := c.caller.query(ctx, strconv.FormatInt(list, 10))
-	var elements []int64
+	return c.count(workloads.RecordRead(c.record, list, func() (string, error) { return c.caller.query(ctx, strconv.FormatInt(list, 10)) }))
+}
+
+// count counts an operation unless it failed, and returns its error.
+func (w *workload) count(err error) error {
 	if err == nil {
-		err = json.Unmarshal([]byte(answer), &elements)
+		w.done.Add(1)
 	}
-	if err != nil {
-		c.record.Fail(history.Nil) // it has changed nothing
-		return err
-	}
-	values := make([]history.Value, len(elements))
-	for i, e := range elements {
-		values[i] = history.Int(e)
-	}
-	c.record.OK(history.List(values...))
-	c.done.Add(1)
-	return nil
+	return err
 }

@@ -3,12 +3,12 @@ package processes
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -21,22 +21,23 @@ const (
 	clusterName = "tenet verify"
 	// electionTimeout is short, so that there are several leaders in a run.
 	electionTimeout = 500 * time.Millisecond
-	// The log is cut often, so that nodes which were away need snapshots.
+	// The log is compacted often, so that nodes that were down need snapshots.
 	snapshotBytes = 64 << 10
 	segmentBytes  = 256 << 10
 )
 
-// Log is the name of the program of nodes that run on a replicated log.
+// Log names a program whose nodes run one replicated log. See [On].
 type Log string
 
-// The logs.
+// The programs for Tenet's consensus logs.
 var (
-	Raft       = on("raft", replicated.Raft)
-	MultiPaxos = on("multipaxos", replicated.MultiPaxos)
+	Raft       = On("raft", replicated.Raft)
+	MultiPaxos = On("multipaxos", replicated.MultiPaxos)
 )
 
-// on registers what the processes run.
-func on(name string, log replicated.Log) Log {
+// On registers the program whose nodes run log. Call it during package
+// initialization, with a unique name.
+func On(name string, log replicated.Log) Log {
 	return Log(processtest.Register("replicated on "+name, func(s *processtest.Settings) (processtest.Node, error) {
 		app := newLists()
 		joins := s.ID > nodeCount // see Replace
@@ -52,8 +53,8 @@ func on(name string, log replicated.Log) Log {
 	}))
 }
 
-// Main runs a node if this process was started as one by Run, and does not
-// return then. Otherwise it does nothing. Call it before anything else.
+// Main runs a node and never returns if [Run] started this process. Otherwise
+// it does nothing. Call it before anything else.
 func Main() { processtest.Main() }
 
 // node is a node in its process.
@@ -62,7 +63,7 @@ type node struct {
 	app *lists
 }
 
-// question is the request that asks for a list. All others are commands.
+// question is the request that reads a list. All others are commands.
 func question(list string) string { return questionMark + list }
 
 const questionMark = "query "
@@ -75,7 +76,7 @@ func (n *node) Ask(ctx context.Context, request string) (answer string, err erro
 	}
 	answer, err = n.Do(ctx, request)
 	if errors.Is(err, replicated.ErrNotApplied) {
-		err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+		err = faultrun.NoEffect(err)
 	}
 	return answer, err
 }

@@ -15,11 +15,11 @@ import (
 // a replacement.
 const operationsBetween = 200
 
-// Replace replaces all three nodes of a cluster by new ones, one after the other,
-// each while it leads. Meanwhile clients work that were given only the addresses of
-// the first nodes. It is a violation if one of them sees an error, if their history
-// is not linearizable, or if a removed node does not stop. There are no faults. Of
-// the options, Log, Seed and Dir are used.
+// Replace replaces all three nodes of a cluster, one at a time and each while it
+// is the leader. Meanwhile clients run that were given only the addresses of the
+// original nodes. It is a violation if a client gets an error, if the history is
+// not linearizable, or if a removed node does not stop. Replace injects no
+// faults, and uses only the options Log, Seed and Dir.
 func Replace(ctx context.Context, o Options) (*Report, error) {
 	r := &run{Options: o, report: &Report{Seed: o.Seed}}
 	seen, err := processtest.Run(ctx, processtest.Options{Program: string(cmp.Or(o.Log, Raft)), Nodes: 2 * nodeCount, Seed: o.Seed, Dir: o.Dir}, r.replace)
@@ -40,7 +40,7 @@ func (r *run) replace(ctx context.Context, c *processtest.Cluster) (err error) {
 		return err
 	}
 	w := &workload{
-		patience: processtest.HealTime, recorder: history.NewRecorder(), last: &r.last,
+		timeout: processtest.HealTime, recorder: history.NewRecorder(), last: &r.last,
 		failed: func(err error) { c.Violate("a client has seen an error: %v", err) },
 	}
 	clients := r.clients(w)[:remoteClients]
@@ -57,7 +57,7 @@ func (r *run) replace(ctx context.Context, c *processtest.Cluster) (err error) {
 	stop()
 	working.Wait()
 	r.recover(ctx, w, clients)
-	return r.judge(ctx, w.recorder.History())
+	return r.check(ctx, w.recorder.History())
 }
 
 func (r *run) replaceOne(ctx context.Context, w *workload, old, next *processtest.Member) error {

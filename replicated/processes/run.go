@@ -3,61 +3,53 @@ package processes
 import (
 	"cmp"
 	"context"
-	"errors"
-	"os"
-	"path/filepath"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
-	"github.com/tenet-go/tenet/linearizability/format"
+	workloads "github.com/tenet-go/tenet/internal/lists"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// ErrUnsupported says that this system has no signals that stop processes.
+// ErrUnsupported means that this system has no signals for pausing processes.
 var ErrUnsupported = processtest.ErrUnsupported
 
-// Options say what Run does.
+// Options configure [Run].
 type Options struct {
-	// Log is the log on which the nodes run, "" for Raft.
+	// Log is the replicated log that the nodes run. "" means Raft.
 	Log Log
-	// Seed is what faults are drawn from.
+	// Seed determines the faults.
 	Seed uint64
-	// Time is how long there are faults, 0 for 15 s.
+	// Time is how long faults are injected. 0 means 15 s.
 	Time time.Duration
-	// Round is after how much of that time the faults end, the clients must be
-	// served, and their history is checked. 0 is 1 minute.
+	// Round divides Time. After each round the faults heal, all clients must be
+	// served, and their history is checked. 0 means 1 minute.
 	Round time.Duration
-	// Dir is the folder in which Run makes a new folder for the nodes' folders
-	// and the evidence. "" is the system's folder for temporary files.
+	// Dir is where Run creates the cluster's directory. "" means os.TempDir.
 	Dir string
-	// Progress, if it is not nil, is called at times with what was done so far.
+	// Progress, if not nil, is called periodically.
 	Progress func(elapsed time.Duration, operations int64)
 
 	sabotage func(*processtest.Cluster) // for tests, when the clients have begun
 }
 
-// Report says what Run has seen.
+// Report is the result of [Run].
 type Report struct {
 	Seed uint64
-	// Operations counts the operations of clients. Unknown counts those of
-	// which it was not known whether they took effect.
+	// Operations counts the client operations, and Unknown those with unknown
+	// outcome.
 	Operations, Unknown int
-	// Faults counts them by name.
+	// Faults counts the injected faults by name.
 	Faults map[string]int
-	// Violation says what has happened that must not happen, "" if there was
-	// nothing. If it is not "", Evidence is the folder that has the log of the
-	// faults (faults.log), those of the nodes, their data, and the history of
-	// the clients (history.edn), which "tenet history check --model list"
-	// reads.
+	// Violation describes the check that failed, or is "". After a violation,
+	// Evidence is the directory with the fault log (faults.log), the logs and data
+	// of the nodes, and the client history (history.edn), which
+	// "tenet history check --model list" reads.
 	Violation string
 	Evidence  string
-	// Undecided says why it is not known whether a history is linearizable. Evidence
-	// is set then, too.
+	// Undecided is why the checker could not decide whether a history is
+	// linearizable, or is "". Evidence is set in that case too.
 	Undecided string
 }
 
@@ -76,9 +68,9 @@ type run struct {
 	last    atomic.Int64 // element
 }
 
-// Run runs a cluster under faults. Its error says why it could not, or that the
-// context has ended; what was seen until then is in the report. All processes
-// have ended when it returns.
+// Run runs a cluster under faults. It returns an error if it cannot run the
+// cluster or the context ends; the report then covers the time until the error.
+// All processes have exited when Run returns.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	o.Time, o.Round = cmp.Or(o.Time, 15*time.Second), cmp.Or(o.Round, time.Minute)
 	r := &run{Options: o, report: &Report{Seed: o.Seed}}
@@ -87,7 +79,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	return r.report, err
 }
 
-// in runs all rounds on a cluster, unless something is found before.
+// in runs all rounds on a cluster, until the first violation.
 func (r *run) in(ctx context.Context, c *processtest.Cluster) (err error) {
 	r.cluster = c
 	if r.tls, err = newCredentials(c.Dir); err != nil {
@@ -136,9 +128,9 @@ func (r *run) hangUp() {
 	}
 }
 
-// round has faults for a time, heals them, and checks what the clients saw.
+// round injects faults for d, heals them, and checks the client history.
 func (r *run) round(ctx context.Context, d time.Duration) error {
-	w := &workload{patience: operationTime, recorder: history.NewRecorder(), last: &r.last, first: listOf(r.last.Load()) + 1}
+	w := &workload{timeout: operationTime, recorder: history.NewRecorder(), last: &r.last, first: listOf(r.last.Load()) + 1}
 	r.last.Store(w.first*listLength - 1)
 	all := r.clients(w)
 	r.cluster.Note("a round begins")
@@ -153,7 +145,7 @@ func (r *run) round(ctx context.Context, d time.Duration) error {
 	if ctx.Err() == nil {
 		r.recover(ctx, w, all)
 	}
-	return r.judge(ctx, w.recorder.History())
+	return r.check(ctx, w.recorder.History())
 }
 
 func (r *run) clients(w *workload) []*client {
@@ -196,7 +188,7 @@ func (r *run) recover(ctx context.Context, w *workload, all []*client) {
 		}
 		for _, try := range tries {
 			if err := processtest.Await(ctx, processtest.HealTime-time.Since(begin), try); err != nil {
-				r.cluster.Violate("all faults are over since %v, and client %d of %d is not served: %v", processtest.HealTime, i+1, len(all), err)
+				r.cluster.Violate("%v after all faults healed: client %d of %d is not served: %v", processtest.HealTime, i+1, len(all), err)
 			}
 			if ctx.Err() != nil {
 				return
@@ -206,47 +198,10 @@ func (r *run) recover(ctx context.Context, w *workload, all []*client) {
 	r.cluster.Note("all clients are served, after %v", time.Since(begin).Round(time.Millisecond))
 }
 
-// judge checks a history, and keeps it if it is in violation.
-func (r *run) judge(ctx context.Context, h *history.History) error {
+// check counts a history and checks that it is linearizable.
+func (r *run) check(ctx context.Context, h *history.History) (err error) {
 	r.report.Operations += len(h.Operations)
-	for i := range h.Operations {
-		if h.Operations[i].Status == history.Info {
-			r.report.Unknown++
-		}
-	}
-	m, err := model.New("list", model.Options{})
-	if err != nil {
-		return err
-	}
-	// The history up to an interruption is judged too.
-	v, err := linearizability.Check(context.WithoutCancel(ctx), m, h, linearizability.Options{Timeout: time.Minute})
-	if err != nil {
-		return err
-	}
-	if v.Outcome == engine.Undecided {
-		r.report.Undecided = v.Why
-		r.cluster.Keep()
-	}
-	if v.Outcome == engine.Valid && ctx.Err() == nil {
-		return nil
-	}
-	if err := r.keep(h); err != nil {
-		return err
-	}
-	if v.Outcome == engine.Invalid {
-		why := "the history of the clients is not linearizable"
-		if v.Explanation != nil {
-			why += ": " + v.Explanation.Sentence
-		}
-		r.cluster.Violate("%s", why)
-	}
-	return nil
-}
-
-func (r *run) keep(h *history.History) error {
-	file, err := os.Create(filepath.Join(r.cluster.Dir, "history.edn"))
-	if err != nil {
-		return err
-	}
-	return errors.Join(format.Write(file, format.JepsenEDN, h), file.Close())
+	r.report.Unknown += workloads.Unknown(h)
+	r.report.Undecided, err = workloads.Check(ctx, r.cluster, h)
+	return err
 }

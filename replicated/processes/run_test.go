@@ -103,7 +103,7 @@ func TestNodeThatEndsByItselfIsReported(t *testing.T) {
 	}
 	r, err := Run(t.Context(), o)
 	require.NoError(t, err)
-	require.Contains(t, r.Violation, "node 2 ended by itself: by a signal, see node-2.log")
+	require.Contains(t, r.Violation, "node 2 exited unexpectedly: killed by a signal, see node-2.log")
 	for _, name := range []string{"faults.log", "history.edn", "node-2.log", "node-2/IDENTITY"} {
 		require.FileExists(t, r.Evidence+"/"+name)
 	}

@@ -1,17 +1,15 @@
-// Package processes runs a [balance.Transport] and [balance.Pool.Watch] before
-// HTTP servers that are real processes. They are killed, stopped and started again.
+// Package processes runs a [balance.Transport] and [balance.Pool.Watch] against
+// HTTP servers that are real processes, for Tenet's own tests. The servers are
+// killed, paused and restarted. The checks are:
 //
-// It is checked that
+//   - After a server is killed, it is marked down, and the others serve all
+//     requests.
+//   - After it restarts, it gets requests again.
+//   - After all faults heal, all servers respond, and no request is in flight.
 //
-//   - after a server is killed, it is taken for down, and requests are answered
-//     by the others;
-//   - after its restart it gets requests again;
-//   - when all faults are over, all servers answer, and no request is open.
+// The timeouts are generous, so that a slow machine causes no violation.
 //
-// How long this may take is far more than it takes on a machine that has time, so
-// that a slow one is no violation.
-//
-// Programs that call [Evidence] must begin with processtest.Main.
+// A program that calls [Evidence] must begin with processtest.Main.
 package processes
 
 import (
@@ -22,12 +20,15 @@ import (
 	"github.com/tenet-go/tenet/balance"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 )
 
-// Evidence runs a pool of real processes under faults.
-func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{time: o.Duration(0, 10*time.Minute), patience: processtest.HealTime, say: o.Say}
-	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
+// Evidence runs a pool of servers as real processes under faults.
+func Evidence(ctx context.Context, o evidence.Options) evidence.Rung { return config.Evidence(ctx, o) }
+
+var config = faultrun.Config{
+	Program: program, Nodes: servers, DeepTime: 10 * time.Minute,
+	New: func() faultrun.Workload { return &run{} },
 }
 
 // settings are so short that a run sees ejections and slow starts end.
@@ -51,7 +52,7 @@ var program = processtest.Register("balance", func(s *processtest.Settings) (pro
 	return n, nil
 })
 
-// node is a server that answers with its number.
+// node is a server that responds with its node ID.
 type node struct {
 	server http.Server
 	done   chan struct{}

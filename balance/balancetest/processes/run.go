@@ -12,43 +12,34 @@ import (
 	"github.com/tenet-go/tenet/balance"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 )
 
 const (
 	servers   = 3
-	burst     = 30 // requests in a row that must be answered
+	burst     = 30 // requests in a row that must succeed
 	faultTime = time.Second
 	timeout   = 500 * time.Millisecond // of a request and of a probe
 )
 
-// run is a run in progress.
+// run is the faultrun.Workload.
 type run struct {
-	// time is how long rounds begin, and patience how long the pool may take to
-	// follow a change.
-	time, patience time.Duration
-	// spoil plants a bug between the client and the pool.
+	// spoil injects a bug between the client and the pool.
 	spoil func(*balance.Transport) http.RoundTripper
-	say   func(format string, args ...any)
 
-	cluster               *processtest.Cluster
+	cluster               *faultrun.Cluster
 	pool                  *balance.Pool
 	client                *http.Client
 	crashes, sent, failed int
 }
 
-func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung {
-	o.Program, o.Nodes = program, servers
-	report, err := processtest.Run(ctx, o, r.in)
-	rung := report.Rung(err)
-	if rung.Outcome == evidence.Holds {
-		rung.Result = fmt.Sprintf("%d HTTP servers, %d requests of which %d failed: %d killed, each avoided and used again after its restart; %s; no request is open after healing",
-			servers, r.sent, r.failed, r.crashes, rung.Result)
-		rung.Figures["crashes"], rung.Figures["requests"], rung.Figures["failed"] = r.crashes, r.sent, r.failed
-	}
-	return rung
+func (r *run) Report() (string, evidence.Figures) {
+	return fmt.Sprintf("%d requests to %d HTTP servers (%d failed), %d crashes: each killed server was avoided, and used again after its restart; no request leaked",
+			r.sent, servers, r.failed, r.crashes),
+		evidence.Figures{"crashes": r.crashes, "requests": r.sent, "failed": r.failed}
 }
 
-func (r *run) in(ctx context.Context, c *processtest.Cluster) (err error) {
+func (r *run) Run(ctx context.Context, c *faultrun.Cluster) (err error) {
 	c.Start(ctx)
 	var backends []balance.Backend
 	for _, m := range c.Members {
@@ -77,34 +68,33 @@ func (r *run) in(ctx context.Context, c *processtest.Cluster) (err error) {
 	})
 
 	decks, random := c.Decks([]processtest.Fault{processtest.Pause, processtest.PowerFailure, processtest.RollingRestart}), c.Random(100)
-	for begun := false; ctx.Err() == nil && (!begun || c.Elapsed() < r.time); begun = true {
-		r.say("real processes: %.0f s", c.Elapsed().Seconds())
+	c.Repeat(ctx, func() {
 		r.crash(ctx, c.Members[random.IntN(servers)])
 		c.Suffer(ctx, faultTime, decks, func(ctx context.Context) {
 			for ; ctx.Err() == nil; processtest.Sleep(ctx, 10*time.Millisecond) {
 				_, _ = r.ask(ctx) // it may fail
 			}
 		})
-		r.await(ctx, "all faults are over", nil)
-	}
+		r.await(ctx, faultrun.Healed, nil)
+	})
 	return nil
 }
 
-// crash kills a server, and starts it again when the pool does without it.
+// crash kills a server, and restarts it once the pool avoids it.
 func (r *run) crash(ctx context.Context, victim *processtest.Member) {
 	victim.Kill()
-	r.await(ctx, fmt.Sprintf("server %d is killed", victim.ID), victim)
+	r.await(ctx, fmt.Sprintf("server %d was killed", victim.ID), victim)
 	if ctx.Err() == nil {
 		r.crashes++
 		victim.Start(ctx)
-		r.await(ctx, fmt.Sprintf("server %d runs again", victim.ID), nil)
+		r.await(ctx, fmt.Sprintf("server %d restarted", victim.ID), nil)
 	}
 }
 
-// await sends requests until the pool has followed a change.
-func (r *run) await(ctx context.Context, since string, dead *processtest.Member) {
+// await sends requests until the pool has adapted to an event.
+func (r *run) await(ctx context.Context, event string, dead *processtest.Member) {
 	answered := map[byte]bool{}
-	err := processtest.Await(ctx, r.patience, func(ctx context.Context) error {
+	r.cluster.Expect(ctx, event, func(ctx context.Context) error {
 		for range burst {
 			server, err := r.ask(ctx)
 			if err != nil {
@@ -125,12 +115,9 @@ func (r *run) await(ctx context.Context, since string, dead *processtest.Member)
 		}
 		return nil
 	})
-	if err != nil {
-		r.cluster.Violate("%s since %v, and %v", since, r.patience, err)
-	}
 }
 
-// ask sends a request through the pool, and returns who has answered.
+// ask sends a request through the pool, and returns which server responded.
 func (r *run) ask(ctx context.Context) (server byte, err error) {
 	defer func() {
 		if r.sent++; err != nil {

@@ -1,17 +1,15 @@
-// Package processes runs a group of failure detectors as it runs in production:
-// four processes, each with a folder on a real disk, connected by TCP. Meanwhile
-// package processtest breaks what can break.
+// Package processes runs a group of failure detectors as four real processes
+// under the faults of package processtest, for Tenet's own tests. The checks
+// are:
 //
-// It is checked that
+//   - After a member is killed, all others report it dead.
+//   - After it restarts, they report it alive, in a later incarnation.
+//   - After all faults heal, all members report each other alive.
 //
-//   - all others take a member for dead after it was killed;
-//   - they take it for alive in a later life after its restart;
-//   - when all faults are over, all members take each other for alive.
+// The timeouts are generous, so that a slow machine causes no violation.
+// [quality] measures detection speed.
 //
-// How long this may take is far more than it takes on a machine that has time, so
-// that a slow one is no violation. [quality] measures how fast a detector is.
-//
-// Programs that call [Evidence] must begin with processtest.Main.
+// A program that calls [Evidence] must begin with processtest.Main.
 //
 // [quality]: https://pkg.go.dev/github.com/tenet-go/tenet/detector/quality
 package processes
@@ -25,28 +23,25 @@ import (
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 )
 
 const (
-	// memberCount leaves two others that can be asked to probe a member.
+	// memberCount leaves two members for indirect probes.
 	memberCount = 4
 	// interval is the time between two probes.
 	interval = 200 * time.Millisecond
-	// A run has rounds, each with two crashes, until its time is over.
-	evidenceTime     = 4 * time.Second
-	evidenceTimeDeep = time.Hour
-	// faultTime is how long other faults begin in a round.
+	// faultTime is how long each round injects faults, after its two crashes.
 	faultTime = time.Second
 )
 
 // Evidence runs failure detectors as real processes under faults.
-func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{program: program, time: o.Duration(evidenceTime, evidenceTimeDeep), death: processtest.HealTime, restart: processtest.HealTime, say: o.Say}
-	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
-}
+func Evidence(ctx context.Context, o evidence.Options) evidence.Rung { return config.Evidence(ctx, o) }
 
-// program is what the processes run.
-var program = processtest.Register("detector", start)
+var config = faultrun.Config{
+	Program: processtest.Register("detector", start), Nodes: memberCount, Time: 4 * time.Second, DeepTime: time.Hour,
+	New: func() faultrun.Workload { return &run{death: processtest.HealTime, restart: processtest.HealTime} },
+}
 
 func start(s *processtest.Settings) (processtest.Node, error) {
 	d, err := group.Join(group.Config{
@@ -72,8 +67,8 @@ type node struct {
 	done chan struct{}
 }
 
-// Ask implements processtest.Node. The answer to any request is what the member
-// thinks of all.
+// Ask implements processtest.Node. It responds to any request with its member
+// list.
 func (n *node) Ask(ctx context.Context, _ string) (string, error) {
 	members, err := n.Members(ctx)
 	if err != nil {

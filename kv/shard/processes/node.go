@@ -3,10 +3,10 @@ package processes
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/kv/shard/workload"
 	"github.com/tenet-go/tenet/replicated"
@@ -29,7 +29,7 @@ func start(s *processtest.Settings) (*node, error) {
 // node is a node in its process.
 type node struct {
 	*cluster.Store
-	// served is the store, unless a test has planted a bug.
+	// served is the store, unless a test has injected a bug.
 	served workload.Store
 }
 
@@ -37,7 +37,7 @@ type node struct {
 func (n *node) Ask(ctx context.Context, request string) (string, error) {
 	answer, err := workload.Serve(ctx, n.served, request)
 	if err != nil && !errors.Is(err, replicated.ErrUnknown) {
-		err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+		err = faultrun.NoEffect(err)
 	}
 	return answer, err
 }

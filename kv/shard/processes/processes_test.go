@@ -8,18 +8,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 )
 
-func TestMain(m *testing.M) {
-	processtest.Main()
-	goleak.VerifyTestMain(m)
-}
+func TestMain(m *testing.M) { faultruntest.Main(m) }
 
 // repeating is a store that runs each transaction again after it has committed.
 type repeating struct{ *cluster.Store }
@@ -39,14 +36,12 @@ func TestProcesses(t *testing.T) {
 	for program, want := range map[string]evidence.Outcome{program: evidence.Holds, twice: evidence.Violated} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
-			dir := t.TempDir()
-			r := (&run{time: 100 * time.Millisecond, say: t.Logf}).evidence(t.Context(), processtest.Options{Program: program, Seed: 1, Dir: dir})
-			if r.Outcome == evidence.NotRun {
-				t.Skip(r.Result)
-			}
+			c := config
+			c.Program, c.Time, c.Dir = program, 100*time.Millisecond, t.TempDir()
+			r := faultruntest.Run(t.Context(), t, c, evidence.Options{Seed: 1})
 			require.Equal(t, want, r.Outcome, r.Result)
 			require.Contains(t, r.Result, "strictly serializable")
-			kept, err := filepath.Glob(filepath.Join(dir, "*", "*.edn"))
+			kept, err := filepath.Glob(filepath.Join(c.Dir, "*", "*.edn"))
 			require.NoError(t, err)
 			require.Equal(t, want == evidence.Violated, len(kept) > 0)
 		})

@@ -12,11 +12,11 @@ import (
 	"github.com/tenet-go/tenet/internal/lists"
 )
 
-// operators move the registers, without knowing of each other.
+// operators move the registers concurrently, without coordination.
 type operators struct {
 	cluster *processtest.Cluster
 	random  [2]*rand.Rand
-	moves   atomic.Int64 // how many calls have returned nil
+	moves   atomic.Int64 // successful calls
 }
 
 func newOperators(ctx context.Context, c *processtest.Cluster) lists.Beside {
@@ -28,7 +28,7 @@ func newOperators(ctx context.Context, c *processtest.Cluster) lists.Beside {
 	return &operators{cluster: c, random: [...]*rand.Rand{c.Random(98), c.Random(99)}}
 }
 
-// Work implements lists.Beside. The moves that run in the end are completed.
+// Work implements lists.Beside. It completes the moves in progress.
 func (o *operators) Work(ctx context.Context) {
 	var both sync.WaitGroup
 	for _, r := range o.random {
@@ -55,12 +55,12 @@ func (o *operators) Settle(ctx context.Context) (err error) {
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("no node moves register %d: %w", which, err)
+			return fmt.Errorf("no node can move register %d: %w", which, err)
 		}
 	}
 	return nil
 }
 
 func (o *operators) String() string {
-	return fmt.Sprintf("%d calls of Move beside them", o.moves.Load())
+	return fmt.Sprintf("%d concurrent calls of Move", o.moves.Load())
 }

@@ -1,18 +1,18 @@
-// Package processes runs registers as they run in production: four processes, each
-// with a folder on a real disk, connected by TCP. Meanwhile package processtest
-// breaks what can break.
+// Package processes runs registers and single-decree Paxos as real processes
+// under the faults of package processtest, for Tenet's own tests.
 //
-// There are several registers, whose values are lists. Clients append to them and
-// read them, each at its own node, and two operators move them from node to node at
-// the same time. It is checked that
+// Four processes hold several registers whose values are lists. One client per
+// node appends to them and reads them, while two operators concurrently move
+// them between nodes. The checks are:
 //
-//   - what the clients saw is linearizable;
-//   - when all faults are over, each register can be moved to all nodes, and each node
-//     reads and updates it.
+//   - The client history is linearizable.
+//   - After all faults heal, every register can be moved to all nodes, and every
+//     node can read and update it.
 //
-// Five other processes make single decisions by the Synod: synod.go.
+// Five other processes run single-decree Paxos (the Synod). Each decision must
+// be a proposed value, and must not change when all nodes restart.
 //
-// Programs that call [Evidence] must begin with processtest.Main.
+// A program that calls [Evidence] must begin with processtest.Main.
 package processes
 
 import (
@@ -24,21 +24,26 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/internal/lists"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 	"github.com/tenet-go/tenet/quorum"
 )
 
-// nodeCount is how many nodes there are. The last one is not among the first nodes of
-// the registers.
+// nodeCount is the number of nodes. The registers start without the last one.
 const nodeCount = 4
 
-// Evidence runs registers and the Synod as real processes under faults, side by side.
+var registers = lists.Workload{
+	Program: processtest.Register("register", start), Nodes: nodeCount, Things: "registers", Time: 4 * time.Second, Begin: newOperators,
+}.Config()
+
+// Evidence runs registers and the Synod concurrently, as real processes under
+// faults.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
 	decided := make(chan evidence.Rung)
-	go func() { decided <- synod(ctx, processtest.Options{Program: synodProgram, Seed: o.Seed}, 2*time.Second) }()
-	rung := workload(program, 4*time.Second).Evidence(ctx, o)
+	go func() { decided <- synod.Evidence(ctx, evidence.Options{Seed: o.Seed}) }()
+	rung := registers.Evidence(ctx, o)
 	switch other := <-decided; {
 	case rung.Outcome.Worse(other.Outcome) != rung.Outcome:
 		return other
@@ -48,36 +53,18 @@ func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
 	return rung
 }
 
-func workload(program string, faults time.Duration) lists.Workload {
-	return lists.Workload{Program: program, Nodes: nodeCount, Things: "registers", Time: faults, Begin: newOperators}
-}
-
-// program is what the processes run.
-var program = processtest.Register("register", start)
-
-func openHost(s *processtest.Settings) (*host.Host, error) {
-	return host.Open(host.Config{
-		ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
-		SegmentBytes: 64 << 10, // so that old files are removed
-	})
-}
-
 func start(s *processtest.Settings) (processtest.Node, error) {
-	h, err := openHost(s)
-	if err != nil {
-		return nil, err
-	}
-	n, c := &node{Host: h}, group.Config{}
-	if s.ID != nodeCount {
-		c.Nodes = without(nodeCount)
-	}
-	for i := range n.registers {
-		c.Group++
-		if n.registers[i], err = group.Open[[]int64](h, c); err != nil {
-			return nil, errors.Join(err, h.Close())
+	return faultrun.OnHost(s, func(h *host.Host) (_ faultrun.Handler, err error) {
+		n, c := &node{}, group.Config{}
+		if s.ID != nodeCount {
+			c.Nodes = without(nodeCount)
 		}
-	}
-	return n, nil
+		for i := 0; i < len(n.registers) && err == nil; i++ {
+			c.Group++
+			n.registers[i], err = group.Open[[]int64](h, c)
+		}
+		return n.serve, err
+	})
 }
 
 // without returns the majorities of all nodes except one, or of all for 0.
@@ -86,17 +73,14 @@ func without(out machine.NodeID) quorum.System {
 	return nodes
 }
 
-// node is a node in its process.
 type node struct {
-	*host.Host
 	registers [lists.Count]*group.Register[[]int64]
 }
 
 // The verbs of the operators. The number of a move is the node that is left out.
 const join, move = "join", "move"
 
-// Ask implements processtest.Node.
-func (n *node) Ask(ctx context.Context, request string) (string, error) {
+func (n *node) serve(ctx context.Context, request string) (string, error) {
 	verb, which, number, err := lists.Parse(request)
 	if err != nil {
 		return "", err
@@ -104,7 +88,7 @@ func (n *node) Ask(ctx context.Context, request string) (string, error) {
 	switch r := n.registers[which-1]; verb {
 	case join:
 		if err = r.Join(ctx); errors.Is(err, group.ErrJoined) {
-			err = nil // the answer to an earlier request was late
+			err = nil // an earlier request succeeded after its timeout
 		}
 		return "", err
 	case move:
@@ -113,6 +97,3 @@ func (n *node) Ask(ctx context.Context, request string) (string, error) {
 		return lists.Serve(ctx, r, verb, number, group.ErrUnknown)
 	}
 }
-
-// Close implements processtest.Node.
-func (n *node) Close(context.Context) error { return n.Host.Close() }

@@ -1,152 +1,71 @@
 package processes
 
 import (
-	"context"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/goleak"
 
-	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/internal/lists"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/machine"
 )
 
-func TestMain(m *testing.M) {
-	processtest.Main()
-	goleak.VerifyTestMain(m)
-}
-
-// climb runs a program, and returns what came of it.
-func climb(t *testing.T, w lists.Workload, seed uint64) evidence.Rung {
-	t.Helper()
-	w.Dir = t.TempDir()
-	rung := w.Evidence(t.Context(), evidence.Options{Seed: seed})
-	if rung.Outcome == evidence.NotRun {
-		t.Skip(rung.Result)
-	}
-	t.Log(rung.Result)
-	return rung
-}
+func TestMain(m *testing.M) { faultruntest.Main(m) }
 
 func TestRegistersAreLinearizable(t *testing.T) {
-	sample.Deep(t)
-	r := climb(t, workload(program, 3*time.Second), sample.Seed(t))
-	require.Equal(t, evidence.Holds, r.Outcome, r.Result)
-	require.Contains(t, r.Result, "are linearizable")
+	require.Contains(t, faultruntest.Holds(t, registers, 3*time.Second).Result, "are linearizable")
 }
 
-// asked is a node that does something else than it is asked for.
-type asked struct {
-	processtest.Node
-	instead func(ctx context.Context, n processtest.Node, request string) (string, error)
-}
-
-func (a asked) Ask(ctx context.Context, request string) (string, error) {
-	return a.instead(ctx, a.Node, request)
-}
-
-func plant(name string, instead func(ctx context.Context, n processtest.Node, request string) (string, error)) string {
-	return processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) {
-		n, err := start(s)
-		return asked{n, instead}, err
+// appends registers a program whose nodes skip appends and return err.
+func appends(name string, err error) string {
+	return faultruntest.Inject(name, start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
+		if strings.HasPrefix(request, lists.Append) {
+			return "null", err
+		}
+		return ask(request)
 	})
 }
 
 // Programs with a bug.
 var (
-	loses = plant("a register acknowledges what it does not append", func(ctx context.Context, n processtest.Node, request string) (string, error) {
-		if strings.HasPrefix(request, lists.Append) {
-			return "null", nil
+	loses     = appends("appends are acknowledged and dropped", nil)
+	refuses   = appends("appends are rejected", processtest.ErrNoEffect)
+	firstRead atomic.Pointer[string]
+	cached    = faultruntest.Inject("reads are cached forever", start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
+		read := strings.HasPrefix(request, lists.Read)
+		if seen := firstRead.Load(); read && seen != nil {
+			return *seen, nil
 		}
-		return n.Ask(ctx, request)
+		response, err := ask(request)
+		if read && err == nil {
+			firstRead.Store(&response)
+		}
+		return response, err
 	})
-	cached = func() string {
-		var first atomic.Pointer[string]
-		return plant("a register answers with what it has read before", func(ctx context.Context, n processtest.Node, request string) (string, error) {
-			if !strings.HasPrefix(request, lists.Read) {
-				return n.Ask(ctx, request)
-			}
-			if seen := first.Load(); seen != nil {
-				return *seen, nil
-			}
-			answer, err := n.Ask(ctx, request)
-			if err == nil {
-				first.Store(&answer)
-			}
-			return answer, err
-		})
-	}()
-	refuses = plant("a register refuses to append", func(ctx context.Context, n processtest.Node, request string) (string, error) {
-		if strings.HasPrefix(request, lists.Append) {
-			return "", processtest.ErrNoEffect
-		}
-		return n.Ask(ctx, request)
+	selfish = faultruntest.Inject("a proposer returns its own value", startSynod, func(_ machine.NodeID, request string, _ func(string) (string, error)) (string, error) {
+		return strings.Fields(request)[1], nil
 	})
 )
 
-// TestPlantedBugsAreFound has hardly any faults.
+// brief is too short for most faults. tenet verify paxos has them.
+const brief = 100 * time.Millisecond
+
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
-	for _, c := range []struct {
-		program   string
-		patience  time.Duration
-		violation string
-	}{
-		{loses, processtest.HealTime, "is not linearizable"},
-		{cached, processtest.HealTime, "is not linearizable"},
-		{refuses, time.Second, "all faults are over since 1s, and node 1 does not serve list 1"},
-	} {
-		t.Run(c.program, func(t *testing.T) {
-			t.Parallel()
-			w := workload(c.program, 100*time.Millisecond)
-			w.Patience = c.patience
-			r := climb(t, w, 1)
-			require.Equal(t, evidence.Violated, r.Outcome)
-			require.Contains(t, r.Result, c.violation)
-			require.Contains(t, r.Details, "log of the faults")
-		})
-	}
+	faultruntest.Finds(t, registers, 1,
+		faultruntest.Bug{Program: loses, Time: brief, Violation: "is not linearizable"},
+		faultruntest.Bug{Program: cached, Time: brief, Violation: "is not linearizable"},
+		faultruntest.Bug{Program: refuses, Time: brief, Timeout: time.Second, Violation: "1s after all faults healed: node 1 does not serve list 1"})
+	faultruntest.Finds(t, synod, 1, faultruntest.Bug{Program: selfish, Time: brief, Violation: ", and also "})
 }
 
-var selfish = processtest.Register("a proposer answers with its own value", func(s *processtest.Settings) (processtest.Node, error) {
-	n, err := startSynod(s)
-	return asked{n, func(_ context.Context, _ processtest.Node, request string) (string, error) {
-		return strings.Fields(request)[1], nil
-	}}, err
-})
-
-// TestSynod has hardly any faults: tenet verify paxos has them.
 func TestSynod(t *testing.T) {
-	sample.Deep(t)
-	for program, want := range map[string]string{synodProgram: "32 decisions of the Synod agree", selfish: ", and also "} {
-		t.Run(program, func(t *testing.T) {
-			t.Parallel()
-			r := synod(t.Context(), processtest.Options{Program: program, Seed: 1, Dir: t.TempDir()}, 100*time.Millisecond)
-			if r.Outcome == evidence.NotRun {
-				t.Skip(r.Result)
-			}
-			require.Contains(t, r.Result, want)
-		})
-	}
+	require.Contains(t, faultruntest.Holds(t, synod, brief).Result, "32 decisions of the Synod agree")
 }
 
-func TestInterruption(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	w := workload(program, time.Hour)
-	w.Dir = t.TempDir()
-	rung := w.Evidence(ctx, evidence.Options{Progress: func(string) { cancel() }})
-	if rung.Outcome == evidence.NotRun {
-		t.Skip(rung.Result)
-	}
-	require.Equal(t, evidence.Undecided, rung.Outcome)
-	require.Equal(t, "interrupted", rung.Result)
-	left, err := os.ReadDir(w.Dir)
-	require.NoError(t, err)
-	require.Empty(t, left)
-}
+func TestInterruption(t *testing.T) { faultruntest.Interrupt(t, registers) }

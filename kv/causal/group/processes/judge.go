@@ -10,9 +10,9 @@ import (
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 )
 
-// Judge returns an error unless a history of single reads and writes is shown to be
-// causally consistent, with one order of all writes (causal.CCv). That includes the
-// four guarantees of sessions.
+// Judge returns an error unless it can show that a history of single reads and
+// writes is causally consistent, with one order of all writes (causal.CCv). That
+// includes the four session guarantees.
 func Judge(ctx context.Context, h *history.History) error {
 	decoded, err := txn.Decode(h, txn.Options{Single: true})
 	if err != nil {
@@ -25,7 +25,7 @@ func Judge(ctx context.Context, h *history.History) error {
 	case result.Outcome == engine.Invalid:
 		return fmt.Errorf("the history is not causally consistent: %s: %s", result.Violation.Anomaly, result.Violation.Sentence)
 	case result.Outcome != engine.Valid:
-		return fmt.Errorf("the history is undecided: %s", result.Why)
+		return fmt.Errorf("cannot decide whether the history is causally consistent: %s", result.Why)
 	}
 	return nil
 }

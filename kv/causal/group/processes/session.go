@@ -17,18 +17,18 @@ type session struct {
 	name   string
 	random *rand.Rand
 	token  string
-	writes int // how many it has asked for
+	writes int // attempted so far
 
 	recorder *history.Recorder
 	client   *history.Client
 	tally
 }
 
-// tally is what sessions have done.
+// tally counts the operations of sessions.
 type tally struct{ answered, unknown, moves, siblings int }
 
-// run reads and writes until the context ends. The operation that runs then is
-// completed.
+// run reads and writes until the context ends. It completes the operation in
+// progress.
 func (s *session) run(ctx context.Context, nodes []*processtest.Member) {
 	at, served := s.random.IntN(len(nodes)), -1
 	for ctx.Err() == nil {

@@ -7,27 +7,27 @@ import (
 	"sync"
 )
 
-// ledger is what clients have asked and were told. Its time counts acknowledged
-// writes.
+// ledger records the requests of clients and their outcomes. Its clock is the
+// number of acknowledged writes.
 type ledger struct {
 	mu     sync.Mutex
 	values map[string]*value
-	// expected are for each key the acknowledged values that no client has asked to
+	// expected has, by key, the acknowledged values that no client has tried to
 	// replace.
 	expected                map[string][]*value
 	reads, writes, unknowns int
 }
 
-// value is what became of a value. Times are 0 for never.
+// value is the history of one value. A time of 0 means never.
 type value struct {
 	key, text              string
 	acknowledged, replaced int
-	// seen says that a client has asked to replace it, and refused that its write
-	// has had no effect.
+	// seen means that a client has tried to replace the value. refused means that
+	// its write had no effect.
 	seen, refused bool
 }
 
-// write is a write that a client asks for. Its value is "" if it deletes.
+// write is a write request. Its value is "" if it deletes.
 type write struct {
 	value    string
 	replaces []string

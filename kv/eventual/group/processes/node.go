@@ -10,41 +10,27 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// program is what the processes run.
-var program = processtest.Register("eventual", start)
-
 func start(s *processtest.Settings) (processtest.Node, error) {
-	h, err := host.Open(host.Config{
-		ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
-		SegmentBytes: 64 << 10, // so that old files are removed
+	return faultrun.OnHost(s, func(h *host.Host) (faultrun.Handler, error) {
+		// Timeouts are short, so that short faults lead to hints and repairs.
+		store, err := group.Start(h, group.Config{
+			Replicas: replicas, Partitions: 8, Interval: 200 * time.Millisecond, Heartbeat: 40 * time.Millisecond, Timeout: 400 * time.Millisecond, Logger: s.Logger,
+		})
+		return node{store}.serve, err
 	})
-	if err != nil {
-		return nil, err
-	}
-	// Times are short, so that short faults lead to hints and repairs.
-	store, err := group.Start(h, group.Config{
-		Replicas: replicas, Partitions: 8, Interval: 200 * time.Millisecond, Heartbeat: 40 * time.Millisecond, Timeout: 400 * time.Millisecond, Logger: s.Logger,
-	})
-	if err != nil {
-		return nil, errors.Join(err, h.Close())
-	}
-	return &node{h, store}, nil
 }
 
-// node is a node in its process.
-type node struct {
-	*host.Host
-	store *group.Store
-}
+type node struct{ store *group.Store }
 
-// Requests and answers are words with commas between them.
+// Requests and responses are comma-separated words.
 
-// entriesRequest asks how many entries a node stores.
+// entriesRequest returns the number of entries that a node stores.
 const entriesRequest = "entries"
 
 func readRequest(key string) string { return "read," + key }
@@ -65,8 +51,7 @@ func parseSiblings(answer string) siblings {
 	return siblings{words[0], words[1:]}
 }
 
-// Ask implements processtest.Node.
-func (n *node) Ask(ctx context.Context, request string) (answer string, err error) {
+func (n node) serve(ctx context.Context, request string) (answer string, err error) {
 	switch words := strings.Split(request, ","); {
 	case request == entriesRequest:
 		var status group.Status
@@ -82,10 +67,7 @@ func (n *node) Ask(ctx context.Context, request string) (answer string, err erro
 		err = fmt.Errorf("%w: the request %q is unknown", rsm.ErrNotApplied, request)
 	}
 	if errors.Is(err, rsm.ErrNotApplied) {
-		err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+		err = faultrun.NoEffect(err)
 	}
 	return answer, err
 }
-
-// Close implements processtest.Node.
-func (n *node) Close(context.Context) error { return n.Host.Close() }

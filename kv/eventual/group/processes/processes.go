@@ -1,18 +1,16 @@
-// Package processes runs the store as it runs in production: four processes, each
-// with a folder on a real disk, connected by TCP. Each key has three owners, and
-// quorums are two. Meanwhile package processtest breaks what can break.
+// Package processes runs the eventually consistent store as four real processes
+// under the faults of package processtest, for Tenet's own tests. Each key has
+// three replicas, and quorums are two. Clients at all nodes read keys, and
+// replace or delete what they have read. The checks are:
 //
-// Clients at all nodes read keys, and replace or delete what they have read. It is
-// checked that
+//   - A read returns every value that was acknowledged before it began, unless a
+//     client has tried to replace that value.
+//   - A read returns no value that an acknowledged write replaced before the
+//     read began, and none that was never written.
+//   - After all faults heal, all nodes read the same values, and the disks hold
+//     three entries per key with a value: no hints and no tombstones.
 //
-//   - a read returns each value that was acknowledged before it began, unless a
-//     client has asked to replace that value;
-//   - a read returns no value that an acknowledged write had replaced before it
-//     began, and none that was not written;
-//   - when all faults are over, all nodes read the same, and the disks have three
-//     entries for each key with a value: no hint and no tombstone.
-//
-// Programs that call [Evidence] must begin with processtest.Main.
+// A program that calls [Evidence] must begin with processtest.Main.
 package processes
 
 import (
@@ -27,60 +25,36 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/faultrun"
 )
 
-const (
-	nodeCount, replicas, keyCount = 4, 3, 12
-	// How long there are faults.
-	evidenceTime     = 4 * time.Second
-	evidenceTimeDeep = 10 * time.Minute
-)
+const nodeCount, replicas, keyCount = 4, 3, 12
 
 // Evidence runs the store as real processes under faults.
-func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{program: program, time: o.Duration(evidenceTime, evidenceTimeDeep), patience: processtest.HealTime, say: o.Say}
-	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
+func Evidence(ctx context.Context, o evidence.Options) evidence.Rung { return config.Evidence(ctx, o) }
+
+var config = faultrun.Config{
+	Program: processtest.Register("eventual", start), Nodes: nodeCount, Ready: entriesRequest, Time: 4 * time.Second, DeepTime: 10 * time.Minute,
+	New: func() faultrun.Workload { return &run{} },
 }
 
-// run is a run in progress.
-type run struct {
-	program string
-	time    time.Duration
-	// patience is how long the nodes may take to agree, without faults.
-	patience time.Duration
-	say      func(format string, args ...any)
-	ledger   ledger
-}
+// run is the faultrun.Workload.
+type run struct{ ledger ledger }
 
-func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung {
-	o.Program, o.Nodes, o.Ready = r.program, nodeCount, entriesRequest
-	report, err := processtest.Run(ctx, o, r.in)
-	rung := report.Rung(err)
-	if rung.Outcome == evidence.NotRun {
-		return rung
-	}
+func (r *run) Report() (string, evidence.Figures) {
 	l := &r.ledger
-	if rung.Outcome == evidence.Holds {
-		rung.Result = fmt.Sprintf("%s reads and %s writes on %d nodes, %d more of unknown outcome: no value is lost or comes back, all nodes agree, no tombstone is left; %s",
-			digits.Grouped(l.reads), digits.Grouped(l.writes), nodeCount, l.unknowns, rung.Result)
-	}
-	rung.Figures["reads"], rung.Figures["writes"], rung.Figures["unknown"] = l.reads, l.writes, l.unknowns
-	return rung
+	return fmt.Sprintf("%s reads and %s writes on %d nodes (%d more with unknown outcome): no value is lost or resurrected, all nodes agree, no tombstone is left",
+			digits.Grouped(l.reads), digits.Grouped(l.writes), nodeCount, l.unknowns),
+		evidence.Figures{"reads": l.reads, "writes": l.writes, "unknown": l.unknowns}
 }
 
-func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
+func (r *run) Run(ctx context.Context, c *faultrun.Cluster) error {
 	var clients []func(context.Context)
 	for i, m := range c.Members {
 		random := c.Random(uint64(100 + i))
-		clients = append(clients, func(ctx context.Context) {
-			for ctx.Err() == nil {
-				_ = r.update(m, key(random.IntN(keyCount)), random) // the node may be down
-				processtest.Sleep(ctx, processtest.Between(random, 0, 20*time.Millisecond))
-			}
-		})
+		clients = append(clients, faultrun.Client(random, 20*time.Millisecond, func() error { return r.update(m, key(random.IntN(keyCount)), random) }))
 	}
-	c.Start(ctx)
-	c.Rounds(ctx, r.time, r.say, func() { r.judge(ctx, c) }, clients...)
+	c.Exercise(ctx, func() { r.check(ctx, c) }, clients...)
 	return nil
 }
 
@@ -117,26 +91,22 @@ func (r *run) update(m *processtest.Member, key string, random *rand.Rand) error
 	return err
 }
 
-// judge waits until each node takes writes again, and until all agree.
-func (r *run) judge(ctx context.Context, c *processtest.Cluster) {
+// check waits until every node accepts writes again, and until all agree.
+func (r *run) check(ctx context.Context, c *faultrun.Cluster) {
 	random := c.Random(99)
 	for i, m := range c.Members {
-		if err := processtest.Await(ctx, processtest.HealTime, func(context.Context) error { return r.update(m, key(i), random) }); err != nil {
-			c.Violate("all faults are over since %v, and node %d takes no write: %v", processtest.HealTime, m.ID, err)
-		}
+		faultrun.Expect(ctx, c.Cluster, processtest.HealTime, faultrun.Healed, func(context.Context) error { return faultrun.At(m, r.update(m, key(i), random)) })
 	}
-	if err := processtest.Await(ctx, r.patience, func(context.Context) error { return r.agreed(c) }); err != nil {
-		c.Violate("all faults are over since %v: %v", r.patience, err)
-	}
+	c.Expect(ctx, faultrun.Healed, func(context.Context) error { return r.agreed(c) })
 }
 
-func (r *run) agreed(c *processtest.Cluster) error {
+func (r *run) agreed(c *faultrun.Cluster) error {
 	entries, live := 0, 0
 	for _, m := range c.Members {
 		answer, err := m.Ask(context.Background(), entriesRequest)
 		n, malformed := strconv.Atoi(answer)
 		if err := errors.Join(err, malformed); err != nil {
-			return fmt.Errorf("node %d: %w", m.ID, err)
+			return faultrun.At(m, err)
 		}
 		entries += n
 	}
@@ -146,7 +116,7 @@ func (r *run) agreed(c *processtest.Cluster) error {
 			found, err := r.read(m, key(k))
 			switch {
 			case err != nil:
-				return fmt.Errorf("node %d: %w", m.ID, err)
+				return faultrun.At(m, err)
 			case i == 0:
 				first = found.values
 			case !slices.Equal(first, found.values):

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
@@ -18,28 +19,20 @@ var program = processtest.Register("paxoscommit", func(s *processtest.Settings) 
 	return start(s, func(l *ledger) group.Manager { return l })
 })
 
-// start starts a node. manager returns what stands between it and its ledger.
-func start(s *processtest.Settings, manager func(*ledger) group.Manager) (processtest.Node, error) {
-	h, err := host.Open(host.Config{
-		ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
-		SegmentBytes: 64 << 10, // so that the log is summarized
+// start starts a node. manager returns the resource manager for its ledger.
+func start(s *processtest.Settings, manager func(*ledger) group.Manager) (_ processtest.Node, err error) {
+	n := &node{}
+	n.Node, err = faultrun.OnHost(s, func(h *host.Host) (_ faultrun.Handler, err error) {
+		if n.ledger, err = openLedger(s.Folder); err == nil {
+			n.node, err = group.Start(h, group.Config{Manager: manager(n.ledger), TransactionTimeout: 400 * time.Millisecond, TakeoverTimeout: 100 * time.Millisecond})
+		}
+		return n.serve, err
 	})
-	if err != nil {
-		return nil, err
-	}
-	n := &node{Host: h}
-	if n.ledger, err = openLedger(s.Folder); err == nil {
-		n.node, err = group.Start(h, group.Config{Manager: manager(n.ledger), TransactionTimeout: 400 * time.Millisecond, TakeoverTimeout: 100 * time.Millisecond})
-	}
-	if err != nil {
-		return nil, errors.Join(err, h.Close())
-	}
-	return n, nil
+	return n, err
 }
 
-// node is a node in its process.
 type node struct {
-	*host.Host
+	processtest.Node
 	node   *group.Node
 	ledger *ledger
 }
@@ -47,13 +40,11 @@ type node struct {
 // The requests. All others are the number of a transfer.
 const (
 	ready = "ready"
-	// list asks for the ledger, and fails while the node keeps anything of a
-	// transaction.
+	// list returns the ledger. It fails while the node has transaction state.
 	list = "list"
 )
 
-// Ask implements processtest.Node.
-func (n *node) Ask(ctx context.Context, request string) (string, error) {
+func (n *node) serve(ctx context.Context, request string) (string, error) {
 	switch request {
 	case ready:
 		return "", nil
@@ -61,13 +52,13 @@ func (n *node) Ask(ctx context.Context, request string) (string, error) {
 		if kept, err := n.node.Kept(ctx); err != nil {
 			return "", err
 		} else if kept > 0 {
-			return "", fmt.Errorf("it keeps %d things of transactions", kept)
+			return "", fmt.Errorf("%d items of transaction state remain", kept)
 		}
 		return n.ledger.list()
 	}
 	err := n.transfer(ctx, request)
 	if errors.Is(err, twopc.ErrNotApplied) {
-		err = fmt.Errorf("%w: %w", processtest.ErrNoEffect, err)
+		err = faultrun.NoEffect(err)
 	}
 	return "", err
 }
@@ -90,7 +81,7 @@ func (n *node) transfer(ctx context.Context, work string) error {
 }
 
 // Close implements processtest.Node.
-func (n *node) Close(context.Context) error {
+func (n *node) Close(ctx context.Context) error {
 	n.node.Close()
-	return errors.Join(n.ledger.file.Close(), n.Host.Close())
+	return errors.Join(n.ledger.file.Close(), n.Node.Close(ctx))
 }

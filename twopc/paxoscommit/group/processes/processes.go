@@ -1,15 +1,13 @@
-// Package processes runs Paxos Commit as it runs in production: three processes,
-// each with a folder on a real disk, connected by TCP. Meanwhile package
-// processtest breaks what can break. Each transaction is a transfer that adds an
-// entry to the ledgers of two or three nodes.
+// Package processes runs Paxos Commit as three real processes under the faults
+// of package processtest, for Tenet's own tests. Each transaction is a transfer
+// that adds an entry to the ledgers of two or three nodes. After all faults
+// heal, the checks are:
 //
-// When all faults are over, it is checked that
+//   - Each transfer is in the ledgers of all its participants, or of none.
+//   - An acknowledged transfer is in the ledgers, and an aborted one is not.
+//   - No lock is held, and the nodes forget all transactions.
 //
-//   - each transfer is in the ledgers of all of its participants or of none;
-//   - one that was acknowledged is there, and one that was aborted is not;
-//   - no lock is held, and the nodes forget all transactions.
-//
-// Programs that call [Evidence] must begin with processtest.Main.
+// A program that calls [Evidence] must begin with processtest.Main.
 package processes
 
 import (
@@ -25,20 +23,18 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/faultrun"
 	"github.com/tenet-go/tenet/machine"
 )
 
-const (
-	nodeCount = 3
-	// How long there are faults.
-	evidenceTime     = 4 * time.Second
-	evidenceTimeDeep = 5 * time.Minute
-)
+const nodeCount = 3
 
 // Evidence runs Paxos Commit as real processes under faults.
-func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	r := &run{program: program, time: o.Duration(evidenceTime, evidenceTimeDeep), patience: processtest.HealTime, say: o.Say}
-	return r.evidence(ctx, processtest.Options{Seed: o.Seed})
+func Evidence(ctx context.Context, o evidence.Options) evidence.Rung { return config.Evidence(ctx, o) }
+
+var config = faultrun.Config{
+	Program: program, Nodes: nodeCount, Ready: ready, Time: 4 * time.Second, DeepTime: 5 * time.Minute,
+	New: func() faultrun.Workload { return &run{} },
 }
 
 // participants returns the nodes at which a transfer makes an entry.
@@ -47,7 +43,7 @@ func participants(transfer int) []machine.NodeID {
 	return all[transfer%len(all)]
 }
 
-// answer is what the client of a transfer was told.
+// answer is the result that the client of a transfer got.
 type answer int
 
 const (
@@ -56,50 +52,28 @@ const (
 	aborted
 )
 
-// run is a run in progress.
+// run is the faultrun.Workload.
 type run struct {
-	program string
-	time    time.Duration
-	// patience is how long the nodes may take to finish, without faults.
-	patience time.Duration
-	say      func(format string, args ...any)
-
 	mu      sync.Mutex
 	answers []answer // by the number of the transfer
 }
 
-func (r *run) evidence(ctx context.Context, o processtest.Options) evidence.Rung {
-	o.Program, o.Nodes, o.Ready = r.program, nodeCount, ready
-	report, err := processtest.Run(ctx, o, r.in)
-	rung := report.Rung(err)
-	if rung.Outcome == evidence.NotRun {
-		return rung
-	}
+func (r *run) Report() (string, evidence.Figures) {
 	count := map[answer]int{}
 	for _, a := range r.answers {
 		count[a]++
 	}
-	if rung.Outcome == evidence.Holds {
-		rung.Result = fmt.Sprintf("%s transactions committed on %d nodes, %s not applied, %d of unknown outcome: each at all of its participants or at none, and forgotten; %s",
-			digits.Grouped(count[committed]), nodeCount, digits.Grouped(count[aborted]), count[unknown], rung.Result)
-	}
-	rung.Figures["committed"], rung.Figures["aborted"], rung.Figures["unknown"] = count[committed], count[aborted], count[unknown]
-	return rung
+	return fmt.Sprintf("%s transactions committed on %d nodes, %s not applied, %d with unknown outcome: all are atomic, and no state is left",
+			digits.Grouped(count[committed]), nodeCount, digits.Grouped(count[aborted]), count[unknown]),
+		evidence.Figures{"committed": count[committed], "aborted": count[aborted], "unknown": count[unknown]}
 }
 
-func (r *run) in(ctx context.Context, c *processtest.Cluster) error {
+func (r *run) Run(ctx context.Context, c *faultrun.Cluster) error {
 	var clients []func(context.Context)
 	for i := range 2 * nodeCount {
-		m, random := c.Members[i%nodeCount], c.Random(uint64(100+i))
-		clients = append(clients, func(ctx context.Context) {
-			for ctx.Err() == nil {
-				_ = r.transfer(m) // its answer is kept
-				processtest.Sleep(ctx, processtest.Between(random, 0, 30*time.Millisecond))
-			}
-		})
+		clients = append(clients, faultrun.Client(c.Random(uint64(100+i)), 30*time.Millisecond, func() error { return r.transfer(c.Members[i%nodeCount]) }))
 	}
-	c.Start(ctx)
-	c.Rounds(ctx, r.time, r.say, func() { r.judge(ctx, c) }, clients...)
+	c.Exercise(ctx, func() { r.check(ctx, c) }, clients...)
 	return nil
 }
 
@@ -120,33 +94,29 @@ func (r *run) transfer(m *processtest.Member) error {
 	return err
 }
 
-// judge waits until each node commits again, and until all are idle. Then the
-// ledgers must agree with each other and with the answers.
-func (r *run) judge(ctx context.Context, c *processtest.Cluster) {
+// check waits until every node commits again, and until all are idle. Then the
+// ledgers must agree with each other and with the results that clients got.
+func (r *run) check(ctx context.Context, c *faultrun.Cluster) {
 	for _, m := range c.Members {
-		if err := processtest.Await(ctx, r.patience, func(context.Context) error { return r.transfer(m) }); err != nil {
-			c.Violate("all faults are over since %v, and node %d does not commit: %v", r.patience, m.ID, err)
-		}
+		c.Expect(ctx, faultrun.Healed, func(context.Context) error { return faultrun.At(m, r.transfer(m)) })
 	}
 	var ledgers []string
-	err := processtest.Await(ctx, r.patience, func(ctx context.Context) error {
+	c.Expect(ctx, faultrun.Healed, func(ctx context.Context) error {
 		before := ledgers
 		ledgers = nil
 		for _, m := range c.Members {
 			entries, err := m.Ask(ctx, list)
 			if err != nil {
-				return fmt.Errorf("node %d: %w", m.ID, err)
+				return faultrun.At(m, err)
 			}
 			ledgers = append(ledgers, entries)
 		}
-		if !slices.Equal(before, ledgers) { // they are not read in one moment
-			return errors.New("the ledgers change")
+		if !slices.Equal(before, ledgers) { // they are not read atomically
+			return errors.New("the ledgers are still changing")
 		}
 		return nil
 	})
-	if err != nil {
-		c.Violate("all faults are over since %v: %v", r.patience, err)
-	} else if err := compare(r.answers, ledgers); err != nil {
+	if err := compare(r.answers, ledgers); err != nil && ctx.Err() == nil {
 		c.Violate("%v", err)
 	}
 }
@@ -168,11 +138,11 @@ func compare(answers []answer, ledgers []string) error {
 		case at == nil && answer == committed:
 			return fmt.Errorf("transfer %d was acknowledged, and is in no ledger", number)
 		case at != nil && answer == aborted:
-			return fmt.Errorf("transfer %d is committed, but its client was told that it is not", number)
+			return fmt.Errorf("transfer %d is committed, but was reported as aborted", number)
 		}
 	}
 	if len(found) > 0 {
-		return fmt.Errorf("the ledgers have entries that nobody has asked for: %v", found)
+		return fmt.Errorf("the ledgers have entries that no client requested: %v", found)
 	}
 	return nil
 }
