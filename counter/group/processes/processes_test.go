@@ -29,10 +29,10 @@ func rewrite(name string, first machine.NodeID, instead string) string {
 	})
 }
 
+// isolated swaps the addresses of a node's two peers, so every handshake fails.
 var isolated = processtest.Register("nodes reach no peer", func(s *processtest.Settings) (processtest.Node, error) {
-	for id := range s.Peers {
-		s.Peers[id] = s.Peers[s.ID]
-	}
+	a, b := s.ID%3+1, (s.ID+1)%3+1
+	s.Peers[a], s.Peers[b] = s.Peers[b], s.Peers[a]
 	return start(s)
 })
 
