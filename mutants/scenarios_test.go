@@ -14,8 +14,8 @@ import (
 )
 
 // TestScenariosNameTheirTestsAndPlantedBugs compares docs/scenarios.md with the
-// code. Each test that a row names must exist, and the rows of a scenario,
-// one for each protocol, must name exactly the bugs that are planted for it.
+// code. Each test that an entry names must exist, and the entries of a
+// scenario, one for each protocol, must name exactly its injected bugs.
 func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 	planted := map[string][]string{}
 	scenario := regexp.MustCompile(`^([A-Z]\d\d) (.*)$`)
@@ -31,19 +31,22 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 	tests, named := testNames(t), map[string][]string{}
 	page, err := os.ReadFile(filepath.Join(root, "docs", "scenarios.md"))
 	require.NoError(t, err)
-	for line := range strings.Lines(string(page)) {
-		if !regexp.MustCompile(`^\| [A-Z]\d\d \|`).MatchString(line) {
+	// Join the wrapped lines of each list item, and of the items below it.
+	text := regexp.MustCompile(`\n  (- )?\s*`).ReplaceAllString(strings.ReplaceAll(string(page), "\r", ""), " ")
+	entry := regexp.MustCompile("^- \\*\\*([A-Z]\\d\\d)\\. .* Tests: (`.*?`)(?: Bugs: (.*))?$")
+	for line := range strings.Lines(text) {
+		if !strings.HasPrefix(line, "- ") {
 			continue
 		}
-		cells := strings.Split(strings.TrimSpace(line), "|")
-		require.Len(t, cells, 8, "six cells, and nothing around them: %s", line)
-		id := strings.TrimSpace(cells[1])
-		for _, name := range regexp.MustCompile("`[^`]*`").FindAllString(cells[5], -1) {
-			require.Contains(t, tests, strings.Trim(name, "`"), id)
+		found := entry.FindStringSubmatch(strings.TrimSpace(line))
+		require.NotNil(t, found, "expected an ID, tests and optional bugs: %s", line)
+		id := found[1]
+		for name := range strings.SplitSeq(found[2], ", ") {
+			require.True(t, tests[strings.Trim(name, "`")], "%s: there is no test %s", id, name)
 		}
 		var bugs []string
-		if text := strings.TrimSpace(cells[6]); text != "" {
-			bugs = strings.Split(text, "; ")
+		if found[3] != "" {
+			bugs = strings.Split(found[3], "; ")
 		}
 		named[id] = append(named[id], bugs...)
 	}
@@ -51,7 +54,7 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 		require.ElementsMatch(t, planted[id], bugs, id)
 		delete(planted, id)
 	}
-	require.Empty(t, planted, "scenarios without a row")
+	require.Empty(t, planted, "scenarios without an entry")
 }
 
 // testNames returns the names of all tests of the module.

@@ -20,7 +20,7 @@ func Example() {
 	nodes, counters := map[machine.NodeID]machine.Machine{}, map[machine.NodeID]int{}
 	var events []func()
 	var step func(id machine.NodeID, in machine.Input)
-	carryOut := func(id machine.NodeID, out *machine.Output) {
+	execute := func(id machine.NodeID, out *machine.Output) {
 		if len(out.Records) > 0 { // they would be written here
 			events = append(events, func() { step(id, machine.Persisted{Seq: out.Seq}) })
 		}
@@ -42,7 +42,7 @@ func Example() {
 	step = func(id machine.NodeID, in machine.Input) {
 		var out machine.Output
 		nodes[id].Step(in, &out)
-		carryOut(id, &out)
+		execute(id, &out)
 	}
 	settle := func() {
 		for step(2, machine.Flush{}); len(events) > 0; step(2, machine.Flush{}) {
@@ -54,7 +54,7 @@ func Example() {
 	for _, id := range protocol.Voters() {
 		var out machine.Output
 		nodes[id] = protocol.Recover(id, protocol.Empty(id), &out)
-		carryOut(id, &out)
+		execute(id, &out)
 	}
 
 	step(2, machine.Fire{Timer: raft.ElectionTimer})
