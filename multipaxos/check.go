@@ -19,18 +19,18 @@ var (
 	// another node or to its own ballot of other members, and takes no proposals
 	// until that ends. errors.Is matches it with
 	// ErrNotLeader, too. Ask again soon, at this node or at the next leader.
-	ErrTransferring = fmt.Errorf("the leadership is being transferred: %w", ErrNotLeader)
+	ErrTransferring = fmt.Errorf("leadership transfer in progress: %w", ErrNotLeader)
 	// ErrNoTarget means that the target of a leadership transfer is not another
 	// voter, or that there is none.
-	ErrNoTarget = errors.New("no node to transfer the leadership to")
+	ErrNoTarget = errors.New("no target for the leadership transfer")
 	// ErrNoLeader means that the node knows no leader that could answer a read.
 	ErrNoLeader = errors.New("no leader is known")
 	// ErrTooMuch means that with the proposal more than Config.MaxWaitingBytes
 	// would wait to be chosen.
-	ErrTooMuch = errors.New("too much waits to be chosen")
+	ErrTooMuch = errors.New("too much uncommitted data")
 	// ErrSnapshot means that a snapshot is not newer than the last one, or that it
 	// covers entries that are not chosen.
-	ErrSnapshot = errors.New("no use for this snapshot")
+	ErrSnapshot = errors.New("snapshot rejected")
 	// ErrUnknownOp means that the operation does not belong to this package, or
 	// that it proposes no data.
 	ErrUnknownOp = errors.New("unknown operation")
@@ -98,7 +98,7 @@ func (n *Node) checkProposal(bytes int) error {
 	}
 	limit := n.config.MaxWaitingBytes
 	if waiting := n.lead.waiting; waiting > 0 && waiting+bytes+entryOverhead > limit {
-		return fmt.Errorf("multipaxos: %w: %d bytes, and %d are to follow, expected at most %d", ErrTooMuch, waiting, bytes+entryOverhead, limit)
+		return fmt.Errorf("multipaxos: %w: %d bytes pending and %d proposed, expected at most %d in total", ErrTooMuch, waiting, bytes+entryOverhead, limit)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (n *Node) checkChange(c Change) error {
 	}
 	for _, m := range c.Members {
 		if n.isRetired(m.ID) {
-			return fmt.Errorf("multipaxos: %w: node %d was removed, expected a number that was never used", replog.ErrMembers, m.ID)
+			return fmt.Errorf("multipaxos: %w: node %d was removed, expected a node ID that was never used", replog.ErrMembers, m.ID)
 		}
 	}
 	return nil

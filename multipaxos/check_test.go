@@ -49,11 +49,11 @@ func TestRefusalsSayWhy(t *testing.T) {
 		{followed, multipaxos.Propose{}, multipaxos.ErrNotLeader, "multipaxos: node 2 is not the leader, but node 3 is"},
 		{follower, multipaxos.TransferLeadership{}, multipaxos.ErrNotLeader, "knows of none"},
 		{follower, multipaxos.Read{}, multipaxos.ErrNoLeader, "read at node 2: no leader is known"},
-		{follower, multipaxos.TakeSnapshot{}, multipaxos.ErrSnapshot, "snapshot at 0: no use for this snapshot: expected one after 0, and at most at 0"},
-		{leader, multipaxos.Propose{Data: "y"}, multipaxos.ErrTooMuch, "1016 bytes, and 17 are to follow, expected at most 256"},
-		{leader, multipaxos.ProposeAll{Data: []string{"y", "z"}}, multipaxos.ErrTooMuch, "and 34 are to follow"},
+		{follower, multipaxos.TakeSnapshot{}, multipaxos.ErrSnapshot, "snapshot at 0: snapshot rejected: expected one after 0, and at most at 0"},
+		{leader, multipaxos.Propose{Data: "y"}, multipaxos.ErrTooMuch, "1016 bytes pending and 17 proposed, expected at most 256"},
+		{leader, multipaxos.ProposeAll{Data: []string{"y", "z"}}, multipaxos.ErrTooMuch, "and 34 proposed"},
 		{leader, multipaxos.ProposeAll{}, multipaxos.ErrUnknownOp, "no data"},
-		{leader, multipaxos.TransferLeadership{To: 2}, multipaxos.ErrNoTarget, "node 1 to 2: no node to transfer the leadership to: expected one of [1], or 0 for any"},
+		{leader, multipaxos.TransferLeadership{To: 2}, multipaxos.ErrNoTarget, "node 1 to 2: no target for the leadership transfer: expected one of [1], or 0 for any"},
 		{leader, raft.Propose{}, multipaxos.ErrUnknownOp, "raft.Propose"},
 	} {
 		err := c.node.Check(c.op)

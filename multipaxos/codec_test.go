@@ -205,8 +205,8 @@ func TestDifferentValuesDiffer(t *testing.T) {
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
 		"the kind of message is missing":                         {},
-		"3 is no kind of message of Multi-Paxos; it belongs to":  {3, 1},
-		"99 is no kind of message":                               {99},
+		"3 is not a Multi-Paxos message type; it belongs to":     {3, 1},
+		"99 is not a known message type":                         {99},
 		"the round of a ballot is cut off":                       {0x41},
 		"a node is 4294967296, expected at most":                 {0x41, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"whether it asks what is accepted is 2, expected 0 or 1": {0x47, 1, 1, 1, 2},
@@ -221,10 +221,10 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	for want, b := range map[string][]byte{
-		"the kind of record is missing":                        {},
-		"2 is no kind of record of Multi-Paxos; it belongs to": {2, 1},
-		"99 is no kind of record":                              {99},
-		"the handle of the snapshot is cut off":                {0x44, 1, 1},
+		"the kind of record is missing":                     {},
+		"2 is not a Multi-Paxos record type; it belongs to": {2, 1},
+		"99 is not a known record type":                     {99},
+		"the handle of the snapshot is cut off":             {0x44, 1, 1},
 	} {
 		_, err := multipaxos.Codec{}.DecodeRecord(b)
 		require.ErrorIs(t, err, wire.ErrMalformed)
@@ -238,9 +238,9 @@ func TestRaftAndMultiPaxosRefuseEachOther(t *testing.T) {
 	for _, c := range stored {
 		b := c.value.AppendTo(nil)
 		_, err := raft.Codec{}.DecodeMessage(b)
-		require.ErrorContains(t, err, "is no kind of message")
+		require.ErrorContains(t, err, "is not a Raft message type")
 		_, err = raft.Codec{}.DecodeRecord(b)
-		require.ErrorContains(t, err, "is no kind of record")
+		require.ErrorContains(t, err, "is not a Raft record type")
 	}
 	for _, m := range []machine.Data{
 		raft.VoteRequest{}, raft.VoteRequest{Transfer: true}, raft.VoteResponse{}, raft.AppendRequest{}, raft.AppendResponse{}, raft.SnapshotRequest{},

@@ -90,10 +90,10 @@ func readRareMessage(tag byte, r *wire.Reader) machine.Message {
 // refuse notes that a tag is not one of this package.
 func refuse(r *wire.Reader, tag byte, what string) {
 	if tag < firstTag {
-		r.Fail("%d is no kind of %s of Multi-Paxos; it belongs to another protocol, such as Raft", tag, what)
+		r.Fail("%d is not a Multi-Paxos %s type; it belongs to another protocol, such as Raft", tag, what)
 		return
 	}
-	r.Fail("%d is no kind of %s", tag, what)
+	r.Fail("%d is not a known %s type", tag, what)
 }
 
 func readPromise(r *wire.Reader) Promise {

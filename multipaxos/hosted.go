@@ -97,7 +97,7 @@ func (p *Protocol) Seed(s machine.Blob, term uint64) []machine.Record {
 // The node then counts for no quorum until the others have given it a seat again.
 func (p *Protocol) Repair(own machine.Durable, life uint64) []machine.Record {
 	if life == 0 {
-		panic("multipaxos: Repair needs a life that is not 0")
+		panic("multipaxos: Repair needs a nonzero incarnation")
 	}
 	s := *own.(*Storage)
 	s.life = life

@@ -94,7 +94,7 @@ func (c *Config) check() error {
 		wrong = append(wrong, errors.New("there are no nodes"))
 	}
 	if c.Nodes.Has(None) {
-		wrong = append(wrong, fmt.Errorf("there is a node %d, expected other numbers: this one says that there is none", None))
+		wrong = append(wrong, fmt.Errorf("node ID %d is reserved", None))
 	}
 	for _, limit := range []struct {
 		name string
@@ -145,6 +145,6 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 
 func (p *Protocol) mustHave(id machine.NodeID) {
 	if id == None || p.config.Join == 0 && !p.config.Nodes.Has(id) {
-		panic(fmt.Sprintf("multipaxos: node %d is none of %v", id, p.config.Nodes.Members()))
+		panic(fmt.Sprintf("multipaxos: node %d is not one of %v", id, p.config.Nodes.Members()))
 	}
 }

@@ -26,7 +26,7 @@ func TestConfigurationErrorsAreListed(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	_, err = multipaxos.New(multipaxos.Config{Nodes: must(quorum.Majority(0, 1, 2))})
-	require.ErrorContains(t, err, "there is a node 0, expected other numbers")
+	require.ErrorContains(t, err, "node ID 0 is reserved")
 	require.Equal(t, []machine.NodeID{1, 2, 3}, three.Nodes().Members())
 }
 
@@ -51,7 +51,7 @@ func TestAllocationsOfAHeartbeatDoNotGrowWithTheFollowers(t *testing.T) {
 }
 
 func TestNodesOfNoClusterPanic(t *testing.T) {
-	require.PanicsWithValue(t, "multipaxos: node 9 is none of [1 2 3]", func() { three.Empty(9) })
+	require.PanicsWithValue(t, "multipaxos: node 9 is not one of [1 2 3]", func() { three.Empty(9) })
 	other := must(raft.New(raft.Config{Voters: []machine.NodeID{1}})).Empty(1)
 	require.PanicsWithValue(t, "multipaxos: node 1 cannot recover from a *raft.Storage", func() { three.Recover(1, other, &machine.Output{}) })
 }

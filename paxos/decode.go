@@ -32,7 +32,7 @@ func readMessage(r *wire.Reader) machine.Message {
 	case tagInquiry:
 		return Inquiry{}
 	default:
-		r.Fail("%d is no kind of message", tag)
+		r.Fail("%d is not a known message type", tag)
 		return nil
 	}
 }
@@ -56,7 +56,7 @@ func readRecord(r *wire.Reader) machine.Record {
 	case tagDecided:
 		return DecisionRecord{r.String("the value")}
 	default:
-		r.Fail("%d is no kind of record", tag)
+		r.Fail("%d is not a known record type", tag)
 		return nil
 	}
 }

@@ -19,7 +19,7 @@ func refused(op machine.Op, why string) error {
 // answers with this error.
 func (p *Proposer) Check(op machine.Op) error {
 	if _, ok := op.(Propose); !ok {
-		return refused(op, "a proposer is asked to propose")
+		return refused(op, "a proposer accepts only Propose")
 	}
 	return nil
 }
@@ -30,7 +30,7 @@ func (a *Acceptor) Check(op machine.Op) error {
 	join, ok := op.(Join)
 	switch {
 	case !ok:
-		return refused(op, "an acceptor is asked to join")
+		return refused(op, "an acceptor accepts only Join")
 	case join.New && a.state.standing != Silent:
 		return refused(op, "the acceptor has joined already; it may have voted")
 	case !join.New && a.state.standing == Silent:

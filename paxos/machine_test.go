@@ -56,7 +56,7 @@ func TestConfigurationErrorsAreListed(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	_, err = paxos.New(paxos.Config{Acceptors: must(quorum.Majority(1, 2)), Proposers: []machine.NodeID{3, 2, 3}})
-	require.ErrorContains(t, err, "proposer 3 is named twice")
+	require.ErrorContains(t, err, "proposer 3 is listed twice")
 	require.ErrorContains(t, err, "node 2 is both a proposer and an acceptor")
 	require.Equal(t, []machine.NodeID{4, 5}, protocol.Proposers())
 	require.Equal(t, []machine.NodeID{1, 2, 3}, protocol.Acceptors().Members())
@@ -177,12 +177,12 @@ func TestCheckSaysWhyARequestIsRefused(t *testing.T) {
 		op   machine.Op
 		want string // "" if it is accepted
 	}{
-		{proposer, paxos.Join{}, "a proposer is asked to propose"},
+		{proposer, paxos.Join{}, "a proposer accepts only Propose"},
 		{proposer, paxos.Propose{Value: "v"}, ""},
-		{silent, paxos.Propose{Value: "v"}, "an acceptor is asked to join"},
+		{silent, paxos.Propose{Value: "v"}, "an acceptor accepts only Join"},
 		{silent, paxos.Join{}, "empty storage, and waits for the decision"},
 		{silent, paxos.Join{New: true}, ""},
-		{voting, paxos.Propose{Value: "v"}, "an acceptor is asked to join"},
+		{voting, paxos.Propose{Value: "v"}, "an acceptor accepts only Join"},
 		{voting, paxos.Join{New: true}, "joined already"},
 		{voting, paxos.Join{}, ""},
 	} {

@@ -50,7 +50,7 @@ func New(c Config) (*Protocol, error) {
 	}
 	for i, id := range p.proposers {
 		if i > 0 && p.proposers[i-1] == id {
-			wrong = append(wrong, fmt.Errorf("proposer %d is named twice", id))
+			wrong = append(wrong, fmt.Errorf("proposer %d is listed twice", id))
 		}
 		if p.acceptors.Has(id) {
 			wrong = append(wrong, fmt.Errorf("node %d is both a proposer and an acceptor", id))

@@ -1,21 +1,21 @@
-// Package quorum says which sets of nodes are quorums, for protocols with two
-// phases such as Paxos.
+// Package quorum defines quorum systems for Paxos, for applications that
+// configure a register and for protocol authors.
 //
-// What matters is that each quorum of phase 1 has a node in common with each
-// quorum of phase 2 (Howard, Malkhi and Spiegelman, "Flexible Paxos: Quorum
-// Intersection Revisited", 2016). Two quorums of the same phase need not have
-// one. A [System] can only be made if this holds; otherwise the constructor
-// returns two quorums that have no node in common, as a [DisjointError].
+//	nodes, err := quorum.Majority(1, 2, 3)
+//
+// Each phase 1 quorum must intersect each phase 2 quorum, but quorums of the
+// same phase need not intersect (Howard, Malkhi and Spiegelman, "Flexible
+// Paxos: Quorum Intersection Revisited", 2016). Every constructor of a [System]
+// checks this, and otherwise returns a [DisjointError] with two disjoint
+// quorums.
 //
 //   - [Majority]: more than half of the nodes, in both phases
-//   - [Flexible]: any phase1 nodes, and any phase2 nodes
-//   - [Weighted]: the same, of nodes that count more or less
-//   - [Grid]: a whole row, and one node of each row
-//   - [Joint]: a quorum of two systems at once, while one replaces the other
+//   - [Flexible]: a separate quorum size for each phase
+//   - [Weighted]: like Flexible, with a weight for each node
+//   - [Grid]: a whole row in phase 1, and one node of each row in phase 2
+//   - [Joint]: a quorum of each of two systems, during a reconfiguration
 //
-// Votes are a [Set]: a number, in which each member has a bit. It compares with
-// ==, has one encoding, and counts nobody twice. [System.Add] leaves out nodes
-// that are not members. Counting does not allocate.
-//
-// [System.Encode] and [Decode] let nodes store a system, and send it to others.
+// Protocols count votes in a [Set], a comparable bitmask of members.
+// [System.Add] ignores duplicates and non-members, and counting does not
+// allocate. [System.Encode] and [Decode] serialize a system.
 package quorum

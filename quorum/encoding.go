@@ -9,9 +9,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// An encoding is a list of uvarints that says how the system was made: one of
-// these kinds, and then the arguments of its function. Lists begin with their
-// length.
+// An encoding is a list of uvarints: one of these kinds, and then the arguments
+// of its constructor. A list starts with its length.
 const (
 	kindMajority = iota + 1
 	kindFlexible
@@ -20,13 +19,12 @@ const (
 	kindJoint
 )
 
-// mostRules is of how many systems a joint one may be made.
+// mostRules is the maximum number of systems in a joint system.
 const mostRules = 64
 
-// Encode returns bytes from which Decode makes the system again, for protocols
-// that agree on their members. Two systems have the same encoding if the same
-// function has made them of the same nodes and sizes, in whatever order the nodes
-// were named. That of the zero System is "".
+// Encode serializes the system for [Decode]. Two systems have the same encoding
+// if the same constructor built them from the same nodes and sizes, in any
+// order. The zero System encodes as "".
 func (s System) Encode() string { return s.encoded }
 
 func numbers[N int | machine.NodeID](all ...N) string {
@@ -39,8 +37,8 @@ func numbers[N int | machine.NodeID](all ...N) string {
 
 func list(nodes []machine.NodeID) string { return numbers(len(nodes)) + numbers(nodes...) }
 
-// Decode returns the system that Encode has written. It takes any bytes, and
-// refuses what the functions that make systems refuse, and the zero System.
+// Decode parses the result of [System.Encode]. It is safe on untrusted input,
+// and rejects the zero System and anything that the constructors reject.
 func Decode(encoded string) (System, error) {
 	d := &decoder{left: []byte(encoded)}
 	s, err := d.system()
@@ -48,7 +46,7 @@ func Decode(encoded string) (System, error) {
 	case d.err != nil:
 		err = d.err
 	case err == nil && s.encoded != encoded:
-		err = fmt.Errorf("they begin with %v, expected its encoding and nothing else", s)
+		err = fmt.Errorf("expected exactly the canonical encoding of %v", s)
 	}
 	if err != nil {
 		return System{}, fmt.Errorf("quorum: decode %d bytes: %w", len(encoded), err)
@@ -66,7 +64,7 @@ type decoder struct {
 func (d *decoder) number(what string, most uint64) uint64 {
 	n, size := binary.Uvarint(d.left)
 	if d.err == nil && (size <= 0 || n > most) {
-		d.err = fmt.Errorf("%d bytes before their end: expected %s, at most %d", len(d.left), what, most)
+		d.err = fmt.Errorf("%d bytes before the end: expected %s, at most %d", len(d.left), what, most)
 	}
 	if d.err != nil {
 		return 0

@@ -32,9 +32,9 @@ func TestBadEncodingsAreRefused(t *testing.T) {
 		"":                            "expected the kind of system",
 		"\x00":                        "the kind of system is 0",
 		"\x01\x7f":                    "expected the number of nodes, at most 64",
-		"\x01\x02\x01":                "0 bytes before their end: expected a node",
-		"\x01\x02\x02\x01":            "expected its encoding",
-		"\x01\x01\x01\x00":            "and nothing else",
+		"\x01\x02\x01":                "0 bytes before the end: expected a node",
+		"\x01\x02\x02\x01":            "expected exactly the canonical encoding",
+		"\x01\x01\x01\x00":            "expected exactly the canonical encoding",
 		strings.Repeat("\x05", 1<<20): "more than 64 systems are joined",
 	} {
 		_, err := Decode(encoded)

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// DisjointError says that a quorum of phase 1 and a quorum of phase 2 have no
-// node in common: with such quorums, two values can be chosen.
+// DisjointError reports a phase 1 quorum and a phase 2 quorum that do not
+// intersect. Such quorums could choose two different values.
 type DisjointError struct{ Phase1, Phase2 []machine.NodeID }
 
 func (e *DisjointError) Error() string {
@@ -29,7 +29,7 @@ func newSystem(ids []machine.NodeID) (s System, wrong []error) {
 	}
 	for i := 1; i < len(s.members); i++ {
 		if s.members[i-1] == s.members[i] {
-			wrong = append(wrong, fmt.Errorf("node %d is named twice", s.members[i]))
+			wrong = append(wrong, fmt.Errorf("node %d is listed twice", s.members[i]))
 		}
 	}
 	return s, wrong

@@ -34,10 +34,10 @@ func (r rows) moved(places []int) rule {
 	return all
 }
 
-// Grid returns the system in which a whole row is a quorum of phase 1, and one
-// node of each row is a quorum of phase 2, such as a column. Rows need not be
-// equally long. If each row is a data center, a decision needs one node in each,
-// and recovery needs only one data center.
+// Grid returns a system in which a whole row is a phase 1 quorum, and one node
+// from each row is a phase 2 quorum. Rows may differ in length. If each row is
+// a data center, a decision needs one node in each, and phase 1 needs only one
+// data center.
 func Grid(lines ...[]machine.NodeID) (System, error) {
 	s, wrong := newSystem(slices.Concat(lines...))
 	for i, line := range lines {
@@ -60,9 +60,9 @@ func Grid(lines ...[]machine.NodeID) (System, error) {
 	return s, nil
 }
 
-// Joint returns the system whose quorums are quorums of both systems. So each of
-// them meets the quorums of a, those of b, and other joint ones. It is for the
-// time in which b replaces a.
+// Joint returns a system whose quorums are quorums of both a and b, for use
+// while b replaces a. Its quorums intersect those of a, those of b, and each
+// other.
 func Joint(a, b System) (System, error) {
 	if len(a.members) == 0 || len(b.members) == 0 {
 		return System{}, invalid([]error{errors.New("one of the joined systems has no members")})

@@ -288,7 +288,7 @@ func TestJointSystemsAreJoined(t *testing.T) {
 func TestMistakesAreListed(t *testing.T) {
 	_, err := quorum.Weighted(0, 9, quorum.Member{ID: 1, Weight: 1}, quorum.Member{ID: 1, Weight: 0}, quorum.Member{ID: 2, Weight: 1 << 20})
 	for _, want := range []string{
-		"node 1 is named twice", "the weight of node 1 is 0, expected 1 to 65536", "the weight of node 2 is 1048576",
+		"node 1 is listed twice", "the weight of node 1 is 0, expected 1 to 65536", "the weight of node 2 is 1048576",
 		"the weights add up to 65537, expected at most 65536", "quorums of phase 1 need 0, expected 1 to",
 	} {
 		require.ErrorContains(t, err, want)
@@ -298,7 +298,7 @@ func TestMistakesAreListed(t *testing.T) {
 		"there are 65 nodes, expected at most 64":  func() (quorum.System, error) { return quorum.Majority(nodes(65)...) },
 		"quorums of phase 2 need 4, expected 1 to": func() (quorum.System, error) { return quorum.Flexible(1, 4, 1, 2, 3) },
 		"row 2 is empty":                           func() (quorum.System, error) { return quorum.Grid([]machine.NodeID{1}, nil) },
-		"node 7 is named twice":                    func() (quorum.System, error) { return quorum.Grid([]machine.NodeID{7}, []machine.NodeID{7}) },
+		"node 7 is listed twice":                   func() (quorum.System, error) { return quorum.Grid([]machine.NodeID{7}, []machine.NodeID{7}) },
 		"has no members":                           func() (quorum.System, error) { return quorum.Joint(quorum.System{}, quorum.System{}) },
 	} {
 		s, err := make()

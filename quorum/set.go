@@ -2,11 +2,11 @@ package quorum
 
 import "math/bits"
 
-// Set is a set of members of one [System]. The member at place i, in the
-// order of [System.Members], is the bit i.
+// Set is a bitmask of the members of one [System]. Bit i stands for element i
+// of [System.Members].
 type Set uint64
 
-// MostMembers is the largest number of members of a System.
+// MostMembers is the maximum number of members of a System.
 const MostMembers = 64
 
 // Len counts the members in the set.

@@ -6,8 +6,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// System says which sets of its members are quorums. It is immutable. The zero
-// value has no members and no quorums.
+// System defines which sets of its members are quorums. It is immutable. The
+// zero value has no members and no quorums.
 type System struct {
 	members []machine.NodeID // ascending
 	rules   []rule           // a quorum is one by all of them
@@ -15,7 +15,7 @@ type System struct {
 	encoded string
 }
 
-// rule says which sets are quorums. A set that has a quorum in it is one, too.
+// rule defines which sets are quorums. A superset of a quorum is a quorum.
 type rule interface {
 	phase1(votes Set) bool
 	phase2(votes Set) bool
@@ -33,8 +33,8 @@ func (s System) Has(id machine.NodeID) bool {
 	return found
 }
 
-// Add returns votes and that of a node. If the node is not a member, votes stay
-// as they are.
+// Add returns votes with the vote of node id added. It returns votes unchanged
+// if the node is not a member.
 func (s System) Add(votes Set, id machine.NodeID) Set {
 	if at, found := slices.BinarySearch(s.members, id); found {
 		votes |= 1 << at
@@ -53,8 +53,8 @@ func (s System) Nodes(set Set) []machine.NodeID {
 	return nodes
 }
 
-// Phase1 reports whether votes are a quorum of phase 1, which asks what was
-// decided before.
+// Phase1 reports whether votes form a phase 1 quorum, which a proposer needs to
+// start a ballot.
 func (s System) Phase1(votes Set) bool {
 	for _, r := range s.rules {
 		if !r.phase1(votes) {
@@ -64,7 +64,7 @@ func (s System) Phase1(votes Set) bool {
 	return len(s.rules) > 0
 }
 
-// Phase2 reports whether votes are a quorum of phase 2, which decides.
+// Phase2 reports whether votes form a phase 2 quorum, which chooses a value.
 func (s System) Phase2(votes Set) bool {
 	for _, r := range s.rules {
 		if !r.phase2(votes) {

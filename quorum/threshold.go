@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// threshold is the rule that the weights of a quorum add up to so much.
+// threshold is the rule that a quorum needs a minimum total weight.
 type threshold struct {
 	weights       []int // by place
 	first, second int
@@ -69,14 +69,15 @@ func (r *threshold) disjoint() (phase1 Set, found bool) {
 	return 0, false
 }
 
-// Majority returns the system in which more than half of the nodes are a quorum.
+// Majority returns a system in which more than half of the nodes form a quorum.
 func Majority(nodes ...machine.NodeID) (System, error) {
 	return named(numbers(kindMajority), "majority of %[3]v", len(nodes)/2+1, len(nodes)/2+1, nodes)
 }
 
-// Flexible returns the system in which any phase1 nodes are a quorum of phase 1,
-// and any phase2 nodes a quorum of phase 2. Together they must be more than there
-// are nodes. A small phase2 makes decisions fast, and recovery need more nodes.
+// Flexible returns a system in which any phase1 nodes form a phase 1 quorum,
+// and any phase2 nodes form a phase 2 quorum. The sum phase1+phase2 must exceed
+// the number of nodes. A small phase2 speeds up decisions, but phase 1 then
+// needs more nodes.
 func Flexible(phase1, phase2 int, nodes ...machine.NodeID) (System, error) {
 	return named(numbers(kindFlexible, phase1, phase2), "any %d in phase 1 and any %d in phase 2 of %v", phase1, phase2, nodes)
 }
@@ -95,18 +96,17 @@ func named(head, text string, phase1, phase2 int, nodes []machine.NodeID) (Syste
 	return s, err
 }
 
-// Member is a node and how much its vote counts, at least 1.
+// Member is a node and the weight of its vote, which is at least 1.
 type Member struct {
 	ID     machine.NodeID
 	Weight int
 }
 
-// MostWeight is the most that the weights of a System may add up to.
+// MostWeight is the maximum total weight of a System.
 const MostWeight = 1 << 16
 
-// Weighted returns the system in which nodes are a quorum of phase 1 if their
-// weights add up to phase1 or more, and one of phase 2 if they add up to phase2
-// or more.
+// Weighted returns a system in which a phase 1 quorum has a total weight of at
+// least phase1, and a phase 2 quorum of at least phase2.
 func Weighted(phase1, phase2 int, members ...Member) (System, error) {
 	ids := make([]machine.NodeID, len(members))
 	for i, m := range members {

@@ -18,18 +18,18 @@ var (
 	// ErrTransferring means that the leader is transferring its leadership, and
 	// takes no proposals until the transfer ends. errors.Is matches it with
 	// ErrNotLeader, too. Ask again soon, at this node or at the next leader.
-	ErrTransferring = fmt.Errorf("the leadership is being transferred: %w", ErrNotLeader)
+	ErrTransferring = fmt.Errorf("leadership transfer in progress: %w", ErrNotLeader)
 	// ErrNoTarget means that the target of a leadership transfer is not another
 	// voter, or that there is no other voter.
-	ErrNoTarget = errors.New("no node to transfer the leadership to")
+	ErrNoTarget = errors.New("no target for the leadership transfer")
 	// ErrNoLeader means that the node knows no leader that could answer a read.
 	ErrNoLeader = errors.New("no leader is known")
 	// ErrTooMuch means that with the proposal more than
 	// Config.MaxUncommittedBytes would wait to be committed.
-	ErrTooMuch = errors.New("too much is uncommitted")
+	ErrTooMuch = errors.New("too much uncommitted data")
 	// ErrSnapshot means that a snapshot is not newer than the last one, or that
 	// it covers entries that are not committed.
-	ErrSnapshot = errors.New("no use for this snapshot")
+	ErrSnapshot = errors.New("snapshot rejected")
 	// ErrChanging means that the leader cannot begin a change of the members
 	// yet: another one is under way, or the leader is new. Ask again soon.
 	ErrChanging = replog.ErrChanging
@@ -119,7 +119,7 @@ func (n *Node) checkChange(to []replog.Member) error {
 	}
 	for _, m := range to {
 		if n.isGone(m.ID) {
-			return fmt.Errorf("raft: %w: node %d was removed, expected a number that was never used", ErrMembers, m.ID)
+			return fmt.Errorf("raft: %w: node %d was removed, expected a node ID that was never used", ErrMembers, m.ID)
 		}
 	}
 	if err := replog.CheckChange(n.members.all, to); err != nil {
@@ -140,7 +140,7 @@ func (n *Node) checkProposal(bytes int) error {
 	}
 	limit := n.config.MaxUncommittedBytes
 	if waiting := n.lead.uncommitted; waiting > 0 && waiting+bytes+entryOverhead > limit {
-		return fmt.Errorf("raft: %w: %d bytes, and %d are to follow, expected at most %d", ErrTooMuch, waiting, bytes+entryOverhead, limit)
+		return fmt.Errorf("raft: %w: %d bytes pending and %d proposed, expected at most %d in total", ErrTooMuch, waiting, bytes+entryOverhead, limit)
 	}
 	return nil
 }

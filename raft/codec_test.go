@@ -197,23 +197,23 @@ func TestAppendToKeepsWhatIsThere(t *testing.T) {
 
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
-		"the kind of message is missing":               {},
-		"40 is no kind of message":                     {40},
-		"0 is no kind of message":                      {0},
-		"a term is cut off":                            {1},
-		"whether it is a pre-vote is 2, expected 0":    {1, 1, 2, 1, 1},
-		"the vote is 2, expected 0 or 1":               {2, 1, 0, 2},
-		"the number of entries is 2, but 5 bytes":      {3, 1, 0, 0, 0, 0, 2, 0, 1, 0, 1, 1},
-		"before byte 8 of 10: 4 is no kind of entry":   {3, 1, 0, 0, 0, 0, 1, 4, 1, 0},
-		"a no-op has 1 bytes of data, expected none":   {3, 1, 0, 0, 0, 0, 1, 1, 1, 1, 'x'},
-		"the length of the data is 9, but 1 bytes":     {3, 1, 0, 0, 0, 0, 1, 0, 1, 9, 'x'},
-		"the hint is 0:1 although nothing is rejected": {4, 1, 0, 5, 0, 1, 0},
-		"the hint is 1:0 although nothing is rejected": {4, 1, 0, 5, 1, 0, 0},
-		"whether it is rejected is 2, expected 0 or 1": {4, 1, 2, 5, 0, 0, 0},
-		"the encoding has ended, but 1 bytes follow":   {7, 1, 0},
-		"an index is not in its shortest form":         {8, 1, 0x81, 0},
-		"the request has more than 64 bits":            {7, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1},
-		"raft: message: malformed encoding, before by": {6, 0},
+		"the kind of message is missing":                   {},
+		"40 is not a known message type":                   {40},
+		"0 is not a known message type":                    {0},
+		"a term is cut off":                                {1},
+		"whether it is a pre-vote is 2, expected 0":        {1, 1, 2, 1, 1},
+		"the vote is 2, expected 0 or 1":                   {2, 1, 0, 2},
+		"the number of entries is 2, but 5 bytes":          {3, 1, 0, 0, 0, 0, 2, 0, 1, 0, 1, 1},
+		"before byte 8 of 10: 4 is not a known entry type": {3, 1, 0, 0, 0, 0, 1, 4, 1, 0},
+		"a no-op has 1 bytes of data, expected none":       {3, 1, 0, 0, 0, 0, 1, 1, 1, 1, 'x'},
+		"the length of the data is 9, but 1 bytes":         {3, 1, 0, 0, 0, 0, 1, 0, 1, 9, 'x'},
+		"the hint is 0:1 although nothing is rejected":     {4, 1, 0, 5, 0, 1, 0},
+		"the hint is 1:0 although nothing is rejected":     {4, 1, 0, 5, 1, 0, 0},
+		"whether it is rejected is 2, expected 0 or 1":     {4, 1, 2, 5, 0, 0, 0},
+		"the encoding has ended, but 1 bytes follow":       {7, 1, 0},
+		"an index is not in its shortest form":             {8, 1, 0x81, 0},
+		"the request has more than 64 bits":                {7, 255, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1},
+		"raft: message: malformed encoding, before by":     {6, 0},
 	} {
 		for name, decode := range messageDecoders {
 			m, err := decode(b)
@@ -224,7 +224,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	}
 	for want, b := range map[string][]byte{
 		"the kind of record is missing":          {},
-		"7 is no kind of record":                 {7},
+		"7 is not a known record type":           {7},
 		"a node is 4294967296, expected at most": {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"the number of entries is 1, but 2 byte": {2, 0, 1, 0, 1},
 		"the size of the snapshot is cut off":    {3, 1, 1},

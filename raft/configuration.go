@@ -59,11 +59,11 @@ func DecodeConfiguration(data string) (Configuration, error) {
 	}
 	r := wire.NewReader([]byte(data))
 	if c.Phase = Phase(r.Byte("the phase")); c.Phase > Final {
-		r.Fail("%d is no phase", c.Phase)
+		r.Fail("%d is not a known phase", c.Phase)
 	}
 	for i := range r.Count("the number of removed nodes") {
 		if c.Gone = append(c.Gone, r.Node()); i > 0 && c.Gone[i] <= c.Gone[i-1] {
-			r.Fail("removed node %d follows node %d, expected a higher number", c.Gone[i], c.Gone[i-1])
+			r.Fail("removed node %d follows node %d, expected a higher node ID", c.Gone[i], c.Gone[i-1])
 		}
 	}
 	return wire.Finish(r, "raft: members", c)
@@ -140,7 +140,7 @@ func newMembers(c Configuration, index Index, before *members) *members {
 func decodedMembers(data string, index Index, before *members) *members {
 	c, err := DecodeConfiguration(data)
 	if err != nil {
-		panic(fmt.Sprintf("raft: the log has only valid members, but at %d: %v", index, err))
+		panic(fmt.Sprintf("raft: invalid membership entry in the log at index %d: %v", index, err))
 	}
 	return newMembers(c, index, before)
 }

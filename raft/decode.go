@@ -125,10 +125,10 @@ func readRecord(r *wire.Reader) machine.Record {
 // refuse notes that a tag is not one of this package.
 func refuse(r *wire.Reader, tag byte, what string) {
 	if tag >= firstOtherTag {
-		r.Fail("%d is no kind of %s of Raft; it belongs to another protocol, such as Multi-Paxos", tag, what)
+		r.Fail("%d is not a Raft %s type; it belongs to another protocol, such as Multi-Paxos", tag, what)
 		return
 	}
-	r.Fail("%d is no kind of %s", tag, what)
+	r.Fail("%d is not a known %s type", tag, what)
 }
 
 // firstOtherTag and higher ones are those of other logs.
@@ -220,7 +220,7 @@ const minEntryBytes = 3
 func readKind(r *wire.Reader) EntryKind {
 	kind := EntryKind(r.Byte("the kind of entry"))
 	if kind > Withheld {
-		r.Fail("%d is no kind of entry", kind)
+		r.Fail("%d is not a known entry type", kind)
 	}
 	return kind
 }

@@ -1,63 +1,41 @@
-// Package raft implements the consensus algorithm Raft: a replicated log that
-// is available while a majority of the nodes is, and that all nodes apply in
-// the same order.
+// Package raft is the core of the Raft consensus algorithm, for protocol
+// authors; applications use [github.com/tenet-go/tenet/replicated].
 //
-// It follows Ongaro and Ousterhout, "In Search of an Understandable Consensus
-// Algorithm" (2014, here "Raft"), and Ongaro's thesis, "Consensus: Bridging
-// Theory and Practice" (2014, here "thesis"): leader election with pre-vote and
-// check-quorum, log replication, snapshots, changes of the members, and reads
-// by ReadIndex or by lease. It also has witnesses and quiet groups. [Protocol]
-// makes the machine of each node, a [Node]. Package replicated runs it with an
-// application, on real disks and networks; package machine says what other
-// hosts have to do.
+// Raft is a replicated log: all nodes apply the same entries in the same order,
+// and the log is available while a majority is up. The core is a pure state
+// machine without I/O, clocks or goroutines. [Protocol] creates a [Node] for
+// each member, and package machine describes how a host drives it.
 //
-// # One proposal
+// The implementation follows Ongaro and Ousterhout, "In Search of an
+// Understandable Consensus Algorithm" (2014, cited as "Raft"), and Ongaro's
+// thesis, "Consensus: Bridging Theory and Practice" (2014, "thesis"). It has
+// pre-vote, check-quorum, snapshots, joint consensus, ReadIndex and lease
+// reads, witnesses, and quiet groups.
 //
-// A client asks the leader to [Propose] a command, and the leader appends it to
-// its log. At the next Flush the leader writes all new entries in one [Append]
-// record and sends them to the followers, which write them at the same time. An
-// entry is committed when it is durable at a quorum. The leader counts itself
-// once its own disk has answered. Then [ApplyEntries] tells the application of
-// every node to apply the entry. At the leader it also names the requests among
-// the entries, which the host answers with the application's results. A
-// proposal that is not applied is answered with [NotApplied] if another entry
-// was committed in its place, and with [Unknown] if a snapshot has replaced
-// that part of the log. A node that crashes sends no answer, so clients retry.
-// Package rsm makes sure that a command that is proposed twice takes effect
-// once.
+// # Proposals
 //
-// # Files, in reading order
+// A client submits [Propose] to the leader, which appends the command to its
+// log. At the next Flush, the leader writes all new entries in one [Append]
+// record and sends them to the followers in parallel. An entry is committed
+// once it is durable on a quorum. [ApplyEntries] then delivers it to the
+// application on every node. On the leader it also lists the requests that the
+// host must respond to.
 //
-//   - entry.go, message.go, record.go, op.go, result.go, command.go, timer.go,
-//     action.go: what goes in and out
-//   - node.go: the state, and which handler takes which input; leadership.go:
-//     the state that only a leader has
-//   - election.go: from a silent leader to the next one (Raft §5.2, §5.4.1;
-//     thesis §9.6, §6.2)
-//   - replication.go, flush.go, commit.go: entries from the leader to the
-//     application (Raft §5.3, §5.4.2; thesis §10.2.1)
-//   - heartbeat.go: which nodes follow the leader (Raft §5.2; thesis §6.4)
-//   - transfer.go: from one leader to the next on request (thesis §3.10)
-//   - read.go: reads without entries (thesis §6.4); snapshot.go: snapshots
-//     (Raft §7)
-//   - configuration.go, membership.go: who the members are, and how they change
-//     (Raft §6); witness.go: members without data
-//   - lease.go: reads without messages; quiet.go: groups without timers;
-//     repair.go: nodes that have lost storage
-//   - log.go; storage.go: what storage holds; recovery.go: a node from its
-//     storage; protocol.go: the configuration
-//   - check.go: why a request is refused; inspect.go: methods that return the
-//     state of a node
-//   - encode.go, decode.go: one encoding for wire, log and comparison
+// A proposal fails with [NotApplied] if another entry was committed at its
+// index, and with [Unknown] if a snapshot has replaced that part of the log. A
+// crashed node does not respond, so clients retry. Package rsm makes a retried
+// command take effect only once.
 //
-// Package quorum decides whether enough nodes agree. Package progress keeps
-// what a leader knows of a follower. Each handler has the name of its action in
-// spec/raft/Raft.tla. Package rafttest connects the machine to the explorer and
-// to that specification. docs/raft.md lists where the implementation departs
-// from the paper, and what was checked, with which bounds.
+// # Limits
 //
-// # What is not covered
+// Byzantine faults are not tolerated. A node that has lost storage must restart
+// through [Protocol.Repair] or Config.Join. Lease reads need bounded clock
+// drift.
 //
-// Nodes are not malicious. A node that has lost storage must say so, by
-// [Protocol.Repair] or Config.Join. Reads by lease need clocks of bounded drift.
+// # Source
+//
+// Start with node.go, which dispatches inputs to handlers. Each handler is
+// named after its action in spec/raft/Raft.tla, and package rafttest checks the
+// code against that spec. docs/raft.md maps features to files, and lists the
+// host's duties and the differences from the paper.
 package raft

@@ -131,7 +131,7 @@ func TestImpossibleOptionsAreRefused(t *testing.T) {
 	_, err := raft.NewLeased(raft.Config{Voters: one}, time.Second, -1)
 	require.ErrorContains(t, err, "the drift -1ns")
 	_, err = raft.NewLeased(raft.Config{Voters: one, Witnesses: one, Quiet: true}, time.Second, 0)
-	for _, why := range []string{"named twice", "fewer than the 1 voters", "needs PreVote"} {
+	for _, why := range []string{"listed twice", "fewer than the 1 voters", "needs PreVote"} {
 		require.ErrorContains(t, err, why)
 	}
 }

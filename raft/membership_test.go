@@ -84,9 +84,9 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 func TestMalformedMembersAreRefused(t *testing.T) {
 	one := replog.Voters(1)
 	for why, c := range map[string]raft.Configuration{
-		"no voter":        {Old: one},
-		"3 is no phase":   {Phase: 3, Old: one, New: one},
-		"a higher number": {Old: one, New: one, Gone: []machine.NodeID{2, 2}},
+		"no voter":               {Old: one},
+		"3 is not a known phase": {Phase: 3, Old: one, New: one},
+		"a higher node ID":       {Old: one, New: one, Gone: []machine.NodeID{2, 2}},
 	} {
 		s := start(t, stageOptions{nodes: 2})
 		for _, m := range []machine.Message{

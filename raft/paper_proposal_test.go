@@ -75,7 +75,7 @@ func TestPaper_5_3_BatchesCountAsTheirEntries(t *testing.T) {
 	require.NoError(t, n.Check(raft.ProposeAll{Data: []string{"x", "y"}}))
 	err := n.Check(raft.ProposeAll{Data: []string{"x", "y", ""}})
 	require.ErrorIs(t, err, raft.ErrTooMuch)
-	require.EqualError(t, err, "raft: too much is uncommitted: 17 bytes, and 50 are to follow, expected at most 51")
+	require.EqualError(t, err, "raft: too much uncommitted data: 17 bytes pending and 50 proposed, expected at most 51 in total")
 	require.ErrorIs(t, n.Check(raft.ProposeAll{Data: []string{"x", "yy"}}), raft.ErrTooMuch)
 }
 

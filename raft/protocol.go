@@ -131,10 +131,10 @@ func (c *Config) check() error {
 	all := slices.Sorted(slices.Values(slices.Concat(c.Voters, c.Witnesses)))
 	for i, id := range all {
 		if id == None {
-			wrong = append(wrong, fmt.Errorf("node %d is a voter, expected other numbers: this one says that there is none", id))
+			wrong = append(wrong, fmt.Errorf("node ID %d is reserved", id))
 		}
 		if i > 0 && all[i-1] == id {
-			wrong = append(wrong, fmt.Errorf("node %d is named twice", id))
+			wrong = append(wrong, fmt.Errorf("node %d is listed twice", id))
 		}
 	}
 	for _, limit := range []struct {
@@ -183,6 +183,6 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 
 func (p *Protocol) mustHave(id machine.NodeID) {
 	if id == None || p.config.Join == 0 && !isMember(p.config.first.all, id) {
-		panic(fmt.Sprintf("raft: node %d is none of %v", id, p.config.Voters))
+		panic(fmt.Sprintf("raft: node %d is not one of %v", id, p.config.Voters))
 	}
 }

@@ -60,10 +60,10 @@ func TestConfigurationsAreChecked(t *testing.T) {
 		Voters: []machine.NodeID{2, 0, 3, 2, 0}, MaxMessageBytes: -1, MaxInflightBytes: -2, MaxUncommittedBytes: -3,
 	})
 	require.EqualError(t, err, strings.Join([]string{
-		"raft: configuration: node 0 is a voter, expected other numbers: this one says that there is none",
-		"node 0 is a voter, expected other numbers: this one says that there is none",
-		"node 0 is named twice",
-		"node 2 is named twice",
+		"raft: configuration: node ID 0 is reserved",
+		"node ID 0 is reserved",
+		"node 0 is listed twice",
+		"node 2 is listed twice",
 		"MaxMessageBytes is -1, expected 0 or more",
 		"MaxInflightBytes is -2, expected 0 or more",
 		"MaxUncommittedBytes is -3, expected 0 or more",
@@ -85,8 +85,8 @@ func TestVotersAreInOrder(t *testing.T) {
 func TestNodesAreOfTheCluster(t *testing.T) {
 	protocol, err := raft.New(raft.Config{Voters: []machine.NodeID{1, 2}})
 	require.NoError(t, err)
-	require.PanicsWithValue(t, "raft: node 9 is none of [1 2]", func() { protocol.Empty(9) })
-	require.PanicsWithValue(t, "raft: node 9 is none of [1 2]", func() { protocol.Recover(9, protocol.Empty(1), &machine.Output{}) })
+	require.PanicsWithValue(t, "raft: node 9 is not one of [1 2]", func() { protocol.Empty(9) })
+	require.PanicsWithValue(t, "raft: node 9 is not one of [1 2]", func() { protocol.Recover(9, protocol.Empty(1), &machine.Output{}) })
 	require.PanicsWithValue(t, "raft: node 1 cannot recover from a <nil>", func() { protocol.Recover(1, nil, &machine.Output{}) })
 }
 

@@ -60,14 +60,14 @@ func (p *Protocol) Survive(own machine.Durable, others []machine.Durable) ([]mac
 	s := *own.(*Storage)
 	var lost error
 	if s.lacksData() {
-		return nil, fmt.Errorf("raft: this node cannot go on alone: %w", ErrWitness)
+		return nil, fmt.Errorf("raft: this node cannot continue alone: %w", ErrWitness)
 	}
 	for i, other := range others {
 		if o := other.(*Storage); o.log.lastTerm() > s.log.lastTerm() || o.log.lastTerm() == s.log.lastTerm() && o.log.last() > s.log.last() {
 			if !o.lacksData() {
 				return nil, &replog.BehindError{Other: i}
 			}
-			lost = fmt.Errorf("raft: the log ends at %d:%d here, and at %d:%d at a witness: %w; leave it out to go on without these entries",
+			lost = fmt.Errorf("raft: the log ends at %d:%d here, and at %d:%d at a witness: %w; omit the witness to continue without these entries",
 				s.log.last(), s.log.lastTerm(), o.log.last(), o.log.lastTerm(), ErrWitness)
 		}
 	}

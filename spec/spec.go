@@ -1,5 +1,5 @@
-// Package spec contains the TLA+ specifications. They are embedded, so the
-// tenet command has them wherever it runs.
+// Package spec embeds Tenet's TLA+ specifications, for protocol authors and for
+// the tenet command. README.md lists them, and explains how to check them.
 package spec
 
 import (
@@ -9,13 +9,11 @@ import (
 	"path/filepath"
 )
 
-// Files has the modules, the models and the certificates of proofs, by their
-// paths below this directory.
-//
-//go:embed */*.tla */*.cfg */*.cert
+// Files holds the modules, model configurations and proof certificates, by
+// their paths relative to this directory.
 var Files embed.FS
 
-// Write writes all files into a folder, where TLC can read them.
+// Write copies all files into a directory, for example for TLC.
 func Write(folder string) error {
 	return fs.WalkDir(Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {

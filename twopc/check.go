@@ -24,7 +24,7 @@ func (c *Coordinator) Check(op machine.Op) error {
 		case Active, Preparing:
 		}
 	default:
-		return refused(op, "a coordinator is asked to begin, commit or abort", ErrNotApplied)
+		return refused(op, "a coordinator accepts only Begin, Commit and Abort", ErrNotApplied)
 	}
 	return nil
 }
@@ -33,7 +33,7 @@ func (c *Coordinator) Check(op machine.Op) error {
 // has, for each outcome.
 var ended = [...]string{
 	Aborted: "the transaction is aborted", Committed: "the transaction is committed",
-	OutcomeUnknown: "the coordinator does not know the transaction; it has ended, by commit or abort",
+	OutcomeUnknown: "the transaction has ended, and the coordinator does not know its outcome",
 }
 
 // known returns the kind of an error about t. A transaction whose participants
@@ -53,15 +53,15 @@ func (c *Coordinator) checkCommit(op Commit) error {
 	var why string
 	switch phase := c.Phase(op.Txn); {
 	case op.Txn.Coordinator != c.id:
-		why = "another coordinator has begun this transaction; ask that one"
+		why = "the transaction belongs to another coordinator; send the request there"
 	case len(op.Participants) == 0:
-		why = "no participants are named; a transaction with nothing to commit is to be aborted"
+		why = "no participants are listed; abort a transaction that has nothing to commit"
 	case !op.Participants.isSet():
-		why = "the participants are not in order or named twice; make the set by NewNodeSet"
+		why = "the participants are not in order or have duplicates; build the set with NewNodeSet"
 	case !op.Participants.Within(c.participants):
 		why = "not all of these nodes are participants of the cluster, " + c.participants.String()
 	case phase == Preparing || phase == Committing:
-		why = "the commit was asked for already, and the transaction is not decided yet; ask again later"
+		why = "the commit was already requested, and is not decided yet; retry later"
 	default:
 		return nil
 	}
@@ -75,18 +75,18 @@ func (p *Participant) Check(op machine.Op) error {
 	switch op := op.(type) {
 	case Enlist:
 		if state := p.State(op.Txn); state != BranchAbsent {
-			return refused(op, "the branch is there already, "+state.String(), state.known())
+			return refused(op, "the branch already exists and is "+state.String(), state.known())
 		}
 	case Abort:
 		if state := p.State(op.Txn); state != BranchEnlisted {
-			return refused(op, "a branch is aborted by its participant only while it is enlisted, but this one is "+state.String(), state.known())
+			return refused(op, "a participant can abort only an enlisted branch, but this one is "+state.String(), state.known())
 		}
 	case Forget:
 		if state := p.State(op.Txn); state != BranchCommitted && state != BranchAborted {
 			return refused(op, "only a branch that has ended can be forgotten, but this one is "+state.String(), state.known())
 		}
 	default:
-		return refused(op, "a participant is asked to enlist, abort or forget", ErrNotApplied)
+		return refused(op, "a participant accepts only Enlist, Abort and Forget", ErrNotApplied)
 	}
 	return nil
 }

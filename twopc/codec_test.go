@@ -86,11 +86,11 @@ func TestDifferentValuesDiffer(t *testing.T) {
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	messages := map[string][]byte{
 		"the kind of message is missing":           {},
-		"9 is no kind of message":                  {9},
+		"9 is not a known message type":            {9},
 		"a node is cut off":                        {1},
 		"a node is 4294967296, expected at most":   {4, 0x80, 0x80, 0x80, 0x80, 0x10, 1, 1},
 		"the number of nodes is 5, but 1 bytes":    {1, 0, 1, 1, 5, 1},
-		"node 1 after node 1, expected them":       {1, 0, 1, 1, 2, 1, 1},
+		"node 1 after node 1, expected ascending":  {1, 0, 1, 1, 2, 1, 1},
 		"the vote is 3, expected at most 2":        {2, 0, 1, 1, 3},
 		"the outcome is 2, expected at most 1":     {3, 0, 1, 1, 2},
 		"the encoding has ended, but 1 bytes":      {4, 0, 1, 1, 0},
@@ -105,10 +105,10 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	}
 	for want, b := range map[string][]byte{
 		"the kind of record is missing":         {},
-		"0 is no kind of record":                {0},
+		"0 is not a known record type":          {0},
 		"the length of the work is 9, but 0 by": {4, 0, 1, 1, 0, 9},
 		"twopc: record: malformed encoding":     {8},
-		"9 is no kind of record":                {9},
+		"9 is not a known record type":          {9},
 	} {
 		_, err := twopc.Codec{}.DecodeRecord(b)
 		require.ErrorIs(t, err, wire.ErrMalformed)

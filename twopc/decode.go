@@ -28,7 +28,7 @@ func readMessage(r *wire.Reader) machine.Message {
 	case tagInquiry:
 		return Inquiry{readTxn(r)}
 	default:
-		r.Fail("%d is no kind of message", tag)
+		r.Fail("%d is not a known message type", tag)
 		return nil
 	}
 }
@@ -58,7 +58,7 @@ func readRecord(r *wire.Reader) machine.Record {
 	case tagForgotten:
 		return ForgottenRecord{readTxn(r)}
 	default:
-		r.Fail("%d is no kind of record", tag)
+		r.Fail("%d is not a known record type", tag)
 		return nil
 	}
 }
@@ -77,7 +77,7 @@ func readNodeSet(r *wire.Reader) NodeSet {
 	for i := range set {
 		set[i] = r.Node()
 		if i > 0 && set[i-1] >= set[i] {
-			r.Fail("node %d after node %d, expected them to ascend", set[i], set[i-1])
+			r.Fail("node %d after node %d, expected ascending order", set[i], set[i-1])
 			return nil
 		}
 	}

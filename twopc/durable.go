@@ -42,12 +42,12 @@ func (s *CoordinatorStorage) Add(r machine.Record) error {
 		s.epoch = r.Epoch
 	case EpochsRecord:
 		if r.Epoch == 0 || s.epoch > 0 || len(s.commits) > 0 {
-			return fmt.Errorf("twopc: storage of a coordinator: %v in storage that is not empty, or none", r)
+			return fmt.Errorf("twopc: storage of a coordinator: %v needs empty storage and a nonzero epoch", r)
 		}
 		s.epoch = r.Epoch
 	case CommitRecord:
 		if s.commits.find(r.Txn) != nil {
-			return fmt.Errorf("twopc: storage of a coordinator: %v is there twice", r)
+			return fmt.Errorf("twopc: storage of a coordinator: %v is a duplicate", r)
 		}
 		s.commits.put(r)
 	case EndRecord:
@@ -112,7 +112,7 @@ func (s *ParticipantStorage) Add(r machine.Record) error {
 		return fmt.Errorf("twopc: storage of a participant: a record of type %T (%v)", r, r)
 	}
 	if !legal {
-		return fmt.Errorf("twopc: storage of a participant: %v cannot follow what is there", r)
+		return fmt.Errorf("twopc: storage of a participant: %v cannot follow the stored records", r)
 	}
 	return nil
 }

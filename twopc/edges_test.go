@@ -183,17 +183,17 @@ func TestAcknowledgementsOutOfOrderPanic(t *testing.T) {
 func TestSetsOfUsersAreChecked(t *testing.T) {
 	c := readyCoordinator(t)
 	require.ErrorContains(t, c.Check(twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 3, 2}}), "not in order")
-	require.ErrorContains(t, c.Check(twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 2, 2}}), "named twice")
+	require.ErrorContains(t, c.Check(twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 2, 2}}), "have duplicates")
 }
 
 func TestOneMistakeInAConfigurationIsEnough(t *testing.T) {
 	nodes := func(ids ...machine.NodeID) []machine.NodeID { return ids }
 	for want, c := range map[string]twopc.Config{
-		"no coordinators":       {Participants: nodes(1)},
-		"no participants":       {Coordinators: nodes(0)},
-		"named twice in [0 4 4": {Coordinators: nodes(0, 4, 4), Participants: nodes(1)},
-		"named twice in [1 2 2": {Coordinators: nodes(0), Participants: nodes(1, 2, 2)},
-		"node 5 is both":        {Coordinators: nodes(0, 5), Participants: nodes(1, 5)},
+		"no coordinators":        {Participants: nodes(1)},
+		"no participants":        {Coordinators: nodes(0)},
+		"listed twice in [0 4 4": {Coordinators: nodes(0, 4, 4), Participants: nodes(1)},
+		"listed twice in [1 2 2": {Coordinators: nodes(0), Participants: nodes(1, 2, 2)},
+		"node 5 is both":         {Coordinators: nodes(0, 5), Participants: nodes(1, 5)},
 	} {
 		_, err := twopc.New(c)
 		require.ErrorContains(t, err, want)
@@ -205,7 +205,7 @@ func TestErrorsSayWhatWasAskedAndWhatToDo(t *testing.T) {
 		err  error
 		want string
 	}{
-		{twopc.Ended{Txn: txn1, Outcome: twopc.Aborted}.Err(), "0/1.1 run it again"},
+		{twopc.Ended{Txn: txn1, Outcome: twopc.Aborted}.Err(), "0/1.1 retry it as a new transaction"},
 		{twopc.Unknown(txn1), "0/1.1 read what it would have changed"},
 		{readyCoordinator(t).Check(twopc.Enlist{Txn: txn1}), "enlist 0/1.1"},
 	} {

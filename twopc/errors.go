@@ -60,18 +60,18 @@ func (r Ended) Err() error {
 	case Committed:
 		return nil
 	case Aborted:
-		return &Error{Commit{Txn: r.Txn}, "the transaction was aborted and has no effect; run it again in another one", []error{ErrAborted, ErrNotApplied}}
+		return &Error{Commit{Txn: r.Txn}, "the transaction was aborted and has no effect; retry it as a new transaction", []error{ErrAborted, ErrNotApplied}}
 	}
 	return &Error{Commit{Txn: r.Txn}, "the coordinator no longer knows how the transaction has ended. " +
-		"If its commit was never asked for before, it is aborted; otherwise read what it would have changed", []error{ErrUnknown}}
+		"If this was the first commit request, it is aborted; otherwise read what it would have changed", []error{ErrUnknown}}
 }
 
 // Unknown returns the ErrUnknown for a commit of t that got no answer. Servers
 // of clients use it when the coordinator has crashed or the client does not
 // want to wait any longer.
 func Unknown(t Txn) error {
-	return &Error{Commit{Txn: t}, "no answer came; the transaction may be committed or aborted. " +
-		"Ask to commit it again, which tells how it has ended if the coordinator knows, or read what it would have changed", []error{ErrUnknown}}
+	return &Error{Commit{Txn: t}, "no response; the transaction may be committed or aborted. " +
+		"Retry the commit, which returns the outcome if the coordinator knows it, or read what it would have changed", []error{ErrUnknown}}
 }
 
 // refused returns the error for a request that is refused. The kinds say what is

@@ -58,10 +58,10 @@ func New(c Config) (*Protocol, error) {
 		wrong = append(wrong, errors.New("there are no participants"))
 	}
 	if len(p.coordinators) != len(c.Coordinators) {
-		wrong = append(wrong, fmt.Errorf("a coordinator is named twice in %v", c.Coordinators))
+		wrong = append(wrong, fmt.Errorf("a coordinator is listed twice in %v", c.Coordinators))
 	}
 	if len(p.participants) != len(c.Participants) {
-		wrong = append(wrong, fmt.Errorf("a participant is named twice in %v", c.Participants))
+		wrong = append(wrong, fmt.Errorf("a participant is listed twice in %v", c.Participants))
 	}
 	for _, id := range p.coordinators {
 		if p.participants.Has(id) {

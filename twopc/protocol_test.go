@@ -18,7 +18,7 @@ func TestConfigurationErrorsAreListed(t *testing.T) {
 		{twopc.Config{}, []string{"there are no coordinators", "there are no participants"}},
 		{
 			twopc.Config{Coordinators: []machine.NodeID{1, 1}, Participants: []machine.NodeID{1, 2, 2}},
-			[]string{"a coordinator is named twice in [1 1]", "a participant is named twice in [1 2 2]", "node 1 is both a coordinator and a participant"},
+			[]string{"a coordinator is listed twice in [1 1]", "a participant is listed twice in [1 2 2]", "node 1 is both a coordinator and a participant"},
 		},
 	} {
 		_, err := twopc.New(c.config)
@@ -48,10 +48,10 @@ func TestStorageRefusesWhatCannotFollow(t *testing.T) {
 	}{
 		{0, []machine.Record{twopc.EpochRecord{Epoch: 1}, twopc.EpochRecord{Epoch: 1}}, "epoch 1 after epoch 1"},
 		{0, []machine.Record{twopc.EpochRecord{Epoch: 2}}, "epoch 2 after epoch 0"},
-		{0, []machine.Record{twopc.EpochsRecord{}}, "or none"},
-		{0, []machine.Record{twopc.EpochRecord{Epoch: 1}, twopc.EpochsRecord{Epoch: 2}}, "not empty"},
-		{0, []machine.Record{twopc.CommitRecord{Txn: txn1}, twopc.EpochsRecord{Epoch: 2}}, "not empty"},
-		{0, []machine.Record{twopc.CommitRecord{Txn: txn1}, twopc.CommitRecord{Txn: txn1}}, "is there twice"},
+		{0, []machine.Record{twopc.EpochsRecord{}}, "nonzero epoch"},
+		{0, []machine.Record{twopc.EpochRecord{Epoch: 1}, twopc.EpochsRecord{Epoch: 2}}, "needs empty storage"},
+		{0, []machine.Record{twopc.CommitRecord{Txn: txn1}, twopc.EpochsRecord{Epoch: 2}}, "needs empty storage"},
+		{0, []machine.Record{twopc.CommitRecord{Txn: txn1}, twopc.CommitRecord{Txn: txn1}}, "is a duplicate"},
 		{0, []machine.Record{twopc.EndRecord{Txn: txn1}}, "without its commit record"},
 		{0, []machine.Record{prepared}, "storage of a coordinator: a record of type twopc.PreparedRecord"},
 		{1, []machine.Record{prepared, prepared}, "cannot follow"},
@@ -116,18 +116,18 @@ func TestCheckSaysWhyARequestIsRefused(t *testing.T) {
 		want string
 		kind error
 	}{
-		{"coordinator", twopc.Commit{Txn: txn1, Participants: bothOf}, "asked for already", twopc.ErrUnknown},
-		{"coordinator", twopc.Commit{Txn: txn1}, "no participants are named", twopc.ErrUnknown},
+		{"coordinator", twopc.Commit{Txn: txn1, Participants: bothOf}, "already requested", twopc.ErrUnknown},
+		{"coordinator", twopc.Commit{Txn: txn1}, "no participants are listed", twopc.ErrUnknown},
 		{"coordinator", twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{2, 1}}, "not in order", twopc.ErrUnknown},
-		{"coordinator", twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 1}}, "named twice", twopc.ErrUnknown},
+		{"coordinator", twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 1}}, "have duplicates", twopc.ErrUnknown},
 		{"coordinator", twopc.Commit{Txn: txn1, Participants: twopc.NodeSet{1, 8}}, "participants of the cluster, [1 2 3]", twopc.ErrUnknown},
 		{"coordinator", twopc.Commit{Txn: foreign, Participants: bothOf}, "another coordinator", twopc.ErrUnknown},
 		{"coordinator", twopc.Abort{Txn: foreign}, "does not know", twopc.ErrUnknown},
-		{"coordinator", twopc.Enlist{Txn: txn1}, "a coordinator is asked to", twopc.ErrNotApplied},
-		{"participant", twopc.Enlist{Txn: txn1}, "there already, enlisted", twopc.ErrNotApplied},
+		{"coordinator", twopc.Enlist{Txn: txn1}, "a coordinator accepts only", twopc.ErrNotApplied},
+		{"participant", twopc.Enlist{Txn: txn1}, "already exists and is enlisted", twopc.ErrNotApplied},
 		{"participant", twopc.Abort{Txn: foreign}, "this one is absent", twopc.ErrUnknown},
 		{"participant", twopc.Forget{Txn: txn1}, "this one is enlisted", twopc.ErrNotApplied},
-		{"participant", twopc.Begin{}, "a participant is asked to", twopc.ErrNotApplied},
+		{"participant", twopc.Begin{}, "a participant accepts only", twopc.ErrNotApplied},
 	} {
 		err := checkers[x.at].Check(x.op)
 		require.ErrorIs(t, err, twopc.ErrRefused)

@@ -1,15 +1,20 @@
-// Package group runs registers of package paxos/register on hosts: values of any type
-// that several nodes keep together, on real disks and networks.
+// Package group is a linearizable replicated register, for applications. It
+// stores a value of any type on several hosts, and any node can read and update
+// the value without a leader.
 //
 //	h, err := host.Open(host.Config{ID: 1, Cluster: "example", Dir: "data/1", Listen: ":7001", Peers: peers})
 //	nodes, err := quorum.Majority(1, 2, 3)
 //	r, err := group.Open[int](h, group.Config{Group: 1, Nodes: nodes})
+//	err = r.Join(ctx) // once on each node, when the cluster is created
 //	err = r.Update(ctx, func(n int) (int, error) { return n + 1, nil })
 //	n, err := r.Read(ctx)
-//	err = r.Move(ctx, others, nil)
-//	err = r.Delete(ctx)
 //
-// Each node of a new cluster is asked once to [Register.Join]. Any node reads and
-// updates, without a leader. The register is linearizable: a read sees all updates
-// that have returned before it began.
+// A read sees every update that returned before the read began. An update that
+// returns nil has taken effect exactly once. [Register.Move] changes the nodes
+// while the register is in use.
+//
+// Every request sends and stores the whole value. Concurrent updates on
+// different nodes preempt each other, and a node can starve under constant
+// contention. docs/paxos.md has the details. The protocol is in package
+// paxos/register.
 package group

@@ -19,54 +19,56 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 )
 
-// ErrUnknown means that an update may take effect or not, now or later, because no
-// answer came in time. Any other error of an update means that it has no
-// effect: it is machine.ErrNotApplied, or the error of the update's function.
+// ErrUnknown means that no response arrived in time, so the update may or may
+// not take effect, now or later. An update that fails with any other error has
+// no effect; that error matches machine.ErrNotApplied, or comes from the update
+// function.
 var ErrUnknown = machine.ErrUnknown
 
-// ErrConflict means that two moves were made at once, and the register does not have the
-// nodes of this one.
-var ErrConflict = errors.New("the register was moved by somebody else")
+// ErrConflict means that a concurrent move won, so the register does not have
+// the requested nodes.
+var ErrConflict = errors.New("the register was moved by a concurrent call")
 
-// Errors of requests that have no effect, for errors.Is.
+// These errors mean that the request had no effect. Test for them with
+// errors.Is.
 var (
-	// ErrNotJoined means that the node has no data, and takes no part.
-	ErrNotJoined = errors.New("this node has no data: if the cluster is new, call Join once; if the node has lost its data, replace it by one with a new number, with Move at another node; if the register was deleted, use another one")
-	// ErrJoined means that the node has joined before.
-	ErrJoined = errors.New("group: join: this node has joined already, and needs no other call of Join")
-	// ErrElsewhere means that the register has moved away from this node, or has not
-	// moved to it yet.
-	ErrElsewhere = errors.New("other nodes keep this register: use it there, or call Move there to bring it here")
+	// ErrNotJoined means that the node has no data and does not vote.
+	ErrNotJoined = errors.New("this node has no data: if the cluster is new, call Join once; if the node has lost its data, replace it with a new node ID by calling Move on another node; if the register was deleted, use another one")
+	// ErrJoined means that the node has already joined.
+	ErrJoined = errors.New("group: join: this node has already joined")
+	// ErrElsewhere means that the register has moved away from this node, or
+	// has not yet moved to it.
+	ErrElsewhere = errors.New("the register is on other nodes: use it there, or call Move there to bring it here")
 	// ErrDeleted means that the register was deleted.
-	ErrDeleted = errors.New("this register was deleted: use another one, with another group number")
+	ErrDeleted = errors.New("this register was deleted: use another group ID")
 	// ErrTooLarge means that an update returned a value above Config.MaxValue.
 	ErrTooLarge = errors.New("value too large")
 )
 
 // Config describes a register.
 type Config struct {
-	// Group is the number of the register, the same at all of its nodes. Groups of
-	// one host have different numbers.
+	// Group is the group ID of the register. It must be the same on all nodes,
+	// and unique on each host.
 	Group uint64
-	// Nodes are the hosts that keep the register at first, and say which of them are
-	// enough. They stay the same at each start: where the register has moved to is in
-	// its data. A node that is not among them leaves Nodes zero: see Move.
+	// Nodes is the initial quorum system. Keep it unchanged across restarts,
+	// even after a Move: the current nodes are stored in the register. A node
+	// that is added later leaves Nodes zero.
 	Nodes quorum.System
-	// RetryInterval is that of paxos.Config: 100 µs to 2 years, or 0 for
-	// 200 ms.
+	// RetryInterval is the base timeout of a ballot, as in paxos.Config: 100 µs
+	// to 2 years, or 0 for 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
-	// bytes: at most 32 MiB, which is the default. A larger stored value can be
-	// read, and replaced by one that is no larger. Nodes may differ in it.
+	// bytes. The default and maximum is 32 MiB. A larger stored value can be
+	// read, and replaced by one that is no larger. Nodes may use different
+	// limits.
 	MaxValue int
 }
 
 // maxValue leaves room in a message, which has at most 64 MiB.
 const maxValue = 32 << 20
 
-// Register is one node of a register. Its methods may be called by several goroutines
-// at once. Requests at one node wait for each other, and those at several nodes do
-// not.
+// Register is one node of a replicated register. It is safe for concurrent use.
+// Requests on the same node run one at a time.
 type Register[T any] struct {
 	host  *host.Host
 	group *host.Group
@@ -80,8 +82,9 @@ type Register[T any] struct {
 	joining bool
 }
 
-// Open opens a register on a host, which runs it until the host is closed. The values
-// are stored as encoding/json writes them. The first value is the zero value of T.
+// Open opens a register on a host, which runs it until the host is closed.
+// Values are stored with encoding/json. The initial value is the zero value of
+// T.
 func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.MaxValue < 0 || c.MaxValue > maxValue {
@@ -96,7 +99,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	}
 	id := h.Identity().Node
 	if first := c.Nodes.Members(); len(first) > 0 && !c.Nodes.Has(id) {
-		return nil, fmt.Errorf("group: this host is node %d, expected one of %v, or no Config.Nodes if it comes later", id, first)
+		return nil, fmt.Errorf("group: this host is node %d, expected one of %v, or empty Config.Nodes on a node that is added later", id, first)
 	}
 	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: machines.Remembering(), Codec: register.Codec{}})
 	if err != nil {
@@ -117,11 +120,12 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	return r, g.Start(r.app)
 }
 
-// Join says that this node has never voted. Call it once at each node, when the cluster
-// is made or before the first Move to the node. Another call returns ErrJoined.
+// Join declares that this node has never voted. Call it once on each node, when
+// the cluster is created or before the first Move to the node. A second call
+// returns ErrJoined.
 //
-// Do not call it whenever a program starts. A node that has lost its data looks like a
-// new one. If it joined, updates could be lost.
+// Do not call Join on every start. A node that has lost its data looks like a
+// new one, and if it joined, updates could be lost.
 func (r *Register[T]) Join(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
@@ -143,7 +147,8 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	return err
 }
 
-// Read returns the value.
+// Read returns the current value. It sees every update that returned before the
+// call.
 func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 	if err := r.begin(ctx); err != nil {
 		return value, err
@@ -156,13 +161,12 @@ func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 	return decode[T](answer.(register.Value).Value)
 }
 
-// Delete deletes the register for good. When it returns nil, no request returns the
-// value any more: they return ErrDeleted. If the register was deleted before, Delete
-// returns nil, too. If it returns ErrUnknown, the register may be deleted or not, now or
-// later.
+// Delete deletes the register permanently. After it returns nil, other requests
+// return ErrDeleted. Deleting a deleted register returns nil. After ErrUnknown,
+// the deletion may or may not take effect, now or later.
 //
-// The value may still be on the disks of other nodes, until they learn of the deletion.
-// When all know it, they remove what they have stored, for which Removed waits.
+// Other nodes keep the value on disk until they learn of the deletion. Once all
+// nodes know, they remove their data; see [Register.Removed].
 func (r *Register[T]) Delete(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
@@ -174,13 +178,13 @@ func (r *Register[T]) Delete(ctx context.Context) error {
 	return nil
 }
 
-// Removed waits until this node stores nothing of the register any more, after it was
-// deleted. That takes until all nodes have been there. When Removed has returned at each
-// node, programs need not open the register again. Its number is not used again, because
-// nothing is left that tells old messages from new ones.
+// Removed waits until this node has removed all data of a deleted register.
+// That requires every node to have learned of the deletion. After Removed has
+// returned on all nodes, the register need not be opened again. Do not reuse
+// its group ID: delayed messages would be mistaken for new ones.
 //
-// Removed also returns when the register has moved away, and this node has given up the
-// value. It keeps the list of the next nodes.
+// Removed also returns when the register has moved away and this node has
+// dropped the value. The node then keeps the list of the next nodes.
 func (r *Register[T]) Removed(ctx context.Context) error {
 	var removed chan struct{}
 	if err := r.group.Look(ctx, func(machine.Machine) {
@@ -201,10 +205,11 @@ func (r *Register[T]) Removed(ctx context.Context) error {
 	}
 }
 
-// Update changes the value to what f returns for it. If f returns an error, nothing
-// changes, and Update returns that error. f may be called several times, if other
-// updates come first, and must not change what it is given. Only the value of its last
-// call is certain to be the present one.
+// Update atomically replaces the value with the result of f. If f returns an
+// error, Update changes nothing and returns that error.
+//
+// Under contention f may be called several times, and only its last call is
+// guaranteed to see the current value. f must not modify its argument.
 func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) error {
 	if err := r.begin(ctx); err != nil {
 		return err

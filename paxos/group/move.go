@@ -15,28 +15,28 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 )
 
-// Nodes returns the nodes that keep the register. Like Read, it sees all moves that
-// have returned before it began.
+// Nodes returns the register's current quorum system. It sees every move that
+// returned before the call.
 func (r *Register[T]) Nodes(ctx context.Context) (quorum.System, error) {
 	return r.move(ctx, register.Move{})
 }
 
-// Move gives the register to other nodes, or other quorums, while it is in use. Any
-// number of nodes may come and go, but this one must stay. It needs quorums of the old
-// nodes and of the new ones.
+// Move changes the register's nodes or quorums while it is in use. Any nodes
+// may be added or removed, except the calling node. Move needs quorums of both
+// the old and the new nodes.
 //
-// A node that comes opens the register without Config.Nodes, and calls Join once. Move
-// waits for that before it changes anything, so that a wrong number cannot lose the
-// register. A node that has lost its data is replaced by one with a new number.
+// Each new node opens the register without Config.Nodes, and calls Join once.
+// Move waits for that before it changes anything, so a wrong node ID cannot
+// lose the register. Replace a node that has lost its data with a new node ID.
 //
-// addresses has those of the nodes that come, if the host does not know them. Then all
-// hosts must have host.Config.Dynamic. Otherwise it may be nil.
+// addresses lists the new nodes that are not yet peers of the host, and may be
+// nil. Adding peers requires host.Config.Dynamic on all hosts.
 //
-// When Move returns nil, quorums of the new nodes have the value, and the nodes that go
-// may be switched off. After ErrUnknown or a crash, the move may take effect or not, now
-// or later: keep all nodes, and call Move again at any node that stays. ErrConflict
-// means that another move has interfered, and Nodes tells the result. After any other
-// error the call has no effect.
+// When Move returns nil, quorums of the new nodes have the value, and the
+// removed nodes may be shut down. After ErrUnknown or a crash, the move may or
+// may not take effect, now or later: keep all nodes running, and retry on any
+// node that stays. ErrConflict means that another move interfered; Nodes
+// returns the result. After any other error, the call had no effect.
 func (r *Register[T]) Move(ctx context.Context, to quorum.System, addresses map[machine.NodeID]string) error {
 	if id := r.host.Identity().Node; !to.Has(id) {
 		return outcome.NotApplied(fmt.Errorf("group: move: this is node %d, expected one of %v: call Move at a node that stays", id, to.Members()))
@@ -103,18 +103,18 @@ func (r *Register[T]) lacks(reports map[machine.NodeID]report, coming []machine.
 		switch {
 		case !slices.Contains(coming, id):
 		case !answered:
-			return fmt.Errorf("node %d does not answer: it must run and open the register, and be a peer of this host unless both are Dynamic", id)
+			return fmt.Errorf("node %d does not respond: it must run and open the register, and be a peer of this host unless both are Dynamic", id)
 		case !one.Joined:
 			return fmt.Errorf("node %d has not called Join", id)
 		case one.First != "" && r.first != "" && one.First != r.first:
-			return fmt.Errorf("node %d has other Config.Nodes than this one, expected none at a node that comes later", id)
+			return fmt.Errorf("node %d has different Config.Nodes than this one, expected none on a node that is added later", id)
 		}
 		if one.Joined {
 			ready = to.Add(ready, id)
 		}
 	}
 	if !to.Phase1(ready) || !to.Phase2(ready) {
-		return fmt.Errorf("only the nodes %v answer and have joined, which are not enough", to.Nodes(ready))
+		return fmt.Errorf("only the nodes %v respond and have joined, which is not a quorum", to.Nodes(ready))
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (r *Register[T]) commit(ctx context.Context, from, to quorum.System) error 
 	case errors.Is(err, ErrElsewhere): // perhaps after this move took effect
 		return fmt.Errorf("%w: group: move to %v: %w", ErrConflict, to, ErrElsewhere)
 	case err == nil && now.Encode() != to.Encode():
-		return fmt.Errorf("group: move to %v: %w: it has: %v", to, ErrConflict, now)
+		return fmt.Errorf("group: move to %v: %w: its nodes are now: %v", to, ErrConflict, now)
 	}
 	return err
 }

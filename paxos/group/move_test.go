@@ -253,12 +253,12 @@ func TestMovesThatWouldLoseTheRegisterAreRefused(t *testing.T) {
 		time.Sleep(time.Second) // virtual: all are connected
 		f.stop(3, 5)
 		for want, to := range map[string]quorum.System{
-			"call Move at a node that stays":     majority(2, 3),
-			"expected one of []":                 {},
-			"node 4 has not called Join":         majority(1, 4),
-			"node 5 does not answer":             majority(1, 2, 5),
-			`node 9 has the address ""`:          majority(1, 9),
-			"only the nodes [1] answer and have": majority(1, 3),
+			"call Move at a node that stays":      majority(2, 3),
+			"expected one of []":                  {},
+			"node 4 has not called Join":          majority(1, 4),
+			"node 5 does not respond":             majority(1, 2, 5),
+			`node 9 has the address ""`:           majority(1, 9),
+			"only the nodes [1] respond and have": majority(1, 3),
 		} {
 			err := f.at[1].Move(within(t, 2*time.Second), to, later)
 			require.ErrorContains(t, err, want)
@@ -274,6 +274,6 @@ func TestMovesThatWouldLoseTheRegisterAreRefused(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, r.Join(ctx))
 		}
-		require.ErrorContains(t, r.Move(within(t, time.Second), majority(1, 2), later), "node 2 has other Config.Nodes")
+		require.ErrorContains(t, r.Move(within(t, time.Second), majority(1, 2), later), "node 2 has different Config.Nodes")
 	})
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
-// report is the question how a node stands, and its answer. Safety does not depend on
-// it: it keeps a register from moving to nodes that are not there.
+// report is a query for a node's status, or the response. It keeps a register
+// from moving to absent nodes. Safety does not depend on it.
 type report struct {
 	// Survey joins answers to their question.
 	Survey uint64 `json:"survey"`
@@ -37,8 +37,8 @@ func (r report) AppendTo(b []byte) []byte {
 // fingerprint makes an encoded quorum.System fit for JSON.
 func fingerprint(encoded string) string { return hex.EncodeToString([]byte(encoded)) }
 
-// survey asks nodes how they stand, and reports whether their answers were enough
-// within a time.
+// survey queries the status of nodes, and reports whether enough responses
+// arrived within the time limit.
 func (a *application) survey(ctx context.Context, nodes []machine.NodeID, limit time.Duration, enough func(map[machine.NodeID]report) bool) bool {
 	ctx, cancel := a.rt.WithTimeout(ctx, limit)
 	defer cancel()

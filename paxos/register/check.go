@@ -20,7 +20,7 @@ var (
 	ErrNotVoting = errors.New("not voting")
 	// ErrElsewhere means that the register has not moved to this node yet, or has
 	// moved away from it.
-	ErrElsewhere = errors.New("other nodes keep the register")
+	ErrElsewhere = errors.New("the register is on other nodes")
 	// ErrEnded means that the ballot of a Write is not open any more.
 	ErrEnded = errors.New("the ballot has ended")
 	// ErrDeleted means that the register is deleted.
@@ -41,7 +41,7 @@ func (n *Node) Check(op machine.Op) error {
 		case op.New && n.acceptor.Standing() != paxos.Silent:
 			err = ErrJoined
 		case !op.New && (n.acceptor.Standing() != paxos.Voting || n.phase != idle):
-			err = errors.New("only a node that votes and is idle joins again")
+			err = errors.New("only an idle, voting node can rejoin")
 		}
 	case Write:
 		switch {
@@ -55,7 +55,7 @@ func (n *Node) Check(op machine.Op) error {
 	case Move:
 		err = n.checkMove(op)
 	default:
-		err = errors.New("a node is asked to read, change, write, delete, move or join")
+		err = errors.New("expected Read, Change, Write, Delete, Move or Join")
 	}
 	if err != nil {
 		return fmt.Errorf("register: %v: %w", op, err)
@@ -86,7 +86,7 @@ func (n *Node) checkMove(op Move) error {
 	case err != nil:
 		return err
 	case !nodes.Has(n.id):
-		return fmt.Errorf("node %d is not among %v: ask a node that stays", n.id, nodes.Members())
+		return fmt.Errorf("node %d is not among %v: move the register from a node that stays", n.id, nodes.Members())
 	case n.Epoch() == LastEpoch:
 		return fmt.Errorf("the register has moved %d times, which is the limit", LastEpoch)
 	}

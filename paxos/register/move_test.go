@@ -172,6 +172,6 @@ func TestAMoveWithoutNodesIsAccepted(t *testing.T) {
 
 func TestMovesThatAreRefused(t *testing.T) {
 	n := newStory(t).node(1)
-	require.ErrorContains(t, n.Check(register.Move{Nodes: to235.Encode()}), "node 1 is not among [2 3 5]: ask a node that stays")
+	require.ErrorContains(t, n.Check(register.Move{Nodes: to235.Encode()}), "node 1 is not among [2 3 5]: move the register from a node that stays")
 	require.ErrorContains(t, n.Check(register.Move{Nodes: "x"}), "quorum: decode")
 }

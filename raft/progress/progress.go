@@ -1,6 +1,6 @@
-// Package progress keeps what a leader knows of a follower: up to where the
-// logs match, what is on its way, and whether more may be sent (Raft §5.3,
-// nextIndex and matchIndex; thesis §10.2.1, pipelining).
+// Package progress tracks a Raft leader's replication state for one follower,
+// for protocol authors. It has the match index, the entries in flight, and flow
+// control (Raft §5.3; thesis §10.2.1).
 package progress
 
 import (

@@ -1,5 +1,5 @@
-// Package quorum says when enough nodes agree: any two quorums have a node in
-// common (Raft §5.2, §5.3).
+// Package quorum implements Raft's majority and joint quorums, for protocol
+// authors. Any two quorums intersect (Raft §5.2, §5.3).
 package quorum
 
 import (

@@ -40,7 +40,7 @@ func (n *Node) objection(t twopc.Txn, op machine.Op) string {
 	case twopc.Begin:
 	case twopc.Enlist:
 		if state != twopc.BranchAbsent {
-			return "the branch is there already, " + state.String()
+			return "the branch already exists and is " + state.String()
 		}
 	case twopc.Commit:
 		return n.objectionToCommit(op)
@@ -48,14 +48,14 @@ func (n *Node) objection(t twopc.Txn, op machine.Op) string {
 		return n.objectionToResolve(t)
 	case twopc.Abort:
 		if phase != Active && state != twopc.BranchEnlisted {
-			return fmt.Sprintf("only what has not voted can be aborted, but here the transaction is %v and the branch is %v", phase, state)
+			return fmt.Sprintf("cannot abort after voting: the transaction is %v and the branch is %v", phase, state)
 		}
 	case twopc.Forget:
 		if state != twopc.BranchCommitted && state != twopc.BranchAborted {
 			return "only a branch that has ended can be forgotten, but this one is " + state.String()
 		}
 	default:
-		return "a node is asked to begin, enlist, commit, resolve, abort or forget"
+		return "expected Begin, Enlist, Commit, Resolve, Abort or Forget"
 	}
 	return ""
 }
@@ -63,11 +63,11 @@ func (n *Node) objection(t twopc.Txn, op machine.Op) string {
 func (n *Node) objectionToCommit(op twopc.Commit) string {
 	switch {
 	case op.Txn.Coordinator != n.id:
-		return "another node has begun this transaction; ask that one, or ask this one to resolve it"
+		return "the transaction belongs to another node; send the request there, or use Resolve"
 	case len(op.Participants) == 0:
-		return "no participants are named; a transaction with nothing to commit is to be aborted"
+		return "no participants are listed; abort a transaction that has nothing to commit"
 	case !op.Participants.Equal(twopc.NewNodeSet(op.Participants...)):
-		return "the participants are not in order or named twice; make the set by NewNodeSet"
+		return "the participants are not in order or have duplicates; build the set with NewNodeSet"
 	case !op.Participants.Within(n.protocol.nodes):
 		return "not all of these nodes are in the cluster, " + n.protocol.nodes.String()
 	case n.Phase(op.Txn) == Active:
@@ -81,9 +81,9 @@ func (n *Node) objectionToResolve(t twopc.Txn) string {
 	case t.Coordinator == n.id && t.Compare(n.next) >= 0:
 		return "this node has not begun this transaction"
 	case n.Phase(t) == Active:
-		return "its commit has not been asked for; commit or abort it"
+		return "its commit has not been requested; commit or abort it"
 	case lead != nil && lead.Request != 0:
-		return "another request waits for the outcome; ask again later"
+		return "another request is waiting for the outcome; retry later"
 	}
 	return ""
 }

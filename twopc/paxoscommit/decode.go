@@ -90,7 +90,7 @@ func (r reader) ballot() paxos.Ballot {
 func (r reader) nodes() (set twopc.NodeSet) {
 	for i := range r.Count("the number of nodes") {
 		if set = append(set, r.Node()); i > 0 && set[i-1] >= set[i] {
-			r.Fail("node %d after node %d, expected them to ascend", set[i], set[i-1])
+			r.Fail("node %d after node %d, expected ascending order", set[i], set[i-1])
 			return nil
 		}
 	}
@@ -100,7 +100,7 @@ func (r reader) nodes() (set twopc.NodeSet) {
 func (r reader) values() Values {
 	v := Values{r.nodes(), r.nodes()}
 	if !v.Yes.Within(v.Voters) {
-		r.Fail("%v, expected only voters to say yes", v)
+		r.Fail("%v, expected yes votes only from voters", v)
 	}
 	return v
 }

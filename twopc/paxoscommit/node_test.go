@@ -47,7 +47,7 @@ func hear(n *paxoscommit.Node, from machine.NodeID, m machine.Message) *machine.
 
 func TestNewListsAllThatIsWrong(t *testing.T) {
 	_, err := paxoscommit.New(paxoscommit.Config{Nodes: ids{1, 3, 1}, Acceptors: ids{2, 2}, TransactionTimeout: -1, TakeoverTimeout: 1 << 62})
-	for _, want := range []string{"named twice in [1 3 1]", "acceptors [2] are not all among", "TransactionTimeout is -1ns", "TakeoverTimeout is", "the acceptors: "} {
+	for _, want := range []string{"listed twice in [1 3 1]", "acceptors [2] are not all among", "TransactionTimeout is -1ns", "TakeoverTimeout is", "the acceptors: "} {
 		require.ErrorContains(t, err, want)
 	}
 	_, err = paxoscommit.New(paxoscommit.Config{})
@@ -101,22 +101,22 @@ func TestRefusals(t *testing.T) {
 		{twopc.Enlist{Txn: txn(9, 1)}, twopc.ErrUnknown, "no node of the cluster [1 2 3 4] has begun"},
 		{twopc.Enlist{Txn: txn(2, 0)}, twopc.ErrUnknown, "has begun"},
 		{paxoscommit.Resolve{Txn: twopc.Txn{Coordinator: 2, Number: 1}}, twopc.ErrUnknown, "has begun"},
-		{twopc.Enlist{Txn: txn(2, 1)}, twopc.ErrUnknown, "there already, enlisted"},
-		{twopc.Enlist{Txn: txn(2, 2)}, twopc.ErrNotApplied, "there already, aborted"},
+		{twopc.Enlist{Txn: txn(2, 1)}, twopc.ErrUnknown, "already exists and is enlisted"},
+		{twopc.Enlist{Txn: txn(2, 2)}, twopc.ErrNotApplied, "already exists and is aborted"},
 		{twopc.Abort{Txn: txn(2, 3)}, twopc.ErrUnknown, "the branch is prepared"},
 		{twopc.Abort{Txn: txn(2, 4)}, twopc.ErrCommitted, "the branch is committed"},
 		{twopc.Forget{Txn: txn(2, 3)}, twopc.ErrUnknown, "this one is prepared"},
-		{twopc.Commit{Txn: txn(3, 1), Participants: set{2}}, twopc.ErrUnknown, "another node has begun"},
+		{twopc.Commit{Txn: txn(3, 1), Participants: set{2}}, twopc.ErrUnknown, "belongs to another node"},
 		{twopc.Commit{Txn: active}, twopc.ErrNotApplied, "no participants"},
 		{twopc.Commit{Txn: active, Participants: set{3, 2}}, twopc.ErrNotApplied, "not in order"},
 		{twopc.Commit{Txn: active, Participants: set{9}}, twopc.ErrNotApplied, "not all of these nodes"},
-		{twopc.Commit{Txn: voting, Participants: set{2}}, twopc.ErrUnknown, "another request waits"},
-		{paxoscommit.Resolve{Txn: active}, twopc.ErrNotApplied, "has not been asked for"},
+		{twopc.Commit{Txn: voting, Participants: set{2}}, twopc.ErrUnknown, "another request is waiting"},
+		{paxoscommit.Resolve{Txn: active}, twopc.ErrNotApplied, "has not been requested"},
 		{paxoscommit.Resolve{Txn: txn(1, 5)}, twopc.ErrNotApplied, "has not begun"},
 		{twopc.Abort{Txn: voting}, twopc.ErrUnknown, "the transaction is voting"},
 		{twopc.Abort{Txn: committed}, twopc.ErrCommitted, "the transaction is committed"},
 		{twopc.Abort{Txn: aborted}, twopc.ErrNotApplied, "the transaction is absent"},
-		{paxos.Joined{}, twopc.ErrNotApplied, "a node is asked to begin"},
+		{paxos.Joined{}, twopc.ErrNotApplied, "expected Begin"},
 	} {
 		err := n.Check(c.op)
 		require.ErrorIs(t, err, twopc.ErrRefused, c.op)
@@ -268,15 +268,15 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	_, err := paxoscommit.Codec{}.DecodeMessage(paxoscommit.Claim{Ballot: ballot(paxos.MaxRound, 1<<32-1)}.AppendTo(nil))
 	require.NoError(t, err)
 	for want, m := range map[string]machine.Data{
-		"expected them to ascend":           paxoscommit.Vote{Voters: set{2, 2}},
-		"expected only voters to say yes":   paxoscommit.Proposal{Values: paxoscommit.Values{Yes: set{1}}},
+		"expected ascending order":           paxoscommit.Vote{Voters: set{2, 2}},
+		"expected yes votes only from voters":   paxoscommit.Proposal{Values: paxoscommit.Values{Yes: set{1}}},
 		"expected at most the promised one": paxoscommit.Report{Accepted: ballot(1, 1)},
 		"the round is":                      paxoscommit.Claim{Ballot: ballot(paxos.MaxRound+1, 1)},
 		"the open transaction 1/1.2":        paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{txn(1, 2)}},
 		"the open transaction 1/1.1":        paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{first, first}},
 		"the open transaction 1/1.3":        paxoscommit.Horizon{Next: txn(2, 2), Open: []twopc.Txn{txn(1, 3)}},
 		"of two-phase commit only":          twopc.Inquiry{},
-		"is no kind of message":             paxoscommit.EndRecord{},
+		"is not a known message type":             paxoscommit.EndRecord{},
 	} {
 		_, err := paxoscommit.Codec{}.DecodeMessage(m.AppendTo(nil))
 		require.ErrorIs(t, err, wire.ErrMalformed)
@@ -284,7 +284,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	}
 	for want, b := range map[string][]byte{
 		"of two-phase commit only": twopc.EndRecord{}.AppendTo(nil),
-		"is no kind of record":     paxoscommit.Gone{}.AppendTo(nil),
+		"is not a known record type":     paxoscommit.Gone{}.AppendTo(nil),
 		"paxoscommit: record":      append(kept[0].AppendTo(nil), 0),
 	} {
 		_, err := paxoscommit.Codec{}.DecodeRecord(b)

@@ -70,7 +70,7 @@ func New(c Config) (*Protocol, error) {
 		}
 	}
 	demand(len(p.nodes) > 0, "there are no nodes")
-	demand(len(p.nodes) == len(c.Nodes), "a node is named twice in %v", c.Nodes)
+	demand(len(p.nodes) == len(c.Nodes), "a node is listed twice in %v", c.Nodes)
 	demand(p.acceptors.Within(p.nodes), "the acceptors %v are not all among the nodes %v", p.acceptors, p.nodes)
 	demand(p.transaction > 0 && p.transaction <= longest, "TransactionTimeout is %v, expected 0 to %v", p.transaction, longest)
 	demand(p.takeover > 0 && p.takeover <= longest, "TakeoverTimeout is %v, expected 0 to %v", p.takeover, longest)

@@ -74,7 +74,7 @@ func (s *Storage) Add(record machine.Record) error {
 		return s.participant.Add(r)
 	}
 	if !legal {
-		return fmt.Errorf("paxoscommit: storage: %v cannot follow what is there", r)
+		return fmt.Errorf("paxoscommit: storage: %v cannot follow the stored records", r)
 	}
 	return nil
 }

@@ -1,14 +1,11 @@
-// Package textbook implements two-phase commit as textbooks describe it: Gray
-// and Lamport, "Consensus on Transaction Commit" (2006), section 3, and the
-// TLA+ module TwoPhase that goes with it.
+// Package textbook is a minimal two-phase commit, for Tenet's own tests.
+// Package twopc is the full protocol.
 //
-// There is one transaction, with a transaction manager and resource managers
-// that never fail. There are no timeouts, and nothing is written to storage.
-// The package is there to check the explorer: for each number of resource
-// managers, the number of states is known from TLC and from other model
-// checkers. Package twopc is the protocol to use.
+// It follows section 3 of Gray and Lamport, "Consensus on Transaction Commit"
+// (2006), and its TLA+ module TwoPhase. There is one transaction, and there are
+// no failures, timeouts or storage. Its state counts are known from TLC and
+// other model checkers, so they validate the explorer.
 //
-// In the specification, a manager may prepare, abort or decide at any moment.
-// Here each of these steps is a request, because machines do nothing without an
-// input.
+// In the spec, a manager may prepare, abort or decide at any time. Here each of
+// these steps is a request, because a state machine acts only on an input.
 package textbook

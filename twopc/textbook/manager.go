@@ -164,7 +164,7 @@ func (r *Resource) Step(in machine.Input, out *machine.Output) {
 type storage struct{}
 
 func (storage) Add(r machine.Record) error {
-	return fmt.Errorf("textbook: nothing is stored, and %v least of all", r)
+	return fmt.Errorf("textbook: unexpected record %v: this protocol stores nothing", r)
 }
 func (s storage) Clone() machine.Durable { return s }
 func (storage) AppendTo(b []byte) []byte { return b }

@@ -1,10 +1,9 @@
-// Package proof proves that Paxos is safe for any acceptors, quorums, values
-// and number of ballots.
+// Package proof states the safety proof of Paxos in Go, for Tenet's own tests.
+// The proof covers any acceptors, quorums, values and number of ballots.
 //
-// It states the proof with the Go types of package
-// [github.com/tenet-go/tenet/tla/smt]. The command tenet spec prove needs none of
-// them. The tests of this package ask a solver, and check that it finds a
-// counterexample if a rule is wrong:
+// It uses the API of [github.com/tenet-go/tenet/tla/smt], which "tenet spec
+// prove" does not require. The tests run a solver, and check that it finds a
+// counterexample when a rule is wrong:
 //
 //	go test ./spec/paxos/proof -v
 package proof

@@ -1,5 +1,6 @@
-// Package group runs a node of package paxoscommit on a host: transactions over
-// resource managers of your own, which take effect at all of them or at none.
+// Package group runs atomic transactions across your own resource managers, for
+// applications. It uses Paxos Commit, so a transaction can finish even if its
+// coordinator fails.
 //
 //	h, err := host.Open(host.Config{ID: 1, Cluster: "bank", Dir: "data", Listen: ":7001", Peers: peers})
 //	node, err := group.Start(h, group.Config{Manager: accounts})
@@ -8,9 +9,12 @@
 //	_, err = txn.Enlist(ctx, 3, "bob +10")
 //	err = txn.Commit(ctx)
 //
-// Each error of a transaction is exactly one of twopc.ErrNotApplied (run it
-// again), twopc.ErrUnknown (ask [Node.Resolve] at any node) and
+// Each transaction error matches exactly one of twopc.ErrNotApplied (retry the
+// transaction), twopc.ErrUnknown (call [Node.Resolve] on any node) and
 // twopc.ErrCommitted.
+//
+// Isolation is up to the [Manager]. The acceptors are fixed, and a node that
+// has lost its data cannot rejoin. docs/paxoscommit.md has the details.
 package group
 
 import (
@@ -28,25 +32,25 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
-// Config describes one node. All nodes have the same ID and Acceptors.
+// Config configures one node. ID and Acceptors must be the same on all nodes.
 type Config struct {
-	// ID is the number of the group on the host.
+	// ID is the group ID on the host.
 	ID uint64
-	// Manager is the resource manager of this node. Without one, the node takes
-	// no branches.
+	// Manager is this node's resource manager. If it is nil, the node cannot be
+	// a participant.
 	Manager Manager
-	// Acceptors are the nodes that keep the votes; nil means all nodes of the
-	// cluster. A majority of them must run. Nodes that differ in this list
-	// ignore each other, and Start fails if the data directory has stored another.
-	// Begin and Resolve wait, once, until a majority of all nodes was seen with
-	// this list. Until then a restart can correct it.
+	// Acceptors are the nodes that store the votes; nil means all nodes of the
+	// cluster. A majority of them must be up. Nodes with different lists ignore
+	// each other, and Start fails if the data directory holds another list.
+	// Begin and Resolve wait until a majority of all nodes has been seen with
+	// this list once. Until then, a restart can correct the list.
 	Acceptors []machine.NodeID
-	// The timeouts are those of paxoscommit.Config: 0 for 10 s and for 500 ms.
+	// TransactionTimeout and TakeoverTimeout are as in paxoscommit.Config. Zero
+	// selects the defaults, 10 s and 500 ms.
 	TransactionTimeout, TakeoverTimeout time.Duration
 }
 
-// Node is one node of Paxos Commit. Its methods may be called by several
-// goroutines at once.
+// Node is one node of Paxos Commit. It is safe for concurrent use.
 type Node struct {
 	rt        *sched.Scheduler
 	id        machine.NodeID
@@ -73,9 +77,9 @@ type Node struct {
 // maxPending limits the requests that wait for the disk or for a decision.
 const maxPending = 1 << 16
 
-// Start starts the node, from the data that the host has of it. The group has
-// the nodes of the host's cluster; on a Dynamic host, its first nodes. Before
-// Start returns, the manager is told of the branches that it had before.
+// Start starts a node from the data on the host. The group consists of the
+// nodes of the host's cluster, or of its initial nodes if the host is Dynamic.
+// The manager's branches are restored before Start returns.
 func Start(h *host.Host, c Config) (_ *Node, err error) {
 	defer func() { err = h.Retract(err) }()
 	identity := h.Identity()
@@ -127,12 +131,13 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	return n, nil
 }
 
-// Resolve returns nil if a transaction is committed, and a twopc.ErrAborted if it
-// is aborted. One that is not decided yet is decided now, with or without its
-// coordinator; before Commit is called, that aborts it. The error is a
-// twopc.ErrUnknown if no majority of the acceptors answers before the context
-// ends, or if the transaction has ended and is forgotten: only its coordinator
-// remembers it for longer than about TakeoverTimeout.
+// Resolve returns nil if the transaction is committed, and twopc.ErrAborted if
+// it is aborted. It decides an undecided transaction, even without its
+// coordinator; before Commit, that aborts the transaction.
+//
+// The error matches twopc.ErrUnknown if no majority of the acceptors responds
+// before ctx ends, or if the transaction has been forgotten. Only the
+// coordinator remembers an outcome for longer than about TakeoverTimeout.
 func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 	if err := n.confirm(ctx); err != nil {
 		return fmt.Errorf("paxoscommit: resolve %v: %w, so resolve it at another node: %w", t, twopc.ErrUnknown, err)
@@ -180,8 +185,8 @@ func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
 	return c, err
 }
 
-// Kept returns how many transactions, branches, ballots and sets of votes the
-// node keeps. It falls to 0 when the cluster is idle and all nodes run.
+// Kept returns the number of transactions, branches, ballots and vote sets that
+// the node holds. It drops to 0 when the cluster is idle and all nodes are up.
 func (n *Node) Kept(ctx context.Context) (int, error) {
 	var count int
 	if err := n.group.Look(ctx, func(m machine.Machine) {
@@ -193,8 +198,8 @@ func (n *Node) Kept(ctx context.Context) (int, error) {
 	return count, nil
 }
 
-// Close stops the node, and returns when its manager is no longer called. Its
-// data stay on the host.
+// Close stops the node, and waits until no call to its manager is running. The
+// node's data stays on the host.
 func (n *Node) Close() {
 	n.group.Close()
 	<-sched.Wait(n.rt, n.done)

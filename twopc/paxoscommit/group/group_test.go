@@ -260,8 +260,8 @@ func TestAFailedEnlistAbortsAtOnce(t *testing.T) {
 			at         machine.NodeID
 			work, want string
 		}{
-			{3, "no", "the manager says no"}, {9, "a", "expected one of the nodes [1 2 3]"}, {2, "a", "a branch there already"},
-			{3, strings.Repeat("x", group.MaxWork+1), "the work has 1048577 bytes"}, {3, "long", "the answer has 1048577 bytes"},
+			{3, "no", "the manager says no"}, {9, "a", "expected one of the nodes [1 2 3]"}, {2, "a", "already has a branch"},
+			{3, strings.Repeat("x", group.MaxWork+1), "the work has 1048577 bytes"}, {3, "long", "the result has 1048577 bytes"},
 		} {
 			txn := c.begin(1, 2)
 			_, err := txn.Enlist(c.Context(), bad.at, bad.work)
@@ -269,7 +269,7 @@ func TestAFailedEnlistAbortsAtOnce(t *testing.T) {
 			require.ErrorIs(c, txn.Commit(c.Context()), twopc.ErrAborted)
 			c.requireIdle(5 * hop)
 		}
-		requireKind(c, c.begin().Commit(c.Context()), twopc.ErrNotApplied, "has no branch")
+		requireKind(c, c.begin().Commit(c.Context()), twopc.ErrNotApplied, "without any branch")
 
 		txn := c.begin(1)
 		go func() {
@@ -277,7 +277,7 @@ func TestAFailedEnlistAbortsAtOnce(t *testing.T) {
 			assert.ErrorIs(c, err, twopc.ErrAborted)
 		}()
 		synctest.Wait()
-		requireKind(c, txn.Commit(c.Context()), twopc.ErrNotApplied, "before Enlist had returned")
+		requireKind(c, txn.Commit(c.Context()), twopc.ErrNotApplied, "before Enlist returned")
 		c.requireIdle(5 * hop)
 	})
 }
@@ -301,7 +301,7 @@ func TestTimeouts(t *testing.T) {
 		requireKind(c, slow.Commit(c.Context()), twopc.ErrNotApplied, "aborted")
 		c.crash(3)
 		_, err := c.begin().Enlist(c.Context(), 3, "a")
-		requireKind(c, err, twopc.ErrNotApplied, "no answer came within TransactionTimeout")
+		requireKind(c, err, twopc.ErrNotApplied, "no response within TransactionTimeout")
 	})
 }
 

@@ -11,32 +11,31 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Manager is a resource manager: what a transaction changes at one node. Its
-// methods are called one at a time, so they must not wait for another
-// transaction, nor call the Node. If Restore, Commit or Abort fails, the host is
-// stopped, and the call is repeated after the next start.
+// Manager is a resource manager: it applies the work of transactions on one
+// node. Its methods are called one at a time, so they must not wait for another
+// transaction or call the Node. If Restore, Commit or Abort fails, the host
+// stops, and the call is repeated after the next start.
 type Manager interface {
-	// Enlist checks that the work can be done, and takes the locks that keep it
-	// so. It changes nothing else, and needs no disk. The answer goes to the
-	// client. An error, such as for a lock that is taken, aborts the
-	// transaction; then no other call follows for it.
+	// Enlist validates the work and acquires its locks. It must change nothing
+	// else, and need not write to disk. Its result is returned to the client.
+	// An error, such as a lock conflict, aborts the transaction, and no further
+	// call follows for it.
 	Enlist(t twopc.Txn, work string) (answer string, err error)
-	// Restore takes the locks of a branch again, after a restart and before any
-	// Enlist. The node has promised to commit the branch if the others do.
-	// Branches that are not restored are aborted.
+	// Restore reacquires the locks of a prepared branch, after a restart and
+	// before any Enlist. Branches that are not restored are aborted.
 	Restore(t twopc.Txn, work string) error
-	// Commit does the work, makes it durable, and frees the locks. After a
-	// restart it may be called without Restore, and for a branch that is
-	// committed already: that must have no effect.
+	// Commit applies the work durably and releases the locks. After a restart
+	// it may be called without Restore, and for a branch that is already
+	// committed. A repeated call must have no effect.
 	Commit(t twopc.Txn, work string) error
-	// Abort frees the locks of a branch, if it has any.
+	// Abort releases the branch's locks, if it has any.
 	Abort(t twopc.Txn) error
-	// Forget says that neither Commit nor Abort is called for t again. A crash
-	// may lose this call.
+	// Forget reports that neither Commit nor Abort will be called for t again.
+	// A crash may lose this call.
 	Forget(t twopc.Txn)
 }
 
-// mostWaiting is how many requests of clients may wait for a manager.
+// mostWaiting limits the client requests that wait for the manager.
 const mostWaiting = 4096
 
 // serve calls the manager until the group stops. Commands go first, because they
@@ -60,7 +59,7 @@ func (n *Node) serve() {
 	}
 }
 
-// obey carries out the commands that wait. If one fails, it stops the host.
+// obey executes the pending commands. If one fails, it stops the host.
 func (n *Node) obey() error {
 	n.mu.Lock()
 	commands := n.commands
@@ -83,7 +82,7 @@ func (n *Node) obey() error {
 			n.manager.Forget(c.Txn)
 		}
 		if err != nil {
-			err = fmt.Errorf("paxoscommit: the manager of node %d cannot carry out %v: %w", n.id, command, err)
+			err = fmt.Errorf("paxoscommit: the manager of node %d cannot execute %v: %w", n.id, command, err)
 			n.group.Fail(err)
 			return err
 		}
@@ -91,7 +90,7 @@ func (n *Node) obey() error {
 	return nil
 }
 
-// grant carries out the request of a client, which is at the coordinator.
+// grant executes a request from a client on the coordinator's node.
 func (n *Node) grant(m note) {
 	if m.kind == abort {
 		n.runner.Post(twopc.Abort{Txn: m.txn}) // refused unless the branch is enlisted
@@ -117,7 +116,7 @@ func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
 		return "", outcome.Cause(err) // the node has stopped: hear and Txn.Enlist leave no other reason
 	}
 	if len(answer) > MaxWork {
-		return "", fmt.Errorf("the answer has %d bytes, expected at most %d", len(answer), MaxWork)
+		return "", fmt.Errorf("the result has %d bytes, expected at most %d", len(answer), MaxWork)
 	}
 	return answer, nil
 }

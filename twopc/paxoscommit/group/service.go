@@ -4,7 +4,7 @@ import "context"
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
 // those in flight. If ctx ends first, it stops the node at once.
-// A transaction that has not called Commit yet is aborted.
+// A transaction is aborted if Commit has not been called yet.
 func (n *Node) Shutdown(ctx context.Context) error {
 	defer n.Close()
 	return n.runner.Shutdown(ctx)

@@ -13,11 +13,11 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// MaxWork is how many bytes the work of a branch, and its answer, have at most.
+// MaxWork is the maximum size in bytes of a branch's work, and of its result.
 const MaxWork = 1 << 20
 
-// Txn is a transaction. Its methods may be called by several goroutines at
-// once, so branches can be enlisted in parallel.
+// Txn is a transaction. It is safe for concurrent use, so branches can be
+// enlisted in parallel.
 type Txn struct {
 	node *Node
 	id   twopc.Txn
@@ -29,8 +29,8 @@ type Txn struct {
 	aborted      error // why, if it was aborted before it was asked to commit
 }
 
-// Begin begins a transaction, of which this node is the coordinator. It is
-// aborted unless Commit is called within Config.TransactionTimeout.
+// Begin starts a transaction with this node as its coordinator. The transaction
+// aborts unless Commit is called within Config.TransactionTimeout.
 func (n *Node) Begin(ctx context.Context) (*Txn, error) {
 	if err := n.confirm(ctx); err != nil {
 		return nil, fmt.Errorf("paxoscommit: begin: %w: %w", twopc.ErrNotApplied, err)
@@ -43,12 +43,13 @@ func (n *Node) Begin(ctx context.Context) (*Txn, error) {
 	return &Txn{node: n, id: result.(twopc.Began).Txn}, nil
 }
 
-// ID returns the name of the transaction, for Node.Resolve.
+// ID returns the transaction ID, for [Node.Resolve].
 func (t *Txn) ID() twopc.Txn { return t.id }
 
-// Enlist gives work to the manager of a node, once for each node, and returns
-// the manager's answer. If it fails before Commit is called, the transaction is
-// aborted, and the error is a twopc.ErrAborted. A manager's error comes as text.
+// Enlist sends work to the manager of a node, and returns the manager's result.
+// Call it at most once for each node. If it fails before Commit is called, the
+// transaction aborts, and the error matches twopc.ErrAborted. A manager's error
+// is passed on as text only.
 func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answer string, err error) {
 	if err = t.admit(at, work); err == nil {
 		answer, err = t.node.ask(ctx, at, note{enlist, t.id, work})
@@ -73,7 +74,7 @@ func (t *Txn) admit(at machine.NodeID, work string) error {
 	case !t.node.nodes.Has(at):
 		return fmt.Errorf("expected one of the nodes %v", t.node.nodes)
 	case t.participants.Has(at):
-		return errors.New("the transaction has a branch there already; give a node all of its work at once")
+		return errors.New("the transaction already has a branch on that node; send a node all of its work at once")
 	case len(work) > MaxWork:
 		return fmt.Errorf("the work has %d bytes, expected at most %d", len(work), MaxWork)
 	}
@@ -102,7 +103,7 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 		}
 		return answer.text, nil
 	case <-sched.Case(n.rt, timeout.C):
-		return "", errors.New("no answer came within TransactionTimeout")
+		return "", errors.New("no response within TransactionTimeout")
 	case <-sched.Case(n.rt, ctx.Done()):
 		return "", ownErr(ctx, outcome.ContextErr(ctx))
 	case <-sched.Wait(n.rt, n.group.Stopped()):
@@ -110,9 +111,9 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 	}
 }
 
-// Commit commits the transaction at all nodes where it is enlisted. It returns
-// nil when that is decided: the managers may be told a moment later, and hold
-// their locks until then. It may be called again, and commits nothing twice.
+// Commit commits the transaction on all enlisted nodes. It returns nil once the
+// commit is decided. The managers may learn of it slightly later, and hold
+// their locks until then. Calling Commit again is safe.
 func (t *Txn) Commit(ctx context.Context) error {
 	participants, err := t.seal()
 	if err != nil {
@@ -134,20 +135,20 @@ func (t *Txn) seal() (twopc.NodeSet, error) {
 	case t.aborted != nil:
 		return nil, t.aborted
 	case t.unanswered > 0:
-		return nil, t.abort(errors.New("it was asked to commit before Enlist had returned"))
+		return nil, t.abort(errors.New("Commit was called before Enlist returned"))
 	case len(t.participants) == 0:
-		return nil, t.abort(errors.New("it was asked to commit, but has no branch"))
+		return nil, t.abort(errors.New("Commit was called without any branch"))
 	}
 	t.asked = true
 	return t.participants, nil
 }
 
-// Abort aborts the transaction, unless Commit was called: then it does nothing.
-// It does not wait for the managers.
+// Abort aborts the transaction, without waiting for the managers. It does
+// nothing after Commit has been called.
 func (t *Txn) Abort() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	_ = t.abort(errors.New("its client has given up"))
+	_ = t.abort(errors.New("the client called Abort"))
 }
 
 // abort aborts the transaction if it still can, and returns the error for the
