@@ -11,6 +11,8 @@ import (
 
 // Files holds the modules, model configurations and proof certificates, by
 // their paths relative to this directory.
+//
+//go:embed */*.tla */*.cfg */*.cert
 var Files embed.FS
 
 // Write copies all files into a directory, for example for TLC.
