@@ -67,7 +67,7 @@ func TestDifferentValuesDiffer(t *testing.T) {
 func TestDecodersSayWhatIsWrong(t *testing.T) {
 	for want, b := range map[string][]byte{
 		"the kind of message is missing":                 {},
-		"8 is not a known message type":                        {8},
+		"8 is not a known message type":                  {8},
 		"a node is cut off":                              {1, 1},
 		"a node is 4294967296, expected at most":         {1, 1, 0x80, 0x80, 0x80, 0x80, 0x10},
 		"there is the value \"x\" without a ballot":      {2, 1, 1, 0, 0, 1, 'x'},
@@ -81,7 +81,7 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	}
 	for want, b := range map[string][]byte{
 		"the kind of record is missing":                  {},
-		"6 is not a known record type":                         {6},
+		"6 is not a known record type":                   {6},
 		"whether the cluster is new is 2, expected 0 or": {2, 2},
 		"paxos: record: malformed encoding":              {1},
 	} {

@@ -268,24 +268,24 @@ func TestDecodersSayWhatIsWrong(t *testing.T) {
 	_, err := paxoscommit.Codec{}.DecodeMessage(paxoscommit.Claim{Ballot: ballot(paxos.MaxRound, 1<<32-1)}.AppendTo(nil))
 	require.NoError(t, err)
 	for want, m := range map[string]machine.Data{
-		"expected ascending order":           paxoscommit.Vote{Voters: set{2, 2}},
-		"expected yes votes only from voters":   paxoscommit.Proposal{Values: paxoscommit.Values{Yes: set{1}}},
-		"expected at most the promised one": paxoscommit.Report{Accepted: ballot(1, 1)},
-		"the round is":                      paxoscommit.Claim{Ballot: ballot(paxos.MaxRound+1, 1)},
-		"the open transaction 1/1.2":        paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{txn(1, 2)}},
-		"the open transaction 1/1.1":        paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{first, first}},
-		"the open transaction 1/1.3":        paxoscommit.Horizon{Next: txn(2, 2), Open: []twopc.Txn{txn(1, 3)}},
-		"of two-phase commit only":          twopc.Inquiry{},
-		"is not a known message type":             paxoscommit.EndRecord{},
+		"expected ascending order":            paxoscommit.Vote{Voters: set{2, 2}},
+		"expected yes votes only from voters": paxoscommit.Proposal{Values: paxoscommit.Values{Yes: set{1}}},
+		"expected at most the promised one":   paxoscommit.Report{Accepted: ballot(1, 1)},
+		"the round is":                        paxoscommit.Claim{Ballot: ballot(paxos.MaxRound+1, 1)},
+		"the open transaction 1/1.2":          paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{txn(1, 2)}},
+		"the open transaction 1/1.1":          paxoscommit.Horizon{Next: txn(1, 2), Open: []twopc.Txn{first, first}},
+		"the open transaction 1/1.3":          paxoscommit.Horizon{Next: txn(2, 2), Open: []twopc.Txn{txn(1, 3)}},
+		"of two-phase commit only":            twopc.Inquiry{},
+		"is not a known message type":         paxoscommit.EndRecord{},
 	} {
 		_, err := paxoscommit.Codec{}.DecodeMessage(m.AppendTo(nil))
 		require.ErrorIs(t, err, wire.ErrMalformed)
 		require.ErrorContains(t, err, want)
 	}
 	for want, b := range map[string][]byte{
-		"of two-phase commit only": twopc.EndRecord{}.AppendTo(nil),
-		"is not a known record type":     paxoscommit.Gone{}.AppendTo(nil),
-		"paxoscommit: record":      append(kept[0].AppendTo(nil), 0),
+		"of two-phase commit only":   twopc.EndRecord{}.AppendTo(nil),
+		"is not a known record type": paxoscommit.Gone{}.AppendTo(nil),
+		"paxoscommit: record":        append(kept[0].AppendTo(nil), 0),
 	} {
 		_, err := paxoscommit.Codec{}.DecodeRecord(b)
 		require.ErrorContains(t, err, want)
