@@ -1,11 +1,17 @@
 package explore
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"fmt"
+
+	"github.com/tenet-go/tenet/machine"
+)
 
 // System is what is explored.
 type System struct {
 	// Name names the system in reports and kept schedules.
-	Name     string
+	Name string
+	// Bounds, if not nil, describes the bounds of the system in reports.
+	Bounds   fmt.Stringer
 	Protocol machine.Protocol
 	// Nodes are the nodes, in the order in which they start.
 	Nodes   []machine.NodeID

@@ -39,12 +39,10 @@ func Evidence() *evidence.Protocol {
 }
 
 func instead(right, wrong machine.Action) evidence.Disguise {
-	return evidence.Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
-		r, _ := in.(machine.Request)
-		if o, _ := r.Op.(op); o.action == right {
+	return evidence.OnRequest(func(o op) op {
+		if o.action == right {
 			o.action = wrong
-			return machine.Request{ID: r.ID, Op: o}
 		}
-		return in
-	}}
+		return o
+	})
 }

@@ -1,7 +1,6 @@
 package balancetest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -54,12 +54,12 @@ func (c config) system() (*explore.System, error) {
 		p.keys[destination(table.Clone().Pick(0, key))-1] = key
 	}
 	return &explore.System{
-		Name: "balance", Protocol: p, Nodes: []machine.NodeID{1}, Network: explore.Ordered,
+		Name: "balance", Bounds: c, Protocol: p, Nodes: []machine.NodeID{1}, Network: explore.Ordered,
 		Ghost: c.environment(), Faults: explore.Faults{Crashes: c.crashes},
 		Properties: []explore.Property{
 			{Name: noLeak, Kind: explore.Always, Holds: of((*process).countsExactly, nil)},
 			{Name: ejectionLimit, Kind: explore.Always, Holds: of((*process).keepsLimit, nil)},
-			{Name: "the limit spares a backend", Kind: explore.Reachable, Holds: of((*process).spares, errNotYet)},
+			{Name: "the limit spares a backend", Kind: explore.Reachable, Holds: of((*process).spares, props.ErrNotReached)},
 		},
 		Abstraction: c.abstraction(),
 	}, nil
@@ -92,8 +92,6 @@ func (c config) environment() *environment {
 	}
 	return e
 }
-
-var errNotYet = errors.New("it has not happened")
 
 // of makes a property of worlds from one of the process.
 func of(holds func(*process) error, whileDown error) func(*explore.World) error {
@@ -133,7 +131,7 @@ func (p *process) spares() error {
 	if slices.ContainsFunc(p.status(), func(s choose.Status) bool { return s.Failures == p.ejectAfter && s.Ejected == 0 }) {
 		return nil
 	}
-	return errNotYet
+	return props.ErrNotReached
 }
 
 // abstraction returns the refinement map. A process that is down is like one

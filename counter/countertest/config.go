@@ -1,12 +1,13 @@
 package countertest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -50,20 +51,16 @@ type Link struct{ From, To machine.NodeID }
 // System returns the system to explore, or an error that says what is wrong
 // with the configuration.
 func System(c Config) (*explore.System, error) {
-	if c.Name == "" {
-		c.Name = "counter"
-	}
-	protocol, err := counter.NewProtocol(counter.Config{Nodes: c.nodes(), Bounded: c.Bounded})
-	if err == nil {
-		err = c.check()
-	}
-	if err != nil {
+	c.Name = cmp.Or(c.Name, "counter")
+	protocol, err := counter.NewProtocol(counter.Config{Nodes: bounds.Nodes(1, c.Nodes), Bounded: c.Bounded})
+	if err = cmp.Or(err, c.check()); err != nil {
 		return nil, fmt.Errorf("countertest: %s: %w", c.Name, err)
 	}
 	s := &explore.System{
 		Name:       c.Name,
+		Bounds:     c,
 		Protocol:   protocol,
-		Nodes:      c.nodes(),
+		Nodes:      bounds.Nodes(1, c.Nodes),
 		Network:    c.Network,
 		Ghost:      newGhost(&c),
 		Faults:     explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
@@ -82,20 +79,14 @@ func System(c Config) (*explore.System, error) {
 }
 
 func (c *Config) check() error {
-	if len(c.Clients) == 0 {
-		return fmt.Errorf("there are no clients")
+	var wrong bounds.Problems
+	nodes := bounds.Nodes(1, c.Nodes)
+	wrong.Require(len(c.Clients) > 0, "there are no clients")
+	for _, client := range c.Clients {
+		wrong.Within(nodes, "Clients", client.Node)
 	}
-	for k, client := range c.Clients {
-		if !slices.Contains(c.nodes(), client.Node) {
-			return fmt.Errorf("client %d asks node %d, expected one of %v", k+1, client.Node, c.nodes())
-		}
-	}
-	for _, id := range c.Crashing {
-		if !slices.Contains(c.nodes(), id) {
-			return fmt.Errorf("node %d is to crash, but is not there", id)
-		}
-	}
-	return nil
+	wrong.Within(nodes, "Crashing", c.Crashing...)
+	return wrong.Err()
 }
 
 // allows is the guard of systems in which not everybody gossips to everybody.
@@ -104,48 +95,13 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 	return e.Kind != explore.Fire || !gossips || slices.Contains(c.Links, Link{n.ID, timer.Peer})
 }
 
-func (c *Config) nodes() []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, c.Nodes))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
-
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{count(c.Nodes, "node")}
-	if c.Bounded {
-		words = append(words, "bounded")
-	}
+	t := bounds.Text{bounds.Count(c.Nodes, "node")}
+	t.Addf(c.Bounded, "bounded")
 	for _, client := range c.Clients {
-		words = append(words, fmt.Sprintf("%v at %d", client.Op, client.Node))
+		t.Addf(true, "%v at %d", client.Op, client.Node)
 	}
-	if c.Links != nil {
-		var links []string
-		for _, l := range c.Links {
-			links = append(links, fmt.Sprintf("%d from %d", l.From, l.To))
-		}
-		words = append(words, "who learns from whom: "+strings.Join(links, " "))
-	}
-	who := "any node"
-	if c.Crashing != nil {
-		who = fmt.Sprint(c.Crashing)
-	}
-	if c.Crashes > 0 {
-		words = append(words, count(c.Crashes, "crash")+" of "+who)
-	} else {
-		words = append(words, "no crashes")
-	}
-	return strings.Join(append(words, c.Network.String()+" network"), ", ")
-}
-
-func count(n int, what string) string {
-	switch {
-	case n == 1:
-		return "1 " + what
-	case strings.HasSuffix(what, "sh"):
-		what += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t.Addf(c.Links != nil, "gossip links %v", c.Links)
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

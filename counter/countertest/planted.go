@@ -1,9 +1,11 @@
 package countertest
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/counter"
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -11,11 +13,7 @@ import (
 // violate.
 func planted() []evidence.Planted {
 	return []evidence.Planted{
-		bug("clients-are-told-before-the-record-is-durable", CountedOnce, onOutput(func(out *machine.Output) {
-			for i := range out.Replies {
-				out.Replies[i].After = 0
-			}
-		})),
+		bug("clients-are-told-before-the-record-is-durable", CountedOnce, evidence.HastyReplies()),
 		bug("a-retired-share-counts-beside-that-of-its-heir", ViewsAreParts, onShares(func(s counter.Share) counter.Share {
 			if hasInherited(s) {
 				s.Transfers = nil
@@ -39,11 +37,7 @@ func planted() []evidence.Planted {
 				return in
 			},
 		}},
-		bug("answers-name-no-request", AnswersFit, onOutput(func(out *machine.Output) {
-			for i := range out.Replies {
-				out.Replies[i].ID = 0
-			}
-		})),
+		bug("answers-name-no-request", AnswersFit, evidence.AnonymousReplies()),
 		bug("nodes-do-not-gossip", Converges, evidence.WithoutTimers(func(machine.Timer) bool { return true })),
 		bug("heirs-are-not-told", HeirsTakeOver, onShares(func(s counter.Share) counter.Share {
 			if s.Transfers != nil && s.Transfers.Closed {
@@ -55,25 +49,13 @@ func planted() []evidence.Planted {
 }
 
 func bug(name, property string, bug evidence.Disguise) evidence.Planted {
-	return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) {
-		return System(Config{Nodes: 2, Clients: []Client{add(1, 1), retire(1, 2)}, Crashes: 1, Crashing: []machine.NodeID{1}})
-	}}
+	c := Config{Nodes: 2, Clients: []Client{add(1, 1), retire(1, 2)}, Crashes: 1, Crashing: []machine.NodeID{1}}
+	return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, c)}
 }
 
-// model returns a function that makes the system of a model.
-func model(name string) func() (*explore.System, error) {
-	return func() (*explore.System, error) {
-		for _, m := range Models {
-			if m.Config.Name == name {
-				return System(m.Config)
-			}
-		}
-		panic("countertest: there is no model " + name)
-	}
-}
-
-func onOutput(change func(out *machine.Output)) evidence.Disguise {
-	return evidence.Disguise{Out: func(_ machine.NodeID, _ machine.Input, out *machine.Output) { change(out) }}
+// model returns the builder of the named model.
+func model(name string) bounds.Build {
+	return bounds.Bind(System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Config.Name == name })].Config)
 }
 
 // onShares changes the shares in deltas before a node sees them.

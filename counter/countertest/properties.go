@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -40,7 +41,7 @@ const (
 // world is a world of this package's systems.
 type world struct{ *explore.World }
 
-func (w world) ghost() *Ghost { return w.Ghost.(*Ghost) }
+func (w *world) ghost() *Ghost { return w.Ghost.(*Ghost) }
 
 // nodeOf returns the machine of a node that is up, without those that tests have
 // wrapped around it.
@@ -49,7 +50,7 @@ func nodeOf(n *explore.Node) *counter.Node { return n.Innermost().(*counter.Node
 func storageOf(n *explore.Node) *counter.Storage { return n.Durable.(*counter.Storage) }
 
 // truth returns what all storages know together.
-func (w world) truth() (*counter.Storage, error) {
+func (w *world) truth() (*counter.Storage, error) {
 	all := w.Nodes[0].Durable.Clone().(*counter.Storage)
 	for _, n := range w.Nodes[1:] {
 		for _, r := range storageOf(n).Records() {
@@ -62,20 +63,14 @@ func (w world) truth() (*counter.Storage, error) {
 }
 
 func safety() []explore.Property {
-	always := func(name string, holds func(w world) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Always, Holds: func(w *explore.World) error { return holds(world{w}) }}
-	}
 	return []explore.Property{
-		always(CountedOnce, countedOnce), always(ViewsAreParts, viewsAreParts), always(OneContent, oneContent),
-		always(NotNegative, notNegative), always(AnswersFit, answersFit),
+		props.Always(CountedOnce, countedOnce), props.Always(ViewsAreParts, viewsAreParts), props.Always(OneContent, oneContent),
+		props.Always(NotNegative, notNegative), props.Always(AnswersFit, answersFit),
 	}
 }
 
 func liveness() []explore.Property {
-	eventually := func(name string, holds func(w world) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Eventually, Holds: func(w *explore.World) error { return holds(world{w}) }}
-	}
-	return []explore.Property{eventually(Converges, converges), eventually(HeirsTakeOver, heirsTakeOver)}
+	return []explore.Property{props.Eventually(Converges, converges), props.Eventually(HeirsTakeOver, heirsTakeOver)}
 }
 
 func total(shares []counter.Share) (sum int64) {
@@ -85,7 +80,7 @@ func total(shares []counter.Share) (sum int64) {
 	return sum
 }
 
-func countedOnce(w world) error {
+func countedOnce(w *world) error {
 	all, err := w.truth()
 	if err != nil {
 		return err
@@ -105,7 +100,7 @@ func countedOnce(w world) error {
 // more: they rely on the other properties.
 const mostParts = 6
 
-func viewsAreParts(w world) error {
+func viewsAreParts(w *world) error {
 	var parts []int64
 	own := map[machine.NodeID]int64{}
 	most := false
@@ -148,7 +143,7 @@ func isSum(n int64, parts []int64) bool {
 	return isSum(n, parts[1:]) || isSum(n-parts[0], parts[1:])
 }
 
-func oneContent(w world) error {
+func oneContent(w *world) error {
 	for _, n := range w.Nodes {
 		if !n.Up() {
 			continue
@@ -167,7 +162,7 @@ func oneContent(w world) error {
 	return nil
 }
 
-func notNegative(w world) error {
+func notNegative(w *world) error {
 	if !w.ghost().config.Bounded {
 		return nil
 	}
@@ -179,7 +174,7 @@ func notNegative(w world) error {
 	return nil
 }
 
-func answersFit(w world) error {
+func answersFit(w *world) error {
 	for _, status := range w.ghost().Requests {
 		if status == Wrong {
 			return errors.New("a client was answered that did not wait for an answer")
@@ -188,7 +183,7 @@ func answersFit(w world) error {
 	return nil
 }
 
-func converges(w world) error {
+func converges(w *world) error {
 	all, err := w.truth()
 	if err != nil {
 		return err
@@ -205,7 +200,7 @@ func converges(w world) error {
 	return nil
 }
 
-func heirsTakeOver(w world) error {
+func heirsTakeOver(w *world) error {
 	for _, n := range w.Nodes {
 		if !n.Up() {
 			return fmt.Errorf("node %d is down", n.ID)

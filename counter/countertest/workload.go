@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/counter"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -30,11 +31,7 @@ func Workload(nodes, clients, retiring int, bounded bool) Config {
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol, for three nodes.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	p, err := counter.NewProtocol(counter.Config{Nodes: []machine.NodeID{1, 2, 3}})
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p.Timeout(timer)
+	return bounds.Must(counter.NewProtocol(counter.Config{Nodes: []machine.NodeID{1, 2, 3}})).Timeout(timer)
 }
 
 // AskEvery is the mean time between requests in simulations of a Workload.

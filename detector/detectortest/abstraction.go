@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/tla/value"
 )
 
@@ -12,26 +13,11 @@ import (
 // unreliable network to states of spec/detector/Detector.tla. It leaves out
 // timers, which follow from the rest of the state.
 func Abstraction() *explore.Abstraction {
-	return &explore.Abstraction{
-		Spec: "Detector",
-		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
-			return value.Tuple(reading(n.Clock.Now), value.Number(n.Durable.(*detector.Storage).Life()), state(n), messages(inbox))
+	return specmap.New("Detector", "clock disk node messages", "crashes",
+		func(n *explore.Node, inbox explore.Inbox) value.Value {
+			return value.Tuple(reading(n.Clock.Now), value.Number(n.Durable.(*detector.Storage).Life()), state(n), specmap.Inbox(inbox, message))
 		},
-		Ghost: func(_ explore.Ghost, crashes int) value.Value { return value.Number(crashes) },
-		Join: func(nodes []value.Value, crashes value.Value) value.State {
-			clock, disk, node, sent := make([]value.Value, len(nodes)), make([]value.Value, len(nodes)), make([]value.Value, len(nodes)), make([]value.Value, len(nodes))
-			for i, n := range nodes {
-				clock[i], disk[i], node[i], sent[i] = n.Element(0), n.Element(1), n.Element(2), n.Element(3)
-			}
-			return value.NewState( // by name
-				value.Field{Name: "clock", Value: value.Tuple(clock...)},
-				value.Field{Name: "crashes", Value: crashes},
-				value.Field{Name: "disk", Value: value.Tuple(disk...)},
-				value.Field{Name: "messages", Value: value.Union(sent...)},
-				value.Field{Name: "node", Value: value.Tuple(node...)},
-			)
-		},
-	}
+		func(_ explore.Ghost, crashes int) value.Value { return value.Tuple(value.Number(crashes)) })
 }
 
 var down = value.RecordOf("phase", value.String("down"))
@@ -66,21 +52,10 @@ func member(m detector.Member) value.Value {
 	return value.Tuple(value.Number(m.Incarnation.Life()), value.Number(m.Incarnation.Turn()), value.Number(m.Status))
 }
 
-func messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = message(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func message(e explore.Envelope) value.Value {
-	var view []value.Value
-	for _, n := range newsOf(e.Message) {
-		view = append(view, member(n.Member))
-	}
+	news := specmap.Tuple(newsOf(e.Message), func(n detector.News) value.Value { return member(n.Member) })
 	fields := func(kind string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"type", value.String(kind), "from", value.Number(e.From), "to", value.Number(e.To), "news", value.Tuple(view...)}, more...)...)
+		return specmap.Envelope(e)(kind, append(more, "news", news)...)
 	}
 	switch m := e.Message.(type) {
 	case detector.Ping:

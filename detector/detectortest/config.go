@@ -1,14 +1,15 @@
 package detectortest
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -38,23 +39,19 @@ const interval = time.Second
 // System returns the system to explore, or an error that says what is wrong
 // with the configuration.
 func System(c Config) (*explore.System, error) {
-	nodes := numbered(c.Nodes)
-	for _, list := range [][]machine.NodeID{c.Probing, c.Leaving, c.Crashing} {
-		for _, id := range list {
-			if !slices.Contains(nodes, id) {
-				return nil, fmt.Errorf("detectortest: node %d is not there: expected nodes from 1 to %d", id, c.Nodes)
-			}
-		}
+	nodes := bounds.Nodes(1, c.Nodes)
+	var wrong bounds.Problems
+	wrong.Within(nodes, "Probing, Leaving or Crashing", slices.Concat(c.Probing, c.Leaving, c.Crashing)...)
+	if wrong != nil {
+		return nil, fmt.Errorf("detectortest: %w", wrong.Err())
 	}
-	if c.Apart == 0 {
-		c.Apart = c.Until
-	}
+	c.Apart = cmp.Or(c.Apart, c.Until)
 	protocol, err := detector.New(detector.Config{Members: nodes, Interval: interval, Suspicion: 1, Tolerance: 1})
 	if err != nil {
 		return nil, err
 	}
 	return &explore.System{
-		Name: "detector", Protocol: protocol, Nodes: nodes, Network: c.Network,
+		Name: "detector", Bounds: c, Protocol: protocol, Nodes: nodes, Network: c.Network,
 		Ghost:       &Ghost{leaving: c.Leaving, interval: interval},
 		Faults:      explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
 		Clocks:      explore.Clocks{Unit: interval, Apart: c.Apart, Until: c.Until},
@@ -70,7 +67,7 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 	if e.Kind != explore.Tick && e.Kind != explore.Fire {
 		return true
 	}
-	if c.Probing != nil && !slices.Contains(c.Probing, n.ID) {
+	if !bounds.Among(c.Probing, n.ID) {
 		return false
 	}
 	if _, ok := e.Timer.(detector.ProbeTimer); ok {
@@ -82,7 +79,7 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 // Simulated returns a system to simulate: members that probe or send heartbeats,
 // as the configuration says, and of which some leave.
 func Simulated(nodes int, c detector.Config, leaving ...machine.NodeID) (*explore.System, error) {
-	c.Members = numbered(nodes)
+	c.Members = bounds.Nodes(1, nodes)
 	protocol, err := detector.New(c)
 	if err != nil {
 		return nil, err
@@ -96,38 +93,11 @@ func Simulated(nodes int, c detector.Config, leaving ...machine.NodeID) (*explor
 	}, nil
 }
 
-func numbered(nodes int) []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, nodes))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
-
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{count(c.Nodes, "member")}
-	for _, some := range []struct {
-		who  []machine.NodeID
-		what string
-	}{{c.Probing, "probes"}, {c.Leaving, "may leave"}} {
-		if some.who != nil {
-			words = append(words, fmt.Sprintf("%v %s", some.who, some.what))
-		}
-	}
-	crashes := count(c.Crashes, "crash")
-	if c.Crashing != nil && c.Crashes > 0 {
-		crashes += fmt.Sprintf(" of %v", c.Crashing)
-	}
-	return strings.Join(append(words, crashes, count(c.Until, "interval"), c.Network.String()+" network"), ", ")
-}
-
-func count(n int, what string) string {
-	switch {
-	case n == 1:
-		return "1 " + what
-	case strings.HasSuffix(what, "h"):
-		what += "e"
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t := bounds.Text{bounds.Count(c.Nodes, "member"), bounds.Count(c.Until, "interval")}
+	t.Nodes("probes by", c.Probing)
+	t.Nodes("departures of", c.Leaving)
+	t.Addf(c.Apart > 0 && c.Apart < c.Until, "clocks %d apart", c.Apart)
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

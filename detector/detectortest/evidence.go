@@ -1,7 +1,6 @@
 package detectortest
 
 import (
-	"flag"
 	"fmt"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/detector/group/processes"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -23,17 +23,15 @@ func Evidence() *evidence.Protocol {
 		}
 	}
 	p := &evidence.Protocol{
-		Name:  "detector",
-		Title: "failure detection: probes with suspicion (SWIM, Lifeguard), and heartbeats",
-		Codec: detector.Codec{},
-		Drawn: func() (*explore.System, error) {
-			return System(Config{Nodes: 3, Leaving: only(3), Crashes: 2, Apart: 3, Until: 8, Network: explore.Once})
-		},
+		Name:          "detector",
+		Title:         "failure detection: probes with suspicion (SWIM, Lifeguard), and heartbeats",
+		Codec:         detector.Codec{},
+		Drawn:         bounds.Bind(System, Config{Nodes: 3, Leaving: only(3), Crashes: 2, Apart: 3, Until: 8, Network: explore.Once}),
 		Specification: evidence.Specification{Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      exploredFlags,
+		Explored:      bounds.Systems(exploredFlags),
 		Schedules:     evidence.Amount{Default: 300, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: timing,
+			Systems: bounds.Systems(simulatedFlags), Timing: timing,
 			Runs:  []evidence.Simulation{runs(20, 1000), runs(10, 1000, "--method=phi")},
 			Quick: []evidence.Simulation{runs(20, 600, "--nodes=3"), runs(3, 2000, "--nodes=12"), runs(10, 1000, "--nodes=3", "--method=phi")},
 		},
@@ -41,37 +39,24 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: m.Quick, Deep: m.Deep,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	c := &Config{}
-	flags.IntVar(&c.Nodes, "nodes", 2, "how many members there are: nodes 1, 2, 3...")
-	evidence.NodesVar(flags, &c.Probing, "probing", only(1), "whose timers fire and whose clocks move")
-	evidence.NodesVar(flags, &c.Leaving, "leaving", nil, "who may leave")
-	flags.IntVar(&c.Crashes, "crashes", 1, "how many crashes there may be in all")
-	evidence.NodesVar(flags, &c.Crashing, "crashing", nil, "which nodes may crash (default all)")
-	flags.IntVar(&c.Apart, "apart", 0, "how many intervals two clocks may differ (default any number)")
-	flags.IntVar(&c.Until, "until", 3, "the last reading of the clocks, in intervals")
-	evidence.NetworkVar(flags, &c.Network)
-	return func() (*explore.System, error) {
-		const mostIntervals = 1000
-		for _, flag := range []struct {
-			name           string
-			n, least, most int
-		}{{"nodes", c.Nodes, 1, mostSearched}, {"crashes", c.Crashes, 0, mostIntervals}, {"apart", c.Apart, 0, mostIntervals}, {"until", c.Until, 1, mostIntervals}} {
-			if err := evidence.Between(flag.name, flag.n, flag.least, flag.most); err != nil {
-				return nil, err
-			}
-		}
-		return System(*c)
-	}
+func exploredFlags(f *bounds.Flags) bounds.Build {
+	const mostIntervals = 1000
+	c := &Config{Crashes: 1}
+	f.Range(&c.Nodes, "nodes", 2, 1, mostSearched, "number of members, with IDs from 1")
+	f.Cluster = func() []machine.NodeID { return bounds.Nodes(1, c.Nodes) }
+	f.Nodes(&c.Probing, "probing", only(1), "members whose timers fire and whose clocks advance (empty: all)")
+	f.Nodes(&c.Leaving, "leaving", nil, "members that may leave")
+	f.Crashes(&c.Crashes, &c.Crashing)
+	f.Range(&c.Apart, "apart", 0, 0, mostIntervals, "maximum difference between two clocks, in probe intervals (0: unlimited)")
+	f.Range(&c.Until, "until", 3, 1, mostIntervals, "last clock reading, in probe intervals")
+	f.Network(&c.Network)
+	return func() (*explore.System, error) { return System(*c) }
 }
 
 // mostSearched is how many members a small group has, which the specification
@@ -90,15 +75,12 @@ var methods = map[string]estimate.Settings{
 const simulatedInterval = 200 * time.Millisecond
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	nodes := flags.Int("nodes", 5, "how many members there are: nodes 1, 2, 3...")
-	method := flags.String("method", "probes", "how failures are detected: probes, timeout, chen or phi")
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	nodes := f.Size(new(int), "nodes", 5, 1, "number of members, with IDs from 1")
+	method := f.String("method", "probes", "detection method: probes, timeout, chen or phi")
 	var leaving []machine.NodeID
-	evidence.NodesVar(flags, &leaving, "leaving", nil, "who may leave")
+	f.Nodes(&leaving, "leaving", nil, "members that may leave")
 	return func() (*explore.System, error) {
-		if err := evidence.Between("nodes", *nodes, 1, evidence.MostNodes); err != nil {
-			return nil, err
-		}
 		settings, known := methods[*method]
 		if !known {
 			return nil, fmt.Errorf("--method %q: expected probes, timeout, chen or phi", *method)
@@ -109,9 +91,5 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 
 // timing says how long timers run in simulations.
 func timing(t machine.Timer) (least, most time.Duration) {
-	p, err := detector.New(detector.Config{Interval: simulatedInterval})
-	if err != nil {
-		return 0, 0 // the configuration is valid
-	}
-	return p.Timeout(t)
+	return bounds.Must(detector.New(detector.Config{Interval: simulatedInterval})).Timeout(t)
 }

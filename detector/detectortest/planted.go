@@ -2,8 +2,8 @@ package detectortest
 
 import (
 	"github.com/tenet-go/tenet/detector"
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -11,9 +11,7 @@ import (
 // violate without being changed itself.
 func planted() []evidence.Planted {
 	bug := func(name, property string, bug evidence.Disguise) evidence.Planted {
-		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) {
-			return System(Config{Nodes: 2, Probing: only(1), Crashes: 1, Until: 3})
-		}}
+		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, Config{Nodes: 2, Probing: only(1), Crashes: 1, Until: 3})}
 	}
 	return []evidence.Planted{
 		bug("the-application-is-not-told-of-deaths", ChangesAreTold, evidence.OnApply(func(c detector.Change) machine.Command {

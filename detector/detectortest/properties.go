@@ -1,11 +1,11 @@
 package detectortest
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 )
 
 // The names of the properties that always hold.
@@ -37,10 +37,7 @@ func safety() []explore.Property {
 	properties := []explore.Property{{Name: NobodyIsAhead, Holds: nobodyIsAhead}}
 	for _, name := range []string{NoReturn, ChangesAreTold, LivesAreDurable, PausesAccuseNobody} {
 		properties = append(properties, explore.Property{Name: name, Holds: func(w *explore.World) error {
-			if why := w.Ghost.(*Ghost).wrong[name]; why != "" {
-				return errors.New(why)
-			}
-			return nil
+			return props.Failure(w.Ghost.(*Ghost).wrong[name])
 		}})
 	}
 	return properties
@@ -95,9 +92,6 @@ func livingAreTrusted(w *explore.World) error {
 	return nil
 }
 
-// errNotHere says that a world does not show a situation.
-var errNotHere = errors.New("not in this world")
-
 func reachable(name string, holds func(observer detector.Node, m detector.Member, of *explore.Node) bool) explore.Property {
 	return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
 		for _, n := range w.Nodes {
@@ -110,7 +104,7 @@ func reachable(name string, holds func(observer detector.Node, m detector.Member
 				}
 			}
 		}
-		return errNotHere
+		return props.ErrNotReached
 	}}
 }
 

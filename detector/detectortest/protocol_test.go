@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
@@ -48,4 +49,19 @@ func TestNoReturnFails(t *testing.T) {
 	property, why := s.Broken(w)
 	require.Equal(t, NoReturn, property)
 	require.ErrorContains(t, why, "node 1 thought that 2 is suspect in 1.0, and now that 2 is alive in 1.0")
+}
+
+// TestPropertiesFindPlantedBugs: each property is violated by a bug that was
+// planted for it, and holds without the bug. No input makes a machine return to
+// what is older: see TestNoReturnFails.
+func TestPropertiesFindPlantedBugs(t *testing.T) {
+	evidencetest.Planted(t, Evidence(), "testdata/planted", NoReturn)
+}
+
+// FuzzSchedules takes any bytes as a schedule of three members that watch each
+// other, with crashes, and checks the properties after each step.
+func FuzzSchedules(f *testing.F) {
+	system, err := Evidence().Drawn()
+	require.NoError(f, err)
+	fuzztest.Fuzz(f, system, fuzztest.Options{})
 }

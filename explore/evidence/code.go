@@ -36,7 +36,7 @@ func (c *climb) code(ctx context.Context, m *run) {
 		"worlds": result.Distinct, "transitions": result.Generated, "depth": result.Depth, "always": f.Always, "reached": f.Reached,
 		"eventually": f.Finally, "collision": result.Collision,
 	}
-	r.Result = fmt.Sprintf("%s worlds, %s transitions; %d properties always, %d eventually, %d situations reached",
+	r.Result = fmt.Sprintf("%s states, %s transitions; %d safety properties, %d liveness properties, %d reachability goals",
 		digits.Grouped(result.Distinct), digits.Grouped(result.Generated), len(f.Always), len(f.Finally), len(f.Reached))
 	if m.Reduced {
 		r.Result, r.Figures["reduced"] = r.Result+"; with reductions, no spec model", true
@@ -45,9 +45,9 @@ func (c *climb) code(ctx context.Context, m *run) {
 	case result.Violation != nil:
 		c.violation(&r, m.system, result.Violation)
 	case !result.Complete:
-		r.Outcome, r.Result = Undecided, "not all worlds were searched: "+r.Result
+		r.Outcome, r.Result = Undecided, "the search is incomplete: "+r.Result
 	case len(f.Unreached) > 0:
-		r.Outcome, r.Result = Violated, "never reached, so that checks may be vacuous: "+strings.Join(f.Unreached, "; ")
+		r.Outcome, r.Result = Violated, "reachability goals not reached, so other checks may be vacuous: "+strings.Join(f.Unreached, "; ")
 	}
 	c.add(begin, r)
 	if c.Specification.Files != nil && !m.CodeOnly {
@@ -68,7 +68,7 @@ func (c *climb) refinement(m *run, result *exhaustive.Result, searched Outcome) 
 	r.Outcome = searched
 	refined := result.Refinement
 	if m.judges == nil || refined == nil {
-		r.Outcome, r.Result = NotRun, "it needs a specification that holds"
+		r.Outcome, r.Result = NotRun, "the check of the spec did not pass"
 		c.add(time.Now(), r)
 		return
 	}
@@ -82,19 +82,19 @@ func (c *climb) refinement(m *run, result *exhaustive.Result, searched Outcome) 
 			never = append(never, string(action.Action))
 		}
 	}
-	r.Result = fmt.Sprintf("%s edges, each a step of the action it names by formula and graph, %.1f %% of transitions stutter; seen %s of %s states, %s of %s edges of the spec",
+	r.Result = fmt.Sprintf("%s edges allowed by the spec, %.1f%% of transitions stutter; covers %s of %s states and %s of %s edges of the spec",
 		digits.Grouped(refined.Edges), 100*refined.StutterShare(), digits.Grouped(refined.States), digits.Grouped(g.States()), digits.Grouped(taken), digits.Grouped(edges))
 	switch {
 	case searched != Holds:
 	case taken < edges || refined.States < uint64(g.States()):
 		r.Outcome = Violated
-		r.Details = "The code does not do all that the specification allows."
+		r.Details = "The code does not take every step that the spec allows."
 		if len(never) > 0 {
 			r.Details += " It never takes " + strings.Join(never, ", ") + "."
 		}
 	case result.Distinct != refined.States:
 		r.Outcome = Violated
-		r.Details = fmt.Sprintf("The code has %s worlds where the specification has %s states: it remembers what the specification does not.",
+		r.Details = fmt.Sprintf("The code has %s states where the spec has %s: the refinement map omits part of the state.",
 			digits.Grouped(result.Distinct), digits.Grouped(refined.States))
 	}
 	r.Figures = Figures{

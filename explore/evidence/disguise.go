@@ -19,7 +19,7 @@ func OnReceive[M machine.Message](change func(m M) M) Disguise {
 // Hasty sends messages of one type before the records that they depend on are
 // on the disk.
 func Hasty[M machine.Message]() Disguise {
-	return onOutput(func(out *machine.Output) {
+	return OnOutput(func(out *machine.Output) {
 		for i := range out.Sends {
 			if _, ok := out.Sends[i].Message.(M); ok {
 				out.Sends[i].After = 0
@@ -28,13 +28,28 @@ func Hasty[M machine.Message]() Disguise {
 	})
 }
 
+// HastyReplies replies to clients before the records that the replies depend on
+// are durable.
+func HastyReplies() Disguise { return onReplies(func(r *machine.Reply) { r.After = 0 }) }
+
+// AnonymousReplies removes the request ID from each reply.
+func AnonymousReplies() Disguise { return onReplies(func(r *machine.Reply) { r.ID = 0 }) }
+
+// HastyApplies passes commands to the application before the records that they
+// depend on are durable.
+func HastyApplies() Disguise {
+	return OnOutput(func(out *machine.Output) {
+		for i := range out.Applies {
+			out.Applies[i].After = 0
+		}
+	})
+}
+
 // OnReply changes results of one type.
 func OnReply[R machine.Result](change func(r R) machine.Result) Disguise {
-	return onOutput(func(out *machine.Output) {
-		for i := range out.Replies {
-			if r, ok := out.Replies[i].Result.(R); ok {
-				out.Replies[i].Result = change(r)
-			}
+	return onReplies(func(reply *machine.Reply) {
+		if r, ok := reply.Result.(R); ok {
+			reply.Result = change(r)
 		}
 	})
 }
@@ -42,7 +57,7 @@ func OnReply[R machine.Result](change func(r R) machine.Result) Disguise {
 // OnApply changes commands of one type for the application, or leaves them out if
 // change returns nil.
 func OnApply[C machine.Command](change func(c C) machine.Command) Disguise {
-	return onOutput(func(out *machine.Output) {
+	return OnOutput(func(out *machine.Output) {
 		kept := out.Applies[:0]
 		for _, a := range out.Applies {
 			if c, ok := a.Command.(C); ok {
@@ -58,7 +73,7 @@ func OnApply[C machine.Command](change func(c C) machine.Command) Disguise {
 
 // WithoutTimers never starts the timers for which are returns true.
 func WithoutTimers(are func(t machine.Timer) bool) Disguise {
-	return onOutput(func(out *machine.Output) {
+	return OnOutput(func(out *machine.Output) {
 		kept := out.Timers[:0]
 		for _, t := range out.Timers {
 			if t.Stop || !are(t.Timer) {
@@ -69,6 +84,26 @@ func WithoutTimers(are func(t machine.Timer) bool) Disguise {
 	})
 }
 
-func onOutput(change func(out *machine.Output)) Disguise {
+// OnRequest changes operations of one type before the machine sees them.
+func OnRequest[O machine.Op](change func(op O) O) Disguise {
+	return Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
+		r, _ := in.(machine.Request)
+		if op, ok := r.Op.(O); ok {
+			return machine.Request{ID: r.ID, Op: change(op)}
+		}
+		return in
+	}}
+}
+
+// OnOutput changes the output of each step, and of recovery.
+func OnOutput(change func(out *machine.Output)) Disguise {
 	return Disguise{Out: func(_ machine.NodeID, _ machine.Input, out *machine.Output) { change(out) }}
+}
+
+func onReplies(change func(*machine.Reply)) Disguise {
+	return OnOutput(func(out *machine.Output) {
+		for i := range out.Replies {
+			change(&out.Replies[i])
+		}
+	})
 }

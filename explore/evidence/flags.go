@@ -16,7 +16,7 @@ const MostNodes = 64
 // NodesVar registers a flag that lists nodes, such as 1,2.
 func NodesVar(flags *flag.FlagSet, nodes *[]machine.NodeID, name string, byDefault []machine.NodeID, usage string) {
 	*nodes = byDefault
-	flags.Var((*nodesValue)(nodes), name, usage+", such as 1,2")
+	flags.Var((*nodesValue)(nodes), name, usage+", as a `list` such as 1,2")
 }
 
 type nodesValue []machine.NodeID
@@ -44,7 +44,7 @@ func parseNodes(s string) ([]machine.NodeID, error) {
 	for _, word := range strings.Split(s, ",") {
 		n, err := strconv.ParseUint(strings.TrimSpace(word), 10, 32)
 		if err != nil {
-			return nil, fmt.Errorf("%q is not a node: expected numbers with commas between them", word)
+			return nil, fmt.Errorf("%q is not a node ID: expected numbers separated by commas", word)
 		}
 		nodes = append(nodes, machine.NodeID(n))
 	}
@@ -84,7 +84,7 @@ func (v *scopesValue) String() string {
 // NetworkVar registers the flag --network.
 func NetworkVar(flags *flag.FlagSet, network *explore.Network) {
 	*network = explore.Unreliable
-	flags.Var((*networkValue)(network), "network", "what may happen to messages: unreliable (lost, duplicated, reordered), once (lost, reordered) or ordered")
+	flags.Var((*networkValue)(network), "network", "`kind` of network: unreliable (loses, duplicates, reorders), once (loses, reorders) or ordered")
 }
 
 type networkValue explore.Network

@@ -26,7 +26,7 @@ func (c *climb) planted(ctx context.Context) {
 	var missed []string
 	for i := range c.Planted {
 		b := &c.Planted[i]
-		c.Say("planted bugs: %d of %d", i, len(c.Planted))
+		c.Say("injected bugs: %d of %d", i, len(c.Planted))
 		v, err := b.Find(ctx)
 		switch {
 		case ctx.Err() != nil:
@@ -44,9 +44,9 @@ func (c *climb) planted(ctx context.Context) {
 			return
 		}
 	}
-	r.Result = fmt.Sprintf("%d bugs, each found by the property that is there for it; they show that %d properties can fail", len(c.Planted), len(properties))
+	r.Result = fmt.Sprintf("%d injected bugs, each found by the expected property; this shows that %d properties can fail", len(c.Planted), len(properties))
 	if len(missed) > 0 {
-		r.Outcome, r.Result = Violated, "not found: "+strings.Join(missed, ", ")
+		r.Outcome, r.Result = Violated, "injected bugs not found: "+strings.Join(missed, ", ")
 	}
 	r.Figures = Figures{"bugs": len(c.Planted), "properties": len(properties), "missed": missed}
 	c.add(begin, r)

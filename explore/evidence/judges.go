@@ -63,9 +63,9 @@ func agreed(byFormula, byGraph error) error {
 	case (byFormula == nil) == (byGraph == nil):
 		return byFormula
 	case byFormula == nil:
-		return fmt.Errorf("the engine contradicts itself: the step is allowed by its formula, but it is not in the specification's graph: %w", byGraph)
+		return fmt.Errorf("the engine contradicts itself: the action's formula allows the step, but the spec's state graph does not have it: %w", byGraph)
 	}
-	return fmt.Errorf("the engine contradicts itself: the step is in the specification's graph, but its formula refuses it: %w", byFormula)
+	return fmt.Errorf("the engine contradicts itself: the spec's state graph has the step, but the action's formula rejects it: %w", byFormula)
 }
 
 var (

@@ -73,7 +73,7 @@ func (l *Ladder) Headline() string {
 	}
 	switch {
 	case l.Outcome == Holds && left > 0:
-		return fmt.Sprintf("all that was run holds; %d not run", left)
+		return fmt.Sprintf("all checks that ran hold; %d not run", left)
 	case l.Outcome == Holds && l.Partial:
 		return "the selected checks hold"
 	}
@@ -141,7 +141,7 @@ func (c *climb) missing(number int) {
 	}
 	why := c.Missing[number]
 	if why == "" {
-		why = "the protocol has none"
+		why = "the protocol has no such check"
 	}
 	c.add(time.Now(), Rung{Rung: number, Name: rungNames[number], Outcome: NotRun, Result: why})
 }

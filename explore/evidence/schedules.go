@@ -82,7 +82,7 @@ func (d *drawn) rung(seed uint64) Rung {
 	}
 	return Rung{
 		Rung: 3, Name: rungNames[3], Outcome: Holds,
-		Result:  fmt.Sprintf("%s random ones of %s, up to %d events, seed %d; %s", digits.Grouped(d.done), of, scheduleSteps, seed, judged),
+		Result:  fmt.Sprintf("%s random schedules of %s, up to %d events, seed %d; checked %s", digits.Grouped(d.done), of, scheduleSteps, seed, judged),
 		Figures: Figures{"schedules": d.done, "models": len(d.models), "seed": seed, "refinement": !d.unjudged},
 	}
 }

@@ -44,7 +44,7 @@ func (c *climb) simulation(ctx context.Context, s *Simulation) {
 	case err != nil && (t == nil || ctx.Err() == nil):
 		r.Outcome, r.Result = Undecided, err.Error()
 	case t.Violation != nil:
-		c.Say("simulation of %s: making the schedule short", what)
+		c.Say("simulation of %s: shrinking the schedule", what)
 		system, _ := c.SimulatedSystem(s.Flags...) // Simulate has made the same system without an error
 		c.violation(&r, system, &walk.Shrink(ctx, system, t.Violation).Violation)
 	case t.Runs < o.Runs:
@@ -53,9 +53,9 @@ func (c *climb) simulation(ctx context.Context, s *Simulation) {
 		reached := len(t.Reached) - len(t.Unreached())
 		asked := ""
 		if operations != nil {
-			asked = fmt.Sprintf("%s operations asked and %s answered, ", digits.Grouped(operations.Asked), digits.Grouped(operations.Answered))
+			asked = fmt.Sprintf("%s operations (%s with a result), ", digits.Grouped(operations.Asked), digits.Grouped(operations.Answered))
 		}
-		r.Result = fmt.Sprintf("%s runs of %s from seed %d, %s events, %s%s faults of %d kinds; live after healing; %d of %d situations reached",
+		r.Result = fmt.Sprintf("%s runs of %s from seed %d, %s events, %s%s faults of %d kinds; live after healing; %d of %d reachability goals reached",
 			digits.Grouped(t.Runs), what, o.Seed, digits.Grouped(t.Events+t.Healed), asked, digits.Grouped(t.Faults.Total()), kindsSeen(t), reached, len(t.Reached))
 		r.Figures = Figures{
 			"runs": t.Runs, "events": t.Events, "healed": t.Healed, "faults": Faults(t), "seed": o.Seed, "unreached": t.Unreached(),

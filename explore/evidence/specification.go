@@ -89,7 +89,7 @@ func (c *climb) specification(ctx context.Context, m *run) {
 	r := m.rung(1, rungNames[1])
 	model, err := c.Specification.Load(m.Name)
 	if err != nil {
-		r.Outcome, r.Result, r.Details = Undecided, "it cannot be checked", err.Error()
+		r.Outcome, r.Result, r.Details = Undecided, "the spec cannot be checked", err.Error()
 		c.add(begin, r)
 		return
 	}
@@ -100,7 +100,7 @@ func (c *climb) specification(ctx context.Context, m *run) {
 	}
 	generated := c.checkSpecification(ctx, model, check.Options{Memory: memory, Watch: watch}, &r)
 	if r.Outcome == Holds && err == nil {
-		c.Say("the graph of %s", m.Name)
+		c.Say("building the state graph of %s", m.Name)
 		var formulas *step.Stepper
 		if formulas, err = step.New(model.Program); err == nil {
 			m.judges = &Judges{Formulas: formulas, Graph: collector.Graph(generated)}
@@ -109,7 +109,7 @@ func (c *climb) specification(ctx context.Context, m *run) {
 	c.add(begin, r)
 	if r.Outcome == Holds && err != nil {
 		r := m.rung(2, "refinement")
-		r.Outcome, r.Result = Undecided, "steps cannot be judged: "+err.Error()
+		r.Outcome, r.Result = Undecided, "steps cannot be checked against the spec: "+err.Error()
 		c.add(time.Now(), r)
 	}
 }
@@ -120,7 +120,7 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 	o.Interval, o.Progress = pace, func(p check.Progress) { c.Say("spec %s, %s", r.Model, p) }
 	result, err := model.Check(ctx, o)
 	if err != nil {
-		r.Outcome, r.Result, r.Details = Undecided, "it cannot be checked", err.Error()
+		r.Outcome, r.Result, r.Details = Undecided, "the spec cannot be checked", err.Error()
 		return 0
 	}
 	s := result.Stats
@@ -139,7 +139,7 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 		r.Outcome, r.Result = Undecided, fmt.Sprintf("%s, after %s states", result.Limit, digits.Grouped(s.Distinct))
 		return s.Generated
 	case check.SpecFailed, check.InvariantFailed:
-		r.Outcome, r.Result = Undecided, "it cannot be evaluated"
+		r.Outcome, r.Result = Undecided, "the spec cannot be evaluated"
 	case check.Deadlock:
 		r.Outcome, r.Result = Violated, "there is a deadlock"
 	default:
@@ -155,9 +155,9 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 // liveness checks a model with properties about whole behaviors.
 func (c *climb) liveness(ctx context.Context, name string) {
 	begin := time.Now()
-	r := Rung{Rung: 1, Name: rungNames[1], Model: name, Bounds: "the specification alone, under fairness", Outcome: Holds}
+	r := Rung{Rung: 1, Name: rungNames[1], Model: name, Bounds: "liveness of the spec, under fairness", Outcome: Holds}
 	if model, err := c.Specification.load(name, tla.WithTemporal()); err != nil {
-		r.Outcome, r.Result, r.Details = Undecided, "it cannot be checked", err.Error()
+		r.Outcome, r.Result, r.Details = Undecided, "the spec cannot be checked", err.Error()
 	} else {
 		c.checkSpecification(ctx, model, check.Options{}, &r)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/spelling"
 )
 
 // Systems registers flags that choose a system, and returns a function that
@@ -34,10 +35,10 @@ func (p *Protocol) Flags(flags *flag.FlagSet) func() (*explore.System, error) {
 	}
 	model, planted := new(string), new(string)
 	if len(p.Models) > 0 {
-		flags.StringVar(model, modelFlag, "", "a model of the specification: "+strings.Join(names(p.Models), ", "))
+		flags.StringVar(model, modelFlag, "", "use the bounds of a named model: "+strings.Join(names(p.Models), ", "))
 	}
 	if len(p.Planted) > 0 {
-		flags.StringVar(planted, plantedFlag, "", "a planted bug, which is found: "+strings.Join(names(p.Planted), ", "))
+		flags.StringVar(planted, plantedFlag, "", "inject this bug into a small model, and search for it: "+strings.Join(names(p.Planted), ", "))
 	}
 	return func() (*explore.System, error) {
 		for _, named := range []struct {
@@ -48,12 +49,12 @@ func (p *Protocol) Flags(flags *flag.FlagSet) func() (*explore.System, error) {
 				continue
 			}
 			if other := otherFlag(flags, named.flag); other != "" {
-				return nil, fmt.Errorf("--%s and --%s: a %[1]s has its own bounds, so give one or the other", named.flag, other)
+				return nil, fmt.Errorf("--%s and --%s: --%[1]s sets its own bounds, so use only one of them", named.flag, other)
 			}
 			return named.system(named.name)
 		}
 		if own == nil {
-			return nil, fmt.Errorf("%s has only systems with a name: give --%s", p.Name, modelFlag)
+			return nil, fmt.Errorf("%s has no flags for bounds: use --%s with one of %s", p.Name, modelFlag, strings.Join(names(p.Models), ", "))
 		}
 		return own()
 	}
@@ -74,8 +75,17 @@ func (p *Protocol) modelNamed(name string) (*explore.System, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.System()
+	system, err := m.System()
+	if err == nil && m.Bounds != "" {
+		system.Bounds = text(m.Bounds)
+	}
+	return system, err
 }
+
+// text is a string as a fmt.Stringer.
+type text string
+
+func (t text) String() string { return string(t) }
 
 func (p *Protocol) plantedNamed(name string) (*explore.System, error) {
 	b, err := find(p.Planted, plantedFlag, name)
@@ -101,7 +111,7 @@ func names[T named](all []T) []string {
 func find[T named](all []T, flag, name string) (*T, error) {
 	at := slices.IndexFunc(all, func(one T) bool { return one.name() == name })
 	if at < 0 {
-		return nil, fmt.Errorf("--%s %q: expected %s", flag, name, strings.Join(names(all), " or "))
+		return nil, fmt.Errorf("--%s %q: %s", flag, name, spelling.Hint(name, names(all)))
 	}
 	return &all[at], nil
 }
@@ -116,7 +126,7 @@ func (p *Protocol) System(flags ...string) (*explore.System, error) {
 // SimulatedSystem does the same for systems that can be simulated.
 func (p *Protocol) SimulatedSystem(flags ...string) (*explore.System, error) {
 	if p.Simulated.Systems == nil {
-		return nil, fmt.Errorf("%s is not simulated", p.Name)
+		return nil, fmt.Errorf("%s has no simulation", p.Name)
 	}
 	system, err := made([]string{simulation, p.Name}, p.Simulated.Systems, flags)
 	if err == nil {
@@ -179,5 +189,5 @@ func Find(protocols []*Protocol, name string) (*Protocol, error) {
 		}
 		known = append(known, p.Name)
 	}
-	return nil, fmt.Errorf("no protocol is called %q: expected %s", name, strings.Join(known, " or "))
+	return nil, fmt.Errorf("unknown protocol %q: %s", name, spelling.Hint(name, known))
 }

@@ -1,6 +1,9 @@
 package protocols
 
 import (
+	"errors"
+	"flag"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -8,10 +11,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 )
 
 const root = "../.."
@@ -52,12 +58,52 @@ func TestMissingRungsAreFound(t *testing.T) {
 	require.Equal(t, []string{"code", "planted bugs", "real processes", "schedules", "simulation", "spec"}, missing(&evidence.Protocol{}))
 }
 
-func TestEveryModelCanBeMade(t *testing.T) {
+// Each model has a unique name, bounds and, if the spec has it too, a refinement
+// map. No reachability goal holds in an initial state, where it would be vacuous.
+func TestModels(t *testing.T) {
+	minGoals := map[string]int{"twopc": 12, "paxoscommit": 12, "paxos": 5, "raft": 13}
 	for _, p := range All() {
+		names, goals := map[string]bool{}, map[string]bool{}
 		for _, m := range p.Models {
 			system, err := evidence.Named(All(), p.Name+" --model="+m.Name)
 			require.NoError(t, err)
-			require.NotEmpty(t, system.Nodes)
+			require.NotEmpty(t, system.Nodes, system.Name)
+			require.NotEmpty(t, system.Bounds.String(), system.Name)
+			require.True(t, m.CodeOnly || system.Abstraction != nil, "%s has no refinement map", system.Name)
+			require.False(t, names[m.Name], "%s is defined twice", system.Name)
+			names[m.Name] = true
+			initial, _ := system.Initial()
+			for _, goal := range system.Properties {
+				// The gap of MCGap is on its preloaded disks.
+				if goal.Kind == explore.Reachable && goal.Name != string(multipaxostest.GapSeen) {
+					goals[goal.Name] = true
+					assert.Error(t, goal.Holds(initial), "%s: %q holds in the initial state", system.Name, goal.Name)
+				}
+			}
+		}
+		assert.GreaterOrEqual(t, len(goals), max(minGoals[p.Name], 1), p.Name)
+	}
+}
+
+// An error about a flag's value names the flag, and not a field of a Go struct.
+func TestErrorsNameTheFlag(t *testing.T) {
+	for _, p := range All() {
+		for command, systems := range map[string]evidence.Systems{p.Name: p.Flags, "simulate " + p.Name: p.Simulated.Systems} {
+			if systems == nil {
+				continue
+			}
+			flags := flag.NewFlagSet("", flag.ContinueOnError)
+			systems(flags)
+			flags.VisitAll(func(f *flag.Flag) {
+				for _, bad := range []string{"-1", "-1s", "0", "1", "3", "9", "1,1", "1,2", "70", "1000000000"} {
+					name := fmt.Sprintf("%s --%s=%s", command, f.Name, bad)
+					_, err := evidence.Named([]*evidence.Protocol{p}, name)
+					if err != nil {
+						assert.Regexp(t, `(^--| -)[a-z]`, errors.Unwrap(err).Error(), name)
+					}
+					assert.True(t, err != nil || !strings.HasPrefix(bad, "-"), "%s is accepted", name)
+				}
+			})
 		}
 	}
 }

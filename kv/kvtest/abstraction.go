@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -18,14 +19,6 @@ func abstraction() *explore.Abstraction {
 		{Name: "log"}, {Name: "history", Element: 1}, {Name: "read", Element: 2}, {Name: "watch", Element: 3}, {Name: "crashes", Element: 4},
 	}
 	return &explore.Abstraction{Spec: "KV", Node: nodeValue, Ghost: ghostValue, Variables: variables, Join: explore.Join(variables)}
-}
-
-func each[T any](all []T, of func(T) value.Value) []value.Value {
-	values := make([]value.Value, len(all))
-	for i := range all {
-		values[i] = of(all[i])
-	}
-	return values
 }
 
 func nodeValue(n *explore.Node, inbox explore.Inbox) value.Value {
@@ -44,7 +37,7 @@ func nodeValue(n *explore.Node, inbox explore.Inbox) value.Value {
 		}
 	}
 	snapshot := func(s Snapshot) value.Value { return replicaValue(restored(s)) }
-	return value.Tuple(replicaValue(r), value.Tuple(each(disk, snapshot)...), value.Set(each(offered, snapshot)...))
+	return value.Tuple(replicaValue(r), specmap.Tuple(disk, snapshot), specmap.Set(offered, snapshot))
 }
 
 func replicaValue(r *replica) value.Value {
@@ -53,8 +46,8 @@ func replicaValue(r *replica) value.Value {
 	changes := pairsOf(r.state.Changes(kv.Changes{Span: everything, From: now.Compacted}))
 	return value.RecordOf("applied", value.Number(r.applied), "state", value.RecordOf(
 		"tick", value.Number(now.Tick), "revision", value.Number(now.Revision), "compacted", value.Number(now.Compacted),
-		"older", pairsValue(older), "changes", value.Tuple(each(changes, pairValue)...),
-		"renewed", value.Number(r.renewed()), "attached", value.Set(each(r.state.LeaseKeys(lease), keyValue)...)))
+		"older", pairsValue(older), "changes", specmap.Tuple(changes, pairValue),
+		"renewed", value.Number(r.renewed()), "attached", specmap.Set(r.state.LeaseKeys(lease), keyValue)))
 }
 
 func keyValue(key string) value.Value { return value.Number(slices.Index([]string{a, b}, key) + 1) }
@@ -67,11 +60,11 @@ func pairValue(p kv.Pair) value.Value {
 		"mod", value.Number(p.ModRevision), "version", value.Number(p.Version), "leased", value.Bool(p.Lease != 0))
 }
 
-func pairsValue(pairs []kv.Pair) value.Value { return value.Set(each(pairs, pairValue)...) }
+func pairsValue(pairs []kv.Pair) value.Value { return specmap.Set(pairs, pairValue) }
 
 func ghostValue(clients explore.Ghost, crashes int) value.Value {
 	g := clients.(*ghost)
-	log := each(g.log, func(e entry) value.Value {
+	log := specmap.Each(g.log, func(e entry) value.Value {
 		return value.RecordOf("command", commandValue(e.command), "outcome", value.String(outcomes[e.outcome]), "revision", value.Number(e.revision))
 	})
 	read := value.RecordOf("is", value.String("idle"))
@@ -80,39 +73,35 @@ func ghostValue(clients explore.Ghost, crashes int) value.Value {
 	} else if g.read.outcome == kv.Done {
 		read = value.RecordOf("is", value.String("answered"), "revision", value.Number(g.read.revision), "pairs", pairsValue(g.read.pairs))
 	}
-	told := each(g.changes, func(c kv.Change) value.Value { return pairsValue(c.Pairs) })
+	told := specmap.Each(g.changes, func(c kv.Change) value.Value { return pairsValue(c.Pairs) })
 	watch := value.RecordOf("from", value.Number(g.from), "next", value.Number(g.next), "told", value.Tuple(told...))
-	return value.Tuple(value.Tuple(log...), value.Tuple(each(g.history, pairsValue)...), read, watch, value.Number(crashes))
-}
-
-func ofKind(kind string, more ...any) value.Value {
-	return value.RecordOf(append(more, "kind", value.String(kind))...)
+	return value.Tuple(value.Tuple(log...), specmap.Tuple(g.history, pairsValue), read, watch, value.Number(crashes))
 }
 
 func commandValue(encoded string) value.Value {
 	c := must(kv.DecodeCommand(encoded))
 	switch do := c.Do.(type) {
 	case *kv.Txn:
-		conditions := each(do.If, func(c kv.Condition) value.Value {
+		conditions := specmap.Each(do.If, func(c kv.Condition) value.Value {
 			return value.RecordOf("key", keyValue(c.Key), "mod", value.Number(c.Number))
 		})
-		return ofKind("txn", "if", value.Set(conditions...), "then", value.Tuple(each(do.Then, opValue)...), "else", value.Tuple(each(do.Else, opValue)...))
+		return specmap.Kind("txn", "if", value.Set(conditions...), "then", specmap.Tuple(do.Then, opValue), "else", specmap.Tuple(do.Else, opValue))
 	case kv.Compact:
-		return ofKind("compact", "revision", value.Number(do.Revision))
+		return specmap.Kind("compact", "revision", value.Number(do.Revision))
 	case kv.Grant:
-		return ofKind("grant")
+		return specmap.Kind("grant")
 	case kv.Renew:
-		return ofKind("renew")
+		return specmap.Kind("renew")
 	case kv.Revoke:
-		return ofKind("revoke")
+		return specmap.Kind("revoke")
 	}
-	return ofKind("pass", "seen", value.Number(c.Seen))
+	return specmap.Kind("pass", "seen", value.Number(c.Seen))
 }
 
 func opValue(o kv.Op) value.Value {
 	if o.Kind == kv.KindPut {
-		return ofKind("put", "key", keyValue(o.Key), "value", textValue(o.Value), "leased", value.Bool(o.Lease != 0))
+		return specmap.Kind("put", "key", keyValue(o.Key), "value", textValue(o.Value), "leased", value.Bool(o.Lease != 0))
 	}
 	keys := slices.DeleteFunc([]string{a, b}, func(key string) bool { return !o.Contains(key) })
-	return ofKind("delete", "keys", value.Set(each(keys, keyValue)...))
+	return specmap.Kind("delete", "keys", specmap.Set(keys, keyValue))
 }

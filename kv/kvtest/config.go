@@ -1,11 +1,11 @@
 package kvtest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -33,25 +33,19 @@ type Config struct {
 // System returns the system to explore, or an error that says what is wrong with
 // the configuration.
 func System(c Config) (*explore.System, error) {
-	var wrong []error
-	if c.Replicas < 1 {
-		wrong = append(wrong, fmt.Errorf("there are %d replicas, expected at least 1", c.Replicas))
-	}
+	var wrong bounds.Problems
+	wrong.Require(c.Replicas > 0, "there are %d replicas, expected at least 1", c.Replicas)
 	for _, name := range slices.Concat(c.Commands...) {
-		if !slices.Contains(Names, name) {
-			wrong = append(wrong, fmt.Errorf("there is no command %q, expected one of %q", name, Names))
-		}
+		wrong.Require(slices.Contains(Names, name), "unknown command %q, expected one of %q", name, Names)
 	}
 	for _, name := range c.Situations {
-		if situations[name] == nil {
-			wrong = append(wrong, fmt.Errorf("there is no situation %q", name))
-		}
+		wrong.Require(situations[name] != nil, "unknown reachability goal %q", name)
 	}
 	if wrong != nil {
-		return nil, fmt.Errorf("kvtest: %w", errors.Join(wrong...))
+		return nil, fmt.Errorf("kvtest: %w", wrong.Err())
 	}
 	return &explore.System{
-		Name: "kv", Protocol: protocol{&c}, Nodes: c.nodes(), Ghost: newGhost(&c),
+		Name: "kv", Bounds: c, Protocol: protocol{&c}, Nodes: c.nodes(), Ghost: newGhost(&c),
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.nodes()[1:]},
 		// The network of a search keeps each message, so none has to be sent again.
 		Guard:       func(_ *explore.Node, e explore.Event) bool { return e.Kind != explore.Fire },
@@ -60,32 +54,14 @@ func System(c Config) (*explore.System, error) {
 	}, nil
 }
 
-func (c Config) nodes() []machine.NodeID {
-	nodes := make([]machine.NodeID, c.Replicas)
-	for i := range nodes {
-		nodes[i] = LogNode + machine.NodeID(i)
-	}
-	return nodes
-}
+func (c Config) nodes() []machine.NodeID { return bounds.Nodes(LogNode, c.Replicas) }
 
 // String describes the configuration in words.
 func (c Config) String() string {
 	kinds := slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Commands...))))
-	s := fmt.Sprintf("2 keys, logs of %d commands of %d kinds", len(c.Commands), len(kinds))
-	if c.Replicas > 1 {
-		s += fmt.Sprintf(", %d replicas", c.Replicas)
-	}
-	if c.Reading {
-		s += ", a reader"
-	}
-	if c.Watched != (kv.Span{}) {
-		s += ", a watcher"
-	}
-	if c.SnapshotAt != nil {
-		s += fmt.Sprintf(", snapshots at %v", c.SnapshotAt)
-	}
-	if c.Crashes > 0 {
-		s += fmt.Sprintf(", crashes: %d", c.Crashes)
-	}
-	return s
+	t := bounds.Text{bounds.Count(c.Replicas, "replica"), fmt.Sprintf("2 keys, logs of %d commands of %d kinds", len(c.Commands), len(kinds))}
+	t.Addf(c.Reading, "a reader")
+	t.Addf(c.Watched != kv.Span{}, "a watcher")
+	t.Addf(c.SnapshotAt != nil, "snapshots at indexes %v", c.SnapshotAt)
+	return t.Join(bounds.Crashes(c.Crashes, bounds.Nodes(LogNode+1, c.Replicas-1)))
 }

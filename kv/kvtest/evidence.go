@@ -1,13 +1,12 @@
 package kvtest
 
 import (
-	"errors"
-	"flag"
 	"maps"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/spec"
 )
 
@@ -20,7 +19,7 @@ func Evidence() *evidence.Protocol {
 		Title:         "a key-value store with transactions, revisions, watches and leases",
 		Packages:      []string{"kv", "kv/client"},
 		Codec:         Codec{},
-		Drawn:         func() (*explore.System, error) { return System(Workload(2, 12)) },
+		Drawn:         bounds.Bind(System, Workload(2, 12)),
 		Specification: evidence.Specification{Files: spec.Files, Folder: "kv", Library: "abstract", Liveness: []string{"MCLiveness"}},
 		Explored:      workloads(2, 2, nil),
 		Schedules:     evidence.Amount{Default: 40, Deep: 20_000},
@@ -33,28 +32,20 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: !m.Deep, Deep: m.Deep,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
 	}
 	return p
 }
 
 // workloads defines the flags that choose a Workload, with these defaults.
 func workloads(replicas, commands int, reached []string) evidence.Systems {
-	return func(flags *flag.FlagSet) func() (*explore.System, error) {
-		replicas := flags.Int("replicas", replicas, "how many replicas there are: nodes 1, 2, 3...")
-		commands := flags.Int("commands", commands, "how many commands the log has at most")
+	return bounds.Systems(func(f *bounds.Flags) bounds.Build {
+		replicas := f.Size(new(int), "replicas", replicas, 2, "number of replicas, with IDs from 1")
+		commands := f.Int("commands", commands, 1, 1000, "maximum number of commands in the log")
 		return func() (*explore.System, error) {
-			const mostCommands = 1000
-			err := errors.Join(evidence.Between("replicas", *replicas, 2, evidence.MostNodes), evidence.Between("commands", *commands, 1, mostCommands))
-			if err != nil {
-				return nil, err
-			}
 			c := Workload(*replicas, *commands)
 			c.Situations = reached
 			return System(c)
 		}
-	}
+	})
 }

@@ -3,8 +3,8 @@ package kvtest
 import (
 	"slices"
 
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -23,12 +23,12 @@ func planted() []evidence.Planted {
 		{Name: "only-the-leader-knows-the-lease", Property: KeysEndWithTheirLease, Bug: evidence.OnReceive(func(m Log) Log {
 			return Log{append([]string{kv.Command{Do: kv.Pass{}}.Encode()}, m.Commands[1:]...)}
 		})},
-		{Name: "a-follower-reads-at-once", Property: ReadsAreFresh, Bug: evidence.Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
-			if r, is := in.(machine.Request); is && r.Op.(wish).action == ActionRead {
-				return machine.Request{ID: r.ID, Op: wish{action: ActionRead}}
+		{Name: "a-follower-reads-at-once", Property: ReadsAreFresh, Bug: evidence.OnRequest(func(w wish) wish {
+			if w.action == ActionRead {
+				return wish{action: ActionRead}
 			}
-			return in
-		}}},
+			return w
+		})},
 		{Name: "a-watcher-is-told-one-change-of-each-revision", Property: WatchHasNoGap, Bug: evidence.OnReply(func(t told) machine.Result {
 			t.changes = slices.Clone(t.changes)
 			for i := range t.changes {
@@ -40,12 +40,9 @@ func planted() []evidence.Planted {
 			return Log{m.Commands[:len(m.Commands)-1]}
 		})},
 	}
+	small := Config{Commands: [][]string{{"grant", "attach"}, {"attach both"}}, Replicas: 2, Watched: everything, Reading: true, SnapshotAt: []int{2}}
 	for i := range all {
-		all[i].Sound = func() (*explore.System, error) {
-			return System(Config{
-				Commands: [][]string{{"grant", "attach"}, {"attach both"}}, Replicas: 2, Watched: everything, Reading: true, SnapshotAt: []int{2},
-			})
-		}
+		all[i].Sound = bounds.Bind(System, small)
 	}
 	return all
 }

@@ -1,12 +1,12 @@
 package kvtest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -43,11 +43,9 @@ func properties(c *Config) []explore.Property {
 		property(ReplicasCatchUp, explore.Eventually, (*ghost).replicasCatchUp),
 	}
 	for _, name := range c.Situations {
-		all = append(all, property(name, explore.Reachable, func(g *ghost, w *explore.World) error {
-			if len(g.log) == 0 || !situations[name](g, w) {
-				return errNotHere
-			}
-			return nil
+		all = append(all, props.Goal(name, func(w *explore.World) bool {
+			g := w.Ghost.(*ghost)
+			return len(g.log) > 0 && situations[name](g, w)
 		}))
 	}
 	return all
@@ -205,8 +203,6 @@ const (
 	Passed    = "a compaction passes the watcher, who is then told of a deletion in its revision"
 	Ahead     = "the watcher is ahead of a replica that has a snapshot"
 )
-
-var errNotHere = errors.New("not in this world")
 
 var situations = map[string]func(g *ghost, w *explore.World) bool{
 	Otherwise: func(g *ghost, _ *explore.World) bool {

@@ -39,6 +39,6 @@ func TestPropertiesFindPlantedBugs(t *testing.T) {
 func TestBadConfigurations(t *testing.T) {
 	_, err := System(Config{Commands: [][]string{{"jump"}}, Situations: []string{"rain"}})
 	require.ErrorContains(t, err, "there are 0 replicas")
-	require.ErrorContains(t, err, `there is no command "jump"`)
-	require.ErrorContains(t, err, `there is no situation "rain"`)
+	require.ErrorContains(t, err, `unknown command "jump"`)
+	require.ErrorContains(t, err, `unknown reachability goal "rain"`)
 }

@@ -1,7 +1,10 @@
 package locktest
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -20,23 +23,12 @@ func abstraction(c *Config) *explore.Abstraction {
 			}
 			return value.Tuple(value.Number(n.Clock.Now/unit), c.client(n), c.channels(inbox), table, highest)
 		},
-		Ghost: func(_ explore.Ghost, crashes int) value.Value { return value.Number(crashes) },
-		Join: func(nodes []value.Value, crashes value.Value) value.State {
-			parts := make([][]value.Value, 3)
-			for _, n := range nodes {
-				for i := range parts {
-					parts[i] = append(parts[i], n.Element(i))
-				}
-			}
-			return value.NewState( // by name
-				value.Field{Name: "client", Value: value.Tuple(parts[1]...)},
-				value.Field{Name: "clock", Value: value.Tuple(parts[0]...)},
-				value.Field{Name: "crashes", Value: crashes},
-				value.Field{Name: "highest", Value: nodes[0].Element(4)},
-				value.Field{Name: "sent", Value: value.Tuple(parts[2]...)},
-				value.Field{Name: "table", Value: nodes[0].Element(3)},
-			)
-		},
+		Ghost: func(_ explore.Ghost, crashes int) value.Value { return value.Tuple(value.Number(crashes)) },
+		// There are no Variables, because "sent" depends on the inbox and is not a union.
+		Join: explore.Join([]explore.Variable{
+			{Name: "client", Of: explore.OfNodes, Element: 1}, {Name: "clock", Of: explore.OfNodes}, {Name: "crashes", Of: explore.OfGhost},
+			{Name: "highest", Of: explore.OfNode, Element: 4}, {Name: "sent", Of: explore.OfNodes, Element: 2}, {Name: "table", Of: explore.OfNode, Element: 3},
+		}),
 	}
 }
 
@@ -56,10 +48,7 @@ func (c *Config) client(n *explore.Node) value.Value {
 // renewed, or 0 if it has ended, and the queue with its holder first.
 func (c *Config) table(t *lock.Table) value.Value {
 	s := t.State()
-	renewed := make([]value.Value, len(c.Gets))
-	for i := range renewed {
-		renewed[i] = value.Number(0)
-	}
+	renewed := slices.Repeat([]value.Value{value.Number(0)}, len(c.Gets))
 	for _, one := range s.Sessions {
 		renewed[one.ID-1] = value.Number(one.Renewed)
 	}
@@ -77,11 +66,7 @@ func (c *Config) channels(inbox explore.Inbox) value.Value {
 		e := inbox.At(i)
 		from[e.From-1] = append(from[e.From-1], c.message(e))
 	}
-	all := make([]value.Value, len(from))
-	for i := range from {
-		all[i] = value.Tuple(from[i]...)
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(from, func(messages []value.Value) value.Value { return value.Tuple(messages...) })
 }
 
 func (c *Config) message(e explore.Envelope) value.Value {

@@ -1,11 +1,11 @@
 package locktest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -37,34 +37,19 @@ func System(c Config) (*explore.System, error) {
 	if c.Span == 0 {
 		c.Span = int(c.TTL) * (c.Length - 2*c.Apart)
 	}
-	var wrong []error
-	if len(c.Gets) == 0 {
-		wrong = append(wrong, errors.New("there are no clients"))
-	}
-	if c.TTL < 1 || c.Until < 1 || c.Apart < 0 {
-		wrong = append(wrong, fmt.Errorf("a time to live of %d ticks, clocks until %d that differ by %d: expected at least 1, 1 and 0", c.TTL, c.Until, c.Apart))
-	}
-	if c.Span < 1 {
-		wrong = append(wrong, fmt.Errorf("clocks differ by %d units, expected less than half a tick, which has %d", c.Apart, c.Length))
-	}
-	nodes := make([]machine.NodeID, len(c.Gets))
-	for i := range nodes {
-		nodes[i] = ServiceNode + machine.NodeID(i)
-	}
-	for _, id := range slices.Concat(c.Using, c.Unlocking) {
-		if !slices.Contains(nodes, id) {
-			wrong = append(wrong, fmt.Errorf("client %d is not there", id))
-		}
-	}
-	if c.Crashes > 0 && slices.ContainsFunc(c.Unlocking, func(id machine.NodeID) bool { return id != ServiceNode }) {
-		wrong = append(wrong, errors.New("clients crash and give the lock back, expected one of both: here a client that comes back goes on with its session, "+
-			"and could take an answer to its earlier life for a new one, while real clients open another session"))
-	}
+	var wrong bounds.Problems
+	nodes := bounds.Nodes(ServiceNode, len(c.Gets))
+	wrong.Require(len(c.Gets) > 0, "there are no clients")
+	wrong.Require(c.TTL > 0 && c.Until > 0 && c.Apart >= 0, "TTL is %d, Until %d and Apart %d, expected at least 1, 1 and 0", c.TTL, c.Until, c.Apart)
+	wrong.Require(c.Span > 0, "clocks differ by %d units, expected less than half a tick, which has %d", c.Apart, c.Length)
+	wrong.Within(nodes, "Using", c.Using...)
+	wrong.Within(nodes, "Unlocking", c.Unlocking...)
+	wrong.Require(!c.crashesAndUnlocks(), "clients both crash and unlock, which the model does not cover: it keeps a session across a restart, unlike a real client")
 	if wrong != nil {
-		return nil, fmt.Errorf("locktest: %w", errors.Join(wrong...))
+		return nil, fmt.Errorf("locktest: %w", wrong.Err())
 	}
 	return &explore.System{
-		Name: "lock", Protocol: protocol{&c}, Nodes: nodes, Network: explore.Ordered,
+		Name: "lock", Bounds: c, Protocol: protocol{&c}, Nodes: nodes, Network: explore.Ordered,
 		Ghost:       newGhost(&c),
 		Faults:      explore.Faults{Crashes: c.Crashes, Crashing: slices.Clone(nodes[1:])},
 		Clocks:      explore.Clocks{Unit: unit, Apart: c.Apart, Until: c.Until},
@@ -73,14 +58,17 @@ func System(c Config) (*explore.System, error) {
 	}, nil
 }
 
+// crashesAndUnlocks reports whether a client may both crash and unlock. After a
+// restart it could mistake a response to its earlier incarnation for a new one.
+func (c *Config) crashesAndUnlocks() bool {
+	return c.Crashes > 0 && slices.ContainsFunc(c.Unlocking, func(id machine.NodeID) bool { return id != ServiceNode })
+}
+
 // String describes the configuration in words.
 func (c Config) String() string {
-	s := fmt.Sprintf("%d clients that ask %v times", len(c.Gets), c.Gets)
-	if c.Using != nil {
-		s += fmt.Sprintf(", %v write", c.Using)
-	}
-	if c.Unlocking != nil {
-		s += fmt.Sprintf(", %v unlock", c.Unlocking)
-	}
-	return s + fmt.Sprintf(", sessions of %d tick, ticks of %d, clocks until %d that differ by %d, %d crashes", c.TTL, c.Length, c.Until, c.Apart, c.Crashes)
+	t := bounds.Text{fmt.Sprintf("%s with %v lock requests", bounds.Count(len(c.Gets), "client"), c.Gets)}
+	t.Nodes("writes by", c.Using)
+	t.Nodes("unlocks by", c.Unlocking)
+	t.Addf(true, "sessions of %s, ticks of %d, clocks to %d and %d apart", bounds.Count(int(c.TTL), "tick"), c.Length, c.Until, c.Apart)
+	return t.Join(bounds.Crashes(c.Crashes, bounds.Nodes(ServiceNode+1, len(c.Gets)-1)), "ordered network")
 }

@@ -1,11 +1,13 @@
 package locktest
 
 import (
-	"flag"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
 
@@ -14,64 +16,50 @@ import (
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "lock",
-		Title:    "locks with fencing tokens, for clients whose clocks drift and who may pause",
+		Title:    "locks with fencing tokens, for clients that may pause and whose clocks drift",
 		Packages: []string{"lock", "lock/client"},
 		Codec:    Codec{},
-		Drawn: func() (*explore.System, error) {
-			return System(Config{Gets: []int{2, 6}, Using: both, Unlocking: first, TTL: 1, Length: 3, Apart: 1, Until: 12, Crashes: 1})
-		},
+		Drawn:    bounds.Bind(System, Config{Gets: []int{2, 6}, Using: both, Unlocking: first, TTL: 1, Length: 3, Apart: 1, Until: 12, Crashes: 1}),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "lock", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCClocks"},
 		},
-		Explored:  exploredFlags,
+		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
-		Simulated: evidence.Simulated{Systems: simulatedFlags, AskEvery: time.Millisecond},
+		Simulated: evidence.Simulated{Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond},
 		Rules:     provedRules(),
 		Planted:   planted(),
 		Processes: processes{time: 3 * time.Second, name: oneLock}.evidence,
 		Missing: map[int]string{
-			4: "go test ./lock/client -run Faults has whole clusters under faults, with clients whose clocks drift and who pause",
+			4: "see the cluster check, and go test ./lock/client -run Faults",
 		},
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: m.Quick, Deep: m.Deep,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	clients := flags.Int("clients", 2, "how many clients there are: nodes 1, 2, 3...")
-	gets := flags.Int("gets", 2, "how often each client may ask for the lock")
+func exploredFlags(f *bounds.Flags) bounds.Build {
+	const most = 1000
 	c := &Config{}
-	evidence.NodesVar(flags, &c.Using, "using", nil, "who may write, once")
-	evidence.NodesVar(flags, &c.Unlocking, "unlocking", nil, "who may give the lock back")
-	ttl := flags.Int("ttl", 1, "how many ticks a session lives")
-	flags.IntVar(&c.Length, "length", 3, "how many units a tick has")
-	flags.IntVar(&c.Apart, "apart", 1, "how many units two clocks may differ")
-	flags.IntVar(&c.Until, "until", 6, "the last reading of the clocks, in units")
-	flags.IntVar(&c.Crashes, "crashes", 0, "how many crashes there may be in all")
+	clients := f.Int("clients", 2, 1, 8, "number of clients, with IDs from 1")
+	f.Cluster = func() []machine.NodeID { return bounds.Nodes(ServiceNode, *clients) }
+	gets := f.Int("gets", 2, 1, most, "maximum number of lock requests per client")
+	f.Nodes(&c.Using, "using", nil, "clients that may write once")
+	f.Nodes(&c.Unlocking, "unlocking", nil, "clients that may release the lock")
+	ttl := f.Int("ttl", 1, 1, most, "lifetime of a session, in ticks")
+	f.Range(&c.Length, "length", 3, 1, most, "length of a tick, in clock units")
+	f.Range(&c.Apart, "apart", 1, 1, most, "maximum difference between two clocks, in units")
+	f.Range(&c.Until, "until", 6, 1, most, "last clock reading, in units")
+	f.Crashes(&c.Crashes, nil)
+	f.Check(func(wrong *bounds.Problems) {
+		wrong.Require(c.Length > 2*c.Apart, "--apart %d: expected less than half of --length %d", c.Apart, c.Length)
+		wrong.Require(!c.crashesAndUnlocks(), "--unlocking: with --crashes, only client 1 may unlock, because it never crashes")
+	})
 	return func() (*explore.System, error) {
-		const most = 1000
-		for _, flag := range []struct {
-			name           string
-			n, least, most int
-		}{
-			{"clients", *clients, 1, 8}, {"gets", *gets, 1, most}, {"ttl", *ttl, 1, most}, {"length", c.Length, 1, most},
-			{"apart", c.Apart, 1, most}, {"until", c.Until, 1, most}, {"crashes", c.Crashes, 0, most},
-		} {
-			if err := evidence.Between(flag.name, flag.n, flag.least, flag.most); err != nil {
-				return nil, err
-			}
-		}
-		c.TTL, c.Gets = uint64(*ttl), nil
-		for range *clients {
-			c.Gets = append(c.Gets, *gets)
-		}
+		c.TTL, c.Gets = uint64(*ttl), slices.Repeat([]int{*gets}, *clients)
 		return System(*c)
 	}
 }

@@ -1,8 +1,10 @@
 package locktest
 
 import (
-	"github.com/tenet-go/tenet/explore"
+	"slices"
+
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -13,7 +15,7 @@ func planted() []evidence.Planted {
 			// The classic failure: a client looks at its lock and pauses, the lock
 			// passes on, and then comes its write.
 			Name: "there-is-no-guard", Property: NoLateWrite,
-			Sound: func() (*explore.System, error) { return model("MCWrite") },
+			Sound: model("MCWrite"),
 			Bug: evidence.Disguise{Out: func(_ machine.NodeID, in machine.Input, out *machine.Output) {
 				_, in = machine.Reading(in)
 				if r, ok := in.(machine.Receive); ok && len(out.Applies) == 0 {
@@ -25,7 +27,7 @@ func planted() []evidence.Planted {
 		},
 		{
 			Name: "a-session-is-believed-in-from-the-answer-on", Property: OnlyTheHolderBelieves,
-			Sound: func() (*explore.System, error) { return model("MCClocks") },
+			Sound: model("MCClocks"),
 			Bug: evidence.Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
 				now, inside := machine.Reading(in)
 				if r, ok := inside.(machine.Receive); ok {
@@ -43,11 +45,7 @@ func planted() []evidence.Planted {
 // clocks has the ticks of all models.
 var clocks = Config{Length: 3}
 
-func model(name string) (*explore.System, error) {
-	for _, m := range Models {
-		if m.Name == name {
-			return System(m.Config)
-		}
-	}
-	panic("locktest: there is no model " + name)
+// model returns the builder of the named model.
+func model(name string) bounds.Build {
+	return bounds.Bind(System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Name == name })].Config)
 }

@@ -1,10 +1,10 @@
 package locktest
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/lock"
 )
 
@@ -43,22 +43,10 @@ func (c *Config) onlyTheHolderBelieves(w *explore.World) error {
 	return nil
 }
 
-// errNotHere says that a world does not show a situation.
-var errNotHere = errors.New("not in this world")
-
-func reachable(name string, holds func(w *explore.World) bool) explore.Property {
-	return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-		if holds(w) {
-			return nil
-		}
-		return errNotHere
-	}}
-}
-
 // reachability returns the situations that a system reaches.
 func reachability(c *Config) []explore.Property {
 	clients := len(c.Gets)
-	passed := reachable("a second client holds the lock, and knows it", func(w *explore.World) bool {
+	passed := props.Goal("a second client holds the lock, and knows it", func(w *explore.World) bool {
 		for _, n := range w.Nodes {
 			if n.Up() && nodeOf(n).token > lock.Token(clients+1) && nodeOf(n).holds(c.measured(int(n.Clock.Now/unit))) {
 				return true
@@ -66,16 +54,11 @@ func reachability(c *Config) []explore.Property {
 		}
 		return false
 	})
-	expired := reachable("a session expires, and the lock passes on", func(w *explore.World) bool {
+	expired := props.Goal("a session expires, and the lock passes on", func(w *explore.World) bool {
 		return len(nodeOf(w.Nodes[0]).Table().State().Sessions) < clients && len(holders(w)) > 0
 	})
-	late := reachable("a write is on its way from one who has lost the lock, and the next one has written", func(w *explore.World) bool {
-		for i := range w.Inboxes[0].Len() {
-			if m, ok := w.Inboxes[0].At(i).Message.(Write); ok && m.Token < w.Ghost.(*Ghost).written {
-				return true
-			}
-		}
-		return false
+	late := props.Goal("a write is on its way from one who has lost the lock, and the next one has written", func(w *explore.World) bool {
+		return props.SomeMessage(w.Inboxes[:1], func(_ explore.Envelope, m Write) bool { return m.Token < w.Ghost.(*Ghost).written })
 	})
 	switch {
 	case c.Until < 2*c.Length: // no session expires

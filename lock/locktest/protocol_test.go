@@ -34,7 +34,7 @@ func TestBadConfigurations(t *testing.T) {
 	require.ErrorContains(t, err, "there are no clients")
 	require.ErrorContains(t, err, "clocks differ by 1 units, expected less than half a tick, which has 2")
 	_, err = System(Config{Gets: []int{1}, Using: both, TTL: 1, Length: 3, Apart: 1, Until: 1})
-	require.ErrorContains(t, err, "client 2 is not there")
+	require.ErrorContains(t, err, "Using: unknown node 2")
 }
 
 // FuzzSchedules takes any bytes as a schedule of two clients, and checks the

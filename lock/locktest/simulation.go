@@ -2,12 +2,12 @@ package locktest
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -39,12 +39,9 @@ type call struct {
 func (c call) String() string           { return fmt.Sprintf("call under %+v, ends %t", c.grant, c.ends) }
 func (c call) AppendTo(b []byte) []byte { return append(b, c.String()...) }
 
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	clients := flags.Int("clients", 6, "number of clients, each on its own node beside that of the service")
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	clients := f.Int("clients", 6, 1, evidence.MostNodes-1, "number of clients, each on its own node")
 	return func() (*explore.System, error) {
-		if err := evidence.Between("clients", *clients, 1, evidence.MostNodes-1); err != nil {
-			return nil, err
-		}
 		g := &Ghost{}
 		s := &explore.System{
 			Name: "lock", Protocol: contention(*clients), Nodes: []machine.NodeID{ServiceNode}, Network: explore.Ordered, Ghost: g,

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
@@ -17,35 +18,15 @@ import (
 // disk, the slot up to which a leader counts its own votes, and what applications
 // have applied.
 func (c *Config) abstraction() *explore.Abstraction {
-	return &explore.Abstraction{
-		Spec: "MultiPaxos",
-		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
-			return value.Tuple(c.node(n), c.disk(storageOf(n)), c.unsynced(n), c.messages(inbox), units(n.Clock.Now))
+	return specmap.New("MultiPaxos", "node disk unsynced messages clock", "committed client reads crashes rosters changes",
+		func(n *explore.Node, inbox explore.Inbox) value.Value {
+			return value.Tuple(c.node(n), c.disk(storageOf(n)), specmap.Unsynced(n, c.record, c.message), specmap.Inbox(inbox, c.message), units(n.Clock.Now))
 		},
-		Ghost: func(g explore.Ghost, crashes int) value.Value {
+		func(g explore.Ghost, crashes int) value.Value {
 			ghost := g.(*Ghost)
 			clients, reads := ghost.Asked.Values()
-			return value.Tuple(committed(ghost), clients, reads, value.Int(int64(crashes)), ghost.rosterValues(), ghost.changeValues())
-		},
-		Variables: variables,
-		Join:      explore.Join(variables),
-	}
-}
-
-// variables says of which parts of the world the specification's variables are
-// made.
-var variables = []explore.Variable{ // by name
-	{Name: "changes", Of: explore.OfGhost, Element: 5},
-	{Name: "client", Of: explore.OfGhost, Element: 1},
-	{Name: "clock", Of: explore.OfNodes, Element: 4},
-	{Name: "committed", Of: explore.OfGhost, Element: 0},
-	{Name: "crashes", Of: explore.OfGhost, Element: 3},
-	{Name: "disk", Of: explore.OfNodes, Element: 1},
-	{Name: "messages", Of: explore.UnionOfNodes, Element: 3},
-	{Name: "node", Of: explore.OfNodes, Element: 0},
-	{Name: "reads", Of: explore.OfGhost, Element: 2},
-	{Name: "rosters", Of: explore.OfGhost, Element: 4},
-	{Name: "unsynced", Of: explore.OfNodes, Element: 2},
+			return value.Tuple(committed(ghost), clients, reads, value.Int(int64(crashes)), specmap.Set(ghost.rosters, roster), ghost.changeValues())
+		})
 }
 
 func committed(g *Ghost) value.Value {
@@ -115,20 +96,15 @@ func (c *Config) vote(b paxos.Ballot, e multipaxos.Entry) value.Value {
 }
 
 func (c *Config) entries(entries []multipaxos.Entry) value.Value {
-	all := make([]value.Value, len(entries))
-	for i, e := range entries {
-		all[i] = value.RecordOf("origin", c.ballot(e.Ballot), "value", number(e.Data), "roster", rosterOf(e))
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(entries, func(e multipaxos.Entry) value.Value {
+		return value.RecordOf("origin", c.ballot(e.Ballot), "value", number(e.Data), "roster", rosterOf(e))
+	})
 }
 
 func (c *Config) proposals(n *multipaxos.Node) value.Value {
-	proposals := n.Proposals()
-	all := make([]value.Value, len(proposals))
-	for i, p := range proposals {
-		all[i] = value.RecordOf("index", value.Number(p.Index), "ballot", c.ballot(Ballot(p.Round, n.ID())), "id", value.Number(p.ID))
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(n.Proposals(), func(p multipaxos.Proposal) value.Value {
+		return value.RecordOf("index", value.Number(p.Index), "ballot", c.ballot(Ballot(p.Round, n.ID())), "id", value.Number(p.ID))
+	})
 }
 
 // written returns the last slot for which a leader has asked for votes.
@@ -144,11 +120,9 @@ func tally(n *multipaxos.Node) value.Value {
 }
 
 func (c *Config) waiting(reads []multipaxos.PendingRead) value.Value {
-	all := make([]value.Value, len(reads))
-	for i, r := range reads {
-		all[i] = value.RecordOf("id", value.Number(c.script.ReadOf(r.ID)), "from", value.Number(r.From), "index", value.Number(r.Index), "round", value.Number(r.Round))
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(reads, func(r multipaxos.PendingRead) value.Value {
+		return value.RecordOf("id", value.Number(c.script.ReadOf(r.ID)), "from", value.Number(r.From), "index", value.Number(r.Index), "round", value.Number(r.Round))
+	})
 }
 
 func progress(n *multipaxos.Node) value.Value {

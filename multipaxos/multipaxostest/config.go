@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -92,12 +92,7 @@ const entryBytes = 17
 // System returns the system to explore, or an error that says what is wrong with
 // the configuration.
 func System(c Config) (*explore.System, error) {
-	if c.Name == "" {
-		c.Name = "multipaxos"
-	}
-	if c.Attempts == 0 {
-		c.Attempts = 1
-	}
+	c.Name, c.Attempts = cmp.Or(c.Name, "multipaxos"), cmp.Or(c.Attempts, 1)
 	protocol, err := c.protocol()
 	if err = errors.Join(err, c.check()); err != nil {
 		return nil, fmt.Errorf("multipaxostest: %s: %w", c.Name, err)
@@ -110,7 +105,7 @@ func System(c Config) (*explore.System, error) {
 		c.script.Before = append(c.script.Before, e.Data)
 	}
 	s := &explore.System{
-		Name: c.Name, Protocol: protocol, Nodes: c.nodes(), Network: c.Network, Ghost: newGhost(&c),
+		Name: c.Name, Bounds: c, Protocol: protocol, Nodes: c.nodes(), Network: c.Network, Ghost: newGhost(&c),
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing}, Guard: c.guard,
 		Properties: slices.Concat(safety(), clientSafety(), reachability(&c)),
 	}
@@ -127,31 +122,18 @@ func System(c Config) (*explore.System, error) {
 }
 
 func (c *Config) check() error {
+	var wrong bounds.Problems
 	for name, ids := range map[string][]machine.NodeID{
 		"Campaigning": c.Campaigning, "Readers": c.Readers, "Snapshotting": c.Snapshotting, "Transferring": c.Transferring, "Crashing": c.Crashing, "Lost": c.Lost,
 	} {
-		for _, id := range ids {
-			if id < 1 || int(id) > c.Nodes {
-				return fmt.Errorf("%s has node %d, which is not there", name, id)
-			}
-		}
+		wrong.Within(c.nodes(), name, ids...)
 	}
-	if c.Sessions != nil && len(c.Sessions) != c.Commands {
-		return fmt.Errorf("there are %d sessions, expected one for each of the %d commands", len(c.Sessions), c.Commands)
-	}
-	if c.Commands < 0 || c.Commands > 9 {
-		return fmt.Errorf("there are %d commands, expected at most 9: their data have one byte", c.Commands)
-	}
-	return nil
+	wrong.Require(c.Sessions == nil || len(c.Sessions) == c.Commands, "there are %d sessions, expected one for each of the %d commands", len(c.Sessions), c.Commands)
+	wrong.Require(c.Commands >= 0 && c.Commands <= 9, "there are %d commands, expected at most 9: their data have one byte", c.Commands)
+	return wrong.Err()
 }
 
-func (c *Config) nodes() []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, c.Nodes))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
+func (c *Config) nodes() []machine.NodeID { return bounds.Nodes(1, c.Nodes) }
 
 // protocol is a cluster whose nodes may begin with records on their disks.
 type protocol struct {
@@ -206,9 +188,7 @@ func (c *Config) protocol() (*protocol, error) {
 		return nil, fmt.Errorf("%d of %d nodes are founders, expected at least one and at most all", c.Founders, c.Nodes)
 	}
 	majority := c.Founders/2 + 1
-	if c.Phase1 == 0 && c.Phase2 == 0 {
-		c.Phase1, c.Phase2 = majority, majority
-	}
+	c.Phase1, c.Phase2 = cmp.Or(c.Phase1, majority), cmp.Or(c.Phase2, majority)
 	nodes, err := quorum.Flexible(c.Phase1, c.Phase2, c.nodes()[:c.Founders]...)
 	if err != nil {
 		return nil, err
@@ -234,11 +214,6 @@ func (c *Config) protocol() (*protocol, error) {
 	return p, nil
 }
 
-// among reports whether id is in ids. nil means all nodes.
-func among(ids []machine.NodeID, id machine.NodeID) bool {
-	return ids == nil || slices.Contains(ids, id)
-}
-
 // guard reports whether an event is within the bounds.
 func (c *Config) guard(n *explore.Node, e explore.Event) bool {
 	switch e.Kind {
@@ -246,7 +221,7 @@ func (c *Config) guard(n *explore.Node, e explore.Event) bool {
 		switch e.Timer {
 		case multipaxos.ElectionTimer:
 			b := nodeOf(n).Promised()
-			return among(c.Campaigning, n.ID) && b.Round < c.MaxRound && (c.Lease == 0 || b.Proposer != n.ID)
+			return bounds.Among(c.Campaigning, n.ID) && b.Round < c.MaxRound && (c.Lease == 0 || b.Proposer != n.ID)
 		case multipaxos.LeaderTimer:
 			return c.LeaderTimeouts
 		case multipaxos.HeartbeatTimer:
@@ -256,7 +231,7 @@ func (c *Config) guard(n *explore.Node, e explore.Event) bool {
 			return c.QuorumTimeouts || transferring || sendsSnapshot(nodeOf(n))
 		}
 	case explore.Deliver:
-		if c.isCut(n.ID, e.Envelope.From) {
+		if bounds.Partitioned(c.Cut, n.ID, e.Envelope.From) {
 			return false
 		}
 		switch m := e.Envelope.Message.(type) {
@@ -290,11 +265,6 @@ func sendsSnapshot(n *multipaxos.Node) bool {
 	return false
 }
 
-// isCut reports whether two nodes receive no messages from each other.
-func (c *Config) isCut(a, b machine.NodeID) bool {
-	return slices.Contains(c.Cut, [2]machine.NodeID{a, b}) || slices.Contains(c.Cut, [2]machine.NodeID{b, a})
-}
-
 // mayAskForRound reports whether a node does not lead, or has begun fewer than
 // MaxReadRounds rounds.
 func (c *Config) mayAskForRound(n *explore.Node) bool {
@@ -304,42 +274,24 @@ func (c *Config) mayAskForRound(n *explore.Node) bool {
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{count(c.Nodes, "node")}
-	if c.Phase1 != 0 || c.Phase2 != 0 {
-		words = append(words, fmt.Sprintf("quorums of %d and %d", c.Phase1, c.Phase2))
-	}
-	words = append(words, fmt.Sprintf("rounds to %d", c.MaxRound))
-	some := func(is bool, format string, args ...any) {
-		if is {
-			words = append(words, fmt.Sprintf(format, args...))
-		}
-	}
-	some(c.Campaigning != nil, "campaigning %v", c.Campaigning)
-	some(c.Founders != 0, "%s", count(c.Founders, "founder"))
-	some(c.Lost != nil, "lost storage at %v", c.Lost)
-	some(c.Changes != nil, "%s of the members", count(len(c.Changes), "change"))
-	some(c.Lease > 0, "leases of %d less %d, clocks %d apart up to %d", c.Lease, c.Drift, c.ClocksApart, c.MaxClock)
-	some(c.Heartbeats, "heartbeats")
-	some(c.LeaderTimeouts, "leader timeouts")
-	some(c.QuorumTimeouts, "quorum timeouts")
-	some(c.Commands > 0, "%s", count(c.Commands, "command"))
-	some(c.Attempts > 1, "%d attempts each", c.Attempts)
-	some(c.Reads > 0, "%s", count(c.Reads, "read"))
-	some(c.Snapshotting != nil, "snapshots at %v", c.Snapshotting)
-	some(c.Transferring != nil, "transfers by %v", c.Transferring)
-	for _, pair := range c.Cut {
-		words = append(words, fmt.Sprintf("nothing between %d and %d", pair[0], pair[1]))
-	}
-	some(len(c.Disks) > 0, "%d disks that are not empty", len(c.Disks))
-	some(c.Crashes == 0, "no crashes")
-	some(c.Crashes > 0 && c.Crashing == nil, "%d crashes of any node", c.Crashes)
-	some(c.Crashes > 0 && c.Crashing != nil, "%d crashes of %v", c.Crashes, c.Crashing)
-	return strings.Join(append(words, c.Network.String()+" network"), ", ")
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t := bounds.Text{bounds.Count(c.Nodes, "node")}
+	t.Addf(c.Phase1 != 0 || c.Phase2 != 0, "quorums of %d and %d", c.Phase1, c.Phase2)
+	t.Addf(true, "rounds to %d", c.MaxRound)
+	t.Nodes("campaigning", c.Campaigning)
+	t.Addf(c.Founders != 0 && c.Founders != c.Nodes, "%s", bounds.Count(c.Founders, "initial voter"))
+	t.Nodes("storage lost at", c.Lost)
+	t.Count(len(c.Changes), "membership change")
+	t.Addf(c.Lease > 0, "lease %d, drift %d, clocks to %d and %d apart", c.Lease, c.Drift, c.MaxClock, c.ClocksApart)
+	t.Addf(c.Heartbeats, "heartbeats")
+	t.Addf(c.LeaderTimeouts, "leader timeouts")
+	t.Addf(c.QuorumTimeouts, "quorum timeouts")
+	t.Count(c.Commands, "command")
+	t.Addf(c.Attempts > 1, "%d attempts each", c.Attempts)
+	t.Count(c.Reads, "read")
+	t.Nodes("reads at", c.Readers)
+	t.Nodes("snapshots at", c.Snapshotting)
+	t.Nodes("transfers by", c.Transferring)
+	t.Addf(c.Cut != nil, "partitioned pairs %v", c.Cut)
+	t.Count(len(c.Disks), "preloaded disk")
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

@@ -1,12 +1,14 @@
 package multipaxostest
 
 import (
-	"flag"
+	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -22,7 +24,7 @@ func Evidence() *evidence.Protocol {
 		Title:    "Multi-Paxos: a replicated log, with flexible quorums",
 		Codec:    multipaxos.Codec{},
 		Packages: []string{"multipaxos", "internal/pending"},
-		Drawn:    func() (*explore.System, error) { return System(broad) },
+		Drawn:    bounds.Bind(System, broad),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -30,10 +32,10 @@ func Evidence() *evidence.Protocol {
 				"MCHighest", "MCStop",
 			},
 		},
-		Explored:  exploredFlags,
+		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: Timing, AskEvery: 2 * time.Millisecond,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: 2 * time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },
 			Runs:       []evidence.Simulation{simulation(40, 2_500), simulation(40, 2_500, "--nodes=5", "--phase2=2"), simulation(6, 1_000, "--joining=3")},
 			Quick:      []evidence.Simulation{simulation(5, 0, "--nodes=1"), simulation(30, 0), simulation(10, 0, "--nodes=5", "--phase2=2"), simulation(2, 0, "--joining=3")},
@@ -43,16 +45,12 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: !m.Deep, Deep: m.Deep,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
 	}
 	for _, m := range reduced {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Deep: m.Deep, CodeOnly: true, Reduced: true, Huge: m.Config.Crashes > 0,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		model := bounds.Model(m.Name, System, m.Config, false, m.Deep)
+		model.CodeOnly, model.Reduced, model.Huge = true, true, m.Config.Crashes > 0
+		p.Models = append(p.Models, model)
 	}
 	return p
 }
@@ -71,42 +69,32 @@ var broad = Config{
 }
 
 // exploredFlags defines the flags of clusters that are searched.
-func exploredFlags(flags *flag.FlagSet) func() (*explore.System, error) {
+func exploredFlags(f *bounds.Flags) bounds.Build {
 	c := &Config{MaxEntries: 1, MaxInflight: 2, MaxReadRounds: 1}
-	flags.IntVar(&c.Nodes, "nodes", 3, "how many nodes there are: 1, 2, 3...")
-	flags.IntVar(&c.Phase1, "phase1", 0, "how many nodes are a quorum of phase 1 (default a majority)")
-	flags.IntVar(&c.Phase2, "phase2", 0, "how many nodes are a quorum of phase 2 (default a majority)")
-	flags.Uint64Var(&c.MaxRound, "max-round", 1, "ballots begin up to this round")
-	flags.IntVar(&c.Commands, "commands", 1, "how many commands clients propose")
-	flags.IntVar(&c.Attempts, "attempts", 1, "how often each command is proposed at most")
-	flags.IntVar(&c.Reads, "reads", 0, "how many reads clients ask for")
-	flags.BoolVar(&c.Heartbeats, "heartbeats", false, "heartbeat timers may fire")
-	flags.BoolVar(&c.LeaderTimeouts, "leader-timeouts", false, "leader timers may fire")
-	flags.IntVar(&c.Crashes, "crashes", 0, "how many crashes there may be in all")
-	evidence.NodesVar(flags, &c.Campaigning, "campaigning", ids(1), "whose election timers may fire")
-	evidence.NodesVar(flags, &c.Snapshotting, "snapshotting", nil, "whose applications take snapshots")
-	evidence.NodesVar(flags, &c.Crashing, "crashing", nil, "which nodes may crash (default all)")
-	evidence.NetworkVar(flags, &c.Network)
-	return func() (*explore.System, error) {
-		if err := evidence.Between("nodes", c.Nodes, 1, evidence.MostNodes); err != nil {
-			return nil, err
-		}
-		return System(*c)
-	}
+	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1")
+	f.Quorums(&c.Phase1, &c.Phase2, &c.Nodes)
+	f.Uint64Var(&c.MaxRound, "max-round", 1, "highest round in which a ballot starts")
+	f.Range(&c.Commands, "commands", 1, 0, 9, "number of commands that clients propose")
+	f.Range(&c.Attempts, "attempts", 1, 0, 1000, "maximum number of times that each command is proposed")
+	f.Range(&c.Reads, "reads", 0, 0, 1000, "number of reads")
+	f.BoolVar(&c.Heartbeats, "heartbeats", false, "let heartbeat timers fire")
+	f.BoolVar(&c.LeaderTimeouts, "leader-timeouts", false, "let followers time out on their leader")
+	f.Nodes(&c.Campaigning, "campaigning", ids(1), "nodes whose election timers may fire (empty: all)")
+	f.Nodes(&c.Snapshotting, "snapshotting", nil, "nodes that take snapshots")
+	f.Crashes(&c.Crashes, &c.Crashing)
+	f.Network(&c.Network)
+	return func() (*explore.System, error) { return System(*c) }
 }
 
 // simulatedFlags defines the flags of clusters that are simulated.
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	nodes := flags.Int("nodes", 3, "how many nodes there are: 1, 2, 3...")
-	phase2 := flags.Int("phase2", 0, "how many nodes are a quorum of phase 2 (default a majority); phase 1 needs all but one less")
-	joining := flags.Int("joining", 0, "how many more nodes there are; with any, the members change at random")
-	clients := flags.Int("clients", 10, "how many clients there are: each asks on and on")
-	keys := flags.Int("keys", 4, "how many keys they write and read")
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	nodes := f.Size(new(int), "nodes", 3, 1, "number of initial members, with IDs from 1")
+	phase2 := f.FlagSet.Int("phase2", 0, "quorum size of phase 2 (default a majority); that of phase 1 is nodes - phase2 + 1")
+	joining := f.FlagSet.Int("joining", 0, "number of additional nodes; with any, the membership changes at random")
+	clients, keys := 10, 4
+	f.Clients(&clients, &keys)
 	return func() (*explore.System, error) {
-		if err := evidence.Between("nodes", *nodes, 1, evidence.MostNodes); err != nil {
-			return nil, err
-		}
-		if err := evidence.Between("joining", *joining, 0, evidence.MostNodes-*nodes); err != nil {
+		if err := errors.Join(evidence.Between("phase2", *phase2, 0, *nodes), evidence.Between("joining", *joining, 0, evidence.MostNodes-*nodes)); err != nil {
 			return nil, err
 		}
 		log, err := Dense(*nodes, *phase2)
@@ -120,7 +108,7 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 				return nil, err
 			}
 		}
-		w.Clients, w.Keys, w.Sessions.Sessions = *clients, *keys, uint64(*clients+*clients/5)
+		w.Clients, w.Keys, w.Sessions.Sessions = clients, keys, uint64(clients+clients/5)
 		return w.System()
 	}
 }
@@ -129,11 +117,8 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 // that all parts of the protocol are used. phase2 is the size of the quorums of
 // phase 2, 0 for a majority.
 func Dense(nodes, phase2 int) (*multipaxos.Protocol, error) {
-	if phase2 == 0 {
-		phase2 = nodes/2 + 1
-	}
-	c := Config{Nodes: nodes}
-	all, err := quorum.Flexible(nodes+1-phase2, phase2, c.nodes()...)
+	phase2 = cmp.Or(phase2, nodes/2+1)
+	all, err := quorum.Flexible(nodes+1-phase2, phase2, bounds.Nodes(1, nodes)...)
 	if err != nil {
 		return nil, fmt.Errorf("multipaxostest: %w", err)
 	}
@@ -152,9 +137,5 @@ const electionTimeout = 200 * time.Millisecond
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	p, err := Dense(1, 1)
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p.Timeout(timer)
+	return bounds.Must(Dense(1, 1)).Timeout(timer)
 }

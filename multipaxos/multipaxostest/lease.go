@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -29,7 +30,7 @@ func leaseIsExclusive(w *explore.World) error {
 		if index, _ := holder.Lease(); index != ghostOf(w).Order.Len() {
 			return fmt.Errorf("node %d has a lease to read at %d, but %d entries are committed", n.ID, index, ghostOf(w).Order.Len())
 		}
-		if someNode(func(o *multipaxos.Node) bool {
+		if props.SomeMachine(func(o *multipaxos.Node) bool {
 			return o.Role() == multipaxos.Leader && o.Roster().Index >= holder.Roster().Index && o.Promised().Compare(holder.Promised()) > 0
 		})(w) {
 			return fmt.Errorf("node %d has a lease, but another node leads in a higher ballot", n.ID)

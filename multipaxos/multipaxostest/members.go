@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -136,14 +137,6 @@ func logHasMoved(w *explore.World) error {
 	return nil
 }
 
-func (m *members) rosterValues() value.Value {
-	all := make([]value.Value, len(m.rosters))
-	for i, r := range m.rosters {
-		all[i] = roster(r)
-	}
-	return value.Set(all...)
-}
-
 func (m *members) changeValues() value.Value {
 	all := slices.Repeat([]value.Value{value.Set()}, len(m.config.Changes))
 	for i, told := range m.told {
@@ -155,20 +148,11 @@ func (m *members) changeValues() value.Value {
 func changeNumber(id machine.RequestID) value.Value { return value.Number(id % changeIDs) }
 
 func roster(r *multipaxos.Roster) value.Value {
-	numbers := func(members []replog.Member) value.Value {
-		var all []machine.NodeID
-		for _, m := range members {
-			all = append(all, m.ID)
-		}
-		return value.Numbers(all)
-	}
-	var seats []value.Value
-	for _, s := range r.Seats {
-		seats = append(seats, value.Tuple(value.Number(s.ID), value.Number(s.Life)))
-	}
+	id := func(m replog.Member) value.Value { return value.Number(m.ID) }
+	seat := func(s multipaxos.Seat) value.Value { return value.Tuple(value.Number(s.ID), value.Number(s.Life)) }
 	return value.RecordOf("index", value.Number(r.Index), "follows", value.Number(r.Follows), "voters", value.Numbers(r.Nodes().Members()),
-		"members", numbers(r.Members), "outgoing", numbers(r.Outgoing), "phase2", value.Int(int64(r.Phase2)),
-		"seats", value.Set(seats...), "retired", value.Numbers(r.Retired))
+		"members", specmap.Set(r.Members, id), "outgoing", specmap.Set(r.Outgoing, id), "phase2", value.Int(int64(r.Phase2)),
+		"seats", specmap.Set(r.Seats, seat), "retired", value.Numbers(r.Retired))
 }
 
 var noRoster = roster(&multipaxos.Roster{})

@@ -2,61 +2,32 @@ package multipaxostest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// unsynced returns the batches in flight, oldest first.
-func (c *Config) unsynced(n *explore.Node) value.Value {
-	batches := make([]value.Value, len(n.Unsynced))
-	for i := range n.Unsynced {
-		b := &n.Unsynced[i]
-		records, sends := make([]value.Value, len(b.Records)), make([]value.Value, len(b.Sends))
-		for k, r := range b.Records {
-			records[k] = c.record(r)
-		}
-		for k, s := range b.Sends {
-			sends[k] = c.message(explore.Envelope{From: n.ID, To: s.To, Message: s.Message})
-		}
-		batches[i] = value.RecordOf("records", value.Tuple(records...), "sends", value.Set(sends...))
-	}
-	return value.Tuple(batches...)
-}
-
 func (c *Config) record(r machine.Record) value.Value {
-	kind := func(name string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"kind", value.String(name)}, more...)...)
-	}
 	switch r := r.(type) {
 	case multipaxos.Promised:
-		return kind("promised", "ballot", c.ballot(r.Ballot), "chosen", value.Number(r.Chosen))
+		return specmap.Kind("promised", "ballot", c.ballot(r.Ballot), "chosen", value.Number(r.Chosen))
 	case multipaxos.Voted:
-		return kind("voted", "ballot", c.ballot(r.Ballot), "first", value.Number(r.First), "entries", c.entries(r.Entries), "chosen", value.Number(r.Chosen))
+		return specmap.Kind("voted", "ballot", c.ballot(r.Ballot), "first", value.Number(r.First), "entries", c.entries(r.Entries), "chosen", value.Number(r.Chosen))
 	case multipaxos.Compact:
-		return kind("compact", "snapshot", snapshot(r.Snapshot), "base", value.Number(r.Base))
+		return specmap.Kind("compact", "snapshot", snapshot(r.Snapshot), "base", value.Number(r.Base))
 	case multipaxos.Chunk:
-		return kind("chunk", "snapshot", snapshot(r.Snapshot), "offset", value.Number(r.Offset))
+		return specmap.Kind("chunk", "snapshot", snapshot(r.Snapshot), "offset", value.Number(r.Offset))
 	case multipaxos.Install:
-		return kind("install", "snapshot", snapshot(r.Snapshot), "roster", encodedRoster(r.Roster))
+		return specmap.Kind("install", "snapshot", snapshot(r.Snapshot), "roster", encodedRoster(r.Roster))
 	case multipaxos.Joined:
-		return kind("joined", "life", value.Number(r.Life))
+		return specmap.Kind("joined", "life", value.Number(r.Life))
 	}
 	panic("multipaxostest: an unknown record, " + r.String())
 }
 
-func (c *Config) messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = c.message(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func (c *Config) message(e explore.Envelope) value.Value {
-	message := func(name string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"type", value.String(name), "from", value.Number(e.From), "to", value.Number(e.To)}, more...)...)
-	}
+	message := specmap.Envelope(e)
 	switch m := e.Message.(type) {
 	case multipaxos.Canvass:
 		return message("canvass", "ballot", c.ballot(m.Ballot), "chosen", value.Number(m.Chosen), "last", value.Number(m.Last))

@@ -1,6 +1,8 @@
 package multipaxostest
 
 import (
+	"cmp"
+
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
@@ -19,16 +21,7 @@ type Model struct {
 }
 
 func modelOf(name string, c Config) Model {
-	c.Name = name
-	if c.MaxEntries == 0 {
-		c.MaxEntries = 1
-	}
-	if c.MaxInflight == 0 {
-		c.MaxInflight = 2
-	}
-	if c.MaxReadRounds == 0 {
-		c.MaxReadRounds = 1
-	}
+	c.Name, c.MaxEntries, c.MaxInflight, c.MaxReadRounds = name, cmp.Or(c.MaxEntries, 1), cmp.Or(c.MaxInflight, 2), cmp.Or(c.MaxReadRounds, 1)
 	return Model{Name: name, Config: c}
 }
 

@@ -3,8 +3,8 @@ package multipaxostest
 import (
 	"slices"
 
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -26,7 +26,7 @@ var (
 // planted returns bugs, at least one for each property.
 func planted() []evidence.Planted {
 	bug := func(name, property string, c Config, bug evidence.Disguise) evidence.Planted {
-		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) { return System(c) }}
+		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, c)}
 	}
 	return []evidence.Planted{
 		bug("chosen-entries-are-left-out", logtest.LogOrder, command, evidence.OnApply(func(c multipaxos.ApplyEntries) machine.Command {

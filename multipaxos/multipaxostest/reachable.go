@@ -1,10 +1,10 @@
 package multipaxostest
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -37,7 +37,7 @@ const (
 )
 
 var situations = map[Situation]func(w *explore.World) bool{
-	GapSeen: someNode(func(n *multipaxos.Node) bool {
+	GapSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return slices.ContainsFunc(votesOf(n.Base(), n.Votes()), func(v vote) bool { return v.ballot == paxos.Ballot{} })
 	}),
 	NoOpSeen: func(w *explore.World) bool {
@@ -49,7 +49,7 @@ var situations = map[Situation]func(w *explore.World) bool{
 		}
 		return false
 	},
-	TakenOverSeen: someNode(func(n *multipaxos.Node) bool {
+	TakenOverSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return n.Role() == multipaxos.Leader && slices.ContainsFunc(votesOf(n.Base(), n.Votes()), func(v vote) bool {
 			return v.entry.Ballot.Proposer != n.ID() && !v.entry.IsNoOp()
 		})
@@ -84,15 +84,15 @@ var situations = map[Situation]func(w *explore.World) bool{
 		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { h := storageOf(n).Snapshot().Handle; return h != 0 && h != uint64(n.ID) })
 	},
 	ChangedSeen:     func(w *explore.World) bool { return slices.Contains(ghostOf(w).told, replog.Done.String()) },
-	RemovedSeen:     someNode(func(n *multipaxos.Node) bool { return n.Membership().Removed }),
-	JoinerLeadsSeen: someNode(func(n *multipaxos.Node) bool { return n.Role() == multipaxos.Leader && n.Life() != 0 }),
-	SeatedSeen: someNode(func(n *multipaxos.Node) bool {
+	RemovedSeen:     props.SomeMachine(func(n *multipaxos.Node) bool { return n.Membership().Removed }),
+	JoinerLeadsSeen: props.SomeMachine(func(n *multipaxos.Node) bool { return n.Role() == multipaxos.Leader && n.Life() != 0 }),
+	SeatedSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return slices.ContainsFunc(n.Roster().Seats, func(s multipaxos.Seat) bool { return s.Life != 0 })
 	}),
-	StoppedSeen: someNode(func(n *multipaxos.Node) bool { return n.Stop() != 0 && n.Last() > n.Stop() }),
+	StoppedSeen: props.SomeMachine(func(n *multipaxos.Node) bool { return n.Stop() != 0 && n.Last() > n.Stop() }),
 	LeaseSeen:   func(w *explore.World) bool { return slices.ContainsFunc(w.Nodes, hasLease) },
 	MoreSeen:    someMessage(func(m multipaxos.Promise) bool { return m.More }),
-	InheritedSeen: someNode(func(n *multipaxos.Node) bool {
+	InheritedSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return n.Role() == multipaxos.Leader && slices.ContainsFunc(votesOf(n.Base(), n.Votes())[:n.Chosen()-n.Base()], func(v vote) bool {
 			return v.ballot == n.Promised() && v.entry.Ballot.Proposer != n.ID() && !v.entry.IsNoOp() && !v.entry.IsRoster()
 		})
@@ -103,27 +103,14 @@ var situations = map[Situation]func(w *explore.World) bool{
 			return len(r.Answers) > 0 && r.From > 0 && g.rosterOf(r.From+1).Index == r.From
 		})
 	},
-	SteppedDownSeen: someNode(func(n *multipaxos.Node) bool {
+	SteppedDownSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return n.Role() == multipaxos.Follower && n.Promised().Proposer == n.ID() && len(n.Votes()) > 0
 	}),
 }
 
-func someNode(is func(n *multipaxos.Node) bool) func(w *explore.World) bool {
-	return func(w *explore.World) bool {
-		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return n.Up() && is(nodeOf(n)) })
-	}
-}
-
 func someMessage[M any](is func(m M) bool) func(w *explore.World) bool {
 	return func(w *explore.World) bool {
-		for _, inbox := range w.Inboxes {
-			for i := range inbox.Len() {
-				if m, ok := inbox.At(i).Message.(M); ok && is(m) {
-					return true
-				}
-			}
-		}
-		return false
+		return props.SomeMessage(w.Inboxes, func(_ explore.Envelope, m M) bool { return is(m) })
 	}
 }
 
@@ -131,18 +118,9 @@ func someMessage[M any](is func(m M) bool) func(w *explore.World) bool {
 // were not seen, the safety properties would say little.
 func reachability(c *Config) []explore.Property {
 	var all []explore.Property
-	add := func(name string, is func(w *explore.World) bool) {
-		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if !is(w) {
-				return errors.New("not in this world")
-			}
-			return nil
-		}})
-	}
-	add("a node leads", someNode(func(n *multipaxos.Node) bool { return n.Role() == multipaxos.Leader }))
-	for _, s := range slices.Compact(slices.Sorted(slices.Values(c.Reaches))) {
-		add(string(s), situations[s])
-	}
+	add := func(name string, is func(w *explore.World) bool) { all = append(all, props.Goal(name, is)) }
+	add("a node leads", props.SomeMachine(func(n *multipaxos.Node) bool { return n.Role() == multipaxos.Leader }))
+	all = append(all, props.Goals(situations, slices.Compact(slices.Sorted(slices.Values(c.Reaches))))...)
 	if c.Commands > 0 {
 		add("a client is told that its command is applied", func(w *explore.World) bool { return ghostOf(w).Asked.Told(logtest.ToldApplied) })
 	}

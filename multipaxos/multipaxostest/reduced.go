@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 )
@@ -44,10 +45,10 @@ func (c *Config) reducible() *explore.Reducible {
 		return r
 	}
 	r.Symmetric = explore.Alike(c.nodes(), func(id machine.NodeID) string {
-		if among(c.Campaigning, id) || slices.Contains(c.Snapshotting, id) {
+		if bounds.Among(c.Campaigning, id) || slices.Contains(c.Snapshotting, id) {
 			return fmt.Sprint(id)
 		}
-		return fmt.Sprint(among(c.Readers, id), among(c.Crashing, id))
+		return fmt.Sprint(bounds.Among(c.Readers, id), bounds.Among(c.Crashing, id))
 	})
 	return r
 }

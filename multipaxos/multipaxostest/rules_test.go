@@ -1,16 +1,13 @@
 package multipaxostest
 
 import (
-	"slices"
 	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
-	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/rules"
 )
 
@@ -38,22 +35,10 @@ func TestCodeFollowsRules(t *testing.T) {
 }
 
 func TestRulesRejectInjectedBugs(t *testing.T) {
-	for name, want := range map[string]string{
+	evidencetest.RulesReject(t, Evidence(), map[string]string{
 		"chosen-entries-are-left-out":            "s = known[n] + 1 is false",
 		"an-entry-is-changed-on-its-way":         "Vote(2, 101, 1, ",
 		"votes-are-told-before-they-are-durable": "Learn(1, 1, ",
 		"followers-miss-rosters":                 "Vote(2, 101, 1, ",
-	} {
-		t.Run(name, func(t *testing.T) {
-			bugs := planted()
-			s, err := bugs[slices.IndexFunc(bugs, func(b evidence.Planted) bool { return b.Name == name })].System(true)
-			require.NoError(t, err)
-			s.Monitor, err = provedRules()[0].Monitor(s)
-			require.NoError(t, err)
-			r, err := exhaustive.CheckMonitor(t.Context(), s, exhaustive.Options{})
-			require.NoError(t, err)
-			require.NotNil(t, r.Violation)
-			require.ErrorContains(t, r.Violation, want)
-		})
-	}
+	})
 }

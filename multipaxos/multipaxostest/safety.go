@@ -1,10 +1,10 @@
 package multipaxostest
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
@@ -40,10 +40,7 @@ func always(name string, holds func(w *explore.World) error) explore.Property {
 func safety() []explore.Property {
 	return []explore.Property{
 		always(logtest.LogOrder, func(w *explore.World) error {
-			if wrong := ghostOf(w).Order.Wrong; wrong != "" {
-				return errors.New(wrong)
-			}
-			return nil
+			return props.Failure(ghostOf(w).Order.Wrong)
 		}),
 		always(OneEntryABallot, oneEntryABallot),
 		always(CommittedIsFound, committedIsFound),

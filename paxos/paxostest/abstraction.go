@@ -2,6 +2,7 @@ package paxostest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -14,13 +15,13 @@ func (c *Config) abstraction() *explore.Abstraction {
 		Spec: "Synod",
 		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
 			if storage, ok := n.Durable.(*paxos.ProposerStorage); ok {
-				return value.Tuple(value.Bool(n.Up()), c.proposer(n, storage), value.Number(storage.Round()), c.messages(inbox))
+				return value.Tuple(value.Bool(n.Up()), c.proposer(n, storage), value.Number(storage.Round()), specmap.Inbox(inbox, c.message))
 			}
-			return value.Tuple(value.Bool(n.Up()), statesOf(n, c.storage), value.Int(0), c.messages(inbox))
+			return value.Tuple(value.Bool(n.Up()), statesOf(n, c.storage), value.Int(0), specmap.Inbox(inbox, c.message))
 		},
 		Ghost: func(g explore.Ghost, crashes int) value.Value {
 			ghost := g.(*Ghost)
-			return value.Tuple(clients(ghost), rejoined(ghost), value.Int(int64(crashes)))
+			return value.Tuple(clients(ghost), specmap.Where(ghost.Rejoined, func(is bool) bool { return is }), value.Int(int64(crashes)))
 		},
 		Join: c.join,
 	}
@@ -70,38 +71,28 @@ func (c *Config) proposer(n *explore.Node, storage *paxos.ProposerStorage) value
 }
 
 // statesOf returns what the storage of an acceptor holds, and will hold after each
-// record in flight.
-func statesOf(n *explore.Node, of func(*paxos.AcceptorStorage) value.Value) value.Value {
+// record in flight. more means that the next record is in the same batch.
+func statesOf(n *explore.Node, of func(s *paxos.AcceptorStorage, more bool) value.Value) value.Value {
 	storage := storageOf(n)
-	states := []value.Value{of(storage)}
+	states := []value.Value{of(storage, false)}
 	for _, batch := range n.Unsynced {
-		for _, r := range batch.Records {
+		for i, r := range batch.Records {
 			storage = storage.Clone().(*paxos.AcceptorStorage)
 			if err := storage.Add(r); err != nil {
 				return value.String(err.Error()) // no state of the specification
 			}
-			states = append(states, of(storage))
+			states = append(states, of(storage, i < len(batch.Records)-1))
 		}
 	}
 	return value.Tuple(states...)
 }
 
-func (c *Config) storage(s *paxos.AcceptorStorage) value.Value {
+func (c *Config) storage(s *paxos.AcceptorStorage, _ bool) value.Value {
 	return value.RecordOf("standing", value.String(s.Standing().String()), "promised", c.ballot(s.Promised()), "vote", c.vote(s.Vote()))
 }
 
-func (c *Config) messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = c.message(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func (c *Config) message(e explore.Envelope) value.Value {
-	message := func(name string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"type", value.String(name), "from", value.Number(e.From), "to", value.Number(e.To)}, more...)...)
-	}
+	message := specmap.Envelope(e)
 	switch m := e.Message.(type) {
 	case paxos.Prepare:
 		return message("prepare", "bal", c.ballot(m.Ballot))
@@ -135,21 +126,9 @@ func (c *Config) vote(v paxos.Vote) value.Value {
 }
 
 func clients(g *Ghost) value.Value {
-	all := make([]value.Value, len(g.Clients))
-	for k, c := range g.Clients {
-		all[k] = value.RecordOf("asked", value.Bool(c.Asked), "waiting", value.Bool(c.Waiting), "told", valueNumber(c.Told))
-	}
-	return value.Tuple(all...)
-}
-
-func rejoined(g *Ghost) value.Value {
-	var all []value.Value
-	for i, is := range g.Rejoined {
-		if is {
-			all = append(all, value.Int(int64(i+1)))
-		}
-	}
-	return value.Set(all...)
+	return specmap.Tuple(g.Clients, func(c Client) value.Value {
+		return value.RecordOf("asked", value.Bool(c.Asked), "waiting", value.Bool(c.Waiting), "told", valueNumber(c.Told))
+	})
 }
 
 // valueNumber returns the number of the client that proposes a value, or 0.

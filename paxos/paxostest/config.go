@@ -1,11 +1,11 @@
 package paxostest
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -41,18 +41,14 @@ type Config struct {
 // System returns the system to explore, or an error that says what is wrong with
 // the configuration.
 func System(c Config) (*explore.System, error) {
-	if c.Name == "" {
-		c.Name = "paxos"
-	}
+	c.Name = cmp.Or(c.Name, "paxos")
 	protocol, err := c.protocol()
-	if err == nil {
-		err = c.check()
-	}
-	if err != nil {
+	if err = cmp.Or(err, c.check()); err != nil {
 		return nil, fmt.Errorf("paxostest: %s: %w", c.Name, err)
 	}
 	s := &explore.System{
 		Name:     c.Name,
+		Bounds:   c,
 		Protocol: founded{protocol},
 		Nodes:    append(c.acceptors(), c.proposers()...),
 		Network:  c.Network,
@@ -76,29 +72,16 @@ func System(c Config) (*explore.System, error) {
 }
 
 func (c *Config) check() error {
-	if c.Clients < 1 {
-		return fmt.Errorf("there are %d clients, expected 1 or more", c.Clients)
-	}
-	for _, id := range c.Losing {
-		if !slices.Contains(c.acceptors(), id) {
-			return fmt.Errorf("node %d is to lose its disk, expected one of the acceptors %v", id, c.acceptors())
-		}
-	}
-	for _, id := range c.Crashing {
-		if !slices.Contains(append(c.acceptors(), c.proposers()...), id) {
-			return fmt.Errorf("node %d is to crash, but is not there", id)
-		}
-	}
-	return nil
+	var wrong bounds.Problems
+	wrong.Require(c.Clients > 0, "there are %d clients, expected 1 or more", c.Clients)
+	wrong.Within(c.acceptors(), "Losing", c.Losing...)
+	wrong.Within(bounds.Nodes(1, c.Acceptors+c.Proposers), "Crashing", c.Crashing...)
+	return wrong.Err()
 }
 
 func (c *Config) protocol() (*paxos.Protocol, error) {
-	if c.Phase1 == 0 {
-		c.Phase1 = c.Acceptors/2 + 1
-	}
-	if c.Phase2 == 0 {
-		c.Phase2 = c.Acceptors/2 + 1
-	}
+	majority := c.Acceptors/2 + 1
+	c.Phase1, c.Phase2 = cmp.Or(c.Phase1, majority), cmp.Or(c.Phase2, majority)
 	acceptors, err := quorum.Flexible(c.Phase1, c.Phase2, c.acceptors()...)
 	if err != nil {
 		return nil, err
@@ -106,15 +89,9 @@ func (c *Config) protocol() (*paxos.Protocol, error) {
 	return paxos.New(paxos.Config{Acceptors: acceptors, Proposers: c.proposers()})
 }
 
-func (c *Config) acceptors() []machine.NodeID { return numbered(1, c.Acceptors) }
-func (c *Config) proposers() []machine.NodeID { return numbered(c.Acceptors+1, c.Proposers) }
-
-func numbered(first, n int) []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, n))
-	for i := range ids {
-		ids[i] = machine.NodeID(first + i)
-	}
-	return ids
+func (c *Config) acceptors() []machine.NodeID { return bounds.Nodes(1, c.Acceptors) }
+func (c *Config) proposers() []machine.NodeID {
+	return bounds.Nodes(machine.NodeID(c.Acceptors+1), c.Proposers)
 }
 
 // guard lets no ballot begin in a round beyond the limit.
@@ -148,37 +125,11 @@ func newMember(storage machine.Durable) machine.Durable {
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{count(c.Acceptors, "acceptor")}
-	if c.Phase1 != 0 || c.Phase2 != 0 {
-		words = append(words, fmt.Sprintf("quorums of %d and %d", c.Phase1, c.Phase2))
-	}
-	words = append(words, count(c.Proposers, "proposer"), count(c.Clients, "client"))
-	if c.Rounds > 0 {
-		words = append(words, count(int(c.Rounds), "round"))
-	}
-	for _, id := range c.Losing {
-		words = append(words, fmt.Sprintf("acceptor %d may lose its disk", id))
-	}
-	return strings.Join(append(words, c.faults(), c.Network.String()+" network"), ", ")
-}
-
-func (c *Config) faults() string {
-	who := "any node"
-	if c.Crashing != nil {
-		who = fmt.Sprint(c.Crashing)
-	}
-	if c.Crashes == 0 {
-		return "no crashes"
-	}
-	return count(c.Crashes, "crash") + " of " + who
-}
-
-func count(n int, what string) string {
-	switch {
-	case n == 1:
-		return "1 " + what
-	case what == "crash":
-		what = "crashe"
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t := bounds.Text{bounds.Count(c.Acceptors, "acceptor")}
+	t.Addf(c.Phase1 != 0 || c.Phase2 != 0, "quorums of %d and %d", c.Phase1, c.Phase2)
+	t.Count(c.Proposers, "proposer")
+	t.Count(c.Clients, "client")
+	t.Count(int(c.Rounds), "round")
+	t.Nodes("disk loss at", c.Losing)
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

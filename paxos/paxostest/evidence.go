@@ -1,7 +1,6 @@
 package paxostest
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/group/processes"
@@ -25,7 +25,7 @@ func Evidence() *evidence.Protocol {
 		Title:    "Paxos: one decision with flexible quorums, and a register",
 		Packages: []string{"paxos", "paxos/register", "quorum"},
 		Codec:    register.Codec{},
-		Drawn:    func() (*explore.System, error) { return System(Workload(3, 2, 3)) },
+		Drawn:    bounds.Bind(System, Workload(3, 2, 3)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -33,10 +33,10 @@ func Evidence() *evidence.Protocol {
 				"MCRegisterTwoMoves", "MCRegisterGrows", "MCRegisterBehind", "MCRegisterLateJoin",
 			},
 		},
-		Explored:  exploredFlags,
+		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 300, Deep: 100_000}, Events: evidence.Amount{Default: 200, Deep: 200}}, moving("--register"), moving("--register", "--deleters=1"),
 			},
@@ -55,16 +55,13 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Name, Bounds: m.Config.String(), Quick: !m.Deep, Deep: m.Deep, CodeOnly: m.CodeOnly,
-			System: func() (*explore.System, error) { return System(m.Config) },
-		})
+		model := bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep)
+		model.CodeOnly = m.CodeOnly
+		p.Models = append(p.Models, model)
 	}
 	for _, name := range slices.Sorted(maps.Keys(Registers)) {
 		deep := slices.Contains(deepRegisters, name)
-		p.Models = append(p.Models, evidence.Model{
-			Name: name, Bounds: Registers[name].String(), Quick: !deep, Deep: deep, System: func() (*explore.System, error) { return Register(Registers[name]) },
-		})
+		p.Models = append(p.Models, bounds.Model(name, Register, Registers[name], !deep, deep))
 	}
 	return p
 }
@@ -75,60 +72,40 @@ func moving(flags ...string) evidence.Simulation {
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(flags *flag.FlagSet) func() (*explore.System, error) {
+func exploredFlags(f *bounds.Flags) bounds.Build {
 	c := &Config{}
-	flags.IntVar(&c.Acceptors, "acceptors", 2, "how many acceptors there are: nodes 1, 2, 3...")
-	flags.IntVar(&c.Phase1, "phase1", 0, "how many acceptors are a quorum of phase 1 (default a majority)")
-	flags.IntVar(&c.Phase2, "phase2", 0, "how many acceptors are a quorum of phase 2 (default a majority)")
-	flags.IntVar(&c.Proposers, "proposers", 2, "how many proposers there are, each with one client: the nodes after the acceptors")
-	flags.Uint64Var(&c.Rounds, "rounds", 1, "the last round of ballots")
-	flags.IntVar(&c.Crashes, "crashes", 0, "how many crashes there may be in all")
-	evidence.NodesVar(flags, &c.Crashing, "crashing", nil, "which nodes may crash (default all)")
-	evidence.NodesVar(flags, &c.Losing, "losing", nil, "which acceptors may lose their disk, each once")
-	evidence.NetworkVar(flags, &c.Network)
+	f.Size(&c.Acceptors, "acceptors", 2, 1, "number of acceptors, with IDs from 1")
+	f.Range(&c.Proposers, "proposers", 2, 1, evidence.MostNodes, "number of proposers, each with one client; their IDs follow the acceptors'")
+	f.Cluster = func() []machine.NodeID { return bounds.Nodes(1, c.Acceptors+c.Proposers) }
+	f.Quorums(&c.Phase1, &c.Phase2, &c.Acceptors)
+	f.Uint64Var(&c.Rounds, "rounds", 1, "highest round of a ballot")
+	f.Crashes(&c.Crashes, &c.Crashing)
+	evidence.NodesVar(f.FlagSet, &c.Losing, "losing", nil, "acceptors that may lose their disk once")
+	f.Network(&c.Network)
+	f.Check(func(wrong *bounds.Problems) {
+		wrong.Require(c.Rounds > 0, "--rounds 0: expected 1 or more")
+		wrong.Within(c.acceptors(), "--losing", c.Losing...)
+	})
 	return func() (*explore.System, error) {
-		if c.Rounds < 1 {
-			return nil, fmt.Errorf("--rounds %d: expected 1 or more", c.Rounds)
-		}
-		if err := sizes(c.Acceptors, c.Proposers); err != nil {
-			return nil, err
-		}
 		c.Clients = c.Proposers
 		return System(*c)
 	}
 }
 
-func sizes(acceptors, proposers int) error {
-	if err := evidence.Between("acceptors", acceptors, 1, evidence.MostNodes); err != nil {
-		return err
-	}
-	return evidence.Between("proposers", proposers, 1, evidence.MostNodes)
-}
-
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	acceptors := flags.Int("acceptors", 5, "how many acceptors there are")
-	proposers := flags.Int("proposers", 3, "how many proposers there are")
-	clients := flags.Int("clients", 6, "how many clients there are, each with a value of its own")
-	moves := flags.Bool("register", false, "simulate a register that moves among five nodes, and not one decision")
-	deleters := flags.Int("deleters", 0, "how many clients of that register delete it")
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	acceptors := f.Int("acceptors", 5, 1, evidence.MostNodes, "number of acceptors")
+	proposers := f.Int("proposers", 3, 1, evidence.MostNodes, "number of proposers")
+	clients := f.Int("clients", 6, 1, 1_000, "number of clients, each with its own value")
+	register := f.Bool("register", false, "simulate a register that moves among five nodes, instead of a single decision")
+	deleters := f.Int("deleters", 0, 0, Moving().Nodes, "with --register, number of clients that delete the register")
 	return func() (*explore.System, error) {
-		if c := Moving(); *moves {
+		if c := Moving(); *register {
 			c.Deleters = *deleters
-			if err := evidence.Between("deleters", c.Deleters, 0, c.Nodes); err != nil {
-				return nil, err
-			}
 			return Register(c)
 		}
 		if *deleters != 0 {
-			return nil, fmt.Errorf("--deleters %d: expected --register with it", *deleters)
-		}
-		if err := sizes(*acceptors, *proposers); err != nil {
-			return nil, err
-		}
-		const mostClients = 1_000
-		if err := evidence.Between("clients", *clients, 1, mostClients); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("--deleters %d: add --register", *deleters)
 		}
 		return System(Workload(*acceptors, *proposers, *clients))
 	}
@@ -139,22 +116,14 @@ func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
 func Workload(acceptors, proposers, clients int) Config {
 	return Config{
 		Acceptors: acceptors, Proposers: proposers, Clients: clients,
-		Losing: numbered(1, (acceptors-1)/2), Crashes: 1, // in simulations, walk.Options limits the crashes
+		Losing: bounds.Nodes(1, (acceptors-1)/2), Crashes: 1, // in simulations, walk.Options limits the crashes
 	}
 }
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	one, err := quorum.Majority(1)
-	if err != nil {
-		panic(err) // one node is a majority
-	}
-	p, err := paxos.New(paxos.Config{Acceptors: one, Proposers: []machine.NodeID{2}})
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p.Timeout(timer)
+	return bounds.Must(paxos.New(paxos.Config{Acceptors: bounds.Must(quorum.Majority(1)), Proposers: []machine.NodeID{2}})).Timeout(timer)
 }
 
 // AskEvery is the mean time between requests in simulations of a Workload.

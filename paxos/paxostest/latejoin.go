@@ -2,6 +2,7 @@ package paxostest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -11,12 +12,7 @@ import (
 // joins late. In each, only the memory of a node tells of the deletion.
 func ofLateJoins(late machine.NodeID) []explore.Property {
 	goal := func(name string, reached func(w *explore.World, n *explore.Node) bool) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if n := w.Nodes[late-1]; !n.Up() || !reached(w, n) {
-				return errNotHere
-			}
-			return nil
-		}}
+		return props.Goal(name, func(w *explore.World) bool { return w.Nodes[late-1].Up() && reached(w, w.Nodes[late-1]) })
 	}
 	return []explore.Property{
 		goal("a node knows of a deletion before it joins", func(w *explore.World, n *explore.Node) bool {

@@ -1,6 +1,7 @@
 package paxostest
 
 import (
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -69,7 +70,7 @@ var Registers = map[string]RegisterConfig{
 	},
 	"MCRegisterBehind": {
 		Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Changers: nodeOne, Rounds: 1, Apart: []machine.NodeID{1, 3}, OneByOne: true, Patient: true,
-		Moves: map[machine.NodeID][]quorum.System{3: {valid(quorum.Weighted(2, 2, quorum.Member{ID: 1, Weight: 1}, quorum.Member{ID: 3, Weight: 2}))}},
+		Moves: map[machine.NodeID][]quorum.System{3: {bounds.Must(quorum.Weighted(2, 2, quorum.Member{ID: 1, Weight: 1}, quorum.Member{ID: 3, Weight: 2}))}},
 	},
 }
 

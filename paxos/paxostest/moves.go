@@ -2,8 +2,11 @@ package paxostest
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -23,7 +26,7 @@ const (
 // whose clients all ask for other nodes, twice.
 func Moving() RegisterConfig {
 	c := RegisterConfig{Nodes: 5, Spares: 2, Phase1: 2, Phase2: 2, Changes: 4, Reads: 4, Crashes: 1, Remembers: true, Moves: map[machine.NodeID][]quorum.System{}}
-	for _, id := range numbered(1, c.Nodes) {
+	for _, id := range bounds.Nodes(1, c.Nodes) {
 		after := func(n machine.NodeID) machine.NodeID { return (id+n-1)%5 + 1 }
 		c.Moves[id] = []quorum.System{flexible(2, 2, id, after(2), after(3)), flexible(3, 2, id, after(1), after(2), after(4))}
 	}
@@ -31,14 +34,7 @@ func Moving() RegisterConfig {
 }
 
 func flexible(phase1, phase2 int, nodes ...machine.NodeID) quorum.System {
-	return valid(quorum.Flexible(phase1, phase2, nodes...))
-}
-
-func valid(s quorum.System, err error) quorum.System {
-	if err != nil {
-		panic(err) // the quorums of this package meet
-	}
-	return s
+	return bounds.Must(quorum.Flexible(phase1, phase2, nodes...))
 }
 
 // ofMoves returns the properties of a register that moves.
@@ -46,14 +42,12 @@ func ofMoves() []explore.Property {
 	return []explore.Property{
 		{Name: NodesAgree, Holds: nodesAgree},
 		{Name: LeftLast, Holds: leftLast},
-		{Name: "a ballot is accepted after a move", Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			for _, n := range w.Nodes {
-				if b := storageOf(n).Vote().Ballot; register.EpochOf(b) > 0 && b.Proposer != 0 {
-					return nil
-				}
-			}
-			return errNotHere
-		}},
+		props.Goal("a ballot is accepted after a move", func(w *explore.World) bool {
+			return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool {
+				b := storageOf(n).Vote().Ballot
+				return register.EpochOf(b) > 0 && b.Proposer != 0
+			})
+		}),
 	}
 }
 

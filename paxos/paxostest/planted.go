@@ -3,6 +3,7 @@ package paxostest
 import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -15,7 +16,7 @@ func planted() []evidence.Planted {
 	crash.Crashes, loss.Losing = 1, []machine.NodeID{1}
 	restart := Config{Acceptors: 1, Proposers: 1, Clients: 2, Rounds: 1, Crashes: 1}
 	bug := func(name, property string, sound Config, bug evidence.Disguise) evidence.Planted {
-		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) { return System(sound) }}
+		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, sound)}
 	}
 	return []evidence.Planted{
 		bug("a-proposer-ignores-the-votes-that-it-is-told", Agreement, two, evidence.OnReceive(func(m paxos.Promise) paxos.Promise {
@@ -27,14 +28,10 @@ func planted() []evidence.Planted {
 		bug("votes-are-told-before-they-are-durable", DecisionIsKept, crash, evidence.Hasty[paxos.Accepted]()),
 		bug("promises-are-told-before-they-are-durable", PromiseIsDurable, two, evidence.Hasty[paxos.Promise]()),
 		bug("ballots-begin-before-their-round-is-durable", OneValueABallot, restart, evidence.Hasty[paxos.Prepare]()),
-		bug("answers-name-no-request", AnswersFit, two, onOutput(func(out *machine.Output) {
-			for i := range out.Replies {
-				out.Replies[i].ID = 0
-			}
-		})),
-		bug("clients-are-not-told", ClientsAreTold, two, onOutput(func(out *machine.Output) { out.Replies = nil })),
+		bug("answers-name-no-request", AnswersFit, two, evidence.AnonymousReplies()),
+		bug("clients-are-not-told", ClientsAreTold, two, evidence.OnOutput(func(out *machine.Output) { out.Replies = nil })),
 		{
-			Name: "a-register-forgets-what-it-is-told", Property: Linearizability, Sound: func() (*explore.System, error) { return Register(Registers["MCRegisterOneVote"]) },
+			Name: "a-register-forgets-what-it-is-told", Property: Linearizability, Sound: bounds.Bind(Register, Registers["MCRegisterOneVote"]),
 			Bug: evidence.OnReceive(func(m paxos.Promise) paxos.Promise { return paxos.Promise{Ballot: m.Ballot} }),
 		},
 		{
@@ -43,7 +40,7 @@ func planted() []evidence.Planted {
 		},
 		{
 			Name: "a-node-leaves-as-soon-as-it-hears-of-a-move", Property: LeftLast, Sound: twoMoves,
-			Bug: onOutput(func(out *machine.Output) {
+			Bug: evidence.OnOutput(func(out *machine.Output) {
 				for i := range out.Sends {
 					if m, is := out.Sends[i].Message.(paxos.Accept); is {
 						out.Sends[i].Message = register.Referral{Cell: m.Value}
@@ -59,8 +56,4 @@ func twoMoves() (*explore.System, error) {
 	c := Registers["MCRegisterTwoMoves"]
 	c.Changes, c.Deleters = 0, 0
 	return Register(c)
-}
-
-func onOutput(change func(out *machine.Output)) evidence.Disguise {
-	return evidence.Disguise{Out: func(_ machine.NodeID, _ machine.Input, out *machine.Output) { change(out) }}
 }

@@ -33,3 +33,14 @@ func TestPropertiesFindPlantedBugs(t *testing.T) {
 }
 
 func BenchmarkRefinement(b *testing.B) { evidencetest.Speed(b, Evidence(), "MCLostDisk") }
+
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
+
+func TestRulesRejectInjectedBugs(t *testing.T) {
+	evidencetest.RulesReject(t, Evidence(), map[string]string{
+		"a-proposer-ignores-the-votes-that-it-is-told": "Phase2a(2, 2) is not enabled",
+		"a-client-is-told-what-nobody-has-proposed":    "decided",
+		"votes-are-told-before-they-are-durable":       "decided",
+		"promises-are-told-before-they-are-durable":    "Phase2a(1, 1) is not enabled",
+	})
+}

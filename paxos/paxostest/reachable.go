@@ -1,58 +1,38 @@
 package paxostest
 
 import (
-	"errors"
+	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/paxos"
 )
-
-var errNotHere = errors.New("not in this world")
 
 // reachability returns the situations that must be seen. If they were not seen, the
 // safety properties would say little.
 func reachability(c *Config) []explore.Property {
 	properties := []explore.Property{
-		reachable("all clients are told", func(w *World) bool {
-			for _, c := range w.ghost().Clients {
-				if c.Told == "" {
-					return false
-				}
-			}
-			return true
+		props.GoalOf("all clients are told", func(w *World) bool {
+			return !slices.ContainsFunc(w.ghost().Clients, func(c Client) bool { return c.Told == "" })
 		}),
 	}
 	if c.Proposers > 1 && c.Clients > 1 {
 		properties = append(properties,
-			reachable("a proposer gives up its client's value for one that was voted for", adopted),
-			reachable("a ballot is overtaken", overtaken))
+			props.GoalOf("a proposer gives up its client's value for one that was voted for", adopted),
+			props.GoalOf("a ballot is overtaken", overtaken))
 	}
 	if len(c.Losing) > 0 {
 		properties = append(properties,
-			reachable("an acceptor that has lost its disk learns the decision", someAcceptor(func(n *explore.Node) bool {
+			props.GoalOf("an acceptor that has lost its disk learns the decision", someAcceptor(func(n *explore.Node) bool {
 				return storageOf(n).Standing() == paxos.Informed
 			})))
 	}
 	if c.Crashes > 0 {
-		properties = append(properties, reachable("a node is down", func(w *World) bool {
-			for _, n := range w.Nodes {
-				if !n.Up() {
-					return true
-				}
-			}
-			return false
+		properties = append(properties, props.GoalOf("a node is down", func(w *World) bool {
+			return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return !n.Up() })
 		}))
 	}
 	return properties
-}
-
-func reachable(name string, holds func(w *World) bool) explore.Property {
-	return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-		if !holds(&World{w}) {
-			return errNotHere
-		}
-		return nil
-	}}
 }
 
 func someAcceptor(holds func(n *explore.Node) bool) func(w *World) bool {

@@ -1,11 +1,12 @@
 package paxostest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -54,33 +55,21 @@ type RegisterConfig struct {
 
 // String describes the configuration in words.
 func (c RegisterConfig) String() string {
-	more := ""
-	if c.Deleters > 0 {
-		more = ", deleted by " + count(c.Deleters, "client")
-	}
-	for _, id := range numbered(1, c.Nodes) {
+	t := bounds.Text{"a register on " + bounds.Count(c.Nodes-c.Spares, "node"), fmt.Sprintf("quorums of %d and %d", c.Phase1, c.Phase2)}
+	t.Addf(true, "%s and %s per client", bounds.Count(c.Changes, "change"), bounds.Count(c.Reads, "read"))
+	t.Nodes("changes only at", c.Changers)
+	t.Count(c.Deleters, "deletion")
+	for _, id := range bounds.Nodes(1, c.Nodes) {
 		for _, to := range c.Moves[id] {
-			more += fmt.Sprintf(", moved to %v by node %d", to.Members(), id)
+			t.Addf(true, "moved to %v by node %d", to.Members(), id)
 		}
 	}
-	if c.Weights != nil {
-		more += fmt.Sprintf(", weights %v", c.Weights)
-	}
-	if c.Late != nil {
-		more += fmt.Sprintf(", nodes %v join late", c.Late)
-	}
-	if c.Patient {
-		more += ", no retries"
-	}
-	if c.Apart != nil {
-		more += fmt.Sprintf(", no ballots between %v", c.Apart)
-	}
-	clients := "each client"
-	if c.Changers != nil {
-		clients = fmt.Sprintf("clients %v", c.Changers)
-	}
-	return fmt.Sprintf("a register on %s, quorums of %d and %d, %s with %s and %s%s, %s, %s", count(c.Nodes-c.Spares, "node"), c.Phase1, c.Phase2, clients,
-		count(c.Changes, "change"), count(c.Reads, "read"), more, count(int(c.Rounds), "round"), count(c.Crashes, "crash"))
+	t.Addf(c.Weights != nil, "weights %v", c.Weights)
+	t.Nodes("late joins of", c.Late)
+	t.Addf(c.Patient, "no retries")
+	t.Nodes("no ballots between", c.Apart)
+	t.Count(int(c.Rounds), "round")
+	return t.Join(bounds.Crashes(c.Crashes, nil))
 }
 
 // The properties of registers.
@@ -108,37 +97,26 @@ func Register(c RegisterConfig) (*explore.System, error) {
 		protocol = protocol.Remembering()
 	}
 	s := &explore.System{
-		Name: "register", Protocol: joined{protocol, c.Late}, Nodes: numbered(1, c.Nodes), Network: c.Network, Faults: explore.Faults{Crashes: c.Crashes},
+		Name: "register", Protocol: joined{protocol, c.Late}, Nodes: bounds.Nodes(1, c.Nodes), Network: c.Network, Faults: explore.Faults{Crashes: c.Crashes},
 		Ghost: &writers{config: &c, all: make([]writer, c.Nodes)},
 		Properties: []explore.Property{
-			{Name: Linearizability, Holds: func(w *explore.World) error {
-				if wrong := w.Ghost.(*writers).wrong; wrong != "" {
-					return errors.New(wrong)
-				}
-				return nil
-			}},
+			{Name: Linearizability, Holds: func(w *explore.World) error { return props.Failure(w.Ghost.(*writers).wrong) }},
 		},
 	}
 	if c.Moves != nil {
 		s.Properties = append(s.Properties, ofMoves()...)
 	} else {
-		s.Properties = append(s.Properties, explore.Property{Name: "as many changes as nodes take effect", Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if len(w.Ghost.(*writers).longest) < c.Nodes {
-				return errNotHere
-			}
-			return nil
-		}})
+		s.Properties = append(s.Properties, props.Goal("as many changes as nodes take effect", func(w *explore.World) bool {
+			return len(w.Ghost.(*writers).longest) >= c.Nodes
+		}))
 	}
 	if len(c.Late) > 0 && c.Deleters > 0 && c.Remembers {
 		s.Properties = append(s.Properties, ofLateJoins(c.Late[0])...)
 	}
 	if c.Deleters > 0 {
-		s.Properties = append(s.Properties, explore.Property{Name: "a deleted register is forgotten", Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if !w.Ghost.(*writers).deleted || forgotten(w) != nil {
-				return errNotHere
-			}
-			return nil
-		}})
+		s.Properties = append(s.Properties, props.Goal("a deleted register is forgotten", func(w *explore.World) bool {
+			return w.Ghost.(*writers).deleted && forgotten(w) == nil
+		}))
 	}
 	if c.Rounds == 0 {
 		s.Properties = append(s.Properties, explore.Property{Name: Answered, Kind: explore.Eventually, Holds: answered},
@@ -155,7 +133,7 @@ func Register(c RegisterConfig) (*explore.System, error) {
 // first returns the nodes that keep the register at first.
 func (c RegisterConfig) first() (quorum.System, error) {
 	if c.Weights == nil {
-		return quorum.Flexible(c.Phase1, c.Phase2, numbered(1, c.Nodes-c.Spares)...)
+		return quorum.Flexible(c.Phase1, c.Phase2, bounds.Nodes(1, c.Nodes-c.Spares)...)
 	}
 	var members []quorum.Member
 	for i, weight := range c.Weights {

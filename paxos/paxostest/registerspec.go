@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
@@ -25,7 +26,7 @@ func (c *RegisterConfig) abstraction() *explore.Abstraction {
 			if !n.Up() {
 				down = value.Set(value.Number(n.ID))
 			}
-			return value.Tuple(down, c.proposer(n), c.states(n), c.messages(inbox))
+			return value.Tuple(down, c.proposer(n), statesOf(n, c.storage), specmap.Inbox(inbox, c.message))
 		},
 		Ghost: func(g explore.Ghost, crashes int) value.Value {
 			w := g.(*writers)
@@ -51,43 +52,17 @@ func (c *RegisterConfig) proposer(n *explore.Node) value.Value {
 		"next", value.RecordOf("bal", c.ballot(v.Next), "found", c.vote(v.NextFound), "answers", value.Numbers(v.NextAnswers)))
 }
 
-// states returns what storage holds, and will hold after each record in flight.
-func (c *RegisterConfig) states(n *explore.Node) value.Value {
-	storage := storageOf(n)
-	states := []value.Value{c.storage(storage, false)}
-	for _, batch := range n.Unsynced {
-		for i, r := range batch.Records {
-			storage = storage.Clone().(*paxos.AcceptorStorage)
-			if err := storage.Add(r); err != nil {
-				return value.String(err.Error()) // no state of the specification
-			}
-			states = append(states, c.storage(storage, i < len(batch.Records)-1))
-		}
-	}
-	return value.Tuple(states...)
-}
-
 // storage returns what storage holds. more says that the next record is written in the
 // same batch.
 func (c *RegisterConfig) storage(s *paxos.AcceptorStorage, more bool) value.Value {
 	return value.RecordOf("more", value.Bool(more), "standing", value.String(s.Standing().String()), "promised", c.ballot(s.Promised()), "vote", c.vote(s.Vote()))
 }
 
-func (c *RegisterConfig) messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = c.message(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func (c *RegisterConfig) message(e explore.Envelope) value.Value {
 	message := func(name string, b paxos.Ballot, more ...any) value.Value {
 		return value.RecordOf(append([]any{"type", value.String(name), "bal", c.ballot(b)}, more...)...)
 	}
-	addressed := func(name string, more ...any) value.Value {
-		return value.RecordOf(append(more, "type", value.String(name), "from", value.Number(e.From), "to", value.Number(e.To))...)
-	}
+	addressed := specmap.Envelope(e)
 	switch m := e.Message.(type) {
 	case paxos.Prepare:
 		return message("prepare", m.Ballot, "to", value.Number(e.To))
@@ -131,10 +106,7 @@ func (c *RegisterConfig) cell(encoded string) value.Value {
 	if err != nil {
 		return value.String(err.Error()) // no state of the specification
 	}
-	last := make([]value.Value, c.Nodes)
-	for i := range last {
-		last[i] = value.Int(0)
-	}
+	last := slices.Repeat([]value.Value{value.Int(0)}, c.Nodes)
 	for _, change := range cell.Changes {
 		last[change.Proposer-1] = c.ballot(change)
 	}
@@ -171,9 +143,5 @@ func quorums(encoded string) value.Value {
 func letters(text string) value.Value { return value.Tuple(lettersOf(text)...) }
 
 func lettersOf(text string) []value.Value {
-	all := make([]value.Value, len(text))
-	for i := range text {
-		all[i] = value.Int(int64(text[i]) - 'a' + 1)
-	}
-	return all
+	return specmap.Each([]byte(text), func(letter byte) value.Value { return value.Int(int64(letter) - 'a' + 1) })
 }

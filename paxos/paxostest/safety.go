@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -29,16 +30,13 @@ const (
 )
 
 func safety(acceptors quorum.System) []explore.Property {
-	always := func(name string, holds func(w *World) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Always, Holds: func(w *explore.World) error { return holds(&World{w}) }}
-	}
 	return []explore.Property{
-		always(Agreement, agreement),
-		always(Validity, validity),
-		always(DecisionIsKept, func(w *World) error { return decisionIsKept(w, acceptors) }),
-		always(PromiseIsDurable, promiseIsDurable),
-		always(OneValueABallot, oneValueABallot),
-		always(AnswersFit, answersFit),
+		props.Always(Agreement, agreement),
+		props.Always(Validity, validity),
+		props.Always(DecisionIsKept, func(w *World) error { return decisionIsKept(w, acceptors) }),
+		props.Always(PromiseIsDurable, promiseIsDurable),
+		props.Always(OneValueABallot, oneValueABallot),
+		props.Always(AnswersFit, answersFit),
 	}
 }
 

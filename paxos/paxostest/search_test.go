@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/rapidtest"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -40,20 +41,6 @@ func TestOtherSystems(t *testing.T) {
 	}
 }
 
-// TestReachabilityIsNotVacuous: no situation is reached in the initial world.
-func TestReachabilityIsNotVacuous(t *testing.T) {
-	s := system(t, Workload(3, 2, 2))
-	w, _ := s.Initial()
-	count := 0
-	for _, p := range s.Properties {
-		if p.Kind == explore.Reachable {
-			count++
-			require.ErrorIs(t, p.Holds(w), errNotHere, p.Name)
-		}
-	}
-	require.Equal(t, 5, count)
-}
-
 // TestOtherNetworks: TestRungs has the unreliable one.
 func TestOtherNetworks(t *testing.T) {
 	for _, network := range []explore.Network{explore.Once, explore.Ordered} {
@@ -69,7 +56,7 @@ func TestOtherNetworks(t *testing.T) {
 // failure, and then all clients are told.
 func TestScenarioP13_BackOffEndsDuels(t *testing.T) {
 	const tooShort = 2 * time.Millisecond
-	p, err := paxos.New(paxos.Config{Acceptors: must(quorum.Majority(1, 2, 3)), Proposers: []machine.NodeID{4, 5}, RetryInterval: tooShort})
+	p, err := paxos.New(paxos.Config{Acceptors: bounds.Must(quorum.Majority(1, 2, 3)), Proposers: []machine.NodeID{4, 5}, RetryInterval: tooShort})
 	require.NoError(t, err)
 	constant := func(machine.Timer) (least, most time.Duration) { return tooShort, tooShort }
 	simulate := func(runs int, timing func(machine.Timer) (least, most time.Duration)) *walk.Totals {
@@ -89,20 +76,13 @@ func TestScenarioP13_BackOffEndsDuels(t *testing.T) {
 	require.Equal(t, 20, ended.Runs)
 }
 
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
 func TestConfigurationErrors(t *testing.T) {
 	for want, c := range map[string]Config{
 		"paxostest: x: quorum: there are no nodes":                   {Name: "x"},
 		"paxostest: paxos: paxos: configuration: there are no propo": {Acceptors: 1},
 		"there are 0 clients, expected 1 or more":                    {Acceptors: 1, Proposers: 1},
-		"node 2 is to lose its disk, expected one of the acceptors":  {Acceptors: 1, Proposers: 1, Clients: 1, Losing: []machine.NodeID{2}},
-		"node 7 is to crash, but is not there":                       {Acceptors: 1, Proposers: 1, Clients: 1, Crashing: []machine.NodeID{1, 2, 7}},
+		"Losing: unknown node 2, expected one of [1]":                {Acceptors: 1, Proposers: 1, Clients: 1, Losing: []machine.NodeID{2}},
+		"Crashing: unknown node 7":                                   {Acceptors: 1, Proposers: 1, Clients: 1, Crashing: []machine.NodeID{1, 2, 7}},
 	} {
 		_, err := System(c)
 		require.ErrorContains(t, err, want)
@@ -111,7 +91,7 @@ func TestConfigurationErrors(t *testing.T) {
 
 func TestConfigSaysWhatItIs(t *testing.T) {
 	require.Equal(t, "1 acceptor, 1 proposer, 1 client, 1 round, no crashes, unreliable network", Config{Acceptors: 1, Proposers: 1, Clients: 1, Rounds: 1}.String())
-	require.Equal(t, "3 acceptors, quorums of 3 and 1, 2 proposers, 2 clients, acceptor 2 may lose its disk, 2 crashes of [1 4], once network", Config{
+	require.Equal(t, "3 acceptors, quorums of 3 and 1, 2 proposers, 2 clients, disk loss at [2], 2 crashes of [1 4], once network", Config{
 		Acceptors: 3, Phase1: 3, Phase2: 1, Proposers: 2, Clients: 2, Losing: []machine.NodeID{2}, Crashes: 2, Crashing: []machine.NodeID{1, 4}, Network: explore.Once,
 	}.String())
 }

@@ -2,6 +2,7 @@ package rafttest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
@@ -14,34 +15,15 @@ import (
 // the index up to which a leader's log is durable, and what applications have
 // applied.
 func Abstraction(c *Config) *explore.Abstraction {
-	return &explore.Abstraction{
-		Spec: "Raft",
-		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
-			return value.Tuple(c.nodeValue(n), diskValue(storageOf(n)), c.unsynced(n), c.messages(inbox), ticks(n.Clock.Now))
+	return specmap.New("Raft", "node disk unsynced messages clock", "elections committed client reads crashes",
+		func(n *explore.Node, inbox explore.Inbox) value.Value {
+			return value.Tuple(c.nodeValue(n), diskValue(storageOf(n)), specmap.Unsynced(n, recordValue, c.messageValue), specmap.Inbox(inbox, c.messageValue), ticks(n.Clock.Now))
 		},
-		Ghost: func(g explore.Ghost, crashes int) value.Value {
+		func(g explore.Ghost, crashes int) value.Value {
 			ghost := g.(*Ghost)
 			clients, reads := ghost.Values()
 			return value.Tuple(elections(ghost), committed(ghost), clients, reads, value.Int(int64(crashes)))
-		},
-		Variables: variables,
-		Join:      explore.Join(variables),
-	}
-}
-
-// variables says of which parts of the world the specification's variables are
-// made.
-var variables = []explore.Variable{ // by name
-	{Name: "client", Of: explore.OfGhost, Element: 2},
-	{Name: "clock", Of: explore.OfNodes, Element: 4},
-	{Name: "committed", Of: explore.OfGhost, Element: 1},
-	{Name: "crashes", Of: explore.OfGhost, Element: 4},
-	{Name: "disk", Of: explore.OfNodes, Element: 1},
-	{Name: "elections", Of: explore.OfGhost, Element: 0},
-	{Name: "messages", Of: explore.UnionOfNodes, Element: 3},
-	{Name: "node", Of: explore.OfNodes, Element: 0},
-	{Name: "reads", Of: explore.OfGhost, Element: 3},
-	{Name: "unsynced", Of: explore.OfNodes, Element: 2},
+		})
 }
 
 var down = value.RecordOf("up", value.Bool(false))
@@ -68,11 +50,9 @@ func (c *Config) nodeValue(n *explore.Node) value.Value {
 }
 
 func (c *Config) waiting(reads []raft.PendingRead) value.Value {
-	all := make([]value.Value, len(reads))
-	for i, r := range reads {
-		all[i] = value.RecordOf("id", value.Number(c.script.ReadOf(r.ID)), "from", value.Number(r.From), "index", value.Number(r.Index), "round", value.Number(r.Round))
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(reads, func(r raft.PendingRead) value.Value {
+		return value.RecordOf("id", value.Number(c.script.ReadOf(r.ID)), "from", value.Number(r.From), "index", value.Number(r.Index), "round", value.Number(r.Round))
+	})
 }
 
 func dutiesFields(d raft.Duties) []any {
@@ -111,11 +91,9 @@ func followerValue(f *progress.Follower) value.Value {
 }
 
 func proposalsValue(proposals []raft.Proposal) value.Value {
-	all := make([]value.Value, len(proposals))
-	for i, p := range proposals {
-		all[i] = value.RecordOf("index", value.Number(p.Index), "term", value.Number(p.Term), "id", value.Number(p.ID))
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(proposals, func(p raft.Proposal) value.Value {
+		return value.RecordOf("index", value.Number(p.Index), "term", value.Number(p.Term), "id", value.Number(p.ID))
+	})
 }
 
 func diskValue(s *raft.Storage) value.Value {
@@ -124,56 +102,26 @@ func diskValue(s *raft.Storage) value.Value {
 		"repair", value.Number(s.Standing().Repair), "removed", value.Bool(s.Standing().Removed))
 }
 
-// unsynced returns the batches in flight, oldest first.
-func (c *Config) unsynced(n *explore.Node) value.Value {
-	batches := make([]value.Value, len(n.Unsynced))
-	for i := range n.Unsynced {
-		b := &n.Unsynced[i]
-		records, sends := make([]value.Value, len(b.Records)), make([]value.Value, len(b.Sends))
-		for k, r := range b.Records {
-			records[k] = recordValue(r)
-		}
-		for k, s := range b.Sends {
-			sends[k] = c.messageValue(explore.Envelope{From: n.ID, To: s.To, Message: s.Message})
-		}
-		batches[i] = value.RecordOf("records", value.Tuple(records...), "sends", value.Set(sends...))
-	}
-	return value.Tuple(batches...)
-}
-
 func recordValue(r machine.Record) value.Value {
-	kind := func(name string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"kind", value.String(name)}, more...)...)
-	}
 	switch r := r.(type) {
 	case raft.HardState:
-		return kind("hardState", "term", value.Number(r.Term), "vote", value.Number(r.VotedFor))
+		return specmap.Kind("hardState", "term", value.Number(r.Term), "vote", value.Number(r.VotedFor))
 	case raft.Append:
-		return kind("append", "prev", value.Number(r.PrevIndex), "entries", entriesValue(r.Entries))
+		return specmap.Kind("append", "prev", value.Number(r.PrevIndex), "entries", entriesValue(r.Entries))
 	case raft.Compact:
-		return kind("compact", "snapshot", snapshotValue(r.Snapshot), "base", value.Number(r.Base))
+		return specmap.Kind("compact", "snapshot", snapshotValue(r.Snapshot), "base", value.Number(r.Base))
 	case raft.Chunk:
-		return kind("chunk", "snapshot", snapshotValue(r.Snapshot), "offset", value.Number(r.Offset))
+		return specmap.Kind("chunk", "snapshot", snapshotValue(r.Snapshot), "offset", value.Number(r.Offset))
 	case raft.Standing:
-		return kind("standing", "repair", value.Number(r.Repair), "removed", value.Bool(r.Removed))
+		return specmap.Kind("standing", "repair", value.Number(r.Repair), "removed", value.Bool(r.Removed))
 	case raft.Install:
-		return kind("install", "snapshot", snapshotValue(r.Snapshot))
+		return specmap.Kind("install", "snapshot", snapshotValue(r.Snapshot))
 	}
 	panic("rafttest: an unknown record, " + r.String())
 }
 
-func (c *Config) messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = c.messageValue(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func (c *Config) messageValue(e explore.Envelope) value.Value {
-	message := func(name string, more ...any) value.Value {
-		return value.RecordOf(append([]any{"type", value.String(name), "from", value.Number(e.From), "to", value.Number(e.To)}, more...)...)
-	}
+	message := specmap.Envelope(e)
 	switch m := e.Message.(type) {
 	case raft.VoteRequest:
 		return message("voteRequest", "term", value.Number(m.Term), "pre", value.Bool(m.Pre), "lastIndex", value.Number(m.LastIndex), "lastTerm", value.Number(m.LastTerm), "transfer", value.Bool(m.Transfer))

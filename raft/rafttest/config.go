@@ -1,12 +1,14 @@
 package rafttest
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
@@ -113,12 +115,7 @@ const SnapshotBytes = logtest.SnapshotBytes
 // System returns the system to explore, or an error that says what is wrong
 // with the configuration.
 func System(c Config) (*explore.System, error) {
-	if c.Name == "" {
-		c.Name = "raft"
-	}
-	if c.Attempts == 0 {
-		c.Attempts = 1
-	}
+	c.Name, c.Attempts = cmp.Or(c.Name, "raft"), cmp.Or(c.Attempts, 1)
 	if err := c.check(); err != nil {
 		return nil, fmt.Errorf("rafttest: %s: %w", c.Name, err)
 	}
@@ -135,6 +132,7 @@ func System(c Config) (*explore.System, error) {
 	}
 	s := &explore.System{
 		Name:       c.Name,
+		Bounds:     c,
 		Protocol:   losing{protocol, c.Losing, c.protocolOf},
 		Nodes:      c.nodes(),
 		Network:    c.Network,
@@ -156,45 +154,34 @@ func System(c Config) (*explore.System, error) {
 }
 
 func (c *Config) check() error {
-	var wrong []error
-	demand := func(ok bool, format string, args ...any) {
-		if !ok {
-			wrong = append(wrong, fmt.Errorf(format, args...))
-		}
-	}
-	demand(c.Nodes > 0, "there are no nodes")
+	var wrong bounds.Problems
+	wrong.Require(c.Nodes > 0, "there are no nodes")
 	for name, n := range map[string]int{
 		"Commands": c.Commands, "Attempts": c.Attempts, "Reads": c.Reads, "MaxInflight": c.MaxInflight, "MaxEntries": c.MaxEntries, "Crashes": c.Crashes,
 		"Spare": c.Spare, "Witnesses": c.Witnesses, "Apart": c.Apart, "Until": c.Until,
 	} {
-		demand(n >= 0, "%s is %d, expected 0 or more", name, n)
+		wrong.Require(n >= 0, "%s is %d, expected 0 or more", name, n)
 	}
-	demand(c.Spare+c.Witnesses < max(c.Nodes, 1), "%d nodes are spare or witnesses, expected fewer than all", c.Spare+c.Witnesses)
-	demand(c.Sides == nil || len(c.Sides) == int(c.MaxTerm), "there are %d sides, expected one for each of the %d terms", len(c.Sides), c.MaxTerm)
+	wrong.Require(c.Spare+c.Witnesses < max(c.Nodes, 1), "%d nodes are spare or witnesses, expected fewer than all", c.Spare+c.Witnesses)
+	wrong.Require(c.Sides == nil || len(c.Sides) == int(c.MaxTerm), "there are %d sides, expected one for each of the %d terms", len(c.Sides), c.MaxTerm)
 	for _, m := range slices.Concat(c.Changes...) {
-		demand(c.has(m.ID), "Changes has node %d, which is not there", m.ID)
+		wrong.Within(c.nodes(), "Changes", m.ID)
 	}
-	demand(c.Commands < 10, "there are %d commands, expected less than 10: their data have one byte", c.Commands)
-	demand(c.Sessions == nil || len(c.Sessions) == c.Commands, "there are %d sessions, expected one for each of the %d commands", len(c.Sessions), c.Commands)
+	wrong.Require(c.Commands < 10, "there are %d commands, expected less than 10: their data have one byte", c.Commands)
+	wrong.Require(c.Sessions == nil || len(c.Sessions) == c.Commands, "there are %d sessions, expected one for each of the %d commands", len(c.Sessions), c.Commands)
 	for name, ids := range map[string][]machine.NodeID{
 		"PreVote": c.PreVote, "CheckQuorum": c.CheckQuorum, "Campaigning": c.Campaigning, "Readers": c.Readers,
 		"Snapshotting": c.Snapshotting, "Transferring": c.Transferring, "Crashing": c.Crashing, "Losing": c.Losing,
+		"Disks": slices.Sorted(maps.Keys(c.Disks)),
 	} {
-		for _, id := range ids {
-			demand(c.has(id), "%s has node %d, which is not there", name, id)
-		}
+		wrong.Within(c.nodes(), name, ids...)
 	}
 	for _, pair := range c.Cut {
-		demand(c.has(pair[0]) && c.has(pair[1]), "Cut has nodes %d and %d, expected two that are there", pair[0], pair[1])
-	}
-	for id := range c.Disks {
-		demand(c.has(id), "Disks has node %d, which is not there", id)
+		wrong.Within(c.nodes(), "Cut", pair[:]...)
 	}
 	slices.SortFunc(wrong, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
-	return errors.Join(wrong...)
+	return wrong.Err()
 }
-
-func (c *Config) has(id machine.NodeID) bool { return id >= 1 && int(id) <= c.Nodes }
 
 func (c *Config) nodes() []machine.NodeID { return First(c.Nodes) }
 
@@ -202,18 +189,7 @@ func (c *Config) nodes() []machine.NodeID { return First(c.Nodes) }
 func (c *Config) first() []machine.NodeID { return First(c.Nodes - c.Spare) }
 
 // First returns the nodes from 1 to n.
-func First(n int) []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, n))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
-
-// among reports whether id is in ids. nil means all nodes.
-func among(ids []machine.NodeID, id machine.NodeID) bool {
-	return ids == nil || slices.Contains(ids, id)
-}
+func First(n int) []machine.NodeID { return bounds.Nodes(1, n) }
 
 // guard reports whether an event is within the bounds.
 func (c *Config) guard(n *explore.Node, e explore.Event) bool {
@@ -221,7 +197,7 @@ func (c *Config) guard(n *explore.Node, e explore.Event) bool {
 	case explore.Fire:
 		switch e.Timer {
 		case raft.ElectionTimer:
-			return among(c.Campaigning, n.ID) && nodeOf(n).Term() < c.MaxTerm
+			return bounds.Among(c.Campaigning, n.ID) && nodeOf(n).Term() < c.MaxTerm
 		case raft.LeaderTimer:
 			return c.LeaderTimeouts
 		case raft.HeartbeatTimer:
@@ -231,7 +207,7 @@ func (c *Config) guard(n *explore.Node, e explore.Event) bool {
 			return slices.Contains(c.CheckQuorum, n.ID) || transferring || hasWitnesses(nodeOf(n)) || sendsSnapshot(nodeOf(n))
 		}
 	case explore.Deliver:
-		if c.isCut(n.ID, e.Envelope.From) || !c.onOneSide(e.Envelope) || c.Prompt && (len(n.Unsynced) > 0 || leftBehind(nodeOf(n), e.Envelope.Message)) {
+		if bounds.Partitioned(c.Cut, n.ID, e.Envelope.From) || !c.onOneSide(e.Envelope) || c.Prompt && (len(n.Unsynced) > 0 || leftBehind(nodeOf(n), e.Envelope.Message)) {
 			return false
 		}
 		switch m := e.Envelope.Message.(type) {
@@ -268,7 +244,7 @@ func (c *Config) onOneSide(e explore.Envelope) bool {
 	case raft.Heartbeat:
 		term = m.Term
 	}
-	return term == 0 || int(term) > len(c.Sides) || among(c.Sides[term-1], e.From) && among(c.Sides[term-1], e.To)
+	return term == 0 || int(term) > len(c.Sides) || bounds.Among(c.Sides[term-1], e.From) && bounds.Among(c.Sides[term-1], e.To)
 }
 
 // leftBehind reports whether Prompt keeps a message from a node.
@@ -293,11 +269,6 @@ func sendsSnapshot(n *raft.Node) bool {
 	return false
 }
 
-// isCut reports whether two nodes receive no messages from each other.
-func (c *Config) isCut(a, b machine.NodeID) bool {
-	return slices.Contains(c.Cut, [2]machine.NodeID{a, b}) || slices.Contains(c.Cut, [2]machine.NodeID{b, a})
-}
-
 // mayAskForRound reports whether a node does not lead, or has begun fewer than
 // MaxRounds rounds. Without this limit, the same request, delivered again and
 // again, would begin a new round each time.
@@ -308,72 +279,27 @@ func (c *Config) mayAskForRound(n *explore.Node) bool {
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{count(c.Nodes, "node"), fmt.Sprintf("terms to %d", c.MaxTerm)}
-	some := func(ids []machine.NodeID, what string) {
-		if len(ids) > 0 {
-			words = append(words, fmt.Sprintf("%s %v", what, ids))
-		}
-	}
-	some(c.Campaigning, "campaigning")
-	some(c.PreVote, "pre-vote at")
-	some(c.CheckQuorum, "check-quorum at")
-	if c.Heartbeats {
-		words = append(words, "heartbeats")
-	}
-	if c.LeaderTimeouts {
-		words = append(words, "leader timeouts")
-	}
-	if c.Commands > 0 {
-		words = append(words, count(c.Commands, "command"))
-		if c.Attempts > 1 {
-			words = append(words, fmt.Sprintf("%d attempts each", c.Attempts))
-		}
-	}
-	if c.Reads > 0 {
-		words = append(words, count(c.Reads, "read"))
-		some(c.Readers, "asked at")
-	}
-	some(c.Snapshotting, "snapshots at")
-	some(c.Transferring, "transfers by")
-	some(c.Losing, "storage lost at")
-	note := func(when bool, format string, args ...any) {
-		if when {
-			words = append(words, fmt.Sprintf(format, args...))
-		}
-	}
-	note(c.Spare > 0, "%d spare", c.Spare)
-	note(c.Witnesses > 0, "%d of them witnesses", c.Witnesses)
-	note(c.Changes != nil, "changes to %v", c.Changes)
-	note(c.Quiet, "quiet")
-	note(c.Lease > 0, "lease %d, drift %d, clocks to %d and %d apart", c.Lease, c.Drift, c.Until, c.Apart)
-	note(c.Sides != nil, "terms among %v", c.Sides)
-	note(c.Prompt, "prompt")
-	for _, pair := range c.Cut {
-		words = append(words, fmt.Sprintf("nothing between %d and %d", pair[0], pair[1]))
-	}
-	if len(c.Disks) > 0 {
-		words = append(words, fmt.Sprintf("%d disks that are not empty", len(c.Disks)))
-	}
-	return strings.Join(append(words, c.faults(), c.Network.String()+" network"), ", ")
-}
-
-func (c *Config) faults() string {
-	who := "any node"
-	if c.Crashing != nil {
-		who = fmt.Sprint(c.Crashing)
-	}
-	switch c.Crashes {
-	case 0:
-		return "no crashes"
-	case 1:
-		return "1 crash of " + who
-	}
-	return fmt.Sprintf("%d crashes of %s", c.Crashes, who)
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("terms to %d", c.MaxTerm)}
+	t.Nodes("campaigning", c.Campaigning)
+	t.Nodes("pre-vote at", c.PreVote)
+	t.Nodes("check-quorum at", c.CheckQuorum)
+	t.Addf(c.Heartbeats, "heartbeats")
+	t.Addf(c.LeaderTimeouts, "leader timeouts")
+	t.Count(c.Commands, "command")
+	t.Addf(c.Commands > 0 && c.Attempts > 1, "%d attempts each", c.Attempts)
+	t.Count(c.Reads, "read")
+	t.Addf(c.Reads > 0 && c.Readers != nil, "reads at %v", c.Readers)
+	t.Nodes("snapshots at", c.Snapshotting)
+	t.Nodes("transfers by", c.Transferring)
+	t.Nodes("storage lost at", c.Losing)
+	t.Count(c.Spare, "spare node")
+	t.Addf(c.Witnesses > 0, "%d of the members witnesses", c.Witnesses)
+	t.Addf(c.Changes != nil, "changes to %v", c.Changes)
+	t.Addf(c.Quiet, "quiet")
+	t.Addf(c.Lease > 0, "lease %d, drift %d, clocks to %d and %d apart", c.Lease, c.Drift, c.Until, c.Apart)
+	t.Addf(c.Sides != nil, "terms among %v", c.Sides)
+	t.Addf(c.Prompt, "no stale requests, no delivery during a write")
+	t.Addf(c.Cut != nil, "partitioned pairs %v", c.Cut)
+	t.Count(len(c.Disks), "preloaded disk")
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

@@ -16,9 +16,9 @@ func TestConfigurationErrors(t *testing.T) {
 		"rafttest: raft: Commands is -1":             {Nodes: 1, Commands: -1},
 		"there are 10 commands, expected less":       {Nodes: 1, Commands: 10},
 		"there are 1 sessions, expected one for":     {Nodes: 1, Commands: 2, Sessions: []int{1}},
-		"Crashing has node 7, which is not there":    {Nodes: 3, Crashing: ids(1, 7)},
-		"Readers has node 0, which is not there":     {Nodes: 3, Readers: ids(0)},
-		"Disks has node 4, which is not there":       {Nodes: 3, Disks: disks{4: nil}},
+		"Crashing: unknown node 7":                   {Nodes: 3, Crashing: ids(1, 7)},
+		"Readers: unknown node 0":                    {Nodes: 3, Readers: ids(0)},
+		"Disks: unknown node 4":                      {Nodes: 3, Disks: disks{4: nil}},
 		"the disk of node 2: raft: storage: entries": {Nodes: 3, Disks: disks{2: {raft.Append{PrevIndex: 1}}}},
 	} {
 		_, err := System(c)
@@ -26,17 +26,6 @@ func TestConfigurationErrors(t *testing.T) {
 	}
 	_, err := Workload{}.System()
 	require.ErrorContains(t, err, "expected at least 1 of each")
-}
-
-func TestModelsAreSystems(t *testing.T) {
-	names := map[string]bool{}
-	for _, m := range Models {
-		s := built(t, m.Config)
-		require.Equal(t, m.Name, s.Name)
-		require.NotNil(t, s.Abstraction)
-		require.False(t, names[m.Name], "%s is there twice", m.Name)
-		names[m.Name] = true
-	}
 }
 
 // TestOnlySpecifiedSystemsHaveAnAbstraction: the refinement map would be wrong
@@ -54,7 +43,7 @@ func TestConfigSaysWhatItIs(t *testing.T) {
 	}.String()
 	for _, part := range []string{
 		"3 nodes, terms to 2, campaigning [1], pre-vote at [1 2], check-quorum at [1 2 3], heartbeats, leader timeouts", "2 commands, 3 attempts each",
-		"1 read, asked at [2]", "snapshots at [3]", "3 disks that are not empty, 2 crashes of [3], unreliable network",
+		"1 read, reads at [2]", "snapshots at [3]", "3 preloaded disks, 2 crashes of [3], unreliable network",
 	} {
 		require.Contains(t, text, part)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/processes"
 	"github.com/tenet-go/tenet/spec"
@@ -14,10 +15,10 @@ import (
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "raft",
-		Title:    "Raft: elections, replication, reads, snapshots, members and leases",
+		Title:    "Raft: elections, replication, reads, snapshots, membership changes and leases",
 		Packages: []string{"raft", "raft/quorum", "raft/progress", "internal/pending"},
 		Codec:    raft.Codec{},
-		Drawn:    func() (*explore.System, error) { return System(broad) },
+		Drawn:    bounds.Bind(System, broad),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "raft", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
@@ -26,10 +27,10 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Rules:     provedRules(),
-		Explored:  exploredFlags,
+		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*Crowd).Operations() },
 			Runs: []evidence.Simulation{
 				simulation(),
@@ -57,10 +58,9 @@ func Evidence() *evidence.Protocol {
 }
 
 func evidenceOf(m Model, codeOnly bool) evidence.Model {
-	return evidence.Model{
-		Name: m.Name, Bounds: m.Config.String(), Quick: slices.Contains(quickModels, m.Name), Deep: m.Deep, CodeOnly: codeOnly,
-		System: func() (*explore.System, error) { return System(m.Config) },
-	}
+	model := bounds.Model(m.Name, System, m.Config, slices.Contains(quickModels, m.Name), m.Deep)
+	model.CodeOnly = codeOnly
+	return model
 }
 
 func simulation(flags ...string) evidence.Simulation {

@@ -22,12 +22,12 @@ func TestEvidence(t *testing.T) {
 	all := p.Climb(t.Context(), evidence.Options{Seed: 1}).Rungs
 	all = slices.DeleteFunc(all, func(r evidence.Rung) bool { return r.Outcome == evidence.NotRun || r.Name == "proof" })
 	for i, want := range []string{
-		"529 states", "529 worlds, 4,256 transitions", "seen 529 of 529 states, 3,619 of 3,619 edges of the spec",
-		"20 random ones of MCInstall, up to 256 events, seed 1; properties and refinement", "4 runs of raft --nodes=5 from seed 1",
+		"529 states", "529 states, 4,256 transitions", "covers 529 of 529 states and 3,619 of 3,619 edges of the spec",
+		"20 random schedules of MCInstall, up to 256 events, seed 1; checked properties and refinement", "4 runs of raft --nodes=5 from seed 1",
 	} {
 		require.Equal(t, evidence.Holds, all[i].Outcome, all[i].Result)
 		require.Contains(t, all[i].Result, want)
 	}
-	require.Regexp(t, ` [0-9,]+ operations asked and [0-9,]+ answered, `, all[4].Result)
+	require.Regexp(t, ` [0-9,]+ operations \([0-9,]+ with a result\), `, all[4].Result)
 	require.Positive(t, all[4].Figures["operations"].(*evidence.Operations).Answered)
 }

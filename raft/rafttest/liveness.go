@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -18,10 +19,7 @@ const (
 )
 
 func liveness() []explore.Property {
-	eventually := func(name string, holds func(w *World) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Eventually, Holds: func(w *explore.World) error { return holds(&World{w}) }}
-	}
-	return []explore.Property{eventually(SomebodyLeads, somebodyLeads), eventually(EverybodyApplies, everybodyApplies)}
+	return []explore.Property{props.Eventually(SomebodyLeads, somebodyLeads), props.Eventually(EverybodyApplies, everybodyApplies)}
 }
 
 func somebodyLeads(w *World) error {

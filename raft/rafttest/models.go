@@ -1,6 +1,8 @@
 package rafttest
 
 import (
+	"cmp"
+
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -19,16 +21,7 @@ type Model struct {
 }
 
 func modelOf(name string, deep bool, c Config) Model {
-	c.Name = name
-	if c.MaxEntries == 0 {
-		c.MaxEntries = 1
-	}
-	if c.MaxInflight == 0 {
-		c.MaxInflight = 2
-	}
-	if c.MaxRounds == 0 {
-		c.MaxRounds = 1
-	}
+	c.Name, c.MaxEntries, c.MaxInflight, c.MaxRounds = name, cmp.Or(c.MaxEntries, 1), cmp.Or(c.MaxInflight, 2), cmp.Or(c.MaxRounds, 1)
 	return Model{Name: name, Config: c, Cfg: "spec/raft/" + name + ".cfg", Deep: deep}
 }
 

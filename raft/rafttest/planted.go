@@ -3,8 +3,8 @@ package rafttest
 import (
 	"slices"
 
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -30,7 +30,7 @@ var (
 // planted returns bugs, at least one for each property except LeaderAppendOnly.
 func planted() []evidence.Planted {
 	bug := func(name, property string, c Config, bug evidence.Disguise) evidence.Planted {
-		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) { return System(c) }}
+		return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, c)}
 	}
 	return []evidence.Planted{
 		bug("a-refused-vote-counts-as-granted", ElectionSafety, election, evidence.OnReceive(func(m raft.VoteResponse) raft.VoteResponse {

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
@@ -51,7 +52,7 @@ func TestLeaderAppendOnlyFails(t *testing.T) {
 	require.Empty(t, forth.Rewritten)
 	back, changed := w.Ghost.(*Ghost).after(&explore.Step{Before: leaders[2], After: leaders[1]})
 	require.True(t, changed)
-	require.ErrorContains(t, said(back.Rewritten), `node 1 leads term 1 and had 1:"2" at 3, which is gone`)
+	require.ErrorContains(t, props.Failure(back.Rewritten), `node 1 leads term 1 and had 1:"2" at 3, which is gone`)
 }
 
 // do lets the event of that name happen.
@@ -66,22 +67,6 @@ func do(t *testing.T, s *explore.System, w *explore.World, name string) *explore
 	}
 	require.Contains(t, names, name)
 	return nil
-}
-
-// TestReachabilityIsNotVacuous: no situation is reached in the initial worlds.
-func TestReachabilityIsNotVacuous(t *testing.T) {
-	seen := map[string]bool{}
-	for _, m := range Models {
-		s := built(t, m.Config)
-		w, _ := s.Initial()
-		for _, p := range s.Properties {
-			if p.Kind == explore.Reachable {
-				seen[p.Name] = true
-				require.ErrorIs(t, p.Holds(w), errNotHere, "%s in the beginning of %s", p.Name, m.Name)
-			}
-		}
-	}
-	require.Greater(t, len(seen), 12)
 }
 
 // TestWalkFindsBugs plants bugs in simulations of clients that write and read.

@@ -5,24 +5,23 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
-var errNotHere = errors.New("not in this world")
-
 // reachability returns the situations that must be seen within the bounds. If
 // they were not seen, the safety properties would say little.
 func reachability(c *Config) []explore.Property {
-	all := []explore.Property{reachable("a node leads", someNode(func(n *raft.Node) bool { return n.Role() == raft.Leader }))}
+	all := []explore.Property{props.GoalOf("a node leads", someNode(func(n *raft.Node) bool { return n.Role() == raft.Leader }))}
 	add := func(when bool, name string, holds func(w *World) bool) {
 		if when {
-			all = append(all, reachable(name, holds))
+			all = append(all, props.GoalOf(name, holds))
 		}
 	}
-	for _, s := range c.situations() {
-		add(slices.Contains(c.Reaches, s), string(s), situations[s])
+	for _, s := range slices.Compact(slices.Sorted(slices.Values(c.Reaches))) {
+		add(true, string(s), situations[s])
 	}
 	add(c.Commands > 0, "a client is told that its command is applied", toldOf(ToldApplied))
 	add(c.Reads > 0, "a read is answered", someRead(func(r *Read) bool { return len(r.Answers) > 0 }))
@@ -76,14 +75,9 @@ var situations = map[Situation]func(w *World) bool{
 		return leaders > 1
 	},
 	ForwardedReadSeen: func(w *World) bool {
-		for _, inbox := range w.Inboxes {
-			for i := range inbox.Len() {
-				if m, ok := inbox.At(i).Message.(raft.ReadResponse); ok && len(w.ghost().asked().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0 {
-					return true
-				}
-			}
-		}
-		return false
+		return props.SomeMessage(w.Inboxes, func(_ explore.Envelope, m raft.ReadResponse) bool {
+			return len(w.ghost().asked().Reads[w.ghost().ReadOf(m.ID)-1].Answers) > 0
+		})
 	},
 	FailedReadSeen:      someRead(func(r *Read) bool { return r.Failed }),
 	PreCandidateSeen:    someNode(func(n *raft.Node) bool { return n.Role() == raft.PreCandidate }),
@@ -171,31 +165,8 @@ var situations = map[Situation]func(w *World) bool{
 
 func hasLease(n *explore.Node) bool { return n.Up() && n.Clock.Now < nodeOf(n).Duties().Lease.Until }
 
-// situations returns the situations in Reaches, in order and each once.
-func (c *Config) situations() []Situation {
-	all := slices.Clone(c.Reaches)
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-func reachable(name string, holds func(w *World) bool) explore.Property {
-	return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-		if !holds(&World{w}) {
-			return errNotHere
-		}
-		return nil
-	}}
-}
-
 func someNode(holds func(n *raft.Node) bool) func(w *World) bool {
-	return func(w *World) bool {
-		for _, n := range w.running() {
-			if holds(n) {
-				return true
-			}
-		}
-		return false
-	}
+	return func(w *World) bool { return props.SomeMachine(holds)(w.World) }
 }
 
 func someFollower(holds func(f *progress.Follower) bool) func(w *World) bool {

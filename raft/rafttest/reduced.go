@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -48,7 +49,7 @@ func (c *Config) reducible() *explore.Reducible {
 		if slices.Contains(c.Snapshotting, id) || slices.Contains(c.Losing, id) {
 			return fmt.Sprint(id) // snapshots name their node
 		}
-		return fmt.Sprint(among(c.Campaigning, id), among(c.Readers, id), among(c.Crashing, id), slices.Contains(c.PreVote, id), slices.Contains(c.CheckQuorum, id))
+		return fmt.Sprint(bounds.Among(c.Campaigning, id), bounds.Among(c.Readers, id), bounds.Among(c.Crashing, id), slices.Contains(c.PreVote, id), slices.Contains(c.CheckQuorum, id))
 	})
 	return r
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
-	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
@@ -41,7 +40,7 @@ func TestRulesCoverModels(t *testing.T) {
 }
 
 func TestRulesRejectInjectedBugs(t *testing.T) {
-	for name, want := range map[string]string{
+	evidencetest.RulesReject(t, Evidence(), map[string]string{
 		"a-refused-vote-counts-as-granted":                 "BecomeLeader(",
 		"votes-are-sent-before-they-are-durable":           "t = diskTerm[n] is false",
 		"candidates-ask-before-their-vote-is-durable":      "t = diskTerm[n] is false",
@@ -49,18 +48,5 @@ func TestRulesRejectInjectedBugs(t *testing.T) {
 		"an-entry-is-changed-on-its-way":                   `<<i, t, v>> \in commands is false`,
 		"a-candidate-with-a-short-log-gets-votes":          "Vote(",
 		"reads-miss-committed-writes":                      "ConfirmRead(",
-	} {
-		t.Run(name, func(t *testing.T) {
-			bugs := planted()
-			bug := bugs[slices.IndexFunc(bugs, func(p evidence.Planted) bool { return p.Name == name })]
-			system, err := bug.System(true)
-			require.NoError(t, err)
-			system.Monitor, err = provedRules()[0].Monitor(system)
-			require.NoError(t, err)
-			result, err := exhaustive.CheckMonitor(t.Context(), system, exhaustive.Options{})
-			require.NoError(t, err)
-			require.NotNil(t, result.Violation)
-			require.ErrorContains(t, result.Violation.Why, want)
-		})
-	}
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -64,28 +65,24 @@ const (
 // the first members that count for quorums.
 func safety(nodes []machine.NodeID) []explore.Property {
 	return []explore.Property{
-		always(ElectionSafety, electionSafety),
-		always(LeaderAppendOnly, func(w *World) error { return said(w.history().Rewritten) }),
-		always(LogMatching, logMatching),
-		always(LeaderCompleteness, leaderCompleteness),
-		always(StateMachineSafety, stateMachineSafety),
-		always(CommittedIsDurable, func(w *World) error { return committedIsDurable(w, nodes) }),
-		always(AcknowledgementIsDurable, acknowledgementIsDurable),
-		always(MemoryIsDisk, func(w *World) error { return said(w.history().Apart) }),
-		always(VoteIsDurable, voteIsDurable),
-		always(RoundsAreOwn, roundsAreOwn),
-		always(RemovalIsCommitted, removalIsCommitted),
-		always(LeaseIsExclusive, leaseIsExclusive),
+		props.Always(ElectionSafety, electionSafety),
+		props.Always(LeaderAppendOnly, func(w *World) error { return props.Failure(w.history().Rewritten) }),
+		props.Always(LogMatching, logMatching),
+		props.Always(LeaderCompleteness, leaderCompleteness),
+		props.Always(StateMachineSafety, stateMachineSafety),
+		props.Always(CommittedIsDurable, func(w *World) error { return committedIsDurable(w, nodes) }),
+		props.Always(AcknowledgementIsDurable, acknowledgementIsDurable),
+		props.Always(MemoryIsDisk, func(w *World) error { return props.Failure(w.history().Apart) }),
+		props.Always(VoteIsDurable, voteIsDurable),
+		props.Always(RoundsAreOwn, roundsAreOwn),
+		props.Always(RemovalIsCommitted, removalIsCommitted),
+		props.Always(LeaseIsExclusive, leaseIsExclusive),
 	}
 }
 
 // clientSafety returns the properties of what the clients of a Ghost are told.
 func clientSafety() []explore.Property {
-	return []explore.Property{always(AnswersAreTrue, answersAreTrue), always(ReadSafety, readSafety)}
-}
-
-func always(name string, holds func(w *World) error) explore.Property {
-	return explore.Property{Name: name, Kind: explore.Always, Holds: func(w *explore.World) error { return holds(&World{w}) }}
+	return []explore.Property{props.Always(AnswersAreTrue, answersAreTrue), props.Always(ReadSafety, readSafety)}
 }
 
 func electionSafety(w *World) error {
@@ -167,15 +164,6 @@ func leaseIsExclusive(w *World) error {
 		}
 	}
 	return nil
-}
-
-// said returns a violation that the history describes as an error, and nil for
-// "".
-func said(wrong string) error {
-	if wrong == "" {
-		return nil
-	}
-	return errors.New(wrong)
 }
 
 // acknowledgementIsDurable compares the last entry of each acknowledgement with

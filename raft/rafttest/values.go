@@ -4,17 +4,14 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
 	"github.com/tenet-go/tenet/tla/value"
 )
 
 func elections(g *Ghost) value.Value {
-	all := make([]value.Value, len(g.Elections))
-	for i, e := range g.Elections {
-		all[i] = value.Tuple(value.Number(e.Term), value.Number(e.Leader))
-	}
-	return value.Set(all...)
+	return specmap.Set(g.Elections, func(e Election) value.Value { return value.Tuple(value.Number(e.Term), value.Number(e.Leader)) })
 }
 
 func committed(g *Ghost) value.Value {
@@ -27,11 +24,7 @@ func committed(g *Ghost) value.Value {
 }
 
 func entriesValue(entries []raft.Entry) value.Value {
-	all := make([]value.Value, len(entries))
-	for i, e := range entries {
-		all[i] = entryRecord(e)
-	}
-	return value.Tuple(all...)
+	return specmap.Tuple(entries, func(e raft.Entry) value.Value { return entryRecord(e) })
 }
 
 func entryRecord(e raft.Entry, more ...any) value.Value {

@@ -2,8 +2,8 @@ package rafttest_test
 
 import (
 	"flag"
+	"fmt"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -28,81 +28,42 @@ var (
 	walkSeed   = flag.Uint64("walk.seed", 1, "the seed of the first run of TestWalk")
 )
 
-func crowd(t *testing.T, nodes int) func() *explore.System {
-	t.Helper()
-	w := rafttest.DefaultWorkload(nodes)
-	_, err := w.System()
-	require.NoError(t, err)
-	return func() *explore.System {
-		s, _ := w.System() // checked above
-		return s
-	}
-}
-
-// tally counts the operations whose histories were checked, and their outcomes.
-type tally struct {
-	mu     sync.Mutex
-	asked  int
-	counts rafttest.Counts
-}
-
-// of returns a function that makes systems that count. A system is used for
-// several runs, one after the other.
-func (c *tally) of(system func() *explore.System) func() *explore.System {
-	return func() *explore.System {
-		s := system()
-		asked, counted := 0, rafttest.Counts{} // the counts of this run that were already added
-		first := &s.Properties[0]
-		always := first.Holds
-		first.Holds = func(w *explore.World) error {
-			if begun, _ := w.Ghost.(*rafttest.Crowd).Operations(); begun == 0 {
-				asked, counted = 0, rafttest.Counts{} // another run
-			}
-			return always(w)
-		}
-		last := &s.Properties[len(s.Properties)-1]
-		judge := last.Holds
-		last.Holds = func(w *explore.World) error {
-			begun, _ := w.Ghost.(*rafttest.Crowd).Operations()
-			counts := w.Ghost.(*rafttest.Crowd).Counts()
-			c.mu.Lock()
-			c.asked += begun - asked
-			c.counts = c.counts.Add(counts.Less(counted))
-			c.mu.Unlock()
-			asked, counted = begun, counts
-			return judge(w)
-		}
-		return s
-	}
-}
-
-func TestWalk(t *testing.T) {
-	var operations tally
-	reported := time.Now()
-	totals, err := walk.Many(t.Context(), operations.of(crowd(t, *walkNodes)), walk.Options{
+func walkOptions() walk.Options {
+	return walk.Options{
 		Seed: *walkSeed, Runs: *walkRuns, Events: *walkEvents, CheckEvery: *walkEach,
 		Timing: rafttest.Timing, AskEvery: rafttest.AskEvery, Time: 10 * time.Minute, Bound: 20 * time.Second,
-		Progress: func(totals *walk.Totals) {
-			if time.Since(reported) > 20*time.Second {
-				reported = time.Now()
-				t.Logf("%d of %d runs, %d events, %d faults", totals.Runs, *walkRuns, totals.Events, totals.Faults.Total())
-			}
-		},
-	})
-	require.NoError(t, err)
+	}
+}
+
+// requireNoViolation logs the last steps of a violation, and fails.
+func requireNoViolation(t *testing.T, totals *walk.Totals) {
+	t.Helper()
 	t.Log(totals)
-	t.Logf("%d operations asked; their histories are linearizable; %v", operations.asked, operations.counts)
 	if v := totals.Violation; v != nil {
 		for _, step := range v.Run.Transitions[max(0, len(v.Run.Transitions)-20):] {
 			t.Log(step)
 		}
 		t.Fatal(v)
 	}
+}
+
+func TestWalk(t *testing.T) {
+	o, reported := walkOptions(), time.Now()
+	o.Progress = func(totals *walk.Totals) {
+		if time.Since(reported) > 20*time.Second {
+			reported = time.Now()
+			t.Logf("%d of %d runs, %d events, %d faults", totals.Runs, *walkRuns, totals.Events, totals.Faults.Total())
+		}
+	}
+	totals, operations, err := rafttest.Evidence().Simulate(t.Context(), []string{fmt.Sprint("--nodes=", *walkNodes)}, o)
+	require.NoError(t, err)
+	requireNoViolation(t, totals)
+	t.Logf("%d operations, %d with a result; their histories are linearizable", operations.Asked, operations.Answered)
 	require.NotContains(t, totals.Unreached(), "an operation is answered")
 	require.NotContains(t, totals.Unreached(), string(rafttest.RepeatedSeen))
 	require.NotContains(t, totals.Unreached(), string(rafttest.TooMuchSeen))
 	require.Positive(t, totals.Faults.Total())
-	require.Greater(t, operations.counts.Answered, *walkRuns)
+	require.Greater(t, operations.Answered, *walkRuns)
 }
 
 // TestWalkWithFeatures simulates each feature so that it is much used. It takes
@@ -125,10 +86,8 @@ func TestWalkWithFeatures(t *testing.T) {
 		}, rafttest.OldLeaseSeen},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w, o := rafttest.DefaultWorkload(3), walk.Options{
-				Seed: *walkSeed, Runs: (*walkRuns + 1) / 2, Events: *walkEvents, CheckEvery: *walkEach,
-				Timing: rafttest.Timing, AskEvery: rafttest.AskEvery, Time: 10 * time.Minute, Bound: 20 * time.Second,
-			}
+			w, o := rafttest.DefaultWorkload(3), walkOptions()
+			o.Runs = (o.Runs + 1) / 2
 			c.with(&w, &o)
 			first, err := w.System()
 			require.NoError(t, err)
@@ -139,13 +98,7 @@ func TestWalkWithFeatures(t *testing.T) {
 				return s
 			}, o)
 			require.NoError(t, err)
-			if v := totals.Violation; v != nil {
-				for _, step := range v.Run.Transitions[max(0, len(v.Run.Transitions)-20):] {
-					t.Log(step)
-				}
-				t.Fatal(v)
-			}
-			t.Logf("%d runs, %d events, %d faults", totals.Runs, totals.Events, totals.Faults.Total())
+			requireNoViolation(t, totals)
 			require.NotContains(t, totals.Unreached(), string(c.reaches))
 		})
 	}

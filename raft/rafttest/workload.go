@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"
@@ -93,7 +95,7 @@ func (w Workload) System() (*explore.System, error) {
 			s.Properties[i].Holds = func(w *explore.World) error { return p.Holds(withoutRemovedSleepers(w)) }
 		}
 	}
-	settled := explore.Property{Name: ProposalsAreSettled, Kind: explore.Eventually, Holds: func(w *explore.World) error { return proposalsAreSettled(&World{w}) }}
+	settled := props.Eventually(ProposalsAreSettled, proposalsAreSettled)
 	s.Properties = slices.Concat(safety(c.Voters), w.reachability(), []explore.Property{settled}, s.Properties)
 	return s, nil
 }
@@ -103,7 +105,7 @@ func (w *Workload) reachability() (all []explore.Property) {
 	add := func(when bool, wanted ...Situation) {
 		for _, s := range wanted {
 			if when {
-				all = append(all, reachable(string(s), situations[s]))
+				all = append(all, props.GoalOf(string(s), situations[s]))
 			}
 		}
 	}
@@ -141,11 +143,7 @@ const electionTimeout = 200 * time.Millisecond
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the protocol's own, with an election timeout of 200 ms.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	p, err := raft.New(raft.Config{Voters: First(1), ElectionTimeout: electionTimeout})
-	if err != nil {
-		panic(err) // this configuration is right
-	}
-	return p.Timeout(timer)
+	return bounds.Must(raft.New(raft.Config{Voters: First(1), ElectionTimeout: electionTimeout})).Timeout(timer)
 }
 
 // AskEvery is the mean time between requests in simulations of a Workload.

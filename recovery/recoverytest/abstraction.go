@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/tla/value"
@@ -16,53 +17,23 @@ import (
 // abstraction is the refinement map. Nodes, storage, records and messages have the same
 // fields in Go and in TLA+, so it translates them field by field: a field that is added
 // to only one side fails the check.
-var abstraction = &explore.Abstraction{
-	Spec: "Recovery", Variables: variables, Join: explore.Join(variables),
-	Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
+var abstraction = specmap.New("Recovery", "node disk unsynced messages clock", "committed client reads crashes",
+	func(n *explore.Node, inbox explore.Inbox) value.Value {
 		node := value.RecordOf("status", value.String("down"))
 		if n.Up() {
 			node = valueOf(n.Innermost())
 		}
-		var batches, messages []value.Value
-		for _, b := range n.Unsynced {
-			batches = append(batches, batch(n.ID, b))
-		}
-		for i := range inbox.Len() {
-			messages = append(messages, message(inbox.At(i).From, n.ID, inbox.At(i).Message))
-		}
-		return value.Tuple(node, valueOf(n.Durable), value.Tuple(batches...), value.Set(messages...), valueOf(n.Clock.Now))
+		return value.Tuple(node, valueOf(n.Durable), specmap.Unsynced(n, record, message), specmap.Inbox(inbox, message), valueOf(n.Clock.Now))
 	},
-	Ghost: func(g explore.Ghost, crashes int) value.Value {
+	func(g explore.Ghost, crashes int) value.Value {
 		clients, reads := g.(*ghost).asked.Values()
 		return value.Tuple(valueOf(g.(*ghost).committed()), clients, reads, value.Int(int64(crashes)))
-	},
-}
+	})
 
-var variables = []explore.Variable{ // by name
-	{Name: "client", Of: explore.OfGhost, Element: 1},
-	{Name: "clock", Of: explore.OfNodes, Element: 4},
-	{Name: "committed", Of: explore.OfGhost, Element: 0},
-	{Name: "crashes", Of: explore.OfGhost, Element: 3},
-	{Name: "disk", Of: explore.OfNodes, Element: 1},
-	{Name: "messages", Of: explore.UnionOfNodes, Element: 3},
-	{Name: "node", Of: explore.OfNodes, Element: 0},
-	{Name: "reads", Of: explore.OfGhost, Element: 2},
-	{Name: "unsynced", Of: explore.OfNodes, Element: 2},
-}
+func record(r machine.Record) value.Value { return typed(r) }
 
-func batch(from machine.NodeID, b explore.Batch) value.Value {
-	var records, sends []value.Value
-	for _, r := range b.Records {
-		records = append(records, typed(r))
-	}
-	for _, s := range b.Sends {
-		sends = append(sends, message(from, s.To, s.Message))
-	}
-	return value.RecordOf("records", value.Tuple(records...), "sends", value.Set(sends...))
-}
-
-func message(from, to machine.NodeID, m machine.Message) value.Value {
-	return typed(m, "from", value.Number(from), "to", value.Number(to))
+func message(e explore.Envelope) value.Value {
+	return typed(e.Message, "from", value.Number(e.From), "to", value.Number(e.To))
 }
 
 // typed returns a struct as a record with the name of its type, and more fields.

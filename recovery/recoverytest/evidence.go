@@ -1,13 +1,12 @@
 package recoverytest
 
 import (
-	"errors"
-	"flag"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 	"github.com/tenet-go/tenet/spec"
@@ -25,10 +24,10 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "recovery", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCRivals", "MCLease", "MCReplay", "MCLocal"},
 		},
-		Explored:  exploredFlags,
+		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 24, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: timing, AskEvery: time.Millisecond,
+			Systems: bounds.Systems(simulatedFlags), Timing: timing, AskEvery: time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },
 		},
 		Processes: realProcesses,
@@ -55,7 +54,7 @@ func simulation(runs int, flags ...string) evidence.Simulation {
 
 // open returns a cluster in which anything may happen at any node.
 func open(s vr.Strategy, nodes, views int) Config {
-	all := upTo(nodes)
+	all := bounds.Nodes(1, nodes)
 	c := Config{Strategy: s, Nodes: nodes, Writers: all, Readers: all, Crashing: all}
 	for i := range views {
 		c.Views = append(c.Views, View{View: uint64(i + 1), Among: all})
@@ -73,19 +72,14 @@ func drawn() (*explore.System, error) {
 	return c.System()
 }
 
-func exploredFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	cluster := clusterFlags(flags)
-	views := flags.Int("views", 1, "how many views may begin")
-	commands := flags.Int("commands", 1, "how many commands clients propose")
-	reads := flags.Int("reads", 0, "how many reads clients ask for")
-	crashes := flags.Int("crashes", 0, "how many crashes there may be in all")
+func exploredFlags(f *bounds.Flags) bounds.Build {
+	strategy, nodes := clusterFlags(f)
+	views := f.Int("views", 1, 1, 9, "maximum number of views")
+	commands := f.Int("commands", 1, 1, 6, "number of commands that clients propose")
+	reads := f.Int("reads", 0, 0, 9, "number of reads")
+	crashes := f.Int("crashes", 0, 0, 9, "maximum total number of crashes")
 	return func() (*explore.System, error) {
-		strategy, nodes, err := cluster()
-		if err := errors.Join(err, evidence.Between("views", *views, 1, 9), evidence.Between("commands", *commands, 1, 6),
-			evidence.Between("reads", *reads, 0, 9), evidence.Between("crashes", *crashes, 0, 9)); err != nil {
-			return nil, err
-		}
-		c := open(strategy, nodes, *views)
+		c := open(strategy(), *nodes, *views)
 		c.Commands, c.Reads, c.Crashes = *commands, *reads, *crashes
 		return c.System()
 	}

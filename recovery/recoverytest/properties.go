@@ -1,11 +1,11 @@
 package recoverytest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
@@ -29,19 +29,9 @@ func (c Config) properties() []explore.Property {
 		all = append(all, explore.Property{Name: name, Holds: func(w *explore.World) error { return holds(w.Ghost.(*ghost), w) }})
 	}
 	reachable := func(name string, seen func(g *ghost) bool) {
-		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if !seen(w.Ghost.(*ghost)) {
-				return errNotHere
-			}
-			return nil
-		}})
+		all = append(all, props.Goal(name, func(w *explore.World) bool { return seen(w.Ghost.(*ghost)) }))
 	}
-	always(logtest.LogOrder, func(g *ghost, _ *explore.World) error {
-		if g.order.Wrong != "" {
-			return errors.New(g.order.Wrong)
-		}
-		return nil
-	})
+	always(logtest.LogOrder, func(g *ghost, _ *explore.World) error { return props.Failure(g.order.Wrong) })
 	always(logtest.AnswersAreTrue, func(g *ghost, _ *explore.World) error {
 		return g.asked.AreTrue(func(data string) int {
 			return len(slices.DeleteFunc(g.committed(), func(e string) bool { return e != data }))
@@ -59,8 +49,6 @@ func (c Config) properties() []explore.Property {
 	}
 	return all
 }
-
-var errNotHere = errors.New("not in this world")
 
 func storageOf(n *explore.Node) *vr.Storage { return n.Durable.(*vr.Storage) }
 

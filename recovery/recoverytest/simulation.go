@@ -1,14 +1,12 @@
 package recoverytest
 
 import (
-	"flag"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -23,7 +21,7 @@ const tick = 10 * time.Millisecond
 // differ in speed by a factor of up to 16, which the fence allows for.
 func dense(s vr.Strategy, nodes int) (*vr.Protocol, error) {
 	return vr.New(vr.Config{
-		Strategy: s, Nodes: upTo(nodes), Timeout: 40 * tick, Detection: estimate.Fixed{Timeout: 10 * tick},
+		Strategy: s, Nodes: bounds.Nodes(1, nodes), Timeout: 40 * tick, Detection: estimate.Fixed{Timeout: 10 * tick},
 		Lease: tick, Fence: 17 * tick, MessageBytes: 128, PendingBytes: 256,
 	})
 }
@@ -57,27 +55,20 @@ func Simulated(strategy vr.Strategy, nodes int, transfers bool) (*explore.System
 	return s, nil
 }
 
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	cluster := clusterFlags(flags)
-	transfers := flags.Bool("transfers", false, "operators ask primaries to hand over")
-	return func() (*explore.System, error) {
-		strategy, nodes, err := cluster()
-		if err != nil {
-			return nil, err
-		}
-		return Simulated(strategy, nodes, *transfers)
-	}
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	strategy, nodes := clusterFlags(f)
+	transfers := f.Bool("transfers", false, "let operators request leadership transfers")
+	return func() (*explore.System, error) { return Simulated(strategy(), *nodes, *transfers) }
 }
 
 // clusterFlags defines the flags that searches and simulations share.
-func clusterFlags(flags *flag.FlagSet) func() (vr.Strategy, int, error) {
-	name := flags.String("strategy", "primary-backup", "primary-backup, chain or replay")
-	nodes := flags.Int("nodes", 3, "how many nodes there are: 1, 2, 3...")
-	return func() (vr.Strategy, int, error) {
-		at := slices.IndexFunc(strategies, func(s vr.Strategy) bool { return s.String() == *name })
-		if at < 0 {
-			return 0, 0, fmt.Errorf("--strategy is %q, expected one of %v", *name, strategies)
-		}
-		return strategies[at], *nodes, evidence.Between("nodes", *nodes, 1, evidence.MostNodes)
+func clusterFlags(f *bounds.Flags) (strategy func() vr.Strategy, nodes *int) {
+	name := f.String("strategy", "primary-backup", "replication strategy: primary-backup, chain or replay")
+	at := func() int {
+		return slices.IndexFunc(strategies, func(s vr.Strategy) bool { return s.String() == *name })
 	}
+	f.Check(func(wrong *bounds.Problems) {
+		wrong.Require(at() >= 0, "--strategy %q: expected one of %v", *name, strategies)
+	})
+	return func() vr.Strategy { return strategies[at()] }, f.Size(new(int), "nodes", 3, 1, "number of nodes, with IDs from 1")
 }

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -53,13 +53,6 @@ func Disk(view, commit uint64, log ...string) []machine.Record {
 	return []machine.Record{vr.Entered{View: view}, vr.Adopted{}, vr.Logged{Entries: log, Commit: commit}}
 }
 
-func upTo(nodes int) (all ids) {
-	for i := range nodes {
-		all = append(all, machine.NodeID(i+1))
-	}
-	return all
-}
-
 const (
 	unit = time.Second
 	// entryBytes is what an entry of one digit counts for in a message.
@@ -70,7 +63,7 @@ const (
 
 // System returns the system to explore.
 func (c Config) System() (*explore.System, error) {
-	config := vr.Config{Strategy: c.Strategy, Nodes: upTo(c.Nodes), Manual: true, Lease: unit, Fence: 3 * unit, MessageBytes: 1}
+	config := vr.Config{Strategy: c.Strategy, Nodes: bounds.Nodes(1, c.Nodes), Manual: true, Lease: unit, Fence: 3 * unit, MessageBytes: 1}
 	if c.Batch > 1 {
 		config.MessageBytes = c.Batch * entryBytes
 	}
@@ -87,7 +80,7 @@ func (c Config) System() (*explore.System, error) {
 		}
 	}
 	s := &explore.System{
-		Name: "recovery", Protocol: p, Nodes: config.Nodes, Ghost: c.ghost(log), Guard: c.guard,
+		Name: "recovery", Bounds: c, Protocol: p, Nodes: config.Nodes, Ghost: c.ghost(log), Guard: c.guard,
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing}, Properties: c.properties(), Abstraction: abstraction,
 	}
 	if c.Until > 0 {
@@ -122,25 +115,20 @@ func (c Config) guard(n *explore.Node, e explore.Event) bool {
 
 // String describes the bounds.
 func (c Config) String() string {
-	words := []string{fmt.Sprintf("%v on %d nodes", c.Strategy, c.Nodes)}
-	some := func(is bool, format string, args ...any) {
-		if is {
-			words = append(words, fmt.Sprintf(format, args...))
-		}
-	}
+	t := bounds.Text{fmt.Sprintf("%v on %d nodes", c.Strategy, c.Nodes)}
 	for _, v := range c.Views {
-		some(v.Chain == nil, "view %d among %v", v.View, v.Among)
-		some(v.Chain != nil, "view %d with chain %v among %v", v.View, v.Chain, v.Among)
+		t.Addf(v.Chain == nil, "view %d among %v", v.View, v.Among)
+		t.Addf(v.Chain != nil, "view %d with chain %v among %v", v.View, v.Chain, v.Among)
 	}
-	some(c.Commands > 0, "commands: %d at %v", c.Commands, c.Writers)
-	some(c.Reads > 0, "reads: %d at %v", c.Reads, c.Readers)
-	some(c.Crashes > 0, "crashes: %d of %v", c.Crashes, c.Crashing)
-	some(c.Snapshotting != nil, "snapshots at %v", c.Snapshotting)
-	some(c.Resigning != nil, "%v may resign", c.Resigning)
-	some(c.Repeating != nil, "%v repeat messages", c.Repeating)
-	some(c.Until > 0, "clocks to %d", c.Until)
-	some(c.Disks != nil, "disks that are not empty")
-	return strings.Join(words, ", ")
+	t.Addf(c.Commands > 0, "commands: %d at %v", c.Commands, c.Writers)
+	t.Addf(c.Reads > 0, "reads: %d at %v", c.Reads, c.Readers)
+	t.Addf(c.Crashes > 0, "crashes: %d of %v", c.Crashes, c.Crashing)
+	t.Addf(c.Snapshotting != nil, "snapshots at %v", c.Snapshotting)
+	t.Addf(c.Resigning != nil, "%v may resign", c.Resigning)
+	t.Addf(c.Repeating != nil, "%v repeat messages", c.Repeating)
+	t.Addf(c.Until > 0, "clocks to %d", c.Until)
+	t.Addf(c.Disks != nil, "disks that are not empty")
+	return t.Join()
 }
 
 // ghost is the log as applications know it, the clients, and an operator who takes the

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/scale"
 	"github.com/tenet-go/tenet/spec"
@@ -41,7 +42,7 @@ var (
 // Evidence returns everything that tools need to know about scaling.
 func Evidence() *evidence.Protocol {
 	return &evidence.Protocol{
-		Name: "scale", Title: "how many replicas: stabilization, rate limits and bounds",
+		Name: "scale", Title: "autoscaling: stabilization, rate limits and bounds",
 		Specification: evidence.Specification{Files: spec.Files, Folder: "scale", Library: "abstract", Liveness: []string{"MCLiveness"}},
 		Models: []evidence.Model{
 			{Name: "MCMetrics", Bounds: metrics.String(), System: metrics.system, Quick: true},
@@ -62,19 +63,15 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Simulator: func(ctx context.Context, o evidence.Options) evidence.Rung { return simulation(ctx, o, simulated()) },
-		Missing:   map[int]string{5: "a decision is a function of its samples: there is no process, disk or network to break"},
+		Missing:   map[int]string{5: "a scaling decision uses no process, disk or network"},
 	}
 }
 
 func misread(change func(*sample)) evidence.Disguise {
-	return evidence.Disguise{In: func(_ machine.NodeID, in machine.Input) machine.Input {
-		r, _ := in.(machine.Request)
-		if s, ok := r.Op.(sample); ok {
-			change(&s)
-			return machine.Request{ID: r.ID, Op: s}
-		}
-		return in
-	}}
+	return evidence.OnRequest(func(s sample) sample {
+		change(&s)
+		return s
+	})
 }
 
 func (c *config) String() string {
@@ -99,7 +96,7 @@ func (c *config) emptyPast() past {
 
 func (c *config) system() (*explore.System, error) {
 	return &explore.System{
-		Name: "scale", Protocol: c, Nodes: []machine.NodeID{1}, Network: explore.Ordered,
+		Name: "scale", Bounds: c, Protocol: c, Nodes: []machine.NodeID{1}, Network: explore.Ordered,
 		Ghost: &platform{c, c.most, c.emptyPast()}, Faults: explore.Faults{Crashes: c.crashes},
 		Properties: properties(), Abstraction: c.abstraction(),
 	}, c.newPolicy().Validate()
@@ -114,12 +111,9 @@ func (c *config) abstraction() *explore.Abstraction {
 			if n.Up() {
 				p = n.Innermost().(*scaler).past()
 			}
-			samples := make([]value.Value, len(p))
-			for i, s := range p {
-				samples[i] = value.RecordOf("replicas", value.Number(s.replicas), "starting", value.Number(s.starting),
-					"missing", value.Number(s.missing), "load", value.Number(s.load))
-			}
-			return value.Tuple(value.Tuple(samples...), value.Bool(n.Up()))
+			return value.Tuple(specmap.Tuple(p, func(s sample) value.Value {
+				return value.RecordOf("replicas", value.Number(s.replicas), "starting", value.Number(s.starting), "missing", value.Number(s.missing), "load", value.Number(s.load))
+			}), value.Bool(n.Up()))
 		},
 		Ghost: func(g explore.Ghost, crashes int) value.Value {
 			return value.Tuple(value.Number(crashes), value.Number(g.(*platform).replicas))

@@ -2,6 +2,7 @@ package twopctest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 	"github.com/tenet-go/tenet/twopc"
@@ -16,9 +17,9 @@ func Abstraction() *explore.Abstraction {
 		Spec: "TwoPhaseCommit",
 		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
 			if _, ok := n.Durable.(*twopc.CoordinatorStorage); ok {
-				return value.Tuple(coordinatorValue(n), coordinatorDisk(n), unsynced(n), messages(inbox))
+				return value.Tuple(coordinatorValue(n), coordinatorDisk(n), unsynced(n), specmap.Inbox(inbox, messageValue))
 			}
-			return value.Tuple(participantValue(n), participantDisk(n), unsynced(n), messages(inbox))
+			return value.Tuple(participantValue(n), participantDisk(n), unsynced(n), specmap.Inbox(inbox, messageValue))
 		},
 		Ghost: func(g explore.Ghost, crashes int) value.Value {
 			ghost := g.(*Ghost)
@@ -76,32 +77,23 @@ func ended(c *twopc.Coordinator) []value.Pair {
 
 func coordinatorDisk(n *explore.Node) value.Value {
 	storage := n.Durable.(*twopc.CoordinatorStorage)
-	var commits []value.Pair
-	for _, r := range storage.Commits() {
-		commits = append(commits, value.Pair{Key: txn(r.Txn), Value: value.Numbers(r.Yes)})
-	}
-	return value.RecordOf("epoch", value.Number(storage.Epoch()), "commits", value.Function(commits...))
+	commits := specmap.Function(storage.Commits(), func(r twopc.CommitRecord) (k, v value.Value) { return txn(r.Txn), value.Numbers(r.Yes) })
+	return value.RecordOf("epoch", value.Number(storage.Epoch()), "commits", commits)
 }
 
 func participantValue(n *explore.Node) value.Value {
 	if !n.Up() {
 		return down
 	}
-	var branches []value.Pair
-	for _, b := range participantOf(n).Branches() {
-		branches = append(branches, value.Pair{Key: txn(b.Txn), Value: value.RecordOf(
-			"state", value.String(b.State.String()), "readOnly", value.Bool(b.ReadOnly), "peers", value.Numbers(b.Peers))})
-	}
-	return value.RecordOf("up", value.Bool(true), "branches", value.Function(branches...))
+	return value.RecordOf("up", value.Bool(true), "branches", specmap.Function(participantOf(n).Branches(), func(b twopc.Branch) (k, v value.Value) {
+		return txn(b.Txn), value.RecordOf("state", value.String(b.State.String()), "readOnly", value.Bool(b.ReadOnly), "peers", value.Numbers(b.Peers))
+	}))
 }
 
 func participantDisk(n *explore.Node) value.Value {
-	var branches []value.Pair
-	for _, b := range n.Durable.(*twopc.ParticipantStorage).Branches() {
-		branches = append(branches, value.Pair{Key: txn(b.Txn), Value: value.RecordOf(
-			"state", value.String(b.State.String()), "peers", value.Numbers(b.Peers))})
-	}
-	return value.Function(branches...)
+	return specmap.Function(n.Durable.(*twopc.ParticipantStorage).Branches(), func(b twopc.Branch) (k, v value.Value) {
+		return txn(b.Txn), value.RecordOf("state", value.String(b.State.String()), "peers", value.Numbers(b.Peers))
+	})
 }
 
 // unsynced returns the records in flight, oldest first.
@@ -117,7 +109,7 @@ func unsynced(n *explore.Node) value.Value {
 
 func recordValue(r machine.Record) value.Value {
 	kind := func(name string, t twopc.Txn, more ...any) value.Value {
-		return value.RecordOf(append([]any{"kind", value.String(name), "txn", txn(t)}, more...)...)
+		return specmap.Kind(name, append(more, "txn", txn(t))...)
 	}
 	switch r := r.(type) {
 	case twopc.EpochRecord:
@@ -138,19 +130,9 @@ func recordValue(r machine.Record) value.Value {
 	panic("twopctest: an unknown record, " + r.String())
 }
 
-func messages(inbox explore.Inbox) value.Value {
-	all := make([]value.Value, inbox.Len())
-	for i := range all {
-		all[i] = messageValue(inbox.At(i))
-	}
-	return value.Set(all...)
-}
-
 func messageValue(e explore.Envelope) value.Value {
 	message := func(name string, t twopc.Txn, more ...any) value.Value {
-		return value.RecordOf(append([]any{
-			"type", value.String(name), "txn", txn(t), "from", value.Number(e.From), "to", value.Number(e.To),
-		}, more...)...)
+		return specmap.Envelope(e)(name, append(more, "txn", txn(t))...)
 	}
 	switch m := e.Message.(type) {
 	case twopc.Prepare:
@@ -168,3 +150,52 @@ func messageValue(e explore.Envelope) value.Value {
 }
 
 var votes = [...]string{twopc.No: "no", twopc.Yes: "yes", twopc.ReadOnly: "readonly"}
+
+func clients(g *Ghost) value.Value {
+	all := make([]value.Value, len(g.Clients))
+	for k, c := range g.Clients {
+		t := value.Tuple()
+		if c.Txn.Number != 0 {
+			t = txn(c.Txn)
+		}
+		all[k] = value.RecordOf("txn", t, "enlisted", value.Numbers(c.Enlisted), "asked", value.Bool(c.Asked), "told", value.String(c.Told.String()))
+	}
+	return value.Tuple(all...)
+}
+
+// String returns what was told, in the words of the specification.
+func (t Telling) String() string {
+	return [...]string{"none", "aborted", "committed", "both", "unknown"}[t]
+}
+
+func applied(g *Ghost) value.Value {
+	all := make([]value.Value, len(g.Applications))
+	for i := range g.Applications {
+		var ends []value.Pair
+		for _, end := range g.Applications[i].Ends {
+			var outcomes []value.Value
+			if end.Told&ToldCommit != 0 {
+				outcomes = append(outcomes, value.String("commit"))
+			}
+			if end.Told&ToldAbort != 0 {
+				outcomes = append(outcomes, value.String("abort"))
+			}
+			ends = append(ends, value.Pair{Key: txn(end.Txn), Value: value.Set(outcomes...)})
+		}
+		all[i] = value.Function(ends...)
+	}
+	return value.Tuple(all...)
+}
+
+func forgets(g *Ghost) value.Value {
+	var all []value.Value
+	for i := range g.Applications {
+		for _, t := range g.Applications[i].Forgotten {
+			all = append(all, value.Tuple(value.Number(machine.NodeID(i+1)), txn(t)))
+		}
+	}
+	return value.Set(all...)
+}
+
+// txn leaves out the coordinator, because there is only one.
+func txn(t twopc.Txn) value.Value { return value.Tuple(value.Number(t.Epoch), value.Number(t.Number)) }

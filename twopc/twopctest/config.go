@@ -1,10 +1,12 @@
 package twopctest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -46,18 +48,14 @@ type Config struct {
 // System returns the system to explore, or an error that says what is wrong
 // with the configuration.
 func System(c Config) (*explore.System, error) {
-	if c.Name == "" {
-		c.Name = "twopc"
-	}
+	c.Name = cmp.Or(c.Name, "twopc")
 	protocol, err := twopc.New(twopc.Config{Coordinators: c.coordinators(), Participants: c.participants()})
-	if err != nil {
-		return nil, fmt.Errorf("twopctest: %s: %w", c.Name, err)
-	}
-	if err := c.check(protocol); err != nil {
+	if err = cmp.Or(err, c.check()); err != nil {
 		return nil, fmt.Errorf("twopctest: %s: %w", c.Name, err)
 	}
 	s := &explore.System{
 		Name:       c.Name,
+		Bounds:     c,
 		Protocol:   protocol,
 		Nodes:      c.nodes(),
 		Network:    c.Network,
@@ -74,21 +72,11 @@ func System(c Config) (*explore.System, error) {
 	return s, nil
 }
 
-func (c *Config) check(p *twopc.Protocol) error {
-	if len(c.Scopes) == 0 {
-		return fmt.Errorf("there are no clients: give each its scope")
-	}
-	for k, scope := range c.Scopes {
-		if set := twopc.NewNodeSet(scope...); len(set) == 0 || len(set) != len(scope) || !set.Within(p.Participants()) {
-			return fmt.Errorf("the scope of client %d is %v, expected some of the participants %v, each once", k+1, scope, p.Participants())
-		}
-	}
-	for _, id := range c.Crashing {
-		if !p.Participants().Has(id) && !p.Coordinators().Has(id) {
-			return fmt.Errorf("node %d is to crash, but is not there", id)
-		}
-	}
-	return nil
+func (c *Config) check() error {
+	var wrong bounds.Problems
+	wrong.Scopes("Scopes", c.Scopes, c.participants())
+	wrong.Within(c.nodes(), "Crashing", c.Crashing...)
+	return wrong.Err()
 }
 
 // specified reports whether the specification covers such systems.
@@ -96,20 +84,10 @@ func (c *Config) specified() bool {
 	return len(c.coordinators()) == 1 && c.Network == explore.Unreliable
 }
 
-func (c *Config) participants() []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, c.Participants))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
+func (c *Config) participants() []machine.NodeID { return bounds.Nodes(1, c.Participants) }
 
 func (c *Config) coordinators() []machine.NodeID {
-	ids := []machine.NodeID{0}
-	for i := 1; i < c.Coordinators; i++ {
-		ids = append(ids, machine.NodeID(c.Participants+i))
-	}
-	return ids
+	return append([]machine.NodeID{0}, bounds.Nodes(machine.NodeID(c.Participants+1), c.Coordinators-1)...)
 }
 
 // nodes returns node 0, the participants, and the other coordinators.
@@ -124,39 +102,10 @@ func (c Config) String() string {
 	for _, scope := range c.Scopes {
 		scopes = append(scopes, twopc.NewNodeSet(scope...).String())
 	}
-	words := []string{
-		count(c.Participants, "participant"), count(len(c.Scopes), "transaction") + " of " + strings.Join(scopes, ", "),
-	}
-	for _, option := range []struct {
-		on   bool
-		what string
-	}{
-		{c.ReadOnly, "read-only branches"}, {c.Forget, "forgetting"}, {c.Repeat, "clients that ask again"}, {c.Abort, "clients that give up"},
-	} {
-		if option.on {
-			words = append(words, option.what)
-		}
-	}
-	return strings.Join(append(words, c.faults(), c.Network.String()+" network"), ", ")
-}
-
-func (c *Config) faults() string {
-	who := "any node"
-	if c.Crashing != nil {
-		who = twopc.NewNodeSet(c.Crashing...).String()
-	}
-	switch c.Crashes {
-	case 0:
-		return "no crashes"
-	case 1:
-		return "1 crash of " + who
-	}
-	return fmt.Sprintf("%d crashes of %s", c.Crashes, who)
-}
-
-func count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	t := bounds.Text{bounds.Count(c.Participants, "participant"), bounds.Count(len(c.Scopes), "transaction") + " of " + strings.Join(scopes, ", ")}
+	t.Addf(c.ReadOnly, "read-only branches")
+	t.Addf(c.Forget, "forgetting")
+	t.Addf(c.Repeat, "clients that retry")
+	t.Addf(c.Abort, "clients that abort")
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), c.Network.String()+" network")
 }

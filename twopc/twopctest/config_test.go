@@ -11,24 +11,15 @@ import (
 
 func TestConfigurationErrors(t *testing.T) {
 	for want, c := range map[string]Config{
-		"twopctest: x: twopc: configuration: there are no participants":  {Name: "x"},
-		"twopctest: twopc: there are no clients":                         {Participants: 1},
-		"the scope of client 2 is [], expected some of the participants": {Participants: 1, Scopes: [][]machine.NodeID{{1}, {}}},
-		"the scope of client 1 is [1 1]":                                 {Participants: 1, Scopes: [][]machine.NodeID{{1, 1}}},
-		"the scope of client 1 is [2]":                                   {Participants: 1, Scopes: [][]machine.NodeID{{2}}},
-		"node 7 is to crash, but is not there":                           {Participants: 1, Scopes: [][]machine.NodeID{{1}}, Crashing: []machine.NodeID{0, 1, 7}},
+		"twopctest: x: twopc: configuration: there are no participants": {Name: "x"},
+		"twopctest: twopc: Scopes: there are no clients":                {Participants: 1},
+		"the scope of client 2 is [], expected one or more":             {Participants: 1, Scopes: [][]machine.NodeID{{1}, {}}},
+		"the scope of client 1 is [1 1]":                                {Participants: 1, Scopes: [][]machine.NodeID{{1, 1}}},
+		"Scopes: unknown node 2":                                        {Participants: 1, Scopes: [][]machine.NodeID{{2}}},
+		"Crashing: unknown node 7":                                      {Participants: 1, Scopes: [][]machine.NodeID{{1}}, Crashing: []machine.NodeID{0, 1, 7}},
 	} {
 		_, err := System(c)
 		require.ErrorContains(t, err, want)
-	}
-}
-
-func TestModelsAreSystems(t *testing.T) {
-	require.NotEmpty(t, Models)
-	for _, m := range Models {
-		s := system(t, m.Config)
-		require.Equal(t, m.Name, s.Name)
-		require.NotNil(t, s.Abstraction)
 	}
 }
 
@@ -51,7 +42,7 @@ func TestWorkloadOverlaps(t *testing.T) {
 func TestConfigSaysWhatItIs(t *testing.T) {
 	require.Equal(t, "1 participant, 1 transaction of [1], no crashes, unreliable network",
 		Config{Participants: 1, Scopes: [][]machine.NodeID{{1}}}.String())
-	require.Equal(t, "3 participants, 2 transactions of [1 2], [3], read-only branches, forgetting, clients that give up, 2 crashes of [0], once network",
+	require.Equal(t, "3 participants, 2 transactions of [1 2], [3], read-only branches, forgetting, clients that abort, 2 crashes of [0], once network",
 		Config{
 			Participants: 3, Scopes: [][]machine.NodeID{{2, 1}, {3}}, ReadOnly: true, Forget: true, Abort: true, Crashes: 2,
 			Crashing: []machine.NodeID{0}, Network: explore.Once,

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 )
 
 // The names of the properties that hold eventually: once faults have ended,
@@ -21,13 +22,10 @@ const (
 )
 
 func liveness() []explore.Property {
-	eventually := func(name string, holds func(w *World) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Eventually, Holds: func(w *explore.World) error { return holds(&World{w}) }}
-	}
 	return []explore.Property{
-		eventually(BranchesEnd, branchesEnd),
-		eventually(TransactionsEnd, transactionsEnd),
-		eventually(ClientsAreTold, clientsAreTold),
+		props.Eventually(BranchesEnd, branchesEnd),
+		props.Eventually(TransactionsEnd, transactionsEnd),
+		props.Eventually(ClientsAreTold, clientsAreTold),
 	}
 }
 

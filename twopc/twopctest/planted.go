@@ -1,8 +1,8 @@
 package twopctest
 
 import (
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -16,16 +16,8 @@ func planted() []evidence.Planted {
 	return []evidence.Planted{
 		bug("participants-vote-before-the-promise-is-durable", PromiseIsDurable, atOnce(func(id machine.NodeID) bool { return id != 0 })),
 		bug("decisions-are-sent-before-they-are-durable", DecisionIsKept, atOnce(func(id machine.NodeID) bool { return id == 0 })),
-		bug("the-client-is-told-before-the-decision-is-durable", DecisionIsKept, onOutput(func(out *machine.Output) {
-			for i := range out.Replies {
-				out.Replies[i].After = 0
-			}
-		})),
-		bug("the-application-commits-before-the-record-is-durable", CommitIsDurable, onOutput(func(out *machine.Output) {
-			for i := range out.Applies {
-				out.Applies[i].After = 0
-			}
-		})),
+		bug("the-client-is-told-before-the-decision-is-durable", DecisionIsKept, evidence.HastyReplies()),
+		bug("the-application-commits-before-the-record-is-durable", CommitIsDurable, evidence.HastyApplies()),
 		bug("a-no-counts-as-read-only", Unanimity, evidence.OnReceive(func(v twopc.Vote) twopc.Vote {
 			if v.Choice == twopc.No {
 				return twopc.Vote{Txn: v.Txn, Choice: twopc.ReadOnly}
@@ -42,17 +34,13 @@ func planted() []evidence.Planted {
 		bug("the-coordinator-waits-for-votes-without-end", TransactionsEnd, withoutTimer[twopc.VoteTimer]()),
 		bug("branches-wait-for-their-coordinator-without-end", BranchesEnd, withoutTimer[twopc.BranchTimer]()),
 		bug("participants-in-doubt-do-not-ask", BranchesEnd, withoutTimer[twopc.InquiryTimer]()),
-		bug("the-client-is-not-told-the-outcome", ClientsAreTold, onOutput(func(out *machine.Output) {
+		bug("the-client-is-not-told-the-outcome", ClientsAreTold, evidence.OnOutput(func(out *machine.Output) {
 			if len(out.Replies) > 0 && out.Action != twopc.ActionBegin && out.Action != twopc.ActionEnlist {
 				out.Replies = nil
 			}
 		})),
-		bug("answers-name-no-request", AnswersFit, onOutput(func(out *machine.Output) {
-			for i := range out.Replies {
-				out.Replies[i].ID = 0
-			}
-		})),
-		plantedIn("a-forgotten-commit-is-reported-as-aborted", Atomicity, true, onOutput(func(out *machine.Output) {
+		bug("answers-name-no-request", AnswersFit, evidence.AnonymousReplies()),
+		plantedIn("a-forgotten-commit-is-reported-as-aborted", Atomicity, true, evidence.OnOutput(func(out *machine.Output) {
 			if out.Action == twopc.ActionRefuseCommit {
 				txn := out.Replies[0].Result.(twopc.Ended).Txn
 				out.Replies[0].Result = twopc.Ended{Txn: txn, Outcome: twopc.Aborted}
@@ -72,13 +60,7 @@ func planted() []evidence.Planted {
 // plantedIn returns a planted bug. restless says that clients give up and ask
 // again, without which some bugs are not found.
 func plantedIn(name, property string, restless bool, bug evidence.Disguise) evidence.Planted {
-	return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: func() (*explore.System, error) {
-		return System(Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1, Abort: restless, Repeat: restless})
-	}}
-}
-
-func onOutput(change func(out *machine.Output)) evidence.Disguise {
-	return evidence.Disguise{Out: func(_ machine.NodeID, _ machine.Input, out *machine.Output) { change(out) }}
+	return evidence.Planted{Name: name, Property: property, Bug: bug, Sound: bounds.Bind(System, Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1, Abort: restless, Repeat: restless})}
 }
 
 // atOnce sends messages of some nodes without waiting for the disk.

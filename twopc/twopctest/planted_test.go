@@ -5,7 +5,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -31,18 +30,4 @@ func TestNamesAreUniqueFails(t *testing.T) {
 	property, why := s.Broken(w)
 	require.Equal(t, NamesAreUnique, property)
 	require.ErrorContains(t, why, "clients 1 and 2 both have the transaction 0/1.1")
-}
-
-// TestReachabilityIsNotVacuous: no situation is reached in the initial world.
-func TestReachabilityIsNotVacuous(t *testing.T) {
-	s := system(t, Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}, {1}}, ReadOnly: true, Forget: true, Crashes: 1})
-	w, _ := s.Initial()
-	count := 0
-	for _, p := range s.Properties {
-		if p.Kind == explore.Reachable {
-			count++
-			require.ErrorIs(t, p.Holds(w), errNotHere, p.Name)
-		}
-	}
-	require.Equal(t, 12, count)
 }

@@ -1,34 +1,33 @@
 package twopctest
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
-
-var errNotHere = errors.New("not in this world")
 
 // reachability returns the situations that must be seen. If they were not seen,
 // the safety properties would say little.
 func reachability(c *Config) []explore.Property {
 	properties := []explore.Property{
-		reachable("a client is told of a commit", told(ToldCommit)),
-		reachable("a client is told of an abort", told(ToldAbort)),
-		reachable("a participant is in doubt", someBranch(func(s twopc.BranchState) bool { return s == twopc.BranchPrepared })),
-		reachable("a commit is forgotten by its coordinator", someClient(func(w *World, _ int, c *Client) bool {
+		props.GoalOf("a client is told of a commit", told(ToldCommit)),
+		props.GoalOf("a client is told of an abort", told(ToldAbort)),
+		props.GoalOf("a participant is in doubt", someBranch(func(s twopc.BranchState) bool { return s == twopc.BranchPrepared })),
+		props.GoalOf("a commit is forgotten by its coordinator", someClient(func(w *World, _ int, c *Client) bool {
 			return c.Told == ToldCommit && len(c.Promised) > 0 && !w.decided(c.Txn)
 		})),
 	}
 	if c.ReadOnly {
-		properties = append(properties, reachable("all have only read", someClient(func(w *World, k int, c *Client) bool {
+		properties = append(properties, props.GoalOf("all have only read", someClient(func(w *World, k int, c *Client) bool {
 			return c.Told == ToldCommit && c.Read.Equal(w.ghost().Scope(k))
 		})))
 	}
 	if c.Forget {
-		properties = append(properties, reachable("a commit is forgotten by a participant", someClient(func(w *World, _ int, c *Client) bool {
+		properties = append(properties, props.GoalOf("a commit is forgotten by a participant", someClient(func(w *World, _ int, c *Client) bool {
 			for p, n := range w.participants() {
 				if w.forgotten(p, c.Txn) && c.Told == ToldCommit && w.storage(n).State(c.Txn) == twopc.BranchAbsent {
 					return true
@@ -38,7 +37,7 @@ func reachability(c *Config) []explore.Property {
 		})))
 	}
 	if len(c.Scopes) > 1 {
-		properties = append(properties, reachable("all clients are told of commits", allCommitted))
+		properties = append(properties, props.GoalOf("all clients are told of commits", allCommitted))
 	}
 	if c.Crashes > 0 {
 		properties = append(properties, crashing(c)...)
@@ -51,34 +50,24 @@ func crashing(c *Config) []explore.Property {
 	var properties []explore.Property
 	participants, coordinators := false, false
 	for _, id := range c.nodes() {
-		s := explore.System{Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing}}
 		isCoordinator := id == 0 || int(id) > c.Participants
-		participants = participants || !isCoordinator && s.MayCrash(id)
-		coordinators = coordinators || isCoordinator && s.MayCrash(id)
+		participants = participants || !isCoordinator && bounds.Among(c.Crashing, id)
+		coordinators = coordinators || isCoordinator && bounds.Among(c.Crashing, id)
 	}
 	if participants {
-		properties = append(properties, reachable("a participant crashes in doubt", crashedInDoubt))
+		properties = append(properties, props.GoalOf("a participant crashes in doubt", crashedInDoubt))
 	}
 	if coordinators {
 		properties = append(properties,
-			reachable("a client never learns of its commit", someClient(unknown)),
-			reachable("a client is told that the outcome is unknown", told(ToldUnknown)),
-			reachable("a participant in doubt is told of a presumed abort", someClient(presumedAbort)))
+			props.GoalOf("a client never learns of its commit", someClient(unknown)),
+			props.GoalOf("a client is told that the outcome is unknown", told(ToldUnknown)),
+			props.GoalOf("a participant in doubt is told of a presumed abort", someClient(presumedAbort)))
 	}
 	peers := slices.ContainsFunc(c.Scopes, func(scope []machine.NodeID) bool { return len(scope) > 1 })
 	if coordinators && peers && c.Network == explore.Unreliable {
-		properties = append(properties, reachable("a peer ends the doubt while the coordinator is down", someClient(endedByPeer)))
+		properties = append(properties, props.GoalOf("a peer ends the doubt while the coordinator is down", someClient(endedByPeer)))
 	}
 	return properties
-}
-
-func reachable(name string, holds func(w *World) bool) explore.Property {
-	return explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-		if !holds(&World{w}) {
-			return errNotHere
-		}
-		return nil
-	}}
 }
 
 func someClient(holds func(w *World, k int, c *Client) bool) func(w *World) bool {
@@ -109,12 +98,7 @@ func someBranch(in func(s twopc.BranchState) bool) func(w *World) bool {
 }
 
 func allCommitted(w *World) bool {
-	for _, c := range w.ghost().Clients {
-		if c.Told != ToldCommit {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(w.ghost().Clients, func(c Client) bool { return c.Told != ToldCommit })
 }
 
 func crashedInDoubt(w *World) bool {
@@ -171,12 +155,5 @@ func endedByPeer(w *World, _ int, c *Client) bool {
 // told reports whether a decision of t has been sent from one node to another.
 // It works only on unreliable networks.
 func (w *World) told(from, to machine.NodeID, t twopc.Txn) bool {
-	inbox := w.Inboxes[to]
-	for i := range inbox.Len() {
-		e := inbox.At(i)
-		if m, ok := e.Message.(twopc.Decision); ok && e.From == from && m.Txn == t {
-			return true
-		}
-	}
-	return false
+	return props.SomeMessage(w.Inboxes[to:to+1], func(e explore.Envelope, m twopc.Decision) bool { return e.From == from && m.Txn == t })
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -41,19 +42,16 @@ const (
 )
 
 func safety() []explore.Property {
-	always := func(name string, holds func(w *World) error) explore.Property {
-		return explore.Property{Name: name, Kind: explore.Always, Holds: func(w *explore.World) error { return holds(&World{w}) }}
-	}
 	return []explore.Property{
-		always(Atomicity, forEachClient(atomicity)),
-		always(Unanimity, forEachClient(unanimity)),
-		always(PromiseIsDurable, forEachClient(promiseIsDurable)),
-		always(DecisionIsKept, forEachClient(decisionIsKept)),
-		always(CommitIsDurable, forEachClient(commitIsDurable)),
-		always(Locking, locking),
-		always(WorkIsKept, workIsKept),
-		always(AnswersFit, answersFit),
-		always(NamesAreUnique, namesAreUnique),
+		props.Always(Atomicity, forEachClient(atomicity)),
+		props.Always(Unanimity, forEachClient(unanimity)),
+		props.Always(PromiseIsDurable, forEachClient(promiseIsDurable)),
+		props.Always(DecisionIsKept, forEachClient(decisionIsKept)),
+		props.Always(CommitIsDurable, forEachClient(commitIsDurable)),
+		props.Always(Locking, locking),
+		props.Always(WorkIsKept, workIsKept),
+		props.Always(AnswersFit, answersFit),
+		props.Always(NamesAreUnique, namesAreUnique),
 	}
 }
 

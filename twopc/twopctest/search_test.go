@@ -1,7 +1,6 @@
 package twopctest
 
 import (
-	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,54 +17,36 @@ func system(t *testing.T, c Config) *explore.System {
 	return s
 }
 
-func check(t *testing.T, s *explore.System) *exhaustive.Result {
-	t.Helper()
-	result, err := exhaustive.Check(context.Background(), s, exhaustive.Options{})
-	require.NoError(t, err)
-	return result
-}
-
-// TestEveryWorld visits all worlds and compares their number with a known one.
-// The number changes if a rule is missing or works differently.
-func TestEveryWorld(t *testing.T) {
+// TestEveryState searches small systems completely. A state count changes if a
+// rule is missing or works differently. The systems without a count have no
+// model in the spec.
+func TestEveryState(t *testing.T) {
 	for name, c := range map[string]struct {
 		config Config
-		worlds uint64
+		states uint64
 	}{
 		"one participant, crashes": {Config{Participants: 1, Scopes: [][]machine.NodeID{{1}}, ReadOnly: true, Forget: true, Crashes: 1}, 1125},
 		"two participants":         {Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}}, 952},
 		"two participants, forget": {Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Forget: true}, 5895},
 		"two participants, crash":  {Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1}, 10096},
 		"two clients":              {Config{Participants: 2, Scopes: [][]machine.NodeID{{1}, {2}}}, 2889},
+		"clients abort":            {config: Config{Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Abort: true}},
+		"clients abort, crashes":   {config: Config{Participants: 1, Scopes: [][]machine.NodeID{{1}}, Abort: true, Forget: true, Crashes: 2}},
+		"clients abort and retry":  {config: Config{Participants: 1, Scopes: [][]machine.NodeID{{1}}, Abort: true, Repeat: true, Crashes: 2}},
+		"two clients retry":        {config: Config{Participants: 1, Scopes: [][]machine.NodeID{{1}, {1}}, Repeat: true}},
+		"two coordinators, crash":  {config: Config{Participants: 1, Coordinators: 2, Scopes: [][]machine.NodeID{{1}, {1}}, Crashes: 1}},
+		"two coordinators":         {config: Config{Participants: 1, Coordinators: 2, Scopes: [][]machine.NodeID{{1}, {1}}}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			result := check(t, system(t, c.config))
+			result, err := exhaustive.Check(t.Context(), system(t, c.config), exhaustive.Options{})
+			require.NoError(t, err)
 			require.Nil(t, result.Violation)
 			require.True(t, result.Complete)
 			require.Empty(t, result.Unreached)
 			require.Empty(t, result.Unchecked)
-			require.Equal(t, c.worlds, result.Distinct)
-		})
-	}
-}
-
-// TestOtherSystems visits all worlds of systems that the specification's models
-// do not have. Networks other than Unreliable are only for random schedules:
-// there, messages that are sent again and again make infinitely many worlds.
-func TestOtherSystems(t *testing.T) {
-	for name, c := range map[string]Config{
-		"clients give up":                {Participants: 2, Scopes: [][]machine.NodeID{{1, 2}}, Abort: true},
-		"clients give up, with crashes":  {Participants: 1, Scopes: [][]machine.NodeID{{1}}, Abort: true, Forget: true, Crashes: 2},
-		"clients give up and ask again":  {Participants: 1, Scopes: [][]machine.NodeID{{1}}, Abort: true, Repeat: true, Crashes: 2},
-		"two clients that ask again":     {Participants: 1, Scopes: [][]machine.NodeID{{1}, {1}}, Repeat: true},
-		"two coordinators, with a crash": {Participants: 1, Coordinators: 2, Scopes: [][]machine.NodeID{{1}, {1}}, Crashes: 1},
-		"two coordinators":               {Participants: 1, Coordinators: 2, Scopes: [][]machine.NodeID{{1}, {1}}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			result := check(t, system(t, c))
-			require.Nil(t, result.Violation)
-			require.True(t, result.Complete)
-			require.Empty(t, result.Unreached)
+			if c.states > 0 {
+				require.Equal(t, c.states, result.Distinct)
+			}
 		})
 	}
 }

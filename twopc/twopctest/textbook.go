@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc/textbook"
 )
@@ -21,6 +22,7 @@ func Textbook(resourceManagers int) (*explore.System, error) {
 	}
 	sys := &explore.System{
 		Name:     "textbook-2pc",
+		Bounds:   bounds.Text{bounds.Count(resourceManagers, "resource manager"), "no crashes"},
 		Protocol: protocol,
 		Nodes:    []machine.NodeID{textbook.TransactionManager},
 		Properties: []explore.Property{

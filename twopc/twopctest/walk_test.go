@@ -25,22 +25,6 @@ var (
 	walkSeed    = flag.Uint64("walk.seed", 1, "the seed of the first run of TestWalk")
 )
 
-// crowd returns many clients at six participants and two coordinators, enough
-// for runs of thousands of events.
-func crowd(t *testing.T, clients int) func() *explore.System {
-	t.Helper()
-	c := Workload(clients, 6, 2)
-	_, err := System(c)
-	require.NoError(t, err)
-	return func() *explore.System {
-		s, err := System(c)
-		if err != nil {
-			panic(err) // it was checked above
-		}
-		return s
-	}
-}
-
 func options() walk.Options {
 	return walk.Options{
 		Seed: *walkSeed, Runs: *walkRuns, Events: *walkEvents, CheckEvery: *walkEach,
@@ -51,17 +35,18 @@ func options() walk.Options {
 func TestWalk(t *testing.T) {
 	o := options()
 	last := time.Now()
+	workload := func() *explore.System { return system(t, Workload(*walkClients, 6, 2)) }
 	o.Progress = func(totals *walk.Totals) {
 		if time.Since(last) > 20*time.Second {
 			last = time.Now()
 			t.Logf("%d of %d runs, %d events, %d faults", totals.Runs, o.Runs, totals.Events, totals.Faults.Total())
 		}
 	}
-	totals, err := walk.Many(t.Context(), crowd(t, *walkClients), o)
+	totals, err := walk.Many(t.Context(), workload, o)
 	require.NoError(t, err)
 	t.Log(totals)
 	if v := totals.Violation; v != nil {
-		shrunk := walk.Shrink(t.Context(), crowd(t, *walkClients)(), v)
+		shrunk := walk.Shrink(t.Context(), workload(), v)
 		for _, step := range shrunk.Run.Transitions {
 			t.Log(step)
 		}

@@ -3,6 +3,7 @@ package twopctest
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -34,11 +35,7 @@ func Workload(clients, participants, coordinators int) Config {
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	p, err := twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1}})
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p.Timeout(timer)
+	return bounds.Must(twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1}})).Timeout(timer)
 }
 
 // AskEvery is the mean time between requests in simulations of a Workload.

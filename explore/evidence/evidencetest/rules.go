@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -61,4 +62,21 @@ func proved(t *testing.T, p *evidence.Protocol, tie *evidence.Rules) bool {
 		return spec.Module.Name+".tla" == path.Base(tie.Module) &&
 			strings.HasPrefix(syntax.PrintExpr(spec.Body), `Init /\ [][`+cmp.Or(tie.Next, "Next")+"]_")
 	})
+}
+
+// RulesReject requires that the protocol's first module of rules rejects some
+// injected bugs. want maps the name of each bug to a part of the error.
+func RulesReject(t *testing.T, p *evidence.Protocol, want map[string]string) {
+	for name, why := range want {
+		t.Run(name, func(t *testing.T) {
+			s, err := p.System("--planted=" + name)
+			require.NoError(t, err)
+			s.Monitor, err = p.Rules[0].Monitor(s)
+			require.NoError(t, err)
+			r, err := exhaustive.CheckMonitor(t.Context(), s, exhaustive.Options{})
+			require.NoError(t, err)
+			require.NotNil(t, r.Violation)
+			require.ErrorContains(t, r.Violation.Why, why)
+		})
+	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
@@ -13,27 +14,11 @@ import (
 // Abstraction returns the refinement map from worlds of so many nodes to states of
 // spec/causal/Causal.tla. It leaves out timers, which follow from the rest.
 func Abstraction(nodes int) *explore.Abstraction {
-	var variables []explore.Variable
-	for i, name := range []string{"up", "shown", "disk", "unsynced", "queued", "held", "offers", "transfer", "silent"} {
-		variables = append(variables, explore.Variable{Name: name, Of: explore.OfNodes, Element: i})
-	}
-	variables = append(variables, explore.Variable{Name: "messages", Of: explore.UnionOfNodes, Element: len(variables)})
-	for i, name := range []string{"status", "token", "answers", "made", "crashes"} {
-		variables = append(variables, explore.Variable{Name: name, Of: explore.OfGhost, Element: i})
-	}
 	m := mapping{nodes}
-	return &explore.Abstraction{Spec: "Causal", Node: m.node, Ghost: m.ghost, Variables: variables, Join: explore.Join(variables)}
+	return specmap.New("Causal", "up shown disk unsynced queued held offers transfer silent messages", "status token answers made crashes", m.node, m.ghost)
 }
 
 type mapping struct{ nodes int }
-
-func each[T any](all []T, f func(T) value.Value) []value.Value {
-	values := make([]value.Value, len(all))
-	for i := range all {
-		values[i] = f(all[i])
-	}
-	return values
-}
 
 func (m mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
 	node, shown := &causal.Node{}, &causal.Replica{}
@@ -44,19 +29,15 @@ func (m mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
 	for i := range offers {
 		offers[i] = m.image(node.Offered(machine.NodeID(i + 1)))
 	}
-	messages := make([]value.Value, inbox.Len())
-	for i := range messages {
-		messages[i] = m.envelope(inbox.At(i))
-	}
 	source, next := node.Fetching()
 	return value.Tuple(
 		value.Bool(n.Up()), m.replica(shown), m.replica(diskOf(n)),
-		value.Tuple(each(n.Unsynced, func(b explore.Batch) value.Value { return m.batch(n.ID, &b) })...),
-		value.Tuple(each(node.Queued(), value.Number)...),
-		value.Tuple(each(node.Held(), func(h causal.Updates) value.Value { return m.data(h) })...),
+		specmap.Tuple(n.Unsynced, func(b explore.Batch) value.Value { return m.batch(n.ID, &b) }),
+		specmap.Tuple(node.Queued(), value.Number),
+		specmap.Tuple(node.Held(), func(h causal.Updates) value.Value { return m.data(h) }),
 		value.Tuple(offers...),
 		value.RecordOf("source", value.Number(source), "of", m.vector(next.Of), "offset", value.Number(next.Offset)),
-		value.Numbers(node.Silent()), value.Set(messages...))
+		value.Numbers(node.Silent()), specmap.Inbox(inbox, m.envelope))
 }
 
 func (m mapping) ghost(ghost explore.Ghost, crashes int) value.Value {
@@ -64,7 +45,7 @@ func (m mapping) ghost(ghost explore.Ghost, crashes int) value.Value {
 	var answers, made []value.Pair
 	for k, f := range g.fates {
 		if g.config.Ops[k].Kind == Read && f.status == told {
-			answers = append(answers, value.Pair{Key: value.Number(k + 1), Value: value.Tuple(each(f.values, value.Number)...)})
+			answers = append(answers, value.Pair{Key: value.Number(k + 1), Value: specmap.Tuple(f.values, value.Number)})
 		}
 		if f.dot.Count > 0 {
 			made = append(made, value.Pair{Key: value.Number(k + 1), Value: value.RecordOf(
@@ -72,8 +53,8 @@ func (m mapping) ghost(ghost explore.Ghost, crashes int) value.Value {
 		}
 	}
 	return value.Tuple(
-		value.Tuple(each(g.fates, func(f *fate) value.Value { return value.String(string(f.status)) })...),
-		value.Tuple(each(g.tokens, m.vector)...), value.Function(answers...), value.Function(made...), value.Number(crashes))
+		specmap.Tuple(g.fates, func(f *fate) value.Value { return value.String(string(f.status)) }),
+		specmap.Tuple(g.tokens, m.vector), value.Function(answers...), value.Function(made...), value.Number(crashes))
 }
 
 func (m mapping) vector(v clock.Vector) value.Value {
@@ -85,10 +66,10 @@ func (m mapping) vector(v clock.Vector) value.Value {
 }
 
 func (m mapping) updates(all []*causal.Update) value.Value {
-	return value.Set(each(all, func(u *causal.Update) value.Value {
+	return specmap.Set(all, func(u *causal.Update) value.Value {
 		return value.RecordOf("node", value.Number(u.Dot.Node), "count", value.Number(u.Dot.Count), "rank", value.Number(u.Rank),
 			"key", value.Number(number(u.Key)), "value", value.Number(number(u.Value)), "replaces", m.vector(u.Replaces))
-	})...)
+	})
 }
 
 func (m mapping) image(of clock.Vector, values []*causal.Update) value.Value {
@@ -101,11 +82,8 @@ func (m mapping) replica(r *causal.Replica) value.Value {
 
 // batch returns a batch in flight. At the sizes of models it has one record.
 func (m mapping) batch(id machine.NodeID, b *explore.Batch) value.Value {
-	sends := each(b.Sends, func(s machine.Send) value.Value {
-		return m.envelope(explore.Envelope{From: id, To: s.To, Message: s.Message})
-	})
-	clients := each(b.Replies, func(r machine.Reply) value.Value { return value.Number(r.ID) })
-	return value.RecordOf("record", m.data(b.Records[0]), "sends", value.Set(sends...), "clients", value.Set(clients...))
+	clients := specmap.Each(b.Replies, func(r machine.Reply) value.Value { return value.Number(r.ID) })
+	return value.RecordOf("record", m.data(b.Records[0]), "sends", specmap.Sends(id, b.Sends, m.envelope), "clients", value.Set(clients...))
 }
 
 func (m mapping) envelope(e explore.Envelope) value.Value {

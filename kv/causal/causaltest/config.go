@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -80,14 +82,13 @@ const (
 func System(c Config) (*explore.System, error) {
 	c.Name, c.PerMessage = cmp.Or(c.Name, "causal"), cmp.Or(c.PerMessage, 1)
 	protocol, err := causal.NewProtocol(c.settings())
-	situations, unknown := reachability(c.Reaches)
-	if err = errors.Join(err, c.check(), unknown); err != nil {
+	if err = errors.Join(err, c.check()); err != nil {
 		return nil, fmt.Errorf("causaltest: %s: %w", c.Name, err)
 	}
 	s := &explore.System{
-		Name: c.Name, Protocol: protocol, Nodes: c.nodes(), Network: explore.Unreliable, Ghost: newGhost(&c),
+		Name: c.Name, Bounds: c, Protocol: protocol, Nodes: c.nodes(), Network: explore.Unreliable, Ghost: newGhost(&c),
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing}, Guard: c.allows,
-		Properties: append(safety(), situations...), Abstraction: Abstraction(c.Nodes),
+		Properties: append(safety(), props.Goals(situations, c.Reaches)...), Abstraction: Abstraction(c.Nodes),
 	}
 	if !c.SafetyOnly {
 		s.Properties = append(s.Properties, explore.Property{Name: Converges, Kind: explore.Eventually, Holds: converges})
@@ -117,25 +118,24 @@ func (c *Config) check() error {
 			return fmt.Errorf("operation %d is %+v, expected a session from 1 to %d, one of the nodes %v, a Kind, and a key from 1 to %d", k+1, op, len(c.Ops), c.nodes(), mostKeys)
 		}
 	}
-	for _, id := range slices.Concat(c.Crashing, c.Dead, c.Suspected) {
-		if !slices.Contains(c.nodes(), id) {
-			return fmt.Errorf("node %d is to crash or to be suspected, but is not there", id)
-		}
+	var wrong bounds.Problems
+	wrong.Within(c.nodes(), "Crashing, Dead or Suspected", slices.Concat(c.Crashing, c.Dead, c.Suspected)...)
+	for _, name := range c.Reaches {
+		wrong.Require(situations[name] != nil, "unknown reachability goal %q", name)
 	}
-	return nil
+	return wrong.Err()
 }
 
 // allows is the guard: the bounds of the specification.
 func (c *Config) allows(n *explore.Node, e explore.Event) bool {
-	among := func(links []Link, l Link) bool { return links == nil || slices.Contains(links, l) }
 	timer, _ := e.Timer.(causal.Timer)
 	switch {
 	case e.Kind == explore.Deliver:
-		return among(c.Links, Link{e.Envelope.From, n.ID})
+		return bounds.Among(c.Links, Link{e.Envelope.From, n.ID})
 	case e.Kind == explore.Recover:
 		return !slices.Contains(c.Dead, n.ID)
 	case timer.Action == causal.ActionGossip:
-		return among(c.Gossips, Link{n.ID, timer.Peer})
+		return bounds.Among(c.Gossips, Link{n.ID, timer.Peer})
 	case timer.Action == causal.ActionSuspect:
 		return slices.Contains(c.Watched, Link{n.ID, timer.Peer})
 	case timer.Action == causal.ActionDiscard:
@@ -147,44 +147,24 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 	return true
 }
 
-func (c *Config) nodes() []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, c.Nodes))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
+func (c *Config) nodes() []machine.NodeID { return bounds.Nodes(1, c.Nodes) }
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{fmt.Sprintf("%d nodes", c.Nodes)}
+	t := bounds.Text{bounds.Count(c.Nodes, "node")}
 	var sessions []string
 	for _, op := range c.Ops {
 		sessions = append(sessions, make([]string, max(0, op.Session-len(sessions)))...)
 		sessions[op.Session-1] += fmt.Sprintf(", %s %d at %d", op.Kind, op.Key, op.Node)
 	}
 	for _, ops := range sessions {
-		words = append(words, "a session: "+strings.TrimPrefix(ops, ", "))
+		t.Addf(true, "session (%s)", strings.TrimPrefix(ops, ", "))
 	}
-	words = append(words, fmt.Sprintf("%d updates a message, %d in the log, %d held", max(1, c.PerMessage), c.LogSize, c.HoldSize))
-	if c.Links != nil {
-		words = append(words, fmt.Sprintf("links %v", c.Links))
-	}
-	if c.Gossips != nil {
-		words = append(words, fmt.Sprintf("digests %v", c.Gossips))
-	}
-	if c.Suspected != nil {
-		words = append(words, fmt.Sprintf("suspected %v", c.Suspected))
-	}
-	if c.Watched != nil {
-		words = append(words, fmt.Sprintf("watched %v", c.Watched))
-	}
-	crashes := fmt.Sprintf("crashes: %d", c.Crashes)
-	if c.Crashing != nil {
-		crashes += fmt.Sprintf(" of %v", c.Crashing)
-	}
-	if c.Dead != nil {
-		crashes += fmt.Sprintf(", of %v for ever", c.Dead)
-	}
-	return strings.Join(append(words, crashes), "; ")
+	t.Addf(true, "%s per message, %d in the log, %d held", bounds.Count(max(1, c.PerMessage), "update"), c.LogSize, c.HoldSize)
+	t.Addf(c.Links != nil, "links %v", c.Links)
+	t.Addf(c.Gossips != nil, "digests %v", c.Gossips)
+	t.Nodes("suspected", c.Suspected)
+	t.Addf(c.Watched != nil, "watched %v", c.Watched)
+	t.Nodes("no recovery of", c.Dead)
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), "unreliable network")
 }

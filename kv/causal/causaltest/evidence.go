@@ -1,12 +1,10 @@
 package causaltest
 
 import (
-	"errors"
-	"flag"
-
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/kv/causal/group/processes"
 	"github.com/tenet-go/tenet/machine"
@@ -19,16 +17,16 @@ func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "causal",
 		Within:   "kv",
-		Title:    "a store that works while nodes are cut off, and never shows a write without those before it",
+		Title:    "a causally consistent store that stays available during a partition",
 		Packages: []string{"kv/causal"},
 		Codec:    causal.Codec{},
-		Drawn:    small(drawn()),
+		Drawn:    bounds.Bind(System, drawn()),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "causal", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessDead"},
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 12, Deep: 2_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000}, CheckEvery: every},
 			},
@@ -45,7 +43,7 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{Name: m.Config.Name, Bounds: m.Config.String(), Quick: m.quick, Deep: m.deep, System: small(m.Config)})
+		p.Models = append(p.Models, bounds.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
 	}
 	return p
 }
@@ -59,15 +57,9 @@ func drawn() Config {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
-	nodes := flags.Int("nodes", 4, "how many nodes there are")
-	sessions := flags.Int("sessions", 8, "how many sessions there are; half of them move between the nodes")
-	operations := flags.Int("operations", 240, "how many reads and writes they ask for together")
-	return func() (*explore.System, error) {
-		if err := errors.Join(evidence.Between("nodes", *nodes, 1, evidence.MostNodes), evidence.Between("sessions", *sessions, 1, 100),
-			evidence.Between("operations", *operations, 1, 10_000)); err != nil {
-			return nil, err
-		}
-		return System(Workload(*nodes, *sessions, *operations))
-	}
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	nodes := f.Size(new(int), "nodes", 4, 1, "number of nodes")
+	sessions := f.Int("sessions", 8, 1, 100, "number of sessions; half of them move between nodes")
+	operations := f.Int("operations", 240, 1, 10_000, "total number of reads and writes")
+	return func() (*explore.System, error) { return System(Workload(*nodes, *sessions, *operations)) }
 }

@@ -53,12 +53,12 @@ func TestSimulatedHistoriesCanFail(t *testing.T) {
 func TestConfigurationsAreChecked(t *testing.T) {
 	put := []Op{{1, 1, Put, 1}}
 	for want, c := range map[string]Config{
-		"there are no nodes":        {Ops: put},
-		"there are 0 operations":    {Nodes: 1},
-		"operation 1 is":            {Nodes: 1, Ops: []Op{{1, 2, Put, 1}}},
-		"expected 0 to 10":          {Nodes: 1, Ops: put, LogSize: 11},
-		"node 2 is to crash":        {Nodes: 1, Ops: put, Dead: []machine.NodeID{2}},
-		`no situation is called ""`: {Nodes: 1, Ops: put, Reaches: []string{""}},
+		"there are no nodes":           {Ops: put},
+		"there are 0 operations":       {Nodes: 1},
+		"operation 1 is":               {Nodes: 1, Ops: []Op{{1, 2, Put, 1}}},
+		"expected 0 to 10":             {Nodes: 1, Ops: put, LogSize: 11},
+		"unknown node 2":               {Nodes: 1, Ops: put, Dead: []machine.NodeID{2}},
+		`unknown reachability goal ""`: {Nodes: 1, Ops: put, Reaches: []string{""}},
 	} {
 		_, err := System(c)
 		require.ErrorContains(t, err, want)

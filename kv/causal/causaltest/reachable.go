@@ -2,10 +2,10 @@ package causaltest
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/causal"
 )
 
@@ -27,8 +27,8 @@ var situations = map[string]func(*explore.World) bool{
 	},
 	Siblings: someFate(func(f *fate) bool { return len(f.values) > 1 }),
 	Survives: someFate(func(f *fate) bool { return f.status == unknown && f.dot.Count > 0 }),
-	Holds:    someNode(func(n *causal.Node) bool { return len(n.Held()) > 0 }),
-	Stages: someNode(func(n *causal.Node) bool {
+	Holds:    props.SomeMachine(func(n *causal.Node) bool { return len(n.Held()) > 0 }),
+	Stages: props.SomeMachine(func(n *causal.Node) bool {
 		_, values := n.Shown().Staged()
 		return len(values) > 0
 	}),
@@ -44,42 +44,10 @@ var situations = map[string]func(*explore.World) bool{
 		})
 	},
 	Relays: func(w *explore.World) bool {
-		for _, inbox := range w.Inboxes {
-			for at := range inbox.Len() {
-				e := inbox.At(at)
-				if m, is := e.Message.(causal.Updates); is && m.List[0].Dot.Node != uint64(e.From) {
-					return true
-				}
-			}
-		}
-		return false
+		return props.SomeMessage(w.Inboxes, func(e explore.Envelope, m causal.Updates) bool { return m.List[0].Dot.Node != uint64(e.From) })
 	},
 }
 
 func someFate(is func(*fate) bool) func(*explore.World) bool {
 	return func(w *explore.World) bool { return slices.ContainsFunc(ghostOf(w).fates, is) }
-}
-
-func someNode(is func(*causal.Node) bool) func(*explore.World) bool {
-	return func(w *explore.World) bool {
-		return slices.ContainsFunc(w.Nodes, func(n *explore.Node) bool { return n.Up() && is(nodeOf(n)) })
-	}
-}
-
-var errNotHere = errors.New("not in this world")
-
-func reachability(names []string) (all []explore.Property, err error) {
-	for _, name := range names {
-		is := situations[name]
-		if is == nil {
-			return nil, fmt.Errorf("no situation is called %q", name)
-		}
-		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if !is(w) {
-				return errNotHere
-			}
-			return nil
-		}})
-	}
-	return all, nil
 }

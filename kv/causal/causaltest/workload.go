@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,11 +51,7 @@ func Workload(nodes, sessions, operations int) Config {
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations. Nodes have little patience, so that they give up transfers.
 func Timing(timer machine.Timer) (least, most time.Duration) {
-	p, err := causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1, 2, 3}, Patience: 300 * time.Millisecond})
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p.Timeout(timer)
+	return bounds.Must(causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1, 2, 3}, Patience: 300 * time.Millisecond})).Timeout(timer)
 }
 
 // AskEvery is the mean time between requests in simulations of a Workload.

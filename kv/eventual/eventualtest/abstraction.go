@@ -6,24 +6,11 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
-
-// variables says where the variables of the specification are in the parts.
-var variables = []explore.Variable{
-	{Name: "crashes", Of: explore.OfGhost, Element: 3},
-	{Name: "disk", Of: explore.OfNodes, Element: 1},
-	{Name: "earlier", Of: explore.OfGhost, Element: 2},
-	{Name: "found", Of: explore.OfGhost, Element: 1},
-	{Name: "messages", Of: explore.UnionOfNodes, Element: 5},
-	{Name: "moves", Of: explore.OfNodes, Element: 4},
-	{Name: "requests", Of: explore.OfNodes, Element: 3},
-	{Name: "status", Of: explore.OfGhost, Element: 0},
-	{Name: "unsynced", Of: explore.OfNodes, Element: 2},
-	{Name: "up", Of: explore.OfNodes, Element: 0},
-}
 
 // abstraction returns the refinement map to spec/eventual/Eventual.tla. It leaves
 // out timers, which follow from the ring and the requests, and the times of
@@ -31,7 +18,7 @@ var variables = []explore.Variable{
 func abstraction(c *Config) *explore.Abstraction {
 	a := &mapping{config: c, keys: c.keys()}
 	a.invert()
-	return &explore.Abstraction{Spec: "Eventual", Node: a.node, Ghost: ghost, Join: explore.Join(variables), Variables: variables}
+	return specmap.New("Eventual", "up disk unsynced requests moves messages", "status found earlier crashes", a.node, ghost)
 }
 
 type mapping struct {
@@ -57,7 +44,7 @@ func ghost(of explore.Ghost, crashes int) value.Value {
 }
 
 func (a *mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
-	var requests, messages []value.Value
+	var requests []value.Value
 	var move eventual.Move
 	if n.Up() {
 		move = nodeOf(n).Move(0)
@@ -67,11 +54,8 @@ func (a *mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
 				"asked", value.Numbers(r.Asked), "heard", value.Numbers(r.Heard), "have", value.Numbers(r.Have)))
 		}
 	}
-	for i := range inbox.Len() {
-		messages = append(messages, a.message(inbox.At(i)))
-	}
 	moved := value.RecordOf("told", value.Numbers(move.Told), "handed", value.Numbers(move.Handed), "sources", value.Numbers(move.Sources))
-	return value.Tuple(value.Bool(n.Up()), a.data(storageOf(n)), a.unsynced(n), value.Set(requests...), moved, value.Set(messages...))
+	return value.Tuple(value.Bool(n.Up()), a.data(storageOf(n)), a.unsynced(n), value.Set(requests...), moved, specmap.Inbox(inbox, a.message))
 }
 
 func (a *mapping) data(s *eventual.Storage) value.Value {
@@ -91,10 +75,7 @@ func (a *mapping) unsynced(n *explore.Node) value.Value {
 				panic(err) // the step that has written it breaks the contract
 			}
 		}
-		var sends, replies []value.Value
-		for _, s := range b.Sends {
-			sends = append(sends, a.message(explore.Envelope{From: n.ID, To: s.To, Message: s.Message}))
-		}
+		var replies []value.Value
 		for _, r := range b.Replies {
 			answer, outcome := r.Result.(eventual.Answer), done
 			if answer.Failed {
@@ -102,7 +83,7 @@ func (a *mapping) unsynced(n *explore.Node) value.Value {
 			}
 			replies = append(replies, value.RecordOf("id", value.Number(r.ID), "status", value.String(string(outcome)), "entry", entry(answer.Entry)))
 		}
-		batches = append(batches, value.RecordOf("data", a.data(after.(*eventual.Storage)), "sends", value.Set(sends...), "replies", value.Set(replies...)))
+		batches = append(batches, value.RecordOf("data", a.data(after.(*eventual.Storage)), "sends", specmap.Sends(n.ID, b.Sends, a.message), "replies", value.Set(replies...)))
 	}
 	return value.Tuple(batches...)
 }
@@ -223,11 +204,10 @@ func dots(d eventual.Dots) value.Value {
 }
 
 func entry(e eventual.Entry) value.Value {
-	var live []value.Value
-	for _, s := range e.Siblings {
-		live = append(live, value.RecordOf("dot", dotValue(s.Dot), "value", value.Number(writer(s))))
-	}
-	return value.RecordOf("live", value.Set(live...), "seen", dots(e.Seen))
+	live := specmap.Set(e.Siblings, func(s eventual.Sibling) value.Value {
+		return value.RecordOf("dot", dotValue(s.Dot), "value", value.Number(writer(s)))
+	})
+	return value.RecordOf("live", live, "seen", dots(e.Seen))
 }
 
 func key(name string) value.Value { return value.Number(slices.Index(keyNames[:], name) + 1) }

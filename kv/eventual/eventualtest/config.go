@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -108,11 +110,12 @@ func System(c Config) (*explore.System, error) {
 	}
 	s := &explore.System{
 		Name:       c.Name,
+		Bounds:     c,
 		Protocol:   protocol,
 		Nodes:      c.nodes(),
 		Ghost:      newGhost(&c),
 		Faults:     explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
-		Properties: append(safety(), reachability(c.Shows)...),
+		Properties: append(safety(), props.Goals(situations, c.Shows)...),
 	}
 	if c.InFlight > 0 {
 		s.Guard = c.allows
@@ -164,23 +167,16 @@ func (c *Config) check() error {
 			return fmt.Errorf("operation %d comes after %v, expected earlier ones", i+1, op.After)
 		}
 	}
-	if size := len(c.Ops) * c.keys(); c.Partitions == 0 && size > mostSpecified {
-		return fmt.Errorf("operations times keys are %d, expected at most %d, or Partitions", size, mostSpecified)
-	}
-	if len(c.Rings) != changes+1 {
-		return fmt.Errorf("there are %d rings for %d changes, expected one more", len(c.Rings), changes)
-	}
-	for _, id := range slices.Concat(append(slices.Clone(c.Rings), c.Crashing)...) {
-		if !slices.Contains(c.nodes(), id) {
-			return fmt.Errorf("node %d is in a ring or is to crash, but is not there", id)
-		}
-	}
+	var wrong bounds.Problems
+	size := len(c.Ops) * c.keys()
+	wrong.Require(c.Partitions != 0 || size <= mostSpecified, "operations times keys are %d, expected at most %d, or Partitions", size, mostSpecified)
+	wrong.Require(len(c.Rings) == changes+1, "there are %d rings for %d changes, expected one more", len(c.Rings), changes)
+	wrong.Within(c.nodes(), "Rings", slices.Concat(c.Rings...)...)
+	wrong.Within(c.nodes(), "Crashing", c.Crashing...)
 	for _, name := range c.Shows {
-		if situations[name] == nil {
-			return fmt.Errorf("there is no situation %q", name)
-		}
+		wrong.Require(situations[name] != nil, "unknown reachability goal %q", name)
 	}
-	return nil
+	return wrong.Err()
 }
 
 // allows is the guard. Messages that are sent again are in the network already.
@@ -204,13 +200,7 @@ func typeOf(m eventual.Message) string {
 	return strings.ToLower(reflect.TypeOf(m).Name())
 }
 
-func (c *Config) nodes() []machine.NodeID {
-	ids := make([]machine.NodeID, max(0, c.Nodes))
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	return ids
-}
+func (c *Config) nodes() []machine.NodeID { return bounds.Nodes(1, c.Nodes) }
 
 // keys returns the highest key.
 func (c *Config) keys() int {
@@ -266,32 +256,17 @@ func (p inOrder) Fingerprint() uint64            { return p.fingerprint }
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	text := fmt.Sprintf("%d nodes, N=%d R=%d W=%d", c.Nodes, c.N, c.R, c.W)
-	if c.Sloppy {
-		text += " sloppy"
-	}
-	if len(c.Rings) > 1 {
-		text += fmt.Sprintf(", rings %v", c.Rings)
-	}
-	if c.Partitions > 0 {
-		text += fmt.Sprintf(", %d partitions, batched", c.Partitions)
-	}
-	var words []string
+	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("N=%d R=%d W=%d", c.N, c.R, c.W)}
+	t.Addf(c.Sloppy, "sloppy quorums")
+	t.Addf(len(c.Rings) > 1, "rings %v", c.Rings)
+	t.Addf(c.Partitions > 0, "%d partitions, batched", c.Partitions)
 	for _, op := range c.Ops {
-		words = append(words, fmt.Sprintf("%s at %d", op.Kind, op.Node))
+		t.Addf(true, "%s at %d", op.Kind, op.Node)
 	}
-	text += "; " + strings.Join(words, ", ")
-	if words = nil; len(c.Links) > 0 {
-		for _, l := range c.Links {
-			words = append(words, fmt.Sprintf("%d to %d", l.From, l.To))
-		}
-		text += "; timers of " + strings.Join(words, ", ")
+	t.Addf(len(c.Links) > 0, "anti-entropy links %v", c.Links)
+	for _, l := range c.Lost {
+		t.Addf(true, "every %s to %d lost", l.Type, l.To)
 	}
-	if words = nil; len(c.Lost) > 0 {
-		for _, l := range c.Lost {
-			words = append(words, fmt.Sprintf("%s to %d", l.Type, l.To))
-		}
-		text += "; always lost: " + strings.Join(words, ", ")
-	}
-	return fmt.Sprintf("%s; records in flight: %d; crashes: %d", text, c.InFlight, c.Crashes)
+	t.Addf(c.InFlight > 0, "%s in flight", bounds.Count(c.InFlight, "record"))
+	return t.Join(bounds.Crashes(c.Crashes, c.Crashing), "unreliable network")
 }

@@ -1,11 +1,12 @@
 package eventualtest
 
 import (
-	"flag"
+	"slices"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/eventual/group/processes"
 	"github.com/tenet-go/tenet/spec"
@@ -24,16 +25,16 @@ func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:   "eventual",
 		Within: "kv",
-		Title:  "a key-value store without a leader: quorums, siblings, hints, anti-entropy, and no tombstones left",
+		Title:  "a leaderless store: quorums, siblings, hinted handoff and anti-entropy",
 		Codec:  eventual.Codec{},
-		Drawn:  func() (*explore.System, error) { return System(Workload(3, 4, 1, false)) },
+		Drawn:  bounds.Bind(System, Workload(3, 4, 1, false)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "eventual", Library: "abstract",
 			Liveness: []string{"MCLiveness", "MCSiblingsLiveness", "MCHintLiveness", "MCLeaveLiveness"},
 		},
 		Schedules: evidence.Amount{Default: 40, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: simulatedFlags, Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs:  []evidence.Simulation{runs(8, 2_000), runs(8, 2_000, "--sloppy")},
 			Quick: []evidence.Simulation{runs(10, 0), runs(10, 0, "--sloppy"), lossy},
 		},
@@ -41,23 +42,14 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, evidence.Model{
-			Name: m.Config.Name, Bounds: m.Config.String(), Quick: m.quick, Deep: m.deep, System: model(m.Config.Name),
-		})
+		p.Models = append(p.Models, bounds.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
 	}
 	return p
 }
 
-// model returns a function that makes the system of a model.
-func model(name string) func() (*explore.System, error) {
-	return func() (*explore.System, error) {
-		for _, m := range Models {
-			if m.Config.Name == name {
-				return System(m.Config)
-			}
-		}
-		panic("eventualtest: there is no model " + name)
-	}
+// model returns the builder of the named model.
+func model(name string) bounds.Build {
+	return bounds.Bind(System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Config.Name == name })].Config)
 }
 
 func operations(of explore.Ghost) (began, answered int) {
@@ -73,23 +65,11 @@ func operations(of explore.Ghost) (began, answered int) {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(flags *flag.FlagSet) func() (*explore.System, error) {
+func simulatedFlags(f *bounds.Flags) bounds.Build {
 	const mostChanges = 10
-	nodes := flags.Int("nodes", 5, "how many nodes there are")
-	ops := flags.Int("ops", 60, "how many reads and writes clients ask for")
-	changes := flags.Int("changes", 2, "how often nodes leave and join the ring")
-	sloppy := flags.Bool("sloppy", false, "sloppy quorums of 1, instead of majorities")
-	return func() (*explore.System, error) {
-		for _, flag := range []struct {
-			name           string
-			n, least, most int
-		}{
-			{"nodes", *nodes, 1, evidence.MostNodes}, {"ops", *ops, 1, mostOps - mostChanges - 1}, {"changes", *changes, 0, mostChanges},
-		} {
-			if err := evidence.Between(flag.name, flag.n, flag.least, flag.most); err != nil {
-				return nil, err
-			}
-		}
-		return System(Workload(*nodes, *ops, *changes, *sloppy))
-	}
+	nodes := f.Size(new(int), "nodes", 5, 1, "number of nodes")
+	ops := f.Int("ops", 60, 1, mostOps-mostChanges-1, "total number of reads and writes")
+	changes := f.Int("changes", 2, 0, mostChanges, "number of ring membership changes")
+	sloppy := f.Bool("sloppy", false, "use sloppy quorums of 1 instead of majorities")
+	return func() (*explore.System, error) { return System(Workload(*nodes, *ops, *changes, *sloppy)) }
 }

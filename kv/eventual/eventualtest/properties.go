@@ -1,11 +1,11 @@
 package eventualtest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/eventual"
 )
 
@@ -28,8 +28,8 @@ func safety() []explore.Property {
 	return []explore.Property{
 		{Name: NothingIsLost, Kind: explore.Always, Holds: nothingIsLost},
 		{Name: NothingReturns, Kind: explore.Always, Holds: nothingReturns},
-		{Name: ReadsSeeWrites, Kind: explore.Always, Holds: func(w *explore.World) error { return wrong(ghostOf(w).missedWrite) }},
-		{Name: ReadsSeeReads, Kind: explore.Always, Holds: func(w *explore.World) error { return wrong(ghostOf(w).missedRead) }},
+		{Name: ReadsSeeWrites, Kind: explore.Always, Holds: func(w *explore.World) error { return props.Failure(ghostOf(w).missedWrite) }},
+		{Name: ReadsSeeReads, Kind: explore.Always, Holds: func(w *explore.World) error { return props.Failure(ghostOf(w).missedRead) }},
 	}
 }
 
@@ -39,13 +39,6 @@ func liveness() []explore.Property {
 		{Name: HintsGo, Kind: explore.Eventually, Holds: noHints},
 		{Name: RequestsEnd, Kind: explore.Eventually, Holds: noRequests},
 	}
-}
-
-func wrong(why string) error {
-	if why == "" {
-		return nil
-	}
-	return errors.New(why)
 }
 
 func ghostOf(w *explore.World) *Ghost             { return w.Ghost.(*Ghost) }

@@ -37,14 +37,14 @@ func TestPropertiesFindPlantedBugs(t *testing.T) {
 
 func TestBadConfigurationsAreRefused(t *testing.T) {
 	for want, c := range map[string]Config{
-		"there are 0 operations":     {Nodes: 1},
-		"asks node 2":                {Nodes: 1, Ops: []Op{put(2)}},
-		"has the key 0":              {Nodes: 1, Ops: []Op{put(1).of(0)}},
-		"has the context 1":          {Nodes: 1, Ops: []Op{put(1), remove(1, 1)}},
-		"comes after [1]":            {Nodes: 1, Ops: []Op{put(1).after(1)}},
-		"1 rings for 1 changes":      {Nodes: 1, Ops: []Op{change(1)}},
-		"node 2 is in a ring":        {Nodes: 1, Rings: []ids{{2}}, Ops: []Op{put(1)}},
-		`there is no situation "no"`: {Nodes: 1, Ops: []Op{put(1)}, Shows: []string{"no"}},
+		"there are 0 operations":         {Nodes: 1},
+		"asks node 2":                    {Nodes: 1, Ops: []Op{put(2)}},
+		"has the key 0":                  {Nodes: 1, Ops: []Op{put(1).of(0)}},
+		"has the context 1":              {Nodes: 1, Ops: []Op{put(1), remove(1, 1)}},
+		"comes after [1]":                {Nodes: 1, Ops: []Op{put(1).after(1)}},
+		"1 rings for 1 changes":          {Nodes: 1, Ops: []Op{change(1)}},
+		"Rings: unknown node 2":          {Nodes: 1, Rings: []ids{{2}}, Ops: []Op{put(1)}},
+		`unknown reachability goal "no"`: {Nodes: 1, Ops: []Op{put(1)}, Shows: []string{"no"}},
 	} {
 		_, err := System(c)
 		require.ErrorContains(t, err, want)

@@ -1,10 +1,10 @@
 package eventualtest
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/eventual"
 )
 
@@ -57,21 +57,6 @@ var situations = map[string]func(*explore.World) bool{
 	Behind:   pulled(func(p eventual.Pull) bool { return p.Sweep.Purpose == eventual.Rejoin }),
 }
 
-var errNotHere = errors.New("not in this world")
-
-func reachability(names []string) (all []explore.Property) {
-	for _, name := range names {
-		is := situations[name]
-		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if is(w) {
-				return nil
-			}
-			return errNotHere
-		}})
-	}
-	return all
-}
-
 func answered(w *explore.World, is func(Op, client) bool) bool {
 	g := ghostOf(w)
 	for i, c := range g.clients {
@@ -100,15 +85,11 @@ func stored(is func(eventual.Entry) bool) func(*explore.World) bool {
 
 func pulled(is func(eventual.Pull) bool) func(*explore.World) bool {
 	return func(w *explore.World) bool {
-		for _, inbox := range w.Inboxes {
-			for i := range inbox.Len() {
-				for _, m := range inbox.At(i).Message.(eventual.Packet).Messages {
-					if pull, ok := m.(eventual.Pull); ok && is(pull) {
-						return true
-					}
-				}
-			}
-		}
-		return false
+		return props.SomeMessage(w.Inboxes, func(_ explore.Envelope, p eventual.Packet) bool {
+			return slices.ContainsFunc(p.Messages, func(m eventual.Message) bool {
+				pull, ok := m.(eventual.Pull)
+				return ok && is(pull)
+			})
+		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -68,13 +69,7 @@ const interval = 400 * time.Millisecond
 // simulations.
 func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
 
-var timed = func() *eventual.Protocol {
-	p, err := eventual.NewProtocol(eventual.Config{Nodes: members([]machine.NodeID{1}), Partitions: 1, Interval: interval})
-	if err != nil {
-		panic(err) // this configuration is valid
-	}
-	return p
-}()
+var timed = bounds.Must(eventual.NewProtocol(eventual.Config{Nodes: members([]machine.NodeID{1}), Partitions: 1, Interval: interval}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 50 * time.Millisecond

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
@@ -26,9 +27,9 @@ func (c *Config) abstraction(nodes []machine.NodeID) *explore.Abstraction {
 			g := ghost.(*Ghost)
 			var after []value.Pair
 			for _, t := range g.began.members() {
-				after = append(after, value.Pair{Key: value.Number(t), Value: numbers(g.after[t-1].members())})
+				after = append(after, value.Pair{Key: value.Number(t), Value: value.Numbers(g.after[t-1].members())})
 			}
-			return value.Tuple(value.Function(after...), value.Number(crashes), numbers(g.returned.members()))
+			return value.Tuple(value.Function(after...), value.Number(crashes), value.Numbers(g.returned.members()))
 		},
 		Join: func(parts []value.Value, ghost value.Value) value.State {
 			of := func(from, to, element int) value.Value {
@@ -55,16 +56,6 @@ func function(nodes []machine.NodeID, of func(i int) value.Value) value.Value {
 	return value.Function(pairs...)
 }
 
-func each[T any](all []T, of func(T) value.Value) []value.Value {
-	values := make([]value.Value, len(all))
-	for i := range all {
-		values[i] = of(all[i])
-	}
-	return values
-}
-
-func numbers(all []int) value.Value { return value.Set(each(all, value.Number[int])...) }
-
 func shardNumber(shard int) value.Value { return value.Number(nodeOf(shard)) }
 
 func keysOf(spans shard.Spans) (keys []int) {
@@ -75,7 +66,7 @@ func keysOf(spans shard.Spans) (keys []int) {
 }
 
 func footprint(reads, writes []int) value.Value {
-	return value.RecordOf("reads", numbers(reads), "writes", numbers(writes))
+	return value.RecordOf("reads", value.Numbers(reads), "writes", value.Numbers(writes))
 }
 
 func (c *Config) shardValue(s *Shard) value.Value {
@@ -83,14 +74,14 @@ func (c *Config) shardValue(s *Shard) value.Value {
 	for _, claim := range s.state.Claims() {
 		claims[claim.ID.Number-1] = footprint(keysOf(claim.Reads), keysOf(claim.Writes))
 	}
-	log := each(s.log, func(e entry) value.Value {
-		return value.RecordOf("by", value.Number(e.by), "keys", numbers(e.keys), "era", value.Number(e.era))
+	log := specmap.Each(s.log, func(e entry) value.Value {
+		return value.RecordOf("by", value.Number(e.by), "keys", value.Numbers(e.keys), "era", value.Number(e.era))
 	})
-	branches := each(s.state.Branches(), func(b shard.Branch) value.Value {
+	branches := specmap.Each(s.state.Branches(), func(b shard.Branch) value.Value {
 		return value.RecordOf("txn", txnValue(b.Txn), "part", partValue(&b.Part), "era", value.Number(b.Era))
 	})
-	decided := each(s.state.Decisions(), func(d shard.Decided) value.Value {
-		return value.RecordOf("txn", txnValue(d.Txn), "era", value.Number(d.Era), "shards", value.Set(each(d.Shards, shardNumber)...))
+	decided := specmap.Each(s.state.Decisions(), func(d shard.Decided) value.Value {
+		return value.RecordOf("txn", txnValue(d.Txn), "era", value.Number(d.Era), "shards", specmap.Set(d.Shards, shardNumber))
 	})
 	return value.RecordOf("log", value.Tuple(log...), "era", value.Number(s.state.Era()), "claims", value.Tuple(claims...),
 		"branches", value.Set(branches...), "epoch", value.Number(s.state.Epoch()), "decided", value.Set(decided...), "helping", value.Number(s.helping))
@@ -118,16 +109,16 @@ func (c *Config) driverValue(client *Client) value.Value {
 			claimed = append(claimed, shardNumber(v.Shard))
 		}
 	}
-	answers := each(client.answers, func(a *shard.Answer) value.Value {
+	answers := specmap.Each(client.answers, func(a *shard.Answer) value.Value {
 		if a == nil {
 			return value.RecordOf("outcome", value.String("none"))
 		}
 		return answerValue(a)
 	})
 	return value.RecordOf("stage", value.String(stage), "again", value.Bool(d.Again), "era", value.Number(d.Era), "reached", value.Number(d.Reached),
-		"seen", numbers(seen), "revision", value.Function(revisions...), "touched", footprint(reads, writes), "claimed", value.Set(claimed...),
+		"seen", value.Numbers(seen), "revision", value.Function(revisions...), "touched", footprint(reads, writes), "claimed", value.Set(claimed...),
 		"key", value.Number(number(d.Get.Key)), "value", value.Number(valueOf(d.Result)), "epoch", value.Number(d.Epoch), "known", value.Number(client.known),
-		"requests", requestsValue(d.Requests), "answers", value.Tuple(answers...), "owed", requestsValue(d.Owed), "saw", value.Tuple(each(client.saw, value.Number[int])...))
+		"requests", requestsValue(d.Requests), "answers", value.Tuple(answers...), "owed", requestsValue(d.Owed), "saw", specmap.Tuple(client.saw, value.Number[int]))
 }
 
 // channels returns the messages on their way from each node.
@@ -161,9 +152,9 @@ func answerValue(a *shard.Answer) value.Value {
 }
 
 func requestsValue(all []shard.Request) value.Value {
-	return value.Tuple(each(all, func(r shard.Request) value.Value {
+	return specmap.Tuple(all, func(r shard.Request) value.Value {
 		return value.RecordOf("to", shardNumber(r.Shard), "command", commandValue(r.Command))
-	})...)
+	})
 }
 
 func txnValue(t twopc.Txn) value.Value {
@@ -171,7 +162,7 @@ func txnValue(t twopc.Txn) value.Value {
 }
 
 func partValue(p *shard.Part) value.Value {
-	return value.RecordOf("id", value.Number(p.ID.Number), "reads", numbers(keysOf(p.Seen.Spans)), "revision", value.Number(p.Seen.Revision), "writes", numbers(writesOf(p)))
+	return value.RecordOf("id", value.Number(p.ID.Number), "reads", value.Numbers(keysOf(p.Seen.Spans)), "revision", value.Number(p.Seen.Revision), "writes", value.Numbers(writesOf(p)))
 }
 
 func typed(kind string, fields ...any) value.Value {
@@ -181,13 +172,13 @@ func typed(kind string, fields ...any) value.Value {
 func commandValue(command shard.Command) value.Value {
 	switch c := command.(type) {
 	case shard.Look:
-		return typed("look", "reads", numbers(keysOf(c.Seen.Spans)), "revision", value.Number(c.Seen.Revision), "key", value.Number(number(c.Get.Key)))
+		return typed("look", "reads", value.Numbers(keysOf(c.Seen.Spans)), "revision", value.Number(c.Seen.Revision), "key", value.Number(number(c.Get.Key)))
 	case shard.Recall:
 		return typed("recall", "key", value.Number(number(c.Span.Key)), "era", value.Number(c.Era))
 	case shard.Advance:
 		return typed("advance", "era", value.Number(c.Era))
 	case shard.Claim:
-		return typed("claim", "id", value.Number(c.ID.Number), "reads", numbers(keysOf(c.Reads)), "writes", numbers(keysOf(c.Writes)))
+		return typed("claim", "id", value.Number(c.ID.Number), "reads", value.Numbers(keysOf(c.Reads)), "writes", value.Numbers(keysOf(c.Writes)))
 	case shard.Wait:
 		return typed("wait", "id", value.Number(c.ID.Number))
 	case shard.Release:

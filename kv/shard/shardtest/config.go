@@ -1,13 +1,13 @@
 package shardtest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -63,16 +63,14 @@ func System(c Config) (*explore.System, error) {
 	if err := c.check(); err != nil {
 		return nil, fmt.Errorf("shardtest: %w", err)
 	}
-	var clients, shards []machine.NodeID
-	for i := range c.Programs {
-		clients = append(clients, machine.NodeID(i+1))
-	}
+	clients := bounds.Nodes(1, len(c.Programs))
+	var shards []machine.NodeID
 	for i := range c.Shards {
 		shards = append(shards, nodeOf(i))
 	}
 	nodes := slices.Concat(clients, shards)
 	return &explore.System{
-		Name: "shard", Protocol: protocol{&c}, Nodes: nodes, Network: explore.Ordered,
+		Name: "shard", Bounds: c, Protocol: protocol{&c}, Nodes: nodes, Network: explore.Ordered,
 		Ghost:       &Ghost{config: &c, after: make([]set, len(clients))},
 		Faults:      explore.Faults{Crashes: c.Crashes, Crashing: clients},
 		Guard:       diesForEver,
@@ -88,29 +86,19 @@ func diesForEver(n *explore.Node, e explore.Event) bool {
 }
 
 func (c *Config) check() error {
-	var wrong []error
-	if c.Shards < 1 || c.Shards > 9 || len(c.Programs) < 1 || len(c.Programs) > 9 {
-		wrong = append(wrong, fmt.Errorf("%d shards and %d transactions, expected 1 to 9 of each", c.Shards, len(c.Programs)))
-	}
-	if c.MaxEpoch == 0 {
-		wrong = append(wrong, errors.New("MaxEpoch is 0, expected at least 1"))
-	}
+	var wrong bounds.Problems
+	wrong.Require(min(c.Shards, len(c.Programs)) >= 1 && max(c.Shards, len(c.Programs)) <= 9, "%d shards and %d transactions, expected 1 to 9 of each", c.Shards, len(c.Programs))
+	wrong.Require(c.MaxEpoch > 0, "MaxEpoch is 0, expected at least 1")
 	for i, p := range c.Programs {
 		for _, key := range slices.Concat(p.Reads, p.Writes) {
-			if key%10 == 0 || key < 10 || key/10 > c.Shards {
-				wrong = append(wrong, fmt.Errorf("transaction %d has key %d, expected one of a shard, such as 11", i+1, key))
-			}
+			wrong.Require(key%10 != 0 && key > 10 && key/10 <= c.Shards, "transaction %d has key %d, expected one of a shard, such as 11", i+1, key)
 		}
-		if p.Kind != Txn && len(p.Writes) > 0 {
-			wrong = append(wrong, fmt.Errorf("transaction %d is a %s, and writes", i+1, p.Kind))
-		}
+		wrong.Require(p.Kind == Txn || len(p.Writes) == 0, "transaction %d is a %s, and writes", i+1, p.Kind)
 	}
 	for _, name := range c.Shows {
-		if situations[name] == nil {
-			wrong = append(wrong, fmt.Errorf("there is no situation %q", name))
-		}
+		wrong.Require(situations[name] != nil, "unknown reachability goal %q", name)
 	}
-	return errors.Join(wrong...)
+	return wrong.Err()
 }
 
 // String describes the configuration in words.
@@ -119,8 +107,8 @@ func (c Config) String() string {
 	for i, p := range c.Programs {
 		programs[i] = fmt.Sprintf("%d %v", i+1, p)
 	}
-	return fmt.Sprintf("%d shards; %s; %d errands of a shard at once, %d epochs, %d crashes",
-		c.Shards, strings.Join(programs, ", "), c.Helpers, c.MaxEpoch, c.Crashes)
+	return fmt.Sprintf("%d shards; %s; %s per shard at a time, %s, %s",
+		c.Shards, strings.Join(programs, ", "), bounds.Count(c.Helpers, "recovery task"), bounds.Count(int(c.MaxEpoch), "epoch"), bounds.Count(c.Crashes, "client crash"))
 }
 
 func (c *Config) splits() (splits shard.Splits) {

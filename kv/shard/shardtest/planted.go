@@ -1,8 +1,10 @@
 package shardtest
 
 import (
-	"github.com/tenet-go/tenet/explore"
+	"slices"
+
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,11 +52,7 @@ func onCommand[C shard.Command](change func(C) shard.Command) evidence.Disguise 
 	})
 }
 
-func model(name string) func() (*explore.System, error) {
-	for _, m := range Models {
-		if m.Name == name {
-			return func() (*explore.System, error) { return System(m.Config) }
-		}
-	}
-	panic("shardtest: there is no model " + name)
+// model returns the builder of the named model.
+func model(name string) bounds.Build {
+	return bounds.Bind(System, Models[slices.IndexFunc(Models, func(m Model) bool { return m.Name == name })].Config)
 }

@@ -1,11 +1,11 @@
 package shardtest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/kv/shard"
 )
 
@@ -127,17 +127,9 @@ func anyClient(holds func(*Client) bool) func(*Config, *explore.World) bool {
 	}
 }
 
-// errNotHere says that a world does not show a situation.
-var errNotHere = errors.New("not in this world")
-
 func (c *Config) situations() (all []explore.Property) {
 	for _, name := range c.Shows {
-		all = append(all, explore.Property{Name: name, Kind: explore.Reachable, Holds: func(w *explore.World) error {
-			if situations[name](c, w) {
-				return nil
-			}
-			return errNotHere
-		}})
+		all = append(all, props.Goal(name, func(w *explore.World) bool { return situations[name](c, w) }))
 	}
 	return all
 }

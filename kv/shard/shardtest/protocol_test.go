@@ -32,7 +32,7 @@ func TestBadConfigurations(t *testing.T) {
 	_, err = System(Config{Shards: 1, MaxEpoch: 1, Programs: []Program{{View, keys(21), keys(11)}}, Shows: []string{"snow"}})
 	require.ErrorContains(t, err, "transaction 1 has key 21, expected one of a shard")
 	require.ErrorContains(t, err, "transaction 1 is a view, and writes")
-	require.ErrorContains(t, err, `there is no situation "snow"`)
+	require.ErrorContains(t, err, `unknown reachability goal "snow"`)
 }
 
 // FuzzSchedules takes any bytes as a schedule of three transactions, and checks the

@@ -2,6 +2,7 @@ package paxoscommittest
 
 import (
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/tla/value"
@@ -14,55 +15,21 @@ import (
 // branches, their locks, stamps, and the answers to Enlist and Forget: they
 // follow from the rest of the state.
 func abstraction(p *paxoscommit.Protocol) *explore.Abstraction {
-	return &explore.Abstraction{
-		Spec: "PaxosCommit",
-		Node: func(n *explore.Node, inbox explore.Inbox) value.Value {
-			messages := make([]value.Value, inbox.Len())
-			for i := range messages {
-				e := inbox.At(i)
-				messages[i] = message(e.From, e.To, e.Message)
-			}
-			return value.Tuple(nodeValue(p, n), disk(storage(n)), unsynced(n), value.Set(messages...))
+	return specmap.New("PaxosCommit", "node disk unsynced messages", "client applied crashes",
+		func(n *explore.Node, inbox explore.Inbox) value.Value {
+			messages := specmap.Inbox(inbox, func(e explore.Envelope) value.Value { return message(e.From, e.To, e.Message) })
+			return value.Tuple(nodeValue(p, n), disk(storage(n)), unsynced(n), messages)
 		},
-		Ghost: func(g explore.Ghost, crashes int) value.Value {
+		func(g explore.Ghost, crashes int) value.Value {
 			all := g.(*Ghost).Clients
-			return value.Tuple(value.Tuple(each(all, client)...), applied(all), value.Int(int64(crashes)))
-		},
-		Variables: variables,
-		Join:      explore.Join(variables),
-	}
-}
-
-var variables = []explore.Variable{ // by name
-	{Name: "applied", Of: explore.OfGhost, Element: 1},
-	{Name: "client", Of: explore.OfGhost, Element: 0},
-	{Name: "crashes", Of: explore.OfGhost, Element: 2},
-	{Name: "disk", Of: explore.OfNodes, Element: 1},
-	{Name: "messages", Of: explore.UnionOfNodes, Element: 3},
-	{Name: "node", Of: explore.OfNodes, Element: 0},
-	{Name: "unsynced", Of: explore.OfNodes, Element: 2},
+			return value.Tuple(specmap.Tuple(all, client), applied(all), value.Int(int64(crashes)))
+		})
 }
 
 var (
 	noTxn   = value.Tuple()
 	nothing = value.Int(0)
 )
-
-func each[E, V any](all []E, f func(E) V) []V {
-	values := make([]V, len(all))
-	for i, e := range all {
-		values[i] = f(e)
-	}
-	return values
-}
-
-// byTxn returns a function of transactions.
-func byTxn[E any](all []E, f func(E) (twopc.Txn, value.Value)) value.Value {
-	return value.Function(each(all, func(e E) value.Pair {
-		t, v := f(e)
-		return value.Pair{Key: txn(t), Value: v}
-	})...)
-}
 
 // txn leaves out the coordinator, because there is only one.
 func txn(t twopc.Txn) value.Value {
@@ -85,7 +52,7 @@ func report(r paxoscommit.Report) value.Value {
 }
 
 func reports(all []paxoscommit.Report) value.Value {
-	return byTxn(all, func(r paxoscommit.Report) (twopc.Txn, value.Value) { return r.Txn, report(r) })
+	return specmap.Function(all, func(r paxoscommit.Report) (k, v value.Value) { return txn(r.Txn), report(r) })
 }
 
 // horizon returns the only horizon, or NoHorizon.
@@ -93,7 +60,7 @@ func horizon(all ...paxoscommit.Horizon) value.Value {
 	if len(all) == 0 {
 		return value.RecordOf("next", value.Tuple(nothing, nothing), "open", value.Set())
 	}
-	return value.RecordOf("next", txn(all[0].Next), "open", value.Set(each(all[0].Open, txn)...))
+	return value.RecordOf("next", txn(all[0].Next), "open", specmap.Set(all[0].Open, txn))
 }
 
 func nodeValue(p *paxoscommit.Protocol, n *explore.Node) value.Value {
@@ -108,14 +75,14 @@ func nodeValue(p *paxoscommit.Protocol, n *explore.Node) value.Value {
 		}
 	}
 	return value.RecordOf("up", value.Bool(true), "next", txn(m.Next()), "outcomes", value.Function(outcomes...),
-		"txns", byTxn(m.Transactions(), func(t paxoscommit.Transaction) (twopc.Txn, value.Value) {
-			return t.Txn, value.RecordOf("phase", value.String(t.Phase.String()), "voters", value.Numbers(t.Voters))
+		"txns", specmap.Function(m.Transactions(), func(t paxoscommit.Transaction) (k, v value.Value) {
+			return txn(t.Txn), value.RecordOf("phase", value.String(t.Phase.String()), "voters", value.Numbers(t.Voters))
 		}),
-		"branches", byTxn(m.Branches(), func(b paxoscommit.Branch) (twopc.Txn, value.Value) {
-			return b.Txn, branch(b.State, b.ReadOnly, b.Voters)
+		"branches", specmap.Function(m.Branches(), func(b paxoscommit.Branch) (k, v value.Value) {
+			return txn(b.Txn), branch(b.State, b.ReadOnly, b.Voters)
 		}),
-		"leads", byTxn(m.Leads(), func(l paxoscommit.Lead) (twopc.Txn, value.Value) {
-			return l.Txn, value.RecordOf("client", value.Number(l.Request), "ballot", ballot(l.Ballot), "proposing", value.Bool(l.Proposing),
+		"leads", specmap.Function(m.Leads(), func(l paxoscommit.Lead) (k, v value.Value) {
+			return txn(l.Txn), value.RecordOf("client", value.Number(l.Request), "ballot", ballot(l.Ballot), "proposing", value.Bool(l.Proposing),
 				"heard", value.Numbers(p.Quorums().Nodes(l.Heard)), "accepted", ballot(l.Accepted), "voters", value.Numbers(l.Voters),
 				"yes", value.Numbers(l.Yes), "outbid", value.Number(l.Outbid), "backoff", value.Number(l.Backoff))
 		}),
@@ -124,14 +91,14 @@ func nodeValue(p *paxoscommit.Protocol, n *explore.Node) value.Value {
 
 func disk(s *paxoscommit.Storage) value.Value {
 	return value.RecordOf("epoch", value.Number(s.Epoch()), "round", value.Number(s.Round()),
-		"open", byTxn(s.Open(), func(r paxoscommit.VotersRecord) (twopc.Txn, value.Value) { return r.Txn, value.Numbers(r.Voters) }),
-		"branches", byTxn(s.Branches(), func(b twopc.Branch) (twopc.Txn, value.Value) { return b.Txn, branch(b.State, false, b.Peers) }),
+		"open", specmap.Function(s.Open(), func(r paxoscommit.VotersRecord) (k, v value.Value) { return txn(r.Txn), value.Numbers(r.Voters) }),
+		"branches", specmap.Function(s.Branches(), func(b twopc.Branch) (k, v value.Value) { return txn(b.Txn), branch(b.State, false, b.Peers) }),
 		"reports", reports(s.Reports()), "horizon", horizon(s.Horizons()...))
 }
 
 func unsynced(n *explore.Node) value.Value {
-	return value.Tuple(each(n.Unsynced, func(b explore.Batch) value.Value {
-		effects := each(b.Sends, func(s machine.Send) value.Value { return message(n.ID, s.To, s.Message) })
+	return specmap.Tuple(n.Unsynced, func(b explore.Batch) value.Value {
+		effects := specmap.Each(b.Sends, func(s machine.Send) value.Value { return message(n.ID, s.To, s.Message) })
 		for _, r := range b.Replies {
 			if _, is := r.Result.(twopc.Forgotten); !is {
 				effects = append(effects, message(n.ID, machine.NodeID(r.ID), r.Result))
@@ -140,8 +107,8 @@ func unsynced(n *explore.Node) value.Value {
 		for _, a := range b.Applies {
 			effects = append(effects, message(n.ID, n.ID, a.Command))
 		}
-		return value.RecordOf("records", value.Tuple(each(b.Records, record)...), "effects", value.Set(effects...))
-	})...)
+		return value.RecordOf("records", specmap.Tuple(b.Records, record), "effects", value.Set(effects...))
+	})
 }
 
 func record(r machine.Record) value.Value {

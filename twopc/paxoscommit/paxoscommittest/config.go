@@ -4,11 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
@@ -63,19 +62,16 @@ type Bounds struct {
 // System returns the system to explore, or an error that says what is wrong
 // with the configuration.
 func System(c Config) (*explore.System, error) {
-	var nodes []machine.NodeID
-	for i := range c.Nodes {
-		nodes = append(nodes, machine.NodeID(i+1))
-	}
+	nodes := bounds.Nodes(1, c.Nodes)
 	protocol, err := paxoscommit.New(paxoscommit.Config{Nodes: nodes, Acceptors: c.Acceptors})
 	if err != nil {
 		return nil, err
 	}
-	if err := c.check(protocol.Nodes()); err != nil {
+	if err := c.check(nodes); err != nil {
 		return nil, fmt.Errorf("paxoscommittest: %w", err)
 	}
 	s := &explore.System{
-		Name: "paxoscommit", Protocol: protocol, Nodes: nodes, Network: explore.Unreliable,
+		Name: "paxoscommit", Bounds: c, Protocol: protocol, Nodes: nodes, Network: explore.Unreliable,
 		Ghost:  &Ghost{config: &c, Clients: make([]Client, len(c.Scopes))},
 		Faults: explore.Faults{Crashes: c.Crashes, Crashing: c.Crashing},
 	}
@@ -102,23 +98,16 @@ func System(c Config) (*explore.System, error) {
 	return s, nil
 }
 
-func (c *Config) check(nodes twopc.NodeSet) error {
-	if len(c.Scopes) == 0 {
-		return fmt.Errorf("there are no clients: give each its scope")
-	}
-	for k, scope := range c.Scopes {
-		if set := twopc.NewNodeSet(scope...); len(set) == 0 || len(set) != len(scope) || !set.Within(nodes) {
-			return fmt.Errorf("the scope of client %d is %v, expected some of the nodes %v, each once", k+1, scope, nodes)
-		}
-	}
-	named := slices.Concat(c.Crashing, c.Resolvers, slices.Collect(maps.Keys(c.Misconfigured)))
+func (c *Config) check(nodes []machine.NodeID) error {
+	var wrong bounds.Problems
+	wrong.Scopes("Scopes", c.Scopes, nodes)
+	wrong.Within(nodes, "Crashing", c.Crashing...)
+	wrong.Within(nodes, "Resolvers", c.Resolvers...)
+	wrong.Within(nodes, "Misconfigured", slices.Sorted(maps.Keys(c.Misconfigured))...)
 	if c.Bounds != nil {
-		named = slices.Concat(named, c.Bounds.Takers, c.Bounds.Mortal)
+		wrong.Within(nodes, "Bounds", slices.Concat(c.Bounds.Takers, c.Bounds.Mortal)...)
 	}
-	if strangers := twopc.NewNodeSet(named...).Without(nodes...); len(strangers) > 0 {
-		return fmt.Errorf("the nodes %v are named, expected some of %v", strangers, nodes)
-	}
-	return nil
+	return wrong.Err()
 }
 
 // allows is the guard of a system.
@@ -155,34 +144,27 @@ func (b *Bounds) allows(n *explore.Node, e explore.Event) bool {
 
 // String describes the configuration in words.
 func (c Config) String() string {
-	words := []string{fmt.Sprintf("%d nodes", c.Nodes), fmt.Sprintf("transactions at %v", c.Scopes)}
-	add := func(on bool, format string, args ...any) {
-		if on {
-			words = append(words, fmt.Sprintf(format, args...))
-		}
-	}
-	add(c.Acceptors == nil, "all are acceptors")
-	add(c.Acceptors != nil, "acceptors %v", c.Acceptors)
+	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("transactions at %v", c.Scopes)}
+	t.Addf(c.Acceptors == nil, "all are acceptors")
+	t.Addf(c.Acceptors != nil, "acceptors %v", c.Acceptors)
 	for _, id := range slices.Sorted(maps.Keys(c.Misconfigured)) {
-		add(true, "node %d has the acceptors %v", id, c.Misconfigured[id])
+		t.Addf(true, "node %d has the acceptors %v", id, c.Misconfigured[id])
 	}
-	add(c.ReadOnly, "read-only branches")
-	add(c.Forget, "branches are forgotten")
-	add(c.Abort, "clients give up")
-	add(c.Resolvers != nil, "clients resolve at %v", c.Resolvers)
-	add(c.Crashes == 0, "no crashes")
-	add(c.Crashes > 0 && c.Crashing == nil, "up to %d crashes", c.Crashes)
-	add(c.Crashes > 0 && c.Crashing != nil, "up to %d crashes of %v", c.Crashes, c.Crashing)
+	t.Addf(c.ReadOnly, "read-only branches")
+	t.Addf(c.Forget, "branches are forgotten")
+	t.Addf(c.Abort, "clients abort")
+	t.Addf(c.Resolvers != nil, "clients resolve at %v", c.Resolvers)
+	t = append(t, bounds.Crashes(c.Crashes, c.Crashing))
 	if b := c.Bounds; b != nil {
-		add(b.Mortal != nil, "%v never recover", b.Mortal)
-		add(b.Takers != nil, "%v take over", b.Takers)
-		add(true, "up to round %d", b.MaxRound)
-		add(b.Abandon, "work times out")
-		add(b.Horizon, "acceptors forget")
-		add(!b.Overlap, "no input during a write")
-		add(b.Cut != nil, "links %v are cut", b.Cut)
+		t.Addf(b.Mortal != nil, "%v never recover", b.Mortal)
+		t.Addf(b.Takers != nil, "%v take over", b.Takers)
+		t.Addf(true, "up to round %d", b.MaxRound)
+		t.Addf(b.Abandon, "work times out")
+		t.Addf(b.Horizon, "acceptors forget")
+		t.Addf(!b.Overlap, "no input during a write")
+		t.Addf(b.Cut != nil, "links %v are cut", b.Cut)
 	}
-	return strings.Join(words, ", ")
+	return t.Join("unreliable network")
 }
 
 // Workload returns a configuration without bounds, for simulations: many
@@ -190,10 +172,7 @@ func (c Config) String() string {
 // acceptors.
 func Workload(clients, nodes, acceptors int) Config {
 	c := Config{Nodes: nodes, Spread: true, ReadOnly: true, Forget: true, Crashes: 3, Resolvers: []machine.NodeID{machine.NodeID(nodes)}}
-	c.Acceptors = []machine.NodeID{}
-	for i := range acceptors {
-		c.Acceptors = append(c.Acceptors, machine.NodeID(i+1))
-	}
+	c.Acceptors = bounds.Nodes(1, acceptors)
 	for k := range clients {
 		scope := make([]machine.NodeID, min(nodes, 1+k%3))
 		for i := range scope {

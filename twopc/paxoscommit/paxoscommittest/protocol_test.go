@@ -52,21 +52,12 @@ func TestStampsChangeNothingElse(t *testing.T) {
 	}
 }
 
-func TestNoSituationIsThereAtFirst(t *testing.T) {
-	s, err := System(Workload(2, 3, 3))
-	require.NoError(t, err)
-	w, _ := s.Initial()
-	for _, p := range situations() {
-		require.ErrorIs(t, p.Holds(w), errNotHere, p.Name)
-	}
-}
-
 func TestWrongConfigurations(t *testing.T) {
 	for want, c := range map[string]Config{
 		"there are no nodes":         {Scopes: scopes{{1}}},
 		"there are no clients":       {Nodes: 1},
-		"the scope of client 2 is":   {Nodes: 2, Scopes: scopes{{1}, {2, 3}}},
-		"the nodes [7] are named":    {Nodes: 1, Scopes: scopes{{1}}, Bounds: &Bounds{Takers: ids{7}}},
+		"Scopes: unknown node 3":     {Nodes: 2, Scopes: scopes{{1}, {2, 3}}},
+		"Bounds: unknown node 7":     {Nodes: 1, Scopes: scopes{{1}}, Bounds: &Bounds{Takers: ids{7}}},
 		"are not all among the node": {Nodes: 1, Scopes: scopes{{1}}, Acceptors: ids{2}},
 	} {
 		_, err := System(c)

@@ -1,10 +1,10 @@
 package paxoscommittest
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
@@ -26,8 +26,6 @@ const (
 	IgnoresOtherAcceptors = "a transaction is aborted while a node with other acceptors ignores its prepare"
 )
 
-var errNotHere = errors.New("not in this world")
-
 func situations() []explore.Property {
 	// A situation is one of a client and a node.
 	situation := func(name string, is func(w *explore.World, c *Client, n *explore.Node) bool) explore.Property {
@@ -38,7 +36,7 @@ func situations() []explore.Property {
 					return nil
 				}
 			}
-			return errNotHere
+			return props.ErrNotReached
 		}}
 	}
 	leads := func(n *explore.Node, c *Client, is func(l paxoscommit.Lead) bool) bool {
