@@ -7,7 +7,7 @@ import (
 )
 
 // awaitGrace is how long await waits for a check after a limit was reached. The
-// check may have an answer already, and still be looking for the explanation.
+// check may have its verdict already, and still be computing the explanation.
 const awaitGrace = 500 * time.Millisecond
 
 // limitError reports that a check did not end within its time or memory limit.
@@ -16,9 +16,8 @@ type limitError struct{ cause error }
 func (e limitError) Error() string { return fmt.Sprintf("while checking: %v", causeOf(e.cause)) }
 
 // await returns what check returns. If ctx ends and check does not return soon
-// after, await returns a limitError. Checks look at ctx themselves, but not at
-// every moment, for example not while they sort. Such a check goes on until the
-// program ends.
+// after, await returns a limitError. Checks poll ctx themselves, but not during
+// long steps such as sorting. Such a check keeps running until the program ends.
 func await[T any](ctx context.Context, check func() (T, error)) (T, error) {
 	type answer struct {
 		value T

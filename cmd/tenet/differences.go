@@ -24,12 +24,12 @@ type lenient struct {
 var knossos = []lenient{
 	{
 		models: []string{"register", "cas-register", "multi-register"},
-		note:   "Knossos accepts these operations: to it a read of nil tells nothing, which --nil-reads unknown says here",
+		note:   "Knossos accepts these operations: it treats a read of nil as unknown, like --nil-reads unknown",
 		adapt:  func(o *model.Options) { o.NilReadsUnknown = true },
 	},
 	{
 		models: []string{"mutex"}, as: "semaphore",
-		note:  "Knossos accepts these operations: its mutex has no owner, which is --model semaphore here",
+		note:  "Knossos accepts these operations: its mutex has no owner, like --model semaphore",
 		adapt: func(*model.Options) {},
 	},
 }
@@ -94,9 +94,9 @@ func workloadDifference(name string, v workload.Verdict) []string {
 	}
 	switch {
 	case name == "set-full" && only("stale"):
-		return []string{"Jepsen's set-full accepts stale reads unless its option :linearizable? is set; --allow-stale does so too"}
+		return []string{"Jepsen's set-full accepts stale reads unless its option :linearizable? is set; --allow-stale accepts them too"}
 	case name == "set-full" && only("stale", "duplicate"):
-		return []string{"Jepsen's set-full reports no element that a read lists twice"}
+		return []string{"Jepsen's set-full does not report an element that a read returns twice"}
 	}
 	return nil
 }

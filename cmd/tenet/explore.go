@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,11 +20,11 @@ import (
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/spelling"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// mostWorkers is the largest number of workers that can be asked for. More
-// workers than processors are of no use.
+// mostWorkers is the limit of --workers. More workers than CPUs do not help.
 const mostWorkers = 256
 
 // exploreFlags has the flags that all protocols share.
@@ -46,7 +47,7 @@ var reductionNames = []string{"subsumption", "dead-messages", "eager-steps", "sy
 func (f *exploreFlags) reductions() (set exhaustive.Reductions, names []string, err error) {
 	for _, name := range f.without {
 		if !slices.Contains(reductionNames, name) {
-			return 0, nil, fmt.Errorf("--without %q: expected some of %s", name, strings.Join(reductionNames, ","))
+			return 0, nil, fmt.Errorf("--without %q: %s", name, spelling.Hint(name, reductionNames))
 		} else if !f.reduce {
 			return 0, nil, errors.New("--without needs --reduce")
 		}
@@ -65,8 +66,13 @@ func newExplore() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Search all schedules of a protocol, breadth first, within bounds",
-		Long: `Every order of messages, timers, writes, requests and crashes is tried, and each property checked in every world that
-is reached. A violation comes with a shortest schedule, as a transcript, and the command that replays it.`,
+		Long: `Explore tries every order of messages, timers, disk writes, requests and crashes
+within the bounds, and checks the properties in every state that it reaches. Flags
+or --model set the bounds. For a violation, it prints a shortest schedule and the
+command that replays it.
+
+Exit codes: 0 holds, 1 violated or a reachability goal was not reached, 2 usage
+error, 3 a limit ended the search.`,
 		Example: `  tenet explore twopc --model MCOneTransaction
   tenet explore twopc --participants 3 --scopes 1,2/2,3 --crashes 1
   tenet explore raft --max-term 2 --campaigning 1 --commands 0
@@ -83,15 +89,15 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 	f := &exploreFlags{}
 	command := &cobra.Command{Use: p.Name, Short: p.Title, Args: cobra.NoArgs}
 	chosen := systemFlags(command, func(flags *flag.FlagSet) { p.Flags(flags) })
-	command.Flags().IntVar(&f.workers, "workers", 0, "how many goroutines search (default one for each processor); the result does not depend on it")
-	command.Flags().StringVar(&f.memory, "memory", "4GiB", "write fingerprints and worlds to files beyond this much memory, such as 500MB (0: never)")
-	command.Flags().DurationVar(&f.timeout, "timeout", 0, "stop after this time (0: never)")
-	command.Flags().IntVar(&f.maxDepth, "max-depth", 0, "stop after this many levels (0: never)")
-	command.Flags().Uint64Var(&f.maxWorlds, "max-worlds", 0, "stop with the level that brings the worlds to this many (0: never)")
+	command.Flags().IntVar(&f.workers, "workers", 0, "number of goroutines (default one per CPU); does not affect the result")
+	command.Flags().StringVar(&f.memory, "memory", "4GiB", "spill states to temporary files above this memory `size`, such as 500MB (0: never)")
+	command.Flags().DurationVar(&f.timeout, "timeout", 0, "stop after this time (0: no limit)")
+	command.Flags().IntVar(&f.maxDepth, "max-depth", 0, "stop at this search depth (0: no limit)")
+	command.Flags().Uint64Var(&f.maxWorlds, "max-worlds", 0, "stop at the first depth with at least this many states in total (0: no limit)")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
-	command.Flags().StringVar(&f.keep, "keep", "", "write the schedule of a violation to this file")
-	command.Flags().BoolVar(&f.reduce, "reduce", false, "use state space reductions (raft, multipaxos): one worker, in memory; a schedule may not be a shortest one")
-	command.Flags().StringSliceVar(&f.without, "without", nil, "turn off some of the reductions: "+strings.Join(reductionNames, ","))
+	command.Flags().StringVar(&f.keep, "keep", "", "save the schedule of a violation to this `file` (default a temporary file)")
+	command.Flags().BoolVar(&f.reduce, "reduce", false, "use state space reductions (raft, multipaxos): one worker, in memory; a counterexample may not be a shortest one")
+	command.Flags().StringSliceVar(&f.without, "without", nil, "with --reduce, turn off some reductions: "+strings.Join(reductionNames, ","))
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		system, err := p.System(chosen()...)
 		if err != nil {
@@ -107,18 +113,25 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 	if err != nil {
 		return fmt.Errorf("--memory %q: expected a size such as 500MB or 8GiB", f.memory)
 	}
-	if f.workers < 0 || f.workers > mostWorkers {
-		return fmt.Errorf("--workers %d: expected 0 to %d", f.workers, mostWorkers)
-	}
-	if f.timeout < 0 {
-		return fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
+	if err := cmp.Or(evidence.Between("workers", f.workers, 0, mostWorkers), atLeast("timeout", f.timeout, 0), atLeast("max-depth", f.maxDepth, 0)); err != nil {
+		return err
 	}
 	reduce, reductions, err := f.reductions()
 	if err != nil {
 		return err
 	}
-	if reduce != 0 && memory > 0 && command.Flags().Changed("memory") {
+	switch {
+	case reduce == 0:
+	case memory > 0 && command.Flags().Changed("memory"):
 		return errors.New("--memory cannot limit a reduced search, which keeps everything in memory; use --max-worlds")
+	case f.maxDepth > 0:
+		return errors.New("--max-depth cannot limit a reduced search, which is not breadth first; use --max-worlds")
+	case system.Network != explore.Unreliable:
+		return fmt.Errorf("--reduce needs the unreliable network, but this system's network is %q", system.Network)
+	case system.Reducible == nil:
+		return fmt.Errorf("--reduce: %s does not support reductions; search it without this flag", command.Name())
+	case slices.ContainsFunc(system.Properties, func(p explore.Property) bool { return p.Kind == explore.Eventually }):
+		return errors.New("--reduce cannot check this system's liveness properties; search it without this flag")
 	}
 	ctx := command.Context()
 	if f.timeout > 0 {
@@ -147,6 +160,7 @@ func (f *exploreFlags) run(command *cobra.Command, system *explore.System) error
 // exploreReport is the result of a search.
 type exploreReport struct {
 	System    string                    `json:"system"`
+	Bounds    string                    `json:"bounds,omitempty"`
 	Outcome   string                    `json:"outcome"` // holds, violated or undecided
 	Generated uint64                    `json:"generated"`
 	Distinct  uint64                    `json:"distinct"`
@@ -186,6 +200,9 @@ func newExploreReport(system *explore.System, r *exhaustive.Result) *exploreRepo
 		Seconds: r.Elapsed.Seconds(), Actions: r.Actions, system: system, violation: r.Violation,
 		Always: found.Always, Reached: found.Reached, Unreached: found.Unreached, Finally: found.Finally,
 	}
+	if system.Bounds != nil {
+		report.Bounds = system.Bounds.String()
+	}
 	switch {
 	case r.Violation != nil:
 		report.Outcome = "violated"
@@ -211,19 +228,19 @@ func newViolationReport(system *explore.System, v *explore.Violation) *violation
 func (f *exploreFlags) print(command *cobra.Command, r *exploreReport) error {
 	replay := ""
 	if r.violation != nil {
-		replay = keepOrSay(command, r.system, r.violation, f.keep)
+		replay = saveSchedule(command, r.system, r.violation, f.keep)
 		r.Violation.Replay = replay
 	}
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
 }
 
-// keepOrSay writes the schedule of a violation to a file and returns the
-// command that replays it. If the schedule cannot be written, keepOrSay only
+// saveSchedule writes the schedule of a violation to a file and returns the
+// command that replays it. If the schedule cannot be written, saveSchedule only
 // prints the error, since the violation is more important.
-func keepOrSay(command *cobra.Command, system *explore.System, v *explore.Violation, path string) string {
+func saveSchedule(command *cobra.Command, system *explore.System, v *explore.Violation, path string) string {
 	path, err := schedule.Keep(system, v, path)
 	if err != nil {
-		fmt.Fprintf(command.ErrOrStderr(), "tenet: the schedule is not kept: %v\n", err)
+		fmt.Fprintf(command.ErrOrStderr(), "tenet: cannot save the schedule: %v\n", err)
 		return ""
 	}
 	return "tenet replay " + quote(path)
@@ -266,30 +283,44 @@ func writeIndented(w io.Writer, v any) error {
 // write prints the report as text.
 func (r *exploreReport) write(w io.Writer, replay string) error {
 	headline := map[string]string{
-		"holds":     "HOLDS: all worlds within these bounds were searched",
+		"holds":     "HOLDS: all states within these bounds were searched",
 		"violated":  "VIOLATION",
-		"undecided": "UNDECIDED: not all worlds were searched (" + r.Limit + ")",
+		"undecided": "UNDECIDED: not all states were searched (" + r.Limit + ")",
 	}[r.Outcome]
 	fmt.Fprintf(w, "%s: %s\n", r.System, headline)
 	depth := fmt.Sprintf("depth %d, ", r.Depth)
 	if r.Reductions != nil {
 		depth = ""
 	}
-	fmt.Fprintf(w, "  searched    %s worlds, %s generated, %s%.1f s; two of them taken for one with a probability below %.1g\n",
-		digits.Grouped(r.Distinct), digits.Grouped(r.Generated), depth, r.Seconds, r.Collision)
-	for _, row := range []struct {
-		title string
-		names []string
-	}{
-		{"reduced by", r.Reductions}, {"always", r.Always}, {"reached", r.Reached}, {"NOT REACHED", r.Unreached}, {"eventually", r.Finally},
-	} {
-		if len(row.names) > 0 {
-			fmt.Fprintf(w, "  %-11s %s\n", row.title, strings.Join(row.names, "; "))
-		}
-	}
+	writeList(w, "bounds", ",", strings.Split(r.Bounds, ", "))
+	fmt.Fprintf(w, "  searched    %s states, %s generated, %s%.1f s\n", digits.Grouped(r.Distinct), digits.Grouped(r.Generated), depth, r.Seconds)
+	fmt.Fprintf(w, "              hash collision probability < %.1g\n", r.Collision)
+	writeList(w, "reduced by", ",", r.Reductions)
+	writeList(w, "safety", ";", r.Always)
+	writeList(w, "liveness", ";", r.Finally)
+	writeList(w, "reached", ";", r.Reached)
+	writeList(w, "NOT REACHED", ";", r.Unreached)
 	if r.violation == nil {
 		return nil
 	}
 	fmt.Fprintln(w)
 	return schedule.Report(w, r.violation, replay)
+}
+
+// writeList prints a title and its items, wrapped between items at 100 columns.
+// It prints nothing if there are no items.
+func writeList(w io.Writer, title, separator string, items []string) {
+	const width = 100
+	if len(items) == 0 || items[0] == "" {
+		return
+	}
+	line := fmt.Sprintf("  %-11s %s", title, items[0])
+	for _, item := range items[1:] {
+		if line += separator; len(line)+len(item)+2 > width {
+			fmt.Fprintln(w, line)
+			line = strings.Repeat(" ", 13)
+		}
+		line += " " + item
+	}
+	fmt.Fprintln(w, line)
 }

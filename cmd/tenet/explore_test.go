@@ -139,7 +139,7 @@ func TestExploreDemandsThatWhatShouldBeReachedIs(t *testing.T) {
 func TestExploreWithinLimitsIsUndecided(t *testing.T) {
 	code, out, _ := tenet(t, "", "explore", "textbook-2pc", "--resource-managers", "5", "--max-depth", "4")
 	require.Equal(t, exitUndecided, code)
-	require.Contains(t, out, "UNDECIDED: not all worlds were searched (depth 4)")
+	require.Contains(t, out, "UNDECIDED: not all states were searched (depth 4)\n  bounds      5 resource managers, no crashes\n")
 	code, out, _ = tenet(t, "", "explore", "textbook-2pc", "--resource-managers", "12", "--timeout", "1ns")
 	require.Equal(t, exitUndecided, code)
 	require.Contains(t, out, "time limit reached")
@@ -152,23 +152,25 @@ func TestExploreSaysWhatIsWrong(t *testing.T) {
 	}{
 		{[]string{"explore", "textbook-2pc", "--resource-managers", "0"}, "--resource-managers 0: expected 1 to 16"},
 		{[]string{"explore", "twopc", "--scopes", "1,x"}, `invalid argument "1,x" for "--scopes" flag: "x" is not a node`},
-		{[]string{"explore", "twopc", "--scopes", "1,7"}, "expected some of the participants [1 2]"},
+		{[]string{"explore", "twopc", "--scopes", "1,7"}, "--scopes: unknown node 7, expected one of [1 2]"},
 		{[]string{"explore", "twopc", "--network", "pigeons"}, "expected unreliable, once or ordered"},
 		{[]string{"explore", "twopc", "--crashes", "-1"}, "--crashes -1: expected 0 or more"},
-		{[]string{"explore", "twopc", "--crashing", "7"}, "node 7 is to crash, but is not there"},
-		{[]string{"explore", "twopc", "--model", "MC"}, `--model "MC": expected MC`},
-		{[]string{"explore", "twopc", "--model", "MCOneTransaction", "--crashes", "3"}, "a model has its own bounds"},
-		{[]string{"explore", "twopc", "--reduce"}, "search it without reductions"},
-		{[]string{"explore", "raft", "--reduce", "--network", "once"}, "need the unreliable network"},
-		{[]string{"explore", "raft", "--reduce", "--max-depth", "3"}, "its depth cannot be limited"},
-		{[]string{"explore", "raft", "--reduce", "--without", "magic"}, "expected some of subsumption,"},
+		{[]string{"explore", "twopc", "--crashing", "7"}, "--crashing: unknown node 7, expected one of [0 1 2]"},
+		{[]string{"explore", "twopc", "--model", "MC"}, `--model "MC": expected one of MC`},
+		{[]string{"explore", "twopc", "--model", "MCOneTransaction", "--crashes", "3"}, "--model sets its own bounds"},
+		{[]string{"explore", "twopc", "--reduce"}, "--reduce: twopc does not support reductions"},
+		{[]string{"explore", "raft", "--reduce", "--network", "once"}, "--reduce needs the unreliable network"},
+		{[]string{"explore", "raft", "--reduce", "--max-depth", "3"}, "--max-depth cannot limit a reduced search"},
+		{[]string{"explore", "raft", "--reduce", "--without", "magic"}, "expected one of subsumption,"},
 		{[]string{"explore", "raft", "--without", "symmetry"}, "--without needs --reduce"},
 		{[]string{"explore", "raft", "--reduce", "--memory", "1GiB"}, "--memory cannot limit a reduced search"},
 		{[]string{"explore", "twopc", "--memory", "much"}, "expected a size such as 500MB"},
 		{[]string{"explore", "twopc", "--timeout", "-1s"}, "expected 0 or more"},
 		{[]string{"explore", "twopc", "--workers", "1000000"}, "--workers 1000000: expected 0 to 256"},
 		{[]string{"explore", "threepc"}, `unknown command "threepc"`},
-		{[]string{"simulate", "twopc", "--runs", "0"}, "expected at least 1 of each"},
+		{[]string{"simulate", "twopc", "--runs", "0"}, "--runs 0: expected 1 or more"},
+		{[]string{"simulate", "twopc", "--check-every", "-1"}, "--check-every -1: expected 0 or more"},
+		{[]string{"explore", "twopc", "--max-depth", "-1"}, "--max-depth -1: expected 0 or more"},
 		{[]string{"simulate", "twopc", "--participants", "0"}, "expected 1 to 64"},
 		{[]string{"simulate", "twopc", "--coordinators", "0"}, "expected 1 to 64"},
 		{[]string{"simulate", "twopc", "--clients", "0"}, "expected 1 to 10000"},
@@ -184,12 +186,12 @@ func TestExploreSaysWhatIsWrong(t *testing.T) {
 func TestReplayNeedsToKnowTheSystem(t *testing.T) {
 	for content, want := range map[string]string{
 		"":                                  "the schedule does not name its system",
-		"# system: threepc\n":               `no protocol is called "threepc"`,
+		"# system: threepc\n":               `unknown protocol "threepc"`,
 		"# system: twopc --nonsense=1\n":    "flag provided but not defined: -nonsense",
-		"# system: twopc --model=MC\n":      `--model "MC": expected MC`,
+		"# system: twopc --model=MC\n":      `--model "MC": expected one of MC`,
 		"# system: twopc --help\n":          "help requested",
 		"# system: simulate\n":              "the schedule does not name its system",
-		"# system: simulate textbook-2pc\n": "textbook-2pc is not simulated",
+		"# system: simulate textbook-2pc\n": "textbook-2pc has no simulation",
 		"# system: twopc\nHandleVote: x\n":  "line 2: no node after the action",
 	} {
 		path := filepath.Join(t.TempDir(), "a.schedule")
@@ -234,7 +236,7 @@ func TestViolationsAreShownEvenIfTheyCannotBeKept(t *testing.T) {
 		code, out, errs := tenet(t, "", verb, "broken", "--keep", filepath.Join(t.TempDir(), "none", "s"))
 		require.Equal(t, exitViolated, code)
 		require.Contains(t, out, `The property "nothing is sent" (always) is violated after 1 event:`)
-		require.Contains(t, errs, "tenet: the schedule is not kept: ")
+		require.Contains(t, errs, "tenet: cannot save the schedule: ")
 	}
 }
 

@@ -1,5 +1,5 @@
-// Command tenet verifies protocols and checks histories of concurrent systems.
-// See tenet help.
+// Command tenet verifies protocols, for protocol authors, and checks histories
+// and operates clusters, for applications. Run tenet help for its commands.
 package main
 
 import (
@@ -19,8 +19,8 @@ import (
 const (
 	exitHolds     = 0 // what was checked holds
 	exitViolated  = 1 // what was checked does not hold
-	exitUsage     = 2 // wrong usage, or bad input
-	exitUndecided = 3 // neither could be shown within the time and memory limits
+	exitUsage     = 2 // usage error, or bad input
+	exitUndecided = 3 // the check did not finish
 )
 
 // exitCode is the error of a command that has printed everything itself. It
@@ -47,7 +47,10 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	defer func() { _, _ = stdout.Flush(), stderr.Flush() }()
 	command.SetOut(stdout)
 	command.SetErr(stderr)
-	err := command.ExecuteContext(ctx)
+	err := unknownCommand(command, args)
+	if err == nil {
+		err = command.ExecuteContext(ctx)
+	}
 	var code exitCode
 	switch {
 	case err == nil:

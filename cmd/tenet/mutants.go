@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -17,12 +16,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/spelling"
 	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
 // subjectNamed returns the subject with this name. A subject is the code into
-// which bugs are planted.
+// which bugs are injected.
 func subjectNamed(name string) (*matrix.Subject, error) {
 	var known []string
 	for _, s := range mutants.Subjects() {
@@ -31,7 +31,7 @@ func subjectNamed(name string) (*matrix.Subject, error) {
 		}
 		known = append(known, s.Name)
 	}
-	return nil, fmt.Errorf("no mutants of %q: expected %s", name, strings.Join(known, " or "))
+	return nil, fmt.Errorf("unknown protocol %q: %s", name, spelling.Hint(name, known))
 }
 
 // mutantsFlags are the flags of tenet mutants.
@@ -52,16 +52,17 @@ func newMutants() *cobra.Command {
 	f := &mutantsFlags{}
 	command := &cobra.Command{
 		Use:   "mutants PROTOCOL",
-		Short: "Plant bugs one at a time and show which rungs of evidence catch them",
-		Long: `Mutants plants one mistake at a time: into the code, by passing over its syntax tree and by patches
-after failures of real systems, and into the specification. For each it runs every rung of evidence alone,
-and prints the matrix. A mutant that nobody catches must be argued to be no bug in a file beside the protocol's patches.
+		Short: "Inject bugs one at a time, and show which checks catch them",
+		Long: `Mutants injects one bug at a time: a change to the code's syntax tree, a patch
+modeled on a failure of a real system, or a change to the spec. It runs each check
+separately on each mutant, and prints a matrix of mutants by checks. A mutant that no
+check catches needs a justification in survivors.txt, next to the protocol's patches.
 
-The source stays as it is. Mutants are compiled by the go command, so that this needs the Go toolchain, and a
-checkout of the module as the current folder or above it.
+The source files are not modified. The command needs the Go toolchain, and must run
+inside a checkout of Tenet.
 
-Exit codes: 0 every mutant is caught or argued and every rung catches some, 1 not so, 2 wrong usage
-or a rung that fails without any mutant, 3 interrupted.`,
+Exit codes: 0 every mutant is caught or justified and every check catches one,
+1 otherwise, 2 usage error or a check fails on the unmodified source, 3 interrupted.`,
 		Example: `  tenet mutants twopc
   tenet mutants twopc --only 'coordinator.go|T05'
   tenet mutants twopc --sample 40 --rungs exhaustive,walk
@@ -71,15 +72,15 @@ or a rung that fails without any mutant, 3 interrupted.`,
 		RunE: func(command *cobra.Command, args []string) error { return f.run(command, args[0]) },
 	}
 	flags := command.Flags()
-	flags.StringVar(&f.only, "only", "", "only mutants whose names match this regular expression")
-	flags.StringSliceVar(&f.groups, "group", nil, "only these groups of mutants: syntax, scenario, spec")
-	flags.StringSliceVar(&f.rungs, "rungs", nil, "only these rungs; survivors are then not judged")
-	flags.IntVar(&f.sample, "sample", 0, "only so many mutants, evenly spaced")
+	flags.StringVar(&f.only, "only", "", "run only the mutants whose names match this `regexp`")
+	flags.StringSliceVar(&f.groups, "group", nil, "run only these groups of mutants: syntax, scenario, spec")
+	flags.StringSliceVar(&f.rungs, "rungs", nil, "run only these checks; surviving mutants then need no justification")
+	flags.IntVar(&f.sample, "sample", 0, "run only this many mutants, evenly spaced")
 	flags.BoolVar(&f.byName, "by-name", false, "choose the sample by a hash of the names, so that it stays nearly the same when the code changes")
-	flags.IntVar(&f.parallel, "parallel", 2, "how many mutants to try at a time")
-	flags.DurationVar(&f.limit, "limit", 20*time.Second, "the least time after which a check that does not end has caught the mutant")
-	flags.BoolVar(&f.first, "first", false, "end with the first rung that catches a mutant: shows survivors in a fraction of the time")
-	flags.BoolVar(&f.list, "list", false, "list the mutants and do not try them")
+	flags.IntVar(&f.parallel, "parallel", 2, "number of mutants to run concurrently")
+	flags.DurationVar(&f.limit, "limit", 20*time.Second, "minimum timeout of a check; a check that times out has caught the mutant")
+	flags.BoolVar(&f.first, "first", false, "stop at the first check that catches a mutant; finds survivors much faster")
+	flags.BoolVar(&f.list, "list", false, "list the mutants without running them")
 	flags.BoolVar(&f.json, "json", false, "print the matrix as one JSON object")
 	return command
 }
@@ -97,7 +98,7 @@ func (f *mutantsFlags) run(command *cobra.Command, protocol string) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(scratch) }() // if this fails, the files are in the folder for temporary files
+	defer func() { _ = os.RemoveAll(scratch) }() // best effort
 	t := &trial{mutantsFlags: f, subject: subject, rungs: subject.Rungs(scratch)}
 	if t.picked, err = f.pick(t.rungs); err != nil {
 		return err
@@ -121,7 +122,7 @@ func (f *mutantsFlags) run(command *cobra.Command, protocol string) error {
 	return t.run(command)
 }
 
-// trial has the mutants and rungs that the flags ask for.
+// trial has the mutants and checks that the flags select.
 type trial struct {
 	*mutantsFlags
 	subject       *matrix.Subject
@@ -131,14 +132,14 @@ type trial struct {
 	dropped       int
 }
 
-// run runs the rungs on the mutants and prints the result.
+// run runs the checks on the mutants and prints the result.
 func (t *trial) run(command *cobra.Command) error {
 	survivors, err := t.subject.ReadSurvivors(t.root)
 	if err != nil {
 		return err
 	}
 	if t.groups != nil {
-		// Leave out arguments about mutants of other groups.
+		// Skip the justifications of mutants of other groups.
 		survivors = slices.DeleteFunc(survivors, func(s matrix.Survivor) bool {
 			return !slices.ContainsFunc(t.all, func(m matrix.Mutant) bool { return m.Name == s.Name })
 		})
@@ -160,9 +161,7 @@ func (f *mutantsFlags) print(command *cobra.Command, report *matrix.Report, inte
 	out := command.OutOrStdout()
 	var err error
 	if f.json {
-		encoder := json.NewEncoder(out)
-		encoder.SetIndent("", "  ")
-		err = encoder.Encode(report)
+		err = writeIndented(out, report)
 	} else {
 		err = report.Print(out)
 	}
@@ -199,7 +198,7 @@ func (f *mutantsFlags) validate() (*regexp.Regexp, error) {
 	return pattern, nil
 }
 
-// choose returns the mutants that the flags ask for.
+// choose returns the mutants that the flags select.
 func (f *mutantsFlags) choose(all []matrix.Mutant, pattern *regexp.Regexp) []matrix.Mutant {
 	var chosen []matrix.Mutant
 	for i := range all {
@@ -234,7 +233,7 @@ func spaced(all []matrix.Mutant, n int) []matrix.Mutant {
 	return some
 }
 
-// pick returns the rungs that the flags ask for.
+// pick returns the checks that the flags select.
 func (f *mutantsFlags) pick(rungs []matrix.Rung) ([]matrix.Rung, error) {
 	if f.rungs == nil {
 		return rungs, nil
@@ -281,10 +280,10 @@ func (f *mutantsFlags) progress(command *cobra.Command, total int) func(done, al
 // modulePath is the path of this module.
 const modulePath = "github.com/tenet-go/tenet"
 
-// moduleRoot finds the checkout that contains the current folder.
+// moduleRoot finds the checkout that contains the current directory.
 func moduleRoot() (string, error) {
 	if _, err := exec.LookPath("go"); err != nil {
-		return "", errors.New("mutants are compiled by the go command, which is not there: install Go")
+		return "", errors.New("mutants are compiled by the go command, which is not in PATH: install Go")
 	}
 	dir, err := os.Getwd()
 	if err != nil {
@@ -296,7 +295,7 @@ func moduleRoot() (string, error) {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("mutants are planted into a checkout of %s: run this in one, %s is in none", modulePath, dir)
+			return "", fmt.Errorf("%s is not inside a checkout of %s: clone it, and run tenet mutants there", dir, modulePath)
 		}
 	}
 }

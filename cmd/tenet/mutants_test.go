@@ -16,7 +16,7 @@ import (
 func TestMutantsSaysWhatIsWrong(t *testing.T) {
 	for args, want := range map[string]string{
 		"mutants":                                       "accepts 1 arg(s)",
-		"mutants threepc":                               `no mutants of "threepc": expected ` + strings.Join(protocolNames(protocols.All()), " or ") + " or rsm",
+		"mutants threepc":                               `unknown protocol "threepc": expected one of ` + strings.Join(protocolNames(protocols.All()), ", ") + ", rsm",
 		"mutants twopc --only (":                        "--only: error parsing regexp",
 		"mutants twopc --group bugs":                    `--group "bugs": expected some of syntax, scenario, spec`,
 		"mutants twopc --rungs luck":                    `--rungs "luck": expected some of unit tests, scenarios`,
@@ -34,7 +34,7 @@ func TestMutantsNeedACheckout(t *testing.T) {
 	t.Chdir(t.TempDir())
 	code, _, errs := tenet(t, "", "mutants", "twopc", "--list")
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "run this in one")
+	require.Contains(t, errs, "is not inside a checkout")
 }
 
 func TestMutantsAreListed(t *testing.T) {

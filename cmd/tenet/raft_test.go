@@ -72,6 +72,7 @@ func TestExploreRaft(t *testing.T) {
 	require.Equal(t, "raft --model=MCSingle", r.System)
 	require.Contains(t, r.Always, rafttest.ElectionSafety)
 	require.Empty(t, r.Unreached)
+	require.Equal(t, "1 node, terms to 3, 2 commands, 1 read, 2 crashes of any node, unreliable network", r.Bounds)
 	require.Positive(t, r.Actions[raft.ActionPropose])
 
 	// The same bounds, given by flags, have the same worlds.
@@ -79,6 +80,7 @@ func TestExploreRaft(t *testing.T) {
 	require.Zero(t, code, errs)
 	var again exploreReport
 	require.NoError(t, json.Unmarshal([]byte(out), &again))
+	require.Equal(t, r.Bounds, again.Bounds)
 	require.Equal(t, [3]uint64{r.Distinct, r.Generated, uint64(r.Depth)}, [3]uint64{again.Distinct, again.Generated, uint64(again.Depth)})
 }
 
@@ -87,7 +89,7 @@ func TestSimulateRaft(t *testing.T) {
 	code, out, errs := tenet(t, "", args...)
 	require.Zero(t, code, errs)
 	require.Contains(t, out, "simulate raft: HOLDS: no run shows a violation")
-	require.Regexp(t, `\n  [0-9,]+ operations of clients, [0-9,]+ answered by what they did\n`, out)
+	require.Regexp(t, `\n  [0-9,]+ client operations, [0-9,]+ with a result\n`, out)
 
 	var r, again simulateReport
 	code, out, errs = tenet(t, "", append(args, "--json")...)
@@ -128,16 +130,16 @@ func TestRaftSaysWhatIsWrong(t *testing.T) {
 		{[]string{"simulate", "raft", "--pre-vote=x"}, `invalid argument "x" for "--pre-vote"`},
 		{[]string{"simulate", "raft", "--pre-vote", "x"}, `unknown command "x" for "tenet simulate raft"`},
 		{[]string{"simulate", "raft", "--model", "MCSingle"}, "unknown flag: --model"},
-		{[]string{"simulate", "raft", "--runs", "0"}, "expected at least 1 of each"},
+		{[]string{"simulate", "raft", "--runs", "0"}, "--runs 0: expected 1 or more"},
 		{[]string{"simulate", "textbook-2pc"}, `unknown command "textbook-2pc"`},
 		{[]string{"explore", "raft", "--nodes", "0"}, "--nodes 0: expected 1 to 64"},
 		{[]string{"explore", "raft", "--nodes", "65"}, "--nodes 65: expected 1 to 64"},
 		{[]string{"explore", "raft", "--campaigning", "x"}, `invalid argument "x" for "--campaigning" flag: "x" is not a node`},
-		{[]string{"explore", "raft", "--pre-vote", "4"}, "PreVote has node 4, which is not there"},
-		{[]string{"explore", "raft", "--commands", "-1"}, "Commands is -1, expected 0 or more"},
+		{[]string{"explore", "raft", "--pre-vote", "4"}, "--pre-vote: unknown node 4"},
+		{[]string{"explore", "raft", "--commands", "-1"}, "--commands -1: expected 0 to 9"},
 		{[]string{"explore", "raft", "--network", "pigeons"}, "expected unreliable, once or ordered"},
-		{[]string{"explore", "raft", "--model", "MC"}, `--model "MC": expected MC`},
-		{[]string{"explore", "raft", "--model", "MCSingle", "--nodes", "3"}, "--model and --nodes: a model has its own bounds"},
+		{[]string{"explore", "raft", "--model", "MC"}, `--model "MC": expected one of MC`},
+		{[]string{"explore", "raft", "--model", "MCSingle", "--nodes", "3"}, "--model and --nodes: --model sets its own bounds"},
 	} {
 		code, out, errs := tenet(t, "", c.args...)
 		require.Equal(t, exitUsage, code, "%v: %s", c.args, out)

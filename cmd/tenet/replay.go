@@ -16,14 +16,15 @@ func newReplay() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "replay FILE",
 		Args:  cobra.ExactArgs(1),
-		Short: "Replay a kept schedule and print its transcript",
-		Long: `A kept schedule names its events: action, node, message. The file says of which system it is. It is replayed
-up to the first event that is not possible, which is an error, or to its end.
+		Short: "Replay a saved schedule and print its transcript",
+		Long: `Replay runs the events of a saved schedule on the system that the file's header
+names. It stops with an error at the first event that is not enabled.
 
-Exit codes: 0 nothing is violated, 1 a property is, 2 the schedule does not fit the code.`,
+Exit codes: 0 no violation, 1 a property is violated, 2 the schedule does not match
+the code.`,
 		Example: `  tenet replay violation.schedule`,
 	}
-	command.Flags().BoolVar(&skipping, "skip", false, "leave out events that are not possible, rather than stopping there")
+	command.Flags().BoolVar(&skipping, "skip", false, "skip events that are not enabled, instead of stopping")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		s, err := schedule.ReadFile(args[0])
 		if err != nil {
@@ -69,6 +70,6 @@ func replay(command *cobra.Command, path string, system *explore.System, s *sche
 	for _, d := range r.Departures {
 		fmt.Fprintf(out, "Not replayed: %v\n", d)
 	}
-	fmt.Fprintf(out, "%d events were replayed, and no property of the kind always is violated.\n", len(r.Run.Transitions))
+	fmt.Fprintf(out, "%d events were replayed without a safety violation.\n", len(r.Run.Transitions))
 	return nil
 }

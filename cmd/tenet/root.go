@@ -1,20 +1,26 @@
 package main
 
 import (
+	"fmt"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/tenet-go/tenet/internal/spelling"
 )
 
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "tenet",
 		Short: "Verify protocols, and check histories of concurrent systems",
-		Long: `Tenet runs its protocols under every schedule within bounds, holds each step to the protocol's TLA+ specification, simulates
-clusters under faults, and checks what clients of any concurrent system saw against what the system promises.
+		Long: `Tenet model-checks distributed protocols against their TLA+ specs, simulates
+clusters under faults, and checks recorded histories of any concurrent system.
 
-Exit codes: 0 it holds, 1 it is violated, 2 wrong usage or bad input, 3 undecided in the time and
-memory given. tenet spec has those of TLC. (go run turns every failure into exit code 1: use go install in scripts.)`,
+Exit codes: 0 holds, 1 violated, 2 usage error or bad input, 3 undecided within
+the time and memory limits. tenet spec uses the exit codes of TLC. In scripts,
+use an installed tenet: go run turns every failure into exit code 1.`,
 		Example: `  tenet verify
   tenet explore twopc --model MCOneTransaction
   tenet simulate twopc --seed 7
@@ -28,7 +34,37 @@ memory given. tenet spec has those of TLC. (go run turns every failure into exit
 		SilenceUsage:  true,
 	}
 	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newNode(), newKV())
+	root.SetFlagErrorFunc(suggestFlag)
 	return root
+}
+
+// unknownCommand returns an error if args name a subcommand that does not
+// exist. Cobra alone would report one of its flags, or only print the help.
+func unknownCommand(root *cobra.Command, args []string) error {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	parent, rest, _ := root.Find(args) // the only error is an unknown command
+	if !parent.HasSubCommands() || len(rest) == 0 || strings.HasPrefix(rest[0], "-") || strings.HasPrefix(rest[0], cobra.ShellCompRequestCmd) {
+		return nil
+	}
+	var known []string
+	for _, c := range parent.Commands() {
+		if c.IsAvailableCommand() {
+			known = append(known, c.Name())
+		}
+	}
+	return fmt.Errorf("unknown command %q for %q: %s", rest[0], parent.CommandPath(), spelling.Hint(rest[0], known))
+}
+
+// suggestFlag adds the closest flag to the error about an unknown one.
+func suggestFlag(command *cobra.Command, err error) error {
+	name, unknown := strings.CutPrefix(err.Error(), "unknown flag: --")
+	var known []string
+	command.Flags().VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
+	if closest := spelling.Closest(name, known); unknown && closest != "" {
+		return fmt.Errorf("%w (did you mean --%s?)", err, closest)
+	}
+	return err
 }
 
 // version returns the version that the Go toolchain recorded in this build.

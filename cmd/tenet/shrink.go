@@ -18,14 +18,15 @@ func newShrink() *cobra.Command {
 	var to, output string
 	command := &cobra.Command{
 		Use:   "shrink FILE",
-		Short: "Write a small part of a history that is in violation by itself",
-		Long: `Shrink leaves out of a history in violation what keeps a linearizable history linearizable: what
-comes after the first operation that nothing explains, where calls that are open stay open; reads;
-whole keys; whole values where the model permits. So the part proves the whole to be in violation.
-It is written as a history; what is said of it goes to standard error.
+		Short: "Reduce an invalid history to a small one that is still invalid",
+		Long: `Shrink removes only operations whose removal keeps a linearizable history
+linearizable, so the result proves that the original is invalid. It removes reads,
+whole keys, whole values if the model allows it, and everything after the first
+operation that cannot be linearized; calls that are open there stay open. It writes
+the result as a history, and a summary to standard error.
 
-Exit codes: 0 a part was written, 1 never, 2 wrong usage, bad input, or the history is not in
-violation, 3 undecided.`,
+Exit codes: 0 a history was written, 2 usage error, bad input or a valid history,
+3 undecided.`,
 		Example:           `  tenet history shrink --model cas-register --output small.edn history.edn`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: completeFiles,
@@ -50,8 +51,8 @@ violation, 3 undecided.`,
 	return command
 }
 
-// shrink returns a small part of the history in the named file. This part is in
-// violation, too.
+// shrink returns a small part of the history in the named file. The part is
+// invalid too.
 func (f *checkFlags) shrink(command *cobra.Command, path string) (*history.History, error) {
 	options, err := f.options()
 	if err != nil {
@@ -80,7 +81,7 @@ func (f *checkFlags) shrink(command *cobra.Command, path string) (*history.Histo
 	case r.Verdict == "valid":
 		return nil, fmt.Errorf("%s is valid: there is nothing to shrink", path)
 	case r.Verdict != "invalid" || len(r.evidence) == 0:
-		fmt.Fprintf(command.ErrOrStderr(), "%s: undecided, or no part was found: %s\n", path, r.Why)
+		fmt.Fprintf(command.ErrOrStderr(), "%s: undecided, or no smaller history was found: %s\n", path, r.Why)
 		return nil, exitCode(exitUndecided)
 	}
 	fmt.Fprintf(command.ErrOrStderr(), "%s: %d of %d operations, %s: %s\n", path, len(r.evidence), len(h.Operations), certainty(r), r.Reason)
@@ -88,7 +89,7 @@ func (f *checkFlags) shrink(command *cobra.Command, path string) (*history.Histo
 		return explain.SubHistory(h, r.evidence, history.Never), nil
 	}
 	if e := r.verdict.Explanation; e != nil && e.Begins != "" {
-		fmt.Fprintf(command.ErrOrStderr(), "what came before is left out: check the part with --init %s\n", e.Begins)
+		fmt.Fprintf(command.ErrOrStderr(), "earlier operations were removed: check the result with --init %s\n", e.Begins)
 	}
 	failed := r.verdict.Failed
 	return explain.Extract(model.OfKey(r.verdict.Model, failed.Key), h, failed.Index, *failed.Witness)

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"io"
 	"runtime/debug"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,10 +29,13 @@ func newSimulate() *cobra.Command {
 		Use:   "simulate",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Run a protocol in virtual time, under faults drawn from a seed",
-		Long: `Each run is drawn from its seed: latencies, loss, duplication, partitions, pauses, clocks, crashes, disks.
-After the faults everything is healed, and then what must happen eventually has to. A violation is
-shrunk to a short schedule.`,
+		Short: "Run a protocol in virtual time, under random faults",
+		Long: `Simulate runs a protocol's core in virtual time. The seed of a run determines its
+latencies, message loss and duplication, partitions, pauses, clock drift, crashes and
+disk faults. After the last fault the cluster is healed, and the liveness properties
+must then hold. A violation is shrunk to a short schedule.
+
+Exit codes: 0 holds, 1 violated, 2 usage error, 3 interrupted.`,
 		Example: `  tenet simulate twopc --seed 7
   tenet simulate twopc --seed 1 --runs 10000
   tenet simulate raft --nodes 5 --seed 1 --runs 100
@@ -50,14 +55,14 @@ func newSimulateProtocol(p *evidence.Protocol) *cobra.Command {
 	command := &cobra.Command{Use: p.Name, Short: p.Title, Args: cobra.NoArgs}
 	chosen := systemFlags(command, func(flags *flag.FlagSet) { p.Simulated.Systems(flags) })
 	o := &f.options
-	command.Flags().Uint64Var(&o.Seed, "seed", 1, "the seed of the first run; each run after it has the next one")
-	command.Flags().IntVar(&o.Runs, "runs", 1, "how many runs")
-	command.Flags().IntVar(&o.Events, "events", 1000, "how many events each run has before it is healed")
-	command.Flags().IntVar(&o.CheckEvery, "check-every", 1, "check the properties after so many events")
-	command.Flags().BoolVar(&o.EveryFault, "every-fault", false, "give each run all kinds of faults, rather than a random mix")
-	command.Flags().IntVar(&o.Workers, "workers", 0, "how many runs at a time (default one for each processor); the result does not depend on it")
+	command.Flags().Uint64Var(&o.Seed, "seed", 1, "seed of the first run; later runs use the following seeds")
+	command.Flags().IntVar(&o.Runs, "runs", 1, "number of runs")
+	command.Flags().IntVar(&o.Events, "events", 1000, "number of events in each run before the cluster is healed")
+	command.Flags().IntVar(&o.CheckEvery, "check-every", 1, "check the properties once per this many events")
+	command.Flags().BoolVar(&o.EveryFault, "every-fault", false, "enable all kinds of faults in each run, instead of a random subset")
+	command.Flags().IntVar(&o.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
-	command.Flags().StringVar(&f.keep, "keep", "", "write the schedule of a violation to this file")
+	command.Flags().StringVar(&f.keep, "keep", "", "save the schedule of a violation to this `file` (default a temporary file)")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		return f.run(command, p, chosen())
 	}
@@ -65,8 +70,9 @@ func newSimulateProtocol(p *evidence.Protocol) *cobra.Command {
 }
 
 func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen []string) error {
-	if f.options.Events < 1 || f.options.Runs < 1 {
-		return fmt.Errorf("--runs %d --events %d: expected at least 1 of each", f.options.Runs, f.options.Events)
+	o := &f.options
+	if err := cmp.Or(atLeast("runs", o.Runs, 1), atLeast("events", o.Events, 1), atLeast("check-every", o.CheckEvery, 0), atLeast("workers", o.Workers, 0)); err != nil {
+		return err
 	}
 	system, err := p.SimulatedSystem(chosen...)
 	if err != nil {
@@ -89,7 +95,7 @@ func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen
 		report.Operations = operations
 	}
 	if totals.Violation != nil {
-		line.show("making the schedule short")
+		line.show("shrinking the schedule")
 		short := walk.Shrink(ctx, system, totals.Violation)
 		line.end()
 		report.violation = &short.Violation
@@ -138,7 +144,7 @@ func newSimulateReport(system *explore.System, o *walk.Options, t *walk.Totals) 
 func (f *simulateFlags) print(command *cobra.Command, r *simulateReport) error {
 	replay := ""
 	if r.violation != nil {
-		replay = keepOrSay(command, r.system, r.violation, f.keep)
+		replay = saveSchedule(command, r.system, r.violation, f.keep)
 		r.Violation.Replay = replay
 	}
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
@@ -151,7 +157,7 @@ func (r *simulateReport) write(w io.Writer, replay string) error {
 	fmt.Fprintf(w, "%s: %s\n", r.System, headline)
 	fmt.Fprintf(w, "  seeds %d to %d\n", r.Seed, r.Seed+uint64(max(r.Runs, 1)-1))
 	if n := r.Operations; n != nil {
-		fmt.Fprintf(w, "  %s operations of clients, %s answered by what they did\n", digits.Grouped(n.Asked), digits.Grouped(n.Answered))
+		fmt.Fprintf(w, "  %s client operations, %s with a result\n", digits.Grouped(n.Asked), digits.Grouped(n.Answered))
 	}
 	r.totals.Violation = nil // it is printed below, after shrinking
 	for _, line := range strings.Split(strings.TrimSpace(r.totals.String()), "\n") {
@@ -162,4 +168,12 @@ func (r *simulateReport) write(w io.Writer, replay string) error {
 	}
 	fmt.Fprintln(w)
 	return schedule.Report(w, r.violation, replay)
+}
+
+// atLeast returns an error if the value n of a flag is less than least.
+func atLeast[N int | time.Duration](flag string, n, least N) error {
+	if n < least {
+		return fmt.Errorf("--%s %v: expected %d or more", flag, n, least)
+	}
+	return nil
 }

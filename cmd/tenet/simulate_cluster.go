@@ -38,11 +38,15 @@ func newSimulateCluster() *cobra.Command {
 	command := &cobra.Command{
 		Use: "cluster", Args: cobra.NoArgs,
 		Short: "Whole nodes with their clients, on simulated disks and networks",
-		Long: `Runs the code of a real node, from the write-ahead log to the clients, deterministically. The seed
-draws the settings, the faults and the order of goroutines. A violation is shrunk and saved.
-With --faults or --timeout, the runs go on until one of them is reached. See docs/simulation.md.
+		Long: `Cluster runs the code of real nodes, from the write-ahead log to the clients, in a
+deterministic simulation. The seed determines the settings, the faults and the order
+of goroutines. A violation is shrunk and saved. See docs/simulation.md.
 
-Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
+With --faults, runs continue until that many faults have had an effect, or until
+--runs if it is given. With only --timeout, they continue for that time. If --timeout
+expires before --faults or --runs is reached, the result is undecided.
+
+Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 		Example: `  tenet simulate cluster --seed 7 --log
   tenet simulate cluster --runs 1000 --set nodes=5,log=multipaxos
   tenet simulate cluster --runs 1000 --system all
@@ -55,16 +59,16 @@ Exit codes: 0 nothing is violated, 1 something is, 2 wrong usage, 3 interrupted.
 		names = append(names, s.Name)
 	}
 	flags := command.Flags()
-	flags.Uint64Var(&f.search.Seed, "seed", 1, "the seed of the first run; each run after it has the next one")
-	flags.IntVar(&f.search.Runs, "runs", 1, "how many runs")
-	flags.IntVar(&f.search.Faults, "faults", 0, "stop once so many faults have had an effect (0: never)")
-	flags.DurationVar(&f.timeout, "timeout", 0, "begin no run after this time (0: never)")
-	flags.StringVar(&f.keepGoing, "keep-going", "", "go on after a violation, and write its plan, not shrunk, into this `directory`")
-	flags.IntVar(&f.search.Workers, "workers", 0, "how many runs at a time (default one for each processor); the result does not depend on it")
-	flags.StringVar(&f.system, "system", names[0], "the service: "+strings.Join(names, ", ")+", or all in turn")
-	flags.StringToStringVar(&f.search.Settings, "set", nil, "fix settings that the seed would draw, as name=value,...")
+	flags.Uint64Var(&f.search.Seed, "seed", 1, "seed of the first run; later runs use the following seeds")
+	flags.IntVar(&f.search.Runs, "runs", 1, "number of runs")
+	flags.IntVar(&f.search.Faults, "faults", 0, "run until this many faults have had an effect (0: no target)")
+	flags.DurationVar(&f.timeout, "timeout", 0, "start no run after this time (0: no limit)")
+	flags.StringVar(&f.keepGoing, "keep-going", "", "continue after a violation, and save its unshrunk plan in this `directory`")
+	flags.IntVar(&f.search.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
+	flags.StringVar(&f.system, "system", names[0], "service to simulate: "+strings.Join(names, ", ")+", or all in turn")
+	flags.StringToStringVar(&f.search.Settings, "set", nil, "override settings that the seed would choose, as name=value,...")
 	flags.StringVar(&f.replay, "replay", "", "run the plan in this `file`")
-	flags.StringVar(&f.keep, "keep", "", "write the plan of a violation to this `file` (default a temporary one)")
+	flags.StringVar(&f.keep, "keep", "", "save the plan of a violation to this `file` (default a temporary file)")
 	flags.BoolVar(&f.log, "log", false, "print the faults, commands and log messages of a single run to standard error")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	for _, drawn := range []string{"seed", "runs", "system", "set", "keep", "faults", "timeout", "keep-going"} {
@@ -98,8 +102,10 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 	r := newClusterReport(f.system, &f.search, totals)
 	if r.Violations = f.found; len(f.found) > 0 {
 		r.Outcome = "violated"
-	} else if r.Outcome == "undecided" && r.Runs > 0 && command.Context().Err() == nil { // --faults or --timeout
-		r.Outcome = "holds"
+	} else if r.Outcome == "undecided" {
+		if r.Limit = f.shortfall(command.Context(), totals); r.Limit == "" {
+			r.Outcome = "holds"
+		}
 	}
 	if totals.Violation != nil {
 		line := newStatusLine(command)
@@ -108,7 +114,7 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		line.end()
 		r.Violation = &clusterViolation{Violation: v, Plan: plan, described: totals.System.Describe(plan)}
 		if name, err := savePlan(plan, f.keep); err != nil {
-			fmt.Fprintf(command.ErrOrStderr(), "tenet: the plan is not saved: %v\n", err)
+			fmt.Fprintf(command.ErrOrStderr(), "tenet: cannot save the plan: %v\n", err)
 		} else {
 			r.Violation.Replay = "tenet simulate cluster --log --replay " + quote(name)
 		}
@@ -116,19 +122,32 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 	return f.print(command, r)
 }
 
-// find makes the runs.
+// shortfall returns why a search that ended before its last run is incomplete,
+// or "" if it has reached the target that the flags set.
+func (f *clusterFlags) shortfall(ctx context.Context, t *sim.Totals) string {
+	s, expired := &f.search, fmt.Sprintf("--timeout %v expired", f.timeout)
+	switch {
+	case s.Faults > 0 && t.Injected() >= s.Faults:
+		return ""
+	case ctx.Err() != nil:
+		return "interrupted"
+	case s.Faults > 0:
+		return fmt.Sprintf("%s after %s of %s faults", expired, digits.Grouped(t.Injected()), digits.Grouped(s.Faults))
+	case s.Runs < math.MaxInt:
+		return fmt.Sprintf("%s after %s of %s runs", expired, digits.Grouped(t.Runs), digits.Grouped(s.Runs))
+	case t.Runs == 0:
+		return expired + " before the first run"
+	}
+	return ""
+}
+
+// find validates the flags and runs the simulations.
 func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals, error) {
 	s := &f.search
-	switch {
-	case s.Runs < 1:
-		return nil, fmt.Errorf("--runs %d: expected at least 1 run", s.Runs)
-	case s.Workers < 0:
-		return nil, fmt.Errorf("--workers %d: expected 0 or more", s.Workers)
-	case s.Faults < 0:
-		return nil, fmt.Errorf("--faults %d: expected 0 or more", s.Faults)
-	case f.timeout < 0:
-		return nil, fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
-	case f.log && s.Runs > 1:
+	if err := cmp.Or(atLeast("runs", s.Runs, 1), atLeast("workers", s.Workers, 0), atLeast("faults", s.Faults, 0), atLeast("timeout", f.timeout, 0)); err != nil {
+		return nil, err
+	}
+	if f.log && s.Runs > 1 {
 		return nil, fmt.Errorf("--runs %d: expected exactly 1 with --log; choose the run with --seed", s.Runs)
 	}
 	if s.Systems = systems.All(); f.system != "all" {
@@ -165,12 +184,12 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 	return s.Run(ctx), nil
 }
 
-// note saves and reports a violation after which the search goes on.
+// note saves and reports a violation after which the search continues.
 func (f *clusterFlags) note(w io.Writer, plan sim.Plan, v *sim.Violation) {
 	name := filepath.Join(f.keepGoing, fmt.Sprintf("%s-%d.json", plan.System, plan.Seed))
 	found := &clusterViolation{Violation: v, Plan: plan}
 	if err := plan.Save(name); err != nil {
-		fmt.Fprintf(w, "tenet: the plan is not saved: %v\n", err)
+		fmt.Fprintf(w, "tenet: cannot save the plan: %v\n", err)
 	} else {
 		found.Replay = "tenet simulate cluster --log --replay " + quote(name)
 	}
@@ -198,7 +217,9 @@ func summarizeRuns(t *sim.Totals) string {
 type clusterReport struct {
 	System  string `json:"system"`
 	Outcome string `json:"outcome"` // holds, violated or undecided
-	Seed    uint64 `json:"seed"`
+	// Limit is the reason for an undecided outcome.
+	Limit string `json:"limit,omitempty"`
+	Seed  uint64 `json:"seed"`
 	clusterTotals
 	Systems    map[string]clusterTotals `json:"systems"`
 	Reached    map[sched.Mark]int       `json:"reached"` // in how many runs
@@ -256,9 +277,9 @@ func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterRepor
 
 func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error {
-		headline := map[string]string{"holds": "HOLDS: no run shows a violation", "violated": "VIOLATION", "undecided": "UNDECIDED: interrupted"}[r.Outcome]
+		headline := map[string]string{"holds": "HOLDS: no run shows a violation", "violated": "VIOLATION", "undecided": "UNDECIDED: " + r.Limit}[r.Outcome]
 		fmt.Fprintf(w, "%s: %s\n  seeds %d to %d, trace %s\n  %s\n", r.System, headline, r.Seed, r.Seed+uint64(max(r.Runs, 1)-1), r.TraceHash, summarizeRuns(r.totals))
-		fmt.Fprintf(w, "  %s operations succeeded amid the faults, %s restarts, %s elections\n", digits.Grouped(r.AmidFaults), digits.Grouped(r.Restarts), digits.Grouped(r.Elections))
+		fmt.Fprintf(w, "  %s operations succeeded during faults, %s restarts, %s elections\n", digits.Grouped(r.AmidFaults), digits.Grouped(r.Restarts), digits.Grouped(r.Elections))
 		for _, name := range slices.Sorted(maps.Keys(r.Systems)) {
 			if len(r.Systems) > 1 {
 				fmt.Fprintf(w, "    %s: %s\n", name, summarizeRuns(r.totals.Systems[name]))

@@ -2,13 +2,16 @@ package main
 
 import (
 	"encoding/json"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/systems"
 )
 
@@ -32,7 +35,7 @@ func TestSimulateCluster(t *testing.T) {
 	require.Equal(t, first, hash("--seed", "2", "--set", "nodes=1", "--faults", "1", "--keep-going", t.TempDir()))
 
 	for args, want := range map[string]string{
-		"--runs 0":               "expected at least 1 run",
+		"--runs 0":               "--runs 0: expected 1 or more",
 		"--faults -1":            "--faults -1: expected 0 or more",
 		"--runs 2 --log":         "exactly 1 with --log",
 		"--system raft":          `--system: unknown system "raft", expected one of: replicated`,
@@ -44,4 +47,18 @@ func TestSimulateCluster(t *testing.T) {
 		require.Equal(t, exitUsage, code, args)
 		require.Contains(t, errs, want)
 	}
+}
+
+func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
+	for args, want := range map[string]string{
+		"--faults 1000000 --timeout 30ms": `UNDECIDED: --timeout 30ms expired after [\d,]+ of 1,000,000 faults`,
+		"--runs 1000000 --timeout 30ms":   `UNDECIDED: --timeout 30ms expired after \d+ of 1,000,000 runs`,
+	} {
+		code, out, errs := tenet(t, "", strings.Fields("simulate cluster --set nodes=1 --workers 1 "+args)...)
+		require.Equal(t, exitUndecided, code, errs)
+		require.Regexp(t, want, out)
+	}
+	timed := &clusterFlags{search: sim.Search{Runs: math.MaxInt}, timeout: time.Second}
+	require.Empty(t, timed.shortfall(t.Context(), &sim.Totals{Runs: 1}), "the time is the only target")
+	require.Contains(t, timed.shortfall(t.Context(), &sim.Totals{}), "before the first run")
 }

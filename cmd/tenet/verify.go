@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -24,6 +25,7 @@ type verifyFlags struct {
 	shorten int
 	only    string
 	json    bool
+	details bool
 	seed    uint64
 }
 
@@ -38,35 +40,52 @@ func newVerify() *cobra.Command {
 		Args:      cobra.ArbitraryArgs,
 		ValidArgs: protocolNames(verified),
 		Short:     "Run all checks for each protocol, and print the results",
-		Long: `The checks: 1 the specification, and the proofs of its rules for any size; 2 the code, in all schedules within bounds,
-with every step checked against the specification, and against the proved rules there and in simulations; 3 random
-schedules; 4 simulated clusters under faults; 5 real processes; 6 injected bugs.
-Proofs are checked with only Go. With --deep, z3 or cvc5 proves them too, if one is installed.
-A protocol is verified with its parts: kv with eventual, causal and shard, twopc with paxoscommit.
-The name cluster stands for the deterministic simulation of whole nodes, with each service.
+		Long: `Verify runs the checks of all protocols, or of the named ones, and prints a matrix
+of protocols by checks. Failures are always printed in full. The checks:
 
-Exit codes: 0 nothing that was run is violated, 1 something is, 2 wrong usage, 3 interrupted.`,
+  spec        model checking of the TLA+ spec, within each model's bounds
+  proof       the proof of the protocol's rules for any cluster size, checked in Go;
+              with --deep also by z3 or cvc5, if one is installed
+  code        exhaustive search of the Go code, within each model's bounds
+  refinement  every step of that search is a step of the spec, and vice versa
+  rules       steps of the code, in searches and simulations, follow the proved rules
+  schedules   random schedules of the models
+  simulation  simulated clusters under random faults
+  processes   real processes under faults
+  bugs        each injected bug is found by the expected property
+
+The name cluster selects the deterministic simulation of whole nodes. Naming a
+protocol also selects its parts: kv has eventual, causal and shard, and twopc has
+paxoscommit. Progress goes to standard error.
+
+Exit codes: 0 all checks that ran hold, 1 violated, 2 usage error, 3 undecided or
+interrupted.`,
 		Example: `  tenet verify
+  tenet verify --details
   tenet verify twopc --deep
   tenet verify --deep --only 'raft/(MCTerms|simulation)$' --shorten 50`,
 	}
-	command.Flags().BoolVar(&f.deep, "deep", false, "use the larger bounds too: hours, and 10 GB in the directory for temporary files")
-	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the time of real processes by this")
-	command.Flags().StringVar(&f.only, "only", "", "a regular expression of the checks to run: PROTOCOL/MODEL, /proof, /rules, /schedules, /simulation, /processes or /planted")
+	command.Flags().BoolVar(&f.deep, "deep", false, "add the large models and long runs: takes hours and 10 GB of temporary files")
+	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the run time of real processes by this")
+	command.Flags().StringVar(&f.only, "only", "", "run only the checks that match this `regexp`: PROTOCOL/MODEL, /proof, /rules, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
-	command.Flags().Uint64Var(&f.seed, "seed", 1, "the seed of schedules and simulations")
+	command.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the random schedules and simulations")
+	command.Flags().BoolVar(&f.details, "details", false, "print each check with its bounds and figures (default if one protocol is named)")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		debug.SetGCPercent(gcPercent) // most objects live for one step only
 		// The user's GOMEMLIMIT wins.
 		if !f.deep && debug.SetMemoryLimit(-1) == math.MaxInt64 {
 			defer debug.SetMemoryLimit(debug.SetMemoryLimit(verifyMemory))
 		}
+		if !command.Flags().Changed("details") {
+			f.details = len(args) == 1
+		}
 		return f.run(command, args)
 	}
 	return command
 }
 
-// options validates the flags, and returns what they ask for.
+// options validates the flags, and converts them.
 func (f *verifyFlags) options() (evidence.Options, error) {
 	o := evidence.Options{Deep: f.deep, Shorten: f.shorten, Seed: f.seed}
 	switch {
@@ -85,8 +104,8 @@ func (f *verifyFlags) options() (evidence.Options, error) {
 	return o, nil
 }
 
-// choose returns the protocols that the arguments name, with their parts, as
-// far as they have a selected check.
+// choose returns the protocols that the arguments name, and their parts,
+// without those that have no selected check.
 func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Protocol, error) {
 	chosen := slices.Clone(verified)
 	if len(args) > 0 {
@@ -127,11 +146,29 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	out := command.OutOrStdout()
+	if f.json {
+		out = io.Discard
+	}
+	progress := newVerifyProgress(command, len(chosen), f.json || f.details)
+	// On a terminal, each row appears as soon as it is known. Otherwise the matrix
+	// comes last, so that no details or progress lines interrupt it.
+	var held bytes.Buffer
+	table := &verifyMatrix{out: &held}
+	if progress.line.out != nil && !f.details {
+		table.out = out
+	}
 	ladders := []*evidence.Ladder{}
-	for _, c := range climb(command, chosen, o) {
-		if l := f.follow(command, c); l != nil {
+	for _, v := range start(command.Context(), chosen, o, progress) {
+		if l := f.follow(out, v, progress); l != nil {
 			ladders = append(ladders, l)
+			progress.print(func() { table.row(l) })
 		}
+	}
+	progress.line.end()
+	table.summary(ladders, len(chosen), f.details, time.Since(progress.line.start))
+	if _, err := held.WriteTo(out); err != nil {
+		return err
 	}
 	if f.json {
 		if err := writeIndented(command.OutOrStdout(), ladders); err != nil {
@@ -141,93 +178,66 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 	return verdictCode(command.Context(), ladders)
 }
 
-// climbing is the ladder of one protocol, while it is climbed.
-type climbing struct {
+// verification is the run of one protocol's checks.
+type verification struct {
 	protocol *evidence.Protocol
-	// line is the status line, from when the ladder is printed.
-	line atomic.Pointer[statusLine]
-	// rungs is closed when ladder is set, which stays nil if the command was
-	// interrupted before its turn.
-	rungs  chan evidence.Rung
-	ladder *evidence.Ladder
+	// checks is closed after result is set. result stays nil if the command
+	// was interrupted before this protocol started.
+	checks chan evidence.Rung
+	result *evidence.Ladder
 }
 
-// climb starts to climb the ladders, in their order. A ladder often waits for its
-// processes or uses one core, so two are climbed at a time, unless large models
-// need the memory.
-func climb(command *cobra.Command, chosen []*evidence.Protocol, o evidence.Options) []*climbing {
-	const mostRungs = 1024 // with more, a ladder waits until it is printed
-	all, turns := make([]*climbing, len(chosen)), make(chan *climbing, len(chosen))
+// start starts to verify the protocols, in order. One protocol often waits for
+// its processes or uses one core, so two run at a time, unless large models need
+// the memory.
+func start(ctx context.Context, chosen []*evidence.Protocol, o evidence.Options, progress *verifyProgress) []*verification {
+	const maxChecks = 1024 // with more, a protocol waits until its results are read
+	all, turns := make([]*verification, len(chosen)), make(chan *verification, len(chosen))
 	for i, p := range chosen {
-		all[i] = &climbing{protocol: p, rungs: make(chan evidence.Rung, mostRungs)}
+		all[i] = &verification{protocol: p, checks: make(chan evidence.Rung, maxChecks)}
 		turns <- all[i]
 	}
 	close(turns)
-	climber := func() {
-		for c := range turns {
-			if c == all[0] || command.Context().Err() == nil {
+	worker := func() {
+		for v := range turns {
+			if v == all[0] || ctx.Err() == nil {
 				own := o
-				own.Progress, own.Report = c.show, func(r evidence.Rung) { c.rungs <- r }
-				c.ladder = runChecks(command.Context(), c.protocol, own)
+				own.Progress = func(what string) { progress.show(v.protocol, what) }
+				own.Report = func(r evidence.Rung) { v.checks <- r }
+				v.result = runChecks(ctx, v.protocol, own)
 			}
-			close(c.rungs)
+			close(v.checks)
 		}
 	}
-	go climber()
+	go worker()
 	if !o.Deep {
-		go climber()
+		go worker()
 	}
 	return all
 }
 
-func (c *climbing) show(progress string) {
-	if line := c.line.Load(); line != nil {
-		line.show(progress)
-	}
-}
-
-// follow prints each rung of a ladder when it is done. It returns the ladder, or
-// nil if it was not begun.
-func (f *verifyFlags) follow(command *cobra.Command, c *climbing) *evidence.Ladder {
-	out := command.OutOrStdout()
-	if f.json {
+// follow waits for a protocol's result, which is nil if it did not start. With
+// --details, it prints each check as it ends.
+func (f *verifyFlags) follow(out io.Writer, v *verification, progress *verifyProgress) *evidence.Ladder {
+	if !f.details {
 		out = io.Discard
 	}
-	line, model := newStatusLine(command), ""
-	c.line.Store(line)
-	title := sync.OnceFunc(func() { fmt.Fprintf(out, "%s: %s\n", c.protocol.Name, c.protocol.Title) })
-	if command.Context().Err() == nil {
-		title()
-	}
-	for r := range c.rungs {
-		line.clear()
-		title()
-		if r.Model != "" && r.Model != model {
-			fmt.Fprintf(out, "  %s: %s\n", r.Model, r.Bounds)
-		}
+	progress.follow(v.protocol)
+	title := sync.OnceFunc(func() { fmt.Fprintf(out, "%s: %s\n", v.protocol.Name, v.protocol.Title) })
+	model := ""
+	for r := range v.checks {
+		progress.print(func() {
+			title()
+			writeCheck(out, &r, r.Model != model)
+		})
 		model = r.Model
-		writeRung(out, &r)
 	}
-	line.end()
-	if l := c.ladder; l != nil {
-		title()
-		fmt.Fprintf(out, "%s: %s, %.0f s\n", l.Protocol, l.Headline(), l.Seconds)
+	if l := v.result; l != nil {
+		summary := fmt.Sprintf("%s: %s, %.0f s", l.Protocol, l.Headline(), l.Seconds)
+		progress.print(func() { fmt.Fprintf(out, "%s\n\n", summary) })
+		progress.finished(summary)
 	}
-	return c.ladder
-}
-
-// writeRung prints a row and, below it, the details of a violation.
-func writeRung(w io.Writer, r *evidence.Rung) {
-	indent := "  "
-	if r.Model != "" {
-		indent = "    "
-	}
-	fmt.Fprintf(w, "%-25s %-9s %5.0f s  %s\n", fmt.Sprintf("%s%d %s", indent, r.Rung, r.Name), r.Outcome, r.Seconds, r.Result)
-	for _, line := range strings.Split(strings.TrimRight(r.Details, "\n"), "\n") {
-		if r.Details != "" {
-			fmt.Fprintf(w, "      %s\n", line)
-		}
-	}
+	return v.result
 }
 
 func verdictCode(ctx context.Context, ladders []*evidence.Ladder) error {

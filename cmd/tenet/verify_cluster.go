@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sim/systems"
 )
 
-// wholeNodes stands for the simulations of whole nodes among the protocols of tenet verify.
+// wholeNodes is the row of tenet verify for the simulation of whole nodes.
 var wholeNodes = &evidence.Protocol{Name: "cluster", Title: "whole nodes under deterministic simulation"}
 
 // checksOf returns the names of the selected checks.
@@ -52,7 +52,7 @@ func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options) *e
 		}
 		if t.Violation != nil {
 			r.Outcome = evidence.Violated
-			r.Details = fmt.Sprintf("%v\nshrink it: tenet simulate cluster --system %s --seed %d", t.Violation, system.Name, t.Plan.Seed)
+			r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d", t.Violation, system.Name, t.Plan.Seed)
 		} else if t.Runs < s.Runs {
 			r.Outcome = evidence.Undecided
 		}

@@ -21,26 +21,35 @@ func verifying(t *testing.T, all ...*evidence.Protocol) {
 	verified = all
 }
 
-func TestVerifyFailsIfARungFails(t *testing.T) {
+func TestVerifyFailsIfACheckFails(t *testing.T) {
 	for _, c := range []struct {
-		outcome  evidence.Outcome
-		code     int
-		headline string
+		outcome        evidence.Outcome
+		code           int
+		cell, headline string
 	}{
-		{evidence.Holds, exitHolds, "toy: all that was run holds; 4 not run"},
-		{evidence.Undecided, exitUndecided, "toy: undecided"},
-		{evidence.Violated, exitViolated, "toy: VIOLATED"},
+		{evidence.Holds, exitHolds, "ok", "all checks that ran hold; 4 not run"},
+		{evidence.Undecided, exitUndecided, "?", "undecided"},
+		{evidence.Violated, exitViolated, "FAILED", "VIOLATED"},
 	} {
 		verifying(t, &evidence.Protocol{Name: "toy", Processes: func(context.Context, evidence.Options) evidence.Rung {
 			return evidence.Rung{Outcome: c.outcome, Result: "a result", Details: "line 1\nline 2\n", Figures: evidence.Figures{"n": 7}}
 		}})
 		code, out, errs := tenet(t, "", "verify", "toy")
 		require.Equal(t, c.code, code, errs)
-		require.Contains(t, out, c.headline)
+		require.Contains(t, out, "toy: "+c.headline)
 		require.Contains(t, out, "a result\n      line 1\n      line 2\n")
+
+		code, out, errs = tenet(t, "", "verify")
+		require.Equal(t, c.code, code, errs)
+		require.Regexp(t, `(?m)^toy +not run +- +- +- +- +not run +not run +`+regexp.QuoteMeta(c.cell)+` +not run$`, out)
+		require.Contains(t, out, "not run: toy spec: the protocol has no such check\n")
+		require.Contains(t, out, "Result: "+c.headline)
+		require.Equal(t, c.outcome != evidence.Holds, strings.Contains(out, "a result\n      line 1\n      line 2\n"), "only failures are printed in full")
+		require.Contains(t, errs, "[1/1] toy: "+c.headline)
 
 		code, out, errs = tenet(t, "", "verify", "--json")
 		require.Equal(t, c.code, code, errs)
+		require.Empty(t, errs)
 		var ladders []evidence.Ladder
 		require.NoError(t, json.Unmarshal([]byte(out), &ladders))
 		require.Len(t, ladders[0].Rungs, 5)
@@ -48,15 +57,57 @@ func TestVerifyFailsIfARungFails(t *testing.T) {
 	}
 }
 
-func TestVerifyKnowsItsProtocols(t *testing.T) {
-	code, _, errs := tenet(t, "", "verify", "threepc")
-	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, `no protocol is called "threepc": expected `+strings.Join(protocolNames(verified), " or "))
+func TestMistypedNamesGetASuggestion(t *testing.T) {
+	for args, want := range map[string]string{
+		"verfy":                        `unknown command "verfy" for "tenet": did you mean "verify"?`,
+		"history chek --model queue":   `unknown command "chek" for "tenet history": did you mean "check"?`,
+		"explore rfat --nodes 2":       `did you mean "raft"?`,
+		"simulate clust":               `did you mean "cluster"?`,
+		"verify multi-paxos":           `unknown protocol "multi-paxos": did you mean "multipaxos"?`,
+		"verify zab":                   `unknown protocol "zab": expected one of ` + strings.Join(protocolNames(verified), ", "),
+		"mutants twpc":                 `did you mean "twopc"?`,
+		"explore raft --model mcterms": `did you mean "MCTerms"?`,
+		"explore raft --crash 1":       "unknown flag: --crash (did you mean --crashes?)",
+	} {
+		code, _, errs := tenet(t, "", strings.Fields(args)...)
+		require.Equal(t, exitUsage, code, args)
+		require.Contains(t, errs, want)
+	}
 }
 
-// The first ladder ends only when the second one is climbed, and is still printed
+func TestVerifyMatrix(t *testing.T) {
+	check := func(rung int, name string, outcome evidence.Outcome, figures evidence.Figures) evidence.Rung {
+		return evidence.Rung{Rung: rung, Name: name, Outcome: outcome, Result: "why", Figures: figures}
+	}
+	interrupted := &evidence.Ladder{Protocol: "paxoscommit", Outcome: evidence.Undecided, Rungs: []evidence.Rung{
+		check(1, "spec", evidence.Holds, evidence.Figures{"distinct": int64(999_000)}),
+		check(1, "spec", evidence.Holds, evidence.Figures{"distinct": int64(299_999)}),
+		check(1, "proof", evidence.Holds, evidence.Figures{"lemmas": 12, "prover": "go"}),
+		check(1, "proof", evidence.Holds, evidence.Figures{"lemmas": 12, "prover": "z3"}),
+		check(2, "code", evidence.Holds, evidence.Figures{"worlds": uint64(999_999)}),
+		check(2, "rules", evidence.Holds, evidence.Figures{"searched": evidence.Firings{Steps: 900}, "simulated": evidence.Firings{Steps: 100}}),
+		check(4, "kv", evidence.Holds, nil), check(4, "lock", evidence.NotRun, nil),
+		check(6, "planted bugs", evidence.Holds, evidence.Figures{"bugs": 7}),
+	}}
+	var out strings.Builder
+	m := &verifyMatrix{out: &out}
+	m.row(interrupted)
+	m.summary([]*evidence.Ladder{interrupted}, 3, false, time.Second)
+	require.Equal(t, `             spec     proof    code     refinement rules    schedules simulation processes bugs
+             states   lemmas   states   edges      steps    runs      runs                 found
+paxoscommit  ok 1.2M  ok 12    ok 999k  -          ok 1.0k  -         partly     -         ok 7
+
+not run: paxoscommit simulation: why
+interrupted: paxoscommit: its row has only the checks that finished
+interrupted: 2 of 3 protocols did not start
+ok: holds, ?: undecided, -: no such check or not selected. --details prints the bounds.
+Result: undecided, 1 s
+`, out.String())
+}
+
+// The first protocol ends only when the second one has run, and is still printed
 // first.
-func TestVerifyClimbsTheParts(t *testing.T) {
+func TestVerifyRunsTheParts(t *testing.T) {
 	second := make(chan struct{})
 	protocol := func(name, within string, processes func()) *evidence.Protocol {
 		return &evidence.Protocol{Name: name, Within: within, Processes: func(context.Context, evidence.Options) evidence.Rung {
@@ -65,9 +116,9 @@ func TestVerifyClimbsTheParts(t *testing.T) {
 		}}
 	}
 	verifying(t, protocol("whole", "", func() { <-second }), protocol("other", "", func() {}), protocol("part", "whole", func() { close(second) }))
-	code, out, errs := tenet(t, "", "verify", "whole", "part")
+	code, out, errs := tenet(t, "", "verify", "whole", "part", "--details")
 	require.Equal(t, exitHolds, code, errs)
-	require.Equal(t, []string{"whole:", "whole:", "part:", "part:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
+	require.Equal(t, []string{"whole:", "whole:", "part:", "part:", "Result:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
 }
 
 func TestVerifySelectsChecks(t *testing.T) {
@@ -77,7 +128,7 @@ func TestVerifySelectsChecks(t *testing.T) {
 		}}
 	}
 	verifying(t, protocol("one"), protocol("other"))
-	code, out, errs := tenet(t, "", "verify", "--deep", "--shorten=60", "--only=^other/")
+	code, out, errs := tenet(t, "", "verify", "--details", "--deep", "--shorten=60", "--only=^other/")
 	require.Equal(t, exitHolds, code, errs)
 	require.Regexp(t, `^other: \n.* ran for 1m0s\nother: the selected checks hold`, out)
 
