@@ -7,23 +7,23 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Abstraction maps worlds to states of the specification: the refinement map.
-// It is made of parts, one for each node with its inbox and one for the ghost,
-// so that drivers may remember the parts. Two worlds must have equal parts if
-// and only if they have the same state.
+// Abstraction is the refinement map from global states to states of the spec.
+// It has one part per node, with its inbox, and one for the client model, so
+// that drivers can cache the parts. Two global states must have equal parts if
+// and only if they map to the same state of the spec.
 type Abstraction struct {
 	// Spec is the module that the code refines, for messages.
 	Spec string
-	// Node returns the part of a node and of the messages on their way to it.
+	// Node returns the part of a node and of the messages in flight to it.
 	Node func(n *Node, inbox Inbox) value.Value
-	// Ghost returns the part of the ghost and of the faults spent.
+	// Ghost returns the part of the client model and the crash count.
 	Ghost func(g Ghost, crashes int) value.Value
 	// Join makes the state from the parts, which are in the order of
 	// System.Nodes.
 	Join func(nodes []value.Value, ghost value.Value) value.State
-	// Variables may say the same as Join, which is then the function Join of this
-	// package. By them, a driver judges a step once for all worlds that differ
-	// only in what the step does not touch.
+	// Variables optionally describes Join, which must then be Join(Variables).
+	// It lets a driver check a step once for all states that differ only in
+	// parts that the step does not touch.
 	Variables []Variable
 	// Stutters are the actions that may leave the state unchanged even if the
 	// specification has no such step. Refuse always may.

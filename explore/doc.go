@@ -1,20 +1,22 @@
-// Package explore runs machines under schedules: it is a host that leaves every
-// choice to a driver.
+// Package explore turns a protocol's state machines into a transition system,
+// for protocol authors. Its subpackages search, simulate and fuzz that system;
+// docs/how-to-verify-your-own-protocol.md has a complete example.
 //
-// A [System] says what is explored: a protocol, its nodes, the clients, the
-// network, how many faults, and the properties that must hold. A [World] is one
-// state of it. [System.Initial] and [System.Do] are the transition system;
-// drivers choose the events:
+// A [System] defines the protocol, its nodes and clients, the network, the
+// bounds on faults, and the properties. [System.Initial] returns the first
+// global state (a [World]), and [System.Do] applies an event to a state. A
+// driver chooses the events:
 //
-//   - [github.com/tenet-go/tenet/explore/exhaustive]: all of them, breadth first
-//   - [github.com/tenet-go/tenet/explore/walk]: drawn from a seed, in virtual
+//   - [github.com/tenet-go/tenet/explore/exhaustive]: all events, breadth first
+//   - [github.com/tenet-go/tenet/explore/walk]: a seeded simulation in virtual
 //     time, with faults
-//   - [github.com/tenet-go/tenet/explore/rapidtest]: drawn by rapid, which
-//     shrinks them
-//   - [github.com/tenet-go/tenet/explore/fuzztest]: decoded from a fuzzer's bytes
+//   - [github.com/tenet-go/tenet/explore/rapidtest]: random schedules that
+//     rapid generates and shrinks
+//   - [github.com/tenet-go/tenet/explore/fuzztest]: schedules decoded from a
+//     fuzzer's input
 //
-// A world consists of the nodes (machine, storage, batches in flight, timers),
-// an inbox for each node, the ghost (what clients and the proof remember) and
-// the faults spent. All of these are values: a step makes a new world and does
-// not change the old one.
+// A global state consists of the nodes (machine, storage, writes in flight and
+// timers), an inbox per node, the client model with its history variables (a
+// [Ghost]), and the number of crashes so far. States are immutable: a step
+// returns a new one.
 package explore

@@ -30,7 +30,7 @@ func (k EventKind) String() string { return eventKinds[k] }
 // Faults and requests need not happen.
 func (k EventKind) Fair() bool { return k != Drop && k != Ask && k != Crash }
 
-// Event is one thing that may happen in a world.
+// Event is something that can happen in a state, such as a delivery or a crash.
 type Event struct {
 	Kind EventKind
 	// Node is where it happens.
@@ -45,7 +45,7 @@ type Event struct {
 	Kept int
 }
 
-// String names the event. Different events of a world have different names.
+// String names the event. Different events of a state have different names.
 func (e Event) String() string {
 	switch e.Kind {
 	case Deliver, Drop:

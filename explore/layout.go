@@ -2,9 +2,9 @@ package explore
 
 import "github.com/tenet-go/tenet/tla/value"
 
-// Variable says from which parts of a world a variable of the specification is
-// made. The parts are tuples, and Element is the place of the value in them,
-// counted from 0.
+// Variable says from which parts of a global state a variable of the
+// specification is made. The parts are tuples, and Element is the place of the
+// value in them, counted from 0.
 type Variable struct {
 	Name    string
 	Of      Source
@@ -14,11 +14,11 @@ type Variable struct {
 	Node int
 }
 
-// Source says which parts of a world make a variable.
+// Source says which parts of a global state make a variable.
 type Source uint8
 
 const (
-	// OfGhost takes the value from the part of the ghost.
+	// OfGhost takes the value from the part of the client model.
 	OfGhost Source = iota
 	// OfNode takes the value from the part of one node.
 	OfNode

@@ -5,11 +5,11 @@ import "github.com/tenet-go/tenet/machine"
 // Rules is the property that a step breaks if System.Monitor rejects it.
 const Rules = "rules"
 
-// Monitor follows a run step by step with a state of its own, which is not part
-// of the world. Package explore/rules implements it. Several goroutines may use
-// a Monitor.
+// Monitor checks a run step by step. Its own state is not part of the global
+// state. Package explore/rules implements it. A Monitor is safe for concurrent
+// use.
 type Monitor interface {
-	// Start returns the state of the monitor in the initial world.
+	// Start returns the state of the monitor at the start of a run.
 	Start(initial *World) (MonitorState, error)
 	// Step returns the state after a step, or says why the step is not allowed.
 	Step(before MonitorState, step *Step) (MonitorState, error)

@@ -27,7 +27,7 @@ const (
 
 func (n Network) String() string { return [...]string{"unreliable", "once", "ordered"}[n] }
 
-// Envelope is a message on its way.
+// Envelope is a message in flight.
 type Envelope struct {
 	From, To machine.NodeID
 	Message  machine.Message

@@ -8,12 +8,13 @@ import (
 
 // Reducible declares what a reduced search relies on and cannot check:
 //
-//   - More messages never hide anything: adding envelopes to a world neither
+//   - More messages never hide anything: adding envelopes to a state neither
 //     repairs a violated Always property nor falsifies a Reachable one.
-//   - Guard, properties and ghost do not read the messages that wait for a disk.
-//     The ghost reads Step.Sends only to record a violation.
-//   - The ghost observes a delivery only through the node before and after it,
-//     and its effects. A delivery without effects leaves the ghost unchanged.
+//   - Guard, properties and client model do not read the messages that wait for
+//     a disk. The client model reads Step.Sends only to record a violation.
+//   - The client model observes a delivery only through the node before and
+//     after it, and its effects. A delivery without effects leaves the client
+//     model unchanged.
 //   - Observed treats the nodes of a Symmetric set alike.
 //
 // evidencetest.Reduces tests a declaration against the unreduced search.

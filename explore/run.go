@@ -7,13 +7,13 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Run is a sequence of transitions that starts in the initial world.
+// Run is a sequence of transitions that starts in the initial state.
 type Run struct {
 	Initial     *World
 	Transitions []Transition
 }
 
-// Last returns the world in which the run ends.
+// Last returns the state in which the run ends.
 func (r *Run) Last() *World {
 	if len(r.Transitions) == 0 {
 		return r.Initial
@@ -35,10 +35,11 @@ const (
 type Violation struct {
 	Property string
 	Kind     Kind
-	// Why says what is wrong in the last world or with the last step of the run.
+	// Why says what is wrong in the last state or with the last step of the
+	// run.
 	Why error
 	Run Run
-	// Loop says, for Eventually, where the run begins to repeat: its last world
+	// Loop says, for Eventually, where the run begins to repeat: its last state
 	// is the one before Transitions[Loop]. It is -1 if the run ends because no
 	// fair event is possible.
 	Loop int
@@ -65,7 +66,7 @@ func (s *System) Broken(w *World) (property string, why error) {
 	return "", nil
 }
 
-// Spec judges steps by a specification.
+// Spec checks steps against a specification.
 type Spec interface {
 	// Initial returns nil if s is an initial state of the specification, or
 	// else says why not.

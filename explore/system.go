@@ -8,7 +8,7 @@ import (
 
 // System is what is explored.
 type System struct {
-	// Name names the system in reports and kept schedules.
+	// Name names the system in reports and saved schedules.
 	Name string
 	// Bounds, if not nil, describes the bounds of the system in reports.
 	Bounds   fmt.Stringer
@@ -16,8 +16,7 @@ type System struct {
 	// Nodes are the nodes, in the order in which they start.
 	Nodes   []machine.NodeID
 	Network Network
-	// Ghost is the ghost of the initial world, NoGhost{} if there is nothing to
-	// remember.
+	// Ghost is the initial client model, or NoGhost{} if there is none.
 	Ghost Ghost
 	// Faults bounds the faults of one run.
 	Faults Faults
@@ -32,8 +31,8 @@ type System struct {
 	Guard func(n *Node, e Event) bool
 	// Properties are what must hold.
 	Properties []Property
-	// Abstraction maps worlds to states of the specification, nil if there is
-	// none.
+	// Abstraction maps global states to states of the specification, nil if
+	// there is none.
 	Abstraction *Abstraction
 	// Monitor, if not nil, checks each step of simulations, of replays and of
 	// exhaustive.CheckMonitor.
@@ -53,14 +52,14 @@ type Faults struct {
 	Crashing []machine.NodeID
 }
 
-// Ghost is what no node knows: the clients, their requests and answers, and the
-// history that properties refer to. It is an immutable value and part of the
-// world.
+// Ghost is the client model with its history variables: the requests, the
+// responses, and whatever else properties need that no node stores. It is
+// immutable, and part of the global state.
 type Ghost interface {
 	// Offers are the requests that clients may make.
 	Offers() []Offer
-	// Observe returns the ghost after a step: the same one if there is nothing
-	// to remember. It is a function of the ghost and of the step.
+	// Observe returns the client model after a step, or the receiver if nothing
+	// changes. It must be a pure function of the receiver and the step.
 	Observe(step *Step) Ghost
 	// AppendTo appends the canonical encoding to b.
 	AppendTo(b []byte) []byte
@@ -78,7 +77,7 @@ type NoGhost struct{}
 // Offers returns no offers.
 func (NoGhost) Offers() []Offer { return nil }
 
-// Observe returns the ghost as it is.
+// Observe returns the receiver.
 func (g NoGhost) Observe(*Step) Ghost { return g }
 
 // AppendTo appends nothing.
@@ -88,27 +87,27 @@ func (NoGhost) AppendTo(b []byte) []byte { return b }
 type Kind uint8
 
 const (
-	// Always means in every world.
+	// Always is a safety property: it holds in every state.
 	Always Kind = iota
-	// Reachable means in some world. If no such world is seen, other checks are
-	// vacuous.
+	// Reachable is a reachability goal: it holds in some state. A goal that is
+	// never reached shows that other checks may be vacuous.
 	Reachable
-	// Eventually means that every fair run reaches such a world, again and
-	// again: it neither ends nor stays forever in worlds where the property
-	// does not hold. Deliveries, timers, persistence and recovery are fair:
-	// they happen if they stay possible. Requests and faults are not fair. An
-	// Unreliable network keeps every message, so no message is lost forever
-	// there. Whether messages are sent again is checked by package walk.
+	// Eventually is a liveness property: it holds infinitely often in every
+	// fair run, so no such run ends or stays forever in states where it is
+	// false. Deliveries, timers, disk writes and recovery are fair: they happen
+	// if they stay enabled. Requests and faults are not. An Unreliable network
+	// keeps every message, so only package walk checks that lost messages are
+	// retransmitted.
 	Eventually
 )
 
 func (k Kind) String() string { return [...]string{"always", "reachable", "eventually"}[k] }
 
-// Property is a property of worlds.
+// Property is a property of global states.
 type Property struct {
 	Name string
 	Kind Kind
-	// Holds returns nil where the property holds, or else says why not. It does
-	// not change the world.
+	// Holds returns nil if the property holds in w, and otherwise the reason.
+	// It must not modify w.
 	Holds func(w *World) error
 }

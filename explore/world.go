@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// World is one state of a system. It is an immutable value.
+// World is a global state of a system. It is immutable.
 type World struct {
 	// Nodes are in the order of System.Nodes, as are their Inboxes.
 	Nodes   []*Node
@@ -29,8 +29,9 @@ func (w *World) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(b, uint64(w.Crashes))
 }
 
-// Same reports whether two worlds of a system have the same encoding. It is
-// faster than to compare these, because worlds share what a step has not changed.
+// Same reports whether two states of a system have the same encoding. It is
+// faster than to compare these, because states share what a step has not
+// changed.
 func (w *World) Same(other *World) bool {
 	same := func(a, b appender) bool { return bytes.Equal(a.AppendTo(nil), b.AppendTo(nil)) }
 	for i, n := range w.Nodes {
@@ -48,13 +49,13 @@ func (w *World) Same(other *World) bool {
 	return w.Crashes == other.Crashes && same(w.Ghost, other.Ghost)
 }
 
-// Transition is an event that may happen in a world, and the world after it.
+// Transition is an event that may happen in a state, and the state after it.
 type Transition struct {
 	*Step
 	World *World
 }
 
-// Initial returns the world in which all nodes have recovered from empty
+// Initial returns the state in which all nodes have recovered from empty
 // storage, one after the other, and the steps that led there.
 func (s *System) Initial() (*World, []*Step) {
 	w := &World{Ghost: s.Ghost}

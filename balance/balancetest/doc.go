@@ -1,9 +1,10 @@
-// Package balancetest explores the real [choose.Table], and holds it to
-// spec/balance/Balance.tla.
+// Package balancetest has the models, properties and injected bugs of the load
+// balancer, for protocol authors; applications use
+// [github.com/tenet-go/tenet/balance].
 //
-//   - process.go: a process with a table and its callers, as a machine;
-//   - system.go: what may happen to it, the properties, and the refinement map;
-//   - evidence.go: the models and the planted bugs.
+// The models run the real choose.Table and check it against
+// spec/balance/Balance.tla. Package queueing simulates backends, and package
+// processes runs real ones.
 //
-// Package queueing has simulated backends, and package processes real ones.
+// [Evidence] returns everything that tenet verify checks.
 package balancetest

@@ -16,7 +16,7 @@ var (
 	pool   = config{policy: choose.Rendezvous, backends: 3, callers: 2, changing: []int{3}, checked: []int{1}, ejectAfter: 2, maxEjectFor: 1, percent: 70}
 )
 
-// Evidence returns everything that tools need to know about load balancing.
+// Evidence describes the models and checks of load balancing.
 func Evidence() *evidence.Protocol {
 	return &evidence.Protocol{
 		Name: "balance", Title: "a pool of backends: open requests, ejection and health",

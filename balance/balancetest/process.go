@@ -35,7 +35,7 @@ func (o op) AppendTo(b []byte) []byte {
 	return append(append(b, byte(o.caller), byte(o.backend), byte(len(o.action))), o.action...)
 }
 
-// Only planted bugs do these.
+// Only injected bugs do these.
 const (
 	forget  machine.Action = "Forget"
 	rebuild machine.Action = "Rebuild"

@@ -116,7 +116,7 @@ func TestDifferencesFromOtherTools(t *testing.T) {
 		{"nil reads unknown", nilRead, "-m cas-register --nil-reads unknown", exitHolds, nil},
 		{"nil reads unknown, of a transaction", txn, "-m multi-register --nil-reads unknown", exitHolds, nil},
 		{"nil reads of a queue", nilRead, "-m queue --nil-reads unknown", exitUsage, []string{"no reads whose nil"}},
-		{"mutex released by another", lock, "-m mutex", exitViolated, []string{"its mutex has no owner, which is --model semaphore here"}},
+		{"mutex released by another", lock, "-m mutex", exitViolated, []string{"its mutex has no owner, like --model semaphore"}},
 		{"the same for Knossos", lock, "-m semaphore", exitHolds, nil},
 		{"stale reads of set-full", stale, "-m set-full", exitViolated, []string{"Jepsen's set-full accepts stale reads unless"}},
 		{"allowed", stale, "-m set-full --allow-stale", exitHolds, nil},

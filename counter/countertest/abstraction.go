@@ -8,9 +8,10 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Abstraction returns the refinement map from worlds with an unreliable network
-// to states of spec/counter/Counter.tla. It leaves out timers, which are always
-// pending, and answers that wait for the disk: they follow from the records.
+// Abstraction returns the refinement map from global states with an unreliable
+// network to states of spec/counter/Counter.tla. It leaves out timers, which
+// are always pending, and answers that wait for the disk: they follow from the
+// records.
 func Abstraction() *explore.Abstraction {
 	return specmap.New("Counter", "up known disk unsynced messages", "asked told crashes",
 		func(n *explore.Node, inbox explore.Inbox) value.Value {

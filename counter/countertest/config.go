@@ -48,8 +48,7 @@ type Client struct {
 // Link is a node and one to which it gossips.
 type Link struct{ From, To machine.NodeID }
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name = cmp.Or(c.Name, "counter")
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: bounds.Nodes(1, c.Nodes), Bounded: c.Bounded})
@@ -95,7 +94,7 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 	return e.Kind != explore.Fire || !gossips || slices.Contains(c.Links, Link{n.ID, timer.Peer})
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node")}
 	t.Addf(c.Bounded, "bounded")

@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about the counter.
+// Evidence describes the models and checks of the counter.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "counter",

@@ -54,7 +54,7 @@ func (g *Ghost) Offers() []explore.Offer {
 	return offers
 }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	crash := step.Event.Kind == explore.Crash && len(step.Before.Unsynced) > 0
 	if step.Event.Kind != explore.Ask && len(step.Replies) == 0 && !crash {

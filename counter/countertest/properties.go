@@ -177,7 +177,7 @@ func notNegative(w *world) error {
 func answersFit(w *world) error {
 	for _, status := range w.ghost().Requests {
 		if status == Wrong {
-			return errors.New("a client was answered that did not wait for an answer")
+			return errors.New("a client received a response without a pending request")
 		}
 	}
 	return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Abstraction returns the refinement map from worlds of small groups on an
-// unreliable network to states of spec/detector/Detector.tla. It leaves out
+// Abstraction returns the refinement map from global states of small groups on
+// an unreliable network to states of spec/detector/Detector.tla. It leaves out
 // timers, which follow from the rest of the state.
 func Abstraction() *explore.Abstraction {
 	return specmap.New("Detector", "clock disk node messages", "crashes",

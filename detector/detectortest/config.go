@@ -36,8 +36,7 @@ type Config struct {
 // clocks move by it.
 const interval = time.Second
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	nodes := bounds.Nodes(1, c.Nodes)
 	var wrong bounds.Problems
@@ -93,7 +92,7 @@ func Simulated(nodes int, c detector.Config, leaving ...machine.NodeID) (*explor
 	}, nil
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "member"), bounds.Count(c.Until, "interval")}
 	t.Nodes("probes by", c.Probing)

@@ -1,12 +1,9 @@
-// Package detectortest connects failure detectors to the explorer and to their
-// specification.
+// Package detectortest has the models, properties and injected bugs of the
+// failure detectors, for protocol authors; applications use
+// [github.com/tenet-go/tenet/detector/group].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: the
-//     configurations that have a TLA+ model of the same name
-//   - ghost.go: what must hold of each step; properties.go: what must hold of
-//     worlds
-//   - abstraction.go: [Abstraction], from worlds to states of
-//     spec/detector/Detector.tla
-//   - planted.go: bugs that the properties find
-//   - evidence.go: all of it for tools
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/detector.
 package detectortest

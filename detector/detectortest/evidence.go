@@ -14,7 +14,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about failure detectors.
+// Evidence describes the models and checks of failure detectors.
 func Evidence() *evidence.Protocol {
 	runs := func(runs, events int, flags ...string) evidence.Simulation {
 		return evidence.Simulation{

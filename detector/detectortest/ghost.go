@@ -65,7 +65,7 @@ func undurable(step *explore.Step) string {
 	for _, e := range step.Sends {
 		for _, n := range newsOf(e.Message) {
 			if n.ID == e.From && n.Incarnation.Life() > life {
-				return fmt.Sprintf("node %d speaks of its life %d, but its storage has life %d", e.From, n.Incarnation.Life(), life)
+				return fmt.Sprintf("node %d announces incarnation %d, but its storage has incarnation %d", e.From, n.Incarnation.Life(), life)
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 )
 
-// register is all that tools need to know of the protocol.
+// register describes the protocol and its checks.
 var register = evidence.Protocol{
 	Name: "register", Title: "a register that a primary copies to its backups",
 	Models: []evidence.Model{{
@@ -31,7 +31,7 @@ var register = evidence.Protocol{
 	}},
 }
 
-// The ladder, as tenet verify climbs it.
+// All checks, as tenet verify runs them.
 func TestEvidence(t *testing.T) {
 	ladder := register.Climb(t.Context(), evidence.Options{Seed: 1, Report: func(r evidence.Rung) {
 		t.Logf("%d %s: %s, %s", r.Rung, r.Name, r.Outcome, r.Result)

@@ -60,7 +60,7 @@ func TestThePageShowsAPlantedBug(t *testing.T) {
 	require.Len(t, shown, 2)
 	require.Equal(t, strings.TrimRight(report.String(), "\n"), shown[0])
 
-	// And the kept schedule replays: the bug is there, and without it the schedule comes to no end.
+	// The saved schedule shows the bug, and diverges without it.
 	kept, err := schedule.Parse(strings.NewReader(shown[1]))
 	require.NoError(t, err)
 	replayed, err := schedule.Replay(system, kept, schedule.Strict, nil)

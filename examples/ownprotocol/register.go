@@ -1,5 +1,6 @@
-// Package ownprotocol is the example of docs/how-to-verify-your-own-protocol.md: a register that a primary
-// copies to its backups, and that answers its client when no crash can lose the value.
+// Package ownprotocol is a complete example of a verified protocol, for
+// protocol authors: a register that a primary replicates to its backups. See
+// docs/how-to-verify-your-own-protocol.md.
 package ownprotocol
 
 import (
@@ -10,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Fact is all data of this protocol: what is asked, sent, written and answered, and what a timer reminds of.
+// Fact is every request, message, record, response and timer of this protocol.
 type Fact struct {
 	What           string
 	Version, Value uint64
@@ -23,16 +24,16 @@ func (f Fact) String() string {
 	return fmt.Sprintf("%s %d=%d", f.What, f.Version, f.Value)
 }
 
-// AppendTo appends the encoding of f to b: different facts have different bytes.
+// AppendTo appends the encoding of f to b. Different facts encode differently.
 func (f Fact) AppendTo(b []byte) []byte {
 	b = append(binary.AppendUvarint(b, uint64(len(f.What))), f.What...)
 	return binary.AppendUvarint(binary.AppendUvarint(b, f.Version), f.Value)
 }
 
-// Storage is what a node keeps: the last fact that was written.
+// Storage is the durable state of a node: the last fact that it wrote.
 type Storage struct{ Kept Fact }
 
-// Add adds a record. Versions only grow; else storage is damaged.
+// Add applies a record. A version that does not increase means corruption.
 func (s *Storage) Add(r machine.Record) error {
 	f, ok := r.(Fact)
 	if !ok || f.Version <= s.Kept.Version {
@@ -53,13 +54,14 @@ func (s *Storage) AppendTo(b []byte) []byte { return s.Kept.AppendTo(b) }
 // Primary is the node that clients write to.
 const Primary machine.NodeID = 1
 
-// Protocol makes nodes: the primary and these backups.
+// Protocol creates the nodes: the primary and these backups.
 type Protocol struct{ Backups []machine.NodeID }
 
 // Empty returns the storage of a node that has never written.
 func (Protocol) Empty(machine.NodeID) machine.Durable { return &Storage{Fact{What: "nothing"}} }
 
-// Recover makes a node from its storage. The primary copies what it has again: backups may not have it.
+// Recover starts a node from its storage. The primary resends its value,
+// because the backups may not have it.
 func (p Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	n := &Node{backups: p.Backups, id: id, last: storage.(*Storage).Kept}
 	out.Action = "Recover"
@@ -70,17 +72,18 @@ func (p Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machi
 	return n
 }
 
-// Node is the machine: its state and nothing else.
+// Node is the state machine of one node.
 type Node struct {
 	backups []machine.NodeID // never changes, so clones share it
 	id      machine.NodeID
 	journal machine.Journal
 	last    Fact
-	client  machine.RequestID // who waits for last, 0 for nobody
-	missing []machine.NodeID  // of the primary: which backups may not have last
+	client  machine.RequestID // the request that wrote last, or 0
+	missing []machine.NodeID  // at the primary: backups that may lack last
 }
 
-// Step gives the node an input. An input that no rule is for is refused: no action, no change.
+// Step handles an input. It refuses an input by setting no action and changing
+// nothing.
 func (n *Node) Step(in machine.Input, out *machine.Output) {
 	switch in := machine.Value(in).(type) {
 	case machine.Request:
@@ -117,7 +120,7 @@ func (n *Node) keep(f Fact, out *machine.Output) {
 	out.Persist(n.journal.Next(), f)
 }
 
-// copy sends the last value to those that may not have it.
+// copy sends the last value to the backups that may lack it.
 func (n *Node) copy(out *machine.Output) {
 	for _, id := range n.missing {
 		out.Send(id, n.last, 0)
@@ -125,7 +128,8 @@ func (n *Node) copy(out *machine.Output) {
 	out.SetTimer(Fact{What: "copy again"})
 }
 
-// handleValue keeps a value, and acknowledges it once it is durable. While it is not, its duplicates are refused.
+// handleValue stores a value, and acknowledges it once it is durable. It
+// refuses duplicates while the write is in flight.
 func (n *Node) handleValue(from machine.NodeID, f Fact, out *machine.Output) {
 	if f.Version < n.last.Version || n.journal.Outstanding() > 0 {
 		return
@@ -137,7 +141,7 @@ func (n *Node) handleValue(from machine.NodeID, f Fact, out *machine.Output) {
 	out.Send(from, Fact{"ack", f.Version, f.Value}, n.journal.Last())
 }
 
-// handleAck answers the client when all backups have its value.
+// handleAck responds to the client once all backups have its value.
 func (n *Node) handleAck(from machine.NodeID, f Fact, out *machine.Output) {
 	at := slices.Index(n.missing, from)
 	if at < 0 || f.Version != n.last.Version {
@@ -154,14 +158,15 @@ func (n *Node) handleAck(from machine.NodeID, f Fact, out *machine.Output) {
 	}
 }
 
-// Clone returns a copy that shares nothing that changes.
+// Clone returns a copy that shares no mutable state.
 func (n *Node) Clone() machine.Machine {
 	c := *n
 	c.missing = slices.Clone(n.missing)
 	return &c
 }
 
-// AppendTo appends the encoding of the state to b: nodes of equal bytes behave alike.
+// AppendTo appends the encoding of the state to b. Nodes with equal encodings
+// must behave identically.
 func (n *Node) AppendTo(b []byte) []byte {
 	b = n.last.AppendTo(n.journal.AppendTo(b))
 	b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(n.client)), uint64(len(n.missing)))

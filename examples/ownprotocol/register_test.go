@@ -16,10 +16,11 @@ import (
 	"github.com/tenet-go/tenet/machine/machinetest"
 )
 
-// Client is the ghost: it makes so many requests, one by one, and remembers what it was told.
+// Client is the client model. It sends Requests requests, and records the
+// highest version in a response.
 type Client struct{ Requests, Asked, Told uint64 }
 
-// Offers are the requests that may be made next.
+// Offers returns the requests that may be sent next.
 func (c Client) Offers() []explore.Offer {
 	if c.Asked == c.Requests {
 		return nil
@@ -28,7 +29,7 @@ func (c Client) Offers() []explore.Offer {
 	return []explore.Offer{{Node: Primary, Request: next}}
 }
 
-// Observe returns the client after a step. The old one stays as it is.
+// Observe returns the client after a step, without modifying the receiver.
 func (c Client) Observe(step *explore.Step) explore.Ghost {
 	if step.Event.Kind == explore.Ask {
 		c.Asked++
@@ -39,14 +40,15 @@ func (c Client) Observe(step *explore.Step) explore.Ghost {
 	return c
 }
 
-// AppendTo appends the encoding of what changes.
+// AppendTo appends the encoding of the fields that change.
 func (c Client) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, c.Asked), c.Told)
 }
 
 func kept(n *explore.Node) Fact { return n.Durable.(*Storage).Kept }
 
-// System is what is explored: the nodes, the client, the network, the faults and what must hold.
+// System defines the nodes, the client, the network, the faults and the
+// properties.
 func System(p machine.Protocol, requests uint64, crashes int) *explore.System {
 	return &explore.System{
 		Name:     "register",
@@ -100,7 +102,7 @@ func copied(w *explore.World) error {
 
 var protocol = Protocol{Backups: []machine.NodeID{2, 3}}
 
-// All schedules within the bounds: a proof, and otherwise the shortest counterexample.
+// An exhaustive search within the bounds. A counterexample is a shortest one.
 func TestAllSchedules(t *testing.T) {
 	result, err := exhaustive.Check(t.Context(), System(protocol, 4, 3), exhaustive.Options{})
 	require.NoError(t, err)
@@ -108,25 +110,25 @@ func TestAllSchedules(t *testing.T) {
 	require.True(t, result.Complete)
 	require.Empty(t, result.Unreached)
 	require.Empty(t, result.Unchecked)
-	t.Logf("%d worlds, %d steps", result.Distinct, result.Generated)
+	t.Logf("%d states, %d steps", result.Distinct, result.Generated)
 }
 
-// Random schedules beyond the bounds, which shrink.
+// Random schedules with larger bounds. A failing schedule is shrunk.
 func TestRandomSchedules(t *testing.T) {
 	rapidtest.Check(t, System(protocol, 5, 4), rapidtest.Options{})
 }
 
-// The contract: determinism, clones, encodings, recovery from all that a crash may leave.
+// The contract of state machines: determinism, cloning, encoding, and recovery.
 func TestContract(t *testing.T) {
 	machinetest.Run(t, System(protocol, 3, 2), nil)
 }
 
-// Schedules that a fuzzer makes: go test -fuzz FuzzSchedules.
+// Schedules from a fuzzer: go test -fuzz FuzzSchedules.
 func FuzzSchedules(f *testing.F) {
 	fuzztest.Fuzz(f, System(protocol, 5, 4), fuzztest.Options{})
 }
 
-// Long runs in virtual time, with all faults, each of which must come to a good end after they have stopped.
+// Long simulations with all kinds of faults. Each must recover when they end.
 func TestSimulation(t *testing.T) {
 	system := func() *explore.System { return System(protocol, 100, 0) }
 	totals, err := walk.Many(t.Context(), system, walk.Options{Runs: 50})

@@ -1,27 +1,22 @@
-// Package evidence holds everything that tools need to know about a protocol in
-// one value, a [Protocol], and gathers the evidence that it is right.
+// Package evidence runs all checks of a protocol, for protocol authors. A
+// [Protocol] value describes the protocol, and [Protocol.Climb] runs its
+// checks, as tenet verify does:
 //
-// [Protocol.Climb] climbs the ladder of evidence:
+//	result := protocol.Climb(ctx, evidence.Options{Seed: 1})
+//	fmt.Println(result.Headline())
 //
-//  1. the specification holds;
-//  2. the code takes the steps of the specification, and no others, in all
-//     schedules within bounds;
-//  3. random schedules violate nothing;
-//  4. simulated clusters under faults violate nothing, and recover;
-//  5. real processes on real disks lose nothing;
-//  6. planted bugs are found.
+// The result (a [Ladder]) has one [Rung] per check. There are six kinds of
+// checks, which Rung.Rung numbers:
 //
-// The files of this package:
+//   - 1: the TLA+ spec is model-checked, and the proofs of its rules are
+//     checked.
+//   - 2: within each model's bounds, every schedule of the code satisfies the
+//     properties, and code and spec take the same steps. The steps are also
+//     checked against the proved rules.
+//   - 3: random schedules satisfy the properties.
+//   - 4: simulated clusters stay safe under faults, and recover.
+//   - 5: real processes on real disks stay safe under faults.
+//   - 6: each injected bug (a [Planted]) violates the expected property.
 //
-//   - protocol.go: what is known about a protocol;
-//   - system.go: its systems, and the names by which kept schedules know them;
-//   - planted.go: protocols with a planted bug;
-//   - options.go: how much is checked, and the names of the checks;
-//   - ladder.go: the ladder, its rungs, and their results;
-//   - specification.go, judges.go: rung 1, and who judges steps;
-//   - proof.go: rung 1 for any size;
-//   - code.go, rules.go: rung 2, against the specification and the proved rules;
-//   - schedules.go: rung 3;
-//   - simulation.go, operations.go: rung 4;
-//   - found.go: rung 6.
+// A check that the protocol does not define is reported as [NotRun].
 package evidence

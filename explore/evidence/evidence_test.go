@@ -55,7 +55,7 @@ func TestNoRungNeedsJava(t *testing.T) {
 		result  string
 	}{
 		{evidence.Holds, "4,436 states, 15,843 generated; 11 properties"},
-		{evidence.Holds, "4,436 worlds, 15,843 transitions"},
+		{evidence.Holds, "4,436 states, 15,843 transitions"},
 		{evidence.Holds, "15,783 edges, each a step of the action it names by formula and graph, 28.5 % of transitions stutter; seen 4,436 of 4,436 states, 15,783 of 15,783 edges of the spec"},
 		{evidence.Holds, "8,263 states, 47,676 generated; 4 properties"},
 		{evidence.Holds, "obligations checked in Go from certificates"},
@@ -98,8 +98,8 @@ func TestWrongSpecificationsShow(t *testing.T) {
 	}{
 		{respecified(t, module, `IF acked = txn.yes`, `IF acked # {}`), evidence.Holds, "4,436 states", ""},
 		{respecified(t, module, `Branch("enlisted", readOnly, {})`, `Branch("working", readOnly, {})`), evidence.Violated, "TypeOK does not hold", "Error: The behavior up to this point is:"},
-		{respecified(t, module, `Branch("enlisted", readOnly, {})`, `Branch("enlisted", readOnly, 1 + {})`), evidence.Undecided, "it cannot be evaluated", "TwoPhaseCommit.tla:"},
-		{respecified(t, module, `EXTENDS`, `EXTENDS Nowhere,`), evidence.Undecided, "it cannot be checked", "cannot find module Nowhere"},
+		{respecified(t, module, `Branch("enlisted", readOnly, {})`, `Branch("enlisted", readOnly, 1 + {})`), evidence.Undecided, "the spec cannot be evaluated", "TwoPhaseCommit.tla:"},
+		{respecified(t, module, `EXTENDS`, `EXTENDS Nowhere,`), evidence.Undecided, "the spec cannot be checked", "cannot find module Nowhere"},
 	} {
 		all := climb(t, c.protocol)
 		require.Equal(t, c.outcome, all[0].Outcome, all[0].Result)
@@ -118,7 +118,7 @@ func TestRefinementFails(t *testing.T) {
 		result, details  string // of the refinement, or of the code if that is violated
 	}{
 		{respecified(t, config, "MaxCrashes = 2", "MaxCrashes = 1"), evidence.Violated, evidence.Violated, "refinement", "Crash"},
-		{respecified(t, config, "MaxCrashes = 2", "MaxCrashes = 3"), evidence.Holds, evidence.Violated, "4,436 of ", "The code does not do all that the specification allows."},
+		{respecified(t, config, "MaxCrashes = 2", "MaxCrashes = 3"), evidence.Holds, evidence.Violated, "4,436 of ", "The code does not take every step that the spec allows."},
 		{respecified(t, config, "SPECIFICATION", "SPEC"), evidence.Holds, evidence.NotRun, "it needs a specification that holds", ""},
 	} {
 		all := climb(t, c.protocol)
@@ -206,7 +206,7 @@ func TestPlantedBugsThatAreNotFoundShow(t *testing.T) {
 	all := climb(t, p)
 	last := all[len(all)-1]
 	require.Equal(t, evidence.Violated, last.Outcome)
-	require.Equal(t, "not found: no-bug", last.Result)
+	require.Equal(t, "injected bugs not found: no-bug", last.Result)
 
 	p.Planted = p.Planted[:2]
 	all = climb(t, p)

@@ -19,14 +19,14 @@ import (
 type Judges struct {
 	Formulas *step.Stepper
 	Graph    *graph.Graph
-	// Others are further judges, such as a graph that TLC has written.
+	// Others are additional checkers, such as a state graph from TLC.
 	Others []explore.Spec
 }
 
 var _ explore.Spec = (*Judges)(nil)
 
-// NewJudges returns the judges of a model. It makes the graph of the
-// specification.
+// NewJudges returns the step checkers of a model. It builds the spec's state
+// graph.
 func NewJudges(ctx context.Context, model *tla.Model) (*Judges, error) {
 	formulas, err := step.New(model.Program)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-// Outcome is the result of a rung, or of a ladder.
+// Outcome is the result of one check, or of all checks of a protocol.
 type Outcome string
 
 // The outcomes.
@@ -31,7 +31,7 @@ func (o Outcome) Worse(other Outcome) Outcome {
 	return Holds
 }
 
-// Rung is one row of the ladder.
+// Rung is the result of one check.
 type Rung struct {
 	// Rung is its number, from 1 to 6, and Name what is checked.
 	Rung int    `json:"rung"`
@@ -52,7 +52,7 @@ type Rung struct {
 // Figures are the figures of Rung.Result in a form for programs.
 type Figures map[string]any
 
-// Ladder is everything that was checked for a protocol.
+// Ladder is the result of all checks of a protocol.
 type Ladder struct {
 	Protocol string  `json:"protocol"`
 	Summary  string  `json:"summary"`
@@ -63,7 +63,7 @@ type Ladder struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-// Headline sums up the ladder in a few words.
+// Headline summarizes the result in a few words.
 func (l *Ladder) Headline() string {
 	left := 0
 	for i := range l.Rungs {
@@ -83,7 +83,7 @@ func (l *Ladder) Headline() string {
 // The names of the rungs.
 var rungNames = map[int]string{1: "spec", 2: "code", 3: "schedules", 4: "simulation", 5: "real processes", 6: "planted bugs"}
 
-// RungName returns the name of a rung, from 1 to 6.
+// RungName returns the name of a kind of check, from 1 to 6.
 func RungName(rung int) string { return rungNames[rung] }
 
 // climb is a ladder while it is climbed.
@@ -97,7 +97,7 @@ type climb struct {
 // wants reports whether a check is selected.
 func (c *climb) wants(check string) bool { return c.selected(&c.Options, check) }
 
-// Climb gathers the evidence for the protocol, rung by rung.
+// Climb runs all checks of the protocol.
 func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	begin := time.Now()
 	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}, Partial: o.Only != nil}}

@@ -22,7 +22,7 @@ type Options struct {
 	// Progress, if it is not nil, is called often and told what is being done.
 	// It may be called by several goroutines.
 	Progress func(what string)
-	// Report, if it is not nil, is given each rung when it is done.
+	// Report, if not nil, is called with the result of each check as it ends.
 	Report func(Rung)
 }
 

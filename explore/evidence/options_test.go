@@ -61,5 +61,5 @@ func TestOnlyRunsWhatChecksLists(t *testing.T) {
 
 func TestAllSchedulesAreRun(t *testing.T) {
 	l := threeModels().Climb(t.Context(), evidence.Options{Deep: true, Shorten: 2, Only: func(name string) bool { return name == "toy/schedules" }})
-	require.Contains(t, l.Rungs[len(l.Rungs)-1].Result, "35 random ones of 2 models")
+	require.Contains(t, l.Rungs[len(l.Rungs)-1].Result, "35 random schedules of 2 models")
 }

@@ -40,8 +40,8 @@ func Only(s *explore.System, property string) {
 	s.Properties = slices.DeleteFunc(slices.Clone(s.Properties), func(p explore.Property) bool { return p.Name != property })
 }
 
-// Disguise changes what machines are given and what they ask for. This plants a
-// bug without changing their code. Fields may be nil.
+// Disguise is a faulty wrapper that changes a machine's inputs or outputs. It
+// injects a bug without changing the code. Fields may be nil.
 type Disguise struct {
 	// In returns what the machine is given in place of an input.
 	In func(id machine.NodeID, in machine.Input) machine.Input

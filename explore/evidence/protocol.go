@@ -11,22 +11,22 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Protocol is everything that tools need to know about a protocol. Only Name,
-// Title and Explored or Models are required. If another field is left out, a
-// rung of the ladder is not run, and Missing gives the reason.
+// Protocol describes a protocol to the tools that check it. Only Name, Title,
+// and Explored or Models are required. If another field is empty, its check is
+// not run, and Missing gives the reason.
 type Protocol struct {
 	// Name is the name of the protocol on the command line. In this module, the
-	// folder, the specification and the page of the protocol have this name
+	// directory, the specification and the page of the protocol have this name
 	// too.
 	Name string
 	// Title says in a line what the protocol does.
 	Title string
-	// Within is the name of the protocol of which this one is a part, or "". Its
-	// folder is then below that one's, and it is verified with it.
+	// Within is the name of the protocol that this one is a part of, or "". A
+	// part is in a subdirectory of that protocol, and is verified with it.
 	Within string
 
-	// Packages are the folders of the protocol's code, from the module's root,
-	// nil for Folder alone.
+	// Packages are the directorys of the protocol's code, from the module's
+	// root, nil for Folder alone.
 	Packages []string
 	// Codec decodes messages and records.
 	Codec machine.Codec
@@ -51,18 +51,18 @@ type Protocol struct {
 	Processes func(ctx context.Context, o Options) Rung
 	// Planted are bugs, at least one for each property.
 	Planted []Planted
-	// Missing says why rungs are missing, by their numbers.
+	// Missing explains why checks are missing, by their numbers.
 	Missing map[int]string
 }
 
-// Folder returns the protocol's folder, from the module's root.
+// Folder returns the protocol's directory, from the module's root.
 func (p *Protocol) Folder() string { return path.Join(p.Within, p.Name) }
 
 // Specification says where the TLA+ modules of a protocol are.
 type Specification struct {
 	Files fs.FS
-	// Folder has the models, and Library the modules that they use besides those
-	// in the folder. Both are paths in Files.
+	// Folder has the models, and Library the modules that they use besides
+	// those in the directory. Both are paths in Files.
 	Folder, Library string
 	// Liveness are the models with properties about whole behaviors.
 	Liveness []string
@@ -77,26 +77,26 @@ type Specification struct {
 
 // Model is a system that is searched.
 type Model struct {
-	// Name is the name of the model in the specification's folder, without an
-	// extension.
+	// Name is the name of the model in the specification's directory, without
+	// an extension.
 	Name string
 	// Bounds says in words what is covered.
 	Bounds string
 	// System makes the system. Its name does not matter.
 	System func() (*explore.System, error)
 	// Quick models take about a second. Tests use them, and so does the search
-	// for each planted bug. Together they take every action.
+	// for each injected bug. Together they take every action.
 	Quick bool
-	// Deep means that a model takes more than a few seconds. It is left out of the
-	// ladder unless Options.Deep is set.
+	// Deep means that a model takes more than a few seconds. Climb skips it
+	// unless Options.Deep is set.
 	Deep bool
 	// CodeOnly means that the specification has no such model.
 	CodeOnly bool
-	// Reduced means that a CodeOnly model is searched with all reductions. Unlike
-	// other CodeOnly models, it is part of the ladder.
+	// Reduced means that a CodeOnly model is searched with all reductions.
+	// Unlike other CodeOnly models, Climb searches it.
 	Reduced bool
-	// Huge means that a Reduced model takes minutes and gigabytes. The ladder
-	// leaves it to tenet explore, also with Options.Deep.
+	// Huge means that a Reduced model takes minutes and gigabytes. Climb skips
+	// it even with Options.Deep; tenet explore can search it.
 	Huge bool
 }
 
@@ -121,7 +121,8 @@ type Simulated struct {
 	// Operations returns how many operations clients have asked for, and how many
 	// were answered with a result. It is nil if clients do not count them.
 	Operations func(explore.Ghost) (asked, answered int)
-	// Runs are what the ladder simulates. Quick ones are for each planted bug.
+	// Runs are the simulations of Climb. Quick are those that run on each
+	// mutant.
 	Runs, Quick []Simulation
 }
 

@@ -27,7 +27,7 @@ const (
 )
 
 // Flags registers the flags of the systems that can be searched: those of
-// Explored, and the names of models and planted bugs.
+// Explored, and the names of models and injected bugs.
 func (p *Protocol) Flags(flags *flag.FlagSet) func() (*explore.System, error) {
 	var own func() (*explore.System, error)
 	if p.Explored != nil {

@@ -10,10 +10,10 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Always is what an explore.Spec may offer so that a step is judged once for
-// all worlds that differ only in what it does not touch. It needs an
-// abstraction with Variables and an unreliable network. Steps for which the
-// answer is no are judged one by one.
+// Always is an optional interface of an explore.Spec. It lets the search check
+// a step once for all states that differ only in parts that the step does not
+// touch. It needs an abstraction with Variables and an unreliable network.
+// Steps that it does not accept are checked one by one.
 type Always interface {
 	// StepAlways reports whether a step is a step of the action whatever the
 	// unknown values in the two states are: see value.Unknown.

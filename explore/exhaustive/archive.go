@@ -177,7 +177,7 @@ type folder string
 func (f folder) create(name string) (*os.File, error) {
 	file, err := os.CreateTemp(string(f), "tenet-explore-"+name+"-")
 	if err != nil {
-		return nil, fmt.Errorf("exhaustive: cannot make a file for what does not fit into memory: %w", err)
+		return nil, fmt.Errorf("exhaustive: cannot create a spill file: %w", err)
 	}
 	_ = os.Remove(file.Name())
 	return file, nil

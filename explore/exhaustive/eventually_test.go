@@ -138,7 +138,7 @@ func TestEventuallyIsCheckedOnlyWhereAllIsKnown(t *testing.T) {
 	require.Nil(t, found.Violation)
 
 	_, err = exhaustive.Check(ctx, sys, exhaustive.Options{MaxGraph: 20})
-	require.ErrorContains(t, err, "checking comes to it takes more than 20 worlds or 200 edges in memory: raise MaxGraph")
+	require.ErrorContains(t, err, "checking comes to it takes more than 20 states or 200 edges in memory: raise MaxGraph")
 }
 
 func TestEventuallyEndsWithItsContext(t *testing.T) {

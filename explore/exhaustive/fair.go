@@ -129,10 +129,10 @@ func (g *graph) lasso(ctx context.Context, start uint32, component []uint32) (*e
 		return nil, err
 	}
 	v := &explore.Violation{Property: g.p.Name, Kind: explore.Eventually, Loop: -1}
-	what := "nothing fair is left to happen"
+	what := "no fair event is enabled"
 	if component != nil {
 		v.Loop = len(path)
-		what = "the run goes round for ever"
+		what = "the run loops forever"
 		for _, e := range g.round(start, component) {
 			err := t.step(func(n *successor) bool { return n.fp == g.fps[e.to] && g.classOf(n.edge.step) == e.class })
 			if err != nil {
@@ -143,7 +143,7 @@ func (g *graph) lasso(ctx context.Context, start uint32, component []uint32) (*e
 	v.Run = t.run
 	holds := g.p.Holds(t.run.Last())
 	if holds == nil {
-		return nil, errors.New("exhaustive: " + g.p.Name + " is no function of the world")
+		return nil, errors.New("exhaustive: " + g.p.Name + " is not a pure function of the state")
 	}
 	v.Why = fmt.Errorf("%s: %w", what, holds)
 	return v, nil

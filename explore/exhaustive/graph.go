@@ -114,7 +114,7 @@ func (g *graph) withinLimit() error {
 		limit = DefaultMaxGraph
 	}
 	if len(g.fps) > limit || len(g.edges) > 10*limit {
-		return fmt.Errorf("exhaustive: checking %s takes more than %d worlds or %d edges in memory: raise MaxGraph or lower the bounds of the system", g.p.Name, limit, 10*limit)
+		return fmt.Errorf("exhaustive: checking %s takes more than %d states or %d edges in memory: raise MaxGraph or lower the bounds of the system", g.p.Name, limit, 10*limit)
 	}
 	return nil
 }

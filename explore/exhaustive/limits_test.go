@@ -44,7 +44,7 @@ func TestLimitsAreSaid(t *testing.T) {
 
 			found, err = exhaustive.Check(ctx, grid(3, 9), exhaustive.Options{Workers: workers, MaxWorlds: 12})
 			require.NoError(t, err)
-			require.Equal(t, "12 worlds", found.Limit)
+			require.Equal(t, "12 states", found.Limit)
 			require.False(t, found.Complete)
 			require.Equal(t, uint64(1+3+6+10), found.Distinct)
 		})
@@ -159,7 +159,7 @@ func TestRunsAreFoundInSpilledLevels(t *testing.T) {
 
 func TestFilesThatCannotBeWrittenAreAnError(t *testing.T) {
 	_, err := exhaustive.Check(ctx, grid(3, 19), exhaustive.Options{Memory: 1, Dir: filepath.Join(t.TempDir(), "none")})
-	require.ErrorContains(t, err, "cannot make a file for what does not fit into memory")
+	require.ErrorContains(t, err, "cannot create a spill file")
 	require.ErrorIs(t, err, os.ErrNotExist)
 }
 

@@ -196,7 +196,7 @@ func (im *image) pair(a, b *environment) error {
 			return nil
 		}
 	}
-	return im.broken("the ghost tells them apart")
+	return im.broken("the client model distinguishes them")
 }
 
 // offered returns the images of the offers in an environment, encoded and sorted.

@@ -10,14 +10,15 @@ import (
 	"github.com/tenet-go/tenet/explore"
 )
 
-// CheckMonitor searches the worlds of a system like [Check], but checks
-// System.Monitor and the contract of machines instead of properties. It uses one
-// goroutine, keeps everything in memory, and ignores Options.Spec.
+// CheckMonitor searches the states of a system like [Check], but checks
+// System.Monitor and the contract of machines instead of properties. It uses
+// one goroutine, keeps everything in memory, and ignores Options.Spec.
 //
-// The state of the monitor depends on the path to a world, and does not
-// multiply the worlds: each world keeps the state of the first path that
-// reaches it, and every transition of the world is checked from that state.
-// Other paths to the world are checked up to it, but not continued.
+// The state of the monitor depends on the path to a global state, and does not
+// multiply the global states: each global state keeps the monitor state of the
+// first path that reaches it, and every transition of the global state is
+// checked from that monitor state. Other paths to the state are checked up to
+// it, but not continued.
 func CheckMonitor(ctx context.Context, sys *explore.System, o Options) (result *Result, err error) {
 	bare := *sys
 	bare.Properties, o.Spec, o.Workers = nil, nil, 1

@@ -15,35 +15,34 @@ type Options struct {
 	// processors. The result does not depend on it.
 	Workers int
 	// MaxDepth is the last level that is reached, 0 for no limit. The initial
-	// world is level 1.
+	// state is level 1.
 	MaxDepth int
-	// MaxWorlds ends the search with the first level that brings the distinct
-	// worlds to that many, 0 for no limit.
+	// MaxWorlds ends the search at the first depth with at least that many
+	// distinct states in total. 0 means no limit.
 	MaxWorlds uint64
-	// MaxGraph bounds the number of worlds in the graph that is held in memory
+	// MaxGraph bounds the number of states in the graph that is held in memory
 	// to check a property of the kind Eventually, 0 for DefaultMaxGraph. The
 	// graph may have ten times as many edges. A larger graph is an error.
 	MaxGraph int
 	// Memory bounds the bytes that fingerprints and frontier take, 0 for no
 	// bound on the fingerprints and 8 MB for the frontier. What does not fit is
-	// written to files. Sites, their edges and the steps that Spec has judged
-	// do not count: they are few compared with the worlds, and always in
+	// written to files. Sites, their edges and the steps that Spec has checked
+	// do not count: they are few compared with the states, and always in
 	// memory.
 	Memory int64
-	// Dir is the folder for the files, "" for the system's folder for temporary
-	// files.
+	// Dir is the directory for spill files, or "" for os.TempDir.
 	Dir string
-	// Spec judges the steps of the system as its Abstraction shows them; nil
-	// checks no refinement.
+	// Spec checks the steps of the system, mapped by its Abstraction. With nil,
+	// refinement is not checked.
 	Spec explore.Spec
-	// Symmetry, if not nil, searches one world of each class of worlds that
+	// Symmetry, if not nil, searches one state of each class of states that
 	// differ by a permutation of nodes.
 	Symmetry *Symmetry
 	// Reduce selects reductions for a system that is explore.System.Reducible.
 	// A reduced search uses one goroutine, ignores Memory, and cannot be
-	// combined with MaxDepth, Spec, Symmetry or Eventually properties. The run to
-	// a violation need not be a shortest one. Result.Distinct counts the worlds
-	// that its last pass has stored, and Result.Depth is 0.
+	// combined with MaxDepth, Spec, Symmetry or Eventually properties. The run
+	// to a violation need not be a shortest one. Result.Distinct counts the
+	// states that its last pass has stored, and Result.Depth is 0.
 	Reduce Reductions
 	// Progress, if not nil, is called with the progress of the search, by one
 	// goroutine at a time.
@@ -66,24 +65,25 @@ type Progress struct {
 	Level     int
 	Generated uint64
 	Distinct  uint64
-	// Frontier counts the worlds of the level that are yet to be expanded.
+	// Frontier counts the states of the level that are yet to be expanded.
 	Frontier uint64
-	// Rate is in generated worlds a second since the call before.
+	// Rate is the number of states generated per second since the previous
+	// call.
 	Rate    float64
 	Elapsed time.Duration
 }
 
 // Result is what a search found.
 type Result struct {
-	// Generated counts the initial world and all transitions that were not
-	// refused, including those that lead back to their own world.
+	// Generated counts the initial state and all transitions that were not
+	// refused, including those that lead back to their own state.
 	Generated uint64
-	// Distinct counts the worlds, up to symmetry if there is one.
+	// Distinct counts the states, up to symmetry if there is one.
 	Distinct uint64
 	// Depth counts the levels: one more than the number of events that lead to
-	// the farthest world.
+	// the farthest state.
 	Depth int
-	// Complete reports whether all worlds were reached. If not, Limit or
+	// Complete reports whether all states were reached. If not, Limit or
 	// Violation says why.
 	Complete bool
 	// Limit is what ended the search, such as "depth 20", "" if nothing did.
@@ -92,13 +92,13 @@ type Result struct {
 	// none.
 	Violation *explore.Violation
 	// Unreached are the properties of the kind Reachable that hold in none of
-	// the worlds searched.
+	// the states searched.
 	Unreached []string
 	// Unchecked are the properties of the kind Eventually that were not
 	// checked, because the search was not complete or found a violation of
 	// another one.
 	Unchecked []string
-	// Collision bounds the probability that two of the worlds have the same
+	// Collision bounds the probability that two of the states have the same
 	// fingerprint, so that one of them was not searched.
 	Collision float64
 	// Actions counts the transitions by the rule that fired.
@@ -115,18 +115,19 @@ type Result struct {
 
 // Refinement says how the search was compared with the specification.
 type Refinement struct {
-	// States counts the distinct states of the specification that worlds map to.
+	// States counts the distinct states of the spec that the global states map
+	// to.
 	States uint64
-	// Edges counts the distinct (state, action, state) that were judged and
+	// Edges counts the distinct (state, action, state) that were checked and
 	// accepted.
 	Edges uint64
 	// Steps counts the transitions, and Stutters those of them that leave the
 	// state unchanged.
 	Steps, Stutters uint64
-	// Hits counts the distinct judged edges by action.
+	// Hits counts the distinct checked edges by action.
 	Hits map[machine.Action]uint64
 	// Collision bounds the probability that two edges have the same
-	// fingerprint, so that one of them was not judged.
+	// fingerprint, so that one of them was not checked.
 	Collision float64
 }
 
@@ -172,8 +173,8 @@ func (o *Options) validate(sys *explore.System) error {
 	for _, p := range sys.Properties {
 		demand(p.Holds != nil, "property "+p.Name+" has no Holds")
 		demand(o.Symmetry == nil || p.Kind != explore.Eventually,
-			"property "+p.Name+" says eventually, which Symmetry may not be combined with")
-		demand(o.Reduce == 0 || p.Kind != explore.Eventually, "property "+p.Name+" says eventually, which reductions do not preserve")
+			"property "+p.Name+" is a liveness property, which cannot be combined with Symmetry")
+		demand(o.Reduce == 0 || p.Kind != explore.Eventually, "property "+p.Name+" is a liveness property, which reductions do not preserve")
 	}
 	seen := map[machine.NodeID]bool{}
 	for _, id := range sys.Nodes {

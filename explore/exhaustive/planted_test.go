@@ -214,7 +214,7 @@ func TestRefinement(t *testing.T) {
 		sys := counter(50, add, 0, 1)
 		v := violation(t, sys, exhaustive.Options{Spec: byOne{}})
 		require.NotNil(t, v)
-		require.ErrorContains(t, v.Why, "Add leaves the state of the specification as it is, and is not among the actions that may")
+		require.ErrorContains(t, v.Why, "Add leaves the state of the specification unchanged, but is not listed in Abstraction.Stutters")
 		sys.Abstraction.Stutters = []machine.Action{"Add"}
 		found, err := exhaustive.Check(ctx, sys, exhaustive.Options{Spec: byOne{}})
 		require.NoError(t, err)

@@ -54,6 +54,6 @@ func (s *search) progress() Progress {
 
 // String is a line for people.
 func (p Progress) String() string {
-	return fmt.Sprintf("%s: level %d, %s worlds, %s generated (%s a second), %s to go in this level, %d s",
+	return fmt.Sprintf("%s: depth %d, %s states, %s generated (%s/s), %s left at this depth, %d s",
 		p.Phase, p.Level, digits.Grouped(p.Distinct), digits.Grouped(p.Generated), digits.Grouped(uint64(p.Rate)), digits.Grouped(p.Frontier), int(p.Elapsed.Seconds()))
 }

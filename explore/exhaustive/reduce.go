@@ -15,7 +15,7 @@ import (
 type Reductions uint8
 
 const (
-	// Subsumption skips a world if another one differs only by having more
+	// Subsumption skips a state if another one differs only by having more
 	// messages, in the network or waiting for a disk.
 	Subsumption Reductions = 1 << iota
 	// DeadMessages ignores messages that can have no effect any more, and does not
@@ -24,7 +24,7 @@ const (
 	// EagerSteps is a partial-order reduction: a step that only adds messages is
 	// taken before all others.
 	EagerSteps
-	// NodeSymmetry skips a world that differs from another one by a permutation
+	// NodeSymmetry skips a state that differs from another one by a permutation
 	// of explore.Reducible.Symmetric.
 	NodeSymmetry
 
@@ -218,7 +218,7 @@ func (p *pass) checkImages(ids []uint32) error {
 	for _, im := range p.images[1:] {
 		im.world(p.x, ids, &p.world)
 		if property, why := p.evaluate(); why != nil {
-			return im.broken(fmt.Sprintf("only one of two symmetric worlds violates %q (%v)", property, why))
+			return im.broken(fmt.Sprintf("only one of two symmetric states violates %q (%v)", property, why))
 		}
 	}
 	return nil

@@ -103,7 +103,7 @@ func TestSymmetryHidesNoViolation(t *testing.T) {
 		}}}
 		result, err := exhaustive.Check(t.Context(), sys, exhaustive.Options{Reduce: exhaustive.NodeSymmetry})
 		if err != nil {
-			require.ErrorContains(t, err, `only one of two symmetric worlds violates "sum"`)
+			require.ErrorContains(t, err, `only one of two symmetric states violates "sum"`)
 		} else {
 			require.NotNil(t, result.Violation, "sum %d", bad)
 		}

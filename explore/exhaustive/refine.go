@@ -162,7 +162,7 @@ func (r *refinement) refuses(x *expander, ids []uint32, alpha uint64, n *success
 	case same && r.abstraction.MayStutter(action):
 		return false, nil
 	case same:
-		return false, fmt.Errorf("%s leaves the state of the specification as it is, and is not among the actions that may: %w", action, err)
+		return false, fmt.Errorf("%s leaves the state of the specification unchanged, but is not listed in Abstraction.Stutters: %w", action, err)
 	}
 	return false, fmt.Errorf("no step of %s in the specification: %w", action, err)
 }

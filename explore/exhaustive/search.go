@@ -13,12 +13,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Check searches the worlds of a system, level by level, until it has seen all
+// Check searches the states of a system, level by level, until it has seen all
 // of them, a property is violated, a limit is reached or ctx ends; Result says
 // which. It returns an error if the options or the system are not usable, if a
 // function of the system panics, or if files cannot be written.
 //
-// The search reuses the worlds that it gives to properties, so a property must
+// The search reuses the states that it gives to properties, so a property must
 // not keep them.
 func Check(ctx context.Context, sys *explore.System, o Options) (*Result, error) {
 	if err := o.validate(sys); err != nil {
@@ -219,7 +219,7 @@ func (s *search) limit() string {
 	case s.o.MaxDepth > 0 && s.level+1 >= s.o.MaxDepth:
 		return fmt.Sprintf("depth %d", s.o.MaxDepth)
 	case s.o.MaxWorlds > 0 && s.result.Distinct >= s.o.MaxWorlds:
-		return fmt.Sprintf("%d worlds", s.o.MaxWorlds)
+		return fmt.Sprintf("%d states", s.o.MaxWorlds)
 	}
 	return ""
 }

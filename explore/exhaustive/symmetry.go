@@ -11,10 +11,10 @@ import (
 )
 
 // Symmetry says how nodes of a system may be exchanged for each other. If it is
-// correct, only one of the worlds that differ by such an exchange must be
+// correct, only one of the states that differ by such an exchange must be
 // searched: it has a violation if any of them has one. It is correct if the
-// initial world stays the same, if steps commute with the exchange (see
-// Commutes), and if properties and specification treat such worlds alike.
+// initial state stays the same, if steps commute with the exchange (see
+// Commutes), and if properties and specification treat such states alike.
 type Symmetry struct {
 	// Permutations are the ways to exchange nodes; the identity need not be
 	// among them. The composition of any two permutations must be one too.
@@ -82,7 +82,7 @@ func (y *Symmetry) World(sys *explore.System, w *explore.World, p Permutation) *
 }
 
 // Commutes returns nil if steps from w commute with each permutation: taking a
-// step and then exchanging nodes gives the same worlds as exchanging nodes
+// step and then exchanging nodes gives the same states as exchanging nodes
 // first.
 func (y *Symmetry) Commutes(sys *explore.System, w *explore.World) error {
 	for _, p := range y.Permutations {
@@ -115,7 +115,7 @@ func (y *Symmetry) validate(sys *explore.System) error {
 		images := map[machine.NodeID]bool{}
 		for _, id := range sys.Nodes {
 			if sys.Place(p.Of(id)) < 0 {
-				return fmt.Errorf("exhaustive: the permutation %v maps node %d to %d, which there is not", p, id, p.Of(id))
+				return fmt.Errorf("exhaustive: the permutation %v maps node %d to the unknown node %d", p, id, p.Of(id))
 			}
 			if sys.MayCrash(id) != sys.MayCrash(p.Of(id)) {
 				return fmt.Errorf("exhaustive: the permutation %v exchanges nodes that may crash for nodes that may not", p)
@@ -123,10 +123,10 @@ func (y *Symmetry) validate(sys *explore.System) error {
 			images[p.Of(id)] = true
 		}
 		if len(images) != len(sys.Nodes) {
-			return fmt.Errorf("exhaustive: %v is no permutation", p)
+			return fmt.Errorf("exhaustive: %v is not a permutation", p)
 		}
 		if !bytes.Equal(y.World(sys, initial, p).AppendTo(nil), key) {
-			return errors.New("exhaustive: the initial world is not symmetric")
+			return errors.New("exhaustive: the initial state is not symmetric")
 		}
 	}
 	return nil

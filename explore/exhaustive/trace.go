@@ -18,7 +18,7 @@ type finding struct {
 	why  error  // nil if there is no finding
 }
 
-// These rank after the properties of worlds, which rank by their places among
+// These rank after the properties of states, which rank by their places among
 // the properties of the system.
 const (
 	contractRank   = math.MaxInt32 - 1
@@ -80,7 +80,7 @@ func (s *search) violation(ctx context.Context, f finding) (v *explore.Violation
 		p := &s.sys.Properties[f.rank]
 		v.Property, v.Kind = p.Name, p.Kind
 		if v.Why = p.Holds(tracer.run.Last()); v.Why == nil {
-			return nil, fmt.Errorf("exhaustive: %s was violated in a world, and holds when that is asked again: it is no function of the world (%w)", p.Name, f.why)
+			return nil, fmt.Errorf("exhaustive: %s was violated in a state, but holds when checked again: it is not a pure function of the state (%w)", p.Name, f.why)
 		}
 	}
 	v.Run = tracer.run
@@ -116,7 +116,7 @@ func (t *tracer) scan(level int, visit func(ids []uint32, fp uint64, found []suc
 	for _, c := range t.s.archive.level(level) {
 		err := t.ctx.Err()
 		if err != nil {
-			return fmt.Errorf("exhaustive: interrupted on the way back from a violation: %w", err)
+			return fmt.Errorf("exhaustive: interrupted while building the counterexample: %w", err)
 		}
 		if t.worlds, err = t.s.archive.read(c, t.worlds, &t.buffer); err != nil {
 			return err
@@ -173,7 +173,7 @@ func (t *tracer) back(fp uint64, level int) ([]uint64, error) {
 			return nil, err
 		}
 		if !seen {
-			return nil, fmt.Errorf("exhaustive: no world of level %d leads to %016x, which was found from there: a function of the system is not pure", level, fp)
+			return nil, fmt.Errorf("exhaustive: no state at depth %d leads to %016x, which was found from there: a function of the system is not pure", level, fp)
 		}
 		fp = before
 	}
@@ -243,7 +243,7 @@ func (t *tracer) take(n *successor) error {
 	var w explore.World
 	t.x.world(next, &w)
 	if !bytes.Equal(w.AppendTo(nil), taken.World.AppendTo(nil)) {
-		return fmt.Errorf("exhaustive: replaying %v after %d events leads to another world: a function of the system is not pure", n.edge.step.step.Event, len(t.run.Transitions))
+		return fmt.Errorf("exhaustive: replaying %v after %d events leads to another state: a function of the system is not pure", n.edge.step.step.Event, len(t.run.Transitions))
 	}
 	t.run.Transitions = append(t.run.Transitions, taken)
 	return nil

@@ -1,13 +1,12 @@
-// Package fuzztest explores systems under schedules that are decoded from a
-// fuzzer's bytes.
-//
-// [Fuzz] makes a fuzz target of a system:
+// Package fuzztest connects an explore.System to go test -fuzz, for protocol
+// authors. [Fuzz] turns a system into a fuzz target:
 //
 //	func FuzzSchedules(f *testing.F) {
 //		fuzztest.Fuzz(f, system, fuzztest.Options{})
 //	}
 //
-// A byte picks one of the events that are possible (two bytes if there are more
-// than 256): see [Run]. Every step is judged as in package rapidtest. [Encode]
-// turns a run into bytes, so that kept schedules can be seeds.
+// Each byte of the input selects one of the enabled events, or two bytes if
+// there are more than 256; see [Run]. Steps are checked as in package
+// rapidtest. [Encode] converts a run to bytes, so that saved schedules can seed
+// the corpus.
 package fuzztest

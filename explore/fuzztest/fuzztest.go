@@ -12,12 +12,13 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-// Options says how schedules are judged. The zero value is ready to use.
+// Options says how schedules are checked. The zero value is ready to use.
 type Options struct {
 	// Steps is how many events a schedule has, 0 for 128, unless nothing more
 	// can happen.
 	Steps int
-	// Spec judges steps too, unless it is nil or the system has no Abstraction.
+	// Spec also checks each step, unless it is nil or the system has no
+	// Abstraction.
 	Spec explore.Spec
 	// Seeds are runs with which the fuzzer starts, in addition to some built-in
 	// inputs.
@@ -149,7 +150,7 @@ func report(system *explore.System, v *explore.Violation, options Options) strin
 	v = schedule.Shorten(system, options.Spec, v)
 	var b strings.Builder
 	err := schedule.Report(&b, v, "")
-	b.WriteString("\nThe schedule, to be kept (see package schedule):\n\n")
+	b.WriteString("\nThe schedule, which you can save and replay (see package schedule):\n\n")
 	err = errors.Join(err, schedule.OfViolation(system, v).Write(&b))
 	if err != nil {
 		return err.Error()

@@ -1,18 +1,17 @@
-// Package rapidtest explores systems under schedules that rapid draws and shrinks.
-//
-// [Check] draws schedules, and checks each step against the contract of
-// machines, the properties of the kind Always, and the specification, if there
-// is one. When a step fails, rapid shrinks the schedule, the rest is shortened
-// event by event, and the test prints its transcript:
+// Package rapidtest tests an explore.System with random schedules that rapid
+// generates and shrinks, for protocol authors:
 //
 //	func TestSchedules(t *testing.T) {
 //		rapidtest.Check(t, system, rapidtest.Options{})
 //	}
 //
-// rapid's flags say how many schedules are drawn (-rapid.checks), from which
-// seed (-rapid.seed), and which failure is run again (-rapid.failfile).
+// [Check] checks each step against the contract of state machines, the safety
+// properties, and the spec if there is one. If a step fails, the test shrinks
+// the schedule and prints its transcript. It counts the schedules that reach
+// each reachability goal. It does not check liveness properties, because a
+// finite schedule cannot violate them.
 //
-// Schedules are drawn by kinds of events first: see [Options.Weights].
-// Properties of the kind Reachable are counted, and those of the kind
-// Eventually are not judged: a schedule that ends says nothing about them.
+// The flags of rapid set the number of schedules (-rapid.checks), the seed
+// (-rapid.seed), and a failure to rerun (-rapid.failfile). [Options.Weights]
+// sets how often each kind of event is chosen.
 package rapidtest

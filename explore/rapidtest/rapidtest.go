@@ -12,13 +12,14 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-// Options says how schedules are drawn and judged. The zero value is ready to
+// Options says how schedules are drawn and checked. The zero value is ready to
 // use.
 type Options struct {
 	// Steps is about how many events a schedule has on average, 0 for 64. It
 	// has fewer if nothing more can happen.
 	Steps int
-	// Spec judges steps too, unless it is nil or the system has no Abstraction.
+	// Spec also checks each step, unless it is nil or the system has no
+	// Abstraction.
 	Spec explore.Spec
 	// Weights says how often each kind of event is drawn, relative to the other
 	// possible kinds, nil for DefaultWeights. A kind that is missing is never
@@ -225,14 +226,14 @@ func (s *shortened) String() string {
 		return err.Error()
 	}
 	if p.options.Keep == "" {
-		b.WriteString("\nThe schedule, to be kept (see package schedule):\n\n")
+		b.WriteString("\nThe schedule, which you can save and replay (see package schedule):\n\n")
 		if err := kept.Write(&b); err != nil {
 			return err.Error()
 		}
 	} else if err := kept.WriteFile(p.options.Keep); err != nil {
-		fmt.Fprintf(&b, "\nThe schedule could not be kept: %v\n", err)
+		fmt.Fprintf(&b, "\nThe schedule could not be saved: %v\n", err)
 	} else {
-		fmt.Fprintf(&b, "\nThe schedule is kept in %s.\n", p.options.Keep)
+		fmt.Fprintf(&b, "\nThe schedule is saved in %s.\n", p.options.Keep)
 	}
 	return b.String()
 }

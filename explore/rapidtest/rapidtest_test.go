@@ -93,7 +93,7 @@ func TestPlantedBugsAreFoundAndShortened(t *testing.T) {
 			broken := system(c.bugs)
 			text := failure(t, broken, rapidtest.Options{Keep: kept})
 			require.Contains(t, text, fmt.Sprintf("The property %q (always) is violated after", c.property))
-			require.Contains(t, text, "The schedule is kept in "+kept)
+			require.Contains(t, text, "The schedule is saved in "+kept)
 			require.Contains(t, text, "-rapid.failfile=")
 			s, err := schedule.ReadFile(kept)
 			require.NoError(t, err)
@@ -137,7 +137,7 @@ func (forbidding) Step(action machine.Action, before, after value.State) error {
 
 func TestAKeptScheduleThatCannotBeWritten(t *testing.T) {
 	text := failure(t, system(register.Bugs{EarlyAck: true}), rapidtest.Options{Keep: filepath.Join("no", "such", "folder")})
-	require.Contains(t, text, "The schedule could not be kept: open no/such/folder")
+	require.Contains(t, text, "The schedule could not be saved: open no/such/folder")
 }
 
 func TestAPropertyForRapid(t *testing.T) {

@@ -1,5 +1,5 @@
 // Package rules checks the steps of a protocol's code against the TLA+ rules
-// whose safety is proved.
+// whose safety is proved, for protocol authors.
 //
 // For each step of the code, the protocol names the rule applications that the
 // step amounts to. The TLA+ engine executes them, which also maintains the

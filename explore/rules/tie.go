@@ -32,7 +32,7 @@ type Binding struct {
 	// Infinite skips each ASSUME that the engine cannot evaluate, as when it
 	// ranges over an infinite constant. These must hold by construction.
 	Infinite bool
-	// Start leads from Init to the initial world, in which all nodes have
+	// Start leads from Init to the initial state, in which all nodes have
 	// started from empty storage. It is usually empty.
 	Start []Application
 	// Apply returns the rule applications that a step amounts to, in order, and

@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Course is a run in progress. Its driver chooses the events; the course judges
+// Course is a run in progress. Its driver chooses the events; the course checks
 // each step: the contract, the properties of the kind Always, and refinement,
 // if there is a specification. It ends at the first violation.
 type Course struct {
@@ -19,8 +19,8 @@ type Course struct {
 	monitored explore.MonitorState // of the system's Monitor, if there is one
 }
 
-// Begin begins a run of system, judged by spec too unless it is nil. The
-// violation, if not nil, is one of the initial world.
+// Begin starts a run of system, whose steps spec also checks unless it is nil.
+// The violation, if not nil, is in the initial state.
 func Begin(system *explore.System, spec explore.Spec) (*Course, *explore.Violation) {
 	initial, steps := system.Initial()
 	c := &Course{system: system, spec: spec, run: explore.Run{Initial: initial}}
@@ -29,7 +29,7 @@ func Begin(system *explore.System, spec explore.Spec) (*Course, *explore.Violati
 	}
 	for _, s := range steps {
 		if s.Err != nil {
-			return c, c.violation(explore.Contract, fmt.Errorf("%v in the beginning: %w", s, s.Err))
+			return c, c.violation(explore.Contract, fmt.Errorf("%v at startup: %w", s, s.Err))
 		}
 	}
 	if property, why := system.Broken(initial); why != nil {
@@ -50,7 +50,7 @@ func Begin(system *explore.System, spec explore.Spec) (*Course, *explore.Violati
 	return c, nil
 }
 
-// World returns the last world of the run so far.
+// World returns the last state of the run so far.
 func (c *Course) World() *explore.World { return c.run.Last() }
 
 // Run returns the run so far. It does not change when the course continues.
@@ -64,7 +64,7 @@ func (c *Course) Candidates() []explore.Event { return c.system.Candidates(c.Wor
 
 // Do lets an event happen. It fails if the event is not possible or is refused;
 // then the run does not change. The violation, if not nil, is that of the step
-// or of the world after it.
+// or of the state after it.
 func (c *Course) Do(e explore.Event) (*explore.Violation, error) {
 	t, err := c.system.Do(c.World(), e)
 	if err != nil {
@@ -75,7 +75,7 @@ func (c *Course) Do(e explore.Event) (*explore.Violation, error) {
 
 // Try lets one of the Candidates happen. It returns false if the machine
 // refuses it; then the run does not change. The violation, if not nil, is that
-// of the step or of the world after it.
+// of the step or of the state after it.
 func (c *Course) Try(candidate explore.Event) (v *explore.Violation, happened bool) {
 	t, ok := c.system.Try(c.World(), candidate)
 	if !ok {
@@ -84,7 +84,7 @@ func (c *Course) Try(candidate explore.Event) (v *explore.Violation, happened bo
 	return c.Take(t), true
 }
 
-// Take lets a transition happen. It must be one of the last world of the run.
+// Take lets a transition happen. It must be one of the last state of the run.
 func (c *Course) Take(t explore.Transition) *explore.Violation {
 	c.run.Transitions = append(c.run.Transitions, t)
 	if t.Err != nil {

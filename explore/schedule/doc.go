@@ -1,19 +1,17 @@
-// Package schedule keeps, replays, shortens and prints runs.
+// Package schedule saves, replays, shrinks and prints runs of an
+// explore.System, for protocol authors.
 //
-// A kept [Schedule] is a text file that names events: what was done, at which
-// node, and the event's own name. Names stay valid after many changes of the
-// code that break indices and seeds. When a name is no longer valid, [Replay]
-// says so: it stops at the first event that is not possible, or that fires
-// another action, and says what is possible there.
+// A saved [Schedule] is a text file with one event per line: the action, the
+// node, and the event's description.
 //
-//		# system: register
-//		# property: durable
-//		AcceptPut 1: ask put 10 at 1, request 1
-//		Persist 1: persist 1
+//	# system: register
+//	# property: durable
+//	AcceptPut 1: ask put 10 at 1, request 1
+//	Persist 1: persist 1
 //
-//	  - schedule.go: the file: [Parse] and [Schedule.Write]
-//	  - replay.go: [Replay] follows a schedule, strictly or skipping impossible events
-//	  - course.go: a [Course] is a run in progress; it judges each step
-//	  - shorten.go: [Shorten] leaves out events that a violation does not need
-//	  - transcript.go, describe.go: [Transcript] and [Report] print runs with the differences of the nodes' states
+// Unlike seeds and indexes, these descriptions survive most changes to the
+// code. [Replay] stops at the first event that is not enabled or that triggers
+// a different action, and lists the enabled events. [Shorten] removes the
+// events that a violation does not need. [Transcript] and [Report] print a run
+// with each step's changes to the state.
 package schedule

@@ -72,7 +72,7 @@ func (d *Divergence) Error() string {
 // schedule does not fit, and the result is the run up to there.
 func Replay(system *explore.System, s *Schedule, mode Mode, spec explore.Spec) (*Replayed, error) {
 	if name := s.Value(SystemKey); name != "" && name != system.Name {
-		return nil, fmt.Errorf("the schedule is of the system %q, expected %q", name, system.Name)
+		return nil, fmt.Errorf("the schedule is for the system %q, expected %q", name, system.Name)
 	}
 	r := &Replayed{}
 	var course *Course

@@ -126,7 +126,7 @@ func (s *Schedule) WriteFile(name string) error {
 }
 
 // Keep writes the schedule of a violation to a file and returns the file's
-// name. If name is "", it chooses one in the folder for temporary files.
+// name. If name is "", it chooses one in the temporary directory.
 func Keep(system *explore.System, v *explore.Violation, name string) (string, error) {
 	s := OfViolation(system, v)
 	if name != "" {
@@ -211,12 +211,12 @@ func parseEntry(line string) (Entry, error) {
 	}
 	id, err := strconv.ParseUint(strings.TrimSpace(node), 10, 32)
 	if err != nil {
-		return Entry{}, fmt.Errorf("the node %q is no number: %w", node, errForm)
+		return Entry{}, fmt.Errorf("the node %q is not a number: %w", node, errForm)
 	}
 	event = strings.TrimSpace(event)
 	if strings.HasPrefix(event, `"`) {
 		if event, err = strconv.Unquote(event); err != nil {
-			return Entry{}, fmt.Errorf("the quoted event does not end: %w", errForm)
+			return Entry{}, fmt.Errorf("unterminated quoted event: %w", errForm)
 		}
 	}
 	if action == noAction {

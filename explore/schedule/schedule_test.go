@@ -115,7 +115,7 @@ func TestErrorsSayTheLine(t *testing.T) {
 		"HandleVote: deliver":         `line 1: no node after the action "HandleVote"`,
 		"HandleVote x: deliver":       `line 1: the node "x" is no number`,
 		"HandleVote 4294967296: flsh": `line 1: the node "4294967296" is no number`,
-		"A 1: flush 1\nA 1: \"flush":  `line 2: the quoted event does not end`,
+		"A 1: flush 1\nA 1: \"flush":  `line 2: unterminated quoted event`,
 	} {
 		_, err := schedule.Parse(strings.NewReader(text))
 		require.ErrorContains(t, err, want)
@@ -187,7 +187,7 @@ func TestARefusedEventIsNotEnabled(t *testing.T) {
 func TestTheScheduleOfAnotherSystemIsRefused(t *testing.T) {
 	kept := &schedule.Schedule{Header: []schedule.Field{{Key: schedule.SystemKey, Value: "other"}}}
 	_, err := schedule.Replay(small(register.Bugs{}), kept, schedule.Skipping, nil)
-	require.EqualError(t, err, `the schedule is of the system "other", expected "register"`)
+	require.EqualError(t, err, `the schedule is for the system "other", expected "register"`)
 }
 
 // Each planted bug is found as a violation of the property that it breaks, and
@@ -296,7 +296,7 @@ func TestLoopsAreShown(t *testing.T) {
 	v.Loop = -1
 	b.Reset()
 	require.NoError(t, schedule.Report(&b, v, ""))
-	require.Contains(t, b.String(), "Nothing more need happen.")
+	require.Contains(t, b.String(), "No fair event is enabled, so the run may end here.")
 	require.Same(t, v, schedule.Shorten(system, nil, v))
 }
 

@@ -34,9 +34,9 @@ func Report(w io.Writer, v *explore.Violation, command string) error {
 	printRun(b, &v.Run, loop)
 	switch {
 	case loop >= 0:
-		fmt.Fprintf(b, "From here it goes on as from step %d, again and again.\n", loop+1)
+		fmt.Fprintf(b, "The run now repeats from step %d, forever.\n", loop+1)
 	case v.Kind == explore.Eventually:
-		fmt.Fprintln(b, "Nothing more need happen.")
+		fmt.Fprintln(b, "No fair event is enabled, so the run may end here.")
 	}
 	if command != "" {
 		fmt.Fprintf(b, "\nTo replay it:\n  %s\n", command)
@@ -47,7 +47,7 @@ func Report(w io.Writer, v *explore.Violation, command string) error {
 func printRun(w io.Writer, r *explore.Run, loop int) {
 	for i := range r.Transitions {
 		if i == loop {
-			fmt.Fprintln(w, "What follows repeats:")
+			fmt.Fprintln(w, "The following steps repeat:")
 		}
 		printStep(w, i+1, r.Transitions[i].Step)
 	}

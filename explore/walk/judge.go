@@ -73,7 +73,7 @@ func (j *judge) first(w *explore.World) *finding {
 	}
 	j.before = j.state(w)
 	if err := j.opts.Spec.Initial(j.before); err != nil {
-		return &finding{explore.Refinement, explore.Always, fmt.Errorf("the initial world: %w", err)}
+		return &finding{explore.Refinement, explore.Always, fmt.Errorf("the initial state: %w", err)}
 	}
 	return nil
 }

@@ -64,7 +64,8 @@ type Options struct {
 	// traced back to the first event that broke it.
 	CheckEvery int
 
-	// Spec judges each step, if it is not nil and the system has an Abstraction.
+	// Spec checks each step, if it is not nil and the system has an
+	// Abstraction.
 	Spec explore.Spec
 	// WithinSpec makes each step that Spec does not allow a violation.
 	// Otherwise such steps are only counted, since the bounds of Spec are often

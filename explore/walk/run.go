@@ -20,7 +20,7 @@ type Result struct {
 	// Reached says for each property of the kind Reachable, in the order of the
 	// system, whether it was seen.
 	Reached []Reach
-	// Judged counts the steps that Options.Spec has judged.
+	// Judged counts the steps that Options.Spec has checked.
 	Judged Judged
 	// Trace are the events in the order in which they happened.
 	Trace []explore.Event

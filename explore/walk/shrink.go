@@ -24,8 +24,8 @@ const short = 150
 // Violation without a seed whose Healed is the length of the run.
 //
 // A run that violates a property of the kind Eventually is cut where it was
-// healed. The result ends in a world from which a simulation without faults and
-// requests does not reach a world where the property holds within Options.Bound
+// healed. The result ends in a state from which a simulation without faults and
+// requests does not reach a state where the property holds within Options.Bound
 // of virtual time.
 func Shrink(ctx context.Context, system *explore.System, v *Violation) *Violation {
 	s := &shrinker{ctx: ctx, system: system, goal: v, opts: v.options(), left: effort}

@@ -1,12 +1,12 @@
-// Command deep lists and runs the deep tier: the checks that are too slow for
-// go test and tenet verify, or need other software than Go. Run it in the root
-// of a checkout:
+// Command deep lists and runs the deep tier, for Tenet's own tests. Those
+// checks are too slow for go test and tenet verify, or need software other than
+// Go. Run it in the root of a checkout:
 //
 //	go run ./internal/deep -list
 //	go run ./internal/deep -slice 3 -seed 1
 //	go run ./internal/deep -only '^tlc/raft/'
 //
-// It exits with 1 if a check fails, and with 2 for wrong usage. The manual is
+// It exits with 1 if a check fails, and with 2 for a usage error. The manual is
 // docs/testing.md.
 package main
 

@@ -1,5 +1,5 @@
-// Package protocols is the list of the protocols of this module. Commands,
-// tests and scripts that need all protocols use this list.
+// Package protocols lists the protocols of this module, for Tenet's own tests
+// and commands.
 package protocols
 
 import (

@@ -30,8 +30,7 @@ type Config struct {
 	Situations []string
 }
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	var wrong bounds.Problems
 	wrong.Require(c.Replicas > 0, "there are %d replicas, expected at least 1", c.Replicas)
@@ -56,7 +55,7 @@ func System(c Config) (*explore.System, error) {
 
 func (c Config) nodes() []machine.NodeID { return bounds.Nodes(LogNode, c.Replicas) }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	kinds := slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Commands...))))
 	t := bounds.Text{bounds.Count(c.Replicas, "replica"), fmt.Sprintf("2 keys, logs of %d commands of %d kinds", len(c.Commands), len(kinds))}

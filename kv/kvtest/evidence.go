@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about the key-value store.
+// Evidence describes the models and checks of the key-value store.
 // Programs that run its real processes must begin with processtest.Main.
 func Evidence() *evidence.Protocol {
 	events := evidence.Amount{Default: 300, Deep: 300}

@@ -181,7 +181,7 @@ func (g *ghost) watchHasNoGap(*explore.World) error {
 	}
 	same := func(x, y kv.Change) bool { return x.Revision == y.Revision && slices.Equal(sorted(x.Pairs), y.Pairs) }
 	if !slices.EqualFunc(g.changes, want, same) {
-		return fmt.Errorf("from revision %d on the watcher was told %v, expected %v", g.from, g.changes, want)
+		return fmt.Errorf("from revision %d on, the watcher received %v, expected %v", g.from, g.changes, want)
 	}
 	return nil
 }
@@ -195,7 +195,7 @@ func (g *ghost) replicasCatchUp(w *explore.World) error {
 	return nil
 }
 
-// The situations that show that the properties are not vacuous.
+// The reachability goals that show that the properties are not vacuous.
 const (
 	Otherwise = "a condition fails, and the other branch changes a key"
 	Expired   = "a lease expires with its keys"

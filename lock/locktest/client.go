@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Client is a client with one session, which wants one lock. It has one command on
-// its way at a time.
+// Client is a client with one session, which wants one lock. It has one command
+// in flight at a time.
 type Client struct {
 	session uint64
 	lease   lock.Lease

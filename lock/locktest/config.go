@@ -11,28 +11,27 @@ import (
 
 // Config describes what is explored: clients that want one lock, and their clocks.
 type Config struct {
-	// Gets says for each client how often it may ask for the lock, or ask again,
-	// which renews its session.
+	// Gets has the maximum number of lock requests of each client. A repeated
+	// request renews the session.
 	Gets []int
 	// Using are the clients that may write to the file once, and Unlocking those
 	// that may give the lock back.
 	Using, Unlocking []machine.NodeID
 	// TTL is how many ticks a session lives.
 	TTL uint64
-	// Length is how many units a tick has on the clock of whoever measures it.
+	// Length is the length of a tick, in units of the clock that measures it.
 	Length int
 	// Apart is how many units two clocks may differ, and Until their last reading.
 	Apart, Until int
-	// Span is how many units a client believes in its session after a command, 0
-	// for as many as are safe.
+	// Span is how many units a client trusts its session after a command. 0
+	// means the longest safe time.
 	Span int
 	// Crashes is how often the clients other than that of the service may crash.
 	// Then they must not be among Unlocking.
 	Crashes int
 }
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	if c.Span == 0 {
 		c.Span = int(c.TTL) * (c.Length - 2*c.Apart)
@@ -64,7 +63,7 @@ func (c *Config) crashesAndUnlocks() bool {
 	return c.Crashes > 0 && slices.ContainsFunc(c.Unlocking, func(id machine.NodeID) bool { return id != ServiceNode })
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{fmt.Sprintf("%s with %v lock requests", bounds.Count(len(c.Gets), "client"), c.Gets)}
 	t.Nodes("writes by", c.Using)

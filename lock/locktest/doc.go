@@ -1,17 +1,13 @@
-// Package locktest explores clients of a lock service whose clocks differ, and who
-// may be cut off, pause or crash, and holds them to their specification.
+// Package locktest has the models, properties and injected bugs of the lock
+// service, for protocol authors; applications use
+// [github.com/tenet-go/tenet/lock/client].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: [Models], the
-//     configurations that have a TLA+ model of the same name
-//   - protocol.go, client.go, service.go, message.go: the nodes. A client believes
-//     by a lock.Lease, the service is a lock.Table and a lock.Guard: the code that
-//     users run, without its goroutines
-//   - ghost.go, properties.go: the users, what must hold, and what must be seen
-//   - abstraction.go: from worlds to states of spec/lock/Lock.tla
-//   - simulation.go: clients that contend for exclusive locks, shared locks and
-//     semaphores, and whose calls overlap at the guards
-//   - rules.go: the steps of both systems as applications of the proved rules
-//   - evidence.go, planted.go: all of it for tools, and bugs that the properties
-//     find
-//   - processes.go: real processes that compete for a lock under faults
+// The clocks of clients drift, and clients may pause, crash or be partitioned.
+// The nodes run the real lock.Lease, lock.Table and lock.Guard, without
+// goroutines.
+//
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/lock.
 package locktest

@@ -12,7 +12,7 @@ import (
 )
 
 type (
-	// Ask is a command of a client on its way to the table. At is what the
+	// Ask is a command of a client in flight to the table. At is what the
 	// client's clock read when it was sent.
 	Ask struct {
 		At      time.Duration

@@ -10,8 +10,8 @@ import (
 
 // The names of the properties that always hold.
 const (
-	// OnlyTheHolderBelieves says that who believes that it holds the lock does so:
-	// at most one does, whatever the clocks do within their bounds.
+	// OnlyTheHolderBelieves requires that a client that considers itself the
+	// holder of the lock is the holder, for any clocks within the bounds.
 	OnlyTheHolderBelieves = "only the holder believes that it holds the lock"
 	// NoLateWrite says that nobody writes to the file who had the lock before the
 	// one who wrote last.
@@ -37,7 +37,7 @@ func (c *Config) onlyTheHolderBelieves(w *explore.World) error {
 		}
 		client, holders := &nodeOf(n).Client, holders(w)
 		if len(holders) != 1 || holders[0].Session != client.session || holders[0].Grant.Token != client.token {
-			return fmt.Errorf("client %d believes that it holds the lock, with token %d, but these do: %+v", n.ID, client.token, holders)
+			return fmt.Errorf("client %d considers itself the holder, with token %d, but the holders are: %+v", n.ID, client.token, holders)
 		}
 	}
 	return nil

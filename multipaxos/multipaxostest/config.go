@@ -62,7 +62,7 @@ type Config struct {
 	Disks     map[machine.NodeID][]machine.Record
 	Committed []logtest.Entry
 
-	// MaxInflight limits the entries on their way to a follower, MaxEntries those
+	// MaxInflight limits the entries in flight to a follower, MaxEntries those
 	// of one message. 0 means the default of multipaxos.Config.
 	MaxInflight, MaxEntries int
 	// TrailingEntries is how many votes before a snapshot the log keeps.
@@ -77,7 +77,7 @@ type Config struct {
 	Crashing []machine.NodeID
 	// Cut are the pairs of nodes that receive no messages from each other.
 	Cut [][2]machine.NodeID
-	// Reaches are the situations that must be seen.
+	// Reaches are the required reachability goals.
 	Reaches []Situation
 	// Liveness adds the properties of the kind Eventually. They hold only if
 	// rounds do not run out.
@@ -89,8 +89,7 @@ type Config struct {
 // entryBytes is how many bytes a command of these clients counts for in limits.
 const entryBytes = 17
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name, c.Attempts = cmp.Or(c.Name, "multipaxos"), cmp.Or(c.Attempts, 1)
 	protocol, err := c.protocol()
@@ -272,7 +271,7 @@ func (c *Config) mayAskForRound(n *explore.Node) bool {
 	return node.Role() != multipaxos.Leader || node.Round() < c.MaxReadRounds
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node")}
 	t.Addf(c.Phase1 != 0 || c.Phase2 != 0, "quorums of %d and %d", c.Phase1, c.Phase2)

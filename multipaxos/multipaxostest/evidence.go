@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about Multi-Paxos.
+// Evidence describes the models and checks of Multi-Paxos.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "multipaxos",

@@ -21,7 +21,7 @@ func newGhost(c *Config) *Ghost {
 // Offers returns the requests that clients and applications may make.
 func (g *Ghost) Offers() []explore.Offer { return g.offerChange(g.Asked.Offers(g.Order.Applied)) }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	order, changed := g.Order.After(step)
 	members, rest, moved := g.members.after(step)

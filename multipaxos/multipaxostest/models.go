@@ -76,9 +76,9 @@ func votedFor(b paxos.Ballot, chosen uint64, entries ...multipaxos.Entry) []mach
 
 type disks = map[machine.NodeID][]machine.Record
 
-// Models are the configurations in which the code is compared with its
-// specification. Where two nodes are enough in one of the phases, they make the
-// situations that need three with majorities.
+// Models are the configurations in which the code is checked against its spec.
+// Two nodes with flexible quorums reach states that need three nodes with
+// majorities.
 var Models = []Model{
 	modelOf("MCCommand", Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, Campaigning: ids(1), Commands: 1}),
 	modelOf("MCElection", Config{Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 1, LeaderTimeouts: true}),

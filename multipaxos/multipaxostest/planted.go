@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
-// The configurations in which planted bugs are found.
+// The configurations in which injected bugs are found.
 var (
 	command = Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Commands: 1, MaxEntries: 2, MaxInflight: 2}
 	reading = Config{

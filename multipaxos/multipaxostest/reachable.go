@@ -11,10 +11,10 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
-// Situation is a situation that a configuration is made to reach.
+// Situation is the name of a reachability goal.
 type Situation string
 
-// The situations.
+// The reachability goals.
 const (
 	GapSeen           Situation = "a node has a vote after a slot without one"
 	NoOpSeen          Situation = "a no-op is applied"

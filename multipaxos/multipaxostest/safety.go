@@ -17,13 +17,14 @@ const (
 	// OneEntryABallot says that in each ballot at most one entry is proposed for a
 	// slot.
 	OneEntryABallot = "one entry a ballot"
-	// CommittedIsFound says that whoever begins a ballot from now on finds what is
-	// committed.
+	// CommittedIsFound requires that any later ballot finds the committed
+	// entries.
 	CommittedIsFound = "committed is found"
 	// PromiseIsDurable says that the storage of a node has the promise that others
 	// rely on.
 	PromiseIsDurable = "promise is durable"
-	// RostersAgree says that all nodes agree on where each roster ends.
+	// RostersAgree requires that all nodes agree on where each configuration
+	// ends.
 	RostersAgree = "rosters agree"
 	// LogHasMoved says that a quorum of the new voters has the log before they choose a
 	// slot, and that nobody takes the change for ended before that.

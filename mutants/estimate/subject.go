@@ -1,6 +1,6 @@
-// Package estimate plants mistakes into the estimators of package
-// detector/estimate. [Subject] says what is planted and who looks for it; tenet
-// mutants estimate runs it.
+// Package estimate defines the mutants of package detector/estimate and the
+// checks that must catch them, for Tenet's own tests. tenet mutants estimate
+// runs them.
 package estimate
 
 import "github.com/tenet-go/tenet/mutants/matrix"

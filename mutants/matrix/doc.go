@@ -1,18 +1,9 @@
-// Package matrix plants mutants one at a time and shows which rungs of evidence
-// catch them, each rung run alone.
+// Package matrix runs each check on each mutant and reports which checks catch
+// it, for Tenet's own tests.
 //
-// A [Mutant] is a set of changed files. The source does not change: Go files
-// are given to the go command by -overlay, others are changed in a copy. A
-// [Rung] is a way to look for mistakes, such as a set of tests. [Run] plants
-// every mutant, runs every rung, and returns the [Report].
-//
-//   - mutant.go: mutants, and how small named patches make them
-//   - rung.go, gotest.go: rungs, and those that are tests
-//   - build.go, reach.go: test binaries with mutants in them, and which places
-//     tests reach, so that no test is run in vain
-//   - combine.go: the patches of a package in one binary
-//   - run.go: all mutants against all rungs, in parallel
-//   - survivors.go: the file that says why a mutant that no rung catches is not
-//     a bug
-//   - report.go, print.go: the results, and whether they are as required
+// A [Mutant] is a set of changed files. The source is not modified: Go files
+// reach the go command through -overlay, and other files are changed in a copy.
+// A [Rung] is one check, such as a set of tests. [Run] runs the checks and
+// returns a [Report]. A mutant that survives all checks needs a justification;
+// see [Survivor].
 package matrix

@@ -99,7 +99,7 @@ func judge(output []byte, err error, overdue bool) (Outcome, string, error) {
 	var exit *exec.ExitError
 	switch {
 	case err != nil && (overdue || bytes.Contains(output, []byte("panic: test timed out"))):
-		return TimedOut, "no end in the time given", nil
+		return TimedOut, "timed out", nil
 	case errors.As(err, &exit):
 		return Caught, reason(output), nil
 	case err != nil:

@@ -28,8 +28,8 @@ func (r *Report) Print(w io.Writer) error {
 	}
 	totals := r.Totals()
 	line("caught", texts(totals, func(t Total) string { return fmt.Sprintf("%d of %d", t.Caught, t.Run) })...)
-	line("by no other rung", texts(totals, func(t Total) string { return fmt.Sprint(t.Alone) })...)
-	line("seconds on the source as it is", seconds(r.Baseline)...)
+	line("by no other check", texts(totals, func(t Total) string { return fmt.Sprint(t.Alone) })...)
+	line("seconds on the unmodified source", seconds(r.Baseline)...)
 	if err := table.Flush(); err != nil {
 		return err
 	}
@@ -69,17 +69,17 @@ func (r *Report) summary() string {
 			caught++
 		case row.Argument != "":
 			argued++
-			fmt.Fprintf(&b, "\nno bug: %s\n    > %s\n    %s\n", row.Name, row.Mistake, row.Argument)
+			fmt.Fprintf(&b, "\njustified: %s\n    > %s\n    %s\n", row.Name, row.Mistake, row.Argument)
 		}
 	}
-	fmt.Fprintf(&b, "\n%d mutants: %d caught, %d argued to be no bug, %d others\n", len(r.Rows), caught, argued, len(r.Rows)-caught-argued)
+	fmt.Fprintf(&b, "\n%d mutants: %d caught, %d justified, %d unjustified\n", len(r.Rows), caught, argued, len(r.Rows)-caught-argued)
 	for i, result := range r.Baseline {
 		if result.Outcome == NotRun {
-			fmt.Fprintf(&b, "the rung %s was not run: %s\n", r.Rungs[i], result.Why)
+			fmt.Fprintf(&b, "the check %s was not run: %s\n", r.Rungs[i], result.Why)
 		}
 	}
 	if r.Dropped > 0 {
-		fmt.Fprintf(&b, "%d further changes do not compile, or are the same as another\n", r.Dropped)
+		fmt.Fprintf(&b, "%d other changes do not compile or are duplicates\n", r.Dropped)
 	}
 	for _, p := range r.Problems {
 		fmt.Fprintf(&b, "problem: %s\n", p)

@@ -89,7 +89,7 @@ func (r *Report) Judge(all []Mutant, survivors []Survivor, everyRung bool) {
 		case !ok:
 			r.problemf("line %d: there is no mutant %q", s.Line, s.Name)
 		case mistake != s.Mistake:
-			r.problemf("line %d: the mutant %q is %q, the argument is about %q", s.Line, s.Name, mistake, s.Mistake)
+			r.problemf("line %d: the mutant %q is %q, but the justification is for %q", s.Line, s.Name, mistake, s.Mistake)
 		}
 	}
 	for _, broken := range r.Broken {
@@ -98,12 +98,12 @@ func (r *Report) Judge(all []Mutant, survivors []Survivor, everyRung bool) {
 	for _, row := range r.Rows {
 		switch {
 		case row.Caught() && argued[row.Name] != "":
-			r.problemf("%s: is caught, and argued to be no bug", row.Name)
+			r.problemf("%s: is caught, but has a justification as a survivor", row.Name)
 		case row.Caught():
 		case argued[row.Name] != "":
 			row.Argument = argued[row.Name]
 		case everyRung && r.ranAll(row):
-			r.problemf("%s: nobody catches it, and it is not argued: %s", row.Name, row.Mistake)
+			r.problemf("%s: no check catches it, and it has no justification: %s", row.Name, row.Mistake)
 		}
 	}
 	if !r.Complete {
@@ -111,7 +111,7 @@ func (r *Report) Judge(all []Mutant, survivors []Survivor, everyRung bool) {
 	}
 	for i, t := range r.Totals() {
 		if t.Run > 0 && t.Caught == 0 {
-			r.problemf("the rung %s catches nothing", r.Rungs[i])
+			r.problemf("the check %s catches nothing", r.Rungs[i])
 		}
 	}
 }

@@ -34,11 +34,11 @@ func TestJudge(t *testing.T) {
 		problems  []string
 	}{
 		{"all right", nil, argued, false, nil},
-		{"survivor not argued", nil, nil, false, []string{"m3: nobody catches it, and it is not argued: wrong m3"}},
+		{"survivor not argued", nil, nil, false, []string{"m3: no check catches it, and it has no justification: wrong m3"}},
 		{"survivor where a rung was left out", nil, nil, true, nil},
 		{"survivor where a rung lacks something", func(r *Report) { r.Rows[2].Results[1].Outcome = NotRun }, nil, false, nil},
 		{"does not compile", func(r *Report) { r.Broken = []string{"m4: why"} }, argued, false, []string{"m4: why"}},
-		{"caught and argued", func(r *Report) { r.Rows[2].Results[0].Outcome = Caught }, argued, false, []string{"m3: is caught, and argued to be no bug"}},
+		{"caught and argued", func(r *Report) { r.Rows[2].Results[0].Outcome = Caught }, argued, false, []string{"m3: is caught, but has a justification as a survivor"}},
 		{"argument about nothing", nil, append(argued, Survivor{Name: "m4", Mistake: "x", Argument: "y", Line: 7}), false, []string{`line 7: there is no mutant "m4"`}},
 		{"argument about what has changed", nil, []Survivor{{Name: "m3", Mistake: "wrong before", Argument: "y", Line: 7}}, false,
 			[]string{`line 7: the mutant "m3" is "wrong m3", the argument is about "wrong before"`}},
@@ -69,8 +69,8 @@ m1                              caught
 m2                              -       time
 m3                              -       -
 caught                          1 of 3  1 of 2
-by no other rung                1       1
-seconds on the source as it is  1.0     0.5
+by no other check                1       1
+seconds on the unmodified source  1.0     0.5
 
 no bug: m3
     > wrong m3

@@ -116,12 +116,12 @@ func (r *runner) baseline(ctx context.Context, report *Report, limit time.Durati
 		return err
 	}
 	if row.broken != "" {
-		return fmt.Errorf("the source as it is %s", row.broken)
+		return fmt.Errorf("the unmodified source %s", row.broken)
 	}
 	report.Baseline = row.Results
 	for i, result := range row.Results {
 		if result.Outcome.Catches() {
-			return fmt.Errorf("the rung %q fails on the source as it is: %s", r.rungs[i].Name, result.Why)
+			return fmt.Errorf("the check %q fails on the unmodified source: %s", r.rungs[i].Name, result.Why)
 		}
 		r.limits[i] = max(limit, time.Duration(patience*result.Seconds*float64(time.Second)))
 	}
@@ -188,7 +188,7 @@ func (r *runner) try(ctx context.Context, m *Mutant) (*Row, error) {
 			row.broken = brief(err)
 			return row, nil
 		case err != nil:
-			return nil, fmt.Errorf("mutant %q, rung %s: %w", row.Name, r.rungs[i].Name, err)
+			return nil, fmt.Errorf("mutant %q, check %s: %w", row.Name, r.rungs[i].Name, err)
 		}
 		row.Results[i] = result
 	}

@@ -125,7 +125,7 @@ func TestTheSourceMustPass(t *testing.T) {
 	root := module(t)
 	require.NoError(t, os.WriteFile(filepath.Join(root, "calc", "other.go"), []byte("package calc\n\nfunc One() int { return 2 }\n"), 0o600))
 	_, err := Run(t.Context(), root, []Rung{rung("one", "TestOne")}, nil, Options{})
-	require.ErrorContains(t, err, `the rung "one" fails on the source as it is: panic: one`)
+	require.ErrorContains(t, err, `the check "one" fails on the unmodified source: panic: one`)
 
 	_, err = Run(t.Context(), root, []Rung{rung("none", "TestNone")}, nil, Options{})
 	require.ErrorContains(t, err, "there are no such tests")

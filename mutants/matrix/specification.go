@@ -48,7 +48,7 @@ func (s *Specification) Prepare(ctx context.Context, root string) error {
 	}
 	violation, err := s.Checked(ctx, folder)
 	if err == nil && violation != "" {
-		err = fmt.Errorf("the specification as it is does not hold: %s", violation)
+		err = fmt.Errorf("the unmodified specification does not hold: %s", violation)
 	}
 	if err == nil {
 		s.folder = folder
@@ -79,7 +79,7 @@ func checked(ctx context.Context, folder string, models []string) (string, error
 		case ctx.Err() != nil:
 			return "", ctx.Err()
 		case r.Verdict == check.Undecided:
-			return name + ": there is no end of states: " + r.Limit, nil
+			return name + ": the search does not finish: " + r.Limit, nil
 		case r.Err != nil:
 			// An operator was applied where it has no value: this is found in a
 			// state, like a violation.

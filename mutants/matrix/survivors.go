@@ -44,7 +44,7 @@ func ReadSurvivors(content []byte) ([]Survivor, error) {
 			}
 			all = append(all, Survivor{Name: text, Line: number})
 		case len(all) == 0:
-			return nil, fmt.Errorf("line %d: expected the name of a mutant before its argument", number)
+			return nil, fmt.Errorf("line %d: expected the name of a mutant before its justification", number)
 		case quoted:
 			all[len(all)-1].Mistake = strings.TrimSpace(all[len(all)-1].Mistake + " " + quote)
 		default:
@@ -63,11 +63,11 @@ func complete(all []Survivor) error {
 	for _, s := range all {
 		switch {
 		case s.Argument == "":
-			return fmt.Errorf("line %d: expected an argument for %q", s.Line, s.Name)
+			return fmt.Errorf("line %d: expected a justification for %q", s.Line, s.Name)
 		case s.Mistake == "":
 			return fmt.Errorf("line %d: expected the mistake of %q, after >", s.Line, s.Name)
 		case seen[s.Name]:
-			return fmt.Errorf("line %d: a second argument for %q", s.Line, s.Name)
+			return fmt.Errorf("line %d: a second justification for %q", s.Line, s.Name)
 		}
 		seen[s.Name] = true
 	}

@@ -32,10 +32,10 @@ T01 locks kept
 func TestReadSurvivorsSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
 		"  no name":                               "line 1: expected the name",
-		"a\n  > x -> y\n":                         `line 1: expected an argument for "a"`,
+		"a\n  > x -> y\n":                         `line 1: expected a justification for "a"`,
 		"a\n  because\n":                          `line 1: expected the mistake of "a"`,
-		"a\n  > x\n  because\na\n  > x\n  so\n":   `line 4: a second argument for "a"`,
-		"a\n  > x\n  because\nb\n  > x\n# end \n": `line 4: expected an argument for "b"`,
+		"a\n  > x\n  because\na\n  > x\n  so\n":   `line 4: a second justification for "a"`,
+		"a\n  > x\n  because\nb\n  > x\n# end \n": `line 4: expected a justification for "b"`,
 	} {
 		_, err := ReadSurvivors([]byte(text))
 		require.ErrorContains(t, err, want, text)

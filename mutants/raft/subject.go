@@ -1,4 +1,4 @@
-// Package raft plants mistakes into Raft.
+// Package raft defines the mutants of Raft, for Tenet's own tests.
 //
 // Deprecated: use [github.com/tenet-go/tenet/mutants].
 package raft

@@ -1,4 +1,5 @@
-// Package rsm plants mistakes into the sessions of package rsm. [Subject] says what is planted and who looks for it; tenet mutants rsm runs it.
+// Package rsm defines the mutants of package rsm and the checks that must catch
+// them, for Tenet's own tests. tenet mutants rsm runs them.
 package rsm
 
 import (

@@ -1,16 +1,14 @@
-// Package syntax enumerates mutants of a Go package: for every place of its
-// syntax tree, the small mistakes that could have been made there.
+// Package syntax generates mutants of a Go package from its syntax tree, for
+// Tenet's own tests.
 //
-// [Load] reads and checks a package, [Package.Mutants] lists its mutants. Each
-// changes one place of one file, and all other bytes stay the same. A change
-// that would not compile is not a mutant. Such changes are only counted.
-// Mutants have names that do not depend on line numbers:
-// participant.go:Participant.prepare:guard-dropped:2 is the second place in
-// that function where a guard could be missing.
+// [Load] type-checks a package, and [Package.Mutants] lists its mutants, whose
+// kinds are in [Kinds]. Each mutant changes one place in one file. Changes that
+// do not compile are only counted. Names do not depend on line numbers:
+// participant.go:Participant.prepare:guard-dropped:2 removes the second guard
+// of that function.
 //
-// The kinds of mistakes are listed in [Kinds].
-//
-// These places are left out, since a mistake there cannot make the protocol wrong:
+// These places are not mutated, because a mistake there cannot break a
+// protocol:
 //
 //   - the functions String, GoString, Error, Format and Describe, which print
 //     for people

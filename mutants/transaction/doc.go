@@ -1,13 +1,4 @@
-// Package transaction has the bugs that are planted into the checkers of
-// transactions, and the checks that must catch them.
-//
-//   - reads.go: single reads, orders of versions, levels
-//   - graphs.go: packages dependency and saturate
-//   - searches.go: packages solve and causal
-//   - proofs.go: the certificates, and the verdict
-//   - subject.go: the rungs
-//
-// To run all bugs, which takes about 20 minutes:
-//
-//	tenet mutants transactions
+// Package transaction defines the mutants of the transaction checkers and the
+// checks that must catch them, for Tenet's own tests. tenet mutants
+// transactions runs them in about 20 minutes.
 package transaction

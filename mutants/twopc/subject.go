@@ -1,4 +1,4 @@
-// Package twopc plants mistakes into two phase commit.
+// Package twopc defines the mutants of two-phase commit, for Tenet's own tests.
 //
 // Deprecated: use [github.com/tenet-go/tenet/mutants].
 package twopc

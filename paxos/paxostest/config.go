@@ -38,8 +38,7 @@ type Config struct {
 	Crashing []machine.NodeID
 }
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name = cmp.Or(c.Name, "paxos")
 	protocol, err := c.protocol()
@@ -123,7 +122,7 @@ func newMember(storage machine.Durable) machine.Durable {
 	return storage
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Acceptors, "acceptor")}
 	t.Addf(c.Phase1 != 0 || c.Phase2 != 0, "quorums of %d and %d", c.Phase1, c.Phase2)

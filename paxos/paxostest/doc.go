@@ -1,14 +1,11 @@
-// Package paxostest connects Paxos to the explorer and to its specification.
+// Package paxostest has the models, properties and injected bugs of
+// single-decree Paxos and its register, for protocol authors; applications use
+// [github.com/tenet-go/tenet/paxos/group].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: [Models],
-//     the configurations that have a TLA+ model of the same name
-//   - ghost.go: [Ghost], the clients, and what nodes have said
-//   - safety.go, reachable.go, liveness.go: the properties
-//   - abstraction.go: the refinement map, from worlds to states of
-//     spec/paxos/Synod.tla
-//   - register.go, registerspec.go: the same for registers (package paxos/register)
-//   - evidence.go: [Evidence], all of it for tools; planted.go: bugs that the
-//     properties find
+// [Register] builds the system of a register.
 //
-// Users of package paxos can use the system for their own tests.
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/paxos.
 package paxostest

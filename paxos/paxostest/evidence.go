@@ -18,7 +18,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about Paxos.
+// Evidence describes the models and checks of Paxos.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "paxos",

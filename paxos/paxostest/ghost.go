@@ -31,8 +31,8 @@ type Ghost struct {
 type Client struct {
 	// Asked says that it has asked.
 	Asked bool
-	// Waiting says that it need not ask again: it waits for an answer, or was
-	// answered. A crash of its proposer ends the wait.
+	// Waiting means that the client need not retry: it is waiting for a
+	// response, or has one. A crash of its proposer ends the wait.
 	Waiting bool
 	// Told is what it was told, "" before that.
 	Told string
@@ -74,7 +74,7 @@ func (g *Ghost) Offers() []explore.Offer {
 	return offers
 }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	if step.Event.Kind != explore.Ask && step.Event.Kind != explore.Crash && len(step.Replies) == 0 && len(step.Sends) == 0 {
 		return g

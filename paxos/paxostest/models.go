@@ -18,9 +18,9 @@ type Model struct {
 	CodeOnly bool
 }
 
-// Models are the configurations in which the code is compared with its
-// specification. Where one acceptor is enough in one of the phases, two of them
-// make the situations that need three with majorities, in few states.
+// Models are the configurations in which the code is checked against its spec.
+// Two acceptors with flexible quorums reach, in few states, the cases that need
+// three with majorities.
 var Models = []Model{
 	model("MCOneBallot", Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1}),
 	model("MCOnePromise", Config{Acceptors: 2, Phase1: 1, Phase2: 2, Proposers: 2, Clients: 2, Rounds: 1}),

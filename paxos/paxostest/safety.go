@@ -73,7 +73,7 @@ func agreement(w *World) error {
 	var known string
 	for value, who := range w.decisions {
 		if first.id != 0 && value != known {
-			return fmt.Errorf("%v was told %q and %v was told %q", first, known, who, value)
+			return fmt.Errorf("%v has learned %q and %v has learned %q", first, known, who, value)
 		}
 		first, known = who, value
 	}
@@ -87,7 +87,7 @@ func validity(w *World) error {
 			proposed = proposed || c.Asked && value == Value(k)
 		}
 		if !proposed {
-			return fmt.Errorf("%v was told %q, which nobody has proposed", who, value)
+			return fmt.Errorf("%v has learned %q, which nobody has proposed", who, value)
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ func decisionIsKept(w *World, acceptors quorum.System) error {
 			return set
 		}
 		if set := lower(paxos.Ballot{}); acceptors.Phase1(set) {
-			return fmt.Errorf("%v was told %q, but the acceptors %v are a quorum and have not voted", who, value, acceptors.Nodes(set))
+			return fmt.Errorf("%v has learned %q, but the acceptors %v are a quorum and have not voted", who, value, acceptors.Nodes(set))
 		}
 		for id, n := range w.acceptors() {
 			vote := storageOf(n).Vote()
@@ -115,7 +115,7 @@ func decisionIsKept(w *World, acceptors quorum.System) error {
 				continue
 			}
 			if set := lower(vote.Ballot); acceptors.Phase1(set) {
-				return fmt.Errorf("%v was told %q, but of the quorum %v, acceptor %d has the highest vote: %v", who, value, acceptors.Nodes(set), id, vote)
+				return fmt.Errorf("%v has learned %q, but of the quorum %v, acceptor %d has the highest vote: %v", who, value, acceptors.Nodes(set), id, vote)
 			}
 		}
 		return nil // all decisions are equal, or agreement is violated
@@ -127,7 +127,7 @@ func promiseIsDurable(w *World) error {
 	for id, n := range w.acceptors() {
 		said, rejoined := w.ghost().Said[id-1], w.ghost().Rejoined[id-1]
 		if s := storageOf(n); !rejoined && said.Compare(s.Promised()) > 0 {
-			return fmt.Errorf("acceptor %d has said to take part in ballot %v, but its storage has only %v", id, said, s.Promised())
+			return fmt.Errorf("acceptor %d has promised ballot %v, but its storage has only %v", id, said, s.Promised())
 		}
 	}
 	return nil
@@ -142,7 +142,7 @@ func oneValueABallot(w *World) error {
 
 func answersFit(w *World) error {
 	if w.ghost().WrongAnswer {
-		return errors.New("a client was answered that did not wait")
+		return errors.New("a client received a response without a pending request")
 	}
 	return nil
 }

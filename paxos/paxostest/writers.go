@@ -129,7 +129,7 @@ func (g *writers) asked(c *writer, op machine.Op) {
 
 func (g *writers) answered(k int, r machine.Result) {
 	if k < 0 || k >= len(g.all) || !g.all[k].waiting {
-		g.wrong = fmt.Sprintf("client %d did not ask, and was answered %v", k+1, r)
+		g.wrong = fmt.Sprintf("client %d received %v without a pending request", k+1, r)
 		return
 	}
 	c := &g.all[k]
@@ -161,11 +161,11 @@ func (g *writers) answered(k int, r machine.Result) {
 func (g *writers) saw(k int, value, least string) {
 	switch {
 	case !strings.HasPrefix(value, least):
-		g.wrong = fmt.Sprintf("client %d saw %q, but %q was seen before it asked", k+1, value, least)
+		g.wrong = fmt.Sprintf("client %d saw %q, but %q was seen before its request", k+1, value, least)
 	case !strings.HasPrefix(g.longest, value) && !strings.HasPrefix(value, g.longest):
 		g.wrong = fmt.Sprintf("client %d saw %q, and another client %q", k+1, value, g.longest)
 	case strings.ContainsAny(value, g.lost):
-		g.wrong = fmt.Sprintf("client %d saw %q, but of %q it was said that they have no effect", k+1, value, g.lost)
+		g.wrong = fmt.Sprintf("client %d saw %q, but the changes %q were reported as failed", k+1, value, g.lost)
 	case len(value) > len(g.longest):
 		g.longest = value
 	}

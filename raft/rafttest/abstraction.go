@@ -9,11 +9,11 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Abstraction returns the refinement map from worlds on an unreliable network
-// to states of spec/raft/Raft.tla. It leaves out what follows from the rest of
-// the state: timers, the effects other than messages that wait for the disk,
-// the index up to which a leader's log is durable, and what applications have
-// applied.
+// Abstraction returns the refinement map from global states on an unreliable
+// network to states of spec/raft/Raft.tla. It leaves out what follows from the
+// rest of the state: timers, the effects other than messages that wait for the
+// disk, the index up to which a leader's log is durable, and what applications
+// have applied.
 func Abstraction(c *Config) *explore.Abstraction {
 	return specmap.New("Raft", "node disk unsynced messages clock", "elections committed client reads crashes",
 		func(n *explore.Node, inbox explore.Inbox) value.Value {

@@ -76,8 +76,8 @@ type Config struct {
 	Disks     map[machine.NodeID][]machine.Record
 	Committed []raft.Entry
 
-	// MaxInflight limits the entries on their way to a follower, MaxEntries
-	// those of one message. 0 means the default of raft.Config.
+	// MaxInflight limits the entries in flight to a follower, MaxEntries those
+	// of one message. 0 means the default of raft.Config.
 	MaxInflight, MaxEntries int
 	// TrailingEntries is how many entries before a snapshot the log keeps.
 	TrailingEntries uint64
@@ -100,7 +100,7 @@ type Config struct {
 	Prompt bool
 	// Losing are the nodes that lose their storage when they crash.
 	Losing []machine.NodeID
-	// Reaches are the situations that must be seen.
+	// Reaches are the required reachability goals.
 	Reaches []Situation
 	// Liveness adds the properties of the kind Eventually. They hold only if no
 	// node can disturb an election, and terms do not run out.
@@ -112,8 +112,7 @@ type Config struct {
 // SnapshotBytes is the size of snapshots. Chunks have one byte.
 const SnapshotBytes = logtest.SnapshotBytes
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name, c.Attempts = cmp.Or(c.Name, "raft"), cmp.Or(c.Attempts, 1)
 	if err := c.check(); err != nil {
@@ -277,7 +276,7 @@ func (c *Config) mayAskForRound(n *explore.Node) bool {
 	return node.Role() != raft.Leader || node.Round() < c.MaxRounds
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("terms to %d", c.MaxTerm)}
 	t.Nodes("campaigning", c.Campaigning)

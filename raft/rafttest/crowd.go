@@ -53,7 +53,7 @@ func (g Crowd) Offers() []explore.Offer {
 	return g.Crowd.Offers()
 }
 
-// Observe returns the crowd after a step.
+// Observe returns the client model after a step.
 func (g *Crowd) Observe(step *explore.Step) explore.Ghost {
 	next := *g
 	if g.Crowd != nil {
@@ -82,7 +82,7 @@ const (
 	Linearizability  = logtest.Linearizability
 )
 
-// The situations of sessions that simulations must reach.
+// The reachability goals of sessions that simulations must reach.
 const (
 	RepeatedSeen   Situation = logtest.RepeatedSeen
 	RememberedSeen Situation = logtest.RememberedSeen

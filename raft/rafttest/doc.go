@@ -1,19 +1,11 @@
-// Package rafttest connects Raft to the explorer and to its specification.
+// Package rafttest has the models, properties and injected bugs of Raft, for
+// protocol authors; applications use [github.com/tenet-go/tenet/replicated].
 //
-//   - config.go: [Config] and [System], what is explored; disks.go: clusters
-//     that begin with records on their disks; models.go: [Models], the
-//     configurations that have a TLA+ model of the same name; large.go:
-//     [Large], larger configurations without such a model
-//   - history.go, committed.go: [History], the elections, the committed log,
-//     and the checks of single steps
-//   - ghost.go, observe.go: [Ghost], clients that propose a few commands, read,
-//     and take snapshots
-//   - safety.go, logs.go, reachable.go, liveness.go: the properties
-//   - abstraction.go, values.go: [Abstraction], from worlds to states of
-//     spec/raft/Raft.tla
-//   - workload.go: [Workload], a cluster for simulations; crowd.go: [Crowd], its
-//     clients, who are those of package logtest
+// [Workload] describes a cluster for simulations. [Large] lists larger
+// configurations that have no TLA+ model.
 //
-// Users of package raft can use the systems for their own tests: clusters with
-// all kinds of faults, checked by the properties.
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/raft.
 package rafttest

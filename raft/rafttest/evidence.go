@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about Raft.
+// Evidence describes the models and checks of Raft.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "raft",

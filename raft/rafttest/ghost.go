@@ -66,7 +66,7 @@ func (g *Ghost) history() *History { return &g.History }
 // Offers returns the requests that clients and applications may make.
 func (g *Ghost) Offers() []explore.Offer { return append(g.asked().Offers(g.Applied), g.changes...) }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	history, changed := g.after(step)
 	asked, wrong, answered := g.After(withoutChanges(step), g.Committed.Len())

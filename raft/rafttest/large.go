@@ -5,13 +5,13 @@ import (
 	"github.com/tenet-go/tenet/raft"
 )
 
-// Searched is a configuration whose worlds were all searched, with properties
+// Searched is a configuration whose states were all searched, with properties
 // alone, and the result of that search. If the numbers change, the protocol has
 // changed.
 type Searched struct {
 	// Config has the name.
 	Config Config
-	// Worlds is the number of distinct worlds, Transitions the number of
+	// Worlds is the number of distinct states, Transitions the number of
 	// transitions between them that were not refused, and Depth the number of
 	// levels.
 	Worlds, Transitions uint64

@@ -14,7 +14,8 @@ type Model struct {
 	// Name is the module of the model in spec/raft, without its extension.
 	Name   string
 	Config Config
-	// Cfg is the configuration file of the model, within the module's folder.
+	// Cfg is the configuration file of the model, within the module's
+	// directory.
 	Cfg string
 	// Deep means that it takes more than about a second.
 	Deep bool

@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/raft"
 )
 
-// The configurations in which planted bugs are found.
+// The configurations in which injected bugs are found.
 var (
 	election = Config{Nodes: 3, MaxTerm: 1, Campaigning: ids(1, 2)}
 	command  = Config{Nodes: 2, MaxTerm: 1, Campaigning: ids(1), Commands: 1, MaxEntries: 2, MaxInflight: 2}

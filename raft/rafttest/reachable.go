@@ -28,10 +28,10 @@ func reachability(c *Config) []explore.Property {
 	return all
 }
 
-// Situation is a situation that a configuration is made to reach.
+// Situation is the name of a reachability goal.
 type Situation string
 
-// The situations.
+// The reachability goals.
 const (
 	ToldNotAppliedSeen  Situation = "a client is told that its command is not applied"
 	ToldUnknownSeen     Situation = "a client is told that nobody knows"

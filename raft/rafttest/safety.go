@@ -208,7 +208,7 @@ func voteIsDurable(w *World) error {
 			}
 			s := storageOf(w.Nodes[e.From-1])
 			if s.Term() < term || s.Term() == term && s.VotedFor() != votedFor {
-				return fmt.Errorf("node %d has told node %d of its vote for node %d in term %d, but its storage has term %d and the vote %d",
+				return fmt.Errorf("node %d has sent node %d its vote for node %d in term %d, but its storage has term %d and the vote %d",
 					e.From, e.To, votedFor, term, s.Term(), s.VotedFor())
 			}
 		}
@@ -236,7 +236,7 @@ func roundsAreOwn(w *World) error {
 	for id, n := range w.running() {
 		for f := range n.Followers() {
 			if f.Round > n.Round() {
-				return fmt.Errorf("node %d has an answer of node %d to round %d, and has begun %d rounds", id, f.ID, f.Round, n.Round())
+				return fmt.Errorf("node %d has a response from node %d for round %d, but has started only %d rounds", id, f.ID, f.Round, n.Round())
 			}
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"github.com/tenet-go/tenet/raft"
 )
 
-// Watch is a ghost for tests that make their own requests: it has no clients,
-// and only remembers the history. It is an immutable value.
+// Watch is a client model for tests that make their own requests: it has no
+// clients, and only remembers the history. It is an immutable value.
 type Watch struct{ History }
 
-// NewWatch returns the ghost for the given number of nodes. committed has the
-// entries that are committed at the beginning.
+// NewWatch returns the client model for the given number of nodes. committed
+// has the entries that are committed at the beginning.
 func NewWatch(nodes int, committed ...raft.Entry) *Watch { return &Watch{newHistory(nodes, committed)} }
 
 // Safety returns the properties of nodes and their history, for a Watch. nodes
@@ -23,7 +23,7 @@ func (g *Watch) history() *History { return &g.History }
 // Offers returns no offers.
 func (g *Watch) Offers() []explore.Offer { return nil }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Watch) Observe(step *explore.Step) explore.Ghost {
 	if history, changed := g.after(step); changed {
 		return &Watch{history}

@@ -54,8 +54,7 @@ func DefaultWorkload(nodes int) Workload {
 	}
 }
 
-// System returns the system to simulate, or an error that says what is wrong
-// with the workload.
+// System validates the workload, and returns the system to simulate.
 func (w Workload) System() (*explore.System, error) {
 	clients := logtest.Workload{Nodes: w.Nodes, Clients: w.Clients, Keys: w.Keys, SnapshotEvery: w.SnapshotEvery, Sessions: w.Sessions}
 	if err := clients.Check(); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/raft"
 )
 
-// World is a world of this package's systems, whose nodes are of known types.
-// The nodes are in the order of their numbers, from 1 on.
+// World is a global state of this package's systems, whose nodes are of known
+// types. The nodes are in the order of their numbers, from 1 on.
 type World struct{ *explore.World }
 
 // historian is a ghost that has a history.

@@ -1,10 +1,9 @@
-// Package recoverytest joins the protocols of package recovery to their checkers.
+// Package recoverytest has the models, properties and injected bugs of
+// primary-backup, chain replication and replay on a standby, for protocol
+// authors; applications use [github.com/tenet-go/tenet/recovery].
 //
-//   - system.go, models.go: the clusters whose schedules are all searched
-//   - abstraction.go: the refinement map to spec/recovery
-//   - rules.go: the steps of the code as applications of the proved rules
-//   - properties.go, planted.go: what must hold, and a bug for each property
-//   - simulation.go: clusters with failure detection, under faults
-//   - processes.go: real processes
-//   - evidence.go: all of it, for tenet verify
+// [Config.System] builds a system for an exhaustive search, and [Simulated] one
+// with failure detection for simulations.
+//
+// [Evidence] returns everything that tenet verify checks.
 package recoverytest

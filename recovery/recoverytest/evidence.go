@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about the strategies of recovery.
+// Evidence describes the models and checks of the strategies of recovery.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:     "recovery",

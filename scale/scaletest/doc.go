@@ -1,8 +1,10 @@
-// Package scaletest explores the real [scale.Policy], and holds it to
-// spec/scale/Scale.tla.
+// Package scaletest has the models, properties and injected bugs of the
+// autoscaler, for protocol authors; applications use
+// [github.com/tenet-go/tenet/scale].
 //
-//   - scaler.go: a loop that samples and decides, as a machine;
-//   - platform.go: the service that it scales, and the properties;
-//   - simulation.go: days of drawn loads, with gaps and restarts;
-//   - evidence.go: the models, the refinement map and the planted bugs.
+// The models run the real scale.Policy and check it against
+// spec/scale/Scale.tla. A simulation adds days of random load, with gaps in the
+// metrics and restarts.
+//
+// [Evidence] returns everything that tenet verify checks.
 package scaletest

@@ -39,7 +39,7 @@ var (
 	}
 )
 
-// Evidence returns everything that tools need to know about scaling.
+// Evidence describes the models and checks of scaling.
 func Evidence() *evidence.Protocol {
 	return &evidence.Protocol{
 		Name: "scale", Title: "autoscaling: stabilization, rate limits and bounds",

@@ -8,10 +8,10 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Abstraction returns the refinement map from worlds of one coordinator and an
-// unreliable network to states of spec/twopc/TwoPhaseCommit.tla. It leaves out
-// timers, the work of branches and the effects that wait for the disk: they
-// follow from the rest of the state.
+// Abstraction returns the refinement map from global states of one coordinator
+// and an unreliable network to states of spec/twopc/TwoPhaseCommit.tla. It
+// leaves out timers, the work of branches and the effects that wait for the
+// disk: they follow from the rest of the state.
 func Abstraction() *explore.Abstraction {
 	return &explore.Abstraction{
 		Spec: "TwoPhaseCommit",

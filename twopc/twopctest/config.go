@@ -45,8 +45,7 @@ type Config struct {
 	SafetyOnly bool
 }
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name = cmp.Or(c.Name, "twopc")
 	protocol, err := twopc.New(twopc.Config{Coordinators: c.coordinators(), Participants: c.participants()})
@@ -96,7 +95,7 @@ func (c *Config) nodes() []machine.NodeID {
 	return append(append(coordinators[:1:1], c.participants()...), coordinators[1:]...)
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	var scopes []string
 	for _, scope := range c.Scopes {

@@ -1,15 +1,9 @@
-// Package twopctest connects two-phase commit to the explorer and to its
-// specification.
+// Package twopctest has the models, properties and injected bugs of two-phase
+// commit, for protocol authors; applications use
+// [github.com/tenet-go/tenet/twopc].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: [Models],
-//     the configurations that have a TLA+ model of the same name
-//   - ghost.go, observe.go: [Ghost], the clients and applications, and what
-//     they remember
-//   - safety.go, reachable.go, liveness.go: the properties
-//   - abstraction.go: [Abstraction], from worlds to states of
-//     spec/twopc/TwoPhaseCommit.tla
-//
-// Users of package twopc can use the system for their own tests: clients that
-// run one transaction each, with all kinds of faults, checked by the
-// properties.
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/twopc.
 package twopctest

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Evidence returns everything that tools need to know about two-phase commit.
+// Evidence describes the models and checks of two-phase commit.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name:          "twopc",

@@ -59,7 +59,7 @@ func clientsAreTold(w *World) error {
 	for k, c := range w.ghost().Clients {
 		coordinator := w.coordinator(c.Txn)
 		if c.Asked && c.Told == 0 && (coordinator == nil || coordinator.Epoch() == c.Txn.Epoch) {
-			return fmt.Errorf("client %d has asked to commit %v and was not told", k+1, c.Txn)
+			return fmt.Errorf("client %d requested to commit %v and has no response", k+1, c.Txn)
 		}
 	}
 	return nil

@@ -8,7 +8,8 @@ type Model struct {
 	// Name is the module of the model in spec/twopc, without its extension.
 	Name   string
 	Config Config
-	// Cfg is the configuration file of the model, within the module's folder.
+	// Cfg is the configuration file of the model, within the module's
+	// directory.
 	Cfg string
 	// Deep means that it takes more than a few seconds.
 	Deep bool

@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	if !noticed(step) {
 		return g

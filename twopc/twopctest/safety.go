@@ -185,7 +185,7 @@ func decisionIsKept(w *World, _ int, c *Client) error {
 func commitIsDurable(w *World, _ int, c *Client) error {
 	for p := range w.participants() {
 		if w.ghost().Application(p).Told(c.Txn)&ToldCommit != 0 && !w.durablyCommitted(p, c.Txn) {
-			return fmt.Errorf("the application at %d was told to commit %v, but the storage of its participant does not know", p, c.Txn)
+			return fmt.Errorf("the application at %d was told to commit %v, but the commit is not durable at its participant", p, c.Txn)
 		}
 	}
 	return nil
@@ -222,7 +222,7 @@ func workIsKept(w *World) error {
 
 func answersFit(w *World) error {
 	if w.ghost().WrongAnswer {
-		return errors.New("somebody was answered who had not asked, or about another transaction than their own")
+		return errors.New("a client received a response without a pending request, or for another transaction")
 	}
 	return nil
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // Textbook returns the system of two-phase commit as textbooks describe it,
-// with the given number of resource managers. Its worlds are the states of the
-// TLA+ module TwoPhase, and its transitions are the steps of that module's
-// Next.
+// with the given number of resource managers. Its global states are the states
+// of the TLA+ module TwoPhase, and its transitions are the steps of that
+// module's Next.
 func Textbook(resourceManagers int) (*explore.System, error) {
 	protocol, err := textbook.New(resourceManagers)
 	if err != nil {

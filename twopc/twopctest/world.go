@@ -9,8 +9,8 @@ import (
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// World is a world of this package's systems, whose nodes and ghost are of
-// known types.
+// World is a global state of this package's systems, whose nodes and client
+// model are of known types.
 type World struct{ *explore.World }
 
 func (w *World) ghost() *Ghost { return w.Ghost.(*Ghost) }

@@ -1,6 +1,6 @@
-// Package queueing simulates backends with queues behind load balancers, in
-// virtual time. Arrivals and the work of each request follow from a seed, so all
-// balancers meet the same trace.
+// Package queueing simulates backends with queues behind load balancers, for
+// Tenet's own tests. It runs in virtual time. A seed determines the arrivals
+// and the cost of each request, so all balancers get the same trace.
 package queueing
 
 import (

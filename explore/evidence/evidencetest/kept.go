@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	keep   = flag.String("keep", "", "keep a schedule that shows the bug of this name, with which the code was built")
+	keep   = flag.String("keep", "", "save a schedule that shows the bug of this name; the code must be built with that bug")
 	keepIn = flag.String("keepin", "", "a pattern of the models that -keep searches, instead of those that are not deep")
 )
 
@@ -27,12 +27,11 @@ var (
 // the bug departs from the schedule, and why.
 const departsKey = "departs"
 
-// Kept replays the schedules in a folder on the code without bugs. Each
-// schedule has shown a bug in the code. All properties must hold after each
-// step, and each step must be possible, up to the end or up to the step where
-// the bug makes the difference: the header says which step that is. Such a
-// schedule is made by a test that was built with the bug, whose patch is in the
-// same folder:
+// Kept replays the saved schedules in a directory on the correct code. Each
+// schedule once exposed a bug. All properties must hold after each step, and
+// each step must be enabled, up to the end or to the step that only the bug
+// allows, which the header names. To save a schedule, build the test with the
+// bug, whose patch is in the same directory:
 //
 //	go test -overlay bug.json ./raft/rafttest -run Kept -keep NAME -keepin MCSingle
 func Kept(t *testing.T, p *evidence.Protocol, folder string) {

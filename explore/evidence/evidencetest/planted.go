@@ -1,7 +1,14 @@
-// Package evidencetest has the tests that every protocol of evidence passes.
+// Package evidencetest runs the checks of an evidence.Protocol as Go tests, for
+// protocol authors:
 //
-//   - planted.go: each property can fail, and kept schedules show it;
-//   - kept.go: bugs that the code had, or that were planted in it, do not return.
+//	func TestInjectedBugs(t *testing.T) {
+//		evidencetest.Planted(t, Evidence(), "testdata/planted")
+//	}
+//
+// [Refines] checks the code against the spec, and [Rules] against the proved
+// rules. [Planted] checks that each property can fail, and [Kept] replays the
+// saved schedules of earlier bugs. [Rungs] runs the short checks that tenet
+// mutants uses.
 package evidencetest
 
 import (
@@ -18,17 +25,17 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write kept schedules and traces anew")
+var rewrite = flag.Bool("rewrite", false, "regenerate saved schedules and traces")
 
 // Rewriting reports whether kept files are to be written again: -rewrite.
 func Rewriting() bool { return *rewrite }
 
-// Planted requires that each planted bug violates its property, which holds
-// without the bug, and that each property has a bug. The properties in except
-// need no bug, because no bug of this kind violates them.
+// Planted requires that each injected bug violates its property, that the
+// property holds without the bug, and that each property has a bug. The
+// properties in except need none, because no bug of this kind violates them.
 //
-// The shortest schedule that shows a bug is kept in folder. The command tenet
-// replay shows it. With the flag -rewrite, the test writes the schedules again.
+// The directory folder holds the shortest schedule of each bug, which tenet
+// replay prints. The flag -rewrite regenerates the schedules.
 func Planted(t *testing.T, p *evidence.Protocol, folder string, except ...string) {
 	collectLess(t)
 	violated := map[string]bool{explore.Contract: true}
@@ -51,11 +58,11 @@ func Planted(t *testing.T, p *evidence.Protocol, folder string, except ...string
 		t.Run(b.Name, func(t *testing.T) { plantedBug(t, p, b, folder) })
 	}
 	for name, kind := range watched {
-		require.True(t, violated[name] || kind == explore.Reachable, "no planted bug violates %q: it may be a property that cannot fail", name)
+		require.True(t, violated[name] || kind == explore.Reachable, "no injected bug violates %q, so the property may be vacuous", name)
 	}
 	files, err := filepath.Glob(filepath.Join(folder, "*.schedule"))
 	require.NoError(t, err)
-	require.Len(t, files, kept, "%s has schedules of bugs that are not planted", folder)
+	require.Len(t, files, kept, "%s has schedules that belong to no injected bug", folder)
 }
 
 func plantedBug(t *testing.T, p *evidence.Protocol, b *evidence.Planted, folder string) {

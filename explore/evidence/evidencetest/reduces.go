@@ -25,12 +25,14 @@ func reductions() []exhaustive.Reductions {
 }
 
 // Reduces compares reduced searches of a small system with a naive search. Each
-// reachable world must have a substitute among the worlds that a reduced search
-// reaches: up to symmetry, one with the same node states and ghost, in which
-// properties can read all the same envelopes, and every step has a counterpart.
-// So a message that was dropped as dead has no effect in any later state.
+// reachable state must have a substitute among the states that a reduced search
+// reaches: up to symmetry, one with the same node states and client model, in
+// which properties can read all the same envelopes, and every step has a
+// counterpart. So a message that was dropped as dead has no effect in any later
+// state.
 //
-// It returns false, and checks nothing, if the system has more than limit worlds.
+// It returns false, and checks nothing, if the system has more than limit
+// states.
 func Reduces(t require.TestingT, system *explore.System, limit int) bool {
 	s := system.Remembering()
 	orbits := orbits(t, s, limit)
@@ -58,7 +60,7 @@ func Reduces(t require.TestingT, system *explore.System, limit int) bool {
 					return !slices.ContainsFunc(can[w], func(ability string) bool { return !other[ability] })
 				})
 			})
-			require.True(t, covered, "reductions %04b reach no substitute of a world", r)
+			require.True(t, covered, "reductions %04b reach no state that covers a reachable state", r)
 		}
 	}
 	return true
@@ -151,10 +153,10 @@ func abilities(s *explore.System, w *explore.World) map[string]bool {
 	return all
 }
 
-// ReducedVerdicts requires that reductions change no verdict: neither on a
-// planted bug, nor on a quick model. It passes if both searches find a
+// ReducedVerdicts requires that reductions change no verdict: neither on an
+// injected bug, nor on a quick model. It passes if both searches find a
 // violation, so it also compares them on code with an injected bug. Without
-// TENET_FULL it takes a quarter of the planted bugs, and only the models of
+// TENET_FULL it takes a quarter of the injected bugs, and only the models of
 // the flag -models.
 func ReducedVerdicts(t *testing.T, p *evidence.Protocol) {
 	collectLess(t)

@@ -21,8 +21,8 @@ import (
 )
 
 var (
-	models = flag.String("models", "", "a pattern of the models that tests take, instead of those that are quick; deep ones take many minutes and gigabytes below the folder for temporary files")
-	dumped = flag.String("dumped", "", "a pattern of the models for which TestCodeRefinesSpec asks the graph that TLC writes, too")
+	models = flag.String("models", "", "regexp of the models to test instead of the quick ones; deep ones take many minutes and gigabytes of temporary files")
+	dumped = flag.String("dumped", "", "regexp of the models that TestCodeRefinesSpec also checks against the state graph from TLC")
 )
 
 // Refines requires that code and specification have the same graph within the
@@ -89,7 +89,7 @@ func refines(t *testing.T, p *evidence.Protocol, m *evidence.Model) map[machine.
 	require.Nil(t, found.Violation, "%v", found.Violation)
 	require.True(t, found.Complete)
 	refined := found.Refinement
-	t.Logf("%v; worlds %d, transitions %d, edges %d, stutter share %.3f", found.Elapsed, found.Distinct, found.Generated, refined.Edges, refined.StutterShare())
+	t.Logf("%v; states %d, transitions %d, edges %d, stutter share %.3f", found.Elapsed, found.Distinct, found.Generated, refined.Edges, refined.StutterShare())
 	require.Equal(t, refined.States, found.Distinct, "the refinement map forgets something")
 	require.EqualValues(t, judges.Graph.States(), found.Distinct, "the code does not reach all states of the specification")
 
@@ -107,7 +107,7 @@ func refines(t *testing.T, p *evidence.Protocol, m *evidence.Model) map[machine.
 	}
 	if refined.Edges <= few {
 		formulas := struct{ explore.Spec }{judges.Formulas} // without exhaustive.Always
-		require.Equal(t, refined, search(t, p, m, formulas).Refinement, "each step judged by itself")
+		require.Equal(t, refined, search(t, p, m, formulas).Refinement, "each step checked separately")
 	}
 	return found.Actions
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/tenet-go/tenet/tla/graph"
 )
 
-// Rungs are the rungs of evidence, each short enough to be run for every planted
-// bug: tenet mutants runs them one by one, as TestRungs/exhaustive and so on. All
-// draw from fixed seeds. The walk has a quarter of its runs, unless TENET_FULL is
-// set, as it is by tenet mutants.
+// Rungs runs short versions of all checks, with fixed seeds. tenet mutants runs
+// them separately on each mutant, as TestRungs/exhaustive and so on. The
+// simulation has a quarter of its runs unless TENET_FULL is set, as it is by
+// tenet mutants.
 func Rungs(t *testing.T, p *evidence.Protocol) {
 	collectLess(t)
 	t.Run("exhaustive", func(t *testing.T) { searchAll(t, p) })
@@ -68,7 +68,7 @@ func searchAll(t *testing.T, p *evidence.Protocol) {
 	}
 }
 
-// GraphsVariable is the environment variable that names the folder with the
+// GraphsVariable is the environment variable that names the directory with the
 // models of the specification for TestRungs/refinement. The test also keeps
 // files there that it can reuse.
 const GraphsVariable = "TENET_GRAPHS"
@@ -78,7 +78,7 @@ const GraphsVariable = "TENET_GRAPHS"
 func refinement(t *testing.T, p *evidence.Protocol) {
 	folder := os.Getenv(GraphsVariable)
 	if folder == "" {
-		t.Skip("$" + GraphsVariable + " names no folder: tenet mutants " + p.Name + " makes it; TestCodeRefinesSpec looks at the same")
+		t.Skip("$" + GraphsVariable + " is not set: tenet mutants " + p.Name + " sets it; TestCodeRefinesSpec checks the same")
 	}
 	for _, m := range p.Models {
 		if !m.Quick || m.CodeOnly {

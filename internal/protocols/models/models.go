@@ -1,5 +1,5 @@
-// Package models lists the TLA+ models of this repository, with the numbers of
-// states that the README beside each one states.
+// Package models lists the TLA+ models of this repository, for Tenet's own
+// tests. It reads their expected state counts from the READMEs in spec.
 package models
 
 import (

@@ -11,8 +11,9 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Abstraction returns the refinement map from worlds of so many nodes to states of
-// spec/causal/Causal.tla. It leaves out timers, which follow from the rest.
+// Abstraction returns the refinement map from global states of so many nodes to
+// states of spec/causal/Causal.tla. It leaves out timers, which follow from the
+// rest.
 func Abstraction(nodes int) *explore.Abstraction {
 	m := mapping{nodes}
 	return specmap.New("Causal", "up shown disk unsynced queued held offers transfer silent messages", "status token answers made crashes", m.node, m.ghost)

@@ -40,7 +40,7 @@ type Config struct {
 	Crashing, Dead []machine.NodeID
 	// SafetyOnly leaves out the properties of the kind Eventually.
 	SafetyOnly bool
-	// Reaches names the situations that must be seen.
+	// Reaches names the required reachability goals.
 	Reaches []string
 }
 
@@ -77,8 +77,7 @@ const (
 	mostOps     = 100_000
 )
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name, c.PerMessage = cmp.Or(c.Name, "causal"), cmp.Or(c.PerMessage, 1)
 	protocol, err := causal.NewProtocol(c.settings())
@@ -149,7 +148,7 @@ func (c *Config) allows(n *explore.Node, e explore.Event) bool {
 
 func (c *Config) nodes() []machine.NodeID { return bounds.Nodes(1, c.Nodes) }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node")}
 	var sessions []string

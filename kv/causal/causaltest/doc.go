@@ -1,13 +1,9 @@
-// Package causaltest connects the nodes of package causal to the explorer and to
-// their specification.
+// Package causaltest has the models, properties and injected bugs of the
+// causally consistent store, for protocol authors; applications use
+// [github.com/tenet-go/tenet/kv/causal/group].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: [Models],
-//     the configurations that have a TLA+ model of the same name; workload.go:
-//     [Workload], those of simulations
-//   - ghost.go: [Ghost], the sessions, and what they were told
-//   - properties.go, reachable.go: what must hold, and what must be seen;
-//     history.go: what the sessions saw, for the checker of histories
-//   - abstraction.go: [Abstraction], from worlds to states of
-//     spec/causal/Causal.tla
-//   - evidence.go: [Evidence], all of it for the tools; planted.go: its bugs
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/causal.
 package causaltest

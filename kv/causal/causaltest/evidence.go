@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about the causal store.
+// Evidence describes the models and checks of the causal store.
 func Evidence() *evidence.Protocol {
 	every := evidence.Amount{Default: 20, Deep: 20}
 	p := &evidence.Protocol{

@@ -95,7 +95,7 @@ func (g *Ghost) lastRead(k int) []int {
 	return nil
 }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	kind := step.Event.Kind
 	if kind != explore.Ask && kind != explore.Flush && kind != explore.Crash && len(step.Replies) == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/kv/causal"
 )
 
-// The situations that Config.Reaches may name.
+// The reachability goals that Config.Reaches may name.
 const (
 	Ends     = "all operations have ended"
 	Siblings = "a read returns several values"

@@ -47,7 +47,7 @@ type Config struct {
 	// Converges adds the properties of the kind Eventually. Then a Change waits
 	// for the end of the one before.
 	Converges bool
-	// Shows are the situations that must be reached.
+	// Shows are the required reachability goals.
 	Shows []string
 }
 
@@ -85,8 +85,7 @@ type Loss struct {
 	To   machine.NodeID
 }
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	c.Name = cmp.Or(c.Name, "eventual")
 	if c.Rings == nil {
@@ -254,7 +253,7 @@ func (p inOrder) Owners(int) []machine.NodeID    { return p.nodes[:p.replicas] }
 func (p inOrder) Fallbacks(int) []machine.NodeID { return p.nodes[p.replicas:] }
 func (p inOrder) Fingerprint() uint64            { return p.fingerprint }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("N=%d R=%d W=%d", c.N, c.R, c.W)}
 	t.Addf(c.Sloppy, "sloppy quorums")

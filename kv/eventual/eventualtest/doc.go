@@ -1,10 +1,9 @@
-// Package eventualtest says how package eventual is explored, and holds its
-// evidence.
+// Package eventualtest has the models, properties and injected bugs of the
+// leaderless store, for protocol authors; applications use
+// [github.com/tenet-go/tenet/kv/eventual/group].
 //
-//   - config.go: the systems; ghost.go: their clients, and what these were told;
-//   - properties.go: what must hold; reachable.go: what must be seen;
-//   - abstraction.go: the refinement map to spec/eventual/Eventual.tla;
-//   - models.go: the bounds at which both are compared; workload.go: what is
-//     simulated;
-//   - planted.go: bugs that the properties find; evidence.go: all of it, for tools.
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/eventual.
 package eventualtest

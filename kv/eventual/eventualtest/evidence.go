@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about the store.
+// Evidence describes the models and checks of the store.
 func Evidence() *evidence.Protocol {
 	runs := func(n, deep int, flags ...string) evidence.Simulation {
 		return evidence.Simulation{

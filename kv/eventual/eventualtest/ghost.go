@@ -155,7 +155,7 @@ func (g *Ghost) unsettled() bool {
 	return slices.ContainsFunc(g.settled, func(version int) bool { return version < 0 || version != g.settled[0] })
 }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	kind, node := step.Event.Kind, step.Event.Node
 	moved := g.settled != nil && (kind == explore.Persist || kind == explore.Crash) && g.settled[node-1] != settled(step.After)

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/kv/eventual"
 )
 
-// The situations that Config.Shows can name. Without them, checks would be
-// vacuous.
+// The reachability goals that Config.Shows can name. Without them, checks would
+// be vacuous.
 const (
 	AllDone     = "all operations are done"
 	Siblings    = "a disk has siblings"

@@ -21,13 +21,13 @@ type Config struct {
 	Shards int
 	// Programs are the transactions, 1 to 9 of them.
 	Programs []Program
-	// Helpers is how many errands of a shard may be under way.
+	// Helpers is the maximum number of concurrent recovery tasks per shard.
 	Helpers int
 	// MaxEpoch is the last epoch of its home in which a transaction is tried again.
 	MaxEpoch uint64
 	// Crashes is how many drivers may die.
 	Crashes int
-	// Shows names the situations that must be reached.
+	// Shows names the required reachability goals.
 	Shows []string
 }
 
@@ -57,8 +57,7 @@ func (p Program) String() string {
 	return fmt.Sprintf("reads %v and writes %v", p.Reads, p.Writes)
 }
 
-// System returns the system to explore, or an error that says what is wrong with
-// the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	if err := c.check(); err != nil {
 		return nil, fmt.Errorf("shardtest: %w", err)
@@ -101,7 +100,7 @@ func (c *Config) check() error {
 	return wrong.Err()
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	programs := make([]string, len(c.Programs))
 	for i, p := range c.Programs {

@@ -1,14 +1,12 @@
-// Package shardtest explores transactions across shards, whose drivers may be slow
-// or die, and holds them to their specification.
+// Package shardtest has the models, properties and injected bugs of
+// transactions across shards, for protocol authors; applications use
+// [github.com/tenet-go/tenet/kv/shard/client].
 //
-//   - config.go: [Config] and [System], what is explored; models.go: [Models], the
-//     configurations that have a TLA+ model of the same name
-//   - protocol.go, shard.go, client.go, message.go: the nodes. A shard is a
-//     shard.State and a client a shard.Driver: the code that users run, without its
-//     logs and goroutines
-//   - ghost.go, properties.go, serial.go: who begins when, what must hold, and what
-//     must be seen
-//   - abstraction.go: from worlds to states of spec/shard/Shard.tla
-//   - evidence.go, planted.go: all of it for tools, and bugs that the properties
-//     find
+// Clients may be slow or crash. The nodes run the real shard.State and
+// shard.Driver, without logs and goroutines.
+//
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/shard.
 package shardtest

@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/spec"
 )
 
-// Evidence returns everything that tools need to know about transactions across
+// Evidence describes the models and checks of transactions across
 // shards. Programs that run its real processes must begin with processtest.Main.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{

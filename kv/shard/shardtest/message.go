@@ -12,11 +12,11 @@ import (
 )
 
 type (
-	// Ask is a command on its way to a shard.
+	// Ask is a command in flight to a shard.
 	Ask struct{ Command shard.Command }
 	// Told is the answer.
 	Told struct{ shard.Answer }
-	// Errand is the timer after which a shard's errand begins.
+	// Errand is the timer that starts a shard's recovery task.
 	Errand struct {
 		Shard   int
 		Command string

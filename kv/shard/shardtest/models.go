@@ -6,8 +6,8 @@ type Model struct {
 	// Name is the module of the model in spec/shard, without its extension.
 	Name   string
 	Config Config
-	// Quick models are searched in tests, and for each planted bug. Deep ones are
-	// left out of the daily run.
+	// Quick models are searched in tests, and for each injected bug. Deep
+	// models are searched only by tenet verify --deep.
 	Quick, Deep bool
 }
 

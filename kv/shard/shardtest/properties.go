@@ -17,8 +17,8 @@ const (
 	// StrictlySerializable says that one order, which keeps that of real time,
 	// explains all that was written and read, also by attempts that fail.
 	StrictlySerializable = "transactions are strictly serializable"
-	// OldestWins says that no attempt of the oldest transaction fails once it has
-	// its turn. It is for systems without errands.
+	// OldestWins says that no attempt of the oldest transaction fails once it
+	// has its turn. It is for systems without recovery tasks.
 	OldestWins = "the oldest transaction is not wounded"
 	// AllEnd says that in the end no driver waits, and no lock, claim or decision is
 	// left.
@@ -65,7 +65,7 @@ func (c *Config) allEnd(w *explore.World) error {
 	return nil
 }
 
-// The names of the situations that systems reach.
+// The names of the reachability goals that systems reach.
 const (
 	AllReturn  = "all transactions return"
 	Waits      = "a transaction waits for its turn"

@@ -11,9 +11,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Shard is a shard behind a log that is taken to be reliable, and those who carry
-// out its errands. Each command is applied to a state that was restored from a
-// snapshot, so whatever snapshots lose is lost at once.
+// Shard is a shard with a reliable log, and its recovery tasks. Each command is
+// applied to a state that was restored from a snapshot, so any data that
+// snapshots lose is missed at once.
 type Shard struct {
 	config *Config
 	// state is never changed, and image is its snapshot.

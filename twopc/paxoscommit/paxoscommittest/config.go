@@ -40,7 +40,7 @@ type Config struct {
 	// Bounds keep searches small. nil allows everything, and searches do not
 	// end then. Simulations ignore them.
 	Bounds *Bounds
-	// Expected are the situations that must be reached, and the properties that
+	// Expected are the required reachability goals, and the properties that
 	// must hold eventually. nil means all of both.
 	Expected []string
 }
@@ -59,8 +59,7 @@ type Bounds struct {
 	Mortal []machine.NodeID
 }
 
-// System returns the system to explore, or an error that says what is wrong
-// with the configuration.
+// System validates the configuration, and returns the system to explore.
 func System(c Config) (*explore.System, error) {
 	nodes := bounds.Nodes(1, c.Nodes)
 	protocol, err := paxoscommit.New(paxoscommit.Config{Nodes: nodes, Acceptors: c.Acceptors})
@@ -142,7 +141,7 @@ func (b *Bounds) allows(n *explore.Node, e explore.Event) bool {
 	return after.(*paxoscommit.Node).Round() <= b.MaxRound
 }
 
-// String describes the configuration in words.
+// String describes the bounds.
 func (c Config) String() string {
 	t := bounds.Text{bounds.Count(c.Nodes, "node"), fmt.Sprintf("transactions at %v", c.Scopes)}
 	t.Addf(c.Acceptors == nil, "all are acceptors")

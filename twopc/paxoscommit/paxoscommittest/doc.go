@@ -1,11 +1,9 @@
-// Package paxoscommittest connects package paxoscommit to the explorer and to
-// spec/paxoscommit.
+// Package paxoscommittest has the models, properties and injected bugs of Paxos
+// Commit, for protocol authors; applications use
+// [github.com/tenet-go/tenet/twopc/paxoscommit/group].
 //
-//   - config.go: what is explored; models.go: the bounds of the specification
-//   - ghost.go: clients and applications
-//   - properties.go: what always holds, and what holds in the end;
-//     reachable.go: what must be seen, so that these are not vacuous
-//   - abstraction.go: the refinement map
-//   - planted.go: bugs that the properties find; evidence.go: all of it, for
-//     tenet verify
+// [Evidence] returns everything that tenet verify checks. [System] builds a
+// system from a [Config], to search, simulate or fuzz it in your own tests.
+// [Models] lists the configurations that are checked against the TLA+ models of
+// the same names in spec/paxoscommit.
 package paxoscommittest

@@ -14,7 +14,7 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit/group/processes"
 )
 
-// Evidence returns everything that tools need to know about Paxos Commit.
+// Evidence describes the models and checks of Paxos Commit.
 func Evidence() *evidence.Protocol {
 	amount := func(n, deep int) evidence.Amount { return evidence.Amount{Default: n, Deep: deep} }
 	p := &evidence.Protocol{

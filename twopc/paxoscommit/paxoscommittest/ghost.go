@@ -84,7 +84,7 @@ func (g *Ghost) Offers() (offers []explore.Offer) {
 	return offers
 }
 
-// Observe returns the ghost after a step.
+// Observe returns the client model after a step.
 func (g *Ghost) Observe(step *explore.Step) explore.Ghost {
 	e := step.Event
 	isVote := func(e explore.Envelope) bool { _, is := unstamped(e.Message).(paxoscommit.Vote); return is }

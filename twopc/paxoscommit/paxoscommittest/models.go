@@ -7,8 +7,8 @@ import "github.com/tenet-go/tenet/machine"
 type Model struct {
 	Name   string
 	Config Config
-	// Deep means that the default ladder leaves it out. Tests and the search for
-	// planted bugs do so too, unless it is Tested.
+	// Deep means that only tenet verify --deep searches the model. Tests and
+	// mutation tests skip it too, unless it is Tested.
 	Deep, Tested bool
 }
 

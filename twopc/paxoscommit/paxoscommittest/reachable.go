@@ -9,7 +9,8 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
-// The names of the situations that show that the properties are not vacuous.
+// The names of the reachability goals that show that the properties are not
+// vacuous.
 const (
 	Commits             = "a transaction is committed at all participants"
 	AbortsAfterVote     = "a branch that has voted is aborted"
