@@ -56,11 +56,11 @@ func TestNoRungNeedsJava(t *testing.T) {
 	}{
 		{evidence.Holds, "4,436 states, 15,843 generated; 11 properties"},
 		{evidence.Holds, "4,436 states, 15,843 transitions"},
-		{evidence.Holds, "15,783 edges, each a step of the action it names by formula and graph, 28.5 % of transitions stutter; seen 4,436 of 4,436 states, 15,783 of 15,783 edges of the spec"},
+		{evidence.Holds, "15,783 edges allowed by the spec, 28.5% of transitions stutter; covers 4,436 of 4,436 states and 15,783 of 15,783 edges of the spec"},
 		{evidence.Holds, "8,263 states, 47,676 generated; 4 properties"},
 		{evidence.Holds, "obligations checked in Go from certificates"},
-		{evidence.NotRun, "the protocol has none"},
-		{evidence.NotRun, "the protocol has none"},
+		{evidence.NotRun, "the protocol has no such check"},
+		{evidence.NotRun, "the protocol has no such check"},
 		{evidence.NotRun, "no application runs two-phase commit as processes"},
 	} {
 		require.Equal(t, want.outcome, all[i].Outcome, all[i].Result)
@@ -119,7 +119,7 @@ func TestRefinementFails(t *testing.T) {
 	}{
 		{respecified(t, config, "MaxCrashes = 2", "MaxCrashes = 1"), evidence.Violated, evidence.Violated, "refinement", "Crash"},
 		{respecified(t, config, "MaxCrashes = 2", "MaxCrashes = 3"), evidence.Holds, evidence.Violated, "4,436 of ", "The code does not take every step that the spec allows."},
-		{respecified(t, config, "SPECIFICATION", "SPEC"), evidence.Holds, evidence.NotRun, "it needs a specification that holds", ""},
+		{respecified(t, config, "SPECIFICATION", "SPEC"), evidence.Holds, evidence.NotRun, "the check of the spec did not pass", ""},
 	} {
 		all := climb(t, c.protocol)
 		require.Equal(t, []evidence.Outcome{c.code, c.refinement}, []evidence.Outcome{all[1].Outcome, all[2].Outcome}, "%+v", all)

@@ -187,7 +187,7 @@ func TestImpureSystemsAreFound(t *testing.T) {
 		return nil
 	}}}
 	_, err := exhaustive.Check(ctx, sys, exhaustive.Options{Workers: 1})
-	require.ErrorContains(t, err, "it is no function of the world (the fifth call)")
+	require.ErrorContains(t, err, "it is not a pure function of the state (the fifth call)")
 
 	sys = counter(20, add, 1)
 	step := sys.Protocol.(*puppet).step
@@ -220,5 +220,5 @@ func TestOptionsAreValidated(t *testing.T) {
 	sys = grid(2, 2)
 	sys.Properties = eventually(3)
 	_, err = exhaustive.Check(ctx, sys, exhaustive.Options{Symmetry: &exhaustive.Symmetry{}})
-	require.ErrorContains(t, err, "which Symmetry may not be combined with")
+	require.ErrorContains(t, err, "which cannot be combined with Symmetry")
 }

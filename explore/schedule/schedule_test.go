@@ -113,8 +113,8 @@ func TestErrorsSayTheLine(t *testing.T) {
 	for text, want := range map[string]string{
 		"# fine\n\nfoo":               `line 3: no ": " in "foo"`,
 		"HandleVote: deliver":         `line 1: no node after the action "HandleVote"`,
-		"HandleVote x: deliver":       `line 1: the node "x" is no number`,
-		"HandleVote 4294967296: flsh": `line 1: the node "4294967296" is no number`,
+		"HandleVote x: deliver":       `line 1: the node "x" is not a number`,
+		"HandleVote 4294967296: flsh": `line 1: the node "4294967296" is not a number`,
 		"A 1: flush 1\nA 1: \"flush":  `line 2: unterminated quoted event`,
 	} {
 		_, err := schedule.Parse(strings.NewReader(text))
@@ -256,7 +256,7 @@ func TestWhatIsWrongInTheBeginning(t *testing.T) {
 	system.Protocol = panicking{}
 	_, v = schedule.Begin(system, nil)
 	require.Equal(t, explore.Contract, v.Property)
-	require.ErrorContains(t, v.Why, "in the beginning")
+	require.ErrorContains(t, v.Why, "at startup")
 }
 
 type panicking struct{ register.Protocol }

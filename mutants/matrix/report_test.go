@@ -41,8 +41,8 @@ func TestJudge(t *testing.T) {
 		{"caught and argued", func(r *Report) { r.Rows[2].Results[0].Outcome = Caught }, argued, false, []string{"m3: is caught, but has a justification as a survivor"}},
 		{"argument about nothing", nil, append(argued, Survivor{Name: "m4", Mistake: "x", Argument: "y", Line: 7}), false, []string{`line 7: there is no mutant "m4"`}},
 		{"argument about what has changed", nil, []Survivor{{Name: "m3", Mistake: "wrong before", Argument: "y", Line: 7}}, false,
-			[]string{`line 7: the mutant "m3" is "wrong m3", the argument is about "wrong before"`}},
-		{"rung that catches nothing", func(r *Report) { r.Rows = r.Rows[1:] }, argued, false, []string{"the rung a catches nothing"}},
+			[]string{`line 7: the mutant "m3" is "wrong m3", but the justification is for "wrong before"`}},
+		{"rung that catches nothing", func(r *Report) { r.Rows = r.Rows[1:] }, argued, false, []string{"the check a catches nothing"}},
 		{"part of the mutants", func(r *Report) { r.Rows, r.Complete = r.Rows[1:], false }, argued, false, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -64,20 +64,20 @@ func TestPrint(t *testing.T) {
 	r.Problems = append(r.Problems, "something")
 	var b strings.Builder
 	require.NoError(t, r.Print(&b))
-	require.Equal(t, `mutant                          a       b
-m1                              caught
-m2                              -       time
-m3                              -       -
-caught                          1 of 3  1 of 2
-by no other check                1       1
+	require.Equal(t, `mutant                            a       b
+m1                                caught
+m2                                -       time
+m3                                -       -
+caught                            1 of 3  1 of 2
+by no other check                 1       1
 seconds on the unmodified source  1.0     0.5
 
-no bug: m3
+justified: m3
     > wrong m3
     no difference
 
-3 mutants: 2 caught, 1 argued to be no bug, 0 others
-4 further changes do not compile, or are the same as another
+3 mutants: 2 caught, 1 justified, 0 unjustified
+4 other changes do not compile or are duplicates
 problem: something
 `, b.String())
 }

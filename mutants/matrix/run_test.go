@@ -132,7 +132,7 @@ func TestTheSourceMustPass(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(root, "calc", "other.go"), []byte("package calc\n"), 0o600))
 	_, err = Run(t.Context(), root, []Rung{rung("one", "TestOne")}, nil, Options{})
-	require.ErrorContains(t, err, "the source as it is does not compile")
+	require.ErrorContains(t, err, "the unmodified source does not compile")
 }
 
 func TestAnEndedContextEndsTheRun(t *testing.T) {
