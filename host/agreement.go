@@ -55,7 +55,7 @@ func (t *tally) difference(group uint64, self, peer machine.NodeID) error {
 }
 
 // verdict reports whether a majority of nodes has this node's settings of a
-// group. The error says why there cannot be one.
+// group. The error reports why there cannot be one.
 func (t *tally) verdict(group uint64, self machine.NodeID, nodes []machine.NodeID) (confirmed bool, _ error) {
 	agree, differences := 0, []error(nil)
 	for _, id := range nodes {
@@ -103,14 +103,14 @@ func (h *Host) compareShared(peer machine.NodeID, shared string) error {
 	return nil
 }
 
-// Require declares the settings that must be equal at all nodes of a group. It
-// is called between Host.Recover and Group.Start, and fails with ErrSettings if
+// Require declares the settings that must be equal on all nodes of a group.
+// Call it between Host.Recover and Group.Start. It fails with ErrSettings if
 // the data directory has stored other values.
 //
 // Peers with other values are logged and listed by Problems, but their messages
-// are still delivered. A group that must not act on values of its own calls
-// Confirm first. The values are stored when a majority has confirmed them, or at
-// once if the group has records. Until then a restart can correct them.
+// are still delivered. A group that must not act on unconfirmed values calls
+// Confirm first. The values are stored once a majority has confirmed them, or
+// immediately if the group has records. Until then, a restart can correct them.
 func (h *Host) Require(group uint64, settings ...Setting) error {
 	a := &h.agreement
 	_, fixed := valuesOf(settings)
@@ -133,10 +133,11 @@ func (h *Host) Require(group uint64, settings ...Setting) error {
 	return h.fixConfirmed()
 }
 
-// Confirm waits until a majority of Identity.Nodes has been seen with the
-// settings that Require has declared for a group. So no two nodes are confirmed
-// with different settings. Once they are stored, it returns at once, also after
-// a restart. It fails with ErrSettings if too many nodes have other values.
+// Confirm waits until a majority of Identity.Nodes has announced the settings
+// that Require declared for a group, so no two nodes are confirmed with
+// different settings. Once the settings are stored it returns immediately, also
+// after a restart. It fails with ErrSettings if too many nodes have other
+// values.
 func (h *Host) Confirm(ctx context.Context, group uint64) error {
 	a := &h.agreement
 	for {
@@ -166,8 +167,9 @@ func (h *Host) Confirm(ctx context.Context, group uint64) error {
 	}
 }
 
-// Outvoted returns an ErrSettings if a majority of nodes was last seen with other
-// settings of a group than Require has declared. Unlike Confirm, it never waits.
+// Outvoted returns an error matching ErrSettings if a majority of nodes last
+// announced group settings that differ from those passed to Require. Unlike
+// Confirm, it never blocks.
 func (h *Host) Outvoted(group uint64, nodes []machine.NodeID) error {
 	a := &h.agreement
 	a.mu.Lock()
@@ -263,7 +265,7 @@ func (h *Host) logDifference(group uint64, peer machine.NodeID) {
 	}
 }
 
-// Problems lists the mistakes of configuration that the running host knows of.
+// Problems lists the configuration errors that the running host has detected.
 func (h *Host) Problems() (problems []string) {
 	a := &h.agreement
 	a.mu.Lock()

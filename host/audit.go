@@ -7,10 +7,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrDiverged means that a peer contradicts what this node knows to be
-// committed, so the host has stopped. That cannot happen unless a node has lost
-// data without noticing, as when it starts from an old copy of its data
-// directory.
+// ErrDiverged means that the host stopped because a peer contradicted a
+// committed entry. That happens only if a node has lost data without noticing,
+// for example by starting from an old copy of its data directory.
 var ErrDiverged = errors.New("host: the replicas have diverged")
 
 // deliver gives a message to the machine, unless the machine's audit fails.

@@ -29,11 +29,11 @@ type blobs struct {
 	transfers chan Transfer
 }
 
-// Transfer is an event of sending a blob to a peer.
+// Transfer is an event in sending a blob to a peer.
 type Transfer struct {
 	Blob machine.Blob
-	// RejectedBy is the peer at which the blob has arrived incomplete or with a
-	// wrong checksum, or 0 if a part is being sent.
+	// RejectedBy is the peer that received the blob incomplete or with a wrong
+	// checksum, or 0 if a part is being sent.
 	RejectedBy machine.NodeID
 }
 
@@ -56,7 +56,8 @@ type naming struct {
 	blobs []machine.Blob
 }
 
-// blobsFolder is the folder of a group. It is durable before any of its records.
+// blobsFolder names a group's directory, which is durable before any of the
+// group's records.
 const blobsFolder = "blobs-%d"
 
 func openBlobs(folder disk.Folder, group uint64, storage machine.Durable) (*blobs, error) {
@@ -96,7 +97,7 @@ func blobsOf(storage machine.Durable) []machine.Blob {
 	return nil
 }
 
-// name notes the blobs that the storage names once the batch seq is durable.
+// name records the blobs that the storage names once the batch seq is durable.
 func (b *blobs) name(seq machine.Seq, storage machine.Durable) {
 	named := blobsOf(storage)
 	b.mu.Lock()
@@ -106,8 +107,8 @@ func (b *blobs) name(seq machine.Seq, storage machine.Durable) {
 	}
 }
 
-// durable notes that batches are durable, and lets the store be cleaned if that
-// makes blobs useless.
+// durable records that batches are durable, and lets the store be cleaned if
+// that makes blobs useless.
 func (b *blobs) durable(seq machine.Seq) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -54,7 +54,7 @@ func TestScenarioH38_CloseDoesNotWaitForWhatArrives(t *testing.T) {
 			go func() { closed <- h.Close() }()
 			select {
 			case err := <-closed:
-				require.ErrorContains(t, err, "the disk has not answered")
+				require.ErrorContains(t, err, "the disk has been stalled")
 			case <-time.After(10 * time.Second):
 				t.Error("Close waits for the disk")
 			}

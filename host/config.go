@@ -19,71 +19,72 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes one host.
+// Config configures a host.
 type Config struct {
-	// ID is the node's number in its cluster, at least 1.
+	// ID is the node ID, at least 1.
 	ID machine.NodeID
-	// Cluster names the cluster. Nodes of clusters with other names are refused.
+	// Cluster is the cluster name. Peers with another name are rejected.
 	Cluster string
-	// Dir is the data folder. It is created if it does not exist.
+	// Dir is the data directory. It is created if it does not exist.
 	Dir string
-	// Listen is the address for peers and clients, such as ":7001". Only a host
-	// without peers may leave it empty, since others send to it there.
+	// Listen is the listen address for peers and clients, such as ":7001". It
+	// is required if the host has peers.
 	Listen string
-	// Peers has the address of each other node. Names are resolved whenever a
-	// connection is made. An entry for this node is ignored, except by Dynamic.
+	// Peers maps the other nodes' IDs to their addresses. Host names are
+	// resolved on each dial. An entry for this node is ignored unless Dynamic
+	// is set.
 	Peers map[machine.NodeID]string
-	// MembersChange says that Peers may have other nodes than at the last start.
-	// That is for hosts whose groups need no majorities, such as counters and
-	// failure detectors. Consensus could decide twice, since majorities of two
-	// lists need not meet.
+	// MembersChange allows the nodes in Peers to differ from the last start.
+	// Use it only if no group needs a majority, as with counters and failure
+	// detectors. Consensus could decide twice, because majorities of two
+	// different lists need not intersect.
 	MembersChange bool
-	// Dynamic is for groups that agree on their members while they run, and call
-	// Group.SetPeers. At the first start, Peers are the first nodes of the
-	// cluster, and Identity.Nodes keeps them. Later, Peers only gives addresses.
-	// Its entry for this node is told to others. Every node of the cluster may
-	// connect, whether it is known or not.
+	// Dynamic is for groups that change their membership at run time and call
+	// Group.SetPeers. At the first start, Peers lists the initial members,
+	// which are stored in Identity.Nodes. After that, Peers only supplies
+	// addresses, and its entry for this node is advertised to others. Any node
+	// of the cluster may connect, even an unknown one.
 	Dynamic bool
-	// Join says that a Dynamic host is not among the first nodes. If its folder
-	// is empty, Open asks the other nodes of Peers about the cluster, and fails if
-	// none answers or one knows this node's number. Otherwise Join has no effect.
+	// Join means that a Dynamic host is not an initial member. If the data
+	// directory is empty, Open fetches the cluster's identity from the other
+	// nodes in Peers, and fails if none responds or this node ID was used
+	// before. Otherwise Join has no effect.
 	Join bool
-	// Settings says in words what must be the same at all nodes, such as the
-	// protocol. Nodes with other settings are refused, and told both texts.
+	// Settings is a text that must be equal on all nodes, such as the
+	// protocol's name. A peer with another text is rejected, with an error that
+	// quotes both.
 	Settings string
-	// Shared are further settings that must be equal at all nodes, and across
-	// restarts. Open refuses a data directory that has stored other values, and
-	// peers with other values are refused. Their names and values may have about
-	// 900 bytes in all, where a value counts for at most 130.
+	// Shared lists further settings that must be equal on all nodes and across
+	// restarts. A data directory or peer with other values is rejected. Names
+	// and values may total about 900 bytes, and a value counts for at most 130.
 	Shared []Setting
-	// Application names the program that owns the data. Open refuses the data
-	// directory of another application, and peers with another name are refused.
-	// "" is not compared: see Host.Claim.
+	// Application names the program that owns the data. A data directory or
+	// peer with another name is rejected. An empty name is not compared; see
+	// Host.Claim.
 	Application string
-	// Check validates the rest of a service's configuration at the first start of
-	// a node that does not join, before anything is stored. It may be nil.
+	// Check, if not nil, validates the rest of a service's configuration before
+	// the first start stores anything. It is not called for a joining node.
 	Check func(Identity) error
-	// TLS encrypts all connections and lets both sides prove who they are. nil
-	// means plain text.
+	// TLS enables mutual TLS on all connections. With nil they are plaintext.
 	TLS *transport.TLS
-	// StallTimeout is how long the disk may take for one write before the host
-	// pauses its groups: at least 100 µs, or 0 for 2 s.
+	// StallTimeout is how long a disk write may take before the host pauses its
+	// groups. The default is 2 s, and the minimum is 100 µs.
 	StallTimeout time.Duration
-	// SegmentBytes is the size of the files of the log: 1 KiB to 1 GiB, or 0 for
-	// 64 MiB.
+	// SegmentBytes is the size of each write-ahead log file. The default is
+	// 64 MiB, and the range is 1 KiB to 1 GiB.
 	SegmentBytes int64
-	// Offline opens the folder of a node for tools, while the node does not
-	// run. The host takes and makes no connections. The folder must have data,
-	// but their identity is not checked.
+	// Offline opens the data directory of a stopped node, for tools. The host
+	// neither accepts nor makes connections. The directory must hold a node's
+	// data, but its identity is not compared with this Config.
 	Offline bool
 	// Dedicated makes the host stop with its group: closing the group also
 	// closes the host and unlocks the data directory. Run only one group on it.
 	Dedicated bool
-	// Logger gets the messages for operators. nil discards it.
+	// Logger receives log messages. With nil they are discarded.
 	Logger *slog.Logger
 
-	// If they are not nil, Folder is used instead of Dir, and Network instead
-	// of TCP: tests simulate both.
+	// Folder replaces Dir, and Network replaces TCP, if they are not nil. Tests
+	// simulate both.
 	Folder  disk.Folder
 	Network transport.Network
 }
@@ -99,22 +100,22 @@ const (
 	maxName                          = 1024
 )
 
-// hears returns an error if peers cannot reach a host that runs: each connection
-// carries messages in one direction, from the host that has made it.
+// hears returns an error if the host has peers but does not listen. Each
+// connection carries messages only from the host that dialed it.
 func (c *Config) hears() error {
 	if c.Listen != "" || len(c.nodes()) == 1 || c.Offline {
 		return nil
 	}
-	return fmt.Errorf("no Listen is given, expected the address at which this node hears from its peers, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
+	return fmt.Errorf("Listen is not set, expected the address at which peers reach this node, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
 }
 
-// complete checks c and fills in what was left out. It adds to what is wrong.
+// complete validates c and fills in the defaults. Its error includes wrong.
 func (c *Config) complete(wrong ...error) error {
 	if c.ID == 0 && !c.Offline {
 		wrong = append(wrong, errors.New("ID is 0, expected at least 1"))
 	}
 	if c.Dir == "" && c.Folder == nil {
-		wrong = append(wrong, errors.New("no Dir is given, expected a folder for the node's data"))
+		wrong = append(wrong, errors.New("Dir is not set, expected a data directory"))
 	}
 	if c.Dynamic && c.MembersChange {
 		wrong = append(wrong, errors.New("both Dynamic and MembersChange are set, expected at most one"))
@@ -130,7 +131,7 @@ func (c *Config) complete(wrong ...error) error {
 	}
 	if !c.Offline {
 		if c.Cluster == "" || len(c.Cluster) > maxName {
-			wrong = append(wrong, fmt.Errorf("the name in Cluster has %d bytes, expected 1 to %d", len(c.Cluster), maxName))
+			wrong = append(wrong, fmt.Errorf("the cluster name has %d bytes, expected 1 to %d", len(c.Cluster), maxName))
 		}
 		wrong = append(wrong, c.checkShared())
 	}
@@ -181,12 +182,12 @@ func (c *Config) folder() (disk.Folder, error) {
 	if c.Offline {
 		_, err := os.Stat(filepath.Join(c.Dir, identityFile))
 		if _, spareErr := os.Stat(filepath.Join(c.Dir, identityFile+copySuffix)); err != nil && spareErr != nil {
-			return nil, fmt.Errorf("host: %s is not the data folder of a node: %w", c.Dir, err)
+			return nil, fmt.Errorf("host: %s is not the data directory of a node: %w", c.Dir, err)
 		}
 	}
 	folder, err := disk.OS(c.Dir)
 	if err != nil {
-		return nil, fmt.Errorf("host: open the data folder: %w", err)
+		return nil, fmt.Errorf("host: open the data directory: %w", err)
 	}
 	// The lock would leave a file in the directory of another program.
 	if _, err := ReadIdentity(folder); errors.Is(err, fs.ErrNotExist) {
@@ -195,7 +196,7 @@ func (c *Config) folder() (disk.Folder, error) {
 	return folder, nil
 }
 
-// inFolder says in which folder an error has occurred.
+// inFolder adds the data directory's path to an error.
 func (c *Config) inFolder(err error) error {
 	if c.Dir == "" {
 		return err

@@ -38,7 +38,7 @@ func (h *Host) connect() (err error) {
 		return h.Retract(err)
 	}
 	if watch {
-		h.config.Logger.Warn("the node has never met some nodes of Peers, which after the first start only gives addresses: they are not members unless they join and are added",
+		h.config.Logger.Warn("Peers lists unknown nodes: after the first start it only supplies addresses, so they are not members until they join and are added",
 			"first nodes", h.identity.Nodes, "unknown", strangers(h.identity, h.config.Peers, h.known.all()))
 		h.rt.Go(h.watchRivals)
 	}

@@ -32,7 +32,7 @@ func (c control) AppendTo(b []byte) []byte {
 func (r receiver) control(from machine.NodeID, b []byte) {
 	var c control
 	if err := json.Unmarshal(b, &c); err != nil {
-		r.config.Logger.Warn("a control message cannot be read, so it is dropped", "from", from, "error", err)
+		r.config.Logger.Warn("dropped an invalid control message", "from", from, "error", err)
 		return
 	}
 	if c.Groups != nil {

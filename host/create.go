@@ -8,13 +8,11 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 )
 
-// Create makes the data folder of a node that starts with the data of a backup.
-// The folder must be empty. fill writes the groups, through a host without
-// connections.
+// Create builds a node's data directory from a backup. The directory must be
+// empty. fill writes the groups, using a host without connections.
 //
-// Until all data are durable, no node starts in the folder: it would start
-// without data, or with a part of them. If Create fails, it may be called again
-// for the same folder.
+// No node can start in the directory until all data is durable. If Create
+// fails, it can be called again on the same directory.
 func Create(c Config, origin string, fill func(*Host) error) error {
 	if err := c.complete(); err != nil {
 		return err
@@ -25,8 +23,8 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	return build(c, func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }, fill)
 }
 
-// build lets begin mark a folder as unfinished and fill write its log, and removes
-// the mark when that is durable.
+// build lets begin mark a directory as unfinished and fill write its log, and
+// removes the mark when that is durable.
 func build(c Config, begin func(disk.Folder, *Config) (Identity, error), fill func(*Host) error) error {
 	folder, err := c.folder()
 	if err != nil {
@@ -52,14 +50,14 @@ func build(c Config, begin func(disk.Folder, *Config) (Identity, error), fill fu
 	return h.Close()
 }
 
-// beginIdentity gives a folder an identity that is marked as unfinished.
+// beginIdentity gives a directory an identity that is marked as unfinished.
 func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, error) {
 	before, err := ReadIdentity(folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		err = checkEmpty(folder, false)
 	case err == nil && !before.Unfinished:
-		err = fmt.Errorf("host: there is node %d of cluster %q in the data folder already, expected an empty folder", before.Node, before.Cluster)
+		err = fmt.Errorf("host: the data directory already holds node %d of cluster %q, expected an empty directory", before.Node, before.Cluster)
 	case err == nil:
 		err = errors.Join(clearLog(folder), forgetPeers(folder))
 	}
@@ -88,13 +86,13 @@ func clearLog(folder disk.Folder) error {
 		err = errors.Join(err, log.Remove(name))
 	}
 	if err = errors.Join(err, log.Sync()); err != nil {
-		return fmt.Errorf("host: remove what an unfinished restoration has left: %w", err)
+		return fmt.Errorf("host: remove the files of an unfinished restore: %w", err)
 	}
 	return nil
 }
 
-// Adopt moves the data folder of a node that does not run to a new cluster,
-// whose nodes are those of c. Nodes of the old cluster refuse it from then on.
+// Adopt moves the data directory of a stopped node to a new cluster, whose
+// members are given by c. Nodes of the old cluster reject it afterwards.
 func Adopt(c Config) error {
 	if err := c.complete(); err != nil {
 		return err

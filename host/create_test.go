@@ -40,7 +40,7 @@ func TestNoNodeStartsInAnUnfinishedFolder(t *testing.T) {
 	id := reopen(t, c)
 	require.Equal(t, "B", id.Origin)
 	require.Equal(t, []machine.NodeID{1, 2}, id.Nodes)
-	require.ErrorContains(t, Create(c, "C", nil), `there is node 1 of cluster "test" in the data folder already`)
+	require.ErrorContains(t, Create(c, "C", nil), `already holds node 1 of cluster "test"`)
 }
 
 func TestALogWithoutIdentityIsNoNewNode(t *testing.T) {

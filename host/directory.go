@@ -12,10 +12,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// addressesFile has the addresses that nodes have told, as JSON.
+// addressesFile stores the addresses that nodes have advertised, as JSON.
 const addressesFile = "ADDRESSES"
 
-// directory knows where nodes are. It is the transport's Directory.
+// directory maps node IDs to addresses. It implements transport.Directory.
 type directory struct {
 	folder disk.Folder
 	logger *slog.Logger
@@ -24,8 +24,8 @@ type directory struct {
 	writing sync.Mutex
 
 	mu sync.Mutex
-	// An address of Config.Peers counts before one that a group has agreed on,
-	// and that before one that the node has told.
+	// An address in Config.Peers overrides one that a group has agreed on,
+	// which overrides one that the node has advertised.
 	configured, agreed, told map[machine.NodeID]string
 }
 
@@ -41,15 +41,16 @@ func (d *directory) Address(id machine.NodeID) string {
 	return cmp.Or(d.configured[id], d.agreed[id], d.told[id])
 }
 
-// Fallback returns the address that a node has told, unless one is configured. The
-// agreed one may be a mistake whose correction this node can get only from that node.
+// Fallback returns the address that a node has advertised, unless one is
+// configured. The agreed address may be wrong, and this node may be able to get
+// the correction only from that node.
 func (d *directory) Fallback(id machine.NodeID) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return cmp.Or(d.configured[id], d.told[id])
 }
 
-// Introduce remembers the address that a node has told.
+// Introduce stores the address that a node has advertised.
 func (d *directory) Introduce(id machine.NodeID, address string) {
 	sched.Of(d.folder).Lock(&d.writing)
 	defer d.writing.Unlock()
@@ -60,7 +61,7 @@ func (d *directory) Introduce(id machine.NodeID, address string) {
 	d.told[id] = address
 	d.mu.Unlock()
 	if err := writeJSON(d.folder, addressesFile, d.told); err != nil {
-		d.logger.Warn("the address of a node is remembered only until the next start", "node", id, "error", err)
+		d.logger.Warn("cannot store a node's address, so it will be forgotten at the next restart", "node", id, "error", err)
 	}
 }
 
@@ -81,18 +82,19 @@ func (d *directory) all() map[machine.NodeID]string {
 	return all
 }
 
-// AddressOf returns the address of a node, or "": that of Config.Peers, or else
-// that of Group.SetPeers, or else the one that the node has told.
+// AddressOf returns a node's address, or "". It prefers Config.Peers, then
+// Group.SetPeers, then the address that the node has advertised.
 func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(id) }
 
-// Addressed returns the nodes of which AddressOf knows an address, in order.
+// Addressed returns the sorted IDs of the nodes for which AddressOf has an
+// address.
 func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
 
-// SetPeers says which nodes the group has, on a host with Config.Dynamic. An
-// address may be "". From the first call on, the host keeps connections to the
-// nodes that its groups have named, instead of those of Config.Peers. Other nodes
-// are still heard, and dialed when something is sent to them. SetPeers never
-// blocks. It does nothing on other hosts.
+// SetPeers sets the group's nodes, on a host with Config.Dynamic. An address
+// may be "". After the first call, the host maintains connections to its
+// groups' nodes instead of Config.Peers. It still accepts messages from other
+// nodes, and dials them on demand. SetPeers never blocks, and does nothing on
+// other hosts.
 func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 	h := g.host
 	if !h.config.Dynamic {
@@ -113,12 +115,12 @@ func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 	h.network.Keep(slices.Sorted(maps.Keys(h.kept)))
 }
 
-// Watcher is an Application that is told about connections. One connection
-// serves all groups, so a group that sends nothing still learns that a node has
-// gone or has come back.
+// Watcher is an Application that is notified of connection changes. All groups
+// share one connection, so even a group that sends nothing learns when a node
+// fails or returns.
 type Watcher interface {
-	// PeerChanged says that the connection to a node was made or lost. It is
-	// called by goroutines of the network, and must not block.
+	// PeerChanged reports that the connection to a node was established or
+	// lost. It runs in a network goroutine, and must not block.
 	PeerChanged(machine.NodeID)
 }
 

@@ -1,39 +1,35 @@
-// Package host runs machines (package machine) on real disks, networks and
-// clocks. It does not depend on a protocol: Raft, two-phase commit and your own
-// machines run in the same way.
+// Package host is the runtime that executes a machine.Machine on real disks,
+// networks and clocks, for protocol authors; applications use
+// [github.com/tenet-go/tenet/replicated] or another service built on it. It is
+// independent of the protocol: Raft, two-phase commit and your own machines all
+// run the same way.
 //
-// A [Host] is one process of a cluster. It owns a data folder and the
-// connections to its peers. A [Group] is one machine of it: many groups share
-// one write-ahead log and one connection for each peer.
+//	h, err := host.Open(host.Config{
+//		ID: 1, Cluster: "orders", Dir: "data/1", Listen: ":7001", Peers: peers,
+//	})
+//	g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: p, Codec: codec})
+//	runner := host.NewRunner(g, 1024)
+//	err = g.Start(runner)
+//	result, err := runner.Do(ctx, host.Request{Op: op})
 //
-// Each group has a goroutine that gives the machine its inputs one after the
-// other, and carries out what it asks for. All waiting inputs are stepped
-// together, followed by one Flush. So under more load, each write and each
-// message does more work. The goroutine never waits for a disk, a network or
+// A [Host] is one process of a cluster. It owns a data directory and the
+// connections to its peers. A [Group] is one machine on a host. All groups
+// share the write-ahead log and the connections.
+//
+// Each group has a goroutine that feeds inputs to the machine and executes its
+// output. It steps all pending inputs and then one Flush, so writes and
+// messages are batched under load. It never blocks on the disk, the network or
 // the application.
 //
-// # What a host guarantees
+// # Guarantees
 //
-//   - An effect that names a batch leaves when the batch is durable.
-//   - A write that fails stops the host: [Host.Err] says why. After a restart,
-//     the machine recovers from what is durable.
-//   - A disk that does not answer for [Config.StallTimeout] pauses all groups,
-//     as if the process were stopped: others can take over, and a node whose
-//     disk hangs does not lead.
-//   - Timers follow the monotonic clock, and so do the readings that a
-//     machine.Clocked protocol gets.
-//   - Bytes of snapshots are durable before the records that name them.
-//
-// # Files, in reading order
-//
-//   - config.go: what a host needs to know; identity.go: whose data a folder has
-//   - host.go: from Open to Close; connect.go: starting the transport
-//   - peers.go, directory.go: who other nodes are, and where; join.go: new nodes
-//   - create.go, repair.go: folders from backups, and after damage
-//   - group.go: what applications do with a group; inbox.go: the inputs that
-//     wait for it; runner.go: pending requests and their outcomes
-//   - loop.go: the goroutine of a group; effects.go: effects that wait for the
-//     disk; timers.go: the timers; lease.go: reads that need no step
-//   - blobs.go: large data outside the log
-//   - receive.go: what comes from the network
+//   - An effect that depends on a batch is released only when the batch is
+//     durable.
+//   - A failed write stops the host, and [Host.Err] returns the cause. After a
+//     restart, the machine recovers from its durable records.
+//   - A disk that stalls for [Config.StallTimeout] pauses all groups, as if the
+//     process were stopped, so that other nodes can take over.
+//   - Timers, and the readings of a machine.Clocked protocol, use the monotonic
+//     clock.
+//   - A snapshot is durable before the records that refer to it.
 package host

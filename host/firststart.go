@@ -12,9 +12,9 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// The first start stores the node ID, the cluster's name and the first nodes for
-// good. A configuration that is wrong in one place may be wrong in these too. So
-// everything that can refuse it runs before the identity is stored.
+// The first start permanently stores the node ID, the cluster name and the
+// initial members. A configuration with one mistake may have others, so all
+// validation runs before the identity is stored.
 
 // checkFirstStart validates what complete has left to others.
 func (c *Config) checkFirstStart(id Identity) error {
@@ -41,8 +41,8 @@ func (c *Config) checkPeers() error {
 		address := c.Peers[id]
 		switch err := checkAddress(address); {
 		case id == 0:
-			wrong = append(wrong, errors.New("there is a node 0 in Peers, expected node IDs of at least 1"))
-		case id == c.ID && (!c.Dynamic || address == ""): // no peer is told this address
+			wrong = append(wrong, errors.New("Peers contains node 0, expected node IDs of at least 1"))
+		case id == c.ID && (!c.Dynamic || address == ""): // this address is not advertised
 		case err != nil:
 			wrong = append(wrong, fmt.Errorf("the address of node %d in Peers is %q, expected host:port: %w", id, address, err))
 		case id != c.ID && !c.Join && address == c.Peers[c.ID] && !strings.HasSuffix(address, ":0"):

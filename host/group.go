@@ -13,36 +13,35 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// GroupConfig describes one machine of a host.
+// GroupConfig configures one machine on a host.
 type GroupConfig struct {
-	// ID is the number of the group, the same at all of its nodes.
+	// ID is the group ID, which must be the same on all of the group's nodes.
 	ID uint64
-	// Protocol makes the machine, and Codec reads its messages and records.
+	// Protocol creates the machine, and Codec decodes its messages and records.
 	Protocol machine.Protocol
 	Codec    machine.Codec
 }
 
-// Application gets the output of a machine. Its methods are called by the
-// group's goroutine, one at a time, and must return soon: work that takes time
-// belongs in goroutines of the application.
+// Application receives a machine's output. The group's goroutine calls its
+// methods one at a time. They must not block, so run slow work in other
+// goroutines.
 type Application interface {
-	// Apply carries out a command.
+	// Apply executes a command.
 	Apply(machine.Command)
-	// Reply answers a request.
+	// Reply delivers the response to a request.
 	Reply(machine.RequestID, machine.Result)
-	// Refused says that a request fired no rule of the machine, and did not
-	// change it. The request has had no effect, and will not be answered.
+	// Refused reports that the machine refused a request. The request had no
+	// effect, and gets no Reply.
 	Refused(machine.RequestID, machine.Op, machine.Machine)
-	// Tell handles a message that the application of another node has sent with
-	// Group.Tell. message is valid only until Tell returns. Tell is called by
-	// other goroutines too.
+	// Tell handles a message that another node's application sent with
+	// Group.Tell. message is valid only until Tell returns. Unlike the other
+	// methods, Tell is also called from other goroutines.
 	Tell(from machine.NodeID, message []byte)
-	// Stepped is called after each burst of inputs. It may look at the machine.
+	// Stepped is called after each burst of inputs. It may inspect the machine.
 	Stepped(machine.Machine)
 }
 
-// Group is one machine of a host. Its methods may be called by several
-// goroutines at once.
+// Group is one machine on a host. It is safe for concurrent use.
 type Group struct {
 	rt      *sched.Scheduler
 	host    *Host
@@ -61,7 +60,7 @@ type Group struct {
 	stopped chan struct{} // closed when it has stopped
 }
 
-// ErrRunning means that a group with the same number runs on the host.
+// ErrRunning means that a group with the same ID is running on the host.
 var ErrRunning = errors.New("already runs on this host")
 
 // closedGroup is the error of a group that was closed, on a host that runs. It
@@ -71,10 +70,10 @@ type closedGroup uint64
 func (id closedGroup) Error() string { return fmt.Sprintf("host: group %d was closed", uint64(id)) }
 func (closedGroup) Unwrap() error    { return ErrClosed }
 
-// Recover reads the records of a group from the log. The group does not run
-// before Group.Start. The error is an ErrRunning if the group runs already, and
-// an ErrClosed if the group or the host was closed: a group that was closed runs
-// again after the host was opened anew.
+// Recover reads a group's records from the log. The group does not run until
+// Group.Start. The error matches ErrRunning if the group is already running,
+// and ErrClosed if the group or the host was closed. To restart a closed group,
+// reopen the host.
 func (h *Host) Recover(c GroupConfig) (*Group, error) {
 	h.mu.RLock()
 	err := h.vacant(c.ID)
@@ -101,13 +100,13 @@ func (h *Host) vacant(id uint64) error {
 	case h.groups[id] != nil:
 		return fmt.Errorf("host: group %d %w", id, ErrRunning)
 	case closed:
-		return fmt.Errorf("%w: open the host anew to start it again", closedGroup(id))
+		return fmt.Errorf("%w: reopen the host to start it again", closedGroup(id))
 	}
 	return nil
 }
 
-// Start runs the machine until the group or the host is closed. It is called
-// once. Its errors are those of Host.Recover.
+// Start runs the machine until the group or the host is closed. Call it once.
+// It returns the same errors as Host.Recover.
 func (g *Group) Start(app Application) error {
 	h := g.host
 	if err := h.settle(); err != nil {
@@ -160,7 +159,7 @@ func (g *Group) recoverStorage() (machine.Durable, error) {
 			err = storage.Add(record)
 		}
 		if err != nil {
-			return fmt.Errorf("record %d of the log: %w; the data were written with other settings or by another version, or were damaged", count, err)
+			return fmt.Errorf("record %d of the log: %w; the data is corrupt, or was written with other settings or by another version", count, err)
 		}
 		count++
 		return nil
@@ -168,32 +167,34 @@ func (g *Group) recoverStorage() (machine.Durable, error) {
 	return storage, err
 }
 
-// Storage returns the storage of the group as the log has it. It must not be
-// changed. It is for tools, because a group that was started changes it.
+// Storage returns the group's recovered storage, which the caller must not
+// modify. It is meant for tools, because a started group keeps changing it.
 func (g *Group) Storage() machine.Durable { return g.storage }
 
-// Rewrite replaces all records that the log has of the group. The group must
-// not have been started.
+// Rewrite replaces all of the group's records in the log. The group must not
+// have been started.
 func (g *Group) Rewrite(records []machine.Record) {
 	g.host.log.Replace(g.config.ID, records)
 }
 
-// Request makes a request to the machine. The Application gets the answer.
-// Request returns false if the group has stopped: then there is no answer.
+// Request submits a request to the machine. The Application receives the
+// response. If the group has stopped, Request returns false and there is no
+// response.
 func (g *Group) Request(id machine.RequestID, op machine.Op) bool {
 	return g.inbox.put(event{kind: request, id: id, op: op})
 }
 
-// Decide is like Request, for a request that depends on the state of the machine:
-// no input comes between the call of f and the request that it returns. If that
-// is nil, or the group stops first, there is no request and no answer.
+// Decide is like Request, for a request that depends on the machine's state.
+// The machine gets no input between the call of f and the request that f
+// returns. If f returns nil, or the group stops first, there is no request and
+// no response.
 func (g *Group) Decide(id machine.RequestID, f func(machine.Machine) machine.Op) bool {
 	return g.inbox.put(event{kind: decide, id: id, choose: f})
 }
 
-// Look calls f with the machine, and returns when f has returned. It fails if
-// the group has stopped, with the error of Err, or the context ends. Then f may
-// still be called later, when a disk answers that has kept the group waiting.
+// Look calls f with the machine, and waits for f to return. It fails with the
+// error of Err if the group has stopped, or with the error of ctx. In that case
+// f may still be called later, such as when a stalled disk recovers.
 func (g *Group) Look(ctx context.Context, f func(machine.Machine)) error {
 	looked := make(chan struct{})
 	if g.inbox.put(event{kind: call, do: func(m machine.Machine) {
@@ -211,8 +212,9 @@ func (g *Group) Look(ctx context.Context, f func(machine.Machine)) error {
 	return g.Err()
 }
 
-// Err returns why the group stops or has stopped, or nil while it runs. The error
-// is always an ErrClosed. If the host has failed, it says why.
+// Err returns the reason why the group is stopping or has stopped, or nil while
+// it runs. The error always matches ErrClosed, and wraps the cause if the host
+// has failed.
 func (g *Group) Err() error {
 	if err := g.host.Err(); errors.Is(err, ErrClosed) {
 		return err
@@ -227,8 +229,8 @@ func (g *Group) Err() error {
 	}
 }
 
-// Tell sends a message to the application of the same group at another node. It
-// may be lost.
+// Tell sends a message to the same group's application on another node.
+// Delivery is not guaranteed.
 func (g *Group) Tell(to machine.NodeID, message machine.Data) {
 	g.host.network.Send(to, applicationChannel(g.config.ID), message)
 }
@@ -242,7 +244,7 @@ func (g *Group) CommitBlob(w *blob.Writer, index uint64) (machine.Blob, error) {
 	return g.blobs.commit(w, index)
 }
 
-// ReleaseBlob says that the application no longer needs a blob.
+// ReleaseBlob releases the application's reference to a blob.
 func (g *Group) ReleaseBlob(b machine.Blob) { g.blobs.release(b) }
 
 // OpenBlob opens a blob. It can be read even if it is removed meanwhile.

@@ -17,8 +17,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Host is one process of a cluster. It is made by Open. Its methods may be
-// called by several goroutines at once.
+// Host is one process of a cluster. Create it with Open. It is safe for
+// concurrent use.
 type Host struct {
 	rt       *sched.Scheduler
 	config   Config
@@ -49,12 +49,11 @@ type Host struct {
 	closing  sched.Once
 }
 
-// ErrClosed means that the host was closed, or the group that was asked.
+// ErrClosed means that the host or the group was closed.
 var ErrClosed = outcome.Closed("host: closed")
 
-// Open opens a data folder, reads its log and listens for peers. An error lists
-// everything that is wrong with the configuration, or says what is wrong with
-// the data.
+// Open opens a data directory, reads its log, and listens for peers. If the
+// configuration is invalid, the error lists all its problems.
 func Open(c Config) (*Host, error) { return open(c, identify) }
 
 func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Host, error) {
@@ -81,7 +80,7 @@ func (h *Host) openFolder(identify func(disk.Folder, *Config) (Identity, error))
 		return err
 	}
 	if h.unlock, err = h.folder.Lock(); err != nil {
-		return fmt.Errorf("host: lock the data folder: %w", err)
+		return fmt.Errorf("host: lock the data directory: %w", err)
 	}
 	// The last process may have ended between a rename and its sync. This one must
 	// not build on a file that a power loss would take back.
@@ -111,7 +110,7 @@ func (h *Host) openFolder(identify func(disk.Folder, *Config) (Identity, error))
 func (h *Host) openLog() (*wal.Log, error) {
 	folder, err := h.folder.Sub("log")
 	if err != nil {
-		return nil, fmt.Errorf("host: open the folder of the log: %w", err)
+		return nil, fmt.Errorf("host: open the log directory: %w", err)
 	}
 	log, err := wal.Open(folder, wal.Options{
 		SegmentBytes: h.config.SegmentBytes,
@@ -145,7 +144,7 @@ func (h *Host) alone() bool {
 	return err == nil && len(known) == 0 && len(h.identity.Nodes) == 1 && !h.identity.Joined()
 }
 
-// summarize lets a group write its records anew.
+// summarize has a group rewrite its records.
 func (h *Host) summarize(group uint64) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
@@ -175,27 +174,26 @@ func (h *Host) running() []*Group {
 	return slices.SortedFunc(maps.Values(h.groups), func(a, b *Group) int { return cmp.Compare(a.config.ID, b.config.ID) })
 }
 
-// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+// Scheduler is for Tenet's own services. It returns nil outside a simulation.
 func (h *Host) Scheduler() *sched.Scheduler { return h.rt }
 
-// Identity returns whose data the folder has.
+// Identity returns the identity stored in the data directory.
 func (h *Host) Identity() Identity { return h.identity }
 
-// Recorded returns the numbers of the groups that have records in the log, in
-// order.
+// Recorded returns the sorted IDs of the groups that have records in the log.
 func (h *Host) Recorded() []uint64 { return h.log.Groups() }
 
 // Address returns the address at which the host listens.
 func (h *Host) Address() net.Addr { return h.network.Address() }
 
-// Peers returns what is known about the connections to the other nodes.
+// Peers returns the state of the connections to the other nodes.
 func (h *Host) Peers() map[machine.NodeID]transport.PeerStats { return h.network.Stats() }
 
-// Log returns what the write-ahead log has done.
+// Log returns the statistics of the write-ahead log.
 func (h *Host) Log() wal.Stats { return h.log.Stats() }
 
-// Serve lets f serve the clients that ask for kind. f is called for each
-// connection, in its own goroutine, and owns the connection.
+// Serve registers f as the handler for client connections of the given kind. f
+// runs in a new goroutine for each connection, and owns the connection.
 func (h *Host) Serve(kind string, f func(net.Conn)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -241,10 +239,9 @@ func (h *Host) fail(err error) {
 	})
 }
 
-// Close stops all groups, waits until appended records are written, and
-// releases the folder. It waits at most half a second for messages to leave, and
-// Config.StallTimeout for a disk that hangs. If the host had failed before, it
-// returns the reason.
+// Close stops all groups, flushes the log, and unlocks the data directory. It
+// waits at most half a second for queued messages, and Config.StallTimeout for
+// a stalled disk. If the host had already failed, Close returns the cause.
 func (h *Host) Close() error {
 	var err error
 	h.closing.Do(h.rt, func() {
@@ -260,9 +257,9 @@ func (h *Host) Close() error {
 	return err
 }
 
-// release waits for the disk, but not for one that hangs. The transport waits
-// for the disk too: parts of snapshots are written when they arrive, and so are
-// the folders of new peers.
+// release waits for the disk, unless it is stalled. The transport also waits
+// for the disk, because it stores incoming snapshot parts and the directory IDs
+// of new peers.
 func (h *Host) release() error {
 	released := make(chan error, 1)
 	h.rt.Go(func() { released <- errors.Join(h.network.Close(), h.log.Close(), h.unlock()) })
@@ -272,6 +269,6 @@ func (h *Host) release() error {
 	case err := <-sched.Case(h.rt, released):
 		return err
 	case <-sched.Wait(h.rt, patience.C):
-		return fmt.Errorf("host: the disk has not answered for %v: the data folder stays locked until it does", h.config.StallTimeout)
+		return fmt.Errorf("host: the disk has been stalled for %v: the data directory stays locked until it responds", h.config.StallTimeout)
 	}
 }

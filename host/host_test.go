@@ -139,7 +139,7 @@ func TestScenarioH38_CloseDoesNotWaitForADiskThatHangs(t *testing.T) {
 		require.True(t, g.Request(1, register.Put{Value: 1}))
 		<-hangs
 		begin := time.Now()
-		require.ErrorContains(t, h.Close(), "the disk has not answered")
+		require.ErrorContains(t, h.Close(), "the disk has been stalled")
 		require.Less(t, time.Since(begin), 5*time.Second)
 		d.Resume() // what is left of the host ends
 	})
@@ -152,12 +152,12 @@ func TestFoldersOfOthersAreRefused(t *testing.T) {
 		h, err := host.Open(first)
 		require.NoError(t, err)
 		_, err = host.Open(first)
-		require.ErrorContains(t, err, "lock the data folder", "H20: another process has it")
+		require.ErrorContains(t, err, "lock the data directory", "H20: another process has it")
 		require.NoError(t, h.Close())
 
 		for want, change := range map[string]func(*host.Config){
-			`it is of node 1 of cluster "test", expected node 2`:              func(c *host.Config) { c.ID = 2 },
-			`it is of node 1 of cluster "test", expected node 1 of "another"`: func(c *host.Config) { c.Cluster = "another" },
+			`it belongs to node 1 of cluster "test", expected node 2`:              func(c *host.Config) { c.ID = 2 },
+			`it belongs to node 1 of cluster "test", expected node 1 of "another"`: func(c *host.Config) { c.Cluster = "another" },
 			`its cluster has the nodes [1 2 3], expected [1 2]`: func(c *host.Config) {
 				c.Peers = map[machine.NodeID]string{1: "a:1", 2: "b:1"}
 			},
@@ -191,13 +191,13 @@ func TestScenarioH05_ANodeWithoutItsLogDoesNotStart(t *testing.T) {
 			require.NoError(t, log.Remove(name))
 		}
 		_, err = host.Open(c)
-		require.ErrorContains(t, err, "the file is missing, and so are all others of the log")
+		require.ErrorContains(t, err, "the file is missing, like all other files of the log")
 	})
 }
 
 func TestConfigListsAllThatIsWrong(t *testing.T) {
 	_, err := host.Open(host.Config{StallTimeout: -1})
 	require.ErrorContains(t, err, "ID is 0")
-	require.ErrorContains(t, err, "no Dir is given")
+	require.ErrorContains(t, err, "Dir is not set")
 	require.ErrorContains(t, err, "StallTimeout is -1ns")
 }

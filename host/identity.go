@@ -14,35 +14,39 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Identity says whose data a folder has. It is written as JSON.
+// Identity identifies the node and cluster that own a data directory. It is
+// stored as JSON.
 type Identity struct {
-	// Cluster and Node are those of Config, and Nodes are all nodes of the cluster,
-	// in order. With Config.Dynamic, they are its first nodes.
+	// Cluster is the cluster name, and Node is the node ID. Nodes lists all
+	// members in ascending order or, with Config.Dynamic, the initial members.
 	Cluster string           `json:"cluster"`
 	Node    machine.NodeID   `json:"node"`
 	Nodes   []machine.NodeID `json:"nodes"`
-	// Origin is "" for a cluster that started without data. Otherwise it names
-	// the backup or the recovery from which the cluster started: nodes of
-	// different origins have different data, and refuse each other.
+	// Origin identifies the backup or recovery from which the cluster started,
+	// or is "" if it started empty. Nodes with different origins reject each
+	// other.
 	Origin string `json:"origin"`
-	// Log says that the log was begun. If it is gone after that, the node does not
-	// start: it would have forgotten what it promised.
+	// Log means that the write-ahead log was created. If the log is missing
+	// after that, the node does not start, because it would have forgotten its
+	// votes.
 	Log bool `json:"log"`
-	// Unfinished says that Create or Repair has not finished. Then no node starts in the
-	// folder.
+	// Unfinished means that Create or Repair has not finished, so no node can
+	// start in the directory.
 	Unfinished bool `json:"unfinished,omitempty"`
-	// Repaired says that the node has lost records. A group that has none may have
-	// made promises all the same.
+	// Repaired means that the node has lost records, so even a group without
+	// records may have voted.
 	Repaired bool `json:"repaired,omitempty"`
-	// Restored says that Create or Adopt has made the node's cluster. Release
-	// 20c9781 did not set it, and would ignore the log entries that renumber such
-	// a cluster. So nodes that differ in it refuse each other.
+	// Restored means that Create or Adopt created the node's cluster. Release
+	// 20c9781 did not set it, and would ignore the log entries that renumber
+	// such a cluster, so nodes that differ in it reject each other.
 	Restored bool `json:"restored,omitempty"`
-	// Folder is random, so that two folders of one node can be told apart.
+	// Folder is a random ID of the data directory. It distinguishes two
+	// directories with the same node ID.
 	Folder [16]byte `json:"-"`
 }
 
-// Joined reports whether the node is not among the first nodes of its cluster.
+// Joined reports whether the node joined later, and so is not an initial
+// member.
 func (id Identity) Joined() bool { return !slices.Contains(id.Nodes, id.Node) }
 
 // identityText is the content of the file.
@@ -52,21 +56,21 @@ type identityText struct {
 	Folder string `json:"folder"`
 }
 
-// ErrIdentity means that a data folder belongs to another node or cluster.
-var ErrIdentity = errors.New("data of another node")
+// ErrIdentity means that a data directory belongs to another node or cluster.
+var ErrIdentity = errors.New("data directory of another node")
 
 // ErrUnfinished means that Create or Repair has failed or was interrupted.
-var ErrUnfinished = errors.New("host: the data folder is not complete, since the restoration of a backup or a repair has not come to its end: restore it again, or repair it again")
+var ErrUnfinished = errors.New("host: the data directory is incomplete, because a restore or repair did not finish: run it again")
 
 const (
 	identityFile   = "IDENTITY"
 	identityFormat = "tenet data folder, format 1"
 )
 
-// NewOrigin returns a random name of an origin.
+// NewOrigin returns a new random value for Identity.Origin.
 func NewOrigin() string { return sched.Of().Text() }
 
-// identify reads the identity of a folder, or gives it one if it is empty.
+// identify reads the identity of a directory, or gives it one if it is empty.
 func identify(folder disk.Folder, c *Config) (Identity, error) {
 	id, err := ReadIdentity(folder)
 	if errors.Is(err, fs.ErrNotExist) && !c.Offline {
@@ -98,7 +102,7 @@ func identify(folder disk.Folder, c *Config) (Identity, error) {
 }
 
 func otherNode(id Identity, c *Config) error {
-	return fmt.Errorf("host: %w: it is of node %d of cluster %q, expected node %d of %q", ErrIdentity, id.Node, id.Cluster, c.ID, c.Cluster)
+	return fmt.Errorf("host: %w: it belongs to node %d of cluster %q, expected node %d of %q", ErrIdentity, id.Node, id.Cluster, c.ID, c.Cluster)
 }
 
 // firstStart validates a new identity, completes it, and stores it.
@@ -147,7 +151,7 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 		}
 	}
 	if len(names) > 0 {
-		return fmt.Errorf("host: the data directory has %s but no file %s, expected an empty directory or that of a node", names[0], identityFile)
+		return fmt.Errorf("host: the data directory has %s but no file %s, expected an empty directory or a node's data", names[0], identityFile)
 	}
 	return nil
 }
@@ -176,8 +180,8 @@ func writeIdentity(folder disk.Folder, id Identity) error {
 	return nil
 }
 
-// ReadIdentity reads the identity of a folder. It fails with fs.ErrNotExist if
-// there is none.
+// ReadIdentity reads the identity of a data directory. It fails with
+// fs.ErrNotExist if there is none.
 func ReadIdentity(folder disk.Folder) (Identity, error) {
 	text, err := readMetadata(folder, identityFile)
 	if err != nil {
@@ -200,7 +204,7 @@ func parseIdentity(text []byte) (id Identity, err error) {
 	case file.Format != identityFormat:
 		return id, fmt.Errorf("the format is %q, expected %q", file.Format, identityFormat)
 	case err != nil || len(folder) != len(id.Folder):
-		return id, fmt.Errorf("the folder is %q, expected %d hexadecimal digits", file.Folder, 2*len(id.Folder))
+		return id, fmt.Errorf("the directory ID is %q, expected %d hexadecimal digits", file.Folder, 2*len(id.Folder))
 	}
 	id = file.Identity
 	copy(id.Folder[:], folder)

@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// eventKind says what waits for a group.
+// eventKind is the type of an event.
 type eventKind uint8
 
 const (
@@ -47,8 +47,8 @@ type inbox struct {
 	wake chan struct{}
 }
 
-// inboxBytes bounds the messages that wait for a group whose disk does not
-// answer. Further messages are dropped, as networks do.
+// inboxBytes bounds the messages queued for a group whose disk is stalled.
+// Further messages are dropped, as a network may do.
 const inboxBytes = 128 << 20
 
 // put adds an event. It returns false if the group has stopped, or if too much
@@ -70,7 +70,7 @@ func (b *inbox) put(e event) bool {
 	return taken
 }
 
-// persisted notes that all batches up to seq are durable.
+// persisted records that all batches up to seq are durable.
 func (b *inbox) persisted(seq machine.Seq) {
 	b.mu.Lock()
 	b.durable = seq

@@ -18,13 +18,13 @@ import (
 )
 
 const (
-	// joinKind is what a node that joins asks for when it connects.
+	// joinKind is the kind of connection that a joining node dials.
 	joinKind = "host: join"
 	// joinTimeout is how long a welcome may take.
 	joinTimeout = 5 * time.Second
 )
 
-// welcome is what a node that joins is told about the cluster, as JSON.
+// welcome describes the cluster to a joining node, as JSON.
 type welcome struct {
 	Origin   string           `json:"origin"`
 	Settings string           `json:"settings"`
@@ -39,7 +39,7 @@ type welcome struct {
 	Restored bool `json:"restored,omitempty"`
 }
 
-// welcome answers a node that joins. It changes nothing.
+// welcome responds to a joining node. It changes nothing.
 func (h *Host) welcome(conn net.Conn) {
 	defer conn.Close()
 	shared, _ := h.config.shared()
@@ -48,8 +48,8 @@ func (h *Host) welcome(conn net.Conn) {
 	_ = json.NewEncoder(conn).Encode(w) // the other end reports what is missing
 }
 
-// join completes the identity of a new node with what running nodes say, and
-// writes what they know of others.
+// join completes a new node's identity from the responses of running nodes, and
+// stores what they know about their peers.
 func join(folder disk.Folder, c *Config, id *Identity) error {
 	welcomes, err := askAll(c)
 	if err != nil {
@@ -61,32 +61,33 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 	for _, w := range welcomes {
 		switch differ := shared.compare("at this node", w.Shared, "in the cluster"); {
 		case w.Origin != id.Origin || !slices.Equal(w.Nodes, id.Nodes):
-			return fmt.Errorf("host: node %d cannot join: its peers belong to different clusters with the name %q, expected nodes of one", c.ID, c.Cluster)
+			return fmt.Errorf("host: node %d cannot join: its peers belong to different clusters named %q, expected one cluster", c.ID, c.Cluster)
 		case w.Settings != c.settingsText(*id):
 			return fmt.Errorf("host: node %d cannot join: it has %q, and the cluster has %q", c.ID, c.settingsText(*id), w.Settings)
 		case differ != nil:
 			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):
-			return fmt.Errorf("host: node %d cannot join: the cluster has used this number, expected a new one for an empty folder", c.ID)
+			return fmt.Errorf("host: node %d cannot join: the cluster has already used this node ID; an empty data directory needs a new one", c.ID)
 		}
 		maps.Copy(folders, w.Folders)
 		maps.Copy(addresses, w.Addresses)
 	}
 	if err := errors.Join(writeJSON(folder, peersFile, folders), writeJSON(folder, addressesFile, addresses)); err != nil {
-		return fmt.Errorf("host: write what is known of other nodes: %w", err)
+		return fmt.Errorf("host: store the cluster's peers: %w", err)
 	}
 	return nil
 }
 
-// askAll returns the welcomes of the peers that answer: at least one.
+// askAll returns the welcomes of the peers that respond, and fails if none
+// does.
 func askAll(c *Config) ([]*welcome, error) {
 	others := slices.DeleteFunc(c.nodes(), func(id machine.NodeID) bool { return id == c.ID })
 	if len(others) == 0 {
-		return nil, errors.New("it has no peers, expected the address of a node that runs")
+		return nil, errors.New("it has no peers, expected the address of a running node")
 	}
 	answers, err := askEach(context.Background(), c, others)
 	if len(answers) == 0 {
-		return nil, fmt.Errorf("none of its peers answers: %w", err)
+		return nil, fmt.Errorf("none of its peers responds: %w", err)
 	}
 	var welcomes []*welcome
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
@@ -95,7 +96,7 @@ func askAll(c *Config) ([]*welcome, error) {
 	return welcomes, nil
 }
 
-// askEach returns the welcomes of the peers that answer, and the errors of the
+// askEach returns the welcomes of the peers that respond, and the errors of the
 // others.
 func askEach(ctx context.Context, c *Config, peers []machine.NodeID) (map[machine.NodeID]*welcome, error) {
 	welcomes, failed := make([]*welcome, len(peers)), make([]error, len(peers))
@@ -125,7 +126,7 @@ func ask(ctx context.Context, c *Config, address string) (*welcome, error) {
 	_ = conn.SetDeadline(rt.Now().Add(joinTimeout))
 	var w welcome
 	if err := json.NewDecoder(io.LimitReader(conn, 1<<20)).Decode(&w); err != nil {
-		return nil, fmt.Errorf("the node at %s takes no new nodes: %w", address, err)
+		return nil, fmt.Errorf("the node at %s does not accept new nodes: %w", address, err)
 	}
 	return &w, nil
 }

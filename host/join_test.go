@@ -56,11 +56,11 @@ func TestJoin(t *testing.T) {
 		odd := dynamic(network, 7, 5)
 		odd.Settings = "odd"
 		for want, c := range map[string]host.Config{
-			"has used this number":      dynamic(network, 6, 5),
-			"none of its peers answers": dynamic(network, 7, 8),
-			"it has no peers":           dynamic(network, 7, 7),
-			"different clusters":        dynamic(network, 7, 5, 9),
-			`the cluster has "usual"`:   odd,
+			"has already used this node ID": dynamic(network, 6, 5),
+			"none of its peers responds":    dynamic(network, 7, 8),
+			"it has no peers":               dynamic(network, 7, 7),
+			"different clusters":            dynamic(network, 7, 5, 9),
+			`the cluster has "usual"`:       odd,
 		} {
 			_, err := host.Open(c)
 			require.ErrorContains(t, err, want)

@@ -2,14 +2,14 @@ package host
 
 import "time"
 
-// lease is what a machine.Leaseholder has said after its last step.
+// lease is what a machine.Leaseholder reported after its last step.
 type lease struct {
 	index uint64
 	until time.Duration
 }
 
-// publish shows the machine's lease to readers. It comes before the effects of a
-// step: these may tell others of a later index, or give the lease up.
+// publish makes the machine's lease visible to readers. It runs before the
+// step's effects, which may announce a later index or give up the lease.
 func (l *loop) publish() {
 	index, until := l.holder.Lease()
 	if until == 0 {
@@ -19,8 +19,8 @@ func (l *loop) publish() {
 	}
 }
 
-// Lease returns the index for a read that begins now, if the machine is a
-// machine.Leaseholder whose lease has not ended. It does not wait for the group's
+// Lease returns the read index for a read that begins now, if the machine is a
+// machine.Leaseholder with a valid lease. It does not wait for the group's
 // goroutine.
 func (g *Group) Lease() (index uint64, ok bool) {
 	l := g.lease.Load()

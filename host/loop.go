@@ -98,9 +98,8 @@ func (l *loop) stop() {
 	close(l.stopped)
 }
 
-// paused reports whether the disk has not answered for too long. Then the group
-// stands still until the disk answers, so that no other node thinks that this
-// one works.
+// paused reports whether the disk has stalled. If so, the group stops until the
+// disk responds, so that other nodes treat this one as failed.
 func (l *loop) paused() bool {
 	if l.issued == l.durable {
 		return false
@@ -114,13 +113,13 @@ func (l *loop) paused() bool {
 		l.rt.Reach(markPaused)
 		return true
 	}
-	l.host.config.Logger.Warn("the disk had not answered, so the node was paused", "group", l.config.ID, "for", stalled)
+	l.host.config.Logger.Warn("the node was paused because its disk stalled", "group", l.config.ID, "for", stalled)
 	l.timers.postpone(stalled)
 	return false
 }
 
-// acknowledge releases the effects that waited for the disk, and tells the
-// machine about each batch.
+// acknowledge releases the effects that waited for the disk, and notifies the
+// machine of each batch.
 func (l *loop) acknowledge(durable machine.Seq) {
 	if durable == l.durable {
 		return
@@ -163,18 +162,18 @@ func (l *loop) handle(e *event) {
 // arrive gives the machine a message whose part of a blob is durable. After that
 // the storage names the blob, if the machine needs it.
 //
-// If the part is missing, the machine refuses the message, because it accepts
-// the parts of a blob only in order. It might accept the message only if its
-// storage names the blob. Then the earlier parts were lost, and the machine would
-// request the next one forever. So the message is dropped, and the sender is told
-// to make another blob.
+// The machine accepts a blob's parts only in order, so it normally refuses a
+// message whose part was not kept. If its storage names the blob, however, the
+// earlier parts were lost, and the machine would request the next one forever.
+// In that case arrive drops the message, and notifies the sender to create
+// another blob.
 func (l *loop) arrive(e *event) {
 	defer l.blobs.release(e.blob)
 	if e.missing {
 		l.rt.Reach(markGap)
 	}
 	if e.missing && slices.Contains(blobsOf(l.storage), e.blob) {
-		l.host.config.Logger.Warn("a part of a snapshot came before those that it follows, so it is dropped", "group", l.config.ID, "from", e.from, "message", e.message)
+		l.host.config.Logger.Warn("dropped a snapshot part that arrived out of order", "group", l.config.ID, "from", e.from, "message", e.message)
 		l.host.network.Send(e.from, controlChannel, control{Group: l.config.ID, Rejected: e.blob})
 		return
 	}
@@ -196,8 +195,8 @@ func (l *loop) fire() {
 	}
 }
 
-// step gives the machine an input and carries out what it asks for. It reports
-// false if the input fired no rule.
+// step gives the machine an input and executes its output. It reports false if
+// the machine refused the input.
 func (l *loop) step(in machine.Input) bool {
 	l.out.Reset()
 	if l.clocked {
@@ -258,7 +257,7 @@ func (l *loop) effect(e effect) {
 	l.effects.add(e)
 }
 
-// leave carries out an effect that waits for nothing.
+// leave executes an effect that waits for nothing.
 func (l *loop) leave(e *effect) {
 	switch {
 	case e.message != nil:

@@ -13,13 +13,13 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// peersFile has the data folders of the peers, as JSON: node numbers and the
-// folders' own numbers.
+// peersFile maps the peers' node IDs to the IDs of their data directories, as
+// JSON.
 const peersFile = "PEERS"
 
-// acquaintances remember the data folder of each peer. A peer that comes with
-// another folder has lost its data, and with them its promises. If nodes
-// trusted it, acknowledged data could be lost.
+// acquaintances remembers each peer's data directory. A peer with a different
+// directory has lost its data, including its votes. Trusting it could lose
+// acknowledged data.
 type acquaintances struct {
 	folder disk.Folder
 	mu     sync.Mutex
@@ -49,7 +49,7 @@ func (a *acquaintances) all() map[machine.NodeID]string {
 	return maps.Clone(a.known)
 }
 
-// admit returns why a peer must be refused, or nil. It makes the folder of a
+// admit returns why a peer must be refused, or nil. It makes the directory of a
 // new peer durable before it returns.
 func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 	sched.Of(a.folder).Lock(&a.mu)
@@ -59,20 +59,20 @@ func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 	case known && before == number:
 		return nil
 	case known:
-		return fmt.Errorf("node %d has another data folder than before. A node that has lost its data has lost its promises too, "+
-			"so it must not come back under its number. What to do: docs/operating.md for replicated state machines, docs/paxos.md for registers, docs/counter.md for counters, docs/detector.md for failure detectors", id)
+		return fmt.Errorf("node %d has a different data directory than before. A node that has lost its data has also lost its votes, "+
+			"so it must not rejoin under the same node ID. See docs/operating.md for replicated state machines, docs/paxos.md for registers, docs/counter.md for counters, docs/detector.md for failure detectors", id)
 	}
 	a.known[id] = number
 	if err := writeJSON(a.folder, peersFile, a.known); err != nil {
 		delete(a.known, id)
-		return fmt.Errorf("node %d cannot be remembered: %w", id, err)
+		return fmt.Errorf("cannot store the directory ID of node %d: %w", id, err)
 	}
 	return nil
 }
 
-// SameCluster returns an error unless two hosts have data directories of one
-// cluster. Clusters with the same name, origin and first nodes are told apart by
-// the data directories that their nodes have met.
+// SameCluster returns an error unless both hosts' data directories belong to
+// one cluster. If name, origin and initial members are equal, it compares the
+// directory IDs that the two nodes have recorded for their peers.
 func (h *Host) SameCluster(other *Host) error {
 	own, its := h.identity, other.identity
 	differ := func(what string, a, b any) error {
@@ -95,14 +95,16 @@ func (h *Host) SameCluster(other *Host) error {
 	return nil
 }
 
-// folders returns the IDs of the data directories of this node and its peers.
+// directories returns the IDs of the data directories of this node and its
+// peers.
 func (h *Host) folders() map[machine.NodeID]string {
 	all := h.known.all()
 	all[h.identity.Node] = hex.EncodeToString(h.identity.Folder[:])
 	return all
 }
 
-// forgetPeers forgets the peers of a folder that is moved to another cluster.
+// forgetPeers forgets the peers of a directory that is moved to another
+// cluster.
 func forgetPeers(folder disk.Folder) error {
 	for _, name := range []string{peersFile, addressesFile} {
 		if err := removeMetadata(folder, name); err != nil {

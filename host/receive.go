@@ -46,13 +46,13 @@ func (g *Group) receive(from machine.NodeID, b []byte) {
 func (g *Group) decode(from machine.NodeID, b []byte) (machine.Message, bool) {
 	m, err := g.config.Codec.DecodeMessage(b)
 	if err != nil && g.unread.first(from, g.rt.Now()) {
-		g.host.config.Logger.Warn("messages cannot be read, so they are dropped: does the peer run another version, or have other settings?",
+		g.host.config.Logger.Warn("dropping undecodable messages: the peer may run another version, or have other settings",
 			"group", g.config.ID, "from", from, "error", err)
 	}
 	return m, err == nil
 }
 
-// unread notes whose messages cannot be read. That is logged once an hour for
+// unread records whose messages cannot be read. That is logged once an hour for
 // each peer, because those that follow are seldom better.
 type unread struct {
 	mu     sync.Mutex
@@ -77,8 +77,8 @@ func (u *unread) first(from machine.NodeID, now time.Time) bool {
 // Part makes the bytes that came with a message durable, and then gives the
 // message to the machine.
 //
-// A part that does not follow the bytes already there is not kept. The machine
-// is told that it came, so that it can ask for the right one: see loop.arrive.
+// A part that would leave a gap is not kept. The machine is still notified, so
+// that it can request the right one: see loop.arrive.
 func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte) {
 	g := r.group(channel / 2)
 	if g == nil {
@@ -90,7 +90,7 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 	}
 	with, ok := m.(machine.PartMessage)
 	if !ok || with.Part().Length != uint64(len(body)) {
-		g.host.config.Logger.Warn("a message came with the wrong bytes, so it is dropped", "group", g.config.ID, "from", from, "message", m, "bytes", len(body))
+		g.host.config.Logger.Warn("dropped a message whose attachment does not match it", "group", g.config.ID, "from", from, "message", m, "bytes", len(body))
 		return
 	}
 	g.rt.Reach(markPart)
@@ -119,7 +119,7 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 	serve := r.serve[kind]
 	r.mu.RUnlock()
 	if serve == nil {
-		r.config.Logger.Warn("a client asks for what is not served here", "kind", kind, "from", conn.RemoteAddr())
+		r.config.Logger.Warn("a client requested an unknown service", "kind", kind, "from", conn.RemoteAddr())
 		conn.Close()
 		return
 	}

@@ -11,19 +11,20 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// damaged ends the names of the files that Repair has put aside.
+// damaged is the suffix of the files that Repair has renamed.
 const damaged = ".damaged"
 
-// Repair gives a node that does not run a new log. The node keeps its identity.
-// Each group that the folder ever had begins with what records returns, which must
-// tell the machine that it has forgotten its promises. The old log and the blobs
-// are not read. Their files are kept, with names that end in ".damaged".
+// Repair gives a stopped node a new log, and keeps its identity. Each group
+// that the data directory ever had starts with the result of records, which
+// must inform the machine that it has lost its votes. The old log and blobs are
+// not read, but renamed with the suffix ".damaged".
 //
-// The groups are known by their folders "blobs-N". A group whose folder is missing
-// begins without records: its protocol must be told of Identity.Repaired.
+// Repair finds the groups by their directories "blobs-N". A group without one
+// starts without records, so its protocol must take Identity.Repaired into
+// account.
 //
-// Repair needs only Dir or Folder of c. If it is interrupted, no node starts in the
-// folder until it is called again.
+// Only c.Dir or c.Folder is required. If Repair is interrupted, the node cannot
+// start until Repair is called again.
 func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 	c.Offline = true
 	fresh := map[uint64][]machine.Record{}
@@ -35,7 +36,7 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 		if known, err := readTable(folder, peersFile); err != nil {
 			return id, err
 		} else if len(known) == 0 {
-			return id, fmt.Errorf("host: node %d has never met another node, so none has its data: restore a backup", id.Node)
+			return id, fmt.Errorf("host: node %d has never had a peer, so no other node has its data: restore a backup", id.Node)
 		}
 		subs, err := folder.Subs()
 		if err != nil {
@@ -53,8 +54,8 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 			old = append(old, name)
 		}
 		if len(fresh) == 0 {
-			return id, fmt.Errorf("host: node %d has no folder of a group, such as "+blobsFolder+", so no group would learn that it has forgotten its promises: "+
-				"make an empty one for each group, and repair it again", id.Node, 1)
+			return id, fmt.Errorf("host: node %d has no group directory, such as "+blobsFolder+", so no group would learn that it has lost its votes: "+
+				"create an empty one for each group, and repeat the repair", id.Node, 1)
 		}
 		id.Unfinished, id.Repaired, id.Log = true, true, false
 		if err := writeIdentity(folder, id); err != nil {
@@ -73,7 +74,7 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 	})
 }
 
-// putAside renames the files of a folder. It replaces none.
+// putAside renames the files of a directory. It replaces none.
 func putAside(parent disk.Folder, sub string) error {
 	folder, err := parent.Sub(sub)
 	if err != nil {

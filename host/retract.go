@@ -9,10 +9,10 @@ import (
 // Services start after Open has stored the identity and the settings. If one
 // fails, these may be wrong too, and must not keep the corrected start out.
 
-// Retract returns err, the result of starting a service. Unless that is nil, it
-// first lets the next start correct what this one has stored: the settings that
-// a directory with older data has adopted, or, if it has no data and no group has
-// started, all settings and the first nodes.
+// Retract rolls back the settings of a failed service start, and returns err.
+// It does nothing if err is nil. In a directory with older data, it removes the
+// settings adopted by this start. If the directory has no data and no group has
+// started, it lets the next start replace all settings and the initial members.
 func (h *Host) Retract(err error) error {
 	if err == nil || h == nil {
 		return err
@@ -70,10 +70,10 @@ func correct(folder disk.Folder, c *Config, id Identity) (Identity, error) {
 	return firstStart(folder, c, corrected)
 }
 
-// Claim compares the name of an application with that of the data directory, for
-// a program that knows it only after Open. It fails with ErrSettings if they
-// differ. Here "" is a name too. If the directory had none before this start, it
-// gets this one, unless check fails.
+// Claim compares an application's name with the data directory's, for a program
+// that knows the name only after Open. It fails with ErrSettings if they
+// differ; here "" counts as a name. If the directory had no name before this
+// start, Claim stores this one, unless check fails.
 func (h *Host) Claim(application string, check func() error) error {
 	claimed, _ := valuesOf([]Setting{{Name: applicationSetting, Value: application}})
 	stored := values(h.Settings())

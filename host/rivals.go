@@ -12,13 +12,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// After its first start, a Dynamic host uses Config.Peers only for addresses. So
-// nodes of Peers that it has never met may be about to join. They may also have
-// formed a cluster of their own, because this node's first start had other Peers
-// than theirs. The host finds out by asking them for their first nodes.
+// After its first start, a Dynamic host uses Config.Peers only for addresses.
+// An unknown node in Peers may be about to join. It may also belong to a second
+// cluster, formed because this node first started with different Peers. The
+// host detects that by requesting the node's initial members.
 
-// ErrTwoClusters means that the nodes of Config.Peers have formed a cluster that
-// counts this node as a member, while its data directory is of another cluster.
+// ErrTwoClusters means that the nodes in Config.Peers have formed a cluster
+// that counts this node as a member, but its data directory belongs to another
+// cluster.
 var ErrTwoClusters = errors.New("two clusters have the same name")
 
 // rivalInterval is the time between two requests, and the timeout of each.
@@ -59,7 +60,7 @@ func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welco
 	return warning, nil
 }
 
-// checkRivals asks the strangers once, and reports whether there are any.
+// checkRivals queries the strangers once, and reports whether there are any.
 func (h *Host) checkRivals(ctx context.Context) (bool, error) {
 	unknown := strangers(h.identity, h.config.Peers, h.known.all())
 	ctx, cancel := h.rt.WithTimeout(ctx, rivalInterval)

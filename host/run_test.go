@@ -36,7 +36,7 @@ func TestAGroupRunsOnce(t *testing.T) {
 		require.EqualError(t, g.Look(t.Context(), nil), "host: group 7 was closed")
 		_, err = h.Recover(again)
 		require.ErrorIs(t, err, host.ErrClosed)
-		require.EqualError(t, err, "host: group 7 was closed: open the host anew to start it again")
+		require.EqualError(t, err, "host: group 7 was closed: reopen the host to start it again")
 
 		require.NoError(t, h.Close())
 		_, err = h.Recover(again)
@@ -50,7 +50,7 @@ func TestAHostWithPeersListens(t *testing.T) {
 	c := config(transporttest.New(1), disktest.New(1).Folder(), 1)
 	c.Listen = ""
 	_, err := host.Open(c)
-	require.ErrorContains(t, err, `no Listen is given, expected the address at which this node hears from its peers, such as "node1:1"`)
+	require.ErrorContains(t, err, `Listen is not set, expected the address at which peers reach this node, such as "node1:1"`)
 
 	c.Peers = map[machine.NodeID]string{1: "node1:1"}
 	h, err := host.Open(c)

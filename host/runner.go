@@ -304,7 +304,7 @@ func (r *Runner) Refused(id machine.RequestID, op machine.Op, m machine.Machine)
 	c := r.pending[id]
 	r.mu.Unlock()
 	if c == nil || c.request.Cancel != nil && reflect.TypeOf(op) == reflect.TypeOf(c.request.Cancel) {
-		return // a refused Cancel says nothing about the request
+		return // a refused Cancel implies nothing about the request
 	}
 	why := cmp.Or(r.group.Err(), errRefused)
 	if m, explains := m.(interface{ Check(machine.Op) error }); explains {

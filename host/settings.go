@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Setting is a part of the configuration that must be equal at all nodes. See
+// Setting is a configuration value that must be equal on all nodes. See
 // Config.Shared and Host.Require.
 //
 // A setting is compared only where both sides have its name. So a program can
@@ -21,7 +21,7 @@ import (
 // at the next start. Names, and the text of values, must stay the same between
 // versions of a program.
 type Setting struct {
-	// Name is what operators call the setting, such as "Limits.Idle".
+	// Name is the setting's name in messages, such as "Limits.Idle".
 	Name  string
 	Value string
 	// Changeable allows another value after a restart. Such a setting is compared
@@ -29,8 +29,8 @@ type Setting struct {
 	Changeable bool
 }
 
-// ErrSettings means that a Setting, or the application, differs from that of the
-// data directory or of a peer.
+// ErrSettings means that a Setting or the application's name differs from the
+// data directory's or a peer's.
 var ErrSettings = errors.New("settings differ")
 
 const (
@@ -65,8 +65,8 @@ func valuesOf(settings []Setting) (all, stored values) {
 	return all, stored
 }
 
-// compare returns an ErrSettings that lists the names for which v and w have
-// different values. atV and atW say whose they are.
+// compare returns an ErrSettings that lists the settings in which v and w
+// differ. atV and atW label the two sides.
 func (v values) compare(atV string, w values, atW string) error {
 	var differences []string
 	for _, name := range slices.Sorted(maps.Keys(v)) {

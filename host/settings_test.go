@@ -47,7 +47,7 @@ func TestARefusedFirstStartStoresNothing(t *testing.T) {
 		"node 0":                 func(c *Config) { c.Peers[0] = "node0:1" },
 		"both have the address":  func(c *Config) { c.Peers[2] = c.Peers[1] },
 		"listening at :2":        func(c *Config) { c.Listen = ":2" },
-		"name in Cluster":        func(c *Config) { c.Cluster = "" },
+		"cluster name":           func(c *Config) { c.Cluster = "" },
 		"SegmentBytes is 64":     func(c *Config) { c.SegmentBytes = 64 },
 		"StallTimeout is 2µs":    func(c *Config) { c.StallTimeout = 2000 },
 		"Config.TLS":             func(c *Config) { c.TLS = &transport.TLS{Cert: "none", Key: "none", CA: "none"} },

@@ -79,8 +79,8 @@ func (l *loop) summarize() {
 	l.rt.Reach(markSummary)
 	finish := l.host.log.BeginReplace(l.config.ID)
 	if _, keeper := s.(machine.BlobKeeper); keeper {
-		// The loop asks this storage for its blobs after each write, so it cannot
-		// be lent. Its large data are blobs, and its clones are cheap.
+		// The loop reads this storage's blobs after each write, so it cannot be
+		// lent. Its large data is in blobs, and its clones are cheap.
 		if clone, ok := s.Clone().(machine.Summarized); ok {
 			l.fold.loan.Go(l.rt, func() { finish(clone.Records()) })
 		} else {

@@ -2,10 +2,12 @@ package host
 
 import "github.com/tenet-go/tenet/machine"
 
-// Throttler is an Application that can ask for no more log entries. The group
-// then drops each machine.Bulk that arrives, but still responds to heartbeats.
+// Throttler is an Application that can apply backpressure. While it is
+// throttled, the group drops each incoming machine.Bulk, but still responds to
+// heartbeats.
 type Throttler interface {
-	// Throttled is called for each message, by other goroutines than the group's.
+	// Throttled is called for each message, from goroutines other than the
+	// group's.
 	Throttled() bool
 }
 

@@ -36,7 +36,7 @@ func newTimers(rt *sched.Scheduler, p machine.Protocol) *timers {
 // defaultTimeout is for protocols that are not machine.Timed.
 func defaultTimeout(machine.Timer) (least, most time.Duration) { return time.Second, 2 * time.Second }
 
-// change carries out the timer changes of a step.
+// change executes the timer changes of a step.
 func (t *timers) change(changes []machine.TimerChange) {
 	if len(changes) == 0 {
 		return

@@ -7,14 +7,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// unopened are the groups that have records in the log, but for which
-// Host.Recover was not called, such as those of an application that is no longer
-// used. Their records are written anew as they are, because the host has no codec
-// for them. Otherwise they would keep all later files of the log.
+// unopened tracks the groups that have records in the log but were never passed
+// to Host.Recover, such as those of a retired application. The host has no
+// codec for them, so it copies their records unchanged. Otherwise they would
+// pin all later log segments.
 type unopened struct {
 	mu     sync.Mutex
 	opened map[uint64]bool
-	// records has those that were written anew. The log cannot read them again.
+	// records has those that were rewritten. The log cannot read them again.
 	records map[uint64][]machine.Record
 	// postponed are rewritten once a group runs. Until then the log does not grow,
 	// and on a full disk the write could keep the node from starting (H14).
@@ -28,7 +28,7 @@ type encoded []byte
 func (r encoded) AppendTo(b []byte) []byte { return append(b, r...) }
 func (r encoded) String() string           { return fmt.Sprintf("a record of %d bytes", len(r)) }
 
-// rewrite writes the records of a group anew, unless it was opened.
+// rewrite copies the records of a group, unless it was opened.
 func (h *Host) rewrite(group uint64) {
 	u := &h.unopened
 	h.rt.Lock(&u.mu)
@@ -48,7 +48,7 @@ func (h *Host) rewrite(group uint64) {
 		})
 		if err != nil {
 			if h.Err() == nil {
-				h.config.Logger.Warn("the records of a group that was not opened keep the files of the log, because they cannot be read", "group", group, "error", err)
+				h.config.Logger.Warn("cannot read the records of an unopened group, so old log segments cannot be freed", "group", group, "error", err)
 			}
 			return
 		}
@@ -57,7 +57,7 @@ func (h *Host) rewrite(group uint64) {
 	h.log.Replace(group, records)
 }
 
-// resume asks for the summaries that have waited for a group to run.
+// resume requests the summaries that were postponed until a group runs.
 func (h *Host) resume() {
 	u := &h.unopened
 	h.rt.Lock(&u.mu)

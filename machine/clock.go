@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Clocked is a Protocol whose machines read a clock: the host gives them each
-// input inside an At. There is no reading when a machine recovers. What it must
-// know of its past, it learns from the first input.
+// Clocked is a Protocol whose machines read a clock. The host wraps each input
+// in an At. Recovery gets no reading, so a machine first learns the time from
+// its first input.
 type Clocked interface {
 	Protocol
 	// ReadsClock does nothing. It marks the protocol.
@@ -16,22 +16,20 @@ type Clocked interface {
 
 // At is an input together with the time at which it happens.
 type At struct {
-	// Now is what a clock of the host reads. It is not negative, and from step to
-	// step it stays the same or grows. It also grows while the node is paused.
-	// Readings of different nodes, and of different lives of a node, begin
-	// anywhere: they must not be compared. Clocks of different nodes may run at
-	// slightly different speeds.
+	// Now is the host's monotonic clock. It is never negative, never decreases,
+	// and keeps running while the node is paused. Its starting point is
+	// arbitrary, so readings from different nodes or incarnations must not be
+	// compared. Clock rates may differ slightly between nodes.
 	Now time.Duration
-	// Input is what happens.
+	// Input is the wrapped input.
 	Input Input
 }
 
 func (At) isInput()         {}
 func (i At) String() string { return fmt.Sprintf("%v at %v", i.Input, i.Now) }
 
-// Reading returns the time of an At, and the input inside. Other inputs are
-// returned as they are, with the time 0. Step of a machine that reads a clock
-// begins with
+// Reading unwraps an At into its time and input. It returns other inputs
+// unchanged, with time 0. The Step method of a clocked machine begins with
 //
 //	now, in := machine.Reading(in)
 //	switch in := machine.Value(in).(type) {
@@ -47,13 +45,13 @@ func Reading(in Input) (now time.Duration, inside Input) {
 	return 0, in
 }
 
-// Leaseholder is a machine of a Clocked protocol that can allow reads without
-// being asked. A host calls Lease after each step, before any effect of the step
-// leaves.
+// Leaseholder is a machine of a Clocked protocol that can authorize reads
+// without a step. The host calls Lease after each step, before it releases the
+// step's effects.
 type Leaseholder interface {
 	Machine
-	// Lease says that a read that begins before the next step, and while the clock
-	// reads less than until, may be answered by any state that includes the log up
-	// to index. until is 0 if there is no lease.
+	// Lease returns the current lease. A read that begins before the next step,
+	// while the clock is below until, may be served from any state that
+	// includes the log up to index. until is 0 if there is no lease.
 	Lease() (index uint64, until time.Duration)
 }

@@ -1,53 +1,49 @@
-// Package machine defines the contract of every protocol in this module: a
-// protocol is a pure, deterministic machine. A host gives it inputs and carries
-// out its outputs.
+// Package machine defines the interface that every Tenet protocol implements,
+// for protocol authors; package [github.com/tenet-go/tenet/host] runs it. A
+// protocol is a deterministic state machine without I/O: a host feeds it inputs
+// and executes its outputs. So the same code runs in production, in the model
+// checker, and under a fuzzer.
 //
 // A [Machine] is one node. It never reads a clock, draws a random number,
-// starts a goroutine or touches a file or a socket. [Machine.Step] gives it an
-// [Input] (a message, a timer, a request, the acknowledgement of the disk). The
-// machine changes its state and says in an [Output] what its host must do:
-// write records, send messages, answer clients, tell the application, set
-// timers. [Protocol.Recover] makes a node from what its storage holds; that is
-// also how a new node begins.
-//
-// So the same code runs in production, under every schedule of the explorer,
-// and under a fuzzer. Package host runs any machine on real disks, networks and
-// clocks.
+// starts a goroutine, or touches a file or socket. [Machine.Step] takes an
+// [Input]: a message, a timer, a request, or a disk acknowledgment. It updates
+// the state, and lists in an [Output] what the host must do: write records,
+// send messages, reply to clients, pass commands to the application, and set
+// timers. [Protocol.Recover] creates a node from its storage, which is empty
+// for a new node.
 //
 // # Inputs by pointer
 //
-// A host may give an input as a value or as a pointer to one, such as
-// &Persisted{}. The host reuses the memory of that input after the step, which
-// saves an allocation. Every machine treats both alike, and keeps no pointer.
-// The first line of Step ensures this: it switches on the type of [Value](in).
+// A host may pass an input by value or by pointer, such as &Persisted{}, and
+// reuse its memory after the step to save an allocation. A machine must treat
+// both forms alike, and must not retain the pointer. To ensure that, begin Step
+// with a type switch on [Value](in).
 //
 // # Durability
 //
 // A step may write one batch of [Record] values, numbered by a [Seq]. The batch
-// is in flight until the host gives [Persisted] with that number. Batches
-// become durable in the order of their numbers, and are acknowledged one by
-// one. Every send, reply and application command names the batch that must be
-// durable before it leaves: After, or 0 for at once. A crash loses all effects
-// that still wait, and keeps any prefix of the records that were not
-// acknowledged. A disk that fails is a crash: the host stops the machine, and
-// never tries the write again.
+// is in flight until the host delivers [Persisted] with that number. Batches
+// become durable in order, and are acknowledged one by one. The After field of
+// each send, reply and application command names the batch that must be durable
+// first, or is 0 for none.
 //
-// What storage holds is a [Durable], the fold of the records. Recovery sees
-// that fold, not a list of records.
+// A crash discards all waiting effects, and keeps any prefix of the
+// unacknowledged records. A disk error counts as a crash: the host stops the
+// machine, and never retries the write. Recovery sees a [Durable], which is the
+// fold of the records, not their list.
 //
 // # Time
 //
-// Machines know timers, not durations. A step sets and stops timers; the host
-// knows how long they run. A timer that fires is no longer pending. Safety must
-// not depend on when timers fire.
+// A step sets and stops timers, but the host chooses their durations. A timer
+// that fires is no longer pending. Safety must not depend on when timers fire.
 //
-// Some protocols must know how much time has passed, such as failure detectors
-// and leases. Their Protocol is [Clocked]: then each input comes inside an [At],
-// with what the host's clock reads.
+// Some protocols, such as failure detectors and leases, must measure elapsed
+// time. They implement [Clocked], and receive each input inside an [At] with
+// the host's clock reading.
 //
 // # Refusal
 //
-// An input that fires no rule is refused: the state does not change, and the
-// Output stays empty, including its Action. A rule that fires names itself in
-// [Output.Action], by the name of the action in the TLA+ specification.
+// If no rule applies to an input, the machine refuses it: the state does not
+// change, and the Output stays empty. Otherwise the machine sets
+// [Output.Action] to the name of the rule's action in the TLA+ spec.
 package machine

@@ -1,7 +1,8 @@
 package machine
 
-// Express is a small message that a host may send out of order. Heartbeats are:
-// behind a large entry they would come too late, and cause an election.
+// Express is a small message, such as a heartbeat, that a host may deliver out
+// of order. A heartbeat queued behind a large entry could otherwise cause an
+// election.
 type Express interface {
 	Message
 	// Express returns the message that may overtake. If replaces is false, that
@@ -18,9 +19,9 @@ type Bulk interface {
 	Bulk()
 }
 
-// Paced is a machine that tells its host which messages are not worth their
-// cost. The host only delays or drops these, as a network may. So this is no part
-// of the machine's state or specification.
+// Paced is a machine that identifies messages that are not worth their cost.
+// The host only delays or drops them, as a network may, so pacing is not part
+// of the machine's state or spec.
 type Paced interface {
 	Machine
 	// Pacer returns the pacer of this machine. A host calls it once.

@@ -2,20 +2,20 @@ package machine
 
 import "fmt"
 
-// Input is something that happens to a machine: Receive, Fire, Request, Flush
-// or Persisted. For machines that read a clock, it is inside an At.
+// Input is an event for a machine: Receive, Fire, Request, Flush or Persisted.
+// A clocked machine receives it inside an At.
 type Input interface {
 	fmt.Stringer
 	isInput()
 }
 
-// Value returns the input itself if in is a pointer to one, and in otherwise.
-// Step begins with
+// Value dereferences in if it is a pointer to an input, and otherwise returns
+// it unchanged. Step begins with
 //
 //	switch in := machine.Value(in).(type) {
 //
-// so that a host may give pointers, and reuse their memory. Value does not
-// allocate there.
+// so that a host can pass pointers and reuse their memory. In that form, Value
+// does not allocate.
 func Value(in Input) Input {
 	switch in := in.(type) {
 	case *Receive:
@@ -32,9 +32,8 @@ func Value(in Input) Input {
 	return in
 }
 
-// RequestID joins a reply to its request. The host chooses it. It is unique
-// among the requests that wait for a reply from one machine. 0 means no
-// request.
+// RequestID matches a reply to its request. The host chooses it, and it is
+// unique among a machine's pending requests. 0 means no request.
 type RequestID uint64
 
 type (
@@ -43,18 +42,17 @@ type (
 		From    NodeID
 		Message Message
 	}
-	// Fire is the end of a timer, which is no longer pending.
+	// Fire is the expiry of a timer, which is then no longer pending.
 	Fire struct{ Timer Timer }
-	// Request is what a client asks of this node.
+	// Request is a client's request to this node.
 	Request struct {
 		ID RequestID
 		Op Op
 	}
-	// Flush ends a burst of inputs: the machine sends what it has held back to
-	// send together.
+	// Flush ends a burst of inputs. The machine then sends what it has batched.
 	Flush struct{}
-	// Persisted says that batch Seq is durable, and all batches before it. Each
-	// batch is acknowledged, in the order of their numbers.
+	// Persisted reports that batch Seq and all earlier batches are durable.
+	// Every batch is acknowledged, in order.
 	Persisted struct{ Seq Seq }
 )
 

@@ -5,13 +5,13 @@ import (
 	"fmt"
 )
 
-// Seq numbers the batches that one machine writes: 1, 2, 3... from its recovery
-// on. As the After of an effect, 0 means at once.
+// Seq numbers a machine's batches 1, 2, 3... since its recovery. In an effect's
+// After field, 0 means no dependency.
 type Seq uint64
 
-// Journal counts the batches of one machine. Its encoding is relative to the
-// last acknowledged batch, so that machines that differ only in how much they
-// have written are equal.
+// Journal counts a machine's batches. Its encoding is relative to the last
+// acknowledged batch, so machines that differ only in their number of past
+// writes are equal.
 type Journal struct{ issued, durable Seq }
 
 // Next numbers the next batch.
@@ -33,7 +33,7 @@ func (j *Journal) Last() Seq {
 // Outstanding counts the batches in flight.
 func (j *Journal) Outstanding() int { return int(j.issued - j.durable) }
 
-// Acknowledge notes that the oldest batch in flight is durable. It panics for
+// Acknowledge records that the oldest batch in flight is durable. It panics for
 // any other number, because the host broke the contract.
 func (j *Journal) Acknowledge(seq Seq) {
 	if seq != j.durable+1 || seq > j.issued {

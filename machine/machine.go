@@ -5,13 +5,12 @@ import "fmt"
 // NodeID identifies a node within its cluster.
 type NodeID uint32
 
-// Action names the rule that fired, as the TLA+ specification of the protocol
-// calls it.
+// Action is the name of the rule that fired, as in the protocol's TLA+ spec.
 type Action string
 
-// Data is an immutable value with one canonical encoding: equal values have
-// equal bytes, and different values different bytes. The string is for people.
-// Different values have different strings too.
+// Data is an immutable value with one canonical encoding: two values are equal
+// exactly if their encodings are. String is for humans, and must also differ
+// for different values.
 type Data interface {
 	// AppendTo appends the encoding to b and returns the extended slice.
 	AppendTo(b []byte) []byte
@@ -25,26 +24,24 @@ type (
 	Message interface{ Data }
 	// Record is written to the storage of one node.
 	Record interface{ Data }
-	// Op is what a client asks for.
+	// Op is the operation that a client requests.
 	Op interface{ Data }
-	// Result is the answer to a client.
+	// Result is the response to a client.
 	Result interface{ Data }
-	// Command tells the application on the machine's own node what to do.
+	// Command is an instruction to the application on the machine's own node.
 	Command interface{ Data }
-	// Timer says what the machine wants to be reminded of. Timers are compared
-	// with ==.
+	// Timer identifies a timer. Timers are compared with ==.
 	Timer interface{ Data }
 )
 
 // Machine is one node of a protocol.
 type Machine interface {
-	// Step gives the machine an input and adds to out, which is empty (see
-	// Output.Reset), what the host must do. It is a function of the machine's
-	// state and the input, which may be a pointer (see Value). It keeps neither
-	// the input nor out.
+	// Step processes an input, and adds the effects to out, which must be empty
+	// (see Output.Reset). The result depends only on the machine's state and
+	// the input, which may be a pointer (see Value). Step retains neither in
+	// nor out.
 	Step(in Input, out *Output)
-	// Clone returns a machine with the same state. The two share nothing that
-	// can change.
+	// Clone returns a copy that shares no mutable state with the machine.
 	Clone() Machine
 	// AppendTo appends the canonical encoding of the state to b. Machines with
 	// equal encodings behave alike, except for the absolute values of a Seq:
@@ -53,11 +50,10 @@ type Machine interface {
 	AppendTo(b []byte) []byte
 }
 
-// Durable is what the storage of one node holds: the fold of the records that
-// were written.
+// Durable is a node's persistent state: the fold of the records it has written.
 type Durable interface {
 	// Add adds a record. It fails if the record cannot follow the earlier ones,
-	// which happens only when the storage is damaged.
+	// which happens only when the storage is corrupt.
 	Add(r Record) error
 	// Clone returns an independent copy.
 	Clone() Durable
@@ -65,20 +61,20 @@ type Durable interface {
 	AppendTo(b []byte) []byte
 }
 
-// Protocol makes the nodes of a cluster. Its methods panic for nodes that are
-// not in the cluster, and for storage of another protocol: these are mistakes
-// of the host.
+// Protocol creates the nodes of a cluster. Its methods panic for a node that is
+// not in the cluster, or for storage of another protocol, because both are bugs
+// in the host.
 type Protocol interface {
 	// Empty returns the storage of a node that has never written.
 	Empty(id NodeID) Durable
-	// Recover makes a node from its storage, and adds to out what its host must
-	// do at once. It does not keep storage.
+	// Recover creates a node from its storage, and adds the node's initial
+	// effects to out. It does not retain storage.
 	Recover(id NodeID, storage Durable, out *Output) Machine
 }
 
-// Codec decodes the messages and records that nodes exchange and write.
-// Decoders accept any bytes: they return an error that says what is wrong with
-// them, never panic, and allocate no more than a small multiple of their input.
+// Codec decodes a protocol's messages and records. Decoders must accept
+// arbitrary bytes: they return a descriptive error, never panic, and allocate
+// at most a small multiple of their input.
 type Codec interface {
 	DecodeMessage(b []byte) (Message, error)
 	DecodeRecord(b []byte) (Record, error)

@@ -8,21 +8,20 @@ import (
 // The interfaces in this file are optional. A host uses those that are
 // implemented, and works without the others.
 
-// Timed is a Protocol that says how long its timers run.
+// Timed is a Protocol that specifies the durations of its timers.
 type Timed interface {
 	// Timeout returns the shortest and the longest time for which t runs. The
 	// host draws a time between them whenever t is set.
 	Timeout(t Timer) (least, most time.Duration)
 }
 
-// Summarized is a Durable that can be written as fewer records. Without it, the
-// log of a host grows forever.
+// Summarized is a Durable that can be rewritten as fewer records. Without it,
+// the host's log grows forever.
 type Summarized interface {
 	Durable
-	// Records returns records that make the same storage when they are added to
-	// an empty one. The host replaces all earlier records with them in one
-	// step: a part of them alone may be the storage of a node that forgot
-	// something.
+	// Records returns records that rebuild this storage from an empty one. The
+	// host replaces all earlier records with them atomically, because a prefix
+	// of them could describe a node that has forgotten something.
 	//
 	// A host may call Records on another goroutine than Add, but never during
 	// Add. If the storage is a BlobKeeper, the host calls it on a clone, and
@@ -39,8 +38,8 @@ type Compaction interface {
 	Compacts()
 }
 
-// Auditor is a Machine that can tell from a message that the protocol's safety
-// was violated, as after a node has lost data without noticing.
+// Auditor is a Machine that can detect a safety violation from a message, such
+// as one caused by a node that has silently lost data.
 type Auditor interface {
 	Machine
 	// Audit is called before the machine gets m, and does not change it. On an
@@ -59,11 +58,11 @@ type SnapshotSender interface {
 	SendingSnapshot() bool
 }
 
-// Blob names bytes that are too large for messages and records, such as those
-// of a snapshot. The host keeps them. Blobs compare with ==.
+// Blob refers to data that is too large for messages and records, such as a
+// snapshot. The host stores the data. Blobs are comparable with ==.
 type Blob struct {
-	// Index and Handle are chosen by the protocol. Different bytes have
-	// different names.
+	// Index and Handle are chosen by the protocol. Blobs with different content
+	// must differ in them.
 	Index, Handle uint64
 	// Size is the number of bytes.
 	Size uint64
@@ -91,9 +90,8 @@ type PartMessage interface {
 	Part() Part
 }
 
-// BlobKeeper is a Durable that names the blobs that its node needs. The host
-// removes a blob that is no longer named, once the records that led to this are
-// durable.
+// BlobKeeper is a Durable that lists the blobs its node needs. The host removes
+// an unlisted blob once the records that dropped it are durable.
 type BlobKeeper interface {
 	Durable
 	Blobs() []Blob

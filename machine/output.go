@@ -1,7 +1,7 @@
 package machine
 
-// Output is what a host must do after a step. The host carries out everything
-// in it; effects with the same After are carried out in the order of the lists.
+// Output lists the effects of a step, all of which the host must execute.
+// Effects with the same After are executed in the order of the lists.
 type Output struct {
 	// Action is the rule that fired, or "" if the input was refused.
 	Action Action
@@ -22,7 +22,7 @@ type (
 		Message Message
 		After   Seq
 	}
-	// Reply is the answer to a request.
+	// Reply is the response to a request.
 	Reply struct {
 		ID     RequestID
 		Result Result
@@ -41,9 +41,8 @@ type (
 	}
 )
 
-// Reset empties o, keeping its memory: the next step writes into the same
-// slices. Before that, the host copies the effects that it has not carried out
-// yet.
+// Reset empties o but keeps its slices for the next step. The host must first
+// copy any effects that it has not executed yet.
 func (o *Output) Reset() {
 	clear(o.Records)
 	clear(o.Sends)
@@ -69,12 +68,12 @@ func (o *Output) Send(to NodeID, m Message, after Seq) {
 	o.Sends = append(o.Sends, Send{to, m, after})
 }
 
-// Reply answers a request once the batch after is durable.
+// Reply responds to a request once batch after is durable.
 func (o *Output) Reply(id RequestID, r Result, after Seq) {
 	o.Replies = append(o.Replies, Reply{id, r, after})
 }
 
-// Apply tells the application to do c once the batch after is durable.
+// Apply passes c to the application once batch after is durable.
 func (o *Output) Apply(c Command, after Seq) {
 	o.Applies = append(o.Applies, Apply{c, after})
 }
@@ -85,7 +84,7 @@ func (o *Output) SetTimer(t Timer) { o.Timers = append(o.Timers, TimerChange{Tim
 // StopTimer stops a timer. The timer need not be pending.
 func (o *Output) StopTimer(t Timer) { o.Timers = append(o.Timers, TimerChange{Timer: t, Stop: true}) }
 
-// Empty reports whether o asks for nothing and names no action.
+// Empty reports whether o has no effects and no action.
 func (o *Output) Empty() bool {
 	return o.Action == "" && len(o.Records) == 0 && len(o.Sends) == 0 &&
 		len(o.Replies) == 0 && len(o.Applies) == 0 && len(o.Timers) == 0

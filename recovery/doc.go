@@ -1,14 +1,17 @@
-// Package recovery keeps an application running when its node is lost, by one of four
-// strategies behind one interface:
+// Package recovery keeps a state machine available when a node fails, for
+// applications. It offers four replication strategies behind one interface:
+// [PrimaryBackup], [Chain], [Replay] and [Consensus].
 //
-//	node, err := recovery.Start(ctx, recovery.Chain, app, replicated.Config{ID: 1, Dir: "data/1", Peers: peers})
+//	node, err := recovery.Start(ctx, recovery.Chain, app, replicated.Config{
+//		ID: 1, Dir: "data/1", Peers: peers,
+//	})
 //	result, err := node.Do(ctx, command)
-//	err = node.Read(ctx, func() { ... app ... })
 //
-// The node is that of package replicated, with its sessions, snapshots, clients and
-// backups. Nodes detect failures, take over, and catch up by themselves.
+// The result is a [replicated.Node], with the same sessions, reads, snapshots,
+// clients and backups. Failure detection, failover and catch-up are automatic.
 //
-// All strategies need a majority of the nodes, lose no acknowledged command, and let no
-// isolated primary acknowledge one. docs/recovery.md compares what they cost. The
-// protocols are in package vr, and their evidence in package recoverytest.
+// With every strategy, the loss of a minority loses no acknowledged command,
+// and an isolated primary cannot acknowledge one. All strategies need a
+// majority of the nodes to make progress, and only Consensus supports
+// membership changes. docs/recovery.md compares their costs.
 package recovery

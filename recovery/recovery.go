@@ -12,8 +12,8 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Strategy is a way to survive the loss of a node. It must be the same at all nodes. A
-// pointer to it is a flag.Value.
+// Strategy selects a replication strategy. It must be the same on all nodes.
+// *Strategy implements flag.Value.
 type Strategy string
 
 const (
@@ -21,9 +21,10 @@ const (
 	// all backups and waits for a majority. Backups apply it too, so they are ready
 	// to take over.
 	PrimaryBackup Strategy = "primary-backup"
-	// Chain passes each command from node to node. A node that has no command in
-	// progress reads without sending a message. Such reads rely on no clock running
-	// more than twice as fast as another, and on the same ElectionTimeout at all nodes.
+	// Chain passes each command from node to node. A node without uncommitted
+	// entries reads locally. These reads assume that no clock runs more than
+	// twice as fast as another, and that all nodes have the same
+	// ElectionTimeout.
 	Chain Strategy = "chain"
 	// Replay runs the application at the primary only. Standbys store the log, and
 	// replay it when they take over, or when Read is called on them.
@@ -34,8 +35,8 @@ const (
 
 var cores = map[Strategy]vr.Strategy{PrimaryBackup: vr.PrimaryBackup, Chain: vr.Chain, Replay: vr.Replay}
 
-// Start starts a node, as replicated.Start does. c.ElectionTimeout is how long a node
-// may be silent before it counts as lost. c.Log must be nil.
+// Start starts a node, like replicated.Start. c.ElectionTimeout is how long a
+// node may be silent before it is suspected. c.Log must be nil.
 func Start(ctx context.Context, s Strategy, app rsm.StateMachine, c replicated.Config) (*replicated.Node, error) {
 	if err := s.check(); err != nil {
 		return nil, err
@@ -47,11 +48,12 @@ func Start(ctx context.Context, s Strategy, app rsm.StateMachine, c replicated.C
 	return replicated.Start(ctx, app, c)
 }
 
-// Log returns the strategy as the Log of a replicated.Config, for all that takes one.
+// Log returns the strategy as a value for replicated.Config.Log.
 //
-// detection judges the silence of nodes: estimate.Fixed, Chen or Phi. Their Interval is
-// a tenth of ElectionTimeout. nil means a fixed timeout of ElectionTimeout, and is the
-// only choice for Consensus.
+// detection selects the failure detector: estimate.Fixed, Chen or Phi.
+// Heartbeats are sent every tenth of ElectionTimeout, so use that as the
+// Interval. nil selects a fixed timeout of ElectionTimeout, and is the only
+// valid value for Consensus.
 func (s Strategy) Log(detection estimate.Settings) replicated.Log {
 	return func(c replicated.LogConfig) (replog.Protocol, error) {
 		switch err := s.check(); {
@@ -72,14 +74,14 @@ func (s Strategy) Log(detection estimate.Settings) replicated.Log {
 
 func (s Strategy) check() error {
 	if cores[s] == 0 && s != Consensus {
-		return fmt.Errorf("recovery: there is no strategy %q, expected %s, %s, %s or %s", s, PrimaryBackup, Chain, Replay, Consensus)
+		return fmt.Errorf("recovery: unknown strategy %q, expected %s, %s, %s or %s", s, PrimaryBackup, Chain, Replay, Consensus)
 	}
 	return nil
 }
 
 func (s Strategy) String() string { return string(s) }
 
-// Set reads the name of a strategy.
+// Set parses the name of a strategy.
 func (s *Strategy) Set(name string) error {
 	if err := Strategy(name).check(); err != nil {
 		return err

@@ -23,7 +23,7 @@ func TestBadSettingsAreRefused(t *testing.T) {
 	require.ErrorContains(t, s.Set("ring"), `no strategy "ring", expected primary-backup, chain, replay or consensus`)
 	require.Equal(t, recovery.Chain, s)
 	_, err := recovery.Start(t.Context(), "", &counter{}, replicated.Config{})
-	require.ErrorContains(t, err, "no strategy")
+	require.ErrorContains(t, err, "unknown strategy")
 	_, err = recovery.Start(t.Context(), s, &counter{}, replicated.Config{Log: replicated.Raft})
 	require.ErrorContains(t, err, "Config.Log is set")
 	_, err = recovery.Consensus.Log(estimate.Fixed{Timeout: time.Second})(replicated.LogConfig{})

@@ -17,8 +17,8 @@ import (
 // together have in the log and in front of Apply. A slot is freed when the
 // command completes, not when its caller gives up.
 
-// ErrOverloaded is the cause of an ErrNotApplied from Do if the command would
-// have waited too long for its deadline. Retry later, or send less.
+// ErrOverloaded is the cause of an ErrNotApplied from Do when the command would
+// have queued too long for its deadline. Retry later, or reduce the load.
 var ErrOverloaded = errors.New("the cluster is overloaded")
 
 // overloaded is the outcome of an attempt that the leader rejects as late.
@@ -32,12 +32,12 @@ const (
 	maxQueuedBytes = 64 << 20
 )
 
-// admission makes a gate safe for concurrent use, and gives it the time.
+// admission makes a gate safe for concurrent use, and supplies the clock.
 type admission struct {
 	rt   *sched.Scheduler
 	mu   sync.Mutex
 	gate *gate
-	// bounded says that the limits of the leader's queue apply.
+	// bounded reports that the limits of the leader's queue apply.
 	bounded  bool
 	rejected atomic.Uint64
 }
@@ -89,8 +89,8 @@ func (a *admission) wait(bytes int, deadline time.Time, decided func(permit, ver
 	}
 }
 
-// enter blocks until a command is admitted. The error is ErrOverloaded or that
-// of ctx.
+// enter blocks until a command is admitted. It returns ErrOverloaded or the
+// context's error.
 func (a *admission) enter(ctx context.Context, bytes int) (permit, error) {
 	if p, ok := a.pass(bytes); ok {
 		return p, nil

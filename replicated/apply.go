@@ -19,8 +19,8 @@ import (
 // that a slow application does not delay heartbeats.
 type applier struct {
 	rt *sched.Scheduler
-	// replica and broken are changed only by the applier's goroutine, with lock
-	// held. broken says why the application's state must not be read.
+	// Only the applier's goroutine changes replica and broken, with lock held.
+	// If broken is set, the application's state must not be read.
 	lock    sync.RWMutex
 	replica *rsm.Replica
 	broken  error
@@ -28,7 +28,7 @@ type applier struct {
 	mu      sync.Mutex
 	queue   []work
 	backlog backlog
-	// full repeats backlog.full, to be read without the lock.
+	// full mirrors backlog.full, so that it can be read without the lock.
 	full atomic.Bool
 	wake chan struct{}
 	// applied is the index up to which the log is applied, and moved is closed
@@ -58,7 +58,7 @@ func (n application) Apply(c machine.Command) {
 	case replog.Restored:
 		in, err := n.group.OpenBlob(c.Restored())
 		if err != nil {
-			n.group.Fail(fmt.Errorf("replicated: the snapshot of the application cannot be read, so the node has stopped: %w", err))
+			n.group.Fail(fmt.Errorf("replicated: cannot read the application's snapshot, so the node has stopped: %w", err))
 			return
 		}
 		n.applier.put(work{snapshot: in})
@@ -94,7 +94,7 @@ func (a *applier) take(spare []work) []work {
 	return queue
 }
 
-// begin notes that w is next, and reports whether it is still needed.
+// begin records that w is next, and reports whether it is still needed.
 func (a *applier) begin(w *work) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -144,7 +144,7 @@ func (n *Node) carryOut(w *work) error {
 	case w.snapshot != nil:
 		if err := n.restoreSnapshot(w.snapshot); err != nil {
 			err = n.host.Retract(err)
-			return fmt.Errorf("replicated: the snapshot of the application cannot be restored, so the node has stopped: %w", err)
+			return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
 		}
 		a.move(a.replica.Applied())
 	default:
@@ -168,7 +168,8 @@ func (a *applier) hasStopped() bool {
 	}
 }
 
-// skip answers the calls of entries that this node does not apply. c may be nil.
+// skip completes the calls for entries that this node does not apply. c may be
+// nil.
 func (n *Node) skip(c replog.Committed) {
 	if c == nil {
 		return
@@ -191,9 +192,9 @@ func (n *Node) restoreSnapshot(in io.Reader) error {
 	return err
 }
 
-// applyEntries applies entries and answers the calls that proposed them. It
-// returns the index of the last one, and how many bytes they take in the log.
-// The error reports a panic of the application.
+// applyEntries applies entries and completes the calls that proposed them. It
+// returns the last index and the entries' size in the log. An error means that
+// the application panicked.
 func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64, err error) {
 	a := n.applier
 	a.rt.Lock(&a.lock)
@@ -220,7 +221,7 @@ func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64, er
 	return applied, bytes, nil
 }
 
-// move notes the index up to which the log is applied.
+// move records the index up to which the log is applied.
 func (a *applier) move(applied uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

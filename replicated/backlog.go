@@ -64,15 +64,15 @@ func memoryOf(entries replog.Committed) (bytes int64) {
 	return bytes
 }
 
-// begin notes that an item is in progress. It returns false if a later snapshot
-// makes the item unnecessary.
+// begin records that an item is in progress. It returns false if a later
+// snapshot makes the item unnecessary.
 func (b *backlog) begin(item backlogItem) bool {
 	b.oldest = item.added
 	b.bytes -= item.bytes
 	return item.snapshots == b.snapshots
 }
 
-// idle notes that all work is done.
+// idle records that all work is done.
 func (b *backlog) idle() { b.oldest = time.Time{} }
 
 // full reports whether the node should accept no more entries.

@@ -13,9 +13,9 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Backup writes the application's state to w, with everything that was
-// acknowledged before Backup was called. The node continues to work meanwhile.
-// Restore makes a cluster from the backup.
+// Backup writes the application's state to w. The backup includes every command
+// acknowledged before the call, and the node keeps serving while it is written.
+// Use [Restore] to create a cluster from it.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if n.config.NoBackup != "" {
 		return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, n.config.NoBackup)
@@ -37,13 +37,12 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	return nil
 }
 
-// Restore makes the data folder of a node from a backup. The folder must be
-// empty. Every node of the cluster must start from the same backup, with the
-// same Peers. The nodes are a new cluster, which nodes of the old one cannot
-// join.
+// Restore creates a node's data directory from a backup. The directory must be
+// empty. Restore the same backup on every node, with the same Peers. The nodes
+// form a new cluster, which nodes of the old cluster cannot join.
 //
-// Restore is also the way to change Limits. A field of c.Limits that is 0 keeps
-// the backup's value. If any differs, the sessions of the backup expire.
+// Restore is also the only way to change Limits. A zero field of c.Limits keeps
+// the backup's value. If any limit changes, the backup's sessions expire.
 func Restore(c Config, backup io.Reader) error {
 	if err := restore(c, backup); err != nil {
 		return fmt.Errorf("replicated: restore a backup: %w", err)
@@ -69,7 +68,7 @@ func restore(c Config, backup io.Reader) error {
 		return err
 	}
 	if c.Application = cmp.Or(c.Application, head.Application); head.Application != "" && c.Application != head.Application {
-		return fmt.Errorf("%w: the backup is of the application %s, expected %s", host.ErrSettings, head.Application, c.Application)
+		return fmt.Errorf("%w: the backup belongs to application %s, expected %s", host.ErrSettings, head.Application, c.Application)
 	}
 	if err := c.complete(); err != nil {
 		return err

@@ -11,36 +11,36 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// A backup is a line that says what it is, a BackupInfo as a line of JSON, the
-// checksum of both (CRC-32C, hexadecimal), and a snapshot of package rsm, which
-// has checksums and an end.
+// A backup consists of a format line, a BackupInfo as one line of JSON, the
+// CRC-32C of both in hexadecimal, and an rsm snapshot, which has its own
+// checksums and end marker.
 const (
 	backupFormat = "tenet backup, format 1"
 	longestLine  = 1 << 16
 )
 
-// BackupInfo says where a backup comes from.
+// BackupInfo is the metadata of a backup.
 type BackupInfo struct {
-	// Cluster is the name of the cluster from which it was taken.
+	// Cluster is the name of the source cluster.
 	Cluster string `json:"cluster"`
-	// Origin is random, so that nodes that start from different backups are
-	// kept apart.
+	// Origin is a random ID of the backup. Nodes restored from different
+	// backups reject each other.
 	Origin string `json:"origin"`
-	// Group is the number of the application.
+	// Group is the application's group ID.
 	Group uint64 `json:"group"`
-	// Index is the index up to which the log is in the backup, and Term the
-	// term of the cluster.
+	// Index is the last log index that the backup covers, and Term is the
+	// cluster's term at that time.
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
 	// Application is Config.Application, or "" if it had no name.
 	Application string `json:"application,omitempty"`
 }
 
-// ErrBackup means that a backup is damaged, cut off, or not a backup at all.
-var ErrBackup = errors.New("no whole backup")
+// ErrBackup means that the input is corrupt, truncated, or not a backup.
+var ErrBackup = errors.New("invalid or incomplete backup")
 
-// CheckBackup reads a backup to its end. It checks whether the bytes are those
-// that were written, not whether an application can read them.
+// CheckBackup reads a whole backup and verifies its checksums. It does not
+// check that an application can restore the content.
 func CheckBackup(backup io.Reader) (BackupInfo, error) {
 	in := bufio.NewReaderSize(backup, longestLine)
 	head, err := readBackupHead(in)
@@ -51,10 +51,10 @@ func CheckBackup(backup io.Reader) (BackupInfo, error) {
 	return head, contentError(index, err, head)
 }
 
-// contentError judges the result of reading the snapshot that follows the head.
+// contentError checks the result of reading the snapshot that follows the head.
 func contentError(index uint64, err error, head BackupInfo) error {
 	if err == nil && index != head.Index {
-		err = fmt.Errorf("%w: the log goes up to %d in it, expected %d", rsm.ErrDamaged, index, head.Index)
+		err = fmt.Errorf("%w: the snapshot ends at log index %d, expected %d", rsm.ErrDamaged, index, head.Index)
 	}
 	if errors.Is(err, rsm.ErrDamaged) {
 		err = fmt.Errorf("%w: %w", ErrBackup, err)
@@ -99,8 +99,8 @@ func readBackupHead(in *bufio.Reader) (head BackupInfo, err error) {
 	return head, nil
 }
 
-// readLine reads a line of the head with its newline. A line that is cut off
-// has no newline.
+// readLine reads a header line, including its newline. A truncated line has
+// none.
 func readLine(in *bufio.Reader) (string, error) {
 	line, err := in.ReadSlice('\n')
 	if errors.Is(err, io.EOF) || errors.Is(err, bufio.ErrBufferFull) {

@@ -18,7 +18,7 @@ const (
 	memoryTimeout = 30 * time.Second
 )
 
-var errNoMemory = errors.New("replicated: other clients' unfinished requests use all memory that is set aside for them")
+var errNoMemory = errors.New("replicated: out of receive memory because of other clients' unfinished requests")
 
 // budget is memory that connections share.
 type budget struct {

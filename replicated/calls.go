@@ -11,35 +11,34 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// calls are the requests to the machine that wait for an answer.
+// calls tracks the pending requests to the machine.
 type calls struct {
 	mu sync.Mutex
-	// last is the number given last. The first number is random, because a read
-	// must not have the number of a read from before a restart.
+	// last is the most recent request ID. The first ID is random, because a
+	// read must not reuse the ID of a read from before a restart.
 	last    machine.RequestID
 	waiting map[machine.RequestID]call
-	// outcomes has empty channels for proposals. A call is answered at most once,
-	// so its channel can be reused when the outcome was received. The pool is not
-	// global, because a channel must stay in its synctest bubble.
+	// outcomes pools empty channels for proposals. A call completes at most
+	// once, so its channel can be reused after the outcome was received. The
+	// pool is not global, because a channel must stay in its synctest bubble.
 	outcomes sync.Pool
 }
 
-// call says who waits for an answer. The outcome of a proposal goes to a
-// goroutine of this node, or to the node from, where the call has the number
-// id. The result of another request goes to a goroutine of this node. The
-// channels have room for one answer.
+// call identifies the receiver of a response. A proposal's outcome goes to a
+// local goroutine, or to the node from under the request ID id. Any other
+// result goes to a local goroutine. Each channel buffers one value.
 type call struct {
 	outcome chan rsm.Outcome
 	from    machine.NodeID
 	id      machine.RequestID
 	result  chan answered
 	permit  permit // of a proposal to this node's machine
-	// question is that of the reads that wait for the result.
+	// question is the batch of reads that waits for the result.
 	question *question
 }
 
-// answered is the answer to a request that is not a proposal. err says why the
-// machine has refused it.
+// answered is the response to a request other than a proposal. err is set if
+// the machine refused the request.
 type answered struct {
 	answer replog.Answer
 	err    error
@@ -52,7 +51,7 @@ func newCalls(rt *sched.Scheduler) *calls {
 	}
 }
 
-// add gives a call its number, which no other request of the node has.
+// add registers a call under a new request ID.
 func (c *calls) add(x call) machine.RequestID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,7 +60,7 @@ func (c *calls) add(x call) machine.RequestID {
 	return c.last
 }
 
-// take returns a call that waits, and forgets it.
+// take removes and returns a pending call.
 func (c *calls) take(id machine.RequestID) (call, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -70,8 +69,7 @@ func (c *calls) take(id machine.RequestID) (call, bool) {
 	return x, ok
 }
 
-// request makes a request to the machine that is not a proposal, and returns
-// the answer.
+// request submits a request other than a proposal, and waits for the response.
 func (n *Node) request(ctx context.Context, op machine.Op) (replog.Answer, error) {
 	result := make(chan answered, 1)
 	id := n.calls.add(call{result: result})
@@ -80,7 +78,7 @@ func (n *Node) request(ctx context.Context, op machine.Op) (replog.Answer, error
 	select {
 	case r := <-sched.Case(n.rt, result):
 		if r.err != nil {
-			return replog.Answer{}, fmt.Errorf("replicated: %v is refused: %w", op, r.err)
+			return replog.Answer{}, fmt.Errorf("replicated: %v was refused: %w", op, r.err)
 		}
 		return r.answer, nil
 	case <-sched.Case(n.rt, ctx.Done()):
@@ -90,11 +88,11 @@ func (n *Node) request(ctx context.Context, op machine.Op) (replog.Answer, error
 	}
 }
 
-// application is what the host calls with the output of the machine. Its
-// methods must return soon: other goroutines do everything that takes time.
+// application receives the machine's output from the host. Its methods must not
+// block, so slow work runs in other goroutines.
 type application struct{ *Node }
 
-// Refused answers a request that has had no effect.
+// Refused completes a request that had no effect.
 func (n application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
 	c, ok := n.calls.take(id)
 	switch {
@@ -112,7 +110,7 @@ func (n application) Refused(id machine.RequestID, op machine.Op, m machine.Mach
 	}
 }
 
-// Reply answers a request.
+// Reply completes a request.
 func (n application) Reply(id machine.RequestID, result machine.Result) {
 	c, ok := n.calls.take(id)
 	if !ok {

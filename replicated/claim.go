@@ -11,9 +11,9 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// claim refuses the data directory of another application. Without
-// Config.Application, the application with the number 1 names the directory, so
-// that Start and Open agree on it.
+// claim rejects the data directory of another application. Without
+// Config.Application, the application in group 1 names the directory, so that
+// Start and Open agree on the name.
 func (s *Server) claim(n *Node) error {
 	if n.number != 1 || s.config.Application != "" && !s.derived {
 		return nil
@@ -24,11 +24,11 @@ func (s *Server) claim(n *Node) error {
 		if groups := s.host.Recorded(); s.derived && !slices.Contains(groups, 1) {
 			why = fmt.Sprintf("it has only the groups %v", groups)
 		} else if app, ok := n.app.(rsm.Recognizer); ok && foreign(app, n.group.Storage()) {
-			why = name + " knows none of the commands in its log"
+			why = name + " recognizes none of the commands in its log"
 		} else {
 			return nil
 		}
-		return fmt.Errorf("replicated: %w: the data directory seems to be of another application than %s: %s; "+
+		return fmt.Errorf("replicated: %w: the data directory seems to belong to an application other than %s: %s; "+
 			"correct the directory, or set Config.Application to adopt it", host.ErrSettings, name, why)
 	})
 }

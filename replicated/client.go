@@ -14,15 +14,15 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// ClientConfig says how a client reaches a cluster. The zero value is for the
-// application that Start replicates, without a name and without encryption.
+// ClientConfig configures a client. The zero value connects in plaintext to the
+// application of [Start], in a cluster with the default name.
 type ClientConfig struct {
 	// Cluster and TLS are as in Config.
 	Cluster string
 	TLS     *TLS
-	// Group is the number of the application, 0 for that of Start.
+	// Group is the application's group ID. 0 selects the application of Start.
 	Group uint64
-	// Network is used instead of TCP if it is not nil.
+	// Network replaces TCP if it is not nil.
 	Network transport.Network
 }
 
@@ -31,15 +31,15 @@ func (c *ClientConfig) complete() {
 	c.Cluster = clusterName(c.Cluster)
 }
 
-// Client is a client outside of the cluster. It finds the leader, and asks
-// again when a node or a connection is lost. No command is applied twice. It
-// follows the members, so it outlives the nodes that it was dialed to. Its
-// methods may be called by several goroutines at once.
+// Client is a remote client of a cluster. It finds the leader and retries after
+// a node or connection fails, without applying a command twice. It tracks
+// membership changes, so it keeps working after the nodes passed to Dial are
+// replaced. It is safe for concurrent use.
 type Client struct {
 	rt      *sched.Scheduler
 	config  ClientConfig
 	session *session
-	// base is random, and added to the numbers of all commands, see propose.
+	// base is a random offset for all sequence numbers. See propose.
 	base uint64
 	// ctx ends with the client, and background counts its goroutines.
 	ctx        context.Context
@@ -56,12 +56,12 @@ type Client struct {
 	connecting chan struct{}
 }
 
-// Dial connects to a cluster. addresses are those of some of its nodes. Dial
-// returns when one of them answers, or when all refuse the client: then the
-// error is transport.OtherCluster, for instance.
+// Dial connects to a cluster, given the addresses of some of its nodes. It
+// returns when one node accepts the connection, when ctx ends, or when all
+// nodes reject the client with an error such as [transport.OtherCluster].
 func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, error) {
 	if len(addresses) == 0 {
-		return nil, errors.New("replicated: there is no address to dial")
+		return nil, errors.New("replicated: no address to dial")
 	}
 	c.complete()
 	rt := sched.Of(c.Network)
@@ -84,16 +84,15 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 	return client, nil
 }
 
-// Do applies a command, exactly once, and returns the application's result. An
-// error is ErrNotApplied or ErrUnknown, and wraps the cause. Under overload it
-// behaves like Node.Do.
+// Do applies a command exactly once, and returns the application's result.
+// Every error matches ErrNotApplied or ErrUnknown, and wraps its cause. Under
+// overload, Do behaves like [Node.Do].
 func (c *Client) Do(ctx context.Context, command string) (string, error) {
 	return c.session.do(ctx, command)
 }
 
-// Query returns the application's answer to a question. The answer takes
-// account of everything that was acknowledged before. The application must be a
-// Querier.
+// Query runs a linearizable query: the result reflects every command
+// acknowledged before the call. The application must implement [Querier].
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
 	if len(question) > MaxCommand {
 		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d", len(question), MaxCommand)
@@ -106,7 +105,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 		case o.Kind == rsm.Applied:
 			return o.Result, nil
 		case o.Kind == rsm.Malformed:
-			return "", errors.New("replicated: the application answers no questions: it is no Querier")
+			return "", errors.New("replicated: the application does not support queries: it does not implement Querier")
 		}
 		if err := retry.wait(ctx, c.rt, c.ctx.Done()); err != nil {
 			return "", err
@@ -114,10 +113,10 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 	}
 }
 
-// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+// Scheduler is for Tenet's own services. It returns nil outside a simulation.
 func (c *Client) Scheduler() *sched.Scheduler { return c.rt }
 
-// Close ends the connection. Commands that wait are answered with ErrUnknown.
+// Close closes the connection. In-flight commands fail with ErrUnknown.
 func (c *Client) Close() error {
 	c.mu.Lock()
 	c.closed = true
@@ -129,11 +128,11 @@ func (c *Client) Close() error {
 
 // propose makes one attempt to propose an entry of the client's session.
 //
-// Sessions are named by numbers, and a cluster that starts again with empty
-// folders gives the same ones to other clients. So the numbers of a client's
-// commands begin after a random number, which the session's first entry
-// acknowledges. Before a session is used on another connection, the client
-// finds out whether that number is acknowledged there.
+// A cluster that restarts with empty data directories reuses session IDs for
+// other clients. So a client's sequence numbers start after a random base,
+// which the session's first entry acknowledges. Before the client uses its
+// session on a new connection, it checks that the cluster has this
+// acknowledgment.
 func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
 	e, err := rsm.DecodeEntry(string(entry))
 	if err != nil {
@@ -184,8 +183,9 @@ func (c *Client) register(ctx context.Context, l *link, e rsm.Entry, deadline ti
 	return registered, nil
 }
 
-// prove returns Freed if the session may be used on this connection, and
-// Expired if it is another client's or none. Other outcomes are NotApplied.
+// prove returns Freed if the session is valid on this connection, and Expired
+// if it is unknown or belongs to another client. Otherwise it returns
+// NotApplied.
 func (c *Client) prove(ctx context.Context, l *link, session uint64) (rsm.Outcome, error) {
 	proven := rsm.Outcome{Kind: rsm.Freed}
 	if l.proven.Load() == session {
@@ -213,8 +213,8 @@ func (c *Client) prove(ctx context.Context, l *link, session uint64) (rsm.Outcom
 	return rsm.Outcome{Kind: rsm.NotApplied}, nil
 }
 
-// ask makes one attempt at a request. An outcome that is Unknown without an error
-// means that the connection was lost.
+// ask makes one attempt at a request. Unknown with a nil error means that the
+// connection was lost.
 func (c *Client) ask(ctx context.Context, message func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
 	l, err := c.connected(ctx)
 	if err != nil {
@@ -252,8 +252,8 @@ func (c *Client) number() machine.RequestID {
 	return c.last
 }
 
-// connected returns a connection, and makes one if there is none. It gives up
-// when all addresses, one after the other, have refused the client for good.
+// connected returns the current connection, and dials if there is none. It
+// fails when all addresses in a row have permanently rejected the client.
 func (c *Client) connected(ctx context.Context) (*link, error) {
 	select {
 	case <-sched.Case(c.rt, c.connecting):
@@ -297,8 +297,8 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 	}
 }
 
-// forGood reports whether it makes no sense to connect again: the client is of
-// another cluster, has no role in this one, or its program is too old or too new.
+// forGood reports whether a rejection is permanent: the client has the wrong
+// cluster, origin or role, or an incompatible protocol version.
 func forGood(err error) bool {
 	return errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, errOtherOrigin) ||
 		errors.Is(err, transport.WrongRole)
@@ -327,7 +327,7 @@ func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 	}
 	first, ok := m.(hello)
 	if err != nil || !ok {
-		return nil, errors.Join(fmt.Errorf("replicated: %s does not answer as a node does: %w", address, err), conn.Close())
+		return nil, errors.Join(fmt.Errorf("replicated: unexpected response from %s, which may not be a Tenet node: %w", address, err), conn.Close())
 	}
 	if !c.belongs(first.origin) {
 		return nil, errors.Join(errOtherOrigin, conn.Close())
@@ -358,7 +358,7 @@ func (c *Client) start(f func()) bool {
 
 // errOtherOrigin is for nodes that do not know the client's session, or have
 // given its number to another client.
-var errOtherOrigin = errors.New("replicated: the cluster was restored from a backup or recovered since the client was dialed: dial anew")
+var errOtherOrigin = errors.New("replicated: the cluster was restored or recovered after this client connected: call Dial again")
 
 // belongs reports whether a node's data have the same origin as those of the
 // first node.
@@ -371,8 +371,8 @@ func (c *Client) belongs(origin string) bool {
 	return *c.origin == origin
 }
 
-// receive handles the messages of a node until the connection ends, or the node
-// is silent for too long: it may have lost its power, or be cut off.
+// receive handles a node's messages until the connection ends or times out, as
+// it does after a power loss or partition.
 func (c *Client) receive(l *link) {
 	defer close(l.lost)
 	defer l.conn.Close()

@@ -77,7 +77,7 @@ func (l *link) answer(a answer) {
 	}
 }
 
-// leave ends the connection when no request waits for an answer.
+// leave closes the connection once no request is pending.
 func (l *link) leave() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

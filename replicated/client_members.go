@@ -11,8 +11,8 @@ import (
 type addressBook struct {
 	// addresses are never empty. The first one is tried next.
 	addresses []string
-	// members are those of them that nodes have named since this version, outside
-	// of a change.
+	// members are the addresses that nodes have reported since version, outside
+	// a membership change.
 	members []string
 	version uint64
 }
@@ -24,10 +24,10 @@ func (b *addressBook) postpone(address string) {
 	}
 }
 
-// learn adds the members that have data. If they are of a newer version, it
-// forgets those that have left. An address that was never a member's stays: it may
-// be that of a proxy. So does one that was named only during a change: the version
-// that does not have it may be older than the change.
+// learn adds the addresses of members other than witnesses. For a newer
+// version, it also drops former members. It keeps an address that never
+// belonged to a member, which may be a proxy. It also keeps one reported only
+// during a change, because the version that lacks it may predate the change.
 func (b *addressBook) learn(version uint64, members []Member) {
 	var now []string
 	for _, m := range members {
@@ -49,7 +49,7 @@ func (b *addressBook) learn(version uint64, members []Member) {
 	}
 }
 
-// hear notes what a node says about the cluster.
+// hear records the leader and members that a node reports.
 func (c *Client) hear(l *link, h hello) {
 	l.leader.Store(&h.leader)
 	if h.leader == "" {
@@ -62,18 +62,17 @@ func (c *Client) hear(l *link, h hello) {
 	c.book.learn(h.version, h.members)
 }
 
-// follow connects to the leader, if it can be reached, and uses that connection
-// instead of l. All nodes serve clients, but the leader does so without asking
-// another node.
+// follow switches from l to a connection to the leader, if the leader is
+// reachable. Every node serves clients, but the leader saves a hop.
 func (c *Client) follow(l *link) {
 	if leader := *l.leader.Load(); leader != "" {
 		c.visit(leader, l)
 	}
 }
 
-// askAround connects to all other addresses when the node behind l was removed.
-// That node may not know the new members, and the nodes that do may have been
-// removed too: they stop after an election timeout.
+// askAround dials all other addresses after l's node was removed. That node may
+// not know the new members, and the nodes that do may have been removed too, in
+// which case they stop after an election timeout.
 func (c *Client) askAround(l *link) {
 	c.mu.Lock()
 	addresses := slices.Clone(c.book.addresses)
@@ -83,8 +82,8 @@ func (c *Client) askAround(l *link) {
 	}
 }
 
-// visit connects to another node than that behind l, in the background. The new
-// connection replaces l if l is still the one in use.
+// visit dials another node in the background. The new connection replaces l if
+// l is still current.
 func (c *Client) visit(address string, l *link) {
 	if address == l.address {
 		return
@@ -118,10 +117,10 @@ func (c *Client) replace(old, next *link) bool {
 	return current
 }
 
-// stayInTouch replaces a connection that is lost, even if no call needs one:
-// otherwise an idle client would miss changes of the members. It also leaves a node
-// that has known no leader for some seconds for one that knows a leader. The first
-// may be cut off, or may have missed its removal.
+// stayInTouch redials a lost connection even while no call needs it, so that an
+// idle client sees membership changes. It also switches away from a node that
+// has had no leader for several seconds, because that node may be partitioned
+// or may have missed its removal.
 func (c *Client) stayInTouch() {
 	for {
 		select {
@@ -142,7 +141,7 @@ func (c *Client) stayInTouch() {
 		switch {
 		case err != nil:
 		case (!l.alive() || next.leaderless.Load() == 0) && c.replace(l, next):
-			l.conn.Close() // what waits there is asked again
+			l.conn.Close() // what waits there is retried
 		default:
 			next.conn.Close()
 		}

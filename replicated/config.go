@@ -20,99 +20,97 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Config describes one node of a cluster. ID, Dir and Peers must be set, the
-// rest may be left out.
+// Config configures one node. ID, Dir and Peers are required.
 type Config struct {
-	// ID is the number of this node, at least 1.
+	// ID is the node ID, at least 1. It must be unique, and is never reused.
 	ID machine.NodeID
-	// Dir is the folder of this node's data. It is created if it does not
-	// exist. A node whose folder was lost must not come back under its number
-	// with an empty one.
+	// Dir is the data directory. It is created if it does not exist. A node
+	// that lost its data directory must rejoin under a new node ID.
 	Dir string
-	// Listen is the address at which this node takes connections, such as
-	// ":7001". "" means its address in Peers.
+	// Listen is the listen address, such as ":7001". The default is this node's
+	// address in Peers.
 	Listen string
-	// Peers has addresses of nodes, including this one. At the first start of a
-	// cluster these are its members, and must be the same at all of them. Later
-	// the members change only by Node.Change and the like, and Peers only gives
-	// addresses, which count before those that the members were added with.
+	// Peers maps node IDs to addresses, including this node's. At a cluster's
+	// first start it lists the initial members, and must be identical on all of
+	// them. After that, membership changes only through methods such as
+	// Node.Change, and Peers only overrides the members' stored addresses.
 	Peers Peers
-	// Join says that this node is new to a cluster that runs. Peers has this node,
-	// under a number that the cluster has never used, and at least one node that
-	// runs. The node then waits for Node.Add or Node.Change at a member. Join has
-	// no effect if Dir has the data of a node.
+	// Join makes a new node join a running cluster instead of forming one. ID
+	// must be new to the cluster, and Peers must list this node and at least
+	// one running node. The node then waits for Node.Add or Node.Change at a
+	// member. Join is ignored if Dir already holds a node's data.
 	Join bool
-	// Cluster names the cluster, "" means "tenet". Nodes and clients of
-	// clusters with other names are refused, so give each of your clusters its
-	// own name.
+	// Cluster is the cluster name, by default "tenet". Nodes reject peers and
+	// clients with another name, so give each cluster a unique one.
 	Cluster string
-	// Log is the protocol by which the nodes agree: Raft, which nil means, or
-	// MultiPaxos. It must be the same at all nodes and in all runs.
+	// Log is the consensus protocol: Raft (the default) or MultiPaxos. It must
+	// be the same on all nodes and across restarts.
 	Log Log
-	// TLS encrypts all connections, and lets both sides prove that they belong
-	// here. nil means plain text: everyone who can reach Listen is trusted.
+	// TLS enables mutual TLS on all connections. With nil, connections are
+	// plaintext, and anyone who can reach Listen is trusted.
 	TLS *TLS
-	// ElectionTimeout is how long the leader may be silent before another node takes
-	// over, 0 for 1 s. It must be well above the time that a message and a write to
-	// the disk take. The range is 100 µs to 2 years.
+	// ElectionTimeout is how long the leader may be silent before another node
+	// starts an election. It must be well above the latency of a message plus a
+	// disk write. The default is 1 s, and the range is 100 µs to 2 years.
 	ElectionTimeout time.Duration
-	// Leases lets the leader answer reads without a message. Reads are then
-	// correct only while the speeds of the nodes' clocks differ by less than
-	// 10 %, and no clock stands still, as in a machine that is suspended. Leases
-	// and ElectionTimeout must then be the same at all nodes.
+	// Leases lets the leader serve reads without a quorum round trip. Reads are
+	// then correct only if clock rates differ by less than 10 %, and no clock
+	// stops, as it does in a suspended virtual machine. With leases, Leases and
+	// ElectionTimeout must be the same on all nodes.
 	Leases bool
-	// Quiet lets an idle application send nothing and set no timer. It is for a
-	// Server with many applications. The first call after a leader has failed
-	// may have to wait for an election. Only Raft can be quiet.
+	// Quiet suspends the heartbeats and timers of an idle application. It is
+	// meant for a Server with many applications. The first call after a leader
+	// failure may have to wait for an election. Only Raft supports it.
 	Quiet bool
-	// StallTimeout is how long the disk may take for a write before the node pauses
-	// and leaves leadership to others: at least 100 µs, or 0 for 2 s.
+	// StallTimeout is how long a disk write may take before the node pauses, so
+	// that another node can become leader. The default is 2 s, and the minimum
+	// is 100 µs.
 	StallTimeout time.Duration
-	// SnapshotBytes is how much the log grows before a snapshot replaces it, 0
-	// for 64 MiB. If the last snapshot was larger, its size counts.
+	// SnapshotBytes is how much the log grows between snapshots, by default
+	// 64 MiB. If the last snapshot was larger, its size is used instead.
 	SnapshotBytes int64
-	// SegmentBytes is the size of the files of the log: 1 KiB to 1 GiB, or 0 for
-	// 64 MiB. There are at least two.
+	// SegmentBytes is the size of each write-ahead log file, of which there are
+	// at least two. The default is 64 MiB, and the range is 1 KiB to 1 GiB.
 	SegmentBytes int64
-	// Limits bound what is remembered about clients, so that a command takes
-	// effect once. The zero value is DefaultLimits. Idle is in milliseconds. A new
-	// cluster needs an Outstanding of at most 2^47. A node refuses a data directory
-	// and peers with other limits: only Restore changes them.
+	// Limits bounds the client sessions that deduplicate commands. The zero
+	// value selects DefaultLimits. Idle is in milliseconds, and Outstanding
+	// must be at most 2^47 in a new cluster. A node rejects a data directory or
+	// peer with other limits; only Restore can change them.
 	Limits rsm.Limits
-	// Application names the application. A node refuses the data directory of
-	// another one, and peers with another name. With "", the data directory
-	// belongs to the application with the number 1, which may be an rsm.Named.
+	// Application is the application's name. A node rejects a data directory or
+	// peer with another name. If it is empty, the name comes from the
+	// application in group 1, which may implement rsm.Named.
 	Application string
-	// Shared are settings of the application that must be equal at all nodes, and
-	// Check validates its configuration before the first start stores anything.
-	// See host.Config.
+	// Shared lists application settings that must be equal on all nodes. Check
+	// validates the application's configuration before the first start stores
+	// anything. See host.Config.
 	Shared []host.Setting
 	Check  func(host.Identity) error
-	// NoBackup, unless it is "", is the reason for which Backup fails. It is for
-	// a Server whose applications are useless without each other.
+	// NoBackup, if not empty, makes Backup fail with this reason. It is meant
+	// for a Server whose applications are useless without each other.
 	NoBackup string
-	// Logger gets the messages for operators. nil discards them: give it
-	// slog.Default() in a service.
+	// Logger receives log messages. With nil they are discarded, so set it in
+	// production, for example to slog.Default().
 	Logger *slog.Logger
 
-	// If they are not nil, Folder is used instead of Dir, and Network instead
-	// of TCP. Package replicatedtest simulates both.
+	// Folder replaces Dir, and Network replaces TCP, if they are not nil.
+	// Package replicatedtest simulates both.
 	Folder  disk.Folder
 	Network transport.Network
 }
 
-// TLS names the files of certificate, key and authorities.
+// TLS holds the certificate, key and CA files. See [transport.TLS].
 type TLS = transport.TLS
 
-// DefaultLimits are those of rsm, with more commands at once.
+// DefaultLimits equal rsm.DefaultLimits, but allow more outstanding commands.
 var DefaultLimits = rsm.Limits{Sessions: 10_000, Outstanding: 4096, Idle: 60 * 60 * 1000}
 
 func (c *Config) complete() error {
 	var wrong []error
 	if c.ID == 0 {
-		wrong = append(wrong, errors.New("ID is not set, expected the number of this node, at least 1"))
+		wrong = append(wrong, errors.New("ID is not set (flag -id), expected a node ID of at least 1"))
 	} else if c.Peers[c.ID] == "" {
-		wrong = append(wrong, fmt.Errorf("Peers is %q, expected an address of node %d, which is this one", c.Peers, c.ID))
+		wrong = append(wrong, fmt.Errorf("Peers is %q (flag -peers), expected an address for this node, ID %d", c.Peers, c.ID))
 	}
 	if c.SnapshotBytes < 0 {
 		wrong = append(wrong, fmt.Errorf("SnapshotBytes is %d, expected 0 or more", c.SnapshotBytes))
@@ -148,7 +146,7 @@ func (c *Config) complete() error {
 	return nil
 }
 
-// logConfig describes the log of the node whose folder has this identity.
+// logConfig returns the LogConfig of the node with this identity.
 func (c *Config) logConfig(id host.Identity) LogConfig {
 	return LogConfig{
 		Nodes: id.Nodes, ElectionTimeout: c.ElectionTimeout, Join: id.Joined(), Repaired: id.Repaired, Leases: c.Leases, Quiet: c.Quiet,
@@ -166,11 +164,11 @@ func (c *Config) host() host.Config {
 	}
 }
 
-// Peers has the addresses of nodes by their numbers. As text, it is
-// "1=host:port,2=host:port". It is a flag.Value.
+// Peers maps node IDs to addresses. *Peers implements flag.Value, with the text
+// form "1=host:port,2=host:port".
 type Peers map[machine.NodeID]string
 
-// IDs returns the numbers, in order.
+// IDs returns the node IDs in ascending order.
 func (p Peers) IDs() []machine.NodeID {
 	ids := make([]machine.NodeID, 0, len(p))
 	for id := range p {
@@ -188,17 +186,17 @@ func (p Peers) String() string {
 	return strings.Join(parts, ",")
 }
 
-// Set reads the text form.
+// Set parses the text form.
 func (p *Peers) Set(text string) error {
 	read := Peers{}
 	for part := range strings.SplitSeq(text, ",") {
 		number, address, ok := strings.Cut(strings.TrimSpace(part), "=")
 		id, err := strconv.ParseUint(number, 10, 32)
 		if !ok || err != nil || id == 0 || address == "" {
-			return fmt.Errorf("%q is no node, expected its number and its address, such as 1=host:7001", part)
+			return fmt.Errorf("invalid peer %q, expected ID=HOST:PORT with an ID of at least 1, such as 1=host:7001", part)
 		}
 		if read[machine.NodeID(id)] != "" {
-			return fmt.Errorf("node %d is named twice", id)
+			return fmt.Errorf("node %d is listed twice", id)
 		}
 		read[machine.NodeID(id)] = address
 	}
@@ -206,33 +204,33 @@ func (p *Peers) Set(text string) error {
 	return nil
 }
 
-// Flags adds the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
-// -leases, -cert, -key, -ca and -cert-roles to a set. The result has their
-// values after the set was parsed.
+// Flags registers the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
+// -leases, -cert, -key, -ca and -cert-roles. Parsing the set fills in the
+// returned Config.
 func Flags(set *flag.FlagSet) *Config {
 	c, tls := &Config{Peers: Peers{}}, &TLS{}
-	set.Func("id", "the `number` of this node, at least 1", func(s string) error {
+	set.Func("id", "node `ID`, at least 1", func(s string) error {
 		id, err := strconv.ParseUint(s, 10, 32)
 		c.ID = machine.NodeID(id)
 		return err
 	})
-	set.StringVar(&c.Dir, "dir", "", "the `folder` of this node's data")
-	set.StringVar(&c.Listen, "listen", "", "the `address` at which this node takes connections, if it is not that of -peers")
-	set.Var(&c.Peers, "peers", "the first nodes of the cluster, or with -join this node and some that run: `1=host:port,2=host:port,...`")
-	set.BoolVar(&c.Join, "join", false, "this node is new to a cluster that runs, and waits to be added")
-	set.BoolVar(&c.Leases, "leases", false, "the leader answers reads without messages, and relies on clocks for it: the same at all nodes")
-	set.Func("log", "the `protocol` by which nodes agree, raft or multipaxos: the same at all nodes and in all runs (default raft)", func(s string) (err error) {
+	set.StringVar(&c.Dir, "dir", "", "data `directory`")
+	set.StringVar(&c.Listen, "listen", "", "listen `address` (default this node's address in -peers)")
+	set.Var(&c.Peers, "peers", "initial members as `1=host:port,2=host:port,...`; with -join, this node and at least one running node")
+	set.BoolVar(&c.Join, "join", false, "join a running cluster, and wait to be added as a member")
+	set.BoolVar(&c.Leases, "leases", false, "serve reads from a leader lease, which relies on clocks; must be the same on all nodes")
+	set.Func("log", "consensus `protocol`, raft or multipaxos; must be the same on all nodes and across restarts (default raft)", func(s string) (err error) {
 		c.Log, err = LogNamed(s)
 		return err
 	})
-	set.StringVar(&c.Cluster, "cluster", "", "the `name` of the cluster")
+	set.StringVar(&c.Cluster, "cluster", "", "cluster `name` (default \"tenet\")")
 	for name, f := range map[string]struct {
 		to    *string
 		usage string
 	}{
-		"cert": {&tls.Cert, "encrypt all connections: the `file` of this node's certificate"},
-		"key":  {&tls.Key, "the `file` of the certificate's key"},
-		"ca":   {&tls.CA, "the `file` of the authorities whose certificates are believed"},
+		"cert": {&tls.Cert, "enable TLS with this certificate `file`"},
+		"key":  {&tls.Key, "private key `file` of the certificate"},
+		"ca":   {&tls.CA, "`file` with the trusted CA certificates"},
 	} {
 		set.Func(name, f.usage, func(s string) error {
 			*f.to, c.TLS = s, tls

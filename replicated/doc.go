@@ -1,29 +1,35 @@
-// Package replicated runs an application on several nodes, which apply the same
-// commands in the same order. It keeps working when any minority of the nodes
-// is lost.
+// Package replicated runs a state machine on a fault-tolerant cluster, for
+// applications. All nodes apply the same commands in the same order, using Raft
+// or Multi-Paxos. The package provides the write-ahead log, snapshots and
+// transport, and depends only on the standard library.
 //
-//	node, err := replicated.Start(ctx, app, replicated.Config{ID: 1, Dir: "data/1", Peers: peers})
-//	result, err := node.Do(ctx, command)          // applied exactly once, from any node
-//	err = node.Read(ctx, func() { ... app ... })  // sees all that was acknowledged before
-//	err = node.Change(ctx, members...)            // other members, while it runs
-//	err = node.Close(ctx)                         // hands the lead over, waits for what is on its way
+// Implement [rsm.StateMachine], and call [Start] on each node:
 //
-// The application is an [rsm.StateMachine]. Package replicatedtest runs whole
-// clusters inside one test. docs/replicated.md is the manual for developers,
-// docs/operating.md the manual for operators.
+//	node, err := replicated.Start(ctx, app, replicated.Config{
+//		ID: 1, Dir: "data/1", Peers: peers,
+//	})
+//	result, err := node.Do(ctx, command)
+//	err = node.Read(ctx, func() { total = app.total })
+//	err = node.Close(ctx)
 //
-// # Files, in reading order
+// [Dial] connects a remote client, and [Open] runs several applications in one
+// process. Package [github.com/tenet-go/tenet/replicated/replicatedtest] runs
+// whole clusters inside a test.
 //
-//   - config.go, errors.go: the configuration and the errors
-//   - node.go: from Start to Close; handover.go: handing the lead over
-//   - session.go: commands take effect once, however often they are proposed
-//   - propose.go, calls.go, view.go: one proposal, at the node that leads
-//   - apply.go, snapshot.go: from the log to the application
-//   - read.go: reads that see all that was acknowledged
-//   - members.go, edit.go, edit_leader.go: changes of the members
-//   - wire.go, frame.go, serve.go, client.go, client_members.go: clients outside
-//     of the cluster
-//   - status.go, status_host.go, problems.go, remote.go: what tools ask for
-//   - backup.go, backup_format.go, recover.go: data folders from backups, and
-//     from remaining nodes; repair.go: a damaged log
+// # Guarantees
+//
+//   - [Node.Do] applies a command exactly once if it succeeds, and at most once
+//     if it fails. Each error matches [ErrNotApplied] or [ErrUnknown].
+//   - Commands and [Node.Read] are linearizable, at any node.
+//   - The cluster stays available, and keeps all acknowledged commands, if any
+//     minority of the voters is lost.
+//
+// # Limits
+//
+// The state machine must be deterministic. A command is at most [MaxCommand]
+// bytes. A node ID is never reused. Byzantine faults are not tolerated, and
+// without [Config.TLS] anyone who can reach the port is trusted.
+//
+// See docs/replicated.md for the developer's guide, and docs/operating.md for
+// the operator's guide.
 package replicated

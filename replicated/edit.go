@@ -14,19 +14,20 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// edit asks the leader to do something about the members. The leader works out
-// the new members from those that it has, so edits do not undo each other.
+// edit is a membership request to the leader. The leader applies it to its
+// current members, so concurrent edits do not undo each other.
 //
-// The answer is an rsm.Outcome. Applied means done, and Malformed that it cannot
-// be done. After NotApplied and Unknown, it is asked again. Result says why it is
-// not done, and Seq is the version of the leader's members, or 0.
+// The response is an rsm.Outcome. Applied means done, and Malformed means
+// invalid. After NotApplied or Unknown, the caller retries. Result holds the
+// reason for a failure, and Seq the leader's membership version, or 0.
 type edit struct {
 	id   machine.RequestID
 	verb verb
-	// version must be that of the leader's members. So an attempt that was delayed
-	// has no effect after its caller has gone on to other changes.
+	// version must equal the leader's membership version, so that a delayed
+	// attempt cannot take effect after its caller has made other changes.
 	version uint64
-	// members are all of them for setMembers, none for listMembers, or else one.
+	// members has all members for setMembers, none for listMembers, and
+	// otherwise one.
 	members []Member
 }
 
@@ -42,14 +43,14 @@ const (
 )
 
 func (e edit) String() string {
-	text := [...]string{"list the members", "change the members", "add", "remove", "promote", "hand the lead to"}[e.verb]
+	text := [...]string{"list the members", "change the members", "add", "remove", "promote", "transfer leadership to"}[e.verb]
 	if e.verb <= setMembers {
 		return text
 	}
 	return fmt.Sprintf("%s node %d", text, e.members[0].ID)
 }
 
-// impossible says why an edit cannot be done. It is an ErrMembers.
+// impossible is the reason why an edit is invalid. It matches ErrMembers.
 type impossible string
 
 func (i impossible) Error() string { return string(i) }
@@ -79,7 +80,7 @@ func (e edit) applyTo(before []Member) ([]Member, error) {
 		case old.Address == m.Address && old.Kind == m.Kind:
 			after = append(after, old)
 		default:
-			return nil, cannot("there is a %v already, expected a new number", old)
+			return nil, cannot("%v already exists, expected an unused node ID", old)
 		}
 	}
 	for i, m := range after {
@@ -100,14 +101,14 @@ func checkAddress(m Member) error {
 	return nil
 }
 
-// editor makes one attempt at an edit. Its error says why no further attempt
-// makes sense.
+// editor makes one attempt at an edit. An error means that the caller must not
+// retry.
 type editor func(context.Context, edit) (rsm.Outcome, error)
 
-// do makes attempts until an edit is done, and returns the leader's result.
-// effect is its error if no attempt has had an effect.
+// do retries an edit until it is done, and returns the leader's result. effect
+// is the error to return if no attempt may have taken effect.
 func (attempt editor) do(ctx context.Context, e edit, effect error) (string, error) {
-	why := "no leader has answered"
+	why := "no leader has responded"
 	for {
 		o, err := attempt(ctx, e)
 		switch {
@@ -138,8 +139,8 @@ func (attempt editor) change(ctx context.Context, members []Member) error {
 	return err
 }
 
-// add takes two steps for a voter. So if the node is removed while it catches up,
-// no further attempt adds it again.
+// add adds a voter in two steps, so that a retry cannot add it again if it is
+// removed while catching up.
 func (attempt editor) add(ctx context.Context, m Member) error {
 	if err := attempt.one(ctx, addMember, m); err != nil || m.Kind != Voter {
 		return err
@@ -148,7 +149,7 @@ func (attempt editor) add(ctx context.Context, m Member) error {
 	return err
 }
 
-// attempt brings an edit to a node, which brings it to the leader.
+// attempt sends an edit to a node, which forwards it to the leader.
 func (c *Client) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	return c.ask(ctx, func(id machine.RequestID) machine.Data {
 		e.id = id
@@ -156,7 +157,7 @@ func (c *Client) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	})
 }
 
-// attempt brings an edit to the leader, and returns the answer.
+// attempt sends an edit to the leader, and returns the response.
 func (n *Node) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	v, err := n.awaitLeader(ctx)
 	if errors.Is(err, ErrRemoved) && e.version != 0 {
@@ -179,13 +180,13 @@ func (n *Node) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	return n.awaitEdit(ctx, v, outcome)
 }
 
-// awaitEdit waits for the answer of the leader of a view. The outcome is Unknown if
-// another node leads, or the answer takes too long.
+// awaitEdit waits for the response of v's leader. The outcome is Unknown if
+// another node becomes leader, or on a timeout.
 //
-// It waits on while no node leads: a change may end the term, and the same node then
-// leads again and answers. To ask again would be another change while another edit
-// waits, and so on without end. A node that was removed asks again soon, because it
-// stops after an election timeout.
+// It keeps waiting while there is no leader, because a change may end the term,
+// and the same node is then reelected and responds. A retry would start another
+// change while another edit waits, possibly forever. A removed node retries
+// soon, because it stops after an election timeout.
 func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcome) (_ rsm.Outcome, err error) {
 	late := n.rt.NewTimer(patience * n.config.ElectionTimeout)
 	defer late.Stop()
@@ -212,8 +213,9 @@ func (n *Node) awaitEdit(ctx context.Context, v *view, outcome <-chan rsm.Outcom
 	return rsm.Outcome{}, nil
 }
 
-// guessLeader returns a view in which any member leads. A node that was removed
-// hears from no leader, but still needs the outcome of the edit that removed it.
+// guessLeader returns a view with a random member as leader. A removed node
+// gets no messages from the leader, but still needs the outcome of the edit
+// that removed it.
 func (n *Node) guessLeader() *view {
 	v := *n.view.Load()
 	if len(v.Members) > 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// leadFor carries out an edit that another node has sent.
+// leadFor executes an edit that another node has sent.
 func (n *Node) leadFor(from machine.NodeID, e edit) {
 	if n.join() {
 		n.rt.Go(func() {
@@ -23,9 +23,9 @@ func (n *Node) leadFor(from machine.NodeID, e edit) {
 	}
 }
 
-// lead makes one attempt at an edit, at the leader. Edits take turns, each for at
-// most an election timeout: one that waits for a node does not keep others from
-// being done.
+// lead makes one attempt at an edit on the leader. Edits run one at a time,
+// each for at most an election timeout, so an edit that waits for a node does
+// not block the others.
 func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	again := rsm.Outcome{Kind: rsm.NotApplied}
 	waiting, cancel := n.rt.WithTimeout(ctx, (patience-1)*n.config.ElectionTimeout)
@@ -41,7 +41,7 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	}
 	ctx, cancel = n.rt.WithTimeout(ctx, n.config.ElectionTimeout)
 	defer cancel()
-	// A leader that was replaced would answer from old members.
+	// A deposed leader would use stale members.
 	if _, err := n.readIndex(ctx); err != nil {
 		return again
 	}
@@ -77,8 +77,9 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	return o
 }
 
-// findWitnesses returns an error unless the new witnesses among members run. A
-// witness cannot wait as a learner, so later edits would wait for it too.
+// findWitnesses checks that the new witnesses among members are running. A
+// witness cannot wait as a learner, so an unreachable one would block later
+// edits.
 func (n *Node) findWitnesses(ctx context.Context, members []Member) error {
 	for _, m := range members {
 		_, known := replog.Find(n.view.Load().Members, m.ID)
@@ -93,7 +94,7 @@ func (n *Node) findWitnesses(ctx context.Context, members []Member) error {
 			return err
 		}
 		if s.ID != m.ID {
-			return cannot("node %d is at %s, expected node %d", s.ID, m.Address, m.ID)
+			return cannot("found node %d at %s, expected node %d", s.ID, m.Address, m.ID)
 		}
 	}
 	return nil
@@ -107,8 +108,8 @@ func refusal(why error) rsm.Outcome {
 	return rsm.Outcome{Kind: rsm.NotApplied, Result: why.Error()}
 }
 
-// plan returns the outcome of an edit, or the request that carries it out with the
-// outcome Unknown. It is called by the group's goroutine.
+// plan returns either the outcome of an edit, or the request that executes it
+// and the outcome Unknown. It runs in the group's goroutine.
 func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	application{n}.Stepped(m)
 	v := n.view.Load()
@@ -131,16 +132,16 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	if err != nil {
 		return nil, refusal(err)
 	}
-	// A change may end the term, and the caller then asks again. That must not be
-	// another change, or it could go on forever.
+	// A change may end the term, and the caller then retries. The retry must
+	// not start another change, or this could repeat forever.
 	if !v.Changing && slices.Equal(before, after) {
 		return nil, rsm.Outcome{Kind: rsm.Applied}
 	}
 	if corrected := correctAddresses(before, after); corrected != nil {
 		return log.Change(corrected), rsm.Outcome{Result: correcting}
 	}
-	// The log waits for new voters, but not for those that it has: without enough
-	// of them, the change would stop the cluster.
+	// The log waits for new voters to catch up, but not for existing ones. If
+	// too few of those are reachable, the change would stop the cluster.
 	voters := slices.DeleteFunc(slices.Clone(after), func(m Member) bool { return m.Kind == Learner })
 	away := n.unreachable(voters...)
 	if 2*len(away) >= len(voters) {
@@ -152,9 +153,9 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 // correcting is the result of an attempt that only corrects addresses.
 const correcting = "the addresses of learners are being corrected"
 
-// correctAddresses returns before with the new addresses of the learners that become
-// voters, or nil if there are none. That is a change of its own, because a log dials a
-// learner at its old address until it has caught up.
+// correctAddresses returns before with the new addresses of the learners that
+// become voters, or nil if there are none. That is a change of its own, because
+// a log dials a learner at its old address until it has caught up.
 func correctAddresses(before, after []Member) []Member {
 	corrected := slices.Clone(before)
 	for i, old := range before {
@@ -180,11 +181,10 @@ func (n *Node) planTransfer(members []Member, id machine.NodeID) (machine.Op, rs
 	case len(away) > 0: // the attempt would keep commands waiting
 		return nil, refusal(errors.New(away[0]))
 	}
-	return n.log.TransferLeadership(id), rsm.Outcome{Result: fmt.Sprintf("node %d has not taken the lead", id)}
+	return n.log.TransferLeadership(id), rsm.Outcome{Result: fmt.Sprintf("node %d has not become the leader", id)}
 }
 
-// unreachable has a sentence for each of the nodes that this one tries to connect
-// to without success.
+// unreachable describes each of the members that this node fails to connect to.
 func (n *Node) unreachable(members ...Member) (why []string) {
 	for _, p := range peerStatus(n.host.Peers()) {
 		if _, ok := replog.Find(members, p.ID); ok && !p.Connected {

@@ -9,40 +9,39 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// The errors of Do, for errors.Is: each is either ErrNotApplied or ErrUnknown.
-// They wrap errors of a context too.
+// Errors for use with errors.Is. Every error from Do matches either
+// ErrNotApplied or ErrUnknown, and wraps its cause, such as a context error.
 var (
-	// ErrNotApplied means that the command has had no effect and will have
-	// none: it may be sent again.
+	// ErrNotApplied means that the command has had no effect and never will. It
+	// is safe to retry.
 	ErrNotApplied = rsm.ErrNotApplied
 	// ErrUnknown means that the command may have taken effect, or may still do
-	// so. Do has tried until its context ended. Read what the command would
-	// have changed before you send it again.
+	// so. Read the affected state before you retry.
 	ErrUnknown = rsm.ErrUnknown
-	// ErrClosed means that the node or client was closed. errors.Is finds it in
-	// the ErrClosed of every other service, and the other way round.
+	// ErrClosed means that the node or client was closed. With errors.Is, it
+	// matches the ErrClosed of every other Tenet service.
 	ErrClosed = outcome.Closed("replicated: closed")
 )
 
-// The errors that are about members, for errors.Is.
+// Membership errors, for use with errors.Is.
 var (
-	// ErrMembers means that a change of the members or of the leader cannot be
-	// made. It is of no use to ask again.
+	// ErrMembers means that a membership change or leadership transfer is
+	// invalid. Do not retry it.
 	ErrMembers = replog.ErrMembers
 	// ErrRemoved means that the node is no longer a member.
 	ErrRemoved = errors.New("removed from the cluster")
-	// ErrWitness means that a witness was asked for data.
-	ErrWitness = errors.New("replicated: this node is a witness and has no data: ask another node")
+	// ErrWitness means that a witness, which stores no data, received a read.
+	ErrWitness = errors.New("replicated: this node is a witness and has no data: use another node")
 
-	errFixed = errors.New("the members of this log cannot change")
+	errFixed = errors.New("this log does not support membership changes")
 )
 
 func (n *Node) removed() error {
-	return fmt.Errorf("replicated: node %d was %w. To use this machine again, let it join with an empty folder and a new number", n.config.ID, ErrRemoved)
+	return fmt.Errorf("replicated: node %d was %w; to reuse this machine, join with an empty data directory and a new node ID", n.config.ID, ErrRemoved)
 }
 
-// gaveUp returns the error of a command. known is what was known about the
-// command when the context or the node ended.
+// gaveUp returns the error for a command whose last known outcome was known
+// when the context ended or the node stopped.
 func gaveUp(known rsm.Outcome, cause error) error {
 	if known.Kind != rsm.Unknown && known.Kind != rsm.Expired {
 		return fmt.Errorf("replicated: %w; it has had no effect", outcome.NotApplied(cause))

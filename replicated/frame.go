@@ -24,8 +24,8 @@ type frames struct {
 	in   *bufio.Reader
 	// maxRead is the size of the largest message that is accepted.
 	maxRead int
-	// silence is how long a piece of a message may take to arrive, 0 for any
-	// time. If mayIdle is true, it does not apply between messages.
+	// silence is the read timeout for each piece of a message, or 0 for none.
+	// If mayIdle is true, it does not apply between messages.
 	silence time.Duration
 	mayIdle bool
 	// memory, if not nil, pays for messages that do not fit into the buffer.
@@ -35,8 +35,7 @@ type frames struct {
 	writing chan struct{}
 	// joining hands messages to the goroutine that is about to write.
 	joining chan machine.Data
-	// patience is how long the other end may take to read a piece of a message,
-	// 0 for any time.
+	// patience is the write timeout for each piece of a message, or 0 for none.
 	patience time.Duration
 }
 
@@ -95,7 +94,7 @@ func (f *frames) next(n int) ([]byte, error) {
 	return b, err
 }
 
-// extend gives the next piece its time.
+// extend renews the read deadline.
 func (f *frames) extend() {
 	if f.silence != 0 {
 		_ = f.conn.SetReadDeadline(f.rt.Now().Add(f.silence)) // reading fails too then
@@ -129,9 +128,9 @@ func (f *frames) readLarge(size int) ([]byte, error) {
 	return b, nil
 }
 
-// write sends a message. It may be called by several goroutines at once. If ctx
-// ends when a part of the message is sent, the connection ends too, since
-// nothing else could follow that part. sent is false if no part was sent.
+// write sends a message, and is safe for concurrent use. If ctx ends after a
+// partial write, write closes the connection, because the stream is no longer
+// usable. sent is false if nothing was written.
 //
 // Messages of concurrent calls share one write. Such a call may return before
 // that write, so its message must not be changed afterwards.

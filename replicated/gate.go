@@ -162,7 +162,7 @@ type drain struct {
 	last      time.Time // of the last completion that was counted
 }
 
-// begin notes that a queue forms.
+// begin records that a queue forms.
 func (d *drain) begin(now time.Time) {
 	if now.Sub(d.last) > drainMemory {
 		*d = drain{}
@@ -170,7 +170,7 @@ func (d *drain) begin(now time.Time) {
 	d.since, d.completed = now, 0
 }
 
-// count notes a completion, and reports whether it has ended an interval.
+// count records a completion, and reports whether it has ended an interval.
 func (d *drain) count(now time.Time, interval time.Duration) bool {
 	d.completed++
 	d.last = now

@@ -9,9 +9,8 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// handOver hands the lead over to another node, if this node leads. Without it,
-// the others would notice only after an election timeout that there is no
-// leader. A failure does no other harm.
+// handOver transfers leadership if this node is the leader, which saves the
+// others an election timeout. A failure costs only that timeout.
 func (n *Node) handOver(ctx context.Context) {
 	if v := n.view.Load(); v.leader != n.config.ID || len(v.Members) == 1 {
 		return
@@ -19,14 +18,14 @@ func (n *Node) handOver(ctx context.Context) {
 	answer, err := n.request(ctx, n.log.TransferLeadership(0))
 	switch {
 	case err != nil:
-		n.config.Logger.Info("the lead was not handed over", "error", err)
+		n.config.Logger.Info("leadership transfer failed", "error", err)
 	case answer.Outcome != replog.Done:
-		n.config.Logger.Info("the lead was not handed over: no other node took it in time")
+		n.config.Logger.Info("leadership transfer failed: no other node took over in time")
 	}
 }
 
-// stuck is how many election timeouts a leader's application may be busy with
-// the same command before the lead is handed over.
+// stuck is how many election timeouts the leader's application may spend on one
+// command before leadership is transferred.
 const stuck = 10
 
 // progress is what remind has seen of the application's progress.
@@ -38,8 +37,8 @@ type progress struct {
 	relieving atomic.Bool
 }
 
-// watch hands the lead over if the application of a leader makes no progress:
-// its clients would wait for the application while the log grows.
+// watch transfers leadership if the leader's application makes no progress.
+// Otherwise clients would wait while the log grows.
 func (n *Node) watch(p *progress, committed uint64) {
 	applied := n.applier.reached()
 	if applied != p.applied || applied >= committed {
@@ -47,7 +46,7 @@ func (n *Node) watch(p *progress, committed uint64) {
 		return
 	}
 	if p.since++; p.since%stuck == 0 && n.view.Load().leader == n.config.ID {
-		n.config.Logger.Warn("the application is busy with one command for long, so another node is to lead", "applied", applied, "committed", committed)
+		n.config.Logger.Warn("the application is stuck on one command, so leadership is transferred", "applied", applied, "committed", committed)
 		n.background.Go(n.rt, func() {
 			ctx, cancel := n.rt.WithTimeout(context.Background(), stuck*n.config.ElectionTimeout)
 			defer cancel()

@@ -16,30 +16,30 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Log makes the protocol by which the nodes of a cluster agree on the order of
-// commands.
+// Log constructs the consensus protocol that orders a cluster's commands. See
+// [Raft] and [MultiPaxos].
 type Log func(LogConfig) (replog.Protocol, error)
 
-// LogConfig is what a Log is made for.
+// LogConfig holds the parameters of a [Log].
 type LogConfig struct {
-	// Nodes are the first nodes of the cluster, in order.
+	// Nodes are the cluster's initial members, in ascending order.
 	Nodes []machine.NodeID
-	// ElectionTimeout is that of Config.
+	// ElectionTimeout is Config.ElectionTimeout.
 	ElectionTimeout time.Duration
-	// Join says that this node is not among Nodes. It is set only for a log that
-	// is a replog.Changeable.
+	// Join means that this node is not among Nodes. It is set only for a log
+	// that implements replog.Changeable.
 	Join bool
-	// Repaired says that the node may have forgotten promises if its storage is
-	// empty. See Repair.
+	// Repaired means that the node was repaired, so it may have forgotten votes
+	// even if its storage is empty. See Repair.
 	Repaired bool
-	// Leases and Quiet are those of Config.
+	// Leases and Quiet are the Config fields of the same names.
 	Leases, Quiet bool
 
 	rt *sched.Scheduler
 }
 
-// lease returns how long a lease lasts, and by how much clocks may differ in that
-// time. Both together are shorter than an election, which they do not delay.
+// lease returns the lease duration and the clock drift allowed within it. Their
+// sum is below the election timeout, so leases do not delay elections.
 func (c LogConfig) lease() (lease, drift time.Duration) {
 	return c.ElectionTimeout / 2, c.ElectionTimeout / 20
 }
@@ -51,7 +51,7 @@ func (c LogConfig) shrink(message, inflight *int, chunk, trailing *uint64) {
 	}
 }
 
-// Raft is the Log that is used if Config has none. See package raft.
+// Raft is the default [Log]. It uses package raft.
 func Raft(c LogConfig) (replog.Protocol, error) {
 	config := raft.Config{Voters: c.Nodes, PreVote: true, CheckQuorum: true, ElectionTimeout: c.ElectionTimeout, Quiet: c.Quiet}
 	c.shrink(&config.MaxMessageBytes, &config.MaxInflightBytes, &config.ChunkBytes, &config.TrailingEntries)
@@ -67,7 +67,7 @@ func Raft(c LogConfig) (replog.Protocol, error) {
 	return raft.New(config)
 }
 
-// MultiPaxos runs on package multipaxos instead of Raft.
+// MultiPaxos is a [Log] that uses package multipaxos.
 func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	if c.Quiet {
 		return nil, errors.New("replicated: configuration: Quiet is set for Multi-Paxos, expected it only for Raft")
@@ -122,8 +122,8 @@ func handshakeName(codec machine.Codec) string {
 	return name
 }
 
-// explain returns why the data of an application cannot be read. They may be those
-// of another log.
+// explain improves the error for a group that cannot be read, if its data was
+// written by another log.
 func (s *Server) explain(group uint64, err error) error {
 	for _, l := range logs {
 		log, wrong := l.log(new(Config).logConfig(s.host.Identity()))
@@ -131,18 +131,18 @@ func (s *Server) explain(group uint64, err error) error {
 			continue
 		}
 		if _, wrong = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); wrong == nil {
-			return fmt.Errorf("replicated: the data folder is that of a node on %s, expected one on the log of Config.Log: %w", l.name, err)
+			return fmt.Errorf("replicated: the data directory was written by %s, but Config.Log (flag -log) selects another log: %w", l.name, err)
 		}
 	}
 	return err
 }
 
-// LogNamed returns the Log that has a name: "raft" or "multipaxos".
+// LogNamed returns the Log named "raft" or "multipaxos".
 func LogNamed(name string) (Log, error) {
 	for _, l := range logs {
 		if l.name == name {
 			return l.log, nil
 		}
 	}
-	return nil, fmt.Errorf("replicated: there is no log %q, expected raft or multipaxos", name)
+	return nil, fmt.Errorf("replicated: unknown log %q, expected raft or multipaxos", name)
 }

@@ -19,7 +19,7 @@ var (
 	markReclaimed  = sched.NewMark("replicated: results of idle sessions are freed")
 )
 
-// mark notes the rare changes of a view.
+// mark records the rare changes of a view.
 func (n *Node) mark(v, old *view) {
 	switch leads, led := v.leader == n.config.ID, old.leader == n.config.ID; {
 	case v.Removed:

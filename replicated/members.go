@@ -10,21 +10,22 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Member is a node of a cluster: its number, its kind and its address.
+// Member is a cluster member: a node ID, a kind and an address.
 type Member = replog.Member
 
 // The kinds of members.
 const (
-	// Voter has the data, counts for majorities, and can lead.
+	// Voter stores the data, counts toward quorums, and can become leader.
 	Voter = replog.Voter
-	// Learner has the data and serves clients, but does not count for majorities.
+	// Learner stores the data and serves clients, but does not count toward
+	// quorums.
 	Learner = replog.Learner
-	// Witness counts for majorities, and has no data. Only Raft has witnesses.
+	// Witness counts toward quorums, but stores no data. Only Raft supports it.
 	Witness = replog.Witness
 )
 
-// Leader returns the node that leads as far as this one knows, or 0, and the term.
-// It does not wait.
+// Leader returns the leader known to this node, or 0, and the current term. It
+// does not block.
 func (n *Node) Leader() (id machine.NodeID, term uint64) {
 	v := n.view.Load()
 	if v.Removed {
@@ -33,8 +34,8 @@ func (n *Node) Leader() (id machine.NodeID, term uint64) {
 	return v.leader, v.term
 }
 
-// Members returns the newest members that this node knows, in the order of their
-// numbers. It does not wait, so it may lag behind a change.
+// Members returns the latest membership known to this node, sorted by node ID.
+// It does not block, so the result may be stale.
 func (n *Node) Members() []Member { return n.located(n.view.Load().Members) }
 
 // located returns a copy of members, with addresses for those that have none.
@@ -46,30 +47,30 @@ func (n *Node) located(members []Member) []Member {
 	return members
 }
 
-// Change makes these nodes the members, and removes all others. New nodes must
-// run, with Config.Join, and need an Address. They count for majorities only when
-// they have caught up. Change returns when the change is committed. It may be
-// called at any member, also at one that it removes.
+// Change replaces the membership with members, and returns when the change is
+// committed. Each new node must be running with Config.Join, and needs an
+// Address. It counts toward quorums only after it has caught up. Any member can
+// call Change, including one that the change removes.
 //
-// An error is ErrMembers if the change cannot be made. Otherwise it is
-// ErrNotApplied or ErrUnknown, and says what the change has waited for. After
-// ErrUnknown, new nodes may be learners, and the change may still be completed.
-// The same call may then be made again.
+// The error matches ErrMembers if the change is invalid. Otherwise it matches
+// ErrNotApplied or ErrUnknown, and reports what the change was waiting for.
+// After ErrUnknown, new nodes may be learners and the change may still
+// complete. It is safe to repeat the call.
 //
-// Change overrides what others change at the same time. Add, Remove and Promote do
-// not: they leave all other members as they are.
+// Change overwrites concurrent changes. Add, Remove and Promote do not, because
+// each affects only one member.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
 	return editor(n.attempt).change(ctx, members)
 }
 
-// Add adds a node that runs with Config.Join. A voter is added as a learner, and
-// promoted when it has caught up. While the node is a learner, another call
-// corrects its address. Errors are those of Change.
+// Add adds a node that is running with Config.Join. A voter starts as a
+// learner, and is promoted when it has caught up. While it is a learner,
+// calling Add again corrects its address. See [Node.Change] for the errors.
 func (n *Node) Add(ctx context.Context, m Member) error { return editor(n.attempt).add(ctx, m) }
 
-// Remove removes a node, which then stops with ErrRemoved. It does nothing if the
-// node is not a member. It waits while the leader cannot reach a majority of the
-// nodes that would be left. Errors are those of Change.
+// Remove removes a node, which then stops with ErrRemoved. It does nothing if
+// the node is not a member. It blocks while the leader cannot reach a majority
+// of the remaining nodes. See [Node.Change] for the errors.
 func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 	err := editor(n.attempt).one(ctx, removeMember, Member{ID: id})
 	if id == n.config.ID && errors.Is(err, ErrRemoved) {
@@ -78,19 +79,19 @@ func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 	return err
 }
 
-// Promote makes a learner a voter, when it has caught up. Errors are those of
-// Change.
+// Promote makes a learner a voter once it has caught up. See [Node.Change] for
+// the errors.
 func (n *Node) Promote(ctx context.Context, id machine.NodeID) error {
 	return editor(n.attempt).one(ctx, promoteMember, Member{ID: id})
 }
 
-// Transfer hands the lead to a voter, and returns when that one leads. Errors are
-// those of Change.
+// Transfer transfers leadership to a voter, and returns when that voter is the
+// leader. See [Node.Change] for the errors.
 func (n *Node) Transfer(ctx context.Context, to machine.NodeID) error {
 	return editor(n.attempt).one(ctx, transferLead, Member{ID: to})
 }
 
-// Members asks the leader for the members, in the order of their numbers.
+// Members fetches the membership from the leader, sorted by node ID.
 func (c *Client) Members(ctx context.Context) ([]Member, error) {
 	list, err := editor(c.attempt).do(ctx, edit{verb: listMembers}, ErrNotApplied)
 	if err != nil {
@@ -100,25 +101,25 @@ func (c *Client) Members(ctx context.Context) ([]Member, error) {
 	return members, err
 }
 
-// Change is Node.Change.
+// Change replaces the membership. See [Node.Change].
 func (c *Client) Change(ctx context.Context, members ...Member) error {
 	return editor(c.attempt).change(ctx, members)
 }
 
-// Add is Node.Add.
+// Add adds a node. See [Node.Add].
 func (c *Client) Add(ctx context.Context, m Member) error { return editor(c.attempt).add(ctx, m) }
 
-// Remove is Node.Remove.
+// Remove removes a node. See [Node.Remove].
 func (c *Client) Remove(ctx context.Context, id machine.NodeID) error {
 	return editor(c.attempt).one(ctx, removeMember, Member{ID: id})
 }
 
-// Promote is Node.Promote.
+// Promote makes a learner a voter. See [Node.Promote].
 func (c *Client) Promote(ctx context.Context, id machine.NodeID) error {
 	return editor(c.attempt).one(ctx, promoteMember, Member{ID: id})
 }
 
-// Transfer is Node.Transfer.
+// Transfer transfers leadership. See [Node.Transfer].
 func (c *Client) Transfer(ctx context.Context, to machine.NodeID) error {
 	return editor(c.attempt).one(ctx, transferLead, Member{ID: to})
 }

@@ -15,8 +15,7 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Node is one replica of an application. Its methods may be called by several
-// goroutines at once.
+// Node is one replica of an application. It is safe for concurrent use.
 type Node struct {
 	rt      *sched.Scheduler
 	config  Config
@@ -34,18 +33,18 @@ type Node struct {
 	intake admission
 	// timed is the last view whose leader is known to read timeouts.
 	timed atomic.Pointer[view]
-	// receiving pays for the requests that clients are sending, and serving
-	// counts the bytes of those that are being answered.
+	// receiving is the memory budget of partly received requests. serving
+	// counts the bytes of the requests in progress.
 	receiving *budget
 	serving   atomic.Int64
 	// running ends when the node has stopped.
 	running context.Context
-	// editing has a value while this node carries out an edit as the leader.
+	// editing has a value while this node executes an edit as the leader.
 	editing chan struct{}
 
 	snapshots snapshots
 	view      atomic.Pointer[view]
-	seen      atomic.Pointer[Status] // by the last Status that was answered
+	seen      atomic.Pointer[Status] // the last Status that did not time out
 	// doing counts the calls of Do and Read, background the node's goroutines.
 	doing, background sched.WaitGroup
 	mu                sync.Mutex
@@ -55,11 +54,10 @@ type Node struct {
 	renumbering renumbering
 }
 
-// Start starts a node, and returns when it runs. It does not wait for a leader:
-// Do and Read do. app must be in its initial state. ctx applies only to the
-// start.
+// Start starts a node. It returns without waiting for a leader; Do and Read
+// wait for one. app must be in its initial state. ctx applies only to startup.
 //
-// The first start of a cluster is like any other: start each node of
+// There is no separate bootstrap step: to create a cluster, start each node in
 // Config.Peers.
 func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	s, err := Open(c.of(app))
@@ -75,8 +73,8 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	return n, nil
 }
 
-// Start starts a node of an application. group is the application's number, the
-// same in all processes.
+// Start starts one application on the server. group is the application's group
+// ID, which must be the same in all processes.
 func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) (_ *Node, err error) {
 	defer func() { err = s.host.Retract(err) }()
 	if app == nil {
@@ -133,12 +131,13 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	return n, nil
 }
 
-// Do applies a command, exactly once, and returns the application's result. It
-// may be called at any node: it finds the leader, and tries again if the leader
-// is replaced. An error is ErrNotApplied or ErrUnknown, and wraps the cause.
+// Do applies a command exactly once, and returns the application's result. Any
+// node can call it: Do forwards the command to the leader, and retries if
+// leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
+// wraps its cause.
 //
-// If commands arrive faster than they are applied, calls wait in order. A call
-// that would wait too long for the deadline of ctx fails at once, with
+// If commands arrive faster than they are applied, calls queue in order. A call
+// that would queue too long for the deadline of ctx fails immediately with
 // ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
 	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
@@ -166,14 +165,14 @@ func (n *Node) enter() error {
 	return nil
 }
 
-// Scheduler is for Tenet's own services. It is nil outside of a simulation.
+// Scheduler is for Tenet's own services. It returns nil outside a simulation.
 func (n *Node) Scheduler() *sched.Scheduler { return n.rt }
 
-// Done returns a channel that is closed when the node has stopped, by Close,
-// because it was removed, or because it cannot continue.
+// Done returns a channel that is closed when the node stops, because it was
+// closed, was removed, or failed.
 func (n *Node) Done() <-chan struct{} { return n.group.Stopped() }
 
-// Err returns why the node has stopped, or nil while it runs.
+// Err returns the reason why the node stopped, or nil while it is running.
 func (n *Node) Err() error {
 	select {
 	case <-n.Done():
@@ -190,10 +189,10 @@ func (n *Node) Err() error {
 	return ErrClosed
 }
 
-// Close stops the node gracefully: the node takes no more commands, waits for
-// those that are in progress, hands the lead over if it leads, and stops. When
-// ctx ends, it stops at once, and waiting commands return an error. A second
-// Close waits for the first one, until its own ctx ends.
+// Close stops the node gracefully. It rejects new commands, drains in-flight
+// ones, and transfers leadership if the node is the leader. If ctx ends first,
+// the node stops immediately and pending commands fail. A second Close waits
+// for the first, or until its own ctx ends.
 func (n *Node) Close(ctx context.Context) error {
 	n.mu.Lock()
 	before := n.closing
@@ -217,7 +216,7 @@ func (n *Node) Close(ctx context.Context) error {
 	select {
 	case <-sched.Case(n.rt, ended(n.rt, &n.background)):
 	case <-sched.Wait(n.rt, n.rt.After(closeTimeout)): // a snapshot is written to a disk that hangs
-		err = errors.Join(err, errors.New("replicated: a disk that does not answer keeps the node from ending"))
+		err = errors.Join(err, errors.New("replicated: shutdown timed out, probably because the disk is stalled"))
 	}
 	return err
 }
@@ -249,9 +248,9 @@ func ended(rt *sched.Scheduler, count *sched.WaitGroup) <-chan struct{} {
 // closeTimeout is how long Wait waits for Close, and Close for a disk.
 const closeTimeout = 10 * time.Second
 
-// Wait waits until the node has stopped by itself, and returns the reason. When
-// ctx ends, it closes the node gracefully, and returns the result of Close. It
-// is meant for the end of a main function.
+// Wait blocks until the node stops, and returns the reason. If ctx ends first,
+// Wait closes the node gracefully and returns the result of Close. Call it at
+// the end of main.
 func (n *Node) Wait(ctx context.Context) error {
 	select {
 	case <-sched.Case(n.rt, n.Done()):
@@ -263,9 +262,9 @@ func (n *Node) Wait(ctx context.Context) error {
 	return n.Close(ctx)
 }
 
-// finish carries out the steps of a graceful end.
+// finish executes the steps of a graceful end.
 func (n *Node) finish(ctx context.Context) error {
-	if n.view.Load().Removed { // it stops by itself, and Err says why
+	if n.view.Load().Removed { // it stops by itself, and Err reports why
 		select {
 		case <-sched.Case(n.rt, n.Done()):
 		case <-sched.Wait(n.rt, ctx.Done()):
@@ -277,7 +276,7 @@ func (n *Node) finish(ctx context.Context) error {
 	case <-sched.Case(n.rt, n.Done()):
 		return n.Err()
 	case <-sched.Wait(n.rt, ctx.Done()):
-		return fmt.Errorf("replicated: commands were on their way when the node was closed: %w", ctx.Err())
+		return fmt.Errorf("replicated: the node was closed with commands in flight: %w", ctx.Err())
 	}
 	n.handOver(ctx)
 	return nil

@@ -9,11 +9,12 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// PanicError says that the application's Apply has panicked. The node stops with
-// it: see Node.Err and Node.Wait. Without a Config.Logger, it goes to the default
-// logger of log/slog.
+// PanicError reports a panic in the application's Apply. The node stops, and
+// Node.Err and Node.Wait return this error. If Config.Logger is nil, the error
+// is logged to slog.Default().
 type PanicError struct {
-	// Group is the application's number, and Index the argument of Apply.
+	// Group is the application's group ID, and Index is the log index passed to
+	// Apply.
 	Group, Index uint64
 	// Value is the argument of panic, and Stack the stack trace at the panic.
 	Value any

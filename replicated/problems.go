@@ -6,21 +6,22 @@ import (
 	"strings"
 )
 
-// Problems lists what an operator should look at, as sentences without a
-// period. The list is empty if the node knows of no problem.
+// Problems describes the conditions that need an operator's attention, one
+// sentence each, without a final period. It returns nil if the node knows of
+// none.
 func (s Status) Problems() []string {
 	var problems []string
 	add := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	if s.Paused {
-		add("the node is paused: the present write to its disk takes %v so far", s.Log.Writing)
+		add("the node is paused: the current disk write has taken %v so far", s.Log.Writing)
 	}
 	switch {
 	case s.Removed:
 		add("the node was removed from the cluster")
 	case s.Joining:
-		add("the node is not a member yet: it waits for \"tenet node add\"")
+		add("the node is not a member yet: run \"tenet node add\"")
 	case s.Repairing:
-		add("the node gets the log from the others, and takes no part until a majority of the members has admitted it")
+		add("the node is being repaired: it does not vote until a majority of the members has readmitted it")
 	case s.Leader == 0:
 		add(noLeader)
 	}
@@ -28,10 +29,10 @@ func (s Status) Problems() []string {
 		add("the application is slow: it is %d entries and %.0f s behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Seconds())
 	}
 	if s.Changing && !s.Joining {
-		add("a change of the members is under way")
+		add("a membership change is in progress")
 	}
 	if s.Log.Problem != "" {
-		add("the node will stop soon, since the next file of its log cannot be prepared: %s", s.Log.Problem)
+		add("the node will stop soon, because it cannot allocate the next log segment: %s", s.Log.Problem)
 	}
 	if s.Log.Truncated {
 		add("the disk has corrupted the log, and the latest commands are lost: %s; check the disk", s.Log.Recovery)
@@ -40,7 +41,7 @@ func (s Status) Problems() []string {
 	}
 	for _, f := range s.Followers {
 		if f.Lost {
-			add("node %d has lost data that it had acknowledged: stop it, since it can help a node to the lead that lacks them too", f.ID)
+			add("node %d has lost acknowledged data: stop it, because it could help elect a leader that lacks that data", f.ID)
 		}
 	}
 	for _, p := range s.Peers {
@@ -51,9 +52,9 @@ func (s Status) Problems() []string {
 	return append(problems, s.Warnings...)
 }
 
-// lack says why there is no connection.
+// lack reports why there is no connection.
 func (p *PeerStatus) lack() string {
-	return fmt.Sprintf("no connection to node %d: %s", p.ID, cmp.Or(p.Problem, "it has not answered yet"))
+	return fmt.Sprintf("no connection to node %d: %s", p.ID, cmp.Or(p.Problem, "no response yet"))
 }
 
 const noLeader = "no leader is known"
@@ -70,8 +71,8 @@ func (s Status) reasons() string {
 	return text.String()
 }
 
-// leaderless adds to the error of a call that has ended why the node knows no
-// leader, if it knows none.
+// leaderless annotates a call's error with the reasons why no leader is known,
+// if there is none.
 func (n *Node) leaderless(err error) error {
 	v := n.view.Load()
 	if v.leader != 0 {
@@ -81,6 +82,6 @@ func (n *Node) leaderless(err error) error {
 	return fmt.Errorf("%w: %s%s", err, noLeader, s.reasons())
 }
 
-// joining reports whether the node has not heard of any change of the members,
-// although it is not among the first ones.
+// joining reports whether the node is not an initial member, and has not seen a
+// membership change yet.
 func (n *Node) joining(v *view) bool { return v.Index == 0 && n.host.Identity().Joined() }

@@ -12,17 +12,17 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// MaxCommand is the largest size of a command in bytes. Results should be no
-// larger either: an answer that is too large for one message does not reach a
-// client of another node.
+// MaxCommand is the maximum size of a command in bytes. Results should be no
+// larger, because a result that exceeds one message cannot reach a caller on
+// another node.
 const MaxCommand = 32 << 20
 
 // sessionOverhead is more than what a session adds to a command.
 const sessionOverhead = 1 << 10
 
 const (
-	// patience is how many election timeouts another node may take to respond
-	// before the request or the response may have been lost.
+	// patience is how many election timeouts to wait for another node before
+	// suspecting that the request or response was lost.
 	patience = 3
 	// pause is how long a refused proposal waits if the leader does not change.
 	pause = 10 * time.Millisecond
@@ -64,10 +64,10 @@ type proposal struct {
 	probed  chan rsm.Outcome
 }
 
-// propose proposes an entry once, at the node that leads, and returns the
-// outcome. If no node leads, it waits. An outcome without an error that is
-// neither applied nor registered means that another attempt makes sense.
-// deadline is for the leader's gate, and zero for none.
+// propose waits for a leader, proposes an entry there once, and returns the
+// outcome. If the error is nil and the entry was neither applied nor
+// registered, the caller may retry. deadline is for the leader's gate; zero
+// means none.
 func (n *Node) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
 	view, err := n.awaitLeader(ctx)
 	if err != nil {
@@ -199,15 +199,14 @@ func (n *Node) pause(ctx context.Context, v *view) error {
 	return nil
 }
 
-// settle answers a proposal of this node, or one that another node has
-// forwarded.
+// settle completes a local or forwarded proposal.
 func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 	if c, ok := n.calls.take(id); ok {
 		n.tell(c, o)
 	}
 }
 
-// tell answers a call that was a proposal.
+// tell delivers the outcome of a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
 	if c.permit.gate != nil {
 		// Entries that do not reach Apply, such as registrations, are too cheap to

@@ -9,18 +9,18 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// reads find out the index up to which a read has to see the log. One question
-// serves all reads that began before it was asked.
+// reads batches linearizable reads. One ReadIndex request, a question, serves
+// all reads that began before it was sent.
 type reads struct {
 	mu sync.Mutex
-	// next is the question that new reads wait for. busy says that a question is
-	// being asked or is about to be.
+	// next is the question that new reads join. busy means that a question is
+	// in flight, or about to be.
 	next *question
 	busy bool
 }
 
-// question is answered when done is closed: then index says up to which index
-// the log must be applied.
+// question is one ReadIndex request. When done is closed, index is the log
+// index that its reads must wait for.
 type question struct {
 	done  chan struct{}
 	index uint64
@@ -28,16 +28,16 @@ type question struct {
 	timeout sched.Timer
 }
 
-// Read calls f when the application has applied everything that was
-// acknowledged at any node before Read was called. f may look at the
-// application, but must not change it. No command is applied meanwhile; other
-// reads may run at the same time. f must not call Do or Read of this node: they
-// would wait for f, and f for them.
+// Read performs a linearizable read. It calls f once the application has
+// applied every command that was acknowledged, at any node, before the call. No
+// command is applied while f runs, but other reads may run concurrently. f must
+// not modify the application, and must not call Do or Read on this node, which
+// would deadlock.
 //
-// Read asks the leader whether it still leads, which takes one round of
-// messages and no write. With Config.Leases, the leader knows it without a
-// message. If the context or the node ends before that, or the node is a witness,
-// Read returns an error and does not call f.
+// Read confirms the current leader, which takes one round trip and no disk
+// write. With Config.Leases, the leader skips the round trip. If ctx ends or
+// the node stops first, or if the node is a witness, Read returns an error
+// without calling f.
 func (n *Node) Read(ctx context.Context, f func()) error {
 	index, err := n.readIndex(ctx)
 	if err == nil {
@@ -85,9 +85,9 @@ func (n *Node) readIndex(ctx context.Context) (uint64, error) {
 	}
 }
 
-// askForReads asks the question that is next. Reads can join it until the moment
-// at which the machine gets the request: so callers that the last answer has just
-// woken share the next round, instead of waiting for the one after it.
+// askForReads submits the next question. Reads can join it until the machine
+// receives the request, so callers woken by the previous response share this
+// round instead of waiting for the next.
 func (n *Node) askForReads(q *question) {
 	id := n.calls.add(call{question: q})
 	n.group.Decide(id, func(machine.Machine) machine.Op {
@@ -103,8 +103,8 @@ func (n *Node) askForReads(q *question) {
 	})
 }
 
-// readAnswered handles the machine's answer, in the group's goroutine. Only a
-// retry needs a goroutine of its own.
+// readAnswered handles the machine's response in the group's goroutine. Only a
+// retry needs its own goroutine.
 func (n *Node) readAnswered(q *question, a replog.Answer) {
 	q.timeout.Stop()
 	if a.Outcome == replog.Done {
@@ -121,7 +121,7 @@ func (n *Node) retryReads(q *question) {
 	}
 }
 
-// releaseReads answers a question, and asks the next one.
+// releaseReads completes a question, and submits the next one.
 func (n *Node) releaseReads(q *question, index uint64) {
 	q.index = index
 	r := &n.reads
@@ -135,8 +135,8 @@ func (n *Node) releaseReads(q *question, index uint64) {
 	}
 }
 
-// askIndex asks the machine until it answers. An answer may be lost together
-// with the leader.
+// askIndex retries ReadIndex until it succeeds. A response can be lost when the
+// leader fails.
 func (n *Node) askIndex() (uint64, error) {
 	for {
 		v, err := n.awaitLeader(context.Background())

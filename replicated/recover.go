@@ -9,38 +9,39 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Left describes what is in the data folder of a node. It can be written as
-// JSON.
+// Left describes the contents of a data directory, as returned by [Inspect]. It
+// can be marshaled as JSON.
 type Left struct {
 	host.Identity
-	// Protocol is the name of the log: "raft", "multipaxos", or "" for another one.
+	// Protocol is the name of the log: "raft", "multipaxos", or "" for any
+	// other.
 	Protocol string `json:"protocol"`
-	// Groups are the applications, in the order of their numbers. The
-	// application of Start has the number 1.
+	// Groups are the applications, sorted by group ID. The application of Start
+	// is group 1.
 	Groups []GroupLeft `json:"groups"`
 	// Settings are the stored settings by name, such as "application".
 	Settings map[string]string `json:"settings,omitempty"`
 }
 
-// GroupLeft describes the data of one application in a data folder.
+// GroupLeft describes one application's data in a data directory.
 type GroupLeft struct {
 	Group uint64 `json:"group"`
-	// Last is the end of the log, and LastTerm the term of the last entry.
+	// Last and LastTerm are the index and term of the last log entry.
 	Last     uint64 `json:"last"`
 	LastTerm uint64 `json:"last_term"`
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
-	// Members are the newest that the folder has, if the log can change them.
+	// Members is the latest stored membership, if the log supports changes.
 	Members []MemberStatus `json:"members,omitempty"`
 }
 
-// Inspect returns what is in the data folder of a node that does not run. It
-// needs only Dir or Folder of c, and Log if it is neither Raft nor MultiPaxos.
+// Inspect reads the data directory of a stopped node. Set c.Dir or c.Folder,
+// and c.Log if the log is neither Raft nor MultiPaxos.
 func Inspect(c Config) (Left, error) {
 	r, err := examine(c)
 	if err != nil {
-		return Left{}, fmt.Errorf("replicated: inspect a data folder: %w", err)
+		return Left{}, fmt.Errorf("replicated: inspect a data directory: %w", err)
 	}
 	left := Left{Identity: r.host.Identity(), Protocol: r.name, Settings: r.host.Settings()}
 	for i, group := range r.host.Recorded() {
@@ -53,15 +54,16 @@ func Inspect(c Config) (Left, error) {
 		left.Groups = append(left.Groups, GroupLeft{group, s.Last, s.LastTerm, s.Snapshot.Index, s.Snapshot.Size, memberStatus(members)})
 	}
 	if err := r.host.Close(); err != nil {
-		return left, fmt.Errorf("replicated: inspect a data folder: %w", err)
+		return left, fmt.Errorf("replicated: inspect a data directory: %w", err)
 	}
 	return left, nil
 }
 
-// ForgetSetting removes a setting, named as in Left.Settings, from the data
-// directory of a node that does not run. The next start adopts the configured
-// value. It is for renaming the application, and for a value that was adopted by
-// mistake; it does not change Limits safely. It needs only Dir or Folder of c.
+// ForgetSetting removes a setting from the data directory of a stopped node, so
+// that the next start adopts the configured value. name is a key of
+// Left.Settings. Use it to rename the application, or to correct a value that
+// was adopted by mistake. It is not a safe way to change Limits. Set c.Dir or
+// c.Folder.
 func ForgetSetting(c Config, name string) error {
 	h, err := host.Open(host.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger, Offline: true})
 	if err != nil {
@@ -70,18 +72,21 @@ func ForgetSetting(c Config, name string) error {
 	return errors.Join(h.ForgetSetting(name), h.Close())
 }
 
-// Recover makes a new cluster from one remaining node when a majority of the
-// old cluster is lost forever. others are the other nodes that are left; their
-// folders are only read. None of them may run. Recover needs only Dir or Folder
-// of each, and Log if it is neither Raft nor MultiPaxos; if ID and Cluster are
-// set, they must be those of the folder. Afterwards, start the node with only
-// itself in Peers. To have several nodes again, let new ones join it.
+// Recover turns one surviving node into a new single-node cluster, after a
+// majority of the old cluster was permanently lost. others are the other
+// surviving nodes, whose data is only read. All these nodes must be stopped. In
+// each Config, set Dir or Folder, and Log if the log is neither Raft nor
+// MultiPaxos. If c.ID or c.Cluster is set, it must match the data directory.
+// Afterwards, start the node with only itself in Peers, and add new nodes.
 //
-// Commands that only lost nodes had are lost, even if they were acknowledged.
-// Commands that were not acknowledged may take effect. If one of the others has
-// more than the node of c, the error says so, and nothing is changed. Recover
-// also refuses a node whose repair is unfinished, and others of another cluster.
-// It is not atomic: copy the directory first, and after a crash repeat it on the copy.
+// Commands that only the lost nodes had are lost, even if they were
+// acknowledged. Unacknowledged commands may take effect. Recover fails without
+// changing anything if one of the others must be recovered instead because its
+// log is more recent. It also rejects a node whose repair is unfinished, and
+// others from a different cluster.
+//
+// Recover is not atomic. Copy the data directory first, and after a crash
+// repeat the call on the copy.
 func Recover(c Config, others ...Config) error {
 	if err := recoverNode(c, others); err != nil {
 		return fmt.Errorf("replicated: recover a node: %w", err)
@@ -118,7 +123,7 @@ func recoverNode(c Config, others []Config) (err error) {
 	return errors.Join(r.rewrite(records), r.host.Close())
 }
 
-// surviveOthers opens the folders of the other nodes that are left.
+// surviveOthers opens the directories of the other nodes that are left.
 func (r *remains) surviveOthers(log Log, configs []Config) (records map[uint64][]machine.Record, err error) {
 	var others []*remains
 	defer func() {
@@ -137,12 +142,12 @@ func (r *remains) surviveOthers(log Log, configs []Config) (records map[uint64][
 		others = append(others, o)
 		own, its := r.host.Identity(), o.host.Identity()
 		if its.Cluster != own.Cluster || its.Node == own.Node || o.name != r.name {
-			return nil, fmt.Errorf("a folder of node %d of cluster %q on %s is given beside node %d of cluster %q on %s, expected other nodes of one cluster",
+			return nil, fmt.Errorf("cannot use the data directory of node %d (cluster %q, log %s) to recover node %d (cluster %q, log %s): expected different nodes of one cluster",
 				its.Node, its.Cluster, o.name, own.Node, own.Cluster, r.name)
 		}
 		if err := r.host.SameCluster(o.host); err != nil {
 			if own.Restored && len(own.Nodes) == 1 {
-				err = fmt.Errorf("%w; if an earlier recovery of node %d was interrupted, repeat it on a copy of its directory from before", err, own.Node)
+				err = fmt.Errorf("%w; if an earlier recovery of node %d was interrupted, repeat it on a copy of the original data directory", err, own.Node)
 			}
 			return nil, err
 		}

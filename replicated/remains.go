@@ -11,18 +11,18 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// remains is the data folder of a node that does not run.
+// remains is the data directory of a stopped node.
 type remains struct {
 	host *host.Host
-	// log is the protocol of the folder, and name its name, if it has one.
+	// log is the protocol of the directory, and name its name, if it has one.
 	log  replog.Protocol
 	name string
-	// groups are the applications, in the order of their numbers.
+	// groups are the applications, sorted by group ID.
 	groups []*host.Group
 }
 
-// examine opens a data folder and reads it as the node would. Without c.Log, it
-// finds out which log the folder has. Close the host after use.
+// examine opens a data directory and reads it as the node would. Without c.Log,
+// it detects the log. Close the host after use.
 func examine(c Config) (*remains, error) {
 	h, err := host.Open(host.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger, Offline: true})
 	if err != nil {
@@ -40,7 +40,7 @@ func examine(c Config) (*remains, error) {
 	return r, nil
 }
 
-// find reads the folder with the log that it has.
+// find reads the data directory with each known log until one succeeds.
 func (r *remains) find() error {
 	var failed []error
 	for _, l := range logs {
@@ -100,7 +100,7 @@ func (r *remains) checkComplete() error {
 	return nil
 }
 
-// storage returns what the folder has of an application, or nothing.
+// storage returns what the directory has of an application, or nothing.
 func (r *remains) storage(group uint64) machine.Durable {
 	for i, number := range r.host.Recorded() {
 		if number == group {
@@ -110,7 +110,7 @@ func (r *remains) storage(group uint64) machine.Durable {
 	return r.log.Empty(r.host.Identity().Node)
 }
 
-// rewrite replaces what the folder has of each application.
+// rewrite replaces what the directory has of each application.
 func (r *remains) rewrite(records map[uint64][]machine.Record) error {
 	for i, group := range r.host.Recorded() {
 		r.groups[i].Rewrite(records[group])
@@ -126,8 +126,8 @@ func (r *remains) rewrite(records map[uint64][]machine.Record) error {
 	return nil
 }
 
-// survive returns the records with which each application of the node goes on
-// without the lost nodes. others are the folders of nodes that are left.
+// survive returns the records with which each application continues without the
+// lost nodes. others are the other surviving nodes.
 func (r *remains) survive(others []*remains) (map[uint64][]machine.Record, error) {
 	all := map[uint64][]machine.Record{}
 	for _, from := range append([]*remains{r}, others...) {
@@ -142,7 +142,7 @@ func (r *remains) survive(others []*remains) (map[uint64][]machine.Record, error
 			records, err := r.log.Survive(r.storage(group), storages)
 			var behind *replog.BehindError
 			if errors.As(err, &behind) {
-				return nil, fmt.Errorf("node %d has more of application %d than node %d: recover that one, and name this one beside it",
+				return nil, fmt.Errorf("node %d has a more recent log of group %d than node %d: recover the former, and pass the latter as another survivor (flag --beside)",
 					others[behind.Other].host.Identity().Node, group, r.host.Identity().Node)
 			}
 			if err != nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Tools connect to a running node to get its status or a backup. The node
-// answers with parts and an end, which says whether something went wrong. So a
-// tool can tell the end from a lost connection.
+// Tools connect to a running node to fetch its status or a backup. The node
+// responds with parts and an end marker that carries any error, so a tool can
+// distinguish a complete response from a lost connection.
 
 func statusKind(group uint64) string { return fmt.Sprintf("status of group %d", group) }
 func backupKind(group uint64) string { return fmt.Sprintf("backup of group %d", group) }
@@ -25,7 +25,7 @@ const (
 	tagEnd  byte = 'e'
 )
 
-// part is a message with bytes, end the last one. It says what went wrong, or "".
+// part carries bytes. end is the last message, and holds an error text or "".
 type (
 	part []byte
 	end  string
@@ -40,8 +40,8 @@ func (p part) AppendTo(b []byte) []byte { return append(append(b, tagPart), p...
 // AppendTo appends the encoding to b.
 func (e end) AppendTo(b []byte) []byte { return append(append(b, tagEnd), e...) }
 
-// patienceWithTools is how long a tool may take to read a part. A backup keeps
-// memory until it is written.
+// patienceWithTools is the write timeout for one part. A backup holds memory
+// until it is written.
 const patienceWithTools = time.Minute
 
 // partWriter sends what is written.
@@ -58,8 +58,8 @@ func (w partWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// errLost is not io.EOF, because that would mean a complete answer.
-var errLost = errors.New("the node has closed the connection before the end: does it run, with this application?")
+// errLost is distinct from io.EOF, which would mean a complete response.
+var errLost = errors.New("the node closed the connection early: check that it is running and serves this group")
 
 // partReader reads what partWriter has sent. Its error is io.EOF only if the
 // node has sent the end without an error.
@@ -93,7 +93,7 @@ func (r *partReader) next() ([]byte, error) {
 	case len(b) == 1 && b[0] == tagEnd:
 		return nil, io.EOF
 	case len(b) > 0 && b[0] == tagEnd:
-		return nil, fmt.Errorf("the node says: %s", b[1:])
+		return nil, fmt.Errorf("the node reports: %s", b[1:])
 	}
 	return nil, fmt.Errorf("a message begins with %q, expected %q or %q", b[:min(len(b), 1)], tagPart, tagEnd)
 }
@@ -114,8 +114,7 @@ func (n *Node) serveTools() {
 			if err := n.requireAdmin(conn); err != nil {
 				return err
 			}
-			// The time limit is for finding out what was acknowledged, not for
-			// writing.
+			// The timeout covers the linearizable read, not writing the backup.
 			ctx, cancel := n.rt.WithTimeout(ctx, 10*n.config.ElectionTimeout)
 			defer cancel()
 			return n.Backup(ctx, w)
@@ -153,7 +152,7 @@ func (n *Node) serveTool(conn net.Conn, do func(context.Context, io.Writer) erro
 	_, _ = w.write(context.Background(), last) // the tool sees that it is missing
 }
 
-// FetchStatus asks the node at address for its Status.
+// FetchStatus returns the [Status] of the node at address.
 func FetchStatus(ctx context.Context, address string, c ClientConfig) (s Status, err error) {
 	err = fetch(ctx, address, c, statusKind, func(r io.Reader) error {
 		text, err := io.ReadAll(r)
@@ -168,9 +167,9 @@ func FetchStatus(ctx context.Context, address string, c ClientConfig) (s Status,
 	return s, nil
 }
 
-// FetchBackup lets the node at address make a backup, as Node.Backup does, and
-// writes it to w. It checks what arrives: when it fails, w has an unfinished
-// backup, which Restore would refuse.
+// FetchBackup streams a backup from the node at address to w, and verifies its
+// checksums. See [Node.Backup]. After an error, w may hold a partial backup,
+// which Restore rejects.
 func FetchBackup(ctx context.Context, address string, c ClientConfig, w io.Writer) (info BackupInfo, err error) {
 	err = fetch(ctx, address, c, backupKind, func(r io.Reader) error {
 		info, err = CheckBackup(io.TeeReader(r, w))
@@ -182,7 +181,7 @@ func FetchBackup(ctx context.Context, address string, c ClientConfig, w io.Write
 	return info, nil
 }
 
-// fetch connects to a node and calls read with its answer.
+// fetch connects to a node and passes its response to read.
 func fetch(ctx context.Context, address string, c ClientConfig, kind func(uint64) string, read func(io.Reader) error) error {
 	c.complete()
 	conn, err := transport.Dial(ctx, c.Network, address, c.Cluster, kind(c.Group), c.TLS)

@@ -10,17 +10,17 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Renumberer is an application that issues numbers which must never go back, such
-// as revisions or fencing tokens. A cluster made by Restore or Recover has lost
-// the latest ones.
+// Renumberer is implemented by applications that issue monotonic numbers, such
+// as revisions or fencing tokens. A cluster created by Restore or Recover has
+// lost the latest numbers, and would otherwise issue them again.
 type Renumberer interface {
-	// Renumber skips all numbers that the lost cluster may have issued. It is
-	// called like Apply, at the same place in the log at all replicas, before the
-	// restored cluster serves a command or a read. origin names the backup or the
-	// recovery, and now is the wall clock of one node.
+	// Renumber skips all numbers that the lost cluster may have issued. Like
+	// Apply, it is called at the same log position on all replicas, before the
+	// restored cluster serves a command or read. origin identifies the backup
+	// or recovery, and now is the wall clock time of one node.
 	//
-	// It is called again whenever one of the cluster's first nodes starts. So the
-	// application must store origin, in its snapshots too, and ignore a repeat.
+	// Renumber is called again whenever one of the initial members starts. The
+	// application must store origin, also in its snapshots, and ignore repeats.
 	Renumber(origin string, now time.Time)
 }
 

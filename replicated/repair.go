@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// repairable is a log whose nodes can come back after they have lost records.
+// repairable is a log whose nodes can rejoin after losing records.
 type repairable interface {
 	Repair(own machine.Durable, nonce uint64) []machine.Record
 }
@@ -17,16 +17,17 @@ type repairable interface {
 // nonce returns a random number that is not 0.
 func nonce(rt *sched.Scheduler) uint64 { return rt.Rand().Uint64() | 1 }
 
-// Repair lets a node start again whose log or snapshot is damaged, or whose folder
-// is an old copy. The node must not run. Repair needs only Dir or Folder of c, and
-// Log.
+// Repair prepares a stopped node to rejoin its cluster when its log or snapshot
+// is corrupt, or its data directory is an old copy. Set c.Dir or c.Folder, and
+// c.Log.
 //
-// The node's data are put aside, in files whose names end in ".damaged". After its
-// next start it gets them from the leader. It has forgotten its votes, so it counts
-// as down until a majority of the members, without it, has admitted it again.
+// Repair renames the node's data files with the suffix ".damaged". After its
+// next start, the node receives the data from the leader. It has forgotten its
+// votes, so it counts as down until a majority of the members, not counting
+// itself, has readmitted it.
 //
-// The same holds for each application that the node starts later without data,
-// since the folder may be older than the application.
+// The same applies to each application that the node later starts without data,
+// because the data directory may predate that application.
 func Repair(c Config) error {
 	if c.Log == nil {
 		c.Log = Raft
@@ -38,7 +39,7 @@ func Repair(c Config) error {
 		}
 		r, ok := log.(repairable)
 		if !ok {
-			return nil, errors.New("this log cannot be repaired: remove the node, and add one with a new number")
+			return nil, errors.New("this log does not support repair: remove the node, and add one with a new node ID")
 		}
 		return r.Repair(log.Empty(id.Node), nonce(sched.Of(c.Folder))), nil
 	})

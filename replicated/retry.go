@@ -26,7 +26,7 @@ func (b *backoff) next(jitter float64) time.Duration {
 }
 
 // wait sleeps until the next attempt is due, or ctx ends. It also returns when
-// closed is closed: then the next attempt fails, and says why.
+// closed is closed: then the next attempt fails, and reports why.
 func (b *backoff) wait(ctx context.Context, rt *sched.Scheduler, closed <-chan struct{}) error {
 	delay := b.next(rt.Rand().Float64())
 	if delay == 0 {
@@ -44,10 +44,10 @@ func (b *backoff) wait(ctx context.Context, rt *sched.Scheduler, closed <-chan s
 }
 
 // probing decides when a node checks whether a forwarded entry was lost. A
-// timeout cannot tell that: a large command or response, or one ahead of it, may
-// still be on the link, and a second copy would only add to the congestion. So
-// the node forwards a tiny entry, the probe. Links, the leader's queue and the
-// log are FIFO: if the probe's response comes first, the other one is lost.
+// timeout cannot detect that: a large command or response may still be on the
+// link, and a second copy would add to the congestion. So the node forwards a
+// tiny entry, the probe. Links, the leader's queue and the log are FIFO, so if
+// the probe's response arrives first, the other one was lost.
 type probing struct {
 	due               time.Time
 	interval, longest time.Duration

@@ -182,6 +182,6 @@ func TestRolesFlag(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		c := s.config(1, 1)
 		c.TLS = parse("-cert-roles").TLS
-		require.ErrorContains(t, second(replicated.Open(c)), "Cert, Key and CA are all needed")
+		require.ErrorContains(t, second(replicated.Open(c)), "Cert, Key and CA (flags -cert, -key and -ca) are all required")
 	})
 }

@@ -64,7 +64,7 @@ func (n *Node) scrub() {
 			if err := n.verify(b); err != nil {
 				n.replace(b, err, false)
 			} else if t.RejectedBy != 0 {
-				n.replace(b, fmt.Errorf("node %d has received it incomplete or with a wrong checksum", t.RejectedBy), true)
+				n.replace(b, fmt.Errorf("node %d received it incomplete or with a wrong checksum", t.RejectedBy), true)
 			}
 		}
 		s = scrubber{b, n.rt.Now()}

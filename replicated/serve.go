@@ -13,24 +13,24 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Querier is an application that answers clients outside of the cluster.
+// Querier is implemented by applications that serve [Client.Query].
 type Querier interface {
-	// Query answers a question and changes nothing. Several calls may run at
-	// the same time, but none while a command is applied.
+	// Query returns the result of a read-only query. Calls may run concurrently
+	// with each other, but never with Apply.
 	Query(question string) string
 }
 
-// clientKind is what clients of a group ask for when they connect.
+// clientKind is the kind of connection that a group's clients dial.
 func clientKind(group uint64) string { return fmt.Sprintf("client of group %d", group) }
 
-// maxUnderWay is how many requests of one connection are answered at the same
-// time. Further ones are not read meanwhile, so that a client that sends and
-// does not read cannot fill the memory.
+// maxUnderWay limits the concurrent requests of one connection. At the limit
+// the node stops reading, so a client that never reads responses cannot exhaust
+// its memory.
 const maxUnderWay = 4096
 
 const (
-	// maxServing bounds the memory of the requests that a node is answering, on
-	// all connections. Further requests are rejected as not applied.
+	// maxServing bounds the memory of the requests in progress on all
+	// connections. Further requests are rejected as not applied.
 	maxServing = 256 << 20
 	// requestOverhead is the memory of a request besides its bytes.
 	requestOverhead = 8 << 10
@@ -38,9 +38,9 @@ const (
 	maxResults = 32
 )
 
-// serve answers one client until it disconnects. It tells the client who leads,
-// so that the client can connect to the leader. A client that stays is served
-// too. A node that was removed only tells the members that it knows.
+// serve serves one client until it disconnects. It reports the leader so that
+// the client can switch to it, but also serves a client that stays. A removed
+// node only reports the members that it knows.
 func (n *Node) serve(conn net.Conn) {
 	defer conn.Close()
 	if !n.join() {
@@ -66,7 +66,7 @@ func (n *Node) serve(conn net.Conn) {
 			return
 		}
 		if err != nil {
-			n.config.Logger.Warn("a client's message cannot be read, so the connection ends", "from", conn.RemoteAddr(), "error", err)
+			n.config.Logger.Warn("closing a client connection after an invalid message", "from", conn.RemoteAddr(), "error", err)
 			return
 		}
 		sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
@@ -90,8 +90,8 @@ func (n *Node) serve(conn net.Conn) {
 	}
 }
 
-// reject answers that a request was not applied. It pauses first, because
-// released clients retry at once.
+// reject responds that a request was not applied. It pauses first, because
+// released clients retry immediately.
 func reject(ctx context.Context, f *frames, m any) {
 	a := answer{outcome: rsm.Outcome{Kind: rsm.NotApplied}}
 	switch m := m.(type) {
@@ -116,8 +116,8 @@ func (n *Node) join() bool {
 	return !n.closing
 }
 
-// clientInterval is how often a node sends something to each client. Clients
-// give up a node that has been silent for clientSilence.
+// clientInterval is the heartbeat interval toward clients. A client abandons a
+// node that has been silent for clientSilence.
 const (
 	clientInterval = time.Second
 	clientSilence  = 4 * clientInterval
@@ -141,7 +141,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 		if due || address != told.leader && address != "" {
 			told.leader = address
 			if _, err := f.write(ctx, told); err != nil || v.Removed {
-				f.conn.Close() // the client asks another node
+				f.conn.Close() // the client tries another node
 				return
 			}
 		}
@@ -159,9 +159,9 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 	}
 }
 
-// serveOne answers one request. It gives up after a while, so that no requests
-// remain from clients that no longer wait. Clients that still wait retry. It
-// does not give up an entry that the leader has: a retry would be a second copy.
+// serveOne serves one request. It times out so that abandoned requests do not
+// accumulate; a client that still waits retries. It does not time out once the
+// leader has the entry, because a retry would add a second copy.
 func (n *Node) serveOne(connected context.Context, f *frames, results chan struct{}, m any) {
 	ctx, cancel := n.rt.WithTimeout(connected, 10*n.config.ElectionTimeout)
 	defer cancel()
@@ -178,7 +178,7 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)
-			f.conn.Close() // the client asks another node
+			f.conn.Close() // the client tries another node
 			return
 		}
 		a.id = m.id

@@ -8,8 +8,9 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Server is one process of a cluster that replicates several applications. They
-// share its log, its connections and its data directory.
+// Server is a process that replicates several applications, each in its own
+// group. They share the server's write-ahead log, connections and data
+// directory.
 type Server struct {
 	config Config
 	host   *host.Host
@@ -17,7 +18,8 @@ type Server struct {
 	derived bool
 }
 
-// Open opens a data directory and listens for the other nodes.
+// Open opens a data directory and listens for peers. Call [Server.Start] for
+// each application.
 func Open(c Config) (*Server, error) {
 	if err := c.complete(); err != nil {
 		return nil, err
@@ -41,10 +43,10 @@ func Open(c Config) (*Server, error) {
 	return &Server{config: c, host: h}, nil
 }
 
-// Host returns the server's host, on which other machines can run beside the
-// applications. Their groups need other numbers than those.
+// Host returns the underlying host, which can also run other machines. Their
+// group IDs must differ from those of the applications.
 func (s *Server) Host() *host.Host { return s.host }
 
-// Close stops all nodes of the server at once. For a graceful end, close each
-// node first.
+// Close stops all nodes of the server immediately. For a graceful shutdown,
+// close each node first.
 func (s *Server) Close() error { return s.host.Close() }

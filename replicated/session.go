@@ -18,10 +18,9 @@ import (
 type session struct {
 	rt     *sched.Scheduler
 	limits rsm.Limits
-	// propose makes one attempt to propose an entry, and returns the outcome.
-	// Its error says why no further attempt makes sense: the context has ended,
-	// or everything is closed. Then the outcome is what is known about this
-	// attempt.
+	// propose makes one attempt to propose an entry. An error means that the
+	// context has ended or the caller is closed, and the outcome is then what
+	// is known about this attempt.
 	propose   proposer
 	admission admission
 	// closed is closed when the node or client has stopped.
@@ -31,7 +30,7 @@ type session struct {
 	client *rsm.Client // nil before the first command
 	// registering has a value while no goroutine registers.
 	registering chan struct{}
-	// answered is closed when a command was answered while others wait for room.
+	// answered is closed when a command completes while others wait for room.
 	answered chan struct{}
 }
 
@@ -117,8 +116,9 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if err != nil || known.Kind == rsm.Applied || over {
 			return known, err
 		}
-		// Only if no attempt is in doubt is known the outcome of the last one.
-		// Otherwise only another attempt can tell whether the command was applied.
+		// known is the last attempt's outcome only if no attempt is in doubt.
+		// Otherwise only another attempt can determine whether the command was
+		// applied.
 		if known == overloaded && !deadline.IsZero() {
 			return known, ErrOverloaded
 		}
@@ -174,7 +174,7 @@ func (s *session) begin(ctx context.Context, command string) (*rsm.Client, uint6
 	}
 }
 
-// room returns a channel that is closed when a command is answered.
+// room returns a channel that is closed when a command completes.
 func (s *session) room() chan struct{} {
 	if s.answered == nil {
 		s.answered = make(chan struct{})

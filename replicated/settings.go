@@ -67,7 +67,7 @@ func (c Config) of(app rsm.StateMachine) Config {
 	return c
 }
 
-// describe adds to a status what tells clusters apart, and the warnings.
+// describe adds the cluster's identity and the warnings to a status.
 func (n *Node) describe(s *Status) {
 	id := n.host.Identity()
 	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, n.host.Problems()

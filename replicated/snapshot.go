@@ -17,13 +17,13 @@ type snapshots struct {
 	transfers transfers
 	// last is the size of the last snapshot.
 	last atomic.Int64
-	// taking says that a snapshot is being written.
+	// taking reports that a snapshot is being written.
 	taking atomic.Bool
-	// problem says why the newest snapshot is unusable, until it is replaced.
-	// replaced counts those that were.
+	// problem reports why the newest snapshot is unusable, until it is
+	// replaced. replaced counts those that were.
 	problem  atomic.Pointer[string]
 	replaced atomic.Uint64
-	// reclaiming says that a goroutine frees the results of idle sessions.
+	// reclaiming reports that a goroutine frees the results of idle sessions.
 	reclaiming atomic.Bool
 }
 
@@ -31,9 +31,10 @@ type snapshots struct {
 // data.
 const entryOverhead = 16
 
-// grow notes that entries of so many bytes were applied, and starts a snapshot if the log has
-// grown by the size of the last snapshot. So the cost of a command does not
-// depend on the size of the state. A snapshot transfer postpones it.
+// grow records that this many bytes of entries were applied. It starts a
+// snapshot when the log has grown by the size of the last one, so the cost per
+// command does not depend on the size of the state. A snapshot transfer
+// postpones it.
 func (n *Node) grow(bytes int64) {
 	n.boundResults()
 	s := &n.snapshots
@@ -47,12 +48,12 @@ func (n *Node) grow(bytes int64) {
 	n.background.Go(n.rt, func() {
 		defer s.taking.Store(false)
 		if err := n.take(snapshot); err != nil {
-			n.config.Logger.Warn("no snapshot was taken, so the log goes on growing", "error", err)
+			n.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
 		}
 	})
 }
 
-// take makes a snapshot durable, and then has the machine cut the log. It
+// take makes a snapshot durable, and then has the machine compact the log. It
 // closes the snapshot.
 func (n *Node) take(snapshot *rsm.Snapshot) error {
 	w, err := n.group.CreateBlob()

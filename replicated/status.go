@@ -11,30 +11,29 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Status is what a node knows about itself and the others. It can be written as
+// Status is a node's view of itself and the cluster. It can be marshaled as
 // JSON.
 type Status struct {
-	// ID is the node's number, and Cluster the name of the cluster.
+	// ID is the node ID, and Cluster is the cluster name.
 	ID      machine.NodeID `json:"id"`
 	Cluster string         `json:"cluster"`
-	// Paused says that the node has not answered for half a second, for example
-	// because its disk hangs. Until it answers, it does not take part, and the
-	// fields from Role to Followers are those of the last answer.
+	// Paused means that the node's consensus loop has not responded for half a
+	// second, for example because the disk is stalled. The node does not
+	// participate meanwhile, and the log's state in this Status may be stale.
 	Paused bool `json:"paused"`
 	// Role is "leader", "follower", "candidate" or "precandidate".
 	Role string `json:"role"`
-	// Leader is who leads in Term, or 0 if that is not known.
+	// Leader is the leader in Term, or 0 if it is unknown.
 	Leader machine.NodeID `json:"leader"`
 	Term   uint64         `json:"term"`
-	// Applied is the index up to which the application has applied the log,
-	// Committed the index up to which the log is known to be committed, and
-	// Last the end of the log.
+	// Applied is the last index that the application has applied, Committed is
+	// the last index known to be committed, and Last is the last index in the
+	// log.
 	Applied   uint64 `json:"applied"`
 	Committed uint64 `json:"committed"`
 	Last      uint64 `json:"last"`
-	// ApplyLag is how long ago the node learned that the oldest entry that it has
-	// not applied is committed, or 0. Slow says that it is three election
-	// timeouts or more.
+	// ApplyLag is how long the oldest committed entry has been waiting to be
+	// applied, or 0. Slow means that it is at least three election timeouts.
 	ApplyLag time.Duration `json:"apply_lag_nanoseconds,omitempty"`
 	Slow     bool          `json:"slow,omitempty"`
 	// Overloaded counts the commands that this node has rejected with
@@ -43,28 +42,32 @@ type Status struct {
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
-	// Followers are the other nodes as the leader knows them.
+	// Followers is the replication progress of the other nodes. Only the leader
+	// sets it.
 	Followers []FollowerStatus `json:"followers,omitempty"`
-	// Members are the newest that the node knows, and Changing says that they are
-	// not final.
+	// Members is the latest known membership. Changing means that a membership
+	// change is in progress.
 	Members  []MemberStatus `json:"members"`
 	Changing bool           `json:"changing"`
-	// Joining says that the node is not a member yet, and Removed that it is no
-	// longer one. Repairing says that it has no log, and waits to be admitted.
+	// Joining means that the node is not a member yet, and Removed that it no
+	// longer is one. Repairing means that it has lost its log, and waits to be
+	// readmitted.
 	Joining   bool `json:"joining,omitempty"`
 	Removed   bool `json:"removed,omitempty"`
 	Repairing bool `json:"repairing,omitempty"`
-	// Quiet says that the node is idle and sends nothing: see Config.Quiet.
+	// Quiet means that the node is idle and sends nothing. See Config.Quiet.
 	Quiet bool `json:"quiet,omitempty"`
-	// Peers are the connections to the other nodes, in the order of their numbers.
+	// Peers describes the connections to the other nodes, sorted by node ID.
 	Peers []PeerStatus `json:"peers"`
-	// Log is what the write-ahead log has done since the start.
+	// Log holds the statistics of the write-ahead log.
 	Log LogStatus `json:"log"`
-	// FirstNodes and Origin are those of host.Identity. Nodes that differ in them
-	// are of different clusters.
+	// FirstNodes are the cluster's initial members, and Origin identifies the
+	// backup or recovery it started from. Nodes that differ in either belong to
+	// different clusters.
 	FirstNodes []machine.NodeID `json:"first_nodes,omitempty"`
 	Origin     string           `json:"origin,omitempty"`
-	// Warnings are about the configuration and the snapshot. Problems includes them.
+	// Warnings concern the configuration and the snapshot. Problems includes
+	// them.
 	Warnings []string `json:"warnings,omitempty"`
 	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has
 	// replaced since its start.
@@ -87,15 +90,15 @@ func memberStatus(members []Member) []MemberStatus {
 	return all
 }
 
-// FollowerStatus is what the leader knows about another node.
+// FollowerStatus is a follower's replication progress, as seen by the leader.
 type FollowerStatus struct {
 	ID machine.NodeID `json:"id"`
-	// State is "probe", "replicate" or "snapshot", and Match is the index up to
-	// which the follower is known to have the log.
+	// State is "probe", "replicate" or "snapshot". Match is the last index
+	// known to be replicated on the follower.
 	State string `json:"state"`
 	Match uint64 `json:"match"`
-	// Lost says that the follower lacks entries that it had acknowledged: its data
-	// were lost, and it must be stopped.
+	// Lost means that the follower lacks entries that it had acknowledged. Stop
+	// such a node.
 	Lost bool `json:"lost,omitempty"`
 }
 
@@ -110,7 +113,7 @@ func (s Status) String() string {
 // glance is how long Status waits for the machine.
 const glance = 500 * time.Millisecond
 
-// Status returns what the node knows. It fails when the node has stopped.
+// Status returns the node's current status. It fails if the node has stopped.
 func (n *Node) Status() (Status, error) {
 	applied := n.applier.reached() // first, so that it is not beyond Committed
 	seen := make(chan Status, 1)
@@ -156,10 +159,10 @@ func logState(m replog.Node) Status {
 	return s
 }
 
-// Ready returns nil when the node can serve reads: it knows who leads, the
-// leader has confirmed that it still does, and this node has applied everything
-// that was committed by then. A witness is ready when it knows who leads. So is
-// a cold standby (recovery.Replay), because a read would make it replay its log.
+// Ready returns nil if the node can serve reads: the leader has confirmed its
+// leadership, and this node has applied everything committed by then. A witness
+// is ready when it knows the leader. So is a cold standby (recovery.Replay),
+// because a read would make it replay its log.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
 	if err != nil || n.view.Load().cold {
@@ -170,29 +173,30 @@ func (n *Node) Ready(ctx context.Context) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("replicated: node %d gets no answer from node %d, which leads: %w", s.ID, s.Leader, err)
+		return fmt.Errorf("replicated: node %d gets no response from the leader, node %d: %w", s.ID, s.Leader, err)
 	}
 	if err := n.applier.await(ctx, index); err != nil {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
 	}
-	_, err = n.takesPart() // these entries may have told the node that it does not
+	_, err = n.takesPart() // these entries may have removed the node
 	return err
 }
 
-// takesPart returns the status, and an error if that shows that the node is not ready.
+// takesPart returns the status, and an error if it shows that the node is not
+// ready.
 func (n *Node) takesPart() (Status, error) {
 	s, err := n.Status()
 	if err != nil {
 		return s, err
 	}
 	if s.Paused {
-		return s, fmt.Errorf("replicated: node %d has not answered for %v; the present write to its disk takes %v so far", s.ID, glance, s.Log.Writing)
+		return s, fmt.Errorf("replicated: node %d has not responded for %v; the current disk write has taken %v so far", s.ID, glance, s.Log.Writing)
 	}
 	if s.Leader == 0 {
-		return s, fmt.Errorf("replicated: node %d knows of no leader%s", s.ID, s.reasons())
+		return s, fmt.Errorf("replicated: node %d has no leader%s", s.ID, s.reasons())
 	}
 	if s.Repairing || s.Removed {
-		return s, fmt.Errorf("replicated: node %d takes no part%s", s.ID, s.reasons())
+		return s, fmt.Errorf("replicated: node %d is not participating%s", s.ID, s.reasons())
 	}
 	return s, nil
 }

@@ -12,11 +12,12 @@ import (
 // PeerStatus describes the connection to another node.
 type PeerStatus struct {
 	ID machine.NodeID `json:"id"`
-	// Connected says whether messages can leave, and Since is when that last
-	// changed.
+	// Connected reports whether the outgoing connection is up, and Since is
+	// when that last changed.
 	Connected bool      `json:"connected"`
 	Since     time.Time `json:"since"`
-	// QueuedBytes wait for the peer. Sent and Dropped count messages.
+	// QueuedBytes is the size of the send queue. Sent and Dropped count
+	// messages.
 	QueuedBytes uint64 `json:"queued_bytes"`
 	Sent        uint64 `json:"sent"`
 	Dropped     uint64 `json:"dropped"`
@@ -24,22 +25,23 @@ type PeerStatus struct {
 	Problem string `json:"problem,omitempty"`
 }
 
-// LogStatus says what the write-ahead log has done since the node was started. It
-// serves all applications of a Server.
+// LogStatus holds the statistics of the write-ahead log since the node started.
+// All applications of a Server share that log.
 type LogStatus struct {
-	// Records were written in Frames, normally with one sync each, and have Bytes
-	// in all.
+	// Records counts the records written, Frames the batches that held them,
+	// Syncs the disk syncs (normally one per frame), and Bytes their total
+	// size.
 	Records uint64 `json:"records"`
 	Frames  uint64 `json:"frames"`
 	Syncs   uint64 `json:"syncs"`
 	Bytes   uint64 `json:"bytes"`
-	// Segments are the files in use.
+	// Segments is the number of log files in use.
 	Segments int `json:"segments"`
 	// Writing is how long the current write and its sync have been running, or
 	// 0.
 	Writing time.Duration `json:"writing_nanoseconds"`
-	// Problem is why the next segment cannot be prepared, such as that the disk
-	// is full, or "". The node stops when the current segment is full.
+	// Problem is the reason why the next segment cannot be allocated, such as a
+	// full disk, or "". The node stops when the current segment is full.
 	Problem string `json:"problem,omitempty"`
 	// Recovery describes the frames at the end of the log that were restored
 	// from a copy or dropped when the node started, or is "". Corrupt reports

@@ -10,13 +10,13 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// view says who leads and who the members are, as far as this node knows.
+// view is this node's knowledge of the leader and the membership.
 type view struct {
 	leader machine.NodeID // 0 if it is not known
 	term   uint64
 	replog.Membership
-	// version names the members, and is never 0. At a leader, it stays the same
-	// until a change is complete.
+	// version identifies the membership, and is never 0. On the leader, it
+	// stays the same until a change is complete.
 	version uint64
 	witness bool // this node is one
 	quiet   bool // the machine has no timer
@@ -62,7 +62,7 @@ func (n application) Stepped(m machine.Machine) {
 // adopt acts on the members of a new view.
 func (n *Node) adopt(v, old *view) {
 	if v.Removed {
-		v.leader = old.leader // whose answers are on their way
+		v.leader = old.leader // its responses are in flight
 		return
 	}
 	peers := map[machine.NodeID]string{}
@@ -72,7 +72,7 @@ func (n *Node) adopt(v, old *view) {
 	}
 	n.group.SetPeers(peers)
 	if !v.Changing {
-		n.config.Logger.Info("the members are known", "group", n.number, "members", fmt.Sprint(v.Members))
+		n.config.Logger.Info("current membership", "group", n.number, "members", fmt.Sprint(v.Members))
 	}
 }
 
@@ -90,8 +90,8 @@ func (n application) PeerChanged(id machine.NodeID) {
 	}
 }
 
-// wake makes a quiet machine find out whether its leader still leads, by a read
-// for which nobody waits.
+// wake makes a quiet machine check its leader, with a read whose result is
+// ignored.
 func (n *Node) wake(v *view) {
 	if v.quiet {
 		id := n.calls.add(call{})
@@ -144,13 +144,13 @@ func (n *Node) sleep() bool {
 func (n *Node) reportLost(followers []replog.Follower, reported map[machine.NodeID]bool) {
 	for _, f := range followers {
 		if f.Lost && !reported[f.ID] {
-			n.config.Logger.Error("a node has lost data that it had acknowledged: stop it, and see \"A damaged log\" in docs/operating.md", "node", f.ID)
+			n.config.Logger.Error("a node has lost acknowledged data: stop it, and see \"An old copy of a data directory\" in docs/operating.md", "node", f.ID)
 		}
 		reported[f.ID] = f.Lost
 	}
 }
 
-// awaitLeader waits for a view in which a node leads, and returns it.
+// awaitLeader waits for a view that has a leader, and returns it.
 func (n *Node) awaitLeader(ctx context.Context) (*view, error) {
 	if err := n.awaitRenumbering(ctx); err != nil {
 		return nil, err

@@ -46,17 +46,17 @@ type (
 		timed   bool
 		timeout time.Duration
 	}
-	// answer is the outcome of a forward, a query or an edit.
+	// answer is the response to a forward, a query or an edit.
 	answer struct {
 		id      machine.RequestID
 		outcome rsm.Outcome
 	}
-	// query asks for the application's answer to a client's question.
+	// query is a client's read-only request to the application.
 	query struct {
 		id       machine.RequestID
 		question string
 	}
-	// hello tells a client the limits of the log, the origin of the data (see
+	// hello sends a client the log's limits, the data's origin (see
 	// host.Identity), the leader's address if it is known, and the members.
 	hello struct {
 		limits  rsm.Limits
@@ -64,7 +64,7 @@ type (
 		leader  string
 		version uint64 // 0 during a change, which may be taken back
 		members []Member
-		removed bool // the node was removed, and says nothing more
+		removed bool // the node was removed, and sends nothing more
 	}
 )
 
@@ -73,7 +73,7 @@ func (a answer) String() string  { return fmt.Sprintf("answer %d: %v", a.id, a.o
 func (q query) String() string   { return fmt.Sprintf("query %d: %q", q.id, q.question) }
 func (h hello) String() string   { return fmt.Sprintf("hello, the leader is at %q", h.leader) }
 
-// newForward returns a forward. timed says that the receiver reads timeouts.
+// newForward returns a forward. timed reports that the receiver reads timeouts.
 func newForward(rt *sched.Scheduler, id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
 	f := forward{id: id, entry: entry, timed: timed}
 	if timed && !deadline.IsZero() {
@@ -144,8 +144,8 @@ func appendMembers(b []byte, version uint64, members []Member) []byte {
 	return replog.AppendMembers(binary.AppendUvarint(b, version), members)
 }
 
-// readMembers reads any list, not only one that can be the members of a log: the
-// leader says what is wrong with it.
+// readMembers accepts any list, even an invalid membership, so that the leader
+// can report what is wrong with it.
 func readMembers(r *wire.Reader) (version uint64, members []Member) {
 	version = r.Uvarint("the version of the members")
 	for range r.AtMost("the number of members", replog.MostMembers) {
@@ -191,11 +191,11 @@ func decode(b []byte) (any, error) {
 	case tagEdit:
 		e := edit{id: machine.RequestID(r.Uvarint("the request")), verb: verb(r.Byte("the kind of edit"))}
 		if e.version, e.members = readMembers(r); !e.valid() {
-			r.Fail("there is no edit of kind %d with %d members", e.verb, len(e.members))
+			r.Fail("invalid edit of kind %d with %d members", e.verb, len(e.members))
 		}
 		m = e
 	default:
-		r.Fail("%d is no kind of message", tag)
+		r.Fail("unknown message kind %d", tag)
 	}
 	return wire.Finish(r, "replicated: message", m)
 }
@@ -204,7 +204,7 @@ func decode(b []byte) (any, error) {
 func (n application) Tell(from machine.NodeID, message []byte) {
 	m, err := decode(message)
 	if err != nil {
-		n.config.Logger.Warn("a message cannot be read, so it is dropped", "from", from, "error", err)
+		n.config.Logger.Warn("dropped an invalid message", "from", from, "error", err)
 		return
 	}
 	switch m := m.(type) {

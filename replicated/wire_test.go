@@ -13,7 +13,7 @@ import (
 // edit, so a list must not name any.
 func TestListingTheMembersTakesNoMembers(t *testing.T) {
 	_, err := decode(edit{verb: listMembers, members: []Member{{ID: 4, Kind: Witness, Address: "a:1"}}}.AppendTo(nil))
-	require.ErrorContains(t, err, "no edit of kind 0 with 1 members")
+	require.ErrorContains(t, err, "invalid edit of kind 0 with 1 members")
 }
 
 // FuzzMessage reads any bytes. What is accepted is written and read again, and an

@@ -6,10 +6,9 @@ import (
 	"slices"
 )
 
-// Client is the client's side of a session. It numbers commands, acknowledges
-// answers, and derives the outcome of a command from the outcomes of its
-// attempts. It is not safe for concurrent use. A client that loses it in a
-// crash registers a new session.
+// Client is the client side of a session. It numbers commands, acknowledges
+// results, and combines the outcomes of a command's attempts. It is not safe
+// for concurrent use. After a crash, a client registers a new session.
 type Client struct {
 	session     uint64
 	outstanding uint64
@@ -18,39 +17,38 @@ type Client struct {
 	over        bool
 }
 
-// waiting is a command that is not answered yet.
+// waiting is a pending command.
 type waiting struct {
 	seq  uint64
 	data string
-	// open is the number of attempts that may still be answered. doubt says
-	// that an attempt is Unknown, which only Applied resolves.
+	// open counts the attempts without an outcome. doubt means that an attempt
+	// ended as Unknown, which only Applied resolves.
 	open  int
 	doubt bool
 }
 
-// NewClient returns the client's side of a registered session. limits are those
-// of the log.
+// NewClient returns the client side of a registered session. limits must be the
+// log's limits.
 func NewClient(session uint64, limits Limits) *Client {
 	return &Client{session: session, outstanding: limits.Outstanding}
 }
 
-// Session returns the name of the session.
+// Session returns the session ID.
 func (c *Client) Session() uint64 { return c.session }
 
-// Over reports whether the session is known to have expired. Then no command
-// can be attempted any more.
+// Over reports whether the session is known to have expired. If so, no further
+// attempts are possible.
 func (c *Client) Over() bool { return c.over }
 
-// Begin gives a command the next number. It fails with ErrOutstanding if too
-// many commands are unanswered, and with ErrExpired if the session is over. In
-// both cases the command has no effect: the error is also ErrNotApplied, and
-// not ErrUnknown.
+// Begin assigns the next sequence number to a command. It fails with
+// ErrOutstanding if too many commands are pending, and with ErrExpired if the
+// session has expired. Both errors also match ErrNotApplied.
 func (c *Client) Begin(data string) (seq uint64, err error) {
 	o := Outcome{Session: c.session, Seq: c.last + 1}
 	switch {
 	case c.over:
 		o.Kind = NotApplied
-		return 0, o.error("the session is over; register another one", ErrExpired, ErrNotApplied)
+		return 0, o.error("the session has expired; register another one", ErrExpired, ErrNotApplied)
 	case c.last-c.acknowledged() >= c.outstanding:
 		o.Kind = Crowded
 		return 0, o.Err()
@@ -60,8 +58,8 @@ func (c *Client) Begin(data string) (seq uint64, err error) {
 	return c.last, nil
 }
 
-// acknowledged returns the largest number up to which no command waits for an
-// answer.
+// acknowledged returns the largest sequence number up to which no command is
+// pending.
 func (c *Client) acknowledged() uint64 {
 	if len(c.waiting) > 0 {
 		return c.waiting[0].seq - 1
@@ -69,10 +67,9 @@ func (c *Client) acknowledged() uint64 {
 	return c.last
 }
 
-// Attempt returns the entry to propose for a command that was begun and is not
-// answered, both for the first attempt and for further ones. now is a reading
-// of the proposer's clock. ok is false if there is no such command, or the
-// session is over.
+// Attempt returns the entry to propose for a pending command, for its first
+// attempt or a retry. now is the proposer's clock. ok is false if the command
+// is not pending, or the session has expired.
 func (c *Client) Attempt(seq, now uint64) (e Command, ok bool) {
 	w := c.find(seq)
 	if w == nil || c.over {
@@ -82,20 +79,19 @@ func (c *Client) Attempt(seq, now uint64) (e Command, ok bool) {
 	return Command{Session: c.session, Seq: seq, Acknowledged: c.acknowledged(), Now: now, Data: w.data}, true
 }
 
-// Settle takes the outcome of one attempt at a command, Unknown if no answer
-// came in time, and returns what is known of the command:
+// Settle records the outcome of one attempt, which is Unknown after a timeout.
+// It returns what is known about the command:
 //   - Applied, which is final;
-//   - NotApplied, Crowded or Malformed, if no attempt has been or will be applied;
-//   - Expired, if the session is over and an attempt may have been applied;
-//   - Unknown, if an attempt may have been applied or may yet be.
+//   - NotApplied, Crowded or Malformed, if no attempt was or will be applied;
+//   - Expired, if the session has expired and an attempt may have been applied;
+//   - Unknown, if an attempt may have been applied or may still be.
 //
-// A command that is not Applied may be attempted again, or given up. An attempt
-// that was settled as Unknown may be settled again as Applied, if its answer
-// comes late. After Settle has returned Applied, or the command was given up,
-// the Client has forgotten the command: for later outcomes Settle returns
-// Unknown, and the host ignores them. Settle also returns Unknown for an
-// outcome that names another session or another number. Such an outcome settles
-// no attempt.
+// A command that is not Applied can be retried or given up. An attempt settled
+// as Unknown can be settled again as Applied if its response arrives late.
+// After Applied or GiveUp, the Client forgets the command, and Settle returns
+// Unknown for its later outcomes, which the host must ignore. An outcome for
+// another session or sequence number settles no attempt, and also returns
+// Unknown.
 func (c *Client) Settle(seq uint64, o Outcome) Outcome {
 	w := c.find(seq)
 	switch {
@@ -138,9 +134,9 @@ func (c *Client) outcome(k Kind, seq uint64) Outcome {
 // certain reports whether no attempt has been or will be applied.
 func (w *waiting) certain() bool { return w.open == 0 && !w.doubt }
 
-// GiveUp stops waiting for a command. If no smaller number waits, the next
-// command that is applied acknowledges this number, too: if the command was not
-// applied by then, it never will be.
+// GiveUp abandons a command. Once no earlier command is pending, the next
+// applied command acknowledges this one too. If it has not been applied by
+// then, it never will be.
 func (c *Client) GiveUp(seq uint64) {
 	switch at, found := c.place(seq); {
 	case !found:
@@ -152,7 +148,7 @@ func (c *Client) GiveUp(seq uint64) {
 	}
 }
 
-// Waiting returns the numbers of the commands that wait for an answer.
+// Waiting returns the sequence numbers of the pending commands.
 func (c *Client) Waiting() []uint64 {
 	seqs := make([]uint64, len(c.waiting))
 	for i, w := range c.waiting {

@@ -109,7 +109,7 @@ func TestNothingIsAttemptedInASessionThatIsOver(t *testing.T) {
 	require.ErrorIs(t, err, rsm.ErrExpired)
 	require.ErrorIs(t, err, rsm.ErrNotApplied)
 	require.NotErrorIs(t, err, rsm.ErrUnknown)
-	require.EqualError(t, err, "rsm: command 2 of session 5: not applied: the session is over; register another one")
+	require.EqualError(t, err, "rsm: command 2 of session 5: not applied: the session has expired; register another one")
 }
 
 // TestWhatNobodyHasAttemptedSettlesNothing: an answer without an attempt does

@@ -18,23 +18,21 @@ type Entry interface {
 }
 
 type (
-	// Register asks for a session. The index of the entry becomes the name of
-	// the session. A client that asks again because it got no answer may get
-	// two sessions. It uses one of them.
+	// Register creates a session. The entry's log index becomes the session ID.
+	// A client that retries may create two sessions, and uses one of them.
 	Register struct {
 		// Now is a reading of the proposer's clock, in the unit of Limits.Idle.
 		Now uint64
 	}
-	// Command asks to apply a command of the application, unless it is applied
-	// already.
+	// Command applies an application command, unless it was already applied.
 	Command struct {
-		// Session is the name of the session, at least 1.
+		// Session is the session ID, at least 1.
 		Session uint64
 		// Seq numbers the commands of the session: 1, 2, 3... Attempts of the
 		// same command have the same number.
 		Seq uint64
-		// Acknowledged says that the client no longer needs the results of the
-		// commands up to this number. It is less than Seq.
+		// Acknowledged reports that the client no longer needs the results of
+		// the commands up to this number. It is less than Seq.
 		Acknowledged uint64
 		// Now is a reading of the proposer's clock, in the unit of Limits.Idle.
 		Now uint64
@@ -70,13 +68,13 @@ func (e Command) AppendTo(b []byte) []byte {
 	return wire.AppendString(b, e.Data)
 }
 
-// ErrMalformed means that bytes are not an encoding of the expected value. As
-// the error of an Outcome it is ErrNotApplied too.
+// ErrMalformed means that bytes are not a valid encoding. An error from
+// Outcome.Err that matches it also matches ErrNotApplied.
 var ErrMalformed = errors.New("malformed encoding")
 
-// DecodeEntry decodes an entry. It accepts only what AppendTo appends: each
-// entry has one encoding. Its error is an ErrMalformed. The entry shares memory
-// with data.
+// DecodeEntry decodes an entry. It accepts only the canonical encoding that
+// AppendTo produces, and otherwise returns an error matching ErrMalformed. The
+// entry shares memory with data.
 func DecodeEntry(data string) (Entry, error) {
 	tag, e, err := readEntry(data)
 	switch {
@@ -100,7 +98,7 @@ func readEntry(data string) (tag byte, e Command, err error) {
 	case tagCommand:
 		e = readCommand(r)
 	default:
-		r.Fail("%d is no kind of entry", tag)
+		r.Fail("unknown entry kind %d", tag)
 	}
 	if err := r.EndAs(ErrMalformed); err != nil {
 		return 0, Command{}, fmt.Errorf("rsm: entry: %w", err)
@@ -114,7 +112,7 @@ func readCommand(r *wire.Reader) Command {
 	case e.Session == 0:
 		r.Fail("the session is 0, expected at least 1")
 	case e.Acknowledged >= e.Seq:
-		r.Fail("%d is acknowledged by the command of number %d, expected less", e.Acknowledged, e.Seq)
+		r.Fail("the acknowledged number is %d, expected less than the sequence number %d", e.Acknowledged, e.Seq)
 	}
 	e.Data = r.String("the command")
 	return e

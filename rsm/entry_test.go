@@ -48,7 +48,7 @@ func TestEntriesOfOtherBytesAreErrors(t *testing.T) {
 		name, data, want string
 	}{
 		{"nothing", "", "before byte 0 of 0: the kind of entry is missing"},
-		{"another kind", "\x03", "before byte 1 of 1: 3 is no kind of entry"},
+		{"another kind", "\x03", "before byte 1 of 1: unknown entry kind 3"},
 		{"no time", "\x01", "the time is cut off"},
 		{"half a time", "\x01\x80", "the time is cut off"},
 		{"a long time", "\x01\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02", "the time has more than 64 bits"},
@@ -56,8 +56,8 @@ func TestEntriesOfOtherBytesAreErrors(t *testing.T) {
 		{"a second encoding", "\x01\x80\x00", "the time is not in its shortest form"},
 		{"more", "\x01\x00\x00", "before byte 2 of 3: the encoding has ended, but 1 bytes follow"},
 		{"no session", "\x02\x00\x01\x00\x00\x00", "the session is 0, expected at least 1"},
-		{"number 0", "\x02\x01\x00\x00\x00\x00", "0 is acknowledged by the command of number 0, expected less"},
-		{"acknowledges itself", "\x02\x01\x05\x05\x00\x00", "5 is acknowledged by the command of number 5, expected less"},
+		{"number 0", "\x02\x01\x00\x00\x00\x00", "the acknowledged number is 0, expected less than the sequence number 0"},
+		{"acknowledges itself", "\x02\x01\x05\x05\x00\x00", "the acknowledged number is 5, expected less than the sequence number 5"},
 		{"no command", "\x02\x01\x05\x04\x00", "the command is cut off"},
 		{"half a command", "\x02\x01\x05\x04\x00\x03ab", "the length of the command is 3, but 2 bytes follow"},
 		{"a huge command", "\x02\x01\x05\x04\x00\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01ab", "but 2 bytes follow"},

@@ -7,31 +7,29 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The kinds of errors, for errors.Is. Each error about a proposal is either
-// ErrNotApplied or ErrUnknown: either the proposal has no effect, and proposing
-// the command as a new one is safe, or it is not known whether it has an
-// effect.
+// Errors for use with errors.Is. Every error about a proposal matches either
+// ErrNotApplied or ErrUnknown.
 var (
-	// ErrNotApplied means that the proposal has had no effect and will have none.
+	// ErrNotApplied means that the proposal has had no effect and never will.
+	// It is safe to propose the command again as a new one.
 	ErrNotApplied = machine.ErrNotApplied
-	// ErrUnknown means that the command may or may not have taken effect.
-	// Proposing it again under the same number in the same session is safe.
-	// Proposing it as a new command is not.
+	// ErrUnknown means that the command may have taken effect. It is safe to
+	// retry with the same session and sequence number, but not as a new
+	// command.
 	ErrUnknown = machine.ErrUnknown
 
-	// ErrExpired means that the session has expired, or never existed. It is
-	// ErrUnknown too, except from Client.Begin, where it is ErrNotApplied.
+	// ErrExpired means that the session has expired or never existed. The error
+	// also matches ErrUnknown or, from Client.Begin, ErrNotApplied.
 	ErrExpired = errors.New("session expired")
-	// ErrFreed means that the client had acknowledged the number. It is
-	// ErrUnknown too.
+	// ErrFreed means that the command's result was already acknowledged and
+	// freed. The error also matches ErrUnknown.
 	ErrFreed = errors.New("result freed")
-	// ErrOutstanding means that a client has too many commands outstanding. It
-	// is ErrNotApplied too.
+	// ErrOutstanding means that a client has too many outstanding commands. The
+	// error also matches ErrNotApplied.
 	ErrOutstanding = errors.New("too many outstanding commands")
 
-	// ErrDamaged means that a snapshot is not what was written: bytes were
-	// changed or lost.
-	ErrDamaged = errors.New("damaged snapshot")
+	// ErrDamaged means that a snapshot is corrupt or truncated.
+	ErrDamaged = errors.New("corrupt snapshot")
 	// ErrLimits means that a snapshot was taken by a replica with other Limits.
 	ErrLimits = errors.New("limits differ")
 )
@@ -40,7 +38,7 @@ var (
 type Error struct {
 	// Outcome is the outcome of the proposal.
 	Outcome Outcome
-	// Why says what was found and what to do.
+	// Why explains the cause and the remedy.
 	Why   string
 	kinds []error
 }
@@ -56,7 +54,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("rsm: %s: %v: %s", about, e.Outcome.Kind, e.Why)
 }
 
-// Is reports whether e is of that kind.
+// Is reports whether e matches kind, for errors.Is.
 func (e *Error) Is(kind error) bool {
 	for _, k := range e.kinds {
 		if k == kind {

@@ -8,13 +8,12 @@ import (
 	"io"
 )
 
-// A snapshot is written in frames, so that damage is found before damaged bytes
-// are used, and so that a missing end is noticed. After the magic come the
-// frames. Each frame has the length of the payload (4 bytes), the payload, and
-// a checksum (4 bytes). Both numbers are big-endian. All frames except the last
-// one are full. The last frame is not full, and may be empty. So each content
-// has one encoding. A checksum covers everything before it, so that missing or
-// swapped frames are noticed.
+// A snapshot is written in frames, so that corruption and truncation are
+// detected before the bytes are used. The frames follow the magic. Each has a
+// 4-byte payload length, the payload, and a 4-byte checksum, both big-endian.
+// All frames are full except the last, which may be empty, so the encoding is
+// canonical. A checksum covers all preceding bytes, which detects missing or
+// swapped frames.
 const (
 	frameMagic   = "tenrsm\x00\x01"
 	framePayload = 1 << 16
@@ -111,7 +110,7 @@ func (r *frameReader) end() error {
 	var one [1]byte
 	switch n, err := r.Read(one[:]); {
 	case n > 0:
-		return fmt.Errorf("%w: content is left before byte %d that nobody has read", ErrDamaged, r.read)
+		return fmt.Errorf("%w: unread content remains before byte %d", ErrDamaged, r.read)
 	case !errors.Is(err, io.EOF):
 		return err
 	}
@@ -170,7 +169,7 @@ func (r *frameReader) full(b []byte) error {
 	n, err := io.ReadFull(r.in, b)
 	r.read += int64(n)
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return r.damaged("it is cut off")
+		return r.damaged("it is truncated")
 	}
 	return err
 }

@@ -5,24 +5,23 @@ import (
 	"fmt"
 )
 
-// Limits restrict what sessions remember. They are part of the replicated
-// state: all replicas of a log must have the same ones for as long as the log
-// lives. A snapshot with other limits is refused.
+// Limits bounds the memory of sessions. The limits are part of the replicated
+// state, so all replicas must use the same ones for the log's lifetime. A
+// snapshot with other limits is rejected.
 type Limits struct {
-	// Sessions is the largest number of sessions, at least 1. One more session
-	// makes the least recently used one expire, and its client can then no
-	// longer learn the outcomes of its commands. So Sessions should be well
-	// above the number of clients that are active within Idle.
+	// Sessions is the maximum number of sessions, at least 1. Registering one
+	// more expires the least recently used session, whose client then cannot
+	// learn the outcomes of its commands. Set it well above the number of
+	// clients that are active within Idle.
 	Sessions uint64
-	// Outstanding is by how much a client's sequence numbers may be ahead of
-	// what it has acknowledged, at least 1. So it limits how many results each
-	// session holds, and how many commands a client has on their way.
+	// Outstanding is how far a client's sequence numbers may run ahead of its
+	// last acknowledgment, at least 1. It bounds both the stored results and
+	// the in-flight commands of a session.
 	Outstanding uint64
-	// Idle is how long a session lives after its last entry, measured in the
-	// time of the log, at least 1. The time of the log is the largest clock
-	// reading in its entries so far. A proposer's clock that is ahead makes
-	// sessions expire early. So Idle should be well above the difference
-	// between clocks, and above the longest time for which a client retries.
+	// Idle is how long a session survives after its last entry, at least 1. It
+	// is measured in log time, the largest timestamp in the log so far, so a
+	// proposer with a fast clock expires sessions early. Set it well above both
+	// the clock skew and the longest time for which a client retries.
 	Idle uint64
 }
 
@@ -30,7 +29,7 @@ type Limits struct {
 // expire after an hour if clocks are read in milliseconds.
 var DefaultLimits = Limits{Sessions: 10_000, Outstanding: 256, Idle: 60 * 60 * 1000}
 
-// Check returns an error that lists all that is wrong.
+// Check returns an error that lists all invalid fields.
 func (l Limits) Check() error {
 	var wrong []error
 	for _, f := range [...]struct {

@@ -2,7 +2,7 @@ package rsm
 
 import "fmt"
 
-// Kind is the kind of the outcome of a proposal.
+// Kind classifies the outcome of a proposal.
 type Kind uint8
 
 // The kinds of outcomes. Unknown and NotApplied come from the log, for
@@ -14,7 +14,7 @@ const (
 	Unknown Kind = iota
 	// NotApplied means that the proposal is not applied and never will be.
 	NotApplied
-	// Registered means that a session was made.
+	// Registered means that a session was created.
 	Registered
 	// Applied means that the command has taken effect, once, by this proposal
 	// or by an earlier one.
@@ -23,12 +23,12 @@ const (
 	// proposal has no effect, but the outcome of earlier attempts of the same
 	// command is forgotten.
 	Expired
-	// Freed means that the client has acknowledged the number before: the
+	// Freed means that the sequence number was already acknowledged. The
 	// proposal has no effect, and the result of earlier attempts is forgotten.
 	Freed
-	// Crowded means that the number is too far ahead of what the client has
-	// acknowledged. Neither the proposal nor an attempt before it has had an
-	// effect; after acknowledging more the client may try again.
+	// Crowded means that the sequence number is too far ahead of the last
+	// acknowledgment. Neither this attempt nor an earlier one had an effect.
+	// The client can retry after it has acknowledged more.
 	Crowded
 	// Malformed means that the entry is not an encoding of a Register or
 	// Command. It has no effect.
@@ -44,19 +44,19 @@ func (k Kind) String() string {
 	return kinds[k]
 }
 
-// Outcome is the outcome of a proposal. If there are several attempts of a
-// command, it is the outcome of one of them. Outcomes can be compared with ==.
+// Outcome is the result of one attempt to propose an entry. Outcomes are
+// comparable with ==.
 type Outcome struct {
 	Kind Kind
-	// Session is the name of the session. With Registered it is the new
-	// session. It is 0 if it is not known.
+	// Session is the session ID, or 0 if it is unknown. With Registered, it is
+	// the ID of the new session.
 	Session uint64
-	// Seq is the number of the command, 0 for a Register.
+	// Seq is the command's sequence number, or 0 for a Register.
 	Seq uint64
-	// Result is the answer of the application. It is set only with Applied.
+	// Result is the application's result. It is set only with Applied.
 	Result string
-	// Cached says that an earlier attempt was applied, and that Result is the
-	// result of that attempt.
+	// Cached reports that an earlier attempt was applied, and that Result is
+	// the result of that attempt.
 	Cached bool
 }
 
@@ -73,28 +73,27 @@ func (o Outcome) String() string {
 	}
 }
 
-// Err returns nil if the proposal is applied or registered. Otherwise it
-// returns an error that is either ErrNotApplied or ErrUnknown and says what to
-// do. The error is about the command, as far as the session knows it: for
-// Expired and Freed it is ErrUnknown, because there may have been earlier
-// attempts. Client knows whether there were any.
+// Err returns nil for Applied and Registered. Otherwise it returns an error
+// that matches ErrNotApplied or ErrUnknown, and states the remedy. Expired and
+// Freed map to ErrUnknown, because an earlier attempt may have been applied.
+// Use Client to track whether there was one.
 func (o Outcome) Err() error {
 	switch o.Kind {
 	case Applied, Registered:
 		return nil
 	case NotApplied:
-		return o.error("the log has gone on without the entry; propose it again", ErrNotApplied)
+		return o.error("the log dropped the entry; propose it again", ErrNotApplied)
 	case Expired:
-		return o.error("there is no such session any more, so what became of earlier attempts is not known; "+
+		return o.error("the session no longer exists, so the outcome of earlier attempts is unknown; "+
 			"register another session, and read what the command would have changed", ErrExpired, ErrUnknown)
 	case Freed:
 		return o.error("the client has acknowledged this number, so its result is forgotten", ErrFreed, ErrUnknown)
 	case Crowded:
-		return o.error("the number is too far ahead of what the client has acknowledged; propose it again after an earlier one is answered", ErrOutstanding, ErrNotApplied)
+		return o.error("the sequence number is too far ahead of the last acknowledgment; propose it again after an earlier command completes", ErrOutstanding, ErrNotApplied)
 	case Malformed:
-		return o.error("the entry is no encoding of an entry of rsm; propose what Entry.AppendTo appends", ErrMalformed, ErrNotApplied)
+		return o.error("the entry is not a valid rsm entry; encode it with Entry.AppendTo", ErrMalformed, ErrNotApplied)
 	default:
-		return o.error("no answer came; propose it again under the same number in the same session", ErrUnknown)
+		return o.error("no response; propose it again with the same session and sequence number", ErrUnknown)
 	}
 }
 

@@ -18,12 +18,12 @@ func TestOutcomesAsErrors(t *testing.T) {
 		kinds   []error
 		message string
 	}{
-		{rsm.Outcome{}, "unknown", []error{rsm.ErrUnknown}, "rsm: proposal: unknown: no answer came"},
-		{rsm.Outcome{Kind: rsm.NotApplied, Session: 3, Seq: 4}, "not applied", []error{rsm.ErrNotApplied}, "rsm: command 4 of session 3: not applied: the log has gone on"},
+		{rsm.Outcome{}, "unknown", []error{rsm.ErrUnknown}, "rsm: proposal: unknown: no response"},
+		{rsm.Outcome{Kind: rsm.NotApplied, Session: 3, Seq: 4}, "not applied", []error{rsm.ErrNotApplied}, "rsm: command 4 of session 3: not applied: the log dropped"},
 		{rsm.Outcome{Kind: rsm.Registered, Session: 3}, "registered session 3", nil, ""},
 		{rsm.Outcome{Kind: rsm.Applied, Session: 3, Seq: 4, Result: "r"}, `applied: "r"`, nil, ""},
 		{rsm.Outcome{Kind: rsm.Applied, Session: 3, Seq: 4, Result: "r", Cached: true}, `applied before: "r"`, nil, ""},
-		{rsm.Outcome{Kind: rsm.Expired, Session: 3, Seq: 4}, "session expired", []error{rsm.ErrUnknown, rsm.ErrExpired}, "rsm: command 4 of session 3: session expired: there is no such session"},
+		{rsm.Outcome{Kind: rsm.Expired, Session: 3, Seq: 4}, "session expired", []error{rsm.ErrUnknown, rsm.ErrExpired}, "rsm: command 4 of session 3: session expired: the session no longer exists"},
 		{rsm.Outcome{Kind: rsm.Freed, Session: 3, Seq: 4}, "freed", []error{rsm.ErrUnknown, rsm.ErrFreed}, "rsm: command 4 of session 3: freed: the client has acknowledged"},
 		{rsm.Outcome{Kind: rsm.Crowded, Session: 3, Seq: 4}, "too many outstanding", []error{rsm.ErrNotApplied, rsm.ErrOutstanding}, "too far ahead"},
 		{rsm.Outcome{Kind: rsm.Malformed}, "malformed", []error{rsm.ErrNotApplied, rsm.ErrMalformed}, "rsm: proposal: malformed: the entry is no encoding"},

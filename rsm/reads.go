@@ -7,10 +7,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Reads holds the reads of one node that wait until its replica has applied the
-// log far enough. The log says how far that is. With Raft's ReadIndex it does
-// so once a quorum has confirmed the leader. The zero value is empty. A crash
-// loses all reads and has no other effect: a read may be asked again.
+// Reads holds a node's pending reads until its replica has applied their read
+// index. The log supplies that index; Raft does so once a quorum has confirmed
+// the leader. The zero value is empty. A crash only loses the reads, which are
+// safe to retry.
 type Reads struct {
 	// waiting is ordered by index, and by arrival for equal ones.
 	waiting []read
@@ -21,12 +21,11 @@ type read struct {
 	id    machine.RequestID
 }
 
-// Add makes the request wait until the log is applied up to index. The host
-// never uses an ID again, but the log may answer a request more than once,
-// because a repeated message causes another answer. A request that already
-// waits keeps its first index: each of the indexes is enough, because each was
-// given after the request was made. After a request was answered or canceled,
-// the host must ignore late answers of the log.
+// Add makes a request wait until the log is applied up to index. The host never
+// reuses an ID, but a duplicated message can make the log respond twice. A
+// pending request then keeps its first index; either is valid, because both
+// were determined after the request began. The host must ignore responses for a
+// request that was already served or canceled.
 func (r *Reads) Add(id machine.RequestID, index uint64) {
 	if slices.ContainsFunc(r.waiting, func(x read) bool { return x.id == id }) {
 		return
@@ -35,8 +34,8 @@ func (r *Reads) Add(id machine.RequestID, index uint64) {
 	r.waiting = slices.Insert(r.waiting, at, read{index, id})
 }
 
-// Due removes the requests that can be answered when the log is applied up to
-// applied. It appends them to ids, in the order in which they became due.
+// Due removes the requests whose index is at most applied, and appends them to
+// ids in the order in which they became due.
 func (r *Reads) Due(applied uint64, ids []machine.RequestID) []machine.RequestID {
 	n := 0
 	for n < len(r.waiting) && r.waiting[n].index <= applied {
@@ -47,8 +46,7 @@ func (r *Reads) Due(applied uint64, ids []machine.RequestID) []machine.RequestID
 	return ids
 }
 
-// Cancel removes a request whose client no longer waits. It reports whether the
-// request was there.
+// Cancel removes a request, and reports whether it was pending.
 func (r *Reads) Cancel(id machine.RequestID) bool {
 	at := slices.IndexFunc(r.waiting, func(x read) bool { return x.id == id })
 	if at < 0 {
@@ -58,5 +56,5 @@ func (r *Reads) Cancel(id machine.RequestID) bool {
 	return true
 }
 
-// Len returns the number of requests that wait.
+// Len returns the number of pending requests.
 func (r *Reads) Len() int { return len(r.waiting) }

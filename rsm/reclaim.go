@@ -2,13 +2,13 @@ package rsm
 
 import "math"
 
-// Retention says how many results the sessions may keep for clients that are
-// gone. Unlike Limits, it is no part of the replicated state.
+// Retention bounds the results that sessions keep for departed clients. Unlike
+// Limits, it is not part of the replicated state.
 type Retention struct {
 	// Bytes is the total size of results above which some are freed.
 	Bytes uint64
-	// Idle is how long a session keeps its results in any case, in the unit of
-	// Limits.Idle.
+	// Idle is the minimum time for which a session keeps its results, in the
+	// unit of Limits.Idle.
 	Idle uint64
 }
 

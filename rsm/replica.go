@@ -41,19 +41,19 @@ func (r *Replica) Clone(app StateMachine) *Replica {
 
 // Apply applies the entry at index, whose data is the encoding of an Entry, and
 // returns the outcome. It panics unless index is the one after Applied: a gap
-// or a repetition would make this replica differ from the others for ever.
+// or a repetition would make this replica differ from the others forever.
 func (r *Replica) Apply(index uint64, data string) Outcome {
 	r.next(index)
 	return r.sessions.Apply(index, data, r.app)
 }
 
-// Pass skips the entry at index, which does not come from a client, such as the
-// first entry of a Raft leader. It panics like Apply.
+// Pass skips an entry that does not come from a client, such as a Raft leader's
+// no-op. Like Apply, it panics if index is out of order.
 func (r *Replica) Pass(index uint64) { r.next(index) }
 
 func (r *Replica) next(index uint64) {
 	if r.broken != nil {
-		panic(fmt.Sprintf("rsm: the entry at %d was given after a snapshot could not be restored: %v", index, r.broken))
+		panic(fmt.Sprintf("rsm: the entry at %d was applied after a failed Restore: %v", index, r.broken))
 	}
 	if index != r.applied+1 {
 		panic(fmt.Sprintf("rsm: the entry at %d was given, expected %d", index, r.applied+1))
@@ -65,15 +65,15 @@ func (r *Replica) next(index uint64) {
 // applies further entries.
 func (r *Replica) Snapshot() *Snapshot {
 	if r.broken != nil {
-		panic(fmt.Sprintf("rsm: a snapshot was asked for after another one could not be restored: %v", r.broken))
+		panic(fmt.Sprintf("rsm: Snapshot was called after a failed Restore: %v", r.broken))
 	}
 	return &Snapshot{r.applied, r.sessions.AppendTo(nil), r.app.Snapshot()}
 }
 
-// Restore replaces the state with that of a snapshot. in must hold the whole
-// snapshot and nothing after it. An error is ErrDamaged, ErrLimits, an error of
-// the application, or an error of in. After an error the replica can only be
-// used for another Restore: the application may have a part of the new state.
+// Restore replaces the state with a snapshot. in must contain exactly one
+// snapshot. The error wraps ErrDamaged, ErrLimits, or an error from the
+// application or from in. After an error, the application may be partially
+// restored, and the only valid call is another Restore.
 func (r *Replica) Restore(in io.Reader) error {
 	r.broken = r.restore(in)
 	if r.broken != nil {

@@ -160,11 +160,11 @@ func TestDamageSaysWhere(t *testing.T) {
 		damage func(b []byte) []byte
 		want   string
 	}{
-		{"nothing", func([]byte) []byte { return nil }, "damaged snapshot, before byte 0: it is cut off"},
-		{"another file", func(b []byte) []byte { return append([]byte("PK"), b...) }, `damaged snapshot, before byte 8: it begins with "PKtenrsm", expected "tenrsm\x00\x01"`},
+		{"nothing", func([]byte) []byte { return nil }, "corrupt snapshot, before byte 0: it is truncated"},
+		{"another file", func(b []byte) []byte { return append([]byte("PK"), b...) }, `corrupt snapshot, before byte 8: it begins with "PKtenrsm", expected "tenrsm\x00\x01"`},
 		{"a large frame", func(b []byte) []byte { b[8] = 1; return b }, "a frame has 16777"},
 		{"a bit", func(b []byte) []byte { b[30] ^= 1; return b }, fmt.Sprintf("before byte %d: the checksum is", len(image))},
-		{"its end", func(b []byte) []byte { return b[:20] }, "before byte 20: it is cut off"},
+		{"its end", func(b []byte) []byte { return b[:20] }, "before byte 20: it is truncated"},
 		{"more", func(b []byte) []byte { return append(b, 'x') }, "more bytes follow the last frame"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -236,7 +236,7 @@ func TestWhatTheApplicationLeavesIsAnError(t *testing.T) {
 	a := &lazy{reads: 5}
 	r, err := rsm.NewReplica(a, small)
 	require.NoError(t, err)
-	require.ErrorContains(t, r.Restore(bytes.NewReader(image)), "content is left")
+	require.ErrorContains(t, r.Restore(bytes.NewReader(image)), "unread content remains")
 	require.Panics(t, func() { r.Snapshot() })
 	require.ErrorIs(t, r.Restore(bytes.NewReader(image[:rsm.FramePayload+50])), rsm.ErrDamaged)
 	a.reads = 1 << 20

@@ -5,10 +5,9 @@ import (
 	"slices"
 )
 
-// Sessions holds the sessions of the clients of a log. This part of the
-// replicated state makes sure that a command takes effect at most once. Only
-// Apply changes it, and it depends only on the entries that Apply was given. It
-// is not safe for concurrent use.
+// Sessions is the session table of a log. It is part of the replicated state,
+// and ensures that a command takes effect at most once. It depends only on the
+// entries passed to Apply. It is not safe for concurrent use.
 type Sessions struct {
 	limits Limits
 	// time is the time of the log: the largest clock reading so far.
@@ -38,10 +37,9 @@ func (s *Sessions) Len() int { return len(s.byID) }
 // Time returns the time of the log: the largest clock reading so far.
 func (s *Sessions) Time() uint64 { return s.time }
 
-// Apply takes the entry of the log at index, whose data is the encoding of an
-// Entry, and returns the outcome. If the entry is a command that has not been
-// applied before, app applies it. Data that is not an encoding of an Entry
-// changes nothing. The indexes must ascend from call to call.
+// Apply processes the log entry at index, and returns the outcome. If the entry
+// is a command that was not applied before, app applies it. Data that is not an
+// encoded Entry changes nothing. Indexes must increase from call to call.
 func (s *Sessions) Apply(index uint64, data string, app Applier) Outcome {
 	tag, e, err := readEntry(data)
 	if err != nil {
@@ -54,10 +52,9 @@ func (s *Sessions) Apply(index uint64, data string, app Applier) Outcome {
 	return s.command(index, &e, app)
 }
 
-// advance moves the time of the log forward, and makes sessions expire that
-// were idle for too long. It is called before the entry itself is applied. So a
-// session has already expired if it is too late by the clock reading in its own
-// entry.
+// advance moves the log's time forward, and expires idle sessions. It runs
+// before the entry is applied, so an entry's timestamp can expire its own
+// session.
 func (s *Sessions) advance(now uint64) {
 	s.time = max(s.time, now)
 	for s.order.first != nil && s.time-s.order.first.active > s.limits.Idle {
@@ -90,7 +87,7 @@ func (s *Sessions) add(x *session) {
 }
 
 // command applies a command, unless its session shows that this must not
-// happen. If there is a session, the acknowledgement in the entry counts in any
+// happen. If there is a session, the acknowledgment in the entry counts in any
 // case.
 func (s *Sessions) command(index uint64, e *Command, app Applier) Outcome {
 	o := Outcome{Session: e.Session, Seq: e.Seq}

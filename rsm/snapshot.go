@@ -29,8 +29,8 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	if s.app == nil {
 		return 0, fmt.Errorf("rsm: write the snapshot of %d: it was written or closed before", s.index)
 	}
-	// An error of Close does not spoil what is written. It may only say that the
-	// view has closed itself.
+	// An error from Close does not invalidate the written bytes. It may only
+	// mean that the view has closed itself.
 	defer func() { _ = s.Close() }()
 	frames := newFrameWriter(w)
 	head := binary.BigEndian.AppendUint64(nil, s.index)
@@ -98,10 +98,9 @@ func headError(err error) error {
 	return err
 }
 
-// CheckSnapshot reads a snapshot to its end, and returns the index up to which
-// it covers the log. It needs no application: it checks whether the bytes are
-// those that were written, not whether an application can restore them. An
-// error is ErrDamaged or an error of in.
+// CheckSnapshot reads a whole snapshot, verifies its checksums, and returns its
+// log index. It does not check that an application can restore the content. The
+// error wraps ErrDamaged or an error from in.
 func CheckSnapshot(in io.Reader) (index uint64, err error) {
 	frames := &frameReader{in: in}
 	if index, _, err = readHead(frames); err == nil {
@@ -116,8 +115,8 @@ func CheckSnapshot(in io.Reader) (index uint64, err error) {
 	return index, nil
 }
 
-// SnapshotLimits returns the limits of a snapshot. It reads only the beginning.
-// An error is ErrDamaged or an error of in.
+// SnapshotLimits reads the beginning of a snapshot, and returns its limits. The
+// error wraps ErrDamaged or an error from in.
 func SnapshotLimits(in io.Reader) (Limits, error) {
 	_, sessions, err := readHead(&frameReader{in: in})
 	if err != nil {
@@ -126,10 +125,10 @@ func SnapshotLimits(in io.Reader) (Limits, error) {
 	return sessions.limits, nil
 }
 
-// CopySnapshot checks a snapshot as CheckSnapshot does, and writes it with the
-// given limits. If these differ from its own, all sessions expire. The copy is
-// for a new log, all of whose replicas start from the same limits. A log cannot
-// begin with a snapshot of index 0, so the copy of one has index 1.
+// CopySnapshot verifies a snapshot like CheckSnapshot, and copies it to w with
+// the given limits. If the limits change, all sessions expire. The copy is
+// meant to seed all replicas of a new log. A log cannot start from index 0, so
+// the copy of such a snapshot has index 1.
 func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err error) {
 	frames := &frameReader{in: in}
 	index, sessions, err := readHead(frames)

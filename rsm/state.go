@@ -34,9 +34,9 @@ const (
 	resultSize  = 2
 )
 
-// DecodeSessions decodes sessions. It accepts only what AppendTo appends. Bytes
-// that encode an impossible state, such as more sessions than their limits
-// allow, are ErrMalformed too.
+// DecodeSessions decodes the output of AppendTo. It fails with ErrMalformed for
+// any other input, including impossible states such as more sessions than the
+// limits allow.
 func DecodeSessions(b []byte) (*Sessions, error) {
 	s, err := decodeSessions(b)
 	if err != nil {

@@ -17,29 +17,28 @@ type Applier interface {
 type StateMachine interface {
 	Applier
 	// Snapshot returns the current state. The result is written later, once,
-	// while further commands are applied. So it must be a copy, or a view that
-	// later commands do not change. For small states a strings.Reader or
-	// bytes.Reader is enough. Equal states should be written as equal bytes.
+	// while further commands are applied, so it must be a copy or an immutable
+	// view. For a small state, a strings.Reader or bytes.Reader is enough.
+	// Equal states should produce equal bytes.
 	//
 	// If the result is an io.Closer, Close is called exactly once: after WriteTo,
 	// or instead of it. Release a view there, such as a read transaction.
 	Snapshot() io.WriterTo
-	// Restore replaces the state with one that a result of Snapshot has
-	// written. It must read r to its end, and must not accept a part of it as a
-	// state: an error of r means that the rest is damaged or lost. After an
-	// error the state does not matter.
+	// Restore replaces the whole state with one that Snapshot wrote. It must
+	// read r to the end, and fail if r fails, because that means the snapshot
+	// is corrupt or truncated. After an error, the state is not used.
 	Restore(r io.Reader) error
 }
 
-// Named is a StateMachine that names its application. A host stores the name,
-// and refuses the data of another application.
+// Named is a StateMachine that has a name. The host stores the name, and
+// rejects a data directory of another application.
 type Named interface {
 	// ApplicationName returns a short name, the same in all versions.
 	ApplicationName() string
 }
 
-// Recognizer is a Named application that can tell its commands from those of
-// others. A host uses it for a data directory that has no name yet.
+// Recognizer is a Named application that can recognize its own commands. The
+// host uses it to check a data directory that has no name yet.
 type Recognizer interface {
 	Named
 	// Recognizes reports whether a command is well-formed. It changes nothing.

@@ -11,14 +11,14 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// kvProgram is of the module kv/server, so that this one needs no gRPC.
+// kvProgram is in module kv/server, so that this module does not need gRPC.
 const kvProgram = "tenet-kv"
 
 func newKV() *cobra.Command {
 	return &cobra.Command{
 		Use:                "kv serve|get|put|del|watch|compact|status",
-		Short:              "Serve a key-value store by etcd's API, and use it",
-		Long:               "Runs the program " + kvProgram + ", which is beside tenet or in PATH. See tenet kv --help.",
+		Short:              "Run or use an etcd-compatible key-value server",
+		Long:               "Runs the program " + kvProgram + ", which must be next to tenet or in PATH. See tenet kv --help.",
 		Example:            "  tenet kv serve --dir data\n  tenet kv put users/ann Ann",
 		DisableFlagParsing: true,
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -8,7 +8,8 @@ import (
 	"os/exec"
 )
 
-// become runs a program, and returns its exit code. Ctrl-C reaches it by the console.
+// become runs a program, and returns its exit code. Ctrl-C reaches it by the
+// console.
 func become(program string, args []string) error {
 	command := exec.Command(program, args...)
 	command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr

@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// become replaces this process by a program, so that every signal reaches that.
+// become replaces this process with a program, which then receives all signals.
 func become(program string, args []string) error {
 	return fmt.Errorf("run %s: %w", program, syscall.Exec(program, append([]string{program}, args...), os.Environ()))
 }

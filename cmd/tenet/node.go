@@ -14,10 +14,10 @@ func newNode() *cobra.Command {
 		Use:   "node",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Look after the nodes of a replicated state machine",
-		Long: `These commands are for operators of programs that use package replicated. restore, inspect, repair,
-recover and forget work on the data directories of stopped nodes. The others call running nodes, at
-the addresses at which these listen for each other. docs/operating.md says when to use which.`,
+		Short: "Operate the nodes of a replicated state machine",
+		Long: `These commands operate clusters built on package replicated. restore, inspect, repair, recover and
+forget work on the data directory of a stopped node. The others connect to running nodes at their
+peer addresses. See docs/operating.md for the procedures.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer())
@@ -32,12 +32,12 @@ type connection struct {
 
 func (c *connection) register(command *cobra.Command) {
 	flags := command.Flags()
-	flags.StringVar(&c.config.Cluster, "cluster", "", `name of the cluster (default "tenet")`)
+	flags.StringVar(&c.config.Cluster, "cluster", "", `cluster name (default "tenet")`)
 	registerGroup(flags, &c.config.Group)
-	flags.StringVar(&c.tls.Cert, "cert", "", "encrypt the connection: file of the own certificate")
-	flags.StringVar(&c.tls.Key, "key", "", "file of the certificate's key")
-	flags.StringVar(&c.tls.CA, "ca", "", "file of the authorities whose certificates are believed")
-	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "accept only a server whose certificate has the role of a node of the cluster")
+	flags.StringVar(&c.tls.Cert, "cert", "", "enable TLS with this client certificate file")
+	flags.StringVar(&c.tls.Key, "key", "", "private key file of the certificate")
+	flags.StringVar(&c.tls.CA, "ca", "", "file with the trusted CA certificates")
+	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "require a node role of this cluster in the server's certificate")
 	command.MarkFlagsRequiredTogether("cert", "key", "ca")
 	command.PreRunE = func(*cobra.Command, []string) error {
 		if c.tls.Roles && c.tls.Cert == "" {
@@ -48,7 +48,7 @@ func (c *connection) register(command *cobra.Command) {
 }
 
 func registerGroup(flags *pflag.FlagSet, group *uint64) {
-	flags.Uint64Var(group, "group", 1, "number of the application, where a process has several")
+	flags.Uint64Var(group, "group", 1, "group ID of the application, if the process runs several")
 }
 
 // client returns the configuration that the flags stand for.

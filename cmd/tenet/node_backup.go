@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,12 +22,12 @@ func newNodeBackup() *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:   "backup ADDRESS",
-		Short: "Copy the state of an application from a running node",
-		Long: `Backup writes the state with all that was acknowledged before. The cluster goes on meanwhile. Any node
-will do; one that does not lead has more time. What arrives is checked.
+		Short: "Back up an application's state from a running node",
+		Long: `Backup writes a checksummed backup that includes every command acknowledged before it began. The
+cluster keeps serving. Any node except a witness works; use a follower to spare the leader.
 
-With -o the file is written aside and renamed when it is whole. On standard output, a failure leaves
-a part, which restore refuses; the exit code is 2 then.`,
+With -o, the file gets its final name only when it is complete. On standard output, a failure leaves
+a partial backup, which restore rejects, and the exit code is 2.`,
 		Example: `  tenet node backup 10.0.0.1:7001 -o monday.backup
   tenet node backup 10.0.0.1:7001 | ssh elsewhere 'cat > monday.backup'`,
 		Args: cobra.ExactArgs(1),
@@ -47,7 +48,7 @@ a part, which restore refuses; the exit code is 2 then.`,
 			if output != "-" {
 				err = replaceFile(output, fetch)
 			} else if asTerminal(out) != nil {
-				return errors.New("a backup is not for a terminal: use -o FILE, or > FILE")
+				return errors.New("refusing to write a backup to a terminal: use -o FILE, or > FILE")
 			} else {
 				err = fetch(out)
 			}
@@ -58,13 +59,13 @@ a part, which restore refuses; the exit code is 2 then.`,
 		},
 	}
 	from.register(command)
-	command.Flags().DurationVar(&timeout, "timeout", 0, "how long it may take, such as 10m (0: as long as it takes)")
+	command.Flags().DurationVar(&timeout, "timeout", 0, "time limit, such as 10m (0 means none)")
 	command.Flags().StringVarP(&output, "output", "o", "-", "file to write; - is standard output")
 	return command
 }
 
 func describeBackup(info replicated.BackupInfo) string {
-	return fmt.Sprintf("backup of application %d of cluster %q, with the log up to entry %d", info.Group, info.Cluster, info.Index)
+	return fmt.Sprintf("backup of group %d of cluster %q, up to log index %d", info.Group, info.Cluster, info.Index)
 }
 
 // replaceFile writes a new file beside the old one. It renames the new file
@@ -88,6 +89,9 @@ func replaceFile(path string, write func(io.Writer) error) error {
 	return nil
 }
 
+// restoreFlags names flags instead of Config fields in the errors of Restore.
+var restoreFlags = strings.NewReplacer("the value of Limits.Outstanding", "--max-outstanding", " in Peers", " in --peers", "the cluster name", "--cluster")
+
 func newNodeRestore() *cobra.Command {
 	c := replicated.Config{Peers: replicated.Peers{}}
 	var id uint32
@@ -95,11 +99,11 @@ func newNodeRestore() *cobra.Command {
 	var idle time.Duration
 	command := &cobra.Command{
 		Use:   "restore --id N --dir DIR --peers PEERS FILE",
-		Short: "Make the data folder of a node from a backup",
-		Long: `Restore the same backup at all nodes of a cluster, each with its own --id and the same --peers, and
-then start them. They are a new cluster: nodes of the old one refuse them. DIR must be empty.
+		Short: "Create a node's data directory from a backup",
+		Long: `Restore the same backup on every node, each with its own --id and the same --peers, and then start
+them. They form a new cluster, which nodes of the old cluster reject. DIR must be empty.
 
-The nodes keep the Limits of the backup. To change them, give all nodes the same --max-sessions,
+The nodes keep the backup's session limits. To change them, give all nodes the same --max-sessions,
 --max-outstanding or --session-idle, and start them with these values in Config.Limits.`,
 		Example: `  tenet node restore --id 1 --dir data/1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 monday.backup`,
 		Args:    cobra.ExactArgs(1),
@@ -115,6 +119,14 @@ The nodes keep the Limits of the backup. To change them, give all nodes the same
 				return fmt.Errorf("--session-idle is %v, expected a positive number of milliseconds", idle)
 			}
 			c.ID, c.Limits.Idle = machine.NodeID(id), uint64(idle.Milliseconds())
+			switch {
+			case c.ID == 0:
+				return errors.New("--id is 0, expected a node ID of at least 1")
+			case c.Peers[c.ID] == "":
+				return fmt.Errorf("--peers is %q, expected an address for node %d, the value of --id", peers, c.ID)
+			case c.Dir == "":
+				return errors.New("--dir is empty, expected a data directory")
+			}
 			file, err := os.Open(args[0])
 			if err != nil {
 				return err
@@ -131,21 +143,21 @@ The nodes keep the Limits of the backup. To change them, give all nodes the same
 				c.Cluster = info.Cluster
 			}
 			if err := replicated.Restore(c, file); err != nil {
-				return fmt.Errorf("%s: %w", args[0], err)
+				return fmt.Errorf("%s: %s", args[0], restoreFlags.Replace(err.Error()))
 			}
-			fmt.Fprintf(command.OutOrStdout(), "%s is of node %d of cluster %q, and has the log up to entry %d\n", c.Dir, c.ID, c.Cluster, info.Index)
+			fmt.Fprintf(command.OutOrStdout(), "%s: restored node %d of cluster %q, up to log index %d\n", c.Dir, c.ID, c.Cluster, info.Index)
 			return nil
 		},
 	}
 	flags := command.Flags()
-	flags.Uint32Var(&id, "id", 0, "number of the node")
-	flags.StringVar(&c.Dir, "dir", "", "folder of the node's data, which is made")
+	flags.Uint32Var(&id, "id", 0, "node ID, at least 1")
+	flags.StringVar(&c.Dir, "dir", "", "data directory to create")
 	flags.StringVar(&peers, "peers", "", "all nodes of the new cluster: 1=host:port,2=host:port,...")
-	flags.StringVar(&log, "log", "raft", "how the new nodes agree: raft or multipaxos")
-	flags.StringVar(&c.Cluster, "cluster", "", "name of the new cluster (default that of the old one)")
-	flags.Uint64Var(&c.Limits.Sessions, "max-sessions", 0, "Limits.Sessions of the new cluster (default that of the backup)")
-	flags.Uint64Var(&c.Limits.Outstanding, "max-outstanding", 0, "Limits.Outstanding of the new cluster (default that of the backup)")
-	flags.DurationVar(&idle, "session-idle", 0, "Limits.Idle of the new cluster, such as 2h (default that of the backup)")
+	flags.StringVar(&log, "log", "raft", "consensus protocol of the new cluster: raft or multipaxos")
+	flags.StringVar(&c.Cluster, "cluster", "", "name of the new cluster (default the backup's)")
+	flags.Uint64Var(&c.Limits.Sessions, "max-sessions", 0, "maximum number of client sessions, Limits.Sessions (default the backup's)")
+	flags.Uint64Var(&c.Limits.Outstanding, "max-outstanding", 0, "maximum outstanding commands per session, Limits.Outstanding (default the backup's)")
+	flags.DurationVar(&idle, "session-idle", 0, "session idle timeout such as 2h, Limits.Idle (default the backup's)")
 	for _, name := range []string{"id", "dir", "peers"} {
 		if err := command.MarkFlagRequired(name); err != nil {
 			panic(err) // the flag was defined above

@@ -22,8 +22,8 @@ func newNodeInspect() *cobra.Command {
 	var asJSON bool
 	command := &cobra.Command{
 		Use:     "inspect DIR",
-		Short:   "Say what the data folder of a stopped node has",
-		Long:    `Inspect reads the folder as the node would when it starts, and so finds damage too.`,
+		Short:   "Show the contents of a stopped node's data directory",
+		Long:    `Inspect reads the data directory as the node would at startup, so it also detects a corrupt log.`,
 		Example: `  tenet node inspect data/1`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -40,27 +40,27 @@ func newNodeInspect() *cobra.Command {
 			return nil
 		},
 	}
-	command.Flags().BoolVar(&asJSON, "json", false, "print it as JSON")
+	command.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return command
 }
 
 func writeLeft(w io.Writer, dir string, left *replicated.Left) {
-	fmt.Fprintf(w, "%s is of node %d of cluster %q, whose first nodes were %s, on %s\n", dir, left.Node, left.Cluster, strings.Trim(fmt.Sprint(left.Nodes), "[]"), left.Protocol)
+	fmt.Fprintf(w, "%s: node %d of cluster %q, initial members %s, log %s\n", dir, left.Node, left.Cluster, strings.Trim(fmt.Sprint(left.Nodes), "[]"), left.Protocol)
 	if left.Origin != "" {
-		fmt.Fprintf(w, "its data began from the backup or recovery %s\n", left.Origin)
+		fmt.Fprintf(w, "created from backup or recovery %s\n", left.Origin)
 	}
 	for _, name := range slices.Sorted(maps.Keys(left.Settings)) {
 		fmt.Fprintf(w, "setting %s: %s\n", name, cmp.Or(left.Settings[name], "not set"))
 	}
 	for _, g := range left.Groups {
-		fmt.Fprintf(w, "application %d: the last entry is %d, of term %d; the snapshot goes up to %d and has %d bytes\n",
+		fmt.Fprintf(w, "group %d: last index %d, term %d; snapshot at index %d, %d bytes\n",
 			g.Group, g.Last, g.LastTerm, g.Snapshot, g.SnapshotBytes)
 		for _, m := range g.Members {
 			fmt.Fprintln(w, strings.TrimRight(fmt.Sprintf("  %s %d %s", m.Kind, m.ID, m.Address), " "))
 		}
 	}
 	if len(left.Groups) == 0 {
-		fmt.Fprintln(w, "its log is empty")
+		fmt.Fprintln(w, "the log is empty")
 	}
 }
 
@@ -80,7 +80,7 @@ Do not use it to change Limits: replaying the log with other limits loses comman
 				if err := replicated.ForgetSetting(replicated.Config{Dir: dir}, name); err != nil {
 					return err
 				}
-				fmt.Fprintf(command.OutOrStdout(), "%s adopts %s at its next start\n", dir, name)
+				fmt.Fprintf(command.OutOrStdout(), "%s: removed the setting %s; the next start adopts the configured value\n", dir, name)
 			}
 			return nil
 		},
@@ -92,13 +92,13 @@ Do not use it to change Limits: replaying the log with other limits loses comman
 	return command
 }
 
-// recoverWarning says what data may be lost.
+// recoverWarning explains which data may be lost.
 const recoverWarning = `
-Recover makes this node a cluster of its own. Do it only if a majority of the nodes is lost for good.
-  - What only lost nodes have is lost, although it was acknowledged. If other nodes are left, name their
-    folders with --beside: they may have what this one lacks.
-  - What was not acknowledged may take effect.
-  - Recover one node only: two would be two clusters. The others refuse it from then on.
+Recover turns this node into a single-node cluster. Use it only if a majority is permanently lost.
+  - Commands that only the lost nodes had are lost, even if acknowledged. If other nodes survive, pass
+    their data directories with --beside: they may have commands that this node lacks.
+  - Unacknowledged commands may take effect.
+  - Recover only one node: two would form two clusters. The old nodes reject it afterwards.
 `
 
 func newNodeRecover() *cobra.Command {
@@ -107,8 +107,8 @@ func newNodeRecover() *cobra.Command {
 	var yes bool
 	command := &cobra.Command{
 		Use:   "recover --dir DIR",
-		Short: "Make a cluster of one node, when a majority is lost for good",
-		Long:  strings.TrimSpace(recoverWarning) + "\n\nIt asks before it does anything. Without a terminal, --yes is the answer.",
+		Short: "Create a single-node cluster after a majority is permanently lost",
+		Long:  strings.TrimSpace(recoverWarning) + "\n\nThe command asks for confirmation. Without a terminal, pass --yes.",
 		Example: `  tenet node recover --dir data/1
   tenet node recover --dir data/1 --beside data/4`,
 		Args: cobra.NoArgs,
@@ -132,23 +132,23 @@ func newNodeRecover() *cobra.Command {
 			if err := replicated.Recover(replicated.Config{Dir: dir, ID: left.Node, Cluster: left.Cluster}, others...); err != nil {
 				return err
 			}
-			fmt.Fprintf(out, "node %d is a cluster of its own. Start it with itself alone in its peers, and add new nodes to it\n", left.Node)
+			fmt.Fprintf(out, "node %d is now a single-node cluster. Start it with only itself as a peer, then add new nodes\n", left.Node)
 			return nil
 		},
 	}
-	command.Flags().StringVar(&dir, "dir", "", "data folder of the node that is left")
-	command.Flags().StringArrayVar(&beside, "beside", nil, "data folder of another node that is left, which is only read; may be given several times")
-	command.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	command.Flags().StringVar(&dir, "dir", "", "data directory of the surviving node")
+	command.Flags().StringArrayVar(&beside, "beside", nil, "data directory of another surviving node, which is only read (repeatable)")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	if err := command.MarkFlagRequired("dir"); err != nil {
 		panic(err) // the flag was defined above
 	}
 	return command
 }
 
-// repairWarning says when a repair does not help.
-const repairWarning = `Repair puts the node's log and snapshots aside, in files whose names end in .damaged. After its next
-start, the node gets the data from the leader. It counts as down until then, so a majority of the
-members must work without it. If there is none, use recover or restore instead.
+// repairWarning explains when a repair does not help.
+const repairWarning = `Repair renames the node's log and snapshot files with the suffix .damaged. After its next start, the
+node receives the data from the leader. It counts as down until then, so the other members must form
+a majority without it. If they do not, use recover or restore instead.
 `
 
 func newNodeRepair() *cobra.Command {
@@ -156,14 +156,14 @@ func newNodeRepair() *cobra.Command {
 	var yes bool
 	command := &cobra.Command{
 		Use:     "repair --dir DIR --log LOG",
-		Short:   "Let a node with a damaged log get its data from the leader",
-		Long:    repairWarning + "\nIt asks before it does anything. Without a terminal, --yes is the answer.",
+		Short:   "Let a node with a corrupt log resync from the leader",
+		Long:    repairWarning + "\nThe command asks for confirmation. Without a terminal, pass --yes.",
 		Example: `  tenet node repair --dir data/2 --log raft`,
 		Args:    cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			log, err := replicated.LogNamed(name)
 			if err != nil {
-				return err
+				return fmt.Errorf("--log: %w", err)
 			}
 			if !yes {
 				fmt.Fprint(command.OutOrStdout(), repairWarning)
@@ -174,13 +174,13 @@ func newNodeRepair() *cobra.Command {
 			if err := replicated.Repair(replicated.Config{Dir: dir, Log: log}); err != nil {
 				return err
 			}
-			fmt.Fprintf(command.OutOrStdout(), "Start the node. When it is ready, delete the files below %s whose names end in .damaged\n", dir)
+			fmt.Fprintf(command.OutOrStdout(), "Start the node. When it is ready, delete the *.damaged files under %s\n", dir)
 			return nil
 		},
 	}
-	command.Flags().StringVar(&dir, "dir", "", "data folder of the node")
-	command.Flags().StringVar(&name, "log", "", "protocol of the cluster, which a damaged log cannot tell")
-	command.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	command.Flags().StringVar(&dir, "dir", "", "data directory of the node")
+	command.Flags().StringVar(&name, "log", "", "consensus protocol of the cluster, raft or multipaxos; a corrupt log does not reveal it")
+	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	if err := errors.Join(command.MarkFlagRequired("dir"), command.MarkFlagRequired("log")); err != nil {
 		panic(err) // the flags were defined above
 	}
@@ -191,9 +191,9 @@ func newNodeRepair() *cobra.Command {
 func confirm(command *cobra.Command) error {
 	in := command.InOrStdin()
 	if f, ok := in.(*os.File); !ok || !term.IsTerminal(int(f.Fd())) {
-		return errors.New("nothing was done: there is no terminal to ask at, so --yes has to say that this is meant")
+		return errors.New("nothing was done: no terminal to confirm on; pass --yes to proceed")
 	}
-	fmt.Fprint(command.ErrOrStderr(), "Type yes to go on: ")
+	fmt.Fprint(command.ErrOrStderr(), "Type yes to continue: ")
 	answer, err := bufio.NewReader(in).ReadString('\n')
 	if err != nil || strings.TrimSpace(answer) != "yes" {
 		return errors.Join(errors.New("nothing was done"), err)

@@ -24,7 +24,7 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 	var to connection
 	var timeout time.Duration
 	to.register(command)
-	command.Flags().DurationVar(&timeout, "timeout", time.Minute, "how long it may take; after that, the same command may be given again")
+	command.Flags().DurationVar(&timeout, "timeout", time.Minute, "time limit; it is safe to repeat a command that timed out")
 	command.Args = cobra.MinimumNArgs(1)
 	if parse != nil {
 		command.Args = cobra.MinimumNArgs(2)
@@ -72,20 +72,19 @@ func sayWaiting(command *cobra.Command, timeout time.Duration) (stop func()) {
 			case <-done:
 				return
 			case <-time.After(interval):
-				fmt.Fprintf(command.ErrOrStderr(), "waiting for the cluster, %v of %v; \"tenet node status\" says how the nodes are\n", waited, timeout)
+				fmt.Fprintf(command.ErrOrStderr(), "waiting for the cluster, %v of %v; run \"tenet node status\" for details\n", waited, timeout)
 			}
 		}
 	}()
 	return func() { done <- struct{}{} }
 }
 
-// onMember is onMembers for a command whose first argument is the number of a
-// member.
+// onMember is onMembers for a command whose first argument is a node ID.
 func onMember(command *cobra.Command, do func(*replicated.Client, context.Context, machine.NodeID) error) *cobra.Command {
 	return onMembers(command, func(text string) (memberEdit, error) {
 		id, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
-			return nil, fmt.Errorf("the first argument is %q, expected the number of a node", text)
+			return nil, fmt.Errorf("the first argument is %q, expected a node ID", text)
 		}
 		return func(ctx context.Context, c *replicated.Client) error {
 			members, err := c.Members(ctx)
@@ -103,7 +102,7 @@ func onMember(command *cobra.Command, do func(*replicated.Client, context.Contex
 func newNodeMembers() *cobra.Command {
 	return onMembers(&cobra.Command{
 		Use:     "members ADDRESS...",
-		Short:   "List the members of a running cluster, as its leader knows them",
+		Short:   "List the members of a running cluster, according to its leader",
 		Example: `  tenet node members 10.0.0.1:7001`,
 	}, nil)
 }
@@ -111,11 +110,11 @@ func newNodeMembers() *cobra.Command {
 func newNodeAdd() *cobra.Command {
 	var learner, witness bool
 	command := onMembers(&cobra.Command{
-		Use:   "add NUMBER=HOST:PORT ADDRESS...",
+		Use:   "add ID=HOST:PORT ADDRESS...",
 		Short: "Add a node to a running cluster",
-		Long: `Start the new node first, with -join, an empty folder and a number that the cluster has never used.
-ADDRESS is that of any member. The node is a learner until it has caught up, and then a voter. If
-the time is over before, it may stay a learner: add it again, or remove it.`,
+		Long: `Start the new node first, with -join, an empty data directory and a node ID that the cluster has
+never used. ADDRESS is the address of any member. The node is a learner until it has caught up, and
+then a voter. After a timeout it may remain a learner: add it again, or remove it.`,
 		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001`,
 	}, func(text string) (memberEdit, error) {
 		var one replicated.Peers
@@ -134,34 +133,34 @@ the time is over before, it may stay a learner: add it again, or remove it.`,
 		}
 		return func(ctx context.Context, c *replicated.Client) error { return c.Add(ctx, m) }, nil
 	})
-	command.Flags().BoolVar(&learner, "learner", false, "the node has the data, and does not vote until it is promoted")
-	command.Flags().BoolVar(&witness, "witness", false, "the node votes, and has no data (Raft only)")
+	command.Flags().BoolVar(&learner, "learner", false, "add a learner, which stores the data but does not vote until it is promoted")
+	command.Flags().BoolVar(&witness, "witness", false, "add a witness, which votes but stores no data (Raft only)")
 	command.MarkFlagsMutuallyExclusive("learner", "witness")
 	return command
 }
 
 func newNodeRemove() *cobra.Command {
 	return onMember(&cobra.Command{
-		Use:   "remove NUMBER ADDRESS...",
+		Use:   "remove ID ADDRESS...",
 		Short: "Remove a node from a running cluster",
-		Long: `The node may be the leader, and may be down. If it runs, it stops. Its number cannot be used again.
-Remove waits while the leader cannot reach a majority of the nodes that would be left.`,
+		Long: `The node may be the leader, and may be down. If it is running, it stops. Its ID cannot be reused.
+Remove waits while the leader cannot reach a majority of the remaining nodes.`,
 		Example: `  tenet node remove 3 10.0.0.1:7001`,
 	}, (*replicated.Client).Remove)
 }
 
 func newNodePromote() *cobra.Command {
 	return onMember(&cobra.Command{
-		Use:     "promote NUMBER ADDRESS...",
-		Short:   "Make a learner a voter, when it has caught up",
+		Use:     "promote ID ADDRESS...",
+		Short:   "Make a learner a voter once it has caught up",
 		Example: `  tenet node promote 4 10.0.0.1:7001`,
 	}, (*replicated.Client).Promote)
 }
 
 func newNodeTransfer() *cobra.Command {
 	return onMember(&cobra.Command{
-		Use:     "transfer NUMBER ADDRESS...",
-		Short:   "Hand the lead to a voter",
+		Use:     "transfer ID ADDRESS...",
+		Short:   "Transfer leadership to a voter",
 		Example: `  tenet node transfer 2 10.0.0.1:7001`,
 	}, (*replicated.Client).Transfer)
 }

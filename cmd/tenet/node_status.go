@@ -16,7 +16,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// nodeStatus is the answer of one node, or the error if it did not answer.
+// nodeStatus is one node's response, or the error if it did not respond.
 type nodeStatus struct {
 	Address string             `json:"address"`
 	Status  *replicated.Status `json:"status,omitempty"`
@@ -29,10 +29,10 @@ func newNodeStatus() *cobra.Command {
 	var timeout time.Duration
 	command := &cobra.Command{
 		Use:   "status ADDRESS...",
-		Short: "Ask running nodes how they are",
-		Long: `Status prints a line for each node, and below the table what an operator should look at.
-The exit code is 2 if a node does not answer, or if the nodes are of different clusters. Two leaders
-of one cluster are no error: during an election, the old one may not know yet that it was replaced.`,
+		Short: "Show the status of running nodes",
+		Long: `Status prints one row per node, followed by any problems that need attention.
+The exit code is 2 if a node does not respond, or if the nodes belong to different clusters. Two leaders
+in one cluster are not an error: during an election, the old one may not yet know that it was replaced.`,
 		Example: `  tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {
@@ -54,14 +54,14 @@ of one cluster are no error: during an election, the old one may not know yet th
 			}
 			err := checkOneCluster(answers)
 			if silent > 0 {
-				err = errors.Join(err, fmt.Errorf("%d of %d nodes did not answer", silent, len(answers)))
+				err = errors.Join(err, fmt.Errorf("%d of %d nodes did not respond", silent, len(answers)))
 			}
 			return err
 		},
 	}
 	to.register(command)
-	command.Flags().BoolVar(&asJSON, "json", false, "print all that the nodes know, as JSON")
-	command.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long nodes may take to answer")
+	command.Flags().BoolVar(&asJSON, "json", false, "print the full status as JSON")
+	command.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "time limit for the responses")
 	return command
 }
 
@@ -75,13 +75,13 @@ func checkOneCluster(answers []nodeStatus) error {
 			known := s.FirstNodes != nil && t.FirstNodes != nil // release 20c9781 does not report them
 			switch {
 			case known && !slices.Equal(s.FirstNodes, t.FirstNodes):
-				return fmt.Errorf("%s are of two clusters, with the first nodes %v and %v: stop the one that is wrong", both, s.FirstNodes, t.FirstNodes)
+				return fmt.Errorf("%s belong to two clusters, with the initial members %v and %v: stop the wrong one", both, s.FirstNodes, t.FirstNodes)
 			case known && s.Origin != t.Origin:
-				return fmt.Errorf("%s are of two clusters, which did not start from the same backup or recovery: stop the one that is wrong", both)
+				return fmt.Errorf("%s belong to two clusters, created from different backups or recoveries: stop the wrong one", both)
 			case s.Role != "leader" || t.Role != "leader":
 			case s.ID == t.ID && ownAddress(s) != ownAddress(t), // one node may be listed twice
 				s.ID != t.ID && !known && (len(s.Members) == 1 || len(t.Members) == 1): // nobody deposes a single node
-				return fmt.Errorf("%s both lead, and are of two clusters: stop the one that is wrong", both)
+				return fmt.Errorf("%s are leaders of two different clusters: stop the wrong one", both)
 			}
 		}
 	}
@@ -98,7 +98,7 @@ func ownAddress(s *replicated.Status) string {
 	return ""
 }
 
-// askNodes asks all nodes at the same time.
+// askNodes fetches the status of all nodes concurrently.
 func askNodes(ctx context.Context, addresses []string, c replicated.ClientConfig) []nodeStatus {
 	answers := make([]nodeStatus, len(addresses))
 	var asking sync.WaitGroup
@@ -129,7 +129,7 @@ func writeNodes(w io.Writer, answers []nodeStatus) error {
 	for _, a := range answers {
 		s := a.Status
 		if s == nil {
-			fmt.Fprintf(table, "%s\t?\tno answer\t\t\t\t\t\t\n", a.Address)
+			fmt.Fprintf(table, "%s\t?\tno response\t\t\t\t\t\t\n", a.Address)
 			continue
 		}
 		leader := "?"

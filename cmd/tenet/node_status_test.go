@@ -24,10 +24,10 @@ func TestCheckOneCluster(t *testing.T) {
 		{&replicated.Status{ID: 2}, ""},
 		{&replicated.Status{ID: 2, Role: "leader", Term: 1, FirstNodes: all}, ""}, // node 1 was deposed
 		{&replicated.Status{ID: 2, Role: "leader"}, ""},                           // ballots of Multi-Paxos may share a term
-		{&replicated.Status{ID: 2, Role: "leader", Members: []replicated.MemberStatus{{ID: 2}}}, "both lead"},
-		{&replicated.Status{ID: 1, Role: "leader", FirstNodes: all, Members: []replicated.MemberStatus{{ID: 1, Address: "b:1"}}}, "both lead"},
+		{&replicated.Status{ID: 2, Role: "leader", Members: []replicated.MemberStatus{{ID: 2}}}, "are leaders of two"},
+		{&replicated.Status{ID: 1, Role: "leader", FirstNodes: all, Members: []replicated.MemberStatus{{ID: 1, Address: "b:1"}}}, "are leaders of two"},
 		{&replicated.Status{ID: 2, FirstNodes: all[1:]}, "first nodes [1 2 3] and [2 3]"},
-		{&replicated.Status{ID: 2, FirstNodes: all, Origin: "A"}, "same backup"},
+		{&replicated.Status{ID: 2, FirstNodes: all, Origin: "A"}, "different backups"},
 	} {
 		if err := checkOneCluster([]nodeStatus{{Status: &leader}, {Status: test.other}}); test.want == "" {
 			require.NoError(t, err)
@@ -48,7 +48,7 @@ func TestTwoClustersAndStoredSettings(t *testing.T) {
 	}
 	code, _, errs := tenet(t, "", "node", "status", "--cluster", "sums", addresses[0], addresses[1])
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "both lead")
+	require.Contains(t, errs, "are leaders of two")
 
 	file, dir := filepath.Join(t.TempDir(), "backup"), t.TempDir()
 	do(t, "node", "backup", "--cluster", "sums", addresses[0], "-o", file)

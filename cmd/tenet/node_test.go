@@ -80,18 +80,24 @@ func TestNode(t *testing.T) {
 
 	damaged := filepath.Join(folder, "cut")
 	for _, bad := range []struct{ args, errors string }{
-		{"status --cluster others " + address, "1 of 1 nodes did not answer"},
+		{"status --cluster others " + address, "1 of 1 nodes did not respond"},
 		{"status --cert x " + address, "[cert key ca]"},
 		{"status", "requires at least 1 arg"},
-		{"backup --cluster others " + address, `node 1 belongs to cluster "sums", what connects to it to "others"`},
-		{"backup --cluster sums --group 2 " + address, "with this application?"},
+		{"backup --cluster others " + address, `node 1 belongs to cluster "sums", but the connecting program to "others"`},
+		{"backup --cluster sums --group 2 " + address, "serves this group"},
 		{"inspect " + old, "in use by another process"},
 		{"recover --yes --dir " + old, "in use by another process"},
-		{"inspect " + filepath.Join(folder, "none"), "none is not the data folder of a node"},
-		{"restore --id 1 --peers 1=a:1 --dir " + restored + " " + damaged, damaged + ": no whole backup"},
+		{"inspect " + filepath.Join(folder, "none"), "none is not the data directory of a node"},
+		{"restore --id 1 --peers 1=a:1 --dir " + restored + " " + damaged, damaged + ": invalid or incomplete backup"},
 		{"restore --id 1 --peers 1=a:1 --dir " + restored + " " + filepath.Join(old, "IDENTITY"), `expected "tenet backup, format 1"`},
-		{"restore --id 2 --peers 1=a:1 --dir " + restored + " " + file, "expected an address of node 2"},
-		{"restore --id 1 --peers a:1 --dir " + restored + " " + file, `--peers: "a:1" is no node`},
+		{"restore --id 2 --peers 1=a:1 --dir " + restored + " " + file, `--peers is "1=a:1", expected an address for node 2`},
+		{"restore --id 0 --peers 1=a:1 --dir " + restored + " " + file, "--id is 0"},
+		{"restore --id 1 --peers 1=a:1 --dir= " + file, "--dir is empty"},
+		{"restore --id 1 --peers 1=a:1 --max-outstanding 999999999999999 --dir " + restored + " " + file, "--max-outstanding is 999999999999999"},
+		{"restore --id 1 --peers 1=a:1,2=b --dir " + restored + " " + file, `node 2 in --peers is "b"`},
+		{"restore --id 1 --peers 1=a:1 --cluster " + strings.Repeat("x", 1025) + " --dir " + restored + " " + file, "--cluster has 1025 bytes"},
+		{"repair --yes --log zab --dir " + restored, "--log: "},
+		{"restore --id 1 --peers a:1 --dir " + restored + " " + file, `--peers: invalid peer "a:1"`},
 		{"restore " + file, `required flag(s) "dir", "id", "peers" not set`},
 	} {
 		code, _, errs := tenet(t, "", append([]string{"node"}, strings.Fields(bad.args)...)...)
@@ -102,23 +108,23 @@ func TestNode(t *testing.T) {
 	require.NoError(t, n.Close(t.Context()))
 	code, _, errs := tenet(t, "", "node", "restore", "--id", "1", "--peers", "1=a:1", "--dir", old, file)
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, `there is node 1 of cluster "sums" in the data folder already`)
+	require.Contains(t, errs, `already holds node 1 of cluster "sums"`)
 
-	require.Contains(t, do(t, "node", "inspect", old), "application 1: the last entry is 3, of term 1")
+	require.Contains(t, do(t, "node", "inspect", old), "group 1: last index 3, term 1")
 	code, out, errs = tenet(t, "yes\n", "node", "recover", "--dir", old)
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, out, "although it was acknowledged")
+	require.Contains(t, out, "even if acknowledged")
 	require.Contains(t, errs, "nothing was done")
 	require.NotContains(t, do(t, "node", "inspect", old), "recovery")
 	do(t, "node", "recover", "--yes", "--dir", old)
-	require.Contains(t, do(t, "node", "inspect", old), "its data began from the backup or recovery")
+	require.Contains(t, do(t, "node", "inspect", old), "created from backup or recovery")
 
 	other := filepath.Join(folder, "other")
 	do(t, "node", "restore", "--id", "2", "--peers", "1=a:1,2=a:2", "--log", "multipaxos", "--dir", other, file)
-	require.Contains(t, do(t, "node", "inspect", other), `node 2 of cluster "sums", whose first nodes were 1 2, on multipaxos`)
+	require.Contains(t, do(t, "node", "inspect", other), `node 2 of cluster "sums", initial members 1 2, log multipaxos`)
 	code, _, errs = tenet(t, "", "node", "recover", "--yes", "--dir", old, "--beside", other)
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "expected other nodes of one cluster")
+	require.Contains(t, errs, "expected different nodes of one cluster")
 
 	do(t, "node", "restore", "--id", "1", "--peers", "1=127.0.0.1:1", "--dir", restored, file)
 	for _, dir := range []string{old, restored} {

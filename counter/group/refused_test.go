@@ -103,7 +103,7 @@ func TestALostNodeIsReplaced(t *testing.T) {
 		require.NoError(t, s.nodes[1].Add(t.Context(), 1))
 		time.Sleep(time.Minute) // virtual
 		s.requireValues(t, 31, 31, 0)
-		require.ErrorContains(t, s.hosts[3].Peers()[1].LastError, "node 3 has another data folder than before")
+		require.ErrorContains(t, s.hosts[3].Peers()[1].LastError, "node 3 has a different data directory than before")
 		require.NoError(t, s.hosts[3].Close())
 
 		s.disks[4] = disktest.New(4)

@@ -1,5 +1,6 @@
-// Command counter is a counter that survives the loss of any minority of its
-// nodes. docs/replicated.md shows how to run three of them.
+// Command counter is an example for applications: a replicated counter with an
+// HTTP API, which tolerates the loss of any minority of its nodes.
+// docs/replicated.md shows how to run three nodes.
 package main
 
 import (
@@ -22,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// counter is the state machine: commands are what is to be added.
+// counter is the state machine. Each command is a number to add.
 type counter struct{ value int }
 
 func (c *counter) Apply(_ uint64, command string) string {
@@ -38,12 +39,12 @@ func (c *counter) Restore(r io.Reader) error {
 	return err
 }
 
-// patience is how long clients wait when there is no majority.
+// patience is the request timeout, which expires if there is no quorum.
 const patience = 10 * time.Second
 
 func main() {
 	config := replicated.Flags(flag.CommandLine)
-	listen := flag.String("http", ":8080", "the `address` for clients")
+	listen := flag.String("http", ":8080", "listen `address` of the HTTP API")
 	flag.Parse()
 	config.Application, config.Logger = "counter", slog.Default()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

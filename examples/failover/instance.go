@@ -32,7 +32,8 @@ func (c *counter) Restore(r io.Reader) error {
 	return err
 }
 
-// front is the machine of the load balancer. It is a member of the detector's group only.
+// front is the load balancer's machine. It belongs only to the failure
+// detector's group.
 const front = 4
 
 var (
@@ -40,8 +41,8 @@ var (
 	watched  = replicated.Peers{1: "m1:7001", 2: "m2:7001", 3: "m3:7001", front: "m4:7001"}
 )
 
-// instance is a machine on a simulated network, with disks that outlive it. On a real
-// one, the configurations have a Dir instead of Folder and Network.
+// instance is a machine on a simulated network, with disks that outlive it. A
+// real deployment sets Dir instead of Folder and Network.
 type instance struct {
 	id          machine.NodeID
 	name        string
@@ -82,14 +83,14 @@ func (i *instance) count(ctx context.Context) (n int, err error) {
 	return n, err
 }
 
-// crash cuts the power: what was not synced is lost.
+// crash simulates a power loss, which loses unsynced writes.
 func (i *instance) crash() {
 	i.network.Crash(i.name)
 	i.data.Crash()
 	i.lives.Crash()
 	over, cancel := context.WithCancel(context.Background())
 	cancel()
-	// What is left of the process ends with errors, since its disks are gone.
+	// The remaining goroutines fail, because their disks are gone.
 	if i.node != nil {
 		_ = i.node.Close(over)
 	}

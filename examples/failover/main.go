@@ -1,6 +1,7 @@
-// Command failover runs a counter on three machines, and cuts the power of one. Package
-// recovery keeps the counter, detector finds the dead machine, scale asks for another
-// one, and balance gives it load slowly.
+// Command failover is an example for applications: it runs a counter on three
+// machines, and crashes the primary. Package recovery keeps the counter
+// available, detector finds the dead machine, scale requests a replacement, and
+// balance ramps up its load.
 //
 // The machines are simulated in this process: see instance.go.
 package main
@@ -40,7 +41,7 @@ func main() {
 	}
 }
 
-// service is the machines, and what stands in front of them.
+// service holds the machines and the load balancer in front of them.
 type service struct {
 	out       io.Writer
 	instances []*instance
@@ -106,8 +107,8 @@ func (s *service) serve(ctx context.Context) (served [3]int, failed int) {
 	return served, failed
 }
 
-// supervise tells the pool what the detector knows, and starts the machines that the
-// policy asks for.
+// supervise passes the detector's results to the pool, and starts the machines
+// that the policy requests.
 func (s *service) supervise(ctx context.Context) error {
 	members, err := s.detector.Members(ctx)
 	if err != nil {

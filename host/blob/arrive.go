@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrGap says that the bytes before a part have not arrived.
+// ErrGap means that a part arrived before the bytes that precede it.
 var ErrGap = errors.New("the bytes before it have not arrived")
 
 // arrival is a blob that arrives in parts.
@@ -25,14 +25,13 @@ type arrival struct {
 	hashed uint64
 }
 
-// WritePart writes the next bytes of a blob that arrives. They are durable when
-// it returns, and after the last part the blob is whole. A part that was
-// written before does no harm, and one that leaves a gap fails with ErrGap. A
-// whole blob is never changed. If its bytes do not belong to its handle, the
-// last part fails with ErrDamaged.
+// WritePart durably writes the next part of an incoming blob. The last part
+// completes the blob, which never changes afterwards. A repeated part is
+// harmless, and a part that leaves a gap fails with ErrGap. If the content does
+// not match the blob's handle, the last part fails with ErrDamaged.
 func (s *Store) WritePart(p machine.Part, data []byte) error {
 	if uint64(len(data)) != p.Length || p.Offset > p.Blob.Size || p.Length > p.Blob.Size-p.Offset {
-		return fmt.Errorf("blob: write %v: there are %d bytes, and the part does not lie in the blob", p, len(data))
+		return fmt.Errorf("blob: write %v: got %d bytes; the length is wrong, or the part is outside the blob", p, len(data))
 	}
 	sched.Of(s.folder).Lock(&s.mu)
 	defer s.mu.Unlock()

@@ -1,9 +1,10 @@
-// Package blob keeps large data, such as snapshots, in files. They are written
-// and read as streams, and are never whole in memory.
+// Package blob stores large data such as snapshots in files, for protocol
+// authors; it is part of the runtime in package host. Blobs are streamed, and
+// never held in memory as a whole.
 //
-// A blob is made here ([Store.Create]) or arrives from another node in parts
-// ([Store.WritePart]). It gets its name only when all of its bytes are durable,
-// so that an unfinished blob is never mistaken for a whole one. Its handle
-// comes from a hash of its bytes. Bytes that have arrived are compared with it,
-// and so are bytes that are read from the beginning to the end.
+// A blob is created locally with [Store.Create], or received in parts with
+// [Store.WritePart]. Its file gets its final name only when all bytes are
+// durable, so a partial blob is never mistaken for a complete one. The handle
+// is a hash of the content. It is verified when a blob is received, and when it
+// is read sequentially to the end.
 package blob

@@ -11,8 +11,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Reader reads a whole blob. Read may be called by one goroutine at a time, and
-// ReadAt by several.
+// Reader reads a complete blob. ReadAt is safe for concurrent use, but Read is
+// not.
 type Reader struct {
 	blob   machine.Blob
 	file   disk.File
@@ -20,8 +20,8 @@ type Reader struct {
 	offset int64
 }
 
-// Open opens a whole blob. It fails with fs.ErrNotExist if there is none. The
-// reader still works after the blob is removed.
+// Open opens a complete blob, or fails with fs.ErrNotExist. The reader keeps
+// working if the blob is removed.
 func (s *Store) Open(b machine.Blob) (*Reader, error) {
 	file, err := s.folder.Open(nameOf(b) + wholeSuffix)
 	if err != nil {
@@ -38,9 +38,8 @@ func (s *Store) Open(b machine.Blob) (*Reader, error) {
 	return &Reader{blob: b, file: file, hash: sha256.New()}, nil
 }
 
-// Read continues where the last Read ended. At the end it compares the bytes
-// with the handle of the blob, and fails with ErrDamaged if they are not those
-// that were written.
+// Read implements io.Reader. At the end of the blob it verifies the content
+// against the handle, and fails with ErrDamaged on a mismatch.
 func (r *Reader) Read(b []byte) (int, error) {
 	if r.offset == int64(r.blob.Size) {
 		if handleOf(r.hash.Sum(nil)) != r.blob.Handle {
@@ -60,7 +59,7 @@ func (r *Reader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// ReadAt reads at an offset. It does not check the bytes.
+// ReadAt implements io.ReaderAt. It does not verify the content.
 func (r *Reader) ReadAt(b []byte, offset int64) (int, error) { return r.file.ReadAt(b, offset) }
 
 // Close closes the reader.

@@ -264,7 +264,7 @@ func TestPartsThatDoNotFitAreRefused(t *testing.T) {
 	b := make1(t, open(t, disktest.New(1)), 1, data)
 	require.ErrorIs(t, s.WritePart(machine.Part{Blob: b, Offset: 50, Length: 50}, data[50:]), blob.ErrGap)
 	for _, p := range []machine.Part{{Blob: b, Offset: 0, Length: 99}, {Blob: b, Offset: 1, Length: 100}, {Blob: b, Offset: ^uint64(0), Length: 100}} {
-		require.ErrorContains(t, s.WritePart(p, data), "does not lie in the blob", fmt.Sprint(p))
+		require.ErrorContains(t, s.WritePart(p, data), "outside the blob", fmt.Sprint(p))
 	}
 	empty := make1(t, open(t, disktest.New(2)), 3, nil)
 	require.NoError(t, s.WritePart(machine.Part{Blob: empty}, nil))

@@ -20,12 +20,10 @@ const (
 	writingSuffix = ".writing" // Create writes it
 )
 
-// ErrDamaged says that the bytes of a blob are not those from which its handle
-// was made.
-var ErrDamaged = errors.New("its bytes do not belong to its handle")
+// ErrDamaged means that a blob's content does not match its handle.
+var ErrDamaged = errors.New("the content does not match the checksum in its handle")
 
-// Store keeps blobs in a folder. Its methods may be called by several
-// goroutines.
+// Store keeps blobs in a directory. It is safe for concurrent use.
 type Store struct {
 	folder disk.Folder
 	// written counts the blobs of Create. The number is part of their file
@@ -36,12 +34,12 @@ type Store struct {
 	arriving map[machine.Blob]*arrival
 }
 
-// Open opens the blobs in a folder that nothing else uses. It removes blobs
-// that Create had not finished. Blobs that have arrived in part stay.
+// Open opens a store in a directory that nothing else uses. It removes
+// uncommitted local blobs, and keeps partially received ones.
 func Open(folder disk.Folder) (*Store, error) {
 	names, err := folder.Names()
 	if err != nil {
-		return nil, fmt.Errorf("blob: open the folder: %w", err)
+		return nil, fmt.Errorf("blob: open the directory: %w", err)
 	}
 	for _, name := range names {
 		if !strings.HasSuffix(name, writingSuffix) {
@@ -54,9 +52,8 @@ func Open(folder disk.Folder) (*Store, error) {
 	return &Store{folder: folder, arriving: map[machine.Blob]*arrival{}}, nil
 }
 
-// Retain removes all blobs except those needed. It also removes blobs that have
-// arrived in part, but not those that Create is writing. Open readers still
-// work.
+// Retain removes all blobs that are not in needed, including partially received
+// ones. Open writers and readers are not affected.
 func (s *Store) Retain(needed []machine.Blob) error {
 	keep := map[string]bool{}
 	for _, b := range needed {
@@ -95,7 +92,7 @@ func (s *Store) Retain(needed []machine.Blob) error {
 		return nil
 	}
 	if err := s.folder.Sync(); err != nil {
-		return fmt.Errorf("blob: sync the folder: %w", err)
+		return fmt.Errorf("blob: sync the directory: %w", err)
 	}
 	return nil
 }

@@ -17,7 +17,7 @@ const syncBytes = 1 << 20
 // errFinished is the error of a Writer after Commit or Abort.
 var errFinished = errors.New("blob: the writer is finished")
 
-// Writer writes a blob. Only one goroutine may use it.
+// Writer writes a blob. It is not safe for concurrent use.
 type Writer struct {
 	store    *Store
 	name     string
@@ -83,7 +83,7 @@ func (w *Writer) Commit(index uint64) (machine.Blob, error) {
 	return b, nil
 }
 
-// Abort gives up the blob, unless it is committed.
+// Abort discards the blob, unless it is committed.
 func (w *Writer) Abort() {
 	if errors.Is(w.err, errFinished) {
 		return

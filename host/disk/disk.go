@@ -5,11 +5,11 @@ import (
 	"io"
 )
 
-// ErrLocked says that another process, or another part of this one, has locked
-// the folder.
-var ErrLocked = errors.New("the folder is in use by another process")
+// ErrLocked means that the directory is locked, by another process or by this
+// one.
+var ErrLocked = errors.New("the directory is in use by another process")
 
-// Folder is a folder of files. Its methods may be called by several goroutines.
+// Folder is a directory. It is safe for concurrent use.
 type Folder interface {
 	// Create makes an empty file for reading and writing. It fails with
 	// fs.ErrExist if the name is taken.
@@ -17,35 +17,34 @@ type Folder interface {
 	// Open opens a file for reading and writing. It fails with fs.ErrNotExist
 	// if there is none.
 	Open(name string) (File, error)
-	// Rename gives a file another name. It replaces a file that has this name.
+	// Rename renames a file, and replaces any file that has the new name.
 	Rename(from, to string) error
 	// Remove removes a file. If it is open, it can still be read and written.
 	Remove(name string) error
-	// Names returns the names of the files in the folder, sorted, without those
-	// of folders and of the lock.
+	// Names returns the sorted names of the files, excluding subdirectories and
+	// the lock file.
 	Names() ([]string, error)
-	// Sync makes durable that names were created, renamed and removed.
+	// Sync makes earlier creations, renames and removals durable.
 	Sync() error
-	// Sub returns the folder of that name in this one. If it does not exist, it
-	// is created durably.
+	// Sub returns a subdirectory. If it does not exist, it is created durably.
 	Sub(name string) (Folder, error)
-	// Subs returns the names of the folders in this one, sorted.
+	// Subs returns the sorted names of the subdirectories.
 	Subs() ([]string, error)
-	// Lock claims the folder for the caller until unlock is called or the
-	// process ends, however it ends. It fails with ErrLocked if the folder is
-	// claimed already. Folders below are not claimed.
+	// Lock locks the directory until unlock is called or the process exits. It
+	// fails with ErrLocked if the directory is already locked. It does not lock
+	// subdirectories.
 	Lock() (unlock func() error, err error)
 }
 
-// File is an open file. Its methods may be called by several goroutines.
+// File is an open file. It is safe for concurrent use.
 type File interface {
 	io.ReaderAt
-	// WriterAt writes into the file or beyond its end, which grows it. The
-	// bytes between are zeros.
+	// WriterAt can write beyond the end of the file. Any gap is filled with
+	// zeros.
 	io.WriterAt
 	io.Closer
 	// Size returns the number of bytes in the file.
 	Size() (int64, error)
-	// Sync makes the bytes of the file durable, and its size.
+	// Sync makes the file's content and size durable.
 	Sync() error
 }

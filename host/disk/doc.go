@@ -1,11 +1,11 @@
-// Package disk is what a host's log and blobs need from a file system: folders
-// of files that are read and written at offsets, and the means to make bytes
-// and names durable.
+// Package disk is the file system interface of package host, for protocol
+// authors. It offers directories, files with reads and writes at offsets, and
+// explicit syncs.
 //
-// [OS] is the file system of the operating system. Package disktest has a
-// simulated one, which fails, fills up and forgets what was not synced.
+// [OS] implements it on the operating system. Package disktest has a simulated
+// disk that can fail, fill up, and lose unsynced writes.
 //
-// # What is durable when
+// # Durability
 //
 // The bytes of a file are durable when [File.Sync] has returned without error.
 // The name of a file is durable when [Folder.Sync] has returned without error.
@@ -14,7 +14,7 @@
 // and names that were not synced, in part and in any order. A sector of 512
 // bytes is written whole or not at all.
 //
-// After a failed Sync nothing is known about the bytes that it was to write. A
-// later Sync that succeeds says nothing about them, since the operating system
-// may have dropped them.
+// After a failed Sync, the state of the unsynced bytes is unknown. A later
+// successful Sync does not make them durable, because the operating system may
+// have dropped them.
 package disk

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 )
 
-// lockName is the file that is locked instead of its folder.
+// lockName is the file that is locked instead of its directory.
 const lockName = "LOCK"
 
-// OS returns the folder at path. If it does not exist, it is created durably,
-// with the folders above it.
+// OS returns the directory at path. If it does not exist, OS creates it and its
+// parents durably.
 func OS(path string) (Folder, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -24,16 +24,17 @@ func OS(path string) (Folder, error) {
 	return folder(path), nil
 }
 
-// makeFolder makes a folder and those above it, each synced into the one above.
+// makeFolder makes a directory and those above it, each synced into the one
+// above.
 func makeFolder(path string) error {
 	above := filepath.Dir(path)
 	info, err := os.Stat(path)
 	if err == nil {
 		if !info.IsDir() {
-			return &fs.PathError{Op: "open folder", Path: path, Err: fmt.Errorf("it is a file: %w", fs.ErrExist)}
+			return &fs.PathError{Op: "open directory", Path: path, Err: fmt.Errorf("it is a file: %w", fs.ErrExist)}
 		}
 		// A process may have made it and died before it synced it. A process
-		// that may not read the folder above has not made it.
+		// that may not read the directory above has not made it.
 		if err := syncFolder(above); err != nil && !errors.Is(err, fs.ErrPermission) {
 			return err
 		}

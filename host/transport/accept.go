@@ -90,7 +90,7 @@ func (t *Transport) countClient(kind string, by int) int {
 	return t.clients[kind]
 }
 
-// answer sends the counterpart of a hello.
+// answer sends the response to a hello.
 func (t *Transport) answer(conn net.Conn, to *hello, version uint16, refused *RefusedError) error {
 	h := &hello{versions: t.versions, from: t.config.Self, to: to.from, folder: t.config.Folder, cluster: t.config.Cluster, origin: t.config.Origin, version: version}
 	if refused != nil {
@@ -99,15 +99,15 @@ func (t *Transport) answer(conn net.Conn, to *hello, version uint16, refused *Re
 	return h.write(conn)
 }
 
-// judge decides whether the sender of a hello may stay connected.
+// judge decides whether to accept the sender of a hello.
 func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16, refused *RefusedError) {
 	wrongRole := t.config.TLS.require(conn, t.config.Cluster, t.config.roleFor(h))
 	version, ok := t.versions.common(h.versions)
 	switch {
 	case !ok:
-		return 0, refuse(NoCommonVersion, "node %d speaks %v, the program that connects to it %v", t.config.Self, t.versions, h.versions)
+		return 0, refuse(NoCommonVersion, "node %d supports %v, but the connecting program supports %v", t.config.Self, t.versions, h.versions)
 	case h.cluster != t.config.Cluster:
-		return 0, refuse(OtherCluster, "node %d belongs to cluster %q, what connects to it to %q", t.config.Self, t.config.Cluster, h.cluster)
+		return 0, refuse(OtherCluster, "node %d belongs to cluster %q, but the connecting program to %q", t.config.Self, t.config.Cluster, h.cluster)
 	case wrongRole != nil:
 		return 0, wrongRole
 	case h.purpose == forClient:
@@ -115,15 +115,15 @@ func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16,
 	case h.origin != t.config.Origin:
 		return 0, refuseOrigin(t.config.Self, t.config.Origin, h.from, h.origin)
 	case h.to != t.config.Self:
-		return 0, refuse(OtherNode, "node %d looks for node %d at the address of node %d", h.from, h.to, t.config.Self)
+		return 0, refuse(OtherNode, "node %d dialed node %d, but reached node %d", h.from, h.to, t.config.Self)
 	case h.purpose >= purposes || h.purpose == forExpress && h.from > h.to:
-		return 0, refuse(NoCommonVersion, "node %d asks for a connection of unknown purpose %d", h.from, h.purpose)
+		return 0, refuse(NoCommonVersion, "node %d requested a connection of unknown purpose %d", h.from, h.purpose)
 	case h.settings != t.config.Settings && h.settings != "" && t.config.Settings != "":
 		return 0, refuse(OtherSettings, "node %d has %q, node %d has %q", t.config.Self, t.config.Settings, h.from, h.settings)
 	case !t.hears(h):
 		return 0, refuse(UnknownNode, "node %d is not among the peers of node %d", h.from, t.config.Self)
 	case !isNode:
-		return 0, refuse(NotANode, "what connects as node %d has a certificate that does not name a node", h.from)
+		return 0, refuse(NotANode, "the certificate presented as node %d is not a node certificate", h.from)
 	}
 	if t.config.Compare != nil {
 		if err := t.config.Compare(h.from, h.shared); err != nil {
@@ -146,7 +146,7 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 	defer p.leave()
 	turn := &p.turns[theirs.purpose]
 	if !turn.take(conn, handshakeTimeout/2) {
-		refused := refuse(Busy, "node %d has not handled what node %d sent before", t.config.Self, p.id)
+		refused := refuse(Busy, "node %d is still handling an earlier connection from node %d", t.config.Self, p.id)
 		return errors.Join(refused, t.answer(conn, theirs, 0, refused))
 	}
 	defer turn.leave()

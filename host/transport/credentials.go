@@ -16,20 +16,20 @@ import (
 // Host names in certificates are not compared with addresses. Set Roles:
 // otherwise every certificate of the CA has full access.
 //
-// The files are read for each connection, so that new ones are used without a
-// restart. If they cannot be read or do not fit together, as while they are
-// being replaced, the last good ones are used. Existing connections stay.
+// The files are read for each connection, so renewal needs no restart. If they
+// are unreadable or do not match, as during a replacement, the last good
+// credentials are used. Existing connections stay open.
 type TLS struct {
-	// Cert, Key and CA are files in PEM format: the certificate of this end,
-	// with those between it and the authority; its key; the authorities. Nodes
-	// need a certificate for both servers and clients.
+	// Cert, Key and CA are PEM files: this end's certificate with any
+	// intermediates, its private key, and the trusted CA certificates. A node's
+	// certificate must be valid for both server and client authentication.
 	Cert, Key, CA string
 	// Load is used instead of the files, if it is not nil. It is called for
 	// each connection.
 	Load func() (tls.Certificate, *x509.CertPool, error)
-	// NodeName is a DNS name that certificates of nodes have. Clients do not
-	// have it in their certificates, so they cannot claim to be nodes. If it is
-	// empty, each certificate of the authorities is valid for a node.
+	// NodeName is a DNS name that node certificates have and client
+	// certificates lack, so that a client cannot act as a node. If it is empty,
+	// any trusted certificate passes this check.
 	NodeName string
 	// Roles requires a role in the certificate of the other end. A role is a URI
 	// among the subject alternative names, where NAME is the cluster's name:
@@ -55,7 +55,7 @@ type credentials struct {
 // check reports what is missing, or cannot be read.
 func (c *TLS) check() error {
 	if c.Load == nil && (c.Cert == "" || c.Key == "" || c.CA == "") {
-		return errors.New("the files Cert, Key and CA are all needed, or the function Load")
+		return errors.New("Cert, Key and CA (flags -cert, -key and -ca) are all required, unless Load is set")
 	}
 	_, err := c.load()
 	return err
@@ -116,8 +116,8 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 	return conn, conn.HandshakeContext(ctx)
 }
 
-// server does the handshake of TLS as the end that is connected to. isNode says
-// whether the certificate of the other end is valid for a node.
+// server does the handshake of TLS as the end that is connected to. isNode
+// reports whether the certificate of the other end is valid for a node.
 func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
 	if c == nil {
 		return raw, true, nil

@@ -100,7 +100,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	_, err = Dial(t.Context(), nil, address, "test", "", old.issue(t.TempDir(), "client", later()))
 	require.ErrorContains(t, err, "unknown authority")
 	_, err = Dial(t.Context(), nil, address, "test", "", nil)
-	require.ErrorContains(t, err, "as nodes do that expect TLS")
+	require.ErrorContains(t, err, "it may expect TLS")
 
 	require.NoError(t, os.WriteFile(filepath.Join(folders[0], "cert.pem"), []byte("half"), 0o600))
 	conn, err = Dial(t.Context(), nil, address, "test", "", successor.issue(t.TempDir(), "client", later()))
@@ -146,7 +146,7 @@ func TestBadCertificatesAreRefused(t *testing.T) {
 	require.NoError(t, dial("good", good.issue(t.TempDir(), "client", later())))
 	require.Equal(t, "good", <-served)
 	require.Empty(t, served)
-	require.Equal(t, 1, log.count("not taken"), "they come from one host")
+	require.Equal(t, 1, log.count("rejected a connection"), "they come from one host")
 }
 
 func named(c *TLS, node string) *TLS {

@@ -11,17 +11,16 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Dial connects as a client or tool to the node at address. The handshake is
-// the one of nodes, so that another cluster is refused with a [RefusedError].
-// kind tells [Handler.Serve] what the client wants. network may be nil for
-// [TCP], and tls for plain text. ctx limits the time to connect, not the life
-// of the connection.
+// Dial connects to the node at address as a client or tool. It performs the
+// usual handshake, so a node of another cluster causes a [RefusedError]. kind
+// is passed to [Handler.Serve]. A nil network means [TCP], and a nil tls means
+// plaintext. ctx limits only the time to connect.
 func Dial(ctx context.Context, network Network, address, cluster, kind string, tls *TLS) (net.Conn, error) {
 	if network == nil {
 		network = TCP
 	}
 	if len(cluster) > maxName || len(kind) > maxName {
-		return nil, fmt.Errorf("transport: the names of cluster and kind may have %d bytes each", maxName)
+		return nil, fmt.Errorf("transport: the cluster name and the kind may have at most %d bytes each", maxName)
 	}
 	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
@@ -66,7 +65,7 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 	}
 	theirs, err := readHello(conn)
 	if errors.Is(err, io.EOF) && tls == nil {
-		err = fmt.Errorf("the other end has closed the connection, as nodes do that expect TLS: %w", err)
+		err = fmt.Errorf("the other end closed the connection; it may expect TLS: %w", err)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -79,17 +78,17 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 	if theirs.refusal != 0 {
 		return nil, nil, &RefusedError{theirs.refusal, theirs.text}
 	}
-	// A node that answers has accepted this end. What it says about itself is
-	// checked here, because it may be a node that accepts everyone.
+	// A response means that the node has accepted this end. Its identity is
+	// still checked here, because it may accept everyone.
 	switch {
 	case theirs.version < ours.versions.least || theirs.version > ours.versions.most:
-		return nil, nil, refuse(NoCommonVersion, "the node at the other end chose version %d, this one speaks %v", theirs.version, ours.versions)
+		return nil, nil, refuse(NoCommonVersion, "the node at the other end chose version %d, but this one supports %v", theirs.version, ours.versions)
 	case theirs.cluster != ours.cluster:
 		return nil, nil, refuse(OtherCluster, "the node at the other end belongs to cluster %q, not %q", theirs.cluster, ours.cluster)
 	case ours.purpose != forClient && theirs.origin != ours.origin:
 		return nil, nil, refuseOrigin(theirs.from, theirs.origin, ours.from, ours.origin)
 	case ours.purpose != forClient && theirs.from != ours.to:
-		return nil, nil, refuse(OtherNode, "node %d lives there, not node %d", theirs.from, ours.to)
+		return nil, nil, refuse(OtherNode, "reached node %d at this address, expected node %d", theirs.from, ours.to)
 	}
 	return conn, theirs, nil
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Directory knows where nodes are. Its methods are called by several goroutines
-// at once, and may be called before [Start] returns.
+// Directory maps node IDs to addresses. Its methods are called concurrently,
+// possibly before [Start] returns.
 type Directory interface {
-	// Address returns the address of a node, or "". It must not block. The
-	// address of this node is told to the nodes that it connects to.
+	// Address returns a node's address, or "". It must not block. This node's
+	// own address is advertised to the nodes that it dials.
 	Address(id machine.NodeID) string
-	// Introduce notes the address that a node has told. It is called after the
-	// node was admitted, and before its messages are handled.
+	// Introduce records the address that a node has advertised. It is called
+	// after the node is admitted, and before its messages are handled.
 	Introduce(id machine.NodeID, address string)
 }
 
@@ -25,9 +25,9 @@ type fallback interface {
 // maxPeers bounds the peers beyond which unknown nodes are refused.
 const maxPeers = 4096
 
-// Keep says to which nodes connections are kept, instead of those of
-// Config.Peers. All other nodes are guests: they are heard, and are dialed when
-// something is sent to them, but Stats does not list them. Keep never blocks.
+// Keep sets the nodes to which connections are maintained, replacing
+// Config.Peers. All other nodes are guests: their messages are accepted and
+// they are dialed on demand, but Stats omits them. Keep never blocks.
 func (t *Transport) Keep(ids []machine.NodeID) {
 	for _, id := range ids {
 		t.add(id)

@@ -61,7 +61,7 @@ func (p *peer) overtake(channel uint64, m machine.Express) bool {
 	return replaces
 }
 
-// openExpress notes an express connection, until end is called.
+// openExpress records an express connection, until end is called.
 func (p *peer) openExpress() (end func()) {
 	p.expressUp.Store(true)
 	return func() {

@@ -13,7 +13,7 @@ import (
 // A frame is
 //
 //	length of the payload   4 bytes, little endian
-//	its complement          4 bytes: a damaged length is seen at once
+//	its complement          4 bytes: detects a corrupt length early
 //	CRC-32C of the payload  4 bytes
 //	payload
 //
@@ -30,8 +30,8 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errDamaged says that bytes have changed on their way.
-var errDamaged = errors.New("damaged frame")
+// errDamaged means that a frame was corrupted in transit.
+var errDamaged = errors.New("corrupt frame")
 
 // keepAlive is an empty frame.
 var keepAlive = seal(make([]byte, headerSize))

@@ -29,7 +29,7 @@ func (v versions) common(w versions) (version uint16, ok bool) {
 	return version, version >= max(v.least, w.least)
 }
 
-// purpose says what a connection is for.
+// purpose is what a connection is used for.
 type purpose uint8
 
 const (
@@ -38,8 +38,8 @@ const (
 	forClient
 )
 
-// hello is the first message of either end. The answer to it has a version, or
-// a refusal and its explanation.
+// hello is the first message from either end. The response carries a version,
+// or a refusal and its explanation.
 type hello struct {
 	versions versions
 	purpose  purpose
@@ -137,7 +137,7 @@ func decodeHello(b []byte) (*hello, error) {
 			break
 		}
 		if len(b) < 2 || len(b)-2 < int(binary.LittleEndian.Uint16(b)) {
-			return nil, errors.New("a name in the handshake is cut off")
+			return nil, errors.New("a name in the handshake is truncated")
 		}
 		length := int(binary.LittleEndian.Uint16(b))
 		*s, b = string(b[2:2+length]), b[2+length:]

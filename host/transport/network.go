@@ -5,8 +5,8 @@ import (
 	"net"
 )
 
-// Network makes connections. [TCP] is that of the operating system; package
-// transporttest has one in memory.
+// Network creates connections. [TCP] is the real network, and package
+// transporttest has a simulated one.
 type Network interface {
 	Listen(address string) (net.Listener, error)
 	// Dial resolves the name in address at each call: a node may come back with

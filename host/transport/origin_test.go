@@ -25,8 +25,8 @@ func TestNodesOfDifferentOriginsRefuseEachOther(t *testing.T) {
 		require.NoError(t, err)
 		_, _, err = n.peers[other.config.Self].greet(t.Context(), conn, forMessages)
 		require.ErrorIs(t, err, OtherOrigin)
-		require.ErrorContains(t, err, "node 1 began with nothing")
-		require.ErrorContains(t, err, `node 2 began from the backup or recovery "BACKUP"`)
+		require.ErrorContains(t, err, "node 1 started empty")
+		require.ErrorContains(t, err, `node 2 started from the backup or recovery "BACKUP"`)
 		require.NoError(t, conn.Close())
 	}
 	conn, err := Dial(t.Context(), nil, nodes[1].Address().String(), "test", "status", nil)

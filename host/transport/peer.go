@@ -30,7 +30,7 @@ type peer struct {
 	turns    [purposes]turn          // of connections from the peer, by purpose
 
 	express *queue
-	// messagesUp and expressUp say that these connections are open.
+	// messagesUp and expressUp are true while these connections are open.
 	messagesUp, expressUp atomic.Bool
 
 	mu       sync.Mutex
@@ -43,18 +43,18 @@ type peer struct {
 
 // PeerStats describes the connection to one peer.
 type PeerStats struct {
-	// Connected says whether messages can leave, and Since is when that last
-	// changed.
+	// Connected reports whether the outgoing connection is up, and Since is
+	// when that last changed.
 	Connected bool
 	Since     time.Time
-	// Version is the version that both ends used last.
+	// Version is the most recently negotiated protocol version.
 	Version uint16
-	// Queued is the number of bytes that wait for the peer.
+	// Queued is the size of the send queue in bytes.
 	Queued int
-	// Sent counts messages that were given to the operating system, Dropped
-	// those that were not.
+	// Sent counts the messages passed to the operating system, and Dropped
+	// those that were discarded.
 	Sent, Dropped uint64
-	// LastError is why the last connection broke or was not made.
+	// LastError is the most recent dial or connection error.
 	LastError error
 }
 
@@ -75,7 +75,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	return p
 }
 
-// Stats returns the state of the connection to each peer that is kept.
+// Stats returns the state of the connection to each peer, except guests.
 func (t *Transport) Stats() map[machine.NodeID]PeerStats {
 	t.peering.RLock()
 	defer t.peering.RUnlock()
@@ -254,8 +254,8 @@ func (p *peer) use(s stream, from source, handle func([]byte) error) error {
 	return err
 }
 
-// meet notes a connection to the process with the given folder, or returns why
-// it must be refused.
+// meet records a connection to the process with the given directory, or returns
+// why it must be refused.
 func (p *peer) meet(folder [16]byte) *RefusedError {
 	if err := p.t.config.Admit(p.id, folder); err != nil {
 		return refuse(NotAdmitted, "%v", err)
@@ -263,7 +263,7 @@ func (p *peer) meet(folder [16]byte) *RefusedError {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.live > 0 && p.folder != folder {
-		return refuse(SecondProcess, "two processes say that they are node %d, and have different data folders. "+
+		return refuse(SecondProcess, "two processes with different data directories claim to be node %d. "+
 			"One is connected to node %d, the other is refused. Stop one of them", p.id, p.t.config.Self)
 	}
 	p.folder = folder
@@ -285,7 +285,7 @@ func (p *peer) connected(address string, version uint16) {
 	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", address, "version", version)
 }
 
-// failed notes why there is no connection. Of each kind of error, only the
+// failed records why there is no connection. Of each kind of error, only the
 // first is logged until there is a connection again.
 func (p *peer) failed(why purpose, err error) {
 	p.mu.Lock()
@@ -301,12 +301,12 @@ func (p *peer) failed(why purpose, err error) {
 	}
 	if !p.reported[kind] && p.kept.Load() {
 		p.reported[kind] = true
-		p.t.config.Logger.Warn("transport: no connection, trying again", "node", p.id, "address", p.where(), "error", err)
+		p.t.config.Logger.Warn("transport: connection failed, retrying", "node", p.id, "address", p.where(), "error", err)
 	}
 }
 
 // tooLong reports a message that no peer would accept.
 func (p *peer) tooLong(m machine.Data) {
-	p.t.config.Logger.Error("transport: a message is dropped, it is too long to be sent",
+	p.t.config.Logger.Error("transport: dropped a message that exceeds the size limit",
 		"node", p.id, "limit", maxPayload, "message", fmt.Sprintf("%T", m))
 }

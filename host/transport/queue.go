@@ -15,7 +15,7 @@ type source interface {
 	// gives a value when there are some.
 	next() []byte
 	wake() <-chan struct{}
-	// written says whether the frames that next last returned were sent.
+	// written reports whether the frames that next last returned were sent.
 	written(ok bool)
 	// discard drops everything that waits.
 	discard()

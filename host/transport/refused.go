@@ -11,34 +11,37 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Reason is why a connection was refused. errors.Is finds it in a
-// [RefusedError].
+// Reason is the cause of a refused connection. A [RefusedError] matches its
+// Reason with errors.Is.
 type Reason uint8
 
 // The reasons.
 const (
-	// NoCommonVersion is for programs whose versions are too far apart.
+	// NoCommonVersion means that the two ends share no protocol version.
 	NoCommonVersion Reason = iota + 1
-	// OtherCluster is for nodes and clients of another cluster.
+	// OtherCluster means that the two ends have different cluster names.
 	OtherCluster
-	// OtherNode is for an address that belongs to another node than expected.
+	// OtherNode means that the address belongs to an unexpected node.
 	OtherNode
-	// UnknownNode is for a node that is not among the peers.
+	// UnknownNode means that the node is not among the peers.
 	UnknownNode
-	// SecondProcess is for a node id under which another process is connected,
-	// which has another data folder.
+	// SecondProcess means that a process with the same node ID and a different
+	// data directory is already connected.
 	SecondProcess
-	// Busy is for a node whose earlier connection is still being handled.
+	// Busy means that an earlier connection of the node is still being handled,
+	// or that there are too many clients.
 	Busy
-	// NotANode is for a certificate that is not a node's.
+	// NotANode means that the certificate is not a node certificate.
 	NotANode
-	// OtherOrigin is for a node whose data began from another backup or recovery.
+	// OtherOrigin means that the nodes started from different backups or
+	// recoveries.
 	OtherOrigin
-	// NotAdmitted is for a data folder that Config.Admit refuses.
+	// NotAdmitted means that Config.Admit rejected the node's data directory.
 	NotAdmitted
-	// OtherSettings is for a node with other Config.Settings.
+	// OtherSettings means that the nodes have different settings.
 	OtherSettings
-	// WrongRole is for a certificate without the needed role, see [TLS.Roles].
+	// WrongRole means that the certificate lacks the required role. See
+	// [TLS.Roles].
 	WrongRole
 )
 
@@ -53,7 +56,7 @@ func (r Reason) Error() string {
 	case UnknownNode:
 		return "an unknown node"
 	case SecondProcess:
-		return "a second process with the same node id"
+		return "a second process with the same node ID"
 	case Busy:
 		return "an earlier connection is still being handled"
 	case NotANode:
@@ -61,7 +64,7 @@ func (r Reason) Error() string {
 	case OtherOrigin:
 		return "data of another origin"
 	case NotAdmitted:
-		return "not the data folder of this node"
+		return "not the data directory of this node"
 	case OtherSettings:
 		return "other settings"
 	case WrongRole:
@@ -70,10 +73,10 @@ func (r Reason) Error() string {
 	return fmt.Sprintf("reason %d", uint8(r))
 }
 
-// RefusedError says that the two ends of a connection do not belong together.
+// RefusedError reports that a connection was rejected during the handshake.
 type RefusedError struct {
 	Reason Reason
-	// Detail names what both ends said.
+	// Detail describes the mismatch.
 	Detail string
 }
 
@@ -90,15 +93,15 @@ func refuse(r Reason, format string, args ...any) *RefusedError {
 
 // refuseOrigin is for two nodes whose data do not belong together.
 func refuseOrigin(a machine.NodeID, originOfA string, b machine.NodeID, originOfB string) *RefusedError {
-	return refuse(OtherOrigin, "node %d %s, node %d %s. All nodes of a cluster must begin from the same backup",
+	return refuse(OtherOrigin, "node %d %s, node %d %s. All nodes of a cluster must be restored from the same backup",
 		a, beginning(originOfA), b, beginning(originOfB))
 }
 
 func beginning(origin string) string {
 	if origin == "" {
-		return "began with nothing"
+		return "started empty"
 	}
-	return fmt.Sprintf("began from the backup or recovery %.40q", origin)
+	return fmt.Sprintf("started from the backup or recovery %.40q", origin)
 }
 
 // refusals logs refused connections: once an hour for each host, node and kind
@@ -136,5 +139,5 @@ func (r *refusals) report(log *slog.Logger, host string, node machine.NodeID, er
 		r.logged = map[refusal]time.Time{}
 	}
 	r.logged[key] = r.rt.Now()
-	log.Warn("transport: a connection was not taken", "from", host, "node", node, "error", err)
+	log.Warn("transport: rejected a connection", "from", host, "node", node, "error", err)
 }

@@ -31,8 +31,8 @@ func TestScenarioH29_MessagesOfAnotherClusterAreRefused(t *testing.T) {
 		err := c.nodes[1].Stats()[2].LastError
 		require.ErrorIs(t, err, OtherCluster)
 		require.ErrorContains(t, err, `node 2 belongs to cluster "staging", what connects to it to "test"`)
-		require.Equal(t, 2, c.log.count("trying again", "another cluster"), "once at each node, not at each of the attempts")
-		require.Equal(t, 2, c.log.count("not taken", "another cluster"))
+		require.Equal(t, 2, c.log.count("retrying", "another cluster"), "once at each node, not at each of the attempts")
+		require.Equal(t, 2, c.log.count("rejected a connection", "another cluster"))
 	})
 }
 
@@ -111,7 +111,7 @@ func TestScenarioH30_ASecondProcessWithTheSameIDIsRefused(t *testing.T) {
 		}
 		require.Empty(t, c.received(1))
 		require.ErrorIs(t, c.nodes[2].Stats()[1].LastError, SecondProcess)
-		require.Equal(t, 1, c.log.count("not taken", "second process"), "once at node 1")
+		require.Equal(t, 1, c.log.count("rejected a connection", "second process"), "once at node 1")
 		first.Send(1, 0, text("from the first"))
 		require.Equal(t, []string{"2 on 0: from the first"}, c.received(1))
 
@@ -202,7 +202,7 @@ func TestScenarioH40_TheHigherCommonVersionIsSpoken(t *testing.T) {
 			require.ErrorIs(t, s.LastError, NoCommonVersion)
 			require.ErrorContains(t, s.LastError, test.one.String())
 			require.ErrorContains(t, s.LastError, test.two.String())
-			require.Equal(t, 2, c.log.count("trying again", "no common version"))
+			require.Equal(t, 2, c.log.count("retrying", "no common version"))
 		})
 	}
 }

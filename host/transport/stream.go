@@ -100,13 +100,13 @@ func receive(s stream, handle func(payload []byte) error) error {
 	}
 }
 
-// errAnswered says that an end that must only receive has sent a message.
+// errAnswered means that an end that must only receive has sent a message.
 var errAnswered = errors.New("a message came back on a connection of one direction")
 
 // vanished explains a timeout.
 func vanished(err error, silence time.Duration) error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		return fmt.Errorf("nothing was heard for %v: %w", silence, err)
+		return fmt.Errorf("nothing received for %v: %w", silence, err)
 	}
 	return err
 }

@@ -19,20 +19,19 @@ import (
 
 // Config describes a node and its peers.
 type Config struct {
-	// Self is the id of this node.
+	// Self is this node's ID.
 	Self machine.NodeID
 	// Cluster is the name of the cluster. Nodes of another one are refused.
 	Cluster string
-	// Origin names the backup or the recovery from which the node's data
-	// started, "" if the node started without data. Nodes with another origin
-	// are refused. Clients need no origin.
+	// Origin identifies the backup or recovery from which the node's data
+	// started, or is "". Peers with another origin are rejected. Clients need
+	// none.
 	Origin string
-	// Folder is a random number that is kept in the data folder. It shows when
-	// there is a second process with the same node id.
+	// Folder is the random ID of the data directory. It reveals a second
+	// process with the same node ID.
 	Folder [16]byte
-	// Admit returns an error if a peer with the given data folder must be
-	// refused. It is called whenever a connection is made. nil admits all
-	// peers.
+	// Admit, if not nil, is called for each connection with the ID of the
+	// peer's data directory. An error rejects the peer.
 	Admit func(peer machine.NodeID, folder [16]byte) error
 	// Listen is the address to listen at. If it is empty, no connections are
 	// accepted.
@@ -40,11 +39,11 @@ type Config struct {
 	// Peers are the addresses of the other nodes, host:port. Self may be among
 	// them, and is ignored. Without a Directory, only these nodes may connect.
 	Peers map[machine.NodeID]string
-	// Directory is for a cluster whose nodes come and go. If it is not nil, every
-	// node with the same Cluster, Origin and Settings may connect.
+	// Directory enables a changing set of nodes. If it is not nil, any node
+	// with the same Cluster, Origin and Settings may connect.
 	Directory Directory
-	// Settings says in words what must be the same at all nodes. Nodes with other
-	// settings are refused. A known peer that states none is not.
+	// Settings is a text that must be equal on all nodes. A peer with another
+	// text is rejected, unless it is a known peer that sends none.
 	Settings string
 	// Shared, at most 1,024 bytes, is sent in the handshake and passed to the
 	// peer's Compare. Release 20c9781 ignores it and sends "".
@@ -57,29 +56,28 @@ type Config struct {
 	Changed func(peer machine.NodeID)
 	// Network makes connections. nil is [TCP].
 	Network Network
-	// TLS encrypts connections. nil means plain text: everyone who can reach
-	// Listen can claim to be a node.
+	// TLS enables mutual TLS. With nil, connections are plaintext, and anyone
+	// who can reach Listen can claim to be a node.
 	TLS *TLS
 	// NodeKinds are the kinds of [Dial] that need the role of a node, if
 	// TLS.Roles is set. Other kinds are open to every role.
 	NodeKinds []string
-	// Handler gets what arrives.
+	// Handler receives incoming messages and client connections.
 	Handler Handler
-	// QueueBytes bounds the bytes that wait for one peer, separately for
-	// messages and for parts. 0 is 64 MiB. Messages beyond it are dropped and
-	// counted.
+	// QueueBytes bounds each peer's send queues, separately for messages and
+	// parts. The default is 64 MiB. Excess messages are dropped and counted.
 	QueueBytes int
-	// KeepAlive is how often an idle connection is used. A peer that is silent
-	// for four times as long counts as vanished. 0 is one second. It must be
-	// the same at all nodes, up to a factor of two.
+	// KeepAlive is the interval of keep-alive frames on an idle connection, by
+	// default one second. A peer that is silent for four intervals is
+	// disconnected. The nodes' values may differ by at most a factor of two.
 	KeepAlive time.Duration
-	// Logger gets the messages for operators. nil discards it.
+	// Logger receives log messages. With nil they are discarded.
 	Logger *slog.Logger
 }
 
-// Handler gets what arrives. Its methods are called from several goroutines,
-// and may be called before [Start] returns. [Transport.Close] waits for them, so
-// they must not call it.
+// Handler receives incoming messages and client connections. Its methods are
+// called concurrently, possibly before [Start] returns. They must not call
+// [Transport.Close], which waits for them.
 type Handler interface {
 	// Message is called in the order of sending for each peer and channel. b is
 	// valid only until Message returns. While it blocks, nothing more is read
@@ -89,9 +87,9 @@ type Handler interface {
 	// Part is called with a message and the bytes that were attached to it.
 	// They came on a separate connection. The handler may keep both.
 	Part(from machine.NodeID, channel uint64, message, body []byte)
-	// Serve serves a connection of a client or tool. kind is what it asked for
-	// in [Dial]. Serve owns the connection. If Serve has not returned when the
-	// transport is closed, the connection is closed.
+	// Serve handles a connection from a client or tool, and owns it. kind is
+	// the argument of [Dial]. Closing the transport closes the connection if
+	// Serve has not returned.
 	Serve(kind string, conn net.Conn)
 }
 
@@ -135,8 +133,8 @@ type Transport struct {
 	clients map[string]int // connections that are being served, by kind
 }
 
-// Start listens, and begins to connect to the peers. An error lists everything
-// that is wrong with c.
+// Start listens, and starts dialing the peers. If c is invalid, the error lists
+// all its problems.
 func Start(c Config) (*Transport, error) { return start(c, ours) }
 
 func start(c Config, v versions) (*Transport, error) {
@@ -176,7 +174,7 @@ func (c *Config) check() error {
 		add("Config.Settings has %d bytes, and may have %d", len(c.Settings), maxName)
 	}
 	if c.Handler == nil {
-		add("Config.Handler is nil: there is nobody to take messages")
+		add("Config.Handler is nil, expected a handler for incoming messages")
 	}
 	for id, address := range c.Peers {
 		if _, _, err := net.SplitHostPort(address); err != nil && id != c.Self {
@@ -229,10 +227,9 @@ func (t *Transport) Address() net.Addr {
 	return t.listener.Addr()
 }
 
-// Send encodes m at once into the queue of a peer. It never blocks. Messages to
-// one peer arrive in the order of sending, and leave at once if nothing waits.
-// Only a machine.Express may overtake others. Messages to this node itself or to
-// unknown nodes are dropped.
+// Send encodes m into a peer's queue, and never blocks. Messages to one peer
+// arrive in order, except that a machine.Express may overtake others. Messages
+// to this node or to unknown nodes are dropped.
 func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
 	p := t.recipient(to, forMessages)
 	if p == nil {
@@ -256,9 +253,9 @@ func (t *Transport) SendPart(to machine.NodeID, channel uint64, m machine.Data, 
 	}
 }
 
-// Close first waits for up to half a second until the messages to connected
-// peers have left, and then ends everything. It waits for the methods of the
-// handler to return. Afterwards no goroutine is left, and Send does nothing.
+// Close waits up to [DrainTimeout] for queued messages to connected peers,
+// closes all connections, and waits for the handler's methods to return.
+// Afterwards no goroutines remain, and Send does nothing.
 func (t *Transport) Close() error {
 	t.once.Do(t.rt, func() {
 		t.peering.Lock()

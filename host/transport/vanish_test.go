@@ -30,7 +30,7 @@ func TestScenarioH27_APeerThatVanishedIsNoticed(t *testing.T) {
 				time.Sleep((silentIntervals + 1) * defaultKeepAlive)
 				s := c.nodes[1].Stats()[2]
 				require.False(t, s.Connected)
-				require.ErrorContains(t, s.LastError, "nothing was heard for 4s")
+				require.ErrorContains(t, s.LastError, "nothing received for 4s")
 
 				c.start(2)
 				c.received(2)
@@ -57,7 +57,7 @@ func TestScenarioH27_WritesToAPeerThatReadsNothingEnd(t *testing.T) {
 		require.True(t, c.nodes[1].Stats()[2].Connected)
 		time.Sleep(2 * time.Second)
 		require.False(t, c.nodes[1].Stats()[2].Connected)
-		require.Equal(t, 1, c.log.count("trying again", "the peer has read nothing for 10s"))
+		require.Equal(t, 1, c.log.count("retrying", "the peer has read nothing for 10s"))
 		time.Sleep(time.Minute)
 		require.ErrorIs(t, c.nodes[1].Stats()[2].LastError, Busy)
 	})

@@ -8,24 +8,23 @@ import (
 // ErrClosed is the error of a log that was closed.
 var ErrClosed = errors.New("wal: the log is closed")
 
-// DamageError says that durable bytes are not the bytes that were written. The
-// log does not open, because the lost records may be promises to others.
+// DamageError reports that durable data is corrupt or missing. The log does not
+// open, because other nodes may rely on the lost records.
 type DamageError struct {
-	// File is the name of the damaged file in the folder of the log, and Offset
-	// is the position of the damage in it.
+	// File is the name of the file in the log directory, and Offset is the
+	// position of the corruption in it.
 	File   string
 	Offset int64
-	// Found says what is there, and what was expected.
+	// Found describes what was found, and what was expected.
 	Found string
 }
 
 func (e *DamageError) Error() string {
-	return fmt.Sprintf("wal: %s is damaged at byte %d: %s. Bytes that were durable have changed or are gone. "+
-		"Do not delete the file: the node would forget what it has promised. See docs/corruption.md", e.File, e.Offset, e.Found)
+	return fmt.Sprintf("wal: %s is corrupt at byte %d: %s. Durable data has changed or is missing. "+
+		"Do not delete the file: the node would forget its votes. See docs/corruption.md", e.File, e.Offset, e.Found)
 }
 
-// VersionError says that a segment has a format that this package does not
-// know.
+// VersionError reports a segment with an unsupported format version.
 type VersionError struct {
 	File    string
 	Version uint32
@@ -35,7 +34,7 @@ func (e *VersionError) Error() string {
 	return fmt.Sprintf("wal: %s has format version %d, and this program knows versions up to %d. Run the program that wrote it, or a newer one", e.File, e.Version, version)
 }
 
-// TooLargeError says that a record was not appended, because it is larger than
+// TooLargeError reports a record that was not appended because it exceeds
 // Options.MaxRecord.
 type TooLargeError struct {
 	Group     uint64

@@ -58,7 +58,7 @@ func seal(b []byte, salt uint32, where, synced position) []byte {
 	return append(b, zeros[:aligned(int64(len(b)))-int64(len(b))]...)
 }
 
-// kind says what an entry of a frame is.
+// kind is the type of an entry in a frame.
 type kind byte
 
 const (

@@ -11,15 +11,15 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Options are the options of a log. Its functions may call the log, except
+// Options configures a log. Its callbacks may call any method of the log except
 // Close.
 type Options struct {
-	// SegmentBytes is the size of the log's files. 0 is 64 MiB. Larger files make
-	// fewer summaries necessary, and take more space on disk. Files of another
-	// size, from an earlier run, are used up.
+	// SegmentBytes is the size of each segment file, by default 64 MiB. Larger
+	// segments need fewer summaries but more disk space. Existing segments of
+	// another size are used until they are full.
 	SegmentBytes int64
-	// Existing says that there is a log. Open fails if its files are gone, and
-	// does not create a new one.
+	// Existing requires the log to exist. If its files are missing, Open fails
+	// instead of creating a new log.
 	Existing bool
 	// Truncate lets Open drop a corrupt end of the log even though it was
 	// durable, and report that in Stats. It is for a log whose records no other
@@ -37,9 +37,9 @@ type Options struct {
 	// Failed is called once, by the log's goroutine, when the log has failed:
 	// nothing more will be durable, and Persisted is not called any more.
 	Failed func(error)
-	// Summarize asks the owner of a group, whose old records keep segments alive,
-	// to call Replace soon. It is called by the log's goroutine and must not
-	// block. It is called again if that does not happen.
+	// Summarize requests a call of Replace for a group whose old records pin
+	// segments. It runs in the log's goroutine and must not block. It is called
+	// again if Replace does not follow.
 	Summarize func(group uint64)
 }
 
@@ -77,8 +77,8 @@ func (o *Options) complete() error {
 	return errors.Join(wrong...)
 }
 
-// Log is a log that several groups share. Its methods may be called by several
-// goroutines.
+// Log is a write-ahead log shared by several groups. It is safe for concurrent
+// use.
 type Log struct {
 	rt   *sched.Scheduler
 	o    Options
@@ -99,9 +99,9 @@ type Log struct {
 	segments []*segment
 	stats    Stats
 	writing  time.Time // when the current write began, or zero
-	// advanced and short are reasons to ask for summaries. advanced says that
-	// the log continues in another segment, short that the next segment could
-	// not be prepared.
+	// advanced and short trigger summaries. advanced means that the log has
+	// moved to another segment, and short that the next segment could not be
+	// prepared.
 	advanced, short bool
 	partBytes       int // the constant, except in tests
 
@@ -125,24 +125,24 @@ type group struct {
 	// that are not durable yet.
 	summary int64
 	pending int
-	// recovered says where the records are, until the first Append.
+	// recovered locates the records, until the first Append.
 	recovered *recovered
 }
 
-// Stats are the figures of a log, counted since it was opened.
+// Stats holds the statistics of a log since it was opened.
 type Stats struct {
-	// Records counts the appended records. They were written in Frames with
-	// Bytes in all. Syncs counts the syncs: one for each frame, and more for a
-	// frame that is too large to be copied and for a change of segments.
+	// Records counts the appended records, Frames the frames that held them,
+	// and Bytes their total size. Syncs counts one sync per frame, plus extra
+	// ones for frames too large to copy and for segment changes.
 	Records, Frames, Syncs, Bytes uint64
-	// Segments are the files in use.
+	// Segments is the number of files in use.
 	Segments int
 	// Writing is how long the current write and sync have been running. A disk
 	// that hangs shows here.
 	Writing time.Duration
-	// Ahead says why the next segment could not be prepared, such as that the
-	// disk is full. The log fails when the current segment is full, unless
-	// there is space by then.
+	// Ahead is the error from allocating the next segment, such as a full disk.
+	// The log fails when the current segment is full, unless space is available
+	// by then.
 	Ahead error
 	// Recovery describes the frames that Open restored from their copies or
 	// dropped, or is "". Corrupt reports that one of them is known to have been
@@ -152,7 +152,7 @@ type Stats struct {
 	Corrupt, Truncated bool
 }
 
-// Stats returns the figures of the log.
+// Stats returns the log's statistics.
 func (l *Log) Stats() Stats {
 	ahead := l.pool.problem()
 	l.mu.Lock()
@@ -178,11 +178,10 @@ func (l *Log) Groups() []uint64 {
 	return ids
 }
 
-// Append appends a batch of a group. It encodes the records before it returns,
-// keeps none of them, and does not wait for the disk: Persisted says when the
-// batch is durable. Of the records that are not durable yet, a crash may keep
-// any number of the first ones. After the log has failed or was closed, Append
-// does nothing.
+// Append appends a batch of records for a group. It encodes the records before
+// it returns, and does not wait for the disk: Options.Persisted reports when
+// the batch is durable. A crash may keep any prefix of the records that are not
+// yet durable. Append does nothing after the log has failed or was closed.
 func (l *Log) Append(id uint64, seq machine.Seq, records []machine.Record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -220,7 +219,7 @@ func (l *Log) accept(g *group, f *frame, start int) bool {
 	return true
 }
 
-// first notes that the records of g begin here, if it has none.
+// first records that the records of g begin here, if it has none.
 func (l *Log) first(g *group) {
 	if g.begun {
 		return
@@ -284,9 +283,8 @@ func (l *Log) fail(err error) {
 	l.signal()
 }
 
-// Close waits until everything that was appended is durable, and closes the
-// log. It returns the error with which the log has failed, if it has. It waits
-// as long as the disk hangs.
+// Close waits until all appended records are durable, and closes the log. It
+// returns the log's failure, if any. It blocks for as long as the disk stalls.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	l.closed = true

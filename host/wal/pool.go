@@ -50,13 +50,13 @@ type pool struct {
 	ready   []*segment // by number; more than one only after a crash
 	err     error      // why none is ready; it is tried again when something has changed
 	failing error      // the last err, until a segment is ready
-	broken  error      // a sync of the folder has failed, after which nothing is known about its names
+	broken  error      // a sync of the directory has failed, after which nothing is known about its names
 	old     []*segment
 	spares  []string
 }
 
 // newPool returns a pool whose next segment has the given number. names are
-// those in the folder.
+// those in the directory.
 func newPool(folder disk.Folder, names []string, salt, number uint32, size int64) *pool {
 	p := &pool{rt: sched.Of(folder), folder: folder, salt: salt, size: size, number: number, done: make(chan struct{})}
 	p.changed.L = &p.mu
@@ -196,7 +196,7 @@ func (p *pool) syncFolder() error {
 	if err != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.broken = fmt.Errorf("sync the folder of the log: %w", err)
+		p.broken = fmt.Errorf("sync the log directory: %w", err)
 	}
 	return err
 }
@@ -290,7 +290,8 @@ func (p *pool) release(s *segment) {
 	p.changed.Broadcast()
 }
 
-// problem says why the next segment is not ready, if it could not be prepared.
+// problem reports why the next segment is not ready, if it could not be
+// prepared.
 func (p *pool) problem() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

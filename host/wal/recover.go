@@ -12,11 +12,11 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Open opens the log in a folder that nothing else uses (see disk.Folder.Lock),
-// or creates one. A write at its end that a crash has interrupted is dropped.
-// If durable bytes are corrupt or missing, and cannot be restored from a copy
-// (see Stats.Recovery), Open fails with a DamageError. It reads the log as a
-// stream, and needs no space on the disk unless the log is new.
+// Open opens or creates the log in a directory that nothing else uses (see
+// disk.Folder.Lock). It drops a torn write at the end. If durable data is
+// corrupt or missing and has no valid copy (see Stats.Recovery), Open fails
+// with a DamageError. It streams the log, and needs no free disk space unless
+// the log is new.
 func Open(folder disk.Folder, o Options) (*Log, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -44,13 +44,13 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	}
 	if len(l.segments) == 0 {
 		if l.o.Existing {
-			return &DamageError{segmentName(1), 0, "the file is missing, and so are all others of the log"}
+			return &DamageError{segmentName(1), 0, "the file is missing, like all other files of the log"}
 		}
 		return l.create(folder, names)
 	}
-	// A process may have renamed files and died before it synced the folder.
+	// A process may have renamed files and died before it synced the directory.
 	if err := folder.Sync(); err != nil {
-		return fmt.Errorf("wal: sync the folder of the log: %w", err)
+		return fmt.Errorf("wal: sync the log directory: %w", err)
 	}
 	c := &scanner{salt: l.salt, segments: l.segments}
 	r := &recovery{groups: map[uint64]*recovered{}}
@@ -114,7 +114,7 @@ func (l *Log) openSegments(folder disk.Folder, names []string) error {
 		}
 		if n := len(l.segments); n > 0 && l.segments[n-1].number+1 != number {
 			missing := segmentName(l.segments[n-1].number + 1)
-			return &DamageError{missing, 0, fmt.Sprintf("the file is missing, and %s is there", name)}
+			return &DamageError{missing, 0, fmt.Sprintf("the file is missing, but %s exists", name)}
 		}
 		file, err := folder.Open(name)
 		if err != nil {
@@ -130,7 +130,7 @@ func (l *Log) openSegments(folder disk.Folder, names []string) error {
 			return err
 		}
 		if len(l.segments) > 1 && salt != l.salt {
-			return &DamageError{name, 16, "the file is of another log"}
+			return &DamageError{name, 16, "the file belongs to another log"}
 		}
 		l.salt = salt
 	}
@@ -164,7 +164,7 @@ func (l *Log) adopt(r *recovery) {
 }
 
 // ErrStarted is the error of Replay for a group that has appended already.
-var ErrStarted = errors.New("wal: the group has appended since the log was opened, and its records can not be read any more")
+var ErrStarted = errors.New("wal: cannot replay a group after it has appended records")
 
 // Replay calls record with each record of a group, in order. It can be used
 // only before the first Append of the group. record may keep the bytes. An

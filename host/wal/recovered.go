@@ -1,6 +1,6 @@
 package wal
 
-// recovered says where in the log the records of a group are.
+// recovered locates a group's records in the log.
 type recovered struct {
 	// begin is the first entry that counts. If that begins a summary, end is the
 	// entry that ends it.
@@ -8,7 +8,7 @@ type recovered struct {
 	size       int64 // of its parts
 	parts      []extent
 	records    []extent
-	// headless says that neither the first record nor a summary was found.
+	// headless reports that neither the first record nor a summary was found.
 	headless bool
 	// next is a summary whose end was not found yet.
 	next *recovered
@@ -30,7 +30,7 @@ func extend(list []extent, frame, end position) []extent {
 	return append(list, extent{frame, end})
 }
 
-// recovery collects what the frames of a log say about its groups.
+// recovery collects the groups' record locations from the frames.
 type recovery struct {
 	groups map[uint64]*recovered
 }

@@ -26,11 +26,11 @@ type encoded []byte
 func (r encoded) AppendTo(b []byte) []byte { return append(b, r...) }
 func (r encoded) String() string           { return fmt.Sprintf("a record of %d bytes", len(r)) }
 
-// Replace replaces everything that the group has appended so far by records.
-// This happens in one step, whatever a crash keeps: the old records count until
-// all new ones are durable. Records that the group appends meanwhile follow the
-// new ones. Replace encodes the records before it returns, and does not wait
-// for the disk. They are written in parts, between which other groups append.
+// Replace atomically replaces all records that the group has appended so far.
+// After a crash, the old records apply unless all new ones were durable.
+// Records appended in the meantime follow the new ones. Replace encodes the
+// records before it returns, and does not wait for the disk. They are written
+// in parts, so other groups can append in between.
 func (l *Log) Replace(id uint64, records []machine.Record) {
 	s := &summary{ready: true, records: make([]machine.Record, len(records))}
 	for i, r := range records {
@@ -70,9 +70,9 @@ func (l *Log) begin(id uint64, s *summary) {
 	l.mark(kindBegin, s.group, s)
 }
 
-// Reclaimable reports whether a summary of the group would let go of enough
-// segments to be worth writing before Options.Summarize asks for one. A group
-// calls it when its state has just shrunk.
+// Reclaimable reports whether a summary of the group would free enough segments
+// to be worth writing before Options.Summarize requests one. Call it after the
+// group's state has shrunk.
 func (l *Log) Reclaimable(id uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,16 +10,16 @@ import (
 type scanner struct {
 	salt     uint32
 	segments []*segment
-	synced   position // the latest that a frame has said to be durable
-	// end is where the log continues: after the last frame, or at its position
-	// if it has no entries, because such a frame only says what is durable
-	// before it.
+	synced   position // the highest durable position in any frame
+	// end is where the log continues: after the last frame, or at that frame's
+	// position if it has no entries, because such a frame only marks
+	// durability.
 	end position
 	// reach is the end of the last frame, even if it has no entries.
 	reach  position
 	mark   mark                // merged from all slots
 	copies map[position][]byte // from the slots and stages
-	copied position            // the latest that a copy has said to be durable
+	copied position            // the highest durable position in any copy
 	// staged counts the pages of a stage that have a frame, and torn has the
 	// invalid frames there.
 	staged   map[position]int
@@ -37,8 +37,8 @@ func (c *scanner) segment(number uint32) *segment {
 	return nil
 }
 
-// read reads the frame at a position. If there is no frame, wrong says why. It
-// returns an error if the file cannot be read.
+// read reads the frame at a position. If there is no frame, wrong reports why.
+// It returns an error if the file cannot be read.
 func (c *scanner) read(where position) (h header, entries []byte, wrong string, err error) {
 	s := c.segment(where.segment())
 	room := s.size - where.offset() - frameHeader
@@ -129,7 +129,7 @@ func (c *scanner) checkEntries(entries []byte, where position) error {
 	for rest := entries; len(rest) > 0; {
 		_, after, ok := nextEntry(rest)
 		if !ok {
-			return c.damage(where+frameHeader+position(len(entries)-len(rest)), "the checksum is right, and no entry begins here. A program with a fault has written it")
+			return c.damage(where+frameHeader+position(len(entries)-len(rest)), "the checksum is valid, but the entry is not: a faulty program wrote it")
 		}
 		rest = after
 	}
@@ -137,8 +137,8 @@ func (c *scanner) checkEntries(entries []byte, where position) error {
 }
 
 // follow returns where the log continues when there is no frame at end: in the
-// next segment, or nowhere (0). If a later frame says that bytes at end or
-// after it were durable, these bytes are damaged.
+// next segment, or nowhere (0). If a later frame reports that bytes at end or
+// after it were durable, these bytes are corrupt.
 func (c *scanner) follow(end position, wrong string) (position, error) {
 	if c.segment(end.segment()+1) != nil {
 		next := at(end.segment()+1, framesBegin)
@@ -166,8 +166,8 @@ func (c *scanner) follow(end position, wrong string) (position, error) {
 	return 0, nil
 }
 
-// search looks in the rest of a segment for a frame that says that bytes after
-// end were durable.
+// search looks in the rest of a segment for a frame that reports that bytes
+// after end were durable.
 func (c *scanner) search(from, end position) (later, synced position, err error) {
 	const chunk = 256 << 10
 	s := c.segment(from.segment())
@@ -233,10 +233,10 @@ func (c *scanner) confirm() error {
 	return nil
 }
 
-// wipe erases the header of a frame that a crash has cut off. The next frame may
-// take its place. If that one is cut off too, and both end with the same bytes, the
-// beginning of the old frame and the end of the new one would make the old frame
-// whole again, although it was dropped. Wiping needs no free space.
+// wipe erases the header of a torn frame. The next frame may take its place. If
+// that one is torn too, and both end with the same bytes, the old frame's
+// beginning and the new frame's end would resurrect the dropped frame. Wiping
+// needs no free space.
 //
 // It wipes even if it reads no header: after a failed sync of an earlier wipe,
 // the header is still on the disk.
@@ -276,7 +276,7 @@ func (c *scanner) entries(extents []extent, give func(e entry, where position) e
 				return err
 			}
 			if wrong != "" {
-				return c.damage(frame, wrong+". It was whole when the log was opened")
+				return c.damage(frame, wrong+". It was valid when the log was opened")
 			}
 			for rest := entries; len(rest) > 0; {
 				e, after, _ := nextEntry(rest)

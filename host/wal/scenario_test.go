@@ -216,7 +216,7 @@ func TestScenarioH05_AMissingSegmentIsReported(t *testing.T) {
 			n.append(strings.Repeat("a", 3000))
 		}
 		require.NoError(t, n.disk.Folder().Remove("00000003.wal"))
-		require.ErrorContains(t, n.openFails(), "00000003.wal is damaged at byte 0: the file is missing")
+		require.ErrorContains(t, n.openFails(), "00000003.wal is corrupt at byte 0: the file is missing")
 	})
 }
 
@@ -269,7 +269,7 @@ func TestScenarioH05_FilesThatAreGoneOrCutAreReported(t *testing.T) {
 		o := n.options()
 		o.Existing = true
 		_, err = Open(n.disk.Folder(), o)
-		require.ErrorContains(t, err, "the file is missing, and so are all others of the log")
+		require.ErrorContains(t, err, "the file is missing, like all other files of the log")
 	})
 }
 

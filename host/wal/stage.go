@@ -126,8 +126,8 @@ func (c *scanner) readBeyond(s *segment, rest []byte) {
 	}
 }
 
-// endsInStage reports whether the newest frame is staged, and no mark says that
-// it was written in place. Such a frame is as valid as one in place, so
+// endsInStage reports whether the newest frame is staged, and no mark reports
+// that it was written in place. Such a frame is as valid as one in place, so
 // Options.Truncate must not drop it.
 func (c *scanner) endsInStage() bool {
 	var newest position

@@ -15,7 +15,8 @@ const (
 	// partBytes is how many bytes of a summary go into one frame: enough to
 	// need few syncs, but not so many that appends wait long for them.
 	partBytes = 64 << 10
-	// fewSegments is how many segments a log has before it asks for summaries.
+	// fewSegments is the number of segments up to which no summary is
+	// requested.
 	fewSegments = 3
 )
 
@@ -29,7 +30,7 @@ type frame struct {
 	ends    []*summary // are complete with this frame
 }
 
-// ack says that a batch is durable with the frame.
+// ack reports that a batch is durable with the frame.
 type ack struct {
 	group uint64
 	seq   machine.Seq
@@ -120,7 +121,7 @@ func (l *Log) protect() error {
 	return l.writeMark(s, l.progress())
 }
 
-// errLookAgain says that there is nothing to write, but that segments are
+// errLookAgain means that there is nothing to write, but that segments are
 // short: the next one could not be prepared.
 var errLookAgain = errors.New("segments are short")
 
@@ -240,12 +241,11 @@ func (l *Log) advance(s *segment) (*segment, error) {
 	return next, l.writeMark(s, l.progress())
 }
 
-// summarize asks for summaries after the log has continued in another segment.
-// It asks the groups whose records begin so far back that the log is more than
-// twice as large as all summaries. So a summary is written only after at least
-// as many bytes of records, and the cost of a record is constant. If the disk
-// is full, it asks the groups that keep the oldest segment, because that
-// segment can become the next one.
+// summarize requests summaries after the log has moved to another segment. It
+// picks the groups whose records start so far back that the log is more than
+// twice the size of all summaries. So a summary follows at least as many bytes
+// of records, and the amortized cost per record is constant. On a full disk it
+// picks the groups that pin the oldest segment, which can then be recycled.
 func (l *Log) summarize() {
 	l.mu.Lock()
 	if !l.advanced && !l.short {
@@ -280,7 +280,7 @@ func (l *Log) runShort() {
 	l.signal()
 }
 
-// finish notes what is durable with f.
+// finish records what is durable with f.
 func (l *Log) finish(f *frame) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -101,7 +101,7 @@ func DiskError(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EIO) || hangs.MatchString(err.Error())
 }
 
-var hangs = regexp.MustCompile(`the disk has not answered|a disk that does not answer`)
+var hangs = regexp.MustCompile(`the disk has been stalled|because the disk is stalled`)
 
 // Kill ends the node like kill -9: the disk keeps all that was written.
 func (m *Machine) Kill() {

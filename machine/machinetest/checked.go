@@ -22,7 +22,7 @@ type protocol struct {
 	memory *memory
 }
 
-// Recover makes a node and checks what it asks for at once.
+// Recover creates a node and checks its initial effects.
 func (p *protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	m := p.recover(id, storage, nil)
 	*out = *cloneOutput(m.did)
@@ -71,7 +71,7 @@ type checked struct {
 	memory *memory
 	disk   *disk
 	now    time.Duration   // what its clock read last
-	did    *machine.Output // what recovery asks for, until the host is told
+	did    *machine.Output // the effects of recovery, until the host receives them
 }
 
 // Unwrap returns the machine itself.
@@ -181,7 +181,7 @@ func (m *checked) checkRefusal(in machine.Input, out *machine.Output, before, af
 	switch {
 	case out.Action != "":
 	case !out.Empty():
-		breach("node %d names no action for %v, but asks for something: %s", m.id, in, describe(out))
+		breach("node %d names no action for %v, but has effects: %s", m.id, in, describe(out))
 	case !bytes.Equal(before, after):
 		breach("node %d names no action for %v, but changes its state", m.id, in)
 	}

@@ -35,7 +35,7 @@ func (m *memory) checkRecord(d machine.Record) {
 	}
 }
 
-// check checks that data decodes to itself, and how its damaged bytes decode.
+// check checks that data decodes to itself, and how its corrupt bytes decode.
 func (c decoder) check(d machine.Data) {
 	encoded := encode(d)
 	decoded, err := c.try(encoded)
@@ -49,17 +49,17 @@ func (c decoder) check(d machine.Data) {
 	before := allocated()
 	for _, b := range damaged {
 		if err := c.arbitrary(b); err != nil {
-			breach("the encoding of %v, damaged: %v", d, err)
+			breach("corrupted encoding of %v: %v", d, err)
 		}
 	}
 	// This counts everything that decoding allocates, including the values, and
 	// what other goroutines allocate meanwhile.
 	if used, limit := allocated()-before, uint64(1<<20+len(damaged)*(4096+64*len(encoded))); used > limit {
-		breach("decoding %d damaged encodings of %v, %d bytes long, allocates %d bytes, expected less than %d", len(damaged), d, len(encoded), used, limit)
+		breach("decoding %d corrupted encodings of %v, %d bytes long, allocates %d bytes, expected less than %d", len(damaged), d, len(encoded), used, limit)
 	}
 }
 
-// damage returns damaged copies of an encoding: all prefixes, each bit flipped,
+// damage returns corrupt copies of an encoding: all prefixes, each bit flipped,
 // each byte replaced by the largest length, more bytes at the end.
 func damage(encoded []byte) [][]byte {
 	var all [][]byte

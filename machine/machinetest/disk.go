@@ -32,7 +32,7 @@ func (d *disk) acknowledge(seq machine.Seq) {
 	d.durable = seq
 }
 
-// issue notes the batch of an output, and checks the numbers in it.
+// issue records the batch of an output, and checks the numbers in it.
 func (d *disk) issue(out *machine.Output) {
 	switch {
 	case len(out.Records) > 0 && out.Seq != d.issued+1:
@@ -76,8 +76,8 @@ func (d *disk) checkRecovery(p *protocol, id machine.NodeID) {
 	}
 }
 
-// attemptRecovery recovers a node and returns what it asks for. If the recovery
-// panics, it panics with a message that says so.
+// attemptRecovery recovers a node and returns its effects. It turns a panic
+// into a breach of the contract.
 func attemptRecovery(p *protocol, id machine.NodeID, storage machine.Durable, later []machine.Record) *machine.Output {
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Run checks the machines of system, and codec, which decodes their messages
-// and records. A nil codec is not checked. The system's clients and bounds
-// decide which inputs and faults the machines meet; allow some crashes.
+// Run checks the machines of system, and the codec for their messages and
+// records unless it is nil. The system's clients and bounds determine the
+// inputs and faults, so allow some crashes.
 func Run(t *testing.T, system *explore.System, codec machine.Codec) {
 	t.Helper()
 	t.Run("machines", func(t *testing.T) {
@@ -29,12 +29,11 @@ func Run(t *testing.T, system *explore.System, codec machine.Codec) {
 	}
 }
 
-// Checked returns a copy of system whose machines check themselves in every
-// step. They panic when they break the contract, and a driver reports the panic
-// as a violation of explore.Contract. The copy has no properties and no
-// abstraction, because these accept only machines of the protocol's own type.
-// It remembers everything it has seen, and must not be used by several
-// goroutines at once.
+// Checked returns a copy of system whose machines check the contract at every
+// step. A breach panics, which a driver reports as a violation of
+// explore.Contract. The copy has no properties and no abstraction, because
+// those accept only the protocol's own machine type. It retains every state
+// that it has seen, and is not safe for concurrent use.
 func Checked(system *explore.System, codec machine.Codec) *explore.System {
 	checked := *system
 	checked.Protocol = &protocol{Protocol: system.Protocol, memory: newMemory(system.Protocol, codec, system.Clocks.Unit > 0)}
@@ -47,7 +46,7 @@ func Checked(system *explore.System, codec machine.Codec) *explore.System {
 	return &checked
 }
 
-// ghost shows the system's ghost the protocol's own machines.
+// ghost passes the unwrapped machines to the system's explore.Ghost.
 type ghost struct{ explore.Ghost }
 
 func (g ghost) Observe(step *explore.Step) explore.Ghost {

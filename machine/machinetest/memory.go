@@ -64,7 +64,7 @@ func (m *memory) once(key string, check func()) {
 // maxInputs bounds how many inputs of a node are tried in each of its states.
 const maxInputs = 48
 
-// offer notes an input that a node may be given.
+// offer records an input that a node may be given.
 func (m *memory) offer(id machine.NodeID, in machine.Input) {
 	m.once(fmt.Sprintf("input/%d/%s", id, name(in)), func() {
 		if len(m.inputs[id]) < maxInputs {
@@ -80,7 +80,7 @@ func (m *memory) recovered(id machine.NodeID, storage, state []byte, out *machin
 		func() string { return fmt.Sprintf("node %d recovers from storage of equal encoding %x", id, storage) })
 }
 
-// compare notes a deed, or compares it with the one noted.
+// compare records a deed, or compares it with the one noted.
 func (m *memory) compare(key string, d deed, what func() string) {
 	before, known := m.did[key]
 	if !known {

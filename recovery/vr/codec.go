@@ -82,8 +82,8 @@ func encode(b []byte, fields ...any) []byte {
 	return b
 }
 
-// Codec decodes messages and records. It refuses the heartbeats of nodes with another
-// strategy, so that the host reports them.
+// Codec decodes messages and records. It refuses the heartbeats of nodes with
+// another strategy, so that the host reports them.
 type Codec struct{ Strategy Strategy }
 
 // DecodeMessage implements machine.Codec.

@@ -8,7 +8,8 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// ChangeView asks the primary of a later view to begin it. It has no answer.
+// ChangeView requests that the primary of a later view start that view. It has
+// no reply.
 type ChangeView struct {
 	View uint64
 	// Chain is a majority of the nodes from head to tail, if the strategy is Chain.
@@ -25,7 +26,7 @@ func (o ChangeView) AppendTo(b []byte) []byte {
 	return encode(append(b, tagChangeView), o.View, o.Chain)
 }
 
-// Resign asks a primary to give up its view. It has no answer.
+// Resign requests that a primary step down. It has no reply.
 type Resign struct{}
 
 func (Resign) String() string { return "resign" }
@@ -59,7 +60,7 @@ func (o handOver) String() string { return fmt.Sprintf("hand over to %d", o.to) 
 
 func (o handOver) AppendTo(b []byte) []byte { return encode(append(b, tagHandOver), o.to) }
 
-// Result is the answer to a request.
+// Result is the response to a request.
 type Result replog.Answer
 
 func (r Result) String() string { return fmt.Sprintf("%v, index %d", r.Outcome, r.Index) }
@@ -70,11 +71,11 @@ func (r Result) AppendTo(b []byte) []byte { return encode(append(b, byte(r.Outco
 // Answer implements replog.Answered.
 func (r Result) Answer() replog.Answer { return replog.Answer(r) }
 
-// Execute tells the application to apply the entries that follow the index After.
+// Execute instructs the application to apply the entries after index After.
 type Execute struct {
 	After   uint64
 	Entries []string
-	// Requests have proposed the last of the entries.
+	// Requests are the IDs of the requests that proposed the last entries.
 	Requests []machine.RequestID
 }
 
@@ -103,7 +104,7 @@ func (c Execute) Committed() iter.Seq[replog.Entry] {
 	}
 }
 
-// Restore tells the application to take the state of a snapshot.
+// Restore instructs the application to restore a snapshot.
 type Restore struct{ Snapshot machine.Blob }
 
 func (c Restore) String() string { return fmt.Sprintf("restore %v", c.Snapshot) }

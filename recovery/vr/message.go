@@ -7,8 +7,8 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 )
 
-// Prepare has the entries that follow the index After. Without entries it is the
-// STARTVIEW and the COMMIT of the paper.
+// Prepare carries the entries after index After. Without entries, it serves as
+// the paper's STARTVIEW and COMMIT.
 type Prepare struct {
 	View uint64
 	// Start is the length of the log with which the view began.
@@ -28,8 +28,8 @@ func (m Prepare) AppendTo(b []byte) []byte {
 	return encode(append(b, tagPrepare), m.View, m.Start, m.Chain, m.After, m.Entries, m.Commit)
 }
 
-// PrepareOK says that the log of the view is durable up to Op: at the sender, or
-// in a chain at all members.
+// PrepareOK reports that the log of the view is durable up to Op: at the
+// sender, or in a chain at all members.
 type PrepareOK struct{ View, Op uint64 }
 
 func (m PrepareOK) String() string { return fmt.Sprintf("prepareOK(view %d, op %d)", m.View, m.Op) }
@@ -37,7 +37,7 @@ func (m PrepareOK) String() string { return fmt.Sprintf("prepareOK(view %d, op %
 // AppendTo implements machine.Data.
 func (m PrepareOK) AppendTo(b []byte) []byte { return encode(append(b, tagPrepareOK), m.View, m.Op) }
 
-// StartViewChange calls the nodes into a view. Its primary sends it.
+// StartViewChange invites the nodes into a view. That view's primary sends it.
 type StartViewChange struct{ View uint64 }
 
 func (m StartViewChange) String() string { return fmt.Sprintf("startViewChange(view %d)", m.View) }
@@ -47,7 +47,8 @@ func (m StartViewChange) AppendTo(b []byte) []byte {
 	return encode(append(b, tagStartViewChange), m.View)
 }
 
-// DoViewChange says that the sender has left all earlier views, and with which log.
+// DoViewChange reports that the sender has left all earlier views, and how
+// recent its log is.
 type DoViewChange struct {
 	View  uint64
 	Stamp Stamp
@@ -62,7 +63,7 @@ func (m DoViewChange) AppendTo(b []byte) []byte {
 	return encode(append(b, tagDoViewChange), m.View, m.Stamp.Normal, m.Stamp.Op)
 }
 
-// GetState asks for what follows the index After.
+// GetState requests the entries after index After.
 type GetState struct {
 	View, After uint64
 	Incoming    Received
@@ -77,7 +78,7 @@ func (m GetState) AppendTo(b []byte) []byte {
 	return encode(append(b, tagGetState), m.View, m.After, m.Incoming.Snapshot, m.Incoming.Offset)
 }
 
-// NewState answers GetState with entries.
+// NewState is a response to GetState that carries entries.
 type NewState struct {
 	View, After uint64
 	Entries     []string
@@ -93,7 +94,7 @@ func (m NewState) AppendTo(b []byte) []byte {
 	return encode(append(b, tagNewState), m.View, m.After, m.Entries, m.Commit)
 }
 
-// Chunk answers GetState with a part of a snapshot.
+// Chunk is a response to GetState that carries part of a snapshot.
 type Chunk struct {
 	View           uint64
 	Snapshot       machine.Blob
@@ -114,7 +115,7 @@ func (m Chunk) Part() machine.Part {
 	return machine.Part{Blob: m.Snapshot, Offset: m.Offset, Length: m.Length}
 }
 
-// Offer tells standbys the index of the primary's snapshot.
+// Offer announces the index of the primary's snapshot to standbys.
 type Offer struct{ View, Index uint64 }
 
 func (m Offer) String() string { return fmt.Sprintf("offer(view %d, snapshot at %d)", m.View, m.Index) }
@@ -122,7 +123,7 @@ func (m Offer) String() string { return fmt.Sprintf("offer(view %d, snapshot at 
 // AppendTo implements machine.Data.
 func (m Offer) AppendTo(b []byte) []byte { return encode(append(b, tagOffer), m.View, m.Index) }
 
-// Query asks for a read whether the view is still that of the receiver.
+// Query checks, on behalf of a read, that the receiver is still in the view.
 type Query struct {
 	View uint64
 	ID   machine.RequestID
@@ -133,12 +134,12 @@ func (m Query) String() string { return fmt.Sprintf("query(view %d, read %d)", m
 // AppendTo implements machine.Data.
 func (m Query) AppendTo(b []byte) []byte { return encode(append(b, tagQuery), m.View, m.ID) }
 
-// Confirm answers Query with yes.
+// Confirm is the positive response to Query.
 type Confirm struct {
 	View uint64
 	ID   machine.RequestID
-	// Current says that the view has committed exactly up to Commit, which is 0
-	// otherwise.
+	// Current reports that the view has committed exactly up to Commit, which
+	// is 0 otherwise.
 	Current bool
 	Commit  uint64
 }
@@ -158,8 +159,9 @@ type Beat struct {
 	View, Op uint64
 	// Hears are the nodes that the sender does not suspect.
 	Hears quorum.Set
-	// Leads says that the sender is the primary of View or is becoming it, Stranded
-	// that it has no contact to such a node, and Behind that it is catching up.
+	// Leads means that the sender is the primary of View or is becoming it.
+	// Stranded means that it has no contact with such a node, and Behind that
+	// it is catching up.
 	Leads, Stranded, Behind bool
 }
 
@@ -172,7 +174,7 @@ func (m Beat) AppendTo(b []byte) []byte {
 	return encode(append(b, tagBeat), m.Strategy, m.View, m.Op, m.Hears, m.Leads, m.Stranded, m.Behind)
 }
 
-// TakeOver asks the receiver to succeed the primary of View.
+// TakeOver requests that the receiver succeed the primary of View.
 type TakeOver struct{ View uint64 }
 
 func (m TakeOver) String() string { return fmt.Sprintf("takeOver(view %d)", m.View) }

@@ -19,11 +19,12 @@ type monitor struct {
 	// suspected.
 	watched time.Duration
 	hears   quorum.Set
-	// stranded says that the node has no contact to a primary. It could have taken
-	// over in the last waited watches.
+	// stranded reports that the node has no contact to a primary. It could have
+	// taken over in the last waited watches.
 	stranded bool
 	waited   uint64
-	// handing is the request to hand over, which fails after patience watches.
+	// handing is the pending leadership transfer. It fails after patience
+	// watches.
 	handing  machine.RequestID
 	patience uint64
 }
@@ -52,7 +53,7 @@ func (n *Node) handleBeat(now time.Duration, from machine.NodeID, m Beat, out *m
 	n.monitor.hears |= n.p.set(from)
 }
 
-// watch judges the other nodes, acts on that, and sends heartbeats.
+// watch updates the suspicions, acts on them, and sends heartbeats.
 func (n *Node) watch(now time.Duration, out *machine.Output) {
 	out.Action = "Watch"
 	out.SetTimer(WatchTimer)
@@ -71,8 +72,8 @@ func (n *Node) watch(now time.Duration, out *machine.Output) {
 	n.broadcast(Beat{n.p.config.Strategy, n.store.view, n.store.op(), m.hears, n.leads(), m.stranded, n.wants()}, 0, 0, out)
 }
 
-// suspect finds the nodes that have been silent for too long. Silence does not count
-// while this node itself was paused.
+// suspect finds the nodes that have been silent for too long. Silence does not
+// count while this node itself was paused.
 func (m *monitor) suspect(now time.Duration, paused bool) {
 	m.watched = now
 	for i := range m.peers {
@@ -88,7 +89,7 @@ func (m *monitor) suspect(now time.Duration, paused bool) {
 
 func (n *Node) beatOf(id machine.NodeID) Beat { return n.monitor.peers[n.p.place(id)].last }
 
-// linked reports whether two nodes hear each other.
+// linked reports whether two nodes receive each other's heartbeats.
 func (n *Node) linked(a, b machine.NodeID) bool {
 	hears := func(a, b machine.NodeID) bool {
 		if a == n.id {
@@ -115,8 +116,9 @@ func (n *Node) available() quorum.Set {
 	return n.contacts(func(_ machine.NodeID, b Beat) bool { return b.View <= n.store.view || b.Stranded })
 }
 
-// succeed takes over if a majority has no primary. So a single node that is cut off
-// disturbs nobody. Nodes with longer logs go first, since they have less to fetch.
+// succeed takes over if a majority has no primary, so a single partitioned node
+// cannot disrupt the cluster. Nodes with longer logs go first, because they
+// have less to fetch.
 func (n *Node) succeed(out *machine.Output) {
 	m, view, op := &n.monitor, n.store.view, n.store.op()
 	m.stranded = n.contacts(func(id machine.NodeID, b Beat) bool {
@@ -173,8 +175,9 @@ func (n *Node) plan(with quorum.Set) (next ChangeView, possible bool) {
 	return next, n.p.isMajority(with|n.p.set(n.id)) && n.Check(next) == nil
 }
 
-// thread returns a chain from this node through others, in which neighbors are linked.
-// It tries each as the second member, and continues with the first one that fits.
+// thread returns a chain from this node through others, in which neighbors are
+// linked. It tries each as the second member, and continues with the first one
+// that fits.
 func (n *Node) thread(others quorum.Set) (longest []machine.NodeID) {
 	for first := 0; first < len(n.p.nodes) && len(longest) <= others.Len(); first++ {
 		order, chain := slices.Concat(n.p.nodes[first:], n.p.nodes[:first]), []machine.NodeID{n.id}
@@ -191,8 +194,8 @@ func (n *Node) thread(others quorum.Set) (longest []machine.NodeID) {
 	return longest
 }
 
-// heir returns the node to hand over to, or 0 if there is none. to is the one that is
-// asked for, 0 for any that is not catching up.
+// heir returns the target of a leadership transfer, or 0 if there is none. to
+// is the requested node, or 0 for any node that is not catching up.
 func (n *Node) heir(to machine.NodeID) machine.NodeID {
 	for _, id := range n.p.nodes {
 		if n.linked(n.id, id) && (id == to || to == 0 && !n.beatOf(id).Behind) {
@@ -209,20 +212,20 @@ func (n *Node) mayHandOver(to machine.NodeID) error {
 	case n.monitor.handing != 0:
 		return ErrBusy
 	case n.heir(to) == 0:
-		return fmt.Errorf("%w: hand over to node %d, expected another node that is heard", ErrRequest, to)
+		return fmt.Errorf("%w: transfer leadership to node %d, expected another node that is reachable", ErrRequest, to)
 	}
 	return nil
 }
 
-// handOver asks another node to take over.
+// handOver requests that another node take over.
 func (n *Node) handOver(id machine.RequestID, to machine.NodeID, out *machine.Output) {
 	out.Action = "HandOver"
 	n.monitor.handing, n.monitor.patience = id, beats
 	out.Send(n.heir(to), TakeOver{n.store.view}, 0)
 }
 
-// handleTakeOver begins a view, if possible without the old primary, which is probably
-// about to stop.
+// handleTakeOver begins a view, if possible without the old primary, which is
+// probably about to stop.
 func (n *Node) handleTakeOver(from machine.NodeID, m TakeOver, out *machine.Output) {
 	if m.View != n.store.view || from != n.p.Primary(m.View) {
 		return
@@ -236,7 +239,7 @@ func (n *Node) handleTakeOver(from machine.NodeID, m TakeOver, out *machine.Outp
 	}
 }
 
-// entered notes a new view, which may be that of another node.
+// entered records a new view, which may be that of another node.
 func (m *monitor) entered(another bool, out *machine.Output) {
 	m.stranded, m.waited = false, 0
 	if another && m.handing != 0 {
@@ -244,7 +247,7 @@ func (m *monitor) entered(another bool, out *machine.Output) {
 	}
 }
 
-// handed answers the request to hand over.
+// handed replies to the leadership transfer request.
 func (m *monitor) handed(o replog.Outcome, out *machine.Output) {
 	out.Reply(m.handing, Result{Outcome: o}, afterWrites)
 	m.handing, m.patience = 0, 0

@@ -17,7 +17,7 @@ import (
 type status uint8
 
 const (
-	idle status = iota // has not heard that the view has started, or has given it up
+	idle status = iota // has not seen the view start, or has left it
 	backup
 	collecting // waits for DoViewChange from a majority
 	preparing  // fetches the best log
@@ -85,7 +85,7 @@ type tenure struct {
 var (
 	ErrNotPrimary = errors.New("vr: the node is not the primary")
 	ErrNoPrimary  = errors.New("vr: the node knows no primary")
-	ErrBusy       = errors.New("vr: too many requests wait")
+	ErrBusy       = errors.New("vr: too many pending requests")
 	ErrRequest    = errors.New("vr: invalid request")
 )
 
@@ -214,7 +214,8 @@ func (n *Node) fire(now time.Duration, t machine.Timer, out *machine.Output) {
 	}
 }
 
-// settle draws the consequences of any step. commit is that from before the step.
+// settle does the follow-up work of every step. commit is the commit index
+// before the step.
 func (n *Node) settle(now time.Duration, commit uint64, out *machine.Output) {
 	if n.status == preparing && n.isNormal() {
 		n.prepared(now, out)
@@ -263,8 +264,8 @@ func (n *Node) broadcast(m machine.Message, except quorum.Set, after machine.Seq
 	}
 }
 
-// isNormal reports whether the node's log is a prefix of the log of its view, and has
-// all that the view began with.
+// isNormal reports whether the node's log is a prefix of the log of its view,
+// and has all that the view began with.
 func (n *Node) isNormal() bool { return n.store.normal == n.store.view }
 
 // held returns the index up to which the node's log counts in its view.
@@ -287,8 +288,9 @@ func (n *Node) Reign() (leader machine.NodeID, term uint64) {
 	return leader, n.store.view
 }
 
-// State implements replog.Node. The State of a follower is "replicate" if it counts
-// for commits, and "probe" while it has acknowledged nothing or is outside the chain.
+// State implements replog.Node. The State of a follower is "replicate" if it
+// counts for commits, and "probe" while it has acknowledged nothing or is
+// outside the chain.
 func (n *Node) State() replog.State {
 	s := replog.State{Role: "follower", Committed: n.store.commit, Last: n.store.op(), LastTerm: n.store.normal, Snapshot: n.store.snapshot}
 	s.Leader, s.Term = n.Reign()

@@ -13,8 +13,8 @@ func (n *Node) propose(id machine.RequestID, data string, out *machine.Output) {
 	n.pending += size(data)
 }
 
-// flush answers the reads that are ready, and writes and sends the queued entries
-// (VR §6.2; action Flush in spec/recovery/Recovery.tla).
+// flush replies to the reads that are ready, and writes and sends the queued
+// entries (VR §6.2; action Flush in spec/recovery/Recovery.tla).
 func (n *Node) flush(out *machine.Output) {
 	if answered := n.answerReads(out); answered || len(n.queued) > 0 {
 		out.Action = "Flush"
@@ -27,8 +27,8 @@ func (n *Node) flush(out *machine.Output) {
 	}
 }
 
-// upstream returns the node that sends entries to another one: its predecessor if it
-// has one in the chain, and the primary otherwise.
+// upstream returns the node that sends entries to another one: its predecessor
+// if it has one in the chain, and the primary otherwise.
 func (p *Protocol) upstream(view uint64, chain []machine.NodeID, id machine.NodeID) machine.NodeID {
 	if at := slices.Index(chain, id); at > 0 {
 		return chain[at-1]
@@ -54,8 +54,8 @@ func (n *Node) pass(after uint64, out *machine.Output) {
 	}
 }
 
-// ship sends a part of the log. In a chain it waits for the disk, so that all members
-// have what the tail has (the Update Propagation Invariant).
+// ship sends a part of the log. In a chain it waits for the disk, so that all
+// members have what the tail has (the Update Propagation Invariant).
 func (n *Node) ship(to machine.NodeID, m machine.Message, out *machine.Output) {
 	if n.p.chained() {
 		out.Send(to, m, afterWrites)
@@ -64,8 +64,9 @@ func (n *Node) ship(to machine.NodeID, m machine.Message, out *machine.Output) {
 	}
 }
 
-// handlePrepare takes entries from upstream (VR §4.1; action HandlePrepare in
-// spec/recovery/Recovery.tla). If there is a gap before them, the node asks for it.
+// handlePrepare accepts entries from upstream (VR §4.1; action HandlePrepare in
+// spec/recovery/Recovery.tla). If there is a gap before them, the node fetches
+// it.
 func (n *Node) handlePrepare(from machine.NodeID, m Prepare, out *machine.Output) {
 	if m.View < n.store.view || n.p.Primary(m.View) == n.id || !n.p.fits(m.View, m.Chain) || from != n.p.upstream(m.View, m.Chain, n.id) {
 		return
@@ -84,7 +85,8 @@ func (n *Node) handlePrepare(from machine.NodeID, m Prepare, out *machine.Output
 	}
 }
 
-// acknowledge tells upstream what is durable here, or in a chain what is committed.
+// acknowledge sends the durable index upstream or, in a chain, the commit
+// index.
 func (n *Node) acknowledge(out *machine.Output) {
 	switch {
 	case n.status != backup || n.held() == 0:
@@ -95,7 +97,7 @@ func (n *Node) acknowledge(out *machine.Output) {
 	}
 }
 
-// handlePrepareOK takes an acknowledgement (VR §4.1; action HandlePrepareOK in
+// handlePrepareOK takes an acknowledgment (VR §4.1; action HandlePrepareOK in
 // spec/recovery/Recovery.tla).
 func (n *Node) handlePrepareOK(from machine.NodeID, m PrepareOK, out *machine.Output) {
 	if m.View != n.store.view || !n.feeds(from) || m.Op > n.store.op() {
@@ -110,7 +112,7 @@ func (n *Node) handlePrepareOK(from machine.NodeID, m PrepareOK, out *machine.Ou
 	}
 }
 
-// persist notes that a batch is durable (action Persist in
+// persist records that a batch is durable (action Persist in
 // spec/recovery/Recovery.tla).
 func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 	out.Action = "Persist"
@@ -143,7 +145,7 @@ func (n *Node) advance() {
 	}
 }
 
-// learn notes that the log of the view is committed up to an index.
+// learn records that the log of the view is committed up to an index.
 func (n *Node) learn(commit uint64) {
 	n.store.commit = max(n.store.commit, min(commit, n.held()))
 }
@@ -181,6 +183,6 @@ func (n *Node) heartbeat(out *machine.Output) {
 		n.broadcast(Offer{n.store.view, n.store.snapshot.Index}, 0, 0, out)
 	}
 	if len(n.reads) > 0 {
-		n.query(n.reads[len(n.reads)-1], out) // its answers count for the earlier ones too
+		n.query(n.reads[len(n.reads)-1], out) // its responses count for the earlier ones too
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Strategy says how a view replicates its log.
+// Strategy selects how a view replicates its log.
 type Strategy uint8
 
 const (
@@ -36,37 +36,38 @@ func (s Strategy) String() string {
 	return [...]string{"primary-backup", "chain", "replay"}[s-1]
 }
 
-// Config describes a cluster. It must be the same at all nodes. Strategy and Nodes
-// must be set.
+// Config configures a cluster, and must be the same on all nodes. Strategy and
+// Nodes are required.
 type Config struct {
 	Strategy Strategy
-	// Nodes are 1 to 64 different numbers above 0.
+	// Nodes holds 1 to 64 distinct nonzero node IDs.
 	Nodes []machine.NodeID
 	// Timeout is how long a node may be silent, at least 1 ms, or 0 for 1 s.
 	// Heartbeats are sent ten times as often.
 	Timeout time.Duration
-	// Detection judges the absence of heartbeats, nil for estimate.Fixed with
-	// Timeout. The Interval of Chen and Phi is a tenth of Timeout.
+	// Detection selects the failure detector. The default is estimate.Fixed
+	// with Timeout. For Chen and Phi, use a tenth of Timeout as the Interval.
 	Detection estimate.Settings
 	// Manual turns detection off. Views then change only by the requests ChangeView
 	// and Resign.
 	Manual bool
 
-	// Lease is how long a member of a chain reads locally after it has asked a
-	// majority, 0 for a quarter of Timeout. Fence is how long a chain that leaves
-	// out a node waits before it begins, 0 for twice Lease. Reads can be stale if
-	// one clock runs more than Fence/Lease times as fast as another.
+	// Lease is how long a chain member may read locally after it queried a
+	// majority, by default a quarter of Timeout. Fence is how long a chain that
+	// excludes a node waits before it starts, by default twice Lease. Reads can
+	// be stale if one clock runs more than Fence/Lease times as fast as
+	// another.
 	Lease, Fence time.Duration
 
-	// MessageBytes limits the entries of one message, which has at least one, and
-	// the parts of snapshots. 0 means 256 KiB.
+	// MessageBytes limits the size of a snapshot part, and of the entries in
+	// one message, which always has room for one entry. The default is 256 KiB.
 	MessageBytes int
-	// PendingBytes is how much may wait to be committed before proposals are
-	// refused, 0 for 8 MiB.
+	// PendingBytes is the size of uncommitted entries above which proposals are
+	// refused, by default 8 MiB.
 	PendingBytes int
 }
 
-// ErrConfig matches the errors of New with errors.Is.
+// ErrConfig is wrapped by all errors from New.
 var ErrConfig = errors.New("vr: invalid configuration")
 
 // Protocol makes the nodes of a cluster.
@@ -84,7 +85,8 @@ var (
 // beats is the number of heartbeats in Config.Timeout.
 const beats = 10
 
-// New returns the protocol of a cluster. The error lists all that is wrong with c.
+// New returns the protocol for a cluster. If c is invalid, the error lists all
+// its problems.
 func New(c Config) (*Protocol, error) {
 	c.Timeout = cmp.Or(c.Timeout, time.Second)
 	c.Lease = cmp.Or(c.Lease, c.Timeout/4)
@@ -106,7 +108,7 @@ func New(c Config) (*Protocol, error) {
 	}
 	check(PrimaryBackup <= c.Strategy && c.Strategy <= Replay, "Strategy is %d, expected PrimaryBackup, Chain or Replay", c.Strategy)
 	check(len(p.nodes) == len(c.Nodes) && len(p.nodes) > 0 && len(p.nodes) <= quorum.MostMembers && p.nodes[0] > 0,
-		"Nodes is %v, expected 1 to %d different numbers above 0", c.Nodes, quorum.MostMembers)
+		"Nodes is %v, expected 1 to %d distinct node IDs above 0", c.Nodes, quorum.MostMembers)
 	check(c.Timeout >= time.Millisecond, "Timeout is %v, expected at least 1ms", c.Timeout)
 	check(0 < c.Lease && c.Lease < c.Fence && c.Fence <= estimate.Longest,
 		"Lease is %v and Fence %v, expected 0 < Lease < Fence <= %v", c.Lease, c.Fence, estimate.Longest)
@@ -151,8 +153,8 @@ func (p *Protocol) fits(view uint64, chain []machine.NodeID) bool {
 func (p *Protocol) Empty(machine.NodeID) machine.Durable { return &Storage{} }
 
 // Recover makes a node from its storage (action Recover in
-// spec/recovery/Recovery.tla). A primary does not continue its view: it may have sent
-// entries that its own disk has lost.
+// spec/recovery/Recovery.tla). A primary does not continue its view: it may
+// have sent entries that its own disk has lost.
 func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	if !p.nodes.Has(id) {
 		panic(fmt.Sprintf("vr: node %d is not among %v", id, p.nodes))
@@ -205,8 +207,8 @@ func (p *Protocol) Seed(s machine.Blob, term uint64) []machine.Record {
 	return (&Storage{view: term, normal: term, commit: s.Index, snapshot: s}).Records()
 }
 
-// Survive implements replog.Protocol. The log that goes on is the one that a view
-// change would choose, unless another one has committed entries that it lacks.
+// Survive implements replog.Protocol. It keeps the log that a view change would
+// choose, unless another log has committed entries that this one lacks.
 func (p *Protocol) Survive(own machine.Durable, others []machine.Durable) ([]machine.Record, error) {
 	best, at := own.(*Storage), -1
 	for i, other := range others {

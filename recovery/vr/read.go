@@ -9,15 +9,15 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// read is a read that waits. It needs two facts from after it was asked: that no later
-// view has committed anything, and up to where this view has.
+// read is a pending read. It needs two facts, both established after it began:
+// that no later view has committed anything, and this view's commit index.
 type read struct {
 	id machine.RequestID
 	// confirmed were still in the view. A majority of them gives the first fact, and
 	// in a chain the lease, which counts from the time of asking.
 	confirmed quorum.Set
 	lease     time.Duration
-	// current says that index is the second fact.
+	// current reports that index is the second fact.
 	current bool
 	index   uint64
 }
@@ -25,9 +25,9 @@ type read struct {
 // mostReads is how many reads may wait at a node.
 const mostReads = 4096
 
-// current returns the node's commit, if no node of the view can have a higher one.
-// That is so where entries are committed, and at a clean member of a chain, since each
-// entry passes all members first (CRAQ §2.3).
+// current returns the node's commit, if no node of the view can have a higher
+// one. That is so where entries are committed, and at a clean member of a
+// chain, since each entry passes all members first (CRAQ §2.3).
 func (n *Node) current() (commit uint64, is bool) {
 	clean := n.serves() && slices.Contains(n.chain, n.id) && n.store.commit == n.store.op()
 	if n.isNormal() && n.store.commit >= n.start && (n.decides() || clean) {
@@ -36,8 +36,8 @@ func (n *Node) current() (commit uint64, is bool) {
 	return 0, false
 }
 
-// read begins a read (action Read in spec/recovery/Recovery.tla). A clean member of a
-// chain that has a lease sends no message.
+// read begins a read (action Read in spec/recovery/Recovery.tla). A clean
+// member of a chain that has a lease sends no message.
 func (n *Node) read(now time.Duration, id machine.RequestID, out *machine.Output) {
 	out.Action = "Read"
 	r := read{id: id, confirmed: n.p.set(n.id)}
@@ -51,8 +51,8 @@ func (n *Node) read(now time.Duration, id machine.RequestID, out *machine.Output
 	n.query(r, out)
 }
 
-// query asks for the facts that a read lacks. With a lease, that is CRAQ's version
-// query to the tail.
+// query requests the facts that a read lacks. With a lease, that is CRAQ's
+// version query to the tail.
 func (n *Node) query(r read, out *machine.Output) {
 	m := Query{n.store.view, r.id}
 	switch {
@@ -74,9 +74,9 @@ func (n *Node) handleQuery(from machine.NodeID, m Query, out *machine.Output) {
 	}
 }
 
-// handleConfirm takes an answer for a read and for those before it (action
-// HandleConfirm in spec/recovery/Recovery.tla). The IDs of reads are never used again,
-// so an answer from before a crash gives no lease.
+// handleConfirm applies a response to a read and to all earlier reads (action
+// HandleConfirm in spec/recovery/Recovery.tla). Read IDs are never reused, so a
+// response from before a crash grants no lease.
 func (n *Node) handleConfirm(from machine.NodeID, m Confirm, out *machine.Output) {
 	last := slices.IndexFunc(n.reads, func(r read) bool { return r.id == m.ID })
 	if m.View != n.store.view || last < 0 {
@@ -102,8 +102,8 @@ func (n *Node) isReady(r read) bool {
 	return n.p.isMajority(r.confirmed) && (current || r.current && r.index <= n.store.commit)
 }
 
-// answerReads answers the reads that are ready, and reports whether there were any. A
-// standby replays its log for them.
+// answerReads replies to the reads that are ready, and reports whether there
+// were any. A standby replays its log for them.
 func (n *Node) answerReads(out *machine.Output) bool {
 	if !slices.ContainsFunc(n.reads, n.isReady) {
 		return false

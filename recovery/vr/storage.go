@@ -15,7 +15,8 @@ func (r Entered) String() string { return fmt.Sprintf("entered view %d", r.View)
 // AppendTo implements machine.Data.
 func (r Entered) AppendTo(b []byte) []byte { return encode(append(b, tagEntered), r.View) }
 
-// Logged records the entries that follow the index After. It never shortens the log.
+// Logged records the entries that follow the index After. It never shortens the
+// log.
 type Logged struct {
 	After   uint64
 	Entries []string
@@ -75,8 +76,8 @@ func (r Received) next(s machine.Blob) uint64 {
 	return r.Offset
 }
 
-// Stamp says how recent a log is: Normal is the last view whose log the node has
-// adopted, and Op the index of the last entry (VR §4.2).
+// Stamp orders logs by recency. Normal is the last view whose log the node
+// adopted, and Op is the index of the last entry (VR §4.2).
 type Stamp struct{ Normal, Op uint64 }
 
 // After reports whether a view change prefers s to t.
@@ -84,7 +85,7 @@ func (s Stamp) After(t Stamp) bool {
 	return s.Normal > t.Normal || s.Normal == t.Normal && s.Op > t.Op
 }
 
-// Storage is what the records of a node add up to.
+// Storage is the fold of a node's records.
 type Storage struct {
 	view, normal, commit uint64
 	snapshot             machine.Blob
@@ -111,8 +112,8 @@ func (s *Storage) between(after, last uint64) []string {
 	return slices.Clip(s.log[after-s.snapshot.Index : last-s.snapshot.Index])
 }
 
-// batch returns the entries after an index that fit into so many bytes, and at least
-// one if there is one.
+// batch returns the entries after an index that fit into so many bytes, and at
+// least one if there is one.
 func (s *Storage) batch(after uint64, bytes int) []string {
 	entries := s.between(after, s.op())
 	for i, e := range entries {
@@ -123,7 +124,8 @@ func (s *Storage) batch(after uint64, bytes int) []string {
 	return entries
 }
 
-// lacks reports whether t knows of committed entries that s certainly does not have.
+// lacks reports whether t knows of committed entries that s certainly does not
+// have.
 func (s *Storage) lacks(t *Storage) bool {
 	after := max(s.commit, t.snapshot.Index)
 	return t.commit > s.op() || t.commit > after && !slices.Equal(s.between(after, t.commit), t.between(after, t.commit))

@@ -13,8 +13,8 @@ func (n *Node) have() uint64 {
 	return n.store.commit + count(n.staged)
 }
 
-// wants reports whether the source has something that the node lacks. Then a GetState
-// has been sent, and RetryTimer runs.
+// wants reports whether the source has something that the node lacks. Then a
+// GetState has been sent, and RetryTimer runs.
 func (n *Node) wants() bool { return n.have() < n.known || n.store.snapshot.Index < n.offered }
 
 // take adds the source's entries after an index, as far as they are new and follow
@@ -41,9 +41,9 @@ func (n *Node) take(after uint64, entries []string, commit uint64, out *machine.
 // log first, which loses committed entries if the view changes again. Here it stays
 // until the node has all that the view began with, and one record replaces it.
 //
-// Committed entries go into the log at once, so staged remains short. If one of them is
-// not from the log of the node's last normal view, then a majority has adopted a later
-// view, and no view change chooses this node's log.
+// Committed entries go into the log at once, so staged remains short. If one of
+// them is not from the log of the node's last normal view, then a majority has
+// adopted a later view, and no view change chooses this node's log.
 func (n *Node) stage(fresh []string, commit uint64, out *machine.Output) {
 	n.staged = append(n.staged, fresh...)
 	if k := commit - n.store.commit; k > 0 {
@@ -57,7 +57,7 @@ func (n *Node) stage(fresh []string, commit uint64, out *machine.Output) {
 	}
 }
 
-// fetch asks the source for what the node lacks, if anything.
+// fetch requests missing state from the source.
 func (n *Node) fetch(out *machine.Output) {
 	if !n.wants() {
 		return
@@ -70,7 +70,7 @@ func (n *Node) fetch(out *machine.Output) {
 	out.SetTimer(RetryTimer)
 }
 
-// retry asks again (action Retry in spec/recovery/Recovery.tla).
+// retry retries (action Retry in spec/recovery/Recovery.tla).
 func (n *Node) retry(out *machine.Output) {
 	if n.wants() {
 		out.Action = "Retry"
@@ -78,9 +78,9 @@ func (n *Node) retry(out *machine.Output) {
 	}
 }
 
-// handleGetState sends entries, or the snapshot that has replaced them (VR §5.2;
-// action HandleGetState in spec/recovery/Recovery.tla). A log that is not that of the
-// view goes only to the primary that has chosen it.
+// handleGetState sends entries, or the snapshot that has replaced them (VR
+// §5.2; action HandleGetState in spec/recovery/Recovery.tla). A log that is not
+// that of the view goes only to the primary that has chosen it.
 func (n *Node) handleGetState(from machine.NodeID, m GetState, out *machine.Output) {
 	s := &n.store
 	chosen := n.status == idle && from == n.p.Primary(m.View)
@@ -96,14 +96,14 @@ func (n *Node) handleGetState(from machine.NodeID, m GetState, out *machine.Outp
 	}
 }
 
-// awaits reports whether the node has asked a node for state in a view.
+// awaits reports whether the node has requested state from a node in a view.
 func (n *Node) awaits(from machine.NodeID, view uint64) bool {
 	return view == n.store.view && from == n.source && n.wants()
 }
 
-// handleNewState takes entries that the node has asked for (VR §5.2; action
-// HandleNewState in spec/recovery/Recovery.tla). An answer that brings nothing is
-// refused: otherwise each duplicate would start one more series of requests.
+// handleNewState accepts requested entries (VR §5.2; action HandleNewState in
+// spec/recovery/Recovery.tla). It refuses a response with nothing new, because
+// each duplicate would otherwise start another series of requests.
 func (n *Node) handleNewState(from machine.NodeID, m NewState, out *machine.Output) {
 	if !n.awaits(from, m.View) || m.After > n.have() || m.After+count(m.Entries) <= n.have() {
 		return
@@ -131,7 +131,7 @@ func (n *Node) handleChunk(from machine.NodeID, m Chunk, out *machine.Output) {
 	n.proceed(out)
 }
 
-// proceed goes on after an answer to GetState.
+// proceed continues after a response to GetState.
 func (n *Node) proceed(out *machine.Output) {
 	if !n.p.chained() {
 		n.acknowledge(out)
@@ -139,8 +139,9 @@ func (n *Node) proceed(out *machine.Output) {
 	n.fetch(out)
 }
 
-// handleOffer makes a standby fetch the primary's snapshot, since it has no state from
-// which to take its own (action HandleOffer in spec/recovery/Recovery.tla).
+// handleOffer makes a standby fetch the primary's snapshot, since it has no
+// state from which to take its own (action HandleOffer in
+// spec/recovery/Recovery.tla).
 func (n *Node) handleOffer(m Offer, out *machine.Output) {
 	if m.View == n.store.view && n.status == backup && !n.wants() && m.Index > n.store.snapshot.Index {
 		out.Action = "HandleOffer"
@@ -149,8 +150,8 @@ func (n *Node) handleOffer(m Offer, out *machine.Output) {
 	}
 }
 
-// takeSnapshot drops the entries that a snapshot of the application covers (VR §5.1;
-// action TakeSnapshot in spec/recovery/Recovery.tla).
+// takeSnapshot drops the entries that a snapshot of the application covers (VR
+// §5.1; action TakeSnapshot in spec/recovery/Recovery.tla).
 func (n *Node) takeSnapshot(id machine.RequestID, s machine.Blob, out *machine.Output) {
 	out.Action = "TakeSnapshot"
 	n.write(Checkpoint{s}, out)

@@ -8,9 +8,9 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// changeView begins a view of which this node is the primary (VR §4.2; action
-// ChangeView in spec/recovery/Recovery.tla). Others hear of the view only when it is
-// durable, so no view is begun twice.
+// changeView starts a view with this node as the primary (VR §4.2; action
+// ChangeView in spec/recovery/Recovery.tla). The view is announced only when it
+// is durable, so no view starts twice.
 func (n *Node) changeView(op ChangeView, out *machine.Output) {
 	out.Action = "ChangeView"
 	n.enter(op.View, out)
@@ -25,8 +25,8 @@ func (n *Node) resign(out *machine.Output) {
 	n.leave(out)
 }
 
-// enter moves to a view, if it is a later one. The log stays as it is, and no longer
-// counts.
+// enter moves to a view, if it is a later one. The log stays as it is, and no
+// longer counts.
 func (n *Node) enter(view uint64, out *machine.Output) {
 	if view <= n.store.view {
 		return
@@ -38,7 +38,7 @@ func (n *Node) enter(view uint64, out *machine.Output) {
 	n.monitor.entered(n.p.Primary(view) != n.id, out)
 }
 
-// leave ends the node's part in its view, and answers the requests that wait.
+// leave ends the node's role in its view, and replies to the pending requests.
 func (n *Node) leave(out *machine.Output) {
 	written := len(n.requests) - len(n.queued)
 	for _, id := range n.requests[:written] {
@@ -56,8 +56,9 @@ func (n *Node) leave(out *machine.Output) {
 	n.tenure = tenure{}
 }
 
-// handleStartViewChange leaves earlier views, and tells the new primary of the log
-// (VR §4.2; action HandleStartViewChange in spec/recovery/Recovery.tla).
+// handleStartViewChange leaves earlier views, and sends the log's stamp to the
+// new primary (VR §4.2; action HandleStartViewChange in
+// spec/recovery/Recovery.tla).
 func (n *Node) handleStartViewChange(from machine.NodeID, m StartViewChange, out *machine.Output) {
 	if from != n.p.Primary(m.View) || m.View < n.store.view || m.View == n.store.view && (n.status != idle || n.isNormal()) {
 		return
@@ -76,8 +77,8 @@ func (n *Node) handleDoViewChange(from machine.NodeID, m DoViewChange, out *mach
 	}
 }
 
-// collect notes the log of a node. The view begins with the best log of a majority,
-// which has all that is committed.
+// collect records the log of a node. The view begins with the best log of a
+// majority, which has all that is committed.
 func (n *Node) collect(from machine.NodeID, s Stamp, out *machine.Output) {
 	n.voters |= n.p.set(from)
 	if s.After(n.best) {
@@ -94,9 +95,9 @@ func (n *Node) collect(from machine.NodeID, s Stamp, out *machine.Output) {
 	n.fetch(out)
 }
 
-// prepared goes on when the primary has the log of its view. Members of the new chain
-// give up their leases when they enter the view, which is before it commits anything.
-// For the leases of other nodes the primary has to wait.
+// prepared goes on when the primary has the log of its view. Members of the new
+// chain give up their leases when they enter the view, which is before it
+// commits anything. For the leases of other nodes the primary has to wait.
 func (n *Node) prepared(now time.Duration, out *machine.Output) {
 	if !n.p.chained() || len(n.chain) == len(n.p.nodes) {
 		n.startView(out)

@@ -1,20 +1,20 @@
-// Package monitor reports the state of a node of package replicated over HTTP:
-// to operators, load balancers, supervisors and Prometheus.
+// Package monitor serves health checks and metrics of a replicated.Node over
+// HTTP, for applications.
 //
-//		http.Handle("GET /node/", http.StripPrefix("/node", monitor.Handler(node)))
+//	http.Handle("GET /node/", http.StripPrefix("/node", monitor.Handler(node)))
 //
-//	  - /live: the node runs. If it does not, start the process again.
-//	  - /ready: the node takes part. If it does not, send clients elsewhere.
-//	  - /status: all that replicated.Status has, as JSON.
-//	  - /metrics: its figures, in the text format of Prometheus.
+// The handler serves four endpoints:
 //
-// The first two answer 200, or 503 and the reason. None of them asks other
-// nodes or writes anything, and all answer within a second, even while the disk
-// hangs.
+//   - /live: the node is running. If this check fails, restart the process.
+//   - /ready: the node can serve requests. If this check fails, route clients
+//     elsewhere.
+//   - /status: the replicated.Status, as JSON.
+//   - /metrics: metrics in the Prometheus text format.
 //
-// [Figures] has the same figures for other systems. Module
-// github.com/tenet-go/tenet/replicated/otel gives them to OpenTelemetry.
+// The first two return 200, or 503 with the reason. Only /ready contacts other
+// nodes, to confirm the leader. No endpoint writes to disk, and all respond
+// within a second, even while the disk is stalled.
 //
-// The files: handler.go answers requests, figures.go says what is measured,
-// text.go is Prometheus's format.
+// [Figures] exposes the same metrics to other systems. Module
+// github.com/tenet-go/tenet/replicated/otel exports them to OpenTelemetry.
 package monitor

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Node has the methods of *replicated.Node that are needed here.
+// Node is the subset of *replicated.Node that the handler uses.
 type Node interface {
 	Status() (replicated.Status, error)
 	Ready(context.Context) error
@@ -22,9 +22,9 @@ type Node interface {
 // that was committed at the time of the request.
 const catchUp = 250 * time.Millisecond
 
-// Handler answers GET requests for /live, /ready, /status and /metrics.
-// Everyone who can reach it can read the addresses of the cluster's nodes in
-// errors.
+// Handler serves GET requests for /live, /ready, /status and /metrics. It has
+// no authentication, and its responses reveal the addresses of the cluster's
+// nodes.
 func Handler(n Node) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /live", func(w http.ResponseWriter, _ *http.Request) { answer(w, stopped(n)) })

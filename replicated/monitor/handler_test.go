@@ -34,7 +34,7 @@ func (n node) Done() <-chan struct{} {
 }
 
 func TestHandler(t *testing.T) {
-	full, leaderless := errors.New("the disk is full"), errors.New("node 1 knows of no leader")
+	full, leaderless := errors.New("the disk is full"), errors.New("node 1 has no leader")
 	for _, test := range []struct {
 		name, path string
 		node       node
@@ -44,7 +44,7 @@ func TestHandler(t *testing.T) {
 		{"runs", "/live", node{ready: leaderless}, 200, "ok"},
 		{"stopped", "/live", node{err: full}, 503, "the node has stopped: the disk is full"},
 		{"takes part", "/ready", node{}, 200, "ok"},
-		{"no leader", "/ready", node{ready: leaderless}, 503, "knows of no leader"},
+		{"no leader", "/ready", node{ready: leaderless}, 503, "has no leader"},
 		{"stopped, not ready", "/ready", node{err: full}, 503, "the disk is full"},
 		{"status", "/status", node{status: busy}, 200, `"role": "leader"`},
 		{"status of a stopped node", "/status", node{err: full}, 503, "the disk is full"},

@@ -11,9 +11,8 @@ import (
 // Prometheus read.
 const contentType = "text/plain; version=0.0.4; charset=utf-8"
 
-// metricName returns the name of a figure in the style of Prometheus: with its
-// unit, and _total for counters. OpenTelemetry's exporters translate names in
-// the same way.
+// metricName returns a metric's Prometheus name, with its unit, and _total for
+// counters. OpenTelemetry's exporters translate names in the same way.
 func metricName(f Figure) string {
 	name := strings.ReplaceAll(f.Name, ".", "_")
 	switch f.Unit {
@@ -28,7 +27,7 @@ func metricName(f Figure) string {
 	return name
 }
 
-// appendMetrics writes all figures. s is nil if the node has stopped.
+// appendMetrics appends all metrics. s is nil if the node has stopped.
 func appendMetrics(b []byte, s *replicated.Status) []byte {
 	for _, f := range Figures() {
 		name, kind := metricName(f), "gauge"

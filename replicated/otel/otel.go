@@ -1,6 +1,6 @@
-// Package otel reports the figures of a node of package replicated to
-// OpenTelemetry. It is a separate module, so that importers of replicated need
-// not download its dependencies.
+// Package otel exports the metrics of a replicated.Node to OpenTelemetry, for
+// applications. It is a separate module, so that importers of replicated do not
+// download its dependencies.
 //
 //	registration, err := otel.Register(provider.Meter("my service"), node)
 package otel
@@ -17,10 +17,10 @@ import (
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// Register makes an observable instrument for each of monitor.Figures. The node
-// is asked whenever the meter's provider collects, until the registration is
-// ended. attributes are added to every value. If a process has several nodes,
-// the attributes must tell the nodes apart.
+// Register creates an observable instrument for each of monitor.Figures. Each
+// collection reads the node's status, until the registration is unregistered.
+// attributes are added to every value. If a process has several nodes, their
+// attributes must differ.
 func Register(meter metric.Meter, node monitor.Node, attributes ...attribute.KeyValue) (metric.Registration, error) {
 	var all []metric.Observable
 	var observe []func(metric.Observer, *replicated.Status)
@@ -49,7 +49,7 @@ func Register(meter metric.Meter, node monitor.Node, attributes ...attribute.Key
 		s, err := node.Status()
 		known := &s
 		if err != nil {
-			known = nil // the node has stopped, which is a figure too
+			known = nil // the node has stopped, which is a metric too
 		}
 		for _, f := range observe {
 			f(o, known)

@@ -11,16 +11,14 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Agree returns an error if two of the nodes that run hold different states, as
-// view shows them: their applications did not do the same with the same
-// commands. That happens when Apply reads a clock, draws a random number or
-// follows the order of a map, and when Restore does not bring back what Snapshot
-// gave.
+// Agree returns an error if two running nodes have different states, as
+// returned by view. Replicas diverge if Apply reads a clock, draws random
+// numbers or depends on map order, or if Restore does not restore what Snapshot
+// wrote.
 //
-// Call it while no commands are on their way. It waits until each node has
-// applied all that was acknowledged before. View is called in Node.Read, and
-// its results are compared with reflect.DeepEqual. Witnesses and nodes that were
-// removed are left out.
+// Call it while no commands are in flight. It calls view inside Node.Read on
+// each node, and compares the results with reflect.DeepEqual. It skips
+// witnesses and removed nodes.
 func (c *Cluster) Agree(ctx context.Context, view func(rsm.StateMachine) any) error {
 	c.t.Helper()
 	var first any

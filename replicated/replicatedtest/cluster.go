@@ -1,6 +1,8 @@
-// Package replicatedtest runs a whole cluster inside one test: on simulated
-// disks and a simulated network, in virtual time. An election takes no real
-// time, and a node can crash, lose what was not durable, and come back.
+// Package replicatedtest runs a whole cluster inside one test, for applications
+// that use package replicated. Disks and network are simulated, and time is
+// virtual, so elections take no real time. A node can crash, lose its unsynced
+// writes, and restart. [Run] gives the test control over faults, and [Simulate]
+// injects random ones.
 //
 //	func TestCounter(t *testing.T) {
 //		replicatedtest.Run(t, replicatedtest.Config{App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {
@@ -10,9 +12,9 @@
 //		})
 //	}
 //
-// The test runs in a bubble of testing/synctest: whatever it starts must end
-// before it returns, and it must not wait for anything outside, such as a real
-// network.
+// Run executes the test in a testing/synctest bubble. All goroutines that the
+// test starts must end before it returns, and it must not wait for anything
+// outside the bubble, such as a real network.
 package replicatedtest
 
 import (
@@ -32,20 +34,21 @@ import (
 
 // Config describes a cluster.
 type Config struct {
-	// Nodes is how many there are at first, 0 for 3. They are numbered from 1.
+	// Nodes is the initial number of nodes, by default 3. Node IDs start at 1.
 	Nodes int
-	// App makes an application in its initial state, for each start of a node.
+	// App returns a new application in its initial state. It is called each
+	// time a node starts.
 	App func() rsm.StateMachine
-	// Seed decides which data that were not durable survive a crash.
+	// Seed determines which unsynced writes survive a crash.
 	Seed uint64
-	// Change may change the configuration of a node before it starts.
+	// Change, if not nil, can modify a node's configuration before it starts.
 	Change func(*replicated.Config)
 }
 
 // Cluster is a cluster on simulated machines. Only the test's goroutine may use
 // it.
 type Cluster struct {
-	// Network is the network between the machines, whose names are those of Host.
+	// Network connects the machines. Host returns their names.
 	Network *transporttest.Net
 
 	t       *testing.T
@@ -65,8 +68,8 @@ const port = ":7000"
 // Host returns the name of a node's machine on the network.
 func Host(id machine.NodeID) string { return fmt.Sprintf("node%d", id) }
 
-// patience bounds the virtual time of a test: one that waits for something that
-// never comes would go on until go test ends it, and not say why.
+// patience bounds a test's virtual time. Without it, a blocked test would run
+// until go test times out, with no explanation.
 const patience = 30 * 24 * time.Hour
 
 // Run starts a cluster, calls f, and stops the cluster.
@@ -80,7 +83,7 @@ func Run(t *testing.T, config Config, f func(*testing.T, *Cluster)) {
 	}
 	synctest.Test(t, func(t *testing.T) {
 		defer time.AfterFunc(patience, func() {
-			panic(fmt.Sprintf("replicatedtest: the test has taken %v of virtual time. Does it wait for a majority that is not there? Give the call a context with a deadline", patience))
+			panic(fmt.Sprintf("replicatedtest: the test has taken %v of virtual time. It may be waiting for a quorum that does not exist: give the call a context with a deadline", patience))
 		}).Stop()
 		c := &Cluster{
 			Network: transporttest.New(config.Seed), t: t, config: config, peers: replicated.Peers{},
@@ -97,9 +100,9 @@ func Run(t *testing.T, config Config, f func(*testing.T, *Cluster)) {
 	})
 }
 
-// addMachine makes the machine of the next node. Its messages take a little time,
-// so that nodes apply a command at different moments: an application that reads
-// the clock is noticed.
+// addMachine creates the machine of the next node. Its links have a small
+// delay, so that nodes apply a command at different times, which exposes an
+// application that reads the clock.
 func (c *Cluster) addMachine() machine.NodeID {
 	id := machine.NodeID(len(c.peers) + 1)
 	for other := range c.peers {
@@ -121,11 +124,11 @@ func (c *Cluster) stop() {
 	}
 }
 
-// Start starts a node that does not run, with the data on its disk.
+// Start restarts a stopped node from the data on its disk.
 func (c *Cluster) Start(id machine.NodeID) {
 	c.t.Helper()
 	if c.running[id] != nil {
-		c.t.Fatalf("replicatedtest: node %d runs already", id)
+		c.t.Fatalf("replicatedtest: node %d is already running", id)
 	}
 	config := replicated.Config{
 		ID: id, Peers: maps.Clone(c.peers), SegmentBytes: 1 << 20,
@@ -146,8 +149,8 @@ func (c *Cluster) Start(id machine.NodeID) {
 	c.running[id] = &node{n, app}
 }
 
-// Join starts a new node on a new machine, with the next number. It returns the
-// node as a voter, to be given to Add or Change of a member.
+// Join starts a new node on a new machine, with the next node ID. It returns
+// the node as a voter, to pass to Add or Change on a member.
 func (c *Cluster) Join() replicated.Member {
 	c.t.Helper()
 	id := c.addMachine()
@@ -155,8 +158,8 @@ func (c *Cluster) Join() replicated.Member {
 	return replicated.Member{ID: id, Address: c.peers[id]}
 }
 
-// Crash cuts the power of a node: data that were not durable are lost, in part
-// or completely.
+// Crash simulates a power loss. The node loses some or all of its unsynced
+// writes.
 func (c *Cluster) Crash(id machine.NodeID) {
 	c.t.Helper()
 	n := c.Node(id)
@@ -168,7 +171,7 @@ func (c *Cluster) Crash(id machine.NodeID) {
 	delete(c.running, id)
 }
 
-// Stop ends a node gracefully.
+// Stop stops a node gracefully.
 func (c *Cluster) Stop(id machine.NodeID) {
 	c.t.Helper()
 	if err := c.Node(id).Close(c.t.Context()); err != nil {
@@ -177,19 +180,19 @@ func (c *Cluster) Stop(id machine.NodeID) {
 	delete(c.running, id)
 }
 
-// Isolate cuts a node off from all others.
+// Isolate partitions a node from all others.
 func (c *Cluster) Isolate(id machine.NodeID) { c.Network.Isolate(Host(id)) }
 
-// Rejoin ends Isolate.
+// Rejoin heals the partition created by Isolate.
 func (c *Cluster) Rejoin(id machine.NodeID) { c.Network.Rejoin(Host(id)) }
 
-// Node returns a node that runs.
+// Node returns a running node.
 func (c *Cluster) Node(id machine.NodeID) *replicated.Node {
 	c.t.Helper()
 	return c.must(id).Node
 }
 
-// App returns the application of a node that runs. Look at it only in
+// App returns the application of a running node. Access it only inside
 // Node.Read.
 func (c *Cluster) App(id machine.NodeID) rsm.StateMachine {
 	c.t.Helper()
@@ -199,16 +202,16 @@ func (c *Cluster) App(id machine.NodeID) rsm.StateMachine {
 func (c *Cluster) must(id machine.NodeID) *node {
 	c.t.Helper()
 	if c.running[id] == nil {
-		c.t.Fatalf("replicatedtest: node %d does not run", id)
+		c.t.Fatalf("replicatedtest: node %d is not running", id)
 	}
 	return c.running[id]
 }
 
-// Replace gives a node that does not run an empty disk.
+// Replace gives a stopped node an empty disk.
 func (c *Cluster) Replace(id machine.NodeID) {
 	c.t.Helper()
 	if c.running[id] != nil {
-		c.t.Fatalf("replicatedtest: node %d runs", id)
+		c.t.Fatalf("replicatedtest: node %d is running: stop it first", id)
 	}
 	c.disks[id] = disktest.New(c.config.Seed + uint64(id) + 1000)
 }
@@ -216,8 +219,8 @@ func (c *Cluster) Replace(id machine.NodeID) {
 // Disk returns the disk of a node.
 func (c *Cluster) Disk(id machine.NodeID) *disktest.Disk { return c.disks[id] }
 
-// Leader returns the node that leads, and waits until most of the members
-// agree on one.
+// Leader waits until a majority of the members agrees on a running leader, and
+// returns its node ID.
 func (c *Cluster) Leader() machine.NodeID {
 	c.t.Helper()
 	for range 1000 {
@@ -236,8 +239,7 @@ func (c *Cluster) Leader() machine.NodeID {
 	return 0
 }
 
-// Dial returns a client outside of the cluster, which is closed when the test
-// ends.
+// Dial returns a remote client, which is closed when the test ends.
 func (c *Cluster) Dial() *replicated.Client {
 	c.t.Helper()
 	addresses := make([]string, 0, len(c.peers))

@@ -141,7 +141,7 @@ func TestFoldersBelongToOneLog(t *testing.T) {
 			_, err = replicated.Start(t.Context(), newCounter(), replicated.Config{
 				ID: 1, Peers: replicated.Peers{1: "node1:7000"}, Folder: c.Disk(1).Folder(), Network: c.Network.Host("node1"), Log: other.log,
 			})
-			require.ErrorContains(t, err, "the data folder is that of a node on "+l.name)
+			require.ErrorContains(t, err, "the data directory was written by "+l.name)
 			c.Start(1)
 			result, err := c.Node(1).Do(t.Context(), "1")
 			require.NoError(t, err)

@@ -266,7 +266,7 @@ func TestScenarioR34_EmptyDiskIsRefusedByLaterNodes(t *testing.T) {
 		require.Error(t, err)
 		s, err := c.Node(4).Status()
 		require.NoError(t, err)
-		require.Contains(t, fmt.Sprint(s.Problems()), "node 3 has another data folder")
+		require.Contains(t, fmt.Sprint(s.Problems()), "node 3 has a different data directory")
 	})
 }
 

@@ -103,14 +103,14 @@ func TestRepairedNodeWaitsForTheOthers(t *testing.T) {
 		c.Disk(damaged).Damage("log/00000001.wal", 0)
 		folder := replicated.Config{Folder: c.Disk(damaged).Folder(), Log: log, SegmentBytes: 1 << 16}
 		_, err := replicated.Inspect(folder)
-		require.ErrorContains(t, err, "is damaged")
+		require.ErrorContains(t, err, "is corrupt")
 
 		c.Disk(damaged).FailSync("log/*")
 		require.Error(t, replicated.Repair(folder))
 		c.Disk(damaged).Crash()
 		folder.Folder = c.Disk(damaged).Folder()
 		_, err = replicated.Inspect(folder)
-		require.ErrorContains(t, err, "repair it again")
+		require.ErrorContains(t, err, "did not finish: run it again")
 		require.NoError(t, replicated.Repair(folder))
 
 		// These two are a majority, but neither has the second command.
@@ -118,7 +118,7 @@ func TestRepairedNodeWaitsForTheOthers(t *testing.T) {
 		c.Start(behind)
 		_, err = c.Node(behind).Do(limited(t, 20*time.Second), "0")
 		require.Error(t, err)
-		require.ErrorContains(t, c.Node(damaged).Ready(soon(t)), "takes no part")
+		require.ErrorContains(t, c.Node(damaged).Ready(soon(t)), "is not participating")
 		c.Start(leader)
 		countTo(t, c.Node(damaged), 3)
 		require.NoError(t, c.Agree(soon(t), total))

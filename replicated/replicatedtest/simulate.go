@@ -20,9 +20,9 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Simulation describes an application for [Simulate]. App and Command are required.
-// Several runs are made at a time, so the functions must not share mutable state.
-// They must not block, start goroutines, or call t.FailNow.
+// Simulation describes an application for [Simulate]. App and Command are
+// required. Runs execute concurrently, so the functions must not share mutable
+// state. They must not block, start goroutines, or call t.FailNow.
 type Simulation[A rsm.StateMachine] struct {
 	// App returns a new instance of the application in its initial state.
 	App func() A
@@ -36,14 +36,16 @@ type Simulation[A rsm.StateMachine] struct {
 	State func(A) string
 	// Runs is how many seeds are tried, 0 for 20. A run takes about 0.1 s.
 	Runs int
-	// Settings fix what the seeds would draw, such as {"log": "raft", "nodes": "3"}.
+	// Settings pins values that the seed would otherwise choose, such as
+	// {"log": "raft", "nodes": "3"}.
 	Settings map[string]string
 }
 
 // Simulate runs an application on whole clusters in Tenet's deterministic
-// simulator, under crashes, partitions, disk faults, changes of members and
-// restores. It fails the test if the invariant does not hold, Apply is not
-// deterministic, a snapshot is incomplete, or Tenet breaks one of its promises.
+// simulator, with crashes, partitions, disk faults, membership changes and
+// restores. It fails the test if the invariant is violated, Apply is not
+// deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
+// violated.
 //
 // The plan of a failure is shrunk and saved in testdata/simulation/TESTNAME, and
 // later calls replay the saved plans first. The environment variable TENET_SEED
@@ -66,7 +68,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 		if name := filepath.Join(dir, file.Name()); filepath.Ext(name) == ".json" {
 			_, plan, err := sim.Load(name, system)
 			if err != nil {
-				t.Fatalf("replicatedtest: %v; delete the file to go on without it", err)
+				t.Fatalf("replicatedtest: %v; delete the file to continue without it", err)
 			}
 			if v := system.Run(plan, nil).Violation; v != nil {
 				t.Fatalf("%s\nreplayed from %s", explain(system, plan, v), name)
@@ -117,8 +119,9 @@ func (s *Simulation[A]) check() error {
 	return nil
 }
 
-// checkRestore restores snapshots into instances that have an earlier state, as at
-// a node that has fallen behind. Runs do so too rarely to show a Restore that merges.
+// checkRestore restores snapshots into instances that have an earlier state, as
+// at a node that has fallen behind. Runs do so too rarely to show a Restore
+// that merges.
 func (s *Simulation[A]) checkRestore(seed uint64) error {
 	r := rand.New(rand.NewPCG(seed, 2))
 	for range 50 {

@@ -54,7 +54,7 @@ func TestWhatTwoOfFiveNodesHaveIsRecovered(t *testing.T) {
 				folder := func(id machine.NodeID) replicated.Config { return replicated.Config{Folder: c.Disk(id).Folder()} }
 				survivor := late // which takes from the other one what it lacks, if the log can do that
 				if err := replicated.Recover(folder(late), folder(complete)); err != nil {
-					require.ErrorContains(t, err, "recover that one")
+					require.ErrorContains(t, err, "recover the former")
 					survivor = complete
 					require.NoError(t, replicated.Recover(folder(complete), folder(late)))
 				}

@@ -10,13 +10,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The reasons why a leader refuses a change of the members.
+// The reasons why a leader refuses a membership change.
 var (
-	// ErrMembers means that the nodes cannot be the members. It is of no use to
-	// ask again.
+	// ErrMembers means that the membership is invalid. Do not retry.
 	ErrMembers = errors.New("invalid members")
-	// ErrChanging means that another change is under way. Ask again soon.
-	ErrChanging = errors.New("another change of the members is under way")
+	// ErrChanging means that another change is in progress. Retry soon.
+	ErrChanging = errors.New("another membership change is in progress")
 )
 
 // The limits of a list of members.
@@ -43,7 +42,7 @@ func Voters(ids ...machine.NodeID) []Member {
 	return members
 }
 
-// Find returns the member that has the number id.
+// Find returns the member with the given node ID.
 func Find(members []Member, id machine.NodeID) (Member, bool) {
 	for _, m := range members {
 		if m.ID == id {
@@ -53,9 +52,9 @@ func Find(members []Member, id machine.NodeID) (Member, bool) {
 	return Member{}, false
 }
 
-// CheckMembers returns an error that matches ErrMembers, unless the numbers of the
-// members ascend from above 0, their kinds exist, one of them is a Voter, and the
-// list is within the limits.
+// CheckMembers validates a membership. Node IDs must be nonzero and ascending,
+// kinds must be valid, there must be a Voter, and the list must be within the
+// limits. The error matches ErrMembers.
 func CheckMembers(members []Member) error {
 	if len(members) > MostMembers {
 		return invalid("there are %d, expected at most %d", len(members), MostMembers)
@@ -64,11 +63,11 @@ func CheckMembers(members []Member) error {
 	for _, m := range members {
 		switch {
 		case m.ID == 0:
-			return invalid("there is a node 0, expected numbers from 1 on")
+			return invalid("there is a node 0, expected node IDs of at least 1")
 		case m.ID <= before:
 			return invalid("node %d follows node %d, expected each once, in ascending order", m.ID, before)
 		case m.Kind > Witness:
-			return invalid("node %d is of %v, expected a voter, a learner or a witness", m.ID, m.Kind)
+			return invalid("node %d has %v, expected a voter, a learner or a witness", m.ID, m.Kind)
 		case len(m.Address) > MostAddressBytes:
 			return invalid("the address of node %d has %d bytes, expected at most %d", m.ID, len(m.Address), MostAddressBytes)
 		}
@@ -80,9 +79,9 @@ func CheckMembers(members []Member) error {
 	return nil
 }
 
-// CheckChange returns an error that matches ErrMembers if to cannot follow from:
-// CheckMembers refuses to, a member becomes a witness or ceases to be one, or both
-// lists together have more than MostMembers nodes.
+// CheckChange validates a membership change. It returns an error matching
+// ErrMembers if CheckMembers rejects to, if a member changes to or from a
+// witness, or if both lists together have more than MostMembers nodes.
 func CheckChange(from, to []Member) error {
 	if err := CheckMembers(to); err != nil {
 		return err
@@ -93,7 +92,7 @@ func CheckChange(from, to []Member) error {
 		if !ok {
 			together++
 		} else if (old.Kind == Witness) != (m.Kind == Witness) {
-			return invalid("node %d is a %v and cannot become a %v: add a node with another number", m.ID, old.Kind, m.Kind)
+			return invalid("node %d is a %v and cannot become a %v: add a node with a new ID", m.ID, old.Kind, m.Kind)
 		}
 	}
 	if together > MostMembers {
@@ -107,7 +106,7 @@ func invalid(format string, args ...any) error {
 }
 
 // AppendMembers appends the canonical encoding of a list to b: its length, then
-// number, kind, length of the address and address of each member.
+// each member's ID, kind, address length and address.
 func AppendMembers(b []byte, members []Member) []byte {
 	b = binary.AppendUvarint(b, uint64(len(members)))
 	for _, m := range members {

@@ -7,22 +7,22 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Changeable is a Protocol whose members can change while it runs. Its machines
-// are ChangeableNodes.
+// Changeable is a Protocol that supports membership changes. Its machines
+// implement ChangeableNode.
 //
-// A node that is added begins with empty storage and a number that the cluster
-// has never used. It knows no members, and does nothing until another node
-// speaks to it. It gets the log as a learner, and counts for quorums only after
-// it has caught up.
+// A new node starts with empty storage and a node ID that the cluster has never
+// used. It knows no members, and stays passive until another node contacts it.
+// It receives the log as a learner, and counts toward quorums only after it has
+// caught up.
 type Changeable interface {
 	Protocol
-	// Change asks the leader to make these nodes the members. They are in the
-	// order of their numbers. Other nodes refuse the request. The leader refuses
-	// it during the part of another change that cannot be taken back. A change that
-	// still waits for nodes to catch up is replaced.
+	// Change returns a request to replace the membership. members must be
+	// sorted by node ID. Only the leader accepts it. The leader refuses it
+	// during the irreversible phase of another change, and replaces a change
+	// that is still waiting for nodes to catch up.
 	//
-	// The Answer is Done when the members are committed. After Unknown, the same
-	// change can be asked again: a change to the present members is Done.
+	// The Answer is Done when the membership is committed. After Unknown it is
+	// safe to retry: a change to the current membership returns Done.
 	Change(members []Member) machine.Op
 }
 
@@ -34,18 +34,19 @@ type ChangeableNode interface {
 	Membership() Membership
 }
 
-// Membership is who takes part in a log.
+// Membership describes the members of a log.
 type Membership struct {
-	// Index is the entry that has made this membership, 0 for the first one.
+	// Index is the log index of this membership, or 0 for the initial one.
 	Index uint64
-	// Members are in the order of their numbers. A node that joins knows none.
+	// Members is sorted by node ID. It is empty on a joining node.
 	Members []Member
-	// Outgoing are the members before a change, while their quorum is needed too.
+	// Outgoing is the previous membership, while a joint configuration also
+	// needs its quorum.
 	Outgoing []Member
-	// Changing says that the membership is not known to be committed, or is a step
-	// on the way to another one.
+	// Changing means that the membership is not known to be committed, or is an
+	// intermediate step.
 	Changing bool
-	// Removed says that the removal of this node is committed.
+	// Removed reports that the removal of this node is committed.
 	Removed bool
 }
 
@@ -59,23 +60,23 @@ func (m Membership) Equal(o Membership) bool {
 type Member struct {
 	ID   machine.NodeID
 	Kind Kind
-	// Address is for the host. The log stores and replicates it, and does not read
-	// it. It is "" in the first membership.
+	// Address is for the host. The log stores and replicates it, but does not
+	// interpret it. It is "" in the initial membership.
 	Address string
 }
 
-// Kind says whether a member votes, and whether it has the data.
+// Kind determines whether a member votes and whether it stores the data.
 type Kind uint8
 
 // The kinds of members.
 const (
-	// Voter has the data, counts for quorums, and can lead.
+	// Voter stores the data, counts toward quorums, and can become leader.
 	Voter Kind = iota
-	// Learner has the data, and does not count for quorums.
+	// Learner stores the data, but does not count toward quorums.
 	Learner
-	// Witness counts for quorums, and has no data. Its application is given
-	// nothing. A member never changes to this kind or from it. A log that has no
-	// witnesses refuses the change.
+	// Witness counts toward quorums, but stores no data and applies nothing. A
+	// member cannot change to or from this kind. A log without witness support
+	// refuses the change.
 	Witness
 )
 

@@ -1,35 +1,35 @@
-// Package replog is the contract of replicated logs: what a state machine and
-// its host need of the protocol by which nodes agree on a log. Raft and
-// Multi-Paxos implement it, so that package replicated runs on either, and
-// package logtest checks both.
+// Package replog defines the interface of a replicated log, for protocol
+// authors; applications use [github.com/tenet-go/tenet/replicated], which runs
+// any implementation. Raft, Multi-Paxos and package vr implement it, and
+// package logtest checks an implementation.
 //
-// A [Protocol] makes the machines of the nodes, which are of type [Node], and
-// the requests that they take. Commands to the application are [Committed] or
-// [Restored]. Results are an [Answer].
+// A [Protocol] creates each [Node] and the requests for it. A node passes
+// [Committed] and [Restored] commands to the application, and responds to
+// requests with an [Answer].
 //
-// # What a log promises
+// # Guarantees
 //
-// Order: the entries are numbered 1, 2, 3... Every node gives its application
-// the same entry at each index, in order, each once. After a crash it begins
-// with a snapshot, if there is one, or else at index 1. If a node has missed
-// entries that the others no longer have, a snapshot takes their place.
+// Order: entries are numbered 1, 2, 3... Every node delivers the same entry at
+// each index, in order and once. After a crash, delivery restarts from the
+// snapshot, or from index 1 if there is none. A snapshot also replaces missed
+// entries that the other nodes have compacted.
 //
-// Commands that one client proposes without waiting for answers need not come in
-// that order, and a later one can be committed without an earlier one. Sessions of
-// package rsm make them safe to repeat; who needs their order waits.
+// Concurrent proposals from one client may be committed in any order, and a
+// later one may be committed without an earlier one. A client that needs an
+// order must wait for each result. The sessions of package rsm make retries
+// safe.
 //
-// Outcome: a proposal that was not refused is answered once, unless the node
-// crashes: by its entry among those that this node's application is told to
-// apply, or by an Answer that is [Nothing] if no node ever applies it, or
-// [Unknown] if the node cannot tell. A node whose log does not grow may answer
-// late.
+// Outcome: unless the node crashes, an accepted proposal gets exactly one
+// response. That is either its entry, delivered to this node's application, or
+// an Answer: [Nothing] if no node will ever apply it, or [Unknown] if the node
+// cannot determine that. The response may be late while the log does not grow.
 //
-// Reads: the Answer to a read has an index. The entries up to there include
-// every entry that any node had applied before the read was asked. A read may
-// remain without an answer if messages are lost or the leader changes.
+// Reads: the Answer to a read has an index that covers every entry applied by
+// any node before the read began. A read may get no response if messages are
+// lost or the leader changes.
 //
-// Durability: what an application is told to apply is never lost, as long as
-// fewer than a quorum of the nodes lose their storage.
+// Durability: a delivered entry is never lost, as long as fewer than a quorum
+// of the nodes lose their storage.
 package replog
 
 import (
@@ -39,49 +39,51 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Protocol is a protocol whose nodes agree on a log. The machines that Recover
-// makes are Nodes.
+// Protocol is a replicated log protocol. The machines that Recover returns
+// implement Node.
 type Protocol interface {
 	machine.Protocol
 	machine.Timed
 
-	// Codec decodes the protocol's messages and records. It refuses those of
-	// other logs, so that data folders and clusters are not mixed up.
+	// Codec decodes the protocol's messages and records. It rejects those of
+	// other logs, so that data directories and clusters cannot be mixed up.
 	Codec() machine.Codec
 
-	// Propose asks the leader to append data to the log. Other nodes refuse it.
+	// Propose returns a request to append data to the log. Only the leader
+	// accepts it.
 	Propose(data string) machine.Op
-	// ReadIndex asks up to which index a node must have applied the log to
-	// answer a read that begins now. Any node that knows a leader takes it. The
-	// ID of the request must never have been used at this node for a read, not
+	// ReadIndex returns a request for the index that a node must apply before
+	// it serves a read that begins now. Any node that knows a leader accepts
+	// it. The request ID must never have been used for a read on this node,
 	// even before a crash.
 	ReadIndex() machine.Op
-	// TakeSnapshot says that a snapshot of the application is durable, as it was
-	// after the entry at s.Index. The log may forget the entries up to there.
+	// TakeSnapshot returns a request that announces a durable snapshot of the
+	// application at s.Index. The log may then compact the entries up to there.
 	TakeSnapshot(s machine.Blob) machine.Op
-	// TransferLeadership asks the leader to hand over to the node to, or to any
-	// other one if to is 0.
+	// TransferLeadership returns a request to transfer leadership to the node
+	// to, or to any other node if to is 0.
 	TransferLeadership(to machine.NodeID) machine.Op
 
-	// Seed returns the records of a node that begins with a snapshot, as all
-	// nodes of its cluster do, and whose term is above 0. The log continues
-	// after s.Index.
+	// Seed returns the records of a node that starts from a snapshot, like all
+	// nodes of its cluster. term must be above 0. The log continues after
+	// s.Index.
 	Seed(s machine.Blob, term uint64) []machine.Record
-	// Survive returns the records of a node that goes on alone, since most of the
-	// others are lost for good. own is its storage, and others are those of other
-	// nodes that are left. The log then has what is left of what was committed. The
-	// error is a *BehindError if another node has to go on instead.
+	// Survive returns the records with which a node continues alone after a
+	// majority is permanently lost. own is its storage, and others is the
+	// storage of the other survivors. The new log has all committed entries
+	// that survive. The error is a *BehindError if another node must continue
+	// instead.
 	Survive(own machine.Durable, others []machine.Durable) ([]machine.Record, error)
 }
 
-// BehindError says that another node that is left has more of the log.
+// BehindError reports that another surviving node has a more recent log.
 type BehindError struct {
-	// Other is its place in the list that Survive was given.
+	// Other is that node's index in the others argument of Survive.
 	Other int
 }
 
 func (e *BehindError) Error() string {
-	return fmt.Sprintf("replog: the other node %d of the list has more of the log", e.Other)
+	return fmt.Sprintf("replog: the survivor at index %d has a more recent log", e.Other)
 }
 
 // Node is the machine of one node.
@@ -89,18 +91,18 @@ type Node interface {
 	machine.Machine
 	// Check returns the reason why the node would refuse a request, or nil.
 	Check(op machine.Op) error
-	// Reign returns the leader that the node knows, or 0, and its term. A leader
-	// that has lost its lead never leads again in the same term. Terms never go
-	// down while the node runs. Reign is called after each burst of inputs.
+	// Reign returns the known leader, or 0, and the term. A leader that steps
+	// down never leads again in the same term. Terms never decrease while the
+	// node runs. Reign is called after each burst of inputs.
 	Reign() (leader machine.NodeID, term uint64)
-	// State returns what the node knows.
+	// State returns the node's current state.
 	State() State
 }
 
-// State is what a node knows of the log and of the others.
+// State is a node's view of the log and the cluster.
 type State struct {
-	// Role is "leader", "follower", "candidate", or "precandidate": a node that asks
-	// whether it could lead.
+	// Role is "leader", "follower", "candidate", or "precandidate" during a
+	// pre-vote.
 	Role string
 	// Leader and Term are those of Node.Reign.
 	Leader machine.NodeID
@@ -110,19 +112,19 @@ type State struct {
 	Committed, Last, LastTerm uint64
 	// Snapshot is the newest snapshot. Its Index is 0 if there is none.
 	Snapshot machine.Blob
-	// Followers are the other nodes as the leader knows them, in the order of
-	// their numbers.
+	// Followers is the replication progress of the other nodes, sorted by node
+	// ID. Only the leader sets it.
 	Followers []Follower
 }
 
-// Follower is what a leader knows of another node.
+// Follower is a follower's replication progress, as seen by the leader.
 type Follower struct {
 	ID machine.NodeID
-	// State says in a word what the leader sends.
+	// State is the replication mode, such as "probe" or "replicate".
 	State string
-	// Match is the index up to which the follower is known to have the log.
+	// Match is the last index known to be replicated on the follower.
 	Match uint64
-	// Lost says that the follower lacks entries that it had acknowledged.
+	// Lost reports that the follower lacks entries that it had acknowledged.
 	Lost bool
 }
 
@@ -138,10 +140,10 @@ type Entry struct {
 	Index uint64
 	// Data is what was proposed.
 	Data string
-	// Internal means that the protocol itself has made the entry. It has no data,
-	// and the application passes over it.
+	// Internal marks an entry that the protocol itself created. It has no data,
+	// and the application skips it.
 	Internal bool
-	// Request is the proposal of this node that waits for the entry, or 0.
+	// Request is the ID of this node's pending proposal for the entry, or 0.
 	Request machine.RequestID
 }
 
@@ -152,30 +154,30 @@ type Restored interface {
 	Restored() machine.Blob
 }
 
-// Answered is a result of a request.
+// Answered is a result that can be converted to an Answer.
 type Answered interface {
 	machine.Result
 	Answer() Answer
 }
 
-// Answer says what has become of a request.
+// Answer is the response to a request.
 type Answer struct {
 	Outcome Outcome
-	// Index is the answer to a read.
+	// Index is the read index, in the response to a read.
 	Index uint64
 }
 
-// Outcome says whether a request has had an effect.
+// Outcome reports whether a request has had an effect.
 type Outcome uint8
 
 // The outcomes.
 const (
 	// Unknown means that the request may or may not take effect.
 	Unknown Outcome = iota
-	// Nothing means that the request has no effect, and never will have one. It
-	// may be made again.
+	// Nothing means that the request has had no effect and never will. It is
+	// safe to retry.
 	Nothing
-	// Done means that what was asked is done.
+	// Done means that the request succeeded.
 	Done
 )
 

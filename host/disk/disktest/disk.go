@@ -11,10 +11,10 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 )
 
-// ErrDead is the error of files and folders that were opened before a crash.
+// ErrDead is returned by files and directories that were opened before a crash.
 var ErrDead = errors.New("disktest: the process that opened this is gone")
 
-// Disk is a simulated disk. Its methods may be called by several goroutines.
+// Disk is a simulated disk. It is safe for concurrent use.
 type Disk struct {
 	mu      sync.Mutex
 	changed sync.Cond // the disk continues, or the process is gone
@@ -48,15 +48,15 @@ func New(seed uint64) *Disk {
 	return d
 }
 
-// Folder returns the root folder of the disk.
+// Folder returns the root directory of the disk.
 func (d *Disk) Folder() disk.Folder {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return &folder{d, d.root, d.life}
 }
 
-// Crash cuts the power: the process is gone, and so is a part of the data that
-// were not synced. Afterwards the disk does not hang, and no fault is pending.
+// Crash simulates a power loss, which kills the process and loses some unsynced
+// data. It also clears stalls and pending faults.
 func (d *Disk) Crash() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -67,8 +67,8 @@ func (d *Disk) Crash() {
 	d.root.crash(func() bool { return random.Float64() < odds })
 }
 
-// Kill ends only the process. The data that it has written can be read, and are
-// as durable as before.
+// Kill simulates a process crash. Written data stays readable, but does not
+// become durable.
 func (d *Disk) Kill() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -82,8 +82,8 @@ func (d *Disk) die() {
 	d.changed.Broadcast()
 }
 
-// Limit makes the disk full when its files have that many bytes, in pages of
-// 4096. 0 is no limit. Bytes of files can be overwritten on a full disk.
+// Limit sets the disk's capacity in bytes, counted in pages of 4096. 0 means no
+// limit. Existing bytes can still be overwritten on a full disk.
 func (d *Disk) Limit(bytes int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -97,13 +97,12 @@ func (d *Disk) Used() int64 {
 	return d.root.used()
 }
 
-// FailSync makes the next sync fail of a file or folder whose name, or path from
-// the root of the disk, matches the pattern (see path.Match). The name of the
-// root is ".".
+// FailSync fails the next sync of a file or directory whose name, or path from
+// the disk's root, matches pattern (see path.Match). The root's name is ".".
 func (d *Disk) FailSync(pattern string) { d.fail(syncing, pattern) }
 
-// FailWrite makes the next write fail to a file whose name or path matches the
-// pattern. Half of it is written.
+// FailWrite fails the next write to a file whose name or path matches pattern.
+// Half of the bytes are written.
 func (d *Disk) FailWrite(pattern string) { d.fail(writing, pattern) }
 
 func (d *Disk) fail(on operation, pattern string) {
@@ -112,8 +111,9 @@ func (d *Disk) fail(on operation, pattern string) {
 	d.faults = append(d.faults, fault{on, pattern})
 }
 
-// Stall makes syncs hang of files and folders whose name or path matches the
-// pattern, until Resume, Crash or Kill. The channel is closed when one hangs.
+// Stall blocks syncs of files and directories whose name or path matches
+// pattern, until Resume, Crash or Kill. The channel is closed when a sync
+// blocks.
 func (d *Disk) Stall(pattern string) (hangs <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -129,9 +129,8 @@ func (d *Disk) Resume() {
 	d.changed.Broadcast()
 }
 
-// Damage changes a byte of a file, given by its path from the root of the disk,
-// as if the changed byte had been written and synced. It panics if there is
-// none.
+// Damage durably corrupts one byte of a file. name is the path from the disk's
+// root. Damage panics if there is no such byte.
 func (d *Disk) Damage(name string, offset int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

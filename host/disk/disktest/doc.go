@@ -1,21 +1,21 @@
-// Package disktest is a simulated disk for tests: a disk.Folder in memory that
-// does what disks, operating systems and power cuts do.
+// Package disktest is an in-memory disk.Folder with fault injection, for
+// protocol authors' tests.
 //
-//   - [Disk.Crash] is a power cut. Of the sectors that were not synced, any may
-//     be kept, and the others are lost. The same holds for names that were
-//     created, renamed or removed and not synced.
-//   - [Disk.Kill] ends only the process: the operating system still has
-//     everything that was written, synced or not.
-//   - After a failed sync, the bytes that it was to write are in memory and
-//     will not be written, although later syncs succeed ("Can Applications
-//     Recover from fsync Failures?", Rebello et al., 2020).
-//   - After a failed sync of a folder, its names wait for the next one, since file
-//     systems keep an ordered journal of them.
-//   - The disk can be full, hang, and change single bytes.
+//   - [Disk.Crash] simulates a power loss. Any subset of the unsynced sectors
+//     survives, and so does any subset of the unsynced creations, renames and
+//     removals.
+//   - [Disk.Kill] ends only the process. The operating system keeps all written
+//     data, synced or not.
+//   - After a failed file sync, the affected bytes stay in memory but are never
+//     written, although later syncs succeed ("Can Applications Recover from
+//     fsync Failures?", Rebello et al., 2020).
+//   - After a failed directory sync, the changes become durable with the next
+//     sync, because file systems journal them in order.
+//   - The disk can fill up, stall, and corrupt single bytes.
 //
-// Files and folders that were opened before a crash fail with [ErrDead]
-// afterwards: their process is gone. Open new ones with [Disk.Folder].
+// After a crash, open files and directories fail with [ErrDead]. Reopen them
+// with [Disk.Folder].
 //
-// Choices come from the seed, and depend on what was done to each file, not on
-// the order in which goroutines did it.
+// Random choices depend on the seed and on each file's operations, not on
+// goroutine scheduling.
 package disktest

@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 )
 
-// directory is a folder on the disk.
+// directory is a directory on the disk.
 type directory struct {
 	path           string
 	names, durable map[string]*inode

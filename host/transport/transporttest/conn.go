@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// window is how many bytes may be on their way, or unread, in one direction
-	// of a connection.
+	// window is how many bytes may be in flight, or unread, in one direction of
+	// a connection.
 	window = 256 << 10
 	// segment is how many bytes travel together: connections share a slow link
 	// by turns of that size.
 	segmentSize = 16 << 10
 )
 
-// segment is bytes on their way, or the end of them.
+// segment is bytes in flight, or the end of them.
 type segment struct {
 	bytes []byte // none at the end
 	at    time.Time
@@ -192,9 +192,8 @@ func (c *conn) Write(b []byte) (int, error) {
 	}
 }
 
-// refused reports whether the other host answers that nothing reads there any
-// more: that end was closed, or the host was started again after a power
-// failure.
+// refused reports whether the other host would reset the connection, because
+// that end was closed or the host restarted after a power loss.
 func (c *conn) refused() bool {
 	gone := c.out.unheard
 	if c.out.lost {

@@ -1,5 +1,6 @@
-// Package transporttest is a network in memory, whose links tests can cut,
-// delay, slow down and reset.
+// Package transporttest is an in-memory network with fault injection, for
+// protocol authors' tests. Links can be partitioned, delayed, throttled and
+// reset.
 //
 //	network := transporttest.New(seed)
 //	one, two := network.Host("one"), network.Host("two")
@@ -7,13 +8,12 @@
 //	conn, err := one.Dial(ctx, "two:7000")
 //	network.Cut("one", "two")
 //
-// A [Host] is a transport.Network. Connections behave like those of TCP: a cut
-// link loses nothing, but delays what was sent until it is healed; a write
-// blocks when the other end does not read; and after a power failure
-// ([Net.Crash]) the other ends are not told. Everything blocks on channels and
-// waits by package time, so that whole clusters run in virtual time, in a
-// bubble of testing/synctest.
+// A [Host] implements transport.Network. Connections behave like TCP: a
+// partition delays data until it heals but loses none, a write blocks if the
+// other end does not read, and peers are not notified of a power loss
+// ([Net.Crash]). All waiting uses channels and package time, so whole clusters
+// can run in virtual time, in a testing/synctest bubble.
 //
-// Not simulated: packets, and so congestion and retransmission times; half-open
-// listeners; a bound of connections that wait to be accepted.
+// The package does not simulate packets, congestion, retransmission, half-open
+// listeners or the accept backlog.
 package transporttest

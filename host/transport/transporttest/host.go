@@ -38,8 +38,8 @@ func failed(op string, local, remote net.Addr, err error) error {
 	return &net.OpError{Op: op, Net: "transporttest", Source: local, Addr: remote, Err: err}
 }
 
-// Listen takes connections at a port. The host in the address is ignored. Port
-// 0 means a free port.
+// Listen listens on a port, and ignores the host in the address. Port 0 selects
+// a free port.
 func (h *Host) Listen(at string) (net.Listener, error) {
 	_, port, err := net.SplitHostPort(at)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Net is a network. Links between hosts are perfect until a test says otherwise.
+// Net is a simulated network. Links have no faults or delay by default.
 type Net struct {
 	rt      *sched.Scheduler
 	mu      sync.Mutex // of everything in this package
@@ -34,8 +34,8 @@ type link struct {
 	busy        time.Time     // until then, at that rate
 }
 
-// New returns a network without hosts. The seed decides delays within their
-// bounds, and how reads are cut into pieces.
+// New returns a network without hosts. The seed determines the delays and how
+// reads are fragmented.
 func New(seed uint64) *Net {
 	return &Net{
 		random: rand.New(rand.NewPCG(seed, 0)),
@@ -70,8 +70,8 @@ func (n *Net) Name(name, host string) {
 	n.changed.Notify()
 }
 
-// Cut stops everything that goes from one host to the other, in that direction.
-// What was sent, and what is sent now, arrives after [Net.Heal].
+// Cut partitions one host from another, in that direction only. Data sent
+// before or during the partition arrives after [Net.Heal].
 func (n *Net) Cut(from, to string) { n.change(from, to, func(l *link) { l.cut = true }) }
 
 // Heal ends a cut in that direction.
@@ -97,7 +97,7 @@ func (n *Net) Connected(a, b string) bool {
 	return slices.ContainsFunc(n.conns, func(c *conn) bool { return !c.in.broken && !c.in.lost && !c.out.unheard && c.between(a, b) })
 }
 
-// Isolate cuts a host off from all other existing hosts, in both directions.
+// Isolate partitions a host from all other existing hosts, in both directions.
 func (n *Net) Isolate(name string) { n.around(name, n.Cut) }
 
 // Rejoin ends all cuts around a host.
@@ -118,14 +118,13 @@ func (n *Net) around(name string, do func(from, to string)) {
 	}
 }
 
-// Delay lets bytes travel for a time between least and most, in that direction.
-// They stay in order.
+// Delay sets the range of the latency in one direction. Data stays in order.
 func (n *Net) Delay(from, to string, least, most time.Duration) {
 	n.change(from, to, func(l *link) { l.least, l.most = least, max(least, most) })
 }
 
-// Slow bounds the bytes a second in that direction, for all connections
-// together. 0 is without bound.
+// Slow limits the bandwidth in one direction, for all connections together. 0
+// means no limit.
 func (n *Net) Slow(from, to string, bytesPerSecond int) {
 	n.change(from, to, func(l *link) { l.rate = bytesPerSecond })
 }
@@ -170,9 +169,9 @@ func (n *Net) Reset(a, b string) {
 	}
 }
 
-// Crash is a power failure: connections and listeners of a host are gone, and
-// the others hear nothing. Connecting to it waits until it listens again. Its
-// programs see errors, and should be ended by the test.
+// Crash simulates a power loss. The host's connections and listeners disappear
+// without notice to other hosts, and dials block until it listens again. Its
+// programs get errors, and the test should stop them.
 func (n *Net) Crash(name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -1,19 +1,11 @@
-// Package logtest checks implementations of package replog.
+// Package logtest is a conformance test for implementations of package replog,
+// for protocol authors.
 //
 //	func TestLog(t *testing.T) { logtest.Run(t, newLog) }
 //
-// [Run] simulates clusters whose clients use a key-value store through sessions
-// of package rsm, under all faults of package walk, and checks what clients and
-// applications see. What a protocol does inside is for its own tests, which can
-// use the clients too: [Crowd] is a ghost of package explore.
-//
-//   - run.go: [Run]
-//   - workload.go: [Workload], a cluster and its clients; properties.go: what
-//     must hold
-//   - crowd.go: [Crowd], the state of the clients; client.go: a client and its
-//     session; store.go: the application at each node
-//   - operator.go: random changes of the members; members.go: what must hold then
-//   - once.go: whether commands take effect once; linearizable.go: whether what
-//     clients saw is linearizable
-//   - sequence.go: lists that grow at little cost
+// [Run] simulates clusters whose clients use a key-value store through rsm
+// sessions, under all faults of package walk. It checks what clients and
+// applications observe, including linearizability and at-most-once execution. A
+// protocol's own tests must check its internals. They can reuse the workload
+// clients: [Crowd] implements explore.Ghost.
 package logtest
