@@ -72,7 +72,7 @@ func (c *Config) handshakeSettings(id Identity) string {
 	if !c.Dynamic {
 		return c.settingsText(id)
 	}
-	// Nodes that began with other first nodes have another history.
+	// Nodes that began with other initial members have another history.
 	return strings.TrimPrefix(fmt.Sprintf("%s, first nodes %v", c.settingsText(id), id.Nodes), ", ")
 }
 

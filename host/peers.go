@@ -84,7 +84,7 @@ func (h *Host) SameCluster(other *Host) error {
 	case own.Origin != its.Origin:
 		return differ("the origin (a backup or a recovery)", cmp.Or(own.Origin, "none"), cmp.Or(its.Origin, "none"))
 	case !slices.Equal(own.Nodes, its.Nodes):
-		return differ("the list of first nodes", own.Nodes, its.Nodes)
+		return differ("the list of initial members", own.Nodes, its.Nodes)
 	}
 	ours, theirs := h.folders(), other.folders()
 	for _, id := range slices.Sorted(maps.Keys(ours)) {

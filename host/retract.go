@@ -57,7 +57,7 @@ func correct(folder disk.Folder, c *Config, id Identity) (Identity, error) {
 		return id, err
 	}
 	known, err := readTable(folder, peersFile)
-	// Peers that it has met have agreed on its name, and on the first nodes if it
+	// Peers that it has met have agreed on its name, and on the initial members if it
 	// is Dynamic.
 	if err != nil || len(known) > 0 && (c.Dynamic || id.Cluster != c.Cluster || id.Node != c.ID) {
 		return id, err

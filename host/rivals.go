@@ -25,14 +25,14 @@ var ErrTwoClusters = errors.New("two clusters have the same name")
 // rivalInterval is the time between two requests, and the timeout of each.
 const rivalInterval = time.Second
 
-// strangers returns the nodes of peers that are neither first nodes nor known.
+// strangers returns the nodes of peers that are neither initial members nor known.
 func strangers(id Identity, peers, known map[machine.NodeID]string) []machine.NodeID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(peers)), func(peer machine.NodeID) bool {
 		return peer == id.Node || slices.Contains(id.Nodes, peer) || known[peer] != ""
 	})
 }
 
-// judgeRivals looks for strangers that count this node among other first nodes
+// judgeRivals looks for strangers that count this node among other initial members
 // than its own. If they are a majority of those, both clusters can accept
 // writes, which is an error. Fewer only get a warning: a new node that was
 // started without Join must not stop a healthy cluster. address is this node's.
@@ -51,7 +51,7 @@ func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welco
 		if len(rivals) == 0 {
 			continue
 		}
-		warning = fmt.Sprintf("the data directory of node %d was created with the first nodes %v, but those of nodes %v with %v: "+
+		warning = fmt.Sprintf("the data directory of node %d was created with the initial members %v, but those of nodes %v with %v: "+
 			"empty the data directories of the side that is wrong, and start new nodes of an existing cluster with Join", id.Node, id.Nodes, rivals, w.Nodes)
 		if 2*len(rivals) > len(w.Nodes) {
 			return warning, fmt.Errorf("host: %w: %s", ErrTwoClusters, warning)

@@ -197,7 +197,7 @@ func TestANodeDoesNotRunBesideTheClusterOfItsPeers(t *testing.T) {
 		running(t, simulated(network, 2, 1, 2, 3))
 		time.Sleep(5 * time.Second) // virtual
 		require.NoError(t, one.Err(), "node 2 is no majority")
-		require.Contains(t, strings.Join(one.Problems(), ""), "first nodes [1], but those of nodes [2] with [1 2 3]")
+		require.Contains(t, strings.Join(one.Problems(), ""), "initial members [1], but those of nodes [2] with [1 2 3]")
 
 		running(t, simulated(network, 3, 1, 2, 3))
 		time.Sleep(5 * time.Second)

@@ -20,7 +20,7 @@ import (
 func TestBadSettingsAreRefused(t *testing.T) {
 	var s recovery.Strategy
 	require.NoError(t, s.Set("chain"))
-	require.ErrorContains(t, s.Set("ring"), `no strategy "ring", expected primary-backup, chain, replay or consensus`)
+	require.ErrorContains(t, s.Set("ring"), `unknown strategy "ring", expected primary-backup, chain, replay or consensus`)
 	require.Equal(t, recovery.Chain, s)
 	_, err := recovery.Start(t.Context(), "", &counter{}, replicated.Config{})
 	require.ErrorContains(t, err, "unknown strategy")

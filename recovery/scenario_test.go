@@ -56,7 +56,7 @@ func TestScenarioV02_ANodeWithADamagedEntryDoesNotVote(t *testing.T) {
 		c.Crash(backup)
 		c.damage(backup, "only two nodes have this")
 		_, err := recovery.Start(t.Context(), recovery.PrimaryBackup, &counter{}, c.config(backup))
-		require.ErrorContains(t, err, "damaged")
+		require.ErrorContains(t, err, "is corrupt")
 
 		c.Start(backup%3 + 1)
 		c.Start(primary)

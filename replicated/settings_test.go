@@ -244,7 +244,7 @@ func TestRecoverRefusesAnotherCluster(t *testing.T) {
 		require.ErrorContains(t, replicated.Recover(one, twin), "are of different clusters: the ID of the data directory")
 		alone := s.config(2, 2)
 		require.NoError(t, s.start(alone).Close(t.Context()))
-		require.ErrorContains(t, replicated.Recover(one, alone), "first nodes")
+		require.ErrorContains(t, replicated.Recover(one, alone), "initial members")
 		require.NoError(t, replicated.Recover(two))
 		require.ErrorContains(t, replicated.Recover(one, two), "the origin")
 	})
@@ -261,7 +261,7 @@ func TestAnOldDirectoryDoesNotAdoptAnApplicationThatCannotReadItsLog(t *testing.
 		wrong := c
 		wrong.Application, wrong.Log = "other", replicated.MultiPaxos
 		_, err := replicated.Start(t.Context(), &sum{}, wrong)
-		require.ErrorContains(t, err, "a node on raft")
+		require.ErrorContains(t, err, "was written by raft")
 		require.NoError(t, s.start(c).Close(t.Context()))
 	})
 }

@@ -143,7 +143,7 @@ func restoredClusterHasAllAndRefusesTheOldOne(t *testing.T, s sums) {
 		nodes = append(nodes, s.start(c))
 	}
 	s.add(nodes[1], "2", "7")
-	s.awaitProblem(nodes[0], 3, "node 3 began with nothing")
+	s.awaitProblem(nodes[0], 3, "node 3 started empty")
 	for _, n := range nodes {
 		require.NoError(t, n.Close(t.Context()))
 	}
@@ -210,7 +210,7 @@ func recoverFromTheLossOfAMajority(t *testing.T, s sums) {
 
 	// A node of the old cluster that comes back is refused.
 	back := s.start(configs[2])
-	s.awaitProblem(back, 1, "node 1 began from the backup or recovery")
+	s.awaitProblem(back, 1, "node 1 started from the backup or recovery")
 	require.Error(t, back.Ready(t.Context()))
 	require.NoError(t, errors.Join(n.Close(t.Context()), back.Close(context.Background())))
 }

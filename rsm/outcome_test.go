@@ -26,7 +26,7 @@ func TestOutcomesAsErrors(t *testing.T) {
 		{rsm.Outcome{Kind: rsm.Expired, Session: 3, Seq: 4}, "session expired", []error{rsm.ErrUnknown, rsm.ErrExpired}, "rsm: command 4 of session 3: session expired: the session no longer exists"},
 		{rsm.Outcome{Kind: rsm.Freed, Session: 3, Seq: 4}, "freed", []error{rsm.ErrUnknown, rsm.ErrFreed}, "rsm: command 4 of session 3: freed: the client has acknowledged"},
 		{rsm.Outcome{Kind: rsm.Crowded, Session: 3, Seq: 4}, "too many outstanding", []error{rsm.ErrNotApplied, rsm.ErrOutstanding}, "too far ahead"},
-		{rsm.Outcome{Kind: rsm.Malformed}, "malformed", []error{rsm.ErrNotApplied, rsm.ErrMalformed}, "rsm: proposal: malformed: the entry is no encoding"},
+		{rsm.Outcome{Kind: rsm.Malformed}, "malformed", []error{rsm.ErrNotApplied, rsm.ErrMalformed}, "rsm: proposal: malformed: the entry is not a valid rsm entry"},
 		{rsm.Outcome{Kind: 99, Session: 3}, "kind 99", []error{rsm.ErrUnknown}, "rsm: session 3: kind 99: "},
 	} {
 		require.Equal(t, c.text, c.outcome.String())

@@ -35,7 +35,7 @@ func TestNodeMembers(t *testing.T) {
 	fails("node 2 is a learner", "transfer", "2", peers[1])
 	fails("node 7 is not a member", "remove", "7", peers[1])
 	fails("there is no voter", "remove", "1", peers[1])
-	fails("expected the number of a node", "promote", peers[1], "2")
+	fails("expected a node ID", "promote", peers[1], "2")
 	fails("such as 1=host:7001", "add", "3", peers[1])
 	require.Regexp(t, `2 +voter`, do(t, "node", "promote", "2", peers[1]))
 	do(t, "node", "transfer", "2", peers[1])

@@ -26,7 +26,7 @@ func TestCheckOneCluster(t *testing.T) {
 		{&replicated.Status{ID: 2, Role: "leader"}, ""},                           // ballots of Multi-Paxos may share a term
 		{&replicated.Status{ID: 2, Role: "leader", Members: []replicated.MemberStatus{{ID: 2}}}, "are leaders of two"},
 		{&replicated.Status{ID: 1, Role: "leader", FirstNodes: all, Members: []replicated.MemberStatus{{ID: 1, Address: "b:1"}}}, "are leaders of two"},
-		{&replicated.Status{ID: 2, FirstNodes: all[1:]}, "first nodes [1 2 3] and [2 3]"},
+		{&replicated.Status{ID: 2, FirstNodes: all[1:]}, "initial members [1 2 3] and [2 3]"},
 		{&replicated.Status{ID: 2, FirstNodes: all, Origin: "A"}, "different backups"},
 	} {
 		if err := checkOneCluster([]nodeStatus{{Status: &leader}, {Status: test.other}}); test.want == "" {

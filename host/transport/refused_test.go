@@ -30,7 +30,7 @@ func TestScenarioH29_MessagesOfAnotherClusterAreRefused(t *testing.T) {
 		require.Empty(t, c.received(2))
 		err := c.nodes[1].Stats()[2].LastError
 		require.ErrorIs(t, err, OtherCluster)
-		require.ErrorContains(t, err, `node 2 belongs to cluster "staging", what connects to it to "test"`)
+		require.ErrorContains(t, err, `node 2 belongs to cluster "staging", but the connecting program to "test"`)
 		require.Equal(t, 2, c.log.count("retrying", "another cluster"), "once at each node, not at each of the attempts")
 		require.Equal(t, 2, c.log.count("rejected a connection", "another cluster"))
 	})

@@ -74,5 +74,5 @@ func TestClientsAreServed(t *testing.T) {
 
 	_, err = Dial(t.Context(), nil, nodes[0].Address().String(), "production", "status", nil)
 	require.ErrorIs(t, err, OtherCluster)
-	require.ErrorContains(t, err, `node 1 belongs to cluster "test", what connects to it to "production"`)
+	require.ErrorContains(t, err, `node 1 belongs to cluster "test", but the connecting program to "production"`)
 }

@@ -167,7 +167,7 @@ func TestAnOldDirectoryAdoptsOnlyAnApplicationThatKnowsItsCommands(t *testing.T)
 				require.NoError(t, replicated.ForgetSetting(c, "application"))
 			}
 			old("5")
-			require.ErrorContains(t, use(t, c, false, kvclient.NewService(), pass), "kv knows none of the commands")
+			require.ErrorContains(t, use(t, c, false, kvclient.NewService(), pass), "kv recognizes none of the commands")
 			require.ErrorIs(t, use(t, c, false, lock.NewService(), pass), host.ErrSettings)
 			require.ErrorIs(t, use(t, c, true, kvclient.NewService(), pass), host.ErrSettings)
 			old(pass) // its own application still starts

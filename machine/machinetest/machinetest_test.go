@@ -169,7 +169,7 @@ func TestBreachesOfMachinesAreFound(t *testing.T) {
 			if m.Machine.Step(in, out); out.Action == "" {
 				out.StopTimer(register.Resend{})
 			}
-		}}, "but asks for something: (stop timer resend 0)"},
+		}}, "but has effects: (stop timer resend 0)"},
 		"waiting for a batch to come": {faults{step: func(m *faulty, in machine.Input, out *machine.Output) {
 			m.Machine.Step(in, out)
 			for i := range out.Sends {

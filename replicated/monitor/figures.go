@@ -53,7 +53,7 @@ func Figures() []Figure {
 		one("tenet.raft.leader", "", "Node ID of the leader, or 0 if it is unknown.", func(s *replicated.Status) float64 { return float64(s.Leader) }),
 		one("tenet.raft.applied.index", "", "Last log index applied by the application.", func(s *replicated.Status) float64 { return float64(s.Applied) }),
 		one("tenet.raft.committed.index", "", "Last log index known to be committed.", func(s *replicated.Status) float64 { return float64(s.Committed) }),
-		one("Last index in the log.", "", "The end of the log.", func(s *replicated.Status) float64 { return float64(s.Last) }),
+		one("tenet.raft.last.index", "", "Last index in the log.", func(s *replicated.Status) float64 { return float64(s.Last) }),
 		one("tenet.raft.snapshot.index", "", "Last log index covered by the newest snapshot.", func(s *replicated.Status) float64 { return float64(s.Snapshot) }),
 		one("tenet.raft.snapshot.size", "By", "The size of the newest snapshot.", func(s *replicated.Status) float64 { return float64(s.SnapshotBytes) }),
 		{Name: "tenet.raft.follower.lag.entries", Help: "Entries that a follower is known to lack. Reported by the leader only.", Label: "peer",

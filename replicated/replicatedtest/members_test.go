@@ -174,7 +174,7 @@ func TestImpossibleEdits(t *testing.T) {
 			"expected host:port":     client.Add(ctx, replicated.Member{ID: 4}),
 			"there is a node 0":      client.Add(ctx, replicated.Member{Address: "a:1"}),
 			"kind 200":               client.Add(ctx, replicated.Member{ID: 4, Kind: 200, Address: "a:1"}),
-			"there is a voter 2":     client.Add(ctx, replicated.Member{ID: 2, Address: "a:1"}),
+			`voter 2 at "node2:7000" already exists`:     client.Add(ctx, replicated.Member{ID: 2, Address: "a:1"}),
 			"removed":                client.Add(ctx, replicated.Member{ID: 3, Address: "a:1"}),
 			"node 7 is not a member": client.Promote(ctx, 7),
 			"node 8 is not a member": client.Transfer(ctx, 8),

@@ -118,7 +118,7 @@ func TestRepairedNodeWaitsForTheOthers(t *testing.T) {
 		c.Start(behind)
 		_, err = c.Node(behind).Do(limited(t, 20*time.Second), "0")
 		require.Error(t, err)
-		require.ErrorContains(t, c.Node(damaged).Ready(soon(t)), "is not participating")
+		require.ErrorContains(t, c.Node(damaged).Ready(soon(t)), "the node is being repaired")
 		c.Start(leader)
 		countTo(t, c.Node(damaged), 3)
 		require.NoError(t, c.Agree(soon(t), total))
