@@ -37,7 +37,7 @@ type admission struct {
 	rt   *sched.Scheduler
 	mu   sync.Mutex
 	gate *gate
-	// bounded reports that the limits of the leader's queue apply.
+	// bounded means that the limits of the leader's queue apply.
 	bounded  bool
 	rejected atomic.Uint64
 }

@@ -21,8 +21,8 @@
 //   - [Node.Do] applies a command exactly once if it succeeds, and at most once
 //     if it fails. Each error matches [ErrNotApplied] or [ErrUnknown].
 //   - Commands and [Node.Read] are linearizable, at any node.
-//   - The cluster stays available, and keeps all acknowledged commands, if any
-//     minority of the voters is lost.
+//   - A cluster without witnesses stays available, and keeps all acknowledged
+//     commands, if any minority of its voters is lost.
 //
 // # Limits
 //

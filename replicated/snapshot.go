@@ -17,13 +17,13 @@ type snapshots struct {
 	transfers transfers
 	// last is the size of the last snapshot.
 	last atomic.Int64
-	// taking reports that a snapshot is being written.
+	// taking means that a snapshot is being written.
 	taking atomic.Bool
 	// problem reports why the newest snapshot is unusable, until it is
 	// replaced. replaced counts those that were.
 	problem  atomic.Pointer[string]
 	replaced atomic.Uint64
-	// reclaiming reports that a goroutine frees the results of idle sessions.
+	// reclaiming means that a goroutine frees the results of idle sessions.
 	reclaiming atomic.Bool
 }
 

@@ -73,7 +73,7 @@ func (a answer) String() string  { return fmt.Sprintf("answer %d: %v", a.id, a.o
 func (q query) String() string   { return fmt.Sprintf("query %d: %q", q.id, q.question) }
 func (h hello) String() string   { return fmt.Sprintf("hello, the leader is at %q", h.leader) }
 
-// newForward returns a forward. timed reports that the receiver reads timeouts.
+// newForward returns a forward. timed means that the receiver reads timeouts.
 func newForward(rt *sched.Scheduler, id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
 	f := forward{id: id, entry: entry, timed: timed}
 	if timed && !deadline.IsZero() {

@@ -31,7 +31,7 @@ type (
 		// Seq numbers the commands of the session: 1, 2, 3... Attempts of the
 		// same command have the same number.
 		Seq uint64
-		// Acknowledged reports that the client no longer needs the results of
+		// Acknowledged means that the client no longer needs the results of
 		// the commands up to this number. It is less than Seq.
 		Acknowledged uint64
 		// Now is a reading of the proposer's clock, in the unit of Limits.Idle.

@@ -55,7 +55,7 @@ type Outcome struct {
 	Seq uint64
 	// Result is the application's result. It is set only with Applied.
 	Result string
-	// Cached reports that an earlier attempt was applied, and that Result is
+	// Cached means that an earlier attempt was applied, and that Result is
 	// the result of that attempt.
 	Cached bool
 }

@@ -8,7 +8,7 @@ type recovered struct {
 	size       int64 // of its parts
 	parts      []extent
 	records    []extent
-	// headless reports that neither the first record nor a summary was found.
+	// headless means that neither the first record nor a summary was found.
 	headless bool
 	// next is a summary whose end was not found yet.
 	next *recovered

@@ -138,7 +138,7 @@ func (m Query) AppendTo(b []byte) []byte { return encode(append(b, tagQuery), m.
 type Confirm struct {
 	View uint64
 	ID   machine.RequestID
-	// Current reports that the view has committed exactly up to Commit, which
+	// Current means that the view has committed exactly up to Commit, which
 	// is 0 otherwise.
 	Current bool
 	Commit  uint64

@@ -19,7 +19,7 @@ type monitor struct {
 	// suspected.
 	watched time.Duration
 	hears   quorum.Set
-	// stranded reports that the node has no contact to a primary. It could have
+	// stranded means that the node has no contact to a primary. It could have
 	// taken over in the last waited watches.
 	stranded bool
 	waited   uint64

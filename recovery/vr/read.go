@@ -17,7 +17,7 @@ type read struct {
 	// in a chain the lease, which counts from the time of asking.
 	confirmed quorum.Set
 	lease     time.Duration
-	// current reports that index is the second fact.
+	// current means that index is the second fact.
 	current bool
 	index   uint64
 }

@@ -46,7 +46,7 @@ type Membership struct {
 	// Changing means that the membership is not known to be committed, or is an
 	// intermediate step.
 	Changing bool
-	// Removed reports that the removal of this node is committed.
+	// Removed means that the removal of this node is committed.
 	Removed bool
 }
 

@@ -124,7 +124,7 @@ type Follower struct {
 	State string
 	// Match is the last index known to be replicated on the follower.
 	Match uint64
-	// Lost reports that the follower lacks entries that it had acknowledged.
+	// Lost means that the follower lacks entries that it had acknowledged.
 	Lost bool
 }
 
