@@ -168,16 +168,16 @@ func TestImpossibleEdits(t *testing.T) {
 		client, ctx := c.Dial(), soon(t)
 		require.NoError(t, client.Remove(ctx, 3))
 		for want, err := range map[string]error{
-			"there is no voter":      client.Change(ctx),
-			"expected each once":     client.Change(ctx, replicated.Member{ID: 1}, replicated.Member{ID: 1}),
-			"expected at most 64":    client.Change(ctx, make([]replicated.Member, 65)...),
-			"expected host:port":     client.Add(ctx, replicated.Member{ID: 4}),
-			"there is a node 0":      client.Add(ctx, replicated.Member{Address: "a:1"}),
-			"kind 200":               client.Add(ctx, replicated.Member{ID: 4, Kind: 200, Address: "a:1"}),
-			`voter 2 at "node2:7000" already exists`:     client.Add(ctx, replicated.Member{ID: 2, Address: "a:1"}),
-			"removed":                client.Add(ctx, replicated.Member{ID: 3, Address: "a:1"}),
-			"node 7 is not a member": client.Promote(ctx, 7),
-			"node 8 is not a member": client.Transfer(ctx, 8),
+			"there is no voter":                      client.Change(ctx),
+			"expected each once":                     client.Change(ctx, replicated.Member{ID: 1}, replicated.Member{ID: 1}),
+			"expected at most 64":                    client.Change(ctx, make([]replicated.Member, 65)...),
+			"expected host:port":                     client.Add(ctx, replicated.Member{ID: 4}),
+			"there is a node 0":                      client.Add(ctx, replicated.Member{Address: "a:1"}),
+			"kind 200":                               client.Add(ctx, replicated.Member{ID: 4, Kind: 200, Address: "a:1"}),
+			`voter 2 at "node2:7000" already exists`: client.Add(ctx, replicated.Member{ID: 2, Address: "a:1"}),
+			"removed":                                client.Add(ctx, replicated.Member{ID: 3, Address: "a:1"}),
+			"node 7 is not a member":                 client.Promote(ctx, 7),
+			"node 8 is not a member":                 client.Transfer(ctx, 8),
 		} {
 			require.ErrorIs(t, err, replicated.ErrMembers, want)
 			require.ErrorContains(t, err, want)

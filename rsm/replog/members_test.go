@@ -21,7 +21,7 @@ func TestChangesThatAreRefused(t *testing.T) {
 		"there is no voter":              {{ID: 1, Kind: replog.Learner}},
 		"there is a node 0":              replog.Voters(0),
 		"node 1 follows node 1":          replog.Voters(1, 1),
-		"node 1 has kind 3":            {{ID: 1, Kind: 3}},
+		"node 1 has kind 3":              {{ID: 1, Kind: 3}},
 		"has 1025 bytes":                 {{ID: 1, Address: strings.Repeat("x", 1025)}},
 		"cannot become a voter":          replog.Voters(2),
 		"cannot become a witness":        {{ID: 1, Kind: replog.Witness}, {ID: 3}},
