@@ -12,10 +12,14 @@ import (
 )
 
 // Check explores all states of the model and checks everything that its
-// configuration names. The result says what does not hold. The error is of type
-// *TemporalError if the model has a property about whole behaviors, unless the
-// model was loaded with WithTemporal or LeaveOutTemporal.
+// configuration names. A violation is in the result. The error is a
+// *TemporalError if the model has a temporal property and was loaded with
+// neither WithTemporal nor LeaveOutTemporal. If the specification uses
+// TLCGet("config") or TLCGet("queue"), the default is one worker, as in TLC.
 func (m *Model) Check(ctx context.Context, o check.Options) (*check.Result, error) {
+	if o.Workers == 0 && m.observesRun() {
+		o.Workers = 1
+	}
 	if m.behaviors != nil && m.Program.Missing == nil {
 		r, err := check.RunTemporal(ctx, m.spec(), m.behaviors, o)
 		return m.warned(r), err
@@ -27,15 +31,27 @@ func (m *Model) Check(ctx context.Context, o check.Options) (*check.Result, erro
 	return m.warned(r), err
 }
 
-// Simulate takes random walks through the states of the model and checks
-// everything that its configuration names in each of them. It returns the same
-// errors as Check, and never checks properties about whole behaviors.
+// Simulate checks the model on random walks. It returns the same errors as
+// Check, and never checks temporal properties.
 func (m *Model) Simulate(ctx context.Context, o check.SimulateOptions) (*check.Result, error) {
 	if err := m.checkable(); err != nil {
 		return nil, err
 	}
 	r, err := check.Simulate(ctx, m.spec(), o)
 	return m.warned(r), err
+}
+
+// observesRun reports whether the specification uses TLCGet("config") or
+// TLCGet("queue"). Its result may then depend on the number of workers.
+func (m *Model) observesRun() bool {
+	for _, use := range m.Spec.Info.Uses {
+		if o := use.Object; o != nil && o.Name == "TLCGet" && len(use.Args) == 1 {
+			if key, ok := use.Args[0].(*syntax.String); ok && (key.Value == "config" || key.Value == "queue") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // spec returns what is to be checked, with the texts of the modules for warnings.
@@ -85,8 +101,9 @@ func (m *Model) warned(r *check.Result) *check.Result {
 	for _, f := range distinct(m.LeftOut) {
 		r.Warnings = append(r.Warnings, "The property "+describeFormula(f)+" was left out: it is about whole behaviors.")
 	}
+	r.Warnings = slices.Concat(plusCalProblems(sources(m.Spec)), r.Warnings, m.Program.FileWarnings())
 	for _, n := range m.Config.Ignored {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("The engine takes no notice of %s (%s:%v).", n.Text, m.Config.File, n.Pos))
+		r.Warnings = append(r.Warnings, fmt.Sprintf("The engine ignores %s (%s:%v).", n.Text, m.Config.File, n.Pos))
 	}
 	return r
 }

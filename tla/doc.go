@@ -1,18 +1,19 @@
-// Package tla checks specifications in TLA+, and checks the steps of Go
-// programs against them. It needs no Java.
+// Package tla is a TLA+ model checker in Go, for protocol authors. It also
+// checks the steps and recorded traces of Go programs against a specification.
+// It needs no Java.
 //
-// Load reads a model, which is a TLC configuration file and its specification.
-// Model.Check explores all states, and Model.Simulate explores random
-// behaviors. Model.Stepper judges single steps: whether a pair of states is a
-// step of a named action. Model.CheckTrace judges recorded traces.
+//	model, err := tla.Load(os.DirFS("spec"), "twopc/MCOneTransaction.cfg", tla.WithLibrary("abstract"))
+//	result, err := model.Check(ctx, check.Options{})
+//	err = check.Report(os.Stdout, result)
 //
-// Go programs describe their states with package value: value.NewState makes a
-// state from one value for each variable.
+// A model is a TLC configuration file and its specification. [Model.Check]
+// explores all states, and [Model.Simulate] takes random walks. [Model.Stepper]
+// checks whether a pair of states is a step of an action, and [Model.CheckTrace]
+// validates a recorded trace. Go programs describe their states with package
+// [github.com/tenet-go/tenet/tla/value].
 //
-// The packages below this one are: syntax (text to trees), config
-// (configuration files), semantic (what names mean), datum (values), eval
-// (trees to closures), check (the search), liveness (infinite paths),
-// step (judging steps), trace (judging
-// recorded traces), modules (the library). TLC remains the reference: package
-// tlc runs it, and package graph reads the state graphs that it dumps.
+// States are compared by 64-bit fingerprints. A construct that the engine does
+// not support is an error that names it. TLC is the reference, and package
+// [github.com/tenet-go/tenet/tla/tlc] runs it. docs/tla.md lists the supported
+// features and the differences from TLC.
 package tla

@@ -11,26 +11,23 @@ import (
 // Part is a part of a model.
 type Part uint8
 
-// Parts of a model that can be wrong.
+// The parts of a model that a [LoadError] can refer to.
 const (
-	// Configuration is the configuration file: it cannot be read, or it is not
-	// a configuration file.
+	// Configuration means that the configuration file cannot be read or parsed.
 	Configuration Part = iota + 1
-	// Specification is the modules: one is missing, is not valid TLA+, or uses
-	// a name that is not defined.
+	// Specification means that a module is missing, is not valid TLA+, or uses an
+	// undefined name.
 	Specification
-	// Assignment is what the configuration asks of the specification: a
-	// constant has no value, or something that is to be checked is not defined.
+	// Assignment means that the configuration leaves a constant without a value,
+	// or names an undefined formula.
 	Assignment
-	// Evaluation is an expression that is needed before anything is checked and
-	// that has no value, or a formula of a kind that the configuration cannot
-	// use for this purpose. An error in the set that SYMMETRY names belongs to
-	// Assignment.
+	// Evaluation means that an expression needed before the search has no value,
+	// or that a formula has the wrong level for its use. An error in the SYMMETRY
+	// set belongs to Assignment.
 	Evaluation
-	// Support is the engine: the specification uses a feature that the engine
-	// does not support.
+	// Support means that the specification uses a feature that the engine lacks.
 	Support
-	// Invariants is an invariant that is not a formula about states.
+	// Invariants means that an invariant is not a state predicate.
 	Invariants
 )
 
@@ -65,7 +62,7 @@ func (p Part) ExitCode() int {
 	return exitOther
 }
 
-// LoadError says why a model cannot be checked. Err is a *syntax.Error, an
+// LoadError reports why a model cannot be checked. Err is a *syntax.Error, an
 // *eval.Error, several of them joined, or an error of the file system.
 type LoadError struct {
 	Part Part
@@ -77,8 +74,8 @@ func (e *LoadError) Error() string { return e.Err.Error() }
 // Unwrap returns Err.
 func (e *LoadError) Unwrap() error { return e.Err }
 
-// TemporalError says that a model has properties about whole behaviors, such as
-// <>P and P ~> Q, which were neither asked for nor left out.
+// TemporalError reports that a model has temporal properties, such as <>P and P
+// ~> Q, and was loaded with neither WithTemporal nor LeaveOutTemporal.
 type TemporalError struct {
 	Formulas []eval.Formula
 }

@@ -5,22 +5,25 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/pluscal"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/modules"
 	"github.com/tenet-go/tenet/tla/semantic"
 )
 
-// Model is a specification and what is to be checked of it.
+// Model is a specification with its configuration.
 type Model struct {
 	Spec    *semantic.Spec
 	Config  *config.Config
 	Program *eval.Program
-	// LeftOut are the properties, and parts of properties, that
-	// LeaveOutTemporal has left out.
+	// LeftOut lists the properties, and parts of properties, that
+	// LeaveOutTemporal skipped.
 	LeftOut []eval.Formula
 	// Out receives the output of Print and PrintT in expressions that Evaluate
 	// computes. If it is nil, the output is discarded.
@@ -34,41 +37,45 @@ type Option func(*loading)
 
 type loading struct {
 	module   string
+	named    bool // by WithModule
 	folders  []string
 	leaveOut bool
 	temporal bool
 }
 
-// WithModule names the file of the specification's root module, or only the
-// module if its file is in the folder of the configuration. Without this option
-// the module has the name of the configuration: X.tla for X.cfg.
+// WithModule sets the root module, by name or by file. A name without a
+// directory is looked up next to the configuration, then in the root of the
+// file system. By default the module has the name of the configuration: X.tla
+// for X.cfg.
 func WithModule(name string) Option {
-	return func(l *loading) { l.module = name }
+	return func(l *loading) { l.module, l.named = name, true }
 }
 
-// WithLibrary adds folders in which Load looks for modules, after the folder of
-// the root module and before the library.
+// WithLibrary adds directories to search for modules, after the root module's
+// directory and before the built-in library.
 func WithLibrary(folders ...string) Option {
 	return func(l *loading) { l.folders = append(l.folders, folders...) }
 }
 
-// LeaveOutTemporal leaves out the properties, and parts of properties, that are
-// about whole behaviors. Results have a warning for each of them.
+// LeaveOutTemporal skips the temporal properties, such as liveness, and the
+// temporal parts of other properties. The result has a warning for each.
 func LeaveOutTemporal() Option {
 	return func(l *loading) { l.leaveOut = true }
 }
 
-// WithTemporal lets Model.Check check the properties about whole behaviors too,
-// under the fairness of the specification. It then keeps all states and steps in
-// memory: see check.RunTemporal.
+// WithTemporal makes [Model.Check] check temporal properties too, under the
+// specification's fairness conditions. All states and steps then stay in
+// memory: see [check.RunTemporal].
 func WithTemporal() Option {
 	return func(l *loading) { l.temporal = true }
 }
 
-// Load reads the configuration in the file cfg and its specification. Its
-// errors are of type *LoadError.
+// Load reads the configuration in the file cfg, and its specification. If cfg is
+// a .tla file, the configuration is its CONFIG section. The specification can
+// read any file of files with the modules Json, CSV and IOUtils. Errors are of
+// type *LoadError.
 func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
-	byName := strings.TrimSuffix(path.Base(cfg), ".cfg")
+	byName := strings.TrimSuffix(strings.TrimSuffix(path.Base(cfg), ".cfg"), ".tla")
 	l := loading{module: byName}
 	for _, o := range options {
 		o(&l)
@@ -77,19 +84,22 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	if err != nil {
 		return nil, &LoadError{Configuration, fmt.Errorf("read the configuration: %w", err)}
 	}
+	if text, err = config.Text(cfg, text); err != nil {
+		return nil, &LoadError{Configuration, err}
+	}
 	model, err := config.Parse(cfg, text)
 	if err != nil {
 		return nil, &LoadError{Configuration, err}
 	}
-	spec, err := LoadModule(files, l.file(cfg), l.folders...)
+	spec, err := LoadModule(files, l.file(files, cfg), l.folders...)
 	var missing *semantic.NotFoundError
 	switch {
 	case errors.As(err, &missing) && missing.Module == byName && l.module == byName:
-		return nil, &LoadError{Specification, fmt.Errorf("%w; if the root module has another name, name it (WithModule, --module)", err)}
+		return nil, &LoadError{Specification, fmt.Errorf("%w; if the root module has another name, pass it (WithModule, --module)", err)}
 	case err != nil:
 		return nil, &LoadError{Specification, err}
 	}
-	m, err := Compile(spec, model)
+	m, err := compile(spec, model, files)
 	if err != nil {
 		return nil, err
 	}
@@ -103,12 +113,16 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	return m, nil
 }
 
-// Compile makes a model from a specification and a configuration that were read
-// before. Its errors are of type *LoadError.
+// Compile makes a model from a parsed specification and configuration. The
+// model cannot read files. Errors are of type *LoadError.
 func Compile(spec *semantic.Spec, model *config.Config) (*Model, error) {
-	program, err := eval.Compile(spec, model)
+	return compile(spec, model, nil)
+}
+
+func compile(spec *semantic.Spec, model *config.Config, files fs.FS) (*Model, error) {
+	program, err := eval.CompileWithFiles(spec, model, files)
 	if err != nil {
-		return nil, compileError(err)
+		return nil, compileError(withPlusCal(err, sources(spec)))
 	}
 	return &Model{Spec: spec, Config: model, Program: program}, nil
 }
@@ -138,25 +152,69 @@ func assignmentOr(err error) Part {
 }
 
 // file returns the file of the root module.
-func (l *loading) file(cfg string) string {
+func (l *loading) file(files fs.FS, cfg string) string {
 	file := l.module
 	if !strings.HasSuffix(file, ".tla") {
 		file += ".tla"
 	}
-	if path.Base(file) == file {
-		file = path.Join(path.Dir(cfg), file)
+	if path.Base(file) != file {
+		return file
 	}
-	return file
+	beside := path.Join(path.Dir(cfg), file)
+	if _, err := fs.Stat(files, beside); err != nil && l.named {
+		if _, err := fs.Stat(files, file); err == nil {
+			return file
+		}
+	}
+	return beside
 }
 
 // LoadModule reads a module and all modules that it extends or instantiates. It
-// looks for them in the folder of the module, in the given folders, after the
-// module in its file, and in the library.
+// searches the module's directory, the given directories, the rest of the
+// module's file, and the built-in library, in that order.
 func LoadModule(files fs.FS, file string, folders ...string) (*semantic.Spec, error) {
 	finders := []semantic.Finder{semantic.Folder(files, path.Dir(file), path.Dir(file))}
 	for _, f := range folders {
 		finders = append(finders, semantic.Folder(files, f, f))
 	}
 	finders = append(finders, semantic.Following(files, file, file), semantic.Library(modules.Find))
-	return semantic.Load(semantic.First(finders...), strings.TrimSuffix(path.Base(file), ".tla"))
+	find, read := semantic.First(finders...), map[string]string{}
+	spec, err := semantic.Load(func(name string) (semantic.Source, error) {
+		source, err := find(name)
+		read[source.File] = string(source.Text)
+		return source, err
+	}, strings.TrimSuffix(path.Base(file), ".tla"))
+	if err != nil {
+		return nil, withPlusCal(err, read)
+	}
+	return spec, nil
+}
+
+// sources returns the texts of the modules by file name.
+func sources(spec *semantic.Spec) map[string]string {
+	texts := map[string]string{}
+	for _, m := range spec.Modules {
+		if !m.Standard {
+			texts[m.Syntax.File] = strings.Join(m.Syntax.Lines, "\n")
+		}
+	}
+	return texts
+}
+
+// plusCalProblems describes each missing or stale PlusCal translation.
+func plusCalProblems(texts map[string]string) (problems []string) {
+	for _, file := range slices.Sorted(maps.Keys(texts)) {
+		if m := pluscal.Find(file, texts[file]); m != nil && m.Problem() != "" {
+			problems = append(problems, m.Problem())
+		}
+	}
+	return problems
+}
+
+// withPlusCal adds the PlusCal problems to an error that they may have caused.
+func withPlusCal(err error, texts map[string]string) error {
+	for _, problem := range plusCalProblems(texts) {
+		err = errors.Join(errors.New(problem), err)
+	}
+	return err
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/tla/trace"
 )
 
-// Stepper judges single steps by the formulas of the model's actions. Its error
-// is an *eval.Error.
+// Stepper returns a checker of single steps against the model's actions. Its
+// error is an *eval.Error.
 func (m *Model) Stepper() (*step.Stepper, error) { return step.New(m.Program) }
 
 // CheckTrace looks for a behavior of the model's specification that matches a

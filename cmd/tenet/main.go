@@ -41,14 +41,17 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	// A second Ctrl-C ends the program at once.
 	context.AfterFunc(ctx, stop)
 	command := newRoot()
-	command.SetArgs(args)
 	command.SetIn(in)
 	stdout, stderr := terminal.NewWriter(out), terminal.NewWriter(errs)
 	defer func() { _, _ = stdout.Flush(), stderr.Flush() }()
 	command.SetOut(stdout)
 	command.SetErr(stderr)
-	err := unknownCommand(command, args)
+	args, err := fromTLC(command, args)
 	if err == nil {
+		err = unknownCommand(command, args)
+	}
+	if err == nil {
+		command.SetArgs(args)
 		err = command.ExecuteContext(ctx)
 	}
 	var code exitCode

@@ -28,13 +28,14 @@ func newSpec() *cobra.Command {
 		Use:   "spec",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Check TLA+ specifications, evaluate expressions, judge recorded traces",
-		Long: `These commands need no Java: the engine is written in Go (package tla). TLC, which needs Java, is the second opinion.
+		Short: "Check TLA+ specifications, evaluate expressions and validate traces",
+		Long: `These commands use a TLA+ engine written in Go, and need no Java. With --engine tlc or both,
+tenet spec check also runs TLC, which does.
 
-Modules are looked for in the folder of the configuration or module, in abstract/ beside that folder, in the folders that --library
-names, and then among those that tenet brings: the standard ones, and the most used of the CommunityModules.`,
+Modules are searched for in the directory of the root module, the --library directories,
+../abstract, and the built-in library: the standard modules and the most used CommunityModules.`,
 	}
-	command.AddCommand(newSpecCheck(), newSpecProve(), newSpecParse(), newSpecEval(), newSpecTrace())
+	command.AddCommand(newSpecCheck(), newSpecProve(), newSpecParse(), newSpecEval(), newSpecTrace(), newSpecWorker())
 	return command
 }
 
@@ -45,19 +46,22 @@ type disk struct{}
 // Open implements fs.FS.
 func (disk) Open(name string) (fs.File, error) { return os.Open(filepath.FromSlash(name)) }
 
-// libraryFlags say in which folders modules are.
+// Stat implements fs.StatFS. Unlike Open, it does not block on a named pipe.
+func (disk) Stat(name string) (fs.FileInfo, error) { return os.Stat(filepath.FromSlash(name)) }
+
+// libraryFlags select the directories to search for modules.
 type libraryFlags struct {
-	folders []string
+	directories []string
 }
 
 func (f *libraryFlags) register(command *cobra.Command) {
-	command.Flags().StringSliceVar(&f.folders, "library", nil, "a folder with further modules; may be given several times")
+	command.Flags().StringSliceVar(&f.directories, "library", nil, "`directory` to search for modules; can be repeated")
 }
 
-// beside returns the folders in which modules are looked for, in addition to
-// the folder of the file.
+// beside returns the directories to search for modules, in addition to the
+// directory of the file.
 func (f *libraryFlags) beside(file string) []string {
-	all := append([]string{}, f.folders...)
+	all := append([]string{}, f.directories...)
 	if abstract := filepath.Join(filepath.Dir(file), "..", "abstract"); isFolder(abstract) {
 		all = append(all, abstract)
 	}

@@ -27,30 +27,31 @@ func newSpecEval() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "eval EXPRESSION",
 		Args:  cobra.ExactArgs(1),
-		Short: "Evaluate a constant expression of TLA+",
-		Long: `Eval prints the value of an expression without variables. It may use the modules
-` + strings.Join(tla.CalculatorModules(), ", ") + `,
-or instead what a module defines (--module, if that has no constants), or a model's module with the model's constants (--cfg). What Print and
-PrintT print goes to the standard error. An expression that begins with a minus sign stands behind "--".
+		Short: "Evaluate a constant TLA+ expression",
+		Long: `Eval prints the value of an expression without variables. By default the expression can use
+` + strings.Join(tla.CalculatorModules(), ", ") + `.
 
-Exit codes: 0 it has a value, 75 it has none, 150 it is no TLA+, 255 it cannot be evaluated here, 2 wrong usage.`,
+With --module it can use the definitions of a module without constants, and with --cfg those of a
+model. Print and PrintT write to standard error. Put "--" before an expression that begins with "-".
+
+Exit codes: 0 success, 75 evaluation error, 150 invalid TLA+, 255 unsupported, 2 usage error.`,
 		Example: `  tenet spec eval '{x * x : x \in 1..5}'
   tenet spec eval -- '-5 % 3'
   tenet spec eval 'Cardinality(SUBSET Participants)' --cfg spec/twopc/MCOneTransaction.cfg`,
 	}
 	command.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
-		return fmt.Errorf(`%w; an expression that begins with a minus sign stands behind "--"`, err)
+		return fmt.Errorf(`%w; put "--" before an expression that begins with a minus sign`, err)
 	})
 	f.register(command)
-	command.Flags().StringVar(&f.module, "module", "", "the module that the expression stands at the end of (.tla)")
-	command.Flags().StringVar(&f.config, "cfg", "", "the model whose module it stands at the end of (.cfg); --module names the module if it has another name")
+	command.Flags().StringVar(&f.module, "module", "", "evaluate in the context of this module")
+	command.Flags().StringVar(&f.config, "cfg", "", "evaluate in the context of this configuration `file` and its module")
 	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args[0]) }
 	return command
 }
 
 func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
-	if len(f.folders) > 0 && f.module == "" && f.config == "" {
-		return errors.New("--library: the expression may use no module but the standard ones: give --module or --cfg too")
+	if len(f.directories) > 0 && f.module == "" && f.config == "" {
+		return errors.New("--library needs --module or --cfg")
 	}
 	m, err := f.load()
 	if err != nil {
@@ -97,7 +98,7 @@ func (f *specEvalFlags) load() (*tla.Model, error) {
 			return nil, &tla.LoadError{Part: tla.Specification, Err: err}
 		}
 		if len(spec.Root.Constants) > 0 {
-			return nil, &tla.LoadError{Part: tla.Assignment, Err: errors.New("the module has constants: --cfg names a model that gives them values")}
+			return nil, &tla.LoadError{Part: tla.Assignment, Err: errors.New("the module has constants: pass a configuration with --cfg")}
 		}
 		return tla.Compile(spec, &config.Config{File: f.module})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/pluscal"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -26,18 +27,19 @@ func newSpecParse() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "parse FILE...",
 		Args:  cobra.MinimumNArgs(1),
-		Short: "Read modules (.tla) and configurations (.cfg), and say what is wrong with them",
-		Long: `Parse reads each file, and says where it is no TLA+. Of modules it resolves names and checks levels too, which needs
-the modules that they extend; --syntax does without.
+		Short: "Report errors in modules (.tla) and configurations (.cfg)",
+		Long: `Parse reports the syntax errors in each file. For modules it also resolves names and checks levels,
+which needs the modules that they extend.
 
-Exit codes: 0 all is well, 150 a module is not, 255 a configuration is not, 2 wrong usage. A file that cannot be read is not well.`,
+Exit codes: 0 no errors, 150 invalid or unreadable module, 255 invalid or unreadable configuration,
+2 usage error.`,
 		Example: `  tenet spec parse spec/twopc/*.tla
   tenet spec parse --print spec/abstract/AtomicCommit.tla`,
 	}
 	f.register(command)
-	command.Flags().BoolVar(&f.syntaxOnly, "syntax", false, "check the syntax only: not names, not levels")
-	command.Flags().BoolVar(&f.print, "print", false, "print the modules as they were understood, in a uniform layout, without comments and proofs")
-	command.Flags().BoolVar(&f.json, "json", false, "print what each file contains, and what is wrong with it, as JSON")
+	command.Flags().BoolVar(&f.syntaxOnly, "syntax", false, "check only the syntax")
+	command.Flags().BoolVar(&f.print, "print", false, "print the parsed modules in a uniform layout, without comments and proofs")
+	command.Flags().BoolVar(&f.json, "json", false, "print the declarations and errors of each file as JSON")
 	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args) }
 	return command
 }
@@ -103,6 +105,9 @@ func (f *specParseFlags) file(command *cobra.Command, file string) (*parsedFile,
 	case filepath.Ext(file) == ".cfg":
 		code = exitSpecOther
 		if err == nil {
+			text, err = config.Text(file, text)
+		}
+		if err == nil {
 			_, err = config.Parse(file, text)
 		}
 	case err == nil:
@@ -138,6 +143,9 @@ func (f *specParseFlags) module(command *cobra.Command, file string, text []byte
 	spec, err := tla.LoadModule(disk{}, filepath.ToSlash(file), f.beside(file)...)
 	if err != nil {
 		return err
+	}
+	if m := pluscal.Find(file, string(text)); m != nil && m.Problem() != "" {
+		command.PrintErrf("warning: %s\n", m.Problem())
 	}
 	for _, w := range spec.Warnings {
 		parsed.Warnings = append(parsed.Warnings, place(w))

@@ -47,7 +47,7 @@ The default solver is $SMT_SOLVER, z3 or cvc5. Without one, or with --solver go,
 checks the certificates in MODEL.cert and searches for those that are missing. It prints no
 counterexamples. It also takes the obligations that a solver does not decide within seconds.
 
-Exit codes: 0 proved, 18 not proved, 16 undecided or interrupted, 2 wrong usage. An error in the
+Exit codes: 0 proved, 18 not proved, 16 undecided or interrupted, 2 usage error. An error in the
 model or on a reachable state has the code that tenet spec check gives it.`,
 		Example: `  tenet spec prove spec/raft/Proof.cfg
   tenet spec prove --solver cvc5 spec/raft/Proof.cfg
@@ -57,14 +57,14 @@ model or on a reachable state has the code that tenet spec check gives it.`,
 	flags := command.Flags()
 	f.register(command)
 	flags.StringVar(&f.solver, "solver", "", "z3, cvc5, the path of one of them, or go")
-	flags.StringVar(&f.module, "module", "", "the root module, if its name is not that of the model")
+	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.StringVar(&f.Only, "only", "", "try only the obligations whose names contain this text")
 	flags.BoolVar(&f.NoTest, "no-test", false, "skip the test on reachable states")
 	flags.BoolVar(&f.weaken, "weaken", false, "after the proof, drop each guard in turn, and expect the proof to fail")
 	flags.BoolVar(&f.save, "save", false, "prove with --solver go, and write the certificates to MODEL.cert")
 	flags.StringVar(&f.scripts, "scripts", "", "write each obligation in SMT-LIB to this directory")
-	flags.DurationVar(&f.Timeout, "attempt-timeout", time.Minute, "the limit of the longest attempt at one obligation")
-	flags.IntVar(&f.Workers, "workers", 0, "obligations in progress at a time (default one for each processor)")
+	flags.DurationVar(&f.Timeout, "attempt-timeout", time.Minute, "timeout of the longest attempt at an obligation")
+	flags.IntVar(&f.Workers, "workers", 0, "number of obligations to prove in parallel (default: one per processor)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each obligation with its time")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	complete(command, "solver", []string{"z3", "cvc5", engineGo})
@@ -81,7 +81,7 @@ func (f *specProveFlags) prepare(config string) (err error) {
 	case f.Timeout < 100*time.Millisecond:
 		return fmt.Errorf("--attempt-timeout %v: expected at least 100ms", f.Timeout)
 	case f.save && (f.Only != "" || f.solver != "" && f.solver != engineGo):
-		return errors.New("--save: it needs the whole proof from the prover in Go: give it without --only and --solver")
+		return errors.New("--save needs the whole proof from the Go prover: omit --only and --solver")
 	case f.save || f.solver == engineGo:
 	case f.solver != "":
 		if f.Solver, err = smt.NewSolver(f.solver); err != nil {

@@ -1,12 +1,17 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/pluscal"
 	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/tlc"
 )
 
 // Outcomes of checking a specification.
@@ -80,6 +85,27 @@ func (r *specReport) fill(found *check.Result) {
 	var text strings.Builder
 	if err := check.Report(&text, &quiet); err == nil { // a Builder returns no errors
 		r.Text = strings.TrimSpace(text.String())
+	}
+}
+
+// checkPlusCal adds a warning if the PlusCal translation in a module is missing or
+// stale. If TLC is installed, it compares the translation with a new one.
+func (r *specReport) checkPlusCal(ctx context.Context, file string) {
+	text, _ := os.ReadFile(file) // the engine has reported any error
+	m := pluscal.Find(file, string(text))
+	if m == nil {
+		return
+	}
+	problem := m.Problem()
+	if problem == "" && m.Comparable() {
+		if translator := tlc.Installed(); translator == nil {
+			problem = file + ": the PlusCal translation was only partly checked, because Java or TLC is not installed"
+		} else if fresh, err := translator.Translate(ctx, file); err == nil {
+			problem = m.Compare(fresh)
+		}
+	}
+	if problem != "" && !slices.Contains(r.Warnings, problem) {
+		r.Warnings = append(r.Warnings, problem)
 	}
 }
 
@@ -188,7 +214,7 @@ func (r *specReport) writeBoth(b *strings.Builder) {
 		}
 	}
 	if len(r.Differences) == 0 && r.Outcome != outcomeUndecided && r.Outcome != outcomeSingle {
-		fmt.Fprintln(b, "  they agree")
+		fmt.Fprintln(b, "  the engines agree")
 	}
 }
 

@@ -37,7 +37,7 @@ func unnamed(p *eval.Program) string {
 	if len(all) == 0 {
 		return "the configuration names nothing to check"
 	}
-	return "nothing but " + strings.Join(all, " and ")
+	return "only " + strings.Join(all, " and ")
 }
 
 // beyondTLC returns the keywords of a configuration that TLC 2.18 does not have.

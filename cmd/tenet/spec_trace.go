@@ -34,28 +34,29 @@ func newSpecTrace() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "trace --spec MODEL.cfg TRACE.ndjson",
 		Args:  cobra.ExactArgs(1),
-		Short: "Judge a recorded trace by a specification",
-		Long: `Trace says whether a behavior of the specification shows what was recorded: one event a line, each a JSON object such as
+		Short: "Validate a recorded trace against a specification",
+		Long: `Trace checks that some behavior of the specification matches a recorded trace. The trace has one
+JSON object per line, with the state after each event. "-" reads standard input.
 
   {"action": "HandlePrepare", "state": {"x": 1, "log": [], "acked": {"#set": [1, 2]}}}
 
-with the state after the event. Variables that are not there were not logged, and may have any value. An event without an action is any
-step or none; if it is the first, it shows the initial state. --hidden allows steps between the events that were not logged. Values
-are JSON, or TLA+ as TLC prints it ({"#tla": "..."}, or "tla" in place of "state"): docs/tla.md lists all forms. "-" reads the standard input.
+An omitted variable may have any value. An event without an action matches any step, or none; as the
+first event, it is the initial state. Values are JSON, or TLA+ as TLC prints it: {"#tla": "..."}, or
+"tla" in place of "state". docs/tla.md lists all forms.
 
-Exit codes: 0 there is such a behavior, 1 there is none, 2 wrong usage, or a line is no event, or there is none, 16 interrupted, or too many states fit, 75
-the specification cannot be evaluated, 150, 151, 255 it cannot be loaded.`,
+Exit codes: 0 the trace matches, 1 it does not, 2 usage error or invalid trace file, 16 interrupted
+or too many candidate states, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,
 		Example: `  tenet spec trace --spec spec/twopc/MCOneParticipant.cfg trace.ndjson
   tenet spec trace --spec Queue.cfg --hidden 2 --stutters Tick trace.ndjson`,
 	}
 	flags := command.Flags()
 	f.register(command)
-	flags.StringVar(&f.spec, "spec", "", "the model by whose specification the trace is judged (.cfg)")
-	flags.StringVar(&f.module, "module", "", "the root module, beside the configuration, if its name is another")
-	flags.IntVar(&f.hidden, "hidden", 0, "how many steps before each event may have gone unlogged")
-	flags.IntVar(&f.most, "max-candidates", 0, "how many states the search may keep at each event (default 100,000)")
-	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may change nothing, whatever the specification says of them")
-	flags.BoolVar(&f.behavior, "behavior", false, "print the behavior that was found")
+	flags.StringVar(&f.spec, "spec", "", "configuration `file` of the specification")
+	flags.StringVar(&f.module, "module", "", moduleUsage)
+	flags.IntVar(&f.hidden, "hidden", 0, "maximum number of unlogged steps before each event")
+	flags.IntVar(&f.most, "max-candidates", 0, "maximum number of candidate states per event (default 100,000)")
+	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may leave the state unchanged, regardless of the specification")
+	flags.BoolVar(&f.behavior, "behavior", false, "print the matching behavior")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON, with the behavior")
 	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args[0]) }
 	return command
@@ -86,7 +87,7 @@ type behaviorStep struct {
 
 func (f *specTraceFlags) run(command *cobra.Command, file string) error {
 	if f.spec == "" {
-		return errors.New("--spec: which specification? Name a model (.cfg)")
+		return errors.New("--spec is required: expected a configuration file (.cfg)")
 	}
 	if f.hidden < 0 || f.most < 0 {
 		return fmt.Errorf("--hidden %d --max-candidates %d: expected 0 or more", f.hidden, f.most)
@@ -155,7 +156,7 @@ func (r *traceReport) text(behavior bool) string {
 	if r.Outcome == outcomeViolated {
 		fmt.Fprintf(&b, "%s: VIOLATION: %s\n", r.Trace, r.Why)
 	} else {
-		fmt.Fprintf(&b, "%s: FITS %s: %s, %s at the end, at most %s on the way, %.1f s\n", r.Trace, r.Spec,
+		fmt.Fprintf(&b, "%s: FITS %s: %s, %s at the end, at most %s at any event, %.1f s\n", r.Trace, r.Spec,
 			counted(r.Events, "event"), counted(r.Candidates, "possible state"), digits.Grouped(r.Most), r.Seconds)
 	}
 	if !behavior {

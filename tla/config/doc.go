@@ -1,7 +1,8 @@
-// Package config reads the configuration files of TLC. Such a file says what to
-// check in a specification, and the values of its constants.
+// Package config parses TLC's configuration files, for protocol authors;
+// [github.com/tenet-go/tenet/tla.Load] calls it. A configuration names the
+// properties to check and gives the constants their values.
 //
-// Parse accepts what TLC accepts, the keywords of all versions of TLC, and
-// negative numbers. It is stricter where TLC guesses: names must be names, and
-// a comment that does not end is an error.
+// [Parse] accepts what TLC accepts, the keywords of all TLC versions, and
+// negative numbers. Unlike TLC, it rejects invalid names and unterminated
+// comments.
 package config

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,9 +23,10 @@ type parser struct {
 	given  map[string]bool // the keywords that were read and may occur only once
 }
 
-// Parse reads a configuration. The name of the file is for messages only.
-// Errors are of type *Error.
+// Parse parses a configuration, as returned by [Text]. The file name appears
+// only in messages. Errors are of type *Error.
 func Parse(file string, text []byte) (c *Config, err error) {
+	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	tokens, err := syntax.Scan(file, text)
 	if err != nil {
 		return nil, err

@@ -8,13 +8,13 @@ import (
 	"github.com/tenet-go/tenet/tla/datum"
 )
 
-const noFiles = "a specification reads, writes and runs nothing"
+const noFiles = "a specification cannot write files or start programs"
 
 var _ = register("IOUtils", map[string]native{
 	"IOSerialize":       unsupportedNative("IOUtils!IOSerialize", noFiles),
-	"IODeserialize":     unsupportedNative("IOUtils!IODeserialize", noFiles),
+	"IODeserialize":     unsupportedNative("IOUtils!IODeserialize", "TLC's binary format cannot be read; use JSON"),
 	"Serialize":         unsupportedNative("IOUtils!Serialize", noFiles),
-	"Deserialize":       unsupportedNative("IOUtils!Deserialize", noFiles),
+	"Deserialize":       {call: readText},
 	"IOExec":            unsupportedNative("IOUtils!IOExec", noFiles),
 	"IOEnvExec":         unsupportedNative("IOUtils!IOEnvExec", noFiles),
 	"IOExecTemplate":    unsupportedNative("IOUtils!IOExecTemplate", noFiles),
@@ -26,8 +26,8 @@ var _ = register("IOUtils", map[string]native{
 var _ = register("CSV", map[string]native{
 	"CSVWrite":       unsupportedNative("CSV!CSVWrite", noFiles),
 	"CSVWriteRecord": unsupportedNative("CSV!CSVWriteRecord", noFiles),
-	"CSVRead":        unsupportedNative("CSV!CSVRead", noFiles),
-	"CSVRecords":     unsupportedNative("CSV!CSVRecords", noFiles),
+	"CSVRead":        {call: readCSV},
+	"CSVRecords":     {call: countCSV},
 })
 
 var _ = register("SVG", map[string]native{

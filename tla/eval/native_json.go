@@ -11,9 +11,9 @@ var _ = register("Json", map[string]native{
 	"ToJsonArray":       {unary: func(v datum.Datum) datum.Datum { return datum.String(string(appendArray(nil, v))) }},
 	"ToJsonObject":      {unary: func(v datum.Datum) datum.Datum { return datum.String(string(appendObject(nil, v))) }},
 	"JsonSerialize":     unsupportedNative("Json!JsonSerialize", noFiles),
-	"JsonDeserialize":   unsupportedNative("Json!JsonDeserialize", noFiles),
+	"JsonDeserialize":   {call: readJSON},
 	"ndJsonSerialize":   unsupportedNative("Json!ndJsonSerialize", noFiles),
-	"ndJsonDeserialize": unsupportedNative("Json!ndJsonDeserialize", noFiles),
+	"ndJsonDeserialize": {call: readJSONLines},
 })
 
 // appendJSON appends a value as JSON. Sets and sequences become arrays. Other

@@ -94,7 +94,7 @@ func TestWhatNativesRefuse(t *testing.T) {
 		{"SequencesExt", `FoldLeft(LAMBDA x, y : x, 0, {1})`, `the third argument of FoldLeft should be a sequence`},
 		{"SequencesExt", `FoldFunctionOnSet(LAMBDA x, y : x, 0, <<1>>, {3})`, `attempted to apply the function <<1>> to 3, which is not in its domain`},
 		{"Bitwise, Integers", `(-1) & 3`, `the first argument of & should be a natural number, but it is -1`},
-		{"IOUtils", `IOExec("ls")`, `IOUtils!IOExec is not supported: a specification reads, writes and runs nothing`},
+		{"IOUtils", `IOExec("ls")`, `IOUtils!IOExec is not supported: a specification cannot write files or start programs`},
 		{"IOUtils", `atoi("x")`, `the argument of atoi should be a number`},
 		{"CSV", `CSVRecords("f")`, `CSV!CSVRecords is not supported`},
 		{"Json", `ToJsonObject(3)`, `should be a function`},

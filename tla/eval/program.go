@@ -3,6 +3,8 @@ package eval
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"path"
 
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/datum"
@@ -38,6 +40,7 @@ type Program struct {
 	// more than single steps. Behaviors compiles them.
 	Temporal []Formula
 
+	files              *files
 	sites              []place
 	siteNumbers        map[place]site
 	recalls            int // the number of pieces of code that remember results
@@ -62,7 +65,13 @@ type Formula struct {
 // Compile compiles a specification for a model. Errors are of type *Error, or
 // of type *config.Error if the model names something that the specification
 // does not have.
-func Compile(spec *semantic.Spec, model *config.Config) (p *Program, err error) {
+func Compile(spec *semantic.Spec, model *config.Config) (*Program, error) {
+	return CompileWithFiles(spec, model, nil)
+}
+
+// CompileWithFiles is like [Compile], and lets the modules Json, CSV and IOUtils
+// read from a file system.
+func CompileWithFiles(spec *semantic.Spec, model *config.Config, fsys fs.FS) (p *Program, err error) {
 	defer func() {
 		switch reason := recover().(type) {
 		case nil:
@@ -77,6 +86,7 @@ func Compile(spec *semantic.Spec, model *config.Config) (p *Program, err error) 
 		}
 	}()
 	p = &Program{CheckDeadlock: true, sites: []place{{}}, siteNumbers: map[place]site{}}
+	p.files = &files{fsys: fsys, dir: path.Dir(spec.Root.Syntax.File), values: map[string]datum.Datum{}}
 	c := newCompiler(p, spec)
 	p.compiler = c
 	b := &builder{compiler: c, program: p, spec: spec, model: model}

@@ -1,13 +1,11 @@
-// Package modules has the TLA+ modules that specifications may extend without
-// having a copy of them.
+// Package modules is the built-in library of TLA+ modules, for protocol
+// authors. Specifications can extend these modules without having a copy.
 //
-// The folder of this package has the community modules (SequencesExt,
-// FiniteSetsExt, Functions, Folds, Bitwise, Relation and others), TLAPS, and
-// the modules of theorems that proofs extend. They are plain TLA+, so TLC can
-// evaluate them too, with the option -DTLA-Library=tla/modules. The modules in
-// the folder standard (Naturals, Sequences, TLC and others, most of which are
-// part of TLC) are for package eval only, which implements in Go what cannot be
-// defined in TLA+.
+// The package directory has the community modules (SequencesExt, FiniteSetsExt,
+// Functions, Folds, Bitwise, Relation and others), TLAPS, and the theorem
+// modules that proofs extend. They are plain TLA+, so TLC can use them too,
+// with -DTLA-Library=tla/modules. The subdirectory standard has modules such as
+// Naturals, Sequences, TLC and Json, which package eval implements in Go.
 package modules
 
 import (
@@ -20,8 +18,8 @@ import (
 //go:embed *.tla standard/*.tla
 var embedded embed.FS
 
-// FS has the modules as files: the community modules in its root folder, the
-// others in the folder standard.
+// FS has the modules as files: the community modules in its root, and the
+// others in the directory standard.
 var FS fs.FS = embedded
 
 // Find returns the text of a module, and whether the library has it.

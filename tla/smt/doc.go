@@ -1,5 +1,6 @@
-// Package smt proves that invariants of a TLA+ specification are inductive, for
-// constants of any size. Model checking cannot do that: it ends at its bounds.
+// Package smt proves that the invariants of a TLA+ specification are inductive,
+// for protocol authors. Unlike model checking, a proof covers constants of any
+// size.
 //
 // [Prove] takes an ordinary model. It infers types from the ASSUMEs and from
 // invariants such as TypeOK, translates the specification to first-order logic,

@@ -1,22 +1,18 @@
-// Package syntax reads TLA+ modules: source text to syntax trees, and back.
+// Package syntax parses and prints TLA+ modules, for protocol authors who write
+// tools.
 //
 // Parse reads the text of a module. If the text is wrong, it returns an error
-// of type *Error that gives the place, says what was expected, and quotes the
+// of type *Error that gives the position and what was expected, and quotes the
 // line. Parse accepts what the language's grammar accepts (Lamport, Specifying
 // Systems, chapter 15, with the extensions of TLA+ version 2: RECURSIVE,
 // LAMBDA, labels, subexpression names, proofs), in ASCII and in Unicode. This
 // includes column-sensitive lists of conjuncts and disjuncts, ranges of
 // precedence, and nested comments. The syntax of proofs is checked, but the
-// tree has only the statements that they prove. Package semantic finds out what
-// names mean.
+// tree has only the statements that they prove. Package semantic resolves the
+// names.
 //
 // Print writes a tree as text that reads back as the same tree. Inspect and
 // Children walk trees, Equal compares them.
-//
-// Files: parser.go (tokens, errors), parse_module.go, parse_define.go,
-// parse_expr.go (operators, lists, expressions that extend as far as possible),
-// parse_primary.go (names, brackets), parse_proof.go; lexer.go, token.go,
-// operator.go (symbols, their synonyms and precedence).
 //
 // # Differences from SANY
 //

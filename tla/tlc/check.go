@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/tla/config"
 )
 
 // Model is a model that TLC can check.
@@ -22,19 +24,19 @@ type Model struct {
 	// Config is the path of the configuration. If it is "", the configuration
 	// has the path of the module with .cfg instead of .tla.
 	Config string
-	// Libraries are the folders in which other modules are found, in addition
-	// to the folder of Module.
+	// Libraries are directories to search for modules, in addition to
+	// the directory of Module.
 	Libraries []string
 }
 
-// Options says how to check a model. The zero Options are valid.
+// Options configure a check. The zero value is valid.
 type Options struct {
-	// Workers is how many threads TLC uses. If it is 0, TLC uses as many as Go.
+	// Workers is the number of threads. The default is GOMAXPROCS.
 	Workers int
 	// Dump is the file to which TLC writes the state graph with the names of
 	// actions. Its name ends in .dot. If it is "", the graph is not written.
 	Dump string
-	// Out gets everything that TLC prints, as soon as TLC prints it.
+	// Out receives TLC's output as it is printed.
 	Out io.Writer
 	// Memory limits Java's heap, in bytes. If it is 0, Java chooses the limit.
 	Memory int64
@@ -44,6 +46,12 @@ type Options struct {
 	// Brief tunes Java for a run of a few seconds, in which its optimizing compiler
 	// costs more than it saves.
 	Brief bool
+	// Serve selects TLC's distributed mode. It is the HOST:PORT of this machine
+	// that workers connect to: see [TLC.Work]. Check waits until they have
+	// explored all states. The mode supports neither liveness, TLCGet nor Dump. It
+	// uses Java RMI on all interfaces without authentication, so it needs a
+	// trusted network.
+	Serve string
 }
 
 // Result is the result of TLC.
@@ -98,30 +106,65 @@ func (t *TLC) Check(ctx context.Context, m Model, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.CommandContext(ctx, t.java, args...)
-	cmd.Dir = work // for files that TLC writes into its working folder
-	cmd.WaitDelay = 5 * time.Second
-	var out bytes.Buffer
-	cmd.Stdout = &out
-	if o.Out != nil {
-		cmd.Stdout = io.MultiWriter(&out, o.Out)
-	}
-	cmd.Stderr = cmd.Stdout
 	begin := time.Now()
-	err = cmd.Run()
-	if ctx.Err() != nil {
-		return nil, fmt.Errorf("checking %s: %w", m.Module, context.Cause(ctx))
+	var out string
+	var exitCode int
+	if o.Serve != "" {
+		out, exitCode, err = t.serve(ctx, work, args, o)
+	} else {
+		out, exitCode, err = t.run(ctx, work, args, o.Out)
 	}
-	var exit *exec.ExitError
-	if err != nil && !errors.As(err, &exit) {
-		return nil, fmt.Errorf("running TLC on %s: %w", m.Module, err)
+	if err != nil {
+		return nil, fmt.Errorf("checking %s: %w", m.Module, err)
 	}
-	result, err := parse(out.String(), cmd.ProcessState.ExitCode(), m.Module)
+	result, err := parse(out, exitCode, m.Module)
 	if err != nil {
 		return nil, err
 	}
 	result.Duration = time.Since(begin)
 	return result, nil
+}
+
+// run runs Java in a directory, and copies its output to echo unless that is nil.
+func (t *TLC) run(ctx context.Context, dir string, args []string, echo io.Writer) (output string, exitCode int, err error) {
+	cmd := exec.CommandContext(ctx, t.java, args...)
+	cmd.Dir, cmd.WaitDelay = dir, 5*time.Second
+	var out bytes.Buffer
+	if cmd.Stdout = &out; echo != nil {
+		cmd.Stdout = io.MultiWriter(&out, echo)
+	}
+	cmd.Stderr = cmd.Stdout
+	err = cmd.Run()
+	if _, exited := errors.AsType[*exec.ExitError](err); exited || ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	return out.String(), cmd.ProcessState.ExitCode(), err
+}
+
+// javaOptions returns the arguments that precede the main class.
+func (t *TLC) javaOptions(o Options, work string) []string {
+	args := []string{"-XX:+UseParallelGC", "-Djava.io.tmpdir=" + work, "-cp", t.jar}
+	if o.Brief {
+		args = append(args, "-XX:TieredStopAtLevel=1")
+	}
+	if o.Memory > 0 {
+		args = append(args, "-Xmx"+strconv.FormatInt(max(o.Memory>>20, 1), 10)+"m")
+	}
+	return args
+}
+
+// plainConfig returns a configuration file that TLC 2.18 can read. That is a copy
+// in the work directory if the file needs conversion, or if workers fetch it.
+func plainConfig(file, work string, served bool) (string, error) {
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	text, err := config.Text(file, content)
+	if err != nil || bytes.Equal(text, content) && !served {
+		return file, err
+	}
+	return "Model.cfg", os.WriteFile(filepath.Join(work, "Model.cfg"), text, 0o600)
 }
 
 // arguments returns the arguments of the command. The module is named without
@@ -143,6 +186,9 @@ func (t *TLC) arguments(m Model, o Options, work string) ([]string, error) {
 			return nil, fmt.Errorf("the model %s: %w", m.Module, err)
 		}
 	}
+	if config, err = plainConfig(config, work, o.Serve != ""); err != nil {
+		return nil, err
+	}
 	folders := []string{filepath.Dir(module)}
 	for _, l := range m.Libraries {
 		folder, err := filepath.Abs(l)
@@ -155,17 +201,10 @@ func (t *TLC) arguments(m Model, o Options, work string) ([]string, error) {
 	if workers == 0 {
 		workers = runtime.GOMAXPROCS(0)
 	}
-	args := []string{"-XX:+UseParallelGC", "-Djava.io.tmpdir=" + work,
-		"-DTLA-Library=" + strings.Join(folders, string(filepath.ListSeparator))}
-	if o.Brief {
-		args = append(args, "-XX:TieredStopAtLevel=1")
-	}
-	if o.Memory > 0 {
-		args = append(args, "-Xmx"+strconv.FormatInt(max(o.Memory>>20, 1), 10)+"m")
-	}
+	args := append(t.javaOptions(o, work), "-DTLA-Library="+strings.Join(folders, string(filepath.ListSeparator)))
 	// Without -fp, TLC chooses the fingerprint polynomial at random. Liveness
 	// is checked once, on the whole graph.
-	args = append(args, "-cp", t.jar, "tlc2.TLC", "-workers", strconv.Itoa(workers), "-metadir", work,
+	args = append(args, "tlc2.TLC", "-workers", strconv.Itoa(workers), "-metadir", work,
 		"-fp", "0", "-lncheck", "final", "-config", config)
 	if o.NoDeadlock {
 		args = append(args, "-deadlock")
@@ -176,7 +215,7 @@ func (t *TLC) arguments(m Model, o Options, work string) ([]string, error) {
 			return nil, err
 		}
 		if filepath.Ext(dump) != ".dot" {
-			return nil, fmt.Errorf("the dump goes to %s, expected a name that ends in .dot", o.Dump)
+			return nil, fmt.Errorf("the dump file is %s, expected a name that ends in .dot", o.Dump)
 		}
 		args = append(args, "-dump", "dot,actionlabels", dump)
 	}

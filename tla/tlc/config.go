@@ -3,12 +3,17 @@ package tlc
 import (
 	"os"
 	"strings"
+
+	"github.com/tenet-go/tenet/tla/config"
 )
 
 // Properties returns the names of the invariants and properties in a
 // configuration file, in their order.
-func Properties(config string) ([]string, error) {
-	content, err := os.ReadFile(config)
+func Properties(file string) ([]string, error) {
+	content, err := os.ReadFile(file)
+	if err == nil {
+		content, err = config.Text(file, content)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,7 @@
-// Package tlc runs TLC, the model checker of TLA+, on a model and reads its
-// output.
+// Package tlc runs the TLC model checker and parses its output, for protocol
+// authors.
 //
-// [Find] finds Java and TLC's jar. If the jar is missing, it fetches the jar
-// once. [TLC.Check] checks a model, and can write the state graph for package
-// [github.com/tenet-go/tenet/tla/graph].
+// [Find] locates Java and TLC's jar, and fetches the jar if it is missing.
+// [TLC.Check] checks a model, locally or with workers started by [TLC.Work]. It
+// can write the state graph for package [github.com/tenet-go/tenet/tla/graph].
 package tlc

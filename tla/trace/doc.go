@@ -1,5 +1,6 @@
-// Package trace checks recorded traces against a specification: is there a
-// behavior of the specification that fits what was recorded?
+// Package trace validates recorded traces against a TLA+ specification, for
+// protocol authors. A trace is valid if some behavior of the specification
+// matches it.
 //
 // A trace is a text with one event per line. Each event is a JSON object:
 //
@@ -13,8 +14,8 @@
 // "info" and empty lines are ignored. Other fields are errors, since a
 // misspelled field would make the check weaker.
 //
-// The JSON stands for values of TLA+ as follows. Values that JSON does not have
-// are objects with one field:
+// JSON maps to TLA+ values as follows. Values that JSON lacks are objects with
+// one field:
 //
 //	1, -5                      integers
 //	true, false                TRUE, FALSE
@@ -28,8 +29,8 @@
 //
 // A [Writer] writes such traces.
 //
-// [Check] keeps the set of all states in which the specification may be after
-// each event. If no state fits an event, the trace is not allowed, and a
-// [Failure] shows the states that are nearest. If [Options].Hidden allows it,
-// Check also searches for steps between events that were not logged.
+// [Check] tracks the set of states that the specification may be in after each
+// event. If no state matches an event, the trace is invalid, and a [Failure]
+// shows the closest states. With [Options].Hidden, Check also searches for
+// unlogged steps between events.
 package trace

@@ -1,5 +1,5 @@
 --------------------------------- MODULE CSV -------------------------------
-(* Files of comma-separated values, which the engine refuses to read or write. *)
+(* Files of comma-separated values, which the engine reads but does not write. *)
 LOCAL INSTANCE TLC
 LOCAL INSTANCE Integers
 

@@ -1,5 +1,5 @@
 ------------------------------- MODULE IOUtils -----------------------------
-(* Files and commands. The engine has the environment and atoi, and refuses the rest. *)
+(* Files and commands. The engine reads text files and the environment. It writes and runs nothing. *)
 LOCAL INSTANCE TLC
 LOCAL INSTANCE Integers
 LOCAL INSTANCE Sequences

@@ -1,5 +1,5 @@
 -------------------------------- MODULE Json -------------------------------
-(* Values as JSON. The engine computes the texts, and refuses to read or write files. *)
+(* Values as JSON. The engine reads files, but does not write them. *)
 LOCAL INSTANCE TLC
 
 \* value as JSON: records as objects, sequences and sets as arrays.

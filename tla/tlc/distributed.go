@@ -1,0 +1,125 @@
+package tlc
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// ErrDistributedLiveness is returned for a model with liveness properties, which
+// TLC's distributed mode would skip without a message.
+var ErrDistributedLiveness = errors.New("TLC's distributed mode cannot check liveness: remove those properties from the configuration")
+
+// network returns the Java options of a process that talks to the server at an
+// address. The process advertises the IP address from which it reaches the
+// server.
+func network(address string) (host string, options []string, err error) {
+	host, port, err := net.SplitHostPort(address)
+	if n, portErr := strconv.ParseUint(port, 10, 16); err != nil || portErr != nil || n == 0 || host == "" || net.ParseIP(host).IsUnspecified() {
+		return "", nil, fmt.Errorf("invalid server address %q: expected the HOST:PORT that workers connect to, such as 10.0.0.1:10997", address)
+	}
+	route, err := net.Dial("udp", address) // sends nothing
+	if err != nil {
+		return "", nil, err
+	}
+	local, _, err := net.SplitHostPort(route.LocalAddr().String())
+	return host, []string{"-Djava.rmi.server.hostname=" + local, "-Dtlc2.tool.distributed.TLCServer.port=" + port}, errors.Join(err, route.Close())
+}
+
+// serve runs the server of the distributed mode, given the arguments of a local
+// run. The server checks neither assumptions nor liveness, so a local run goes
+// first, up to the initial states.
+func (t *TLC) serve(ctx context.Context, work string, local []string, o Options) (out string, exitCode int, err error) {
+	_, options, err := network(o.Serve)
+	if err != nil {
+		return "", 0, err
+	} else if o.Dump != "" {
+		return "", 0, errors.New("TLC's distributed mode cannot write the state graph")
+	}
+	const assumptionsHold = "Computing initial states"
+	start, stop := context.WithCancel(ctx)
+	defer stop()
+	out, exitCode, err = t.run(start, work, local, &trigger{text: assumptionsHold, do: stop})
+	if !strings.Contains(out, assumptionsHold) {
+		return out, exitCode, err
+	} else if strings.Contains(out, "Implied-temporal checking") {
+		return "", 0, ErrDistributedLiveness
+	}
+	args := slices.Concat(options, local)
+	args[slices.Index(args, "tlc2.TLC")] = "tlc2.tool.distributed.TLCServer"
+	for _, option := range []string{"-workers", "-lncheck"} {
+		i := slices.Index(args, option)
+		args = slices.Delete(args, i, i+2)
+	}
+	out, exitCode, err = t.run(ctx, work, args, o.Out)
+	if exitCode == 0 {
+		exitCode = serverExitCode(out)
+	}
+	return out, exitCode, err
+}
+
+// serverExitCode returns the code that a local run has for this output. The
+// server of TLC 2.18 always exits with 0.
+func serverExitCode(out string) int {
+	text := strings.ToLower(errorText(out))
+	first, _, _ := strings.Cut(text, "\n")
+	switch violated := strings.Contains(first, " is violated"); {
+	case text == "":
+		return 0
+	case violated && strings.Contains(first, "invariant "):
+		return 12
+	case violated:
+		return 13
+	case strings.Contains(first, "deadlock reached"):
+		return 11
+	case strings.Contains(text, "the first argument of assert evaluated to false"):
+		return 14
+	}
+	return 255
+}
+
+// trigger is a writer that calls a function once its input contains a text.
+type trigger struct {
+	text string
+	do   func()
+	seen []byte
+}
+
+func (t *trigger) Write(p []byte) (int, error) {
+	if t.seen = append(t.seen, p...); bytes.Contains(t.seen, []byte(t.text)) {
+		t.do()
+	}
+	return len(p), nil
+}
+
+// Work runs a worker of the distributed mode until the server at the address
+// has finished. It waits for the server to start, and gets the model from it.
+// It uses the options Workers, Memory, Brief and Out.
+func (t *TLC) Work(ctx context.Context, server string, o Options) error {
+	host, options, err := network(server)
+	if err != nil {
+		return err
+	}
+	work, err := os.MkdirTemp("", "tenet-tlc-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(work) }()
+	if o.Workers == 0 {
+		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	const class = "tlc2.tool.distributed.TLCWorker"
+	options = append(options, "-D"+class+".threadCount="+strconv.Itoa(o.Workers))
+	out, exitCode, err := t.run(ctx, work, append(append(options, t.javaOptions(o, work)...), class, host), o.Out)
+	if text := errorText(out); err == nil && (exitCode != 0 || text != "") {
+		err = fmt.Errorf("TLC's worker failed (exit code %d): %s", exitCode, text)
+	}
+	return err
+}
