@@ -307,6 +307,11 @@ func (f *specCheckFlags) checkTLC(command *cobra.Command, config string) (*opini
 	}
 	begin := time.Now()
 	result, err := checker.Check(ctx, tlc.Model{Module: f.rootModule(config), Config: config, Libraries: append(f.beside(config), community)}, o)
+	if broken, ok := errors.AsType[*tlc.SpecError](err); ok && f.serve != "" {
+		if v := f.diagnose(config, broken.Text); v != nil {
+			result, err = &tlc.Result{Violation: v}, nil
+		}
+	}
 	return opinionOf(ctx, result, err, time.Since(begin))
 }
 

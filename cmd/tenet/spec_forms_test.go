@@ -1,13 +1,19 @@
 package main
 
 import (
+	"context"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
 
@@ -58,5 +64,58 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 		code, out, errs := tenet(t, "", strings.Fields("spec check "+c.args)...)
 		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
 		require.Contains(t, out+errs, c.want, c.args)
+	}
+}
+
+func TestSpecCheckDistributed(t *testing.T) {
+	sample.Deep(t)
+	if _, err := tlc.Find(t.Context()); err != nil {
+		t.Skip(err)
+	}
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("Grid.tla", []byte(`---- MODULE Grid ----
+EXTENDS Naturals, Functions
+CONSTANT N
+ASSUME N > 0
+VARIABLES x, y
+Init == x = 0 /\ y = 0
+Next == (x < N /\ x' = x + 1 /\ y' = y) \/ (y < N /\ y' = y + 1 /\ x' = x)
+Near == x + y < 5
+Moved == x > 0
+Flat == [][y' = y]_y
+Ends == <>(x = N)
+====`), 0o600))
+	for _, c := range []struct {
+		config        string
+		workers, code int
+		want          string
+	}{
+		{"N = 200 CHECK_DEADLOCK FALSE", 2, 0, "40,401 distinct states"},
+		{"N = 3 INVARIANT Near", 1, 12, "VIOLATION: Near"},
+		{"N = 3 INVARIANT Moved", 0, 12, "VIOLATION: Moved"},
+		{"N = 3 PROPERTY Flat", 1, 13, "VIOLATION: Flat"},
+		{"N = 3", 1, 11, "VIOLATION: Deadlock"},
+		{"N = 0", 0, 10, "Assumption"},
+		{"N = 3 PROPERTY Ends", 0, exitUsage, "cannot check liveness"},
+	} {
+		require.NoError(t, os.WriteFile("Grid.cfg", []byte("INIT Init NEXT Next CONSTANT "+c.config), 0o600))
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(t, err)
+		require.NoError(t, l.Close())
+		ctx, cancel := context.WithCancel(t.Context())
+		var workers sync.WaitGroup
+		for range c.workers {
+			worker := newSpecWorker()
+			worker.SetArgs([]string{"--workers=1", "--memory=200MB", l.Addr().String()})
+			worker.SetErr(io.Discard)
+			worker.SetOut(io.Discard)
+			workers.Go(func() { _ = worker.ExecuteContext(ctx) }) // the server's output shows their work
+		}
+		code, out, errs := tenet(t, "", "spec", "check", "--engine=tlc", "--memory=200MB", "--serve", l.Addr().String(), "Grid.cfg")
+		cancel()
+		workers.Wait()
+		assert.Equal(t, c.code, code, "%s: %s%s", c.config, out, errs)
+		assert.Contains(t, out+errs, c.want)
+		assert.Equal(t, c.workers, strings.Count(errs, "Registration for worker"), errs)
 	}
 }

@@ -2,11 +2,18 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/datum"
+	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/tlc"
+	"github.com/tenet-go/tenet/tla/value"
 )
 
 func newSpecWorker() *cobra.Command {
@@ -39,4 +46,46 @@ Run them only on a trusted network.`,
 	command.Flags().IntVar(&o.Workers, "workers", 0, "number of threads (default: one per processor)")
 	command.Flags().StringVar(&memory, "memory", "0", "size of the Java heap, such as 8GiB (0: Java's default)")
 	return command
+}
+
+var printedState = regexp.MustCompile(`(?m)^(?:State \d+: <.*|.*the initial state:)\n((?:.+\n?)+)`)
+
+// diagnose returns the violation that the last states of a distributed run show,
+// or nil. TLC 2.18 prints these states without naming the property, so the Go
+// engine evaluates the properties on them.
+func (f *specCheckFlags) diagnose(config, output string) *tlc.Violation {
+	m, err := tla.Load(disk{}, filepath.ToSlash(config), tla.WithLibrary(f.beside(config)...), tla.WithModule(filepath.ToSlash(f.rootModule(config))))
+	if err != nil {
+		return nil
+	}
+	p, e, text := m.Program, m.Program.Evaluator(eval.Host{}), "Distributed TLC reports only the last states of the behavior:\n"
+	var before, last eval.State
+	for _, printed := range printedState.FindAllStringSubmatch(output, -1) {
+		s, err := value.ParseState(printed[1])
+		if err != nil || len(s.Names()) != len(p.Variables) {
+			return nil
+		}
+		before, last, text = last, nil, text+"\n"+printed[1]
+		for _, name := range p.Variables {
+			last = append(last, datum.FromValue(s.Value(name)))
+		}
+	}
+	if last == nil {
+		return nil
+	}
+	for _, q := range slices.Concat(p.Invariants, p.StateProperties) {
+		if holds, err := e.Holds(q, last, nil); err == nil && !holds {
+			return &tlc.Violation{Property: q.Name, Text: text, ExitCode: 12}
+		}
+	}
+	for i := 0; before != nil && i < len(p.StepProperties); i++ {
+		if holds, err := e.Holds(p.StepProperties[i], before, last); err == nil && !holds {
+			return &tlc.Violation{Property: p.StepProperties[i].Name, Text: text, ExitCode: 13}
+		}
+	}
+	stuck := before == nil && p.CheckDeadlock && !f.noDeadlock
+	if err := e.Next(last, func(int, eval.State) bool { stuck = false; return false }); err == nil && stuck {
+		return &tlc.Violation{Property: "Deadlock", Text: text, ExitCode: 11}
+	}
+	return nil
 }

@@ -50,7 +50,8 @@ type Options struct {
 	// that workers connect to: see [TLC.Work]. Check waits until they have
 	// explored all states. The mode supports neither liveness, TLCGet nor Dump. It
 	// uses Java RMI on all interfaces without authentication, so it needs a
-	// trusted network.
+	// trusted network. TLC 2.18 reports a violation only by its last states, so
+	// Check returns it as a *SpecError.
 	Serve string
 }
 
@@ -153,6 +154,8 @@ func (t *TLC) javaOptions(o Options, work string) []string {
 	return args
 }
 
+const copiedConfig = "Model.cfg"
+
 // plainConfig returns a configuration file that TLC 2.18 can read. That is a copy
 // in the work directory if the file needs conversion, or if workers fetch it.
 func plainConfig(file, work string, served bool) (string, error) {
@@ -164,7 +167,7 @@ func plainConfig(file, work string, served bool) (string, error) {
 	if err != nil || bytes.Equal(text, content) && !served {
 		return file, err
 	}
-	return "Model.cfg", os.WriteFile(filepath.Join(work, "Model.cfg"), text, 0o600)
+	return copiedConfig, os.WriteFile(filepath.Join(work, copiedConfig), text, 0o600)
 }
 
 // arguments returns the arguments of the command. The module is named without

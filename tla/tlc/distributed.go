@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/tenet-go/tenet/tla/config"
 )
 
 // ErrDistributedLiveness is returned for a model with liveness properties, which
@@ -53,36 +56,21 @@ func (t *TLC) serve(ctx context.Context, work string, local []string, o Options)
 		return "", 0, ErrDistributedLiveness
 	}
 	args := slices.Concat(options, local)
+	// The server ignores CHECK_DEADLOCK. The local run has parsed this file.
+	text, _ := os.ReadFile(filepath.Join(work, copiedConfig))
+	if c, err := config.Parse("", text); err == nil && c.CheckDeadlock != nil && !*c.CheckDeadlock {
+		args = append(args, "-deadlock")
+	}
 	args[slices.Index(args, "tlc2.TLC")] = "tlc2.tool.distributed.TLCServer"
 	for _, option := range []string{"-workers", "-lncheck"} {
 		i := slices.Index(args, option)
 		args = slices.Delete(args, i, i+2)
 	}
 	out, exitCode, err = t.run(ctx, work, args, o.Out)
-	if exitCode == 0 {
-		exitCode = serverExitCode(out)
+	if exitCode == 0 && errorText(out) != "" {
+		exitCode = 255 // the server of TLC 2.18 always exits with 0, and names no property
 	}
 	return out, exitCode, err
-}
-
-// serverExitCode returns the code that a local run has for this output. The
-// server of TLC 2.18 always exits with 0.
-func serverExitCode(out string) int {
-	text := strings.ToLower(errorText(out))
-	first, _, _ := strings.Cut(text, "\n")
-	switch violated := strings.Contains(first, " is violated"); {
-	case text == "":
-		return 0
-	case violated && strings.Contains(first, "invariant "):
-		return 12
-	case violated:
-		return 13
-	case strings.Contains(first, "deadlock reached"):
-		return 11
-	case strings.Contains(text, "the first argument of assert evaluated to false"):
-		return 14
-	}
-	return 255
 }
 
 // trigger is a writer that calls a function once its input contains a text.

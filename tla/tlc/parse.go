@@ -17,11 +17,11 @@ const (
 var (
 	statsLine  = regexp.MustCompile(`^([\d,]+) states generated, ([\d,]+) distinct states found, ([\d,]+) states left on queue\.`)
 	depthLine  = regexp.MustCompile(`^The depth of the complete state graph search is ([\d,]+)\.`)
-	brokenLine = regexp.MustCompile(`(?i)^Error: .*?(?:(?:Invariant|Property|Implied-\w+) (\S+) is violated|(Deadlock) reached)`)
+	brokenLine = regexp.MustCompile(`^Error: (?:(?:Invariant|Action property|Property) (\S+) is violated|(Deadlock) reached)`)
 	// errorBegin matches the first line of an error, and errorEnd the first
 	// line after it.
 	errorBegin = regexp.MustCompile(`^(Error:|Lexical error|Semantic errors:|\*\*\*)`)
-	errorEnd   = regexp.MustCompile(`^([\d,]+ states generated|Finished in |Finished checking temporal|Starting\.\.\.)`)
+	errorEnd   = regexp.MustCompile(`^([\d,]+ states generated|Worker: |Finished in |Finished checking temporal|Starting\.\.\.)`)
 )
 
 // parse reads the whole output of TLC.

@@ -149,3 +149,11 @@ func TestFindTakesJavaFromItsHome(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, filepath.Join(home, "bin", "java"), checker.java)
 }
+
+func TestTranslate(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "A.tla")
+	require.NoError(t, os.WriteFile(file, []byte("---- MODULE A ----\n(* --algorithm A\nvariables n = 0; begin L: n := 1 end algorithm\n*)\n====\n"), 0o600))
+	text, err := installed(t).Translate(t.Context(), file)
+	require.NoError(t, err)
+	require.Contains(t, text, "n' = 1")
+}
