@@ -52,7 +52,7 @@ func TestLoadSaysWhichPartIsWrong(t *testing.T) {
 	_, err := tla.Load(fstest.MapFS{}, "M.cfg")
 	require.ErrorIs(t, err, fs.ErrNotExist)
 	_, err = tla.Load(fstest.MapFS{"Small.cfg": {Data: []byte(initNext)}, "M.tla": module(good)}, "Small.cfg")
-	require.ErrorContains(t, err, "cannot find module Small (looked in ., Small.tla, the library); if the root module has another name, name it (WithModule, --module)")
+	require.ErrorContains(t, err, "cannot find module Small (looked in ., Small.tla, the library); if the root module has another name, pass it (WithModule, --module)")
 }
 
 func TestLoadLooksForModules(t *testing.T) {

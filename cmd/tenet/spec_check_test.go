@@ -82,22 +82,22 @@ func TestSpecCheckFlags(t *testing.T) {
 		want string
 	}{
 		{"testdata/spec/none.cfg", 255, "open testdata/spec/none.cfg: no such file"},
-		{"testdata/spec/holds.cfg", 150, "if the root module has another name, name it (WithModule, --module)"},
-		{"testdata/spec/Counter.tla", exitUsage, "expected a configuration file, whose name ends in .cfg"},
+		{"testdata/spec/holds.cfg", 150, "if the root module has another name, pass it (WithModule, --module)"},
+		{"testdata/spec/Counter.txt", exitUsage, "expected an existing module (.tla) or a configuration (.cfg)"},
 		{"--engine java" + counter + "holds.cfg", exitUsage, `--engine "java": expected go, tlc or both`},
 		{"--workers -1" + counter + "holds.cfg", exitUsage, "--workers -1: expected 0 to"},
 		{"--memory lots" + counter + "holds.cfg", exitUsage, `--memory "lots": expected a size`},
-		{"--dump g.dot" + counter + "holds.cfg", exitUsage, "only TLC writes graphs"},
+		{"--dump g.dot" + counter + "holds.cfg", exitUsage, "--dump needs --engine tlc"},
 		{"--workers 65" + counter + "holds.cfg", exitUsage, "--workers 65: expected 0 to 64"},
-		{"--seed 1" + counter + "holds.cfg", exitUsage, "--seed: it chooses random walks: give --simulate too"},
-		{"--coverage --engine tlc" + counter + "holds.cfg", exitUsage, "--coverage: only --engine go and both"},
-		{"--leave-out-temporal --engine tlc" + counter + "temporal.cfg", exitUsage, "--leave-out-temporal: with --engine tlc TLC checks these"},
-		{"--leave-out-temporal --engine both" + counter + "temporal.cfg", exitUsage, "--leave-out-temporal: with --engine both TLC checks these"},
-		{counter + "unnamed.cfg", 0, "HOLDS: nothing but deadlock and assumptions\n"},
-		{"--no-deadlock" + counter + "unnamed.cfg", 0, "HOLDS: nothing but assumptions\n"},
-		{"--depth 3" + counter + "holds.cfg", exitUsage, "give --simulate too"},
+		{"--seed 1" + counter + "holds.cfg", exitUsage, "--seed needs --simulate"},
+		{"--coverage --engine tlc" + counter + "holds.cfg", exitUsage, "--coverage needs --engine go or both"},
+		{"--leave-out-temporal --engine tlc" + counter + "temporal.cfg", exitUsage, "does not work with --engine tlc"},
+		{"--leave-out-temporal --engine both" + counter + "temporal.cfg", exitUsage, "does not work with --engine both"},
+		{counter + "unnamed.cfg", 0, "HOLDS: only deadlock and assumptions\n"},
+		{"--no-deadlock" + counter + "unnamed.cfg", 0, "HOLDS: only assumptions\n"},
+		{"--depth 3" + counter + "holds.cfg", exitUsage, "--depth needs --simulate"},
 		{"--simulate -3" + counter + "holds.cfg", exitUsage, "expected 0 or more"},
-		{"--simulate 3 --engine both" + counter + "holds.cfg", exitUsage, "--simulate: with --engine both"},
+		{"--simulate 3 --engine both" + counter + "holds.cfg", exitUsage, "--simulate does not work with --engine both"},
 		{"--no-deadlock" + counter + "deadlock.cfg", 0, "HOLDS: InRange"},
 		{"--leave-out-temporal" + counter + "temporal.cfg", 0, "HOLDS: InRange\n"},
 		{"--leave-out-temporal" + counter + "temporal.cfg", 0, "warning: The property Returns (testdata/spec/Counter.tla:25:14) was left out"},
@@ -200,11 +200,11 @@ func TestSpecCheckByTwoEngines(t *testing.T) {
 		code     int
 		contains []string
 	}{
-		{"holds", 0, fmt.Sprintf(completed, 5, 4), 0, []string{"HOLDS: InRange", "go:  4 distinct states, 5 generated", "tlc: 4 distinct states, 5 generated", "they agree"}},
+		{"holds", 0, fmt.Sprintf(completed, 5, 4), 0, []string{"HOLDS: InRange", "go:  4 distinct states, 5 generated", "tlc: 4 distinct states, 5 generated", "the engines agree"}},
 		{"holds", 0, fmt.Sprintf(completed, 5, 3), exitDisagree, []string{"THE ENGINES DISAGREE\n  distinct states: 4 and TLC's 3\n"}},
 		{"holds", 0, fmt.Sprintf(completed, 6, 4), exitDisagree, []string{"generated states: 5 and TLC's 6\n"}},
 		{"holds", 12, "Error: Invariant InRange is violated.", exitDisagree, []string{"verdict: holds (exit code 0) and TLC's violated (exit code 12)", "Error: Invariant InRange is violated."}},
-		{"invariant", 12, "Error: Invariant Low is violated.", 12, []string{"VIOLATION: Low", "they agree"}},
+		{"invariant", 12, "Error: Invariant Low is violated.", 12, []string{"VIOLATION: Low", "the engines agree"}},
 		{"invariant", 0, fmt.Sprintf(completed, 5, 4), exitDisagree, []string{"verdict: violated (exit code 12) and TLC's holds (exit code 0)"}},
 		{"holds", 255, "Error: TLC threw an unexpected exception.", exitDisagree, []string{"TLC's failed (exit code 255)"}},
 		{"postcondition", 255, "Error: TLC found an error in the configuration file at line 3\nIt was expecting a keyword, but did not find it.", 255,
@@ -213,7 +213,7 @@ func TestSpecCheckByTwoEngines(t *testing.T) {
 		{"holds", 150, "*** Abort messages: 1\n\nCannot find source file for module Other imported in module E.", exitDisagree, []string{"TLC's failed (exit code 150)"}},
 		{"holds", 150, `Lexical error at line 4, column 11.  Encountered: "\u2208" (8712), after : ""`, 255, []string{"only go: TLC has no operators in Unicode\n"}},
 		{"temporal", 0, fmt.Sprintf(completed, 5, 4), 255, []string{"ONLY ONE ENGINE CAN CHECK IT, only TLC: the engine checks safety only by default, and not Returns"}},
-		{"unnamed", 0, fmt.Sprintf(completed, 5, 4), 0, []string{"HOLDS: nothing but deadlock and assumptions", "they agree"}},
+		{"unnamed", 0, fmt.Sprintf(completed, 5, 4), 0, []string{"HOLDS: only deadlock and assumptions", "the engines agree"}},
 	} {
 		fakeTLC(t, c.exit, c.says)
 		code, out, errs := tenet(t, "", "spec", "check", "-q", "--engine", "both", "--module", "Counter", "testdata/spec/"+c.config+".cfg")
@@ -225,7 +225,7 @@ func TestSpecCheckByTwoEngines(t *testing.T) {
 	noTLC(t)
 	code, _, errs := tenet(t, "", "spec", "check", "-q", "--engine", "both", "--module", "Counter", "testdata/spec/holds.cfg")
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "TLC is not available: there is no java in the path; install Java 11 or later, or set JAVA_HOME")
+	require.Contains(t, errs, "TLC is not available: java not found in PATH; install Java 11 or later, or set JAVA_HOME")
 }
 
 // The models of this repository can be checked from their folders, and find

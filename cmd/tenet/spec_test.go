@@ -110,7 +110,7 @@ func TestSpecTrace(t *testing.T) {
 		code        int
 		want        string
 	}{
-		{counter + "testdata/spec/counter.ndjson", "", exitHolds, "counter.ndjson: FITS testdata/spec/holds.cfg: 5 events, 1 possible state at the end, at most 1 on the way"},
+		{counter + "testdata/spec/counter.ndjson", "", exitHolds, "counter.ndjson: FITS testdata/spec/holds.cfg: 5 events, 1 possible state at the end, at most 1 at any event"},
 		{counter + "--behavior testdata/spec/counter.ndjson", "", exitHolds, "initial state (line 1)\n  /\\ x = 0\nUp (line 2)\n  /\\ x = 1\n"},
 		{counter + "testdata/spec/skipping.ndjson", "", exitViolated, "VIOLATION: line 2: the step Up is none of the specification"},
 		{counter + "--hidden 1 --behavior testdata/spec/skipping.ndjson", "", exitHolds, "Up (not logged)\n  /\\ x = 1\nUp (line 2)\n"},
@@ -124,7 +124,7 @@ func TestSpecTrace(t *testing.T) {
 		{counter + "-", "", exitUsage, "the trace has no event"},
 		{counter + "-", `{"state": {"x": 0}}`, exitHolds, "1 event, 1 possible state at the end"},
 		{counter + "--hidden -1 -", "", exitUsage, "--hidden -1"},
-		{"testdata/spec/counter.ndjson", "", exitUsage, "--spec: which specification?"},
+		{"testdata/spec/counter.ndjson", "", exitUsage, "--spec is required"},
 		{"--spec testdata/spec/none.cfg -", "", 255, "no such file"},
 		{"--spec testdata/spec/Syntax.cfg -", "", 150, "Syntax.tla:4:1"},
 	} {

@@ -14,7 +14,7 @@ import (
 type Module struct {
 	file        string
 	line        int    // of the algorithm
-	algorithm   string // without comments
+	algorithm   string // to the end of the file
 	header      string // the BEGIN TRANSLATION line
 	translation string
 }
@@ -92,7 +92,11 @@ func (m *Module) Problem() string {
 	if slices.Contains(algorithm, "macro") {
 		return "" // an unused macro or argument does not reach the translation
 	}
+	depth := 0
 	for _, t := range algorithm {
+		if depth += strings.Count(t[:1], "{") - strings.Count(t[:1], "}"); t == "algorithm" || algorithm[0] == "{" && depth == 0 {
+			break // the rest of the comment is prose
+		}
 		if (t[0] == '"' || strings.Trim(t, "0123456789") == "") && !slices.Contains(translated, t) {
 			return m.describe("has changed since its translation, which lacks " + t)
 		}
@@ -110,13 +114,12 @@ func (m *Module) Compare(retranslated string) string {
 	if fresh == nil {
 		return m.describe("has changed since its translation, and the translator rejects it")
 	}
-	// Versions of the translator order the variables differently.
-	before, after := tokens(m.translation), tokens(fresh.translation)
-	slices.Sort(before)
-	slices.Sort(after)
-	// All fair algorithms have the same checksum.
-	sum := m.checksum("p")
-	if sum != fresh.checksum("p") && m.checksum("t") != fresh.checksum("t") || sum == fairChecksum && !slices.Equal(before, after) {
+	// All fair algorithms have the same checksum, and other checksums depend on
+	// the version of the translator. So does the position of pc in lists.
+	essence := func(text string) []string {
+		return slices.DeleteFunc(tokens(text), func(t string) bool { return t == "pc" || t == "," })
+	}
+	if sum := m.checksum("p"); (sum == fairChecksum || sum != fresh.checksum("p")) && !slices.Equal(essence(m.translation), essence(fresh.translation)) {
 		return m.describe("has changed since its translation")
 	}
 	return ""

@@ -119,15 +119,15 @@ func TestFindSaysWhatIsMissingAndWhatToDo(t *testing.T) {
 		require.ErrorContains(t, err, says)
 	}
 	fake(t, nil)
-	requireMissing("java", "TLC is not available: there is no java in the path; install Java 11 or later, or set JAVA_HOME")
+	requireMissing("java", "TLC is not available: java not found in PATH; install Java 11 or later, or set JAVA_HOME")
 	fake(t, map[string]string{"java": ""})
-	requireMissing("mvn", "there is no mvn in the path to fetch it; install Maven (mvn)")
+	requireMissing("mvn", "mvn is not in PATH to fetch it; install Maven (mvn)")
 	t.Setenv(JarVariable, "none.jar")
-	requireMissing("jar", "$TLA2TOOLS_JAR names none.jar, which is no file; let it name tla2tools.jar, or unset it")
+	requireMissing("jar", "$TLA2TOOLS_JAR is none.jar, which is not a file; set it to the path of tla2tools.jar, or unset it")
 	fake(t, map[string]string{"java": "", "mvn": "echo; echo [ERROR] no route; exit 1"})
 	requireMissing("jar", "mvn could not fetch its jar ([ERROR] no route)")
 	fake(t, map[string]string{"java": "", "mvn": `for a; do case $a in -DoutputDirectory=*) echo no jar > "${a#*=}/` + jarName + `";; esac; done`})
-	requireMissing("jar", "mvn fetched something else than its jar")
+	requireMissing("jar", "mvn fetched the wrong file")
 }
 
 func TestFindTakesTheJarThatIsNamed(t *testing.T) {
