@@ -1,0 +1,17 @@
+package main
+
+import (
+	"math/rand/v2"
+	"strconv"
+	"testing"
+
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+)
+
+func TestCounterUnderFaults(t *testing.T) {
+	replicatedtest.Simulate(t, replicatedtest.Simulation[*counter]{
+		App:     func() *counter { return new(counter) },
+		Command: func(r *rand.Rand) string { return strconv.Itoa(r.IntN(10)) },
+		Runs:    3,
+	})
+}
