@@ -102,6 +102,7 @@ func (manager) Forget(twopc.Txn)                         {}
 
 func simulated(id machine.NodeID, nodes int, disk *disktest.Disk, network *transporttest.Net) tenet.Config {
 	c := tenet.Config{ID: id, Peers: tenet.Peers{}, Folder: disk.Folder(), Network: network.Host(fmt.Sprint("node", id))}
+	c.SegmentBytes = 64 << 10
 	for n := range machine.NodeID(nodes) {
 		c.Peers[n+1] = fmt.Sprintf("node%d:1", n+1)
 	}
@@ -116,9 +117,7 @@ type running struct {
 }
 
 func runOne(t *testing.T, start starter, disk *disktest.Disk) running {
-	c := simulated(1, 1, disk, transporttest.New(1))
-	c.SegmentBytes = 64 << 10
-	s, write, err := start(c)
+	s, write, err := start(simulated(1, 1, disk, transporttest.New(1)))
 	require.NoError(t, err)
 	require.NoError(t, write())
 	require.NoError(t, s.Err())
@@ -145,9 +144,7 @@ func TestThreeNodesServe(t *testing.T) {
 		network := transporttest.New(1)
 		var nodes []running
 		for id := range machine.NodeID(3) {
-			c := simulated(id+1, 3, disktest.New(1), network)
-			c.SegmentBytes = 64 << 10
-			s, write, err := start(c)
+			s, write, err := start(simulated(id+1, 3, disktest.New(1), network))
 			require.NoError(t, err)
 			nodes = append(nodes, running{Service: s, write: write})
 		}
@@ -226,7 +223,9 @@ func TestDataDirectoryOfAnotherServiceIsRefused(t *testing.T) {
 
 func TestDetector(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d, err := tenet.StartDetector(background, simulated(1, 2, disktest.New(1), transporttest.New(1)), detector.Config{})
+		c := simulated(1, 2, disktest.New(1), transporttest.New(1))
+		c.SegmentBytes = 0
+		d, err := tenet.StartDetector(background, c, detector.Config{})
 		require.NoError(t, err)
 		members, err := d.Members(background)
 		require.NoError(t, err)

@@ -1,4 +1,4 @@
-// Package docs checks the Markdown pages, for Tenet's own tests.
+// Package docs checks the documentation, for Tenet's own tests.
 //
 //   - Relative links and their anchors resolve.
 //   - A go block is an excerpt of one Go file of the repository. Whitespace and
@@ -8,6 +8,7 @@
 //   - The blocks that open with "sh run" are executed by bash, in a directory
 //     that holds a copy of spec and that the blocks of a page share. A command
 //     must succeed, or end its line with "# exits with N".
+//   - The first sentence of each importable package names its audience.
 //   - No line outside a code block is wider than 160 columns, and the words that
 //     docs/glossary.md replaces do not occur.
 package docs
