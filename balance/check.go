@@ -12,28 +12,28 @@ import (
 
 // Check is an active health check.
 type Check struct {
-	// Probe returns nil if a backend is healthy. It is called for all backends at
-	// the same time, and must return when ctx ends. See [HTTPProbe].
+	// Probe returns nil if a backend is healthy. It is called concurrently for
+	// all backends, and must return when ctx is done. See [HTTPProbe].
 	Probe func(ctx context.Context, b Backend) error
-	// Every is the time between two probes of a backend. 0 means 2 seconds.
+	// Every is the probe interval. 0 means 2 seconds.
 	Every time.Duration
-	// Timeout is how long a probe may take. 0 means Every. A round of probes waits
-	// for the one before it.
+	// Timeout limits each probe. 0 means Every. Rounds of probes do not overlap.
 	Timeout time.Duration
-	// Fall is how many probes in a row must fail before a backend is down, and Rise
-	// how many must pass before it is healthy again. 0 means 3 and 2.
+	// Fall is the number of consecutive failed probes that mark a backend down.
+	// Rise is the number of consecutive successful probes that mark it healthy. 0
+	// means 3 for Fall and 2 for Rise.
 	Fall, Rise int
 }
 
-// Watch probes the backends, also those that are added later, until ctx ends.
-// It then returns nil, and the last verdicts stay. It returns an error at once if
-// c is not valid.
+// Watch probes the backends, including those added later, until ctx is done. It
+// then returns nil, and each backend keeps its last health status. If c is
+// invalid, Watch returns an error immediately.
 func (p *Pool) Watch(ctx context.Context, c Check) error {
 	if c.Probe == nil {
-		return errors.New("balance: the check has no Probe")
+		return errors.New("balance: Check.Probe is nil: set it, for example to HTTPProbe")
 	}
 	if c.Every < 0 || c.Timeout < 0 || c.Fall < 0 || c.Rise < 0 {
-		return fmt.Errorf("balance: the check has Every %v, Timeout %v, Fall %d and Rise %d, expected none below 0", c.Every, c.Timeout, c.Fall, c.Rise)
+		return fmt.Errorf("balance: Check has Every %v, Timeout %v, Fall %d and Rise %d, expected no negative value", c.Every, c.Timeout, c.Fall, c.Rise)
 	}
 	c.Every, c.Fall, c.Rise = cmp.Or(c.Every, 2*time.Second), cmp.Or(c.Fall, 3), cmp.Or(c.Rise, 2)
 	c.Timeout = cmp.Or(c.Timeout, c.Every)
@@ -50,8 +50,8 @@ func (p *Pool) Watch(ctx context.Context, c Check) error {
 	return nil
 }
 
-// probe probes each backend once. A streak is how many probes in a row have
-// passed or, if it is negative, failed.
+// probe probes each backend once. A streak counts consecutive successful
+// probes, or consecutive failures if it is negative.
 func (p *Pool) probe(ctx context.Context, c Check, before map[string]int) map[string]int {
 	limited, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()

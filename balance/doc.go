@@ -1,21 +1,16 @@
-// Package balance spreads requests over backends, and keeps them away from
-// those that are slow or fail.
+// Package balance is a client-side load balancer, for applications. It spreads
+// requests over backends, and avoids backends that are slow or failing.
 //
 //	pool := balance.New(balance.Backends("10.0.0.1:80", "10.0.0.2:80"), balance.PeakEWMA)
 //	b, done := pool.Pick(ctx)
 //	err := call(ctx, b.Address)
 //	done(err)
 //
-// The files of this package:
+// [Transport] balances an HTTP client, [Proxy] is a reverse proxy, and the
+// module balance/grpcbalance is the adapter for gRPC. [Pool.Watch] runs active
+// health checks. See docs/balance.md to choose a policy.
 //
-//   - policy.go: backends, policies, settings and keys;
-//   - pool.go: the [Pool];
-//   - check.go: active health checks;
-//   - http.go: [Transport] for HTTP clients, and [Proxy].
-//
-// The decisions are made by package choose, which is pure and is held to
-// spec/balance/Balance.tla. The module balance/grpcbalance is the adapter for
-// gRPC. docs/balance.md says which policy to take.
-//
-// A pool knows only its own requests, and does not retry them.
+// All decisions are made by package [choose], which is checked against
+// spec/balance/Balance.tla. A pool counts only its own requests, and does not
+// retry them.
 package balance

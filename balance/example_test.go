@@ -8,6 +8,7 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
+	"time"
 
 	"github.com/tenet-go/tenet/balance"
 )
@@ -44,4 +45,34 @@ func ExampleTransport() {
 	body, err := io.ReadAll(resp.Body)
 	fmt.Println(string(body), errors.Join(err, resp.Body.Close()))
 	// Output: this is users.invalid/42 <nil>
+}
+
+func ExamplePool_Pick() {
+	ctx := context.Background()
+	call := func(context.Context, string) error { return nil }
+
+	pool := balance.New(balance.Backends("10.0.0.1:80", "10.0.0.2:80"), balance.PeakEWMA)
+	b, done := pool.Pick(ctx) // b is nil only if the pool is empty
+	err := call(ctx, b.Address)
+	done(err)
+
+	fmt.Println(err)
+	// Output: <nil>
+}
+
+func ExampleNewWithConfig() {
+	pool, err := balance.NewWithConfig(balance.Backends("a:80", "b:80"),
+		balance.Config{Policy: balance.PeakEWMA, SlowStart: 30 * time.Second})
+	if err != nil {
+		log.Panic(err)
+	}
+	pool.Update(balance.Backends("a:80", "b:80", "c:80")) // from service discovery
+	pool.SetHealthy("b:80", false)                        // from a failure detector
+	for _, s := range pool.Status() {
+		fmt.Printf("%s %.1f\n", s.Address, s.Share)
+	}
+	// Output:
+	// a:80 1.0
+	// b:80 0.0
+	// c:80 0.1
 }

@@ -16,27 +16,31 @@ import (
 // ErrNoBackends means that the pool is empty. The request was not sent.
 var ErrNoBackends = errors.New("balance: the pool has no backends")
 
-var errAnswer = errors.New("balance: the answer is a failure")
+var errResponse = errors.New("balance: the response counts as a failure")
 
 // Transport is an [http.RoundTripper] that sends every request to a backend of
-// a pool, whatever host its URL names. That name stays in the Host header,
-// unless the request goes to a forward proxy, which routes by that header.
-// Addresses are "host:port", or "https://host:port" to set the scheme too.
+// a pool, regardless of the host in its URL. That host stays in the Host
+// header, unless the request goes through a forward proxy, which routes by that
+// header. A backend's address is "host:port", or "https://host:port" to also
+// set the scheme.
 //
-// A request is open until the body of its response is read or closed, or its
-// context ends. A failure or an upgrade of the protocol ends it with the header.
+// A request counts as open until its response body is fully read or closed, or
+// its context is done. A failed request or a protocol upgrade ends when the
+// response header arrives.
 type Transport struct {
 	Pool *Pool
 	// Base sends the requests. Nil means [http.DefaultTransport].
 	Base http.RoundTripper
-	// Proxy returns the forward proxy that Base uses for a request, or nil. Set it
-	// if Base wraps a transport that has a proxy of its own. Nil means Base.Proxy
-	// if Base is an [*http.Transport], and otherwise [http.ProxyFromEnvironment].
+	// Proxy returns the forward proxy that Base uses for a request, or nil. Set
+	// it if Base wraps a transport with its own proxy setting. Nil means
+	// Base.Proxy if Base is an [*http.Transport], and otherwise
+	// [http.ProxyFromEnvironment].
 	Proxy func(*http.Request) (*url.URL, error)
-	// Key returns the key of a request. Nil means the key of its context.
+	// Key returns the hash key of a request. Nil means the key in the request's
+	// context (see [WithKey]).
 	Key func(*http.Request) string
-	// Failed reports whether a response counts against its backend. Nil means
-	// those with the status 500, 502, 503 or 504.
+	// Failed reports whether a response counts as a backend failure. Nil means
+	// that the statuses 500, 502, 503 and 504 do.
 	Failed func(*http.Response) bool
 }
 
@@ -59,7 +63,7 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	switch {
 	case t.failed(resp):
-		x.end(errAnswer)
+		x.end(errResponse)
 	case resp.Body == nil, resp.Body == http.NoBody:
 		x.end(nil)
 	case resp.StatusCode == http.StatusSwitchingProtocols:
@@ -178,8 +182,8 @@ func (t *Transport) CloseIdleConnections() {
 	(&http.Client{Transport: t.base()}).CloseIdleConnections()
 }
 
-// exchange is a request over HTTP. The first of the ways in which it can end
-// decides its outcome.
+// exchange is an HTTP request in flight. The first event that ends it decides
+// its outcome.
 type exchange struct {
 	request
 	ctx  context.Context
@@ -230,9 +234,9 @@ func (d download) Close() error {
 	return d.ReadCloser.Close()
 }
 
-// Proxy returns a reverse proxy to the backends of a pool. It keeps the Host
-// header as [Transport] does, and sets the X-Forwarded headers. For keys or TLS
-// settings, replace its Transport by one of your own.
+// Proxy returns a reverse proxy to the backends of a pool. It preserves the
+// Host header as [Transport] does, and sets the X-Forwarded headers. To use
+// hash keys or TLS settings, replace the proxy's Transport.
 func Proxy(pool *Pool) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Transport: &Transport{Pool: pool},
@@ -243,10 +247,10 @@ func Proxy(pool *Pool) *httputil.ReverseProxy {
 	}
 }
 
-// HTTPProbe returns a probe that gets a path, and expects a status from 200 to
-// 299. It uses http unless the address has a scheme, and follows no redirect unless
-// the client has a CheckRedirect. A nil client means [http.DefaultClient]. The client
-// must not send through the pool.
+// HTTPProbe returns a probe that sends a GET request for path, and expects a
+// 2xx status. It uses plain HTTP unless the address has a scheme, and follows
+// redirects only if the client has a CheckRedirect. A nil client means
+// [http.DefaultClient]. The client must not send its requests through the pool.
 func HTTPProbe(client *http.Client, path string) func(context.Context, Backend) error {
 	client = new(*cmp.Or(client, http.DefaultClient))
 	if client.CheckRedirect == nil {
@@ -268,7 +272,7 @@ func HTTPProbe(client *http.Client, path string) func(context.Context, Backend) 
 		defer resp.Body.Close()                       //nolint:errcheck // it was only read
 		_, _ = io.CopyN(io.Discard, resp.Body, 4<<10) // so that the connection is used again
 		if resp.StatusCode/100 != 2 {
-			return fmt.Errorf("balance: %s answers %s", req.URL, resp.Status)
+			return fmt.Errorf("balance: %s returned %s", req.URL, resp.Status)
 		}
 		return nil
 	}

@@ -7,40 +7,42 @@ import (
 )
 
 type (
-	// Backend is a server that takes requests: its Address, and optionally a Weight
+	// Backend is a server in a pool. It has an Address, and optionally a Weight
 	// and a Zone.
 	Backend = choose.Backend
-	// Policy says how a backend is chosen.
+	// Policy is an algorithm that picks a backend.
 	Policy = choose.Policy
-	// Config has the policy, and the settings for slow start, zones and ejection.
-	// See [choose.Config].
+	// Config holds the policy and the settings for slow start, zones and
+	// ejection. See [choose.Config].
 	Config = choose.Config
 	// Status is the state of a backend. See [choose.Status].
 	Status = choose.Status
 )
 
 const (
-	// RoundRobin takes the backends in turn. It alone ignores weights.
+	// RoundRobin picks the backends in turn. It is the only policy that ignores
+	// weights.
 	RoundRobin = choose.RoundRobin
-	// WeightedRoundRobin takes each backend as often as its weight says, with
-	// its turns spread over the round.
+	// WeightedRoundRobin picks each backend in proportion to its weight, and
+	// spreads each backend's turns evenly over the round.
 	WeightedRoundRobin = choose.WeightedRoundRobin
-	// LeastRequests takes the backend with the fewest open requests for its weight.
+	// LeastRequests picks the backend with the fewest open requests relative to
+	// its weight.
 	LeastRequests = choose.LeastRequests
-	// PowerOfTwo is LeastRequests among two random backends.
+	// PowerOfTwo applies LeastRequests to two randomly chosen backends.
 	PowerOfTwo = choose.PowerOfTwo
-	// PeakEWMA multiplies open requests by a moving average of the latency that
-	// rises fast and falls slowly. It takes the best backend, or in a pool of more
-	// than 16 the best of 8 random ones.
+	// PeakEWMA picks the backend with the lowest product of open requests and
+	// latency. The latency is a moving average that rises fast and decays slowly.
+	// In a pool of more than 16, it compares 8 random backends.
 	PeakEWMA = choose.PeakEWMA
-	// BoundedHash is consistent hashing with bounded loads: a key goes to the same
-	// backend unless that has too many open requests.
+	// BoundedHash is consistent hashing with bounded loads: a key maps to the
+	// same backend unless that backend has too many open requests.
 	BoundedHash = choose.BoundedHash
-	// Rendezvous sends a key to the same backend. When a backend comes or goes,
-	// only its own keys move.
+	// Rendezvous maps a key to the same backend. When a backend is added or
+	// removed, only that backend's keys move.
 	Rendezvous = choose.Rendezvous
-	// Maglev sends a key to the same backend, in constant time. When a backend
-	// comes or goes, a few keys of the others move too.
+	// Maglev maps a key to the same backend, in constant time. When a backend is
+	// added or removed, a few keys of other backends also move.
 	Maglev = choose.Maglev
 )
 
@@ -55,9 +57,9 @@ func Backends(addresses ...string) []Backend {
 
 type contextKey struct{}
 
-// WithKey returns a context whose requests have a key, for BoundedHash,
-// Rendezvous and Maglev. These send requests without a key, or with an empty
-// one, to random backends.
+// WithKey returns a context that carries a hash key for the policies
+// BoundedHash, Rendezvous and Maglev. These policies send a request with a
+// missing or empty key to a random backend.
 func WithKey(ctx context.Context, key string) context.Context {
 	return context.WithValue(ctx, contextKey{}, hash(key))
 }

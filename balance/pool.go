@@ -31,8 +31,8 @@ func New(backends []Backend, policy Policy) *Pool {
 	return p
 }
 
-// NewWithConfig returns a pool, or an error that lists what is wrong with c.
-// The first backends have no slow start.
+// NewWithConfig returns a pool, or an error that lists every invalid field of
+// c. Slow start does not apply to the initial backends.
 func NewWithConfig(backends []Backend, c Config) (*Pool, error) {
 	c.Seed = cmp.Or(c.Seed, rand.Uint64())
 	table, err := choose.New(backends, c)
@@ -42,22 +42,24 @@ func NewWithConfig(backends []Backend, c Config) (*Pool, error) {
 	return &Pool{start: time.Now(), keyed: c.Policy.Keyed(), table: table}, nil
 }
 
-// Pick chooses the backend for a request. It does not wait, and takes only the
-// key from ctx (see [WithKey]). The backend must not be changed. It is nil only
-// if the pool is empty: if all backends look bad, one of them is tried.
+// Pick returns the backend for a request. It does not block, and uses ctx only
+// for its key (see [WithKey]). The caller must not modify the backend. It is
+// nil only if the pool is empty: if all backends are unhealthy, Pick still
+// returns one.
 //
-// Call done when the request has ended, also if it was canceled. Give it nil if
-// the backend did its work, even if the answer is "not found". Any error counts
-// as a failure of the backend, except [context.Canceled]. Further calls of done
-// do nothing.
+// Call done when the request ends, even if it was canceled. Pass nil if the
+// backend handled the request, even with a result such as "not found". Any
+// error except [context.Canceled] counts as a backend failure. Only the first
+// call of done has an effect.
 //
-// Nothing is allocated unless done outlives the calling function.
+// Pick does not allocate unless done outlives the calling function.
 func (p *Pool) Pick(ctx context.Context) (b *Backend, done func(error)) {
 	var r request // on the caller's stack, as long as Pick is small enough to be inlined
 	return p.pick(ctx, &r), r.done
 }
 
-// PickKey is Pick for a request with a key. It saves the allocation of WithKey.
+// PickKey is like [Pool.Pick] for a request with a hash key. It avoids the
+// allocation of [WithKey].
 func (p *Pool) PickKey(key string) (b *Backend, done func(error)) {
 	var r request
 	return p.pickKey(key, &r), r.done
@@ -112,26 +114,27 @@ func (r *request) done(err error) {
 // now is read under the lock, so that the table never sees time go back.
 func (p *Pool) now() time.Duration { return time.Since(p.start) }
 
-// Update replaces the backends. Those that stay keep their state, added ones are
-// taken to be healthy and start slowly, and open requests of removed ones go on.
-// If an address is given several times, the last one counts.
+// Update replaces the list of backends. Retained backends keep their state.
+// Added backends are assumed healthy and begin slow start. Open requests to
+// removed backends continue. If an address occurs several times, the last
+// occurrence is used.
 func (p *Pool) Update(backends []Backend) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.table.Update(p.now(), backends)
 }
 
-// SetHealthy records the verdict of a failure detector or a health check. A
-// backend that is not healthy gets no requests while another one is. It starts
-// slowly when it is healthy again. An unknown address is ignored.
+// SetHealthy records the result of a health check or a failure detector. An
+// unhealthy backend gets no requests as long as another backend is healthy, and
+// begins slow start when it recovers. An unknown address is ignored.
 func (p *Pool) SetHealthy(address string, healthy bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.table.SetHealthy(p.now(), address, healthy)
 }
 
-// Status returns the state of the backends in the order of their addresses.
-// Removed ones are included until their last request ends.
+// Status returns the state of the backends, sorted by address. A removed
+// backend is included until its last request ends.
 func (p *Pool) Status() []Status {
 	p.mu.Lock()
 	defer p.mu.Unlock()

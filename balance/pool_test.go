@@ -70,7 +70,7 @@ func TestConcurrentUse(t *testing.T) {
 func TestWatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := New(four[1:], RoundRobin)
-		require.ErrorContains(t, p.Watch(t.Context(), Check{}), "no Probe")
+		require.ErrorContains(t, p.Watch(t.Context(), Check{}), "Probe is nil")
 		var hangs atomic.Bool
 		check := Check{Timeout: time.Second, Probe: func(ctx context.Context, b Backend) error {
 			if b.Address == "a" && hangs.Load() {

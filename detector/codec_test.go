@@ -47,9 +47,9 @@ func TestMessagesDecodeToThemselves(t *testing.T) {
 
 func TestBadInputIsAnError(t *testing.T) {
 	for want, b := range map[string][]byte{
-		"the kind of message is missing":             nil,
-		"9 is no kind of message":                    {9},
-		"the number of news is 100, but":             {4, 100},
+		"the message type is missing":                nil,
+		"9 is not a known message type":              {9},
+		"the number of updates is 100, but":          {4, 100},
 		"a status is 4, expected at most 3":          {4, 1, 1, 1, 0, 4, 0},
 		"a time is 9223372036854775808":              {1, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 1},
 		"a node is 4294967296, expected at most":     {1, 0, 0x80, 0x80, 0x80, 0x80, 0x10},
@@ -136,7 +136,7 @@ func TestStorageIsTheLastLife(t *testing.T) {
 	require.NoError(t, s.Add(detector.Life{Number: 2}))
 	c := s.Clone()
 	require.NoError(t, s.Add(detector.Life{Number: 5}))
-	require.ErrorContains(t, s.Add(detector.Life{Number: 5}), "life 5 follows life 5, expected a later life")
+	require.ErrorContains(t, s.Add(detector.Life{Number: 5}), "life 5 follows life 5, expected a higher restart counter")
 	require.EqualValues(t, 2, c.(*detector.Storage).Life())
 	require.Equal(t, []machine.Record{detector.Life{Number: 5}}, s.Records())
 }

@@ -10,39 +10,42 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config says how a group watches its members. All of them have the same one,
-// except for Members.
+// Config configures failure detection. All members of a group must use the same
+// values, except for Members.
 type Config struct {
-	// Members are nodes to begin with, this one or not. A node learns of the others
-	// from them. They are taken for alive until they do not answer.
+	// Members lists the initial members, with or without this node. The node
+	// learns of further members from them. They are assumed alive until they fail
+	// to respond.
 	Members []machine.NodeID
-	// Heartbeats chooses heartbeats from every member to every other one, and how
-	// their absence is judged: estimate.Fixed, Chen or Phi. That is for groups of
-	// up to some 50 members. nil means probes, for groups of any size. Leave the
-	// Interval of Chen and Phi 0: it is that of this configuration.
+	// Heartbeats selects all-to-all heartbeats and their estimator:
+	// estimate.Fixed, Chen or Phi. Heartbeats suit groups of up to about 50
+	// members. Nil selects SWIM probes, which suit any size. Leave the Interval
+	// of Chen and Phi at 0; they use Config.Interval.
 	Heartbeats estimate.Settings
-	// Interval is the time between two probes or heartbeats, at least 1 ms, or 0
-	// for 1 s.
+	// Interval is the time between probes or heartbeats. It must be at least 1
+	// ms; 0 means 1 s.
 	Interval time.Duration
-	// AckTimeout is how long a node waits for an answer before it lets others ask,
-	// 0 for a third of Interval. It must be longer than a round trip, or others are
-	// asked each time.
+	// AckTimeout is how long a node waits for an Ack before it starts an indirect
+	// probe. 0 means a third of Interval. It should exceed the round-trip time,
+	// or every probe also becomes an indirect one.
 	AckTimeout time.Duration
-	// Relays is how many others are asked to probe a member that does not answer,
-	// 0 for 3.
+	// Relays is the number of members that take part in an indirect probe. 0
+	// means 3.
 	Relays int
-	// Suspicion is how long suspects can contradict before they count as dead, in
-	// intervals. 0 stands for 2 in groups of up to 8 members and for 1 in others,
-	// where several accusers are needed for a suspicion that short. Among more than
-	// 10 members it is multiplied by the decimal logarithm of their number, since
-	// news take longer there. Less finds crashes sooner, and makes more mistakes.
+	// Suspicion is the time, in intervals, that a suspect has to refute a
+	// suspicion before it is declared dead. 0 means 2 in groups of up to 8
+	// members. In larger groups 0 means 1, and the timeout is that short only
+	// after several members confirm the suspicion. Above 10 members the timeout
+	// is multiplied by log10 of the group size, because updates spread more
+	// slowly. A lower value detects crashes sooner, with more false positives.
 	Suspicion int
-	// Tolerance is how many times slower a node becomes, at most, that finds itself
-	// overloaded or badly connected, 0 for 8. 1 turns this off.
+	// Tolerance is the maximum factor by which an overloaded or badly connected
+	// node lengthens its timeouts (Lifeguard's local health multiplier). 0 means
+	// 8, and 1 disables it.
 	Tolerance int
 }
 
-// Most values of settings.
+// Limits of the settings.
 const (
 	leastInterval  = time.Millisecond
 	mostInterval   = time.Hour
@@ -52,7 +55,7 @@ const (
 	mostConfigured = 1 << 20
 )
 
-// ErrConfig matches the errors of New with errors.Is.
+// ErrConfig is wrapped by every error of [New].
 var ErrConfig = errors.New("detector: invalid configuration")
 
 // settings are those of a valid Config, with defaults filled in.
@@ -106,8 +109,8 @@ func (c Config) complete() (*settings, error) {
 	return s, nil
 }
 
-// judge returns how the absence of heartbeats is judged that are sent at an
-// interval. It refuses settings that suspect members which are never late.
+// judge returns the estimator for heartbeats that are sent at this interval. It
+// rejects settings that would suspect a member that is never late.
 func judge(s estimate.Settings, interval time.Duration) (*estimate.Method, error) {
 	var err error
 	switch method := s.(type) {
@@ -133,7 +136,7 @@ func judge(s estimate.Settings, interval time.Duration) (*estimate.Method, error
 
 func sameInterval(expected, sent time.Duration) (time.Duration, error) {
 	if expected != 0 && expected != sent {
-		return 0, fmt.Errorf("the Interval of Heartbeats is %v, expected 0 or the Interval of the detector, which is %v: members send at that one", expected, sent)
+		return 0, fmt.Errorf("the Interval of Heartbeats is %v, expected 0 or the Interval of the detector, which is %v: members send heartbeats at that interval", expected, sent)
 	}
 	return sent, nil
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Codec decodes messages and records. It is a machine.Codec. It accepts only
-// what AppendTo appends: each value has one encoding.
+// Codec is the [machine.Codec] of the detector's messages and records. It
+// accepts only the canonical encoding, which AppendTo produces.
 type Codec struct{}
 
 // DecodeMessage decodes a message.
@@ -19,7 +19,7 @@ func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 }
 
 func readMessage(r *wire.Reader) machine.Message {
-	switch tag := r.Byte("the kind of message"); tag {
+	switch tag := r.Byte("the message type"); tag {
 	case tagPing:
 		return Ping{readTime(r), r.Node(), readNews(r)}
 	case tagAck:
@@ -33,7 +33,7 @@ func readMessage(r *wire.Reader) machine.Message {
 	case tagMeet:
 		return Meet{readNews(r)}
 	default:
-		r.Fail("%d is no kind of message", tag)
+		r.Fail("%d is not a known message type", tag)
 		return nil
 	}
 }
@@ -50,14 +50,14 @@ func readTime(r *wire.Reader) time.Duration { return time.Duration(r.AtMost("a t
 const leastNews = 5
 
 func readNews(r *wire.Reader) []News {
-	n := r.CountOf("the number of news", leastNews)
+	n := r.CountOf("the number of updates", leastNews)
 	if n == 0 {
 		return nil
 	}
 	news := make([]News, n)
 	for i := range news {
 		id := r.Node()
-		incarnation := NewIncarnation(uint32(r.AtMost("a life", MaxLife)), uint32(r.AtMost("a turn", math.MaxUint32)))
+		incarnation := NewIncarnation(uint32(r.AtMost("a restart counter", MaxLife)), uint32(r.AtMost("a refutation counter", math.MaxUint32)))
 		status := r.Byte("a status")
 		if status > byte(Left) {
 			r.Fail("a status is %d, expected at most %d", status, Left)

@@ -2,13 +2,13 @@ package detector
 
 import "fmt"
 
-// Describe returns the state in lines of text, one fact a line, for people.
+// Describe returns the state as human-readable lines.
 func (p *Prober) Describe() []string {
 	lines := p.describe()
 	if p.pending.open {
 		asked := ""
 		if p.pending.asked {
-			asked = fmt.Sprintf(", asked others, of whom %v have answered", p.pending.witnesses[:p.pending.n])
+			asked = fmt.Sprintf(", indirect probe acknowledged by %v", p.pending.witnesses[:p.pending.n])
 		}
 		lines = append(lines, fmt.Sprintf("waits for %d since %v%s", p.pending.target, p.pending.at, asked))
 	}
@@ -19,7 +19,7 @@ func (p *Prober) Describe() []string {
 	return lines
 }
 
-// Describe returns the state in lines of text, one fact a line, for people.
+// Describe returns the state as human-readable lines.
 func (w *Watcher) Describe() []string {
 	lines := w.describe()
 	for i := range w.watches {
@@ -37,7 +37,7 @@ func (n *node) describe() []string {
 	case n.left:
 		lines[0] = "has left"
 	case !n.begun:
-		lines[0] = "has not begun"
+		lines[0] = "starting"
 	}
 	for i := range n.table {
 		lines = append(lines, n.table[i].member().String())
@@ -45,5 +45,5 @@ func (n *node) describe() []string {
 	return lines
 }
 
-// Describe returns the state of the storage in a line.
+// Describe returns the stored state as one human-readable line.
 func (s *Storage) Describe() []string { return []string{fmt.Sprintf("life %d", s.life)} }

@@ -1,41 +1,34 @@
-// Package detector finds out which members of a group are alive.
+// Package detector is the state machine of a failure detector, for protocol
+// authors; applications use [github.com/tenet-go/tenet/detector/group].
 //
-// [New] makes the [Protocol] of a group: machines for package host, the explorer
-// and simulations. There are two kinds. Both start with the same [Config],
-// report by [Change], and satisfy [Node]:
+// [New] returns a [Protocol], whose machines run on package host, in the
+// explorer and in simulations. [Config] selects one of two kinds of machine.
+// Both implement [Node] and report each status change as a [Change]:
 //
-//   - A [Prober] probes one other member in each interval, lets others help if
-//     there is no answer, and suspects before it condemns: SWIM (Das, Gupta and
-//     Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group
-//     Membership Protocol", 2002) with the corrections of Lifeguard (Dadgar,
-//     Phillips and Currey, "Lifeguard: Local Health Awareness for More Accurate
-//     Failure Detection", 2018). Its costs do not depend on the size of the group.
-//   - A [Watcher] sends heartbeats to all others and judges their silence by
-//     itself, by a method of package estimate: a timeout, Chen's, or phi accrual.
-//     That is for groups of up to some 50 members.
+//   - A [Prober] probes one member per interval. If that member does not
+//     respond, the prober tries an indirect probe, then suspects the member,
+//     and finally declares it dead. The message rate per member is nearly
+//     independent of the group size.
+//   - A [Watcher] sends heartbeats to all members, and evaluates theirs with
+//     package estimate: a fixed timeout, Chen's estimator or phi accrual. It
+//     suits groups of up to about 50 members.
+//
+// A Prober implements SWIM (Das, Gupta and Motivala, "SWIM: Scalable
+// Weakly-consistent Infection-style Process Group Membership Protocol", 2002)
+// with the extensions of Lifeguard (Dadgar, Phillips and Currey, "Lifeguard:
+// Local Health Awareness for More Accurate Failure Detection", 2018). Its
+// handlers are named after the actions of spec/detector/Detector.tla.
 //
 // # Incarnations
 //
-// What is said of a member is said of one [Incarnation] of it. A process that
-// starts begins a new life, whose number is in its storage, and a member that is
-// wrongly accused contradicts with a new turn of its life. Newer incarnations
-// prevail, so nobody returns to one that was dead, and a member that is taken for
-// dead learns of it.
+// Every status applies to one [Incarnation] of a member. A member begins a new
+// incarnation when it restarts, and when it refutes a false suspicion. Newer
+// incarnations override older ones, so a dead incarnation never becomes alive
+// again. A running member that was declared dead is notified.
 //
-// # Files, in reading order
+// # Limits
 //
-//   - incarnation.go, member.go: what is thought of members
-//   - message.go, io.go, storage.go, decode.go: what goes in and out
-//   - config.go, protocol.go, node.go: what both kinds of members share
-//   - prober.go: probes; learn.go: what messages say; suspicion.go: from suspect
-//     to dead; spread.go: how news travel; state.go: what tools see
-//   - watcher.go: heartbeats
-//
-// The handlers of a Prober have the names of their actions in
-// spec/detector/Detector.tla.
-//
-// # What is not covered
-//
-// A detector can be wrong: who does not answer in time may be alive. It must not
-// be what keeps two nodes from writing at once. Members that lie are believed.
+// A failure detector can be wrong: a member that responds too late may be
+// alive. Do not rely on it to keep two nodes from writing at the same time.
+// Members are trusted; Byzantine faults are not tolerated.
 package detector

@@ -8,16 +8,16 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Change is the command that tells the application of a new status, or of a new
-// life of a member. A Change about the node itself says what others have thought
-// of it: that it was dead, and then that it is alive again.
+// Change is the command that notifies the application of a member's new status
+// or restart. If other members declared this node dead, it gets two changes
+// about itself: dead, and then alive in a later incarnation.
 type Change struct{ Member }
 
-// Leave is the request to leave the group. The node tells others, and takes no
-// further part. Its answer is Gone.
+// Leave is the request to leave the group. The node notifies other members and
+// stops participating. The response is [Gone].
 type Leave struct{}
 
-// Gone answers Leave.
+// Gone is the response to [Leave].
 type Gone struct{}
 
 func (Leave) String() string { return "leave" }
@@ -29,18 +29,18 @@ func (Leave) AppendTo(b []byte) []byte { return b }
 // AppendTo appends the canonical encoding to b.
 func (Gone) AppendTo(b []byte) []byte { return b }
 
-// The timers. They run longer at a node that finds itself overloaded.
+// The timers. Strain lengthens a timer on a node that detects its own overload.
 type (
 	// ProbeTimer begins the next probe.
 	ProbeTimer struct{ Strain uint8 }
-	// BeatTimer sends the next heartbeats. They leave on a schedule, After the time
-	// at which the timer is set.
+	// BeatTimer sends the next heartbeats. After is the time from setting the
+	// timer until they are due.
 	BeatTimer struct{ After time.Duration }
-	// AckTimer lets others ask a member that has not answered.
+	// AckTimer starts an indirect probe of a member that has not responded.
 	AckTimer struct{ Strain uint8 }
-	// JudgeTimer looks for suspects whose time is over.
+	// JudgeTimer checks for expired suspicions.
 	JudgeTimer struct{}
-	// SpreadTimer spreads news in large groups.
+	// SpreadTimer gossips updates in large groups.
 	SpreadTimer struct{}
 )
 
@@ -91,8 +91,7 @@ const (
 	ActionHandleTell machine.Action = "HandleTell"
 )
 
-// The actions that the specification does not have: news in large groups, and
-// heartbeats.
+// The actions that are not in the spec: gossip in large groups, and heartbeats.
 const (
 	ActionSpread     machine.Action = "Spread"
 	ActionHandleMeet machine.Action = "HandleMeet"

@@ -6,8 +6,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// learn takes news from a message. It returns whether the node knows more than
-// before.
+// learn applies the updates in a message, and reports whether the state
+// changed.
 func (p *Prober) learn(now time.Duration, news []News, out *machine.Output) (changed bool) {
 	me := p.me().member()
 	claim := me
@@ -33,10 +33,10 @@ func (p *Prober) learn(now time.Duration, news []News, out *machine.Output) (cha
 	return true
 }
 
-// believe takes news of another member. A newer incarnation prevails, and in the
-// same one the later Status (SWIM section 4.2). So the node never returns to a
-// dead incarnation. Unlike in SWIM, the death of an incarnation says nothing of
-// later ones.
+// believe applies an update about another member. A newer incarnation wins, and
+// within an incarnation the later Status (SWIM section 4.2). So the node never
+// returns to a dead incarnation. Unlike in SWIM, the death of an incarnation
+// does not affect later ones.
 func (p *Prober) believe(now time.Duration, n News, out *machine.Output) (changed bool) {
 	known, isKnown := p.Member(n.ID)
 	if isKnown && !n.newer(known) {
@@ -62,9 +62,10 @@ func (p *Prober) believe(now time.Duration, n News, out *machine.Output) (change
 	return true
 }
 
-// compare takes news that are not newer. Another accuser confirms a suspicion.
-// Whoever speaks of an earlier incarnation is told of the present one: otherwise
-// some would accuse the earlier one, and others take the member for alive.
+// compare handles an update that is not newer. Another accuser confirms a
+// suspicion. A stale incarnation triggers gossip of the current one. Otherwise
+// some members would suspect the old incarnation while others see the member as
+// alive.
 func (p *Prober) compare(n News, known Member, out *machine.Output) (changed bool) {
 	switch {
 	case n.Status == Alive:

@@ -7,18 +7,19 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Status says what is thought of a member.
+// Status is a node's view of whether a member is alive.
 type Status uint8
 
-// The statuses, in the order in which later ones prevail over earlier ones of
-// the same incarnation.
+// The statuses. Within one incarnation, a later status overrides an earlier
+// one.
 const (
 	Alive Status = iota
-	// Suspect members have not answered. They can contradict for some time.
+	// Suspect means that the member has not responded. It can refute the
+	// suspicion until the suspicion times out.
 	Suspect
-	// Dead incarnations never return.
+	// Dead is final for an incarnation.
 	Dead
-	// Left members have said that they leave.
+	// Left means that the member announced its departure.
 	Left
 )
 
@@ -26,7 +27,7 @@ var statuses = [...]string{"alive", "suspect", "dead", "left"}
 
 func (s Status) String() string { return statuses[s] }
 
-// Member is a member of the group as a node sees it.
+// Member is one node's view of a group member.
 type Member struct {
 	ID          machine.NodeID
 	Incarnation Incarnation
@@ -35,8 +36,7 @@ type Member struct {
 
 func (m Member) String() string { return fmt.Sprintf("%d is %v in %v", m.ID, m.Status, m.Incarnation) }
 
-// newer reports whether m says something newer than the other about the same
-// member.
+// newer reports whether m overrides than, a view of the same member.
 func (m Member) newer(than Member) bool {
 	return m.Incarnation > than.Incarnation || m.Incarnation == than.Incarnation && m.Status > than.Status
 }
@@ -46,10 +46,10 @@ func (m Member) AppendTo(b []byte) []byte {
 	return append(m.Incarnation.AppendTo(binary.AppendUvarint(b, uint64(m.ID))), byte(m.Status))
 }
 
-// News is what a message says of a member.
+// News is a membership update in a message.
 type News struct {
 	Member
-	// By is who accuses a suspect, 0 if that does not matter.
+	// By is the member that raised the suspicion, or 0 if that is irrelevant.
 	By machine.NodeID
 }
 
@@ -57,7 +57,7 @@ func (n News) String() string {
 	if n.By == 0 {
 		return n.Member.String()
 	}
-	return fmt.Sprintf("%v, says %d", n.Member, n.By)
+	return fmt.Sprintf("%v, reported by %d", n.Member, n.By)
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -9,35 +9,35 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The messages. Each of them carries news of members, of its sender first.
+// The messages. Each carries membership updates, beginning with the sender's.
 type (
-	// Ping asks a member for an Ack.
+	// Ping requests an Ack.
 	Ping struct {
-		// At is the reading of the clock of the node that wants to know. It comes
-		// back in the Ack, which tells late answers from others.
+		// At is the prober's clock reading. The Ack echoes it, so that the prober
+		// can recognize a late response.
 		At time.Duration
-		// For is that node if the sender only relays, and 0 otherwise.
+		// For is the prober in an indirect probe, and 0 otherwise.
 		For  machine.NodeID
 		News []News
 	}
-	// Ack answers a Ping or an Ask.
+	// Ack is the response to a Ping or an Ask.
 	Ack struct {
 		At  time.Duration
 		For machine.NodeID
-		// Of is the member that has answered if the sender only relays, and 0
-		// otherwise.
+		// Of is the member that responded to an indirect probe, and 0 otherwise.
 		Of   machine.NodeID
 		News []News
 	}
-	// Ask asks a member to ping another one that does not answer the sender.
+	// Ask requests an indirect probe of a member that has not responded to the
+	// sender (SWIM's ping-req).
 	Ask struct {
 		At     time.Duration
 		Target machine.NodeID
 		News   []News
 	}
-	// Tell only carries news.
+	// Tell carries only membership updates.
 	Tell struct{ News []News }
-	// Meet asks a member of a large group for all that it knows.
+	// Meet requests the full member list from a member of a large group.
 	Meet struct{ News []News }
 	// Beat is a heartbeat.
 	Beat struct{ News []News }

@@ -9,14 +9,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// node is what probers and watchers share: who is in the group, and the member's
-// own incarnation.
+// node is the state that probers and watchers share: the member list and the
+// node's own incarnation.
 type node struct {
 	*settings
 	id      machine.NodeID
 	journal machine.Journal
-	// begun says that the life of the process is durable. Before that, the node
-	// takes no part.
+	// begun is true once the restart counter is durable. Until then the node does
+	// not participate.
 	begun, left bool
 	// table has all members, the node itself among them, by their numbers.
 	table []entry
@@ -40,7 +40,7 @@ type entry struct {
 
 func (e *entry) member() Member { return Member{e.id, e.incarnation, e.status} }
 
-// newNode begins the next life of a member (action Recover in
+// newNode begins a member's next incarnation after a start (action Recover in
 // spec/detector/Detector.tla).
 func newNode(s *settings, id machine.NodeID, lives uint32) node {
 	n := node{settings: s, id: id}
@@ -116,9 +116,8 @@ func (n *node) appendTo(b []byte) []byte {
 	return b
 }
 
-// set changes what is thought of a member, and tells the application if it has
-// another status or another life. It returns the status before. A member that
-// was not known counts as one that had left.
+// set updates a member, and notifies the application of a new status or a
+// restart. It returns the previous status, which is Left for an unknown member.
 func (n *node) set(m Member, out *machine.Output) (before Status) {
 	at, known := n.find(m.ID)
 	if !known {
@@ -140,12 +139,13 @@ func (n *node) set(m Member, out *machine.Output) (before Status) {
 	return before
 }
 
-// contradict begins a new incarnation after others have said something of this
-// node that is wrong. It returns false if there is none left: then the node
+// contradict refutes a false claim about this node by beginning a new
+// incarnation. If the incarnations are exhausted, it returns false and the node
 // leaves.
 //
-// Others may know of later lives than the storage: then this process has taken
-// the place of another one, or has lost its storage. It continues after them.
+// The claim may have a higher restart counter than the storage, if this process
+// replaced another one or lost its storage. The node then continues from that
+// counter.
 func (n *node) contradict(claim Member, out *machine.Output) bool {
 	if claim.Status == Dead {
 		out.Apply(Change{claim}, 0)
@@ -166,7 +166,7 @@ func (n *node) contradict(claim Member, out *machine.Output) bool {
 	return true
 }
 
-// send sends a message when everything that it says is durable.
+// send sends a message once everything in it is durable.
 func (n *node) send(to machine.NodeID, m machine.Message, out *machine.Output) {
 	out.Send(to, m, n.journal.Last())
 }

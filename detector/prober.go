@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Prober is a member that probes others (SWIM).
+// Prober is a member that detects failures with SWIM probes.
 type Prober struct {
 	node
 	pending probe
@@ -22,7 +22,7 @@ type Prober struct {
 	unmet uint8
 }
 
-// probe is a member that has not answered yet. Its zero value is none.
+// probe is a probe that awaits its Ack. The zero value means none.
 type probe struct {
 	open bool
 	// asked says that others were asked, and alone that there were none.
@@ -114,7 +114,7 @@ func (p *Prober) receive(now time.Duration, in machine.Receive, out *machine.Out
 	}
 }
 
-// persist begins to take part when the life of the process is durable (action
+// persist starts participating once the restart counter is durable (action
 // Persist in spec/detector/Detector.tla).
 func (p *Prober) persist(now time.Duration, seq machine.Seq, out *machine.Output) {
 	out.Action = ActionPersist
@@ -129,9 +129,9 @@ func (p *Prober) persist(now time.Duration, seq machine.Seq, out *machine.Output
 }
 
 // probe ends a probe and begins the next (SWIM section 3.1; action Probe in
-// spec/detector/Detector.tla). The member that has not answered becomes suspect,
-// unless this node was paused: then it is the one that did not listen. Dead
-// members are called too, since they may have been cut off.
+// spec/detector/Detector.tla). A target that has not responded becomes suspect,
+// unless this node was paused and may have missed the Ack. Dead members are
+// pinged too, since they may only be partitioned.
 func (p *Prober) probe(now time.Duration, out *machine.Output) {
 	out.Action = ActionProbe
 	if !p.resume(now, out) && p.pending.open {
@@ -154,9 +154,9 @@ func (p *Prober) probe(now time.Duration, out *machine.Output) {
 	out.SetTimer(ProbeTimer{p.pace})
 }
 
-// accuse makes a suspect of the member that has not answered. Those who were asked
-// and could not reach it either are accusers too. If none of them has answered, the
-// fault may be on this side: then the node slows down (Lifeguard section IV.A).
+// accuse suspects the target of the failed probe. Relays that could not reach
+// it either count as accusers. If no relay responded, the fault may be local,
+// and the node slows down (Lifeguard section IV.A).
 func (p *Prober) accuse(now time.Duration, out *machine.Output) {
 	if p.pending.asked && !p.pending.alone && p.pending.n == 0 {
 		p.slowDown()
@@ -203,8 +203,8 @@ func (p *Prober) closeProbe(out *machine.Output) {
 	p.pending = probe{}
 }
 
-// askOthers lets others ask a member that has not answered (SWIM section 3.1;
-// action AskOthers in spec/detector/Detector.tla).
+// askOthers starts an indirect probe (SWIM section 3.1; action AskOthers in
+// spec/detector/Detector.tla).
 func (p *Prober) askOthers(now time.Duration, out *machine.Output) {
 	if !p.pending.open {
 		return // the answer has come
@@ -219,8 +219,8 @@ func (p *Prober) askOthers(now time.Duration, out *machine.Output) {
 	p.pending.alone = len(relays) == 0 && p.counts()
 }
 
-// handlePing answers (action HandlePing in spec/detector/Detector.tla). The
-// sender learns of itself what this node thinks of it.
+// handlePing sends an Ack (action HandlePing in spec/detector/Detector.tla).
+// The Ack includes this node's view of the sender.
 func (p *Prober) handlePing(now time.Duration, from machine.NodeID, m Ping, out *machine.Output) {
 	out.Action = ActionHandlePing
 	p.learn(now, m.News, out)
@@ -229,8 +229,8 @@ func (p *Prober) handlePing(now time.Duration, from machine.NodeID, m Ping, out 
 	}
 }
 
-// handleAck ends the probe that the message answers, or passes it on to the node
-// that has asked (action HandleAck in spec/detector/Detector.tla).
+// handleAck ends the matching probe, or forwards the Ack to the node that
+// requested an indirect probe (action HandleAck in spec/detector/Detector.tla).
 func (p *Prober) handleAck(now time.Duration, from machine.NodeID, m Ack, out *machine.Output) {
 	changed := p.learn(now, m.News, out)
 	switch {
@@ -250,9 +250,9 @@ func (p *Prober) handleAck(now time.Duration, from machine.NodeID, m Ack, out *m
 	}
 }
 
-// handleAsk pings a member for another node (action HandleAsk in
-// spec/detector/Detector.tla). That node learns at once that its request has
-// come, so that it can tell its own troubles from those of the member.
+// handleAsk pings a member on behalf of another node (action HandleAsk in
+// spec/detector/Detector.tla). It acknowledges the request immediately, so that
+// the requester can distinguish its own network problems from the target's.
 func (p *Prober) handleAsk(now time.Duration, from machine.NodeID, m Ask, out *machine.Output) {
 	out.Action = ActionHandleAsk
 	p.learn(now, m.News, out)
@@ -272,7 +272,7 @@ func (p *Prober) handleTell(now time.Duration, m Tell, out *machine.Output) {
 	}
 }
 
-// leave says goodbye (action Leave in spec/detector/Detector.tla).
+// leave announces the departure (action Leave in spec/detector/Detector.tla).
 func (p *Prober) leave(now time.Duration, id machine.RequestID, out *machine.Output) {
 	out.Action = ActionLeave
 	p.set(Member{p.id, p.own(), Left}, out)
@@ -299,6 +299,6 @@ func (p *Prober) stop(out *machine.Output) {
 // slowDown makes the node slower, after it failed (Lifeguard section IV.A).
 func (p *Prober) slowDown() { p.strain = min(p.strain+1, uint8(p.Tolerance-1)) }
 
-// speedUp makes the node faster, after an answer. It does so in larger steps than
-// Lifeguard, so that a node that was cut off finds the others soon.
+// speedUp lowers the strain after a response. It takes larger steps than
+// Lifeguard, so that a node rejoins soon after a partition.
 func (p *Prober) speedUp() { p.strain /= 2 }

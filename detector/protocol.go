@@ -7,12 +7,12 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Protocol makes the members of a group. It is a machine.Protocol, a
-// machine.Timed and a machine.Clocked.
+// Protocol creates the members of a group. It implements [machine.Protocol],
+// [machine.Timed] and [machine.Clocked].
 type Protocol struct{ settings *settings }
 
-// New returns the protocol of a group. The error names all that is wrong with
-// the configuration, and matches ErrConfig.
+// New returns the protocol of a group. Its error lists every invalid field of
+// c, and wraps [ErrConfig].
 func New(c Config) (*Protocol, error) {
 	s, err := c.complete()
 	if err != nil {
@@ -25,13 +25,13 @@ func New(c Config) (*Protocol, error) {
 // heartbeats.
 type Node interface {
 	machine.Machine
-	// ID returns the member's own number.
+	// ID returns this node's ID.
 	ID() machine.NodeID
-	// Members returns what the node thinks of all members, itself among them, in
-	// the order of their numbers.
+	// Members returns the node's view of all members, including itself, sorted by
+	// ID.
 	Members() []Member
-	// Member returns what the node thinks of one member. It returns false for
-	// members that it has never heard of.
+	// Member returns the node's view of one member, or false if the member is
+	// unknown.
 	Member(id machine.NodeID) (Member, bool)
 	// HasLeft reports whether the node has left the group.
 	HasLeft() bool
@@ -43,8 +43,8 @@ func (*Protocol) ReadsClock() {}
 // Empty implements machine.Protocol.
 func (*Protocol) Empty(machine.NodeID) machine.Durable { return &Storage{} }
 
-// Recover implements machine.Protocol. The machine takes part when its new life
-// is durable.
+// Recover implements machine.Protocol. The machine starts participating once
+// its incremented restart counter is durable.
 func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
 	s, ok := storage.(*Storage)
 	if !ok {

@@ -177,7 +177,7 @@ func TestScenarioF10_IncarnationsDoNotWrap(t *testing.T) {
 		require.True(t, g.hosts[1].machine.(detector.Node).HasLeft())
 		beyond := detector.Tell{News: []detector.News{{Member: detector.Member{ID: 1, Incarnation: detector.NewIncarnation(detector.MaxLife+1, 0)}}}}
 		_, err := detector.Codec{}.DecodeMessage(beyond.AppendTo(nil))
-		require.ErrorContains(t, err, "a life is 2147483648, expected at most 2147483647")
+		require.ErrorContains(t, err, "a restart counter is 2147483648, expected at most 2147483647")
 	})
 }
 

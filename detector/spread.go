@@ -8,9 +8,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Small groups send everything with every message. In large ones, news spread as
-// rumors: with other messages, and by messages of their own as long as there are
-// rumors.
+// Small groups send the full member list in every message. Large groups gossip
+// updates as rumors: piggybacked on other messages, and in dedicated messages
+// while any rumor is active.
 const (
 	// whole is how many members a small group has at most.
 	whole = 8

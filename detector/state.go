@@ -6,34 +6,33 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// State is what a Prober knows besides the members, for tests and tools.
+// State is a Prober's state apart from the member list, for tests and tools.
 type State struct {
-	// Begun says that the life of the process is durable.
+	// Begun is true once the restart counter is durable.
 	Begun bool
-	// Heard is the reading of the clock at the last probe.
+	// Heard is the clock reading at the last probe.
 	Heard time.Duration
-	// Strain says by how much the time between probes is longer than normal: 1
-	// means that it is twice as long.
+	// Strain lengthens the probe interval by a factor of 1+Strain.
 	Strain int
 	// Cursor is the member that was probed last.
 	Cursor machine.NodeID
-	// Target is the member that has not answered, 0 if there is none. It was
-	// probed At, and others were Asked to probe it.
+	// Target is the member whose Ack is pending, or 0. At is the time of the
+	// probe, and Asked is true if an indirect probe has started.
 	Target machine.NodeID
 	At     time.Duration
 	Asked  bool
-	// Suspicions are in the order of the members' numbers.
+	// Suspicions is sorted by member ID.
 	Suspicions []Suspicion
 }
 
-// Suspicion says since when a member is suspect. A node that was paused moves
-// that time.
+// Suspicion records when a member became suspect. A node that was paused moves
+// that time forward.
 type Suspicion struct {
 	Member machine.NodeID
 	Since  time.Duration
 }
 
-// State returns what the node knows.
+// State returns the prober's current state.
 func (p *Prober) State() State {
 	s := State{Begun: p.begun, Heard: p.heard, Strain: int(p.pace), Cursor: p.cursor, Target: p.pending.target, At: p.pending.at, Asked: p.pending.asked}
 	for i := range p.suspicions {

@@ -114,9 +114,9 @@ func logarithm(n int) time.Duration {
 	return time.Duration((power<<8 + n<<8>>power - 1<<8) * 301 >> 8)
 }
 
-// judge takes suspects for dead whose time is over (action Judge in
-// spec/detector/Detector.tla). A node that finds itself badly connected gives them
-// more time: it may not have heard what they say.
+// judge declares suspects dead whose suspicion has timed out (action Judge in
+// spec/detector/Detector.tla). A badly connected node waits longer, since it
+// may have missed a refutation.
 func (p *Prober) judge(now time.Duration, out *machine.Output) {
 	out.Action = ActionJudge
 	if p.resume(now, out) {
@@ -140,9 +140,9 @@ func (p *Prober) judge(now time.Duration, out *machine.Output) {
 	}
 }
 
-// check asks two others whether they know better, before a member of a large
-// group is taken for dead: this node may have missed the contradiction. It returns
-// false if that was done.
+// check queries two other members before a member of a large group is declared
+// dead, since this node may have missed the refutation. It returns false if it
+// has already done so.
 func (p *Prober) check(now time.Duration, s *suspicion, out *machine.Output) bool {
 	if s.checked || p.small() {
 		return false
@@ -155,9 +155,9 @@ func (p *Prober) check(now time.Duration, s *suspicion, out *machine.Output) boo
 	return true
 }
 
-// resume reports whether this node was paused since the last probe. Then the
-// silence of others means nothing: the open probe is forgotten, and suspects get
-// the time back in which their answers were not heard.
+// resume reports whether this node was paused since the last probe. If so,
+// silence is no evidence of failure: the open probe is dropped, and suspicions
+// are extended by the length of the pause.
 func (p *Prober) resume(now time.Duration, out *machine.Output) bool {
 	expected := strained(p.Interval, p.pace)
 	late := now - p.heard - expected

@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Watcher is a member that sends heartbeats to all others, and judges their
-// silence by itself.
+// Watcher is a member that sends heartbeats to all other members, and detects
+// their failures from its own observations.
 type Watcher struct {
 	node
 	// origin is a moment at which a heartbeat was due. The others are due whole
@@ -39,9 +39,10 @@ func newWatcher(n node) *Watcher {
 	return w
 }
 
-// Level returns how suspicious the silence of a member is at a time, which is a
-// reading of the host's clock: from 0 on, and from estimate.Suspicious on the
-// member is suspect. It returns 0 for the node itself and for unknown members.
+// Level returns the suspicion level of a member at now, a reading of the host's
+// clock. Levels start at 0, and the member is suspect from
+// [estimate.Suspicious] on. Level returns 0 for the node itself and for unknown
+// members.
 func (w *Watcher) Level(id machine.NodeID, now time.Duration) estimate.Level {
 	if at, is := w.watch(id); is && w.watches[at].estimator.Watching() {
 		return w.watches[at].estimator.Level(now)
@@ -101,7 +102,7 @@ func (w *Watcher) Step(in machine.Input, out *machine.Output) {
 	}
 }
 
-// persist begins to take part when the life of the process is durable.
+// persist starts participating once the restart counter is durable.
 func (w *Watcher) persist(now time.Duration, seq machine.Seq, out *machine.Output) {
 	out.Action = ActionPersist
 	w.journal.Acknowledge(seq)
@@ -138,8 +139,8 @@ func (w *Watcher) beatAll(out *machine.Output) {
 	}
 }
 
-// beatTo sends a heartbeat. If the member is wrongly taken for dead, it learns of
-// it and contradicts.
+// beatTo sends a heartbeat. A member that was wrongly declared dead learns of
+// it from the heartbeat, and refutes it.
 func (w *Watcher) beatTo(id machine.NodeID, out *machine.Output) {
 	news := []News{{Member: w.me().member()}}
 	if m, known := w.Member(id); known && m.Status >= Dead {
@@ -148,7 +149,7 @@ func (w *Watcher) beatTo(id machine.NodeID, out *machine.Output) {
 	w.send(id, Beat{news}, out)
 }
 
-// resume gives all members time if this node was paused and has not heard them.
+// resume extends all deadlines if this node was paused.
 func (w *Watcher) resume(now time.Duration) {
 	late := now - w.heard - w.Interval
 	if late < w.Interval/2 {
@@ -180,7 +181,7 @@ func (w *Watcher) judge(now time.Duration, out *machine.Output) {
 	out.SetTimer(JudgeTimer{})
 }
 
-// handleBeat takes a heartbeat, and what it says.
+// handleBeat processes a heartbeat and its updates.
 func (w *Watcher) handleBeat(now time.Duration, from machine.NodeID, m Beat, out *machine.Output) {
 	out.Action = ActionHandleBeat
 	_, met := w.Member(from)
@@ -215,7 +216,7 @@ func (w *Watcher) handleBeat(now time.Duration, from machine.NodeID, m Beat, out
 	}
 }
 
-// hear takes what a member says of itself.
+// hear applies a member's update about itself.
 func (w *Watcher) hear(now time.Duration, m Member, out *machine.Output) {
 	known, isKnown := w.Member(m.ID)
 	at, watched := w.watch(m.ID)
@@ -238,7 +239,7 @@ func (w *Watcher) hear(now time.Duration, m Member, out *machine.Output) {
 	}
 }
 
-// welcome tells a member that was not known of all others.
+// welcome sends the member list to a previously unknown member.
 func (w *Watcher) welcome(id machine.NodeID, out *machine.Output) {
 	var news []News
 	for i := range w.table {
@@ -249,7 +250,7 @@ func (w *Watcher) welcome(id machine.NodeID, out *machine.Output) {
 	w.send(id, Beat{news}, out)
 }
 
-// leave says goodbye.
+// leave announces the departure.
 func (w *Watcher) leave(id machine.RequestID, out *machine.Output) {
 	out.Action = ActionLeave
 	w.set(Member{w.id, w.own(), Left}, out)

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// Decision is how many replicas there should be.
+// Decision is a desired replica count, with its reason.
 type Decision struct {
 	Replicas int
-	// Rule is the rule that had the last word, for programs and metrics.
+	// Rule is the last rule that determined the count, for programs and metrics.
 	Rule Rule
-	// Why is one sentence for people. Its wording may change.
+	// Why is a human-readable sentence. Its wording may change.
 	Why string
 }
 
@@ -26,23 +26,23 @@ const (
 	Invalid      Rule = "invalid"       // the policy is not valid
 	NoData       Rule = "no data"       // no recent sample has a load
 	Tolerated    Rule = "tolerated"     // the replicas suit the load
-	Loaded       Rule = "load"          // the load asks for this number
-	Stabilized   Rule = "stabilized"    // an earlier sample of the window disagrees
-	Predicted    Rule = "predicted"     // the forecast asks for this number
+	Loaded       Rule = "load"          // the current load needs this count
+	Stabilized   Rule = "stabilized"    // an earlier sample in the window limits the change
+	Predicted    Rule = "predicted"     // the forecast needs this count
 	ShortHistory Rule = "short history" // the window has a gap
 	Starting     Rule = "starting"      // replicas were just added
-	Limited      Rule = "limited"       // a limit of the rate
-	NotIdle      Rule = "not idle"      // one replica stays or wakes
+	Limited      Rule = "limited"       // a rate limit applies
+	NotIdle      Rule = "not idle"      // one replica is kept or started
 	Bounded      Rule = "bounded"       // Min or Max
 )
 
-// Decide returns how many replicas there should be at the time now. Samples after
-// now are ignored.
+// Decide returns the desired replica count at the time now. It ignores samples
+// after now.
 //
-// When in doubt it removes nothing. With an invalid policy, or without a metric,
-// the answer is the number in the latest sample. A sample older than MaxAge can
-// only raise it. For an empty history the answer is Max, which alone is sure to
-// remove no replica that is needed.
+// Decide never scales down on incomplete data. If the policy is invalid or the
+// metric is missing, it returns the count in the latest sample. A sample older
+// than MaxAge can only raise the count. For an empty history it returns Max,
+// the only count that cannot remove a needed replica.
 func (p Policy) Decide(now time.Time, history History) Decision {
 	return p.DecideWith(now, history, p.Predict.Forecast)
 }
@@ -52,7 +52,7 @@ func (p Policy) Decide(now time.Time, history History) Decision {
 // now. It is not called if Predict.Lead is 0.
 func (p Policy) DecideWith(now time.Time, history History, forecast func(History) Forecast) Decision {
 	if len(history) == 0 {
-		return Decision{p.Max, NoData, fmt.Sprintf("Use the maximum of %d, because no sample says how many replicas there are.", p.Max)}
+		return Decision{p.Max, NoData, fmt.Sprintf("Use the maximum of %d, because there is no sample of the current replica count.", p.Max)}
 	}
 	h := history.until(now)
 	current := history.latest().Replicas
@@ -79,11 +79,11 @@ func (p Policy) DecideWith(now time.Time, history History, forecast func(History
 		// The sample shows the replicas from before the decision that it caused. To
 		// stay at those would undo a rise.
 		if age := now.Sub(h.latest().At); age > p.MaxAge {
-			d.set(max(d.Replicas, current), NoData, "the latest sample is %v old, and had or needed that many", age.Round(time.Second))
+			d.set(max(d.Replicas, current), NoData, "the latest sample is %v old, too stale to scale down", age.Round(time.Second))
 		}
 	}
 	if d.Replicas > p.Max {
-		d.set(p.Max, Bounded, "that is the maximum, and it would be %d without it", d.Replicas)
+		d.set(p.Max, Bounded, "that is the maximum; the count would otherwise be %d", d.Replicas)
 	} else if d.Replicas < p.Min {
 		d.set(p.Min, Bounded, "that is the minimum")
 	}
@@ -94,7 +94,7 @@ func (d *Decision) set(replicas int, rule Rule, because string, args ...any) {
 	*d = Decision{replicas, rule, fmt.Sprintf(because, args...)}
 }
 
-// from makes a sentence of the reason.
+// from turns the reason into a sentence.
 func (d *Decision) from(current int) Decision {
 	what := "Stay at "
 	if d.Replicas != current {
@@ -116,9 +116,10 @@ func amount(load float64) string {
 	return strconv.FormatFloat(load, 'g', 3, 64)
 }
 
-// recommend returns what one sample asks for. What is not known is assumed to
-// speak against a change: for a rise, replicas that are starting or silent are
-// idle; for a fall, silent ones are at the target or at their request.
+// recommend returns the replica count that one sample needs. Missing data is
+// assumed to oppose a change: when scaling up, starting and silent replicas
+// count as idle; when scaling down, silent ones count as being at the target or
+// at their request.
 func (p *Policy) recommend(s *Sample) int {
 	if !s.known() {
 		return s.Replicas
@@ -136,9 +137,9 @@ func (p *Policy) recommend(s *Sample) int {
 
 func (p *Policy) follow(d *Decision, s *Sample) {
 	if n := p.recommend(s); n == s.Replicas {
-		d.set(n, Tolerated, "that suits a load of %s at %s each", amount(s.Load), amount(p.Target))
+		d.set(n, Tolerated, "a load of %s is within tolerance at %s per replica", amount(s.Load), amount(p.Target))
 	} else {
-		d.set(n, Loaded, "a load of %s needs that many at %s each", amount(s.Load), amount(p.Target))
+		d.set(n, Loaded, "a load of %s needs that many at %s per replica", amount(s.Load), amount(p.Target))
 	}
 	if s.Missing+s.Starting > 0 {
 		d.Why += fmt.Sprintf(", with %d starting and %d without a metric", s.Starting, s.Missing)
@@ -154,26 +155,26 @@ func (p *Policy) stabilize(d *Decision, h History) {
 			n = min(n, max(p.recommend(&s), current))
 		}
 		if n != d.Replicas {
-			d.set(n, Stabilized, "the load has not needed more for all of the last %v", p.Up.Window)
+			d.set(n, Stabilized, "more replicas were not needed throughout the last %v", p.Up.Window)
 		}
 	case n < current:
 		for _, s := range h.window(p.Down.Window) {
 			n = max(n, min(p.recommend(&s), current))
 		}
 		if n != d.Replicas {
-			d.set(n, Stabilized, "a sample of the last %v speaks against fewer", p.Down.Window)
+			d.set(n, Stabilized, "a sample in the last %v does not allow fewer", p.Down.Window)
 		}
 	}
 }
 
-// hesitate refuses a fall that rests on too little.
+// hesitate blocks a scale-down that is based on too little data.
 func (p *Policy) hesitate(d *Decision, h History) {
 	switch s := h.latest(); {
 	case d.Replicas >= s.Replicas:
 	case !h.covers(p.Down.Window, p.MaxAge):
-		d.set(s.Replicas, ShortHistory, "the samples do not cover the last %v without a gap of more than %v", p.Down.Window, p.MaxAge)
+		d.set(s.Replicas, ShortHistory, "the samples of the last %v are incomplete or have a gap longer than %v", p.Down.Window, p.MaxAge)
 	case s.Starting > 0 && h.rose(p.StartTimeout):
-		d.set(s.Replicas, Starting, "replicas that were added are still starting")
+		d.set(s.Replicas, Starting, "new replicas are still starting")
 	case h.rose(p.Down.Window):
 		d.set(s.Replicas, Starting, "replicas were added in the last %v", p.Down.Window)
 	}
@@ -187,7 +188,7 @@ func (p *Policy) limit(d *Decision, h History) {
 		rules, sign, way = &p.Down, -1, "down"
 	}
 	if allowed := rules.allowed(h, sign); sign*(d.Replicas-current) > allowed {
-		d.set(current+sign*allowed, Limited, "the limits on scaling %s do not allow %d now", way, d.Replicas)
+		d.set(current+sign*allowed, Limited, "the scale-%s rate limit does not allow %d yet", way, d.Replicas)
 	}
 }
 
@@ -218,7 +219,7 @@ func (p *Policy) stayAwake(d *Decision, h History) {
 		d.set(1, NotIdle, "there is a load of %s", amount(s.Load))
 	case s.Replicas == 0:
 	case !p.idle(h):
-		d.set(1, NotIdle, "the service has not been seen idle for %v", p.Idle)
+		d.set(1, NotIdle, "the service is not known to have been idle for %v", p.Idle)
 	default:
 		d.set(0, Loaded, "there was no load for %v", p.Idle)
 	}

@@ -142,25 +142,25 @@ func TestReasons(t *testing.T) {
 		require.Equal(t, Decision{d.Replicas, rule, why}, d)
 	}
 	after := func(d time.Duration, s Sample) Decision { l.run(d, s); return l.Decision }
-	says(l.Decide(l.now, nil), NoData, "Use the maximum of 100, because no sample says how many replicas there are.")
+	says(l.Decide(l.now, nil), NoData, "Use the maximum of 100, because there is no sample of the current replica count.")
 	says(l.Decide(l.now.Add(-time.Hour), l.history), NoData, "Stay at 10, because all samples are in the future.")
-	says(l.Decide(l.now.Add(time.Hour), l.history), NoData, "Stay at 10, because the latest sample is 1h0m0s old, and had or needed that many.")
-	says(l.Decide(l.now, l.history[len(l.history)-1:]), Tolerated, "Stay at 10, because that suits a load of 1000 at 100 each.")
+	says(l.Decide(l.now.Add(time.Hour), l.history), NoData, "Stay at 10, because the latest sample is 1h0m0s old, too stale to scale down.")
+	says(l.Decide(l.now, l.history[len(l.history)-1:]), Tolerated, "Stay at 10, because a load of 1000 is within tolerance at 100 per replica.")
 	says(l.Decide(l.now, History{{At: l.now, Replicas: 9}}), ShortHistory,
-		"Stay at 9, because the samples do not cover the last 5m0s without a gap of more than 1m30s.")
+		"Stay at 9, because the samples of the last 5m0s are incomplete or have a gap longer than 1m30s.")
 	says(l.Decide(l.now, History{{At: l.now, Missing: 1, Load: 500}}), Bounded, "Go from 0 to 1, because that is the minimum.")
-	says(after(tick, Sample{Load: 1000, Starting: 1}), Tolerated, "Stay at 10, because that suits a load of 1000 at 100 each, with 1 starting and 0 without a metric.")
+	says(after(tick, Sample{Load: 1000, Starting: 1}), Tolerated, "Stay at 10, because a load of 1000 is within tolerance at 100 per replica, with 1 starting and 0 without a metric.")
 	says(after(tick, Sample{Missing: 10}), NoData, "Stay at 10, because no ready replica has reported its load.")
-	says(after(tick, Sample{Load: 1234.5, Missing: 1}), Loaded, "Go from 10 to 13, because a load of 1235 needs that many at 100 each, with 0 starting and 1 without a metric.")
-	says(after(6*time.Minute, Sample{Starting: 1}), Starting, "Stay at 13, because replicas that were added are still starting.")
-	says(after(time.Hour, Sample{Load: 12.34}), Tolerated, "Stay at 1, because that suits a load of 12.3 at 100 each.")
+	says(after(tick, Sample{Load: 1234.5, Missing: 1}), Loaded, "Go from 10 to 13, because a load of 1235 needs that many at 100 per replica, with 0 starting and 1 without a metric.")
+	says(after(6*time.Minute, Sample{Starting: 1}), Starting, "Stay at 13, because new replicas are still starting.")
+	says(after(time.Hour, Sample{Load: 12.34}), Tolerated, "Stay at 1, because a load of 12.3 is within tolerance at 100 per replica.")
 	l.Min = 0
-	says(after(l.Idle-tick, Sample{}), NotIdle, "Stay at 1, because the service has not been seen idle for 15m0s.")
+	says(after(l.Idle-tick, Sample{}), NotIdle, "Stay at 1, because the service is not known to have been idle for 15m0s.")
 	says(after(tick, Sample{}), Loaded, "Go from 1 to 0, because there was no load for 15m0s.")
 	l.Up.Disabled = true
 	says(after(tick, Sample{Load: 5}), NotIdle, "Go from 0 to 1, because there is a load of 5.")
 	l.Predict = Predictive(tick)
-	says(after(3*time.Hour, Sample{Load: 95}), Tolerated, "Stay at 1, because that suits a load of 95 at 100 each.")
+	says(after(3*time.Hour, Sample{Load: 95}), Tolerated, "Stay at 1, because a load of 95 is within tolerance at 100 per replica.")
 }
 
 func TestPercentagesAreExact(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 )
 
 func Example() {
-	policy := scale.New(100, 1, 50) // 100 requests a second for each of 1 to 50 replicas
+	policy := scale.New(100, 1, 50) // 100 requests per second per replica, 1 to 50 replicas
 	policy.Down.Window = 2 * time.Minute
 
 	var history scale.History
@@ -21,9 +21,9 @@ func Example() {
 		fmt.Println(decision.Why)
 	}
 	// Output:
-	// Stay at 2, because that suits a load of 210 at 100 each.
-	// Go from 2 to 6, because the limits on scaling up do not allow 10 now.
-	// Go from 6 to 10, because a load of 950 needs that many at 100 each.
-	// Stay at 10, because a sample of the last 2m0s speaks against fewer.
-	// Go from 10 to 3, because a load of 300 needs that many at 100 each.
+	// Stay at 2, because a load of 210 is within tolerance at 100 per replica.
+	// Go from 2 to 6, because the scale-up rate limit does not allow 10 yet.
+	// Go from 6 to 10, because a load of 950 needs that many at 100 per replica.
+	// Stay at 10, because a sample in the last 2m0s does not allow fewer.
+	// Go from 10 to 3, because a load of 300 needs that many at 100 per replica.
 }

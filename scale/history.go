@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// Sample is what is known of a service at one moment.
+// Sample is an observation of a service at one point in time.
 type Sample struct {
 	At time.Time
-	// Replicas is how many replicas are asked for, usually by the last decision.
+	// Replicas is the desired replica count, usually that of the last decision.
 	Replicas int
-	// Starting is how many of them are not ready, and Missing how many are ready
-	// but have reported no metric.
+	// Starting counts the replicas that are not ready. Missing counts those that
+	// are ready but have not reported a metric.
 	Starting, Missing int
-	// Load is the sum of the metric over the other replicas, such as requests a
-	// second or CPU cores. With no replicas it is the load that waits for one. A
-	// load that is negative, infinite or NaN counts as unknown.
+	// Load is the sum of the metric over the remaining replicas, such as requests
+	// per second or CPU cores. With zero replicas, it is the load that is waiting
+	// to be served. A negative, infinite or NaN load counts as unknown.
 	Load float64
 }
 
-// known reports whether the sample says anything about the load.
+// known reports whether the sample has a usable load.
 func (s *Sample) known() bool {
 	return s.Load >= 0 && finite(s.Load) && s.Starting >= 0 && s.Missing >= 0 && s.Starting <= s.Replicas &&
 		(s.Missing < s.Replicas-s.Starting || s.Replicas == 0 && s.Missing == 0)
@@ -28,10 +28,10 @@ func (s *Sample) known() bool {
 // whole reports whether the sample has all of the load.
 func (s *Sample) whole() bool { return s.Missing == 0 && s.known() }
 
-// History is samples in the order of their times.
+// History is a list of samples, sorted by time.
 type History []Sample
 
-// Trim returns the end of h that the policy may still look at.
+// Trim returns the suffix of h that later decisions of the policy may need.
 func (p Policy) Trim(h History) History {
 	if len(h) == 0 {
 		return h
@@ -51,7 +51,7 @@ func (r *Rules) reach() time.Duration {
 func (h History) latest() *Sample { return &h[len(h)-1] }
 
 // until returns the samples that are not after t. It searches from the end,
-// where most questions are answered.
+// because t is usually recent.
 func (h History) until(t time.Time) History {
 	back := 1
 	for back < len(h) && h[len(h)-back].At.After(t) {

@@ -10,51 +10,54 @@ import (
 // MaxReplicas is the largest number of replicas in a policy or a sample.
 const MaxReplicas = 1_000_000
 
-// Policy has the settings of a scaler. Begin with [New]: a field that is 0 means
-// 0, and not a default.
+// Policy holds the settings of a scaler. Start from [New]: a zero field means
+// zero, not a default.
 type Policy struct {
-	// Target is the load that one replica should have, in the unit of Sample.Load.
-	// It is less than what a replica can take, because new ones need time.
+	// Target is the desired load per replica, in the unit of Sample.Load. Set it
+	// below a replica's capacity, because new replicas take time to start.
 	Target float64
-	// Min and Max bound the replicas. With Min 0 the service scales to zero.
+	// Min and Max bound the replica count. Min 0 enables scale to zero.
 	Min, Max int
-	// Up and Down say how replicas are added and removed.
+	// Up and Down are the rules for scaling up and down.
 	Up, Down Rules
-	// Idle is how long there must be no load before the last replica goes.
+	// Idle is the time without load after which the last replica is removed.
 	Idle time.Duration
-	// MaxAge is how long a sample is trusted. It must be more than the time between
-	// two samples, because nothing is removed while Down.Window has a longer gap.
+	// MaxAge is the age at which a sample becomes stale. It must exceed the
+	// sampling interval, because a longer gap in Down.Window blocks scaling down.
 	MaxAge time.Duration
-	// StartTimeout is how long after a rise replicas that are still starting keep
-	// the number from falling.
+	// StartTimeout limits how long after a scale-up replicas that are still
+	// starting block scaling down.
 	StartTimeout time.Duration
-	// Predict adds replicas for the load that is expected. The zero value does not.
+	// Predict adds replicas for the forecast load. The zero value disables it.
 	Predict Prediction
-	// Request is the resource request of one replica, in the unit of Target, if
-	// Target is a utilization of it, and otherwise 0. For a fall, a replica without
-	// a metric counts as having the larger of Request and Target, as in the HPA.
+	// Request is the resource request of one replica, in the unit of Target. Set
+	// it only if Target is a utilization of that request. When scaling down, a
+	// replica without a metric counts as having the larger of Request and Target,
+	// as in the HPA.
 	Request float64
 }
 
 // Rules limit scaling in one direction, like behavior.scaleUp and
 // behavior.scaleDown of the HPA.
 type Rules struct {
-	// Tolerance is how far the load may be from the target without a change: 0.1
-	// is 10%.
+	// Tolerance is the relative deviation from the target that causes no change.
+	// 0.1 means 10%.
 	Tolerance float64
-	// Window is the stabilization window. A change goes only as far as all samples
-	// of this time recommend.
+	// Window is the stabilization window. The policy makes the smallest change
+	// that any sample in the window recommends.
 	Window time.Duration
-	// Limits bound the rate of change. The one that allows most counts, or with
-	// Strictest the one that allows least. Without limits any rate is allowed.
+	// Limits bound the rate of change. The most permissive limit applies, or the
+	// least permissive one if Strictest is set. No limits means any rate.
 	Limits    []Limit
 	Strictest bool
-	// Disabled allows no change, except to keep Min and Max and to wake from zero.
+	// Disabled blocks scaling in this direction, except to enforce Min and Max
+	// and to scale up from zero.
 	Disabled bool
 }
 
-// Limit allows a change of so many Replicas, or of so many Percent rounded up,
-// from the number that there was the time Per ago.
+// Limit allows a change of at most Replicas, or of at most Percent rounded up,
+// within any period of length Per. The percentage is of the replica count at
+// the start of the period.
 type Limit struct {
 	Replicas, Percent int
 	Per               time.Duration
@@ -72,7 +75,7 @@ func New(target float64, minReplicas, maxReplicas int) Policy {
 	}
 }
 
-// Validate returns an error that lists what is wrong with the policy, or nil.
+// Validate returns an error that lists every invalid field, or nil.
 func (p Policy) Validate() error {
 	var w faults
 	expect(&w, p.Target > 0 && finite(p.Target), "", "Target", p.Target, "a number above 0")

@@ -9,34 +9,34 @@ import (
 const (
 	day      = 24 * time.Hour
 	mostDays = 28
-	// overRecent is how many times the recent peak a restless load may reach.
+	// overRecent caps the forecast, as a multiple of the recent peak.
 	overRecent = 1.25
 )
 
-// Prediction says how the load is forecast. The forecast only adds replicas to
-// those that the present load needs. It provides for rises that Policy.Target
-// otherwise has to leave room for, so Target can be higher.
+// Prediction configures the load forecast. The forecast only adds replicas to
+// those that the current load needs. It covers increases for which
+// Policy.Target would otherwise need headroom, so Target can be higher.
 type Prediction struct {
-	// Lead is how far to look ahead: the time that a replica needs to start, plus
-	// that between two decisions. 0 turns prediction off.
+	// Lead is the forecast horizon: a replica's startup time plus the interval
+	// between decisions. 0 disables prediction.
 	Lead time.Duration
-	// Trend is the time over which a straight line is fitted to the load. It must
-	// have at least three samples.
+	// Trend is the window over which a straight line is fitted to the load. It
+	// must contain at least three samples.
 	Trend time.Duration
-	// Deviations is how many standard deviations of the load from this line are
-	// added: a restless load gets more room than a calm one.
+	// Deviations is the headroom above that line, in standard deviations of the
+	// load from the line. A noisy load thus gets more headroom.
 	Deviations float64
-	// Recent is how long a burst is provided for when it is over. The line with its
-	// deviations counts only up to a quarter above the highest load of this time.
-	// 0 means no such limit, and more than Trend counts as Trend.
+	// Recent is how long a past burst keeps raising the forecast. The line plus
+	// its deviations is capped at 1.25 times the peak load in this window. 0
+	// means no cap, and a value above Trend is treated as Trend.
 	Recent time.Duration
-	// Days is how many earlier days make the daily pattern, at most 28. A rise is
-	// expected if it came at this time on more than half of those that the history
-	// has. A day is 24 hours.
+	// Days is the number of past days in the daily pattern, at most 28. An
+	// increase is forecast if it occurred at this time of day on more than half
+	// of the days in the history. A day is always 24 hours.
 	Days int
 }
 
-// Predictive returns the default settings for looking ahead by lead.
+// Predictive returns the default settings for the forecast horizon lead.
 func Predictive(lead time.Duration) Prediction {
 	return Prediction{Lead: lead, Trend: 2 * time.Hour, Deviations: 1.5, Recent: 15 * time.Minute, Days: 7}
 }
@@ -51,8 +51,8 @@ func (p *Prediction) validate(w *faults, in string) {
 
 func (p *Prediction) reach() time.Duration { return time.Duration(p.Days)*day + max(p.Trend, p.Lead) }
 
-// Forecast has two estimates of the peak load within the lead time. An estimate
-// is 0 if there are too few samples for it.
+// Forecast holds two estimates of the peak load within the lead time. An
+// estimate is 0 if there are too few samples for it.
 type Forecast struct{ Trend, Daily float64 }
 
 // Forecast estimates the load after the latest sample. The prediction must be
@@ -75,7 +75,7 @@ func (p *Policy) predict(d *Decision, h History, forecast func(History) Forecast
 		load = 0 // or the last request would keep a replica for all of Trend
 	}
 	if f.Daily > load {
-		load, source = f.Daily, "earlier days"
+		load, source = f.Daily, "previous days"
 	}
 	if !(load > 0) || !finite(load) {
 		return
@@ -85,7 +85,7 @@ func (p *Policy) predict(d *Decision, h History, forecast func(History) Forecast
 		n = current
 	}
 	if n > d.Replicas {
-		d.set(n, Predicted, "the %s suggest a load of up to %s within %v", source, amount(load), p.Predict.Lead)
+		d.set(n, Predicted, "the %s predict a load of up to %s within %v", source, amount(load), p.Predict.Lead)
 	}
 }
 

@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// Backend is a server that takes requests.
+// Backend is a server in a pool.
 type Backend struct {
 	// Address identifies the backend.
 	Address string
-	// Weight is its capacity, relative to the others. 0 means 1.
+	// Weight is the backend's capacity relative to the others. 0 means 1.
 	Weight uint8
-	// Zone is where it runs. See Config.Zone.
+	// Zone is the backend's availability zone. See Config.Zone.
 	Zone string
 }
 
-// Policy says how a backend is chosen among those that serve.
+// Policy is an algorithm that picks one of the serving backends.
 type Policy uint8
 
 // The policies. Package balance describes them.
@@ -38,7 +38,7 @@ var policyNames = []string{
 	"round-robin", "weighted-round-robin", "least-requests", "power-of-two", "peak-ewma", "bounded-hash", "rendezvous", "maglev",
 }
 
-// Keyed reports whether the policy looks at the key of a request.
+// Keyed reports whether the policy uses a request's hash key.
 func (p Policy) Keyed() bool { return p >= BoundedHash }
 
 // String returns a name such as "peak-ewma".
@@ -52,7 +52,7 @@ func (p Policy) String() string {
 // MarshalText returns the name of the policy.
 func (p Policy) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-// UnmarshalText reads the name of a policy, for flags and JSON.
+// UnmarshalText parses the name of a policy, for flags and JSON.
 func (p *Policy) UnmarshalText(name []byte) error {
 	i := slices.Index(policyNames, string(name))
 	if i < 0 {
@@ -62,44 +62,44 @@ func (p *Policy) UnmarshalText(name []byte) error {
 	return nil
 }
 
-// Config has the settings of a pool. The zero value is valid.
+// Config holds the settings of a pool. The zero value is valid.
 type Config struct {
 	Policy Policy
-	// SlowStart is the time in which a backend that is added, readmitted or
-	// healthy again goes from a tenth of its share to all of it. 0 means at once.
+	// SlowStart is the time over which an added, readmitted or recovered backend
+	// ramps up from 10% to 100% of its share. 0 disables slow start.
 	SlowStart time.Duration
-	// Zone is the zone of the caller. Requests stay in it while at least 70% of
-	// its weight serves, and otherwise go to all zones. "" ignores zones.
+	// Zone is the caller's zone. Requests stay in this zone while at least 70% of
+	// its weight is serving, and otherwise go to all zones. "" ignores zones.
 	Zone string
 
-	// EjectAfter is how many failures in a row eject a backend. 0 means 5, and a
-	// negative number means never.
+	// EjectAfter is the number of consecutive failures that eject a backend. 0
+	// means 5, and a negative number disables ejection.
 	EjectAfter int
-	// EjectFor is how long an ejection lasts. 0 means 10 seconds. The n-th
-	// ejection without a success in between lasts n times as long.
+	// EjectFor is the base duration of an ejection. 0 means 10 seconds. The n-th
+	// ejection since the last success lasts n times as long.
 	EjectFor time.Duration
-	// MaxEjectFor is the longest ejection. 0 means 10 times EjectFor.
+	// MaxEjectFor limits the duration of an ejection. 0 means 10 times EjectFor.
 	MaxEjectFor time.Duration
-	// MaxEjectedPercent is the share of the backends that may be ejected at one
-	// time, rounded down. 0 means 50. Even at 100 one backend stays.
+	// MaxEjectedPercent limits the percentage of backends that are ejected at the
+	// same time, rounded down. 0 means 50. Even at 100, one backend remains.
 	MaxEjectedPercent int
 
 	// Decay is the time constant of PeakEWMA's average. 0 means 10 seconds.
 	Decay time.Duration
-	// LoadFactor is how many times its share of the open requests a backend may
-	// have under BoundedHash, at least 1. 0 means 1.25. With a larger factor more
-	// keys stay at their backend.
+	// LoadFactor limits a backend's open requests under BoundedHash, as a
+	// multiple of its fair share. It must be at least 1; 0 means 1.25. With a
+	// larger factor, fewer requests spill over to other backends.
 	LoadFactor float64
-	// Seed decides all that is left to chance. Processes with the same seed send
-	// their requests to the same backends in the same order, so package balance
-	// replaces 0 by a random seed. It has no effect on where keys go.
+	// Seed seeds all random choices. Processes with the same seed pick the same
+	// backends in the same order, so package balance replaces 0 with a random
+	// seed. The seed does not affect the mapping of keys to backends.
 	Seed uint64
 }
 
 // longest bounds the durations of a Config, so that sums cannot overflow.
 const longest = 365 * 24 * time.Hour
 
-// complete fills in the defaults, or lists what is wrong.
+// complete fills in the defaults, or lists the invalid fields.
 func (c Config) complete() (Config, error) {
 	var wrong []error
 	expect := func(ok bool, name string, value any, expected string) {

@@ -1,14 +1,14 @@
-// Package choose makes the decisions of a load balancer. It is pure: the caller
-// gives it the time and a seed. Package balance adds a clock and a lock, and is
-// what services import. This package is for simulators and event loops.
+// Package choose is the deterministic core of the load balancer, for protocol
+// authors; applications use [github.com/tenet-go/tenet/balance], which adds a
+// clock and a mutex.
 //
-//   - config.go: backends, policies and settings;
-//   - table.go: the [Table] of backends, and requests that begin and end;
-//   - health.go: which backends serve: ejection, health, slow start, zones;
-//   - load.go: the policies that take turns;
-//   - bid.go: the policies that look at the load;
-//   - latency.go: the moving average of PeakEWMA;
-//   - hash.go: the policies that look at a key.
+// The caller supplies the time and a seed, so a [Table] can run in a simulator
+// or an event loop:
 //
-// spec/balance/Balance.tla specifies open requests, ejection and health.
+//	ticket := table.Pick(now, 0)
+//	// Send the request to ticket.Backend.
+//	table.Done(later, ticket, choose.Succeeded)
+//
+// spec/balance/Balance.tla specifies request counts, ejection and health. It
+// does not specify which serving backend a policy picks.
 package choose

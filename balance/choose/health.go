@@ -12,8 +12,8 @@ const (
 	enoughZone = 0.7 // the part of a zone's weight that must serve
 )
 
-// Advance ends ejections and goes on with slow starts. All methods that change
-// the table call it.
+// Advance ends expired ejections and updates the shares of backends in slow
+// start. Every method that changes the table calls it.
 func (t *Table) Advance(now time.Duration) {
 	if now >= t.due {
 		t.readmit(now)
@@ -29,7 +29,7 @@ func (t *Table) readmit(now time.Duration) {
 	t.arrange(now)
 }
 
-// admit gives a backend a fresh start: nothing that came before counts.
+// admit resets a backend's state, so that earlier requests no longer count.
 func (t *Table) admit(now time.Duration, m *member) {
 	m.ejected, m.failures = false, 0
 	m.admission++
@@ -37,9 +37,9 @@ func (t *Table) admit(now time.Duration, m *member) {
 	m.latency, m.recent, m.measured = t.usual, t.usual, now
 }
 
-// SetHealthy records the verdict of a health check. It does not end an
-// ejection: a backend may pass checks and still fail requests. An unknown
-// address is ignored.
+// SetHealthy records the result of a health check. It does not end an ejection,
+// because a backend can pass checks and still fail requests. An unknown address
+// is ignored.
 func (t *Table) SetHealthy(now time.Duration, address string, healthy bool) {
 	t.Advance(now)
 	at, found := slices.BinarySearchFunc(t.listed, address, func(i int, address string) int {
@@ -95,8 +95,9 @@ func (t *Table) keepLimit(now time.Duration) {
 	}
 }
 
-// rank is 0 for a sound backend. Those of the lowest rank serve, so a pool
-// whose backends all look bad still tries: the checks may be what is broken.
+// rank is 0 for a healthy backend. The backends with the lowest rank serve, so
+// a pool with no healthy backend still sends requests: the health checks
+// themselves may be broken.
 func (m *member) rank() int {
 	rank := 0
 	if m.down {
@@ -108,7 +109,7 @@ func (m *member) rank() int {
 	return rank
 }
 
-// arrange works out who serves and with what weight, so that Pick need not.
+// arrange computes the serving backends and their weights ahead of Pick.
 func (t *Table) arrange(now time.Duration) {
 	t.due, t.serving = never, nil
 	best := 3

@@ -5,15 +5,15 @@ import "time"
 const (
 	smallPool      = 16 // up to this size PeakEWMA compares all backends
 	latencyChoices = 8  // and otherwise so many
-	recentAnswers  = 16 // about how many answers make a peak
-	outlier        = 3  // how many times the expected latency one of them counts at most
+	recentAnswers  = 16 // approximate number of responses in a peak
+	outlier        = 3  // cap on one response, as a multiple of the expected latency
 	fadeSteps      = 4  // how often idle backends are looked at in Config.Decay
-	usualAnswers   = 32 // about how many answers make the usual latency
+	usualAnswers   = 32 // approximate number of responses in the usual latency
 )
 
-// fastest returns the backend that is expected to answer first. In a large pool
-// it leaves the candidates to chance, or each of many clients would stay with a
-// favorite, and some backends would be that of several.
+// fastest returns the backend with the lowest expected latency. In a large pool
+// it draws the candidates at random. Otherwise each client would stick to one
+// backend, and several clients could stick to the same one.
 func (t *Table) fastest(now time.Duration) int {
 	if now-t.faded > t.config.Decay/fadeSteps {
 		t.fade(now)
@@ -29,12 +29,11 @@ func (t *Table) fastest(now time.Duration) int {
 // left to pace: at a higher price the backend would get nothing under a light load.
 func (m *member) reprice() { m.price = (m.latency + 1) / float64(m.backend.Weight) }
 
-// measure follows a rise in latency at once, and a fall slowly. Unlike
-// Finagle's, the peak is that of the last few answers, and each counts only up
-// to a limit: a single slow one is more often a hard request than a slow backend.
+// measure follows a rise in latency immediately, and a fall slowly. Unlike in
+// Finagle, the peak is the mean of the last few responses, each of them capped:
+// one slow response is more often an expensive request than a slow backend.
 //
-// A request without an answer only shows that the answer would have taken
-// longer.
+// A request without a response gives only a lower bound of the latency.
 func (t *Table) measure(now time.Duration, m *member, took float64, outcome Outcome) {
 	if outcome != Succeeded && (took <= m.latency || t.usual == 0) {
 		return
@@ -62,9 +61,9 @@ func (t *Table) average(now time.Duration, m *member, toward float64) {
 	m.reprice()
 }
 
-// fade lets idle backends look faster until they are tried again. They go to
-// half the usual latency and not to 0, or one would get all requests until its
-// first answer.
+// fade lowers the latency of idle backends until they are tried again. It
+// decays to half the usual latency and not to 0, or the backend would get all
+// requests until its first response.
 func (t *Table) fade(now time.Duration) {
 	for _, i := range t.serving {
 		if m := &t.members[i]; m.open == 0 && m.measured <= t.faded {

@@ -10,9 +10,8 @@ import (
 
 const never = time.Duration(math.MaxInt64)
 
-// Table is what a load balancer knows of its backends. It is not safe for
-// concurrent use. Times are readings of a clock that starts at 0 and never goes
-// back.
+// Table holds a load balancer's state of its backends. It is not safe for
+// concurrent use. Times are readings of a monotonic clock that starts at 0.
 type Table struct {
 	config Config
 	// members keep their places, by which tickets name them. A place is used again
@@ -37,7 +36,7 @@ type Table struct {
 	bids, waits tournament
 	rebids      uint32 // since the tournaments began
 
-	usual float64       // the mean latency of recent answers, in nanoseconds
+	usual float64       // the mean latency of recent responses, in nanoseconds
 	faded time.Duration // when idle backends were last looked at
 
 	ring   ring    // of BoundedHash
@@ -63,11 +62,12 @@ type member struct {
 	until, warm           time.Duration // when its ejection and its slow start end
 
 	latency  float64 // in nanoseconds
-	recent   float64 // the mean of its last few answers
+	recent   float64 // the mean of its last few responses
 	measured time.Duration
 }
 
-// New returns a table at time 0, or an error that lists what is wrong with c.
+// New returns a table at time 0, or an error that lists every invalid field of
+// c.
 func New(backends []Backend, c Config) (*Table, error) {
 	c, err := c.complete()
 	if err != nil {
@@ -87,9 +87,9 @@ func (t *Table) Clone() *Table {
 	return &c
 }
 
-// Update replaces the list of backends. Those that stay keep their state, and
-// open requests of the others may still end. If an address is given several
-// times, the last one counts.
+// Update replaces the list of backends. Retained backends keep their state, and
+// tickets of removed backends can still be passed to Done. If an address occurs
+// several times, the last occurrence is used.
 func (t *Table) Update(now time.Duration, backends []Backend) {
 	t.Advance(now)
 	wanted := make(map[string]Backend, len(backends))
@@ -144,18 +144,19 @@ func (t *Table) remove(wanted map[string]Backend) (places map[string]int, free [
 	return places, free
 }
 
-// Ticket stands for an open request.
+// Ticket identifies an open request.
 type Ticket struct {
-	// Backend is where the request goes, nil if there are no backends. It must not
-	// be changed.
+	// Backend is the destination of the request, or nil if there are no backends.
+	// The caller must not modify it.
 	Backend   *Backend
 	place     int
 	admission uint64
 	began     time.Duration
 }
 
-// Timed reports whether Pick, and Done without a failure, look at the time. If
-// not, they may be given 0, which saves reading a clock.
+// Timed reports whether Pick and Done use the time. If it returns false, the
+// caller may pass 0 and avoid reading the clock, except when it reports a
+// failure.
 func (t *Table) Timed() bool { return t.due != never || t.config.Policy == PeakEWMA }
 
 // Pick chooses the backend for a request. The key is a result of [Hash], or 0
@@ -198,15 +199,16 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 	return Ticket{m.backend, i, m.admission, now}
 }
 
-// Outcome is how a request has ended.
+// Outcome is the result of a request.
 type Outcome uint8
 
 const (
-	// Succeeded means that the backend has answered.
+	// Succeeded means that the backend handled the request.
 	Succeeded Outcome = iota
 	// Failed means that the backend is at fault.
 	Failed
-	// Canceled means that the caller gave up. It says nothing of the backend.
+	// Canceled means that the caller gave up. It is neither a success nor a
+	// failure of the backend.
 	Canceled
 )
 
@@ -227,7 +229,7 @@ func (t *Table) Done(now time.Duration, k Ticket, outcome Outcome) {
 	t.rebid(k.place)
 }
 
-// judge holds the outcome of a request for or against its backend.
+// judge records the outcome of a request in its backend's state.
 func (t *Table) judge(now time.Duration, m *member, took time.Duration, outcome Outcome) {
 	if t.config.Policy == PeakEWMA {
 		t.measure(now, m, float64(took), outcome)
@@ -241,9 +243,9 @@ func (t *Table) judge(now time.Duration, m *member, took time.Duration, outcome 
 	}
 }
 
-// Counts reports whether the outcome of an open request is held for or against
-// its backend. It is not if the backend is removed or ejected, or was admitted
-// again after the request began.
+// Counts reports whether the outcome of an open request will affect its
+// backend. It will not if the backend is removed or ejected, or was readmitted
+// after the request began.
 func (t *Table) Counts(k Ticket) bool {
 	if k.Backend == nil {
 		return false
@@ -255,26 +257,27 @@ func (t *Table) Counts(k Ticket) bool {
 // Status is the state of a backend.
 type Status struct {
 	Backend
-	// Open is how many of its requests have not ended.
+	// Open is the number of requests in flight.
 	Open int
-	// Share is the part of its weight that is in use: 0 if it gets no requests,
-	// less than 1 in a slow start.
+	// Share is the fraction of the backend's weight in use: 0 if it gets no
+	// requests, and less than 1 during slow start.
 	Share float64
-	// Removed means that it is no longer in the pool, but has open requests.
+	// Removed is true if the backend has left the pool but still has open
+	// requests.
 	Removed bool
-	// Down means that it was reported as not healthy.
+	// Down is true if the backend was reported unhealthy.
 	Down bool
-	// Failures is how many requests in a row have failed, up to Config.EjectAfter.
+	// Failures counts consecutive failed requests, up to Config.EjectAfter.
 	Failures int
-	// Ejected is how much longer it stays ejected, 0 if it is not. LastEjection is
-	// the whole length, and stays until a request succeeds.
+	// Ejected is the remaining time of the ejection, or 0. LastEjection is the
+	// full duration of the last ejection; a successful request resets it.
 	Ejected, LastEjection time.Duration
-	// Latency is the average of PeakEWMA, and 0 under other policies.
+	// Latency is the moving average of PeakEWMA, and 0 under other policies.
 	Latency time.Duration
 }
 
-// Status returns the state of all backends in the order of their addresses. The
-// table must have been advanced to now.
+// Status returns the state of all backends, sorted by address. Call
+// [Table.Advance] with the same time first.
 func (t *Table) Status(now time.Duration) []Status {
 	all := make([]Status, 0, len(t.members))
 	for i := range t.members {

@@ -1,16 +1,18 @@
-// Package grpcbalance lets gRPC clients use the policies of package balance.
+// Package grpcbalance adapts package [balance] to gRPC clients, for
+// applications.
 //
 //	conn, err := grpc.NewClient("dns:///users:443", credentials,
 //		grpcbalance.With(balance.Config{Policy: balance.PeakEWMA}))
 //
-// After an import of this package a service config may also name the balancer,
-// with the fields of [balance.Config]:
+// Importing the package registers the balancer, so a service config can also
+// select it. Its fields are those of [balance.Config]:
 //
 //	{"loadBalancingConfig": [{"tenet": {"policy": "peak-ewma", "slowStart": "30s"}}]}
 //
-// A backend is healthy while its connection is ready, which includes gRPC's health
-// checks if they are on. The codes Unavailable, DeadlineExceeded, Internal and
-// DataLoss count as its failures. Keys come from [balance.WithKey].
+// A backend is healthy while its connection is ready, which includes passing
+// gRPC's health checks if they are enabled. The codes Unavailable,
+// DeadlineExceeded, Internal and DataLoss count as backend failures. Set a
+// request's key with [balance.WithKey].
 package grpcbalance
 
 import (
@@ -46,8 +48,9 @@ func (builder) Build(cc balancer.ClientConn, o balancer.BuildOptions) balancer.B
 	return a
 }
 
-// adapter stands between a channel and the balancer of gRPC that keeps a connection
-// to each endpoint. Its pool outlives the pickers, and so do counts and ejections.
+// adapter sits between a channel and the gRPC balancer that maintains a
+// connection to each endpoint. Its pool outlives the pickers, which preserves
+// request counts and ejections.
 type adapter struct {
 	balancer.ClientConn
 	balancer.Balancer
@@ -82,7 +85,7 @@ func (a *adapter) UpdateState(s balancer.State) {
 	for _, b := range backends {
 		p.pool.SetHealthy(b.Address, p.ready[b.Address] != nil)
 	}
-	if len(p.ready) > 0 { // otherwise gRPC's picker waits, or says why it cannot connect
+	if len(p.ready) > 0 { // otherwise gRPC's picker waits, or reports the connection error
 		s.Picker = p
 	}
 	a.ClientConn.UpdateState(s)
@@ -107,7 +110,7 @@ type picker struct {
 
 func (p picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 	b, done := p.pool.Pick(info.Ctx)
-	if b == nil || p.ready[b.Address] == nil { // the pool has changed, and the next picker is on its way
+	if b == nil || p.ready[b.Address] == nil { // the pool has changed, and a new picker will follow
 		done(context.Canceled)
 		return balancer.PickResult{}, balancer.ErrNoSubConnAvailable
 	}
@@ -126,7 +129,7 @@ func (p picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 	return result, nil
 }
 
-// outcome returns what the pool is told of a call.
+// outcome returns the result of a call as it is reported to the pool.
 func outcome(d balancer.DoneInfo) error {
 	switch code := status.Code(d.Err); {
 	case code == codes.Canceled, !d.BytesSent && code != codes.DeadlineExceeded:

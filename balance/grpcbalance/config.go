@@ -14,9 +14,9 @@ import (
 	"github.com/tenet-go/tenet/balance"
 )
 
-// With returns the option that makes a client balance by c. It sets the default
-// service config; if you have one of your own, name the balancer there instead.
-// grpc.NewClient reports what is wrong with c.
+// With returns a dial option that balances requests as c specifies. It sets the
+// default service config; if you have your own, select the balancer there
+// instead. grpc.NewClient returns an error if c is invalid.
 func With(c balance.Config) grpc.DialOption {
 	text, err := json.Marshal(inJSON(&c))
 	if err != nil { // a LoadFactor that is not finite
@@ -25,7 +25,7 @@ func With(c balance.Config) grpc.DialOption {
 	return grpc.WithDefaultServiceConfig(fmt.Sprintf(`{"loadBalancingConfig":[{%q:%s}]}`, Name, text))
 }
 
-// inJSON returns a view of c in which durations are texts such as "30s".
+// inJSON returns a view of c in which durations are strings such as "30s".
 func inJSON(c *balance.Config) any {
 	return &struct {
 		*balance.Config
@@ -66,8 +66,8 @@ func (builder) ParseConfig(text json.RawMessage) (serviceconfig.LoadBalancingCon
 
 type backendKey struct{}
 
-// Endpoint returns the endpoint by which a resolver tells the address, weight and
-// zone of a backend. Other endpoints have the weight 1 and no zone.
+// Endpoint returns a resolver endpoint with the address, weight and zone of b.
+// Endpoints created in other ways have weight 1 and no zone.
 func Endpoint(b balance.Backend) resolver.Endpoint {
 	e := resolver.Endpoint{Addresses: []resolver.Address{{Addr: b.Address}}}
 	e.Attributes = e.Attributes.WithValue(backendKey{}, b)

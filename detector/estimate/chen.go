@@ -5,28 +5,27 @@ import (
 	"time"
 )
 
-// Chen suspects a node some time after the next heartbeat was expected. The
-// expected time comes from the sender's schedule, which the mean arrival of the
-// last heartbeats shows: one heartbeat that comes late does not move it (Chen,
-// Toueg, Aguilera: On the Quality of Service of Failure Detectors, 2002, NFD-E).
+// Chen suspects a node a fixed margin after its next heartbeat was expected. It
+// estimates the sender's schedule from the mean arrival time of recent
+// heartbeats, so one late heartbeat has little effect (Chen, Toueg, Aguilera:
+// On the Quality of Service of Failure Detectors, 2002, NFD-E).
 //
-// The sender should keep to its schedule: a heartbeat that leaves late should not
-// delay all that follow. After one that was late enough for suspicion, the
-// schedule is learned anew.
+// The sender should keep a fixed schedule: a heartbeat that is sent late should
+// not delay the following ones. After a heartbeat that is late enough to cause
+// suspicion, the estimator relearns the schedule.
 //
-// Heartbeats need no numbers: each is taken for the one that was expected at about
-// that time. So lost ones do no harm, and neither do copies. That goes wrong for
-// delays of more than 3/4 of an interval: where they are frequent, a timeout does
-// as well.
+// Heartbeats need no sequence numbers. Each is matched to the heartbeat that
+// was expected at about that time, which tolerates losses and duplicates. The
+// match is wrong for delays above 3/4 of an interval. If such delays are
+// frequent, [Fixed] works as well.
 type Chen struct {
-	// Interval is the time between two heartbeats, as the sender has it.
+	// Interval is the sender's heartbeat interval.
 	Interval time.Duration
-	// Margin is how much later than expected a heartbeat may come (alpha in the
-	// paper). A crash is detected at most Interval + Margin + the mean delay of
-	// the network after it.
+	// Margin is how late a heartbeat may be (alpha in the paper). A crash is
+	// detected within Interval + Margin + the mean network delay.
 	Margin time.Duration
-	// Window is from how many heartbeats the mean is taken, at most MaxWindow,
-	// which 0 stands for.
+	// Window is the number of heartbeats in the mean, at most MaxWindow. 0 means
+	// MaxWindow.
 	Window int
 }
 

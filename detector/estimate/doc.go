@@ -1,16 +1,16 @@
-// Package estimate decides from the arrival times of heartbeats when the
-// silence of a node becomes suspicious.
+// Package estimate decides from heartbeat arrival times when to suspect a node,
+// for applications that configure a failure detector or track their own
+// heartbeats.
 //
-// There are three methods:
+// It has three methods:
 //
-//   - [Fixed]: a timeout after the last heartbeat;
-//   - [Chen]: a margin after the time at which the next heartbeat is expected;
-//   - [Phi]: a threshold for the improbability of the silence (phi accrual).
+//   - [Fixed]: a timeout after the last heartbeat.
+//   - [Chen]: a margin after the expected time of the next heartbeat.
+//   - [Phi]: a threshold on how improbable the silence is (phi accrual).
 //
-// [New] checks the settings of a method. [Method.Start] begins to watch one
-// node. The [Estimator] is told of each heartbeat, and answers with the time at
-// which silence becomes suspicious and with the level of suspicion at a given
-// time:
+// [New] validates a method's settings, and [Method.Start] returns an
+// [Estimator] for one node. Report each heartbeat to the estimator, and read
+// its deadline or its suspicion level:
 //
 //	method, err := estimate.New(estimate.Phi{Interval: time.Second, Threshold: 8})
 //	...
@@ -18,16 +18,10 @@
 //	e.Heartbeat(now)
 //	suspicious := now >= e.Deadline()
 //
-// Times are readings of a monotonic clock, which may begin anywhere. The caller
-// reads it; this package reads none.
+// The caller supplies all times, as readings of a monotonic clock with any
+// origin.
 //
-// An Estimator is a value of some 300 bytes without references to anything that
-// changes: to assign it is to clone it, and equal states compare equal with ==.
-// It computes with integers, so that every architecture gives the same results.
-//
-// # Files
-//
-//   - estimate.go: what the methods share;
-//   - fixed.go, chen.go, phi.go: the methods;
-//   - normal.go: the normal distribution, for phi.
+// An Estimator is a value of about 300 bytes with no references to mutable
+// data. Assignment copies it, and == compares states. It uses integer
+// arithmetic, so results are the same on every architecture.
 package estimate

@@ -8,26 +8,27 @@ import (
 )
 
 const (
-	// MaxWindow is how many heartbeats an Estimator remembers at most.
+	// MaxWindow is the maximum number of heartbeats that an Estimator remembers.
 	MaxWindow = 32
-	// Latest is the latest reading of a clock, and -Latest the earliest one: 73
-	// years. Others are taken for the nearest of these.
+	// Latest is the largest clock reading, about 73 years. Readings are clamped
+	// to the range from -Latest to Latest.
 	Latest time.Duration = 1 << 61
-	// Longest is the longest time that settings can have.
+	// Longest is the maximum of any duration in the settings.
 	Longest = 24 * time.Hour
 )
 
-// ErrSettings matches the errors of New with errors.Is.
+// ErrSettings is wrapped by every error of [New].
 var ErrSettings = errors.New("estimate: invalid settings")
 
-// Settings choose a method and its parameters: Fixed, Chen or Phi.
+// Settings selects a method and its parameters. It is a [Fixed], [Chen] or
+// [Phi].
 type Settings interface {
 	fmt.Stringer
 	// compile checks the settings and fills in the defaults.
 	compile(c *checker) rule
 }
 
-// Method is a method with valid settings. It never changes, and any number of
+// Method is a method with validated settings. It is immutable, so any number of
 // estimators can share it.
 type Method struct {
 	settings Settings
@@ -47,11 +48,11 @@ type rule interface {
 	level(e *Estimator, silence time.Duration) Level
 }
 
-// New returns the method that the settings describe. The error names all that is
-// wrong with them, and matches ErrSettings.
+// New returns the method that s describes. Its error lists every invalid field,
+// and wraps [ErrSettings].
 func New(s Settings) (*Method, error) {
 	if s == nil {
-		return nil, fmt.Errorf("%w: there are none: expected Fixed, Chen or Phi", ErrSettings)
+		return nil, fmt.Errorf("%w: nil: expected Fixed, Chen or Phi", ErrSettings)
 	}
 	var c checker
 	r := s.compile(&c)
@@ -64,8 +65,8 @@ func New(s Settings) (*Method, error) {
 // String describes the method with its settings.
 func (m *Method) String() string { return m.settings.String() }
 
-// Start returns the state of an observer that expects the heartbeats of a node
-// from now on. A node that never sends one becomes suspicious too.
+// Start returns an estimator that expects a node's heartbeats from now on. It
+// also suspects a node that never sends one.
 func (m *Method) Start(now time.Duration) Estimator {
 	e := Estimator{method: m, last: clamp(now)}
 	m.rule.resume(&e, e.last)
@@ -73,8 +74,8 @@ func (m *Method) Start(now time.Duration) Estimator {
 	return e
 }
 
-// Level is a level of suspicion, from 0 on. Silence is suspicious from
-// Suspicious on.
+// Level is a suspicion level, at least 0. A node is suspect if its level is at
+// least [Suspicious].
 type Level int32
 
 // Suspicious is the level at the deadline.
@@ -83,8 +84,8 @@ const Suspicious Level = 1000
 // maxLevel is the highest level.
 const maxLevel Level = 1 << 30
 
-// Estimator is what is known of the heartbeats of one node. Method.Start makes
-// it. Its zero value has no method: only Watching may be called.
+// Estimator tracks the heartbeats of one node. Create it with [Method.Start].
+// On the zero value, only Watching may be called.
 type Estimator struct {
 	method *Method
 	// last is when the last heartbeat came, or from when one is expected.
@@ -98,19 +99,20 @@ type Estimator struct {
 	window [MaxWindow]time.Duration
 }
 
-// Watching reports whether e was made by Start.
+// Watching reports whether e was created by [Method.Start].
 func (e *Estimator) Watching() bool { return e.method != nil }
 
-// Heartbeat notes that a heartbeat came at now. After it, Deadline is later than
-// now. A time before that of the last heartbeat is taken for the same time.
+// Heartbeat records a heartbeat that arrived at now. Afterward, Deadline is
+// later than now. A time before the last heartbeat is treated as the time of
+// that heartbeat.
 func (e *Estimator) Heartbeat(now time.Duration) {
 	e.method.rule.heartbeat(e, max(clamp(now), e.last))
 	e.due = e.last + e.method.rule.patience(e)
 }
 
-// Resume notes that the observer did not listen until now, since it was paused,
-// say: earlier silence is not suspicious, and is not measured. The deadline is
-// never earlier than it was.
+// Resume records that the observer could not receive heartbeats until now, for
+// example because it was paused. The silence before now is ignored. Resume
+// never moves the deadline earlier.
 func (e *Estimator) Resume(now time.Duration) {
 	due := e.due
 	e.last, e.measured = max(clamp(now), e.last), false
@@ -118,12 +120,12 @@ func (e *Estimator) Resume(now time.Duration) {
 	e.due = max(due, e.last+e.method.rule.patience(e))
 }
 
-// Deadline returns the time from which silence is suspicious.
+// Deadline returns the time at which the node becomes suspect, unless a
+// heartbeat arrives first.
 func (e *Estimator) Deadline() time.Duration { return e.due }
 
-// Level returns how suspicious the silence is at now, if no heartbeat comes
-// before. It never decreases with time, and is at least Suspicious from the
-// Deadline on, not before.
+// Level returns the suspicion level at now, assuming no further heartbeat. It
+// never decreases with time, and reaches [Suspicious] exactly at the deadline.
 func (e *Estimator) Level(now time.Duration) Level {
 	now = max(clamp(now), e.last)
 	level := e.method.rule.level(e, min(now-e.last, maxSilence))
@@ -133,9 +135,9 @@ func (e *Estimator) Level(now time.Duration) Level {
 	return min(level, Suspicious-1)
 }
 
-// AppendTo appends the canonical encoding of the state, without the method,
-// to b. Times are encoded relative to origin, so that states that differ only in
-// when they happen can be made equal.
+// AppendTo appends the canonical encoding of the state, without the method, to
+// b. Times are encoded relative to origin, so states that differ only by a time
+// shift can have the same encoding.
 func (e *Estimator) AppendTo(b []byte, origin time.Duration) []byte {
 	b = binary.AppendVarint(b, int64(e.last-origin))
 	b = binary.AppendVarint(b, int64(e.due-e.last))

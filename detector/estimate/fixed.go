@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// Fixed suspects a node that has been silent for a fixed time. It does not adapt
-// to the network, and needs no more than that heartbeats come.
+// Fixed suspects a node that has been silent for a fixed time. It does not
+// adapt to the network, and does not need heartbeats to follow a schedule.
 type Fixed struct {
-	// Timeout is how long the silence may last: several intervals between
-	// heartbeats, one for each that may be lost, and the delay of the network.
+	// Timeout is the longest tolerated silence. Allow one heartbeat interval, one
+	// more for each heartbeat that may be lost, and the network delay.
 	Timeout time.Duration
 }
 

@@ -7,32 +7,31 @@ import (
 	"time"
 )
 
-// Phi suspects a node whose silence has become improbable, given the intervals
-// between its last heartbeats: phi accrual (Hayashibara, Défago, Yared,
-// Katayama: The phi Accrual Failure Detector, 2004). With the threshold 8, a
-// heartbeat that is only late is suspected in one of 10^8 cases, if the
-// intervals are distributed normally, which they seldom are.
+// Phi suspects a node whose silence is improbable, given the intervals between
+// its recent heartbeats (Hayashibara, Défago, Yared, Katayama: The phi Accrual
+// Failure Detector, 2004). With threshold 8, one in 10^8 heartbeats causes a
+// false suspicion if the intervals are normally distributed. Real intervals
+// seldom are.
 //
-// MinDeviation and Pause are those of Akka. Phi itself is that of the paper:
-// Akka's approximation reaches 8 at 5.2 standard deviations instead of 5.6. That
-// of Cassandra assumes another distribution, in which the deadline is a multiple
-// of the mean.
+// MinDeviation and Pause follow Akka, but phi is computed as in the paper.
+// Akka's approximation reaches 8 at 5.2 standard deviations instead of 5.6.
+// Cassandra assumes a different distribution, in which the deadline is a
+// multiple of the mean.
 type Phi struct {
-	// Interval is the time between two heartbeats, as the sender has it. It is
-	// what is expected as long as nothing was measured.
+	// Interval is the sender's heartbeat interval. It is the estimate until the
+	// first interval has been measured.
 	Interval time.Duration
 	// Threshold is phi at the deadline, from 1 to 16.
 	Threshold float64
-	// MinDeviation is the least standard deviation that is reckoned with, so that
-	// very regular heartbeats do not make a small delay suspicious. 0 stands for a
-	// tenth of the interval.
+	// MinDeviation is a lower bound on the standard deviation, so that a small
+	// delay after very regular heartbeats causes no suspicion. 0 means a tenth of
+	// Interval.
 	MinDeviation time.Duration
-	// Pause is a time for which heartbeats may be absent at any moment, since the
-	// sender collects garbage or a message is lost, say. It is added to the
-	// deadline.
+	// Pause is added to the deadline. It allows for gaps such as a garbage
+	// collection pause or a lost heartbeat.
 	Pause time.Duration
-	// Window is how many intervals are remembered, at most MaxWindow, which 0
-	// stands for.
+	// Window is the number of intervals to remember, at most MaxWindow. 0 means
+	// MaxWindow.
 	Window int
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// application takes what the machine reports. It is a host.Application.
+// application is the host.Application that receives the machine's changes.
 type application struct {
 	*host.Runner
 	*Detector
@@ -65,8 +65,8 @@ func (d *Detector) waiting() int {
 	return len(d.changes)
 }
 
-// measure tells the meter of a change. A member was heard last one interval
-// before it became suspect, as far as is known here.
+// measure reports a change to the meter. It assumes that the last contact with
+// a member was one interval before the member became suspect.
 func (d *Detector) measure(c detector.Change, now time.Duration) {
 	if c.ID == d.host.Identity().Node {
 		return
@@ -92,7 +92,7 @@ func (d *Detector) measure(c detector.Change, now time.Duration) {
 	}
 }
 
-// watch begins to measure a life of a member.
+// watch starts measuring a member after its start or restart.
 func (d *Detector) watch(id machine.NodeID, life uint32, now time.Duration) {
 	d.lives[id] = life
 	delete(d.suspect, id)

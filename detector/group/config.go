@@ -14,32 +14,32 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config describes one member. ID, Dir and Peers must be set.
+// Config configures one member. ID, Dir and Peers are required.
 type Config struct {
-	// ID is the number of this member, at least 1.
+	// ID is this member's node ID, at least 1.
 	ID machine.NodeID
-	// Dir is the folder in which the member counts its lives. It is created if it
-	// does not exist.
+	// Dir is the data directory, which stores a restart counter. It is created if
+	// it does not exist.
 	Dir string
-	// Listen is the address at which this member takes connections, such as
-	// ":7001". "" means its address in Peers.
+	// Listen is the address to listen on, such as ":7001". "" means this member's
+	// address in Peers.
 	Listen string
-	// Peers has the address of every member, including this one.
+	// Peers maps the ID of every member, including this one, to its address.
 	Peers map[machine.NodeID]string
-	// Group names the group, "" means "detector". Members of groups with other
-	// names are refused.
+	// Group is the name of the group. "" means "detector". Connections from
+	// members of other groups are rejected.
 	Group string
-	// TLS encrypts all connections, and lets both sides prove that they belong
-	// here. nil means plain text: everyone who can reach Listen is trusted.
+	// TLS enables mutual TLS on all connections. Nil means plaintext, in which
+	// case anyone who can reach Listen is trusted.
 	TLS *transport.TLS
-	// Detection says how failures are detected. The zero value suits networks
-	// within a region. Its Members are those of Peers.
+	// Detection configures failure detection. The zero value suits a network
+	// within one region. Its Members field is set from Peers.
 	Detection detector.Config
-	// Logger gets the messages for operators. nil discards them.
+	// Logger receives messages for operators. Nil discards them.
 	Logger *slog.Logger
 
-	// If they are not nil, Folder is used instead of Dir, and Network instead of
-	// TCP, for tests.
+	// Folder replaces Dir, and Network replaces TCP, if they are not nil. They
+	// are for tests.
 	Folder  disk.Folder
 	Network transport.Network
 }
@@ -49,7 +49,7 @@ type Config struct {
 func (c *Config) complete() (host.Config, *detector.Protocol, error) {
 	var wrong []error
 	if c.Peers[c.ID] == "" {
-		wrong = append(wrong, fmt.Errorf("no address of member %d, which is this one: Peers is %v", c.ID, c.Peers))
+		wrong = append(wrong, fmt.Errorf("no address for this member (ID %d) in Peers %v: add it", c.ID, c.Peers))
 	}
 	d := c.Detection
 	d.Members = slices.Sorted(maps.Keys(c.Peers))

@@ -1,15 +1,19 @@
-// Package group makes a process a member of a group that watches its members.
+// Package group runs a failure detector that reports which members of a group
+// are alive, for applications.
 //
-//	d, err := group.Join(group.Config{ID: 1, Dir: "data/1", Peers: peers})
+//	d, err := tenet.StartDetector(ctx, tenet.Config{ID: 1, Dir: "data/1", Peers: peers}, detector.Config{})
 //	if err != nil {
 //		return err
 //	}
-//	defer d.Close()
 //	for change := range d.Changes(ctx) {
 //		log.Println(change) // 2 is suspect in 1.0
 //	}
+//	return d.Shutdown(context.Background())
 //
-// It runs the machines of package detector on package host. [Detector.Members]
-// says who is alive now, [Detector.Quality] how well that is known, and
-// [Detector.Leave] says goodbye.
+// [Join] starts the same [Detector] from this package's own [Config].
+// [Detector.Members] returns the current view of the group, and
+// [Detector.Quality] measures detection times and false positives.
+//
+// A slow member can be declared dead, so do not use the detector alone to
+// decide which node may write. See docs/detector.md for guarantees and limits.
 package group

@@ -18,8 +18,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Detector is a member of a group. Its methods may be called by several
-// goroutines at once.
+// Detector is a running member of a group. It is safe for concurrent use.
 type Detector struct {
 	rt       *sched.Scheduler
 	host     *host.Host
@@ -44,8 +43,8 @@ const maxLeaving = 1024
 // ErrClosed means that the member was closed or has left.
 var ErrClosed = outcome.Closed("group: closed")
 
-// Join starts a member. The error lists all that is wrong with the configuration,
-// or says what is wrong with the folder.
+// Join starts a member. Its error lists every invalid field of c, or describes
+// the problem with the data directory.
 func Join(c Config) (*Detector, error) {
 	configured, protocol, err := c.complete()
 	if err != nil {
@@ -76,9 +75,8 @@ func Join(c Config) (*Detector, error) {
 	return d, nil
 }
 
-// Members returns what this member thinks of all, itself among them, in the
-// order of their numbers. It fails with ErrClosed, or with the error of the
-// context.
+// Members returns this member's view of all members, including itself, sorted
+// by ID. It fails with [ErrClosed] or the context's error.
 func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 	var members []detector.Member
 	if err := d.group.Look(ctx, func(m machine.Machine) { members = m.(detector.Node).Members() }); err != nil {
@@ -87,12 +85,12 @@ func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 	return members, nil
 }
 
-// Changes yields the changes since the last call, and then waits for more until
-// the context ends or the member is closed. Each change is yielded once. If many
-// wait, only the last one of each member is kept.
+// Changes yields the pending changes, and then waits for more until ctx is done
+// or the member is closed. Each change is yielded once. If many changes are
+// pending, only the latest for each member is kept.
 //
-// A change about this member itself says that others took it for dead, and then
-// that it has contradicted.
+// If other members declared this member dead, it gets two changes about itself:
+// dead, and then alive in a later incarnation.
 func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 	return func(yield func(detector.Change) bool) {
 		for {
@@ -116,19 +114,19 @@ func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 	}
 }
 
-// Quality returns how well this member has known which others run: its mistakes,
-// and how long crashes took to be detected. A member counts as detected when it is
-// taken for dead, and as a mistake if it contradicts after that.
+// Quality returns this member's detection times and false positives. Declaring
+// a member dead counts as a detection, or as a mistake if the member later
+// refutes it.
 func (d *Detector) Quality() quality.Quality {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.meter.Quality(d.rt.Since(d.begun))
 }
 
-// Leave tells the others that this member leaves, and closes it. If the context
-// ends before, the others will take it for dead.
+// Leave announces this member's departure, and closes it. If ctx is done first,
+// the other members will declare it dead instead.
 func (d *Detector) Leave(ctx context.Context) error {
-	// A member that has not begun refuses the request, and leaves silently.
+	// A member that is still starting rejects the request, and leaves silently.
 	if call, err := d.runner.Start(host.Request{Op: detector.Leave{}}); err == nil {
 		if _, err := call.Wait(ctx); errors.Is(err, machine.ErrUnknown) {
 			return errors.Join(ctx.Err(), d.Close())
@@ -137,7 +135,7 @@ func (d *Detector) Leave(ctx context.Context) error {
 	return d.Close()
 }
 
-// Close stops the member without a word, as a crash does.
+// Close stops the member without notifying the others, like a crash.
 func (d *Detector) Close() error { return d.host.Close() }
 
 // closed returns the error for one of the host, which may have failed.

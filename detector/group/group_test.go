@@ -157,7 +157,7 @@ func TestALostMemberIsReplaced(t *testing.T) {
 
 func TestConfigurationsAreChecked(t *testing.T) {
 	_, err := group.Join(group.Config{ID: 4, Peers: peers, Detection: detector.Config{Relays: -1}})
-	require.ErrorContains(t, err, "no address of member 4, which is this one")
+	require.ErrorContains(t, err, "no address for this member (ID 4)")
 	require.ErrorContains(t, err, "Relays is -1")
 	require.ErrorIs(t, err, detector.ErrConfig)
 }

@@ -8,5 +8,5 @@ func (d *Detector) Shutdown(ctx context.Context) error { return d.Leave(ctx) }
 // Done returns a channel that is closed when the member has stopped.
 func (d *Detector) Done() <-chan struct{} { return d.group.Stopped() }
 
-// Err returns why the member has stopped, or nil while it runs.
+// Err returns the reason that the member stopped, or nil while it runs.
 func (d *Detector) Err() error { return d.runner.Err() }

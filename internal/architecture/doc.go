@@ -1,5 +1,5 @@
-// Package architecture has no code of its own: its tests check the rules of
-// docs/architecture.md that a compiler does not check.
+// Package architecture checks the rules of docs/architecture.md that the
+// compiler cannot check, for Tenet's own tests.
 //
 //   - tree_test.go: the source of the module as the rules see it;
 //   - imports_test.go: which packages may import which;

@@ -1,5 +1,6 @@
-// Package audittest checks that the audit of a protocol detects diverged
-// replicas, and raises no false alarms, which would stop a healthy node.
+// Package audittest checks a protocol's replica audit, for Tenet's own tests.
+// The audit must detect diverged replicas and raise no false alarms, which
+// would stop a healthy node.
 package audittest
 
 import (

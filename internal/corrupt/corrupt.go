@@ -1,5 +1,5 @@
 // Package corrupt enumerates the ways in which the files of a data directory
-// can be corrupted, for tests.
+// can be corrupted, for Tenet's own tests.
 package corrupt
 
 import (

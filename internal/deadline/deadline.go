@@ -1,5 +1,5 @@
-// Package deadline exempts a service's own commands from rejection under
-// overload, which applies only to calls with a deadline.
+// Package deadline lets Tenet's own services exempt their internal commands
+// from load shedding, which applies only to calls with a deadline.
 package deadline
 
 import (

@@ -1,5 +1,5 @@
-// Package digest summarizes a range of log entries, so that two nodes can
-// compare their logs without sending them.
+// Package digest summarizes a range of log entries for Tenet's own replicated
+// logs, so that two nodes can compare their logs without sending them.
 package digest
 
 import (

@@ -1,4 +1,4 @@
-// Package digits writes numbers for people.
+// Package digits formats numbers for Tenet's own commands and reports.
 package digits
 
 import (

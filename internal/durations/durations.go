@@ -1,4 +1,5 @@
-// Package durations validates the intervals and timeouts of services.
+// Package durations validates the intervals and timeouts of Tenet's own
+// services.
 package durations
 
 import (

@@ -1,6 +1,7 @@
-// Package hashing has the hash by which keys are placed on backends and nodes.
-// It is the same in every process and version, and stored data depends on it.
-// It is not cryptographic: who chooses the keys can make them collide.
+// Package hashing is the hash with which Tenet's own packages place keys on
+// backends and nodes. It is the same in every process and version, and stored
+// data depends on it. It is not cryptographic: an attacker who chooses the keys
+// can make them collide.
 package hashing
 
 // Golden is 2^64 divided by the golden ratio. Its multiples, given to [Mix],

@@ -1,5 +1,5 @@
-// Package loopback finds addresses of this machine for nodes that tests and
-// benchmarks start.
+// Package loopback finds free loopback addresses, for Tenet's own tests and
+// benchmarks.
 package loopback
 
 import (

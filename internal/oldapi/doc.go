@@ -1,5 +1,5 @@
-// Package oldapi tests that code written against a release still compiles and
-// works where the declarations have changed since.
+// Package oldapi holds code written against a release, for Tenet's own tests.
+// The code must still compile and work where declarations have since changed.
 //
 // Each test file is named after a release, and .ci/api also compiles it against
 // that release, so it must not use the other files. It has to use every name

@@ -1,4 +1,4 @@
-// Package outcome builds the errors that all services share.
+// Package outcome builds the errors that Tenet's own services share.
 //
 // machine.ErrNotApplied and machine.ErrUnknown describe one call. When the
 // error of an inner call becomes the cause of an outer one, the inner outcome

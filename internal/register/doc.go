@@ -1,6 +1,6 @@
-// Package register is a small protocol for the tests of the drivers and of the
-// contract: a register that a primary writes to all its backups, and bugs that
-// can be switched on.
+// Package register is a small protocol that exercises the drivers and the
+// machine contract, for Tenet's own tests. A primary writes a register to all
+// its backups, and bugs can be switched on.
 //
 // The primary makes a write durable, and sends it then. A backup acknowledges a
 // write that is durable. When all have acknowledged it, the primary answers its

@@ -1,5 +1,5 @@
-// Package released has no code of its own. Its tests check that this version is
-// compatible with the released commits 5532a5b and 20c9781.
+// Package released checks compatibility with the released commits 5532a5b and
+// 20c9781, for Tenet's own tests.
 //
 // # Fixtures
 //

@@ -1,5 +1,6 @@
-// Package renumber decides where revisions and fencing tokens continue after a
-// cluster was restored from a backup or recovered from a minority.
+// Package renumber decides, for Tenet's own services, where revisions and
+// fencing tokens continue after a cluster was restored from a backup or
+// recovered from a minority.
 package renumber
 
 import "time"

@@ -1,5 +1,5 @@
-// Package sample divides the tests between the quick tier and the deep tier.
-// By default, a test with many cases of one kind runs a quarter of them, and a
+// Package sample selects the quick or the deep tier, for Tenet's own tests. By
+// default, a test with many cases of one kind runs a quarter of them, and a
 // slow test is skipped. With TENET_FULL, everything runs:
 //
 //	TENET_FULL=1 go test ./...

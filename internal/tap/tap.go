@@ -1,4 +1,5 @@
-// Package tap lets the simulator watch what a host does for its machines.
+// Package tap lets the simulator observe what a host does for its machines, for
+// Tenet's own tests.
 package tap
 
 import "github.com/tenet-go/tenet/machine"

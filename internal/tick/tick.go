@@ -1,6 +1,6 @@
-// Package tick advances the time of the lock service and the key-value store.
-// Their time is a number of ticks that only commands move, so the nodes must send
-// commands when no client does.
+// Package tick advances the time of Tenet's own lock service and key-value
+// store. Their time is a tick count that only commands advance, so the nodes
+// must send commands when no client does.
 package tick
 
 import (

@@ -1,4 +1,5 @@
-// Command typecheck type-checks packages for another system, for .ci/cross:
+// Command typecheck type-checks packages for another platform, for Tenet's own
+// tests (.ci/cross):
 //
 //	GOOS=linux GOARCH=386 go list -deps -json PATTERN | typecheck 386
 //

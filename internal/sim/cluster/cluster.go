@@ -1,5 +1,6 @@
-// Package cluster simulates the nodes of package replicated, for any application,
-// and an operator who changes, repairs and restores them.
+// Package cluster simulates the nodes of package replicated, for Tenet's own
+// tests. It runs any application, and an operator who reconfigures, repairs and
+// restores the nodes.
 package cluster
 
 import (

@@ -1,6 +1,7 @@
-// Package ledger simulates any state machine on package replicated. It checks
-// linearizability, exactly-once, that "not applied" is true, that replicas are
-// equal, and the application's determinism, snapshots and invariant.
+// Package ledger simulates any state machine on package replicated, for Tenet's
+// own tests. It checks linearizability, exactly-once execution, that "not
+// applied" is true, that replicas are equal, and the application's determinism,
+// snapshots and invariant.
 package ledger
 
 import (

@@ -1,5 +1,5 @@
-// Package systems lists the systems that the simulator runs: one for each
-// service on the host.
+// Package systems lists the simulated systems, one for each service on the
+// host, for Tenet's own tests.
 package systems
 
 import "github.com/tenet-go/tenet/internal/sim"

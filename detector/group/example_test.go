@@ -1,0 +1,45 @@
+package group_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"time"
+
+	"github.com/tenet-go/tenet"
+	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/internal/loopback"
+)
+
+// Member 1 watches member 2, which never starts.
+func Example() {
+	dir, err := os.MkdirTemp("", "detector")
+	if err != nil {
+		log.Panic(err)
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // it is temporary
+	addresses, err := loopback.Addresses(2)
+	if err != nil {
+		log.Panic(err)
+	}
+	ctx := context.Background()
+
+	node := tenet.Config{ID: 1, Dir: dir, Peers: tenet.Peers{1: addresses[0], 2: addresses[1]}}
+	d, err := tenet.StartDetector(ctx, node, detector.Config{Interval: 50 * time.Millisecond})
+	if err != nil {
+		log.Panic(err)
+	}
+	for change := range d.Changes(ctx) {
+		fmt.Println(change)
+		if change.Status == detector.Dead {
+			break
+		}
+	}
+	if err := d.Shutdown(ctx); err != nil {
+		log.Panic(err)
+	}
+	// Output:
+	// 2 is suspect in 1.0
+	// 2 is dead in 1.0
+}
