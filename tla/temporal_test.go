@@ -4,7 +4,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -22,8 +21,11 @@ func flipper(fairness, property, config string) fstest.MapFS {
 	return fstest.MapFS{
 		"M.cfg": {Data: []byte("SPECIFICATION Spec PROPERTY P CHECK_DEADLOCK FALSE " + config)},
 		"M.tla": {Data: []byte(`---- MODULE M ----
-EXTENDS Integers
+EXTENDS Integers, TLC
 VARIABLE x
+a == 0
+b == 1
+Swaps == Permutations({a, b})
 Flip == x < 2 /\ x' = 1 - x
 Leave == x = 1 /\ x' = 2
 Small == x < 2
@@ -40,11 +42,7 @@ const (
 func checkTemporal(t *testing.T, files fstest.MapFS) (*check.Result, string) {
 	m, err := tla.Load(files, "M.cfg", tla.WithTemporal())
 	require.NoError(t, err)
-	r, err := m.Check(t.Context(), check.Options{})
-	require.NoError(t, err)
-	var report strings.Builder
-	require.NoError(t, check.Report(&report, r))
-	return r, report.String()
+	return checkModel(t, m)
 }
 
 func TestTemporalProperties(t *testing.T) {
@@ -93,7 +91,7 @@ func TestTemporalReports(t *testing.T) {
 		{weak, `<>(x = 2) <=> <>[](x > 0)`, "", "No error has been found"},
 		{weak, `<>(x = 2) <=> <>(x > 0)`, "", "Temporal property P is violated"},
 		{weak, `Often(Flip) \/ <>(x = 2)`, "", "No error has been found"}, // TLC refuses this form
-		{weak, `<>(x = "a")`, "", "Evaluating P line 9"},
+		{weak, `<>(x = "a")`, "", "Evaluating P line 12"},
 		{`WF_x(x' > x)`, `<>(x = 1)`, "", "whether the action of a WF or SF is enabled: it gives x' no value"},
 		{strong, `<>(x = 3)`, "CONSTRAINT Small", "Warning: No behavior is fair"},
 		{weak, `[]<>(x = 0)`, "CONSTRAINT Small", "stay within the constraints"},
@@ -105,7 +103,7 @@ func TestTemporalReports(t *testing.T) {
 }
 
 func TestTemporalFormsThatAreRefused(t *testing.T) {
-	for property, config := range map[string]string{`<>Small`: "VIEW Small", `\EE y : <>(x = y)`: "", `\A n \in 0..x : <>(x = n)`: "", `[]Small -+-> <>Small`: ""} {
+	for property, config := range map[string]string{`<>Small`: "SYMMETRY Swaps CONSTANTS a = a b = b", `\EE y : <>(x = y)`: "", `\A n \in 0..x : <>(x = n)`: "", `[]Small -+-> <>Small`: ""} {
 		_, err := tla.Load(flipper(weak, property, config), "M.cfg", tla.WithTemporal())
 		var refused *tla.LoadError
 		require.ErrorAs(t, err, &refused, property)
@@ -114,19 +112,14 @@ func TestTemporalFormsThatAreRefused(t *testing.T) {
 }
 
 func TestTemporalFairnessOfInstances(t *testing.T) {
-	for with, refused := range map[string]bool{"a <- y, b <- x": false, "a <- 0, b <- x": true, "a <- x, b <- x": true} {
+	for _, with := range []string{"a <- y, b <- x", "a <- 0, b <- x", "a <- x, b <- x"} {
 		files := fstest.MapFS{
 			"M.cfg": {Data: []byte("SPECIFICATION Spec PROPERTY P")},
 			"A.tla": {Data: []byte("---- MODULE A ----\nVARIABLES a, b\nF == WF_a(a' = 1 /\\ b' = b)\n====")},
 			"M.tla": {Data: []byte("---- MODULE M ----\nVARIABLES x, y\nI == INSTANCE A WITH " + with +
 				"\nP == I!F\nSpec == x = 0 /\\ y = 0 /\\ [][UNCHANGED <<x, y>>]_x\n====")},
 		}
-		if refused {
-			_, err := tla.Load(files, "M.cfg", tla.WithTemporal())
-			require.ErrorContains(t, err, "WF or SF of an instance", with)
-		} else {
-			r, _ := checkTemporal(t, files)
-			require.Equal(t, check.TemporalViolated, r.Verdict)
-		}
+		r, _ := checkTemporal(t, files)
+		require.Equal(t, check.TemporalViolated, r.Verdict, with)
 	}
 }

@@ -216,6 +216,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 			m.Program.CheckDeadlock = false
 		}
 		r.Properties, r.unnamed, r.beyondTLC = m.Checked(), unnamed(m.Program), beyondTLC(m.Config)
+		r.uncounted = m.Program.View != nil && len(m.Program.Symmetry) > 0
 		r.Result, err = f.search(command, m)
 	}
 	var load *tla.LoadError

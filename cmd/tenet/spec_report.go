@@ -44,6 +44,7 @@ type specReport struct {
 	Result *check.Result `json:"result,omitempty"`
 
 	unnamed   string   // what is checked although no property is named
+	uncounted bool     // the model has VIEW and SYMMETRY, so the counts of the engines may differ
 	beyondTLC []string // keywords of the configuration that TLC 2.18 does not have
 }
 
@@ -125,8 +126,13 @@ func (r *specReport) compare(o *opinion) {
 			r.Differences = append(r.Differences, fmt.Sprintf("%s: %s and TLC's %s", what, digits.Grouped(mine), digits.Grouped(tlcs)))
 		}
 	}
+	if r.Outcome == outcomeFailed && strings.Contains(o.Text, "Error: Evaluating assumption") {
+		return // neither engine can evaluate it, but TLC has the exit code of a false assumption
+	}
 	if r.ExitCode != o.ExitCode {
 		r.Differences = append(r.Differences, fmt.Sprintf("verdict: %s (exit code %d) and TLC's %s (exit code %d)", r.Outcome, r.ExitCode, o.Outcome, o.ExitCode))
+	} else if r.Outcome == outcomeHolds && r.uncounted {
+		r.Warnings = append(r.Warnings, "State counts were not compared: with both VIEW and SYMMETRY they depend on the representative that each engine picks.")
 	} else if r.Outcome == outcomeHolds {
 		// After a violation, the engines stop at different states.
 		differ("distinct states", r.Distinct, o.Distinct)

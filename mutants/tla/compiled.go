@@ -136,4 +136,7 @@ var compiledPatches = []matrix.Patch{
 	{Name: "step: a condition may look at all messages", File: "tla/eval/grows.go",
 		Mistake: "a negated search for a message is taken for one that only finds",
 		Before:  "return g.lacks(e.Cond) && g.formula(e.Then, inside)", After: "return g.formula(e.Then, inside)"},
+	{Name: "eval: INSTANCE substitutes before ENABLED", File: "tla/eval/enabled.go",
+		Mistake: "ENABLED binds the variables of the root module, not those of its own",
+		Before:  "n.bound = append(n.bound, substitutedVariables(module)...)", After: "n.bound = nil"},
 }

@@ -52,4 +52,7 @@ var searchPatches = []matrix.Patch{
 	{Name: "step: model values are compared with unknown ones", File: "tla/step/always.go",
 		Mistake: "an unknown value is different from each model value",
 		Before:  "if !known || s.models() {", After: "if !known {"},
+	{Name: "check: a cycle of views is a behavior", File: "tla/check/temporal.go",
+		Mistake: "a counterexample that was found with a VIEW is not replayed",
+		Before:  "g.confirm(ctx, lasso, r)", After: "_ = lasso"},
 }

@@ -25,10 +25,10 @@ func Rungs() []matrix.Rung {
 	}
 	return []matrix.Rung{
 		rung("unit tests", matrix.OwnTests{All: matrix.PackagesOf(Patches)}),
-		rung("expressions", matrix.GoTest{Package: corpora, Tests: "^TestExpressions$"}),
-		rung("models", matrix.GoTest{Package: corpora, Tests: "^TestModels$"}),
+		rung("expressions", matrix.GoTest{Package: corpora, Tests: "^Test(Expressions|InfiniteSets)$"}),
+		rung("models", matrix.GoTest{Package: corpora, Tests: "^Test(Mapped)?Models$"}),
 		rung("steps", matrix.GoTest{Package: corpora, Tests: "^TestSteps$"}),
-		rung("kept specifications", matrix.GoTest{Package: "tla", Tests: "^TestKept$"}),
+		rung("kept specifications", matrix.GoTest{Package: "tla", Tests: "^Test(Kept|Verdicts|Assumptions|ModelsAroundTheVerdicts)$"}),
 		rung("counts of the specifications", matrix.GoTest{Package: "spec", Tests: countsTest}),
 	}
 }

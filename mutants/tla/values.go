@@ -52,4 +52,10 @@ var valuePatches = []matrix.Patch{
 	{Name: "datum: permutations are not closed", File: "tla/datum/permute.go",
 		Mistake: "the given permutations are taken for a group",
 		Before:  "for at := 0; at < len(group); at++ {", After: "for at := 0; at < 1; at++ {"},
+	{Name: "datum: filters of one set share a hash", File: "tla/datum/filter.go",
+		Mistake: "the hash of a filter ignores its condition",
+		Before:  "func (s *filtered) hash() uint64 { return failHash(s) }", After: "func (s *filtered) hash() uint64 { return s.of.Hash() }"},
+	{Name: "datum: a filter is as large as its set", File: "tla/datum/size.go",
+		Mistake: "a filter of an infinite set counts as infinite",
+		Before:  "case *filtered:\n\t\treturn false", After: "case *filtered:\n\t\treturn true"},
 }

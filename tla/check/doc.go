@@ -1,6 +1,7 @@
-// Package check is an explicit-state model checker for compiled specifications.
+// Package check is an explicit-state model checker for compiled TLA+
+// specifications, for protocol authors. Package tla loads a model and runs it.
 //
-// [Run] visits all reachable states, level by level, and judges them by the
+// [Run] visits all reachable states, level by level, and checks them by the
 // rules of TLC:
 //
 //   - Each state that Init or Next yields counts as generated, repetitions
@@ -17,7 +18,8 @@
 //     fingerprints. [Collision] estimates how likely it is that two different
 //     states had the same fingerprint.
 //   - Each ASSUME is evaluated first, and each POSTCONDITION last, after a
-//     search that found no error.
+//     search that found no error. One that is beyond the engine's limits is
+//     [SpecFailed], not a violation.
 //
 // Counterexamples are as short as possible. With one worker the search is a
 // queue, as in TLC with -workers 1, and all its results depend only on the
@@ -27,12 +29,14 @@
 // [Simulate] takes random walks instead. Both return a [Result], which [Report]
 // prints in the format of TLC.
 //
-// TLCGet("level") in a constraint or an invariant is the level of the state
-// that is checked. The level of an initial state is 1. TLC 2.18 gives one less
-// there. Later versions of TLC give the same level as this package.
+// TLCGet("level") in a constraint, an invariant or a view is the level of the
+// state that is checked, and one more under a prime. The level of an initial
+// state is 1. TLC 2.18 gives one less there; later versions agree with this
+// package.
 //
 // Files: search.go and worker.go are the search, and deferred.go passes over
 // states that were seen before. seen.go, history.go and frontier.go are the
 // memory of the search. trace.go makes counterexamples. temporal.go has
-// [RunTemporal], which checks properties about whole behaviors too.
+// [RunTemporal], which checks properties about whole behaviors too, and view.go
+// replays the counterexamples that it finds with a VIEW.
 package check

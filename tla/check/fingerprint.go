@@ -1,6 +1,7 @@
 package check
 
 import (
+	"fmt"
 	"math/bits"
 
 	"github.com/tenet-go/tenet/tla/datum"
@@ -29,8 +30,11 @@ type fingerprinter struct {
 }
 
 // maxPermuted is the number of values for which a fingerprinter remembers the
-// hashes under all permutations.
-const maxPermuted = 1 << 14
+// hashes under all permutations, and maxPermutedHashes the number of these hashes.
+const (
+	maxPermuted       = 1 << 14
+	maxPermutedHashes = 1 << 23
+)
 
 func newFingerprinter(spec *Spec) *fingerprinter {
 	f := &fingerprinter{spec: spec, symmetric: len(spec.Symmetry) > 0, viewing: spec.View != nil}
@@ -76,6 +80,16 @@ func (f *fingerprinter) of(s eval.State, e Evaluator) (fp uint64, err error) {
 		h = mix(h, v)
 	}
 	return finish(h), nil
+}
+
+// inVariable adds to the error of a fingerprint the variable that has no hash.
+func (s *Spec) inVariable(t eval.State, err error) error {
+	for i, v := range t {
+		if _, known := hashed(v); !known {
+			return fmt.Errorf("variable %s: %w", s.Variables[i], err)
+		}
+	}
+	return err
 }
 
 // term returns what the hash of a variable's value adds to the sum of a state.
@@ -130,7 +144,7 @@ func recovered(err *error) {
 // result is the same state for all permutations of s, because the permutations
 // are a group.
 func (f *fingerprinter) canonical(s eval.State) *datum.Permutation {
-	if len(f.permuted) > maxPermuted {
+	if len(f.permuted) > min(maxPermuted, maxPermutedHashes/len(f.spec.Symmetry)) {
 		clear(f.permuted)
 	}
 	for i := range s {

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/tla/eval"
@@ -11,7 +12,7 @@ import (
 func (s *Spec) assume(e Evaluator) *finding {
 	for _, p := range s.Assumptions {
 		if holds, err := e.Holds(p, nil, nil); err != nil || !holds {
-			return &finding{verdict: AssumptionFalse, name: p.Name, file: p.File, span: p.Span, err: err}
+			return &finding{verdict: unless(err, AssumptionFalse), name: p.Name, file: p.File, span: p.Span, err: err}
 		}
 	}
 	return nil
@@ -25,10 +26,20 @@ func (s *Spec) conclude(e Evaluator) *finding {
 			continue
 		}
 		if holds, err := e.Holds(p, nil, nil); err != nil || !holds {
-			return &finding{verdict: PostconditionFalse, name: p.Name, file: p.File, span: p.Span, err: err}
+			return &finding{verdict: unless(err, PostconditionFalse), name: p.Name, file: p.File, span: p.Span, err: err}
 		}
 	}
 	return nil
+}
+
+// unless returns the verdict for a formula that does not hold, unless the engine
+// could not evaluate it for reasons of its own. That is no violation.
+func unless(err error, violated Verdict) Verdict {
+	var failed *eval.Error
+	if errors.As(err, &failed) && failed.IsInconclusive() {
+		return SpecFailed
+	}
+	return violated
 }
 
 // assumptions evaluates the ASSUMEs, and reports whether all are true.
@@ -107,6 +118,7 @@ func (w *worker) postcondition() {
 	defer func() { w.s.alone = false }()
 	w.host.level = 0
 	if f := w.s.spec.conclude(w.judge); f != nil {
+		f.concluding = true
 		w.s.note(f)
 	}
 }

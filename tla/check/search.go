@@ -53,6 +53,8 @@ type finding struct {
 	span    syntax.Span
 	err     error // of evaluation, or nil
 
+	concluding bool // it is about a postcondition, so the search itself found nothing
+
 	from   eval.State // nil if last is initial, or there is no state
 	parent number     // of from
 	level  int        // of from
@@ -273,7 +275,7 @@ func (s *search) result() (*Result, error) {
 		if err := s.trace(r, found); err != nil {
 			return nil, err
 		}
-		r.Complete = found.verdict == PostconditionFalse
+		r.Complete = found.concluding && s.limit == ""
 	case s.limit == "":
 		r.Complete = true
 	case !s.exit:

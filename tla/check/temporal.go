@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/liveness"
 )
@@ -15,21 +16,25 @@ import (
 // NoFairBehavior is the warning that a check of liveness could not have failed.
 const NoFairBehavior = "No behavior is fair, so every property about whole behaviors holds."
 
+// viewWarning is the warning that liveness was checked modulo a view.
+const viewWarning = "Liveness was checked with a VIEW. A view hides violations if it merges states that have different futures."
+
 // RunTemporal is like Run. If all states were visited without an error, it then
-// checks the properties about whole behaviors. For this it keeps all states and
+// checks the properties about whole behaviors. A violation of these is reported
+// in preference to a postcondition that fails. RunTemporal keeps all states and
 // steps in memory, so Options.Memory and Options.Watch must not be set.
 func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (*Result, error) {
 	if o.Memory != 0 || o.Watch != nil {
 		return nil, errors.New("check: options: Memory or Watch is set, expected neither for properties about whole behaviors")
 	}
 	start := time.Now()
-	g := &stateGraph{spec: spec, numbers: map[uint64]int{}, fps: newFingerprinter(spec)}
+	g := &stateGraph{spec: spec, atoms: b.Atoms, numbers: map[uint64]int{}, targets: map[int][]eval.State{}}
 	o.Watch = func() Watcher { return &graphWatcher{g: g} }
 	r, err := Run(ctx, spec, o)
-	if err != nil || r.Verdict != OK {
+	if err != nil || r.Verdict != OK && !r.Complete {
 		return r, err
 	}
-	if g.label(ctx, b.Atoms, r); r.Verdict == OK {
+	if g.label(ctx, r) {
 		g.judge(ctx, b, r)
 	}
 	if ctx.Err() != nil && r.Verdict != TemporalViolated {
@@ -39,81 +44,124 @@ func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) 
 	return r, nil
 }
 
-// stateGraph has all states and steps. The first step of each state stutters.
+// stutter is the action of the first step of each state, which changes nothing.
+const stutter = -1
+
+// stateGraph has all states and steps. With a view, a node stands for all states
+// with that view, and has the steps of the one that the search expanded.
 type stateGraph struct {
 	liveness.Graph
-	spec *Spec
+	spec  *Spec
+	atoms []eval.Atom
 
 	mu      sync.Mutex
-	fps     *fingerprinter
 	numbers map[uint64]int
 	states  []eval.State
+	// targets has, with a view, the end state of each step of a node except the
+	// first. Actions are evaluated on it: the state of its node may differ.
+	targets map[int][]eval.State
 }
 
 // number returns the number of a state. The caller holds the lock.
-func (g *stateGraph) number(s eval.State) int {
-	fp, _ := g.fps.of(s, nil) // the search has computed it without an error
+func (g *stateGraph) number(s eval.State, fp uint64) int {
 	n, known := g.numbers[fp]
 	if !known {
 		n = len(g.states)
-		g.numbers[fp], g.states, g.Steps = n, append(g.states, slices.Clone(s)), append(g.Steps, []liveness.Step{{To: n}})
+		g.numbers[fp], g.states, g.Steps = n, append(g.states, slices.Clone(s)), append(g.Steps, []liveness.Step{{To: n, Action: stutter}})
 	}
 	return n
 }
 
+// target returns the end state of the k-th step of a node.
+func (g *stateGraph) target(from, k int) eval.State {
+	if g.spec.View != nil && k > 0 {
+		return g.targets[from][k-1]
+	}
+	return g.states[g.Steps[from][k].To]
+}
+
 type graphWatcher struct {
-	g    *stateGraph
-	from int
+	g      *stateGraph
+	worker *worker
+	from   int
+}
+
+// lock locks the graph, and returns the number of a state.
+func (w *graphWatcher) lock(s eval.State) int {
+	fp, _ := w.worker.fps.of(s, w.worker.judge) // the search has computed it without an error
+	w.g.mu.Lock()
+	return w.g.number(s, fp)
 }
 
 func (w *graphWatcher) Initial(s eval.State) {
-	w.g.mu.Lock()
+	n := w.lock(s)
 	defer w.g.mu.Unlock()
-	w.g.Initial = append(w.g.Initial, w.g.number(s))
+	w.g.Initial = append(w.g.Initial, n)
 }
 
 func (w *graphWatcher) From(s eval.State) {
-	w.g.mu.Lock()
+	w.from = w.lock(s)
 	defer w.g.mu.Unlock()
-	w.from = w.g.number(s)
+	copy(w.g.states[w.from], s)
 }
 
 func (w *graphWatcher) Step(action int, t eval.State) {
-	w.g.mu.Lock()
-	defer w.g.mu.Unlock()
-	to := w.g.number(t)
-	if steps := &w.g.Steps[w.from]; !slices.ContainsFunc(*steps, func(s liveness.Step) bool { return s.To == to }) {
-		*steps = append(*steps, liveness.Step{To: to, Action: action})
+	g, to := w.g, w.lock(t)
+	defer g.mu.Unlock()
+	for k, s := range g.Steps[w.from] {
+		if s.To == to && (g.spec.View == nil || identical(g.target(w.from, k), t)) {
+			return
+		}
+	}
+	g.Steps[w.from] = append(g.Steps[w.from], liveness.Step{To: to, Action: action})
+	if g.spec.View != nil {
+		g.targets[w.from] = append(g.targets[w.from], slices.Clone(t))
 	}
 }
 
-// label evaluates the atoms for each step. It notes a failure in r.
-func (g *stateGraph) label(ctx context.Context, atoms []eval.Atom, r *Result) {
+// identical reports whether two states are known to be equal.
+func identical(s, t eval.State) bool {
+	return slices.EqualFunc(s, t, func(a, b datum.Datum) bool { return !changes(a, b) })
+}
+
+// label evaluates the atoms for each step, and reports whether it could. It notes
+// a failure in r.
+func (g *stateGraph) label(ctx context.Context, r *Result) bool {
 	var stop atomic.Bool
 	defer context.AfterFunc(ctx, func() { stop.Store(true) })()
-	e, label := g.spec.New(eval.Host{Stop: &stop}), make([]byte, len(atoms))
+	e, label := g.spec.New(eval.Host{Stop: &stop}), make([]byte, len(g.atoms))
 	for from := 0; from < len(g.states) && !stop.Load(); from++ {
 		for k := range g.Steps[from] {
-			step := &g.Steps[from][k]
-			for i, a := range atoms {
-				if k > 0 && !a.OfSteps {
-					continue
-				}
-				if label[i] = 0; a.Taken && (k == 0 || label[i-1] == 0) {
-					continue
-				}
-				holds, err := e.Holds(a.Predicate, g.states[from], g.states[step.To])
-				if err != nil {
-					r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, err
-					return
-				}
-				if holds {
-					label[i] = 1
-				}
+			if a, err := g.labelStep(e, label, g.states[from], g.target(from, k), k == 0); err != nil {
+				r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, err
+				return false
 			}
-			step.Label = liveness.Label(label)
+			g.Steps[from][k].Label = liveness.Label(label)
 		}
 	}
+	return !stop.Load()
+}
+
+// labelStep writes the label of a step. Atoms about states are evaluated only for
+// the stuttering step, so that step must be labeled first. It returns the atom
+// that cannot be evaluated, if any.
+func (g *stateGraph) labelStep(e Evaluator, label []byte, s, t eval.State, stutters bool) (*eval.Predicate, error) {
+	for i, a := range g.atoms {
+		if !stutters && !a.OfSteps {
+			continue
+		}
+		if label[i] = 0; a.Taken && (stutters || label[i-1] == 0) {
+			continue
+		}
+		holds, err := e.Holds(a.Predicate, s, t)
+		if err != nil {
+			return a.Predicate, err
+		}
+		if holds {
+			label[i] = 1
+		}
+	}
+	return nil, nil
 }
 
 // judge searches for a behavior that violates a property, and notes it in r.
@@ -129,8 +177,14 @@ func (g *stateGraph) judge(ctx context.Context, b *eval.Behaviors, r *Result) {
 		if lasso != nil {
 			r.Verdict = TemporalViolated
 			r.Trace, r.Loop = g.trace(lasso)
+			if g.spec.View != nil {
+				g.confirm(ctx, lasso, r)
+			}
 		}
 		return
+	}
+	if g.spec.View != nil {
+		r.Warnings = append(r.Warnings, viewWarning)
 	}
 	if lasso, err := liveness.Find(ctx, &g.Graph, b.Fairness, assumed); lasso == nil && err == nil {
 		r.Warnings = append(r.Warnings, NoFairBehavior)
@@ -141,15 +195,13 @@ func (g *stateGraph) judge(ctx context.Context, b *eval.Behaviors, r *Result) {
 
 // trace returns the states of a lasso without its stuttering steps, and Result.Loop.
 func (g *stateGraph) trace(l *liveness.Lasso) (trace []Step, loop int) {
-	at := l.Initial
-	trace = []Step{{State: g.states[at], variables: g.spec.Variables}}
+	trace = []Step{g.spec.step(-1, g.states[l.Initial])}
 	for i, s := range slices.Concat(l.Prefix, l.Loop) {
 		if i == len(l.Prefix) {
 			loop = len(trace)
 		}
-		if s.To != at {
-			a := g.spec.Actions[s.Action]
-			at, trace = s.To, append(trace, Step{Action: a.Name, File: a.File, Span: a.Span, State: g.states[s.To], variables: g.spec.Variables})
+		if s.Action != stutter {
+			trace = append(trace, g.spec.step(s.Action, g.states[s.To]))
 		}
 	}
 	return trace, loop

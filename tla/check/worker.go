@@ -50,6 +50,9 @@ func newWorker(s *search, id int) *worker {
 	if s.o.Watch != nil {
 		w.watch = s.o.Watch()
 	}
+	if g, ok := w.watch.(*graphWatcher); ok {
+		g.worker = w
+	}
 	w.takeShortcut()
 	return w
 }
@@ -80,6 +83,7 @@ func (w *worker) expand(from eval.State, n number, level int) {
 	w.from, w.parent, w.ordinal, w.level = from, n, 0, level
 	w.counts.queued.Add(-1)
 	if w.watch != nil {
+		w.host.level = level
 		w.watch.From(from)
 	}
 	err := w.yieldNext(n)
@@ -153,6 +157,7 @@ func (w *worker) successor(action int, t eval.State) bool {
 		return false
 	}
 	fresh, n := true, number(0)
+	w.host.level = w.level + 1 // also for the view
 	if in {
 		if fresh, n, ok = w.remember(t, action, fromParent(w.parent, w.ordinal-1)); !ok {
 			return false
@@ -164,7 +169,6 @@ func (w *worker) successor(action int, t eval.State) bool {
 			w.watch.Step(action, t)
 		}
 	}
-	w.host.level = w.level + 1
 	ok = !fresh || w.obeys(t, action)
 	w.host.level = w.level
 	if !ok || !w.steps(t, action) {
@@ -214,7 +218,13 @@ func (w *worker) constraint(c *eval.Predicate, s, t eval.State) (bool, error) {
 func (w *worker) remember(t eval.State, action int, o origin) (fresh bool, n number, ok bool) {
 	fp, err := w.fps.of(t, w.judge)
 	if err != nil {
-		w.failed(finding{verdict: SpecFailed, name: "VIEW", err: err, action: action, last: t})
+		f := finding{verdict: SpecFailed, err: err, action: action, last: t}
+		if w.fps.viewing {
+			f.name = "VIEW"
+		} else {
+			f.err = w.s.spec.inVariable(t, err)
+		}
+		w.failed(f)
 		return false, 0, false
 	}
 	if !w.s.seen.add(fp) {

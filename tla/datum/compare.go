@@ -47,8 +47,8 @@ func equalSets(a, b Datum) bool {
 		}
 	}
 	n, m := a.node.count(), b.node.count()
-	if n == infinite || m == infinite {
-		failCompare(a, b)
+	if most := max(n, m); most == infinite || most == uncounted && (!a.node.exact() || !b.node.exact()) {
+		failUndecided(a, b)
 	}
 	return n == m && equalElements(elements(a), elements(b))
 }
@@ -149,6 +149,9 @@ func comparePoints(f, g *Node) int {
 
 func compareSets(a, b Datum) int {
 	n, m := a.node.count(), b.node.count()
+	if max(n, m) >= uncounted && (!a.node.exact() || !b.node.exact()) {
+		failUndecided(a, b)
+	}
 	if n != m {
 		return cmp.Compare(n, m) // infinite is the largest
 	}
@@ -163,21 +166,22 @@ func compareSets(a, b Datum) int {
 	return compareElements(elements(a), elements(b))
 }
 
-// compareInfinite orders infinite sets by their form, so that sets can have
-// them as elements.
+// compareInfinite orders infinite sets, so that sets can have them as elements.
+// It refuses what Equal refuses. Equal sets have equal hashes, so a binary
+// search cannot pass over an element that equals the wanted one.
 func compareInfinite(a, b Datum) int {
-	v, first := a.node.named()
-	w, second := b.node.named()
-	if first && second {
+	equal, known := equalLazy(a, b)
+	if !known {
+		failUndecided(a, b)
+	}
+	if equal {
+		return 0
+	}
+	if v, ok := a.node.named(); ok {
+		w, _ := b.node.named()
 		return cmp.Compare(v, w)
 	}
-	if c := cmp.Compare(a.Hash(), b.Hash()); c != 0 {
-		return c
-	}
-	if equal, known := equalLazy(a, b); !known || !equal {
-		failCompare(a, b)
-	}
-	return 0
+	return cmp.Compare(a.Hash(), b.Hash())
 }
 
 // compareElements orders lists of equal length.

@@ -1,5 +1,6 @@
-// Package datum has the values that the TLA+ engine computes with: integers,
-// Booleans, strings, model values, sets and functions.
+// Package datum implements the values of the TLA+ engine, for protocol authors
+// who work with compiled specifications: integers, Booleans, strings, model
+// values, sets and functions. To map Go state to TLA+, use package tla/value.
 //
 // A Datum is 16 bytes. Integers, Booleans, strings and model values are held
 // inside it. Sets and functions are nodes that are shared and never change.
@@ -12,6 +13,11 @@
 // Like TLC, the package does not compare values if TLA+ leaves the result
 // unspecified, as for 1 = "a". Operations then panic with an *Error. Package
 // eval turns it into an error with its place in the specification.
+//
+// The package does not guess either. A filter, union, intersection or difference
+// of infinite sets supports membership tests. It has no hash, and an operation
+// that depends on its unknown size or equality panics with an *Error whose Limit
+// is set.
 //
 // A value that leaves the engine becomes a value.Value (package tla/value),
 // which is its own canonical encoding.
@@ -27,7 +33,8 @@
 //   - compare.go, hash.go: equality, the canonical order, hashes
 //   - set.go, setops.go, filter.go: sets by their elements, and the operations
 //     on sets
-//   - lazy.go, power.go, product.go: sets that are represented by their form
+//   - lazy.go, power.go, product.go, size.go, draw.go: sets that are
+//     represented by their form
 //   - function.go, sequence.go, lambda.go, shape.go: functions, sequences,
 //     functions given by a rule, records and shared domains
 //   - change.go: values that are known by what they change, and made only when

@@ -3,15 +3,24 @@ package datum
 import "fmt"
 
 // Error reports that an operation has no result, because TLA+ leaves it
-// unspecified or because a value is too large. Operations panic with it.
+// unspecified or because this package cannot compute it. Operations panic with
+// it.
 type Error struct {
 	Message string
+	// Limit is true if the result may exist, but this package cannot compute
+	// it: a set is too large, or the question is undecidable.
+	Limit bool
 }
 
 func (e *Error) Error() string { return e.Message }
 
 func fail(format string, args ...any) {
-	panic(&Error{fmt.Sprintf(format, args...)})
+	panic(&Error{Message: fmt.Sprintf(format, args...)})
+}
+
+// failLimit is fail for an operation whose result cannot be computed.
+func failLimit(format string, args ...any) {
+	panic(&Error{Message: fmt.Sprintf(format, args...), Limit: true})
 }
 
 // described returns a value as text for an error. It shortens long texts, and
@@ -61,6 +70,12 @@ func what(d Datum) string {
 // failCompare panics if TLA+ does not say whether a and b are equal.
 func failCompare(a, b Datum) {
 	fail("attempted to compare %s with %s", what(a), what(b))
+}
+
+// failUndecided panics if the forms of two sets do not show whether they are
+// equal.
+func failUndecided(a, b Datum) {
+	failLimit("attempted to compare %s with %s, which cannot be decided without enumerating them", what(a), what(b))
 }
 
 // failMember panics if TLA+ does not say whether x is an element of a set.

@@ -58,7 +58,7 @@ func (s *filtered) each(yield func(Datum) bool) bool {
 
 func (s *filtered) inOrder() bool { return s.of.node.rep == repElems || s.of.node.lazy().set.inOrder() }
 
-func (s *filtered) hash() uint64 { return mix(s.of.Hash()^seedInfinite, seedSet) }
+func (s *filtered) hash() uint64 { return failHash(s) }
 
 func (s *filtered) print(b []byte) []byte {
 	return append(appendBrief(append(b, `{x \in `...), s.of), " : ...}"...)
@@ -119,9 +119,7 @@ func (s *combination) each(yield func(Datum) bool) bool {
 
 func (s *combination) inOrder() bool { return false }
 
-func (s *combination) hash() uint64 {
-	return mix(s.a.Hash()^seedInfinite, s.b.Hash()|1) ^ hashText(s.op)
-}
+func (s *combination) hash() uint64 { return failHash(s) }
 
 func (s *combination) print(b []byte) []byte {
 	b = append(append(append(appendBrief(b, s.a), ' '), s.op...), ' ')

@@ -109,7 +109,7 @@ func (n *Node) lazySum() uint64 {
 	case count == unknown:
 		return n.enumerated().hashSum()
 	case count > maxElements:
-		fail("cannot compute with a set of so many elements: %s", described(Datum{node: n}))
+		failLimit("cannot compute with a set of so many elements: %s", described(Datum{node: n}))
 	}
 	sum := uint64(seedSet)
 	set.each(func(e Datum) bool {

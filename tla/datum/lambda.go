@@ -38,7 +38,7 @@ func (n *Node) lambdaPoints() *Node {
 	}
 	rule := n.lazy().lambda
 	if rule.dom.node.count() == infinite {
-		fail("attempted to compute all values of a function with the infinite domain %s", described(rule.dom))
+		failLimit("attempted to compute all values of a function with the infinite domain %s", described(rule.dom))
 	}
 	keys := elements(rule.dom)
 	full := newFunction(domainOf(rule.dom), len(keys))

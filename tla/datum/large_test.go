@@ -99,14 +99,23 @@ func TestInfiniteSetsOfOneForm(t *testing.T) {
 	}
 	all := append(forms(datum.Nat), forms(datum.Integers)...)
 	again := append(forms(datum.Nat), forms(datum.Integers)...)
+	value := func(i int) int {
+		if i%(len(all)/2) == 8 { // [1..2 -> S] is S \X S
+			return i - 3
+		}
+		return i
+	}
 	for i, a := range all {
 		for j, b := range again {
-			require.Equal(t, i == j, a.Hash() == b.Hash(), "%v and %v", a, b)
-			require.Equal(t, i == j, datum.Compare(a, b) == 0, "%v and %v", a, b)
-			require.Equal(t, datum.Compare(a, b), -datum.Compare(b, a))
-			if equal := answer(func() bool { return datum.Equal(a, b) }); equal != refuses {
-				require.Equal(t, i == j, equal == yes, "%v and %v", a, b)
+			same := value(i) == value(j)
+			require.Equal(t, same, a.Hash() == b.Hash(), "%v and %v", a, b)
+			equal := answer(func() bool { return datum.Equal(a, b) })
+			require.Equal(t, equal, answer(func() bool { return datum.Compare(a, b) == 0 }), "%v and %v", a, b)
+			if equal != refuses {
+				require.Equal(t, same, equal == yes, "%v and %v", a, b)
+				require.Equal(t, datum.Compare(a, b), -datum.Compare(b, a))
 			}
+			require.True(t, i != j || equal == yes, "%v", a)
 		}
 	}
 	filtered := datum.Filter(datum.Nat, func(datum.Datum) bool { return true })

@@ -15,14 +15,15 @@ type lazySet interface {
 	each(yield func(Datum) bool) bool
 	// inOrder reports whether each enumerates in canonical order.
 	inOrder() bool
-	// hash returns equal numbers for infinite sets that are equal according to
-	// equalLazy.
+	// hash returns the hash of an infinite set: the same for equal sets,
+	// whatever their forms. It panics with an *Error if there is no such hash.
 	hash() uint64
 	// print appends the set as TLC prints it without its elements.
 	print(b []byte) []byte
 }
 
-// Results of count that are not numbers of elements.
+// Results of count that are not numbers of elements. For a set that is not
+// exact (see exact), infinite and uncounted are only upper bounds.
 const (
 	infinite  = math.MaxInt64
 	uncounted = math.MaxInt64 - 1 // finite, but the number is too large
@@ -170,8 +171,13 @@ func multiply(n, m int64) int64 {
 }
 
 // equalLazy compares two lazy sets by their form, and reports whether this gave
-// an answer.
+// an answer. Forms that differ prove nothing about sets that may be empty.
 func equalLazy(a, b Datum) (equal, known bool) {
+	equal, known = equalForms(a, b)
+	return equal, known && (equal || a.node.exact() && b.node.exact())
+}
+
+func equalForms(a, b Datum) (equal, known bool) {
 	if v, ok := a.node.named(); ok {
 		w, ok := b.node.named()
 		if ok && v != w && (v == texts || w == texts) {
@@ -200,8 +206,8 @@ func equalLazy(a, b Datum) (equal, known bool) {
 		return ok && Equal(v.dom, w.dom) && (v.dom.node.count() == 0 || Equal(v.rng, w.rng)), ok
 	case *tuples:
 		w, ok := b.node.lazy().set.(*tuples)
-		if ok && v.shape == w.shape {
-			return len(v.sets) == len(w.sets) && equalElements(v.sets, w.sets), true
+		if ok && (v.shape == nil) == (w.shape == nil) {
+			return v.shape == w.shape && len(v.sets) == len(w.sets) && equalElements(v.sets, w.sets), true
 		}
 	case *sequences:
 		w, ok := b.node.lazy().set.(*sequences)
@@ -219,7 +225,7 @@ func includes(large, small Datum) (yes, known bool) {
 	switch s := small.node.lazy().set.(type) {
 	case named:
 		l, ok := large.node.lazy().set.(named)
-		return s <= l && (s == texts) == (l == texts), ok
+		return s <= l, ok && (s == texts) == (l == texts)
 	case *interval:
 		switch l := large.node.lazy().set.(type) {
 		case *interval:

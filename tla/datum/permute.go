@@ -1,6 +1,9 @@
 package datum
 
-import "sync"
+import (
+	"encoding/binary"
+	"sync"
+)
 
 // Permutation maps model values to model values, one to one.
 type Permutation struct {
@@ -94,20 +97,32 @@ func (p *Permutation) IsIdentity() bool { return len(p.of) == 0 }
 // Group returns all permutations that can be composed of the given ones, except
 // the identity.
 func Group(generators []*Permutation) []*Permutation {
-	group := []*Permutation{{}}
-	for at := 0; at < len(group); at++ {
-		for _, g := range generators {
-			next := group[at].Then(g)
-			known := false
-			for _, p := range group {
-				known = known || p.Equal(next)
-			}
-			if !known {
-				group = append(group, next)
+	group, known := []*Permutation{{}}, map[string]bool{"": true}
+	var needed []*Permutation // each at least doubles the group, so there are few
+	for _, generator := range generators {
+		if known[generator.key()] {
+			continue
+		}
+		needed = append(needed, generator)
+		for at := 0; at < len(group); at++ {
+			for _, g := range needed {
+				next := group[at].Then(g)
+				if key := next.key(); !known[key] {
+					known[key], group = true, append(group, next)
+				}
 			}
 		}
 	}
 	return group[1:]
+}
+
+// key returns a string that is equal only for equal permutations.
+func (p *Permutation) key() string {
+	var key []byte
+	for _, to := range p.models() { // their order determines what each replaces
+		key = binary.LittleEndian.AppendUint32(key, uint32(to.n))
+	}
+	return string(key)
 }
 
 // Permute returns d with its model values replaced. It returns d itself if

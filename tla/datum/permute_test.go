@@ -78,3 +78,9 @@ func TestGroup(t *testing.T) {
 	require.ErrorContains(t, refused(func() { permutation("(a :> b)") }), "should be a permutation")
 	require.ErrorContains(t, refused(func() { permutation("(1 :> 2 @@ 2 :> 1)") }), "should permute model values")
 }
+
+func TestGroupOfSevenModelValues(t *testing.T) {
+	swap := datum.NewPermutation(parsed("(a :> b @@ b :> a)"))
+	turn := datum.NewPermutation(parsed("(a :> b @@ b :> c @@ c :> d @@ d :> e @@ e :> f @@ f :> g @@ g :> a)"))
+	require.Len(t, datum.Group([]*datum.Permutation{swap, turn, turn.Then(swap)}), 5040-1)
+}

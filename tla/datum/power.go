@@ -34,7 +34,7 @@ func (s *subsets) contains(x Datum) bool {
 	if x.Kind() != KindSet {
 		failMember(x, lazily(s))
 	}
-	if s.size >= 0 && x.node.count() != s.size {
+	if s.size >= 0 && x.node.size() != s.size {
 		return false
 	}
 	return SubsetEq(x, s.of)

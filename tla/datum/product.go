@@ -1,5 +1,7 @@
 package datum
 
+import "slices"
+
 // functions is [dom -> rng].
 type functions struct{ dom, rng Datum }
 
@@ -31,7 +33,7 @@ func (s *functions) contains(x Datum) bool {
 
 // hasDomain reports whether the functions of the set have the domain of f.
 func (s *functions) hasDomain(f *Node) bool {
-	n := s.dom.node.count()
+	n := s.dom.node.size()
 	switch {
 	case n != int64(len(f.elems)):
 		return false
@@ -51,8 +53,10 @@ func (s *functions) count() int64 {
 	switch {
 	case n == 0:
 		return 1
-	case m == 0:
+	case m == 0 && s.dom.node.exact():
 		return 0
+	case m == 0: // one function if the domain is empty, and none otherwise
+		return infinite
 	case n == infinite || m == infinite:
 		return infinite
 	case m == 1:
@@ -76,12 +80,12 @@ func (s *functions) each(yield func(Datum) bool) bool {
 	if rng.node.count() == 0 {
 		return true
 	}
+	dom := domainOf(s.dom)
 	choices := make([][]Datum, n)
 	values := elements(rng)
 	for i := range choices {
 		choices[i] = values
 	}
-	dom := domainOf(s.dom)
 	return eachChoice(choices, func() *Node { return newFunction(dom, n) }, yield)
 }
 
@@ -110,7 +114,23 @@ func eachChoice(choices [][]Datum, fresh func() *Node, yield func(Datum) bool) b
 
 func (s *functions) inOrder() bool { return true }
 
-func (s *functions) hash() uint64 { return mix(s.dom.Hash()^seedInfinite, s.rng.Hash()|1) }
+// hash gives [1..2 -> S] the hash of S \X S, and [{"a"} -> S] that of [a : S].
+func (s *functions) hash() uint64 {
+	if s.dom.node.isInfinite() {
+		return mix(s.dom.Hash()^seedInfinite, s.rng.Hash()|1)
+	}
+	return hashOfChoices(domainOf(s.dom), slices.Repeat([]Datum{s.rng}, len(elements(s.dom))))
+}
+
+// hashOfChoices returns the hash of the infinite set of the functions whose i-th
+// value is in sets[i].
+func hashOfChoices(dom *Node, sets []Datum) uint64 {
+	sum := uint64(seedInfinite)
+	if dom != nil {
+		sum += dom.hashSum()
+	}
+	return sumOfValues(sum, sets)
+}
 
 func (s *functions) print(b []byte) []byte {
 	b = appendBrief(append(b, '['), s.dom)
@@ -201,22 +221,20 @@ func (s *tuples) each(yield func(Datum) bool) bool {
 	if len(choices) == 0 {
 		return yield(EmptyTuple)
 	}
-	var dom *Node
-	if s.shape != nil {
-		dom = s.shape.dom
+	return eachChoice(choices, func() *Node { return newFunction(s.dom(), len(choices)) }, yield)
+}
+
+// dom returns the domain of the records, or nil for tuples.
+func (s *tuples) dom() *Node {
+	if s.shape == nil {
+		return nil
 	}
-	return eachChoice(choices, func() *Node { return newFunction(dom, len(choices)) }, yield)
+	return s.shape.dom
 }
 
 func (s *tuples) inOrder() bool { return true }
 
-func (s *tuples) hash() uint64 {
-	sum := uint64(seedInfinite)
-	if s.shape != nil {
-		sum = s.shape.dom.hashSum()
-	}
-	return sumOfValues(sum, s.sets)
-}
+func (s *tuples) hash() uint64 { return hashOfChoices(s.dom(), s.sets) }
 
 func (s *tuples) print(b []byte) []byte {
 	if s.shape == nil {

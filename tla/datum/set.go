@@ -86,9 +86,9 @@ func (n *Node) enumerated() *Node {
 	count := n.lazy().set.count()
 	switch {
 	case count == infinite:
-		fail("attempted to enumerate the infinite set %s", described(Datum{node: n}))
+		failLimit("attempted to enumerate the infinite set %s", described(Datum{node: n}))
 	case count > maxElements && count != unknown:
-		fail("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
+		failLimit("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
 	}
 	var elems []Datum
 	if count != unknown {
@@ -98,7 +98,7 @@ func (n *Node) enumerated() *Node {
 		elems = append(elems, e)
 		return len(elems) <= maxElements
 	}) {
-		fail("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
+		failLimit("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
 	}
 	var full *Node
 	if n.lazy().set.inOrder() {
@@ -123,7 +123,7 @@ func Each(set Datum, yield func(Datum) bool) bool {
 		full := node.lazy().full.Load()
 		if full == nil {
 			if node.isInfinite() {
-				fail("attempted to enumerate the infinite set %s", described(set))
+				failLimit("attempted to enumerate the infinite set %s", described(set))
 			}
 			return node.lazy().set.each(yield)
 		}
@@ -147,22 +147,24 @@ func EachInOrder(set Datum, yield func(Datum) bool) bool {
 	return Each(set, yield)
 }
 
-// Cardinality returns the number of elements of a finite set. It panics with an
-// *Error if the number does not fit into an int64.
+// Cardinality returns the number of elements of a set, and whether the set is
+// known to be finite. It panics with an *Error if the number may not fit into an
+// int64.
 func Cardinality(set Datum) (n int64, finite bool) {
 	needSet(set)
 	switch n := set.node.count(); n {
 	case infinite:
 		return 0, false
 	case uncounted:
-		fail("overflow when computing the number of elements in %s", described(set))
+		failLimit("overflow when computing the number of elements in %s", described(set))
 		return 0, false
 	default:
 		return n, true
 	}
 }
 
-// IsFinite reports whether a set is finite.
+// IsFinite reports whether a set is known to be finite. See IsInfinite for the
+// opposite.
 func IsFinite(set Datum) bool {
 	needSet(set)
 	return !set.node.isInfinite()
@@ -176,10 +178,11 @@ func (n *Node) isLarge() bool {
 
 func (n *Node) isInfinite() bool { return n.rep == repLazy && n.lazy().set.count() == infinite }
 
-// IsEmpty reports whether a set has no element.
+// IsEmpty reports whether a set has no element. It panics with an *Error if this
+// cannot be decided.
 func IsEmpty(set Datum) bool {
 	needSet(set)
-	return set.node.count() == 0
+	return set.node.size() == 0
 }
 
 // count returns the number of elements of a set, or infinite or uncounted.

@@ -92,9 +92,12 @@ func TestUnionAll(t *testing.T) {
 }
 
 func TestInfiniteSetsAsElements(t *testing.T) {
-	sets := datum.Set([]datum.Datum{datum.Strings, datum.Nat, datum.Seq(datum.Nat), datum.Integers, parsed("{-1}"), datum.Nat})
+	sets := datum.Set([]datum.Datum{datum.Reals, datum.Nat, datum.Integers, parsed("{-1}"), datum.Nat})
 	n, _ := datum.Cardinality(sets)
-	require.EqualValues(t, 5, n)
+	require.EqualValues(t, 4, n)
+	for _, other := range []datum.Datum{datum.Strings, datum.Seq(datum.Nat), datum.Minus(datum.Nat, parsed("{-1}"))} {
+		require.Equal(t, refuses, answer(func() bool { return datum.Contains(sets, other) }), "%v", other)
+	}
 	union := datum.UnionAll(datum.Set([]datum.Datum{parsed("{-1}"), datum.Nat, parsed("{-7, -5}")}))
 	for n, in := range map[int64]bool{-1: true, -2: false, 1000: true, -7: true} {
 		require.Equal(t, in, datum.Contains(union, datum.Int(n)), n)
@@ -103,12 +106,12 @@ func TestInfiniteSetsAsElements(t *testing.T) {
 }
 
 func TestNestedSetsOfInfiniteSets(t *testing.T) {
-	strings, naturals := datum.Seq(datum.Strings), datum.Seq(datum.Nat)
+	integers, naturals := datum.Seq(datum.Integers), datum.Seq(datum.Nat)
 	require.False(t, datum.Equal(datum.FunctionSet(datum.Nat, datum.Nat), datum.FunctionSet(datum.Nat, datum.Integers)))
 	require.True(t, datum.Equal(naturals, datum.Seq(datum.Nat)))
 	require.Equal(t, naturals.Hash(), datum.Seq(datum.Nat).Hash())
-	require.Equal(t, datum.Compare(strings, naturals), -datum.Compare(naturals, strings))
-	require.NotZero(t, datum.Compare(strings, naturals))
+	require.Equal(t, datum.Compare(integers, naturals), -datum.Compare(naturals, integers))
+	require.NotZero(t, datum.Compare(integers, naturals))
 }
 
 func TestFilter(t *testing.T) {

@@ -1,5 +1,7 @@
 package datum
 
+import "slices"
+
 // Union returns a \cup b.
 func Union(a, b Datum) Datum {
 	needSet(a)
@@ -179,6 +181,18 @@ func UnionAll(set Datum) Datum {
 		sets = append(sets, s)
 		return true
 	})
+	return unionOf(sets)
+}
+
+// UnionOf returns UNION {sets[0], sets[1], ...}. It does not compare large sets
+// with each other, which may be undecidable. It takes ownership of the slice.
+func UnionOf(sets []Datum) Datum {
+	if !slices.ContainsFunc(sets, func(s Datum) bool { return s.IsSet() && s.node.isLarge() }) {
+		return UnionAll(Set(sets))
+	}
+	for _, s := range sets {
+		needSet(s)
+	}
 	return unionOf(sets)
 }
 

@@ -13,7 +13,7 @@ type unknowable struct{}
 
 func (unknowable) refuse() { panic(errUnknowable) }
 
-var errUnknowable = &Error{"this value is not known"}
+var errUnknowable = &Error{Message: "this value is not known"}
 
 func (u unknowable) at(Datum) Datum             { u.refuse(); return Datum{} }
 func (u unknowable) contains(Datum) bool        { u.refuse(); return false }

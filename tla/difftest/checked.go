@@ -44,11 +44,24 @@ func Check(ctx context.Context, m Model) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	r, err := check.Run(ctx, check.Of(p), check.Options{Workers: 1, MaxStates: maxStates})
+	r, err := search(ctx, p)
 	if err != nil {
 		return Outcome{}, err
 	}
 	return Outcome{r.Verdict.ExitCode(), r.Stats.Generated, r.Stats.Distinct, r.Stats.Queue, int64(r.Stats.Depth)}, nil
+}
+
+// search checks a program, including its temporal properties.
+func search(ctx context.Context, p *eval.Program) (*check.Result, error) {
+	o := check.Options{Workers: 1, MaxStates: maxStates}
+	if len(p.Temporal) == 0 {
+		return check.Run(ctx, check.Of(p), o)
+	}
+	b, err := p.Behaviors()
+	if err != nil {
+		return nil, err
+	}
+	return check.RunTemporal(ctx, check.Of(p), b, o)
 }
 
 var (

@@ -1,16 +1,14 @@
-// Package difftest compares the engine with TLC on generated specifications.
+// Package difftest compares the TLA+ engine with TLC on generated
+// specifications, for Tenet's own tests.
 //
-// The tests replay the corpora in testdata. These contain TLC's answers, so the
-// tests do not need Java. With the flag -tlc, the tests ask TLC again. With
-// -tlc-write, they write the corpora again.
+// The corpora in testdata contain TLC's recorded results, so the tests do not
+// need Java. With the flag -tlc, the tests run TLC again. With -tlc-write, they
+// generate new corpora.
 //
-//   - choices.go, types.go, text.go, expression.go, composite.go: making
-//     expressions of all types from any bytes
-//   - context.go: expressions around an expression that keep its value
-//   - prelude.go: the definitions and names that these expressions may use
-//   - engine.go, referee.go: the answers of the engine and of TLC
-//   - model.go, action.go: making small specifications from any bytes
-//   - checked.go: checking these specifications with the engine and with TLC
-//   - corpus.go: the files with answers, for generated expressions and models
-//     and for those written by hand, one for each rule
+//   - expressions.txt, chosen.txt: generated and handwritten expressions
+//   - models.txt, rules.txt: generated and handwritten models
+//   - mapped.txt: generated models with ENABLED and fairness under a refinement
+//     mapping, and with liveness under a VIEW
+//   - infinite.txt: generated questions about infinite sets, with TLC's results
+//     for equivalent finite sets
 package difftest

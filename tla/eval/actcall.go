@@ -15,14 +15,16 @@ type actRoutine struct {
 }
 
 type actKey struct {
-	object *semantic.Object
-	outer  *scope
-	mode   mode
+	object   *semantic.Object
+	outer    *scope
+	mode     mode
+	enabling *enabling
+	apart    bool
 }
 
 // actRoutine compiles a recursive definition once.
 func (c *compiler) actRoutine(o *semantic.Object, outer *scope) *actRoutine {
-	key := actKey{o, outer, c.unit.mode}
+	key := actKey{o, outer, c.unit.mode, c.enabling, c.callsApart(o, outer)}
 	if r, ok := c.acts[key]; ok && c.reaches(r.unit) {
 		return r
 	}

@@ -27,7 +27,7 @@ type then struct {
 // generate compiles e, which is an action or an initial predicate, followed by k.
 func (c *compiler) generate(e syntax.Expr, sc *scope, k then) act {
 	if c.depth++; c.depth > maxDepth {
-		c.unsupported(e, sc, "definitions are nested deeper than %d", maxDepth)
+		c.tooDeep(e, sc)
 	}
 	defer func() { c.depth-- }()
 	if a, ok := c.counted(e, sc, k); ok {

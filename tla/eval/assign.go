@@ -22,7 +22,7 @@ func (c *compiler) generateObject(o *semantic.Object, args []argument, e syntax.
 		return c.generateBound(b, args, e, k)
 	}
 	if other, ok := c.overrides[o]; ok {
-		return c.generateObject(other, args, e, c.root, k)
+		return c.generateObject(other, args, e, c.inFile(c.root, sc.file), k)
 	}
 	switch o.Kind {
 	case semantic.Builtin:
@@ -140,7 +140,7 @@ func (c *compiler) generateBuiltin(o *semantic.Object, args []argument, e syntax
 			return next(f)
 		}
 	case `\cdot`:
-		return c.generateComposition(args, k)
+		return c.generateComposition(args, sc, k)
 	case "UNCHANGED":
 		if c.unit.mode == stepping {
 			return c.generateUnchanged(args[0].expr, args[0].scope, k)
@@ -193,6 +193,9 @@ func (c *compiler) asVariable(e syntax.Expr, sc *scope) (int, bool) {
 			return 0, false
 		}
 		if b := sc.lookup(use.Object); b != nil {
+			if v, ok := c.enabling.variable(b); ok {
+				return v, true
+			}
 			if b.kind == byName && b.expr != nil {
 				return c.asVariable(b.expr, b.scope)
 			}
@@ -211,6 +214,7 @@ func (c *compiler) asVariable(e syntax.Expr, sc *scope) (int, bool) {
 // assign compiles x' = e, x' \in S and x' \subseteq S. If x' has no value, it
 // gets each possible value in turn. Otherwise the formula is a test.
 func (c *compiler) assign(op string, v int, right argument, at site, k then) act {
+	c.enabling.assigns(v)
 	x := c.argumentCode(right, false)
 	value, next := c.reused(x).asValue(), k.act
 	starting, outermost := c.unit.mode == starting, c.outermost()

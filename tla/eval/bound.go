@@ -233,7 +233,7 @@ func (c *compiler) choose(e *syntax.Choose, sc *scope, primed bool) code {
 		s := set(f)
 		var chosen datum.Datum
 		f.evaluator.at = at
-		none := datum.Each(s, func(x datum.Datum) bool {
+		none := datum.EachInOrder(s, func(x datum.Datum) bool {
 			bind(f, x)
 			if holds(f) {
 				chosen = x

@@ -34,6 +34,14 @@ func (c *compiler) builtin(name string, args []argument, e syntax.Node, sc *scop
 	if op, ok := builtinTests[name]; ok {
 		return c.testOf(op, args, e, sc, primed)
 	}
+	if name == "UNION" { // the set of the sets is not built: infinite sets often cannot be compared
+		switch sets := args[0].expr.(type) {
+		case *syntax.SetEnum:
+			return c.list(sets.Elems, args[0].scope, primed, datum.UnionOf, c.siteOf(e, sc))
+		case *syntax.SetMap:
+			return c.mapped(sets, args[0].scope, primed, datum.UnionOf)
+		}
+	}
 	if op, ok := builtinUnary[name]; ok {
 		return c.unaryOf(op, args, e, sc, primed)
 	}
@@ -216,7 +224,7 @@ func (c *compiler) native(o *semantic.Object, args []argument, e syntax.Node, sc
 }
 
 func (c *compiler) nativeCall(n native, o *semantic.Object, args []argument, e syntax.Node, sc *scope, primed bool) code {
-	at := c.siteOf(e, sc)
+	at, ahead := c.siteOf(e, sc), c.ahead(primed)
 	values := make([]expr, len(args))
 	ops := make([]func(*frame) operation, len(args))
 	var all deps
@@ -230,7 +238,7 @@ func (c *compiler) nativeCall(n native, o *semantic.Object, args []argument, e s
 		values[i], all = x.sealed().asValue(), all.or(x.deps)
 	}
 	return code{deps: all, site: at, value: func(f *frame) datum.Datum {
-		call := call{evaluator: f.evaluator, frame: f, args: values, ops: make([]func(...datum.Datum) datum.Datum, len(ops)), at: at}
+		call := call{evaluator: f.evaluator, frame: f, args: values, ops: make([]func(...datum.Datum) datum.Datum, len(ops)), at: at, ahead: ahead}
 		for i, op := range ops {
 			if op != nil {
 				apply := op(f)

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/tla/datum"
@@ -28,10 +29,12 @@ type routine struct {
 }
 
 type routineKey struct {
-	object *semantic.Object
-	outer  *scope
-	mode   mode
-	primed bool
+	object   *semantic.Object
+	outer    *scope
+	mode     mode
+	primed   bool
+	enabling *enabling
+	apart    bool
 }
 
 // call compiles the call of a recursive operator, or a recursive function as a
@@ -43,13 +46,14 @@ func (c *compiler) call(o *semantic.Object, args []argument, e syntax.Node, oute
 	}
 	pass, all := c.passing(o, args, primed)
 	hops, at := c.hopsTo(r.unit), c.site(e, sc)
-	return code{deps: all.or(c.dependencies(r)), site: at, value: func(f *frame) datum.Datum {
+	return calling(all, c.dependencies(r), at, func(f *frame, path []datum.Datum) datum.Datum {
 		g := f.call(r.unit, hops, at)
+		g.path = path
 		pass(f, g)
 		v := r.body(g)
 		g.release(r.unit)
 		return v
-	}}
+	})
 }
 
 // unused returns a frame for a call: a new one, or the frame of a call that has
@@ -117,10 +121,10 @@ func (c *compiler) argumentCode(a argument, primed bool) code {
 func (f *frame) call(u *unit, hops int, at site) *frame {
 	f.evaluator.poll(at)
 	if f.depth >= maxCalls {
-		f.fail(at, "recursion is deeper than %d calls", maxCalls)
+		panic(&failure{Limit, at, fmt.Sprintf("recursion is deeper than %d calls", maxCalls)})
 	}
 	g := f.evaluator.unused(u)
-	g.s, g.t, g.depth = f.s, f.t, f.depth+1
+	g.s, g.t, g.depth, g.path = f.s, f.t, f.depth+1, nil
 	g.outer = f
 	for range hops {
 		g.outer = g.outer.outer
@@ -130,14 +134,15 @@ func (f *frame) call(u *unit, hops int, at site) *frame {
 
 // routine compiles the body of a recursive definition once.
 func (c *compiler) routine(o *semantic.Object, outer *scope, primed bool) *routine {
-	key := routineKey{o, outer, c.unit.mode, primed}
+	key := routineKey{o, outer, c.unit.mode, primed, c.enabling, c.callsApart(o, outer)}
 	if r, ok := c.routines[key]; ok && c.reaches(r.unit) {
 		return r
 	}
 	r := &routine{unit: c.calledUnit(o, outer), index: len(c.calling), lowest: len(c.calling)}
 	c.routines[key] = r
 	current := c.unit
-	c.unit = r.unit
+	c.unit, r.unit.results = r.unit, map[*syntax.FunctionMap]int{}
+	r.unit.findResults(o.Body, 0)
 	c.calling = append(c.calling, r)
 	body := c.routineBody(o, r, outer, primed)
 	c.calling = c.calling[:r.index]
@@ -205,7 +210,7 @@ func (c *compiler) parameters(o *semantic.Object, outer *scope) *scope {
 // parent is the unit of the LET.
 func (c *compiler) calledUnit(o *semantic.Object, outer *scope) *unit {
 	u := newUnit(c.unit.mode)
-	u.called = true
+	u.called, u.apart = true, c.callsApart(o, outer)
 	c.calledUnits++
 	u.id = c.calledUnits
 	if b := outer.lookup(o); b != nil {
@@ -216,6 +221,14 @@ func (c *compiler) calledUnit(o *semantic.Object, outer *scope) *unit {
 		u.parent = c.unit
 	}
 	return u
+}
+
+// callsApart reports whether a definition of a LET is called with other states
+// than those of the LET, as in an ENABLED. It must not use the values that the
+// frame of the LET remembers.
+func (c *compiler) callsApart(o *semantic.Object, outer *scope) bool {
+	b := outer.lookup(o)
+	return b != nil && c.apartFrom(b.unit)
 }
 
 // reaches reports whether the frame that is around those of a unit is at hand

@@ -27,6 +27,9 @@ type code struct {
 	// variable, and point what it is, if it is a point.
 	variable int32
 	point    *point
+	// partial computes a function only as far as f[path[0]][path[1]]... needs it.
+	// It is set for recursive calls: see applyPartial.
+	partial func(f *frame, path []datum.Datum) datum.Datum
 }
 
 func literal(v datum.Datum) code {

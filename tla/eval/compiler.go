@@ -10,7 +10,8 @@ import (
 
 // compiler turns expressions into code.
 type compiler struct {
-	inFairness bool // the ENABLED of a WF or SF is being compiled
+	inFairness bool      // the ENABLED of a WF or SF is being compiled
+	enabling   *enabling // nil outside of ENABLED, and in a plain ENABLED of the root module
 
 	program        *Program
 	info           *semantic.Info
@@ -18,6 +19,7 @@ type compiler struct {
 	constants      map[*semantic.Object]datum.Datum      // values from the model
 	overrides      map[*semantic.Object]*semantic.Object // c <- d from the model
 	scoped         map[*semantic.Object]bool             // definitions that an override [M]c replaces in the module M
+	originals      map[*semantic.Object]*scope           // the scopes of replacements that use what they replace
 	unit           *unit
 	root           *scope
 	files          map[fileKey]*scope
@@ -60,8 +62,9 @@ type unit struct {
 	apart         bool // the unit has its own states, as the action of an ENABLED has: expressions that are bound by name outside are compiled again
 	shared        map[sharedKey]code
 	substitutions map[substitutionKey]code
-	id            int  // of a unit whose frames are used again
-	captured      bool // values may keep its frames
+	id            int                         // of a unit whose frames are used again
+	captured      bool                        // values may keep its frames
+	results       map[*syntax.FunctionMap]int // of a routine: see findResults
 }
 
 // mode says what happens to a variable without a value.
@@ -96,6 +99,7 @@ type substitutionKey struct {
 type instanceKey struct {
 	instance *semantic.Instance
 	home     *scope
+	enabling *enabling // an instance that an ENABLED enters substitutes its variables first
 }
 
 func newUnit(mode mode) *unit {
@@ -142,7 +146,7 @@ func (c *compiler) expr(e syntax.Expr, sc *scope, primed bool) code {
 		c.unsupported(e, sc, "the specification expands to more than %d expressions", maxSize)
 	}
 	if c.depth++; c.depth > maxDepth {
-		c.unsupported(e, sc, "definitions are nested deeper than %d", maxDepth)
+		c.tooDeep(e, sc)
 	}
 	defer func() { c.depth-- }()
 	x := c.dispatch(e, sc, primed)

@@ -1,5 +1,6 @@
-// Package eval compiles a specification and its model to Go closures, and
-// evaluates them.
+// Package eval compiles a TLA+ specification and its model to Go closures and
+// evaluates them, for protocol authors who build their own checks. To load and
+// check a model, use package tla.
 //
 // Compile translates the formulas that a model names (Init, Next, invariants,
 // constraints, properties) once. The result contains no names: variables are
@@ -15,12 +16,17 @@
 // are only tested. So the engine generates the same states as TLC, and each of
 // them the same number of times.
 //
-// Four things save most of the work. Results of larger pieces of code are
-// remembered by their inputs: parts of the states, and values of definitions
-// (recall.go, reading.go). So are the ways in which parts of actions give
-// variables their values (effect.go). Values of successors are made only when they are
-// needed, because most successors were seen before (deferred.go). A predicate is
-// judged again only in those parts that read what has changed (parts.go).
+// ENABLED in an instantiated module binds that module's primed variables before
+// the INSTANCE substitutes for them, so fairness works under any refinement
+// mapping. An expression that the engine cannot compute is an [Error] for which
+// IsInconclusive is true; it says nothing about the specification.
+//
+// Four optimizations save most of the work. Results of large expressions are
+// cached by the parts of the state that they read (recall.go, reading.go), and so
+// are the assignments that parts of actions make (effect.go). The values of a
+// successor are built only on demand, because most successors were seen before
+// (deferred.go). Only those conjuncts of a predicate are evaluated again that
+// read a changed variable (parts.go).
 //
 // Only one goroutine at a time may use an Evaluator. Several goroutines may
 // share a Program.

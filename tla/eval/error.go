@@ -17,6 +17,7 @@ const (
 	Unsupported                      // a construct that the engine cannot evaluate
 	Incomplete                       // a next-state relation that leaves a variable without a value
 	Interrupted                      // Host.Stop was set
+	Limit                            // an expression may have a value, but the engine cannot compute it: an infinite set, an overflow, too deep a recursion
 )
 
 // Error says where and why an evaluation failed.
@@ -29,6 +30,12 @@ type Error struct {
 
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Span.Start.Line, e.Span.Start.Col, e.Message)
+}
+
+// IsInconclusive reports whether an evaluation failed because of the engine, and
+// so shows no error in the specification.
+func (e *Error) IsInconclusive() bool {
+	return e.Kind == Unsupported || e.Kind == Limit || e.Kind == Interrupted
 }
 
 // FormulaError says that a model uses a formula for a purpose that the formula
@@ -72,6 +79,19 @@ func refuse(format string, args ...any) {
 	panic(&datum.Error{Message: fmt.Sprintf(format, args...)})
 }
 
+// refuseLimit is refuse for a value that the engine cannot compute.
+func refuseLimit(format string, args ...any) {
+	panic(&datum.Error{Message: fmt.Sprintf(format, args...), Limit: true})
+}
+
+// kindOf returns the kind of an error of package datum.
+func kindOf(err *datum.Error) ErrorKind {
+	if err.Limit {
+		return Limit
+	}
+	return Undefined
+}
+
 // recovered turns the panic of an evaluation into an error. It panics again for
 // all other panics.
 func (p *Program) recovered(e *Evaluator, panicked any) error {
@@ -79,7 +99,7 @@ func (p *Program) recovered(e *Evaluator, panicked any) error {
 	case *failure:
 		return p.errorAt(reason.kind, reason.site, reason.message)
 	case *datum.Error:
-		return p.errorAt(Undefined, e.at, reason.Message)
+		return p.errorAt(kindOf(reason), e.at, reason.Message)
 	case *assertion:
 		return p.errorAt(Assertion, e.at, reason.message)
 	}

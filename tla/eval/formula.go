@@ -80,6 +80,8 @@ func (c *compiler) partsOfUse(use semantic.Use, e *syntax.Apply, sc *scope) []pa
 	}
 	o, args, scope := c.meant(o, args, sc)
 	switch {
+	case o.Kind == semantic.Constant: // the model gives a temporal formula a value
+		return []part{{initialPart, c.useOf(o), c.moduleScope(o.Module)}}
 	case o.Kind == semantic.Builtin && o.Name == `/\`:
 		return c.partsOf(args)
 	case o.Kind == semantic.Builtin && o.Name == "[]":

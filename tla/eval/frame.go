@@ -12,14 +12,15 @@ type frame struct {
 	evaluator *Evaluator
 	params    []thunk // arguments of a call, by name
 	ops       []operation
-	late      []thunk     // arguments, by name, of operators that are passed as arguments
-	active    []bool      // which of the operators that are passed as arguments are being applied
-	resume    func() bool // the code that follows the call of a recursive operator that generates states
-	follow    func() bool // the code that follows an argument of a call that generates states
-	outer     *frame      // of the unit around this one, see unit.parent
-	depth     int         // of calls
-	chains    *chainState // the universal quantifiers around the current part of an action
-	lasting   *[]int      // slots whose values are forgotten when an evaluation begins
+	late      []thunk       // arguments, by name, of operators that are passed as arguments
+	active    []bool        // which of the operators that are passed as arguments are being applied
+	resume    func() bool   // the code that follows the call of a recursive operator that generates states
+	follow    func() bool   // the code that follows an argument of a call that generates states
+	outer     *frame        // of the unit around this one, see unit.parent
+	path      []datum.Datum // of a call: the arguments that its result is applied to, if they are known
+	depth     int           // of calls
+	chains    *chainState   // the universal quantifiers around the current part of an action
+	lasting   *[]int        // slots whose values are forgotten when an evaluation begins
 }
 
 // newFrame returns an empty frame for the code of a unit.

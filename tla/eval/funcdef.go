@@ -8,7 +8,7 @@ import (
 
 // expandFunction compiles f[x \in S] == e as the value [x \in S |-> e].
 func (c *compiler) expandFunction(o *semantic.Object, outer *scope, primed bool) code {
-	return c.functionMap(o.Function.Bounds, o.Body, outer, primed, c.site(o.Function, outer)).sealed()
+	return c.functionMap(o.Function.Bounds, o.Body, outer, primed, c.site(o.Function, outer), notResult).sealed()
 }
 
 // expandRecursiveFunction compiles a recursive function as a value: the value
@@ -18,6 +18,7 @@ func (c *compiler) expandRecursiveFunction(o *semantic.Object, r *routine, outer
 	empty := literal(datum.Bool(true))
 	all := c.enclose(gens, &empty).or(c.dependencies(r))
 	domain, hops, at := domainOf(gens), c.hopsTo(r.unit), c.site(o.Function, outer)
+	inside := !r.done // in its own body the function cannot have all its values yet
 	value := func(f *frame) datum.Datum {
 		dom := domain(f)
 		f.evaluator.at = at
@@ -26,7 +27,7 @@ func (c *compiler) expandRecursiveFunction(o *semantic.Object, r *routine, outer
 			r.domain(g, x)
 			return r.body(g)
 		}
-		if datum.IsFinite(dom) {
+		if datum.IsFinite(dom) && !inside {
 			return datum.Forced(datum.Lambda(dom, func(x datum.Datum) datum.Datum { return apply(f, x) }))
 		}
 		kept := f.copy() // the function keeps its rule, which is evaluated later
@@ -71,14 +72,15 @@ func (c *compiler) callFunction(o *semantic.Object, arg code, e syntax.Node, out
 	r := c.routine(o, outer, primed)
 	arg = arg.sealed()
 	a, hops, at := arg.asValue(), c.hopsTo(r.unit), c.site(e, sc)
-	return code{deps: arg.deps.or(c.dependencies(r)), site: at, value: func(f *frame) datum.Datum {
+	return calling(arg.deps, c.dependencies(r), at, func(f *frame, path []datum.Datum) datum.Datum {
 		x := a(f)
 		g := f.call(r.unit, hops, at)
+		g.path = path
 		r.domain(g, x)
 		v := r.body(g)
 		g.release(r.unit)
 		return v
-	}}
+	})
 }
 
 // checkArgument returns code that binds the argument of a function. It fails if

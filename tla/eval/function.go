@@ -12,7 +12,11 @@ import (
 func (c *compiler) function(e syntax.Expr, sc *scope, primed bool) code {
 	switch e := e.(type) {
 	case *syntax.FunctionMap:
-		return c.functionMap(e.Bounds, e.Body, sc, primed, c.site(e, sc))
+		depth, result := c.unit.results[e]
+		if !result {
+			depth = notResult
+		}
+		return c.functionMap(e.Bounds, e.Body, sc, primed, c.site(e, sc), depth)
 	case *syntax.FunctionSet:
 		set := func(s []datum.Datum) datum.Datum { return datum.FunctionSet(s[0], s[1]) }
 		return c.list([]syntax.Expr{e.Domain, e.Range}, sc, primed, set, c.site(e, sc))
@@ -39,16 +43,22 @@ func (c *compiler) function(e syntax.Expr, sc *scope, primed bool) code {
 // atObject is the object that @ refers to.
 var atObject = &semantic.Object{Kind: semantic.Bound, Name: "@"}
 
-// functionMap compiles [x \in S, y \in T |-> e].
-func (c *compiler) functionMap(bounds []*syntax.Bound, e syntax.Expr, sc *scope, primed bool, at site) code {
+// functionMap compiles [x \in S, y \in T |-> e]. depth is its depth in the result
+// of the routine that is being compiled, or notResult.
+func (c *compiler) functionMap(bounds []*syntax.Bound, e syntax.Expr, sc *scope, primed bool, at site, depth int) code {
 	gens, inner := c.bounds(bounds, sc, primed)
 	body := c.expr(e, inner, primed)
 	all := c.enclose(gens, &body)
 	c.capture()
 	domain, bind, value := domainOf(gens), bindArgument(gens), body.asValue()
+	partial := depth != notResult && all.has(onCall) // then no cache keeps the value
 	return code{deps: all, value: func(f *frame) datum.Datum {
 		dom := domain(f)
 		f.evaluator.at = at
+		if partial && depth < len(f.path) && datum.Contains(dom, f.path[depth]) {
+			bind(f, f.path[depth])
+			return datum.Pair(f.path[depth], value(f))
+		}
 		if !datum.IsFinite(dom) {
 			kept := f.copy() // the function keeps its body, which is evaluated later
 			return datum.Lambda(dom, func(x datum.Datum) datum.Datum {
@@ -115,6 +125,9 @@ func (c *compiler) functionApply(e *syntax.FunctionApply, sc *scope, primed bool
 	}
 	fn, arg := c.expr(e.Function, sc, primed), c.argument(e.Args, sc, primed)
 	all := c.applied(fn, arg, c.join(&fn, &arg))
+	if fn.partial != nil {
+		return applyPartial(fn, arg.asValue(), all, c.site(e, sc))
+	}
 	g, a, at := fn.asValue(), arg.asValue(), c.site(e, sc)
 	return code{deps: all, value: func(f *frame) datum.Datum {
 		h, x := g(f), a(f)
@@ -158,13 +171,17 @@ func (c *compiler) field(e *syntax.FieldAccess, sc *scope, primed bool) code {
 	if p := record.point; p != nil && p.field.IsZero() {
 		at = &point{slot: p.slot, field: datum.String(e.Field.Text)}
 	}
+	missing := Undefined
+	if all.has(onWorld) { // TLC's TLCGet("stats") may have the field
+		missing = Limit
+	}
 	r, name, cache, here := record.asValue(), datum.String(e.Field.Text), new(datum.FieldCache), c.site(e, sc)
 	return code{deps: all, point: at, value: func(f *frame) datum.Datum {
 		v := r(f)
 		f.evaluator.at = here
 		x, ok := datum.Field(v, name, cache)
 		if !ok {
-			f.fail(here, "%s has no field %s", abbreviated(v), name.Text())
+			panic(&failure{missing, here, abbreviated(v) + " has no field " + name.Text()})
 		}
 		return x
 	}}

@@ -133,7 +133,7 @@ func (g *growth) entered(use semantic.Use) *semantic.Object {
 	if other := g.overrides[o]; other != nil {
 		o = other
 	}
-	if o == nil || o.Inner != nil || use.Sub != nil || !g.isEntered(o) {
+	if o == nil || o.Inner != nil || use.Sub != nil || !g.isEntered(o) || g.originals[o] != nil {
 		return nil
 	}
 	for _, a := range use.Args {

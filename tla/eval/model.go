@@ -23,21 +23,22 @@ func (b *builder) assign() {
 		}
 		b.compiler.scoped[o] = a.Module != ""
 		if a.Replacement == nil {
-			for _, same := range b.named(o) {
-				b.compiler.constants[same] = a.Value.Datum()
-			}
+			b.give(o, a.Value.Datum())
 			continue
 		}
 		other := b.spec.Root.Lookup(a.Replacement.Text)
 		switch {
 		case other == nil:
 			b.fail(*a.Replacement, "the module %s does not define %s", b.spec.Root.Name, a.Replacement.Text)
+		case other.Kind == semantic.Builtin && (other.Name == "TRUE" || other.Name == "FALSE"): // for any arguments
+			b.give(o, datum.Bool(other.Name == "TRUE"))
 		case other.Arity != o.Arity:
 			b.fail(*a.Replacement, "%s takes %d arguments and %s %d", a.Name.Text, o.Arity, a.Replacement.Text, other.Arity)
 		case other != o:
 			for _, same := range b.named(o) {
 				b.compiler.overrides[same] = other
 			}
+			b.compiler.keepOriginal(o, other)
 		}
 	}
 	for _, o := range b.spec.Root.Constants {
@@ -47,6 +48,19 @@ func (b *builder) assign() {
 				File: o.Module.Syntax.File, Pos: o.Pos, Message: fmt.Sprintf("the constant %s has no value: the configuration must have CONSTANT %s = ...", o.Name, o.Name),
 			})
 		}
+	}
+}
+
+// give gives a value to a constant or a definition. A definition is replaced by a
+// constant, so that no part of the compiler enters its body.
+func (b *builder) give(o *semantic.Object, v datum.Datum) {
+	c := b.compiler
+	for _, same := range b.named(o) {
+		c.constants[same] = v
+	}
+	if o.Kind == semantic.Definition {
+		constant := &semantic.Object{Kind: semantic.Constant, Name: o.Name, Pos: o.Pos, Module: o.Module}
+		c.constants[constant], c.overrides[o] = v, constant
 	}
 }
 

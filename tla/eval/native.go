@@ -29,6 +29,7 @@ type call struct {
 	args      []expr                                  // by name
 	ops       []func(args ...datum.Datum) datum.Datum // for each argument an operator, or nil if the argument is a value
 	at        site
+	ahead     int64 // 1 under a prime, where TLCGet("level") is that of the next state
 }
 
 // arg evaluates the i-th argument.

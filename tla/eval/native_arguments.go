@@ -41,8 +41,11 @@ func functionArgument(i int, operator string, d datum.Datum) (keys, values []dat
 // setArgument returns the i-th argument of an operator, which must be a finite
 // set.
 func setArgument(i int, operator string, d datum.Datum) datum.Datum {
-	if !d.IsSet() || !datum.IsFinite(d) {
+	if !d.IsSet() {
 		refuseArgument(i, operator, "a finite set", d)
+	}
+	if !datum.IsFinite(d) {
+		refuseLimit("the %s argument of %s should be a finite set, but it is %s", ordinals[i], operator, d)
 	}
 	return d
 }

@@ -112,7 +112,7 @@ func subBags(b datum.Datum) datum.Datum {
 	total := int64(1)
 	for _, n := range values {
 		if total *= 1 + copies("SubBag", n); total > maxSubBags {
-			refuse("SubBag of %s has more than %d elements", b, maxSubBags)
+			refuseLimit("SubBag of %s has more than %d elements", b, maxSubBags)
 		}
 	}
 	all := make([]datum.Datum, 0, total)

@@ -49,7 +49,7 @@ func (p *Program) draw(constant string, u *unit, value expr) datum.Datum {
 		switch reason := recover().(type) {
 		case nil:
 		case *datum.Error: // it does not know its place, but e does
-			panic(&failure{Undefined, e.at, reason.Message})
+			panic(&failure{kindOf(reason), e.at, reason.Message})
 		default:
 			panic(reason)
 		}

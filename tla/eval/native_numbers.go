@@ -44,7 +44,7 @@ func refuseIntegers(operator string, a, b datum.Datum) {
 }
 
 func refuseOverflow(a int64, operator string, b int64) {
-	refuse("overflow when computing %d %s %d", a, operator, b)
+	refuseLimit("overflow when computing %d %s %d", a, operator, b)
 }
 
 func plus(a, b datum.Datum) datum.Datum {
@@ -103,7 +103,7 @@ func negate(a datum.Datum) datum.Datum {
 		refuse("the argument of - should be an integer, but it is %s", a)
 	}
 	if a.Int() == math.MinInt64 {
-		refuse("overflow when computing -(%d)", a.Int())
+		refuseLimit("overflow when computing -(%d)", a.Int())
 	}
 	return datum.Int(-a.Int())
 }

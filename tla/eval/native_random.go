@@ -17,12 +17,25 @@ var _ = register("Randomization", map[string]native{
 // to draw from them.
 const maxDrawn = 100_000_000
 
+// maxRedrawn is the greatest number of distinct elements that are drawn from a
+// large set by rejecting repetitions. A large set has over twice as many.
+const maxRedrawn = 1 << 19
+
+// drawer returns a function that draws from a large set without enumerating it,
+// if the form of the set allows this.
+func (c *call) drawer(set datum.Datum) (func() datum.Datum, bool) {
+	if !set.IsSet() || !datum.IsLarge(set) {
+		return nil, false
+	}
+	return datum.Drawer(set, c.evaluator.random())
+}
+
 // sizeToDraw returns the number of elements of a set from which elements are
 // drawn.
 func sizeToDraw(i int, operator string, set datum.Datum) int64 {
 	n, _ := datum.Cardinality(setArgument(i, operator, set))
 	if n > maxDrawn {
-		refuse("%s draws from sets of at most %d elements, and the set %s has more", operator, maxDrawn, set)
+		refuseLimit("%s draws from sets of at most %d elements, and the set %s has more", operator, maxDrawn, set)
 	}
 	return n
 }
@@ -31,6 +44,9 @@ func randomElement(c *call) datum.Datum {
 	set := c.arg(0)
 	if low, high, ok := datum.Bounds(set); ok && low <= high {
 		return datum.Int(low + int64(c.evaluator.random().Uint64N(uint64(high-low)+1)))
+	}
+	if draw, ok := c.drawer(set); ok {
+		return draw()
 	}
 	n := sizeToDraw(0, "RandomElement", set)
 	if n == 0 {
@@ -49,9 +65,18 @@ func elementAt(set datum.Datum, number int64) (element datum.Datum) {
 	return element
 }
 
-// randomSubset returns k random elements of a set. It draws their positions first.
+// randomSubset returns k random elements of a set.
 func randomSubset(c *call) datum.Datum {
 	k, set := naturalArgument(0, "RandomSubset", c.arg(0)), c.arg(1)
+	if draw, ok := c.drawer(set); ok && k <= maxRedrawn {
+		var drawn []datum.Datum
+		for seen := map[uint64]bool{}; int64(len(drawn)) < k; {
+			if x := draw(); !seen[x.Hash()] {
+				seen[x.Hash()], drawn = true, append(drawn, x)
+			}
+		}
+		return datum.Set(drawn)
+	}
 	n := sizeToDraw(1, "RandomSubset", set)
 	if k > n {
 		refuse("the first argument of RandomSubset is %d, and the set has only %d elements", k, n)

@@ -27,13 +27,10 @@ var _ = register("Folds", map[string]native{
 })
 
 func cardinality(s datum.Datum) datum.Datum {
-	if !s.IsSet() {
+	if !s.IsSet() || datum.IsInfinite(s) {
 		refuse("the argument of Cardinality should be a finite set, but it is %s", s)
 	}
-	n, finite := datum.Cardinality(s)
-	if !finite {
-		refuse("the argument of Cardinality should be a finite set, but it is %s", s)
-	}
+	n, _ := datum.Cardinality(s)
 	return datum.Int(n)
 }
 
@@ -41,7 +38,7 @@ func isFiniteSet(s datum.Datum) datum.Datum {
 	if !s.IsSet() {
 		refuse("the argument of IsFiniteSet should be a set, but it is %s", s)
 	}
-	return datum.Bool(datum.IsFinite(s))
+	return datum.Bool(!datum.IsInfinite(s))
 }
 
 // foldSet folds a set with the operator that is the first argument of the call.

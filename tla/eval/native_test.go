@@ -113,7 +113,7 @@ func TestNativesOfThisEngine(t *testing.T) {
 	for _, c := range []struct{ extends, expr, want string }{
 		{"TLCExt", `AssertEq(1, 1)`, `TRUE`},
 		{"TLCExt", `AssertEq(1, 2)`, `FALSE`},
-		{"TLCExt", `AssertError("attempted to apply Head to the empty sequence", 1)`, `TRUE`},
+		{"TLCExt", `AssertError("attempted to apply Head to the empty sequence", 1)`, `FALSE`},
 		{"TLCExt, Sequences", `AssertError("attempted to apply Head to the empty sequence", Head(<<>>))`, `TRUE`},
 		{"TLCExt", `TLCGetOrDefault(5, "none")`, `"none"`},
 		{"TLCExt, TLC, Integers", `<<TLCGetAndSet(5, +, 1, 10), TLCGet(5), TLCGetAndSet(5, +, 2, 10), TLCGet(5)>>`, `<<10, 11, 11, 13>>`},

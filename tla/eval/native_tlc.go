@@ -21,9 +21,19 @@ var _ = register("TLC", map[string]native{
 	"SortSeq":       {call: sortSequence},
 	"RandomElement": {chance: true, call: randomElement},
 	"Any":           unsupportedNative("Any", "the engine has no set of everything"),
-	"ToString":      {unary: func(v datum.Datum) datum.Datum { return datum.String(v.String()) }},
+	"ToString":      {unary: toString},
 	"TLCEval":       {unary: datum.Forced},
 })
+
+// toString refuses values whose text leaves out a condition or a rule, because
+// different values would have the same text.
+func toString(v datum.Datum) datum.Datum {
+	text := v.String()
+	if strings.Contains(text, "...") {
+		v.Hash() // panics for exactly these values
+	}
+	return datum.String(text)
+}
 
 func printAnd(c *call) datum.Datum {
 	out, v := c.arg(0), c.arg(1)
@@ -50,7 +60,7 @@ func javaTime(*call) datum.Datum { return datum.Int(time.Now().Unix() & 0x7fffff
 
 // register returns the value of TLCGet(key).
 func (c *call) register(operator string, key datum.Datum) datum.Datum {
-	v, ok := c.evaluator.register(key)
+	v, ok := c.lookUp(key)
 	if !ok && key.IsString() && strings.HasPrefix(key.Text(), "-D") {
 		panic(&failure{Unsupported, c.at, "a property of the Java machine that TLC runs in is not supported: " + key.String()})
 	}
@@ -60,10 +70,30 @@ func (c *call) register(operator string, key datum.Datum) datum.Datum {
 	return v
 }
 
+// lookUp returns the value of a register or of information about the run, and
+// whether there is one. It fails for information that TLC has and the host does
+// not provide.
+func (c *call) lookUp(key datum.Datum) (datum.Datum, bool) {
+	v, ok := c.evaluator.register(key)
+	switch {
+	case !key.IsString():
+	case !ok && slices.Contains(runInformation, key.Text()):
+		refuseLimit("the value of TLCGet(%s) is undefined here: the engine does not provide it", key)
+	case key.Text() == "level":
+		v = datum.Int(v.Int() + c.ahead)
+	}
+	return v, ok
+}
+
+// runInformation lists the strings for which TLC defines TLCGet.
+var runInformation = []string{
+	"level", "stats", "config", "spec", "revision", "action", "all", "all:named", "initial", "generated", "distinct", "diameter", "duration", "queue",
+}
+
 func setRegister(c *call) datum.Datum {
 	key := c.arg(0)
 	if !c.evaluator.setRegister(key, datum.Forced(c.arg(1))) {
-		refuse("TLCSet cannot set %s", key)
+		refuseLimit("TLCSet cannot set %s", key)
 	}
 	return datum.Bool(true)
 }

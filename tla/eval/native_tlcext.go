@@ -1,6 +1,10 @@
 package eval
 
-import "github.com/tenet-go/tenet/tla/datum"
+import (
+	"errors"
+
+	"github.com/tenet-go/tenet/tla/datum"
+)
 
 const needsTrace = "the engine does not keep the behavior while it evaluates"
 
@@ -30,34 +34,32 @@ func assertEqual(c *call) datum.Datum {
 	return datum.Bool(false)
 }
 
-// assertError computes AssertError. The messages differ between engines, so the
-// operator is useful only for specifications that expect the messages of this
-// engine.
+// assertError computes AssertError: TRUE if the expression fails with the given
+// message, FALSE if it does not fail. Messages differ between engines, so another
+// message proves nothing and is refused.
 func assertError(c *call) datum.Datum {
 	want := c.arg(0)
 	if !want.IsString() {
 		refuseArgument(0, "AssertError", "a string", want)
 	}
-	if message, failed := c.failure(1); failed && message != want.Text() {
-		refuse("AssertError expects the error %s, and this engine says %q", want, message)
+	message, failed := c.failure(1)
+	if failed && message != want.Text() {
+		refuseLimit("AssertError expects the error %s, and this engine says %q", want, message)
 	}
-	return datum.Bool(true)
+	return datum.Bool(failed)
 }
 
 // failure evaluates the i-th argument. It reports whether the evaluation
-// failed, and returns the message of the error.
+// failed, and returns the message of the error. It does not catch failures that
+// are the engine's.
 func (c *call) failure(i int) (message string, failed bool) {
 	defer func() {
-		switch reason := recover().(type) {
-		case nil:
-		case *failure:
-			message, failed = reason.message, true
-		case *datum.Error:
-			message, failed = reason.Message, true
-		case *assertion:
-			message, failed = reason.message, true
-		default:
-			panic(reason)
+		if panicked := recover(); panicked != nil {
+			var err *Error
+			if !errors.As(c.evaluator.program.recovered(c.evaluator, panicked), &err) || err.IsInconclusive() {
+				panic(panicked)
+			}
+			message, failed = err.Message, true
 		}
 	}()
 	c.arg(i)
@@ -65,7 +67,7 @@ func (c *call) failure(i int) (message string, failed bool) {
 }
 
 func registerOrDefault(c *call) datum.Datum {
-	if v, ok := c.evaluator.register(c.arg(0)); ok {
+	if v, ok := c.lookUp(c.arg(0)); ok {
 		return v
 	}
 	return c.arg(1)
@@ -79,7 +81,7 @@ func getAndSet(c *call) datum.Datum {
 		old = c.arg(3)
 	}
 	if !c.evaluator.setRegister(key, datum.Forced(c.op(1, old, c.arg(2)))) {
-		refuse("TLCGetAndSet cannot set %s", key)
+		refuseLimit("TLCGetAndSet cannot set %s", key)
 	}
 	return old
 }
@@ -96,7 +98,7 @@ func modelValue(name datum.Datum) datum.Datum {
 func pickSuccessor(c *call) datum.Datum {
 	v := c.arg(0)
 	if !v.IsBool() || !v.Bool() {
-		refuse("TLCExt!PickSuccessor is not supported: the engine asks nobody while it evaluates")
+		refuseLimit("TLCExt!PickSuccessor is not supported: the engine asks nobody while it evaluates")
 	}
 	return v
 }

@@ -51,7 +51,7 @@ func (c *compiler) object(o *semantic.Object, args []argument, e syntax.Node, sc
 		return literal(v)
 	}
 	if other, ok := c.overrides[o]; ok {
-		return c.object(other, args, e, c.root, primed)
+		return c.object(other, args, e, c.inFile(c.root, sc.file), primed)
 	}
 	switch o.Kind {
 	case semantic.Variable:
@@ -74,13 +74,10 @@ func (c *compiler) variable(o *semantic.Object, e syntax.Node, sc *scope, primed
 	}
 	at := c.site(e, sc)
 	if primed {
-		inFairness := c.inFairness
+		unknown := c.unknownPrime(o.Name, at)
 		return code{cheap: true, deps: c.onVariable(i, true), variable: c.reads(i, true, point{}), site: at, value: func(f *frame) datum.Datum {
 			if f.t == nil || f.t[i].IsZero() {
-				if inFairness {
-					panic(&failure{Unsupported, at, "the engine cannot tell whether the action of a WF or SF is enabled: it gives " + o.Name + "' no value"})
-				}
-				f.fail(at, "the value of %s' is needed before it is known", o.Name)
+				panic(unknown)
 			}
 			return f.after(i)
 		}}
@@ -94,6 +91,15 @@ func (c *compiler) variable(o *semantic.Object, e syntax.Node, sc *scope, primed
 		}
 		return f.s[i]
 	}}
+}
+
+// unknownPrime returns the failure of reading a primed variable that has no
+// value yet.
+func (c *compiler) unknownPrime(name string, at site) *failure {
+	if c.inFairness {
+		return &failure{Unsupported, at, "the engine cannot tell whether the action of a WF or SF is enabled: it gives " + name + "' no value"}
+	}
+	return &failure{Undefined, at, "the value of " + name + "' is needed before it is known"}
 }
 
 // definition compiles the use of a definition: it is computed in Go, called, or
@@ -134,6 +140,9 @@ func (c *compiler) heeded(o *semantic.Object) bool {
 // definitionScope returns the scope in which the body of a definition is
 // compiled, which is the scope of its module.
 func (c *compiler) definitionScope(o *semantic.Object, sc *scope) *scope {
+	if own := c.originals[o]; own != nil && sc.module == c.root {
+		return own
+	}
 	if o.Module == nil || o.Module.Syntax == nil {
 		return sc.module
 	}
@@ -167,11 +176,12 @@ func (c *compiler) inFile(module *scope, file string) *scope {
 // constants and variables stand for expressions.
 func (c *compiler) instanceScope(i *semantic.Instance, args []argument, sc *scope) *scope {
 	home := sc.home(i)
-	key := instanceKey{i, home}
+	key := instanceKey{i, home, c.enabling}
 	if known, ok := c.instances[key]; ok && len(i.Params) == 0 {
 		return known
 	}
 	around := unremembering(c.withArguments(i.Params, args, home), home)
+	around = &scope{parent: around, module: around.module, file: i.File}
 	inner := &scope{file: i.Module.Syntax.File}
 	for o, e := range i.Subst {
 		if o.Arity > 0 {
@@ -180,7 +190,7 @@ func (c *compiler) instanceScope(i *semantic.Instance, args []argument, sc *scop
 			inner = inner.with(o, &binding{kind: byName, unit: c.unit, expr: e, scope: around, memo: [2]*memo{{slot: shareable}, {slot: shareable}}})
 		}
 	}
-	module := &scope{parent: inner, file: inner.file, local: len(i.Params) > 0 || home != sc.module || sc.module.local}
+	module := &scope{parent: inner, file: inner.file, outer: home.module, local: len(i.Params) > 0 || home != sc.module || sc.module.local}
 	module.module = module
 	if len(i.Params) == 0 {
 		c.instances[key] = module
@@ -212,6 +222,7 @@ func (c *compiler) entering(inner, outer *scope, body code) code {
 	if len(slots) == 0 {
 		return body
 	}
+	body.partial = nil
 	if body.value != nil {
 		value := body.value
 		body.value = func(f *frame) datum.Datum { f.forget(slots); return value(f) }

@@ -103,7 +103,7 @@ func newCompiler(p *Program, spec *semantic.Spec) *compiler {
 		program: p, info: spec.Info, root: root, unit: newUnit(judging),
 		variables: map[*semantic.Object]int{}, constants: map[*semantic.Object]datum.Datum{}, overrides: map[*semantic.Object]*semantic.Object{}, scoped: map[*semantic.Object]bool{},
 		instances: map[instanceKey]*scope{}, closed: map[sharedKey]code{}, routines: map[routineKey]*routine{}, acts: map[actKey]*actRoutine{}, files: map[fileKey]*scope{},
-		readingNumbers: map[readingKey]int32{},
+		readingNumbers: map[readingKey]int32{}, originals: map[*semantic.Object]*scope{},
 	}
 	for i, v := range spec.Root.Variables {
 		p.Variables = append(p.Variables, v.Name)
@@ -151,7 +151,8 @@ func (b *builder) build() error {
 		if o == nil {
 			continue
 		}
-		q := b.predicate(n.Text, o.Body, b.compiler.moduleScope(o.Module))
+		e, sc := b.use(o)
+		q := b.predicate(n.Text, e, sc)
 		if i == 0 {
 			p.Postcondition = q
 		} else {
@@ -192,14 +193,7 @@ func (b *builder) find(n config.Name) *semantic.Object {
 
 // use returns an expression that uses an object without arguments, and its scope.
 func (b *builder) use(o *semantic.Object) (syntax.Expr, *scope) {
-	e := &syntax.Apply{Name: syntax.Name{Text: o.Name, Span: syntax.Span{Start: o.Pos, End: o.Pos}}}
-	e.Span = e.Name.Span
-	if o.Body != nil {
-		e.Span = o.Body.Place()
-	}
-	b.compiler.info.Uses[e] = semantic.Use{Object: o}
-	b.compiler.info.Levels[e] = o.Level
-	return e, b.compiler.moduleScope(o.Module)
+	return b.compiler.useOf(o), b.compiler.moduleScope(o.Module)
 }
 
 func (b *builder) add(list *[]*Predicate, n config.Name) {

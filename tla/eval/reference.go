@@ -98,6 +98,9 @@ func (c *compiler) outside(b *binding, hops int, primed bool) code {
 // other states, the expression is compiled again and its value is not
 // remembered.
 func (c *compiler) byName(b *binding, primed bool) code {
+	if v, ok := c.enabling.variable(b); ok && primed {
+		return c.boundPrime(v)
+	}
 	i := 0
 	if primed {
 		i = 1

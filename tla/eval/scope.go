@@ -14,6 +14,7 @@ type scope struct {
 	instance *semantic.Instance // set in an entry for an INSTANCE of a LET: the expressions of the instance belong to this scope
 	binding  *binding
 	module   *scope // the outermost scope of the module, in which its definitions are compiled
+	outer    *scope // of the module scope of an instance: the module scope in which the INSTANCE stands
 	local    bool   // of a module scope: it has names that a unit binds
 	file     string // of the module whose expressions are compiled, for messages
 }

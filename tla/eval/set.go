@@ -27,7 +27,7 @@ func (c *compiler) set(e syntax.Expr, sc *scope, primed bool) code {
 	case *syntax.SetFilter:
 		return c.filter(e, sc, primed)
 	}
-	return c.mapped(e.(*syntax.SetMap), sc, primed)
+	return c.mapped(e.(*syntax.SetMap), sc, primed, datum.Set)
 }
 
 // exprs compiles several expressions together.
@@ -144,7 +144,8 @@ func (f *frame) copy() *frame {
 	return &g
 }
 
-func (c *compiler) mapped(e *syntax.SetMap, sc *scope, primed bool) code {
+// mapped compiles {e : x \in S}. build makes the result from the values of e.
+func (c *compiler) mapped(e *syntax.SetMap, sc *scope, primed bool, build func([]datum.Datum) datum.Datum) code {
 	gens, inner := c.bounds(e.Bounds, sc, primed)
 	body := c.expr(e.Body, inner, primed)
 	all := c.enclose(gens, &body)
@@ -153,7 +154,7 @@ func (c *compiler) mapped(e *syntax.SetMap, sc *scope, primed bool) code {
 		var elems []datum.Datum
 		each(f, func() { elems = append(elems, value(f)) })
 		f.evaluator.at = at
-		return datum.Set(elems)
+		return build(elems)
 	}}
 }
 

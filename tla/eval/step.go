@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"errors"
 	"maps"
 	"slices"
 
@@ -169,11 +170,22 @@ func (j *Judge) frame(step *Step, s, t State) *frame {
 // parameters, these parameters do not allow the step. This happens, for
 // example, if t has values of a kind that the specification never makes.
 func (j *Judge) Holds(step *Step, s, t State) bool {
-	holds, err := j.quick(step, s, t)
-	if err != nil {
-		return step.formula.judge(j.frame(step, s, t)).failed == 0
-	}
+	holds, _ := j.Decide(step, s, t)
 	return holds
+}
+
+// Decide is like Holds. If the result is false and the evaluation stopped at one
+// of the engine's limits, it also returns that *Error: the step may be allowed.
+func (j *Judge) Decide(step *Step, s, t State) (bool, error) {
+	holds, err := j.quick(step, s, t)
+	if err == nil {
+		return holds, nil
+	}
+	holds = step.formula.judge(j.frame(step, s, t)).failed == 0
+	if failed := (*Error)(nil); !holds && errors.As(err, &failed) && failed.IsInconclusive() {
+		return false, err
+	}
+	return holds, nil
 }
 
 // quick evaluates the formula up to the first error.

@@ -34,7 +34,7 @@ func (c *formulas) in(name string) *formulas {
 
 func (c *formulas) of(e syntax.Expr, sc *scope) node {
 	if c.depth++; c.depth > maxDepth {
-		c.unsupported(e, sc, "definitions are nested deeper than %d", maxDepth)
+		c.tooDeep(e, sc)
 	}
 	defer func() { c.depth-- }()
 	switch e := e.(type) {
@@ -145,7 +145,7 @@ func (c *formulas) object(o *semantic.Object, args []argument, e *syntax.Apply, 
 		return c.bound(b, args, e)
 	}
 	if other, ok := c.overrides[o]; ok {
-		return c.object(other, args, e, c.root)
+		return c.object(other, args, e, c.inFile(c.root, sc.file))
 	}
 	switch {
 	case o.Kind == semantic.Builtin:

@@ -384,7 +384,9 @@ func (n *leaf) judge(f *frame) score {
 	case n.kind == Condition:
 		return score{failed: 1}
 	}
-	return score{failed: 1, effects: 1, apart: apart(f.sideOf(n.left), f.sideOf(n.right))}
+	s := score{failed: 1, effects: 1, apart: 1}
+	_ = f.try(func() { s.apart = apart(f.sideOf(n.left), f.sideOf(n.right)) }) // values without a hash differ in one place
+	return s
 }
 
 func (n *leaf) tell(f *frame, x *Explanation) {

@@ -42,8 +42,8 @@ func (p *Program) Behaviors() (_ *Behaviors, err error) {
 		}
 	}
 	for i, q := range p.temporal {
-		if p.View != nil || len(p.Symmetry) > 0 { // they join states that have different futures
-			t.unsupported(q.expr, q.scope, "properties about whole behaviors cannot be checked with VIEW or SYMMETRY")
+		if len(p.Symmetry) > 0 { // a cycle of symmetric states need not be a behavior, and the other way round
+			t.unsupported(q.expr, q.scope, "liveness cannot be checked with SYMMETRY: remove it from the configuration")
 		}
 		t.name = p.Temporal[i].Property
 		t.Properties = append(t.Properties, t.conjunct(q))
@@ -134,9 +134,6 @@ func ifThenElse(cond, yes, no *liveness.Formula) *liveness.Formula {
 }
 
 func (t *temporalCompiler) fairness(e *syntax.Fairness, sc *scope) liveness.Fairness {
-	if !t.onlyRenames(sc) {
-		t.unsupported(e, sc, "the engine cannot check WF or SF of an instance, unless each of its variables is replaced by a variable of its own")
-	}
 	step := &syntax.Box{Span: e.Span, Angle: true, Action: e.Action, Subscript: e.Subscript}
 	t.info.Levels[step] = semantic.ActionLevel
 	f := liveness.Fairness{Strong: e.Strong}
@@ -146,23 +143,6 @@ func (t *temporalCompiler) fairness(e *syntax.Fairness, sc *scope) liveness.Fair
 	f.Taken = t.atom(step, sc, func() code { return t.expr(step, sc, false) })
 	t.Atoms[f.Taken].Taken = true
 	return f
-}
-
-// onlyRenames reports whether the variables of an instance stand for different
-// variables. Only then is ENABLED the same before and after the substitution.
-func (t *temporalCompiler) onlyRenames(sc *scope) bool {
-	var taken []int
-	for at := sc.module; at != nil; at = at.parent {
-		if at.object == nil || at.object.Kind != semantic.Variable {
-			continue
-		}
-		v, ok := t.asVariable(at.binding.expr, at.binding.scope)
-		if !ok || slices.Contains(taken, v) {
-			return false
-		}
-		taken = append(taken, v)
-	}
-	return true
 }
 
 // atom compiles an atom in a unit of its own, and returns its number.

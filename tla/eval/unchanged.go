@@ -14,10 +14,12 @@ func (c *compiler) generateUnchanged(e syntax.Expr, sc *scope, k then) act {
 	next := k.act
 	for end := len(parts); end > 0; {
 		begin := end - 1
-		if parts[begin].expr != nil {
+		if b := c.enabling.binding(parts[begin].variable); b != nil {
+			next = c.assign("=", parts[begin].variable, argument{bound: b}, c.site(e, sc), then{act: next})
+		} else if parts[begin].expr != nil {
 			next = c.generateTest(c.unchanged(parts[begin].expr, parts[begin].scope), then{act: next})
 		} else {
-			for begin > 0 && parts[begin-1].expr == nil {
+			for begin > 0 && parts[begin-1].expr == nil && c.enabling.binding(parts[begin-1].variable) == nil {
 				begin--
 			}
 			next = unchangedVariables(parts[begin:end], c.outermost(), next)
@@ -29,7 +31,7 @@ func (c *compiler) generateUnchanged(e syntax.Expr, sc *scope, k then) act {
 
 // unchangedPart is a part of UNCHANGED e: a variable, or an expression.
 type unchangedPart struct {
-	variable int
+	variable int         // -1 for an expression
 	expr     syntax.Expr // nil for a variable
 	scope    *scope
 }
@@ -37,6 +39,7 @@ type unchangedPart struct {
 // unchangedParts returns the parts of UNCHANGED e, in order.
 func (c *compiler) unchangedParts(e syntax.Expr, sc *scope) []unchangedPart {
 	if v, ok := c.asVariable(e, sc); ok {
+		c.enabling.assigns(v)
 		return []unchangedPart{{variable: v}}
 	}
 	switch e := e.(type) {
@@ -71,7 +74,7 @@ func (c *compiler) unchangedParts(e syntax.Expr, sc *scope) []unchangedPart {
 			return c.unchangedParts(o.Body, c.definitionScope(o, scope))
 		}
 	}
-	return []unchangedPart{{expr: e, scope: sc}}
+	return []unchangedPart{{variable: -1, expr: e, scope: sc}}
 }
 
 // unchangedVariables gives variables the values that they had before. For those

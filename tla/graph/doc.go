@@ -1,11 +1,12 @@
-// Package graph holds the state graph of a specification, and judges steps by
-// looking them up in it. [Explore] makes the graph. [Read] reads a graph that
-// TLC has written with -dump dot,actionlabels.
+// Package graph holds the state graph of a TLA+ specification, for protocol
+// authors who validate a program's steps by looking them up in it. [Explore]
+// builds the graph. [Read] reads a graph that TLC has written with -dump
+// dot,actionlabels.
 //
 // A [Graph] is an [github.com/tenet-go/tenet/explore.Spec]: a step of the code
 // is a step of the specification if the graph has an edge between the two
 // states that is labeled with the action of the step. The graph notes which
-// edges were asked for, so that [Graph.Untaken] returns steps that the
+// edges were looked up, so that [Graph.Untaken] returns steps that the
 // specification allows and the code never made.
 //
 // # Assumptions about dumps

@@ -1,7 +1,8 @@
 // Package liveness searches a graph for a fair infinite path that satisfies a
-// temporal formula. With the negation of a property, such a path is a
-// counterexample. The package knows no TLA+: steps are labeled with the numbers
-// of the atoms that are true of them.
+// temporal formula, for protocol authors who build their own checks. With the
+// negation of a property, such a path is a counterexample. The package knows no
+// TLA+: each step is labeled with the atoms that are true of it. Package
+// tla/check applies it to specifications.
 //
 // It follows Manna and Pnueli's tableau method. The graph is multiplied by what
 // the formula still demands. A path exists if and only if this product has a

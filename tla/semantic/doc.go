@@ -1,7 +1,7 @@
-// Package semantic finds out what the names in TLA+ modules mean. It finds the
-// modules that a module extends or instantiates, determines what each name
-// stands for, checks the number of arguments, and computes levels. It annotates
-// the trees of package syntax without changing them, as go/types does for Go.
+// Package semantic resolves the names in TLA+ modules, for protocol authors who
+// write tools for specifications. It loads extended and instantiated modules,
+// checks the number of arguments, and computes levels. It annotates the trees of
+// package syntax without changing them, as go/types does for Go.
 //
 // Load reads a module and the modules that it needs with a Finder. It returns a
 // Spec: the modules with what they declare and define, and an Info with the

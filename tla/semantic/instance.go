@@ -10,6 +10,7 @@ import (
 func (r *resolver) instance(u *syntax.InstanceDef, sc *scope, let bool) {
 	inside := newScope(sc)
 	inst := &Instance{Name: u.Name.Text, Params: r.params(u.Params, inside), Pos: u.Start, Subst: map[*Object]syntax.Expr{}}
+	inst.File = r.m.Syntax.File
 	r.info.Instances[u] = inst
 	m := r.module(u.Module, sc)
 	if m == nil {

@@ -76,6 +76,7 @@ type Instance struct {
 	Module *Module                 // the instantiated module
 	Subst  map[*Object]syntax.Expr // what each constant and variable of Module, including extended ones, stands for where the INSTANCE is
 	Pos    syntax.Pos
+	File   string // the file in which the INSTANCE stands
 }
 
 // Level is the level of an expression.

@@ -1,6 +1,7 @@
 package step
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"sync"
@@ -21,6 +22,7 @@ type Error struct {
 	initial       bool
 	before, after eval.State
 	unknown       error // set if there is no such action
+	undecided     error // set if the engine cannot evaluate the formula
 
 	once        sync.Once
 	explanation *eval.Explanation
@@ -47,8 +49,9 @@ func (e *Error) Before() value.State { return e.stepper.state(e.before) }
 // the zero State.
 func (e *Error) After() value.State { return e.stepper.state(e.after) }
 
-// Unwrap returns the *eval.UnknownActionError if there is no such action.
-func (e *Error) Unwrap() error { return e.unknown }
+// Unwrap returns the *eval.UnknownActionError if there is no such action, and
+// an *eval.Error if the engine cannot decide whether the step is allowed.
+func (e *Error) Unwrap() error { return cmp.Or(e.unknown, e.undecided) }
 
 // Explanation says which conjuncts do not hold, for those parameters with which
 // the step comes closest to a step of the action. It is nil if there is no such
@@ -108,6 +111,8 @@ func (e *Error) Error() string {
 	switch {
 	case e.unknown != nil:
 		b.WriteString(e.unknown.Error())
+	case e.undecided != nil:
+		b.WriteString("cannot decide whether the specification allows this: " + e.undecided.Error())
 	case e.initial:
 		b.WriteString("the initial predicate is not true of this state")
 	default:

@@ -124,9 +124,21 @@ func (d *differing) none() string {
 	return d.whose + " none"
 }
 
+// identical is datum.Identical, but false for values that have no hash.
+func identical(a, b datum.Datum) (same bool) {
+	defer func() {
+		if reason := recover(); reason != nil {
+			if _, ok := reason.(*datum.Error); !ok {
+				panic(reason)
+			}
+		}
+	}()
+	return datum.Identical(a, b)
+}
+
 func (d *differing) compare(name string, got, want datum.Datum) {
 	switch {
-	case datum.Identical(got, want):
+	case identical(got, want):
 	case got.IsFunction() && want.IsFunction():
 		d.functions(name, got, want)
 	case got.IsSet() && want.IsSet() && datum.IsFinite(got) && datum.IsFinite(want):

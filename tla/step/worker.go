@@ -132,10 +132,11 @@ func (w *worker) convert(variable int, v value.Value) datum.Datum {
 }
 
 func (w *worker) initial(s eval.State) error {
-	if w.judges.Holds(w.stepper.steps.Initial(), s, nil) {
+	holds, undecided := w.judges.Decide(w.stepper.steps.Initial(), s, nil)
+	if holds {
 		return nil
 	}
-	return &Error{stepper: w.stepper, initial: true, before: slices.Clone(s)}
+	return &Error{stepper: w.stepper, initial: true, before: slices.Clone(s), undecided: undecided}
 }
 
 // judge judges a step, unless the same step was accepted before. hash is the
@@ -157,8 +158,8 @@ func (w *worker) judge(name machine.Action, from, to eval.State, hash uint64) er
 		w.judged.accepted[a.at]++
 		return nil
 	}
-	if !w.judges.Holds(a.step, from, to) {
-		return &Error{Action: name, stepper: w.stepper, before: slices.Clone(from), after: slices.Clone(to)}
+	if holds, undecided := w.judges.Decide(a.step, from, to); !holds {
+		return &Error{Action: name, stepper: w.stepper, before: slices.Clone(from), after: slices.Clone(to), undecided: undecided}
 	}
 	w.stepper.memo.add(key)
 	w.judged.accepted[a.at]++

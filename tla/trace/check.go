@@ -182,8 +182,8 @@ func (c *checker) event(e *event) error {
 // initial returns the initial states that fit an event.
 func (c *checker) initial(e *event) ([]*candidate, error) {
 	if e.full {
-		if c.stepper.InitialData(e.seen) != nil {
-			return nil, nil
+		if err := c.stepper.InitialData(e.seen); err != nil {
+			return nil, undecided(err)
 		}
 		return []*candidate{{state: e.seen, line: e.line}}, nil
 	}
@@ -230,10 +230,11 @@ func (c *checker) from(e *event, action machine.Action, from *candidate, found *
 		return err
 	}
 	if e.full {
-		if c.stepper.StepData(action, from.state, e.seen) == nil {
+		err := c.stepper.StepData(action, from.state, e.seen)
+		if err == nil {
 			found.add(e.seen, from, e.action, e.line)
 		}
-		return nil
+		return undecided(err)
 	}
 	return c.evaluator.Next(from.state, func(taken int, s eval.State) bool {
 		if !e.fits(s) || e.action != "" && c.stepper.StepData(action, from.state, s) != nil {
@@ -245,6 +246,15 @@ func (c *checker) from(e *event, action machine.Action, from *candidate, found *
 		}
 		return found.add(s, from, name, e.line)
 	})
+}
+
+// undecided returns the evaluation error if the engine could not decide a step,
+// and nil if it accepted or rejected the step.
+func undecided(err error) error {
+	if failed := (*eval.Error)(nil); errors.As(err, &failed) {
+		return failed
+	}
+	return nil
 }
 
 // hidden returns the candidates, and the states that are reached from them by

@@ -1,6 +1,5 @@
-// Package value holds values of TLA+: the values that specifications compute
-// with and that TLC prints. Go programs map their states to these values when
-// their steps are checked against a specification.
+// Package value represents TLA+ values, for protocol authors who map the state of
+// a Go program to the state of its specification.
 //
 // A [Value] is its own canonical encoding. So values can be compared with ==,
 // used as keys of maps, and sorted. Two values are equal in TLA+ if and only if

@@ -6,7 +6,7 @@ LOCAL INSTANCE Integers
 \* a = b; prints both if they differ.
 AssertEq(a, b) == a = b
 
-\* Whether the evaluation of exp fails with the message err; TRUE if it does not fail.
+\* Whether the evaluation of exp fails with the message err; FALSE if it does not fail.
 AssertError(err, exp) == TRUE
 
 \* Register key, or defaultVal if it is not set.

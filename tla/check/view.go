@@ -1,0 +1,98 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/tla/datum"
+	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/liveness"
+)
+
+// A cycle of views need not be a behavior: a view that leaves out a bounded
+// counter makes a loop of steps that must end. So a counterexample that was found
+// with a view is replayed on whole states before it is reported.
+
+// replaySteps is how many steps of its loop a counterexample is replayed for, if
+// no whole state repeats.
+const replaySteps = 1000
+
+var errView = errors.New("the VIEW merges states that have different futures: a counterexample that was found with it cannot be replayed; check without the VIEW")
+
+// replay follows a lasso with whole states.
+type replay struct {
+	g           *stateGraph
+	next, judge Evaluator
+	fps         *fingerprinter
+	level       int // for a view that uses TLCGet("level")
+	trace       []Step
+}
+
+// confirm replaces the trace in r by a behavior that follows the lasso. If there
+// is none, the check fails without a violation.
+func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) {
+	p := &replay{g: g, fps: newFingerprinter(g.spec), trace: r.Trace[:1:1]}
+	host := eval.Host{Get: func(what string) (datum.Datum, bool) { return datum.Int(int64(p.level)), what == "level" }}
+	p.next, p.judge = g.spec.New(host), g.spec.New(host)
+	err := p.follow(l.Prefix)
+	var rounds []int // the length of the trace at the start of each round of the loop
+	for err == nil {
+		last := p.trace[len(p.trace)-1].State
+		if i := slices.IndexFunc(rounds, func(n int) bool { return n == len(p.trace) || identical(p.trace[n-1].State, last) }); i >= 0 {
+			r.Trace, r.Loop = p.trace, rounds[i]
+			return
+		}
+		if len(rounds) > 1 && (len(p.trace)-rounds[0] >= replaySteps || ctx.Err() != nil) {
+			r.Trace, r.Loop = p.trace[:rounds[1]], rounds[0]
+			r.TraceNote = fmt.Sprintf("the loop returns to the same VIEW, not to the same state; it was replayed for %d steps", len(p.trace)-rounds[0])
+			return
+		}
+		rounds = append(rounds, len(p.trace))
+		err = p.follow(l.Loop)
+	}
+	r.Verdict, r.Err, r.Trace, r.Loop = SpecFailed, err, nil, 0
+}
+
+// follow extends the trace by steps with the same views and labels as the given
+// ones.
+func (p *replay) follow(steps []liveness.Step) error {
+	label := make([]byte, len(p.g.atoms))
+	for _, want := range steps {
+		s := p.trace[len(p.trace)-1].State
+		if _, err := p.g.labelStep(p.judge, label, s, s, true); err != nil {
+			return err
+		}
+		found := want.Action == stutter && liveness.Label(label) == want.Label
+		if want.Action != stutter {
+			p.level = len(p.trace)
+			err := p.next.Next(s, func(action int, t eval.State) bool {
+				if found = p.matches(s, t, want, label); found {
+					p.trace = append(p.trace, p.g.spec.step(action, slices.Clone(t)))
+				}
+				return !found
+			})
+			if err != nil {
+				return err
+			}
+		}
+		if !found {
+			return errView
+		}
+	}
+	return nil
+}
+
+// matches reports whether the step from s to t has the view and the label of a
+// step of the graph.
+func (p *replay) matches(s, t eval.State, want liveness.Step, label []byte) bool {
+	p.level++
+	fp, err := p.fps.of(t, p.judge)
+	p.level--
+	if to, known := p.g.numbers[fp]; err != nil || !known || to != want.To {
+		return false
+	}
+	_, err = p.g.labelStep(p.judge, label, s, t, false)
+	return err == nil && liveness.Label(label) == want.Label
+}
