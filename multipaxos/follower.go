@@ -73,8 +73,6 @@ func (f *follower) appendTo(b []byte) []byte {
 	for _, is := range [...]bool{f.active, f.late, f.paused, f.stalled} {
 		b = wire.AppendBool(b, is)
 	}
-	for _, v := range [...]uint64{f.match, f.next, f.told, f.round, f.offset, uint64(f.id), f.life, f.goal} {
-		b = wire.AppendUint(b, v)
-	}
+	b = wire.AppendUints(b, f.match, f.next, f.told, f.round, f.offset, uint64(f.id), f.life, f.goal)
 	return b
 }

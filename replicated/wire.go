@@ -128,9 +128,7 @@ func (h hello) AppendTo(b []byte) []byte {
 		tag = tagLeave
 	}
 	b = append(b, tag)
-	for _, limit := range [...]uint64{h.limits.Sessions, h.limits.Outstanding, h.limits.Idle} {
-		b = binary.AppendUvarint(b, limit)
-	}
+	b = wire.AppendUints(b, h.limits.Sessions, h.limits.Outstanding, h.limits.Idle)
 	return appendMembers(wire.AppendString(wire.AppendString(b, h.origin), h.leader), h.version, h.members)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/balance/choose"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -170,12 +171,12 @@ func (p *process) Clone() machine.Machine {
 // equal encodings behave alike.
 func (p *process) AppendTo(b []byte) []byte {
 	for _, s := range p.status() {
-		b = append(b, bit(s.Removed), bit(s.Down), bit(s.Share > 0), byte(s.Open), byte(s.Failures), byte(s.Ejected/unit), byte(s.LastEjection/unit))
+		b = append(b, wire.Bit(s.Removed), wire.Bit(s.Down), wire.Bit(s.Share > 0), byte(s.Open), byte(s.Failures), byte(s.Ejected/unit), byte(s.LastEjection/unit))
 	}
 	for _, k := range p.tickets {
-		b = append(b, byte(destination(k)), bit(p.table.Counts(k)))
+		b = append(b, byte(destination(k)), wire.Bit(p.table.Counts(k)))
 	}
-	return append(b, bit(p.rebuilt))
+	return append(b, wire.Bit(p.rebuilt))
 }
 
 // Describe returns the lines of transcripts.
@@ -191,13 +192,6 @@ func destination(k choose.Ticket) int {
 		return 0
 	}
 	return number(k.Backend)
-}
-
-func bit(set bool) byte {
-	if set {
-		return 1
-	}
-	return 0
 }
 
 // nothing is the storage.

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -119,7 +120,7 @@ func (p *process) countsExactly() error {
 func (p *process) keepsLimit() error {
 	listed, ejected := 0, 0
 	for _, s := range p.status() {
-		listed, ejected = listed+int(bit(!s.Removed)), ejected+int(bit(s.Ejected > 0))
+		listed, ejected = listed+int(wire.Bit(!s.Removed)), ejected+int(wire.Bit(s.Ejected > 0))
 	}
 	if 100*ejected > p.percent*listed || ejected == max(listed, 1) {
 		return fmt.Errorf("%d of %d backends are ejected", ejected, listed)

@@ -38,3 +38,27 @@ func TestSettle(t *testing.T) {
 		require.Equal(t, []Proposal{a, b, c}, shared, "a clone must not change")
 	}
 }
+
+func TestSettleOfOneTermDoesNotAllocate(t *testing.T) {
+	ps := Proposals[Proposal]{Of: func(p Proposal) Proposal { return p }}
+	all, out := []Proposal{{1, 1, 1}, {2, 1, 2}, {3, 1, 3}}, &machine.Output{}
+	require.Zero(t, testing.AllocsPerRun(3, func() {
+		queue := all
+		ps.Settle(&queue, 2, func(Proposal) bool { return true }, out)
+	}))
+}
+
+func TestReserve(t *testing.T) {
+	var ps Proposals[Proposal]
+	queue := make([]Proposal, 1, 3)
+	ps.Reserve(&queue, 2)
+	require.Equal(t, 3, cap(queue))
+	ps.Reserve(&queue, 3)
+	require.Greater(t, cap(queue), minCapacity)
+}
+
+func TestResolve(t *testing.T) {
+	out := &machine.Output{Replies: []machine.Reply{{}, {After: AllWrites}}}
+	Resolve(out, 7)
+	require.Equal(t, []machine.Reply{{}, {After: 7}}, out.Replies)
+}

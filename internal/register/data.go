@@ -2,9 +2,9 @@ package register
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -75,48 +75,23 @@ func (t Resend) AppendTo(b []byte) []byte { return binary.AppendUvarint(b, t.Ver
 type Codec struct{}
 
 // DecodeMessage decodes a message.
-func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
-	if len(b) == 0 {
-		return nil, errors.New("register: an empty message")
-	}
-	switch b[0] {
+func (Codec) DecodeMessage(b []byte) (m machine.Message, err error) {
+	r := wire.NewReader(b)
+	switch tag := r.Byte("the message type"); tag {
 	case writeTag:
-		e, err := decodeEntry(b[1:])
-		return Write{e}, err
+		m = Write{readEntry(r)}
 	case ackTag:
-		version, rest, err := uvarint(b[1:])
-		if err == nil && len(rest) > 0 {
-			err = fmt.Errorf("register: %d bytes after an ack", len(rest))
-		}
-		return Ack{version}, err
+		m = Ack{r.Uvarint("the version")}
+	default:
+		r.Fail("%d is not a known message type", tag)
 	}
-	return nil, fmt.Errorf("register: unknown message %#x", b[0])
+	return wire.Finish(r, "register: message", m)
 }
 
 // DecodeRecord decodes a record.
 func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
-	e, err := decodeEntry(b)
-	return Kept{e}, err
+	r := wire.NewReader(b)
+	return wire.Finish[machine.Record](r, "register: record", Kept{readEntry(r)})
 }
 
-func decodeEntry(b []byte) (Entry, error) {
-	version, rest, err := uvarint(b)
-	if err != nil {
-		return Entry{}, err
-	}
-	value, rest, err := uvarint(rest)
-	if err == nil && len(rest) > 0 {
-		err = fmt.Errorf("register: %d bytes after an entry", len(rest))
-	}
-	return Entry{version, value}, err
-}
-
-// uvarint accepts only the shortest encoding of a number, so that equal values
-// have equal bytes.
-func uvarint(b []byte) (n uint64, rest []byte, err error) {
-	n, used := binary.Uvarint(b)
-	if used <= 0 || used > 1 && b[used-1] == 0 {
-		return 0, nil, errors.New("register: no number where one was expected")
-	}
-	return n, b[used:], nil
-}
+func readEntry(r *wire.Reader) Entry { return Entry{r.Uvarint("the version"), r.Uvarint("the value")} }

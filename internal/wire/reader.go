@@ -185,7 +185,7 @@ func (r *Reader) Bool(what string) bool {
 }
 
 // More reports whether something is left to read, such as an optional field.
-func (r *Reader) More() bool { return r.err == nil && r.left() > 0 }
+func (r *Reader) More() bool { return r.left() > 0 }
 
 // End returns the first error, or an error if bytes are left to read.
 func (r *Reader) End() error { return r.EndAs(ErrMalformed) }

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 	"testing"
@@ -32,10 +33,7 @@ func TestSharedStringsAreOneCopy(t *testing.T) {
 	b[7] = 'W'
 	require.Equal(t, "world", last, "the copy is not the input")
 
-	many := make([]byte, 200)
-	for i := range many[:100] {
-		many[2*i], many[2*i+1] = 1, byte(i)
-	}
+	many := bytes.Repeat([]byte{2, 'h', 'i'}, 100) // Go never allocates a string of one byte
 	allocations := testing.AllocsPerRun(10, func() {
 		r := NewReader(many)
 		r.ShareStrings()
@@ -82,7 +80,7 @@ func TestUvarintIsThatOfEncodingBinary(t *testing.T) {
 			require.NoError(t, r.End())
 			for cut := range b {
 				r := NewReader(b[:cut])
-				r.Uvarint("number")
+				require.Zero(t, r.Uvarint("number"))
 				require.ErrorContains(t, r.End(), "number is cut off")
 			}
 		}
@@ -113,14 +111,21 @@ func FuzzUvarint(f *testing.F) {
 var kept string
 
 func TestReaderKnowsThatItHasFailed(t *testing.T) {
-	r := NewReader([]byte{1})
-	r.Byte("a")
-	require.False(t, r.Failed())
-	r.Byte("b")
+	r := NewReader([]byte{2, 3, 9})
+	require.Equal(t, 2, r.Count("a"))
+	require.Zero(t, r.Count("b"), "one byte is too few for three elements")
 	require.True(t, r.Failed())
-	require.Zero(t, r.CountOf("c", 3))
+	require.False(t, r.More())
+	require.Zero(t, r.Byte("c"))
+	require.Zero(t, r.CountOf("d", 3))
 	r.ShareStrings()
-	require.Empty(t, r.String("d"))
+	require.Empty(t, r.String("e"))
+
+	r = NewReader([]byte{1})
+	require.True(t, r.More())
+	r.Byte("a")
+	require.False(t, r.More())
+	require.False(t, r.Failed())
 }
 
 func TestReaderErrorsSayWhatIsWrong(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -110,7 +111,7 @@ func (g *ghost) Observe(step *explore.Step) explore.Ghost {
 func (g *ghost) AppendTo(to []byte) []byte {
 	to = binary.AppendUvarint(to, uint64(len(g.log)))
 	for i := range g.log {
-		to = g.log[i].AppendTo(appendText(to, g.log[i].command))
+		to = g.log[i].AppendTo(wire.AppendString(to, g.log[i].command))
 	}
 	to = must(binary.Append(to, binary.BigEndian, []bool{g.asked, g.stale}))
 	to = g.read.AppendTo(binary.AppendUvarint(binary.AppendUvarint(to, uint64(g.index)), g.from))

@@ -38,7 +38,7 @@ func (m Log) AppendTo(to []byte) []byte { return appendTexts(append(to, tagLog),
 
 // AppendTo appends the canonical encoding.
 func (s Snapshot) AppendTo(to []byte) []byte {
-	return appendText(binary.AppendUvarint(append(to, tagSnapshot), uint64(s.Index)), s.Data)
+	return wire.AppendString(binary.AppendUvarint(append(to, tagSnapshot), uint64(s.Index)), s.Data)
 }
 
 // Add implements machine.Durable.
@@ -54,17 +54,7 @@ func (s *Snapshot) Add(r machine.Record) error {
 // Clone implements machine.Durable.
 func (s Snapshot) Clone() machine.Durable { return &s }
 
-func appendText(to []byte, text string) []byte {
-	return append(binary.AppendUvarint(to, uint64(len(text))), text...)
-}
-
-func appendTexts(to []byte, all ...string) []byte {
-	to = binary.AppendUvarint(to, uint64(len(all)))
-	for _, text := range all {
-		to = appendText(to, text)
-	}
-	return to
-}
+func appendTexts(to []byte, all ...string) []byte { return wire.AppendStrings(to, all) }
 
 // Codec decodes messages and records.
 type Codec struct{}
@@ -106,7 +96,7 @@ func (w wish) String() string {
 	return fmt.Sprintf("%s at %d", strings.ToLower(string(w.action)), w.at)
 }
 
-func (w wish) AppendTo(to []byte) []byte { return appendText(to, w.String()) }
+func (w wish) AppendTo(to []byte) []byte { return wire.AppendString(to, w.String()) }
 
 // told is the result of a wish.
 type told struct {
@@ -134,7 +124,7 @@ func (t told) AppendTo(to []byte) []byte {
 	for _, c := range t.changes {
 		results = append(results, kv.Result{Count: c.Revision, Pairs: c.Pairs})
 	}
-	return appendText(to, kv.Answer{Outcome: t.outcome, Revision: t.revision, Results: results}.Encode())
+	return wire.AppendString(to, kv.Answer{Outcome: t.outcome, Revision: t.revision, Results: results}.Encode())
 }
 
 // repeat is the timer after which the log is sent again.

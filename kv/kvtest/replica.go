@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -90,9 +91,7 @@ func (r *replica) appendTo(to []byte) []byte {
 	now := r.get(0)
 	to = appendTexts(binary.AppendUvarint(to, uint64(r.applied)), now.Encode(), r.get(now.Compacted).Encode(),
 		r.state.Query(kv.Changes{Span: everything, From: now.Compacted, Previous: true}.Encode()))
-	for _, n := range [...]uint64{r.renewed(), r.state.Usage().Total, r.state.Usage().History} {
-		to = binary.AppendUvarint(to, n)
-	}
+	to = wire.AppendUints(to, r.renewed(), r.state.Usage().Total, r.state.Usage().History)
 	return appendTexts(to, r.state.LeaseKeys(lease)...)
 }
 

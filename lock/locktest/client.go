@@ -1,9 +1,9 @@
 package locktest
 
 import (
-	"encoding/binary"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -88,9 +88,7 @@ func (c *Client) handleTold(now time.Duration, m Told, out *machine.Output) {
 }
 
 func (c *Client) appendTo(b []byte) []byte {
-	for _, n := range [...]uint64{uint64(c.lease.Until), c.lease.Tick, uint64(c.lease.Since), uint64(c.token), uint64(c.gets)} {
-		b = binary.AppendUvarint(b, n)
-	}
+	b = wire.AppendUints(b, uint64(c.lease.Until), c.lease.Tick, uint64(c.lease.Since), uint64(c.token), uint64(c.gets))
 	for _, v := range [...]bool{c.busy, c.wrote, c.over} {
 		if v {
 			b = append(b, 1)

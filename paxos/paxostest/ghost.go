@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -152,20 +153,13 @@ func (g *Ghost) said(acceptor machine.NodeID, b paxos.Ballot) {
 // AppendTo appends the canonical encoding to b.
 func (g *Ghost) AppendTo(b []byte) []byte {
 	for _, c := range g.Clients {
-		b = append(append(b, bit(c.Asked), bit(c.Waiting), byte(len(c.Told))), c.Told...)
+		b = append(append(b, wire.Bit(c.Asked), wire.Bit(c.Waiting), byte(len(c.Told))), c.Told...)
 	}
 	for i, said := range g.Said {
-		b = append(said.AppendTo(b), bit(g.Rejoined[i]))
+		b = append(said.AppendTo(b), wire.Bit(g.Rejoined[i]))
 	}
 	for _, v := range g.Proposed {
 		b = v.AppendTo(append(b, 1))
 	}
-	return append(g.TwoValues.AppendTo(append(b, 0)), bit(g.WrongAnswer))
-}
-
-func bit(v bool) byte {
-	if v {
-		return 1
-	}
-	return 0
+	return append(g.TwoValues.AppendTo(append(b, 0)), wire.Bit(g.WrongAnswer))
 }

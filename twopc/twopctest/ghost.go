@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -242,12 +243,12 @@ func (g *Ghost) AppendTo(b []byte) []byte {
 		}
 		b = appendTxns(b, a.Forgotten)
 	}
-	return append(b, bit(g.WrongWork), bit(g.WrongAnswer))
+	return append(b, wire.Bit(g.WrongWork), wire.Bit(g.WrongAnswer))
 }
 
 func (c *Client) appendTo(b []byte) []byte {
 	b = c.Enlisted.AppendTo(c.Txn.AppendTo(b))
-	b = append(b, bit(c.Asked), bit(c.GaveUp), byte(c.Told))
+	b = append(b, wire.Bit(c.Asked), wire.Bit(c.GaveUp), byte(c.Told))
 	return c.Read.AppendTo(c.Promised.AppendTo(c.GaveUpAt.AppendTo(b)))
 }
 
@@ -257,11 +258,4 @@ func appendTxns(b []byte, txns []twopc.Txn) []byte {
 		b = t.AppendTo(b)
 	}
 	return b
-}
-
-func bit(v bool) byte {
-	if v {
-		return 1
-	}
-	return 0
 }

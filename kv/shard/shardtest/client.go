@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -122,9 +123,9 @@ func (c *Client) Clone() machine.Machine { clone := *c; return &clone }
 
 // AppendTo implements machine.Machine.
 func (c *Client) AppendTo(b []byte) []byte {
-	b = c.driver.AppendTo(appendBool(appendBool(append(b, byte(c.id)), c.began), c.gaveUp))
+	b = c.driver.AppendTo(wire.AppendBool(wire.AppendBool(append(b, byte(c.id)), c.began), c.gaveUp))
 	for _, a := range c.answers {
-		if b = appendBool(b, a != nil); a != nil {
+		if b = wire.AppendBool(b, a != nil); a != nil {
 			b = a.AppendTo(b)
 		}
 	}

@@ -1,11 +1,11 @@
 package shardtest
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -97,24 +97,15 @@ func (m Ask) AppendTo(b []byte) []byte { return m.Command.AppendTo(append(b, tag
 func (m Told) AppendTo(b []byte) []byte { return m.Answer.AppendTo(append(b, tagTold)) }
 
 // AppendTo appends the canonical encoding to b.
-func (e Errand) AppendTo(b []byte) []byte { return appendText(append(b, byte(e.Shard)), e.Command) }
+func (e Errand) AppendTo(b []byte) []byte {
+	return wire.AppendString(append(b, byte(e.Shard)), e.Command)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (Begin) AppendTo(b []byte) []byte { return append(b, 'b') }
 
 // AppendTo appends the canonical encoding to b.
 func (Returned) AppendTo(b []byte) []byte { return append(b, 'r') }
-
-func appendText(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
-func appendBool(b []byte, v bool) []byte {
-	if v {
-		return append(b, 1)
-	}
-	return append(b, 0)
-}
 
 // Codec decodes the messages.
 type Codec struct{}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -146,4 +147,6 @@ func (s *Shard) relay(m Told, out *machine.Output) {
 func (s *Shard) Clone() machine.Machine { c := *s; return &c }
 
 // AppendTo implements machine.Machine.
-func (s *Shard) AppendTo(b []byte) []byte { return appendText(append(b, byte(s.helping)), s.image) }
+func (s *Shard) AppendTo(b []byte) []byte {
+	return wire.AppendString(append(b, byte(s.helping)), s.image)
+}
