@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/protocols/props"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -25,8 +26,8 @@ type config struct {
 }
 
 func (c config) String() string {
-	return fmt.Sprintf("%d backends, %v come and go, %v have health checks, %d callers, ejection of at most %d%% after %d failures, %d crashes",
-		c.backends, c.changing, c.checked, c.callers, c.percent, c.ejectAfter, c.crashes)
+	return fmt.Sprintf("%d backends, %v join and leave, %v have health checks, %s, ejection of at most %d%% after %s, %s",
+		c.backends, c.changing, c.checked, bounds.Count(c.callers, "caller"), c.percent, bounds.Count(c.ejectAfter, "failure"), bounds.Crashes(c.crashes, nil))
 }
 
 func (c config) newTable() (*choose.Table, error) {

@@ -287,6 +287,9 @@ func (r *exploreReport) write(w io.Writer, replay string) error {
 		"violated":  "VIOLATION",
 		"undecided": "UNDECIDED: not all states were searched (" + r.Limit + ")",
 	}[r.Outcome]
+	if r.Outcome == "violated" && r.violation == nil {
+		headline += ": a reachability goal was not reached"
+	}
 	fmt.Fprintf(w, "%s: %s\n", r.System, headline)
 	depth := fmt.Sprintf("depth %d, ", r.Depth)
 	if r.Reductions != nil {

@@ -133,6 +133,7 @@ func TestExploreDemandsThatWhatShouldBeReachedIs(t *testing.T) {
 	withBroken(t)
 	code, out, _ := tenet(t, "", "explore", "broken", "--sort", "reachable")
 	require.Equal(t, exitViolated, code)
+	require.Contains(t, out, "VIOLATION: a reachability goal was not reached")
 	require.Contains(t, out, "NOT REACHED pigs fly")
 }
 

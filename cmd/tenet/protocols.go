@@ -2,6 +2,7 @@ package main
 
 import (
 	"flag"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -31,6 +32,7 @@ func protocolNames(all []*evidence.Protocol) []string {
 func systemFlags(command *cobra.Command, register func(*flag.FlagSet)) (chosen func() []string) {
 	own := flag.NewFlagSet("", flag.ContinueOnError)
 	register(own)
+	own.VisitAll(func(f *flag.Flag) { f.Usage = wrapUsage(f.Usage) })
 	command.Flags().AddGoFlagSet(own)
 	return func() []string {
 		var words []string
@@ -41,4 +43,18 @@ func systemFlags(command *cobra.Command, register func(*flag.FlagSet)) (chosen f
 		})
 		return words
 	}
+}
+
+// wrapUsage breaks a flag's description, which may list dozens of models, into
+// lines that fit 100 columns next to the flag's name.
+func wrapUsage(usage string) string {
+	const width = 70
+	if len(usage) <= width {
+		return usage
+	}
+	at := strings.LastIndexByte(usage[:width], ' ')
+	if at < 0 {
+		return usage
+	}
+	return usage[:at] + "\n" + wrapUsage(usage[at+1:])
 }

@@ -22,11 +22,13 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/systems"
+	"github.com/tenet-go/tenet/internal/spelling"
 )
 
 type clusterFlags struct {
 	search               sim.Search
 	system, keep, replay string
+	names                []string // of all systems
 	json, log            bool
 	timeout              time.Duration
 	keepGoing            string
@@ -54,9 +56,8 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
   tenet simulate cluster --replay violation.json`,
 		RunE: func(command *cobra.Command, _ []string) error { return f.run(command) },
 	}
-	var names []string
 	for _, s := range systems.All() {
-		names = append(names, s.Name)
+		f.names = append(f.names, s.Name)
 	}
 	flags := command.Flags()
 	flags.Uint64Var(&f.search.Seed, "seed", 1, "seed of the first run; later runs use the following seeds")
@@ -65,7 +66,7 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 	flags.DurationVar(&f.timeout, "timeout", 0, "start no run after this time (0: no limit)")
 	flags.StringVar(&f.keepGoing, "keep-going", "", "continue after a violation, and save its unshrunk plan in this `directory`")
 	flags.IntVar(&f.search.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
-	flags.StringVar(&f.system, "system", names[0], "service to simulate: "+strings.Join(names, ", ")+", or all in turn")
+	flags.StringVar(&f.system, "system", f.names[0], "service to simulate: "+strings.Join(f.names, ", ")+", or all in turn")
 	flags.StringToStringVar(&f.search.Settings, "set", nil, "override settings that the seed would choose, as name=value,...")
 	flags.StringVar(&f.replay, "replay", "", "run the plan in this `file`")
 	flags.StringVar(&f.keep, "keep", "", "save the plan of a violation to this `file` (default a temporary file)")
@@ -152,7 +153,9 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 	}
 	if s.Systems = systems.All(); f.system != "all" {
 		system, err := sim.Find(s.Systems, f.system)
-		if err != nil {
+		if closest := spelling.Closest(f.system, f.names); err != nil && closest != "" {
+			return nil, fmt.Errorf("--system: unknown system %q: did you mean %q?", f.system, closest)
+		} else if err != nil {
 			return nil, fmt.Errorf("--system: %w", err)
 		}
 		s.Systems = []*sim.System{system}

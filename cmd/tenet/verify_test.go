@@ -59,15 +59,16 @@ func TestVerifyFailsIfACheckFails(t *testing.T) {
 
 func TestMistypedNamesGetASuggestion(t *testing.T) {
 	for args, want := range map[string]string{
-		"verfy":                        `unknown command "verfy" for "tenet": did you mean "verify"?`,
-		"history chek --model queue":   `unknown command "chek" for "tenet history": did you mean "check"?`,
-		"explore rfat --nodes 2":       `did you mean "raft"?`,
-		"simulate clust":               `did you mean "cluster"?`,
-		"verify multi-paxos":           `unknown protocol "multi-paxos": did you mean "multipaxos"?`,
-		"verify zab":                   `unknown protocol "zab": expected one of ` + strings.Join(protocolNames(verified), ", "),
-		"mutants twpc":                 `did you mean "twopc"?`,
-		"explore raft --model mcterms": `did you mean "MCTerms"?`,
-		"explore raft --crash 1":       "unknown flag: --crash (did you mean --crashes?)",
+		"verfy":                         `unknown command "verfy" for "tenet": did you mean "verify"?`,
+		"history chek --model queue":    `unknown command "chek" for "tenet history": did you mean "check"?`,
+		"explore rfat --nodes 2":        `did you mean "raft"?`,
+		"simulate clust":                `did you mean "cluster"?`,
+		"verify multi-paxos":            `unknown protocol "multi-paxos": did you mean "multipaxos"?`,
+		"verify zab":                    `unknown protocol "zab": expected one of ` + strings.Join(protocolNames(verified), ", "),
+		"simulate cluster --system lok": `did you mean "lock"?`,
+		"mutants twpc":                  `did you mean "twopc"?`,
+		"explore raft --model mcterms":  `did you mean "MCTerms"?`,
+		"explore raft --crash 1":        "unknown flag: --crash (did you mean --crashes?)",
 	} {
 		code, _, errs := tenet(t, "", strings.Fields(args)...)
 		require.Equal(t, exitUsage, code, args)

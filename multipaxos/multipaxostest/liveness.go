@@ -18,6 +18,9 @@ func liveness() []explore.Property {
 func somebodyLeads(w *explore.World) error {
 	var leader machine.NodeID
 	for _, n := range w.Nodes {
+		if !n.Up() {
+			return fmt.Errorf("node %d is down", n.ID)
+		}
 		switch known := nodeOf(n).Leader(); {
 		case known == 0:
 			return fmt.Errorf("node %d knows of no leader", n.ID)

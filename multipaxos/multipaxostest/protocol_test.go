@@ -3,10 +3,14 @@ package multipaxostest_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
+	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
@@ -30,4 +34,13 @@ func TestRungs(t *testing.T) {
 // bug.
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	evidencetest.Planted(t, multipaxostest.Evidence(), "testdata/planted")
+}
+
+func TestLivenessWithACrash(t *testing.T) {
+	s, err := multipaxostest.System(multipaxostest.Config{Nodes: 1, MaxRound: 1, Crashes: 1, Liveness: true})
+	require.NoError(t, err)
+	found, err := exhaustive.Check(t.Context(), s, exhaustive.Options{})
+	require.NoError(t, err, "the properties must handle a node that is down")
+	require.NotNil(t, found.Violation, "no round is left for an election after the crash")
+	require.Equal(t, logtest.SomebodyLeads, found.Violation.Property)
 }

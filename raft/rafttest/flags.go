@@ -1,6 +1,9 @@
 package rafttest
 
 import (
+	"fmt"
+	"time"
+
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -31,7 +34,7 @@ const fastestClock = 16
 
 // simulatedFlags defines the flags of clusters that are simulated.
 func simulatedFlags(f *bounds.Flags) bounds.Build {
-	const usual = 3
+	const usual, maxLease = 3, 24 * time.Hour
 	w := DefaultWorkload(usual)
 	f.Size(&w.Nodes, "nodes", usual, 1, "number of nodes, with IDs from 1")
 	f.Clients(&w.Clients, &w.Keys)
@@ -48,12 +51,15 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 		wrong.Require(w.SnapshotEvery > 0, "--snapshot-every 0: expected 1 or more")
 		wrong.Require(w.Spare >= 0 && w.Spare < w.Nodes, "--spare %d: expected 0 to %d", w.Spare, w.Nodes-1)
 		wrong.Require(w.Losing == nil || w.Spare == 0 && 2*len(w.Losing) < w.Nodes, "--losing: expected less than half of the nodes, and no --spare")
-		wrong.Require(w.Lease >= 0 && w.Drift >= 0, "--lease %v --drift %v: expected 0 or more", w.Lease, w.Drift)
+		wrong.Require(w.Lease >= 0 && w.Lease <= maxLease, "--lease %v: expected 0 to %v", w.Lease, maxLease)
+		wrong.Require(w.Drift >= 0 && w.Drift <= maxLease, "--drift %v: expected 0 to %v", w.Drift, maxLease)
 	})
 	return func() (*explore.System, error) {
 		w := w
 		if w.Lease > 0 && w.Drift == 0 {
-			w.Drift = fastestClock * (w.Lease + logtest.ClockUnit)
+			if w.Drift = fastestClock * (w.Lease + logtest.ClockUnit); w.Drift > maxLease {
+				return nil, fmt.Errorf("--lease %v: the default --drift would exceed %v; use a shorter lease", w.Lease, maxLease)
+			}
 		}
 		w.Sessions.Sessions = uint64(w.Clients + w.Clients/5) // only a few more than clients
 		return w.System()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/scale"
@@ -75,8 +76,8 @@ func misread(change func(*sample)) evidence.Disguise {
 }
 
 func (c *config) String() string {
-	return fmt.Sprintf("%d to %d replicas, %d starting or silent, loads %v at a target of %d, windows of %d and %d ticks, %d replicas in %d ticks, %d crashes",
-		c.least, c.most, c.unsure, c.loads, target, c.upWindow, c.downWindow, c.step, c.period, c.crashes)
+	return fmt.Sprintf("%d to %d replicas, %d starting or silent, loads %v at a target of %d, windows of %d and %d ticks, at most %s per %s, %s",
+		c.least, c.most, c.unsure, c.loads, target, c.upWindow, c.downWindow, bounds.Count(c.step, "replica"), bounds.Count(c.period, "tick"), bounds.Crashes(c.crashes, nil))
 }
 
 func (c *config) newPolicy() *scale.Policy {
