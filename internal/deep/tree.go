@@ -30,7 +30,7 @@ var (
 	// listed matches a directory in .ci/race-packages.
 	listed = regexp.MustCompile(`(?m)^[a-z]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
-	samples = regexp.MustCompile(`(?m)^\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest)"$`)
+	samples = regexp.MustCompile(`(?m)^\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/faultrun/faultruntest)"$`)
 )
 
 func readTree(files fs.FS) (*tree, error) {
