@@ -29,7 +29,10 @@ func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) 
 	}
 	start := time.Now()
 	g := &stateGraph{spec: spec, atoms: b.Atoms, numbers: map[uint64]int{}, targets: map[int][]eval.State{}}
-	o.Watch = func() Watcher { return &graphWatcher{g: g} }
+	if o.Workers == 1 && slices.ContainsFunc(b.Atoms, func(a eval.Atom) bool { return a.ObservesRun }) {
+		g.queues = map[int]int64{}
+	}
+	o.Watch = func() Watcher { return &graphWatcher{g: g, from: -1} }
 	r, err := Run(ctx, spec, o)
 	if err != nil || r.Verdict != OK && !r.Complete {
 		return r, err
@@ -60,6 +63,14 @@ type stateGraph struct {
 	// targets has, with a view, the end state of each step of a node except the
 	// first. Actions are evaluated on it: the state of its node may differ.
 	targets map[int][]eval.State
+	// queues has TLCGet("queue") of each node with a nonzero value: the number of
+	// queued states after its expansion. It is nil with several workers.
+	queues map[int]int64
+}
+
+// get returns TLCGet in a node.
+func (g *stateGraph) get(what string, node int) (datum.Datum, bool) {
+	return datum.Int(g.queues[node]), what == "queue" && g.queues != nil
 }
 
 // number returns the number of a state. The caller holds the lock.
@@ -100,6 +111,9 @@ func (w *graphWatcher) Initial(s eval.State) {
 }
 
 func (w *graphWatcher) From(s eval.State) {
+	if w.g.queues != nil {
+		w.g.queues[w.from] = w.worker.counts.queued.Load() + 1 // s was queued too
+	}
 	w.from = w.lock(s)
 	defer w.g.mu.Unlock()
 	copy(w.g.states[w.from], s)
@@ -129,8 +143,10 @@ func identical(s, t eval.State) bool {
 func (g *stateGraph) label(ctx context.Context, r *Result) bool {
 	var stop atomic.Bool
 	defer context.AfterFunc(ctx, func() { stop.Store(true) })()
-	e, label := g.spec.New(eval.Host{Stop: &stop}), make([]byte, len(g.atoms))
-	for from := 0; from < len(g.states) && !stop.Load(); from++ {
+	from := 0
+	host := eval.Host{Stop: &stop, Get: func(what string) (datum.Datum, bool) { return g.get(what, from) }}
+	e, label := g.spec.New(host), make([]byte, len(g.atoms))
+	for ; from < len(g.states) && !stop.Load(); from++ {
 		for k := range g.Steps[from] {
 			if a, err := g.labelStep(e, label, g.states[from], g.target(from, k), k == 0); err != nil {
 				r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, err

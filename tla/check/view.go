@@ -27,14 +27,20 @@ type replay struct {
 	next, judge Evaluator
 	fps         *fingerprinter
 	level       int // for a view that uses TLCGet("level")
+	node        int // of the last state of the trace
 	trace       []Step
 }
 
 // confirm replaces the trace in r by a behavior that follows the lasso. If there
 // is none, the check fails without a violation.
 func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) {
-	p := &replay{g: g, fps: newFingerprinter(g.spec), trace: r.Trace[:1:1]}
-	host := eval.Host{Get: func(what string) (datum.Datum, bool) { return datum.Int(int64(p.level)), what == "level" }}
+	p := &replay{g: g, fps: newFingerprinter(g.spec), node: l.Initial, trace: r.Trace[:1:1]}
+	host := eval.Host{Get: func(what string) (datum.Datum, bool) {
+		if what == "level" {
+			return datum.Int(int64(p.level)), true
+		}
+		return g.get(what, p.node)
+	}}
 	p.next, p.judge = g.spec.New(host), g.spec.New(host)
 	err := p.follow(l.Prefix)
 	var rounds []int // the length of the trace at the start of each round of the loop
@@ -80,6 +86,7 @@ func (p *replay) follow(steps []liveness.Step) error {
 		if !found {
 			return errView
 		}
+		p.node = want.To
 	}
 	return nil
 }

@@ -26,6 +26,8 @@ type Atom struct {
 	OfSteps bool
 	// Taken says that it is <<A>>_v, and that the atom before it is ENABLED <<A>>_v.
 	Taken bool
+	// ObservesRun reports that it uses an operator such as TLCGet.
+	ObservesRun bool
 }
 
 // Behaviors compiles the formulas about whole behaviors. A form that it does not
@@ -150,6 +152,6 @@ func (t *temporalCompiler) atom(e syntax.Expr, sc *scope, compile func() code) i
 	t.unit = newUnit(judging)
 	x := compile()
 	p := &Predicate{Name: t.name, File: sc.file, Span: e.Place(), unit: t.unit, test: t.recalled(x.sealed()).asTest(t.name)}
-	t.Atoms = append(t.Atoms, Atom{Predicate: p, OfSteps: t.info.Levels[e] == semantic.ActionLevel || x.deps.has(onNext)})
+	t.Atoms = append(t.Atoms, Atom{Predicate: p, ObservesRun: x.deps.has(onWorld), OfSteps: t.info.Levels[e] == semantic.ActionLevel || x.deps.has(onNext)})
 	return len(t.Atoms) - 1
 }
