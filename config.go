@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
@@ -54,10 +55,18 @@ func check(service string, c Config, more ...setting) error {
 	return nil
 }
 
+// shared returns the settings of c, with the service's name and more. A data
+// directory or peer of another service is then rejected, even if both have the
+// same Config.Application.
+func shared(service string, c Config, more ...host.Setting) []host.Setting {
+	return slices.Concat(c.Shared, []host.Setting{{Name: "tenet service", Value: service}}, more)
+}
+
 // hostConfig returns the configuration of a host that runs only this service.
-// The service's name is stored in the data directory, so that another service
-// refuses it.
-func hostConfig(service string, c Config) host.Config {
+// The group ID is a shared setting, because with another one the service would
+// start empty and ignore its peers.
+func hostConfig(service string, group uint64, c Config) host.Config {
+	c.Shared = shared(service, c, host.Setting{Name: "group ID", Value: fmt.Sprint(group)})
 	return host.Config{
 		ID: c.ID, Cluster: cmp.Or(c.Cluster, "tenet"), Dir: c.Dir, Folder: c.Folder,
 		Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Peers: c.Peers, Join: c.Join, TLS: c.TLS, Network: c.Network,

@@ -60,5 +60,6 @@
 //
 // A failed write is either [ErrNotApplied], which is safe to retry, or
 // [ErrUnknown], which may still take effect. All services share these errors
-// and [ErrClosed]; test for them with [errors.Is].
+// and [ErrClosed]; test for them with [errors.Is]. An Update method also returns
+// the error of your function, and atomic commit adds twopc.ErrCommitted.
 package tenet

@@ -23,7 +23,7 @@ func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.
 	if err := check("counter", node, setting{"Join", node.Join}); err != nil {
 		return nil, err
 	}
-	config := hostConfig("counter", node)
+	config := hostConfig("counter", c.ID, node)
 	config.MembersChange = true
 	return start(ctx, config, counter.Start, c)
 }
@@ -31,7 +31,7 @@ func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.
 // StartCausal starts a node of a causally consistent store. To add a node, start
 // it with Join and call SetPeers at every node. ctx applies only to the start.
 func StartCausal(ctx context.Context, node Config, c causal.Config) (*causal.Store, error) {
-	return startDynamic(ctx, "kv/causal", node, causal.Start, c)
+	return startDynamic(ctx, "kv/causal", c.ID, node, causal.Start, c)
 }
 
 // StartEventual starts a node of an eventually consistent store. To add a node,
@@ -41,7 +41,7 @@ func StartEventual(ctx context.Context, node Config, c eventual.Config) (*eventu
 	if c.Logger == nil {
 		c.Logger = node.Logger
 	}
-	return startDynamic(ctx, "kv/eventual", node, eventual.Start, c)
+	return startDynamic(ctx, "kv/eventual", c.ID, node, eventual.Start, c)
 }
 
 // StartRegister starts a node of a linearizable register. c.Nodes defaults to a
@@ -52,7 +52,7 @@ func StartEventual(ctx context.Context, node Config, c eventual.Config) (*eventu
 // StartRegister cannot do that for you, because a node that has lost its data
 // looks like a new one.
 func StartRegister[T any](ctx context.Context, node Config, c register.Config) (*register.Register[T], error) {
-	return startDynamic(ctx, "paxos/register", node, func(h *host.Host, c register.Config) (_ *register.Register[T], err error) {
+	return startDynamic(ctx, "paxos/register", c.Group, node, func(h *host.Host, c register.Config) (_ *register.Register[T], err error) {
 		if id := h.Identity(); len(c.Nodes.Members()) == 0 && !id.Joined() {
 			if c.Nodes, err = quorum.Majority(id.Nodes...); err != nil {
 				return nil, h.Retract(fmt.Errorf("tenet: configuration of paxos/register: %w", err))
@@ -68,7 +68,7 @@ func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Nod
 	if err := check("paxoscommit", node, setting{"Join", node.Join}); err != nil {
 		return nil, err
 	}
-	return start(ctx, hostConfig("paxoscommit", node), commit.Start, c)
+	return start(ctx, hostConfig("paxoscommit", c.ID, node), commit.Start, c)
 }
 
 // StartDetector starts a member of a failure detection group. The members are
@@ -88,11 +88,11 @@ func StartDetector(ctx context.Context, node Config, c detector.Config) (*member
 }
 
 // startDynamic starts a service whose nodes change while it runs.
-func startDynamic[C, S any](ctx context.Context, service string, node Config, run func(*host.Host, C) (*S, error), c C) (*S, error) {
+func startDynamic[C, S any](ctx context.Context, service string, group uint64, node Config, run func(*host.Host, C) (*S, error), c C) (*S, error) {
 	if err := check(service, node); err != nil {
 		return nil, err
 	}
-	config := hostConfig(service, node)
+	config := hostConfig(service, group, node)
 	config.Dynamic = true
 	return start(ctx, config, run, c)
 }

@@ -3,6 +3,7 @@ package tenet
 import (
 	"context"
 	"errors"
+	"time"
 
 	kv "github.com/tenet-go/tenet/kv/client"
 	lock "github.com/tenet-go/tenet/lock/client"
@@ -32,6 +33,7 @@ type KV struct {
 // requests do. ctx applies only to the start.
 func StartKV(ctx context.Context, node Config) (*KV, error) {
 	service := kv.NewService()
+	node.Shared = shared("kv", node)
 	n, err := replicated.Start(ctx, service, node)
 	if err != nil {
 		return nil, err
@@ -55,6 +57,7 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 		return nil, err
 	}
 	service := lock.NewService()
+	node.Shared = shared("lock", node)
 	n, err := replicated.Start(ctx, service, node)
 	if err != nil {
 		return nil, err
@@ -66,11 +69,18 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 	return &Locks{locks, member{n}}, nil
 }
 
+// releaseTimeout limits the release of locks at a shutdown. The last nodes of a
+// cluster to stop have no majority, and would otherwise wait forever.
+const releaseTimeout = 5 * time.Second
+
 // Shutdown releases this client's locks, fails its waiting requests, and then
-// stops the node gracefully: see [Service]. Releasing the locks may take up to
-// 2 seconds longer than ctx allows.
+// stops the node gracefully: see [Service]. It gives up releasing the locks 2
+// seconds after ctx ends, or after about 7 seconds. It then returns an error, and
+// the locks stay held until their TTL expires.
 func (s *Locks) Shutdown(ctx context.Context) error {
-	return errors.Join(s.Locks.Close(ctx), s.node.Close(ctx))
+	release, cancel := context.WithTimeout(ctx, releaseTimeout)
+	defer cancel()
+	return errors.Join(s.Locks.Close(release), s.node.Close(ctx))
 }
 
 // Close is [Locks.Shutdown].

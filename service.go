@@ -11,8 +11,12 @@ import (
 type Service interface {
 	// Shutdown stops the node gracefully: it rejects new requests, waits for those
 	// in flight, and transfers leadership if it has it. If ctx ends first, the node
-	// stops at once. Call Shutdown after a failure too, to unlock the data
-	// directory. It may be called more than once.
+	// stops without them, though a stalled disk can still delay it by several
+	// seconds. Call Shutdown after a failure too, to unlock the data directory. It
+	// may be called more than once.
+	//
+	// A service's own Shutdown lists the calls that it fails instead of waiting,
+	// such as waits for locks.
 	Shutdown(ctx context.Context) error
 	// Done returns a channel that is closed when the node has stopped.
 	Done() <-chan struct{}

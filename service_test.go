@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
@@ -156,6 +157,22 @@ func TestThreeNodesServe(t *testing.T) {
 	})
 }
 
+func TestTheLastNodeOfALockServiceStops(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network, start := transporttest.New(1), services["locks"]
+		first, _, err := start(simulated(1, 2, disktest.New(1), network))
+		require.NoError(t, err)
+		last, acquire, err := start(simulated(2, 2, disktest.New(2), network))
+		require.NoError(t, err)
+		require.NoError(t, acquire())
+		require.NoError(t, first.Shutdown(background))
+		ctx, cancel := context.WithTimeout(background, time.Minute)
+		defer cancel()
+		require.ErrorContains(t, last.Shutdown(ctx), "until its TTL expires")
+		require.NoError(t, ctx.Err())
+	})
+}
+
 func TestShutdownWaitsForRequestsInFlight(t *testing.T) {
 	forEach(t, func(t *testing.T, name string, start starter) {
 		s := runOne(t, start, disktest.New(1))
@@ -177,6 +194,24 @@ func TestShutdownWaitsForRequestsInFlight(t *testing.T) {
 		require.ErrorIs(t, err, tenet.ErrNotApplied)
 		require.NoError(t, s.Shutdown(background), "a second call")
 		require.NoError(t, runOne(t, start, s.disk).Shutdown(background), "the data directory is unlocked")
+	})
+}
+
+// A blind write reads first, and Keys makes a request for each page.
+func TestShutdownWaitsForCallsOfSeveralRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk := disktest.New(1)
+		s, err := tenet.StartEventual(background, simulated(1, 1, disk, transporttest.New(1)), eventual.Config{Sloppy: true})
+		require.NoError(t, err)
+		write := func() error { return s.Write(background, kv.Write{Key: "k", Blind: true}) }
+		require.NoError(t, write())
+		disk.Stall("*")
+		first, next := async(write), async(write)
+		shutdown := async(func() error { return s.Shutdown(background) })
+		_, late := s.Keys(background, "")
+		disk.Resume()
+		assert.ErrorIs(t, late, tenet.ErrClosed, "not an empty list")
+		assert.NoError(t, errors.Join(<-first, <-next, <-shutdown))
 	})
 }
 
@@ -208,16 +243,38 @@ func TestWaitReturnsTheFailure(t *testing.T) {
 }
 
 func TestDataDirectoryOfAnotherServiceIsRefused(t *testing.T) {
-	forEach(t, func(t *testing.T, name string, start starter) {
-		s := runOne(t, start, disktest.New(1))
-		require.NoError(t, s.Shutdown(background))
-		for other, start := range services {
-			if other != name {
-				_, _, err := start(simulated(1, 1, s.disk, transporttest.New(1)))
-				require.Error(t, err, other)
+	for _, application := range []string{"", "shop"} {
+		named := func(start starter) starter {
+			return func(c tenet.Config) (tenet.Service, func() error, error) {
+				c.Application = application
+				return start(c)
 			}
 		}
-		require.NoError(t, runOne(t, start, s.disk).Shutdown(background))
+		forEach(t, func(t *testing.T, name string, start starter) {
+			s := runOne(t, named(start), disktest.New(1))
+			require.NoError(t, s.Shutdown(background))
+			for other, start := range services {
+				// Application replaces the only name that a kv/cluster stores.
+				if other != name && (application == "" || name != "cluster" && other != "cluster") {
+					wrong, _, err := named(start)(simulated(1, 1, s.disk, transporttest.New(1)))
+					if !assert.Error(t, err, "%s, named %q", other, application) {
+						_ = wrong.Shutdown(background)
+					}
+				}
+			}
+			require.NoError(t, runOne(t, named(start), s.disk).Shutdown(background))
+		})
+	}
+}
+
+func TestAnotherGroupIDIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := runOne(t, services["counter"], disktest.New(1))
+		require.NoError(t, s.Shutdown(background))
+		wrong, err := tenet.StartCounter(background, simulated(1, 1, s.disk, transporttest.New(1)), counter.Config{ID: 1})
+		if !assert.ErrorContains(t, err, "group ID is 0 in the data directory, but 1") {
+			_ = wrong.Shutdown(background)
+		}
 	})
 }
 

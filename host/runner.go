@@ -99,7 +99,7 @@ type Call struct {
 // Do submits a request and returns its response. At the limit, it first waits
 // for another request to end. It cancels a request that it stops waiting for.
 func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
-	if err := r.closed(); err != nil {
+	if err := r.closed(ctx); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
 	r.drain.enter()
@@ -107,7 +107,7 @@ func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
 	if err := r.acquire(ctx, q.Deadline); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	c, err := r.submit(q)
+	c, err := r.submit(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (r *Runner) Start(q Request) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
 	}
-	return r.submit(q)
+	return r.submit(context.Background(), q)
 }
 
 // Post submits a request whose response is ignored. It is not tracked, so the
@@ -182,19 +182,19 @@ func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
 }
 
 // submit submits a request that holds a slot.
-func (r *Runner) submit(q Request) (*Call, error) {
+func (r *Runner) submit(ctx context.Context, q Request) (*Call, error) {
 	r.mu.Lock()
 	r.last++
 	c := &Call{runner: r, id: r.last, request: q, done: make(chan struct{})}
 	// The lock keeps Request.Cancel from overtaking the request.
-	submitted := r.closed() == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
+	submitted := r.closed(ctx) == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
 	if submitted {
 		r.pending[c.id] = c
 	}
 	r.mu.Unlock()
 	if !submitted {
 		r.release()
-		return nil, outcome.NotApplied(r.closed())
+		return nil, outcome.NotApplied(r.closed(ctx))
 	}
 	if q.Op == nil {
 		q.Send(c.id)

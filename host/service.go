@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -28,13 +29,29 @@ func (d *drain) leave() {
 	}
 }
 
-// closed returns why the runner takes no more requests, or nil.
-func (r *Runner) closed() error {
-	if err := r.group.Err(); err != nil || !r.drain.begun.Load() {
+// closed returns why the runner takes no request with this context, or nil.
+func (r *Runner) closed(ctx context.Context) error {
+	if err := r.group.Err(); err != nil || !r.drain.begun.Load() || ctx.Value(&r.drain) != nil {
 		return err
 	}
 	return ErrClosed
 }
+
+// Enter begins a call that makes several requests. Until [Runner.Leave],
+// Shutdown waits for the call, and Do accepts requests with the returned
+// context. Enter fails with machine.ErrNotApplied once Shutdown has begun or the
+// group has stopped; do not call Leave then.
+func (r *Runner) Enter(ctx context.Context) (context.Context, error) {
+	r.drain.enter() // first, so that Shutdown sees the call or the call sees Shutdown
+	if err := r.closed(ctx); err != nil {
+		r.drain.leave()
+		return nil, outcome.NotApplied(err)
+	}
+	return context.WithValue(ctx, &r.drain, true), nil
+}
+
+// Leave ends a call that [Runner.Enter] began.
+func (r *Runner) Leave() { r.drain.leave() }
 
 // Shutdown stops the group gracefully. It rejects new requests with ErrClosed,
 // waits for those that a caller is waiting for, and closes the group and a

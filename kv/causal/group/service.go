@@ -2,8 +2,9 @@ package group
 
 import "context"
 
-// Shutdown stops the node gracefully: it rejects new requests and waits for
-// those in flight. If ctx ends first, it stops the node at once.
+// Shutdown stops the node gracefully: it rejects new writes and waits for
+// those in flight. If ctx ends first, it stops the node at once. A call that
+// still waits for its session or context to arrive fails with ErrNotApplied.
 func (s *Store) Shutdown(ctx context.Context) error { return s.runner.Shutdown(ctx) }
 
 // Done returns a channel that is closed when the node has stopped.

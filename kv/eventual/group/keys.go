@@ -34,6 +34,10 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 	if err := eventual.CheckSize(prefix, ""); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
+	if ctx, err = s.runner.Enter(ctx); err != nil {
+		return nil, err
+	}
+	defer s.runner.Leave()
 	v := s.peers.view.Load()
 	owners, holders := make([]int, s.config.Partitions), map[listed]int{}
 	for _, l := range s.listings(ctx, v, prefix) {

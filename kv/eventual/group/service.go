@@ -3,7 +3,8 @@ package group
 import "context"
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
-// those in flight. If ctx ends first, it stops the node at once.
+// those in flight. If ctx ends first, it stops the node at once. It does not
+// wait for Change, or for writes that other nodes have forwarded.
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
 	return s.runner.Shutdown(ctx)

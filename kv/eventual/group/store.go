@@ -62,6 +62,11 @@ func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 
 // read tries again whenever the ring or the suspects change.
 func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
+	ctx, err := s.runner.Enter(ctx)
+	if err != nil {
+		return eventual.Entry{}, err
+	}
+	defer s.runner.Leave()
 	deadline := s.rt.Now().Add(s.timeout)
 	for {
 		v := s.peers.view.Load()
@@ -117,6 +122,10 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	if err := eventual.CheckSize(op.Key, op.Value); err != nil {
 		return outcome.NotApplied(err)
 	}
+	if ctx, err = s.runner.Enter(ctx); err != nil {
+		return err
+	}
+	defer s.runner.Leave()
 	if w.Blind {
 		found, err := s.read(ctx, w.Key)
 		if err != nil {

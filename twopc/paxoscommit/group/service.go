@@ -3,8 +3,11 @@ package group
 import "context"
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
-// those in flight. If ctx ends first, it stops the node at once.
-// A transaction is aborted if Commit has not been called yet.
+// those in flight. If ctx ends first, it stops the node at once. In both cases
+// it then waits until no call to the manager is running.
+//
+// A transaction that has not called Commit yet is aborted. A later Commit still
+// returns twopc.ErrUnknown, because the node cannot look up the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
 	defer n.Close()
 	return n.runner.Shutdown(ctx)
