@@ -95,7 +95,7 @@ func (h *Host) SameCluster(other *Host) error {
 	return nil
 }
 
-// directories returns the IDs of the data directories of this node and its
+// folders returns the IDs of the data directories of this node and its
 // peers.
 func (h *Host) folders() map[machine.NodeID]string {
 	all := h.known.all()

@@ -161,16 +161,20 @@ func TestGoTestCommands(t *testing.T) {
 			if !named { // the reader has changed the directory
 				found = names("...")
 			}
-			for i, arg := range args[1:] {
-				if !slices.Contains([]string{"-run", "-fuzz", "-bench"}, args[i]) || arg == "^$" {
+			for i, arg := range args {
+				flag, value, joined := strings.Cut(arg, "=")
+				if !joined && i+1 < len(args) {
+					value = args[i+1]
+				}
+				if !slices.Contains([]string{"-run", "-fuzz", "-bench"}, flag) || value == "^$" {
 					continue
 				}
-				top, _, _ := strings.Cut(arg, "/")
+				top, _, _ := strings.Cut(strings.Trim(value, `'"`), "/")
 				if pattern, err := regexp.Compile(top); err != nil || !slices.ContainsFunc(found, pattern.MatchString) {
 					faults = append(faults, "no such test: go test "+strings.Join(args, " "))
 				}
 			}
 		}
 		return faults
-	}, "`go test ./nowhere`", "```sh\ngo test ./raft -run NoSuchTest\n```")
+	}, "`go test ./nowhere`", "```sh\ngo test ./raft -run NoSuchTest\n```", "`go test ./fuzz -fuzz=FuzzNothing`")
 }

@@ -70,7 +70,7 @@ func (n *Node) fetch(out *machine.Output) {
 	out.SetTimer(RetryTimer)
 }
 
-// retry retries (action Retry in spec/recovery/Recovery.tla).
+// retry resends GetState (action Retry in spec/recovery/Recovery.tla).
 func (n *Node) retry(out *machine.Output) {
 	if n.wants() {
 		out.Action = "Retry"
