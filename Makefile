@@ -50,8 +50,8 @@ differential-transactions: ## compare the transaction checkers and their proofs 
 mutants: ## inject bugs and show which checks find each: make mutants OF=twopc
 	go run ./cmd/tenet mutants $(or $(OF),twopc)
 
-bench: ## run the benchmarks of the nested modules bench, bench/raft and bench/raft36, 10 minutes
-	cd bench && go test -run '^$$' -bench . -benchtime 1x -timeout 30m ./...
+bench: ## run the benchmarks of history checking, Raft and the failure detector, 10 minutes
+	cd bench && go test -run '^$$' -bench . -benchtime 1x -timeout 30m .
 	bench/raft/run.sh
 	bench/detector/run.sh
 

@@ -6,13 +6,12 @@ import (
 	stdjson "encoding/json"
 	"errors"
 	"io"
-	"syscall"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	olympos "olympos.io/encoding/edn"
 
+	"github.com/tenet-go/tenet/bench/internal/drive"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -40,13 +39,13 @@ func BenchmarkParse(b *testing.B) {
 			b.Run("format="+formatName+"/decoder="+p.name, func(b *testing.B) {
 				b.SetBytes(int64(text.Len()))
 				b.ReportAllocs()
-				start, rounds := selfCPU(b), 0
+				start, rounds := drive.CPU(), 0
 				for b.Loop() {
 					_, err := p.read(text.Bytes(), formats[formatName])
 					require.NoError(b, err)
 					rounds++
 				}
-				cpu := (selfCPU(b) - start).Seconds() // includes the garbage collector
+				cpu := (drive.CPU() - start).Seconds() // includes the garbage collector
 				b.ReportMetric(cpu/float64(rounds), "cpu-s/op")
 				b.ReportMetric(float64(text.Len())*float64(rounds)/1e6/cpu, "MB/cpu-s")
 			})
@@ -60,13 +59,6 @@ func parsers(formatName string) []parser {
 		return append(own, parser{"olympos-any", olymposAny}, parser{"olympos-struct", olymposStruct})
 	}
 	return append(own, parser{"encoding-json-any", jsonAny}, parser{"encoding-json-struct", jsonStruct})
-}
-
-func selfCPU(tb testing.TB) time.Duration {
-	tb.Helper()
-	var u syscall.Rusage
-	require.NoError(tb, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 func readEvents(text []byte, f format.Format) (int, error) {

@@ -2,9 +2,8 @@ package main
 
 import (
 	"fmt"
-	"syscall"
-	"time"
 
+	"github.com/tenet-go/tenet/bench/internal/drive"
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -80,23 +79,14 @@ func rate(seconds float64, into *counter.Counter, prepare func() ([]counter.Delt
 		if err != nil {
 			return 0, err
 		}
-		begin := processorTime()
+		begin := drive.CPU()
 		for _, d := range deltas {
 			if err := into.Merge(d); err != nil {
 				return 0, err
 			}
 		}
-		spent += (processorTime() - begin).Seconds()
+		spent += (drive.CPU() - begin).Seconds()
 		merges += len(deltas)
 	}
 	return float64(merges) / spent, nil
-}
-
-// processorTime returns the user and system time of this process.
-func processorTime() time.Duration {
-	var usage syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
-		panic(err) // the arguments are valid
-	}
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }

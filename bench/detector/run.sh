@@ -5,11 +5,8 @@
 #   bench/detector/run.sh [members] [runs]
 #
 # Members is 10 if it is not given, and runs 20. Groups of 100 with 1 run take about as long.
-set -euo pipefail
+. "$(dirname "$0")/../scratch.sh"
 
-here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
 go test -C "$here" -c -o "$work/detector" .
 
 cd "$work"

@@ -1,5 +1,5 @@
-// Package fence tests fence.Tokens against real PostgreSQL and MariaDB servers.
-// It is a module of its own, so that Tenet does not depend on their drivers.
+// Package fence tests fence.Tokens against real PostgreSQL and MariaDB servers,
+// for Tenet's own tests.
 //
 //	apt-get install postgresql mariadb-server
 //	go test -C bench/fence ./...

@@ -3,14 +3,12 @@ package bench
 import (
 	"context"
 	"errors"
-	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/loopback"
 )
 
 // nodes is the size of a cluster.
@@ -51,51 +49,24 @@ var systems = []system{
 // startTimeout is how long a cluster may take to elect a leader.
 const startTimeout = time.Minute
 
-// addresses returns addresses on loopback for the nodes whose data is in dir.
-// Each call returns the same ones. The ports are below the range that the
-// system uses for outgoing connections, so that no such connection can take one
-// of them.
-func addresses(dir string, count int) ([]string, error) {
+// addresses returns a source of loopback addresses for the nodes whose data is
+// in dir. After a restart it returns the same ones.
+func addresses(dir string) func(count int) ([]string, error) {
 	file := filepath.Join(dir, "addresses")
-	text, err := os.ReadFile(file)
-	if err == nil {
-		return strings.Fields(string(text)), nil
-	}
-	if !errors.Is(err, os.ErrNotExist) {
-		return nil, err
-	}
-	var all []string
-	for tries := 0; len(all) < count; tries++ {
-		address := fmt.Sprintf("127.0.0.1:%d", 20_000+rand.IntN(12_000))
-		listener, err := net.Listen("tcp", address)
-		if err == nil {
-			err = listener.Close()
+	return func(count int) ([]string, error) {
+		text, err := os.ReadFile(file)
+		if !errors.Is(err, os.ErrNotExist) {
+			return strings.Fields(string(text)), err
 		}
-		switch {
-		case err == nil && !slices.Contains(all, address):
-			all = append(all, address)
-		case tries > 100:
-			return nil, fmt.Errorf("find %d free ports: %w", count, err)
+		all, err := loopback.Addresses(count)
+		if err != nil {
+			return nil, err
 		}
+		return all, os.WriteFile(file, []byte(strings.Join(all, "\n")), 0o600)
 	}
-	return all, os.WriteFile(file, []byte(strings.Join(all, "\n")), 0o600)
 }
 
 // closed closes a cluster that could not be started, and returns the reason.
 func closed(c cluster, err error) (cluster, error) {
 	return nil, errors.Join(err, c.Close())
-}
-
-// await calls done until it returns true.
-func await(ctx context.Context, what string, done func() bool) error {
-	ctx, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
-	for !done() {
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s: %w", what, ctx.Err())
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	return nil
 }

@@ -1,7 +1,5 @@
-// Package bench compares replicated state machines that keep their data on
-// disk. Each has three nodes, and all are measured in one run. It is a separate
-// module, so that dependencies of the benchmarks are not dependencies of Tenet.
-// README.md describes the measurements and the setup of each system.
+// Package bench compares three-node replicated state machines that store their
+// data on disk, for Tenet's own tests. README.md has the method and the results.
 //
 //   - cluster.go: what a system must provide for the benchmarks
 //   - store.go: the application that is replicated

@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/metadb"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 // hashicorp is a cluster of github.com/hashicorp/raft with its own TCP
@@ -45,7 +47,7 @@ func hashicorpConfig(id raft.ServerID) *raft.Config {
 }
 
 func startHashicorp(ctx context.Context, dir string) (cluster, error) {
-	listen, err := addresses(dir, nodes)
+	listen, err := addresses(dir)(nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -62,15 +64,9 @@ func startHashicorp(ctx context.Context, dir string) (cluster, error) {
 		}
 		c.nodes = append(c.nodes, node)
 	}
-	err = await(ctx, "hashicorp/raft: elect a leader", func() bool {
-		for _, node := range c.nodes {
-			if node.State() == raft.Leader {
-				c.leader = node
-			}
-		}
-		return c.leader != nil
-	})
+	i, err := drive.Leader(ctx, c.nodes, func(n *hashicorpNode) bool { return n.State() == raft.Leader })
 	if err == nil {
+		c.leader = c.nodes[i]
 		err = c.leader.Barrier(startTimeout).Error()
 	}
 	if err != nil {

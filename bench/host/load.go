@@ -2,48 +2,28 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 // keys is the number of keys, except in benchmarks that need a state of a
 // certain size.
 const keys = 10_000
 
-// run calls do with the numbers from 0 to count-1, from one goroutine for each
-// client. A client makes its next call when its last call has returned. run
-// returns the duration of each call, in no order, and the first error of each
-// client.
+// run divides count calls among clients, and returns the duration of each call.
 func run(clients, count int, do func(i int) error) ([]time.Duration, error) {
-	var next atomic.Int64
-	var all sync.WaitGroup
 	took := make([]time.Duration, count)
-	errs := make([]error, clients)
-	for client := range clients {
-		all.Go(func() {
-			for {
-				i := int(next.Add(1)) - 1
-				if i >= count {
-					return
-				}
-				start := time.Now()
-				if err := do(i); err != nil {
-					errs[client] = err
-					return
-				}
-				took[i] = time.Since(start)
-			}
-		})
-	}
-	all.Wait()
-	return took, errors.Join(errs...)
+	return took, drive.Share(clients, count, func(_, i int) error {
+		start := time.Now()
+		err := do(i)
+		took[i] = time.Since(start)
+		return err
+	})
 }
 
 // write returns a function that sets one key after the other, with commands of
@@ -62,14 +42,14 @@ func measure(b *testing.B, clients int, do func(i int) error) {
 	b.Helper()
 	b.ReportAllocs()
 	runtime.GC()
-	before := processorTime(b)
+	before := drive.CPU()
 	b.ResetTimer()
 	took, err := run(clients, b.N, do)
 	b.StopTimer()
 	if err != nil {
 		b.Fatal(err)
 	}
-	spent := processorTime(b) - before
+	spent := drive.CPU() - before
 	slices.Sort(took)
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ops/s")
 	b.ReportMetric(milliseconds(took[len(took)/2]), "p50-ms")
@@ -78,14 +58,3 @@ func measure(b *testing.B, clients int, do func(i int) error) {
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
-
-// processorTime returns the user and system time of this process, garbage
-// collection included.
-func processorTime(tb testing.TB) time.Duration {
-	tb.Helper()
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		tb.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}

@@ -6,24 +6,15 @@
 # The output of the benchmarks, for benchstat, goes to the file, or to one that is deleted. For each load in turn the systems are run one after the other, each
 # in a process of its own, $COUNT times (5), for $BENCHTIME (3s) each. $LOADS is a regular expression of loads, such as clients=16 or Read, and $SYSTEMS
 # names the systems. Their data are below $TMPDIR (/tmp), which must be on the disk that is to be measured.
-set -euo pipefail
-
-here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-case $(stat -f -c %T "$work") in
-  tmpfs | ramfs)
-    printf '%s is in memory: set TMPDIR to a folder on a disk\n' "$(dirname "$work")" >&2
-    exit 1
-    ;;
-esac
+. "$(dirname "$0")/../scratch.sh"
+need_disk
 output=$(realpath "${1:-$work/output}")
 : >"$output"
 
 go test -C "$here" -c -o "$work/host" .
 go build -C "$here" -o "$work/table" ./table
 
-# measure PATTERN: each element of the path of a benchmark is matched on its own. A run that fails is made again: on a busy machine leaders may lose the lead.
+# measure PATTERN: each element of the path of a benchmark is matched on its own. A run that fails is made again: on a busy machine the leader may change.
 measure() {
   local try
   for try in 1 2 3; do

@@ -3,7 +3,7 @@
 #
 #   bench/kv/etcd-tests.sh [REGEXP]     # LOG=multipaxos for the other log; JOBS tests at once (3)
 #
-# The tests come unchanged from Go's module cache into a temporary folder. Only the package that starts their servers is replaced, by
+# The tests come unchanged from Go's module cache into a temporary directory. Only the package that starts their servers is replaced, by
 # testdata/cluster.go. The exit code is 1 if a test fails that is not in testdata/different.txt.
 set -euo pipefail
 
@@ -26,7 +26,7 @@ tar -C "$from" -cf - -T - <<<"$files" | tar -C "$work/etcd" -xf -
 cp testdata/cluster.go "$work/etcd/framework/integration"
 cp testdata/etcdctl_test.go "$work/etcd/common"
 cp testdata/users_test.go "$work/etcd/integration"
-cp go.mod go.sum "$work"
+cp ../go.mod ../go.sum "$work"
 go mod edit -replace "$module=$work/etcd" "$work/go.mod"
 echo "building" >&2
 go build -o "$work/etcdctl" go.etcd.io/etcd/etcdctl/v3

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 const (
@@ -45,7 +47,7 @@ func fillOne(ctx context.Context, s *system, keys int) error {
 	)
 	large, began := strings.Repeat("v", fillBytes), time.Now()
 	last := began
-	err = together(ctx, fillClients, func(ctx context.Context, client int) error {
+	err = drive.Together(ctx, fillClients, func(ctx context.Context, client int) error {
 		for i := client; i < keys; i += fillClients {
 			sent := time.Now()
 			if _, err := conn.put(ctx, "fill/"+strconv.Itoa(i), large); err != nil {

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 const (
@@ -36,24 +37,6 @@ func (s sample) p99() time.Duration {
 	return s.latencies[len(s.latencies)*99/100]
 }
 
-// together calls f n times at once. The first error ends the others' context.
-func together(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var all sync.WaitGroup
-	for i := range n {
-		all.Go(func() {
-			own, end := context.WithCancel(ctx) // so that clients share no lock
-			defer end()
-			if err := f(own, i); err != nil {
-				cancel(err)
-			}
-		})
-	}
-	all.Wait()
-	return context.Cause(ctx)
-}
-
 func put(ctx context.Context, c connection, key string) error {
 	_, err := c.put(ctx, key, value)
 	return err
@@ -73,7 +56,7 @@ type load func(ctx context.Context, conns []connection) (sample, error)
 func repeat(clients int, request func(context.Context, connection, string) error) load {
 	return func(ctx context.Context, conns []connection) (sample, error) {
 		began, latencies := time.Now(), make([][]time.Duration, clients)
-		err := together(ctx, clients, func(ctx context.Context, i int) (err error) {
+		err := drive.Together(ctx, clients, func(ctx context.Context, i int) (err error) {
 			for err == nil && (latencies[i] == nil || time.Since(began) < *duration) {
 				sent := time.Now()
 				err = request(ctx, conns[i%len(conns)], keyOf(rand.IntN(keyCount)))
@@ -107,7 +90,7 @@ func fanOut(ctx context.Context, conns []connection) (sample, error) {
 		}
 		return err
 	}
-	err = together(ctx, watchers+1, func(ctx context.Context, i int) error {
+	err = drive.Together(ctx, watchers+1, func(ctx context.Context, i int) error {
 		if i == watchers {
 			return write(ctx)
 		}

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 var (
@@ -89,7 +91,7 @@ func run(ctx context.Context) (err error) {
 }
 
 func compareLoads(ctx context.Context, systems []*system) error {
-	fmt.Println("| load | system | a second | × etcd | p99, ms | × etcd | servers' CPU for each, µs |\n|---|---|--:|--:|--:|--:|--:|")
+	fmt.Println("| load | system | per second | × etcd | p99, ms | × etcd | servers' CPU per op, µs |\n|---|---|--:|--:|--:|--:|--:|")
 	for _, l := range loads {
 		if !strings.Contains(l.name, *only) {
 			continue
@@ -129,7 +131,7 @@ func measure(ctx context.Context, s *system, run load) (sample, error) {
 		context.AfterFunc(ctx, func() { _ = conn.Close() })
 		conns = append(conns, conn)
 	}
-	if err := together(ctx, keyCount, func(ctx context.Context, i int) error { return put(ctx, conns[i%len(conns)], keyOf(i)) }); err != nil {
+	if err := drive.Together(ctx, keyCount, func(ctx context.Context, i int) error { return put(ctx, conns[i%len(conns)], keyOf(i)) }); err != nil {
 		return sample{}, err
 	}
 	before := s.cluster.cpu()

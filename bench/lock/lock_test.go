@@ -3,13 +3,13 @@ package bench
 import (
 	"context"
 	"fmt"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 // started starts a service and clients for a test.
@@ -29,37 +29,14 @@ func started(tb testing.TB, start func(context.Context, string) (service, error)
 	return all
 }
 
-// share divides n pairs among clients, and returns the first error.
-func share(clients []locker, n int, pair func(client int, l locker) error) error {
-	var next atomic.Int64
-	var working sync.WaitGroup
-	errs := make(chan error, len(clients))
-	for i, l := range clients {
-		working.Go(func() {
-			for next.Add(1) <= int64(n) {
-				if err := pair(i, l); err != nil {
-					errs <- err
-					return
-				}
-			}
-		})
-	}
-	working.Wait()
-	select {
-	case err := <-errs:
-		return err
-	default:
-		return nil
-	}
-}
-
 // TestLocksExclude: every system does the work that is measured.
 func TestLocksExclude(t *testing.T) {
 	for _, system := range systems {
 		t.Run(system.name, func(t *testing.T) {
 			inside, taken := 0, 0
-			err := share(started(t, system.start, 4), 40, func(_ int, l locker) error {
-				unlock, err := l.lock(t.Context(), "one")
+			clients := started(t, system.start, 4)
+			err := drive.Share(len(clients), 40, func(client, _ int) error {
+				unlock, err := clients[client].lock(t.Context(), "one")
 				if err != nil {
 					return err
 				}
@@ -87,12 +64,12 @@ func Benchmark(b *testing.B) {
 			b.Run("system="+system.name+"/"+load.name, func(b *testing.B) {
 				clients := started(b, system.start, load.clients)
 				b.ResetTimer()
-				err := share(clients, b.N, func(client int, l locker) error {
+				err := drive.Share(len(clients), b.N, func(client, _ int) error {
 					name := "one"
 					if !load.one {
 						name = fmt.Sprint("of-", client)
 					}
-					unlock, err := l.lock(b.Context(), name)
+					unlock, err := clients[client].lock(b.Context(), name)
 					if err != nil {
 						return err
 					}

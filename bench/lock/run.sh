@@ -5,11 +5,9 @@
 #
 # For each load in turn the systems are run one after the other, each in a process of its own, $COUNT times (1). Their data are below $TMPDIR (/tmp), which must
 # be on a real disk.
-set -euo pipefail
+. "$(dirname "$0")/../scratch.sh"
+need_disk
 
-here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
 go test -C "$here" -c -o "$work/lock" .
 cd "$work"
 

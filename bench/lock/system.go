@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"fmt"
 	"time"
 )
 
@@ -31,15 +30,3 @@ var systems = []struct {
 	name  string
 	start func(ctx context.Context, dir string) (service, error)
 }{{"tenet", startTenet}, {"etcd", startEtcd}, {"redsync", startRedsync}}
-
-// await calls done until it returns true.
-func await(ctx context.Context, what string, done func() bool) error {
-	for !done() {
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s: %w", what, ctx.Err())
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
-	return nil
-}

@@ -5,11 +5,8 @@
 #
 # The output of the benchmarks, for benchstat, goes to the file, or to one that is deleted. For each load in turn the cores are run one after the other, each
 # in a process of its own on one processor, $COUNT times (5), for $BENCHTIME (100ms) each. $LOADS is a regular expression of loads, such as inflight=64.
-set -euo pipefail
+. "$(dirname "$0")/../scratch.sh"
 
-here=$(cd "$(dirname "$0")" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
 output=$(realpath "${1:-$work/output}")
 : >"$output"
 

@@ -10,6 +10,7 @@ replace (
 )
 
 require (
+	github.com/tenet-go/tenet v0.0.0
 	github.com/tenet-go/tenet/bench/raft v0.0.0
 	go.etcd.io/raft/v3 v3.7.0
 )

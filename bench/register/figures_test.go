@@ -6,11 +6,12 @@ import (
 	"flag"
 	"fmt"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 var (
@@ -29,7 +30,7 @@ func TestFigures(t *testing.T) {
 	for i, s := range systems {
 		clusters[i] = start(t, s.name)
 	}
-	fmt.Println("| operation | system | a second | times etcd | median, ms | 99 of 100 within, ms | CPU of all nodes, µs |\n|---|---|---|---|---|---|---|")
+	fmt.Println("| operation | system | per second | times etcd | median, ms | p99, ms | CPU of all nodes, µs |\n|---|---|---|---|---|---|---|")
 	for _, o := range operations {
 		all := make([][]figures, len(systems))
 		for range 1 + *turns {
@@ -49,9 +50,9 @@ func TestFigures(t *testing.T) {
 type figures [4]float64
 
 func measure(t *testing.T, do func(key int) error) figures {
-	begin, used := time.Now(), cpu(t)
+	begin, used := time.Now(), drive.CPU()
 	took := runWhile(t, func() bool { return time.Since(begin) < *turn }, do)
-	elapsed, used, n := time.Since(begin), cpu(t)-used, len(took)
+	elapsed, used, n := time.Since(begin), drive.CPU()-used, len(took)
 	require.Positive(t, n, "the turn is too short")
 	slices.Sort(took)
 	return figures{float64(n) / elapsed.Seconds(), 1e3 * took[n/2].Seconds(), 1e3 * took[n*99/100].Seconds(), 1e6 * used.Seconds() / float64(n)}
@@ -67,10 +68,4 @@ func medians(all []figures) (middle figures) {
 		middle[i] = column[len(column)/2]
 	}
 	return middle
-}
-
-func cpu(t *testing.T) time.Duration {
-	var u syscall.Rusage
-	require.NoError(t, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

@@ -3,12 +3,13 @@ package register
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 // run lets one client for each key make its part of count calls, one after the other,
@@ -23,21 +24,14 @@ func run(tb testing.TB, count int, do func(key int) error) []time.Duration {
 func runWhile(tb testing.TB, more func() bool, do func(key int) error) []time.Duration {
 	tb.Helper()
 	took := make([][]time.Duration, keyCount)
-	errs := make([]error, keyCount)
-	var all sync.WaitGroup
-	for key := range keyCount {
-		all.Go(func() {
-			for more() && errs[key] == nil {
-				begin := time.Now()
-				errs[key] = do(key)
-				took[key] = append(took[key], time.Since(begin))
-			}
-		})
-	}
-	all.Wait()
-	for _, err := range errs {
-		require.NoError(tb, err)
-	}
+	require.NoError(tb, drive.Together(tb.Context(), keyCount, func(_ context.Context, key int) (err error) {
+		for err == nil && more() {
+			begin := time.Now()
+			err = do(key)
+			took[key] = append(took[key], time.Since(begin))
+		}
+		return err
+	}))
 	return slices.Concat(took...)
 }
 

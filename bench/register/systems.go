@@ -4,17 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"path/filepath"
 	"strconv"
-	"strings"
-	"sync"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/server/v3/embed"
-	"go.uber.org/zap"
 
+	"github.com/tenet-go/tenet/bench/internal/etcdcluster"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/machine"
@@ -116,8 +112,7 @@ func (c *tenet) Close() error {
 // etcd is a cluster of embedded servers. Requests go to the leader by a function call,
 // not by gRPC.
 type etcd struct {
-	nodes  []*embed.Etcd
-	leader *embed.Etcd
+	*etcdcluster.Cluster
 	// known is what the client of each key knows from its last transaction. So it
 	// need not read the number before it changes it.
 	known [keyCount]struct {
@@ -127,57 +122,14 @@ type etcd struct {
 }
 
 func startEtcd(ctx context.Context, dir string) (cluster, error) {
-	listen, err := loopback.Addresses(2 * nodeCount)
-	if err != nil {
-		return nil, err
-	}
-	var members []string
-	for i, address := range listen[:nodeCount] {
-		members = append(members, fmt.Sprintf("node%d=http://%s", i+1, address))
-	}
-	c := &etcd{}
-	for i := range nodeCount {
-		config := embed.NewConfig()
-		config.Name = fmt.Sprintf("node%d", i+1)
-		config.Dir = filepath.Join(dir, config.Name)
-		config.ListenPeerUrls = []url.URL{{Scheme: "http", Host: listen[i]}}
-		config.AdvertisePeerUrls = config.ListenPeerUrls
-		config.ListenClientUrls = []url.URL{{Scheme: "http", Host: listen[nodeCount+i]}}
-		config.AdvertiseClientUrls = config.ListenClientUrls
-		config.InitialCluster = strings.Join(members, ",")
-		config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())
-		node, err := embed.StartEtcd(config)
-		if err != nil {
-			return nil, errors.Join(err, c.Close())
-		}
-		c.nodes = append(c.nodes, node)
-	}
-	for _, node := range c.nodes {
-		select {
-		case <-node.Server.ReadyNotify():
-		case <-ctx.Done():
-			return nil, errors.Join(ctx.Err(), c.Close())
-		}
-	}
-	for c.leader == nil {
-		for _, node := range c.nodes {
-			if node.Server.Leader() == node.Server.MemberID() {
-				c.leader = node
-			}
-		}
-		select {
-		case <-time.After(10 * time.Millisecond):
-		case <-ctx.Done():
-			return nil, errors.Join(ctx.Err(), c.Close())
-		}
-	}
-	return c, nil
+	c, err := etcdcluster.Start(ctx, dir, loopback.Addresses, 0)
+	return &etcd{Cluster: c}, err
 }
 
 // Increment is one transaction: if the key is as it was, it gets the next number.
 func (c *etcd) Increment(ctx context.Context, key int) error {
 	k, known := []byte(strconv.Itoa(key)), &c.known[key]
-	answer, err := c.leader.Server.Txn(ctx, &etcdserverpb.TxnRequest{
+	answer, err := c.Leader.Txn(ctx, &etcdserverpb.TxnRequest{
 		Compare: []*etcdserverpb.Compare{{
 			Key: k, Target: etcdserverpb.Compare_MOD, Result: etcdserverpb.Compare_EQUAL, TargetUnion: &etcdserverpb.Compare_ModRevision{ModRevision: known.revision},
 		}},
@@ -196,20 +148,9 @@ func (c *etcd) Increment(ctx context.Context, key int) error {
 }
 
 func (c *etcd) Read(ctx context.Context, key int) (int, error) {
-	answer, err := c.leader.Server.Range(ctx, &etcdserverpb.RangeRequest{Key: []byte(strconv.Itoa(key))})
+	answer, err := c.Leader.Range(ctx, &etcdserverpb.RangeRequest{Key: []byte(strconv.Itoa(key))})
 	if err != nil || len(answer.Kvs) == 0 {
 		return 0, err
 	}
 	return strconv.Atoi(string(answer.Kvs[0].Value))
-}
-
-// Close stops all nodes at the same time, because a leader that stops alone looks for a
-// successor.
-func (c *etcd) Close() error {
-	var all sync.WaitGroup
-	for _, node := range c.nodes {
-		all.Go(node.Close)
-	}
-	all.Wait()
-	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/bench/internal/drive"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/loopback"
@@ -100,7 +101,7 @@ func (c *cluster) shards(ctx context.Context, splits ...string) (stores []*shard
 			if leader != 0 {
 				_ = stores[leader-1].Nodes()[i].Transfer(ctx, 1) // the next round sees whether it has worked
 			}
-			if err := sleep(ctx, poll); err != nil {
+			if err := drive.Sleep(ctx, poll); err != nil {
 				return nil, fmt.Errorf("node 1 does not lead shard %d: %w", i, err)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/bench/internal/drive"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
@@ -134,7 +135,7 @@ func (s *store) load(clients int, call func(ctx context.Context, at node, client
 			for i := range sessions {
 				all.See(sessions[i].Seen())
 			}
-			return together(ctx, len(s.nodes), func(ctx context.Context, i int) error {
+			return drive.Together(ctx, len(s.nodes), func(ctx context.Context, i int) error {
 				_, err := s.nodes[i].get(kv.WithSession(ctx, &all), s.keys[0])
 				return err
 			})

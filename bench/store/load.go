@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
-	"syscall"
 	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 const (
@@ -37,7 +37,7 @@ type sample struct {
 func (s sample) rate() float64 { return float64(s.calls) / s.took.Seconds() }
 
 // sampleColumns are the headings of sample.String.
-var sampleColumns = []string{"a second", "median, ms", "p99, ms", "CPU for each, µs"}
+var sampleColumns = []string{"per second", "median, ms", "p99, ms", "CPU per op, µs"}
 
 func (s sample) String() string {
 	return fmt.Sprintf("%.0f | %s | %s | %s", s.rate(), short(1e3*s.median.Seconds()), short(1e3*s.p99.Seconds()), short(1e6*s.cpu.Seconds()/float64(s.calls)))
@@ -64,8 +64,8 @@ func (l load) run(ctx context.Context, turn time.Duration) (sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, turn+patience)
 	defer cancel()
 	latencies := make([][]time.Duration, l.clients)
-	began, used := time.Now(), cpu()
-	err := together(ctx, l.clients, func(ctx context.Context, client int) (err error) {
+	began, used := time.Now(), drive.CPU()
+	err := drive.Together(ctx, l.clients, func(ctx context.Context, client int) (err error) {
 		var mine []time.Duration
 		for sent := time.Since(began); err == nil && (mine == nil || sent < turn); {
 			err = l.call(ctx, client)
@@ -78,43 +78,9 @@ func (l load) run(ctx context.Context, turn time.Duration) (sample, error) {
 	if err == nil && l.finish != nil {
 		err = l.finish(ctx)
 	}
-	s := sample{took: time.Since(began), cpu: cpu() - used}
+	s := sample{took: time.Since(began), cpu: drive.CPU() - used}
 	all := slices.Concat(latencies...)
 	slices.Sort(all)
 	s.calls, s.median, s.p99 = len(all), all[len(all)/2], all[len(all)*99/100]
 	return s, err
-}
-
-// together calls f n times at once. The first error ends the others' context.
-func together(ctx context.Context, n int, f func(ctx context.Context, i int) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var all sync.WaitGroup
-	for i := range n {
-		all.Go(func() {
-			own, end := context.WithCancel(ctx) // so that clients share no lock
-			defer end()
-			if err := f(own, i); err != nil {
-				cancel(err)
-			}
-		})
-	}
-	all.Wait()
-	return context.Cause(ctx)
-}
-
-// cpu returns how long this process has computed.
-func cpu() time.Duration {
-	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // it fails only with other arguments
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/bench/internal/drive"
 	"github.com/tenet-go/tenet/kv"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 )
@@ -114,7 +115,7 @@ func (l *ledger) audit(ctx context.Context) error {
 	defer cancel()
 	const clients = 64
 	var taken, given atomic.Int64
-	err := together(ctx, clients, func(ctx context.Context, client int) (err error) {
+	err := drive.Together(ctx, clients, func(ctx context.Context, client int) (err error) {
 		for i := client; i < accounts && err == nil; i += clients {
 			var last [2]int64
 			_, err = l.update(ctx, account(i), func(old [2]string) [2]string {
@@ -176,7 +177,7 @@ func (k bankKind) with(ctx context.Context, dir string, f func(*ledger) error) (
 // transactions starts each system anew for each load, because TiKV's mock gets
 // slower with each version that it keeps.
 func (b *bench) transactions(ctx context.Context) error {
-	b.heading(2, slices.Concat([]string{"load", "system"}, sampleColumns, []string{"tries for each"})...)
+	b.heading(2, slices.Concat([]string{"load", "system"}, sampleColumns, []string{"attempts per op"})...)
 	for _, t := range transferLoads {
 		var rows table
 		for _, kind := range bankKinds() {

@@ -301,14 +301,16 @@ func otherSystems() (all []check) {
 	return all
 }
 
-// benchmarks lints and tests the modules that compare Tenet with its peers, and
-// runs etcd's clients against the server.
+// benchmarks lints and tests each benchmark that compares Tenet with its peers,
+// and runs etcd's clients against the server.
 func (c *catalog) benchmarks() (all []check) {
-	for _, dir := range c.modules {
-		if !isBenchmark(dir) {
-			continue
+	const ok = `(?m)^ok `
+	for _, name := range c.benches {
+		dir := "bench/" + name
+		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, watches: []string{dir + "/..."}}
+		if slices.Contains(c.modules, dir) {
+			one.command = ".ci/run module " + dir
 		}
-		one := check{name: "peers/" + dir, command: ".ci/run module " + dir, expect: `(?m)^ok `, watches: []string{dir}}
 		switch dir {
 		case "bench/balance":
 			one.needs = []string{"haproxy"}
@@ -319,6 +321,10 @@ func (c *catalog) benchmarks() (all []check) {
 	}
 	server := []string{"kv", "kv/client", "kv/server/..."}
 	return append(all,
+		// The top package, and the directories that have no tests.
+		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, watches: []string{"bench", "bench/internal/...", "bench/stateright"}},
+		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", watches: []string{"bench"}},
+		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, watches: []string{"bench", "bench/store"}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", watches: server},
 		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, watches: server},
 		check{

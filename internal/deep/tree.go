@@ -14,6 +14,8 @@ type tree struct {
 	files fs.FS
 	// modules are the directories of the nested modules.
 	modules []string
+	// benches are the subdirectories of bench that have tests.
+	benches []string
 	// sampled are the packages whose tests leave something to the deep tier.
 	sampled []string
 	// raced are the packages of the race detector, and racedDeep those of them
@@ -57,6 +59,9 @@ func (t *tree) visit(name string, entry fs.DirEntry, err error) error {
 		source, err := fs.ReadFile(t.files, name)
 		if err != nil {
 			return err
+		}
+		if parts := strings.Split(dir, "/"); len(parts) > 1 && parts[0] == "bench" && !slices.Contains(t.benches, parts[1]) {
+			t.benches = append(t.benches, parts[1])
 		}
 		if samples.Match(source) && !slices.Contains(t.sampled, dir) {
 			t.sampled = append(t.sampled, dir)

@@ -36,7 +36,7 @@ func (r *Row) Add(record *Record) {
 
 // Header writes the head of a table of rows.
 func Header(w io.Writer) {
-	fmt.Fprint(w, "| network | members | detector | runs | half know, s | all know, s | slowest | not known to all | wrong deaths | believed by | deaths of stalled | messages | bytes |\n"+
+	fmt.Fprint(w, "| network | members | detector | runs | half know, s | all know, s | slowest | missed | wrong deaths | accepted by | stalled deaths | messages | bytes |\n"+
 		"|---|---|---|---|---|---|---|---|---|---|---|---|---|\n")
 }
 

@@ -27,7 +27,7 @@ func main() {
 
 // metrics lists the metrics that are printed for each benchmark.
 var metrics = []struct{ unit, title string }{
-	{"ops/s", "Operations a second"},
+	{"ops/s", "Operations per second"},
 	{"p50-ms", "Median latency, ms"},
 	{"p99-ms", "99th percentile of latency, ms"},
 	{"cpu-s/1000-ops", "CPU-seconds per 1,000 operations, all nodes and clients"},
@@ -97,7 +97,7 @@ func split(name string) (load, system string) {
 		case "system":
 			system = value
 		case "snapshot":
-			words = append(words, map[string]string{"none": "no snapshot", "running": "one snapshot after the other"}[value])
+			words = append(words, map[string]string{"none": "no snapshot", "running": "continuous snapshots"}[value])
 		default:
 			if value == "1" {
 				what = strings.TrimSuffix(what, "s")
@@ -111,7 +111,7 @@ func split(name string) (load, system string) {
 func (r *results) print(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	if syncs := r.runs[run{unit: metrics[0].unit}]; len(syncs) > 0 {
-		fmt.Fprintf(out, "The disk: 4 KiB written and synced %s times a second.\n\n", number(median(syncs)))
+		fmt.Fprintf(out, "The disk: 4 KiB written and synced %s times per second.\n\n", number(median(syncs)))
 	}
 	for _, metric := range metrics {
 		fmt.Fprintf(out, "%s:\n\n| load |", metric.title)

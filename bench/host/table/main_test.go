@@ -26,9 +26,9 @@ func printed(t *testing.T, text string) string {
 }
 
 func TestTableHasMediansAndRatios(t *testing.T) {
-	require.Contains(t, printed(t, output), `The disk: 4 KiB written and synced 6000 times a second.
+	require.Contains(t, printed(t, output), `The disk: 4 KiB written and synced 6000 times per second.
 
-Operations a second:
+Operations per second:
 
 | load | tenet | hashicorp | tenet / hashicorp |
 |---|---|---|---|

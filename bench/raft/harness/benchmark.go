@@ -39,13 +39,13 @@ func Benchmark[M any, D Data](b *testing.B, core Core[M, D]) {
 			}
 			b.ReportAllocs()
 			runtime.GC()
-			allocated, before := allocations(), processorTime(b)
+			allocated, before := allocations(), CPU()
 			b.ResetTimer()
 			if err := c.Run(b.N); err != nil {
 				b.Fatal(err)
 			}
 			b.StopTimer()
-			spent := processorTime(b) - before
+			spent := CPU() - before
 			b.ReportMetric(float64(allocations()-allocated)/float64(b.N), "allocs/proposal") // allocs/op is rounded down
 			b.ReportMetric(float64(spent.Nanoseconds())/float64(b.N), "cpu-ns/op")
 			b.ReportMetric(float64(b.N)/spent.Seconds(), "proposals/cpu-s")
@@ -73,13 +73,12 @@ func allocations() uint64 {
 	return m.Mallocs
 }
 
-// processorTime returns the user and system time of this process, garbage
-// collection included.
-func processorTime(tb testing.TB) time.Duration {
-	tb.Helper()
+// CPU returns the user and system time of this process, garbage collection
+// included.
+func CPU() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		tb.Fatal(err)
+		panic(err) // impossible: the arguments are valid
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

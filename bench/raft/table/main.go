@@ -127,7 +127,7 @@ func (t *table) of(load, core string) (best cost, window string, ok bool) {
 func (t *table) print(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "Thousands of proposals per CPU-second; allocations / bytes per proposal. In brackets the window in which the peer is fastest.\n\n")
-	fmt.Fprintf(b, "| load | %s | %s | %s | beside %s | beside %s | %s | %s | %s | floors |\n", ours, newest, rival, newest, rival, ours, newest, rival)
+	fmt.Fprintf(b, "| load | %s | %s | %s | vs %s | vs %s | %s | %s | %s | floors |\n", ours, newest, rival, newest, rival, ours, newest, rival)
 	fmt.Fprintf(b, "|---|---|---|---|---|---|---|---|---|---|\n")
 	missed := 0
 	for _, load := range t.loads {

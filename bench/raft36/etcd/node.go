@@ -4,12 +4,8 @@
 package etcd
 
 import (
-	"io"
 	"math"
-	"math/rand/v2"
 	"slices"
-
-	cryptorand "crypto/rand"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -80,7 +76,7 @@ type node struct {
 
 // Restart starts the node again from its storage.
 func (n *node) Restart() {
-	n.seed()
+	n.options.SeedCryptoRand()
 	snapshot, err := n.storage.Snapshot()
 	if err != nil {
 		panic(err) // impossible: a MemoryStorage always has a snapshot
@@ -89,31 +85,12 @@ func (n *node) Restart() {
 	n.raw, err = raft.NewRawNode(&raft.Config{
 		ID: n.id, ElectionTick: n.options.ElectionTicks, HeartbeatTick: 1, Storage: n.storage, Applied: n.restored,
 		MaxSizePerMsg: uint64(n.options.MaxMessageBytes), MaxCommittedSizePerReady: math.MaxUint64, MaxInflightMsgs: n.options.MaxInflight,
-		CheckQuorum: n.options.CheckQuorum, PreVote: n.options.PreVote, Logger: silent{}, DisableProposalForwarding: true,
+		CheckQuorum: n.options.CheckQuorum, PreVote: n.options.PreVote, Logger: harness.Silent, DisableProposalForwarding: true,
 	})
 	if err != nil {
 		panic(err) // a bug in this package
 	}
 }
-
-// seed makes the election timeouts come from the node's own random source. The
-// core takes them from package crypto/rand.
-func (n *node) seed() {
-	if n.options.Random != nil {
-		cryptorand.Reader = source{n.options.Random}
-	}
-}
-
-type source struct{ *rand.Rand }
-
-func (s source) Read(b []byte) (int, error) {
-	for i := range b {
-		b[i] = byte(s.Uint32())
-	}
-	return len(b), nil
-}
-
-var _ io.Reader = source{}
 
 // Decode decodes a message.
 func (*node) Decode(b []byte, _ bool) (raftpb.Message, error) {
@@ -124,13 +101,13 @@ func (*node) Decode(b []byte, _ bool) (raftpb.Message, error) {
 
 // Receive steps a message that has arrived.
 func (n *node) Receive(m raftpb.Message) {
-	n.seed()
+	n.options.SeedCryptoRand()
 	_ = n.raw.Step(m) // a message that is refused changes nothing
 }
 
 // Tick advances the clock by one heartbeat interval.
 func (n *node) Tick() {
-	n.seed()
+	n.options.SeedCryptoRand()
 	n.raw.Tick()
 }
 
@@ -167,7 +144,7 @@ func (n *node) Compact(index uint64) {
 
 // Flush handles all that the core has ready.
 func (n *node) Flush(host harness.Host[raftpb.Message, []byte]) {
-	n.seed()
+	n.options.SeedCryptoRand()
 	if n.restoring {
 		n.restoring = false
 		host.Restore(n.restored - origin)

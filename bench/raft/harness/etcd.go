@@ -1,8 +1,31 @@
-package etcd
+package harness
 
-import "fmt"
+import (
+	cryptorand "crypto/rand"
+	"fmt"
+	"math/rand/v2"
+)
 
-// silent logs nothing.
+// SeedCryptoRand makes crypto/rand read from o.Random, if that is set. Both
+// versions of etcd's core draw their election timeouts from crypto/rand.
+func (o *Options) SeedCryptoRand() {
+	if o.Random != nil {
+		cryptorand.Reader = source{o.Random}
+	}
+}
+
+type source struct{ *rand.Rand }
+
+func (s source) Read(b []byte) (int, error) {
+	for i := range b {
+		b[i] = byte(s.Uint32())
+	}
+	return len(b), nil
+}
+
+// Silent is a logger for etcd's core that logs nothing.
+var Silent silent
+
 type silent struct{}
 
 func (silent) Debug(...any)            {}

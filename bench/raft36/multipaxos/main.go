@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/bench/raft/harness"
@@ -23,7 +22,7 @@ import (
 var (
 	runs  = flag.Int("runs", 5, "how often each core is measured; the table has the median")
 	each  = flag.Duration("time", 80*time.Millisecond, "the CPU time of a measurement")
-	peers = flag.String("peers", "", "the program that is built from the folder peers; without it, the crates are left out")
+	peers = flag.String("peers", "", "the program that is built from bench/multipaxos/peers; without it, the crates are left out")
 )
 
 func main() {
@@ -75,14 +74,14 @@ func measure[M any, D harness.Data](core harness.Core[M, D], load harness.Load) 
 	for _, load.MaxInflight = range core.Windows() {
 		c := must(harness.NewCluster(core, load))
 		runtime.GC()
-		for start := cpu(); cpu()-start < *each/2; { // until the heap is this core's own
+		for start := harness.CPU(); harness.CPU()-start < *each/2; { // until the heap is this core's own
 			must(chunk, c.Run(chunk))
 		}
-		done, start := 0, cpu()
-		for cpu()-start < *each {
+		done, start := 0, harness.CPU()
+		for harness.CPU()-start < *each {
 			done += must(chunk, c.Run(chunk))
 		}
-		best = max(best, float64(done)/(cpu()-start).Seconds())
+		best = max(best, float64(done)/(harness.CPU()-start).Seconds())
 	}
 	return best
 }
@@ -99,11 +98,4 @@ func crate(name string, load harness.Load, fits bool) float64 {
 		log.Fatalf("%v: %v", cmd, err)
 	}
 	return must(strconv.ParseFloat(strings.TrimSpace(string(out)), 64))
-}
-
-// cpu returns the user and system time of this process, garbage collection included.
-func cpu() time.Duration {
-	var u syscall.Rusage
-	must(0, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

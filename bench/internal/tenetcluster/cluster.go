@@ -1,0 +1,56 @@
+// Package tenetcluster runs three nodes of package replicated, for Tenet's own
+// tests and benchmarks.
+package tenetcluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Cluster is a running cluster. App is the state machine of its Leader.
+type Cluster[A rsm.StateMachine] struct {
+	Leader *replicated.Node
+	App    A
+	nodes  []*replicated.Node
+}
+
+// Start starts the nodes in dir, on loopback addresses that it gets from
+// addresses, and waits for a leader.
+func Start[A rsm.StateMachine](ctx context.Context, dir string, addresses func(int) ([]string, error), newApp func() A) (*Cluster[A], error) {
+	listen, err := addresses(3)
+	if err != nil {
+		return nil, err
+	}
+	peers := replicated.Peers{1: listen[0], 2: listen[1], 3: listen[2]}
+	c, apps := &Cluster[A]{}, []A{newApp(), newApp(), newApp()}
+	for i, id := range peers.IDs() {
+		node, err := replicated.Start(ctx, apps[i], replicated.Config{ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: peers})
+		if err != nil {
+			return nil, errors.Join(err, c.Close())
+		}
+		c.nodes = append(c.nodes, node)
+	}
+	i, err := drive.Leader(ctx, c.nodes, func(n *replicated.Node) bool {
+		status, err := n.Status()
+		return err == nil && status.Role == "leader"
+	})
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	c.Leader, c.App = c.nodes[i], apps[i]
+	return c, nil
+}
+
+// Close stops all nodes concurrently.
+func (c *Cluster[A]) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	return drive.Together(context.Background(), len(c.nodes), func(_ context.Context, i int) error { return c.nodes[i].Close(ctx) })
+}
