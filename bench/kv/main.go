@@ -131,7 +131,8 @@ func measure(ctx context.Context, s *system, run load) (sample, error) {
 		context.AfterFunc(ctx, func() { _ = conn.Close() })
 		conns = append(conns, conn)
 	}
-	if err := drive.Together(ctx, keyCount, func(ctx context.Context, i int) error { return put(ctx, conns[i%len(conns)], keyOf(i)) }); err != nil {
+	// A server on a slow machine sheds load if all keys are put at once.
+	if err := drive.Share(fillClients, keyCount, func(_, i int) error { return put(ctx, conns[i%len(conns)], keyOf(i)) }); err != nil {
 		return sample{}, err
 	}
 	before := s.cluster.cpu()
