@@ -112,9 +112,9 @@ func TestSpecTrace(t *testing.T) {
 	}{
 		{counter + "testdata/spec/counter.ndjson", "", exitHolds, "counter.ndjson: FITS testdata/spec/holds.cfg: 5 events, 1 possible state at the end, at most 1 at any event"},
 		{counter + "--behavior testdata/spec/counter.ndjson", "", exitHolds, "initial state (line 1)\n  /\\ x = 0\nUp (line 2)\n  /\\ x = 1\n"},
-		{counter + "testdata/spec/skipping.ndjson", "", exitViolated, "VIOLATION: line 2: the step Up is none of the specification"},
+		{counter + "testdata/spec/skipping.ndjson", "", exitViolated, "VIOLATION: line 2: the spec does not allow the step Up"},
 		{counter + "--hidden 1 --behavior testdata/spec/skipping.ndjson", "", exitHolds, "Up (not logged)\n  /\\ x = 1\nUp (line 2)\n"},
-		{counter + "-", `{"state": {"x": 1}}`, exitViolated, "VIOLATION: line 1: the initial state is none of the specification"},
+		{counter + "-", `{"state": {"x": 1}}`, exitViolated, "VIOLATION: line 1: the spec does not allow the initial state"},
 		{counter + "-", `{"state": {"x": 0}}` + "\n" + `{"action": "Tick", "state": {"x": 0}}`, exitUsage, "line 2"},
 		{counter + "--stutters Tick -", `{"state": {"x": 0}}` + "\n" + `{"action": "Tick", "state": {"x": 0}}`, exitHolds, "FITS"},
 		{counter + "-", `{"state": {"y": 1}}`, exitUsage, "line 1"},

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// Options say how to search. The zero value searches all states, on all
+// Options configures a search. The zero value searches all states, on all
 // processors.
 type Options struct {
 	// Workers is the number of goroutines that search, at most MaxWorkers. 0
@@ -32,8 +32,7 @@ type Options struct {
 	// Seed is the seed of random operators such as RandomElement. They give the
 	// same results each time they are evaluated for the same state.
 	Seed uint64
-	// Dir is the folder for temporary files; "" is the default folder of the
-	// system.
+	// Dir is the directory for temporary files; "" is the system's default.
 	Dir string
 	// Progress is called at intervals, from one goroutine at a time. Interval
 	// is the time between two calls; 0 stands for one minute, as in TLC.

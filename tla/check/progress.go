@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Progress says how far a search has come.
+// Progress is a snapshot of a running search.
 type Progress struct {
 	Depth                      int
 	Generated, Distinct, Queue int64

@@ -14,7 +14,7 @@ import (
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// SimulateOptions say how to simulate.
+// SimulateOptions configures a simulation.
 type SimulateOptions struct {
 	// Seed chooses the walks. Equal seeds give equal walks, for any number of
 	// Workers.

@@ -9,7 +9,7 @@ import (
 // spool is a temporary file that is created at the first write. Many goroutines
 // may use it.
 type spool struct {
-	dir string // "" for the default folder of the system
+	dir string // "" for the system's default directory
 
 	mu   sync.Mutex
 	file *os.File

@@ -82,7 +82,7 @@ func appendNumber(b []byte, code, short byte, few, number uint64) []byte {
 
 var (
 	errShort   = errors.New("the encoding of a value ends too early")
-	errUnknown = errors.New("the encoding of a value is damaged")
+	errUnknown = errors.New("the encoding of a value is corrupt")
 	errDeep    = errors.New("the encoding of a value is nested too deeply")
 )
 

@@ -27,7 +27,7 @@ func (s *Steps) HasModels() bool {
 // which is a set, and only look for elements that are there, as most
 // specifications do with the set of messages. Then a step of the action stays
 // one if the same further elements are in the variable before and after it.
-// Growing judges the form of the formulas, and leaves out actions if it is in
+// Growing analyzes the form of the formulas, and leaves out actions if it is in
 // doubt.
 func (s *Steps) Growing(variable int) map[string]bool {
 	c := s.program.compiler

@@ -44,7 +44,7 @@ func assertError(c *call) datum.Datum {
 	}
 	message, failed := c.failure(1)
 	if failed && message != want.Text() {
-		refuseLimit("AssertError expects the error %s, and this engine says %q", want, message)
+		refuseLimit("AssertError expects the error %s, and this engine reports %q", want, message)
 	}
 	return datum.Bool(failed)
 }
@@ -98,7 +98,7 @@ func modelValue(name datum.Datum) datum.Datum {
 func pickSuccessor(c *call) datum.Datum {
 	v := c.arg(0)
 	if !v.IsBool() || !v.Bool() {
-		refuseLimit("TLCExt!PickSuccessor is not supported: the engine asks nobody while it evaluates")
+		refuseLimit("TLCExt!PickSuccessor is not supported: the engine is not interactive")
 	}
 	return v
 }

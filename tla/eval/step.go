@@ -11,7 +11,7 @@ import (
 
 // Steps holds the actions of a program as formulas about two states, and its
 // initial predicate as a formula about one. Evaluator.Next generates the steps
-// from a state. These formulas judge a given step.
+// from a state. These formulas check a given step.
 type Steps struct {
 	program *Program // a copy, so that compiling here does not disturb evaluators of the original
 	initial *Step
@@ -149,13 +149,13 @@ func (c *compiler) isEntered(o *semantic.Object) bool {
 	return !assigned && !o.Recursive && o.Function == nil && o.Body != nil && !c.isNative(o)
 }
 
-// Judge judges steps. Only one goroutine at a time may use it.
+// Judge checks steps against actions. Only one goroutine at a time may use it.
 type Judge struct {
 	steps     *Steps
 	evaluator *Evaluator
 }
 
-// Judge makes a judge.
+// Judge returns a new Judge.
 func (s *Steps) Judge(host Host) *Judge { return &Judge{s, s.program.Evaluator(host)} }
 
 // frame prepares a frame for judging a step.

@@ -38,7 +38,7 @@ func mark(bits []atomic.Uint64, at int) {
 
 func marked(bits []atomic.Uint64, at int) bool { return bits[at/64].Load()>>(at%64)&1 == 1 }
 
-// Visited returns how many states were asked for, as an initial state or as the
+// Visited returns how many states were looked up, as an initial state or as the
 // end of a step.
 func (g *Graph) Visited() int {
 	count := 0
@@ -55,10 +55,10 @@ func (g *Graph) Visited() int {
 type Coverage struct {
 	Action machine.Action
 	// Edges counts the edges of the action that are not stutters, and Taken
-	// counts those of them for which Step was asked.
+	// counts those of them for which Step was called.
 	Edges, Taken int
 	// Stutters counts the stutters of the action, and TakenStutters counts
-	// those of them for which Step was asked.
+	// those of them for which Step was called.
 	Stutters, TakenStutters int
 }
 
@@ -93,8 +93,8 @@ type Edge struct {
 }
 
 // Untaken returns up to limit edges of each action for which Step was never
-// asked, sorted by the name of the action. Edges that begin in visited states
-// come first. It leaves out stutters, because drivers need not ask for them.
+// called, sorted by the name of the action. Edges that begin in visited states
+// come first. It leaves out stutters, because drivers need not report them.
 // Coverage counts all edges.
 func (g *Graph) Untaken(limit int) []Edge {
 	near, far := make([][]Edge, len(g.names)), make([][]Edge, len(g.names))

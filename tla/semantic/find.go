@@ -39,8 +39,8 @@ func (e *NotFoundError) Error() string {
 // Unwrap returns fs.ErrNotExist.
 func (e *NotFoundError) Unwrap() error { return fs.ErrNotExist }
 
-// Folder finds modules in a folder of a file system: the module M is the file
-// M.tla. Messages call the folder by name or, if name is "", by its path.
+// Folder finds modules in a directory of a file system: the module M is the
+// file M.tla. Messages show the directory as name, or as its path if name is "".
 func Folder(fsys fs.FS, folder, name string) Finder {
 	return func(module string) (Source, error) {
 		file := module + ".tla"

@@ -116,7 +116,7 @@ func (e *Error) Error() string {
 	case e.initial:
 		b.WriteString("the initial predicate is not true of this state")
 	default:
-		fmt.Fprintf(&b, "the step is none of %s", e.Action)
+		fmt.Fprintf(&b, "the spec does not allow this %s step", e.Action)
 	}
 	if x != nil {
 		writeExplanation(&b, x)

@@ -2,7 +2,7 @@ package step
 
 import "github.com/tenet-go/tenet/machine"
 
-// Statistics counts the steps that a stepper has judged.
+// Statistics counts the steps that a stepper has checked.
 type Statistics struct {
 	// Steps counts all steps. Remembered counts the steps that had been
 	// accepted before, and Stutters the steps that changed nothing.
@@ -13,7 +13,7 @@ type Statistics struct {
 }
 
 // Statistics returns the counts so far. It must not be called while steps are
-// judged.
+// checked.
 func (s *Stepper) Statistics() Statistics {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -109,7 +109,7 @@ func TestRefusedStepsSayWhy(t *testing.T) {
 	}{
 		"a value": {
 			"Switch", dark, `/\ light = <<[on |-> FALSE, by |-> {}], [on |-> TRUE, by |-> {"bob", "eve"}]>> /\ log = <<"bob">>`,
-			`the step is none of Switch: 1 of 3 conjuncts do not hold, at best, with r = 2, w = "bob", who = "bob"
+			`the spec does not allow this Switch step: 1 of 3 conjuncts do not hold, at best, with r = 2, w = "bob", who = "bob"
   Lights.tla:8:8: light' = [light EXCEPT ![r] = [on |-> TRUE, by |-> @.by \cup {who}]]
     light[2].by has "eve", the specification requires none such
 state before the step:
@@ -121,7 +121,7 @@ variables after the step:
 		},
 		"a guard, and another action": {
 			"Forget", late, bright,
-			`the step is none of Forget: 2 of 4 conjuncts do not hold
+			`the spec does not allow this Forget step: 2 of 4 conjuncts do not hold
   Lights.tla:17:14: log' = Tail(log)
     log[1] is "bob", the specification requires none
   Lights.tla:18:24: UNCHANGED light
@@ -144,7 +144,7 @@ it is a step of Switch with r = 2, w = "bob", who = "bob"`,
 		},
 		"for all": {
 			"Forget", bright, `/\ light = <<[on |-> FALSE, by |-> {}], [on |-> TRUE, by |-> {"bob"}]>> /\ log = <<>>`,
-			`the step is none of Forget: 1 of 4 conjuncts do not hold
+			`the spec does not allow this Forget step: 1 of 4 conjuncts do not hold
   Lights.tla:16:31: ~light[r].on for r = 2`,
 		},
 		"a value of another kind": {
@@ -179,7 +179,7 @@ the state:
 func TestStatesOfOtherVariables(t *testing.T) {
 	s := stepper(t)
 	require.ErrorContains(t, s.Initial(state(t, "light = 1")), "the state has no variable log")
-	require.ErrorContains(t, s.Initial(state(t, dark+` /\ more = 1`)), "variables that the specification has not")
+	require.ErrorContains(t, s.Initial(state(t, dark+` /\ more = 1`)), "variables that the specification lacks")
 	require.ErrorContains(t, s.Step("Look", state(t, dark), state(t, "light = 1")), "no variable log")
 	_, err := s.Convert(state(t, "x = 1"))
 	require.Error(t, err)
@@ -268,7 +268,7 @@ func ExampleStepper() {
 	fmt.Println(s.Step("Switch", state(false), state(true)))
 	// Output:
 	// <nil>
-	// the step is none of Switch: 2 of 3 conjuncts do not hold, at best, with r = 1, w = "ann", who = "ann"
+	// the spec does not allow this Switch step: 2 of 3 conjuncts do not hold, at best, with r = 1, w = "ann", who = "ann"
 	//   Lights.tla:8:8: light' = [light EXCEPT ![r] = [on |-> TRUE, by |-> @.by \cup {who}]]
 	//     light[1].by lacks "ann"
 	//   Lights.tla:9:8: log' = Append(log, who)

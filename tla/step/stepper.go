@@ -9,7 +9,7 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Stepper judges steps by the formulas of a specification. Several goroutines
+// Stepper checks steps against the formulas of a specification. Several goroutines
 // may call its methods at the same time.
 type Stepper struct {
 	steps   *eval.Steps
@@ -87,7 +87,7 @@ func (s *Stepper) InitialData(state eval.State) error {
 
 // Step returns nil if the step is a step of the action: the action's formula is
 // true of the two states for some parameters. A step that changes nothing is
-// judged like any other: the caller must know which actions may also stutter.
+// checked like any other: the caller must know which actions may also stutter.
 // Otherwise the error is of type *Error, or says which variables are missing.
 func (s *Stepper) Step(name machine.Action, before, after value.State) error {
 	w := s.worker(before)

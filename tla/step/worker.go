@@ -112,7 +112,7 @@ func (w *worker) arrange(s value.State) error {
 		places[i] = at
 	}
 	if len(s.Names()) != len(variables) {
-		return fmt.Errorf("the state has variables that the specification has not; its variables are %v, those of the specification %v", s.Names(), variables)
+		return fmt.Errorf("the state has variables that the specification lacks; its variables are %v, those of the specification %v", s.Names(), variables)
 	}
 	w.places, w.names = places, s.Names()
 	return nil

@@ -32,5 +32,5 @@ func ExampleCheck() {
 	fmt.Println(strings.SplitN(r.Failure.Error(), "\n", 2)[0])
 	// Output:
 	// Put led to queue = <<"b">>
-	// line 5: the step Take is none of the specification, from any of the 2 states in which it may be: it fits a step Own
+	// line 5: the spec does not allow the step Take, from any of the 2 states in which it may be: it fits a step Own
 }

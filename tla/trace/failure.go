@@ -45,7 +45,7 @@ func (f *Failure) Error() string {
 	if f.Before == nil {
 		what = "the initial state"
 	}
-	fmt.Fprintf(&b, "line %d: %s is none of the specification", f.Line, what)
+	fmt.Fprintf(&b, "line %d: the spec does not allow %s", f.Line, what)
 	if f.Candidates > 1 {
 		fmt.Fprintf(&b, ", from any of the %d states in which it may be", f.Candidates)
 	}

@@ -117,12 +117,12 @@ func TestTracesThatAreNone(t *testing.T) {
 	}{
 		"initial": {
 			`{"state": {"queue": [], "taken": {"#set": []}, "owner": 2}}`, 1,
-			[]string{"line 1: the initial state is none of the specification: the initial predicate is not true of this state", `owner \in {Nobody, 1}`, "left: 2"},
+			[]string{"line 1: the spec does not allow the initial state: the initial predicate is not true of this state", `owner \in {Nobody, 1}`, "left: 2"},
 		},
 		"initial in part": {`{"state": {"owner": 2}}`, 1, []string{"the nearest initial state differs\n  owner is 2, the specification has "}},
 		"guard": {
 			begin + `{"action": "Take", "state": {"queue": [], "taken": {"#set": []}, "owner": 1}}`, 2,
-			[]string{"line 2: the step Take is none of the specification: the step is none of Take: 3 of 4 conjuncts", "queue # <<>>", "the step changes no variable"},
+			[]string{"line 2: the spec does not allow the step Take: the spec does not allow this Take step: 3 of 4 conjuncts", "queue # <<>>", "the step changes no variable"},
 		},
 		"effect": {
 			begin + `{"action": "Put", "state": {"queue": ["c"], "taken": {"#set": []}, "owner": 1}}`, 2,
@@ -132,10 +132,10 @@ func TestTracesThatAreNone(t *testing.T) {
 			begin + `{"action": "Take", "state": {"queue": ["a"], "taken": {"#set": []}, "owner": 1}}`, 2,
 			[]string{`it is a step of Put with x = "a"`},
 		},
-		"another action in part": {begin + `{"action": "Own", "state": {"queue": ["a"]}}`, 2, []string{"line 2: the step Own is none of the specification: it fits a step Put"}},
+		"another action in part": {begin + `{"action": "Own", "state": {"queue": ["a"]}}`, 2, []string{"line 2: the spec does not allow the step Own: it fits a step Put"}},
 		"nearest": {
 			begin + `{"action": "Put"}` + "\n\n" + `{"action": "Take", "state": {"queue": ["b"], "taken": {"#set": ["a"]}}}`, 4,
-			[]string{"line 4: the step Take", "from any of the 2 states", "the nearest step, Take, differs", `queue[1] is "b", the specification has none`, `state before the step:` + "\n  /\\ queue = <<\"a\">>"},
+			[]string{"line 4: the spec does not allow the step Take", "from any of the 2 states", "the nearest step, Take, differs", `queue[1] is "b", the specification has none`, `state before the step:` + "\n  /\\ queue = <<\"a\">>"},
 		},
 		"other kinds": {begin + `{"action": "Put", "state": {"queue": 3, "taken": {"#set": []}, "owner": 1}}`, 2, []string{`queue is 3, the specification requires <<"a">>`}},
 	} {

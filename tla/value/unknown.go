@@ -8,7 +8,7 @@ const kindUnknown = '?'
 // Unknown returns the unknown value with this number. It stands for any value
 // of TLA+, and for the same one wherever it occurs. As an element of a set, it
 // stands for any number of further elements. Unknown values are for package
-// step, which can judge a step in which not everything is known. No other
+// step, which can check a step in which not everything is known. No other
 // package of the engine accepts them.
 func Unknown(number int) Value { return Value{string(kindUnknown) + strconv.Itoa(number)} }
 
