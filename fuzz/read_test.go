@@ -34,6 +34,8 @@ func FuzzReadHistory(f *testing.F) {
 		"#{1 2 -3 4.5 1/2 ##NaN ##-Inf \\a #uuid \"x\" #:a{:b 1} ^:m [] (1) 12345678901234567890N}",
 		"\x1f\x8b\x08\x00", "\xef\xbb\xbf;\n", "-----\nw 0 1\n=====", "w(0,1,2,3)\nr(0,1,3,4)\nw(0,2,3,-1)\n",
 		"{:type :invoke :f w :value 0}",
+		"client,op,key,value,status,start,end\na,put,x,1,ok,1,2\na,get,x,1,,2,3.5\n7,cas,x,[1 2],timeout,2,\n",
+		`[{"ClientId":0,"Input":{"Op":"put","Value":1},"Call":"2026-03-01T10:00:00Z","Output":{},"Return":"2026-03-01T10:00:01Z"}]`,
 		strings.Repeat("\x01\x00\x00\x00\x00\x00\x00\x00", 5) + "\x00\x00\x00\x00\x00\x00\x00\x00" + "\x0b\x00\x00\x00\x00\x00\x00\x002019-12-24T" + strings.Repeat("\x00", 16),
 	}
 	for n := range 1 + len(format.Formats()) {

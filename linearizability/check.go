@@ -17,9 +17,10 @@ import (
 )
 
 // Check decides whether h is linearizable under m, or sequentially consistent
-// if the options ask for that. It returns an error if the options are wrong, or
-// if the model does not understand an operation (*history.Error). When the
-// time, the memory or ctx ends, the verdict says what is known so far.
+// if Options.Consistency is Sequential. It returns an error for invalid
+// options, and a *history.Error for an operation that the model does not
+// understand. If a limit is reached or ctx ends first, the outcome is
+// Undecided.
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -29,7 +30,7 @@ func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*
 		return nil, err
 	}
 	if h.Untimed && o.Consistency != Sequential {
-		return nil, &history.Error{Name: h.Name, Msg: "the history has no times, without which nothing can be said of linearizability: expected one that has, or --consistency sequential, which asks for the order of each process alone"}
+		return nil, &history.Error{Name: h.Name, Msg: "the history has no times, which linearizability needs: expected invocations and completions, or a --consistency that needs only the order of each process, such as sequential"}
 	}
 	start := time.Now()
 	if o.Timeout > 0 {
@@ -75,6 +76,7 @@ func (c *check) divide() error {
 		}
 		for _, part := range p.Split() {
 			c.add(c.history.Operations[group[0]].Key, part)
+			c.verdict.Parts[len(c.verdict.Parts)-1].split = part != p
 		}
 	}
 	return nil
@@ -227,7 +229,7 @@ func (c *check) certifyOrder(part *Part, order []int32) {
 // refuse makes a part undecided because its answer did not verify. Why says
 // what was wrong.
 func (part *Part) refuse(err error) {
-	part.Why = fmt.Sprintf("the answer %q of engine %s was refused (a bug in Tenet; please report it): %v", part.Outcome, part.Engine, err)
+	part.Why = fmt.Sprintf("the result %q of engine %s was refused (a bug in Tenet; please report it): %v", part.Outcome, part.Engine, err)
 	part.Outcome, part.Order, part.Certified = engine.Undecided, nil, false
 }
 
@@ -332,8 +334,8 @@ func (c *check) certifyPartition() error {
 	return certificate.CheckPartition(c.verdict.Model, c.history, parts)
 }
 
-// EnginesUsed returns the names of the engines that decided, each once, joined
-// by commas.
+// EnginesUsed returns the comma-separated names of the engines that decided the
+// parts.
 func (v *Verdict) EnginesUsed() string {
 	var names []string
 	for i := range v.Parts {

@@ -257,7 +257,7 @@ func ExampleCheck() {
 	a.Invoke("write", history.Nil, history.Int(1))
 	a.OK(history.Nil)
 	b.Invoke("read", history.Nil, history.Nil)
-	b.OK(history.Nil) // saw nothing
+	b.OK(history.Nil) // a stale read
 
 	m, err := model.New("register", model.Options{})
 	if err != nil {

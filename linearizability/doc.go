@@ -1,28 +1,28 @@
-// Package linearizability checks recorded histories of concurrent systems. A
-// history is linearizable if the results that clients saw can be explained by
-// operations that took effect one at a time, each between its call and its
-// return (Herlihy & Wing 1990).
+// Package linearizability checks recorded histories of concurrent systems, for
+// applications and their tests. A history is linearizable if every operation
+// appears to take effect at one instant between its call and its return
+// (Herlihy and Wing 1990).
 //
 //	h, _, err := format.Open(ctx, "history.edn", format.Options{})
 //	m, err := model.New("cas-register", model.Options{})
 //	verdict, err := linearizability.Check(ctx, m, h, linearizability.Options{})
 //
-// Check divides the history into independent objects, gives each to the engines
-// that suit its model, and verifies every answer with package certificate,
-// which shares no code with the engines.
+// [Check] splits the history into independent objects and runs the engines that
+// suit the model. Package certificate, which shares no code with the engines,
+// then verifies the result. [CheckPorcupine] does the same for an existing
+// Porcupine model.
 //
-// The packages below this one:
+// The problem is NP-complete, so a check can end undecided when it reaches its
+// time or memory limit. A valid verdict covers only the recorded operations.
 //
-//   - history: values, operations, histories; a Recorder for live systems.
+// The subpackages for applications are:
+//
+//   - history: values, operations, and a Recorder for live systems.
 //   - format: readers and writers of history files.
-//   - model: sequential specifications.
-//   - engine and its sub-packages: the algorithms.
-//   - certificate: the independent checker of verdicts.
-//   - explain: why a history fails, in few operations and one sentence.
-//   - page: the picture, as one HTML page.
-//   - workload: Jepsen's checks for particular workloads, such as bank.
-//   - follow: checking a history while it grows.
-//   - generate: random histories, for tests and benchmarks.
-//
-// CheckPorcupine checks histories with an existing model for Porcupine.
+//   - model: sequential specifications, such as register and queue.
+//   - transaction: isolation levels, causal consistency and session guarantees.
+//   - workload: the checks of Jepsen's and Maelstrom's workloads.
+//   - follow: online checking of a growing history.
+//   - page: a timeline of a violation, as text or HTML.
+//   - generate: random histories.
 package linearizability

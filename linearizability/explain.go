@@ -28,7 +28,7 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 		return nil
 	}
 	if c.options.NoExplanation {
-		part.Why = "uncertified: no explanation was asked for"
+		part.Why = "uncertified: explanations are turned off"
 		return nil
 	}
 	e, err := c.findWitness(ctx, part)
@@ -60,9 +60,12 @@ func (c *check) findWitness(ctx context.Context, part *Part) (*explain.Explanati
 	defer cancel()
 	// The explanation must show the operations as recorded, not as the model of
 	// a part translates them.
-	p, err := engine.NewPart(model.OfKey(c.verdict.Model, part.Key), c.history, part.Index)
-	if err != nil {
-		return nil, err
+	p := part.problem
+	if part.split {
+		var err error
+		if p, err = engine.NewPart(model.OfKey(c.verdict.Model, part.Key), c.history, part.Index); err != nil {
+			return nil, err
+		}
 	}
 	e, err := explain.Explain(ctx, p, c.decideQuietly, part.found)
 	if err != nil {

@@ -13,28 +13,26 @@ import (
 type Consistency uint8
 
 const (
-	// Linearizable means that an order exists that the model allows and that
-	// respects real time.
+	// Linearizable requires an order of the operations that the model allows
+	// and that respects real time.
 	Linearizable Consistency = iota
-	// Sequential means that an order exists that the model allows and that
-	// keeps the order of each process. Use it for small histories: they are not
-	// divided into objects, because a history can violate sequential
-	// consistency even if each of its objects is sequentially consistent.
+	// Sequential requires an order that the model allows and that preserves the
+	// order of each process. It suits only small histories, because objects
+	// cannot be checked separately.
 	Sequential
 )
 
 // String returns the name of the consistency on the command line.
 func (c Consistency) String() string { return [...]string{"linearizable", "sequential"}[c] }
 
-// DefaultMemory is the memory limit of Check, in bytes, if the options give none.
+// DefaultMemory is the default of Options.Memory, in bytes.
 const DefaultMemory = 4 << 30
 
-// Options adjust a check. The zero value has good defaults.
+// Options configure a check. The zero value is ready to use.
 type Options struct {
 	Consistency Consistency
-	// Timeout is the time after which Check gives up; 0 means never. Explaining
-	// a violation is part of this time, but the outcome stays the same if the
-	// explanation is cut short.
+	// Timeout limits the duration of Check; 0 means no limit. If it expires
+	// while a violation is being explained, the outcome is still Invalid.
 	Timeout time.Duration
 	// Memory is the limit for the memory of the whole program while Check runs,
 	// in bytes. It counts what the Go runtime holds, not only what Check
@@ -47,18 +45,16 @@ type Options struct {
 	// Engines lists the names of the engines that may be used; nil means all
 	// that suit the model. It is for tests and comparisons.
 	Engines []string
-	// NoExplanation leaves out the explanation of a violation, and with it the
-	// certificate.
+	// NoExplanation skips the explanation of a violation, and its certificate.
 	NoExplanation bool
-	// All says that all objects are checked, even after one was found in
-	// violation.
+	// All keeps checking the other objects after a violation.
 	All bool
-	// Progress, if not nil, is called from time to time with the number of
-	// operations checked so far. The calls come from several goroutines, but
-	// one at a time.
+	// Progress, if not nil, is called periodically with the number of
+	// operations checked so far. Calls come from several goroutines, but never
+	// concurrently.
 	Progress func(done, total int)
-	// Budget limits the brute force that certifies violations, in
-	// configurations; 0 means certificate.DefaultBudget.
+	// Budget is the maximum number of configurations that the brute force
+	// visits to certify a violation; 0 means certificate.DefaultBudget.
 	Budget int
 }
 

@@ -27,8 +27,8 @@ import (
 // ops or, if the model has a Partition, positions in the concatenated
 // partitions.
 //
-// The limits also hold while a step runs. The context of a StepContext ends
-// with the limits, and an answer after that does not count. A Step cannot be
+// The limits also apply while a step runs. The context of a StepContext ends
+// with the limits, and a later result is discarded. A Step cannot be
 // interrupted: CheckPorcupine returns without waiting for it, and its goroutine
 // ends when the Step returns.
 func CheckPorcupine(ctx context.Context, m porcupine.Model, ops []porcupine.Operation, o Options) (*Verdict, error) {

@@ -123,7 +123,7 @@ func (f portfolio) decide(ctx context.Context, p *engine.Problem) (engine.Result
 		}
 		r.Why = strings.Join(append(why, raced...), "; ")
 		if r.Why == "" {
-			r.Why = "none of the engines asked for is for this model"
+			r.Why = "none of the selected engines supports this model"
 		}
 	}
 	return r, name

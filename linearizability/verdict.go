@@ -15,9 +15,8 @@ type Verdict struct {
 	Outcome engine.Outcome
 	// Consistency is the property that was checked.
 	Consistency Consistency
-	// Model is the model that was used, with its initial value. If the history
-	// shows another initial value than the default, InitWhy says in a sentence
-	// why it was taken.
+	// Model is the model that was used, with its initial value. If the initial
+	// value was inferred from the history, InitWhy gives the reason.
 	Model   model.Model
 	InitWhy string
 	// Operations counts the operations that were checked: those that the model
@@ -27,10 +26,10 @@ type Verdict struct {
 	Known int
 	// Parts are the independent objects, in order of their first operations.
 	Parts []Part
-	// Failed is the part that is in violation, if the outcome is Invalid.
+	// Failed is the part with the violation, if the outcome is Invalid.
 	Failed *Part
-	// Explanation says why Failed is not linearizable. It is nil if no
-	// explanation was asked for or found.
+	// Explanation describes the violation in Failed. It is nil if explanations
+	// are turned off or none was found.
 	Explanation *explain.Explanation
 	// Certified is true if package certificate has verified the whole verdict:
 	// the order of every part of a valid history, or the witness of an invalid
@@ -44,7 +43,7 @@ type Verdict struct {
 }
 
 // Vacuous reports whether the outcome is Valid only because no operation has a
-// known outcome: there was nothing that could have contradicted the model.
+// known outcome. Such a history is no evidence about the system.
 func (v *Verdict) Vacuous() bool { return v.Outcome == engine.Valid && v.Known == 0 }
 
 // Part is the verdict on one independent object.
@@ -62,13 +61,13 @@ type Part struct {
 	// Certified is true if package certificate has verified the order or the
 	// witness.
 	Certified bool
-	// Witness is a part of the history that is in violation, which proves that
-	// the whole history is. It is set if the outcome is Invalid and a witness
-	// was found.
+	// Witness is a subset of the operations that proves the violation. It is
+	// set if the outcome is Invalid and a witness was found.
 	Witness *certificate.Witness
-	// Why says why the part is undecided, or not certified.
+	// Why gives the reason if the part is undecided or not certified.
 	Why string
 
 	problem *engine.Problem
+	split   bool            // problem is one of several of its key, with translated actions
 	found   *engine.Witness // found by the engine
 }

@@ -50,7 +50,7 @@ func checkOrder(m model.Model, h *history.History, index, order []int32, inTime 
 	for _, i := range order {
 		at, member := slices.BinarySearch(index, i)
 		if !member || placed[at] {
-			return fmt.Errorf("order: operation %d stands twice, or is not in the partition", i)
+			return fmt.Errorf("order: operation %d occurs twice, or is not in the partition", i)
 		}
 		placed[at] = true
 		op, err := read(m, h, i, history.Never)

@@ -1,14 +1,15 @@
-// Package certificate verifies verdicts. It is small enough to be read in one
-// sitting. It shares no code, except the models, with the engines whose
-// verdicts it verifies: no certified verdict depends on optimized code.
+// Package certificate verifies linearizability verdicts independently, for
+// protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability]. It is small, and shares only the
+// models with the engines, so a certified verdict does not depend on optimized
+// code.
 //
-//   - checker.go: an order proves that a history is linearizable ([CheckOrder])
-//     or sequentially consistent ([CheckSequentialOrder]); a part of a history
-//     proves that it is not linearizable ([CheckWitness]).
-//   - bruteforce.go: the search that decides such a part ([BruteForce]); tests
-//     also use it to check the engines.
-//   - partition.go: the parts into which a history was divided are independent
-//     objects ([CheckPartition]).
+//   - [CheckOrder] and [CheckSequentialOrder] verify an order that proves a
+//     history linearizable or sequentially consistent.
+//   - [CheckWitness] verifies that a part of a history proves a violation,
+//     using [BruteForce].
+//   - [CheckPartition] verifies that the parts of a history are independent
+//     objects.
 //
 // The package trusts the model and the history as it was read. Of the model it
 // uses Decode, Step, AppendKey, the flag ReadOnly of actions, PartitionKey if

@@ -20,7 +20,7 @@ func CheckPartition(m model.Model, h *history.History, parts [][]int32) error {
 	for n, ops := range parts {
 		for _, i := range ops {
 			if part[i] != 0 {
-				return fmt.Errorf("partition: operation %d stands in two places", i)
+				return fmt.Errorf("partition: operation %d is in two parts", i)
 			}
 			part[i] = n + 1
 		}

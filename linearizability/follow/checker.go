@@ -55,11 +55,11 @@ func (c *Checker) reset(m model.Model) {
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }
 
-// Add takes the next event, and judges the events of its object that can be
-// judged if they are a batch. A flaw of the history is an error of type
+// Add takes the next event, and checks the events of its object that can be
+// checked if they are a batch. A flaw of the history is an error of type
 // *history.Error, by the rules of history.Builder; no event may be added after
 // it. When ctx ends, Add returns its cause; the event has been taken
-// nevertheless, and will be judged later.
+// nevertheless, and will be checked later.
 func (c *Checker) Add(ctx context.Context, e history.Event) error {
 	if err := c.goOn(ctx); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (c *Checker) keep(err error) error {
 	return err
 }
 
-// goOn judges the events that must be judged again.
+// goOn checks the events that must be checked again.
 func (c *Checker) goOn(ctx context.Context) error {
 	for c.err == nil && len(c.toBeJudged) > 0 {
 		e := c.toBeJudged[0]
@@ -173,7 +173,7 @@ func (c *Checker) unknown(op *operation) error {
 	return c.settle(op, &as)
 }
 
-// settle decides that op is judged as if it were the operation as.
+// settle decides that op is checked as if it were the operation as.
 func (c *Checker) settle(op *operation, as *history.Operation) error {
 	action, err := c.model.Decode(as)
 	if err != nil {
@@ -184,7 +184,7 @@ func (c *Checker) settle(op *operation, as *history.Operation) error {
 	return nil
 }
 
-// judge judges the events of an object that can be judged, if there are least
+// judge checks the events of an object that can be checked, if there are least
 // or more.
 func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 	for o.stream != nil && o.judgeable() >= least {
@@ -237,7 +237,7 @@ func (c *Checker) infer() bool {
 	return true
 }
 
-// Flush judges all events that can be judged, however few. Its errors are those
+// Flush checks all events that can be checked, however few. Its errors are those
 // of Add.
 func (c *Checker) Flush(ctx context.Context) error {
 	for {
@@ -259,7 +259,7 @@ func (c *Checker) Flush(ctx context.Context) error {
 }
 
 // Close ends the history: the outcomes of open operations count as unknown, and
-// all events are judged. Its errors are those of Add; when ctx has ended, Close
+// all events are checked. Its errors are those of Add; when ctx has ended, Close
 // may be called again.
 func (c *Checker) Close(ctx context.Context) error {
 	c.closed = true

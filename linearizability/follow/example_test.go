@@ -46,5 +46,5 @@ func ExampleFollow() {
 	}
 	// Output:
 	// invalid after 6 events
-	// no order explains that process 1's read -> 1 (lines 6 and 7) had returned: before that, the state was 2, and operations that were open lead from there to no state that allows it
+	// no order explains that process 1's read -> 1 (lines 6 and 7) had returned: before that, the state was 2, and no order of the open operations leads to a state that allows it
 }

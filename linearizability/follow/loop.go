@@ -27,7 +27,7 @@ type Loop struct {
 // (*history.Error), or the cause for which ctx ended; even then, c.Status says
 // what is known so far.
 //
-// Reading has its own goroutine, so that the events read so far are judged
+// Reading has its own goroutine, so that the events read so far are checked
 // while r waits for more. If Follow returns before the end of r, that goroutine
 // ends when its call of r.Read does.
 func Follow(ctx context.Context, c *Checker, r format.EventReader, l Loop) error {

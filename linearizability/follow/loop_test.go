@@ -56,7 +56,7 @@ func TestFollowFindsAViolation(t *testing.T) {
 	require.Equal(t, engine.Invalid, s.Outcome)
 	v := s.Violations[0]
 	require.Equal(t, "no order explains that process 1's read -> 2 (lines 5 and 6) had returned: "+
-		"before that, the state was 1, and operations that were open lead from there to no state that allows it", v.Sentence)
+		"before that, the state was 1, and no order of the open operations leads to a state that allows it", v.Sentence)
 	require.Equal(t, []string{"1"}, v.States)
 	require.True(t, v.Complete)
 	require.Len(t, v.Recent.Operations, 3)

@@ -15,15 +15,15 @@ type object struct {
 	key    history.Value
 	stream *frontier.Stream // nil after a violation
 
-	// queue[head:] holds the events that are not judged yet. Those before ready
-	// can be judged. The event at ready, if there is one, is the call of an
+	// queue[head:] holds the events that are not checked yet. Those before ready
+	// can be checked. The event at ready, if there is one, is the call of an
 	// operation that is not settled.
 	queue       []moment
 	head, ready int
 
-	called int64 // operations judged
+	called int64 // operations checked
 	recent []*operation
-	open   map[int64]*operation // by number: operations whose call was judged, but not their return
+	open   map[int64]*operation // by number: operations whose call was checked, but not their return
 	lostAt int64                // the first event for which the search is not exact; 0 if it is exact
 }
 
@@ -51,12 +51,12 @@ func (o *object) advance() {
 	}
 }
 
-// judgeable returns the number of events that can be judged, and waiting that
+// judgeable returns the number of events that can be checked, and waiting that
 // of the others.
 func (o *object) judgeable() int { return o.ready - o.head }
 func (o *object) waiting() int   { return len(o.queue) - o.ready }
 
-// judge judges the next n events.
+// judge checks the next n events.
 func (o *object) judge(ctx context.Context, c *Checker, n int) (*frontier.Death, error) {
 	moments := o.queue[o.head : o.head+n]
 	events, err := o.events(c, moments)
@@ -121,7 +121,7 @@ func (o *object) events(c *Checker, moments []moment) ([]frontier.Event, error) 
 	return events, nil
 }
 
-// note remembers an event that was judged.
+// note remembers an event that was checked.
 func (o *object) note(m moment, most int) {
 	if m.isReturn {
 		delete(o.open, m.op.number)

@@ -22,8 +22,8 @@ type Options struct {
 	// Recent is the number of the latest operations of each object that are
 	// kept to be shown with a violation. 0 means 200.
 	Recent int
-	// Batch is the number of events of an object that are judged at once. Fewer
-	// are judged only by Flush and Close. More take less time for each event
+	// Batch is the number of events of an object that are checked at once. Fewer
+	// are checked only by Flush and Close. More take less time for each event
 	// and find violations later. 0 means 256.
 	Batch int
 	// Infer is the number of events, from the beginning, from which the initial

@@ -11,7 +11,7 @@ import (
 // Status is what a Checker knows.
 type Status struct {
 	// Outcome is Invalid if there is a violation; Valid if an order exists of
-	// all that was judged; and otherwise Undecided: then Why says what is
+	// all that was checked; and otherwise Undecided: then Why says what is
 	// missing.
 	Outcome engine.Outcome
 	Why     string
@@ -22,10 +22,10 @@ type Status struct {
 	InitWhy string
 	// Events counts the events of clients so far, and Ignored the others.
 	Events, Ignored int64
-	// Judged counts the events that were judged. After a violation, no more
-	// events of its object are judged.
+	// Judged counts the events that were checked. After a violation, no more
+	// events of its object are checked.
 	Judged int64
-	// Waiting is the number of events that wait to be judged: for operations to
+	// Waiting is the number of events that wait to be checked: for operations to
 	// complete, or for the next batch.
 	Waiting int
 	// Operations counts the operations invoked, and Open is the number of those

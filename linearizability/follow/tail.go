@@ -23,7 +23,7 @@ type TailOptions struct {
 
 // ErrTruncated is wrapped by the errors of Tail's reader if the file became
 // shorter, or was replaced or removed.
-var ErrTruncated = errors.New("the file is no longer the one that was read, expected one that only grows")
+var ErrTruncated = errors.New("the file was replaced or truncated, expected one that only grows")
 
 // Tail opens a file that is read while it grows: at its end, Read waits for
 // more. Read ends with the cause of ctx when that ends, with io.EOF when the

@@ -10,7 +10,8 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// Violation says where the history of an object ceased to be linearizable.
+// Violation is the point at which the history of an object stopped being
+// linearizable.
 type Violation struct {
 	// Key is the object; Nil if there is only one.
 	Key history.Value
@@ -20,7 +21,7 @@ type Violation struct {
 	// return, as the model describes them, except those that only operations
 	// still open lead to.
 	States []string
-	// Sentence says in plain English what is wrong.
+	// Sentence describes the violation.
 	Sentence string
 	// Recent holds the latest operations of the object that were called before
 	// that return, and older ones that were still open. Operations that
@@ -50,7 +51,7 @@ func (c *Checker) violation(o *object, death *frontier.Death) *Violation {
 			o.lostAt, c.options.Configurations)
 		return v
 	}
-	v.Sentence = what + fmt.Sprintf("before that, the state was %s, and operations that were open lead from there to no state that allows it",
+	v.Sentence = what + fmt.Sprintf("before that, the state was %s, and no order of the open operations leads to a state that allows it",
 		strings.Join(states, " or "))
 	return v
 }

@@ -21,7 +21,7 @@ func Detect(peek []byte, filename string) (Format, error) {
 		return Dbcop, nil
 	}
 	peek = bytes.TrimPrefix(peek[:min(len(peek), peekSize)], []byte("\xef\xbb\xbf"))
-	if format, _ := detect(peek, filename); format != "" {
+	if format, _ := detect(peek, filename, nil); format != "" {
 		return format, nil
 	}
 	return "", undetected(peek, filename)
@@ -32,7 +32,7 @@ func undetected(peek []byte, name string) error {
 	if len(text) == 0 {
 		return fail(name, 0, "the input is empty, expected a history in one of the formats "+names())
 	}
-	msg := fmt.Sprintf("the format cannot be told from the beginning, %q: expected one of", scan.Brief(text))
+	msg := fmt.Sprintf("unrecognized format, beginning with %q: expected one of", scan.Brief(text))
 	for _, a := range about {
 		msg += fmt.Sprintf("\n  %-11s  %s", a.format, a.text)
 	}
@@ -41,13 +41,16 @@ func undetected(peek []byte, name string) error {
 
 // detect returns the format, or "". It is certain if more text would not change
 // the answer.
-func detect(text []byte, name string) (format Format, certain bool) {
+func detect(text []byte, name string, fields map[string]string) (format Format, certain bool) {
 	rest := skipComments(text)
 	if len(rest) == 0 {
 		return "", false
 	}
 	if found, certain := isDbcopText(rest); found {
 		return DbcopText, certain
+	}
+	if isCallsJSON(rest, fields) {
+		return CallsJSON, true
 	}
 	if isDbcopJSON(rest) {
 		return DbcopJSON, true
@@ -62,7 +65,10 @@ func detect(text []byte, name string) (format Format, certain bool) {
 			return format, certain
 		}
 	}
-	return detectLines(rest)
+	if format, certain = detectLines(rest); format == "" && isCallsCSV(rest, name, fields) {
+		return CallsCSV, false
+	}
+	return format, certain
 }
 
 // skipComments skips space, and lines that are comments in EDN or in violin's

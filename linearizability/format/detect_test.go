@@ -101,8 +101,10 @@ func TestWrappings(t *testing.T) {
 	}
 	_, _, err = format.Read(context.Background(), strings.NewReader(zipped.String()[:30]), "cut", format.Options{})
 	require.ErrorContains(t, err, "cut: reading")
-	_, _, err = format.Read(context.Background(), strings.NewReader("\xff\xfe{\x00"), "file", format.Options{})
-	require.ErrorContains(t, err, "expected UTF-8")
+	utf16 := "\xff\xfe" + strings.Join(strings.Split("{:type :invoke, :f :read}\n", ""), "\x00") + "\x00"
+	h, _, err := format.Read(context.Background(), strings.NewReader(utf16), "file", format.Options{})
+	require.NoError(t, err)
+	require.Equal(t, "read", h.Operations[0].F)
 }
 
 func TestOpenErrors(t *testing.T) {

@@ -43,7 +43,7 @@ func readEtcdDir(ctx context.Context, dir string) (*history.History, error) {
 		return nil, err
 	}
 	if len(paths) == 0 {
-		return nil, fail(dir, 0, "expected a report of etcd's robustness tests, with client-*/operations.json, or a "+dbcopFile+" of DBCop")
+		return nil, fail(dir, 0, "no history in this directory: expected the history.edn of a Jepsen or Maelstrom run, a report of etcd's robustness tests with client-*/operations.json, or a "+dbcopFile+" of DBCop")
 	}
 	var e etcdReader
 	for _, path := range paths {
@@ -145,6 +145,9 @@ func (e *etcdReader) history(name string) (*history.History, error) {
 
 // etcdOperation translates one object of operations.json.
 func etcdOperation(v history.Value) (history.Operation, error) {
+	if v.Kind() != history.KindMap {
+		return history.Operation{}, fmt.Errorf("found a %s: expected one object with ClientId, Input, Call, Output and Return after another", v.Kind())
+	}
 	o := etcdObject{value: v}
 	op := history.Operation{
 		Process: o.integer("ClientId"), Call: o.integer("Call"), Return: o.integer("Return"),

@@ -93,7 +93,7 @@ func TestReadEtcdDir(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, client, "operations.json"), []byte(text), 0o644))
 	}
 	_, err := readEtcdDir(context.Background(), dir)
-	require.ErrorContains(t, err, "expected a report of etcd's robustness tests")
+	require.ErrorContains(t, err, "no history in this directory")
 	last := lines[len(lines)-2]
 	write("client-2", last)
 	write("client-1", strings.TrimSuffix(etcdRun, last))
@@ -115,7 +115,7 @@ func TestReadEtcdDir(t *testing.T) {
 func TestReadEtcdErrors(t *testing.T) {
 	const ok = `{"ClientId":1,"Input":{"Type":"compact","Compact":{"Revision":2}},"Call":1,"Output":{"Compact":{}},"Return":5}` + "\n"
 	for _, test := range []struct{ name, text, want string }{
-		{"no object", "[1]", "f:1: operation without ClientId"},
+		{"no object", "[1]", "f:1: found a list"},
 		{"cut short", ok + `{"ClientId":1,`, "f:2: "},
 		{"no input", ok + `{"ClientId":1,"Call":6,"Return":7,"Output":{}}`, "f:2: operation without Input"},
 		{"backwards", `{"ClientId":1,"Input":{},"Call":6,"Return":5,"Output":{}}`, "f:1: the operation returns at 5, before its call at 6"},

@@ -43,6 +43,12 @@ const (
 	// DbcopText is DBCop's .hist: a transaction is [x:=1 y==2], and lines of
 	// hyphens separate sessions.
 	DbcopText Format = "dbcop-text"
+	// CallsCSV is a table with a header and one row for each call, such as
+	// client,op,key,value,start,end. See [Options.Fields] for the columns.
+	CallsCSV Format = "calls-csv"
+	// CallsJSON has the same records as JSON objects, one after the other or in
+	// an array. Porcupine's operations in JSON have this format.
+	CallsJSON Format = "calls-json"
 )
 
 // about describes each format, for messages and help.
@@ -52,7 +58,7 @@ var about = []struct {
 }{
 	{JepsenEDN, "{:type :invoke, :f :read, :process 0, :value nil}"},
 	{JepsenJSON, `{"type":"invoke","f":"read","process":0,"value":null}`},
-	{JepsenLog, "INFO  jepsen.util - 0 :invoke :read nil, with tabs"},
+	{JepsenLog, "INFO  jepsen.util - 0 :invoke :read nil"},
 	{KVLog, `{:type :invoke, :f :get, :process 0, :key "7", :value nil}`},
 	{ViolinLog, "[1] call add(1)"},
 	{EtcdJSON, "operations.json of etcd's robustness tests"},
@@ -61,6 +67,8 @@ var about = []struct {
 	{Dbcop, "history.bincode of DBCop, or the directory that holds it"},
 	{DbcopJSON, `[[{"events": [{"Write": {"variable": 0, "version": 1}}], "committed": true}]], or an object with it as "data"`},
 	{DbcopText, "[x:=1 y==2], with lines of ----- between sessions: DBCop's .hist"},
+	{CallsCSV, "client,op,key,value,start,end: a header, and one row for each call"},
+	{CallsJSON, `{"client":"c1","op":"put","key":"x","value":1,"start":10,"end":20}: one object for each call`},
 }
 
 // Formats returns all formats.

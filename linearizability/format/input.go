@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
@@ -44,12 +45,12 @@ type peeker struct {
 // more reads some more bytes ahead. It returns false at the end of the input,
 // or when the buffer is full.
 func (p *peeker) more() bool {
-	const patience = 100 // empty reads in a row after which a reader counts as broken
+	const maxEmpty = 100 // empty reads in a row after which a reader counts as broken
 	if p.peeked == nil {
 		p.peeked = make([]byte, 0, peekSize)
 	}
 	for empty := 0; p.err == nil && len(p.peeked) < cap(p.peeked); empty++ {
-		if empty == patience {
+		if empty == maxEmpty {
 			p.err = io.ErrNoProgress
 			return false
 		}
@@ -96,10 +97,10 @@ func (f failing) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-// open looks at the beginning of src. It decompresses gzip, drops a byte-order
-// mark, and detects the format if none is given.
-func open(src io.Reader, name string, format Format) (Format, io.Reader, error) {
-	p := &peeker{r: src}
+// open looks at the beginning of src. It decompresses gzip, decodes UTF-16,
+// drops a byte order mark, and detects the format if none is given.
+func open(src io.Reader, name string, opts *Options) (Format, io.Reader, error) {
+	p, format := &peeker{r: src}, opts.Format
 	if format == Dbcop || format == "" && p.isDbcop() {
 		return Dbcop, p.rest(), nil
 	}
@@ -114,7 +115,11 @@ func open(src io.Reader, name string, format Format) (Format, io.Reader, error) 
 	case p.atLeast(3) && bytes.HasPrefix(p.peeked, []byte("\xef\xbb\xbf")):
 		p.peeked = p.peeked[3:]
 	case p.atLeast(2) && (p.peeked[0] == 0xfe && p.peeked[1] == 0xff || p.peeked[0] == 0xff && p.peeked[1] == 0xfe):
-		return "", nil, fail(name, 1, "the text is in UTF-16, expected UTF-8")
+		p = &peeker{r: table.Decode(p.rest())}
+	case p.atLeast(4) && (p.peeked[0] == 0) != (p.peeked[1] == 0) && (p.peeked[2] == 0) != (p.peeked[3] == 0):
+		p = &peeker{r: table.Decode(p.rest())} // UTF-16 without a mark
+	case bytes.HasPrefix(p.peeked, []byte("JEPS")) && p.atLeast(7) && bytes.HasPrefix(p.peeked, []byte("JEPSEN\x00")):
+		return "", nil, fail(name, 0, binaryJepsen)
 	}
 	if format != "" {
 		if _, err := Parse(string(format)); err != nil {
@@ -122,9 +127,9 @@ func open(src io.Reader, name string, format Format) (Format, io.Reader, error) 
 		}
 		return format, p.rest(), nil
 	}
-	format, certain := detect(p.peeked, name)
+	format, certain := detect(p.peeked, name, opts.Fields)
 	for !certain && p.more() {
-		format, certain = detect(p.peeked, name)
+		format, certain = detect(p.peeked, name, opts.Fields)
 	}
 	if p.err != nil && p.err != io.EOF { //nolint:errorlint // an error that wraps io.EOF is a failure, not the end
 		return "", nil, readError(name, p.err)

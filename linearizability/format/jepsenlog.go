@@ -14,13 +14,15 @@ import (
 
 // logDecoder reads the operations in Jepsen's logs and in its history.txt. An
 // operation is at the end of a line: process, type, function, value and perhaps
-// an error, separated by tabs. If the process is at the beginning of the line,
-// spaces may separate them too. Other lines are skipped.
+// an error, separated by tabs. If the process begins the line or follows the
+// logger's prefix, spaces may separate them too. Other lines are skipped.
 type logDecoder struct {
 	w      scan.Window
 	parser edn.Decoder
 	lines  int
 	found  bool
+	// skipped counts the lines that are neither operations nor empty.
+	skipped int
 }
 
 func newLogDecoder(r io.Reader, limits scan.Limits) *logDecoder {
@@ -42,6 +44,7 @@ func (d *logDecoder) DecodeEvent(e *history.Event) error {
 		d.lines++
 		op, ok := findLogged(line)
 		if !ok {
+			d.skipped += min(len(bytes.TrimSpace(line)), 1)
 			continue
 		}
 		d.found = true
@@ -69,17 +72,33 @@ func findLogged(line []byte) (logged, bool) {
 		process := before[bytes.LastIndexAny(before, " \t")+1:]
 		kind := word(line[at+1:])
 		rest := at + 1 + len(kind)
-		if isProcess(process) && rest < len(line) && line[rest] == '\t' {
+		if isProcess(process, kind) && rest < len(line) && line[rest] == '\t' {
 			return logged{process, kind, rest, true}, true
 		}
 		at++
 	}
-	trimmed := bytes.TrimLeft(line, " \t")
+	for _, prefix := range []string{"", " - ", ": "} {
+		if at := bytes.Index(line, []byte(prefix)); at >= 0 {
+			if op, ok := findSpaced(line, at+len(prefix)); ok {
+				return op, true
+			}
+		}
+	}
+	return logged{}, false
+}
+
+// findSpaced finds an operation that begins at an offset and is separated by
+// spaces.
+func findSpaced(line []byte, at int) (logged, bool) {
+	trimmed := bytes.TrimLeft(line[at:], " \t")
 	process := word(trimmed)
 	after := bytes.TrimLeft(trimmed[len(process):], " \t")
 	kind := word(after)
 	f := bytes.TrimLeft(after[len(kind):], " \t")
-	if !isProcess(process) || len(kind) == 0 || kind[0] != ':' || len(f) == 0 || f[0] != ':' {
+	if len(kind) == 0 || kind[0] != ':' || len(f) == 0 || f[0] != ':' || !isProcess(process, kind) {
+		return logged{}, false
+	}
+	if _, known := opfield.TypeOf(kind[1:]); at > 0 && !known {
 		return logged{}, false
 	}
 	return logged{process, kind, len(line) - len(after) + len(kind), false}, true
@@ -93,11 +112,15 @@ func word(b []byte) []byte {
 	return b
 }
 
-// isProcess reports whether b is the number of a client or the name of another
-// process.
-func isProcess(b []byte) bool {
+// isProcess reports whether b, which is followed by the keyword kind, is the
+// number or the name of a process.
+func isProcess(b, kind []byte) bool {
 	_, number := opfield.Decimal(string(b))
-	return number || len(b) > 1 && b[0] == ':' || string(b) == "nemesis"
+	_, known := opfield.TypeOf(kind[1:])
+	if len(b) == 0 || bytes.HasSuffix(b, []byte(":type")) { // part of a printed map
+		return false
+	}
+	return number || len(b) > 1 && b[0] == ':' || string(b) == "nemesis" || known
 }
 
 func (d *logDecoder) event(e *history.Event, line []byte, op logged) error {
@@ -107,7 +130,7 @@ func (d *logDecoder) event(e *history.Event, line []byte, op logged) error {
 		return &scan.Error{Line: e.Line, Column: op.rest - len(op.kind) + 1,
 			Msg: fmt.Sprintf("expected :invoke, :ok, :fail or :info after the process, found %q", scan.Brief(op.kind))}
 	}
-	if e.External {
+	if e.External && (e.Client == "" || e.Type == history.EventInfo) {
 		return nil
 	}
 	d.parser.Reset(line[op.rest:], e.Line)

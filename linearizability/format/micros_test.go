@@ -215,7 +215,7 @@ func TestWriteTransactionsRefuses(t *testing.T) {
 	for text, want := range map[string]string{
 		both(":ok", "[[:w x 1]]", "[[:w x 1]]"):                                               "x:1: [w x 1] cannot be written as awdit-text: expected an integer from 0 as key",
 		both(":ok", "[[:w 1 -1]]", "[[:w 1 -1]]"):                                             "expected an integer from 0 as value",
-		both(":ok", "[[:r 1 nil]]", "[[:r 1 nil]]") + both(":ok", "[[:w 1 0]]", "[[:w 1 0]]"): "[r 1 nil] cannot be written as awdit-text: the format writes 0 for what nobody has written, but 0 is written to this key",
+		both(":ok", "[[:r 1 nil]]", "[[:r 1 nil]]") + both(":ok", "[[:w 1 0]]", "[[:w 1 0]]"): "[r 1 nil] cannot be written as awdit-text: the format uses 0 for an unwritten key, but 0 is written to this key",
 		both(":fail", "[[:w 1 2]]", "nil") + both(":ok", "[[:r 1 nil]]", "[[:r 1 2]]"):        "x:2: [r 1 2] cannot be written as awdit-text: it is of a transaction that failed",
 		both(":ok", "[[:append 1 2]]", "[[:append 1 2]]"):                                     "micro-operation 1 is [:append 1 2]: expected",
 		"{:process 0 :type :invoke :f :enqueue :value 1}":                                     `unknown function "enqueue"`,

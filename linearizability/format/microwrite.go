@@ -122,7 +122,7 @@ func (w *microWriter) micro(t, k int32) (m micro, err error) {
 	w.keys[m.Key] = true
 	if op.Version == txn.Initial {
 		if w.zero[op.Key] {
-			return m, w.refuse(t, k, "the format writes 0 for what nobody has written, but 0 is written to this key")
+			return m, w.refuse(t, k, "the format uses 0 for an unwritten key, but 0 is written to this key")
 		}
 		w.initial[m.Key] = true
 		return m, nil

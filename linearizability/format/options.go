@@ -1,12 +1,17 @@
 package format
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// Options say how to read a history. The zero Options are good for all files,
-// including those from untrusted sources: the operations read limit the memory.
+// Options configure how a history is read. The zero value suits all files,
+// including untrusted ones: memory use is proportional to the operations read.
 type Options struct {
 	// Format is the format of the input. If it is empty, the format is detected.
 	Format Format
@@ -27,17 +32,69 @@ type Options struct {
 	// For compressed input it counts compressed bytes, so that the number can
 	// be compared with the size of the file.
 	Progress func(bytesRead int64)
+	// Fields maps roles to the names of the fields or columns that hold them,
+	// where the input does not use a usual name. The name "-" means that no
+	// field has the role. [Roles] lists the roles.
+	Fields map[string]string
+	// Order selects what determines the order of events.
+	Order Order
+	// TimeFormat is a layout of package time, for dates that are not in a
+	// common unambiguous form such as ISO 8601.
+	TimeFormat string
+
+	// clients numbers the named clients, across files.
+	clients *clients
+	// file is the name of the client of calls that name none, if not empty.
+	file string
 
 	// size is the size of the input in bytes, or 0 if it is unknown. It helps to
 	// allocate memory once.
 	size int64
 }
 
+// Order selects the file order or the times as the order of events.
+type Order string
+
+const (
+	// OrderChecked uses the order in the file. It is an error if the times of
+	// the events contradict that order by more than logging jitter.
+	OrderChecked Order = ""
+	// OrderFile uses the order in the file and ignores times.
+	OrderFile Order = "file"
+	// OrderTime sorts the events by time. Every event needs a time, and the
+	// events of each client must be in order.
+	OrderTime Order = "time"
+)
+
+// check returns an error if an option is invalid or does not apply to a format.
+func (o *Options) check(f Format, name string) error {
+	calls := f == CallsCSV || f == CallsJSON
+	hasFields := calls || f == JepsenEDN || f == JepsenJSON || f == KVLog
+	for _, role := range slices.Sorted(maps.Keys(o.Fields)) {
+		at := slices.Index(Roles(), role)
+		switch {
+		case at < 0 || o.Fields[role] == "":
+			return fmt.Errorf("--field %q: expected ROLE=NAME with one of the roles %s", role+"="+o.Fields[role], strings.Join(Roles(), ", "))
+		case !hasFields || calls && roles[at].names == nil || !calls && roles[at].field == 0:
+			return fail(name, 0, fmt.Sprintf("--field %s does not apply to the format %s", role, f))
+		}
+	}
+	switch {
+	case o.Order != OrderChecked && o.Order != OrderFile && o.Order != OrderTime:
+		return fmt.Errorf("--order %q: expected file or time", o.Order)
+	case o.Order == OrderFile && calls, o.Order == OrderTime && !hasFields, o.Order == OrderFile && wholes[f].read != nil:
+		return fail(name, 0, fmt.Sprintf("--order %s does not apply to the format %s", o.Order, f))
+	case o.TimeFormat != "" && !hasFields:
+		return fail(name, 0, fmt.Sprintf("--time-format does not apply to the format %s", f))
+	}
+	return nil
+}
+
 func (o *Options) limits() scan.Limits {
 	return scan.Limits{Form: o.MaxForm, Depth: o.MaxDepth}.OrDefaults()
 }
 
-// Info is the information that a file gives besides its operations.
+// Info describes an input, apart from its operations.
 type Info struct {
 	// Format is the format that was read.
 	Format Format
@@ -55,6 +112,12 @@ type Info struct {
 	Events int64
 	// Bytes is the number of bytes read, before decompression.
 	Bytes int64
+	// Anonymous is true if the input names no clients. Each operation then has
+	// a process of its own.
+	Anonymous bool
+	// Notes lists what the reader skipped or interpreted, one note per line.
+	// Programs should show them to the user.
+	Notes string
 }
 
 // fail returns an error with a line of the input.

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -28,6 +30,9 @@ type Reader struct {
 	model   *string       // set by the decoder if the input suggests a model
 	event   history.Event // scratch, so that reading allocates nothing
 	err     error
+
+	mu    sync.Mutex // guards audit, so that Notes may be called during Read
+	audit audit
 }
 
 // eventDecoder is what a format of events implements. Errors other than io.EOF
@@ -36,16 +41,23 @@ type eventDecoder interface {
 	DecodeEvent(e *history.Event) error
 }
 
-// NewReader returns a Reader of r. The name is for messages. To detect the
-// format it reads no more than it needs, so that r may be a pipe that still
-// grows. When ctx ends, reading ends with the cause of ctx. A Read of r that
-// blocks is not interrupted.
+// NewReader returns a Reader of r. The name is used in errors. Format detection
+// reads as little as possible, so r may be a pipe that is still being written.
+// When ctx ends, reading stops with its cause, but a blocked Read of r is not
+// interrupted.
 //
-// Formats of whole operations have no events: see Read.
+// Formats with one record per operation have no events, and [OrderTime] needs
+// the whole input: use [Read] for these.
 func NewReader(ctx context.Context, r io.Reader, name string, opts Options) (*Reader, error) {
 	src := &source{ctx: ctx, r: r, progress: opts.Progress}
-	format, text, err := open(src, name, opts.Format)
+	format, text, err := open(src, name, &opts)
 	if err != nil {
+		return nil, err
+	}
+	if opts.Order == OrderTime {
+		return nil, fail(name, 0, "--order time needs the whole input and cannot be used on a stream")
+	}
+	if err := opts.check(format, name); err != nil {
 		return nil, err
 	}
 	return newReader(src, text, format, name, &opts)
@@ -70,14 +82,18 @@ func newReader(src *source, text io.Reader, format Format, name string, opts *Op
 	default:
 		return nil, fail(name, 0, fmt.Sprintf("the format %s holds whole operations, expected a format of events", format))
 	}
+	reader.audit = newAudit(name, reader.decoder, opts)
 	return reader, nil
 }
 
-// Read returns the next event, or io.EOF after the last. A flaw of the input is
-// of type *history.Error.
+// Read returns the next event, or io.EOF after the last. Invalid input is an
+// error of type *history.Error.
 func (r *Reader) Read() (history.Event, error) {
 	if r.err == nil {
 		r.err = r.decoder.DecodeEvent(&r.event)
+		r.mu.Lock()
+		r.err = r.audit.next(&r.event, r.err)
+		r.mu.Unlock()
 	}
 	if r.err != nil {
 		return history.Event{}, r.failure()
@@ -96,42 +112,78 @@ func (r *Reader) failure() error {
 	return explain(r.name, r.err)
 }
 
+// Notes returns [Info.Notes] for the input so far. It is safe to call while
+// another goroutine calls Read.
+func (r *Reader) Notes() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.audit.notes()
+}
+
 // Info returns the information about the input so far.
 func (r *Reader) Info() Info {
 	info := r.info
-	info.Bytes = r.src.bytes
+	info.Bytes, info.Anonymous, info.Notes = r.src.bytes, r.audit.anonymous, r.Notes()
 	if r.model != nil {
 		info.Model = *r.model
 	}
 	return info
 }
 
-// Read reads a whole history. The name is for messages. Flaws of the input,
-// such as a completion without an invocation, are of type *history.Error. When
-// ctx ends, reading ends with the cause of ctx. A Read of r that blocks is not
+// Read reads a whole history. The name is used in errors. Invalid input, such
+// as a completion without an invocation, is an error of type *history.Error.
+// When ctx ends, reading stops with its cause, but a blocked Read of r is not
 // interrupted.
 func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history.History, Info, error) {
-	src := &source{ctx: ctx, r: r, progress: opts.Progress}
-	format, text, err := open(src, name, opts.Format)
+	opts.clients = &clients{}
+	h, info, unsorted, err := read(ctx, r, name, &opts)
+	if err == nil && unsorted {
+		err = sortByTime(h, &info, opts.clients)
+	}
 	if err != nil {
-		return nil, Info{}, err
+		return nil, info, err
 	}
-	if w, isWhole := wholes[format]; isWhole {
-		h, err := w.read(ctx, text, name, &opts)
-		return h, w.info(format, src.bytes), err
-	}
-	reader, err := newReader(src, text, format, name, &opts)
-	if err != nil {
-		return nil, Info{}, err
-	}
-	h, err := build(reader, &opts)
-	return h, reader.Info(), err
+	info.note(opts.clients.legend())
+	return h, info, nil
 }
 
-// build makes a history from all events of r.
+// read reads one input. If unsorted is true, the caller must call sortByTime.
+func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *history.History, info Info, unsorted bool, err error) {
+	src := &source{ctx: ctx, r: r, progress: opts.Progress}
+	format, text, err := open(src, name, opts)
+	if err == nil {
+		err = opts.check(format, name)
+	}
+	if err != nil {
+		return nil, Info{}, false, err
+	}
+	if format == CallsCSV || format == CallsJSON {
+		h, info, err = readCalls(text, format, name, opts)
+		info.Bytes = src.bytes
+		return h, info, true, err
+	}
+	if w, isWhole := wholes[format]; isWhole {
+		h, err = w.read(ctx, text, name, opts)
+		return h, w.info(format, src.bytes), false, err
+	}
+	reader, err := newReader(src, text, format, name, opts)
+	if err != nil {
+		return nil, Info{}, false, err
+	}
+	h, err = build(reader, opts)
+	info = reader.Info()
+	if err == nil && h.Untimed {
+		info.note("the input has completions but no invocations, so only the order within each process is known")
+	}
+	return h, info, opts.Order == OrderTime, err
+}
+
+// build makes a history from all events of r. If there are no invocations at
+// all, each completion is a whole operation and the history is untimed.
 func build(r *Reader, opts *Options) (*history.History, error) {
 	b := history.Builder{Name: r.name}
-	invocations, line := 0, 0
+	line := 0
+	var unmatched error // about the first event of a client, if it is a completion
 	for {
 		e, err := r.Read()
 		if errors.Is(err, io.EOF) {
@@ -143,26 +195,43 @@ func build(r *Reader, opts *Options) (*history.History, error) {
 		if line == 0 {
 			line = e.Line
 		}
+		switch {
+		case e.External:
+		case e.Type == history.EventInvoke && unmatched != nil:
+			return nil, unmatched
+		case e.Type != history.EventInvoke && (unmatched != nil || b.Len() == 0):
+			if unmatched == nil {
+				unmatched = (&history.Builder{Name: r.name}).Add(e)
+			}
+			call := e
+			if call.Type = history.EventInvoke; call.F == "" && opfield.IsTransaction(e.Value) {
+				call.F = "txn"
+			}
+			if call.F == "" {
+				return nil, unmatched
+			}
+			if err := b.Add(call); err != nil {
+				return nil, err
+			}
+		}
 		if err := b.Add(e); err != nil {
 			return nil, err
 		}
-		if e.Type == history.EventInvoke && !e.External {
-			invocations++
-		}
-		if opts.MaxOperations > 0 && invocations > opts.MaxOperations {
+		if opts.MaxOperations > 0 && b.Len() > opts.MaxOperations {
 			return nil, tooMany(r.name, e.Line, opts)
 		}
 	}
 	h := b.History()
+	h.Untimed = unmatched != nil
 	if h.Ignored > 0 && len(h.Operations) == 0 {
-		return nil, fail(r.name, line, fmt.Sprintf("expected operations of clients, whose process is an integer: all %d events are of other processes", h.Ignored))
+		return nil, fail(r.name, line, fmt.Sprintf("expected operations of clients: all %d events are of a nemesis or another non-client process", h.Ignored))
 	}
 	return h, nil
 }
 
 // Open reads the history in the file with the given path, or from standard
-// input if the path is -. The path may also be a directory: a report of etcd's
-// robustness tests, or the output of DBCop.
+// input if the path is -. The path may also be a directory: a run of Jepsen or
+// Maelstrom, a report of etcd's robustness tests, or the output of DBCop.
 func Open(ctx context.Context, path string, opts Options) (*history.History, Info, error) {
 	if path == "-" {
 		return Read(ctx, os.Stdin, "stdin", opts)

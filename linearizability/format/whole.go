@@ -1,9 +1,12 @@
 package format
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -34,9 +37,36 @@ func (w whole) info(f Format, bytes int64) Info {
 	return Info{Format: f, Model: w.model, Init: w.init, Bytes: bytes}
 }
 
-// openDirectory reads a directory that holds a history: a report of etcd's
-// robustness tests, or the output of DBCop. It reports no progress.
+// runFiles are the files in which Jepsen and Maelstrom store the history of a
+// run, in order of preference.
+var runFiles = []string{"history.edn", "history.edn.gz", "history.json", "history.txt"}
+
+const binaryJepsen = "Jepsen's binary test.jepsen is not supported: expected the history.edn that Jepsen writes beside it when a run ends"
+
+func isFile(path string) bool {
+	stat, err := os.Stat(path)
+	return err == nil && !stat.IsDir()
+}
+
+// openDirectory reads a directory that holds a history: a run of Jepsen or
+// Maelstrom, a report of etcd's robustness tests, or the output of DBCop.
 func openDirectory(ctx context.Context, path string, opts *Options) (*history.History, Info, error) {
+	for _, name := range runFiles {
+		if file := filepath.Join(path, name); isFile(file) {
+			h, info, err := Open(ctx, file, *opts)
+			info.note("read " + name + " of the run directory")
+			return h, info, err
+		}
+	}
+	if isFile(filepath.Join(path, "test.jepsen")) {
+		return nil, Info{}, fail(path, 0, binaryJepsen)
+	}
+	if _, err := os.Stat(filepath.Join(path, "latest")); err == nil {
+		return nil, Info{}, fail(path, 0, "this directory holds many runs: expected one, such as "+filepath.Join(path, "latest"))
+	}
+	if err := opts.check(cmp.Or(opts.Format, EtcdJSON), path); err != nil {
+		return nil, Info{}, err
+	}
 	if opts.Format == "" || opts.Format == Dbcop {
 		h, found, err := openDbcop(ctx, path, opts)
 		if found {

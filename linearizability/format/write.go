@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -13,22 +15,34 @@ import (
 // Write writes a history in one of the formats JepsenEDN, JepsenJSON (one
 // object per line), KVLog, ViolinLog, AwditText, PlumeText and Dbcop.
 // Operations that were never completed are left open. Operations with a
-// completion of unknown outcome keep that completion.
+// completion of unknown outcome keep that completion. In a history that spans
+// less than a millisecond, a completion that is stamped before an earlier event
+// gets the time of that event, since [Read] would reject such jitter.
 //
 // JSON has fewer kinds of values than EDN: keywords become strings, sets become
 // arrays, and so on (see history.Value.AppendJSON). KVLog needs the Key of each
 // operation. ViolinLog has no keys, no failed operations and no structured
 // values. If the format cannot represent the history, Write returns an error of
-// type *history.Error that says why; the output is then incomplete.
+// type *history.Error with the reason; the output is then incomplete.
 //
 // AwditText, PlumeText and Dbcop are for transactions on registers that hold
 // integers from 0 and are 0 at first. They do not keep the times. Transactions
 // of unknown outcome are left out if nothing that they wrote was read, and
 // AwditText leaves out failed transactions. A history that is Untimed cannot be
-// written in a format of events, since the order of events would say which
+// written in a format of events, since the order of events would imply which
 // operation happened first.
 func Write(w io.Writer, format Format, h *history.History) error {
 	var line func(b []byte, index int, m moment) ([]byte, error)
+	latest, short := int64(history.NoTime), isShort(h)
+	event := func(h *history.History, index int, m moment) history.Event {
+		e := event(h, index, m)
+		if short && e.Time != history.NoTime && e.Type != history.EventInfo {
+			if latest = max(latest, e.Time); !m.isCall {
+				e.Time = latest
+			}
+		}
+		return e
+	}
 	switch format {
 	case JepsenEDN, KVLog:
 		line = func(b []byte, index int, m moment) ([]byte, error) {
@@ -75,11 +89,24 @@ func Write(w io.Writer, format Format, h *history.History) error {
 	return nil
 }
 
+// isShort reports whether the times of h span less than a millisecond.
+func isShort(h *history.History) bool {
+	first, last := int64(math.MaxInt64), int64(math.MinInt64)
+	for i := range h.Operations {
+		if op := &h.Operations[i]; op.CallTime != history.NoTime {
+			if first, last = min(first, op.CallTime), max(last, op.CallTime); op.Status != history.Info {
+				last = max(last, op.ReturnTime)
+			}
+		}
+	}
+	return last-first < int64(time.Millisecond)
+}
+
 // writable returns the names of the formats that Write supports.
 func writable() string {
 	var all []string
 	for _, f := range Formats() {
-		if f != JepsenLog && f != EtcdJSON && f != DbcopJSON && f != DbcopText {
+		if f != JepsenLog && f != EtcdJSON && f != DbcopJSON && f != DbcopText && f != CallsCSV && f != CallsJSON {
 			all = append(all, string(f))
 		}
 	}
@@ -91,7 +118,7 @@ func event(h *history.History, index int, m moment) history.Event {
 	op := &h.Operations[m.op]
 	e := history.Event{
 		Process: m.process, HasProcess: true, F: op.F, Key: op.Key, Index: int64(index), HasIndex: true,
-		Value: op.Output, Time: op.ReturnTime, Line: int(op.CallLine),
+		Value: op.Output, Time: op.ReturnTime, Line: int(op.CallLine), Final: op.Final,
 	}
 	switch {
 	case m.isCall:
@@ -172,6 +199,9 @@ func appendEDN(b []byte, format Format, name string, e *history.Event) ([]byte, 
 		b = e.Key.AppendEDN(append(b, ", :key "...))
 	}
 	b = e.Value.AppendEDN(append(b, ", :value "...))
+	if e.Final {
+		b = append(b, ", :final? true"...)
+	}
 	return append(b, "}\n"...), nil
 }
 
@@ -205,6 +235,9 @@ func appendJSON(b []byte, e *history.Event) []byte {
 		b = e.Key.AppendJSON(append(b, `,"key":`...))
 	}
 	b = e.Value.AppendJSON(append(b, `,"value":`...))
+	if e.Final {
+		b = append(b, `,"final?":true`...)
+	}
 	return append(b, "}\n"...)
 }
 

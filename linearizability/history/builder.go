@@ -3,25 +3,32 @@ package history
 import (
 	"fmt"
 	"math"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
-// Error is a flaw in a history, with the place where it was found.
+// Error is an error in a history, with its position.
 type Error struct {
 	Name string // of the file; may be empty
 	Line int    // from 1; 0 if unknown
 	Msg  string // what is wrong, and what was expected
 }
 
-// Error returns name:line: message.
+// Error returns "name:line: message", with unprintable characters escaped.
 func (e *Error) Error() string {
-	name := e.Name
+	lines := strings.Split(e.Msg, "\n")
+	for i := range lines {
+		lines[i] = display.Clean(lines[i])
+	}
+	name, msg := display.Clean(e.Name), strings.Join(lines, "\n")
 	if name == "" {
 		name = "history"
 	}
 	if e.Line > 0 {
-		return fmt.Sprintf("%s:%d: %s", name, e.Line, e.Msg)
+		return fmt.Sprintf("%s:%d: %s", name, e.Line, msg)
 	}
-	return name + ": " + e.Msg
+	return name + ": " + msg
 }
 
 // Builder makes a History from events, in the order in which they happened. It
@@ -35,7 +42,7 @@ func (e *Error) Error() string {
 //   - operations that are never completed count as :info;
 //   - where events have an index, it does not decrease.
 //
-// Events of processes that are not clients are counted and left out.
+// Events of non-client processes are counted and skipped.
 //
 // Some sources do not name processes. In these a completion belongs to the
 // oldest open invocation of the same function with the same value. If there is
@@ -147,7 +154,7 @@ func (b *Builder) invoke(e Event, position int64) error {
 	op := Operation{
 		Process: e.Process, F: e.F, Key: e.Key, Input: e.Value,
 		Call: position, Return: Never, CallTime: e.Time, ReturnTime: NoTime,
-		CallLine: int32(e.Line), Status: Info,
+		CallLine: int32(e.Line), Status: Info, Final: e.Final,
 	}
 	next := int32(b.count)
 	if !e.HasProcess {
@@ -177,10 +184,10 @@ func (b *Builder) complete(e Event, position int64) error {
 	if e.F != "" && e.F != op.F {
 		return b.errorf(e.Line, "process %d completes %s, but invoked %s in line %d", e.Process, e.F, op.F, op.CallLine)
 	}
-	if e.Key != Nil && op.Key != Nil && e.Key != op.Key {
+	if e.Key != Nil && e.Key != op.Key {
 		return b.errorf(e.Line, "process %d completes %s of key %s, but invoked key %s in line %d", e.Process, op.F, e.Key, op.Key, op.CallLine)
 	}
-	op.ReturnTime, op.ReturnLine = e.Time, int32(e.Line)
+	op.ReturnTime, op.ReturnLine, op.Final = e.Time, int32(e.Line), op.Final || e.Final
 	switch e.Type {
 	case EventInfo:
 		if e.HasProcess {

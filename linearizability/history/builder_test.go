@@ -147,9 +147,9 @@ func TestValidate(t *testing.T) {
 	backwards.Return = 4
 	never.Return = history.Never
 	for want, ops := range map[string][]history.Operation{
-		"operation 1, read of process 3, is called before the operation that stands before it": {ok, early},
-		"returns at 4, before its call at 5":                                                   {backwards},
-		"is ok, but never returns":                                                             {never},
+		"operation 1, read of process 3, is called before the previous operation": {ok, early},
+		"returns at 4, before its call at 5":                                      {backwards},
+		"is ok, but never returns":                                                {never},
 	} {
 		require.ErrorContains(t, (&history.History{Operations: ops}).Validate(), want)
 	}

@@ -1,14 +1,16 @@
-// Package history holds records of what the clients of a concurrent system did.
+// Package history represents what the clients of a concurrent system did, for
+// applications that record or check it. A [History] is a list of operations,
+// whose arguments and results are of type [Value]. A [Recorder] records one
+// from a live system:
 //
-//   - value.go: Value, the arguments and results of operations; print.go writes
-//     values in EDN and JSON, number.go compares numbers of different kinds
-//   - history.go: Operation and History
-//   - event.go, builder.go: Event, and the Builder that makes a history from
-//     events and checks them strictly
-//   - independent.go: Independent, for histories of jepsen.independent
-//   - recorder.go: Recorder, for live systems
+//	client := recorder.Client() // one per goroutine
+//	client.Invoke("write", history.Nil, history.Int(1))
+//	// Call the system here.
+//	client.OK(history.Nil)
 //
-// The meanings of ok, fail and info are Jepsen's. An ok operation took effect
-// between its call and its return, and a failed one did not take effect. An
-// info operation may have taken effect, may still do so, or may never do so.
+// A [Builder] makes a history from a stream of events, and validates them.
+//
+// The statuses are Jepsen's. An ok operation took effect between its call and
+// its return. A failed operation had no effect. An info operation has an
+// unknown outcome: it may take effect at any time after its call, or never.
 package history

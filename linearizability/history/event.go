@@ -1,6 +1,7 @@
 package history
 
-// EventType says what an event is: an invocation, or how an operation completed.
+// EventType is the kind of an event: an invocation, or one of three
+// completions.
 type EventType uint8
 
 // The types of events, with Jepsen's names and meanings.
@@ -14,8 +15,8 @@ const (
 // String returns Jepsen's name of the type.
 func (t EventType) String() string { return [...]string{"invoke", "ok", "fail", "info"}[t] }
 
-// Event is one line of a history as test systems record it: a process invoked
-// or completed an operation.
+// Event is the invocation or the completion of an operation, as test systems
+// log it.
 type Event struct {
 	Type EventType
 	// Process is the client's number. It has no meaning if HasProcess is false.
@@ -25,13 +26,19 @@ type Event struct {
 	// External marks events that do not come from clients, such as those of a
 	// nemesis.
 	External bool
+	// Client is the name of the process, if the source has a name instead of a
+	// number. Package format assigns a Process to each named client.
+	Client string
+	// Final marks a read that was made after the system had time to converge
+	// (Jepsen's :final?).
+	Final bool
 	// F is the function; it may be empty in a completion.
 	F string
 	// Key is the independent object, if the format has a field for it.
 	Key   Value
 	Value Value
-	// Index is the position of the event that its source gives. It has no
-	// meaning if HasIndex is false. Events must be in the order of Index.
+	// Index is the position of the event according to the source, if HasIndex
+	// is true. It must not decrease.
 	Index    int64
 	HasIndex bool
 	// Time is in nanoseconds, or NoTime.

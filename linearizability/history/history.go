@@ -5,7 +5,7 @@ import (
 	"math"
 )
 
-// Status says how an operation ended, with Jepsen's meanings.
+// Status is the outcome of an operation, as Jepsen defines it.
 type Status uint8
 
 const (
@@ -51,29 +51,30 @@ type Operation struct {
 	// Call. The interval is closed, so operations that share a clock reading
 	// are concurrent. Return is Never if Status is Info.
 	Call, Return int64
-	// CallTime and ReturnTime are nanoseconds as the source gave them, or
-	// NoTime. They are for people to read; checkers use Call and Return.
+	// CallTime and ReturnTime are the timestamps of the source in nanoseconds,
+	// or NoTime. They are for display; checkers use Call and Return.
 	CallTime, ReturnTime int64
 	// CallLine and ReturnLine are the lines of the events in the input, from 1;
 	// 0 if unknown.
 	CallLine, ReturnLine int32
-	// Status says how the operation ended.
+	// Status is the outcome of the operation.
 	Status Status
+	// Final marks a read that was made after the system had time to converge
+	// (Jepsen's :final?). Checks of eventual consistency use it.
+	Final bool
 }
 
 // History is a record of the operations of concurrent clients.
 type History struct {
-	// Name says where the history comes from: the name of its file. Messages
-	// show it.
+	// Name identifies the history in messages. It is usually a file name.
 	Name string
 	// Operations are in order of their Call.
 	Operations []Operation
-	// Untimed says that the source has no times. Call and Return then have no
-	// meaning, and only the order of operations within each process matters.
+	// Untimed is true if the source has no real-time order. Call and Return
+	// then only order the operations within each process.
 	Untimed bool
-	// Packed holds the arguments and results of the operations, if the reader
-	// was asked to pack them. Their Input and Output are then nil. See At and
-	// Unpack.
+	// Packed holds the arguments and results of the operations if the reader
+	// packed them. Their Input and Output are then nil; see At and Unpack.
 	Packed *Packed
 	// Ignored counts the events that do not come from clients, such as those of
 	// a nemesis.
@@ -90,7 +91,7 @@ func (h *History) Validate() error {
 		wrong := ""
 		switch {
 		case i > 0 && op.Call < h.Operations[i-1].Call:
-			wrong = "is called before the operation that stands before it: expected operations in order of their Call"
+			wrong = "is called before the previous operation: expected operations in order of their Call"
 		case op.Status == Info:
 		case op.Return < op.Call:
 			wrong = fmt.Sprintf("returns at %d, before its call at %d", op.Return, op.Call)

@@ -2,20 +2,22 @@ package history
 
 import "fmt"
 
-// Independent is for histories in which the values of operations name a key. It
-// moves the key to Operation.Key, so that the operations act on independent
-// objects. A completion may repeat the key or have the value nil. Values are
-// pairs [key value], as jepsen.independent writes them; [key old new] for [key
-// [old new]]; or maps {:key key, :value value} and {:key key, :old old, :new
-// new}.
+// Independent moves a key from the value of each operation to Operation.Key, so
+// that the operations act on independent objects. A value is a pair [key
+// value], as jepsen.independent writes it; [key old new] for [key [old new]];
+// or a map {:key key, :value value} or {:key key, :old old, :new new}. A
+// completion may repeat the key or have the value nil.
 //
-// Such a pair looks the same as an argument that is a list of two values, such
-// as that of a compare-and-set. So callers must ask for Independent, unless
-// NamesKeys returns true. An invocation whose value names no key is an error of
-// type *Error; h is then unchanged.
+// A pair cannot be distinguished from a two-element argument, such as that of a
+// compare-and-set, so the caller must know that the values have keys; see
+// [NamesKeys]. An operation without a key in its value, or with a Key already,
+// is an error of type *Error, and h is then unchanged.
 func Independent(h *History) error {
 	for i := range h.Operations {
 		op := &h.Operations[i]
+		if !op.Key.IsNil() {
+			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: hasKey(op.F, op.Key)}
+		}
 		key, _, ok := keyed(op.Input)
 		if !ok {
 			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: unkeyed(op.F, op.Input)}
@@ -34,24 +36,33 @@ func Independent(h *History) error {
 	return nil
 }
 
+func hasKey(f string, key Value) string {
+	return fmt.Sprintf("%s already has the key %s: expected the key in a field or in the value (--independent), not in both", f, key)
+}
+
 func unkeyed(f string, v Value) string {
 	return fmt.Sprintf("%s of %s: expected a pair [key value] of an independent object, or [key old new] or {:key key, :value value}", f, v)
 }
 
-// NamesKeys reports whether the values of h certainly name keys: a
-// compare-and-set has three parts, which can only be a key, the old value and
-// the new one, and the values of all other operations can name a key too.
-// Independent can then be used without asking the user.
+// NamesKeys reports whether the values of h certainly contain keys, so that
+// [Independent] can be applied without the user's request. That is the case if
+// every value has the shape of a keyed one, and a compare-and-set has three
+// parts, or a read is invoked with [key nil] and all results repeat their key.
 func NamesKeys(h *History) bool {
-	found := false
+	cas, read, repeated := false, false, true
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		if _, _, ok := keyed(op.Input); !ok || !op.Key.IsNil() {
+		key, rest, ok := keyed(op.Input)
+		if !ok || !op.Key.IsNil() {
 			return false
 		}
-		found = found || (op.F == "cas" || op.F == "compare-and-set") && op.Input.Kind() == KindList && op.Input.Len() == 3
+		cas = cas || (op.F == "cas" || op.F == "compare-and-set") && op.Input.Kind() == KindList && op.Input.Len() == 3
+		read = read || (op.F == "read" || op.F == "get") && op.Input.Kind() == KindList && rest.IsNil()
+		if again, _, ok := keyed(op.Output); op.Status == OK && op.Output != Nil && (!ok || again != key) {
+			repeated = false
+		}
 	}
-	return found
+	return cas || read && repeated
 }
 
 // keyed divides a value into its key and the rest.
@@ -86,6 +97,8 @@ func keyed(v Value) (key, rest Value, ok bool) {
 func (e *Event) Independent(name string) error {
 	key, value, ok := keyed(e.Value)
 	switch {
+	case !e.Key.IsNil():
+		return &Error{Name: name, Line: e.Line, Msg: hasKey(e.F, e.Key)}
 	case ok:
 		e.Key, e.Value = key, value
 	case e.Type == EventInvoke:

@@ -6,7 +6,7 @@ import "slices"
 type Access struct {
 	Key, Value int64
 	Write      bool
-	// Nothing says that the value read is unknown. Value then has no meaning.
+	// Nothing is true if the value of a read is unknown. Value is then unused.
 	Nothing bool
 }
 

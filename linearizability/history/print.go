@@ -4,11 +4,14 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
+
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
-// String returns v in EDN.
-func (v Value) String() string { return string(v.AppendEDN(nil)) }
+// String returns v in EDN for display, with unprintable characters escaped.
+func (v Value) String() string { return display.Clean(string(v.AppendEDN(nil))) }
 
 // AppendEDN appends v in EDN. Lists are written as vectors.
 func (v Value) AppendEDN(b []byte) []byte {
@@ -146,7 +149,8 @@ func (v Value) appendObject(b []byte) []byte {
 // MarshalJSON implements json.Marshaler.
 func (v Value) MarshalJSON() ([]byte, error) { return v.AppendJSON(nil), nil }
 
-// appendQuoted quotes s so that both EDN and JSON readers read it back.
+// appendQuoted quotes s so that both EDN and JSON readers read it back. It
+// escapes control characters, so that the text is safe to show in a terminal.
 func appendQuoted(b []byte, s string) []byte {
 	const hex = "0123456789abcdef"
 	b = append(b, '"')
@@ -154,7 +158,11 @@ func appendQuoted(b []byte, s string) []byte {
 		c := s[i]
 		if c >= utf8.RuneSelf {
 			r, size := utf8.DecodeRuneInString(s[i:])
-			b = utf8.AppendRune(b, r)
+			if unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
+				b = append(b, '\\', 'u', hex[r>>12], hex[r>>8&15], hex[r>>4&15], hex[r&15])
+			} else {
+				b = utf8.AppendRune(b, r)
+			}
 			i += size
 			continue
 		}
@@ -168,7 +176,7 @@ func appendQuoted(b []byte, s string) []byte {
 			b = append(b, '\\', 't')
 		case c == '\r':
 			b = append(b, '\\', 'r')
-		case c < 0x20:
+		case c < 0x20 || c == 0x7f:
 			b = append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 		default:
 			b = append(b, c)

@@ -9,7 +9,7 @@ import (
 	"unique"
 )
 
-// Kind says what a Value is.
+// Kind is the type of a Value.
 type Kind uint8
 
 // The kinds of values, in the order in which Compare sorts them.

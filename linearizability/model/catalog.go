@@ -2,9 +2,9 @@ package model
 
 // Info describes a model for help texts.
 type Info struct {
-	// Name is what New takes.
+	// Name is the argument for New.
 	Name string
-	// Summary says in one line what the object is.
+	// Summary describes the object in one line.
 	Summary string
 	// Operations lists the functions that the model understands, each with its
 	// argument and result, and in parentheses other names of the same function.
@@ -86,7 +86,7 @@ var entries = []entry{
 		0, newQueue,
 	},
 	{
-		Info{"unordered-queue", "a queue that gives its elements in any order", []string{
+		Info{"unordered-queue", "a queue that returns its elements in any order", []string{
 			"enqueue V (enq, add, push, put, offer, send, insert)",
 			"dequeue -> V or nil or empty (deq, remove, poll, pop, take, receive)",
 		}},

@@ -1,27 +1,15 @@
-// Package model holds sequential specifications: what the operations of an
-// object mean when they happen one at a time. Checkers ask whether a concurrent
-// history can be explained by one.
+// Package model provides sequential specifications, for applications that check
+// histories. A model defines what the operations of an object do when they run
+// one at a time.
 //
-//   - model.go: the interfaces Model and State, and Action, an operation as a
-//     model reads it
-//   - optional.go: what a model may offer beyond that: splitting, removing
-//     values, describing
-//   - leaveout.go, trace.go, trail.go: which operations can be left out of a
-//     linearizable history, so that it stays linearizable
-//   - options.go, catalog.go: New makes a model by its name; Catalog lists them
-//     for help texts
-//   - register.go, infer.go: register and cas-register, and the search for
-//     their initial value
-//   - kv.go: one key of a key-value store, with append and delete
-//   - multiregister.go, transaction.go: transactions over several registers
-//   - queue.go, stack.go, priorityqueue.go, set.go, list.go: containers
-//   - mutex.go, semaphore.go, counter.go
-//   - product.go: many independent objects as one, for consistency that is not
-//     local
-//   - etcd.go and etcd_*.go: the part of etcd that its robustness tests record
-//   - container.go, verb.go, treap.go, hash.go: what several models share
+//	m, err := model.New("cas-register", model.Options{})
 //
-// States are persistent: Step shares structure with the state it starts from
-// and costs O(1) or O(log n), except where a comment says otherwise. Reads of
-// whole sets and lists cost the size of what they return when they match.
+// [Catalog] lists the built-in models and their operations. To check another
+// kind of object, implement [Model] and [State]. Optional interfaces such as
+// [Partitioner] and [ValueRemover] make checks faster and explanations smaller.
+//
+// Models must be deterministic. States are persistent: Step shares structure
+// with the previous state and costs O(1) or O(log n), unless its comment gives
+// another cost. A matching read of a whole set or list costs the size of its
+// result.
 package model

@@ -14,11 +14,10 @@ type Model interface {
 	Name() string
 	// Init returns the initial state.
 	Init() State
-	// Decode returns what an operation does. The error says which part of the
-	// operation the model does not understand and what it expected. It does not
-	// say where the operation is in the history.
+	// Decode translates an operation to an action. An error describes what the
+	// model expected; the caller adds the position in the history.
 	Decode(op *history.Operation) (Action, error)
-	// Shape says which laws the model obeys. Some engines need them.
+	// Shape returns the family of the model, which selects the engines.
 	Shape() Shape
 }
 
@@ -37,7 +36,7 @@ type State interface {
 // Shape is a family of objects for which special algorithms exist.
 type Shape uint8
 
-// The shapes. Each says which Ops the model's actions may have.
+// The shapes, each with the Ops that the model's actions may have.
 const (
 	Opaque        Shape = iota // any; only Step is known
 	Register                   // Read, Write, CAS, CASFailed
@@ -55,8 +54,8 @@ const (
 type Op uint8
 
 const (
-	// Skip marks an operation that does not count for the object, such as a
-	// failed one.
+	// Skip marks an operation that does not affect the check, such as a failed
+	// one.
 	Skip Op = iota
 	// Read returns A.
 	Read
@@ -67,16 +66,16 @@ const (
 	CAS
 	// CASFailed saw that the register was not A.
 	CASFailed
-	// Insert adds A to a container. For sets, B is Bool(true) or Bool(false) if
-	// the operation told whether the set changed, else nil.
+	// Insert adds A to a container. For sets, B is a boolean if the operation
+	// reported whether the set changed, and otherwise nil.
 	Insert
-	// Remove takes A out of a container. When Known is false it takes out the
-	// value that the container gives, or nothing. For sets, A is the argument,
-	// and B is as for Insert.
+	// Remove removes A from a container. If Known is false, it removes
+	// whichever value is next, or nothing. For sets, A is the argument, and B
+	// is as for Insert.
 	Remove
 	// RemoveEmpty found the container empty.
 	RemoveEmpty
-	// Contains asked whether a set has A; the result was B, a boolean.
+	// Contains tests whether a set has A. B is the boolean result.
 	Contains
 	// ReadAll returned A, the whole set or list.
 	ReadAll
@@ -87,12 +86,12 @@ const (
 	Other
 )
 
-// Action is an operation as a model understands it. Actions that are equal
-// under == do the same.
+// Action is an operation as a model interprets it. Actions that are equal under
+// == have the same effect.
 type Action struct {
 	Op Op
-	// Code distinguishes a model's Other actions. In actions of other Ops it
-	// only tells Describe under which name the operation was recorded.
+	// Code distinguishes a model's Other actions. For the remaining Ops it only
+	// records the original function name, for Describe.
 	Code uint8
 	// Known is false if the outcome is unknown: Step then allows any output.
 	Known bool

@@ -2,7 +2,7 @@ package model
 
 import "github.com/tenet-go/tenet/linearizability/history"
 
-// Describer is a Model that can say in a few words what an action does.
+// Describer is a Model that can describe its actions briefly.
 type Describer interface {
 	// Describe returns a short form such as "write 3", "read -> 3" or
 	// "dequeue -> empty".
@@ -26,7 +26,7 @@ type Keyed interface {
 	Keyed() bool
 }
 
-// Starter is a Model of objects that may begin with different values.
+// Starter is a Model whose keys may have different initial values.
 type Starter interface {
 	// OfKey returns the model of the object with the given key, which is an
 	// Operation.Key.
@@ -90,8 +90,8 @@ type Summed interface{ Sum() int64 }
 // Inferrer is a Model that can find its initial state in a history whose
 // recording began with an object already in use.
 type Inferrer interface {
-	// InferInit returns the model with the initial values that h shows, and
-	// says in a sentence why. If h shows nothing, or the options gave an
-	// initial value, it returns the model itself and "".
+	// InferInit returns the model with the initial values that h shows, and a
+	// sentence with the reason. If h shows none, or the options set an initial
+	// value, it returns the model itself and "".
 	InferInit(h *history.History) (m Model, why string)
 }

@@ -19,14 +19,14 @@ type Options struct {
 	// valid histories look invalid, and may hide violations at their beginning.
 	Init    history.Value
 	HasInit bool
-	// ObserveFailedCAS says that a failed compare-and-set saw another value
-	// than the one it expected. By default a failed compare-and-set only did
-	// not happen, since many systems also fail it for other reasons. This
-	// option is only for models with cas.
+	// ObserveFailedCAS makes a failed compare-and-set mean that the value
+	// differed from the expected one. By default it only means that the
+	// operation had no effect, since many systems also fail it for other
+	// reasons. It applies only to models with cas.
 	ObserveFailedCAS bool
-	// NilReadsUnknown says that a read that returned nil gives no information,
-	// as in Knossos. By default such a read returned the value nil. This option
-	// is only for models with registers.
+	// NilReadsUnknown treats a read of nil as a read with an unknown result, as
+	// Knossos does. By default it is a read of the value nil. It applies only
+	// to models with registers.
 	NilReadsUnknown bool
 	// Permits is the number of permits of a semaphore, 1 or more. 0 means 1.
 	Permits int

@@ -33,7 +33,7 @@ func decodeAccesses(op *history.Operation) ([]access, error) {
 	case verb == Write:
 		return mapAccesses(op.F+" takes", op.Input, true)
 	}
-	asked, err := parseTransaction(op.Input)
+	asked, err := parseTransaction(op.Input, true)
 	if err != nil || op.Status != history.OK {
 		return asked, err
 	}
@@ -43,7 +43,7 @@ func decodeAccesses(op *history.Operation) ([]access, error) {
 // completed returns what an ok transaction did. The result must have the same
 // accesses as the request.
 func completed(op *history.Operation, asked []access) ([]access, error) {
-	done, err := parseTransaction(op.Output)
+	done, err := parseTransaction(op.Output, false)
 	if err != nil {
 		return nil, fmt.Errorf("result of a transaction: %w", err)
 	}
@@ -72,7 +72,7 @@ func mapAccesses(what string, v history.Value, write bool) ([]access, error) {
 }
 
 // parseTransaction reads [[:read k v] [:write k v] ...].
-func parseTransaction(v history.Value) ([]access, error) {
+func parseTransaction(v history.Value, invoked bool) ([]access, error) {
 	if v.Kind() != history.KindList {
 		return nil, fmt.Errorf("txn takes a list of [:read k v] and [:write k v], got %s", clip(v))
 	}
@@ -80,12 +80,16 @@ func parseTransaction(v history.Value) ([]access, error) {
 	accesses := make([]access, len(micro))
 	for i, m := range micro {
 		e := m.Elems()
+		short := invoked && len(e) == 2 // an invoked read needs no value
+		if short {
+			e = append(e, history.Nil)
+		}
 		if m.Kind() != history.KindList || len(e) != 3 {
 			return nil, fmt.Errorf("micro-operation %s: expected [:read k v] or [:write k v]", clip(m))
 		}
 		f, _ := e[0].Text()
 		verb, err := accessVerbs.find(f, ":read or :write")
-		if err != nil {
+		if err != nil || short && verb == Write {
 			return nil, fmt.Errorf("micro-operation %s: expected [:read k v] or [:write k v]", clip(m))
 		}
 		accesses[i] = access{verb == Write, e[1], e[2]}

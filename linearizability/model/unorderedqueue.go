@@ -6,7 +6,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// unorderedQueue is a queue that gives its elements in any order: a multiset.
+// unorderedQueue is a queue that returns its elements in any order: a multiset.
 type unorderedQueue struct{ container }
 
 func newUnorderedQueue(Options) Model {

@@ -3,9 +3,9 @@ package model
 import (
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
 // verbs maps the names that systems use for a model's functions to their meaning.
@@ -96,11 +96,4 @@ func amount(f string, v history.Value, fallback int64) (int64, error) {
 }
 
 // clip returns a value as text for a message, cut to a readable length.
-func clip(v history.Value) string {
-	const limit = 100
-	s := v.String()
-	if len(s) <= limit {
-		return s
-	}
-	return strings.ToValidUTF8(s[:limit], "") + "..."
-}
+func clip(v history.Value) string { return display.Abbreviate(v.String(), 100) }

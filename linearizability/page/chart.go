@@ -87,7 +87,7 @@ func (p *Page) chart(id string, ops []int32, times clock) *chart {
 		return end(&p.History.Operations[i]) == history.Never || failing && p.Pending[i]
 	}
 	pl.label = func(i int32) string {
-		s := display.Cut(label(&p.History.Operations[i], pl.open(i), manyKeys), maxLabel)
+		s := display.Abbreviate(label(&p.History.Operations[i], pl.open(i), manyKeys), maxLabel)
 		if i == p.earliest() {
 			s = "✗ " + s
 		}

@@ -239,7 +239,7 @@ func (p *Page) notes(failing, drawn []int32) []string {
 			display.Plural(len(drawn), "operation"), maxDrawn, notShown(hidden)))
 	}
 	if p.History.Ignored > 0 {
-		notes = append(notes, display.Plural(p.History.Ignored, "event")+" of processes that are no clients, such as a nemesis, are left out.")
+		notes = append(notes, display.Plural(p.History.Ignored, "event")+" of non-client processes, such as a nemesis, are left out.")
 	}
 	return notes
 }

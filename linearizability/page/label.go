@@ -21,7 +21,7 @@ const (
 func sentence(s string) string { return display.Cut(display.Clean(s), maxReason) }
 
 // show writes a value for people: as EDN, cleaned and cut.
-func show(v history.Value) string { return display.Cut(display.Clean(v.String()), maxValue) }
+func show(v history.Value) string { return display.Abbreviate(v.String(), maxValue) }
 
 // label says what an operation did: "write 3", "read → 3", "read → ?". The
 // result of an open operation is not shown. The key is named if withKey is set.

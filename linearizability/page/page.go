@@ -171,7 +171,7 @@ func policy() string {
 
 // caption says how to read the pictures.
 func (p *Page) caption() string {
-	s := "Each bar runs from an operation's call to its return. Left is earlier; lengths say nothing about durations."
+	s := "Each bar runs from an operation's call to its return. Left is earlier; lengths do not show durations."
 	where := "each at a moment within its bar"
 	if p.Sequential {
 		where = "in an order that keeps that of each process"

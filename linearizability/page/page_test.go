@@ -32,7 +32,7 @@ func TestWriteShowsTheFailingPart(t *testing.T) {
 	require.Empty(t, find(elements, "g", "data-op", "6"), "what was called after the failure is not drawn")
 	for _, want := range []string{
 		p.Reason, "stale.edn", "register", "zones", "certified by brute force", p.Command,
-		"write 1", "read → 1", "write 9 → ?", "no order exists once this returned", "3 events of processes that are no clients",
+		"write 1", "read → 1", "write 9 → ?", "no order exists once this returned", "3 events of non-client processes",
 		"The failing part is 4 operations of the history&#39;s 7.", "<code>2</code>", "<code>9</code>",
 	} {
 		require.Contains(t, page, want)

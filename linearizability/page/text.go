@@ -89,7 +89,7 @@ func (p *Page) textBars(b *strings.Builder, ops []int32) {
 	labels = min(labels, max(8, room-bars))
 	scale(lines, bars)
 	for _, l := range lines {
-		text := display.Cut(l.label, labels)
+		text := display.Abbreviate(l.label, labels)
 		row := fmt.Sprintf("%s %s %s %s%s %s", l.mark, pad(l.process, processes), drawBar(l, bars), text, strings.Repeat(" ", max(0, labels-display.Width(text))), l.lines)
 		b.WriteString(strings.TrimRight(row, " ") + "\n")
 	}
@@ -131,7 +131,7 @@ func lineRange(op *history.Operation) string {
 	switch {
 	case op.CallLine <= 0:
 		return ""
-	case op.ReturnLine <= 0:
+	case op.ReturnLine <= 0 || op.ReturnLine == op.CallLine:
 		return fmt.Sprintf("line %d", op.CallLine)
 	}
 	return fmt.Sprintf("lines %d, %d", op.CallLine, op.ReturnLine)

@@ -211,7 +211,7 @@ func (c *check) enter(l isolation.Level, by string, a answer) {
 // refusal returns the error for a proof that does not verify. The answer is
 // then not used.
 func refusal(by string, outcome engine.Outcome, err error) error {
-	return fmt.Errorf("the answer %q of package %s was refused (a bug in Tenet; please report it): %w", outcome, by, err)
+	return fmt.Errorf("the result %q of package %s was refused (a bug in Tenet; please report it): %w", outcome, by, err)
 }
 
 // refused records the first refused finding in the verdict.
@@ -263,7 +263,7 @@ func (c *check) findAll(by string, found []proof.Finding) (first error) {
 	for i := range found {
 		f := Finding{Finding: found[i]}
 		level, known := isolation.RuledOut(f.Anomaly)
-		err := fmt.Errorf("no anomaly is called %q", f.Anomaly)
+		err := fmt.Errorf("unknown anomaly %q", f.Anomaly)
 		if known {
 			if c.findings == nil {
 				c.findings = certificate.NewFindings(c.verdict.History)

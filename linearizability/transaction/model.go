@@ -54,7 +54,7 @@ func ParseModel(name string) (Model, error) {
 	if i := slices.Index(modelNames[:], name); i >= 0 {
 		return Model(i), nil
 	}
-	return 0, fmt.Errorf("no model of transactions is called %q: expected one of %s", name, strings.Join(modelNames[:], ", "))
+	return 0, fmt.Errorf("unknown transaction model %q: expected one of %s", name, strings.Join(modelNames[:], ", "))
 }
 
 func (m Model) decoded() txn.Model {

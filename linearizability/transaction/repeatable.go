@@ -15,7 +15,7 @@ import (
 const RepeatableReadName = "repeatable-read"
 
 var errRepeatableRead = errors.New("level repeatable-read of DBCop is read-committed with repeated reads of one version: " +
-	"ask for read-committed, and then Verdict.RepeatableRead (of Adya's, which is serializable without predicates, --model rw-register knows)")
+	"check read-committed, then call Verdict.RepeatableRead (for Adya's level, which is serializable without predicates, use --model rw-register)")
 
 // dbcopNames maps names of levels in DBCop to the names used here.
 var dbcopNames = map[string]string{"committed-read": "read-committed", "atomic-read": "read-atomic"}

@@ -10,6 +10,7 @@ var adyaG2 = check{
 	name:        "adya-g2",
 	description: "of the inserts for one key, of which each saw that there was none, one succeeds at most",
 	functions:   []string{"insert"},
+	untimed:     true,
 	judge:       judgeG2,
 }
 

@@ -16,6 +16,7 @@ var bank = check{
 	name:        "bank",
 	description: "every read of all accounts shows the same total, and no account is overdrawn",
 	functions:   []string{"read", "transfer"},
+	untimed:     true,
 	judge:       judgeBank,
 }
 

@@ -57,7 +57,7 @@ func TestBankErrors(t *testing.T) {
 		{name: "no map", events: bankRead(list(1, 2)), line: 2, msg: "found the list [1 2]"},
 		{name: "text", events: bankRead(history.Map(history.Entry{Key: num(7), Value: history.String("x")})), line: 2,
 			msg: `balance of account 7: expected a 64-bit integer, found the string "x"`},
-		{name: "other workload", events: whole(0, "write", num(1), num(1)), line: 1, msg: "such as write: expected the functions read, transfer"},
+		{name: "other workload", events: whole(0, "write", num(1), num(1)), line: 1, msg: "unknown function \"write\": expected read, transfer"},
 	})
 }
 

@@ -78,7 +78,7 @@ func (r *run) tallies() (invoked, acknowledged *tally, err error) {
 		case !isInt:
 			return nil, nil, r.callErrorf(i, "add to a counter: expected a 64-bit integer, found the %s %s", op.Input.Kind(), brief(op.Input))
 		case n < 0:
-			return nil, nil, r.callErrorf(i, "add of %d: expected no negative number, since this check is for counters that only grow (the model counter takes any)", n)
+			return nil, nil, r.callErrorf(i, "add of %d: expected no negative number, since this check is for counters that only grow (counter and pn-counter accept any)", n)
 		case op.Status != history.Fail:
 			calls = append(calls, i)
 		}

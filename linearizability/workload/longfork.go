@@ -29,6 +29,7 @@ import (
 var longFork = check{
 	name:        "long-fork",
 	description: "reads of a group of keys, each written once, agree on the order of the writes",
+	untimed:     true,
 	judge:       judgeLongFork,
 }
 
@@ -124,6 +125,9 @@ func (r *run) transaction(i int32) ([]access, error) {
 	accesses := make([]access, len(elems))
 	for k, e := range elems {
 		parts := e.Elems()
+		if len(parts) == 2 && op.Status != history.OK { // an invoked read needs no value
+			parts = append(parts, history.Nil)
+		}
 		if e.Kind() != history.KindList || len(parts) != 3 {
 			return nil, errorf(i, "expected [:r key value] or [:w key value] in a transaction, found the %s %s", e.Kind(), brief(e))
 		}

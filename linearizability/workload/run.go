@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
 // run is one run of a check, on the operations of one key.
@@ -108,22 +109,10 @@ func (r *run) name(i int32) string {
 
 // brief writes a value for a sentence, and shortens a long one.
 func brief(v history.Value) string {
-	const most = 60
 	s := v.String()
-	if len(s) <= most {
-		return s
+	short := display.Abbreviate(s, 60)
+	if short == s || v.Len() == 0 {
+		return short
 	}
-	return fmt.Sprintf("%s... (%s of %d)", cut(s, most), v.Kind(), v.Len())
-}
-
-// cut returns at most n bytes of s and splits no character.
-func cut(s string, n int) string {
-	end := 0
-	for i := range s {
-		if i > n {
-			break
-		}
-		end = i
-	}
-	return s[:end]
+	return fmt.Sprintf("%s (%s of %d)", short, v.Kind(), v.Len())
 }

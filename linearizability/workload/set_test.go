@@ -45,7 +45,7 @@ func TestSet(t *testing.T) {
 func TestSetErrors(t *testing.T) {
 	runErrorCases(t, "jepsen-set", []errorCase{
 		{name: "no set", events: reads(0, num(5)), line: 2, msg: "found the integer 5"},
-		{name: "other workload", events: whole(0, "enqueue", num(1), num(1)), line: 1, msg: "expected the functions add, read"},
+		{name: "other workload", events: whole(0, "enqueue", num(1), num(1)), line: 1, msg: "expected add, read"},
 	})
 }
 

@@ -49,6 +49,7 @@ type element struct {
 	lastPresent  int32 // the last-invoked read that returns it
 	lastAbsent   int32 // the last-invoked read that misses it
 	presentIn    int32 // the read processed last among those that returned it
+	missedBy     int32 // a final read that misses it; only for eventually consistent sets
 	acknowledged bool
 }
 
@@ -61,14 +62,31 @@ type setFullPass struct {
 	seen       map[history.Value]int // how often the current read lists each element
 	duplicated []history.Value
 	duplicates map[history.Value]int32 // the first-invoked read that lists an element twice
-	unexpected map[history.Value]bool
+	unexpected map[history.Value]int32 // the first-invoked read that returns an element without an add
+	reads      []int32
 }
 
 func judgeSetFull(r *run) error {
-	p := &setFullPass{
-		run: r, index: map[history.Value]int32{}, seen: map[history.Value]int{},
-		duplicates: map[history.Value]int32{}, unexpected: map[history.Value]bool{},
+	p := &setFullPass{run: r}
+	if err := p.scan(); err != nil {
+		return err
 	}
+	p.report()
+	for _, v := range p.duplicated {
+		read := p.duplicates[v]
+		p.find("duplicate", []int32{read}, "%s lists element %s more than once", p.name(read), brief(v))
+	}
+	if len(p.unexpected) > 0 {
+		p.note("reads returned elements that were never added, which set-full allows, as in Jepsen")
+	}
+	return nil
+}
+
+// scan finds out when each element was present and absent.
+func (p *setFullPass) scan() error {
+	r := p.run
+	p.index, p.seen = map[history.Value]int32{}, map[history.Value]int{}
+	p.duplicates, p.unexpected = map[history.Value]int32{}, map[history.Value]int32{}
 	p.collectAdds()
 	reads := r.completed("read")
 	slices.SortStableFunc(reads, func(a, b int32) int { return cmp.Compare(r.op(a).Call, r.op(b).Call) })
@@ -85,21 +103,21 @@ func judgeSetFull(r *run) error {
 			return err
 		}
 	}
-	p.report(len(reads))
+	p.reads = reads
 	return nil
 }
 
 func (p *setFullPass) collectAdds() {
 	for _, i := range p.ops {
 		op := p.op(i)
-		if op.F != "add" {
+		if op.F == "read" {
 			continue
 		}
 		at, seen := p.index[op.Input]
 		if !seen {
 			at = int32(len(p.elements))
 			p.index[op.Input] = at
-			p.elements = append(p.elements, element{value: op.Input, add: i, known: none, lastPresent: none, lastAbsent: none, presentIn: none})
+			p.elements = append(p.elements, element{value: op.Input, add: i, known: none, lastPresent: none, lastAbsent: none, presentIn: none, missedBy: none})
 			p.pending = append(p.pending, at)
 		}
 		if op.Status == history.OK {
@@ -131,7 +149,7 @@ func (p *setFullPass) lookAt(read int32, latest int64) error {
 		}
 		at, added := p.index[v]
 		if !added {
-			p.unexpected[v] = true
+			p.unexpected[v] = read
 			continue
 		}
 		e := &p.elements[at]
@@ -168,7 +186,7 @@ func (p *setFullPass) noteDuplicate(v history.Value, read int32) {
 	p.duplicates[v] = read
 }
 
-func (p *setFullPass) report(reads int) {
+func (p *setFullPass) report() {
 	stable, stale, lost, acknowledged := 0, 0, 0, 0
 	for k := range p.elements {
 		e := &p.elements[k]
@@ -177,6 +195,10 @@ func (p *setFullPass) report(reads int) {
 		}
 		missed := e.known != none && e.lastAbsent != none && p.op(e.known).Return < p.op(e.lastAbsent).Call
 		switch {
+		case e.missedBy != none:
+			lost++
+			p.find("lost", []int32{e.add, e.known, e.missedBy}, "element %s was in the set when %s completed, but %s, a final read that began later, misses it",
+				brief(e.value), p.name(e.known), p.name(e.missedBy))
 		case e.lastPresent != none && (e.lastAbsent == none || p.op(e.lastAbsent).Call < p.op(e.lastPresent).Call):
 			stable++
 			if missed {
@@ -188,13 +210,9 @@ func (p *setFullPass) report(reads int) {
 			p.reportLost(e)
 		}
 	}
-	for _, v := range p.duplicated {
-		read := p.duplicates[v]
-		p.find("duplicate", []int32{read}, "%s lists element %s more than once", p.name(read), brief(v))
-	}
 	p.count("attempted", len(p.elements))
 	p.count("acknowledged", acknowledged)
-	p.count("reads", reads)
+	p.count("reads", len(p.reads))
 	p.count("stable", stable)
 	p.count("stale", stale)
 	p.count("lost", lost)

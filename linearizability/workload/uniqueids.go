@@ -8,6 +8,7 @@ var uniqueIDs = check{
 	name:        "unique-ids",
 	description: "no two calls of generate return the same id",
 	functions:   []string{"generate"},
+	untimed:     true,
 	judge:       judgeUniqueIDs,
 }
 

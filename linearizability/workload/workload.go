@@ -9,17 +9,15 @@ import (
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
-// Check judges histories of one workload. Checks are stateless and safe for
+// Check verifies histories of one workload. Checks are stateless and safe for
 // concurrent use.
 type Check interface {
 	// Name returns the name of the check on the command line.
 	Name() string
-	// Description returns one sentence that says what the check requires of a
-	// history.
+	// Description returns the requirement of the check in one sentence.
 	Description() string
-	// Run judges h. An error of type *history.Error is about an operation that
-	// the check does not understand, and gives its line and what was expected
-	// there; any other error is about an option out of range.
+	// Run checks h. It returns a *history.Error for an operation that it does
+	// not understand, and another error for an invalid option.
 	Run(h *history.History, o Options) (Verdict, error)
 }
 
@@ -42,7 +40,7 @@ type Options struct {
 // DefaultGroupSize is the group size of Jepsen's long-fork workload.
 const DefaultGroupSize = 2
 
-// MaxFindings is the most findings that a Verdict lists. The rest is counted.
+// MaxFindings is the maximum number of findings in a Verdict.
 const MaxFindings = 32
 
 // Verdict is what a check found.
@@ -86,11 +84,15 @@ type check struct {
 	name        string
 	description string
 	functions   []string // nil if operations are known by their values
+	untimed     bool     // the check does not depend on real time
 	judge       func(*run) error
 }
 
 // checks are in alphabetical order.
-var checks = []*check{&adyaG2, &bank, &causalReverse, &jepsenCounter, &jepsenQueue, &jepsenSet, &longFork, &setFull, &totalQueue, &uniqueIDs}
+var checks = []*check{
+	&adyaG2, &bank, &broadcast, &causalReverse, &echo, &gCounter, &gSet, &jepsenCounter, &jepsenQueue, &jepsenSet, &kafka,
+	&longFork, &pnCounter, &setFull, &totalQueue, &uniqueIDs,
+}
 
 // New returns the check of the given name. The error lists all names.
 func New(name string) (Check, error) {
@@ -99,7 +101,7 @@ func New(name string) (Check, error) {
 			return c, nil
 		}
 	}
-	return nil, fmt.Errorf("no workload check is called %q: expected one of %s", name, strings.Join(Names(), ", "))
+	return nil, fmt.Errorf("unknown workload check %q: expected one of %s", name, strings.Join(Names(), ", "))
 }
 
 // Names returns the names of all checks in alphabetical order.
@@ -114,15 +116,17 @@ func Names() []string {
 func (c *check) Name() string        { return c.name }
 func (c *check) Description() string { return c.description }
 
-// Run judges the operations of each key separately. If one key has a violation,
-// the verdict is Invalid; else, if one key is undecided, the verdict is
-// Undecided.
+// Run checks each key separately. The outcome is Invalid if any key has a
+// violation, and otherwise Undecided if any key is undecided.
 func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if o.GroupSize < 0 {
 		return Verdict{}, fmt.Errorf("group size %d: expected 1 or more, or 0 for the default of %d", o.GroupSize, DefaultGroupSize)
 	}
 	if o.GroupSize == 0 {
 		o.GroupSize = DefaultGroupSize
+	}
+	if h.Untimed && !c.untimed {
+		return Verdict{}, &history.Error{Name: h.Name, Msg: fmt.Sprintf("the history has no real-time order, which the check %s needs: expected invocations and completions", c.name)}
 	}
 	keys, parts, err := c.split(h)
 	if err != nil {
@@ -137,19 +141,21 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 		if err := c.judge(r); err != nil {
 			return Verdict{}, err
 		}
+		if slices.Contains(c.functions, "read") && len(r.completed("read")) == 0 {
+			r.note("no read succeeded, so the history cannot show a violation")
+		}
 	}
 	if len(total.Findings) > 0 {
 		total.Outcome, total.Why = engine.Invalid, ""
 	}
 	if total.Outcome == engine.Valid && !succeeded {
-		total.Outcome, total.Why = engine.Undecided, "no operation succeeded, so the history shows nothing of the system"
+		total.Outcome, total.Why = engine.Undecided, "no operation succeeded, so there is nothing to check"
 	}
 	return total, nil
 }
 
-// split gives each key its operations, in the order in which keys appear, and
-// leaves out the operations of other functions. It returns an error if all
-// operations have other functions.
+// split returns the operations of each key, in the order in which the keys
+// appear. An operation with an unknown function is an error.
 func (c *check) split(h *history.History) ([]history.Value, [][]int32, error) {
 	var keys []history.Value
 	var parts [][]int32
@@ -157,7 +163,10 @@ func (c *check) split(h *history.History) ([]history.Value, [][]int32, error) {
 	for i := range h.Operations {
 		op := &h.Operations[i]
 		if c.functions != nil && !slices.Contains(c.functions, op.F) {
-			continue
+			return nil, nil, &history.Error{
+				Name: h.Name, Line: int(op.CallLine),
+				Msg: fmt.Sprintf("workload %s: unknown function %q: expected %s", c.name, op.F, strings.Join(c.functions, ", ")),
+			}
 		}
 		at, seen := index[op.Key]
 		if !seen {
@@ -166,14 +175,6 @@ func (c *check) split(h *history.History) ([]history.Value, [][]int32, error) {
 			keys, parts = append(keys, op.Key), append(parts, nil)
 		}
 		parts[at] = append(parts[at], int32(i))
-	}
-	if len(keys) == 0 && len(h.Operations) > 0 {
-		op := &h.Operations[0]
-		return nil, nil, &history.Error{
-			Name: h.Name, Line: int(op.CallLine),
-			Msg: fmt.Sprintf("workload %s: no operation of this workload, but such as %s: expected the functions %s",
-				c.name, op.F, strings.Join(c.functions, ", ")),
-		}
 	}
 	if len(keys) == 0 {
 		keys, parts = []history.Value{history.Nil}, [][]int32{nil} // so that an empty history gets its verdict too

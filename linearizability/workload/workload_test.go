@@ -2,6 +2,8 @@ package workload
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,14 +14,16 @@ import (
 )
 
 func TestNames(t *testing.T) {
-	require.Equal(t, []string{"adya-g2", "bank", "causal-reverse", "jepsen-counter", "jepsen-queue", "jepsen-set", "long-fork", "set-full", "total-queue", "unique-ids"}, Names())
+	const names = "adya-g2, bank, broadcast, causal-reverse, echo, g-counter, g-set, jepsen-counter, jepsen-queue, jepsen-set, kafka, " +
+		"long-fork, pn-counter, set-full, total-queue, unique-ids"
+	require.Equal(t, names, strings.Join(Names(), ", "))
 	for _, name := range Names() {
 		c := mustNew(t, name)
 		require.Equal(t, name, c.Name())
 		require.NotEmpty(t, c.Description())
 	}
 	_, err := New("banck")
-	require.EqualError(t, err, `no workload check is called "banck": expected one of adya-g2, bank, causal-reverse, jepsen-counter, jepsen-queue, jepsen-set, long-fork, set-full, total-queue, unique-ids`)
+	require.EqualError(t, err, `unknown workload check "banck": expected one of `+names)
 }
 
 func TestKeysAreCheckedByThemselves(t *testing.T) {
@@ -59,7 +63,7 @@ func TestLongValuesAreCut(t *testing.T) {
 		ns[i] = int64(i)
 	}
 	_, err := mustNew(t, "bank").Run(build(t, bankRead(list(ns...))), Options{})
-	require.ErrorContains(t, err, "... (list of 1000)")
+	require.ErrorContains(t, err, " (list of 1000)")
 	require.Less(t, len(err.Error()), 300)
 }
 
@@ -102,14 +106,24 @@ func anyValue(t *rapid.T, depth int) history.Value {
 }
 
 func TestChecksTakeAnyValues(t *testing.T) {
-	functions := []string{"read", "add", "transfer", "generate", "write", "txn", "enqueue", "dequeue", "drain", "insert"}
+	functions := []string{"read", "add", "transfer", "generate", "write", "txn", "enqueue", "dequeue", "drain", "insert", "broadcast", "echo", "poll", "assign"}
 	reached := map[string]bool{}
 	rapid.Check(t, func(t *rapid.T) {
-		h := randomHistory(t, func(t *rapid.T) (string, history.Value, history.Value) {
+		all := randomHistory(t, func(t *rapid.T) (string, history.Value, history.Value) {
 			return rapid.SampledFrom(functions).Draw(t, "f"), anyValue(t, 3), anyValue(t, 3)
 		})
 		for _, name := range Names() {
-			c := mustNew(t, name)
+			c, h := mustNew(t, name), &history.History{}
+			for _, op := range all.Operations {
+				if known := c.(*check).functions; known == nil || slices.Contains(known, op.F) {
+					h.Operations = append(h.Operations, op)
+				}
+			}
+			if len(h.Operations) < len(all.Operations) {
+				_, err := c.Run(all, Options{})
+				require.ErrorContains(t, err, "unknown function", name)
+				reached[name+" error"] = true
+			}
 			v, err := c.Run(h, Options{})
 			if err != nil {
 				var flaw *history.Error

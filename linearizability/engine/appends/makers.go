@@ -45,7 +45,7 @@ const notText = "keys hold other values than text"
 // the engine does not apply to p.
 func newMakers(p *engine.Problem) (m *makers, why string) {
 	if p.Model.Shape() != model.Register {
-		return nil, "the model is no key to which text can be appended"
+		return nil, "the model is not a key that supports append"
 	}
 	m = &makers{
 		p: p, from: make([]text, len(p.Classes)), to: make([]text, len(p.Classes)), writers: map[text][]int32{},
@@ -134,7 +134,7 @@ func (m *makers) explain(t text) (why string) {
 	case len(by) == 0:
 		return ""
 	case len(by) > 1 || len(writers) > 0 || isInitial:
-		return fmt.Sprintf("it is not clear who made the text %s", engine.Shorten(history.String(t.text).String()))
+		return fmt.Sprintf("more than one operation may have produced the text %s", engine.Shorten(history.String(t.text).String()))
 	}
 	if _, done := m.steps[by[0]]; done {
 		return "" // it made another text, so no operation made this one

@@ -1,5 +1,7 @@
-// Package container decides containers into which each value is inserted at
-// most once: queues, ordered or not, stacks, priority queues, sets and logs.
+// Package container has the engines for queues, stacks, priority queues, sets
+// and logs, for protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability]. They require that each value is
+// inserted at most once.
 //
 // # Slots
 //

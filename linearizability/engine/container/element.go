@@ -118,7 +118,7 @@ func gatherElements(p *engine.Problem) (s *elements, bad *violation, why string)
 		switch a.Op {
 		case model.Insert, model.Remove, model.RemoveEmpty, model.Contains:
 		default:
-			return nil, nil, "the history has operations other than adding, removing and asking"
+			return nil, nil, "the history has operations other than add, remove and contains"
 		}
 		k, seen := numbers[a.A]
 		if !seen {
@@ -166,7 +166,7 @@ func (s *elements) note(i int32) (why string) {
 			e.pending = i
 		}
 	case sight == mayChange && e.unsure != none:
-		return fmt.Sprintf("neither %s nor %s told whether it changed the set", p.Describe(e.unsure), p.Describe(i))
+		return fmt.Sprintf("neither %s nor %s reported whether it changed the set", p.Describe(e.unsure), p.Describe(i))
 	case sight == mayChange:
 		e.unsure = i
 	}
@@ -183,7 +183,7 @@ func (s *elements) impossible(i int32) *violation {
 	case (removed || sight == sawPresent) && e.add == none:
 		return &violation{
 			pattern: neverInserted,
-			reason:  fmt.Sprintf("%s found %v present, which nobody added.", p.Describe(i), p.Action(i).A),
+			reason:  fmt.Sprintf("%s found %v present, which was never added.", p.Describe(i), p.Action(i).A),
 			ops:     []int32{i},
 		}
 	case removed && e.remove != i:

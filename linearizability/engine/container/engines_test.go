@@ -73,7 +73,7 @@ func TestViolations(t *testing.T) {
 	}{
 		{
 			container.Queue(), "queue", []history.Operation{op("enqueue", 1, 0, 1), op("dequeue", 2, 2, 3)},
-			"removed but never inserted", "dequeue -> 2 (process 2, line 3) removed a value that nobody inserted.", []int32{1},
+			"removed but never inserted", "dequeue -> 2 (process 2, line 3) removed a value that was never inserted.", []int32{1},
 		},
 		{
 			container.Queue(), "queue", []history.Operation{op("dequeue", 1, 0, 1), op("enqueue", 1, 2, 3)},

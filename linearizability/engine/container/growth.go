@@ -60,7 +60,7 @@ func gatherGrowth(p *engine.Problem, add model.Op) (g *growth, why string) {
 			return nil, fmt.Sprintf("%v is added twice, by %s and %s", a.A, p.Describe(g.adds[k]), p.Describe(i))
 		}
 		if changed, told := a.B.Bool(); add == model.Insert && told && !changed {
-			return nil, p.Describe(i) + " says that it did not change the set"
+			return nil, p.Describe(i) + " reported that it did not change the set"
 		}
 		g.numbers[a.A] = int32(len(g.adds))
 		g.adds = append(g.adds, i)
@@ -80,7 +80,7 @@ func (g *growth) read(class int32) (list []int32, bad *violation) {
 			i := g.readOf(class)
 			return nil, &violation{
 				pattern: unknownElement,
-				reason:  fmt.Sprintf("%s has %v, which nobody added.", g.p.Describe(i), e),
+				reason:  fmt.Sprintf("%s has %v, which was never added.", g.p.Describe(i), e),
 				ops:     []int32{i},
 			}
 		}

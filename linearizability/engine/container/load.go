@@ -159,7 +159,7 @@ func (in *instance) unmatched(ofOps []value, valueOf []int32) *violation {
 		if v.insert == none {
 			return &violation{
 				pattern: neverInserted,
-				reason:  p.Describe(i) + " removed a value that nobody inserted.",
+				reason:  p.Describe(i) + " removed a value that was never inserted.",
 				ops:     in.alike(i),
 			}
 		}

@@ -44,7 +44,7 @@ func (counterEngine) Name() string { return "counter" }
 
 func (e counterEngine) Solve(ctx context.Context, p *engine.Problem) engine.Result {
 	if p.Model.Shape() != model.Counter {
-		return engine.Result{Why: "the model is no counter"}
+		return engine.Result{Why: "the model is not a counter"}
 	}
 	events := eventsOf(p)
 	if slices.Contains(p.Return, engine.Never) {
@@ -76,7 +76,7 @@ func (c *counter) run(events []int32) engine.Result {
 		case c.halt.err != nil:
 			why = c.halt.err.Error()
 		case c.tired():
-			why = "there are too many ways in which additions that are open or of unknown outcome can give what reads saw"
+			why = "too many combinations of open or uncertain additions could explain the reads"
 		case len(c.front.sums) == 0:
 			return engine.Result{Outcome: engine.Invalid, Witness: &engine.Witness{Cut: c.p.Return[^op]}}
 		}

@@ -1,5 +1,8 @@
-// Package frontier decides linearizability by a search along the history:
+// Package frontier is the general search engine, for protocol authors;
+// applications use [github.com/tenet-go/tenet/linearizability]. It uses
 // just-in-time linearization (Lowe, "Testing for linearizability", 2017).
+// [Stream] runs the search on batches of events with bounded memory, and
+// [Counter] is a separate search for counters.
 //
 // The sweep goes through the events in the order of time. It keeps the
 // frontier: the configurations that some order of the operations so far can
@@ -24,14 +27,4 @@
 // them. A valid verdict is still certain, because it comes with an order that
 // can be checked. An invalid verdict is given only by a sweep that has left out
 // no configuration.
-//
-// Files: sweep.go has the pass over the events; config.go has configurations
-// and their comparison; register.go, reach.go and prune.go are for registers;
-// object.go is for any model; used.go has the operations of unknown outcome;
-// chain.go and place.go make the order for a valid verdict; stream.go and
-// batch.go have [Stream], the sweep over events that come in batches, with
-// limited memory. [Counter] is a separate sweep: counter.go has the pass over the
-// events, legs.go the ways from one value that was read to the next, sumset.go
-// and thin.go the sets of configurations, and bounds.go a condition that takes
-// no search.
 package frontier

@@ -180,7 +180,7 @@ func TestLimits(t *testing.T) {
 	require.Contains(t, Register(10).Solve(context.Background(), crowd).Why, "more than 128 operations open at once")
 
 	queue := random(t, 1, "queue", generate.Options{Operations: 10, Clients: 2}, model.Options{})
-	require.Equal(t, "the model is no register", Register(10).Solve(context.Background(), queue).Why)
+	require.Equal(t, "the model is not a register", Register(10).Solve(context.Background(), queue).Why)
 }
 
 func TestUsedMultisets(t *testing.T) {

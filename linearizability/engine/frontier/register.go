@@ -41,7 +41,7 @@ type registers struct {
 // returns the space. If p is not a register, it returns nil and the reason.
 func newRegisters(p *engine.Problem, u *used, more ...history.Value) (*registers, string) {
 	if p.Model.Shape() != model.Register {
-		return nil, "the model is no register"
+		return nil, "the model is not a register"
 	}
 	r := &registers{p: p, used: u, calls: map[int32][]int32{}}
 	number := map[history.Value]int32{}
@@ -62,7 +62,7 @@ func newRegisters(p *engine.Problem, u *used, more ...history.Value) (*registers
 		case model.CAS:
 			b = value(c.B)
 		default:
-			return nil, "an operation is none of read, write, compare-and-set"
+			return nil, "an operation is not a read, write or compare-and-set"
 		}
 		r.kind, r.a, r.b = append(r.kind, c.Op), append(r.a, value(c.A)), append(r.b, b)
 	}

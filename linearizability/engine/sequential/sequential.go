@@ -1,11 +1,12 @@
-// Package sequential decides sequential consistency: whether the model allows
-// some order of all operations that keeps the order of each process, regardless
-// of real time (Lamport, "How to make a multiprocessor computer that correctly
-// executes multiprocess programs", 1979).
+// Package sequential is the engine for sequential consistency, for protocol
+// authors; applications use [github.com/tenet-go/tenet/linearizability]. It
+// searches for an order of all operations that the model allows and that
+// preserves the order of each process, regardless of real time (Lamport, "How
+// to make a multiprocessor computer that correctly executes multiprocess
+// programs", 1979).
 //
-// The problem is NP-complete even if linearizability is easy to decide, and it
-// is not local: objects cannot be checked one by one. So this is for small
-// histories.
+// The problem is NP-complete even where linearizability is easy, and objects
+// cannot be checked separately. The engine suits only small histories.
 package sequential
 
 import (

@@ -1,6 +1,5 @@
-// Package transactions decides objects of several registers, which operations
-// read and write together. It uses the solver for transactions: such an object
-// is linearizable if and only if its history is strictly serializable.
-//
-// Files: transactions.go the engine; load.go the operations as transactions.
+// Package transactions is the engine for multi-register objects, for protocol
+// authors; applications use [github.com/tenet-go/tenet/linearizability]. Such
+// an object is linearizable if and only if its history is strictly
+// serializable, so the engine calls the transaction solver.
 package transactions

@@ -1,7 +1,8 @@
-// Package wgl runs Porcupine (Wing and Gong's search with Lowe's cache) as an
-// engine. It gives a second opinion in addition to the engines of this project.
-// It is often faster than their search if few operations are open at once and
-// the model has no engine of its own.
+// Package wgl runs Porcupine as an engine, for protocol authors; applications
+// use [github.com/tenet-go/tenet/linearizability]. Porcupine uses Wing and
+// Gong's search with Lowe's cache. It provides a second opinion, and is often
+// the faster search if few operations overlap and the model has no specialized
+// engine.
 package wgl
 
 import (

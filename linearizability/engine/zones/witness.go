@@ -25,7 +25,7 @@ func (c *clusters) misread() *engine.Witness {
 		}
 		read, write := int32(i), c.list[k].write
 		if write == none {
-			reason := fmt.Sprintf("%s saw a value that nobody wrote.", c.p.Describe(read))
+			reason := fmt.Sprintf("%s saw a value that was never written.", c.p.Describe(read))
 			return c.witness(neverWritten, reason, read)
 		}
 		if c.p.Return[read] < c.p.Call[write] {

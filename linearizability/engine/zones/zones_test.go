@@ -46,7 +46,7 @@ func TestViolations(t *testing.T) {
 		witness         []int32
 	}{
 		{
-			"read of a value never written", "read -> 7 (process 2, line 3) saw a value that nobody wrote.",
+			"read of a value never written", "read -> 7 (process 2, line 3) saw a value that was never written.",
 			[]history.Operation{write(1, 0, 1), read(7, 2, 3)},
 			[]int32{1},
 		},

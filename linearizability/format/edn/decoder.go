@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -38,7 +39,11 @@ type Decoder struct {
 	begun, end bool            // of the events
 	extra      []history.Value // keys of the event that are ignored
 	nameless   bool            // the function of the event is not a name
+	fields     opfield.Fields
 }
+
+// Fields returns the decoder's field mapping. It is for package format.
+func (d *Decoder) Fields() *opfield.Fields { return &d.fields }
 
 // NewDecoder returns a decoder of r.
 func NewDecoder(r io.Reader, limits Limits) *Decoder {

@@ -1,18 +1,12 @@
-// Package edn decodes EDN (github.com/edn-format/edn) to history.Value, as a
-// stream and with limits for memory and depth.
+// Package edn decodes EDN (github.com/edn-format/edn) to history.Value, for
+// applications that read Jepsen's files. It reads a stream, with limits on
+// memory and depth.
 //
-//	decoder.go     Decoder: the next form, limits
-//	value.go       forms by their first byte; collections, tagged literals
-//	atom.go        tokens: keywords, symbols, booleans, nil, characters
-//	number.go      integers, floats, ratios
-//	text.go        strings
-//	event.go       Jepsen's operation maps, decoded straight to history.Event
-//
-// It reads EDN as specified, and also what Clojure prints beyond that: ratios,
-// hexadecimal integers (in #object[...]), ##Inf and ##NaN, namespaced maps
-// #:ns{...}, metadata (dropped), and any tag. It is strict where tolerance
-// would hide a damaged file: repeated set elements and map keys, mismatched
-// brackets, invalid numbers and invalid UTF-8 are errors.
+// It also accepts Clojure's extensions: ratios, hexadecimal integers (in
+// #object[...]), ##Inf and ##NaN, namespaced maps #:ns{...}, metadata (which it
+// drops), and any tag. It rejects what may indicate corruption: repeated set
+// elements and map keys, mismatched brackets, invalid numbers and invalid
+// UTF-8.
 //
 // EDN values without their own kind in history.Value become the nearest value:
 // a character becomes a string of one character, and a ratio or a decimal with

@@ -133,10 +133,11 @@ func (d *Decoder) event(e *history.Event) error {
 	}
 	d.w.Pos++
 	d.depth--
-	if d.nameless && !e.External {
+	if d.nameless && (!e.External || e.Client != "" && e.Type != history.EventInfo) {
 		return d.w.Errorf(d.w.Pos-1, "expected a keyword or a string as :f of this operation")
 	}
 	opfield.Finish(e, seen)
+	d.fields.Seen, d.fields.Extra = seen, d.extra
 	return d.repeatedKey()
 }
 
@@ -149,7 +150,7 @@ func (d *Decoder) field(c byte) (opfield.Field, error) {
 		if name, err = d.token(); err != nil {
 			return 0, err
 		}
-		if field := opfield.Of(name[1:]); field != opfield.Other {
+		if field := d.fields.Of(name[1:]); field != opfield.Other {
 			return field, nil
 		}
 		d.w.Pos = d.begin(name)
@@ -157,7 +158,7 @@ func (d *Decoder) field(c byte) (opfield.Field, error) {
 		if name, err = d.stringBytes(); err != nil {
 			return 0, err
 		}
-		if field := opfield.Of(name); field != opfield.Other {
+		if field := d.fields.Of(name); field != opfield.Other {
 			return field, nil
 		}
 		d.extra = append(d.extra, history.String(string(name)))
@@ -200,6 +201,8 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 	switch field {
 	case opfield.Value:
 		e.Value = v
+	case opfield.Final:
+		e.Final = v == history.Bool(true)
 	case opfield.Key:
 		e.Key = v
 	case opfield.F:
@@ -209,7 +212,7 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 	case opfield.Time:
 		e.Time = history.NoTime
 		if !v.IsNil() {
-			e.Time, wrong = opfield.Number(v)
+			e.Time, wrong = d.fields.Clock.Time(v)
 		}
 	case opfield.Index:
 		if !v.IsNil() {
@@ -245,9 +248,7 @@ func setProcess(e *history.Event, v history.Value) (wrong string) {
 	case history.KindInt:
 		e.Process, e.HasProcess = v.Int()
 	case history.KindNil:
-	case history.KindKeyword, history.KindSymbol:
-		e.External = true
-	case history.KindString:
+	case history.KindKeyword, history.KindSymbol, history.KindString:
 		name, _ := v.Text()
 		opfield.Named(e, name)
 	default:

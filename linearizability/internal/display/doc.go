@@ -1,3 +1,3 @@
-// Package display writes what comes from histories so that terminals and pages show it safely:
-// invisible characters are spelled out and long texts are cut.
+// Package display formats text from histories for terminals and pages. It
+// escapes unprintable characters and shortens long values.
 package display

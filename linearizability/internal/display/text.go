@@ -2,9 +2,11 @@ package display
 
 import (
 	"fmt"
+	"hash/crc32"
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Clean spells out the characters of s that cannot be seen or that move others, such as terminal
@@ -46,6 +48,25 @@ func Cut(s string, limit int) string {
 		}
 	}
 	return s
+}
+
+// Abbreviate shortens s to at most limit columns, so that different texts stay
+// distinguishable: it keeps both ends and appends a short checksum of the whole.
+// With fewer than 16 columns it is the same as Cut.
+func Abbreviate(s string, limit int) string {
+	if limit < 16 || Width(s) <= limit {
+		return Cut(s, limit)
+	}
+	sum := fmt.Sprintf("#%04x", crc32.ChecksumIEEE([]byte(s))&0xffff)
+	head := Cut(s, (limit-len(sum)+1)/2)
+	tail, room := len(s), limit-len(sum)-Width(head)
+	for {
+		r, size := utf8.DecodeLastRuneInString(s[:tail])
+		if room -= max(runeWidth(r), 1); room < 0 {
+			return head + s[tail:] + sum
+		}
+		tail -= size
+	}
 }
 
 // Width returns how many columns s takes in a font of fixed width.

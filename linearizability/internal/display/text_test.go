@@ -91,3 +91,14 @@ func TestGroup(t *testing.T) {
 	require.Equal(t, "12,345,678", Group(12345678))
 	require.Equal(t, "1 operation", Plural(1, "operation"))
 }
+
+func TestAbbreviateKeepsTextsApart(t *testing.T) {
+	seen := map[string]bool{}
+	for _, middle := range []string{"a", "b", "界", "ab"} {
+		short := Abbreviate(strings.Repeat("x", 50)+middle+strings.Repeat("y", 50), 20)
+		require.Regexp(t, `^x+…y+#[0-9a-f]{4}$`, short)
+		require.Equal(t, 20, Width(short))
+		seen[short] = true
+	}
+	require.Len(t, seen, 4)
+}

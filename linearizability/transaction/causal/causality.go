@@ -22,7 +22,7 @@ func (c *checker) unwritten() *proof.Finding {
 		}
 		written := h.Versions[version]
 		if written.Txn == txn.Nobody {
-			return c.finding(ThinAirRead, []int32{int32(v)}, "%s read %s of key %s, which nobody wrote",
+			return c.finding(ThinAirRead, []int32{int32(v)}, "%s read %s of key %s, which was never written",
 				h.Name(t), h.FormatVersion(version), h.Keys[written.Key].String())
 		}
 		if h.Txns[written.Txn].Status == history.Fail {

@@ -1,6 +1,7 @@
-// Package causal checks histories of single reads and writes for causal
-// consistency, in the three forms that the literature distinguishes, for PRAM,
-// and for the session guarantees.
+// Package causal checks single reads and writes for causal consistency, PRAM
+// and session guarantees, for applications. CheckOperations in
+// [github.com/tenet-go/tenet/linearizability/transaction] runs it on a recorded
+// history and verifies the result.
 //
 // No value is written to a key twice, so the history shows which write each
 // read has read: this is the relation wr. The relation so is the order of each

@@ -80,7 +80,7 @@ func TestForgedViews(t *testing.T) {
 			"a read of its own lacks":   {{0, 3}, {0, 2, 3}},
 			"a write of another lacks":  {{0, 1}, {0, 2, 3}},
 			"a write of its own lacks":  {{0, 1, 3}, {0, 2}},
-			"an operation stands twice": {{0, 1, 3}, {0, 0, 2, 3}},
+			"an operation occurs twice": {{0, 1, 3}, {0, 0, 2, 3}},
 			"a session lacks":           {{0, 1, 3}},
 			"they are exchanged":        {{0, 2, 3}, {0, 1, 3}},
 			"against the session":       {{0, 1, 3}, {0, 3, 2}},

@@ -121,7 +121,7 @@ func Parse(name string) (Model, error) {
 	for _, part := range parts {
 		i := slices.Index(Names(), part)
 		if i < 0 || len(parts) > 1 && named[i].model > guarantees {
-			return 0, fmt.Errorf("no model of single reads and writes is called %q: expected one of %s, or some of the last four joined by +",
+			return 0, fmt.Errorf("unknown causal model %q: expected one of %s, or some of the last four joined by +",
 				name, strings.Join(Names(), ", "))
 		}
 		m |= named[i].model

@@ -1,7 +1,8 @@
-// Package certificate verifies the proofs of the transaction checkers, using
-// only the history. It shares no code with the packages that find proofs. It is
-// small, so that it can be read in one sitting: a reader who trusts it need not
-// trust the other packages.
+// Package certificate verifies the proofs of the transaction checkers, for
+// protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction]. It uses only the
+// history, and shares no code with the packages that find the proofs, so a
+// certified verdict does not depend on them.
 //
 // Holds verifies that a history satisfies a level of isolation:
 //

@@ -115,7 +115,7 @@ func (a *accuser) precedes(e *proof.Edge, older txn.Version, first int32) error 
 		shown = a.ordered(e, older, to.Version)
 	}
 	if e.Basis > proof.ByAssumption && !slices.Contains(a.vouched, e.Basis) {
-		return fmt.Errorf("nobody vouches for the order of versions (%s)", e.Basis)
+		return fmt.Errorf("the version order is not assumed (%s)", e.Basis)
 	}
 	if !shown {
 		return fmt.Errorf("the order of versions does not follow (%s)", e.Basis)

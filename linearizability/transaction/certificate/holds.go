@@ -80,7 +80,7 @@ func (c *checker) place(order []int32) error {
 			return fmt.Errorf("order: %w", err)
 		}
 		if c.at[t] >= 0 {
-			return fmt.Errorf("order: %s stands twice", c.h.Name(t))
+			return fmt.Errorf("order: %s occurs twice", c.h.Name(t))
 		}
 		c.at[t] = int32(i)
 		if c.order == isolation.RealTime && c.h.Timed() && c.h.Txns[t].Return < latest {

@@ -1,6 +1,7 @@
-// Package dependency decides levels of isolation by cycles of dependencies
-// between transactions, and names the cycles (Adya, PhD thesis, MIT 1999;
-// Kingsbury and Alvaro, Elle, VLDB 2020).
+// Package dependency finds and classifies dependency cycles between
+// transactions, for protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction]. It follows Adya (PhD
+// thesis, MIT 1999) and Elle (Kingsbury and Alvaro, VLDB 2020).
 //
 // Analyze uses the dependencies that are known. For lists, these are all
 // dependencies except those between elements of one list that were not read.

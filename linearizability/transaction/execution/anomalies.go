@@ -47,7 +47,7 @@ func (b *judge) impossible(a isolation.Anomaly, node, k int32, v txn.Version) {
 	read, write := proof.Place{Txn: t, Op: k}, proof.Place{Txn: w.Txn, Op: w.Op}
 	switch a {
 	case isolation.GarbageRead:
-		b.findings.Addf(a, []proof.Place{read}, "%s read %s of key %v, which nobody wrote", h.Name(t), h.FormatVersion(v), h.Keys[w.Key])
+		b.findings.Addf(a, []proof.Place{read}, "%s read %s of key %v, which was never written", h.Name(t), h.FormatVersion(v), h.Keys[w.Key])
 	case isolation.FutureRead:
 		b.findings.Addf(a, []proof.Place{read, write}, "%s read %s of key %v before it wrote that itself", h.Name(t), h.FormatVersion(v), h.Keys[w.Key])
 	default:

@@ -1,6 +1,7 @@
-// Package execution reduces a history of transactions to what committed
-// transactions see of each other: for each transaction and key, the version
-// that it read from others, and the last version that it wrote. It also finds
-// anomalies that are not cycles: those between the operations of one
-// transaction, and reads of versions that no committed transaction left.
+// Package execution determines what committed transactions observed of each
+// other, for protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction]. For each transaction
+// and key, it finds the version read from others and the last version written.
+// It also finds the anomalies that are not cycles: inconsistencies within one
+// transaction, and reads of versions that no transaction committed.
 package execution

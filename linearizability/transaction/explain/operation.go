@@ -12,7 +12,7 @@ import (
 
 // Limits for quoted text, in columns and elements.
 const (
-	maxValue = 24
+	maxValue = 40
 	maxName  = 64
 	// wholeList is the largest number of elements of a list that is shown
 	// completely.
@@ -23,14 +23,7 @@ const (
 )
 
 // value returns a key or a value as text.
-func value(v history.Value) string {
-	s := v.String()
-	// Cut long texts first, since cleaning all of the text would take time.
-	if len(s) > 8*maxValue {
-		s = s[:8*maxValue]
-	}
-	return display.Cut(display.Clean(s), maxValue)
-}
+func value(v history.Value) string { return display.Abbreviate(v.String(), maxValue) }
 
 // version returns the value of a version as text.
 func (s *Story) version(v txn.Version) string {

@@ -192,7 +192,7 @@ func (s *Story) overwrite(e *proof.Edge) string {
 	case reader == nil:
 		return text + s.basis(e) + "."
 	case s.history.Model == txn.Lists && !slices.Contains(reader.List, newer):
-		return fmt.Sprintf("%s: %s %s, and nobody has read %s.", text, s.Name(e.Reader), read, b)
+		return fmt.Sprintf("%s: %s %s, and no transaction read %s.", text, s.Name(e.Reader), read, b)
 	}
 	return fmt.Sprintf("%s: %s %s.", text, s.Name(e.Reader), read)
 }
@@ -238,7 +238,7 @@ func (s *Story) readsToo(t int32, op *txn.Op) bool {
 
 // basis says why one version is older than the other, unless a read shows it.
 func (s *Story) basis(e *proof.Edge) string {
-	const so = ", and you vouched that this orders the two"
+	const so = ", which orders the two by assumption"
 	switch e.Basis {
 	case proof.ByReads:
 		return ""

@@ -44,15 +44,15 @@ func TestSentencesOfRegisters(t *testing.T) {
 			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later, as this case assumes.", "ww x", "1, then 2",
 		}},
 		"ww read before write": {with(ww, proof.ByReadBeforeWrite), [3]string{
-			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: T2 had read the one before it wrote the other, and you vouched that this orders the two.",
+			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: T2 had read the one before it wrote the other, which orders the two by assumption.",
 			"ww x", "1, then 2",
 		}},
 		"ww session": {with(ww, proof.BySessionOrder), [3]string{
-			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: a session used the one before it used the other, and you vouched that this orders the two.",
+			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: a session used the one before it used the other, which orders the two by assumption.",
 			"ww x", "1, then 2",
 		}},
 		"ww real time": {with(ww, proof.ByRealTimeOrder), [3]string{
-			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: the one was used before the transaction was called that used the other, and you vouched that this orders the two.",
+			"T1 comes before T2 (ww): T1 wrote 1 to key x, and T2 wrote 2 later: the one was used before the transaction was called that used the other, which orders the two by assumption.",
 			"ww x", "1, then 2",
 		}},
 		"wr":         {examples.Edge(h, proof.WR, 1, 1, 2, 0), [3]string{"T1 comes before T2 (wr): T1 wrote 2 to key x, and T2 read it.", "wr x", "read 2"}},
@@ -69,7 +69,7 @@ func TestSentencesOfRegisters(t *testing.T) {
 			},
 			[3]string{
 				"T1 comes before T1 (rw): T1 read key x as 1, and T1 wrote 2, which is the later version: T2 (w x 1) returned before T3 (r x 2) was called, " +
-					"and you vouched that this orders the two.", "rw x", "1, then 2",
+					"which orders the two by assumption.", "rw x", "1, then 2",
 			},
 		},
 		"wr of nothing": {proof.Edge{From: 0, To: 1, Reason: proof.WR, FromOp: proof.None, ToOp: proof.None, Reader: proof.None}, [3]string{
@@ -108,7 +108,7 @@ func TestSentenceOfTwoWritesThatWereRead(t *testing.T) {
 	e = examples.Edge(h, proof.WW, 3, 0, 4, 0)
 	e.Reader, e.ReaderOp = 3, 1
 	sentence, _, _ = told(t, h, e)
-	require.Equal(t, "T1 comes before T2 (ww): T1 appended 3 to key 8, and T2 appended 4 later: T1 read key 8 as [1 2 3], and nobody has read 4.", sentence)
+	require.Equal(t, "T1 comes before T2 (ww): T1 appended 3 to key 8, and T2 appended 4 later: T1 read key 8 as [1 2 3], and no transaction read 4.", sentence)
 }
 
 func TestSentenceOfALostUpdate(t *testing.T) {

@@ -1,3 +1,4 @@
-// Package isolation names levels of isolation and anomalies, and knows which
-// anomaly rules out which level, and which level implies which.
+// Package isolation defines isolation levels and anomalies, for applications
+// that check transactions. It records which anomaly violates which level, and
+// which level implies which.
 package isolation

@@ -28,7 +28,7 @@ func TestOtherNamesAreRefused(t *testing.T) {
 	require.ErrorContains(t, err, `"linearisable"`)
 	require.ErrorContains(t, err, "strict-serializable")
 	_, err = Parse("cursor-stability")
-	require.ErrorContains(t, err, "not of level read-committed is not of it, and one of level parallel-snapshot-isolation is")
+	require.ErrorContains(t, err, "violated if read-committed is violated, and holds if parallel-snapshot-isolation holds")
 	for name, near := range between {
 		require.True(t, near[1].Implies(near[0]), name)
 		require.NotContains(t, aliases, name)

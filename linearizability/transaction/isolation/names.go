@@ -91,9 +91,9 @@ func Parse(name string) (Level, error) {
 		return l, nil
 	}
 	if near, known := between[name]; known {
-		return Level{}, fmt.Errorf("level %s is not decided: a history that is not of level %s is not of it, and one of level %s is", name, near[0], near[1])
+		return Level{}, fmt.Errorf("level %s is not supported: it is violated if %s is violated, and holds if %s holds", name, near[0], near[1])
 	}
-	return Level{}, fmt.Errorf("no level of isolation is called %q: expected one of %s", name, strings.Join(Names(), ", "))
+	return Level{}, fmt.Errorf("unknown isolation level %q: expected one of %s", name, strings.Join(Names(), ", "))
 }
 
 // Canonical returns a name as it is listed here: Adya's names unchanged, others

@@ -15,7 +15,7 @@ const (
 	headHeight = 26
 	padding    = 10
 	minWidth   = 150
-	maxColumns = 42 // characters of a line
+	maxColumns = 56 // characters of a line
 	maxLines   = 6  // operations, unless more of them are quoted
 )
 
@@ -45,7 +45,7 @@ func newBox(s *explain.Story, t int32, limit int) *box {
 	b := &box{Name: s.Name(t), Where: display.Cut(s.Where(t), maxColumns-5)}
 	titles := []string{}
 	add := func(text string, quoted, aside bool) {
-		b.Lines = append(b.Lines, line{Text: display.Cut(text, maxColumns), Quoted: quoted, Aside: aside})
+		b.Lines = append(b.Lines, line{Text: display.Abbreviate(text, maxColumns), Quoted: quoted, Aside: aside})
 	}
 	if ended := s.Ended(t); ended != "" {
 		b.Class = "doubtful"

@@ -162,7 +162,7 @@ func (p *Page) document() (*document, error) {
 		d.Notes = append(d.Notes, display.Plural(more, "more finding")+" of the check "+was(more)+" not shown here.")
 	}
 	if n := p.History.Source.Ignored; n > 0 {
-		d.Notes = append(d.Notes, display.Plural(n, "event")+" of processes that are no clients, such as a nemesis, "+was(n)+" left out.")
+		d.Notes = append(d.Notes, display.Plural(n, "event")+" of non-client processes, such as a nemesis, "+was(n)+" left out.")
 	}
 	return d, nil
 }

@@ -129,7 +129,7 @@ func TestWriteSaysWhatItLeavesOut(t *testing.T) {
 	page := render(t, p)
 	require.Len(t, find(mustParse(t, page), "section", "finding"), maxFindings)
 	require.Contains(t, page, "1,012 more findings of the check are not shown here.")
-	require.Contains(t, page, "7 events of processes that are no clients")
+	require.Contains(t, page, "7 events of non-client processes")
 }
 
 // TestWriteStaysSmall draws a cycle of 5,000 transactions and a refutation of

@@ -33,7 +33,7 @@ func cyclePicture(s *explain.Story, c proof.Cycle, lemmas []proof.Edge, id strin
 	if len(c) > maxRing {
 		p.Name += " …"
 	}
-	p.About = fmt.Sprintf("%d transactions as boxes; each arrow leads from a transaction to one that must come later, and is told in the list of sentences.", len(c))
+	p.About = fmt.Sprintf("%d transactions as boxes; each arrow leads from a transaction to one that must come later, and the list below explains it.", len(c))
 	if len(c) >= 2 && len(c) <= maxRing && distinct(c) {
 		p.ring(s, c)
 	} else {

@@ -1,5 +1,6 @@
 // Package saturate decides monotonic atomic view, read atomic and causal
-// consistency.
+// consistency, for protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction].
 //
 // Biswas and Enea (On the complexity of checking transactional consistency,
 // OOPSLA 2019) define these levels by a commit order: a total order of the

@@ -1,26 +1,23 @@
-// Package solve decides exactly whether a history is serializable, or has
-// snapshot isolation or parallel snapshot isolation, if the order of versions
-// is not known: for registers, and for elements of lists that were not read.
-// This problem is NP-complete (Papadimitriou, J. ACM 1979; Biswas and Enea,
-// OOPSLA 2019), so Decide may give up; most histories are easy.
+// Package solve decides serializability, snapshot isolation and parallel
+// snapshot isolation when the version order is unknown, for protocol authors;
+// applications use [github.com/tenet-go/tenet/linearizability/transaction]. The
+// order is unknown for registers, and for list elements that no transaction
+// read. The problem is NP-complete (Papadimitriou, J. ACM 1979; Biswas and
+// Enea, OOPSLA 2019), so [Decide] may return undecided, but most histories are
+// easy. It works in four steps:
 //
-//   - problem.go, chains.go, edges.go: the polygraph. A transaction that reads
-//     and then writes a key comes right after the version that it read. So
-//     versions form chains, and only the order of whole chains is unknown
-//     (Cobra, OSDI 2020). For snapshot isolation each transaction has two
-//     vertices, its beginning and its end (Viper, EuroSys 2023): dependencies
-//     lead from an end to a beginning, and anti-dependencies from a beginning
-//     to an end; there must be an order of the vertices without a cycle.
-//   - order.go: a first order, which explains all reads of most histories.
-//   - replay.go, parallel.go: the reads that an order does not explain, and the
-//     chains that they concern.
-//   - search.go, learn.go, graph.go: the search for another order, by
-//     conflict-driven clause learning over the orders of chains, with a graph
-//     that is kept without cycles.
-//   - core.go, violated.go, raw.go, refute.go, tree.go: a small proof of a
-//     violation: it begins with the transactions that the contradiction used,
-//     and with others if these are not enough, makes a case distinction over
-//     the orders of their versions, and then leaves out as many transactions as
+//   - It builds a polygraph. A transaction that reads and then writes a key
+//     directly follows the version that it read, so versions form chains, and
+//     only the order of whole chains is unknown (Cobra, OSDI 2020). For
+//     snapshot isolation, each transaction has a begin and an end vertex
+//     (Viper, EuroSys 2023): dependencies lead from an end to a begin,
+//     anti-dependencies from a begin to an end, and the graph must be acyclic.
+//   - It guesses an order and replays it. For most histories this explains all
+//     reads.
+//   - It searches for another order of the chains behind unexplained reads, by
+//     conflict-driven clause learning over a graph that is kept acyclic.
+//   - For a violation, it builds a small proof: a case split over the version
+//     orders of the transactions in the conflict, with as few transactions as
 //     possible.
 //
 // # What is feasible

@@ -60,7 +60,7 @@ func TestSupport(t *testing.T) {
 		require.Empty(t, r.Why, l)
 		require.Equal(t, []int32{1, 2, 3}, r.Conflict)
 		require.NoError(t, certificate.Violated(h, l, &proof.Finding{Cycle: r.Cycle, Refutation: r.Refutation}, proof.BySessionOrder))
-		require.Error(t, certificate.Violated(h, l, &proof.Finding{Cycle: r.Cycle, Refutation: r.Refutation}), "nobody vouches for the order of versions")
+		require.Error(t, certificate.Violated(h, l, &proof.Finding{Cycle: r.Cycle, Refutation: r.Refutation}), "the version order is not assumed")
 	}
 }
 

@@ -213,7 +213,7 @@ func (d *decoder) write(n, k int32, op *Op, value history.Value) error {
 	case failed(n):
 	default:
 		source := &d.history.Source.Operations[d.history.Txns[w.Txn].Source]
-		return fmt.Errorf("%s of %v to key %v: the transaction of process %d on line %d has it too; expected values that are written to a key at most once",
+		return fmt.Errorf("%s of %v to key %v: the transaction of process %d on line %d wrote it too; expected values that are written to a key at most once",
 			op.Kind, value, d.history.Keys[op.Key], source.Process, source.CallLine)
 	}
 	return nil
@@ -232,7 +232,7 @@ func (d *decoder) writeInitial(n, k int32, op *Op, value history.Value) (done bo
 	case d.guess:
 		return false, nil
 	}
-	return true, fmt.Errorf("%s of %v to key %v, which is its initial value: expected other values, since a read could not tell which of the two it read",
+	return true, fmt.Errorf("%s of %v to key %v, which is its initial value: expected other values, since a read of it would be ambiguous",
 		op.Kind, value, d.history.Keys[op.Key])
 }
 

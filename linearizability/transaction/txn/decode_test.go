@@ -122,7 +122,7 @@ func TestDecodeRefuses(t *testing.T) {
 		options txn.Options
 		want    string
 	}{
-		both("0", ":ok", "5", "5"):                                                             {txn.Options{}, "x.edn:1: 5 is no transaction: expected a list of [:r key value] and [:w key value]"},
+		both("0", ":ok", "5", "5"):                                                             {txn.Options{}, "x.edn:1: 5 is not a transaction: expected a list of [:r key value] and [:w key value]"},
 		both("0", ":ok", "[5]", "[5]"):                                                         {txn.Options{}, "x.edn:1: micro-operation 1 is 5: expected [:r key value]"},
 		both("0", ":ok", "[[:r x]]", "[[:r x]]"):                                               {txn.Options{}, "micro-operation 1 is [:r x]"},
 		both("0", ":ok", "[[:r x nil] [:q x 1]]", "[]"):                                        {txn.Options{}, "micro-operation 2 is [:q x 1]"},
@@ -131,11 +131,11 @@ func TestDecodeRefuses(t *testing.T) {
 		both("0", ":ok", "[[:w x 1]]", "[]"):                                                   {txn.Options{}, "the transaction has 1 micro-operations and its result 0"},
 		both("0", ":ok", "[[:w x 1]]", "[[:w x 2]]"):                                           {txn.Options{}, "micro-operation 1 is [w x 1] and its result [w x 2]"},
 		both("0", ":ok", "[[:r x nil]]", "[[:r y nil]]"):                                       {txn.Options{}, "micro-operation 1 is [r x nil] and its result [r y nil]"},
-		both("0", ":ok", "[[:w x 1]]", "nil"):                                                  {txn.Options{}, "x.edn:2: result: nil is no transaction"},
+		both("0", ":ok", "[[:w x 1]]", "nil"):                                                  {txn.Options{}, "x.edn:2: result: nil is not a transaction"},
 		both("0", ":fail", "[[:w x nil]]", "nil"):                                              {txn.Options{}, "x.edn:1: [w x nil]: expected a value other than nil"},
 		both("0", ":ok", "[[:r x nil]]", "[[:r x 3]]"):                                         {txn.Options{Model: txn.Lists}, "[:r x 3]: expected a list of elements"},
-		both("0", ":ok", "[[:w x 1]]", "[[:w x 1]]") + both("1", ":info", "[[:w x 1]]", "nil"): {txn.Options{}, "x.edn:3: w of 1 to key x: the transaction of process 0 on line 1 has it too"},
-		both("0", ":ok", "[[:append x 1] [:append x 1]]", "[[:append x 1] [:append x 1]]"):     {txn.Options{Model: txn.Lists}, "append of 1 to key x: the transaction of process 0 on line 1 has it too"},
+		both("0", ":ok", "[[:w x 1]]", "[[:w x 1]]") + both("1", ":info", "[[:w x 1]]", "nil"): {txn.Options{}, "x.edn:3: w of 1 to key x: the transaction of process 0 on line 1 wrote it too"},
+		both("0", ":ok", "[[:append x 1] [:append x 1]]", "[[:append x 1] [:append x 1]]"):     {txn.Options{Model: txn.Lists}, "append of 1 to key x: the transaction of process 0 on line 1 wrote it too"},
 		"{:process 0 :type :invoke :f :cas :value [1 2]}":                                      {single, `x.edn:1: unknown function "cas": expected read or write`},
 		"{:process 0 :type :invoke :f :append :value 1}":                                       {single, `unknown function "append": expected read or write`},
 		"{:process 0 :type :invoke :f :write :value 1}":                                        {txn.Options{Single: true, Model: txn.Lists}, `unknown function "write": expected read or append`},

@@ -1,8 +1,8 @@
-// Package txn defines the data that the checkers of transactions use: histories
-// in which each operation is a transaction. A transaction is a list of reads,
-// writes and appends, and its keys and versions have numbers.
+// Package txn is the decoded form of a transaction history, for protocol
+// authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction]. A transaction is a
+// list of reads, writes and appends on numbered keys and versions.
 //
-// Decode makes such a history from a history.History. The package does not
-// check isolation: it also decodes histories that no correct database can
-// produce.
+// [Decode] converts a history.History. It does not check isolation, and also
+// decodes histories that no correct database can produce.
 package txn

@@ -61,15 +61,16 @@ func (d *decoder) micros(op *history.Operation) ([]micro, error) {
 // done is true.
 func (d *decoder) parse(micros []micro, v history.Value, done bool) ([]micro, error) {
 	if v.Kind() != history.KindList {
-		return nil, fmt.Errorf("%v is no transaction: expected a list of %s", v, d.expected())
+		return nil, fmt.Errorf("%v is not a transaction: expected a list of %s", v, d.expected())
 	}
 	for c := v.Cursor(); c.Len() > 0; {
 		at := c
 		parts, isList := c.List()
-		m, ok := micro{}, isList && parts.Len() == 3
+		m, ok := micro{}, isList && (parts.Len() == 3 || parts.Len() == 2 && !done)
 		if ok {
 			name, _ := parts.Text()
 			m.kind, ok = kinds[name]
+			ok = ok && (parts.Len() == 2 || m.kind == Read) // an invoked read needs no value
 		}
 		if !ok || m.kind != Read && (m.kind == Append) != (d.history.Model == Lists) {
 			return nil, fmt.Errorf("micro-operation %d is %v: expected %s", len(micros)+1, at.Value(), d.expected())
@@ -100,7 +101,7 @@ func (d *decoder) take(m *micro, parts *history.Cursor) {
 func (d *decoder) fits(m *micro) error {
 	switch {
 	case m.kind == Write && m.value.IsNil():
-		return fmt.Errorf("[%s %v nil]: expected a value other than nil, which means that nobody has written the key", m.kind, m.key)
+		return fmt.Errorf("[%s %v nil]: expected a value other than nil, which stands for an unwritten key", m.kind, m.key)
 	case m.kind == Read && d.history.Model == Lists && !m.value.IsNil():
 		return fmt.Errorf("[:r %v %v]: expected a list of elements, or nil for the empty one", m.key, m.value)
 	}

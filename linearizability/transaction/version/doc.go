@@ -1,7 +1,7 @@
-// Package version determines the order in which the versions of a key were
-// written.
+// Package version determines the order of the versions of each key, for
+// protocol authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction].
 //
-// For lists, reads show it: a read of a list returns all versions up to the
-// last. For registers, it is only known that the initial version comes first,
-// unless the user states more assumptions.
+// A read of a list shows the order of all its elements. For a register, only
+// the initial version is known to be first, unless the caller adds assumptions.
 package version

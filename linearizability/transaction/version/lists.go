@@ -142,7 +142,7 @@ func (l *lists) compare() {
 			return
 		}
 		places := []proof.Place{{Txn: longest.txn, Op: longest.op}, {Txn: r.txn, Op: r.op}}
-		l.findings.Addf(isolation.IncompatibleOrder, places, "%s did %s, and %s did %s: neither list is the beginning of the other",
+		l.findings.Addf(isolation.IncompatibleOrder, places, "%s did %s, and %s did %s: neither list is a prefix of the other",
 			h.Name(longest.txn), h.FormatOp(longest.txn, longest.op), h.Name(r.txn), h.FormatOp(r.txn, r.op))
 	})
 }

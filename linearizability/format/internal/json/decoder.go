@@ -25,7 +25,11 @@ type Decoder struct {
 
 	inArray, begun, end bool // of the events
 	extra               []history.Value
+	fields              opfield.Fields
 }
+
+// Fields returns the decoder's field mapping.
+func (d *Decoder) Fields() *opfield.Fields { return &d.fields }
 
 // NewDecoder returns a decoder of r.
 func NewDecoder(r io.Reader, limits scan.Limits) *Decoder {

@@ -32,6 +32,17 @@ func (d *Decoder) DecodeEvent(e *history.Event) error {
 	return d.w.EndForm()
 }
 
+// DecodeRecord returns the next value of a stream or of a top-level array, and
+// the line where it begins. It returns io.EOF after the last value.
+func (d *Decoder) DecodeRecord() (history.Value, int, error) {
+	if _, err := d.nextEvent(); err != nil {
+		return history.Nil, 0, err
+	}
+	line, _ := d.w.Position(d.w.Pos)
+	v, err := d.Decode()
+	return v, line, err
+}
+
 // nextEvent moves to the next operation, opening and closing the array around
 // them.
 func (d *Decoder) nextEvent() (byte, error) {
@@ -103,7 +114,7 @@ func (d *Decoder) event(e *history.Event) error {
 		if !more {
 			break
 		}
-		field := opfield.Of(key)
+		field := d.fields.Of(key)
 		if field == opfield.Other {
 			d.extra = append(d.extra, d.keyValue(key))
 		}
@@ -123,6 +134,7 @@ func (d *Decoder) event(e *history.Event) error {
 		return d.w.Errorf(d.w.Pos-1, `expected the key "type" ("invoke", "ok", "fail" or "info") before the closing }`)
 	}
 	opfield.Finish(e, seen)
+	d.fields.Seen, d.fields.Extra = seen, d.extra
 	return d.repeated()
 }
 
@@ -160,6 +172,8 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 		wrong = `expected "invoke", "ok", "fail" or "info", not the ` + v.Kind().String() + " " + opfield.Short(v)
 	case opfield.Value:
 		e.Value = v
+	case opfield.Final:
+		e.Final = v == history.Bool(true)
 	case opfield.Key:
 		e.Key = v
 	case opfield.F:
@@ -171,7 +185,7 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 	case opfield.Time:
 		e.Time = history.NoTime
 		if !v.IsNil() {
-			e.Time, wrong = opfield.Number(v)
+			e.Time, wrong = d.fields.Clock.Time(v)
 		}
 	case opfield.Index:
 		if !v.IsNil() {

@@ -1,17 +1,18 @@
-// Package opfield is for the formats that write an operation as a map with
-// Jepsen's field names. It knows the fields, and what an event means if some
-// are missing.
+// Package opfield defines the fields of Jepsen's events, which the EDN and JSON
+// decoders share: their names, the parsing of times, and the defaults for
+// missing fields.
 package opfield
 
 import (
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
 // Field is one of the fields that have a meaning. Other fields are ignored.
-type Field uint8
+type Field uint16
 
 // The fields, with Jepsen's names. Key comes from Porcupine.
 const (
@@ -21,8 +22,9 @@ const (
 	F
 	Value
 	Key
-	Time // nanoseconds
+	Time // nanoseconds, or a date
 	Index
+	Final
 )
 
 // Of returns the field of the given name.
@@ -42,6 +44,8 @@ func Of(name []byte) Field {
 		return Time
 	case "index":
 		return Index
+	case "final?", "final":
+		return Final
 	}
 	return Other
 }
@@ -61,16 +65,18 @@ func TypeOf(name []byte) (history.EventType, bool) {
 	return 0, false
 }
 
-// Named sets the process of e, which is given by a name. A name that is a
-// decimal integer is a client number, since JSON written by hand often has such
-// names. Other names, such as nemesis, belong to processes that are not
-// clients.
+// Named sets the process of e from a name. A decimal integer is a client
+// number. Any other name makes the event external, and is kept as e.Client
+// unless it is a nemesis. Package format decides whether it names a client.
 func Named(e *history.Event, name string) {
 	if n, ok := Decimal(name); ok {
 		e.Process, e.HasProcess = n, true
 		return
 	}
 	e.External = true
+	if !strings.HasPrefix(strings.ToLower(strings.TrimPrefix(name, ":")), "nemesis") {
+		e.Client = name
+	}
 }
 
 // Decimal returns the integer whose usual decimal form is s.
@@ -99,7 +105,7 @@ func Short(v history.Value) string {
 	const longest = 40
 	s := v.String()
 	if len(s) > longest {
-		return s[:longest] + "..."
+		return strings.ToValidUTF8(s[:longest], "") + "..."
 	}
 	return s
 }
@@ -109,14 +115,14 @@ func Finish(e *history.Event, fields Field) {
 	if fields&Time == 0 {
 		e.Time = math.MinInt64
 	}
-	if e.F == "" && e.Type == history.EventInvoke && !e.External && isTransaction(e.Value) {
+	if e.F == "" && e.Type == history.EventInvoke && (!e.External || e.Client != "") && IsTransaction(e.Value) {
 		e.F = "txn"
 	}
 }
 
-// isTransaction reports whether v is a list of micro-operations such as
+// IsTransaction reports whether v is a list of micro-operations such as
 // [:append 3 1], [:r 5 nil].
-func isTransaction(v history.Value) bool {
+func IsTransaction(v history.Value) bool {
 	if v.Kind() != history.KindList {
 		return false
 	}

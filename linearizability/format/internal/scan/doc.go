@@ -1,5 +1,4 @@
-// Package scan holds the common parts of the decoders of text formats: a window
-// that moves over a stream, counts lines and columns and has a memory limit
-// (Window); errors with a place (Error); and small caches that map bytes to
-// values without allocating (Cache).
+// Package scan has the parts that the text decoders share: a bounded [Window]
+// over a stream that tracks lines and columns, an [Error] with a position, and
+// a [Cache] that maps bytes to values without allocating.
 package scan

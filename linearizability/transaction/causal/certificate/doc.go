@@ -1,6 +1,7 @@
-// Package certificate verifies the answers of package causal for histories of
-// single reads and writes. It shares no code with that package, does not depend
-// on how the answers were found, and is short enough to be read in one sitting.
+// Package certificate verifies the verdicts of package causal, for protocol
+// authors; applications use
+// [github.com/tenet-go/tenet/linearizability/transaction]. It shares no code
+// with package causal.
 //
 // A history is a list of operations. The relation so is the order of each
 // session, the relation wr leads from each write to the reads that returned it,

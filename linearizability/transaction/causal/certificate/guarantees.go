@@ -21,7 +21,7 @@ func parse(model string) (guarantees, error) {
 		case "writes-follow-reads":
 			g.writesFollowReads = true
 		default:
-			return g, fmt.Errorf("no model is called %q", model)
+			return g, fmt.Errorf("unknown model %q", model)
 		}
 	}
 	return g, nil

@@ -51,7 +51,7 @@ func (o *operations) positions(order []int32) ([]int32, error) {
 			return nil, err
 		}
 		if !o.writes(t) || at[t] >= 0 {
-			return nil, fmt.Errorf("order: operation %d is no write, or stands twice", t)
+			return nil, fmt.Errorf("order: operation %d is not a write, or occurs twice", t)
 		}
 		at[t] = int32(i)
 	}
@@ -216,7 +216,7 @@ func (o *operations) view(s int32, view []int32, causal bool) error {
 			return err
 		}
 		if at[t] >= 0 || !o.writes(t) && o.session(t) != s {
-			return fmt.Errorf("operation %d stands twice, or does not belong there", t)
+			return fmt.Errorf("operation %d occurs twice, or does not belong there", t)
 		}
 		at[t] = int32(i)
 		if o.writes(t) {

@@ -1,5 +1,5 @@
-// Package examples has small histories of transactions with known anomalies and
-// fixed findings, for tests of the output for users.
+// Package examples has small transaction histories with known anomalies and
+// fixed findings, for Tenet's own tests of the output.
 package examples
 
 import (

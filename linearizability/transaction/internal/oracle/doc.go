@@ -1,7 +1,6 @@
-// Package oracle decides by brute force which levels of isolation a small
-// history satisfies: it tries all possibilities for everything that is not
-// known. Tests compare the checkers with it. For each level, it uses the
-// definition that differs most from the method of the checkers:
+// Package oracle decides the isolation levels of a small history by brute force,
+// for Tenet's own tests. For each level, it uses the definition that differs
+// most from the method of the checkers:
 //
 //   - serializable: the transactions, executed one after the other, read the
 //     values that the history shows.

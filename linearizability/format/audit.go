@@ -1,0 +1,268 @@
+package format
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
+)
+
+// audit inspects decoded events for what would silently change a verdict:
+// misnamed fields, and times that contradict the order of the file. It also
+// numbers named clients, and collects notes about what was skipped.
+type audit struct {
+	name    string
+	order   Order
+	chosen  map[string]string // Options.Fields
+	fields  *opfield.Fields   // nil if the format has no named fields
+	log     *logDecoder       // nil unless the format is JepsenLog
+	clients *clients
+	shared  bool // clients belongs to the caller, who adds the legend
+
+	seen    opfield.Field // in any event
+	ignored ignoredFields
+	// readValue and readExtra record whether a successful read had a value field,
+	// and whether one had an unknown field.
+	readValue, readExtra bool
+
+	skipped   int // lines of a log
+	anonymous bool
+	invoked   bool // an invocation was seen
+
+	// first and latest are the earliest and latest times so far, and
+	// latestReturn is the latest time of a completion.
+	first, latest, latestReturn stamp
+	timed                       int // events with a time
+	// worst is the largest step back in time that counts against the limits,
+	// and tolerated is the largest of all.
+	worst, tolerated stepBack
+}
+
+// stamp is the time of an event, with its line.
+type stamp struct {
+	time int64
+	line int
+}
+
+// stepBack is an event whose time is before that of an earlier line.
+type stepBack struct {
+	by          int64
+	line, after int
+	indexed     bool
+}
+
+func newAudit(name string, decoder eventDecoder, opts *Options) audit {
+	a := audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
+	if !a.shared {
+		a.clients = &clients{}
+	}
+	a.log, _ = decoder.(*logDecoder)
+	if d, ok := decoder.(interface{ Fields() *opfield.Fields }); ok {
+		a.fields = d.Fields()
+		a.fields.Renamed, a.fields.Clock.Layout = map[string]opfield.Field{}, opts.TimeFormat
+		for _, r := range roles {
+			if name := opts.Fields[r.name]; name != "" {
+				a.fields.Renamed[name] = r.field
+				a.fields.Replaced |= r.field
+			}
+		}
+	}
+	return a
+}
+
+// next takes the result of decoding an event, and returns the result of reading.
+func (a *audit) next(e *history.Event, err error) error {
+	if a.log != nil {
+		a.skipped = a.log.skipped
+	}
+	if err == io.EOF { //nolint:errorlint // a wrapped io.EOF is a failure
+		if wrong := a.atEnd(); wrong != nil {
+			return wrong
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if a.clients.resolve(e); e.External {
+		return nil
+	}
+	a.anonymous = !e.HasProcess
+	a.invoked = a.invoked || e.Type == history.EventInvoke
+	if wrong := checkFunction(e.F); wrong != "" {
+		return fail(a.name, e.Line, wrong)
+	}
+	if err := a.checkFields(e); err != nil {
+		return err
+	}
+	switch {
+	case a.order == OrderTime:
+		e.HasIndex = false
+	case a.order == OrderFile:
+		e.Time = history.NoTime
+	case a.invoked && e.Time != history.NoTime && e.Type != history.EventInfo:
+		return a.checkTime(e)
+	}
+	return nil
+}
+
+// checkFields returns an error if an event lacks a field, and has an unknown one
+// whose name is common for the missing field.
+func (a *audit) checkFields(e *history.Event) error {
+	if a.fields == nil {
+		return nil
+	}
+	a.seen |= a.fields.Seen
+	if e.Type == history.EventOK && !a.readValue && slices.Contains(readers, e.F) {
+		a.readValue = a.fields.Seen&opfield.Value != 0
+		a.readExtra = a.readExtra || len(a.fields.Extra) > 0
+	}
+	for _, key := range a.fields.Extra {
+		r := a.ignored.add(key)
+		if r == noRole || (a.fields.Seen|a.fields.Replaced)&roles[r].field != 0 {
+			continue
+		}
+		if e.Type == history.EventInvoke || e.Type == history.EventOK && r == roleValue {
+			name, _ := key.Text()
+			return fail(a.name, e.Line, fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use --field %s=%s, or --field %[3]s=- to ignore it",
+				jepsenNames[r], name, roles[r].name, name))
+		}
+	}
+	return nil
+}
+
+var jepsenNames = map[role]string{roleClient: "process", roleOp: "f", roleKey: "key", roleValue: "value", roleTime: "time", roleIndex: "index"}
+
+// Jepsen's threads take the time before they log an event, so times go back a
+// little. A step back counts as such jitter if it is at most maxJitter and at
+// most 1/jitterShare of the time that the history spans. The second limit does
+// not depend on the unit of the times. It is waived if an index confirms the
+// order and the times are large enough to be nanoseconds.
+const (
+	maxJitter   = 100 * time.Millisecond
+	jitterShare = 100
+	// settled is the number of events from which the span is meaningful before
+	// the input has ended.
+	settled = 10_000
+)
+
+// checkTime returns an error if the time of e is too far before that of an
+// earlier event. The order of two invocations does not matter.
+func (a *audit) checkTime(e *history.Event) error {
+	now := stamp{e.Time, e.Line}
+	if a.timed++; a.timed == 1 {
+		a.first, a.latest, a.latestReturn = now, now, stamp{history.NoTime, 0}
+	}
+	before := a.latest
+	if e.Type == history.EventInvoke {
+		before = a.latestReturn
+	} else if now.time > a.latestReturn.time {
+		a.latestReturn = now
+	}
+	a.first.time = min(a.first.time, now.time)
+	if now.time > a.latest.time {
+		a.latest = now
+	}
+	if now.time >= before.time {
+		return nil
+	}
+	step := stepBack{before.time - now.time, now.line, before.line, e.HasIndex}
+	if step.by > a.tolerated.by {
+		a.tolerated = step
+	}
+	// Some versions of Jepsen stamp an invocation seconds before they run it.
+	// The index then confirms the order.
+	if step.by > a.worst.by && (!e.HasIndex || e.Type != history.EventInvoke) {
+		a.worst = step
+	}
+	return a.checkJitter(a.timed >= settled)
+}
+
+func (a *audit) checkJitter(spanKnown bool) error {
+	s, span := a.worst, a.latest.time-a.first.time
+	if s.by > int64(maxJitter) || spanKnown && s.by > span/jitterShare && (!s.indexed || span < int64(time.Millisecond)) {
+		return fail(a.name, s.line, fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
+			"use --order time if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after))
+	}
+	return nil
+}
+
+func (a *audit) atEnd() error {
+	for _, r := range roles {
+		if name := a.chosen[r.name]; name != "" && name != "-" && a.seen&r.field == 0 {
+			return fail(a.name, 0, fmt.Sprintf("--field %s=%s: no event has this field", r.name, name))
+		}
+	}
+	if a.readExtra && !a.readValue && a.chosen["value"] == "" {
+		return fail(a.name, 0, noResults(&a.ignored, "value"))
+	}
+	return a.checkJitter(true)
+}
+
+func (a *audit) notes() string {
+	var info Info
+	info.note(a.ignored.note())
+	if a.skipped > 0 {
+		info.note(fmt.Sprintf("skipped %s without an operation", display.Plural(a.skipped, "log line")))
+	}
+	if s := a.tolerated; s.by > 0 {
+		info.note(fmt.Sprintf("times go back by up to %v (line %d); used the order of the file, and --order time uses the times", time.Duration(s.by), s.line))
+	}
+	if a.anonymous {
+		info.note(anonymousNote)
+	}
+	if !a.shared {
+		info.note(a.clients.legend())
+	}
+	return info.Notes
+}
+
+const anonymousNote = "the input names no clients, so each operation counts as a process of its own"
+
+// note adds a note, unless it is empty or present.
+func (info *Info) note(text string) {
+	if text != "" && !slices.Contains(strings.Split(info.Notes, "\n"), text) {
+		info.Notes = strings.TrimPrefix(info.Notes+"\n"+text, "\n")
+	}
+}
+
+// ignoredFields lists the first names of fields that have no role.
+type ignoredFields struct {
+	keys  []history.Value
+	roles []role // that each key probably has
+	more  bool
+}
+
+// add records a key and returns the role that it probably has.
+func (f *ignoredFields) add(key history.Value) role {
+	const maxKeys = 16
+	if at := slices.Index(f.keys, key); at >= 0 {
+		return f.roles[at]
+	}
+	name, _ := key.Text()
+	r := misnamed(name)
+	if len(f.keys) < maxKeys {
+		f.keys, f.roles = append(f.keys, key), append(f.roles, r)
+	} else {
+		f.more = true
+	}
+	return r
+}
+
+func (f *ignoredFields) note() string {
+	if len(f.keys) == 0 {
+		return ""
+	}
+	names := make([]string, len(f.keys))
+	for i, key := range f.keys {
+		names[i] = opfield.Short(key)
+	}
+	if f.more {
+		names = append(names, "and more")
+	}
+	return "ignored fields: " + strings.Join(names, ", ")
+}

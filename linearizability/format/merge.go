@@ -1,0 +1,204 @@
+package format
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
+)
+
+// OpenAll reads several files as one history, ordered by time. The files must
+// have times from one clock. A client that occurs in several files is one
+// client, and calls without a client belong to a client named after their file.
+// Line numbers get the number of their file as a prefix; see [Info.Notes].
+// With one path, OpenAll is the same as [Open].
+func OpenAll(ctx context.Context, paths []string, opts Options) (*history.History, Info, error) {
+	switch {
+	case len(paths) == 0:
+		return nil, Info{}, errors.New("no files to read")
+	case len(paths) == 1:
+		return Open(ctx, paths[0], opts)
+	case opts.Order == OrderFile:
+		return nil, Info{}, errors.New("--order file does not apply to several files, which are merged by time")
+	}
+	opts.Order, opts.clients = OrderTime, &clients{}
+	all := &history.History{Name: strings.Join(paths, " + ")}
+	var total Info
+	var ends []int
+	var seen []os.FileInfo
+	step := int64(10) // a power of ten that is greater than all line numbers
+	for _, path := range paths {
+		stat, err := os.Stat(path)
+		switch {
+		case err != nil:
+			return nil, total, err
+		case stat.IsDir() || slices.ContainsFunc(seen, func(s os.FileInfo) bool { return os.SameFile(s, stat) }):
+			return nil, total, fail(path, 0, "expected different files to merge, not a directory or the same file twice")
+		}
+		seen = append(seen, stat)
+		h, info, err := readPart(ctx, path, opts)
+		if err != nil {
+			return nil, info, err
+		}
+		for i := range h.Operations {
+			for step <= int64(max(h.Operations[i].CallLine, h.Operations[i].ReturnLine)) {
+				step *= 10
+			}
+		}
+		all.Operations, all.Ignored = append(all.Operations, h.Operations...), all.Ignored+h.Ignored
+		ends = append(ends, len(all.Operations))
+		total.Format, total.Model = cmp.Or(total.Format, info.Format), cmp.Or(total.Model, info.Model)
+		total.Events, total.Bytes, total.Anonymous = total.Events+info.Events, total.Bytes+info.Bytes, total.Anonymous || info.Anonymous
+		for note := range strings.SplitSeq(info.Notes, "\n") {
+			total.note(note)
+		}
+	}
+	if step*int64(len(paths)+1) > math.MaxInt32 {
+		return nil, total, errors.New("too many lines to merge: concatenate the files and use --order time")
+	}
+	file := 0
+	for i := range all.Operations {
+		for i == ends[file] {
+			file++
+		}
+		op := &all.Operations[i]
+		if op.CallLine += int32(step) * int32(file+1); op.ReturnLine > 0 {
+			op.ReturnLine += int32(step) * int32(file+1)
+		}
+	}
+	total.note(fmt.Sprintf("merged %d files by time; line %d is line 1 of %q, line %d is line 1 of %q, and so on", len(paths), step+1, paths[0], 2*step+1, paths[1]))
+	if _, err := limited(all, sortByTime(all, &total, opts.clients), &opts); err != nil {
+		return nil, total, err
+	}
+	total.note(opts.clients.legend())
+	return all, total, nil
+}
+
+// readPart reads one of several files.
+func readPart(ctx context.Context, path string, opts Options) (*history.History, Info, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, Info{}, err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	opts.file = path
+	h, info, _, err := read(ctx, file, path, &opts)
+	if err == nil {
+		err = requireTimes(h)
+	}
+	return h, info, err
+}
+
+func requireTimes(h *history.History) error {
+	for i := range h.Operations {
+		switch op := &h.Operations[i]; {
+		case h.Untimed || op.CallTime == history.NoTime || op.Status != history.Info && op.ReturnTime == history.NoTime:
+			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s has no start or no end time: expected both, to order operations by time", op.F))
+		case op.Status != history.Info && op.ReturnTime < op.CallTime:
+			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s ends before it starts: expected start and end times from one clock, in one unit", op.F))
+		}
+	}
+	return nil
+}
+
+// sortByTime sets Call and Return from CallTime and ReturnTime, and sorts the
+// operations.
+//
+// Operations that meet at one time are concurrent, but a client that starts a
+// call at the time at which its previous call ended has ordered the two.
+// Positions can express this for one client per time: its events come after the
+// calls and before the returns of the other clients.
+func sortByTime(h *history.History, info *Info, c *clients) error {
+	if err := requireTimes(h); err != nil {
+		return err
+	}
+	ops := h.Operations
+	end := func(op *history.Operation) int64 {
+		if op.Status == history.Info {
+			return history.Never
+		}
+		return op.ReturnTime
+	}
+	slices.SortStableFunc(ops, func(a, b history.Operation) int {
+		return cmp.Or(cmp.Compare(a.CallTime, b.CallTime), cmp.Compare(end(&a), end(&b)))
+	})
+	ordered := separate(ops, info, c)
+	type event struct {
+		time  int64
+		phase int8
+		id    int // twice the operation, plus 1 for its return
+	}
+	events := make([]event, 0, 2*len(ops))
+	for i := range ops {
+		for isReturn, time := range []int64{ops[i].CallTime, end(&ops[i])} {
+			e := event{time, int8(2 * isReturn), 2*i + isReturn}
+			if p, some := ordered[time]; some && p == ops[i].Process {
+				e.phase = 1
+			}
+			events = append(events, e)
+		}
+	}
+	slices.SortFunc(events, func(a, b event) int {
+		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.phase, b.phase), cmp.Compare(a.id, b.id))
+	})
+	for position, e := range events {
+		if op := &ops[e.id/2]; e.id%2 == 0 {
+			op.Call, op.Return = int64(position), history.Never
+		} else if op.Status != history.Info {
+			op.Return = int64(position)
+		}
+	}
+	slices.SortFunc(ops, func(a, b history.Operation) int { return cmp.Compare(a.Call, b.Call) })
+	return nil
+}
+
+// separate gives a client additional processes where its operations overlap or
+// follow one of unknown outcome. It returns, for each time at which an operation
+// of a process ends and its next one starts, the first such process.
+func separate(ops []history.Operation, info *Info, c *clients) map[int64]int64 {
+	type lane struct{ process, free int64 }
+	lanes, ordered := map[int64][]lane{}, map[int64]int64{}
+	overlaps, ties := 0, 0
+	for i := range ops {
+		op := &ops[i]
+		if info.Anonymous {
+			op.Process = int64(i)
+			continue
+		}
+		client := op.Process
+		own, known := lanes[client]
+		at := slices.IndexFunc(own, func(l lane) bool { return l.free <= op.CallTime })
+		switch {
+		case !known:
+			own, at = []lane{{process: client}}, 0
+		case at < 0:
+			overlaps += min(len(own), 1)
+			own, at = append(own, lane{process: c.another(client)}), len(own)
+		case own[at].free == op.CallTime:
+			if p, some := ordered[op.CallTime]; !some {
+				ordered[op.CallTime] = own[at].process
+			} else if p != own[at].process {
+				ties++
+			}
+		}
+		op.Process, own[at].free = own[at].process, op.ReturnTime
+		if op.Status == history.Info {
+			own = slices.Delete(own, at, at+1)
+		}
+		lanes[client] = own
+	}
+	if overlaps > 0 {
+		info.note("calls of one client overlap, so they count as calls of different processes")
+	}
+	if ties > 0 {
+		info.note(fmt.Sprintf("the times are too coarse to order %s after the client's previous call; treating them as concurrent can hide a violation", display.Plural(ties, "call")))
+	}
+	return ordered
+}

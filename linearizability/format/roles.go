@@ -1,0 +1,133 @@
+package format
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+)
+
+// role is the meaning of a field or column. It is an index of roles.
+type role int
+
+const (
+	roleClient role = iota
+	roleOp
+	roleKey
+	roleValue
+	roleInput
+	roleOutput
+	roleOld
+	roleNew
+	roleStart
+	roleEnd
+	roleStatus
+	roleError
+	roleFinal
+	roleTime
+	roleIndex
+	noRole
+)
+
+var roles = [noRole]struct {
+	name string
+	// names are the usual names in records of calls, in canonical form. It is
+	// nil if calls lack the role.
+	names []string
+	// field is the field of an event with this role, if events have it.
+	field opfield.Field
+}{
+	{"client", strings.Fields("client clientid process processid pid proc thread threadid session sessionid worker workerid"), opfield.Process},
+	{"op", strings.Fields("op operation f fn func function method action command cmd optype"), opfield.F},
+	{"key", strings.Fields("key k register"), opfield.Key},
+	{"value", strings.Fields("value val v"), opfield.Value},
+	{"input", strings.Fields("input arg args argument"), 0},
+	{"output", strings.Fields("output result ret response returned returnvalue"), 0},
+	{"old", strings.Fields("old oldvalue expected from"), 0},
+	{"new", strings.Fields("new newvalue to"), 0},
+	{"start", strings.Fields("start started begin call called invoke invoked invocation"), 0},
+	{"end", strings.Fields("end ended finish finished stop return complete completed completion"), 0},
+	{"status", strings.Fields("status outcome ok success"), opfield.Type},
+	{"error", strings.Fields("error err unknown"), 0},
+	{"final", strings.Fields("final"), opfield.Final},
+	{"time", nil, opfield.Time},
+	{"index", nil, opfield.Index},
+}
+
+// Roles returns the keys that [Options.Fields] accepts. Records of calls have
+// client, op, key, value, input, output, old, new, start, end, status, error and
+// final. Events have client, op, key, value, status, final, time and index.
+func Roles() []string {
+	names := make([]string, len(roles))
+	for i := range roles {
+		names[i] = roles[i].name
+	}
+	return names
+}
+
+// canonical returns the letters and digits of a name, in lower case.
+func canonical(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, name)
+}
+
+// timeUnits are the suffixes of time columns, with their nanoseconds.
+var timeUnits = map[string]int64{
+	"": 0, "utc": 0, "ns": 1, "nanos": 1, "us": 1e3, "µs": 1e3, "micros": 1e3, "ms": 1e6, "millis": 1e6, "s": 1e9, "sec": 1e9, "seconds": 1e9,
+}
+
+// roleOf returns the role of a column in records of calls, and the unit in a
+// name such as start_ms. The user's choices come first.
+func roleOf(name string, chosen map[string]string) (r role, unit int64) {
+	r, unit = usualRole(canonical(name))
+	for i := range noRole {
+		if strings.EqualFold(chosen[roles[i].name], name) && name != "" {
+			return i, unit
+		}
+	}
+	if r != noRole && chosen[roles[r].name] != "" {
+		return noRole, 0
+	}
+	return r, unit
+}
+
+func usualRole(name string) (r role, unit int64) {
+	for r := range noRole {
+		if slices.Contains(roles[r].names, name) {
+			return r, 0
+		}
+	}
+	for _, r := range []role{roleStart, roleEnd} {
+		for _, usual := range roles[r].names {
+			for _, middle := range []string{"", "time", "timestamp", "ts", "at"} {
+				suffix, found := strings.CutPrefix(name, usual+middle)
+				if unit, known := timeUnits[suffix]; found && known {
+					return r, unit
+				}
+			}
+		}
+	}
+	return noRole, 0
+}
+
+// misnamed returns the role that an unknown key of an event probably has.
+func misnamed(name string) role {
+	switch name = canonical(name); name {
+	case "time", "timestamp", "ts":
+		return roleTime
+	case "index":
+		return roleIndex
+	}
+	switch r, _ := usualRole(name); r {
+	case roleClient, roleOp, roleKey, roleValue:
+		return r
+	case roleInput, roleOutput:
+		return roleValue
+	}
+	return noRole
+}

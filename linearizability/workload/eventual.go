@@ -1,0 +1,163 @@
+package workload
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// broadcast and gSet check Maelstrom's eventually consistent sets. Like
+// Maelstrom, they apply set-full and allow stale reads and duplicates. They are
+// stricter in two ways. Every final read must return every element that was
+// known when it began, whereas Maelstrom accepts a node that never gets an
+// element if a later read on another node has it. And no read may return an
+// element that was never added.
+var (
+	broadcast = check{
+		name:        "broadcast",
+		description: "every acknowledged message eventually appears in all reads, and no other does",
+		functions:   []string{"broadcast", "read"},
+		judge:       judgeEventualSet,
+	}
+	gSet = check{
+		name:        "g-set",
+		description: "every acknowledged element eventually appears in all reads, and no other does",
+		functions:   []string{"add", "read"},
+		judge:       judgeEventualSet,
+	}
+)
+
+func judgeEventualSet(r *run) error {
+	r.options.AllowStale = true
+	p := &setFullPass{run: r}
+	if err := p.scan(); err != nil {
+		return err
+	}
+	for _, read := range p.reads {
+		if !r.op(read).Final {
+			continue
+		}
+		present := map[history.Value]bool{}
+		for _, v := range r.op(read).Output.Elems() {
+			present[v] = true
+		}
+		for k := range p.elements {
+			if e := &p.elements[k]; e.known != none && r.op(e.known).Return < r.op(read).Call && !present[e.value] {
+				e.missedBy = read
+			}
+		}
+	}
+	p.report()
+	for _, v := range slices.SortedFunc(maps.Keys(p.unexpected), history.Compare) {
+		read := p.unexpected[v]
+		r.find("unexpected", []int32{read}, "%s returned %s, which was never added", r.name(read), brief(v))
+	}
+	return nil
+}
+
+// gCounter and pnCounter check Maelstrom's eventually consistent counters. Only
+// reads that are marked final count. Each must return the sum of the adds that
+// were acknowledged before it began, plus any subset of the other adds that may
+// have happened. Without a final read the verdict is undecided.
+var (
+	gCounter = check{
+		name:        "g-counter",
+		description: "every final read of a growing counter returns the sum of the adds; other reads may be stale",
+		functions:   []string{"add", "read"},
+		judge:       func(r *run) error { return judgeEventualCounter(r, false) },
+	}
+	pnCounter = check{
+		name:        "pn-counter",
+		description: "the same as g-counter, with negative adds",
+		functions:   []string{"add", "read"},
+		judge:       func(r *run) error { return judgeEventualCounter(r, true) },
+	}
+)
+
+func judgeEventualCounter(r *run, negative bool) error {
+	var adds []int32
+	magnitude := int64(0) // bounds all sums
+	for _, i := range r.ops {
+		if r.op(i).F != "add" {
+			continue
+		}
+		n, isInt := r.op(i).Input.Int()
+		if !isInt || n < 0 && !negative {
+			return r.callErrorf(i, "add of %s: expected a 64-bit integer, and a negative one only for pn-counter", brief(r.op(i).Input))
+		}
+		var fits bool
+		if magnitude, fits = add(magnitude, max(n, -n)); !fits || magnitude < 0 || magnitude > 1<<62 || n < -1<<62 {
+			return r.callErrorf(i, "add of %d: expected adds whose sum fits in 62 bits", n)
+		}
+		if r.op(i).Status != history.Fail {
+			adds = append(adds, i)
+		}
+	}
+	finals := slices.DeleteFunc(r.completed("read"), func(i int32) bool { return !r.op(i).Final })
+	r.count("adds", len(adds))
+	r.count("final reads", len(finals))
+	if len(finals) == 0 {
+		r.undecided("no read that is marked final (:final? true) succeeded")
+	}
+	for _, read := range finals {
+		value, isInt := r.op(read).Output.Int()
+		if !isInt {
+			return r.errorf(read, "read of a counter: expected a 64-bit integer, found %s", brief(r.op(read).Output))
+		}
+		r.judgeFinalSum(read, value, adds)
+	}
+	if slices.ContainsFunc(finals, func(i int32) bool { return r.op(i).Output != r.op(finals[0]).Output }) {
+		r.note("the final reads do not all return the same value")
+	}
+	return nil
+}
+
+// span is a closed range of integers.
+type span struct{ low, high int64 }
+
+// maxSpans limits the ranges of possible sums. Their number can double with
+// each add of unknown outcome.
+const maxSpans = 1 << 14
+
+func (r *run) judgeFinalSum(read int32, value int64, adds []int32) {
+	op := r.op(read)
+	adds = adds[:sort.Search(len(adds), func(k int) bool { return r.op(adds[k]).Call > op.Return })]
+	certain, uncertain, sums := int64(0), 0, []span{{0, 0}}
+	for _, i := range adds {
+		n, _ := r.op(i).Input.Int()
+		if r.op(i).Status == history.OK && r.op(i).Return < op.Call {
+			certain += n
+			continue
+		}
+		uncertain++
+		if sums = withOptional(sums, n); len(sums) > maxSpans {
+			r.undecided("the adds of unknown outcome have too many possible sums")
+			return
+		}
+	}
+	if !slices.ContainsFunc(sums, func(s span) bool { return certain+s.low <= value && value <= certain+s.high }) {
+		r.find("wrong-sum", append([]int32{read}, adds...), "%s, a final read, returned %d, but the acknowledged adds sum to %d, and no subset of the %d uncertain adds explains the difference",
+			r.name(read), value, certain, uncertain)
+	}
+}
+
+// withOptional returns the sums that are possible if n may be added, as sorted,
+// disjoint spans.
+func withOptional(sums []span, n int64) []span {
+	for _, s := range sums {
+		sums = append(sums, span{s.low + n, s.high + n})
+	}
+	slices.SortFunc(sums, func(a, b span) int { return cmp.Compare(a.low, b.low) })
+	merged := sums[:1]
+	for _, s := range sums[1:] {
+		if last := &merged[len(merged)-1]; s.low <= last.high+1 {
+			last.high = max(last.high, s.high)
+		} else {
+			merged = append(merged, s)
+		}
+	}
+	return merged
+}
