@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/spf13/cobra"
-
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
-	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
@@ -19,31 +17,25 @@ import (
 // registers.
 var causalModels = []string{"register", "kv"}
 
-// runCausal checks a history of single reads and writes for causal consistency
-// or a session guarantee, and prints the answer.
-func (f *checkFlags) runCausal(ctx context.Context, command *cobra.Command, r *report, h *history.History, info format.Info) error {
-	t, err := f.checkCausal(ctx, command, r, h, info)
-	if err != nil {
-		return err
-	}
-	return f.write(command, t, t.Verdict, f.writeTransactionPage(t))
-}
-
-func (f *checkFlags) checkCausal(ctx context.Context, command *cobra.Command, r *report, h *history.History, info format.Info) (*transactionReport, error) {
+// checkCausal checks a history of single reads and writes for causal consistency
+// or a session guarantee.
+func (f *checkFlags) checkCausal(ctx context.Context, r *report, info format.Info) (*transactionReport, error) {
 	if !slices.Contains(causalModels, r.Model) {
-		return nil, fmt.Errorf("--consistency %s is for models register and kv, whose operations are single reads and writes, not for %q", f.consistency, r.Model)
+		return nil, fmt.Errorf("--consistency %s does not apply to --model %s: it is for register and kv", f.consistency, r.Model)
 	}
-	if err := f.objectFlagsUnused(command, r.Model); err != nil {
-		return nil, err
-	}
-	if len(f.assume) > 0 || f.onlyLevel {
-		return nil, fmt.Errorf("--assume and --only-level mean nothing to --consistency %s", f.consistency)
-	}
+	h := r.history
 	m, err := causal.Parse(f.consistency)
 	if err != nil {
 		return nil, fmt.Errorf("--consistency: %w", err)
 	}
 	values, err := f.model.options()
+	if err != nil {
+		return nil, err
+	}
+	register, err := model.New(r.Model, model.Options{})
+	if err == nil {
+		err = valuesUsed(r, register)
+	}
 	if err != nil {
 		return nil, err
 	}

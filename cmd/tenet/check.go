@@ -3,11 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -21,9 +23,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/page"
-	"github.com/tenet-go/tenet/linearizability/transaction"
-	"github.com/tenet-go/tenet/linearizability/transaction/causal"
-	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
 // checkFlags are the flags of tenet history check.
@@ -41,35 +40,36 @@ type checkFlags struct {
 	all         bool
 	engines     []string
 	page        string
+
+	// isAlternative is true while hint tries other flags.
+	isAlternative bool
 }
 
 func newCheck() *cobra.Command {
 	f := &checkFlags{}
 	command := &cobra.Command{
-		Use:   "check FILE",
-		Short: "Say whether a history is what its model allows",
-		Long: `Check says whether an order of the operations exists that the model allows and that respects real
-time (linearizability), or what else --consistency asks for. Valid verdicts carry such an
-order, violations a small part of the history that is in violation by itself; both are verified by
-a checker that shares no code with the engines, and "certified" says that this was done.
+		Use:   "check FILE...",
+		Short: "Check a history against a consistency model",
+		Long: `Check verifies that a history is linearizable, or has the consistency that --consistency names.
+For transactions it reports which isolation levels hold, and the anomalies that violate the others.
 
-Of transactions (--model list-append, rw-register or transactions) it says which levels of isolation
-hold, which are violated, and by which anomalies, each with the operations that show it.
+Without --model, the model is inferred from the input. FILE may be the directory of a Jepsen or
+Maelstrom run. Several files are merged by time.
 
-On a violation it prints the reason and the failing operations, and writes an HTML page.
+On a violation, check prints the reason and the failing operations, and writes an HTML page.
+"Certified" means that an independent checker verified the verdict.
 
-Exit codes: 0 it holds, 1 violated, 2 wrong usage or bad input, 3 undecided.`,
-		Example: `  tenet history check --model cas-register history.edn
+Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
+		Example: `  tenet history check store/latest
+  tenet history check --model cas-register history.edn
   tenet history check --model register --independent --init 0 history.edn
-  tenet history check --model queue --consistency sequential --json history.json
-  tenet history check --model bank --negative-balances history.edn
-  tenet history check --model register --follow growing.ndjson
+  tenet history check --model kv --field start=sent --field end=received client-*.csv
   tenet history check --model list-append --consistency serializable history.edn
-  tenet history check --model transactions --consistency causal history.txt
-  tenet history check --model register --consistency monotonic-reads history.edn`,
-		Args:              cobra.ExactArgs(1),
+  tenet history check --model register --consistency monotonic-reads history.edn
+  tenet history check --model register --follow growing.ndjson`,
+		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeFiles,
-		RunE:              func(command *cobra.Command, args []string) error { return f.run(command, args[0]) },
+		RunE:              f.run,
 	}
 	f.input.register(command)
 	f.model.register(command, checkNames())
@@ -77,13 +77,13 @@ Exit codes: 0 it holds, 1 violated, 2 wrong usage or bad input, 3 undecided.`,
 	f.workload.register(command)
 	f.follow.register(command)
 	flags := command.Flags()
-	flags.StringVar(&f.consistency, "consistency", "", "of objects: "+strings.Join(objectConsistencies(), ", ")+" (default linearizable); of transactions: a level of isolation (default the strongest; see tenet history --help)")
+	flags.StringVar(&f.consistency, "consistency", "", "for objects: "+strings.Join(objectConsistencies(), ", ")+" (default linearizable); for transactions: an isolation level (default: the strongest); a list or \"all\" checks several")
 	flags.BoolVar(&f.json, "json", false, "print the verdict as one JSON object")
-	flags.BoolVar(&f.all, "all", false, "check all keys even after one is in violation")
+	flags.BoolVar(&f.all, "all", false, "keep checking the other keys after a violation")
 	flags.StringSliceVar(&f.engines, "engine", nil, "use only these engines: "+strings.Join(linearizability.EngineNames(), ", "))
-	flags.StringVar(&f.page, "page", "", "where to write the HTML page (default: on a violation, a file in the temporary directory; none: never)")
-	flags.StringSliceVar(&f.assume, "assume", nil, "rw-register, transactions: what you vouch for of the order of versions, some of "+strings.Join(assumptionNames(), ", "))
-	flags.BoolVar(&f.onlyLevel, "only-level", false, "list-append, rw-register, transactions: decide the level of --consistency only, which takes less time")
+	flags.StringVar(&f.page, "page", "", "file for the HTML page, or none (default: a temporary file, on a violation)")
+	flags.StringSliceVar(&f.assume, "assume", nil, "rw-register, transactions: assumptions about the version order, any of "+strings.Join(assumptionNames(), ", "))
+	flags.BoolVar(&f.onlyLevel, "only-level", false, "transaction models: check only the level of --consistency, which is faster")
 	complete(command, "assume", assumptionNames())
 	complete(command, "consistency", append(objectConsistencies(), levelNames()...))
 	complete(command, "engine", linearizability.EngineNames())
@@ -94,68 +94,105 @@ func completeFiles(*cobra.Command, []string, string) ([]string, cobra.ShellCompD
 	return nil, cobra.ShellCompDirectiveDefault
 }
 
-func (f *checkFlags) run(command *cobra.Command, path string) error {
+func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	options, err := f.options()
 	if err != nil {
 		return err
 	}
 	if f.follow.on {
-		return f.runFollow(command, path)
-	}
-	for _, name := range []string{"idle", "window"} {
-		if flag := command.Flags().Lookup(name); flag != nil && flag.Changed {
-			return fmt.Errorf("--%s means nothing without --follow", name)
-		}
+		return f.runFollow(command, paths)
 	}
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
 	f.input.packed = true
-	h, info, err := f.input.read(ctx, command, path)
+	r, info, err := f.load(ctx, command, paths)
 	if err != nil {
-		return f.interrupted(ctx, command, path, err)
+		return f.interrupted(ctx, command, strings.Join(paths, " "), err)
 	}
-	name, err := f.model.modelName(info)
+	v, err := f.check(ctx, command, r, info)
+	var late limitError
+	switch {
+	case errors.As(err, &late):
+		r.Verdict, r.Why, r.Operations, v = engine.Undecided.String(), late.Error(), len(r.history.Operations), r
+	case err != nil:
+		return f.withSuggestion(r, err)
+	}
+	return f.print(command, v)
+}
+
+// load reads a history and chooses its model.
+func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []string) (*report, format.Info, error) {
+	h, info, err := f.input.read(ctx, command, paths)
 	if err != nil {
-		return err
+		return nil, info, err
 	}
-	if !slices.Contains(transaction.ModelNames(), name) {
+	r := &report{File: strings.Join(paths, " "), Format: string(info.Format), Notes: notesOf(info.Notes), history: h, command: commandLine(command, paths)}
+	if !f.input.independent && h.Packed == nil && history.NamesKeys(h) {
+		if err := history.Independent(h); err != nil {
+			return nil, info, err
+		}
+		r.note("inferred --independent: the values are pairs [key value]")
+	}
+	if err := f.chooseModel(command, r, info, paths); err != nil {
+		return nil, info, err
+	}
+	if f.kind(r.Model) != kindTransactions {
 		h.Unpack()
 	}
-	if !f.input.independent && history.NamesKeys(h) {
-		if err := history.Independent(h); err != nil {
-			return err
-		}
+	return r, info, nil
+}
+
+// withSuggestion adds the inferred model to an error about an operation that
+// the chosen model does not understand.
+func (f *checkFlags) withSuggestion(r *report, err error) error {
+	var flaw *history.Error
+	if !errors.As(err, &flaw) || flaw.Line == 0 {
+		return err
 	}
-	r := &report{File: path, Format: string(info.Format), Model: name, history: h, command: commandLine(command, path)}
-	err = f.runCheck(ctx, command, r, info, options)
-	var late limitError
-	if errors.As(err, &late) {
-		r.Verdict, r.Why, r.Operations = engine.Undecided.String(), late.Error(), len(h.Operations)
-		return f.print(command, r)
+	if models := inferModels(r.history); len(models) > 0 && !slices.Contains(models, r.Model) {
+		return fmt.Errorf("%w; the operations fit --model %s", err, models[0])
 	}
 	return err
 }
 
-// runCheck checks the history for the model and the consistency, and prints the
-// answer.
-func (f *checkFlags) runCheck(ctx context.Context, command *cobra.Command, r *report, info format.Info, o linearizability.Options) error {
-	if f.severalLevels() {
-		return f.runLevels(ctx, command, r, info, o)
+// check validates the flags and returns the report on a history.
+func (f *checkFlags) check(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
+	if f.severalLevels() && f.kind(r.Model) != kindWorkload {
+		return f.checkLevels(ctx, command, r, info)
 	}
-	if slices.Contains(transaction.ModelNames(), r.Model) {
-		return f.runTransactions(ctx, command, r, r.history, info)
+	if err := f.flagsApply(command, r.Model, info); err != nil {
+		return nil, err
 	}
-	if first, _, _ := strings.Cut(f.consistency, "+"); slices.Contains(causal.Names(), first) {
-		return f.runCausal(ctx, command, r, r.history, info)
+	return f.decide(ctx, command, r, info)
+}
+
+// decide checks a history for one consistency. On a violation it tries other
+// readings of the history.
+func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
+	var t *transactionReport
+	var err error
+	switch f.kind(r.Model) {
+	case kindTransactions:
+		t, err = f.reportTransactions(ctx, command, r, info)
+	case kindCausal:
+		t, err = f.checkCausal(ctx, r, info)
+	case kindWorkload:
+		err = f.runWorkload(ctx, r)
+	default:
+		err = f.runModel(ctx, command, r)
 	}
-	run := f.runModel
-	if slices.Contains(workload.Names(), r.Model) {
-		run = f.runWorkload
+	switch {
+	case err != nil:
+		return nil, err
+	case t != nil:
+		if t.Verdict == "invalid" && !f.isAlternative {
+			t.Note = cmp.Or(t.Note, f.hint(ctx, command, r, info, t.history))
+		}
+		return t, nil
+	case r.Verdict == "invalid" && !f.isAlternative:
+		r.Note = strings.Trim(r.Note+"; "+f.hint(ctx, command, r, info, nil), "; ")
 	}
-	if err := run(ctx, command, r, r.history, o); err != nil {
-		return err
-	}
-	return f.print(command, r)
+	return r, nil
 }
 
 // options returns the options of linearizability.Check that the flags stand
@@ -194,8 +231,14 @@ func limit(ctx context.Context, o linearizability.Options) (context.Context, con
 	}
 }
 
-// gcPercent is how much garbage may collect, in percent of the memory in use.
-const gcPercent = 400
+// gcPercent is the garbage collector's GOGC. While an object with a large
+// history is checked, it is largeGCPercent: the engines allocate several times
+// the size of the history, which would otherwise never be collected.
+const (
+	gcPercent      = 400
+	largeGCPercent = 70
+	largeHistory   = 500_000 // operations
+)
 
 var errTimeout = errors.New("time limit reached")
 
@@ -218,20 +261,28 @@ func causeOf(cause error) error {
 }
 
 // runModel checks the history against a model of an object.
-func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *report, h *history.History, o linearizability.Options) error {
-	if err := f.workload.unused(command); err != nil {
-		return err
-	}
+func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *report) error {
 	if !slices.Contains(objectConsistencies(), cmp.Or(f.consistency, "linearizable")) {
 		return fmt.Errorf("--consistency %q: expected one of %s for the model %s", f.consistency, strings.Join(objectConsistencies(), ", "), r.Model)
 	}
-	if len(f.assume) > 0 || f.onlyLevel {
-		return fmt.Errorf("--assume and --only-level are for models of transactions, and %q is the model of an object", r.Model)
+	h := r.history
+	o, err := f.options()
+	if err != nil {
+		return err
 	}
 	m, err := f.newModel(r)
 	if err != nil {
 		return err
 	}
+	if err := valuesUsed(r, m); err != nil {
+		return err
+	}
+	if len(h.Operations) >= largeHistory && o.Memory > 0 {
+		if debug.SetGCPercent(largeGCPercent); f.isAlternative {
+			runtime.GC() // frees the memory of the first check
+		}
+	}
+	o.NoExplanation = f.isAlternative
 	bar := newBar(command, "checking", int64(len(h.Operations)))
 	o.Progress = func(done, _ int) { bar.at(int64(done)) }
 	o.Timeout = 0 // ctx has the time limit, which includes reading
@@ -241,7 +292,6 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 		return err
 	}
 	r.fill(v)
-	r.Note = f.difference(ctx, r, v)
 	return nil
 }
 
@@ -254,15 +304,9 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 	}
 	if r.Format == string(format.KVLog) && r.Model == "kv" && !o.HasInit && !readsNil(r.history) && !beginsInUse(r.history) {
 		o.Init, o.HasInit = history.String(""), true
+		r.note(`keys start as "", as in Porcupine; --init overrides this`)
 	}
-	m, err := model.New(r.Model, o)
-	if slices.Contains(transaction.ModelNames(), r.Model) {
-		return nil, fmt.Errorf("--model %s: expected the model of an object, one of %s: transactions are for tenet history check, without --follow", r.Model, strings.Join(objectNames(), ", "))
-	}
-	if err != nil && !slices.Contains(model.Names(), r.Model) {
-		return nil, fmt.Errorf("--model %q: expected one of %s", r.Model, strings.Join(checkNames(), ", "))
-	}
-	return m, err
+	return model.New(r.Model, o)
 }
 
 // readsNil reports whether an operation returned nil. A store that begins with
@@ -288,24 +332,26 @@ func beginsInUse(h *history.History) bool {
 	})
 }
 
-// print prints the report and returns its exit code.
-func (f *checkFlags) print(command *cobra.Command, r *report) error {
-	return f.write(command, r, r.Verdict, f.writePage(r))
-}
-
-// printed is a report that can be printed.
+// printed is a report on a history.
 type printed interface {
-	writeJSON(w io.Writer) error
+	outcome() string // valid, invalid or unknown
+	writePage(f *checkFlags) error
 	writeText(w io.Writer, columns int) error
 }
 
-// write writes a report and returns the exit code of its verdict. failed is the
-// error of writing the page.
-func (f *checkFlags) write(command *cobra.Command, r printed, verdict string, failed error) error {
+// print writes a report and its page, and returns the exit code of its verdict.
+func (f *checkFlags) print(command *cobra.Command, r printed) error {
+	var failed error
+	if f.page != "none" && (f.page != "" || r.outcome() == "invalid") {
+		failed = r.writePage(f)
+	}
 	out := command.OutOrStdout()
 	var err error
 	if f.json {
-		err = r.writeJSON(out)
+		e := json.NewEncoder(out)
+		e.SetIndent("", "  ")
+		e.SetEscapeHTML(false)
+		err = e.Encode(r)
 	} else {
 		err = r.writeText(out, width(out))
 	}
@@ -318,7 +364,7 @@ func (f *checkFlags) write(command *cobra.Command, r printed, verdict string, fa
 			return exitCode(exitUsage)
 		}
 	}
-	switch verdict {
+	switch r.outcome() {
 	case "valid":
 		return nil
 	case "invalid":
@@ -327,9 +373,10 @@ func (f *checkFlags) write(command *cobra.Command, r printed, verdict string, fa
 	return exitCode(exitUndecided)
 }
 
-// writePage writes the HTML page if the flags ask for it.
-func (f *checkFlags) writePage(r *report) error {
-	if r.history == nil || f.page == "none" || f.page == "" && r.Verdict != "invalid" {
+func (r *report) outcome() string { return r.Verdict }
+
+func (r *report) writePage(f *checkFlags) error {
+	if r.history == nil {
 		return nil
 	}
 	var err error
@@ -362,16 +409,19 @@ func (f *checkFlags) openPage(of string) (*os.File, error) {
 	return os.CreateTemp("", "tenet-"+strings.TrimSuffix(base, filepath.Ext(base))+"-*.html")
 }
 
-// commandLine returns a command line that repeats the run.
-func commandLine(command *cobra.Command, path string) string {
-	words := strings.Fields(command.CommandPath())
+// commandLine returns a command line that repeats the run, with more flags.
+func commandLine(command *cobra.Command, paths []string, more ...string) string {
+	words := append(strings.Fields(command.CommandPath()), more...)
 	command.Flags().Visit(func(flag *pflag.Flag) {
 		if flag.Name == "page" || flag.Name == "json" {
 			return
 		}
 		words = append(words, "--"+flag.Name+"="+quote(flagValue(flag)))
 	})
-	return strings.Join(append(words, quote(path)), " ")
+	for _, path := range paths {
+		words = append(words, quote(path))
+	}
+	return strings.Join(words, " ")
 }
 
 // flagValue returns the value of a flag as the user wrote it.

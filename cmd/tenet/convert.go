@@ -16,27 +16,29 @@ func newConvert() *cobra.Command {
 	var input inputFlags
 	var to, output string
 	command := &cobra.Command{
-		Use:   "convert FILE",
+		Use:   "convert FILE...",
 		Short: "Write a history in another format",
-		Long: `Convert reads a history in any format and writes it in another. What the other format cannot say
-is an error. JSON has fewer kinds of values than EDN: keywords become strings, sets lists. awdit-text,
-plume-text and dbcop take transactions that read and write integers from 0; they leave out times, what
-nobody knows to have happened and nobody has read, and awdit-text what failed. A history read
-from them has no times, and cannot become one that has.`,
+		Long: `Convert reads a history in any format and writes it in another. It is an error if the output
+format cannot represent the history. In JSON, keywords become strings and sets become lists.
+
+The formats awdit-text, plume-text and dbcop hold transactions on non-negative integers. They drop
+times and unobserved transactions of unknown outcome; awdit-text also drops failed transactions.
+A history without times cannot be converted to a format with events.`,
 		Example: `  tenet history convert --to jepsen-json history.edn > history.ndjson
   tenet history convert --to jepsen-edn --output history.edn etcd_000.log
   tenet history convert --to plume-text rw-register.edn > history.txt`,
-		Args:              cobra.ExactArgs(1),
+		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeFiles,
 		RunE: func(command *cobra.Command, args []string) error {
 			target, err := format.Parse(to)
 			if err != nil {
 				return fmt.Errorf("--to: %w", err)
 			}
-			h, info, err := input.read(command.Context(), command, args[0])
+			h, info, err := input.read(command.Context(), command, args)
 			if err != nil {
 				return err
 			}
+			printNotes(command, info.Notes)
 			if info.Format == format.AwditText {
 				if err := nothingUnwritten(h, target); err != nil {
 					return err
@@ -46,9 +48,16 @@ from them has no times, and cannot become one that has.`,
 		},
 	}
 	input.register(command)
-	command.Flags().StringVar(&to, "to", string(format.JepsenJSON), "format of the output")
+	command.Flags().StringVar(&to, "to", string(format.JepsenJSON), "output format")
 	command.Flags().StringVarP(&output, "output", "o", "-", "file to write; - is standard output")
 	return command
+}
+
+// printNotes prints notes about the input to standard error.
+func printNotes(command *cobra.Command, notes string) {
+	for _, note := range notesOf(notes) {
+		fmt.Fprintf(command.ErrOrStderr(), "note: %s\n", note)
+	}
 }
 
 // nothingUnwritten returns an error if a transaction read 0 and no transaction
@@ -61,7 +70,7 @@ func nothingUnwritten(h *history.History, target format.Format) error {
 	}
 	for i := range decoded.Versions {
 		if v := &decoded.Versions[i]; v.Txn == txn.Nobody && v.Value == history.Int(0) {
-			return fmt.Errorf("%s: key %s is read as 0, which nobody wrote, and in %s that is the initial value: expected a transaction that writes it",
+			return fmt.Errorf("%s: key %s is read as 0, which no transaction wrote, and in %s that is the initial value: expected a transaction that writes it",
 				h.Name, decoded.Keys[v.Key], target)
 		}
 	}

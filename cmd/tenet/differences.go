@@ -3,100 +3,138 @@ package main
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/spf13/cobra"
+
+	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
-// lenient describes a tool whose model has the same name as ours and allows
-// more, and how to get the verdict of that tool.
-type lenient struct {
-	models []string
-	as     string // our model that agrees with the tool; empty if it has the same name
+// alternative is another plausible reading of a history. If it has no
+// violation, the user may have forgotten a flag.
+type alternative struct {
 	note   string
-	adapt  func(*model.Options)
+	change func(f *checkFlags, r *report) error
 }
 
-var knossos = []lenient{
-	{
-		models: []string{"register", "cas-register", "multi-register"},
-		note:   "Knossos accepts these operations: it treats a read of nil as unknown, like --nil-reads unknown",
-		adapt:  func(o *model.Options) { o.NilReadsUnknown = true },
-	},
-	{
-		models: []string{"mutex"}, as: "semaphore",
-		note:  "Knossos accepts these operations: its mutex has no owner, like --model semaphore",
-		adapt: func(*model.Options) {},
-	},
-}
+// alternativeTime limits the checks of all alternatives together.
+const alternativeTime = 10 * time.Second
 
-// differenceTime limits the second check of a violation. It has few operations.
-const differenceTime = 2 * time.Second
-
-// difference returns a note if Knossos would accept the operations that prove a
-// violation.
-func (f *checkFlags) difference(ctx context.Context, r *report, v *linearizability.Verdict) string {
-	if v.Failed == nil || v.Failed.Witness == nil || v.Consistency != linearizability.Linearizable {
-		return ""
-	}
-	ctx, cancel := context.WithTimeout(ctx, differenceTime)
+// hint returns the note of the first alternative under which the whole history
+// is valid, or "". It is called for a violation; decoded is nil unless the check
+// decoded transactions.
+func (f *checkFlags) hint(ctx context.Context, command *cobra.Command, r *report, info format.Info, decoded *txn.History) string {
+	ctx, cancel := context.WithTimeout(ctx, alternativeTime)
 	defer cancel()
-	for _, tool := range knossos {
-		o, err := f.model.options()
-		if err != nil || !slices.Contains(tool.models, r.Model) {
+	for _, a := range f.alternatives(r, decoded) {
+		flags, other := *f, &report{File: r.File, Format: r.Format, Model: r.Model, history: r.history}
+		flags.isAlternative = true
+		if a.change(&flags, other) != nil {
 			continue
 		}
-		name := r.Model
-		if tool.as != "" {
-			name = tool.as
-		}
-		tool.adapt(&o)
-		m, err := model.New(name, o)
-		if err != nil {
-			continue
-		}
-		if !o.HasInit { // use the initial value that the whole history shows
-			if inferrer, ok := m.(model.Inferrer); ok {
-				m, _ = inferrer.InferInit(r.history)
-			}
-		}
-		again, err := linearizability.Check(ctx, m, witnessed(r.history, v.Failed), linearizability.Options{Memory: -1, NoExplanation: true})
-		if err == nil && again.Outcome == engine.Valid {
-			return tool.note
+		if v, err := flags.decide(ctx, command, other, info); err == nil && v.outcome() == "valid" {
+			return "the violation disappears with " + a.note
 		}
 	}
 	return ""
 }
 
-// witnessed returns a history of the operations that prove a violation.
-// Operations that returned after its cut are pending in this history.
-func witnessed(h *history.History, part *linearizability.Part) *history.History {
-	w := &history.History{Name: h.Name}
-	for _, i := range part.Witness.Ops {
-		op := h.Operations[i]
-		if op.Return > part.Witness.Cut {
-			op.Status, op.Return, op.Output = history.Info, history.Never, history.Nil
+func (f *checkFlags) alternatives(r *report, decoded *txn.History) []alternative {
+	var all []alternative
+	add := func(when bool, note string, change func(*checkFlags, *report)) {
+		if when {
+			all = append(all, alternative{note, func(f *checkFlags, r *report) error { change(f, r); return nil }})
 		}
-		w.Operations = append(w.Operations, op)
 	}
-	return w
+	ops := r.history.Operations
+	if len(ops) > 0 && ops[0].Key.IsNil() && ops[0].Input.Len() > 1 && f.kind(r.Model) != kindTransactions {
+		all = append(all, alternative{"--independent, which reads each value as a pair [key value]", func(_ *checkFlags, r *report) error {
+			keyed := *r.history
+			keyed.Operations, r.history = slices.Clone(ops), &keyed
+			return history.Independent(&keyed)
+		}})
+	}
+	for _, v := range initialValues(r, decoded) {
+		add(f.model.init != v.String(), "--init "+quote(v.String())+", if that is the initial value", func(f *checkFlags, _ *report) { f.model.init = v.String() })
+	}
+	readsNil := slices.ContainsFunc(r.evidence, func(i int32) bool {
+		return ops[i].Status == history.OK && hasNil(ops[i].Input) && hasNil(ops[i].Output)
+	})
+	add(readsNil && f.model.nilReads != "unknown" && strings.HasSuffix(r.Model, "register"), "--nil-reads unknown: Knossos assumes that a read of nil has an unknown result",
+		func(f *checkFlags, _ *report) { f.model.nilReads = "unknown" })
+	add(r.Model == "mutex", "--model semaphore: the mutex of Knossos has no owner", func(_ *checkFlags, r *report) { r.Model = "semaphore" })
+	add(r.Model == "set-full" && !f.workload.allowStale, "--allow-stale: Jepsen's set-full allows stale reads unless :linearizable? is set",
+		func(f *checkFlags, _ *report) { f.workload.allowStale = true })
+	if strings.HasSuffix(r.Model, "counter") && slices.ContainsFunc(ops, func(op history.Operation) bool { return op.Final }) {
+		for _, name := range []string{"g-counter", "pn-counter"} {
+			add(true, "--model "+name+", which checks only the final reads", func(f *checkFlags, r *report) { r.Model, f.consistency = name, "" })
+		}
+	}
+	return all
 }
 
-// workloadDifference returns a note if Jepsen's check of the same name would
-// accept what our check found.
+// initialValues returns a few values whose reads an initial value could explain.
+func initialValues(r *report, decoded *txn.History) []history.Value {
+	var values []history.Value
+	add := func(v history.Value) {
+		if !v.IsNil() && len(values) < 3 && !slices.Contains(values, v) {
+			values = append(values, v)
+		}
+	}
+	if decoded != nil {
+		for i := range decoded.Versions {
+			if v := &decoded.Versions[i]; v.Txn == txn.Nobody && decoded.Model == txn.Registers {
+				add(v.Value)
+			}
+		}
+		return values
+	}
+	m, err := model.New(r.Model, model.Options{HasInit: true, Init: history.Int(0)})
+	if err != nil { // the model has no initial value
+		return nil
+	}
+	if r.evidence == nil || m.Shape() != model.Register {
+		add(history.Int(0))
+		add(history.String(""))
+	}
+	for _, i := range r.evidence {
+		a, err := m.Decode(&r.history.Operations[i])
+		if err == nil && (a.Op == model.Read || a.Op == model.CAS) && !overwritten(m, r.history, i) {
+			add(a.A)
+		}
+	}
+	return values
+}
+
+// overwritten reports whether a write to the key of operation i returned before
+// operation i began.
+func overwritten(m model.Model, h *history.History, i int32) bool {
+	for k := range i {
+		if op := &h.Operations[k]; op.Key == h.Operations[i].Key && op.Return < h.Operations[i].Call {
+			if a, _ := m.Decode(op); a.Op == model.Write {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// workloadDifference returns a note if Jepsen's check of the same name would not
+// report what ours found.
 func workloadDifference(name string, v workload.Verdict) []string {
-	only := func(kinds ...string) bool {
-		return len(v.Findings) > 0 && !slices.ContainsFunc(v.Findings, func(f workload.Finding) bool { return !slices.Contains(kinds, f.Kind) })
+	has := func(kind string) bool {
+		return slices.ContainsFunc(v.Findings, func(f workload.Finding) bool { return f.Kind == kind })
 	}
 	switch {
-	case name == "set-full" && only("stale"):
-		return []string{"Jepsen's set-full accepts stale reads unless its option :linearizable? is set; --allow-stale accepts them too"}
-	case name == "set-full" && only("stale", "duplicate"):
-		return []string{"Jepsen's set-full does not report an element that a read returns twice"}
+	case name == "set-full" && has("duplicate") && !has("lost"):
+		return []string{"Jepsen's set-full does not report an element that a read lists twice"}
+	case (name == "broadcast" || name == "g-set") && has("unexpected") && !has("lost"):
+		return []string{"Maelstrom does not report an element that was never added"}
 	}
 	return nil
 }

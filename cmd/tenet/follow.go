@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,7 +18,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
-	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
 // followFlags are the flags of online checking.
@@ -28,23 +29,29 @@ type followFlags struct {
 
 func (f *followFlags) register(command *cobra.Command) {
 	flags := command.Flags()
-	flags.BoolVar(&f.on, "follow", false, "check events as they are appended to FILE, or come on standard input (-)")
-	flags.DurationVar(&f.idle, "idle", 0, "with --follow: a file that has not grown for this time is complete (0: never)")
-	flags.IntVar(&f.window, "window", 0, "with --follow: the number of events that may wait for one operation to complete (default 10000)")
+	flags.BoolVar(&f.on, "follow", false, "check events as they are appended to FILE or arrive on standard input (-)")
+	flags.DurationVar(&f.idle, "idle", 0, "with --follow: stop when the file has not grown for this long (0: never)")
+	flags.IntVar(&f.window, "window", 0, "with --follow: maximum number of events that wait for one operation to complete (default 10000)")
 }
 
 // runFollow checks a history while it grows, until it ends or a violation is
 // found.
-func (f *checkFlags) runFollow(command *cobra.Command, path string) error {
+func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
+	path := paths[0]
+	switch {
+	case len(paths) > 1:
+		return errors.New("--follow reads one file")
+	case f.consistency != "" && f.consistency != linearizability.Linearizable.String():
+		return fmt.Errorf("--consistency %s does not apply to --follow, which checks linearizability only", f.consistency)
+	case path == "-" && f.follow.idle != 0:
+		return errors.New("--idle does not apply to standard input, which ends when it is closed")
+	}
 	options, err := f.options()
 	if err != nil {
 		return err
 	}
 	if options.Timeout = 0; command.Flags().Changed("timeout") {
 		options.Timeout = f.limits.timeout
-	}
-	if err := f.followable(options); err != nil {
-		return err
 	}
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
@@ -54,7 +61,7 @@ func (f *checkFlags) runFollow(command *cobra.Command, path string) error {
 	}
 	defer in.Close() //nolint:errcheck // it was only read
 	start := time.Now()
-	r := &report{command: commandLine(command, path), File: path, Model: f.model.name, Consistency: options.Consistency.String(), earliest: -1}
+	r := &report{command: commandLine(command, paths), File: path, Model: f.model.name, Consistency: options.Consistency.String(), earliest: -1}
 	checker, err := f.follow.run(ctx, command, f, r, in)
 	if err != nil && context.Cause(ctx) == nil {
 		return err
@@ -70,21 +77,25 @@ func (f *checkFlags) runFollow(command *cobra.Command, path string) error {
 		r.Why = "no violation so far; " + causeOf(cause).Error()
 		r.Verdict = engine.Undecided.String()
 	}
+	if r.Verdict == engine.Invalid.String() && r.verdict != nil && r.Objects == 1 { // the report has the whole history
+		r.Note = f.hint(ctx, command, r, format.Info{}, nil)
+	}
 	return f.print(command, r)
 }
 
-// followable returns an error about flags that cannot be combined with
-// --follow.
-func (f *checkFlags) followable(o linearizability.Options) error {
-	switch {
-	case o.Consistency != linearizability.Linearizable:
-		return errors.New("--follow checks linearizability only")
-	case slices.Contains(workload.Names(), f.model.name):
-		return fmt.Errorf("--follow checks models of objects, and %q is a workload check", f.model.name)
-	case len(f.engines) > 0:
-		return errors.New("--follow has an engine of its own: leave out --engine")
+// followedModel sets the model of a report. It cannot be inferred from
+// operations that have not arrived yet.
+func (f *checkFlags) followedModel(command *cobra.Command, r *report, info format.Info) error {
+	if r.Model = cmp.Or(maelstromModels[f.model.name], f.model.name, suggestedModel(info)); r.Model == "" {
+		return errors.New("--follow cannot infer the model: use --model")
 	}
-	return nil
+	if err := knownModel(r.Model); err != nil {
+		return err
+	}
+	if kind := f.kind(r.Model); kind != kindFollow {
+		return fmt.Errorf("--follow does not apply to --model %s (%s): it checks the linearizability of objects", r.Model, kind)
+	}
+	return f.flagsApply(command, r.Model, info)
 }
 
 func openGrowing(ctx context.Context, command *cobra.Command, path string, idle time.Duration) (io.ReadCloser, error) {
@@ -107,7 +118,7 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	}
 	info := reader.Info()
 	r.Format = string(info.Format)
-	if r.Model, err = c.model.modelName(info); err != nil {
+	if err := c.followedModel(command, r, info); err != nil {
 		return nil, err
 	}
 	m, err := c.newModel(r)
@@ -120,25 +131,65 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	}
 	line := newBar(command, "events", 0)
 	defer line.end()
-	var events format.EventReader = reader
-	if c.input.independent {
-		events = pairs{reader, r.File}
+	events := &followed{
+		reader: reader, independent: c.input.independent, open: map[int64]history.Operation{},
+		use: valueUse{report: &report{File: r.File, history: &history.History{Name: r.File}}, model: m, settled: map[[2]string]bool{}},
 	}
-	return checker, follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
+	err = follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
+	events.mu.Lock()
+	defer events.mu.Unlock()
+	r.Notes = append(append(r.Notes, notesOf(reader.Notes())...), events.use.report.Notes...)
+	if err == nil && events.use.complete() != nil {
+		err = errNoValues(r)
+	}
+	return checker, err
 }
 
-// pairs reads events whose values are pairs [key value] of independent objects.
-type pairs struct {
-	format.EventReader
-	name string
+// followed reads events for --follow. It applies --independent, and inspects the
+// values of each operation as check does for a whole history.
+type followed struct {
+	reader      *format.Reader
+	independent bool
+
+	mu   sync.Mutex // Follow reads in another goroutine, which may outlive it
+	use  valueUse
+	open map[int64]history.Operation
 }
 
-func (p pairs) Read() (history.Event, error) {
-	e, err := p.EventReader.Read()
-	if err == nil && !e.External {
-		err = e.Independent(p.name)
+func (f *followed) Read() (history.Event, error) {
+	e, err := f.reader.Read()
+	if err != nil || e.External {
+		return e, err
 	}
-	return e, err
+	name := f.use.report.File
+	if f.independent {
+		if err := e.Independent(name); err != nil {
+			return e, err
+		}
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if e.Type == history.EventInvoke {
+		op := history.Operation{F: e.F, Key: e.Key, Input: e.Value, CallLine: int32(e.Line)}
+		if !f.independent && f.use.model.Shape() == model.Register && e.Value.Len() > 1 && history.NamesKeys(&history.History{Operations: []history.Operation{op}}) {
+			return e, &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("%s of %.60s names a key: use --independent", e.F, e.Value)}
+		}
+		f.open[e.Process] = op
+		return e, nil
+	}
+	op, isOpen := f.open[e.Process]
+	delete(f.open, e.Process)
+	if op.Status, op.Output, op.ReturnLine = history.OK, e.Value, int32(e.Line); !isOpen || e.Type != history.EventOK {
+		return e, nil
+	}
+	if !e.HasProcess { // the invocation is not known
+		f.use.anyValue = f.use.anyValue || !op.Input.IsNil() || !e.Value.IsNil()
+		if strings.HasSuffix(f.use.model.Name(), "mutex") {
+			return e, &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: expected one, as the owner of a mutex"}
+		}
+		return e, nil
+	}
+	return e, f.use.inspect(&op)
 }
 
 // fillStatus sets the fields of the report from the status of a follow.Checker.

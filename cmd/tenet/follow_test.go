@@ -21,7 +21,7 @@ func TestFollowStandardInput(t *testing.T) {
 	pairs = strings.ReplaceAll(strings.ReplaceAll(pairs, ":value nil, :process 1", ":value [:x nil], :process 1"), "[:x nil], :process :nem", "nil, :process :nem")
 	code, out, errs = tenet(t, pairs, "history", "check", "-m", "register", "--independent", "--follow", "-")
 	require.Equal(t, exitViolated, code, errs)
-	require.Contains(t, out, "(key :x)")
+	require.Contains(t, out, ", key :x")
 
 	code, _, errs = tenet(t, string(stale), "history", "check", "-m", "register", "--independent", "--follow", "-")
 	require.Equal(t, exitUsage, code)
@@ -40,10 +40,10 @@ func TestFollowFile(t *testing.T) {
 
 func TestFollowRefuses(t *testing.T) {
 	for flags, want := range map[string]string{
-		"-m bank":                                 "is a workload check",
-		"-m register --consistency sequential":    "--follow checks linearizability only",
-		"-m register --engine zones":              "leave out --engine",
-		"":                                        "which model?",
+		"-m bank":                                 "does not apply to --model bank",
+		"-m register --consistency sequential":    "checks linearizability only",
+		"-m register --engine zones":              "--engine does not apply",
+		"":                                        "cannot infer the model",
 		"-m register --idle 50ms testdata/none":   "no such file",
 		"-m register --window -1 --idle 50ms":     "window",
 		"-m queue --idle 50ms":                    "good.ndjson:1",

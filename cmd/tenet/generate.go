@@ -33,14 +33,14 @@ func newGenerate() *cobra.Command {
 	f := &generateFlags{}
 	command := &cobra.Command{
 		Use:   "generate",
-		Short: "Make a history of a chosen size, shape and anomaly",
-		Long: `Generate makes the history that the clients of a simulated database would record: for benchmarks, and
-for tests of one's own. The same flags and seed make the same history.
+		Short: "Generate a history of a given size, optionally with an anomaly",
+		Long: `Generate simulates a database and writes the history of its clients, for benchmarks and tests. The
+same flags and seed produce the same history.
 
-Models of transactions (list-append, rw-register, transactions) take --isolation, which the simulated database really
-has, and --anomaly, which plants one, halfway, in transactions on keys of their own. So do register and
-kv, whose transactions are single operations, if one of the two is given. Without, these and all other
-models of single objects make histories that are linearizable, unless --corrupt changes some results.
+For transaction models (list-append, rw-register, transactions), --isolation sets the level that the
+database provides, and --anomaly injects one anomaly halfway, on keys of its own. With either flag,
+register and kv are generated in the same way, with one operation per transaction. Otherwise the
+history of an object is linearizable, unless --corrupt changes some results.
 
 ` + generateHelp(),
 		Example: `  tenet history generate --model list-append --transactions 100000 --sessions 20 --anomaly G1c -o g1c.edn
@@ -55,23 +55,23 @@ models of single objects make histories that are linearizable, unless --corrupt 
 
 func (f *generateFlags) register(command *cobra.Command) {
 	flags := command.Flags()
-	flags.StringVarP(&f.model, "model", "m", "list-append", "what the clients act on: "+strings.Join(generateModels(), ", "))
-	flags.IntVarP(&f.shape.Transactions, "transactions", "n", 1000, "transactions, or operations of a single object")
-	flags.IntVar(&f.shape.Transactions, "operations", 1000, "the same")
-	flags.IntVar(&f.shape.Sessions, "sessions", 10, "clients, each with at most one transaction open")
-	flags.IntVar(&f.shape.Keys, "keys", 0, "keys in use at once (default: 10; of single objects one, without a key)")
-	flags.IntVar(&f.shape.WritesPerKey, "writes-per-key", 32, "writes after which a fresh key takes the place of another; bounds the length of lists")
-	flags.IntVar(&f.shape.MinOps, "min-ops", 1, "least operations of a transaction")
-	flags.IntVar(&f.shape.MaxOps, "max-ops", 4, "most operations of a transaction")
-	flags.Float64Var(&f.shape.Reads, "reads", 0.5, "rate of operations that read")
-	flags.Float64Var(&f.shape.FailRate, "fail", 0, "rate of transactions that fail")
-	flags.Float64Var(&f.shape.InfoRate, "info", 0, "rate of transactions whose outcome stays unknown")
-	flags.StringVar(&f.isolation, "isolation", "", "level that the database has (default strict-serializable)")
-	flags.StringVar(&f.anomaly, "anomaly", "", "anomaly to plant")
-	flags.IntVar(&f.values, "values", 0, "distinct values of a single object (0: unique ones)")
-	flags.IntVar(&f.corrupt, "corrupt", 0, "results, intervals or statuses of a single object to change")
-	flags.Uint64Var(&f.seed, "seed", 1, "seed")
-	flags.StringVar(&f.format, "format", string(format.JepsenEDN), "format of the output")
+	flags.StringVarP(&f.model, "model", "m", "list-append", "model: "+strings.Join(generateModels(), ", "))
+	flags.IntVarP(&f.shape.Transactions, "transactions", "n", 1000, "number of transactions, or of operations on an object")
+	flags.IntVar(&f.shape.Transactions, "operations", 1000, "alias of --transactions")
+	flags.IntVar(&f.shape.Sessions, "sessions", 10, "number of clients, each with at most one transaction open")
+	flags.IntVar(&f.shape.Keys, "keys", 0, "keys in use at once (default: 10 for transactions, no keys for objects)")
+	flags.IntVar(&f.shape.WritesPerKey, "writes-per-key", 32, "writes after which a key is replaced by a new one; limits the length of lists")
+	flags.IntVar(&f.shape.MinOps, "min-ops", 1, "minimum operations per transaction")
+	flags.IntVar(&f.shape.MaxOps, "max-ops", 4, "maximum operations per transaction")
+	flags.Float64Var(&f.shape.Reads, "reads", 0.5, "fraction of operations that read")
+	flags.Float64Var(&f.shape.FailRate, "fail", 0, "fraction of transactions that fail")
+	flags.Float64Var(&f.shape.InfoRate, "info", 0, "fraction of transactions with an unknown outcome")
+	flags.StringVar(&f.isolation, "isolation", "", "isolation level of the database (default strict-serializable)")
+	flags.StringVar(&f.anomaly, "anomaly", "", "anomaly to inject")
+	flags.IntVar(&f.values, "values", 0, "objects: number of distinct values (0: all unique)")
+	flags.IntVar(&f.corrupt, "corrupt", 0, "objects: number of results, intervals or statuses to corrupt")
+	flags.Uint64Var(&f.seed, "seed", 1, "random seed")
+	flags.StringVar(&f.format, "format", string(format.JepsenEDN), "output format")
 	flags.StringVarP(&f.output, "output", "o", "-", "file to write; - is standard output")
 	complete(command, "model", generateModels())
 	complete(command, "isolation", simulatedLevels())
@@ -93,7 +93,7 @@ func simulatedLevels() []string {
 
 func generateHelp() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Isolation (with --model transactions, by the names that check has for it):\n  %s\n", strings.Join(simulatedLevels(), ", "))
+	fmt.Fprintf(&b, "Isolation levels (--model transactions uses the same names as check):\n  %s\n", strings.Join(simulatedLevels(), ", "))
 	b.WriteString("Anomalies:\n")
 	for _, m := range []struct {
 		name   string
@@ -113,6 +113,11 @@ func (f *generateFlags) run(command *cobra.Command) error {
 	isObject, err := f.prepare()
 	if err != nil {
 		return err
+	}
+	for _, name := range []string{"writes-per-key", "min-ops", "max-ops"} {
+		if command.Flags().Changed(name) && (isObject || f.shape.Single && name != "writes-per-key") {
+			return fmt.Errorf("--%s does not apply to --model %s: it is for transactions", name, f.model)
+		}
 	}
 	rng := rand.New(rand.NewPCG(f.seed, uint64(f.shape.Transactions)))
 	if isObject {
@@ -161,7 +166,7 @@ func (f *generateFlags) prepare() (isObject bool, err error) {
 		f.shape.Single = true
 	}
 	if f.values != 0 || f.corrupt != 0 {
-		return false, fmt.Errorf("--values and --corrupt are for models of single objects: %s has unique values, and --anomaly", f.model)
+		return false, fmt.Errorf("--values and --corrupt do not apply to transactions on %s, whose values are unique: use --anomaly", f.model)
 	}
 	f.shape.Level, f.shape.Anomaly = isolation.StrictSerializable, f.anomaly
 	if f.isolation != "" {

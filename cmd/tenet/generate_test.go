@@ -15,7 +15,7 @@ func TestGenerate(t *testing.T) {
 		stats []string
 	}{
 		{[]string{"-n", "50", "--sessions", "5", "--anomaly", "G1c"}, []string{"jepsen-edn", "operations   52", "txn"}},
-		{[]string{"--model", "rw-register", "-n", "40", "--isolation", "causal", "--format", "plume-text"}, []string{"plume-text", "transactions (suggested", "operations   40", "no times"}},
+		{[]string{"--model", "rw-register", "-n", "40", "--isolation", "causal", "--format", "plume-text"}, []string{"plume-text", "transactions (named", "operations   40", "no times"}},
 		{[]string{"--model", "transactions", "-n", "40", "--format", "dbcop"}, []string{"dbcop", "operations   40"}},
 		{[]string{"--model", "kv", "-n", "30", "--anomaly", "CyclicHB", "--format", "jepsen-json"}, []string{"jepsen-json", "operations   34", "write"}},
 		{[]string{"--model", "queue", "--operations", "20", "--corrupt", "2"}, []string{"operations   20", "enqueue"}},
@@ -47,7 +47,7 @@ func TestGenerateRefuses(t *testing.T) {
 		{[]string{"--isolation", "perfect"}, "--isolation: "},
 		{[]string{"--isolation", "strong-causal"}, "got strong-causal"},
 		{[]string{"--model", "rw-register", "--anomaly", "G0"}, `--anomaly "G0": expected one of G-nonadjacent`},
-		{[]string{"--corrupt", "1"}, "--values and --corrupt are for models of single objects"},
+		{[]string{"--corrupt", "1"}, "--values and --corrupt do not apply"},
 		{[]string{"--sessions", "-1"}, "--sessions is too small: expected 1 or more"},
 		{[]string{"--format", "csv"}, "--format: unknown format"},
 		{[]string{"--format", "plume-text"}, "expected [:r key value]"},

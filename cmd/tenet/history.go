@@ -18,10 +18,10 @@ func newHistory() *cobra.Command {
 		Use:   "history",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Check, convert, generate, measure, shrink and draw histories",
-		Long: `A history is what a test system recorded of its clients' calls: when each was invoked, how it
-completed, and with what value. FILE may be - for standard input, may be compressed by gzip, and
-may be the report directory of an etcd robustness test.
+		Short: "Check, convert, generate, shrink and visualize histories",
+		Long: `A history records the calls of a system's clients: when each call started, when and how it ended,
+and its argument and result. FILE may be - for standard input, a gzip file, the directory of a Jepsen
+or Maelstrom run, or the report directory of an etcd robustness test.
 
 ` + formatsHelp() + "\n" + modelsHelp(),
 	}
@@ -31,7 +31,7 @@ may be the report directory of an etcd robustness test.
 
 func formatsHelp() string {
 	var b strings.Builder
-	b.WriteString("Formats (detected, or given by --format):\n")
+	b.WriteString("Formats (detected, or set with --format):\n")
 	for _, f := range format.Formats() {
 		fmt.Fprintf(&b, "  %-13s %s\n", f, f.Describe())
 	}
@@ -40,21 +40,21 @@ func formatsHelp() string {
 
 func modelsHelp() string {
 	var b strings.Builder
-	b.WriteString("Models of objects (--model), for linearizability and sequential consistency:\n")
+	b.WriteString("Object models (--model), for linearizability and sequential consistency:\n")
 	for _, m := range model.Catalog() {
 		fmt.Fprintf(&b, "  %-15s %s\n", m.Name, m.Summary)
 		for _, o := range m.Operations {
 			fmt.Fprintf(&b, "  %15s   %s\n", "", o)
 		}
 	}
-	b.WriteString("\nModels of transactions (--model), for levels of isolation (--consistency):\n")
+	b.WriteString("\nTransaction models (--model), for isolation levels (--consistency):\n")
 	for _, m := range transaction.Models() {
 		fmt.Fprintf(&b, "  %-15s %s\n", m, m.Summary())
 		fmt.Fprintf(&b, "  %15s   levels: %s\n", "", strings.Join(m.LevelNames(), ", "))
 	}
-	fmt.Fprintf(&b, "\nCausal consistency and session guarantees (--consistency) of single reads and writes, models %s:\n  %s; several of the last four are joined by +, monotonic-reads among them\n",
+	fmt.Fprintf(&b, "\nCausal consistency and session guarantees (--consistency) for the models %s:\n  %s\n  Combine monotonic-reads with other session guarantees by +.\n",
 		strings.Join(causalModels, " and "), strings.Join(causal.Names(), ", "))
-	b.WriteString("\nJepsen's workload checks (--model too):\n")
+	b.WriteString("\nWorkload checks of Jepsen and Maelstrom (--model):\n")
 	for _, name := range workload.Names() {
 		check, err := workload.New(name)
 		if err != nil {
@@ -62,6 +62,7 @@ func modelsHelp() string {
 		}
 		fmt.Fprintf(&b, "  %-15s %s\n", name, check.Description())
 	}
+	b.WriteString("\nMaelstrom's lin-kv, txn-list-append and txn-rw-register are aliases of cas-register, list-append and rw-register.\n")
 	return b.String()
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -22,6 +21,9 @@ import (
 type inputFlags struct {
 	format      string
 	independent bool
+	fields      []string
+	order       string
+	timeFormat  string
 	packed      bool // transactions may come packed
 }
 
@@ -30,9 +32,13 @@ func (f *inputFlags) register(command *cobra.Command) {
 	for _, name := range format.Formats() {
 		names = append(names, string(name))
 	}
-	command.Flags().StringVar(&f.format, "format", "", "format of the input: "+strings.Join(names, ", ")+" (default: detected)")
+	command.Flags().StringVar(&f.format, "format", "", "input format: "+strings.Join(names, ", ")+" (default: detected)")
 	command.Flags().BoolVar(&f.independent, "independent", false, "values are pairs [key value] of independent objects (jepsen.independent)")
+	command.Flags().StringSliceVar(&f.fields, "field", nil, "ROLE=NAME: the field or column that has a role ("+strings.Join(format.Roles(), ", ")+")")
+	command.Flags().StringVar(&f.order, "order", "", "what orders the events: file or time (default: file, and times must not contradict it)")
+	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05" (default: ISO 8601 and other unambiguous forms)`)
 	complete(command, "format", names)
+	complete(command, "order", []string{string(format.OrderFile), string(format.OrderTime)})
 }
 
 // complete registers the values of a flag for completion in the shell.
@@ -45,22 +51,31 @@ func complete(command *cobra.Command, flag string, values []string) {
 
 // options returns the options of package format that the flags stand for.
 func (f *inputFlags) options() (format.Options, error) {
-	if f.format == "" {
-		return format.Options{}, nil
+	o := format.Options{Order: format.Order(f.order), TimeFormat: f.timeFormat, Fields: map[string]string{}}
+	for _, field := range f.fields {
+		role, name, _ := strings.Cut(field, "=")
+		if o.Fields[role] != "" {
+			return o, fmt.Errorf("--field %s is given twice", role)
+		}
+		o.Fields[role] = name
 	}
-	parsed, err := format.Parse(f.format)
-	return format.Options{Format: parsed}, err
+	if f.format == "" {
+		return o, nil
+	}
+	var err error
+	o.Format, err = format.Parse(f.format)
+	return o, err
 }
 
-// read reads the history in the named file, with a progress bar on a terminal.
-func (f *inputFlags) read(ctx context.Context, command *cobra.Command, path string) (*history.History, format.Info, error) {
+// read reads the history in the named files, with a progress bar on a terminal.
+func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []string) (*history.History, format.Info, error) {
 	options, err := f.options()
 	if err != nil {
 		return nil, format.Info{}, err
 	}
-	bar := newBar(command, "reading", sizeOf(path))
+	bar := newBar(command, "reading", sizeOf(paths[0]))
 	options.Progress, options.Packed = bar.at, f.packed && !f.independent
-	h, info, err := openHistory(ctx, command, path, options)
+	h, info, err := openHistory(ctx, command, paths, options)
 	bar.end()
 	if err != nil {
 		return nil, info, err
@@ -71,13 +86,13 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, path stri
 	return h, info, err
 }
 
-// openHistory reads the history in a file or, if the path is -, in the
+// openHistory reads the history in files or, if the only path is -, in the
 // command's standard input.
-func openHistory(ctx context.Context, command *cobra.Command, path string, o format.Options) (*history.History, format.Info, error) {
-	if path == "-" {
+func openHistory(ctx context.Context, command *cobra.Command, paths []string, o format.Options) (*history.History, format.Info, error) {
+	if len(paths) == 1 && paths[0] == "-" {
 		return format.Read(ctx, command.InOrStdin(), "stdin", o)
 	}
-	return format.Open(ctx, path, o)
+	return format.OpenAll(ctx, paths, o)
 }
 
 func sizeOf(path string) int64 {
@@ -98,10 +113,10 @@ type modelFlags struct {
 
 func (f *modelFlags) register(command *cobra.Command, names []string) {
 	flags := command.Flags()
-	flags.StringVarP(&f.name, "model", "m", "", "what the history is checked against (see tenet history --help); may be left out if the input names it")
+	flags.StringVarP(&f.name, "model", "m", "", "model to check against; tenet history --help lists them (default: inferred)")
 	flags.StringVar(&f.init, "init", "", "initial value, in EDN (default: nil, unless the history shows another)")
-	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "what a failed compare-and-set means: not-applied (it did not happen), observed (it saw another value)")
-	flags.StringVar(&f.nilReads, "nil-reads", "value", "what a read of nil means: value (the register held nil), unknown (it tells nothing, as in Knossos)")
+	flags.StringVar(&f.failedCAS, "failed-cas", "not-applied", "meaning of a failed compare-and-set: not-applied (no effect) or observed (it saw another value)")
+	flags.StringVar(&f.nilReads, "nil-reads", "value", "meaning of a read of nil: value (the register held nil) or unknown (no information, as in Knossos)")
 	flags.IntVar(&f.permits, "permits", 0, "permits of a semaphore (default 1)")
 	complete(command, "model", names)
 	complete(command, "failed-cas", []string{"not-applied", "observed"})
@@ -136,20 +151,6 @@ func (f *modelFlags) options() (model.Options, error) {
 	return o, nil
 }
 
-var errNoModel = errors.New("which model? The input does not name one: give --model, one of " + strings.Join(checkNames(), ", "))
-
-// modelName returns the name of the model. The flag has it or, if the flag is
-// not set, the input.
-func (f *modelFlags) modelName(info format.Info) (string, error) {
-	switch {
-	case f.name != "":
-		return f.name, nil
-	case info.Model != "":
-		return info.Model, nil
-	}
-	return "", errNoModel
-}
-
 // limitFlags has the flags that limit time and memory.
 type limitFlags struct {
 	timeout time.Duration
@@ -157,8 +158,8 @@ type limitFlags struct {
 }
 
 func (f *limitFlags) register(command *cobra.Command) {
-	command.Flags().DurationVar(&f.timeout, "timeout", 5*time.Minute, "give up after this time (0: never)")
-	command.Flags().StringVar(&f.memory, "memory", "4GiB", "give up at this much memory, such as 500MB or 8GiB (0: no limit)")
+	command.Flags().DurationVar(&f.timeout, "timeout", 5*time.Minute, "time limit (0: none)")
+	command.Flags().StringVar(&f.memory, "memory", "4GiB", "memory limit, such as 500MB or 8GiB (0: none)")
 }
 
 // bytes returns the memory limit; -1 means none.

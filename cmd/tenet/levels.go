@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -15,9 +15,8 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/transaction"
-	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/explain"
-	"github.com/tenet-go/tenet/linearizability/workload"
+	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 )
 
 // allLevels stands for every consistency that a model has.
@@ -36,6 +35,9 @@ type levelsReport struct {
 	// Verdict is valid if all levels hold, and invalid if one does not.
 	Verdict string     `json:"verdict"`
 	Levels  []levelRow `json:"levels"`
+	// Note and Notes are as in report.
+	Note  string   `json:"note,omitempty"`
+	Notes []string `json:"notes,omitempty"`
 }
 
 // levelRow is the verdict on one level.
@@ -52,31 +54,36 @@ type levelRow struct {
 	Why string `json:"why,omitempty"`
 }
 
-// runLevels checks several levels and prints which of them hold.
-func (f *checkFlags) runLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info, o linearizability.Options) error {
+// checkLevels checks several levels and returns the table of their verdicts.
+func (f *checkFlags) checkLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
 	if f.page != "" && f.page != "none" {
-		return fmt.Errorf("--page draws one verdict: expected one level for --consistency, got %s", f.consistency)
-	}
-	if slices.Contains(workload.Names(), r.Model) {
-		return fmt.Errorf("--consistency means nothing to the workload check %s", r.Model)
+		return nil, fmt.Errorf("--page shows one verdict: expected one level for --consistency, got %s", f.consistency)
 	}
 	check := f.objectLevels
-	if slices.Contains(transaction.ModelNames(), r.Model) {
+	if f.kind(r.Model) == kindTransactions {
 		check = f.transactionLevels
 	}
 	t := &levelsReport{File: r.File, Format: r.Format, Model: r.Model}
 	var err error
-	if t.Levels, err = check(ctx, command, r, info, o); err != nil {
-		return err
+	if t.Levels, err = check(ctx, command, r, info); err != nil {
+		return nil, err
 	}
-	t.Verdict = engine.Valid.String()
+	if len(t.Levels) == 0 {
+		return nil, fmt.Errorf("--consistency %q: expected at least one level", f.consistency)
+	}
+	t.Verdict, t.Note, t.Notes = engine.Valid.String(), r.Note, r.Notes
 	for _, worse := range []string{engine.Undecided.String(), engine.Invalid.String()} {
 		if slices.ContainsFunc(t.Levels, func(l levelRow) bool { return l.Verdict == worse }) {
 			t.Verdict = worse
 		}
 	}
-	return f.write(command, t, t.Verdict, nil)
+	return t, nil
 }
+
+func (t *levelsReport) outcome() string { return t.Verdict }
+
+// writePage does nothing: a table of verdicts has no page.
+func (*levelsReport) writePage(*checkFlags) error { return nil }
 
 // asked returns the levels that --consistency asks for. there has all levels of
 // the model.
@@ -95,7 +102,7 @@ func (f *checkFlags) asked(there []string) []string {
 
 // transactionLevels checks all levels of a model of transactions at once, and
 // returns a row for each level that was asked for.
-func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info, _ linearizability.Options) ([]levelRow, error) {
+func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info) ([]levelRow, error) {
 	m, err := transaction.ParseModel(r.Model)
 	if err != nil {
 		return nil, err
@@ -104,9 +111,15 @@ func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Comma
 	for _, l := range m.Levels(!r.history.Untimed) {
 		there = append(there, m.LevelName(l))
 	}
+	if err := f.flagsApply(command, r.Model, info); err != nil {
+		return nil, err
+	}
+	if f.onlyLevel {
+		return nil, fmt.Errorf("--only-level needs one level for --consistency, got %s", f.consistency)
+	}
 	one := *f
 	one.consistency = ""
-	v, err := one.checkTransactions(ctx, command, r, r.history, info)
+	v, err := one.checkTransactions(ctx, command, r, info)
 	if err != nil {
 		return nil, err
 	}
@@ -117,9 +130,20 @@ func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Comma
 		if err != nil {
 			return nil, err
 		}
+		if row.Anomaly == string(isolation.GarbageRead) && r.Note == "" && len(rows) == 0 {
+			r.Note = forLevel(name, one.hint(ctx, command, r, info, v.History))
+		}
 		rows = append(rows, row)
 	}
 	return rows, nil
+}
+
+// forLevel prefixes a note with the level that it is about.
+func forLevel(name, note string) string {
+	if note == "" {
+		return ""
+	}
+	return name + ": " + note
 }
 
 func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (levelRow, error) {
@@ -134,7 +158,7 @@ func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (leve
 	}
 	at := slices.IndexFunc(v.Levels, func(l transaction.LevelVerdict) bool { return l.Level == level })
 	if at < 0 {
-		return levelRow{}, fmt.Errorf("--consistency %s: the history has no times, expected a level that asks for none", name)
+		return levelRow{}, fmt.Errorf("--consistency %s: the history has no times, expected a level without real-time order", name)
 	}
 	known := &v.Levels[at]
 	row := levelRow{Level: name, Verdict: known.Outcome.String(), Certified: known.Certified, Why: known.Why}
@@ -157,48 +181,38 @@ func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (leve
 }
 
 // objectLevels checks each consistency that was asked for, one after the other.
-func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info, o linearizability.Options) ([]levelRow, error) {
+func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info) ([]levelRow, error) {
 	there := []string{linearizability.Linearizable.String(), linearizability.Sequential.String()}
 	if slices.Contains(causalModels, r.Model) {
 		there = objectConsistencies()
 	}
+	// The flags must apply to the first level, and to every causal one.
+	for i, name := range f.asked(there) {
+		one := *f
+		if one.consistency = name; i == 0 || one.kind(r.Model) == kindCausal || info.Anonymous {
+			if err := one.flagsApply(command, r.Model, info); err != nil {
+				return nil, err
+			}
+		}
+	}
 	var rows []levelRow
 	for _, name := range f.asked(there) {
 		one, of := *f, *r
-		one.consistency = name
-		if first, _, _ := strings.Cut(name, "+"); slices.Contains(causal.Names(), first) {
-			t, err := one.checkCausal(ctx, command, &of, r.history, info)
-			if err != nil {
-				return nil, err
-			}
-			row := levelRow{Level: name, Verdict: t.Verdict, Certified: t.Certified, Why: t.Why}
+		one.consistency, of.Note = name, ""
+		v, err := one.decide(ctx, command, &of, info)
+		if err != nil {
+			return nil, err
+		}
+		row, note := levelRow{Level: name, Verdict: of.Verdict, Certified: of.Certified, Why: cmp.Or(of.Reason, of.Why)}, of.Note
+		if t, ok := v.(*transactionReport); ok {
+			row, note = levelRow{Level: name, Verdict: t.Verdict, Certified: t.Certified, Why: t.Why}, t.Note
 			if len(t.Anomalies) > 0 {
 				row.Anomaly = t.Anomalies[0].Anomaly
 			}
-			rows = append(rows, row)
-			continue
 		}
-		o.Consistency = linearizability.Linearizable
-		if name == linearizability.Sequential.String() {
-			o.Consistency = linearizability.Sequential
-		}
-		if err := one.runModel(ctx, command, &of, r.history, o); err != nil {
-			return nil, err
-		}
-		row := levelRow{Level: name, Verdict: of.Verdict, Certified: of.Certified, Why: of.Why}
-		if of.Reason != "" {
-			row.Why = of.Reason
-		}
-		rows = append(rows, row)
+		rows, r.Note, r.Notes = append(rows, row), cmp.Or(r.Note, forLevel(name, note)), of.Notes
 	}
 	return rows, nil
-}
-
-func (t *levelsReport) writeJSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(t)
 }
 
 // verdictWords has the words for verdicts in the table.
@@ -221,5 +235,13 @@ func (t *levelsReport) writeText(w io.Writer, _ int) error {
 			return err
 		}
 	}
-	return table.Flush()
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	for _, note := range notesOf(strings.Join(append([]string{t.Note}, t.Notes...), "\n")) {
+		if _, err := fmt.Fprintf(w, "  note: %s\n", note); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -37,9 +36,11 @@ type report struct {
 	// verdicts.
 	Reason string `json:"reason,omitempty"`
 	Why    string `json:"why,omitempty"`
-	// Note names another tool with a model or check of the same name that would
-	// give another verdict.
+	// Note qualifies the verdict: it names a flag with which the violation
+	// disappears, or a difference from another checker.
 	Note string `json:"note,omitempty"`
+	// Notes lists what was inferred, skipped or ignored in the input.
+	Notes []string `json:"notes,omitempty"`
 	// Key is the object that is in violation, if there are several objects.
 	Key string `json:"key,omitempty"`
 	// Earliest is the first operation after which no valid order exists.
@@ -87,6 +88,18 @@ type stat struct {
 	count int64
 }
 
+// note adds a note about the input, unless the report has it.
+func (r *report) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.Notes, text) {
+		r.Notes = append(r.Notes, text)
+	}
+}
+
+// notesOf splits format.Info.Notes.
+func notesOf(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
+}
+
 func (r *report) operation(i int32) operation {
 	op := &r.history.Operations[i]
 	return operation{
@@ -120,7 +133,7 @@ func (r *report) fill(v *linearizability.Verdict) {
 	if v.Failed.Key != history.Nil {
 		r.Key = v.Failed.Key.String()
 	}
-	r.Reason = "no order of the operations explains what they returned"
+	r.Reason = "no order of the operations explains their results"
 	if e := v.Explanation; e != nil {
 		r.Reason, r.States, r.earliest = e.Sentence, e.StatesBefore, e.Earliest
 		earliest := r.operation(e.Earliest)
@@ -142,14 +155,7 @@ func (r *report) nothingShown(what string) {
 }
 
 func nothingShown(what string) string {
-	return "no " + what + " succeeded, so the history shows nothing of the system"
-}
-
-func (r *report) writeJSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(r)
+	return "no " + what + " succeeded, so there is nothing to check"
 }
 
 // width returns the number of columns if w is a terminal, otherwise 0.
@@ -171,7 +177,9 @@ func (r *report) writeText(w io.Writer, columns int) error {
 			fmt.Fprintf(&b, "  %-10s %s\n", name, text)
 		}
 	}
-	line("reason", r.Reason)
+	if len(r.Findings) == 0 {
+		line("reason", r.Reason)
+	}
 	for _, f := range r.Findings {
 		line(f.Kind, f.Sentence)
 	}
@@ -181,6 +189,9 @@ func (r *report) writeText(w io.Writer, columns int) error {
 	line("why", r.Why)
 	line("note", r.Note)
 	line("initial", r.Init)
+	for _, note := range r.Notes {
+		line("input", note)
+	}
 	line("checked", r.checked())
 	for _, s := range r.stats {
 		line("", fmt.Sprintf("%d %s", s.count, s.name))
@@ -204,18 +215,19 @@ func (r *report) writeText(w io.Writer, columns int) error {
 }
 
 func (r *report) headline() string {
-	what := r.Model
+	what, broken := "the "+r.Model+" check passed", "the "+r.Model+" check failed"
 	if r.Consistency != "" {
-		what = r.Consistency + " " + r.Model
+		what = fmt.Sprintf("%s (%s)", strings.Replace(r.Consistency, "sequential", "sequentially consistent", 1), r.Model)
+		broken = "not " + what
 	}
 	switch r.Verdict {
 	case "valid":
-		return "valid: a " + what + " allows it"
+		return "valid: " + what
 	case "invalid":
 		if r.Key != "" {
-			return fmt.Sprintf("VIOLATION: no %s allows it (key %s)", what, r.Key)
+			return fmt.Sprintf("VIOLATION: %s, key %s", broken, r.Key)
 		}
-		return fmt.Sprintf("VIOLATION: no %s allows it", what)
+		return "VIOLATION: " + broken
 	}
 	return "unknown: undecided"
 }
@@ -224,12 +236,12 @@ func (r *report) checked() string {
 	if r.Engine == "" {
 		return ""
 	}
-	parts := []string{fmt.Sprintf("%d operations", r.Operations)}
+	parts := []string{counted(r.Operations, "operation")}
 	if r.Objects > 1 {
 		parts = append(parts, fmt.Sprintf("%d objects", r.Objects))
 	}
 	if r.Ignored > 0 {
-		parts = append(parts, fmt.Sprintf("%d events of others than clients left out", r.Ignored))
+		parts = append(parts, fmt.Sprintf("skipped %d non-client events", r.Ignored))
 	}
 	if r.Engine != "" {
 		parts = append(parts, "engine "+r.Engine)
@@ -248,7 +260,7 @@ func (r *report) certification() string {
 	case r.Verdict == "valid":
 		return "certified: an order was verified"
 	}
-	return fmt.Sprintf("certified by brute force on %d operations", len(r.Witness))
+	return "certified by brute force on " + counted(len(r.Witness), "operation")
 }
 
 // page returns the content of the HTML page.
@@ -264,6 +276,9 @@ func (r *report) page() page.Page {
 	p.Summary = append(p.Summary, page.Field{Name: "operations", Value: fmt.Sprint(r.Operations)})
 	if r.Objects > 1 {
 		p.Summary = append(p.Summary, page.Field{Name: "objects", Value: fmt.Sprint(r.Objects)})
+	}
+	for _, note := range notesOf(strings.Join(append([]string{r.Note}, r.Notes...), "\n")) {
+		p.Summary = append(p.Summary, page.Field{Name: "note", Value: note})
 	}
 	if r.verdict != nil && r.Verdict == "valid" {
 		for i := range r.verdict.Parts {

@@ -2,7 +2,7 @@ package main
 
 import (
 	"fmt"
-	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -10,14 +10,13 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
-	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
 func newShrink() *cobra.Command {
 	f := &checkFlags{page: "none"}
 	var to, output string
 	command := &cobra.Command{
-		Use:   "shrink FILE",
+		Use:   "shrink FILE...",
 		Short: "Reduce an invalid history to a small one that is still invalid",
 		Long: `Shrink removes only operations whose removal keeps a linearizable history
 linearizable, so the result proves that the original is invalid. It removes reads,
@@ -28,14 +27,14 @@ the result as a history, and a summary to standard error.
 Exit codes: 0 a history was written, 2 usage error, bad input or a valid history,
 3 undecided.`,
 		Example:           `  tenet history shrink --model cas-register --output small.edn history.edn`,
-		Args:              cobra.ExactArgs(1),
+		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeFiles,
 		RunE: func(command *cobra.Command, args []string) error {
 			target, err := format.Parse(to)
 			if err != nil {
 				return fmt.Errorf("--to: %w", err)
 			}
-			small, err := f.shrink(command, args[0])
+			small, err := f.shrink(command, args)
 			if err != nil {
 				return err
 			}
@@ -46,37 +45,32 @@ Exit codes: 0 a history was written, 2 usage error, bad input or a valid history
 	f.model.register(command, objectNames())
 	f.limits.register(command)
 	f.workload.register(command)
-	command.Flags().StringVar(&to, "to", string(format.JepsenEDN), "format of the output")
+	command.Flags().StringVar(&to, "to", string(format.JepsenEDN), "output format")
 	command.Flags().StringVarP(&output, "output", "o", "-", "file to write; - is standard output")
 	return command
 }
 
-// shrink returns a small part of the history in the named file. The part is
+// shrink returns a small part of the history in the named files. The part is
 // invalid too.
-func (f *checkFlags) shrink(command *cobra.Command, path string) (*history.History, error) {
+func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.History, error) {
 	options, err := f.options()
 	if err != nil {
 		return nil, err
 	}
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
-	h, info, err := f.input.read(ctx, command, path)
+	r, info, err := f.load(ctx, command, paths)
 	if err != nil {
 		return nil, err
 	}
-	name, err := f.model.modelName(info)
-	if err != nil {
-		return nil, err
+	h, path := r.history, r.File
+	if f.kind(r.Model) == kindTransactions {
+		return nil, fmt.Errorf("shrink does not apply to --model %s: tenet history check lists the transactions of each anomaly", r.Model)
 	}
-	r := &report{File: path, Format: string(info.Format), Model: name, history: h}
-	if slices.Contains(workload.Names(), name) {
-		err = f.runWorkload(ctx, command, r, h, options)
-	} else {
-		err = f.runModel(ctx, command, r, h, options)
+	if _, err := f.check(ctx, command, r, info); err != nil {
+		return nil, f.withSuggestion(r, err)
 	}
-	if err != nil {
-		return nil, err
-	}
+	printNotes(command, strings.Join(append(r.Notes, r.Note), "\n"))
 	switch {
 	case r.Verdict == "valid":
 		return nil, fmt.Errorf("%s is valid: there is nothing to shrink", path)
@@ -97,7 +91,7 @@ func (f *checkFlags) shrink(command *cobra.Command, path string) (*history.Histo
 
 func certainty(r *report) string {
 	if r.Certified {
-		return "certified to be in violation"
+		return "certified"
 	}
 	return "uncertified"
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,6 +28,7 @@ type statistics struct {
 	Concurrency int             `json:"concurrency"`                // most operations open at once, without those of unknown outcome
 	Seconds     float64         `json:"seconds"`                    // from the first to the last event, 0 if not recorded
 	Functions   []functionStats `json:"functions"`
+	Notes       []string        `json:"notes,omitempty"` // as in report
 }
 
 type functionStats struct {
@@ -40,17 +42,17 @@ func newStats() *cobra.Command {
 	var input inputFlags
 	var asJSON bool
 	command := &cobra.Command{
-		Use:               "stats FILE",
-		Short:             "Count what is in a history",
-		Args:              cobra.ExactArgs(1),
+		Use:               "stats FILE...",
+		Short:             "Count the operations, clients and keys of a history",
+		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeFiles,
 		RunE: func(command *cobra.Command, args []string) error {
-			h, info, err := input.read(command.Context(), command, args[0])
+			h, info, err := input.read(command.Context(), command, args)
 			if err != nil {
 				return err
 			}
 			s := measure(h, info)
-			s.File = args[0]
+			s.File, s.Notes = strings.Join(args, " "), notesOf(info.Notes)
 			if asJSON {
 				e := json.NewEncoder(command.OutOrStdout())
 				e.SetIndent("", "  ")
@@ -153,12 +155,12 @@ func (s *statistics) write(w io.Writer) error {
 	var b []byte
 	b = fmt.Appendf(b, "%s: %s\n", s.File, s.Format)
 	if s.Model != "" {
-		b = fmt.Appendf(b, "  %-12s %s (suggested by the input)\n", "model", s.Model)
+		b = fmt.Appendf(b, "  %-12s %s (named by the input)\n", "model", history.Symbol(s.Model))
 	}
-	b = fmt.Appendf(b, "  %-12s %d, and %d events of others than clients\n", "operations", s.Operations, s.Ignored)
+	b = fmt.Appendf(b, "  %-12s %d, and %d non-client events\n", "operations", s.Operations, s.Ignored)
 	b = fmt.Appendf(b, "  %-12s %d\n  %-12s %d\n", "processes", s.Processes, "keys", s.Keys)
 	if s.MicroOps > 0 {
-		b = fmt.Appendf(b, "  %-12s %d reads, writes and appends\n", "in them", s.MicroOps)
+		b = fmt.Appendf(b, "  %-12s %d reads, writes and appends\n", "micro-ops", s.MicroOps)
 	}
 	if s.Untimed {
 		b = fmt.Appendf(b, "  %-12s no times, only the order of each process\n", "order")
@@ -167,6 +169,9 @@ func (s *statistics) write(w io.Writer) error {
 	}
 	if s.Seconds > 0 {
 		b = fmt.Appendf(b, "  %-12s %.3f s\n", "duration", s.Seconds)
+	}
+	for _, note := range s.Notes {
+		b = fmt.Appendf(b, "  %-12s %s\n", "input", note)
 	}
 	b = fmt.Appendf(b, "\n  %-16s %10s %10s %10s\n", "function", "ok", "fail", "info")
 	for _, f := range s.Functions {

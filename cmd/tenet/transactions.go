@@ -12,7 +12,6 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/format"
-	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -38,24 +37,21 @@ func levelNames() []string {
 	return names
 }
 
-// runTransactions checks a history of transactions and prints the answer.
-func (f *checkFlags) runTransactions(ctx context.Context, command *cobra.Command, r *report, h *history.History, info format.Info) error {
-	v, err := f.checkTransactions(ctx, command, r, h, info)
+// reportTransactions checks a history of transactions and returns the report.
+func (f *checkFlags) reportTransactions(ctx context.Context, command *cobra.Command, r *report, info format.Info) (*transactionReport, error) {
+	v, err := f.checkTransactions(ctx, command, r, info)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	t := newLevelsReport(r, v)
 	if f.isRepeatableRead(v.Model) {
 		t.repeatableRead(v)
 	}
-	return f.write(command, t, t.Verdict, f.writeTransactionPage(t))
+	return t, nil
 }
 
-// checkTransactions checks the levels of a history of transactions.
-func (f *checkFlags) checkTransactions(ctx context.Context, command *cobra.Command, r *report, h *history.History, info format.Info) (*transaction.Verdict, error) {
-	if err := f.objectFlagsUnused(command, r.Model); err != nil {
-		return nil, err
-	}
+// checkTransactions checks the isolation levels of a history of transactions.
+func (f *checkFlags) checkTransactions(ctx context.Context, command *cobra.Command, r *report, info format.Info) (*transaction.Verdict, error) {
 	o, err := f.transactionOptions(r, info)
 	if err != nil {
 		return nil, err
@@ -63,7 +59,7 @@ func (f *checkFlags) checkTransactions(ctx context.Context, command *cobra.Comma
 	line := newStatusLine(command)
 	defer line.end()
 	o.Progress = func(doing string) { line.draw(func() string { return "checking: " + doing }) }
-	return await(ctx, func() (*transaction.Verdict, error) { return transaction.Check(ctx, h, o) })
+	return await(ctx, func() (*transaction.Verdict, error) { return transaction.Check(ctx, r.history, o) })
 }
 
 // isRepeatableRead reports whether the flags ask for DBCop's repeatable read.
@@ -73,11 +69,9 @@ func (f *checkFlags) isRepeatableRead(m transaction.Model) bool {
 	return m == transaction.Transactions && isolation.Canonical(f.consistency) == transaction.RepeatableReadName
 }
 
-// writeTransactionPage writes the HTML page if the flags ask for it.
-func (f *checkFlags) writeTransactionPage(t *transactionReport) error {
-	if f.page == "none" || f.page == "" && t.Verdict != "invalid" {
-		return nil
-	}
+func (t *transactionReport) outcome() string { return t.Verdict }
+
+func (t *transactionReport) writePage(f *checkFlags) error {
 	var err error
 	t.Page, err = f.createPage(t.File, func(w io.Writer) error { return page.Write(w, t.page()) })
 	return err
@@ -97,7 +91,7 @@ func (f *checkFlags) transactionOptions(r *report, info format.Info) (transactio
 	}
 	if m == transaction.ListAppend {
 		if values.HasInit {
-			return o, errors.New("--init is for registers: lists begin empty")
+			return o, errors.New("--init does not apply to --model list-append: lists start empty")
 		}
 	} else {
 		o.Init, o.InitIfUnwritten = info.Init, true
@@ -107,9 +101,6 @@ func (f *checkFlags) transactionOptions(r *report, info format.Info) (transactio
 	}
 	if o.Assume, err = parseAssumptions(f.assume); err != nil {
 		return o, err
-	}
-	if m == transaction.ListAppend && o.Assume.Any() {
-		return o, fmt.Errorf("--assume is for registers: lists show the order of their elements")
 	}
 	if f.consistency == "" {
 		return o, nil
@@ -124,20 +115,6 @@ func (f *checkFlags) transactionOptions(r *report, info format.Info) (transactio
 	}
 	o.Level = &level
 	return o, nil
-}
-
-// objectFlagsUnused returns an error if a flag was set that has no meaning for
-// transactions.
-func (f *checkFlags) objectFlagsUnused(command *cobra.Command, model string) error {
-	if err := f.workload.unused(command); err != nil {
-		return err
-	}
-	for _, name := range []string{"engine", "all", "failed-cas", "nil-reads", "permits"} {
-		if flag := command.Flags().Lookup(name); flag != nil && flag.Changed {
-			return fmt.Errorf("--%s is for linearizability, and means nothing to %s %s", name, model, f.consistency)
-		}
-	}
-	return nil
 }
 
 // assumptions has the names that --assume accepts, and the option that each one
@@ -164,7 +141,7 @@ func parseAssumptions(given []string) (transaction.Assumptions, error) {
 	for _, name := range given {
 		i := slices.Index(assumptionNames(), name)
 		if i < 0 {
-			return a, fmt.Errorf("--assume %q: expected some of %s", name, strings.Join(assumptionNames(), ", "))
+			return a, fmt.Errorf("--assume %q: expected any of %s", name, strings.Join(assumptionNames(), ", "))
 		}
 		assumptions[i].set(&a)
 	}

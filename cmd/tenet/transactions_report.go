@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -47,13 +46,14 @@ type transactionReport struct {
 	Omitted   int             `json:"omitted,omitempty"`
 	Why       string          `json:"why,omitempty"`
 	Note      string          `json:"note,omitempty"`
+	Notes     []string        `json:"notes,omitempty"`
 	Page      string          `json:"page,omitempty"`
 	Seconds   float64         `json:"seconds"`
 
 	history  *txn.History
 	findings []foundAnomaly
 	lattice  []page.Level
-	outcome  engine.Outcome
+	result   engine.Outcome
 	command  string
 }
 
@@ -135,7 +135,7 @@ type edgeReport struct {
 func newTransactionReport(r *report, h *txn.History, outcome engine.Outcome, consistency string, findings []foundAnomaly) *transactionReport {
 	t := &transactionReport{
 		File: r.File, Format: r.Format, Model: r.Model, Verdict: outcome.String(), Consistency: consistency,
-		Sessions: len(h.Sessions), Ignored: h.Source.Ignored, history: h, findings: findings, outcome: outcome, command: r.command,
+		Sessions: len(h.Sessions), Ignored: h.Source.Ignored, history: h, findings: findings, result: outcome, Notes: r.Notes, command: r.command,
 	}
 	for i := range h.Txns {
 		switch txn := &h.Txns[i]; {
@@ -172,7 +172,7 @@ func newLevelsReport(r *report, v *transaction.Verdict) *transactionReport {
 		t.nothingShown("transaction")
 	}
 	if slices.ContainsFunc(v.Findings, func(f transaction.Finding) bool { return f.Anomaly == isolation.GarbageRead }) && r.Format == string(format.AwditText) {
-		t.Note = "as with AWDIT, keys of this format have no initial value; --init 0 lets them begin as 0"
+		t.Note = "as in AWDIT, keys in this format have no initial value; use --init 0 if they start as 0"
 	}
 	return t
 }
@@ -183,7 +183,7 @@ func (t *transactionReport) repeatableRead(v *transaction.Verdict) {
 	if v.Vacuous() || v.Outcome != engine.Valid || v.RepeatableRead() != engine.Invalid {
 		return
 	}
-	t.outcome, t.Verdict = engine.Invalid, engine.Invalid.String()
+	t.result, t.Verdict = engine.Invalid, engine.Invalid.String()
 	for i := range t.findings {
 		t.findings[i].asked = t.findings[i].Anomaly == isolation.NonRepeatableRead
 	}
@@ -192,11 +192,11 @@ func (t *transactionReport) repeatableRead(v *transaction.Verdict) {
 // nothingShown changes the verdicts to "unknown" because nothing succeeded in
 // the history.
 func (t *transactionReport) nothingShown(what string) {
-	t.outcome, t.Verdict, t.Certified, t.Why = engine.Undecided, engine.Undecided.String(), false, nothingShown(what)
+	t.result, t.Verdict, t.Certified, t.Why = engine.Undecided, engine.Undecided.String(), false, nothingShown(what)
 	t.Holds, t.Undecided = nil, nil
 	for i := range t.Levels {
 		t.Levels[i] = levelReport{Level: t.Levels[i].Level, Verdict: t.Verdict, Why: t.Why}
-		t.lattice[i].Outcome, t.lattice[i].Note = t.outcome, t.Why
+		t.lattice[i].Outcome, t.lattice[i].Note = t.result, t.Why
 	}
 }
 
@@ -286,13 +286,6 @@ func (l *anomalyList) refutation(r *proof.Refutation) *refutationReport {
 	}
 }
 
-func (t *transactionReport) writeJSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(t)
-}
-
 func (t *transactionReport) headline() string {
 	switch t.Verdict {
 	case engine.Valid.String():
@@ -369,15 +362,18 @@ func (t *transactionReport) writeText(w io.Writer, columns int) error {
 	line("undecided", strings.Join(t.Undecided, ", "))
 	line("why", t.Why)
 	line("note", t.Note)
+	for _, note := range t.Notes {
+		line("input", note)
+	}
 	parts := []string{counted(t.Transactions, "transaction"), counted(t.Sessions, "session")}
 	if t.Failed > 0 {
 		parts = append(parts, fmt.Sprintf("%d failed", t.Failed))
 	}
 	if t.Unseen > 0 {
-		parts = append(parts, fmt.Sprintf("%d of unknown outcome that nobody has seen", t.Unseen))
+		parts = append(parts, fmt.Sprintf("%d of unknown outcome that no read observed", t.Unseen))
 	}
 	if t.Ignored > 0 {
-		parts = append(parts, fmt.Sprintf("%d events of others than clients left out", t.Ignored))
+		parts = append(parts, fmt.Sprintf("skipped %d non-client events", t.Ignored))
 	}
 	parts = append(parts, t.certification(), fmt.Sprintf("%.3f s", t.Seconds))
 	line("checked", strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", "))
@@ -421,12 +417,15 @@ func (t *transactionReport) toTell(asked bool) []proof.Finding {
 // page returns the content of the HTML page.
 func (t *transactionReport) page() page.Page {
 	p := page.Page{
-		File: t.File, Model: t.Model, Asked: t.Consistency, Outcome: t.outcome, Reason: t.Why, Certified: t.certification(),
+		File: t.File, Model: t.Model, Asked: t.Consistency, Outcome: t.result, Reason: t.Why, Certified: t.certification(),
 		History: t.history, Levels: t.lattice, Omitted: t.Omitted, Command: t.command,
 	}
 	p.Summary = []page.Field{{Name: "transactions", Value: fmt.Sprint(t.Transactions)}, {Name: "sessions", Value: fmt.Sprint(t.Sessions)}}
+	for _, note := range notesOf(strings.Join(append([]string{t.Note}, t.Notes...), "\n")) {
+		p.Summary = append(p.Summary, page.Field{Name: "note", Value: note})
+	}
 	if len(t.lattice) == 0 {
-		p.Others = []page.Other{{Name: t.Consistency, Outcome: t.outcome, Note: t.Why}}
+		p.Others = []page.Other{{Name: t.Consistency, Outcome: t.result, Note: t.Why}}
 	}
 	for i := range t.findings {
 		f := &t.findings[i]

@@ -61,7 +61,7 @@ func TestAwait(t *testing.T) {
 func TestNothingSucceeded(t *testing.T) {
 	write := recorded("0 invoke write 1", "0 fail write 1", "0 invoke write 2", "0 info write 2")
 	txns := recorded("0 invoke txn [[:append 1 1]]", "0 info txn [[:append 1 1]]", "1 invoke txn [[:r 1 nil]]", "1 fail txn [[:r 1 nil]]")
-	none := []string{"unknown", "succeeded, so the history shows nothing of the system"}
+	none := []string{"unknown", "succeeded, so there is nothing to check"}
 	runVerdicts(t, []verdictCase{
 		{"register", write, "-m cas-register", exitUndecided, none},
 		{"no operation at all", "[]", "-m register", exitUndecided, none},
@@ -111,20 +111,20 @@ func TestDifferencesFromOtherTools(t *testing.T) {
 	const fuzzy = "w 0 1\n=====\nr 0 0\nr 0 1\n=====\nw 0 0\n"
 	const unwritten = "w 0 1\n=====\nr 0 0\n"
 	runVerdicts(t, []verdictCase{
-		{"nil read", nilRead, "-m register", exitViolated, []string{"note       Knossos accepts these operations", "--nil-reads unknown"}},
-		{"nil read of a transaction", txn, "-m multi-register", exitViolated, []string{"Knossos accepts these operations"}},
+		{"nil read", nilRead, "-m register", exitViolated, []string{"note       the violation disappears with --nil-reads unknown: Knossos"}},
+		{"nil read of a transaction", txn, "-m multi-register", exitViolated, []string{"disappears with --nil-reads unknown"}},
 		{"nil reads unknown", nilRead, "-m cas-register --nil-reads unknown", exitHolds, nil},
 		{"nil reads unknown, of a transaction", txn, "-m multi-register --nil-reads unknown", exitHolds, nil},
 		{"nil reads of a queue", nilRead, "-m queue --nil-reads unknown", exitUsage, []string{"no reads whose nil"}},
-		{"mutex released by another", lock, "-m mutex", exitViolated, []string{"its mutex has no owner, like --model semaphore"}},
+		{"mutex released by another", lock, "-m mutex", exitViolated, []string{"disappears with --model semaphore"}},
 		{"the same for Knossos", lock, "-m semaphore", exitHolds, nil},
-		{"stale reads of set-full", stale, "-m set-full", exitViolated, []string{"Jepsen's set-full accepts stale reads unless"}},
+		{"stale reads of set-full", stale, "-m set-full", exitViolated, []string{"Jepsen's set-full allows stale reads unless"}},
 		{"allowed", stale, "-m set-full --allow-stale", exitHolds, nil},
 		{"repeatable read of DBCop", fractured, "--consistency repeatable-read", exitHolds, []string{"repeatable-read holds"}},
 		{"read atomic of DBCop", fractured, "--consistency atomic-read", exitViolated, []string{"read-atomic does not hold"}},
 		{"reads that do not repeat", fuzzy, "--consistency repeatable-read", exitViolated, []string{"non-repeatable-read (Elle: internal)"}},
 		{"reads that need not repeat", fuzzy, "--consistency committed-read", exitHolds, nil},
-		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitViolated, []string{"garbage-read", "--init 0 lets them begin as 0"}},
+		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitViolated, []string{"garbage-read", "use --init 0"}},
 		{"unless they are given one", unwritten, "--consistency read-committed --init 0", exitHolds, nil},
 	})
 	_, out, _ := tenet(t, twice, "history", "check", "-m", "mutex", "--page", "none", "-")
@@ -143,8 +143,8 @@ func TestLevelsTable(t *testing.T) {
 		{"objects", backwards, "-m register --consistency linearizable,sequential,ccv,monotonic-writes", exitViolated,
 			[]string{"linearizable      VIOLATED", "sequential        VIOLATED", "ccv               VIOLATED  WriteCORead", "monotonic-writes  holds"}},
 		{"all of an object", recorded("0 invoke acquire nil", "0 ok acquire nil"), "-m mutex --consistency all", exitHolds, []string{"linearizable  holds", "sequential    holds"}},
-		{"workload", recorded("0 invoke generate nil", "0 ok generate 1"), "-m unique-ids --consistency all", exitUsage, []string{"means nothing"}},
-		{"page", skew, "-m list-append --consistency all --page x.html", exitUsage, []string{"--page draws one verdict"}},
+		{"workload", recorded("0 invoke generate nil", "0 ok generate 1"), "-m unique-ids --consistency all", exitUsage, []string{"does not apply"}},
+		{"page", skew, "-m list-append --consistency all --page x.html", exitUsage, []string{"--page shows one verdict"}},
 		{"repeatable read", "w 0 1\n=====\nr 0 0\nr 0 1\n=====\nw 0 0\n", "--consistency read-committed,repeatable-read", exitViolated,
 			[]string{"repeatable-read  VIOLATED  non-repeatable-read (Elle: internal)"}},
 	})

@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/workload"
 )
@@ -24,26 +24,20 @@ type workloadFlags struct {
 
 func (f *workloadFlags) register(command *cobra.Command) {
 	flags := command.Flags()
-	flags.Int64Var(&f.total, "total", 0, "bank: what all accounts sum to (default: the sum of the first ok read)")
+	flags.Int64Var(&f.total, "total", 0, "bank: the sum of all balances (default: the sum in the first successful read)")
 	flags.BoolVar(&f.negative, "negative-balances", false, "bank: accounts may be overdrawn")
-	flags.IntVar(&f.groupSize, "group-size", 0, fmt.Sprintf("long-fork: the number of keys that each read reads (default %d)", workload.DefaultGroupSize))
-	flags.BoolVar(&f.allowStale, "allow-stale", false, "set-full: reads may miss an element for a while after it was added")
+	flags.IntVar(&f.groupSize, "group-size", 0, fmt.Sprintf("long-fork: the number of keys in each read (default %d)", workload.DefaultGroupSize))
+	flags.BoolVar(&f.allowStale, "allow-stale", false, "set-full: allow reads that miss an element for a while after its add")
 	f.hasTotal = func() bool { return flags.Changed("total") }
 }
 
-// unused returns an error if a flag was set that has no meaning for models of
-// objects.
-func (f *workloadFlags) unused(command *cobra.Command) error {
-	for _, name := range []string{"total", "negative-balances", "group-size", "allow-stale"} {
-		if command.Flags().Changed(name) {
-			return fmt.Errorf("--%s is for a workload check, and %q is the model of an object", name, command.Flag("model").Value)
-		}
-	}
-	return nil
-}
-
 // runWorkload runs a workload check.
-func (f *checkFlags) runWorkload(ctx context.Context, _ *cobra.Command, r *report, h *history.History, _ linearizability.Options) error {
+func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
+	h := r.history
+	if len(h.Operations) > 0 && !slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return !op.Input.IsNil() || !op.Output.IsNil() }) &&
+		slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.Status == history.OK }) {
+		return errNoValues(r)
+	}
 	check, err := workload.New(r.Model)
 	if err != nil {
 		return err
