@@ -1,6 +1,7 @@
 package tenet_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -302,4 +303,22 @@ func TestSettingsWithoutEffectAreRefused(t *testing.T) {
 	require.ErrorContains(t, err, "no address for this node (ID 2)")
 	_, err = tenet.StartCausal(background, c, causal.Config{})
 	require.ErrorContains(t, err, "does not use Log, Leases")
+}
+
+func TestBackupOfAStoreCanBeRestored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := runOne(t, services["kv"], disktest.New(1))
+		var backup bytes.Buffer
+		require.NoError(t, s.Service.(*tenet.KV).Node().Backup(background, &backup))
+		require.NoError(t, s.Shutdown(background))
+
+		c := simulated(1, 1, disktest.New(2), transporttest.New(1))
+		require.NoError(t, replicated.Restore(c, &backup))
+		restored, err := tenet.StartKV(background, c)
+		require.NoError(t, err)
+		found, err := kv.In[int](restored, "").Get(background, "k")
+		require.NoError(t, err)
+		require.Equal(t, 1, found.Value)
+		require.NoError(t, restored.Shutdown(background))
+	})
 }
