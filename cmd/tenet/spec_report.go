@@ -37,7 +37,7 @@ type specReport struct {
 	// the differences.
 	TLC         *opinion `json:"tlc,omitempty"`
 	Differences []string `json:"differences,omitempty"`
-	// Why says which engine is the only one that can check the model, and why.
+	// Why reports which engine is the only one that can check the model, and why.
 	// It is set only if both should.
 	Why string `json:"why,omitempty"`
 	// Result is the full result of the engine go, including the trace.

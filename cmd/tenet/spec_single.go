@@ -24,7 +24,7 @@ func unsupported(err error) bool {
 	return errors.As(err, &failed) && failed.Kind == eval.Unsupported
 }
 
-// unnamed says what is checked for a program whose configuration names no
+// unnamed describes what is checked for a program whose configuration names no
 // invariant and no property.
 func unnamed(p *eval.Program) string {
 	var all []string
@@ -59,7 +59,7 @@ var (
 	noUnicode     = regexp.MustCompile(`Lexical error at .*Encountered: "\\u`)
 )
 
-// unreadable says why TLC cannot read a model that the engine go has checked.
+// unreadable reports why TLC cannot read a model that the engine go has checked.
 // It returns "" if TLC can read it.
 func (r *specReport) unreadable(o *opinion) string {
 	if o.Outcome != outcomeFailed || o.ExitCode == r.ExitCode {

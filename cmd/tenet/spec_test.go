@@ -121,7 +121,7 @@ func TestSpecTrace(t *testing.T) {
 		{counter + "-", `{"state": `, exitUsage, "line 1"},
 		{counter + "--hidden 1 --max-candidates 1 testdata/spec/skipping.ndjson", "", 16, "too many states fit"},
 		{counter + "none.ndjson", "", exitUsage, "no such file"},
-		{counter + "-", "", exitUsage, "the trace has no event"},
+		{counter + "-", "", exitUsage, "the trace has no events"},
 		{counter + "-", `{"state": {"x": 0}}`, exitHolds, "1 event, 1 possible state at the end"},
 		{counter + "--hidden -1 -", "", exitUsage, "--hidden -1"},
 		{"testdata/spec/counter.ndjson", "", exitUsage, "--spec is required"},

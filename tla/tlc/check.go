@@ -40,8 +40,8 @@ type Options struct {
 	Out io.Writer
 	// Memory limits Java's heap, in bytes. If it is 0, Java chooses the limit.
 	Memory int64
-	// NoDeadlock allows states without successors, whatever the configuration
-	// says.
+	// NoDeadlock allows states without successors, regardless of the
+	// configuration.
 	NoDeadlock bool
 	// Brief tunes Java for a run of a few seconds, in which its optimizing compiler
 	// costs more than it saves.
@@ -171,7 +171,7 @@ func plainConfig(file, work string, served bool) (string, error) {
 }
 
 // arguments returns the arguments of the command. The module is named without
-// its folder, since TLC searches the libraries only then.
+// its directory, since TLC searches the libraries only then.
 func (t *TLC) arguments(m Model, o Options, work string) ([]string, error) {
 	module, err := filepath.Abs(m.Module)
 	if err != nil {

@@ -135,8 +135,8 @@ func verify(jar string) error {
 	return nil
 }
 
-// fetch lets Maven copy the jar into a new folder, and then renames it. So the
-// jar is always complete, even if several processes fetch it at the same time.
+// fetch has Maven copy the jar into a new directory, and then renames it, so
+// the jar is complete even if several processes fetch it concurrently.
 func fetch(ctx context.Context, jar string) error {
 	failed := func(missing, reason string, err error) error {
 		if ctx.Err() != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/tla/step"
 )
 
-// Options say how to search for a behavior. The zero value is for traces in
+// Options configure the search for a behavior. The zero value is for traces in
 // which every step was logged.
 type Options struct {
 	// Hidden is how many steps that were not logged may come before an event.
@@ -36,7 +36,7 @@ var ErrTooManyCandidates = errors.New("too many states fit the trace")
 
 // ErrEmpty is the error about a trace without events. Such a trace shows
 // nothing.
-var ErrEmpty = errors.New("the trace has no event")
+var ErrEmpty = errors.New("the trace has no events")
 
 func (o *Options) validate() error {
 	if o.Hidden < 0 || o.MaxCandidates < 0 {
@@ -45,14 +45,14 @@ func (o *Options) validate() error {
 	return nil
 }
 
-// Result says whether the specification allows a trace.
+// Result reports whether the specification allows a trace.
 type Result struct {
 	// Events counts the events that were checked: all, or those up to the failure.
 	Events int
 	// Candidates counts the states in which the specification may be at the
 	// end. Most is the largest number of such states after any event.
 	Candidates, Most int
-	// Failure says where the trace is not allowed. It is nil if the
+	// Failure reports where the trace is not allowed. It is nil if the
 	// specification allows the whole trace.
 	Failure *Failure
 	// Behavior is a behavior of the specification that fits the trace, or the

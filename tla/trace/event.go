@@ -86,7 +86,7 @@ func (r *events) parse(line []byte) (*event, error) {
 		return nil, fmt.Errorf(`expected {"action": ..., "state": {...}}: %w`, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("expected one event a line, and there is more after the first")
+		return nil, errors.New("expected one event per line, found more")
 	}
 	e := &event{line: r.line, action: text.Action, seen: make(eval.State, len(r.variables))}
 	if err := r.state(e, text.State); err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/tla/step"
 )
 
-// Failure says why no behavior of the specification that fits the earlier
+// Failure reports why no behavior of the specification that fits the earlier
 // events also fits this one.
 type Failure struct {
 	Line   int
@@ -23,7 +23,7 @@ type Failure struct {
 	// Before is the one of these states from which a step comes nearest to the
 	// event. It is nil if the event shows an initial state.
 	Before eval.State
-	// Why is set if the event shows all variables. It says why there is no such
+	// Why is set if the event shows all variables. It reports why there is no such
 	// step from Before, and is of type *step.Error.
 	Why error
 	// Nearest is set otherwise. It is the state that differs from the event in

@@ -31,7 +31,7 @@ func fromJSON(v any) (datum.Datum, error) {
 	case json.Number:
 		n, err := v.Int64()
 		if err != nil {
-			return datum.Datum{}, fmt.Errorf("%s is no integer of 64 bits", v)
+			return datum.Datum{}, fmt.Errorf("%s is not a 64-bit integer", v)
 		}
 		return datum.Int(n), nil
 	case []any:
@@ -43,7 +43,7 @@ func fromJSON(v any) (datum.Datum, error) {
 	case map[string]any:
 		return objectFromJSON(v)
 	}
-	return datum.Datum{}, fmt.Errorf("null is no value of TLA+")
+	return datum.Datum{}, fmt.Errorf("null is not a TLA+ value")
 }
 
 func allFromJSON(list []any) ([]datum.Datum, error) {
@@ -113,7 +113,7 @@ func escaped(name string, v any) (d datum.Datum, err error) {
 		}
 		return guarded(func() datum.Datum { return datum.FromValue(parsed) })
 	}
-	return d, fmt.Errorf("%q is not known: #set, #map, #model and #tla are", name)
+	return d, fmt.Errorf("%q is unknown: expected #set, #map, #model or #tla", name)
 }
 
 func functionFromJSON(v any) (d datum.Datum, err error) {

@@ -151,11 +151,11 @@ func TestTracesThatAreNone(t *testing.T) {
 
 func TestBadLines(t *testing.T) {
 	for text, says := range map[string]string{
-		`{"state": {"queue": null}}`:                               `line 1 of the trace: the variable queue: null is no value`,
-		"\n{\"state\": {\"queue\": 1.5}}":                          `line 2 of the trace: the variable queue: 1.5 is no integer`,
+		`{"state": {"queue": null}}`:                               `line 1 of the trace: the variable queue: null is not a TLA+ value`,
+		"\n{\"state\": {\"queue\": 1.5}}":                          `line 2 of the trace: the variable queue: 1.5 is not a 64-bit integer`,
 		`{"state": {"que": 1}}`:                                    `the specification has no variable que; its variables are [queue taken owner]`,
 		`{"stat": {}}`:                                             `unknown field "stat"`,
-		`{"state": {}} {"state": {}}`:                              `expected one event a line`,
+		`{"state": {}} {"state": {}}`:                              `expected one event per line`,
 		`[1]`:                                                      `line 1 of the trace: expected {"action"`,
 		`{"state": {}`:                                             `unexpected EOF`,
 		`{"state": {"queue": {"#set": 1}}}`:                        `"#set" expects an array`,
@@ -164,9 +164,9 @@ func TestBadLines(t *testing.T) {
 		`{"state": {"queue": {"#map": [[1, 2], [1, 3]]}}}`:         `"#map" has two values for 1`,
 		`{"state": {"queue": {"#model": 1}}}`:                      `"#model" expects the name`,
 		`{"state": {"queue": {"#tla": "<<1"}}}`:                    `the variable queue: `,
-		`{"state": {"queue": {"#of": 1}}}`:                         `"#of" is not known`,
+		`{"state": {"queue": {"#of": 1}}}`:                         `"#of" is unknown`,
 		`{"state": {"queue": {"#set": [], "a": 1}}}`:               `the object with "#set" has other fields`,
-		`{"state": {"queue": {"a": [null]}}}`:                      `field a: null is no value`,
+		`{"state": {"queue": {"a": [null]}}}`:                      `field a: null is not a TLA+ value`,
 		`{"tla": "queue = "}`:                                      `line 1 of the trace: "tla": `,
 		`{"tla": "/\\ queue = 1 /\\ que = 2"}`:                     `the specification has no variable que`,
 		`{"state": {"queue": 1}, "tla": "queue = 1"}`:              `the variable queue is both in "state" and in "tla"`,
