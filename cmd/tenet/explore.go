@@ -87,7 +87,12 @@ error, 3 a limit ended the search.`,
 
 func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 	f := &exploreFlags{}
-	command := &cobra.Command{Use: p.Name, Short: p.Title, Args: cobra.NoArgs}
+	command := &cobra.Command{Use: p.Name, Short: p.Title, Args: func(command *cobra.Command, args []string) error {
+		if len(args) > 0 && slices.ContainsFunc(p.Models, func(m evidence.Model) bool { return m.Name == args[0] }) {
+			return fmt.Errorf("unexpected argument %q: did you mean --model %[1]s?", args[0])
+		}
+		return cobra.NoArgs(command, args)
+	}}
 	chosen := systemFlags(command, func(flags *flag.FlagSet) { p.Flags(flags) })
 	command.Flags().IntVar(&f.workers, "workers", 0, "number of goroutines (default one per CPU); does not affect the result")
 	command.Flags().StringVar(&f.memory, "memory", "4GiB", "spill states to temporary files above this memory `size`, such as 500MB (0: never)")
@@ -179,6 +184,7 @@ type exploreReport struct {
 
 	system    *explore.System
 	violation *explore.Violation
+	complete  bool
 }
 
 // violationReport is a violation in a JSON report.
@@ -197,7 +203,7 @@ func newExploreReport(system *explore.System, r *exhaustive.Result) *exploreRepo
 	found := evidence.Sort(system, r)
 	report := &exploreReport{
 		System: system.Name, Generated: r.Generated, Distinct: r.Distinct, Depth: r.Depth, Limit: r.Limit, Collision: r.Collision,
-		Seconds: r.Elapsed.Seconds(), Actions: r.Actions, system: system, violation: r.Violation,
+		Seconds: r.Elapsed.Seconds(), Actions: r.Actions, system: system, violation: r.Violation, complete: r.Complete,
 		Always: found.Always, Reached: found.Reached, Unreached: found.Unreached, Finally: found.Finally,
 	}
 	if system.Bounds != nil {
@@ -300,9 +306,13 @@ func (r *exploreReport) write(w io.Writer, replay string) error {
 	fmt.Fprintf(w, "              hash collision probability < %.1g\n", r.Collision)
 	writeList(w, "reduced by", ",", r.Reductions)
 	writeList(w, "safety", ";", r.Always)
-	writeList(w, "liveness", ";", r.Finally)
+	liveness, unreached := "liveness", "NOT REACHED"
+	if !r.complete { // liveness needs all states, and a goal may be in one of the others
+		liveness, unreached = "not checked", "not seen"
+	}
+	writeList(w, liveness, ";", r.Finally)
 	writeList(w, "reached", ";", r.Reached)
-	writeList(w, "NOT REACHED", ";", r.Unreached)
+	writeList(w, unreached, ";", r.Unreached)
 	if r.violation == nil {
 		return nil
 	}

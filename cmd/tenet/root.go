@@ -35,7 +35,25 @@ use an installed tenet: go run turns every failure into exit code 1.`,
 	}
 	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newNode(), newKV())
 	root.SetFlagErrorFunc(suggestFlag)
+	explainArguments(root)
 	return root
+}
+
+// explainArguments adds the usage line to errors about the number of arguments,
+// for command and its subcommands.
+func explainArguments(command *cobra.Command) {
+	if check := command.Args; check != nil {
+		command.Args = func(c *cobra.Command, args []string) error {
+			err := check(c, args)
+			if err != nil && strings.Contains(err.Error(), "arg(s)") {
+				return fmt.Errorf("%w; usage: %s", err, c.UseLine())
+			}
+			return err
+		}
+	}
+	for _, sub := range command.Commands() {
+		explainArguments(sub)
+	}
 }
 
 // unknownCommand returns an error if args name a subcommand that does not
@@ -43,6 +61,9 @@ use an installed tenet: go run turns every failure into exit code 1.`,
 func unknownCommand(root *cobra.Command, args []string) error {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
+	if len(args) > 0 && args[0] == "help" {
+		args = args[1:]
+	}
 	parent, rest, _ := root.Find(args) // the only error is an unknown command
 	if !parent.HasSubCommands() || len(rest) == 0 || strings.HasPrefix(rest[0], "-") || strings.HasPrefix(rest[0], cobra.ShellCompRequestCmd) {
 		return nil

@@ -78,6 +78,7 @@ func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen
 	if err != nil {
 		return err
 	}
+	warnOfFlags(command, p.Simulated.Systems, chosen)
 	ctx := command.Context()
 	debug.SetGCPercent(gcPercent) // heaps are small and short-lived
 	line := newStatusLine(command)
@@ -102,6 +103,20 @@ func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen
 		report.Violation = newViolationReport(system, &short.Violation)
 	}
 	return f.print(command, report)
+}
+
+// warnOfFlags prints the warnings that systems writes to its flag set's output
+// when it builds the system of these valid flags.
+func warnOfFlags(command *cobra.Command, systems evidence.Systems, chosen []string) {
+	var warnings strings.Builder
+	flags := flag.NewFlagSet("", flag.ContinueOnError)
+	flags.SetOutput(&warnings)
+	if build := systems(flags); flags.Parse(chosen) == nil {
+		_, _ = build() // the caller has built the same system
+	}
+	for line := range strings.Lines(warnings.String()) {
+		fmt.Fprint(command.ErrOrStderr(), "tenet: warning: ", line)
+	}
 }
 
 // simulateReport is the result of simulations.

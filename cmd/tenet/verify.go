@@ -129,12 +129,18 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 	meant := chosen[max(0, slices.IndexFunc(chosen, func(p *evidence.Protocol) bool {
 		return strings.HasPrefix(strings.TrimPrefix(f.only, "^"), p.Name+"/")
 	}))]
+	deep := slices.ContainsFunc(chosen, func(p *evidence.Protocol) bool {
+		return len(checksOf(p, evidence.Options{Deep: true, Only: o.Only})) > 0
+	})
 	chosen = slices.DeleteFunc(chosen, func(p *evidence.Protocol) bool { return len(checksOf(p, o)) == 0 })
-	if len(chosen) == 0 {
-		return nil, fmt.Errorf("--only %q matches no check: with --deep=%t, %s has %s",
-			f.only, f.deep, meant.Name, strings.Join(checksOf(meant, evidence.Options{Deep: f.deep}), ", "))
+	switch {
+	case len(chosen) > 0:
+		return chosen, nil
+	case deep:
+		return nil, fmt.Errorf("--only %q matches only large models: add --deep", f.only)
 	}
-	return chosen, nil
+	return nil, fmt.Errorf("--only %q matches no check: %s has %s",
+		f.only, meant.Name, strings.Join(checksOf(meant, evidence.Options{Deep: f.deep}), ", "))
 }
 
 func (f *verifyFlags) run(command *cobra.Command, args []string) error {

@@ -113,9 +113,12 @@ func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bo
 	all := evidence.Ladder{Outcome: evidence.Holds}
 	for _, l := range ladders {
 		all.Outcome, all.Partial, all.Rungs = all.Outcome.Worse(l.Outcome), l.Partial, append(all.Rungs, l.Rungs...)
+		var interrupted []string
 		for i := range l.Rungs {
 			switch r := &l.Rungs[i]; {
 			case details || r.Outcome == evidence.Holds:
+			case r.Outcome == evidence.Undecided && r.Result == "interrupted":
+				interrupted = append(interrupted, columnOf(r))
 			case r.Outcome == evidence.NotRun:
 				fmt.Fprintf(m.out, "not run: %s %s: %s\n", l.Protocol, columnOf(r), r.Result)
 			default:
@@ -123,7 +126,9 @@ func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bo
 				writeCheck(m.out, r, true)
 			}
 		}
-		if l.Outcome == evidence.Undecided && !slices.ContainsFunc(l.Rungs, func(r evidence.Rung) bool { return r.Outcome == evidence.Undecided }) {
+		if interrupted != nil {
+			fmt.Fprintf(m.out, "interrupted: %s: %s\n", l.Protocol, strings.Join(interrupted, ", "))
+		} else if l.Outcome == evidence.Undecided && !slices.ContainsFunc(l.Rungs, func(r evidence.Rung) bool { return r.Outcome == evidence.Undecided }) {
 			fmt.Fprintf(m.out, "interrupted: %s: its row has only the checks that finished\n", l.Protocol)
 		}
 	}

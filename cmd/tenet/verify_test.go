@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/protocols"
 )
 
 // verifying replaces all protocols for the time of one test.
@@ -68,6 +70,11 @@ func TestMistypedNamesGetASuggestion(t *testing.T) {
 		"simulate cluster --system lok": `did you mean "lock"?`,
 		"mutants twpc":                  `did you mean "twopc"?`,
 		"explore raft --model mcterms":  `did you mean "MCTerms"?`,
+		"help verfy":                    `did you mean "verify"?`,
+		"help history chek":             `did you mean "check"?`,
+		"explore raft MCSingle":         "did you mean --model MCSingle?",
+		"verify --only raft/MCTerms$":   "add --deep",
+		"replay":                        "usage: tenet replay FILE",
 		"explore raft --crash 1":        "unknown flag: --crash (did you mean --crashes?)",
 	} {
 		code, _, errs := tenet(t, "", strings.Fields(args)...)
@@ -106,6 +113,34 @@ Result: undecided, 1 s
 `, out.String())
 }
 
+func TestVerifyMatrixShowsInterruptedChecks(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	p := *protocols.All()[slices.Index(protocolNames(protocols.All()), "paxos")]
+	p.Processes = nil
+	l := p.Climb(ctx, evidence.Options{})
+	var out strings.Builder
+	m := &verifyMatrix{out: &out}
+	m.row(l)
+	m.summary([]*evidence.Ladder{l}, 1, false, time.Second)
+	require.Regexp(t, `(?m)^paxos( +\?){7} +not run +\?$`, out.String())
+	require.Contains(t, out.String(), "interrupted: paxos: spec, code, refinement, proof, rules, schedules, simulation, bugs\n")
+}
+
+func TestSimulateWarnsOfUnlikelyFlags(t *testing.T) {
+	for args, want := range map[string]string{
+		"paxos --register --acceptors 3": "tenet: warning: --acceptors has no effect with --register\n",
+		"paxos --register":               "",
+		"paxos --acceptors 3":            "",
+		"raft --drift 10ms":              "tenet: warning: --drift without --lease only delays new leaders; add --lease to simulate lease reads\n",
+		"raft --lease 10ms --drift 10ms": "",
+	} {
+		code, _, errs := tenet(t, "", strings.Fields("simulate "+args+" --events 1")...)
+		require.Equal(t, exitHolds, code, errs)
+		require.Equal(t, want, errs, args)
+	}
+}
+
 // The first protocol ends only when the second one has run, and is still printed
 // first.
 func TestVerifyRunsTheParts(t *testing.T) {
@@ -134,7 +169,7 @@ func TestVerifySelectsChecks(t *testing.T) {
 	require.Regexp(t, `^other: \n.* ran for 1m0s\nother: the selected checks hold`, out)
 
 	for args, want := range map[string]string{
-		"--only=other/MCTypo": `--only "other/MCTypo" matches no check: with --deep=false, other has other/processes`,
+		"--only=other/MCTypo": `--only "other/MCTypo" matches no check: other has other/processes`,
 		"one --only=other":    "matches no check",
 		"--only=(":            "--only: error parsing",
 		"--shorten=2":         "add --deep",

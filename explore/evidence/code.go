@@ -11,24 +11,29 @@ import (
 	"github.com/tenet-go/tenet/internal/digits"
 )
 
+// refinement is the name of the check that compares the code with its spec.
+const refinement = "refinement"
+
 // code searches all schedules of a model, and checks each step against the
 // specification if there are judges.
 func (c *climb) code(ctx context.Context, m *run) {
 	begin := time.Now()
 	r := m.rung(2, rungNames[2])
+	var result *exhaustive.Result
 	var err error
-	if m.system, err = c.System("--" + modelFlag + "=" + m.Name); err != nil {
-		r.Outcome, r.Result = Undecided, err.Error()
-		c.add(begin, r)
-		return
+	if m.system, err = c.System("--" + modelFlag + "=" + m.Name); err == nil {
+		result, err = exhaustive.Check(ctx, m.system, exhaustive.Options{
+			Spec: m.spec(), Reduce: m.reductions(), Memory: memory, Interval: pace,
+			Progress: func(p exhaustive.Progress) { c.Say("code %s, %s", m.Name, p) },
+		})
 	}
-	result, err := exhaustive.Check(ctx, m.system, exhaustive.Options{
-		Spec: m.spec(), Reduce: m.reductions(), Memory: memory, Interval: pace,
-		Progress: func(p exhaustive.Progress) { c.Say("code %s, %s", m.Name, p) },
-	})
-	if err != nil && result == nil {
+	if result == nil {
 		r.Outcome, r.Result = Undecided, err.Error()
 		c.add(begin, r)
+		if c.hasSpec(m) {
+			r.Name, r.Outcome, r.Result = refinement, NotRun, "the code could not be searched"
+			c.report(r)
+		}
 		return
 	}
 	f := Sort(m.system, result)
@@ -50,7 +55,7 @@ func (c *climb) code(ctx context.Context, m *run) {
 		r.Outcome, r.Result = Violated, "reachability goals not reached, so other checks may be vacuous: "+strings.Join(f.Unreached, "; ")
 	}
 	c.add(begin, r)
-	if c.Specification.Files != nil && !m.CodeOnly {
+	if c.hasSpec(m) {
 		c.refinement(m, result, r.Outcome)
 	}
 }
@@ -64,7 +69,7 @@ func (m *Model) reductions() exhaustive.Reductions {
 
 // refinement reports how the code was compared with its specification.
 func (c *climb) refinement(m *run, result *exhaustive.Result, searched Outcome) {
-	r := m.rung(2, "refinement")
+	r := m.rung(2, refinement)
 	r.Outcome = searched
 	refined := result.Refinement
 	if m.judges == nil || refined == nil {

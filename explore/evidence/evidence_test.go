@@ -184,15 +184,39 @@ func TestASimulatorIsTheFourthRung(t *testing.T) {
 	require.Equal(t, "seed 7", fourth[0].Result)
 }
 
-func TestInterruptedLaddersAreUndecided(t *testing.T) {
-	ctx, cancel := context.WithCancelCause(t.Context()) // like the context of signal.NotifyContext
+// Wherever a run is interrupted, each kind of check either has all its results
+// or is undecided.
+func TestInterruptedChecksAreUndecided(t *testing.T) {
 	p := small()
-	l := p.Climb(ctx, evidence.Options{Report: func(evidence.Rung) { cancel(errors.New("interrupt signal received")) }})
-	require.Len(t, l.Rungs, 4, "%+v", l.Rungs) // one of them is for liveness
-	require.Equal(t, evidence.Undecided, l.Outcome)
-	for _, r := range l.Rungs[1:] {
-		require.NotEqual(t, evidence.Holds, r.Outcome, "%s: %s", r.Name, r.Result)
-		require.NotEqual(t, evidence.Violated, r.Outcome, "%s: %s", r.Name, r.Result)
+	p.Models = append(p.Models[:1:1], p.Models[0])
+	held := func(l *evidence.Ladder) map[string]int {
+		count := map[string]int{}
+		for _, r := range l.Rungs {
+			require.NotEqual(t, evidence.Violated, r.Outcome, "%s: %s", r.Name, r.Result)
+			if r.Outcome == evidence.Holds {
+				count[r.Name]++
+			}
+		}
+		return count
+	}
+	all := held(p.Climb(t.Context(), evidence.Options{}))
+	require.Equal(t, 2, all["refinement"])
+	for _, after := range []int{0, 1, 3} {
+		ctx, cancel := context.WithCancelCause(t.Context()) // like the context of signal.NotifyContext
+		left := after
+		count := func(evidence.Rung) {
+			if left--; left < 0 {
+				cancel(errors.New("interrupt signal received"))
+			}
+		}
+		count(evidence.Rung{})
+		l := p.Climb(ctx, evidence.Options{Report: count})
+		cancel(nil)
+		require.Equal(t, evidence.Undecided, l.Outcome)
+		for name, n := range all {
+			undecided := slices.ContainsFunc(l.Rungs, func(r evidence.Rung) bool { return r.Name == name && r.Outcome == evidence.Undecided })
+			require.True(t, undecided || held(l)[name] == n, "interrupted after %d checks, %s looks complete", after, name)
+		}
 	}
 }
 

@@ -20,6 +20,9 @@ func (c *climb) planted(ctx context.Context) {
 		c.missing(6)
 		return
 	}
+	if c.skipped(ctx, 6, rungNames[6]) {
+		return
+	}
 	begin := time.Now()
 	r := Rung{Rung: 6, Name: rungNames[6], Outcome: Holds}
 	properties := map[string]bool{}

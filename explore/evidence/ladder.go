@@ -3,6 +3,7 @@ package evidence
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -106,13 +107,10 @@ func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	c.proofs(ctx)
 	c.rules(ctx)
 	c.schedules(ctx)
-	if ctx.Err() == nil {
-		c.simulations(ctx)
-	}
+	c.simulations(ctx)
 	finishProcesses()
-	if ctx.Err() == nil {
-		c.planted(ctx)
-	} else {
+	c.planted(ctx)
+	if ctx.Err() != nil {
 		c.ladder.Outcome = c.ladder.Outcome.Worse(Undecided)
 	}
 	c.ladder.Seconds = time.Since(begin).Seconds()
@@ -131,6 +129,19 @@ func (c *climb) report(r Rung) {
 	if c.Report != nil {
 		c.Report(r)
 	}
+}
+
+// skipped reports whether ctx has ended, so that a check cannot start. Its kind
+// is then reported as undecided, because the checks of that kind that have
+// finished would otherwise look like all of them.
+func (c *climb) skipped(ctx context.Context, number int, name string) bool {
+	if ctx.Err() == nil {
+		return false
+	}
+	if !slices.ContainsFunc(c.ladder.Rungs, func(r Rung) bool { return r.Name == name && r.Outcome == Undecided }) {
+		c.report(Rung{Rung: number, Name: name, Outcome: Undecided, Result: "interrupted"})
+	}
+	return true
 }
 
 // missing reports a rung that the protocol does not have, unless checks were

@@ -33,7 +33,7 @@ func (s *Specification) Proofs() (names []string) {
 // With Deep, a second row has the result of an SMT solver.
 func (c *climb) proofs(ctx context.Context) {
 	for _, name := range c.Specification.Proofs() {
-		if !c.wants(checkProof) || ctx.Err() != nil {
+		if !c.wants(checkProof) || c.skipped(ctx, 1, checkProof) {
 			return
 		}
 		c.proof(ctx, name, smt.Options{NoTest: !c.Deep})

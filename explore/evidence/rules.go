@@ -153,7 +153,7 @@ func (t *Rules) simulate(ctx context.Context, p *Protocol, s *Simulation, o *Opt
 
 // rules reports one row for each module of rules.
 func (c *climb) rules(ctx context.Context) {
-	for i := 0; i < len(c.Rules) && c.wants(checkRules) && ctx.Err() == nil; i++ {
+	for i := 0; i < len(c.Rules) && c.wants(checkRules) && !c.skipped(ctx, 2, checkRules); i++ {
 		t, begin := &c.Rules[i], time.Now()
 		var models []*Model
 		for i := range c.Models {

@@ -61,8 +61,9 @@ func (c *climb) schedules(ctx context.Context) {
 	switch {
 	case d.violated != nil:
 		c.add(begin, *d.violated)
-	case !c.wants(checkSchedules), ctx.Err() != nil && d.done == 0:
-	case ctx.Err() != nil:
+	case !c.wants(checkSchedules):
+	case d.done == 0 && c.Count(c.Schedules) > 0 && c.skipped(ctx, 3, rungNames[3]):
+	case d.done > 0 && ctx.Err() != nil:
 		c.add(begin, Rung{Rung: 3, Name: rungNames[3], Outcome: Undecided, Result: fmt.Sprintf("interrupted after %s schedules", digits.Grouped(d.done))})
 	case d.done == 0:
 		c.missing(3)

@@ -15,16 +15,16 @@ func (c *climb) simulations(ctx context.Context) {
 	if !c.wants(checkSimulation) {
 		return
 	}
-	if c.Simulator != nil {
+	if c.Simulator != nil && !c.skipped(ctx, 4, rungNames[4]) {
 		begin := time.Now()
 		r := c.Simulator(ctx, c.Options)
 		r.Rung, r.Name = 4, rungNames[4]
 		c.add(begin, r)
-	} else if len(c.Simulated.Runs) == 0 {
+	} else if c.Simulator == nil && len(c.Simulated.Runs) == 0 {
 		c.missing(4)
 	}
 	for i := range c.Simulated.Runs {
-		if ctx.Err() == nil {
+		if !c.skipped(ctx, 4, rungNames[4]) {
 			c.simulation(ctx, &c.Simulated.Runs[i])
 		}
 	}

@@ -59,16 +59,19 @@ func (c *climb) models(ctx context.Context) {
 		c.missing(1)
 	}
 	for _, model := range c.searched(&c.Options) {
-		if ctx.Err() != nil {
-			return
-		}
 		drawn := model.isDrawn() && c.wants(checkSchedules)
 		if !drawn && !c.wants(model.Name) {
 			continue
 		}
 		m := &run{Model: model}
-		if c.Specification.Files != nil && !m.CodeOnly {
+		if c.hasSpec(m) && !c.skipped(ctx, 1, rungNames[1]) {
 			c.specification(ctx, m)
+		}
+		if c.skipped(ctx, 2, rungNames[2]) {
+			if c.hasSpec(m) {
+				c.skipped(ctx, 2, refinement)
+			}
+			continue
 		}
 		c.code(ctx, m)
 		if drawn && m.system != nil {
@@ -76,11 +79,14 @@ func (c *climb) models(ctx context.Context) {
 		}
 	}
 	for _, name := range c.Specification.Liveness {
-		if c.wants(name) {
+		if c.wants(name) && !c.skipped(ctx, 1, rungNames[1]) {
 			c.liveness(ctx, name)
 		}
 	}
 }
+
+// hasSpec reports whether the model has a TLA+ counterpart.
+func (c *climb) hasSpec(m *run) bool { return c.Specification.Files != nil && !m.CodeOnly }
 
 // specification checks one model. If it holds, the model has judges. Their graph
 // is collected while the model is checked.
@@ -108,7 +114,7 @@ func (c *climb) specification(ctx context.Context, m *run) {
 	}
 	c.add(begin, r)
 	if r.Outcome == Holds && err != nil {
-		r := m.rung(2, "refinement")
+		r := m.rung(2, refinement)
 		r.Outcome, r.Result = Undecided, "steps cannot be checked against the spec: "+err.Error()
 		c.add(time.Now(), r)
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 )
 
 const root = "../.."
@@ -74,8 +73,7 @@ func TestModels(t *testing.T) {
 			names[m.Name] = true
 			initial, _ := system.Initial()
 			for _, goal := range system.Properties {
-				// The gap of MCGap is on its preloaded disks.
-				if goal.Kind == explore.Reachable && goal.Name != string(multipaxostest.GapSeen) {
+				if goal.Kind == explore.Reachable {
 					goals[goal.Name] = true
 					assert.Error(t, goal.Holds(initial), "%s: %q holds in the initial state", system.Name, goal.Name)
 				}

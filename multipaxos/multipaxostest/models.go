@@ -85,7 +85,7 @@ var Models = []Model{
 	modelOf("MCPipeline", Config{Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Heartbeats: true, Commands: 2}),
 	modelOf("MCGap", Config{
 		Nodes: 2, Phase1: 2, Phase2: 1, MaxRound: 2, Campaigning: ids(1), Disks: disks{2: voted(Ballot(1, 2), 2, 4)},
-		Reaches: []Situation{GapSeen, NoOpSeen, MoreSeen},
+		Reaches: []Situation{GapFilledSeen, NoOpSeen, MoreSeen},
 	}),
 	modelOf("MCHighest", Config{
 		Nodes: 3, MaxRound: 3, Campaigning: ids(1, 3), Cut: [][2]machine.NodeID{{1, 2}, {2, 3}},

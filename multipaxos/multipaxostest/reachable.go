@@ -17,6 +17,7 @@ type Situation string
 // The reachability goals.
 const (
 	GapSeen           Situation = "a node has a vote after a slot without one"
+	GapFilledSeen     Situation = "a leader fills a gap before an earlier leader's entry with a no-op"
 	NoOpSeen          Situation = "a no-op is applied"
 	TakenOverSeen     Situation = "a leader proposes the entry of another one"
 	OverwritingSeen   Situation = "a vote takes the place of another one"
@@ -39,6 +40,13 @@ const (
 var situations = map[Situation]func(w *explore.World) bool{
 	GapSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
 		return slices.ContainsFunc(votesOf(n.Base(), n.Votes()), func(v vote) bool { return v.ballot == paxos.Ballot{} })
+	}),
+	GapFilledSeen: props.SomeMachine(func(n *multipaxos.Node) bool {
+		votes := votesOf(n.Base(), n.Votes())
+		filled := slices.IndexFunc(votes, func(v vote) bool { return v.ballot == n.Promised() && v.entry.IsNoOp() })
+		return n.Role() == multipaxos.Leader && filled >= 0 && slices.ContainsFunc(votes[filled:], func(v vote) bool {
+			return v.ballot == n.Promised() && !v.entry.IsNoOp() && v.entry.Ballot.Proposer != n.ID()
+		})
 	}),
 	NoOpSeen: func(w *explore.World) bool {
 		log := &ghostOf(w).Order.Log

@@ -101,6 +101,7 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 	deleters := f.Int("deleters", 0, 0, Moving().Nodes, "with --register, number of clients that delete the register")
 	return func() (*explore.System, error) {
 		if c := Moving(); *register {
+			f.Warn("has no effect with --register", "acceptors", "proposers", "clients")
 			c.Deleters = *deleters
 			return Register(c)
 		}

@@ -45,7 +45,7 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 	f.BoolVar(&w.Raft.Quiet, "quiet-groups", false, "an idle group stops its timers")
 	f.IntVar(&w.Spare, "spare", 0, "number of nodes that are not members at first; with any, the membership changes at random")
 	f.DurationVar(&w.Lease, "lease", 0, "duration of a leader's read lease (0: no leases)")
-	f.DurationVar(&w.Drift, "drift", 0, "with --lease, extra time that other nodes wait (default enough for the simulated clocks)")
+	f.DurationVar(&w.Drift, "drift", 0, "time that a new leader waits in addition to --lease (default enough for the simulated clocks)")
 	f.Nodes(&w.Losing, "losing", nil, "nodes that lose their storage in each crash")
 	f.Check(func(wrong *bounds.Problems) {
 		wrong.Require(w.SnapshotEvery > 0, "--snapshot-every 0: expected 1 or more")
@@ -56,7 +56,9 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 	})
 	return func() (*explore.System, error) {
 		w := w
-		if w.Lease > 0 && w.Drift == 0 {
+		if w.Lease == 0 {
+			f.Warn("without --lease only delays new leaders; add --lease to simulate lease reads", "drift")
+		} else if w.Drift == 0 {
 			if w.Drift = fastestClock * (w.Lease + logtest.ClockUnit); w.Drift > maxLease {
 				return nil, fmt.Errorf("--lease %v: the default --drift would exceed %v; use a shorter lease", w.Lease, maxLease)
 			}

@@ -3,7 +3,9 @@ package bounds
 import (
 	"cmp"
 	"flag"
+	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
@@ -71,6 +73,17 @@ func (f *Flags) Size(p *int, name string, byDefault, least int, usage string) *i
 
 // Check adds a validation that runs if all integer flags are in range.
 func (f *Flags) Check(check func(*Problems)) { f.others = append(f.others, check) }
+
+// Warn writes a warning to the flag set's output for each of the named flags
+// that is set. It is for combinations that a user is unlikely to intend, but
+// that scripts and saved schedules may contain.
+func (f *Flags) Warn(problem string, names ...string) {
+	f.Visit(func(set *flag.Flag) {
+		if slices.Contains(names, set.Name) {
+			fmt.Fprintf(f.Output(), "--%s %s\n", set.Name, problem)
+		}
+	})
+}
 
 // Nodes defines a flag that lists nodes of the cluster.
 func (f *Flags) Nodes(p *[]machine.NodeID, name string, byDefault []machine.NodeID, usage string) {
