@@ -154,7 +154,7 @@ func oneContent(w *world) error {
 					continue
 				}
 				if known.Version > own.Version || known.Version == own.Version && !bytes.Equal(known.AppendTo(nil), own.AppendTo(nil)) {
-					return fmt.Errorf("node %d knows the share (%v), but the storage of its node has (%v)", n.ID, known, own)
+					return fmt.Errorf("node %d has the share (%v), but its owner's storage has (%v)", n.ID, known, own)
 				}
 			}
 		}
@@ -208,7 +208,7 @@ func heirsTakeOver(w *world) error {
 		shares := nodeOf(n).Shares()
 		for _, s := range shares {
 			if s.Transfers != nil && s.Transfers.Closed && !closed(shares, s.Transfers.Heir) {
-				return fmt.Errorf("node %d knows the share (%v), which no other has taken over", n.ID, s)
+				return fmt.Errorf("node %d has the retired share (%v), which its heir has not taken over", n.ID, s)
 			}
 		}
 	}

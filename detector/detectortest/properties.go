@@ -55,7 +55,7 @@ func nobodyIsAhead(w *explore.World) error {
 				continue
 			}
 			if m, known := nodeOf(n).Member(of.ID); known && m.Incarnation > latest {
-				return fmt.Errorf("node %d thinks that %v, which is at most in %v", n.ID, m, latest)
+				return fmt.Errorf("node %d reports %v, but that member's latest incarnation is %v", n.ID, m, latest)
 			}
 		}
 	}
@@ -85,7 +85,7 @@ func livingAreTrusted(w *explore.World) error {
 			case !known:
 				return fmt.Errorf("node %d does not know node %d", n.ID, of.ID)
 			case gone && m.Status < detector.Dead, !gone && m.Status != detector.Alive:
-				return fmt.Errorf("node %d thinks that %v", n.ID, m)
+				return fmt.Errorf("node %d reports %v", n.ID, m)
 			}
 		}
 	}

@@ -231,6 +231,6 @@ func TestRefinement(t *testing.T) {
 	t.Run("the initial state", func(t *testing.T) {
 		v := violation(t, counter(50, add, 1), exhaustive.Options{Spec: byOne{start: 1}})
 		require.NotNil(t, v)
-		require.ErrorContains(t, v.Why, "no initial state of the specification: x is not 0")
+		require.ErrorContains(t, v.Why, "the spec does not allow this initial state: x is not 0")
 	})
 }

@@ -164,13 +164,13 @@ func (r *refinement) refuses(x *expander, ids []uint32, alpha uint64, n *success
 	case same:
 		return false, fmt.Errorf("%s leaves the state of the specification unchanged, but is not listed in Abstraction.Stutters: %w", action, err)
 	}
-	return false, fmt.Errorf("no step of %s in the specification: %w", action, err)
+	return false, fmt.Errorf("the spec does not allow this %s step: %w", action, err)
 }
 
 // initial asks the specification about the initial world.
 func (r *refinement) initial(s value.State) error {
 	if err := r.spec.Initial(s); err != nil {
-		return fmt.Errorf("no initial state of the specification: %w", err)
+		return fmt.Errorf("the spec does not allow this initial state: %w", err)
 	}
 	return nil
 }

@@ -101,7 +101,7 @@ func (y *Symmetry) Commutes(sys *explore.System, w *explore.World) error {
 			}
 		}
 		if len(there) > 0 {
-			return fmt.Errorf("exhaustive: under the permutation %v more can happen than the %d transitions without it", p, len(here))
+			return fmt.Errorf("exhaustive: the permutation %v enables more than the %d transitions of the original state", p, len(here))
 		}
 	}
 	return nil

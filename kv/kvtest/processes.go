@@ -111,7 +111,7 @@ func (w *watcher) ask(ctx context.Context, verb string, revision uint64) (string
 func (w *watcher) next(ctx context.Context) error {
 	answer, err := w.ask(ctx, askWatch, w.revision+1)
 	if err != nil {
-		return fmt.Errorf("the watcher is not told revision %d: %w", w.revision+1, err)
+		return fmt.Errorf("the watcher did not receive revision %d: %w", w.revision+1, err)
 	}
 	var c kv.Change
 	if json.Unmarshal([]byte(answer), &c) != nil || c.Revision != w.revision+1 || len(c.Pairs) != 1 || !follows(w.pairs[c.Pairs[0].Key], c.Pairs[0]) {

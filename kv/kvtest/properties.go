@@ -130,7 +130,7 @@ func (g *ghost) replicasAgree(w *explore.World) error {
 				want = kv.Future
 			}
 			if got.Outcome != want || want == kv.Done && !g.shows(revision, pairsOf(got)) {
-				return fmt.Errorf("replica %d reads revision %d as %+v, and the revisions are %v", n.ID, revision, got, g.history)
+				return fmt.Errorf("replica %d reads revision %d as %+v, but the history of revisions is %v", n.ID, revision, got, g.history)
 			}
 		}
 	}
@@ -149,7 +149,7 @@ func (g *ghost) keysEndWithTheirLease(w *explore.World) error {
 			}
 		}
 		if known := nodeOf(n).state.LeaseKeys(lease); !slices.Equal(keys, known) {
-			return fmt.Errorf("the keys %q have the lease, and replica %d would end %q with it", keys, n.ID, known)
+			return fmt.Errorf("the keys %q are attached to the lease, but replica %d would delete %q when it expires", keys, n.ID, known)
 		}
 	}
 	return nil
@@ -158,9 +158,9 @@ func (g *ghost) keysEndWithTheirLease(w *explore.World) error {
 func (g *ghost) readsAreFresh(*explore.World) error {
 	switch {
 	case g.stale:
-		return fmt.Errorf("a read saw revision %d, and a later one was there when it began", g.read.revision)
+		return fmt.Errorf("stale read: it returned revision %d, but a later one existed when it began", g.read.revision)
 	case g.read.outcome == kv.Done && !g.shows(g.read.revision, g.read.pairs):
-		return fmt.Errorf("a read is %v, and the revisions are %v", g.read, g.history)
+		return fmt.Errorf("a read returned %v, but the history of revisions is %v", g.read, g.history)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func safety(c *Config) []explore.Property {
 		{Name: OnlyTheHolderBelieves, Holds: c.onlyTheHolderBelieves},
 		{Name: NoLateWrite, Holds: func(w *explore.World) error {
 			if g := w.Ghost.(*Ghost); g.late != 0 {
-				return fmt.Errorf("the file was written with token %d after %d", g.late, g.written)
+				return fmt.Errorf("the file accepted a write with fencing token %d after one with token %d", g.late, g.written)
 			}
 			return nil
 		}},

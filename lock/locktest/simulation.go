@@ -63,7 +63,7 @@ func noOverlap(w *explore.World) error {
 	for i, g := range running {
 		for _, h := range running[:i] {
 			if g.resource == h.resource && (!g.shared || !h.shared) {
-				return fmt.Errorf("calls run under both %+v and %+v", h, g)
+				return fmt.Errorf("two calls run concurrently under the conflicting grants %+v and %+v", h, g)
 			}
 		}
 	}

@@ -23,9 +23,9 @@ func somebodyLeads(w *explore.World) error {
 		}
 		switch known := nodeOf(n).Leader(); {
 		case known == 0:
-			return fmt.Errorf("node %d knows of no leader", n.ID)
+			return fmt.Errorf("node %d has no leader", n.ID)
 		case leader != 0 && known != leader:
-			return fmt.Errorf("node %d follows node %d, another one node %d", n.ID, known, leader)
+			return fmt.Errorf("node %d follows node %d, but another node follows node %d", n.ID, known, leader)
 		default:
 			leader = known
 		}

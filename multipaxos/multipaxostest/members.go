@@ -96,7 +96,7 @@ func rostersAgree(w *explore.World) error {
 	g := ghostOf(w)
 	for i, r := range g.rosters[1:] {
 		if r.Follows != g.rosters[i].Index {
-			return fmt.Errorf("both %v and %v are taken for chosen", g.rosters[i], r)
+			return fmt.Errorf("the conflicting configurations %v and %v are both considered chosen", g.rosters[i], r)
 		}
 	}
 	for _, n := range w.Nodes {
@@ -120,18 +120,18 @@ func logHasMoved(w *explore.World) error {
 			have = r.Nodes().Add(have, n.ID)
 		}
 		if n.Up() && nodeOf(n).Membership().Removed && !slices.Contains(r.Retired, n.ID) {
-			return fmt.Errorf("node %d takes itself for removed, but the last slot was chosen by %v", n.ID, r)
+			return fmt.Errorf("node %d considers itself removed, but the last slot was chosen by %v", n.ID, r)
 		}
 	}
 	if !r.Nodes().Phase2(have) {
-		return fmt.Errorf("%v has chosen a slot, but only %v have the log before it", r, r.Nodes().Nodes(have))
+		return fmt.Errorf("the configuration %v has chosen a slot, but only %v have the log before that slot", r, r.Nodes().Nodes(have))
 	}
 	for c, told := range g.told {
 		ended := func(o *multipaxos.Roster) bool {
 			return o.Index <= r.Index && slices.Equal(o.Members, g.config.Changes[c].Members)
 		}
 		if told == replog.Done.String() && !slices.ContainsFunc(g.rosters, ended) {
-			return fmt.Errorf("the %v is done, but its voters have chosen nothing", g.config.Changes[c])
+			return fmt.Errorf("the %v is reported as done, but the new voters have not chosen a slot", g.config.Changes[c])
 		}
 	}
 	return nil

@@ -145,7 +145,7 @@ func committedIsFound(w *explore.World) error {
 				}
 			}
 			if nodes.Phase1(below) {
-				return fmt.Errorf("%q is committed in slot %d, but a proposer can be promised its ballot by %v, where it finds %v in ballot %v",
+				return fmt.Errorf("%q is committed in slot %d, but a proposer can complete phase 1 with %v, and would then adopt %v from ballot %v",
 					log.At(int(slot-1)).Data, slot, nodes.Nodes(below), v.entry, v.ballot)
 			}
 		}

@@ -21,7 +21,7 @@ func clientsAreToldProperty() explore.Property {
 	return explore.Property{Name: ClientsAreTold, Kind: explore.Eventually, Holds: func(w *explore.World) error {
 		for k, c := range w.Ghost.(*Ghost).Clients {
 			if c.Waiting && c.Told == "" {
-				return fmt.Errorf("client %d waits for an answer", k+1)
+				return fmt.Errorf("client %d has no response", k+1)
 			}
 		}
 		return nil
@@ -37,7 +37,7 @@ func silenceEndsProperty() explore.Property {
 			}
 			for other, p := range w.proposers() {
 				if p.Phase() == paxos.Decided {
-					return fmt.Errorf("acceptor %d is silent, although proposer %d knows the decision", id, other)
+					return fmt.Errorf("acceptor %d does not respond, although proposer %d knows the decision", id, other)
 				}
 			}
 		}

@@ -82,7 +82,7 @@ func leftLast(w *explore.World) error {
 			}
 		}
 		if !n.Keeps() && !n.Nodes().Phase1(have) {
-			return fmt.Errorf("a node has left the register to %v, of which only %v have it", n.Nodes(), n.Nodes().Nodes(have))
+			return fmt.Errorf("a node has handed the register over to %v, but only %v store it", n.Nodes(), n.Nodes().Nodes(have))
 		}
 	}
 	return nil

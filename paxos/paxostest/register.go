@@ -176,7 +176,7 @@ func (p joined) Empty(id machine.NodeID) machine.Durable {
 func answered(w *explore.World) error {
 	for i := range w.Ghost.(*writers).all {
 		if c := &w.Ghost.(*writers).all[i]; c.waiting && !abandoned(w, i) {
-			return fmt.Errorf("client %d waits for an answer", i+1)
+			return fmt.Errorf("client %d has no response", i+1)
 		}
 	}
 	return nil

@@ -87,7 +87,7 @@ func validity(w *World) error {
 			proposed = proposed || c.Asked && value == Value(k)
 		}
 		if !proposed {
-			return fmt.Errorf("%v has learned %q, which nobody has proposed", who, value)
+			return fmt.Errorf("%v has learned %q, which was never proposed", who, value)
 		}
 	}
 	return nil

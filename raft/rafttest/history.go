@@ -157,7 +157,7 @@ func boolean(v bool) int {
 func (h *History) apply(n *explore.Node, c raft.ApplyEntries) {
 	applied := &h.Applied[n.ID-1]
 	if c.First != *applied+1 {
-		h.wrong("node %d applies from %d on after %d", n.ID, c.First, *applied)
+		h.wrong("node %d applies entries from index %d, but its last applied index is %d", n.ID, c.First, *applied)
 		return
 	}
 	for _, e := range c.Entries {
@@ -177,7 +177,7 @@ func (h *History) restore(id machine.NodeID, s raft.SnapshotMeta) {
 		h.wrong("node %d restores %v after it has applied the log up to %d", id, s, h.Applied[id-1])
 	}
 	if !h.Committed.matches(s.Index, s.Term) {
-		h.wrong("node %d restores %v, which is not of the committed log", id, s)
+		h.wrong("node %d restores %v, which does not match the committed log", id, s)
 	}
 	h.Applied[id-1] = s.Index
 }

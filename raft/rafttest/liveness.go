@@ -29,11 +29,11 @@ func somebodyLeads(w *World) error {
 		case !n.Up():
 			return fmt.Errorf("node %d is down", n.ID)
 		case nodeOf(n).Leader() == raft.None:
-			return fmt.Errorf("node %d knows of no leader", n.ID)
+			return fmt.Errorf("node %d has no leader", n.ID)
 		case leader == 0:
 			leader = nodeOf(n).Leader()
 		case nodeOf(n).Leader() != leader:
-			return fmt.Errorf("node %d follows node %d, another one node %d", n.ID, nodeOf(n).Leader(), leader)
+			return fmt.Errorf("node %d follows node %d, but another node follows node %d", n.ID, nodeOf(n).Leader(), leader)
 		}
 	}
 	return nil

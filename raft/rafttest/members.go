@@ -83,7 +83,7 @@ func majorityHolds(w *World, voting []machine.NodeID) error {
 		}
 	}
 	if enough := quorum(len(voting)); holders < enough {
-		return fmt.Errorf("the entry at %d is committed, but in the storage of %d nodes only, expected %d", last, holders, enough)
+		return fmt.Errorf("the entry at %d is committed, but is durable on only %d nodes, expected %d", last, holders, enough)
 	}
 	return nil
 }

@@ -141,7 +141,7 @@ func stateMachineSafety(w *World) error {
 		}
 		log := viewOf(n)
 		if !h.Committed.matches(log.base, log.baseTerm) {
-			return fmt.Errorf("the log of node %d begins after %d:%d, which is not of the committed log", id, log.base, log.baseTerm)
+			return fmt.Errorf("the log of node %d begins after %d:%d, which does not match the committed log", id, log.base, log.baseTerm)
 		}
 		for i := log.base + 1; i <= n.Commit(); i++ {
 			want := h.Committed.At(i).Entry

@@ -126,11 +126,11 @@ const ProposalsAreSettled = "proposals are settled"
 func proposalsAreSettled(w *World) error {
 	for id, n := range w.running() {
 		if len(n.Reads()) > 0 {
-			return fmt.Errorf("a read waits at node %d", id)
+			return fmt.Errorf("a read is pending at node %d", id)
 		}
 		for _, p := range n.Proposals() {
 			if n.Role() == raft.Leader && p.Term == n.Term() {
-				return fmt.Errorf("request %d waits at node %d", p.ID, id)
+				return fmt.Errorf("request %d is pending at node %d", p.ID, id)
 			}
 		}
 	}

@@ -82,7 +82,7 @@ func viewIsDurable(w *explore.World) error {
 				view = m.View
 			}
 			if has := storageOf(w.Nodes[e.From-1]).View(); has < view {
-				return fmt.Errorf("node %d has sent %v, and its disk has view %d", e.From, e.Message, has)
+				return fmt.Errorf("node %d has sent %v, but its disk has view %d", e.From, e.Message, has)
 			}
 		}
 	}
@@ -101,7 +101,7 @@ func everybodyIsBack(w *explore.World) error {
 		}
 		for _, f := range s.Followers {
 			if f.Match != committed {
-				return fmt.Errorf("node %d does not count node %d", n.ID, f.ID)
+				return fmt.Errorf("the match index that node %d has for node %d differs from the commit index", n.ID, f.ID)
 			}
 		}
 	}

@@ -163,7 +163,7 @@ func unanimity(w *World, k int, c *Client) error {
 func promiseIsDurable(w *World, _ int, c *Client) error {
 	for p, n := range w.participants() {
 		if c.Promised.Has(p) && w.storage(n).State(c.Txn) == twopc.BranchAbsent && !w.forgotten(p, c.Txn) {
-			return fmt.Errorf("participant %d has voted yes on %v, but its storage does not know", p, c.Txn)
+			return fmt.Errorf("participant %d has voted yes on %v, but the vote is not durable", p, c.Txn)
 		}
 	}
 	return nil
@@ -176,7 +176,7 @@ func decisionIsKept(w *World, _ int, c *Client) error {
 			continue
 		}
 		if who := w.committed(c); who != nobody {
-			return fmt.Errorf("transaction %v is committed at %v, but neither the storage of participant %d nor that of the coordinator knows", c.Txn, who, p)
+			return fmt.Errorf("transaction %v is committed at %v, but the commit is durable neither at participant %d nor at the coordinator", c.Txn, who, p)
 		}
 	}
 	return nil
@@ -215,7 +215,7 @@ func isOpen(s twopc.BranchState) bool {
 
 func workIsKept(w *World) error {
 	if w.ghost().WrongWork {
-		return errors.New("an application was handed work that nobody has enlisted")
+		return errors.New("an application received work that was never enlisted")
 	}
 	return nil
 }

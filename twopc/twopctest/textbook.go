@@ -89,7 +89,7 @@ func textbookConsistency(w *explore.World) error {
 }
 
 // errNotAll says that not all resource managers are in the expected state.
-var errNotAll = errors.New("not all resource managers are there")
+var errNotAll = errors.New("not all resource managers have reached that state")
 
 // textbookAll returns a property that holds if all resource managers are in the
 // state s.

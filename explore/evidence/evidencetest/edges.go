@@ -32,7 +32,7 @@ func (e *edges) Initial(s value.State) error {
 		return e.of.Initial(s)
 	}
 	if h != e.first {
-		return fmt.Errorf("it is not the one of the specification: %v", s)
+		return fmt.Errorf("it differs from the spec: %v", s)
 	}
 	return nil
 }

@@ -52,16 +52,16 @@ func durable(w *explore.World) error {
 		}
 		for node, count := range diskOf(n).Seen().All() {
 			if has := diskOf(w.Nodes[node-1]).Seen().Count(node); has < count {
-				return fmt.Errorf("node %d shows %d writes of node %d, where only %d are durable", n.ID, count, node, has)
+				return fmt.Errorf("node %d exposes %d writes of node %d, but only %d are durable there", n.ID, count, node, has)
 			}
 		}
 	}
 	for k, f := range ghostOf(w).fates {
 		if f.status == wrong {
-			return fmt.Errorf("an answer does not fit its request: see request %d", k+1)
+			return fmt.Errorf("the response to request %d does not match the request", k+1)
 		}
 		if f.status == told && f.dot.Count > 0 && !diskOf(w.Nodes[f.dot.Node-1]).Seen().Has(f.dot) {
-			return fmt.Errorf("write %d is answered, but node %d does not have it in its storage", k+1, f.dot.Node)
+			return fmt.Errorf("write %d is acknowledged, but is not durable at node %d", k+1, f.dot.Node)
 		}
 	}
 	return nil
@@ -148,7 +148,7 @@ func converges(w *explore.World) error {
 		}
 		first = cmp.Or(first, n)
 		if !n.Up() || len(nodeOf(n).Queued()) > 0 {
-			return fmt.Errorf("node %d is down, or has writes that wait", n.ID)
+			return fmt.Errorf("node %d is down, or has pending writes", n.ID)
 		}
 		if a, b := diskOf(first).Seen(), diskOf(n).Seen(); a.Compare(b) != clock.Equal {
 			return fmt.Errorf("node %d shows %v, and node %d shows %v", first.ID, a, n.ID, b)

@@ -93,7 +93,7 @@ func nothingIsLost(w *explore.World) error {
 		kept := c.truth(g.config.W)
 		for i, op := range g.config.Ops {
 			if op.Kind == Put && op.Key == key+1 && g.clients[i].status == done && !replaceable.has(i+1) && !kept.has(i+1) {
-				return fmt.Errorf("the value %d was acknowledged, and the disks have %v", i+1, c)
+				return fmt.Errorf("the value %d was acknowledged, but the disks have %v", i+1, c)
 			}
 		}
 	}
@@ -105,7 +105,7 @@ func nothingReturns(w *explore.World) error {
 	for i, op := range g.config.Ops {
 		for _, s := range g.context(op).Siblings {
 			if _, burying := all[op.Key-1].count(s); g.clients[i].status == done && burying < g.config.W {
-				return fmt.Errorf("write %d has replaced %v, and the disks have %v", i+1, s, all[op.Key-1])
+				return fmt.Errorf("write %d replaced %v, but fewer than W disks record that: %v", i+1, s, all[op.Key-1])
 			}
 		}
 	}
@@ -138,7 +138,7 @@ func converged(w *explore.World) error {
 		owners := last.Placement().Owners(last.Placement().Partition(keyNames[key]))
 		for _, id := range owners {
 			if writers(c[id-1]) != c.truth(1) || !slices.Equal(c[id-1].Siblings, c[owners[0]-1].Siblings) {
-				return fmt.Errorf("the owners are %v, and the disks have %v", owners, c)
+				return fmt.Errorf("the owners are %v, but the disks have %v", owners, c)
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func noHints(w *explore.World) error {
 		s := storageOf(n)
 		for p := range s.Ring().Partitions {
 			if s.Len(p) > 0 && !slices.Contains(s.Placement().Owners(p), n.ID) {
-				return fmt.Errorf("node %d has %v of partition %d", n.ID, s.Entries(p), p)
+				return fmt.Errorf("node %d stores %v of partition %d, which it does not own", n.ID, s.Entries(p), p)
 			}
 		}
 	}
@@ -159,7 +159,7 @@ func noHints(w *explore.World) error {
 
 func noRequests(w *explore.World) error {
 	if i := slices.IndexFunc(ghostOf(w).clients, func(c client) bool { return c.status == asked }); i >= 0 {
-		return fmt.Errorf("operation %d is not answered", i+1)
+		return fmt.Errorf("operation %d has no response", i+1)
 	}
 	return nil
 }

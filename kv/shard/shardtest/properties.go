@@ -44,7 +44,7 @@ func oldestWins(w *explore.World) error {
 	}
 	for i := range w.Inboxes[0].Len() {
 		if m := w.Inboxes[0].At(i).Message.(Told); m.Outcome != shard.Done {
-			return fmt.Errorf("transaction 1 has had its turn, and is %v, but is told: %v", d.Stage, m)
+			return fmt.Errorf("transaction 1 has had its turn (stage %v), but receives %v", d.Stage, m)
 		}
 	}
 	return nil

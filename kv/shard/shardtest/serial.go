@@ -104,7 +104,7 @@ func (c *Config) strictlySerializable(w *explore.World) error {
 	}
 	for i := range after {
 		if !placed.has(i + 1) {
-			return fmt.Errorf("there is no serial order: transaction %d must come after %v, which wait for each other or for it; the keys were written by %v",
+			return fmt.Errorf("there is no serial order: transaction %d must come after %v, and these dependencies lead to a cycle; the keys were written by %v",
 				i+1, (after[i] &^ placed).members(), history)
 		}
 	}

@@ -162,7 +162,7 @@ func (g *Crowd) answered(r machine.Reply) {
 		g.noteUntrue("proposal %d is answered by %v, expected an entry", r.ID, r.Result)
 	default:
 		if a.Index < c.from {
-			g.noteUntrue("read %d is answered by index %d, but %d was applied when it was asked", r.ID, a.Index, c.from)
+			g.noteUntrue("read %d returned index %d, but %d was already applied when it began", r.ID, a.Index, c.from)
 		}
 		c.index = max(a.Index, 1)
 	}
@@ -197,9 +197,9 @@ func (g *Crowd) noteAnswer(c *client, o rsm.Outcome) {
 	}
 	switch e := g.effectOf(c.op.value); {
 	case e == nil:
-		g.noteUntrue("the write of %d to key %d is answered by %q, but has had no effect", c.op.value, c.op.key, o.Result)
+		g.noteUntrue("the write of %d to key %d returned %q, but had no effect", c.op.value, c.op.key, o.Result)
 	case o.Result != strconv.FormatUint(e.version, 10):
-		g.noteUntrue("the write of %d to key %d is answered by %q, but has made version %d", c.op.value, c.op.key, o.Result, e.version)
+		g.noteUntrue("the write of %d to key %d returned %q, but created version %d", c.op.value, c.op.key, o.Result, e.version)
 	}
 }
 
@@ -247,7 +247,7 @@ func (g *Crowd) settleWrite(c *client, known rsm.Outcome) {
 	if how == failed {
 		g.failures = g.failures.With(c.op.value)
 		if e := g.effectOf(c.op.value); e != nil {
-			g.noteUntrue("the write of %d to key %d took effect at %d, but its client is told that it never will", c.op.value, c.op.key, e.index)
+			g.noteUntrue("the write of %d to key %d took effect at %d, but is reported as not applied", c.op.value, c.op.key, e.index)
 		}
 	}
 	g.end(c, how, c.op.value)

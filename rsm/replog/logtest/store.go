@@ -76,7 +76,7 @@ func (s *store) Restore(in io.Reader) error {
 		return err
 	}
 	if len(b) != 16*len(s.registers) {
-		return errors.New("the snapshot is of another number of registers")
+		return errors.New("the snapshot has the wrong number of registers")
 	}
 	for i := range s.registers {
 		s.registers[i] = register{binary.BigEndian.Uint64(b[16*i:]), binary.BigEndian.Uint64(b[16*i+8:])}
@@ -169,7 +169,7 @@ func (g *Crowd) restore(at machine.NodeID, s machine.Blob) *replica {
 			return r
 		}
 	}
-	g.noteTwice("node %d restores %v, which nobody has taken", at, s)
+	g.noteTwice("node %d restores %v, which no node has created", at, s)
 	return r
 }
 
@@ -206,11 +206,11 @@ func (g *Crowd) noteEffect(at machine.NodeID, r *replica, index uint64) {
 		}
 		switch before := g.effectOf(did.value); {
 		case did.key < 0:
-			g.noteTwice("the entry at %d is no command of a client", index)
+			g.noteTwice("the entry at %d is not a client command", index)
 		case before != nil:
-			g.noteTwice("the write of %d to key %d takes effect at %d, as it did at %d", did.value, did.key, index, before.index)
+			g.noteTwice("the write of %d to key %d takes effect twice, at %d and at %d", did.value, did.key, index, before.index)
 		case g.saidToFail(did.value):
-			g.noteUntrue("the write of %d to key %d takes effect at %d, but its client was told that it never will", did.value, did.key, index)
+			g.noteUntrue("the write of %d to key %d takes effect at %d, but was reported as not applied", did.value, did.key, index)
 		}
 		g.effects = g.effects.With(did)
 		return
@@ -226,7 +226,7 @@ func (g *Crowd) noteEffect(at machine.NodeID, r *replica, index uint64) {
 		did = effect{}
 	}
 	if was != did {
-		g.noteTwice("at node %d the entry at %d has the effect %v, at others %v", at, index, did, was)
+		g.noteTwice("at node %d the entry at %d has the effect %v, but at other nodes %v", at, index, did, was)
 	}
 }
 

@@ -25,7 +25,7 @@ func (a *Asked) AreTrue(times func(data string) int) error {
 				never++
 			}
 			if told&^ToldUnknown == ToldApplied|ToldNotApplied {
-				return fmt.Errorf("attempt %d at command %d was told to be applied, and not to be", i+1, c+1)
+				return fmt.Errorf("attempt %d of command %d was reported both as applied and as not applied", i+1, c+1)
 			}
 		}
 		n := times(Data(c + 1))
@@ -35,7 +35,7 @@ func (a *Asked) AreTrue(times func(data string) int) error {
 			}
 		}
 		if n < applied || n > len(attempts)-never {
-			return fmt.Errorf("command %d is committed %d times: %d of %d attempts were told to be applied, and %d not to be", c+1, n, applied, len(attempts), never)
+			return fmt.Errorf("command %d is committed %d times: %d of %d attempts were reported as applied, and %d as not applied", c+1, n, applied, len(attempts), never)
 		}
 	}
 	return nil
@@ -49,10 +49,10 @@ func (a *Asked) AreFresh(committed uint64) error {
 			continue
 		}
 		if least := read.Answers[0]; least < read.From {
-			return fmt.Errorf("read %d was told to read at %d, but %d entries were committed when it was asked", r+1, least, read.From)
+			return fmt.Errorf("read %d got the read index %d, but %d entries were committed when it began", r+1, least, read.From)
 		}
 		if most := read.Answers[len(read.Answers)-1]; most > committed {
-			return fmt.Errorf("read %d was told to read at %d, which is not committed", r+1, most)
+			return fmt.Errorf("read %d got the read index %d, which is not committed", r+1, most)
 		}
 	}
 	return nil

@@ -97,7 +97,7 @@ func eachMessage(holds func(sender *paxoscommit.Storage, m machine.Message) bool
 		for _, inbox := range w.Inboxes {
 			for i := range inbox.Len() {
 				if e := inbox.At(i); !holds(storage(at(w, e.From)), unstamped(e.Message)) {
-					return fmt.Errorf("node %d has sent %v, which its storage does not back", e.From, e.Message)
+					return fmt.Errorf("node %d has sent %v, which is not durable", e.From, e.Message)
 				}
 			}
 		}
@@ -110,7 +110,7 @@ func (c *Client) isAborted() bool   { return c.Told[twopc.Aborted] || len(c.Abor
 
 func atomicity(_ *explore.World, c *Client) error {
 	if c.isCommitted() && c.isAborted() {
-		return fmt.Errorf("it is committed at %v and aborted at %v; its client was told commit: %t, abort: %t",
+		return fmt.Errorf("it is committed at %v and aborted at %v; its client received commit: %t, abort: %t",
 			c.Committed, c.Aborted, c.Told[twopc.Committed], c.Told[twopc.Aborted])
 	}
 	return nil
@@ -118,7 +118,7 @@ func atomicity(_ *explore.World, c *Client) error {
 
 func unanimity(_ *explore.World, c *Client) error {
 	if c.isCommitted() && !(c.Enlisted.Within(c.Voted) && c.Voted.Has(c.Txn.Coordinator)) {
-		return fmt.Errorf("it is committed, but of its coordinator and %v only %v have voted", c.Enlisted, c.Voted)
+		return fmt.Errorf("it is committed without all votes: its coordinator and %v must vote, but only %v did", c.Enlisted, c.Voted)
 	}
 	return nil
 }
