@@ -6,23 +6,24 @@ import (
 	"time"
 )
 
-// Clocks says how the clocks move that the machines of a machine.Clocked
-// protocol read. Each node has one. It starts at 0, and events of the kind Tick
-// move it. It also moves while the node is down.
+// Clocks describes the clocks that the machines of a machine.Clocked protocol
+// read. Each node has one clock. It starts at 0 and advances with each Tick
+// event, even while the node is down.
 //
-// An exhaustive search needs both bounds. A simulation moves the clocks with
-// virtual time and ignores the bounds.
+// An exhaustive search needs both Apart and Until. A simulation advances the
+// clocks with virtual time and ignores these bounds.
 type Clocks struct {
-	// Unit is how far an event moves a clock, 0 if machines read no clock.
+	// Unit is how far one Tick advances a clock, or 0 if machines read no
+	// clock.
 	Unit time.Duration
-	// Apart is how many units the clocks of two nodes may differ.
+	// Apart is the maximum difference between two clocks, in units.
 	Apart int
-	// Until is how many units a clock may move in all.
+	// Until is the highest reading of a clock, in units.
 	Until int
 }
 
-// MayTick reports whether the clock of the i-th node may move on, given what all
-// clocks read.
+// MayTick reports whether the clock of the i-th node may advance, given the
+// readings of all clocks.
 func (c Clocks) MayTick(readings []time.Duration, i int) bool {
 	next := int64(readings[i]/c.Unit) + 1
 	return next <= int64(c.Until) && next-int64(slices.Min(readings)/c.Unit) <= int64(c.Apart)
@@ -30,9 +31,9 @@ func (c Clocks) MayTick(readings []time.Duration, i int) bool {
 
 // Clock is the clock of a node.
 type Clock struct {
-	// Now is what it reads.
+	// Now is the current reading.
 	Now time.Duration
-	// Unit is that of System.Clocks.
+	// Unit equals System.Clocks.Unit.
 	Unit time.Duration
 }
 
@@ -44,7 +45,7 @@ func (c Clock) appendTo(b []byte) []byte {
 	return binary.AppendUvarint(b, uint64(c.Now/c.Unit))
 }
 
-// Readings returns what the clocks of all nodes read.
+// Readings returns the clock readings of all nodes.
 func (w *World) Readings() []time.Duration {
 	readings := make([]time.Duration, len(w.Nodes))
 	for i, n := range w.Nodes {

@@ -33,13 +33,13 @@ func (k EventKind) Fair() bool { return k != Drop && k != Ask && k != Crash }
 // Event is something that can happen in a state, such as a delivery or a crash.
 type Event struct {
 	Kind EventKind
-	// Node is where it happens.
+	// Node is the node at which the event happens.
 	Node machine.NodeID
-	// Envelope is what is delivered or dropped. It is sent to Node.
+	// Envelope is the message to Node that is delivered or dropped.
 	Envelope Envelope
-	// Timer is what fires.
+	// Timer is the timer that fires.
 	Timer machine.Timer
-	// Request is what is asked.
+	// Request is the client request of an Ask event.
 	Request machine.Request
 	// Kept is how many of the records in flight survive a crash.
 	Kept int
@@ -87,8 +87,8 @@ func (e Event) bare(n *Node) machine.Input {
 	return nil
 }
 
-// Refuse is the action of steps that only consume something that the machine
-// has refused: an envelope, on networks that consume envelopes, or a timer. The
+// Refuse is the action of a step that only consumes an input that the machine
+// refused: a timer, or an envelope on a network that delivers it only once. The
 // state of the specification does not change.
 const Refuse machine.Action = "Refuse"
 
@@ -102,16 +102,16 @@ type Step struct {
 	Before, After *Node
 	// Records were handed to the disk in this step.
 	Records []machine.Record
-	// Sends, Replies and Applies left the node in this step. Effects that wait
-	// for the disk are not among them.
+	// Sends, Replies and Applies are the effects that the node released in this
+	// step. They exclude effects that still wait for the disk.
 	Sends   []Envelope
 	Replies []machine.Reply
 	Applies []machine.Apply
 	// Timers were set or stopped, in this order. A timer that was pending may
 	// be set again.
 	Timers []machine.TimerChange
-	// Err says how the machine broke its contract: it panicked, or its storage
-	// refused its records.
+	// Err reports that the machine violated its contract: it panicked, or its
+	// storage rejected its records.
 	Err error
 }
 

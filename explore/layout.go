@@ -2,19 +2,19 @@ package explore
 
 import "github.com/tenet-go/tenet/tla/value"
 
-// Variable says from which parts of a global state a variable of the
-// specification is made. The parts are tuples, and Element is the place of the
-// value in them, counted from 0.
+// Variable maps a variable of the specification to the parts of a global state
+// (see [Abstraction]). Each part is a tuple, and Element is the index of the
+// variable's value in it, from 0.
 type Variable struct {
 	Name    string
 	Of      Source
 	Element int
-	// Node is the place in System.Nodes of the node for OfNode, and of the first
+	// Node is an index into System.Nodes: the node for OfNode, or the first
 	// node for OfNodes.
 	Node int
 }
 
-// Source says which parts of a global state make a variable.
+// Source selects the parts of a global state that a variable is built from.
 type Source uint8
 
 const (
@@ -22,11 +22,12 @@ const (
 	OfGhost Source = iota
 	// OfNode takes the value from the part of one node.
 	OfNode
-	// OfNodes makes a tuple of the values of all nodes from the first one on.
+	// OfNodes builds a tuple with one value per node, starting at
+	// Variable.Node.
 	OfNodes
-	// UnionOfNodes makes the union of the sets of all nodes. Only variables of
-	// this kind may depend on the inbox of a node. Each envelope in it must
-	// contribute the same elements, whatever else is there.
+	// UnionOfNodes builds the union of one set per node. Only variables of this
+	// kind may depend on a node's inbox. An envelope must contribute the same
+	// elements regardless of the other envelopes in the inbox.
 	UnionOfNodes
 )
 

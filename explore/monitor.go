@@ -11,7 +11,8 @@ const Rules = "rules"
 type Monitor interface {
 	// Start returns the state of the monitor at the start of a run.
 	Start(initial *World) (MonitorState, error)
-	// Step returns the state after a step, or says why the step is not allowed.
+	// Step returns the state after a step, or an error if the step is not
+	// allowed.
 	Step(before MonitorState, step *Step) (MonitorState, error)
 	// Remembering returns the same monitor with a cache, for drivers that pass
 	// the same *Step many times. Only one goroutine may use it.

@@ -9,19 +9,18 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Network says what may happen to messages.
+// Network is the fault model for messages.
 type Network uint8
 
 const (
-	// Unreliable networks lose, duplicate and reorder. The inbox is the set of
-	// all envelopes ever sent to the node: one may be delivered again and
-	// again, at once, late, or never.
+	// Unreliable networks lose, duplicate and reorder messages. The inbox is
+	// the set of all envelopes ever sent to the node, and each may be delivered
+	// any number of times, or never.
 	Unreliable Network = iota
-	// Once networks lose and reorder, but deliver no envelope more often than
-	// it was sent.
+	// Once networks lose and reorder messages, but do not duplicate them.
 	Once
-	// Ordered networks deliver the messages from one node to another in the
-	// order of sending, each once, and lose none.
+	// Ordered networks deliver each message exactly once, in FIFO order per
+	// pair of nodes.
 	Ordered
 )
 
@@ -40,7 +39,7 @@ func (e Envelope) AppendTo(b []byte) []byte {
 	return e.Message.AppendTo(b)
 }
 
-// Inbox is what the network holds for one node. It is an immutable value.
+// Inbox holds the messages in flight to one node. It is immutable.
 type Inbox struct {
 	network Network
 	list    []posted // sorted by key; on ordered networks by sender and then by time

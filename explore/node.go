@@ -10,19 +10,20 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Node is a machine and what its host holds for it. It is an immutable value.
+// Node is a machine with its storage, writes in flight, timers and clock. It is
+// immutable.
 type Node struct {
 	ID machine.NodeID
-	// Network is that of the system. It decides whether the order and the
-	// number of the messages that wait to be sent matter.
+	// Network equals System.Network. It determines whether the order and the
+	// multiplicity of messages that wait for the disk are part of the state.
 	Network Network
 	// Machine is nil while the node is down.
 	Machine machine.Machine
-	// Durable is what storage holds for certain.
+	// Durable is the synced storage, which survives any crash.
 	Durable machine.Durable
 	// Unsynced are the batches in flight, oldest first.
 	Unsynced []Batch
-	// Timers are pending, in the order of their encodings.
+	// Timers are the pending timers, sorted by their encodings.
 	Timers []machine.Timer
 	// Clock is the zero value if machines read no clock.
 	Clock Clock
@@ -41,9 +42,8 @@ type Batch struct {
 	Applies []machine.Apply
 }
 
-// Innermost returns the machine of the protocol, without those that tests have
-// wrapped around it. Such a machine has a method Unwrap, which returns the one
-// inside.
+// Innermost returns the protocol's machine without the wrappers that tests have
+// added. A wrapper has an Unwrap method that returns the machine inside.
 func (n *Node) Innermost() machine.Machine {
 	m := n.Machine
 	for {
@@ -123,9 +123,8 @@ func appendSends(b []byte, sends []machine.Send, network Network) []byte {
 	return b
 }
 
-// Candidates appends to events those that may happen at the node itself, given
-// its inbox: all events except requests and crashes. The machine may refuse
-// some of them.
+// Candidates appends the node's possible events to events, given its inbox. It
+// omits requests and crashes. The machine may refuse some of the events.
 func (n *Node) Candidates(inbox Inbox, events []Event) []Event {
 	if !n.Up() {
 		return append(events, Event{Kind: Recover, Node: n.ID})
@@ -156,10 +155,10 @@ func (n *Node) Crashes(events []Event) []Event {
 	return events
 }
 
-// Step lets an event happen at the node. It returns nil if the machine refuses
-// the event and nothing changes. A refused timer gives a step, because it is no
-// longer pending. The event must be possible: the timer pending, a batch in
-// flight, the node up or down. The step depends only on the node and the event.
+// Step applies an event to the node. It returns nil if the machine refuses the
+// event and nothing changes. A refused timer still yields a step, because the
+// timer is no longer pending. The event must be enabled: for example, a timer
+// must be pending to fire. The step depends only on the node and the event.
 func (n *Node) Step(p machine.Protocol, e Event) (step *Step) {
 	step = &Step{Event: e, Before: n}
 	defer func() {

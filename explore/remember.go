@@ -11,9 +11,9 @@ import (
 // forgotten.
 const mostParts = 1 << 12
 
-// Remembering returns the same abstraction, which remembers the parts of the
-// nodes that it has seen last. This is for drivers that ask for the state after
-// each step: a step leaves most nodes as they are.
+// Remembering returns the abstraction with a cache of the parts of recent
+// nodes. It speeds up drivers that map the state after each step, because a
+// step changes few nodes.
 func (a *Abstraction) Remembering() *Abstraction {
 	type site struct {
 		node   *Node
@@ -46,9 +46,9 @@ func (a *Abstraction) Remembering() *Abstraction {
 	return &same
 }
 
-// Remembering returns the same system, which remembers the steps that its nodes
-// have tried last. This is for drivers that ask for all transitions after each
-// step: a step leaves most nodes as they are. Only one goroutine may use it.
+// Remembering returns the system with a cache of recent node steps. It speeds
+// up drivers that list all transitions after each step, because a step changes
+// few nodes. It is not safe for concurrent use.
 func (s *System) Remembering() *System {
 	same := *s
 	same.tried = map[trial]*Step{}

@@ -23,11 +23,11 @@ func (r *Run) Last() *World {
 
 // The properties that every system has, as Violation.Property names them.
 const (
-	// Contract is broken by a machine that panics, writes records that its
-	// storage refuses, or names no action.
+	// Contract is violated by a machine that panics, writes records that its
+	// storage rejects, or takes a step without naming an action.
 	Contract = "contract"
-	// Refinement is broken by a step that the specification does not allow for
-	// its action.
+	// Refinement is violated by a step that the specification does not allow
+	// for the step's action.
 	Refinement = "refinement"
 )
 
@@ -35,13 +35,12 @@ const (
 type Violation struct {
 	Property string
 	Kind     Kind
-	// Why says what is wrong in the last state or with the last step of the
-	// run.
+	// Why describes the fault in the last state or the last step of the run.
 	Why error
 	Run Run
-	// Loop says, for Eventually, where the run begins to repeat: its last state
-	// is the one before Transitions[Loop]. It is -1 if the run ends because no
-	// fair event is possible.
+	// Loop is the start of the cycle that violates an Eventually property: the
+	// run's last state equals the state before Transitions[Loop]. It is -1 if
+	// the run ends because no fair event is enabled.
 	Loop int
 }
 
@@ -68,10 +67,10 @@ func (s *System) Broken(w *World) (property string, why error) {
 
 // Spec checks steps against a specification.
 type Spec interface {
-	// Initial returns nil if s is an initial state of the specification, or
-	// else says why not.
+	// Initial returns an error unless s is an initial state of the
+	// specification.
 	Initial(s value.State) error
-	// Step returns nil if the step is one of that action, or else says why not.
-	// It may be called by several goroutines at once.
+	// Step returns an error unless the specification allows the step for this
+	// action. It must be safe for concurrent use.
 	Step(action machine.Action, before, after value.State) error
 }

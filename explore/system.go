@@ -6,7 +6,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// System is what is explored.
+// System is a protocol with its nodes, clients, fault model and properties.
 type System struct {
 	// Name names the system in reports and saved schedules.
 	Name string
@@ -20,16 +20,16 @@ type System struct {
 	Ghost Ghost
 	// Faults bounds the faults of one run.
 	Faults Faults
-	// Clocks are those of a machine.Clocked protocol, the zero value for other
-	// protocols.
+	// Clocks configures the clocks of a machine.Clocked protocol. It is the
+	// zero value for other protocols.
 	Clocks Clocks
-	// Guard limits which events happen; nil allows all. It can limit, for
-	// example, how high a term rises, or which nodes' timers fire. It must
-	// depend only on the node and the event, and keep neither. It is not asked
-	// about the initial start of nodes. Simulations (package walk) ignore it,
-	// like the bound on crashes, because a simulated run ends by itself.
+	// Guard restricts the events, for example to bound the term or to select
+	// the nodes whose timers fire. Nil allows all events. It must depend only
+	// on the node and the event, and retain neither. It is not called for the
+	// initial start of a node. Simulations (package walk) ignore it and the
+	// bound on crashes, because a simulated run has a fixed length.
 	Guard func(n *Node, e Event) bool
-	// Properties are what must hold.
+	// Properties are the properties to check.
 	Properties []Property
 	// Abstraction maps global states to states of the specification, nil if
 	// there is none.
@@ -46,7 +46,7 @@ type System struct {
 // Faults bounds the faults of one run. The faults of the network depend on its
 // kind.
 type Faults struct {
-	// Crashes is how many times nodes may crash, in all.
+	// Crashes is the maximum total number of crashes.
 	Crashes int
 	// Crashing are the nodes that may crash, nil for all.
 	Crashing []machine.NodeID
@@ -71,7 +71,7 @@ type Offer struct {
 	Request machine.Request
 }
 
-// NoGhost remembers nothing and asks for nothing.
+// NoGhost is the client model without requests or history variables.
 type NoGhost struct{}
 
 // Offers returns no offers.
@@ -83,7 +83,7 @@ func (g NoGhost) Observe(*Step) Ghost { return g }
 // AppendTo appends nothing.
 func (NoGhost) AppendTo(b []byte) []byte { return b }
 
-// Kind says when a property holds.
+// Kind classifies a property as safety, reachability or liveness.
 type Kind uint8
 
 const (

@@ -15,7 +15,7 @@ type World struct {
 	Nodes   []*Node
 	Inboxes []Inbox
 	Ghost   Ghost
-	// Crashes counts those that have happened.
+	// Crashes is the number of crashes so far.
 	Crashes int
 }
 
@@ -30,8 +30,8 @@ func (w *World) AppendTo(b []byte) []byte {
 }
 
 // Same reports whether two states of a system have the same encoding. It is
-// faster than to compare these, because states share what a step has not
-// changed.
+// faster than comparing the encodings, because states share their unchanged
+// parts.
 func (w *World) Same(other *World) bool {
 	same := func(a, b appender) bool { return bytes.Equal(a.AppendTo(nil), b.AppendTo(nil)) }
 	for i, n := range w.Nodes {
@@ -112,7 +112,7 @@ func (s *System) Candidates(w *World) []Event {
 	return events
 }
 
-// Transitions returns what may happen in w.
+// Transitions returns the enabled events of w, each with its successor state.
 func (s *System) Transitions(w *World) []Transition {
 	var all []Transition
 	for _, e := range s.Candidates(w) {
@@ -123,8 +123,9 @@ func (s *System) Transitions(w *World) []Transition {
 	return all
 }
 
-// Try lets one of the Candidates of w happen. It returns false if the machine
-// refuses it. Unlike Do, it does not check whether the event is possible.
+// Try applies one of the [System.Candidates] of w. It returns false if the
+// machine refuses the event. Unlike Do, it does not check that the event is
+// enabled.
 func (s *System) Try(w *World, e Event) (Transition, bool) {
 	i := s.Place(e.Node)
 	inbox := w.Inboxes[i]
@@ -142,8 +143,8 @@ func (s *System) Try(w *World, e Event) (Transition, bool) {
 	return Transition{step, s.after(w, i, inbox, step)}, true
 }
 
-// Do lets an event happen in w. It fails if the event is not possible in w, or
-// refused.
+// Do applies an event to w. It returns an error if the event is not enabled, or
+// if the machine refuses it.
 func (s *System) Do(w *World, e Event) (Transition, error) {
 	name := e.String()
 	for _, c := range s.Candidates(w) {

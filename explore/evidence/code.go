@@ -109,10 +109,11 @@ func (c *climb) refinement(m *run, result *exhaustive.Result, searched Outcome) 
 	c.add(time.Now(), r)
 }
 
-// Found are the properties of a system after a search, by kind.
+// Found lists the names of a system's properties after a search, by kind.
 type Found struct{ Always, Reached, Unreached, Finally []string }
 
-// Sort says which properties were checked in a search of all schedules.
+// Sort groups the system's properties by kind, and its reachability goals by
+// whether the search reached them.
 func Sort(system *explore.System, r *exhaustive.Result) Found {
 	f := Found{Always: []string{explore.Contract}, Reached: []string{}, Unreached: []string{}, Finally: []string{}}
 	unseen := map[string]bool{}

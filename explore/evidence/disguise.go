@@ -54,8 +54,8 @@ func OnReply[R machine.Result](change func(r R) machine.Result) Disguise {
 	})
 }
 
-// OnApply changes commands of one type for the application, or leaves them out if
-// change returns nil.
+// OnApply changes the commands of one type that the application receives. It
+// drops a command if change returns nil.
 func OnApply[C machine.Command](change func(c C) machine.Command) Disguise {
 	return OnOutput(func(out *machine.Output) {
 		kept := out.Applies[:0]
@@ -71,7 +71,7 @@ func OnApply[C machine.Command](change func(c C) machine.Command) Disguise {
 	})
 }
 
-// WithoutTimers never starts the timers for which are returns true.
+// WithoutTimers suppresses each timer t for which are(t) is true.
 func WithoutTimers(are func(t machine.Timer) bool) Disguise {
 	return OnOutput(func(out *machine.Output) {
 		kept := out.Timers[:0]

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// MostNodes bounds the nodes of one kind that flags can ask for.
+// MostNodes is the largest number of nodes of one role that a flag accepts.
 const MostNodes = 64
 
 // NodesVar registers a flag that lists nodes, such as 1,2.

@@ -55,7 +55,7 @@ func (c *climb) planted(ctx context.Context) {
 	c.add(begin, r)
 }
 
-// Find searches all schedules for a violation of the property. It returns nil if
+// Find searches all schedules for a violation of b.Property. It returns nil if
 // there is none.
 func (b *Planted) Find(ctx context.Context) (*explore.Violation, error) {
 	system, err := b.System(true)

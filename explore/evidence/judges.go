@@ -13,9 +13,9 @@ import (
 	"github.com/tenet-go/tenet/tla/value"
 )
 
-// Judges check steps against a specification in several ways, which must agree:
-// they evaluate the action's formula, and look the step up in the
-// specification's graph.
+// Judges check steps against a specification by independent methods, which must
+// agree: they evaluate the action's formula, and they look the step up in the
+// specification's state graph.
 type Judges struct {
 	Formulas *step.Stepper
 	Graph    *graph.Graph
@@ -73,13 +73,13 @@ var (
 	_ exhaustive.Tabled = (*Judges)(nil)
 )
 
-// StepAlways implements exhaustive.Always by the formulas. The graphs know only
-// single steps: see Tables.
+// StepAlways implements exhaustive.Always by evaluating the formulas. The state
+// graphs can check only concrete steps; see [Judges.Tables].
 func (j *Judges) StepAlways(action machine.Action, before, after value.State) bool {
 	return len(j.Tables()) == 1+len(j.Others) && j.Formulas.StepAlways(action, before, after)
 }
 
-// Tables returns the graphs that must have each step.
+// Tables returns the state graphs, each of which must contain every step.
 func (j *Judges) Tables() []exhaustive.Table {
 	all := []exhaustive.Table{j.Graph}
 	for _, other := range j.Others {

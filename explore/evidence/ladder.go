@@ -22,7 +22,8 @@ const (
 	NotRun    Outcome = "not run"
 )
 
-// Worse returns the outcome that says more against a protocol.
+// Worse returns the worse of two outcomes: Violated, then Undecided, then
+// Holds. NotRun counts as Holds.
 func (o Outcome) Worse(other Outcome) Outcome {
 	for _, worse := range []Outcome{Violated, Undecided} {
 		if o == worse || other == worse {
@@ -34,15 +35,15 @@ func (o Outcome) Worse(other Outcome) Outcome {
 
 // Rung is the result of one check.
 type Rung struct {
-	// Rung is its number, from 1 to 6, and Name what is checked.
+	// Rung is the kind of check, from 1 to 6, and Name is the check's name.
 	Rung int    `json:"rung"`
 	Name string `json:"name"`
-	// Model is the model that was checked, if there is one, and Bounds say what it
-	// covers.
+	// Model names the model that was checked, if any, and Bounds describes its
+	// bounds.
 	Model   string  `json:"model,omitempty"`
 	Bounds  string  `json:"bounds,omitempty"`
 	Outcome Outcome `json:"outcome"`
-	// Result says what was found, or why it was not run.
+	// Result summarizes the findings, or explains why the check was not run.
 	Result  string  `json:"result"`
 	Seconds float64 `json:"seconds"`
 	Figures Figures `json:"figures,omitempty"`
@@ -50,7 +51,7 @@ type Rung struct {
 	Details string `json:"details,omitempty"`
 }
 
-// Figures are the figures of Rung.Result in a form for programs.
+// Figures holds the numbers of Rung.Result in machine-readable form.
 type Figures map[string]any
 
 // Ladder is the result of all checks of a protocol.
@@ -98,7 +99,8 @@ type climb struct {
 // wants reports whether a check is selected.
 func (c *climb) wants(check string) bool { return c.selected(&c.Options, check) }
 
-// Climb runs all checks of the protocol.
+// Climb runs all checks of the protocol. If ctx ends, each kind of check that
+// did not finish is reported as Undecided.
 func (p *Protocol) Climb(ctx context.Context, o Options) *Ladder {
 	begin := time.Now()
 	c := &climb{Protocol: p, Options: o, ladder: &Ladder{Protocol: p.Name, Summary: p.Title, Outcome: Holds, Rungs: []Rung{}, Partial: o.Only != nil}}

@@ -7,8 +7,8 @@ import (
 	"github.com/tenet-go/tenet/explore"
 )
 
-// Operations is how many operations clients asked for, and how many were answered
-// with a result.
+// Operations counts the operations that clients requested, and those that
+// returned a result.
 type Operations struct {
 	Asked    int `json:"asked"`
 	Answered int `json:"answered"`

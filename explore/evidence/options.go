@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Options say how much is checked, and how it is reported.
+// Options selects the checks, their length, and how they are reported.
 type Options struct {
 	// Deep uses the larger bounds. This takes hours, and gigabytes in the
 	// directory for temporary files.
@@ -19,8 +19,8 @@ type Options struct {
 	Only func(check string) bool
 	// Seed is the first seed of schedules, simulations and faults.
 	Seed uint64
-	// Progress, if it is not nil, is called often and told what is being done.
-	// It may be called by several goroutines.
+	// Progress, if not nil, is called often with a description of the current
+	// work. It must be safe for concurrent use.
 	Progress func(what string)
 	// Report, if not nil, is called with the result of each check as it ends.
 	Report func(Rung)
@@ -36,8 +36,8 @@ func (o *Options) Say(format string, args ...any) {
 // Count returns how many runs a random check has.
 func (o *Options) Count(runs Amount) int { return scaled(o, runs.Default, runs.Deep) }
 
-// Duration returns how long a check runs that takes quick by default, and deep
-// with Deep.
+// Duration returns the length of a timed check: quick by default, or deep,
+// reduced by Shorten, if Deep is set.
 func (o *Options) Duration(quick, deep time.Duration) time.Duration { return scaled(o, quick, deep) }
 
 func scaled[N int | time.Duration](o *Options, quick, deep N) N {

@@ -7,22 +7,22 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Planted is a bug that a property must find. It shows that the property can
-// fail.
+// Planted is an injected bug that must violate a given property. It shows that
+// the property can fail.
 type Planted struct {
-	// Name says what is wrong, in words with hyphens between them.
+	// Name describes the bug in hyphenated words.
 	Name string
-	// Property is the one that the bug violates.
+	// Property names the property that the bug violates.
 	Property string
-	// Sound makes a system without the bug, and small enough to be searched in a
-	// second.
+	// Sound builds the system without the bug. A search of it should take about
+	// a second.
 	Sound func() (*explore.System, error)
-	// Bug is what is wrong.
+	// Bug is the faulty wrapper that injects the bug.
 	Bug Disguise
 }
 
-// System makes the system in which only the property is checked, with the bug
-// or without it.
+// System builds the system with only b.Property, and injects the bug if planted
+// is true.
 func (b *Planted) System(planted bool) (*explore.System, error) {
 	s, err := b.Sound()
 	if err != nil {
@@ -43,10 +43,9 @@ func Only(s *explore.System, property string) {
 // Disguise is a faulty wrapper that changes a machine's inputs or outputs. It
 // injects a bug without changing the code. Fields may be nil.
 type Disguise struct {
-	// In returns what the machine is given in place of an input.
+	// In replaces an input before the machine receives it.
 	In func(id machine.NodeID, in machine.Input) machine.Input
-	// Out changes what the machine asks for. The input is nil when the machine
-	// recovers.
+	// Out modifies the machine's output. During recovery, in is nil.
 	Out func(id machine.NodeID, in machine.Input, out *machine.Output)
 }
 
@@ -73,7 +72,7 @@ type disguisedMachine struct {
 	bug *Disguise
 }
 
-// Unwrap returns the machine below the disguise.
+// Unwrap returns the wrapped machine.
 func (m *disguisedMachine) Unwrap() machine.Machine { return m.Machine }
 
 // Clone implements machine.Machine.

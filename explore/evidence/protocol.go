@@ -19,52 +19,55 @@ type Protocol struct {
 	// directory, the specification and the page of the protocol have this name
 	// too.
 	Name string
-	// Title says in a line what the protocol does.
+	// Title describes the protocol in one line.
 	Title string
 	// Within is the name of the protocol that this one is a part of, or "". A
 	// part is in a subdirectory of that protocol, and is verified with it.
 	Within string
 
-	// Packages are the directorys of the protocol's code, from the module's
-	// root, nil for Folder alone.
+	// Packages are the directories of the protocol's code, relative to the
+	// module root. Nil means only [Protocol.Folder].
 	Packages []string
 	// Codec decodes messages and records.
 	Codec machine.Codec
 
 	Specification Specification
-	// Models are the bounds at which code and specification are compared.
+	// Models are the bounded systems in which the code is compared with the
+	// specification.
 	Models []Model
 	// Rules are the modules of proved rules against which the code is checked.
 	Rules []Rules
-	// Explored are the systems that can be searched besides the models, nil if
-	// there are none.
+	// Explored defines the flags that select a system to search, as an
+	// alternative to a model. It may be nil.
 	Explored Systems
 	// Schedules is how many random schedules of the models are run.
 	Schedules Amount
-	// Drawn makes a system with everything, for random schedules in tests.
+	// Drawn builds a system with all features enabled, for random schedules in
+	// tests.
 	Drawn     func() (*explore.System, error)
 	Simulated Simulated
-	// Simulator is a simulation of another kind than Simulated, such as one of
-	// queues. It is nil if there is none.
+	// Simulator runs a custom simulation, such as a queueing model, that
+	// Simulated cannot describe. It may be nil.
 	Simulator func(ctx context.Context, o Options) Rung
 	// Processes runs real processes. It is nil if there are none.
 	Processes func(ctx context.Context, o Options) Rung
-	// Planted are bugs, at least one for each property.
+	// Planted are the injected bugs, at least one for each property.
 	Planted []Planted
-	// Missing explains why checks are missing, by their numbers.
+	// Missing gives the reason for each kind of check that the protocol lacks,
+	// keyed by Rung.Rung.
 	Missing map[int]string
 }
 
 // Folder returns the protocol's directory, from the module's root.
 func (p *Protocol) Folder() string { return path.Join(p.Within, p.Name) }
 
-// Specification says where the TLA+ modules of a protocol are.
+// Specification locates the TLA+ modules of a protocol.
 type Specification struct {
 	Files fs.FS
-	// Folder has the models, and Library the modules that they use besides
-	// those in the directory. Both are paths in Files.
+	// Folder is the directory of the models, and Library is the directory of
+	// the shared modules that they use. Both are paths in Files.
 	Folder, Library string
-	// Liveness are the models with properties about whole behaviors.
+	// Liveness names the models that have temporal properties.
 	Liveness []string
 	// Slow has no effect.
 	//
@@ -75,14 +78,14 @@ type Specification struct {
 	Large []string
 }
 
-// Model is a system that is searched.
+// Model is a system with fixed bounds, which is searched exhaustively.
 type Model struct {
 	// Name is the name of the model in the specification's directory, without
 	// an extension.
 	Name string
-	// Bounds says in words what is covered.
+	// Bounds describes the model's bounds in words.
 	Bounds string
-	// System makes the system. Its name does not matter.
+	// System builds the system. Its Name is ignored.
 	System func() (*explore.System, error)
 	// Quick models take about a second. Tests use them, and so does the search
 	// for each injected bug. Together they take every action.
@@ -100,7 +103,7 @@ type Model struct {
 	Huge bool
 }
 
-// Amount is how much is done by default, and how much if Options.Deep is set.
+// Amount is a count with one value by default and one for Options.Deep.
 type Amount struct{ Default, Deep int }
 
 func (a Amount) of(o *Options) int {
@@ -110,16 +113,17 @@ func (a Amount) of(o *Options) int {
 	return a.Default
 }
 
-// Simulated says how clusters are simulated.
+// Simulated configures the simulation of clusters.
 type Simulated struct {
-	// Systems are those that can be simulated, nil if there are none.
+	// Systems defines the flags that select a system to simulate. It may be
+	// nil.
 	Systems Systems
-	// Timing says how long timers run, and AskEvery how often clients ask. See
-	// walk.Options.
+	// Timing gives the duration of timers, and AskEvery the interval between
+	// client requests. See walk.Options.
 	Timing   func(machine.Timer) (least, most time.Duration)
 	AskEvery time.Duration
-	// Operations returns how many operations clients have asked for, and how many
-	// were answered with a result. It is nil if clients do not count them.
+	// Operations returns the number of operations that clients requested, and
+	// of those that returned a result. It is nil if clients do not count them.
 	Operations func(explore.Ghost) (asked, answered int)
 	// Runs are the simulations of Climb. Quick are those that run on each
 	// mutant.
@@ -130,15 +134,15 @@ type Simulated struct {
 type Simulation struct {
 	// Flags choose the system, as in "--nodes=5".
 	Flags []string
-	// Runs and Events are for the whole series and for each run. CheckEvery is
-	// that of walk.Options.
+	// Runs is the number of runs, and Events the number of events per run.
+	// CheckEvery is as in walk.Options.
 	Runs, Events Amount
 	CheckEvery   Amount
-	// Faults are those that each run has, nil for any mix.
+	// Faults are the kinds of faults in each run. Nil means a random subset.
 	Faults []walk.Fault
 }
 
-// Options returns the options of the runs. Seed, Deep and Shorten are those of
+// Options returns the options of the runs, using the Seed, Deep and Shorten of
 // o.
 func (s *Simulation) Options(o *Options) walk.Options {
 	return walk.Options{

@@ -17,9 +17,9 @@ import (
 	"github.com/tenet-go/tenet/internal/digits"
 )
 
-// Rules says how the code is checked against a module of proved rules: in each
-// model that the tie covers and that is not Huge, and in simulations. Each rule
-// must fire.
+// Rules configures the check of the code against a module of proved rules. The
+// check runs in each model that the Tie covers, except Huge ones, and in
+// simulations. Each rule must fire at least once.
 type Rules struct {
 	rules.Tie
 	// Runs are simulations of 5 to 7 nodes with all features of the rules.
@@ -204,8 +204,8 @@ func (t *Rules) describe(r *Rung, report *RulesReport, deep bool) {
 	}
 }
 
-// Monitor gives a system that [Named] has made the monitor of the first rules
-// that cover it, to replay a schedule that violates explore.Rules.
+// Monitor attaches the monitor of the first applicable rules to a system that
+// [Named] built. It is for replaying a schedule that violates explore.Rules.
 func Monitor(protocols []*Protocol, system *explore.System) error {
 	name, _, _ := strings.Cut(strings.TrimPrefix(system.Name, simulation+" "), " ")
 	p, err := Find(protocols, name)

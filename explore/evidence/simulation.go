@@ -67,9 +67,9 @@ func (c *climb) simulation(ctx context.Context, s *Simulation) {
 	c.add(begin, r)
 }
 
-// Simulate simulates the system that flags choose, and returns the count of its
-// clients' operations, nil if they do not count them. Timing and AskEvery of
-// the options are those of the protocol.
+// Simulate simulates the system that flags select. It also returns the counts
+// of client operations, or nil if the clients do not count them. It replaces
+// o.Timing and o.AskEvery with those of the protocol.
 func (p *Protocol) Simulate(ctx context.Context, flags []string, o walk.Options) (*walk.Totals, *Operations, error) {
 	if _, err := p.SimulatedSystem(flags...); err != nil {
 		return nil, nil, err
@@ -86,7 +86,8 @@ func (p *Protocol) Simulate(ctx context.Context, flags []string, o walk.Options)
 	return t, asked.total(), err
 }
 
-// Count is how often something was seen, and in how many runs.
+// Count is the number of times that a fault or goal occurred, and the number of
+// runs in which it did.
 type Count struct {
 	Name  string `json:"name"`
 	Times int    `json:"times,omitempty"`

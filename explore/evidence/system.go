@@ -12,9 +12,9 @@ import (
 	"github.com/tenet-go/tenet/internal/spelling"
 )
 
-// Systems registers flags that choose a system, and returns a function that
-// makes the system after the flags were parsed. It may be called by several
-// goroutines.
+// Systems registers the flags that select a system. It returns a function that
+// builds the system once the flags are parsed, and that may write warnings to
+// the flag set's output. It must be safe for concurrent use.
 type Systems func(*flag.FlagSet) func() (*explore.System, error)
 
 // simulation begins the names of systems that are simulated.
@@ -116,14 +116,14 @@ func find[T named](all []T, flag, name string) (*T, error) {
 	return &all[at], nil
 }
 
-// System makes the system that flags such as "--nodes=5" choose among those
-// that can be searched. Its name is the protocol and the flags, from which
-// [Named] can make it again.
+// System builds the searchable system that flags such as "--nodes=5" select.
+// The system's name consists of the protocol and the flags, so that [Named] can
+// rebuild it.
 func (p *Protocol) System(flags ...string) (*explore.System, error) {
 	return made([]string{p.Name}, p.Flags, flags)
 }
 
-// SimulatedSystem does the same for systems that can be simulated.
+// SimulatedSystem is like [Protocol.System], but builds a system to simulate.
 func (p *Protocol) SimulatedSystem(flags ...string) (*explore.System, error) {
 	if p.Simulated.Systems == nil {
 		return nil, fmt.Errorf("%s has no simulation", p.Name)
@@ -153,9 +153,9 @@ func made(words []string, systems Systems, args []string) (*explore.System, erro
 	return system, nil
 }
 
-// Named makes the system with a name that [Protocol.System] or
-// [Protocol.SimulatedSystem] has given it. Kept schedules name their system
-// this way.
+// Named rebuilds a system from the name that [Protocol.System] or
+// [Protocol.SimulatedSystem] gave it. Saved schedules identify their system by
+// this name.
 func Named(protocols []*Protocol, name string) (*explore.System, error) {
 	words := strings.Fields(name)
 	simulated := len(words) > 0 && words[0] == simulation
