@@ -24,7 +24,7 @@ var valuePatches = []matrix.Patch{
 		Before:  "case !a.node.isLarge():\n\t\treturn retain(a, b, true)", After: "case !a.node.isLarge():\n\t\treturn retain(a, b, b.node.isLarge())"},
 	{Name: "datum: subsets of more elements", File: "tla/datum/setops.go",
 		Mistake: "a set is a subset if one of its elements is in the other",
-		Before:  "\tfor _, e := range a.node.elems {\n\t\tif !Contains(b, e) {\n\t\t\treturn false\n\t\t}\n\t}\n\treturn true", After: "\tfor _, e := range a.node.elems {\n\t\tif Contains(b, e) {\n\t\t\treturn true\n\t\t}\n\t}\n\treturn len(a.node.elems) == 0"},
+		Before:  "\tfor _, e := range unmatched(a.node, b.node) {\n\t\tif !Contains(b, e) {\n\t\t\treturn false\n\t\t}\n\t}\n\treturn true", After: "\tfor _, e := range a.node.elems {\n\t\tif Contains(b, e) {\n\t\t\treturn true\n\t\t}\n\t}\n\treturn len(a.node.elems) == 0"},
 	{Name: "datum: functions of other domains are equal", File: "tla/datum/compare.go",
 		Mistake: "functions with as many points and the same values are equal",
 		Before:  `return (f.dom == g.dom || equalDomains(f, g)) && equalElements(f.elems, g.elems)`, After: `return equalElements(f.elems, g.elems)`},

@@ -7,11 +7,29 @@ import "github.com/tenet-go/tenet/tla/eval"
 // state that is new, only what reads the variables that have changed is judged
 // again.
 
+// A lookup in the set of fingerprints usually misses the processor's caches. So
+// the successors of a state are collected in a batch, their slots are loaded
+// together, and then they are handled in their order.
+
+// batchSize is the number of successors in a full batch.
+const batchSize = 32
+
+// candidate is a successor in a batch.
+type candidate struct {
+	action  int
+	fp      uint64
+	known   bool // it was seen or excluded before; otherwise it is in saved
+	cut     int  // if it is known: the constraint that excludes it, or -1
+	changed eval.Variables
+	saved   eval.Saved
+}
+
 // deferring is an Evaluator that yields states before all their values are
 // made.
 type deferring interface {
 	Successors(s eval.State, yield func(action int, x *eval.Successor) bool) error
 	HoldsAfter(p *eval.Predicate, t eval.State, changed eval.Variables) (bool, error)
+	IsSteady() bool
 }
 
 // shortcut is what a worker needs to pass over states that were seen before.
@@ -22,6 +40,10 @@ type shortcut struct {
 	excluded       *excluded      // nil if formulas must be evaluated each time
 	changed        eval.Variables // that the state which is judged has changed
 	cut            int            // the constraint that the last state violates, or -1
+	batch          []candidate    // its capacity is 1 if the order of evaluations matters
+	made           eval.State     // the candidate that is being checked
+	loaded         uint64         // keeps the compiler from dropping the loads of slots
+	cuts           []int64        // by constraint: known states that it excluded again
 }
 
 // takeShortcut prepares the shortcut, if nothing but the fingerprint is needed
@@ -39,7 +61,11 @@ func (w *worker) takeShortcut() {
 		return
 	}
 	w.later, w.rejudge, w.each = next, judge, w.deferred
-	if steady(w.s.formulas) {
+	w.batch, w.made, w.cuts = make([]candidate, 0, 1), make(eval.State, len(s.Variables)), make([]int64, len(s.Constraints))
+	if next.IsSteady() {
+		w.batch = make([]candidate, 0, batchSize)
+	}
+	if len(s.Constraints) > 0 && steady(w.s.formulas) {
 		w.excluded = new(excluded)
 	}
 }
@@ -83,32 +109,60 @@ func (e *excluded) find(fp uint64) (constraint int, found bool) {
 	return at.constraint, at.fp == fp
 }
 
-// deferred checks and counts a state that Successors yields.
+// deferred adds a state that Successors yields to the batch.
 func (w *worker) deferred(action int, x *eval.Successor) bool {
 	fp, err := w.fps.after(x)
 	if err != nil {
-		return w.successor(action, x.State()) // finds the same error
+		return w.flush() && w.successor(action, x.State()) // finds the same error
 	}
+	w.batch = w.batch[:len(w.batch)+1]
+	c := &w.batch[len(w.batch)-1]
+	c.action, c.fp, c.known, c.cut = action, fp, true, -1
 	if !w.recent.has(fp) {
-		constraint, out := w.excluded.find(fp)
-		switch {
-		case out:
-			w.s.vacuity.cut(constraint)
-		case w.s.seen.has(fp):
-			w.recent.add(fp)
-		default:
-			return w.unseen(action, x, fp)
+		if c.cut, c.known = w.excluded.find(fp); !c.known {
+			c.changed = w.fps.changed
+			x.Save(&c.saved, c.changed)
 		}
 	}
-	w.generated(action)
-	return !w.s.stopped.Load()
+	return len(w.batch) < cap(w.batch) || w.flush()
+}
+
+// flush checks and counts the states of the batch, and reports whether the search
+// goes on.
+func (w *worker) flush() bool {
+	batch := w.batch
+	w.batch = batch[:0]
+	for i := range batch {
+		if !batch[i].known {
+			w.loaded += w.s.seen.load(batch[i].fp)
+		}
+	}
+	repeated, ok := int64(0), true
+	for i := 0; ok && i < len(batch); i++ {
+		switch c := &batch[i]; {
+		case c.known && c.cut >= 0:
+			w.cuts[c.cut]++
+		case c.known:
+		case w.s.seen.has(c.fp):
+			w.recent.add(c.fp)
+		default:
+			ok = w.unseen(c)
+			continue
+		}
+		w.actions[batch[i].action].Generated++
+		w.ordinal++
+		repeated++
+	}
+	w.counts.generated.Add(repeated)
+	return ok && !w.s.stopped.Load()
 }
 
 // unseen checks and counts a state that was not seen before, or that a
 // constraint excludes.
-func (w *worker) unseen(action int, x *eval.Successor, fp uint64) bool {
-	w.cut, w.changed = -1, w.fps.changed
-	ok := w.successor(action, x.State())
+func (w *worker) unseen(c *candidate) bool {
+	w.cut, w.changed, w.last = -1, c.changed, c.fp
+	c.saved.State(w.made)
+	ok, fp := w.successor(c.action, w.made), c.fp
 	w.changed = eval.AllVariables
 	switch {
 	case !ok:

@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -29,6 +30,12 @@ Known == \A i \in N : read[i] \subseteq sent
 Typed == Known /\ (\A m \in sent : m.at <= clock) /\ clock \in 0..2
 Unread == \A i \in N : Cardinality(read[i]) < 2
 Lost == [][sent \subseteq sent']_sent
+Wait(S) == clock' \in S /\ UNCHANGED <<sent, read>>
+Wide == Next \/ Wait(-70..2)
+Late == clock # -3
+Incomplete == Wait(-5..0) \/ clock' = 1
+Counting == \E i \in 1..3 : Wait({TLCGet("generated") % 50})
+Composed == Wait(-5..0) \/ (Tick \cdot Tick)
 ====
 `
 
@@ -52,9 +59,17 @@ func TestStatesThatAreNotMade(t *testing.T) {
 		{"CONSTRAINTS Few Early PROPERTY Lost", check.OK},
 		{"CONSTRAINTS Few Early Flat INVARIANT Known", check.OK},
 		{"CONSTRAINTS Few Early VIEW clock", check.OK},
+		{"NEXT Wide CONSTRAINTS Few Early INVARIANT Late", check.InvariantViolated}, // in the third batch
+		{"NEXT Incomplete INVARIANT Late", check.InvariantViolated},                 // before the error
+		{"NEXT Incomplete", check.SpecFailed},
+		{"NEXT Counting", check.OK},
+		{"NEXT Composed INVARIANT Late", check.InvariantViolated},
 	} {
 		t.Run(c.model, func(t *testing.T) {
-			model, err := tla.Load(fstest.MapFS{"M.tla": {Data: []byte(mail)}, "M.cfg": {Data: []byte("INIT Init NEXT Next " + c.model)}}, "M.cfg")
+			if !strings.HasPrefix(c.model, "NEXT") {
+				c.model = "NEXT Next " + c.model
+			}
+			model, err := tla.Load(fstest.MapFS{"M.tla": {Data: []byte(mail)}, "M.cfg": {Data: []byte("INIT Init " + c.model)}}, "M.cfg")
 			require.NoError(t, err)
 			result := func(o check.Options) *check.Result {
 				o.Workers, o.Dir = 1, t.TempDir()
@@ -75,5 +90,27 @@ func TestStatesThatAreNotMade(t *testing.T) {
 				require.Len(t, got.Trace, len(made.Trace))
 			}
 		})
+	}
+}
+
+// TestStepsOfManyStates checks a graph whose steps fill several allocations. The
+// first state has more steps than fit into one.
+func TestStepsOfManyStates(t *testing.T) {
+	const ring = `---- MODULE M ----
+EXTENDS Integers
+VARIABLE x
+Next == IF x < 0 THEN x' \in 0..1499 ELSE x' = (x + 1) % 1500
+Spec == x = -1 /\ [][Next]_x /\ WF_x(Next)
+Settles == <>[](x > 0)
+====
+`
+	model, err := tla.Load(fstest.MapFS{"M.tla": {Data: []byte(ring)}, "M.cfg": {Data: []byte("SPECIFICATION Spec PROPERTY Settles")}}, "M.cfg", tla.WithTemporal())
+	require.NoError(t, err)
+	r, err := model.Check(ctx, check.Options{Workers: 2})
+	require.NoError(t, err)
+	require.Equal(t, check.TemporalViolated, r.Verdict)
+	require.Greater(t, len(r.Trace), 1500)
+	for i := 2; i < len(r.Trace); i++ {
+		require.Equal(t, (r.Trace[i-1].State[0].Int()+1)%1500, r.Trace[i].State[0].Int())
 	}
 }

@@ -15,15 +15,16 @@ import (
 // additional memory.
 type seen struct {
 	shards [1 << shardBits]shard
+	// tables has the slots of each shard for readers without the lock. It is
+	// apart from the shards, whose cache lines change with each addition.
+	tables [1 << shardBits]atomic.Pointer[[]uint64]
 }
 
 type shard struct {
 	mu    sync.Mutex
 	count int
 	slots []uint64 // 0 is empty; written atomically
-	// table is slots for readers without the lock.
-	table atomic.Pointer[[]uint64]
-	_     [16]byte // keeps the locks of two shards in different cache lines
+	_     [24]byte // keeps the locks of two shards in different cache lines
 }
 
 const (
@@ -40,7 +41,7 @@ func (s *seen) add(fp uint64) bool {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if sh.count*5 >= len(sh.slots)*4 {
-		sh.grow()
+		s.tables[fp>>(64-shardBits)].Store(sh.grow())
 	}
 	if !insert(sh.slots, fp) {
 		return false
@@ -55,7 +56,7 @@ func (s *seen) has(fp uint64) bool {
 	if fp == 0 {
 		fp = 1
 	}
-	table := s.shards[fp>>(64-shardBits)].table.Load()
+	table := s.tables[fp>>(64-shardBits)].Load()
 	if table == nil {
 		return false
 	}
@@ -73,9 +74,19 @@ func (s *seen) has(fp uint64) bool {
 	}
 }
 
+// load returns the first slot in which a fingerprint may be. It has no branch on
+// the slot, so the processor can wait for several loads at once.
+func (s *seen) load(fp uint64) uint64 {
+	table := s.tables[fp>>(64-shardBits)].Load()
+	if table == nil {
+		return 0
+	}
+	return atomic.LoadUint64(&(*table)[home(*table, fp)])
+}
+
 // grow makes the table larger by half. If it doubled the table, half of the
 // table would be empty on average.
-func (sh *shard) grow() {
+func (sh *shard) grow() *[]uint64 {
 	slots := make([]uint64, max(initialSlots, len(sh.slots)+len(sh.slots)/2))
 	for _, fp := range sh.slots {
 		if fp != 0 {
@@ -83,7 +94,7 @@ func (sh *shard) grow() {
 		}
 	}
 	sh.slots = slots
-	sh.table.Store(&slots)
+	return &slots
 }
 
 // home returns the first slot in which a fingerprint may be.
@@ -110,11 +121,10 @@ func insert(slots []uint64, fp uint64) bool {
 // bytes returns the size of the tables in bytes.
 func (s *seen) bytes() int64 {
 	size := int64(0)
-	for i := range s.shards {
-		sh := &s.shards[i]
-		sh.mu.Lock()
-		size += int64(len(sh.slots)) * 8
-		sh.mu.Unlock()
+	for i := range s.tables {
+		if table := s.tables[i].Load(); table != nil {
+			size += int64(len(*table)) * 8
+		}
 	}
 	return size
 }

@@ -32,10 +32,17 @@ func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) 
 	if o.Workers == 1 && slices.ContainsFunc(b.Atoms, func(a eval.Atom) bool { return a.ObservesRun }) {
 		g.queues = map[int]int64{}
 	}
-	o.Watch = func() Watcher { return &graphWatcher{g: g, from: -1} }
+	var watchers []*graphWatcher
+	o.Watch = func() Watcher {
+		watchers = append(watchers, &graphWatcher{g: g, from: -1})
+		return watchers[len(watchers)-1]
+	}
 	r, err := Run(ctx, spec, o)
 	if err != nil || r.Verdict != OK && !r.Complete {
 		return r, err
+	}
+	for _, w := range watchers {
+		w.link()
 	}
 	if g.label(ctx, r) {
 		g.judge(ctx, b, r)
@@ -91,46 +98,90 @@ func (g *stateGraph) target(from, k int) eval.State {
 	return g.states[g.Steps[from][k].To]
 }
 
+// graphWatcher records the steps that one worker finds. It identifies their end
+// states by fingerprints, so that only a new state needs the lock of the graph.
 type graphWatcher struct {
-	g      *stateGraph
-	worker *worker
-	from   int
+	g        *stateGraph
+	worker   *worker
+	from     int
+	expanded []expansion
+	// The steps of several states share these allocations.
+	steps []liveness.Step
+	ends  []uint64
 }
 
-// lock locks the graph, and returns the number of a state.
-func (w *graphWatcher) lock(s eval.State) int {
-	fp, _ := w.worker.fps.of(s, w.worker.judge) // the search has computed it without an error
+// expansion has the steps of a node before link has set their field To.
+type expansion struct {
+	from    int
+	steps   []liveness.Step
+	ends    []uint64     // the fingerprint of the end state of each step
+	targets []eval.State // with a view: the end state of each step
+}
+
+// number returns the number of a state.
+func (w *graphWatcher) number(s eval.State, fp uint64) int {
 	w.g.mu.Lock()
+	defer w.g.mu.Unlock()
 	return w.g.number(s, fp)
 }
 
+// Initial needs no lock for g.Initial: one worker generates all initial states.
 func (w *graphWatcher) Initial(s eval.State) {
-	n := w.lock(s)
-	defer w.g.mu.Unlock()
-	w.g.Initial = append(w.g.Initial, n)
+	w.g.Initial = append(w.g.Initial, w.number(s, w.worker.last))
 }
 
 func (w *graphWatcher) From(s eval.State) {
 	if w.g.queues != nil {
 		w.g.queues[w.from] = w.worker.counts.queued.Load() + 1 // s was queued too
 	}
-	w.from = w.lock(s)
-	defer w.g.mu.Unlock()
+	fp, _ := w.worker.fps.of(s, w.worker.judge) // the search has computed it without an error
+	w.g.mu.Lock()
+	w.from = w.g.number(s, fp)
 	copy(w.g.states[w.from], s)
+	w.g.mu.Unlock()
+	if n := len(w.expanded); n > 0 && len(w.expanded[n-1].steps) < cap(w.steps) {
+		used := len(w.expanded[n-1].steps)
+		w.steps, w.ends = w.steps[used:used], w.ends[used:used]
+	} else {
+		w.steps, w.ends = make([]liveness.Step, 0, 1<<10), make([]uint64, 0, 1<<10)
+	}
+	w.expanded = append(w.expanded, expansion{from: w.from, steps: w.steps, ends: w.ends})
+	w.add(stutter, s, fp)
 }
 
 func (w *graphWatcher) Step(action int, t eval.State) {
-	g, to := w.g, w.lock(t)
-	defer g.mu.Unlock()
-	for k, s := range g.Steps[w.from] {
-		if s.To == to && (g.spec.View == nil || identical(g.target(w.from, k), t)) {
+	fp, x := w.worker.last, &w.expanded[len(w.expanded)-1]
+	if w.worker.fresh {
+		w.number(t, fp)
+	}
+	for k, end := range x.ends {
+		if end == fp && (w.g.spec.View == nil || identical(x.targets[k], t)) {
 			return
 		}
 	}
-	g.Steps[w.from] = append(g.Steps[w.from], liveness.Step{To: to, Action: action})
-	if g.spec.View != nil {
-		g.targets[w.from] = append(g.targets[w.from], slices.Clone(t))
+	w.add(action, t, fp)
+}
+
+// add adds a step to the state that is being expanded.
+func (w *graphWatcher) add(action int, t eval.State, fp uint64) {
+	x := &w.expanded[len(w.expanded)-1]
+	x.steps, x.ends = append(x.steps, liveness.Step{Action: action}), append(x.ends, fp)
+	if w.g.spec.View != nil {
+		x.targets = append(x.targets, slices.Clone(t))
 	}
+}
+
+// link moves the steps to the graph, after the search has numbered all states.
+func (w *graphWatcher) link() {
+	for _, x := range w.expanded {
+		for k, end := range x.ends {
+			x.steps[k].To = w.g.numbers[end]
+		}
+		if w.g.Steps[x.from] = x.steps; x.targets != nil {
+			w.g.targets[x.from] = x.targets[1:]
+		}
+	}
+	w.expanded = nil
 }
 
 // identical reports whether two states are known to be equal.
@@ -146,13 +197,19 @@ func (g *stateGraph) label(ctx context.Context, r *Result) bool {
 	from := 0
 	host := eval.Host{Stop: &stop, Get: func(what string) (datum.Datum, bool) { return g.get(what, from) }}
 	e, label := g.spec.New(host), make([]byte, len(g.atoms))
+	labels := map[liveness.Label]liveness.Label{} // steps share equal labels
 	for ; from < len(g.states) && !stop.Load(); from++ {
 		for k := range g.Steps[from] {
 			if a, err := g.labelStep(e, label, g.states[from], g.target(from, k), k == 0); err != nil {
 				r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, err
 				return false
 			}
-			g.Steps[from][k].Label = liveness.Label(label)
+			shared, known := labels[liveness.Label(label)]
+			if !known {
+				shared = liveness.Label(label)
+				labels[shared] = shared
+			}
+			g.Steps[from][k].Label = shared
 		}
 	}
 	return !stop.Load()

@@ -33,7 +33,9 @@ type worker struct {
 	ordinal uint64
 	level   int
 
-	composed int64 // the last value of Composed
+	composed int64  // the last value of Composed
+	last     uint64 // the fingerprint of the state that remember got last
+	fresh    bool   // that state was new
 
 	_      [64]byte // other goroutines read the fields below
 	counts struct {
@@ -60,6 +62,12 @@ func newWorker(s *search, id int) *worker {
 // work expands chunks of the current level until there are no more.
 func (w *worker) work(level int) {
 	s := w.s
+	defer func() {
+		for i, n := range w.cuts {
+			s.vacuity.cuts[i].Add(n)
+		}
+		clear(w.cuts)
+	}()
 	for !s.stopped.Load() {
 		c := s.frontier.take()
 		if c == nil {
@@ -87,6 +95,9 @@ func (w *worker) expand(from eval.State, n number, level int) {
 		w.watch.From(from)
 	}
 	err := w.yieldNext(n)
+	if len(w.batch) > 0 && !w.flush() {
+		return // what Next did after the last state that was checked does not count
+	}
 	w.countComposed()
 	switch {
 	case err != nil:
@@ -112,7 +123,7 @@ func (w *worker) yieldNext(n number) error {
 // countComposed counts the states in the middle of compositions A \cdot B as
 // generated, as TLC does.
 func (w *worker) countComposed() {
-	if e, ok := w.next.(interface{ Composed() int64 }); ok {
+	if e, ok := w.next.(interface{ Composed() int64 }); ok && e.Composed() != w.composed {
 		w.counts.generated.Add(e.Composed() - w.composed)
 		w.composed = e.Composed()
 	}
@@ -216,7 +227,10 @@ func (w *worker) constraint(c *eval.Predicate, s, t eval.State) (bool, error) {
 // remember adds a state to the states that were seen, and gives it a number if
 // it is new.
 func (w *worker) remember(t eval.State, action int, o origin) (fresh bool, n number, ok bool) {
-	fp, err := w.fps.of(t, w.judge)
+	var err error
+	if w.changed == eval.AllVariables { // otherwise the shortcut has the fingerprint
+		w.last, err = w.fps.of(t, w.judge)
+	}
 	if err != nil {
 		f := finding{verdict: SpecFailed, err: err, action: action, last: t}
 		if w.fps.viewing {
@@ -227,7 +241,7 @@ func (w *worker) remember(t eval.State, action int, o origin) (fresh bool, n num
 		w.failed(f)
 		return false, 0, false
 	}
-	if !w.s.seen.add(fp) {
+	if w.fresh = w.s.seen.add(w.last); !w.fresh {
 		return false, 0, true
 	}
 	w.counts.distinct.Add(1)

@@ -32,13 +32,19 @@ func filterElements(set Datum, keep func(Datum) bool) Datum {
 	if at == len(elems) {
 		return set
 	}
-	kept := append(make([]Datum, 0, len(elems)-1), elems[:at]...)
+	var buffer [16]Datum
+	kept := append(buffer[:0], elems[:at]...)
 	for _, e := range elems[at+1:] {
 		if keep(e) {
 			kept = append(kept, e)
 		}
 	}
-	return sorted(kept)
+	if len(kept) == 0 {
+		return EmptySet
+	}
+	node := newNode(KindSet, repElems, len(kept))
+	copy(node.elems, kept)
+	return Datum{node: node}
 }
 
 // filtered is {x \in of: keep(x)} for a set that is infinite or too large to

@@ -41,7 +41,10 @@ func (n *Node) hashSum() uint64 {
 	if sum := n.sum.Load(); sum != 0 {
 		return sum
 	}
-	var sum uint64
+	return n.computeSum() // apart, so that hashSum is inlined
+}
+
+func (n *Node) computeSum() (sum uint64) {
 	switch n.rep {
 	case repElems:
 		sum = sumOfSet(n.elems)

@@ -229,7 +229,12 @@ func find(elems []Datum, x Datum) (int, bool) {
 	low, high := 0, len(elems)
 	for low < high {
 		mid := int(uint(low+high) >> 1)
-		c := Compare(x, elems[mid])
+		var c int
+		if e := elems[mid].node; x.node.rep == repFunction && e.rep == repFunction {
+			c = comparePoints(x.node, e) // sets of records are the most frequent ones
+		} else {
+			c = Compare(x, elems[mid])
+		}
 		switch {
 		case c == 0:
 			return mid, true

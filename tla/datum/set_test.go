@@ -150,3 +150,22 @@ func TestSharing(t *testing.T) {
 		datum.Intersect(one, set)
 	}), "results that are one of the arguments need no memory")
 }
+
+// TestSubsetsOfRecords checks the pass over hashes in SubsetEq. The sets have equal
+// elements that are different nodes.
+func TestSubsetsOfRecords(t *testing.T) {
+	set := func(bits int) datum.Datum {
+		var elems []datum.Datum
+		for i := range 5 {
+			if bits>>i&1 == 1 {
+				elems = append(elems, datum.Pair(datum.String("n"), datum.Int(int64(i))))
+			}
+		}
+		return datum.Set(elems)
+	}
+	for a := range 1 << 5 {
+		for b := range 1 << 5 {
+			require.Equal(t, a&^b == 0, datum.SubsetEq(set(a), set(b)), "%b and %b", a, b)
+		}
+	}
+}

@@ -162,12 +162,31 @@ func SubsetEq(a, b Datum) bool {
 		}
 		return Each(a, func(e Datum) bool { return Contains(b, e) })
 	}
-	for _, e := range a.node.elems {
+	for _, e := range unmatched(a.node, b.node) {
 		if !Contains(b, e) {
 			return false
 		}
 	}
 	return true
+}
+
+// unmatched returns the elements of the enumerated set a, without the leading
+// ones that are known to be in b. Both sets are sorted, so one pass that compares
+// hashes finds them. For records that is faster than a binary search for each.
+func unmatched(a, b *Node) []Datum {
+	rest := a.elems
+	if b.rep != repElems || len(b.elems) > 16*len(rest) || !a.isPlain() || !b.isPlain() {
+		return rest
+	}
+	for _, e := range b.elems {
+		if len(rest) == 0 || rest[0].isAtom() {
+			break
+		}
+		if e.node.kind == rest[0].node.kind && e.node.hashSum() == rest[0].node.hashSum() {
+			rest = rest[1:]
+		}
+	}
+	return rest
 }
 
 // UnionAll returns UNION set.

@@ -139,7 +139,10 @@ func (c *compiler) generateExists(e *syntax.Quantifier, sc *scope, k then) act {
 	for i := range gens {
 		gens[i].set = c.reused(gens[i].set)
 		k.spine = k.spine && gens[i].set.deps.closed()
-		c.heeds(gens[i].set.deps)
+	}
+	c.narrow(gens, c.conjuncts(e.Body, inner))
+	for _, g := range gens {
+		c.heeds(g.set.deps)
 	}
 	body, d := c.heeding(func() act { return c.generate(e.Body, inner, k) })
 	for _, g := range gens {
@@ -148,7 +151,7 @@ func (c *compiler) generateExists(e *syntax.Quantifier, sc *scope, k then) act {
 		}
 	}
 	c.heeds(d)
-	return loop(c.narrowedAll(gens, e.Body, inner), body)
+	return loop(gens, body)
 }
 
 // generateForAll compiles \A as the conjunction over its bindings, as TLC does.

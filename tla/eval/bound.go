@@ -212,6 +212,9 @@ func (c *compiler) quantifier(e *syntax.Quantifier, sc *scope, primed bool) code
 	}
 	gens, inner := c.bounds(e.Bounds, sc, primed)
 	body := c.expr(e.Body, inner, primed)
+	if e.Op == `\E` {
+		c.narrowRepeated(gens, e.Body, inner, body)
+	}
 	all := c.enclose(gens, &body)
 	holds := body.asTest(e.Op)
 	if e.Op == `\A` {

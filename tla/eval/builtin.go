@@ -119,6 +119,13 @@ func (c *compiler) testOf(op func(a, b datum.Datum) bool, args []argument, e syn
 	x, y := c.argumentCode(args[0], primed), c.argumentCode(args[1], primed)
 	all := c.join(&x, &y)
 	a, b, at := x.asValue(), y.asValue(), c.siteOf(e, sc)
+	if w := y.literal; y.isLiteral() {
+		return code{deps: all, site: at, truth: func(f *frame) bool {
+			v := a(f)
+			f.evaluator.at = at
+			return op(v, w)
+		}}
+	}
 	return code{deps: all, site: at, truth: func(f *frame) bool {
 		v, w := a(f), b(f)
 		f.evaluator.at = at
@@ -214,6 +221,7 @@ func (c *compiler) native(o *semantic.Object, args []argument, e syntax.Node, sc
 	default:
 		x = c.nativeCall(n, o, args, e, sc, primed)
 	}
+	c.program.unsteady = c.program.unsteady || n.chance || n.impure
 	if n.chance {
 		x.deps = x.deps.or(dependsOn(onChance))
 	}

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/tla/datum"
@@ -45,6 +46,15 @@ func (c code) asValue() expr {
 	}
 	truth := c.truth
 	return func(f *frame) datum.Datum { return datum.Bool(truth(f)) }
+}
+
+// slotOf returns the slot of this unit's frames that code reads, if it does
+// nothing else. The most frequent operators read such a slot without a call.
+func (c *compiler) slotOf(x code) (slot int, ok bool) {
+	if x.point == nil || !x.point.field.IsZero() {
+		return 0, false
+	}
+	return slices.BinarySearch(c.unit.numbers, x.point.slot)
 }
 
 // asChange returns the code as one that computes a change.

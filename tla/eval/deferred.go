@@ -54,6 +54,62 @@ func (x *Successor) State() State {
 	return x.t
 }
 
+// Saved is a copy of a Successor that stays valid after yield returns. Only the
+// goroutine that uses the evaluator may use it.
+type Saved struct {
+	deferred *deferral
+	s        State
+	changed  []savedValue
+}
+
+type savedValue struct {
+	variable int
+	value    datum.Datum // if it is datum.Unmade, again or change makes it
+	again    *assignment
+	change   datum.Change
+}
+
+// Save copies the successor without making its values. changed must contain all
+// variables for which Changed is true.
+func (x *Successor) Save(to *Saved, changed Variables) {
+	d := &x.evaluator.deferred
+	if to.changed == nil {
+		to.changed = make([]savedValue, len(x.t))
+	}
+	to.deferred, to.s, to.changed = d, x.s, to.changed[:0]
+	for i, v := range x.t {
+		if changed.With(i) != changed {
+			continue
+		}
+		to.changed = to.changed[:len(to.changed)+1]
+		c := &to.changed[len(to.changed)-1]
+		if c.variable, c.value, c.again = i, v, d.again[i]; c.again == nil && v.IsUnmade() {
+			c.change = d.changes[i]
+		}
+	}
+}
+
+// State makes all values, and writes them to t.
+func (x *Saved) State(t State) {
+	copy(t, x.s)
+	for i := range x.changed {
+		c := &x.changed[i]
+		switch old := x.s[c.variable]; {
+		case !c.value.IsUnmade():
+			t[c.variable] = c.value
+		case c.again != nil:
+			t[c.variable] = x.deferred.make(c.again.delta.Hash(old), old, c.again, nil)
+		default:
+			t[c.variable] = x.deferred.make(c.change.Hash(), old, nil, &c.change)
+		}
+	}
+}
+
+// IsSteady reports whether the results of the evaluator depend only on the
+// states, and whether it has no other effects: the program uses no TLCGet, Print,
+// random numbers or the like, and has no compositions to count.
+func (e *Evaluator) IsSteady() bool { return !e.program.unsteady }
+
 // Successors is like Next, but it does not make values that nobody needs.
 func (e *Evaluator) Successors(s State, yield func(action int, x *Successor) bool) error {
 	if e.deferred.changes == nil {
@@ -78,17 +134,22 @@ func (e *Evaluator) made(s, t State, variable int) datum.Datum {
 		return t[variable]
 	}
 	d := &e.deferred
-	hash := d.hash(s, variable)
+	t[variable] = d.make(d.hash(s, variable), s[variable], d.again[variable], &d.changes[variable])
+	return t[variable]
+}
+
+// make returns the value with a hash: old after the assignment a, or the value of
+// the change if a is nil.
+func (d *deferral) make(hash uint64, old datum.Datum, a *assignment, change *datum.Change) datum.Datum {
 	recent := &d.recent[hash%recentValues]
-	switch a := d.again[variable]; {
+	switch {
 	case recent.hash == hash && recent.value.IsPlain():
 	case a != nil:
-		*recent = madeValue{hash, a.change.MakeOf(s[variable])}
+		*recent = madeValue{hash, a.change.MakeOf(old)}
 	default:
-		*recent = madeValue{hash, d.changes[variable].Make()}
+		*recent = madeValue{hash, change.Make()}
 	}
-	t[variable] = recent.value
-	return t[variable]
+	return recent.value
 }
 
 // hash returns the hash of a value that is not made yet.

@@ -53,7 +53,10 @@ Receive(i) == \E m \in s : m.to = i /\ f' = [f EXCEPT ![m.from].b = m.n, ![i].b 
 Late(i) == f' = [f EXCEPT ![i].b = 0] /\ f[0].b > f[i].a /\ LET k == f[2].a IN n' = (IF k > 1 THEN 1 ELSE 0) /\ UNCHANGED <<bag, s>>
 All == (\A i \in N : n = 1 /\ n' = 0 /\ (f[i].a = 1 \/ f[i].b = 0)) /\ UNCHANGED <<f, bag, s>>
 Each(i) == (\A j \in {i, (i + 1) % 3} : f[j].a < 2 /\ n' \in {0, 1}) /\ UNCHANGED <<f, bag, s>>
-Next == All \/ \E i \in N : Grow(i) \/ Count(i) \/ Both(i) \/ Receive(i) \/ Late(i) \/ Each(i)
+Part(i) == /\ \/ f' = [f EXCEPT ![i].b = 0] /\ UNCHANGED s
+              \/ UNCHANGED <<f, s>> /\ n' = 0
+           /\ n' = f[0].a % 2 /\ UNCHANGED bag
+Next == All \/ \E i \in N : Part(i) \/ Grow(i) \/ Count(i) \/ Both(i) \/ Receive(i) \/ Late(i) \/ Each(i)
 Grown == \A m \in s : m.n = 0 \/ n = 0
 Inv == Grown /\ \A i \in N : f[i].a + f[i].b < 4
 ====
@@ -88,6 +91,7 @@ func requireSameSuccessors(t *testing.T, module string) {
 		before, err := judge.Holds(p.Invariants[0], s, nil)
 		require.NoError(t, err)
 		var got []string
+		var saved []Saved
 		require.NoError(t, later.Successors(s, func(action int, x *Successor) bool {
 			var hashes []uint64
 			changed := Variables(0)
@@ -102,6 +106,8 @@ func requireSameSuccessors(t *testing.T, module string) {
 					require.Equal(t, s[i], x.t[i])
 				}
 			}
+			saved = append(saved, Saved{})
+			x.Save(&saved[len(saved)-1], changed)
 			u := x.State()
 			for i, v := range u {
 				require.Equal(t, v.Hash(), hashes[i])
@@ -120,6 +126,14 @@ func requireSameSuccessors(t *testing.T, module string) {
 			return true
 		}))
 		require.Equal(t, want, got)
+		for i := range saved {
+			if len(seen)%8 == 0 {
+				clear(later.deferred.recent[:]) // so that the values are made again
+			}
+			u := make(State, len(s))
+			saved[i].State(u)
+			require.Contains(t, want[i], fmt.Sprint(u))
+		}
 	}
 	require.GreaterOrEqual(t, len(seen), 2000, "states")
 	require.Greater(t, unmade, 1000)

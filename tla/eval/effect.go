@@ -74,12 +74,14 @@ func (c *compiler) effective(next act, compile func(next act) act) act {
 			return e.recall.learn(k, site, f, part)
 		}
 		e.recall.effects.repeated++
-		for i := range known.ways {
-			if !known.ways[i].take(f, next) {
-				return false
-			}
+		ways, more := known.ways, true
+		for i := 0; more && i < len(ways); i++ {
+			more = ways[i].take(f, next)
 		}
-		return true
+		if len(ways) > 0 {
+			clear(f.t)
+		}
+		return more
 	}
 }
 
@@ -109,7 +111,7 @@ type effect struct {
 
 // way has the variables that get a value in one way.
 type way struct {
-	kept    []int // they are unchanged
+	unset   []int // they get no value; all others that are not in changed keep theirs
 	changed []*assignment
 }
 
@@ -122,16 +124,24 @@ type assignment struct {
 	number   uint64        // among effects.assignments
 }
 
-// take gives the variables their values, and runs what follows.
+// take overwrites the next state, and runs what follows. The caller clears the
+// next state after the last way.
 func (w *way) take(f *frame, next act) bool {
 	e, s, t := f.evaluator, f.s, f.t
-	for _, v := range w.kept {
-		t[v] = s[v]
-		e.deferred.sources[v].kind = kept
+	copy(t, s)
+	for _, v := range w.unset {
+		t[v] = datum.Datum{}
+	}
+	if e.recall.effects.learning > 0 { // only lessons read the sources
+		for v := range t {
+			e.deferred.sources[v].kind = kept
+		}
+		for _, a := range w.changed {
+			e.deferred.sources[a.variable] = a.source
+		}
 	}
 	for _, a := range w.changed {
 		v := a.variable
-		e.deferred.sources[v] = a.source
 		switch {
 		case a.change == nil:
 			t[v] = a.value
@@ -144,15 +154,12 @@ func (w *way) take(f *frame, next act) bool {
 			t[v] = change.Known()
 		}
 	}
-	e.missing -= len(w.kept) + len(w.changed)
+	e.missing = len(w.unset)
 	more := next(f)
-	for _, v := range w.kept {
-		t[v] = datum.Datum{}
-	}
 	for _, a := range w.changed {
-		t[a.variable], e.deferred.again[a.variable] = datum.Datum{}, nil
+		e.deferred.again[a.variable] = nil
 	}
-	e.missing += len(w.kept) + len(w.changed)
+	e.missing = len(t)
 	return more
 }
 
@@ -167,7 +174,8 @@ type effects struct {
 	// so that they stay in fast memory.
 	lists map[recallKey][]way
 	// learned has the effect that is being learned for each site, or nil.
-	learned []*lesson
+	learned  []*lesson
+	learning int // how many effects are being learned
 }
 
 // lesson is an effect that is being learned.
@@ -199,9 +207,9 @@ func (r *recall) learn(k recallKey, site int, f *frame, part act) bool {
 		all.learned = append(all.learned, make([]*lesson, f.evaluator.program.recalls-len(all.learned))...)
 	}
 	outer, own, tests := all.learned[site], &lesson{}, f.evaluator.tests
-	all.learned[site] = own
+	all.learned[site], all.learning = own, all.learning+1
 	more := part(f)
-	all.learned[site] = outer
+	all.learned[site], all.learning = outer, all.learning-1
 	if !more || own.useless || f.evaluator.tests-tests != own.tests {
 		return more
 	}
@@ -219,12 +227,12 @@ func (r *recall) learn(k recallKey, site int, f *frame, part act) bool {
 func (all *effects) sharedWays(ways []way) []way {
 	var key recallKey
 	for _, w := range ways {
-		key.add(uint64(len(w.kept)))
+		key.add(uint64(len(w.unset)))
 		for _, a := range w.changed {
 			key.add(a.number)
 		}
 	}
-	same := func(a, b way) bool { return slices.Equal(a.kept, b.kept) && slices.Equal(a.changed, b.changed) }
+	same := func(a, b way) bool { return slices.Equal(a.unset, b.unset) && slices.Equal(a.changed, b.changed) }
 	if known := all.lists[key]; slices.EqualFunc(known, ways, same) {
 		return known
 	}
@@ -256,10 +264,10 @@ func (l *lesson) note(f *frame) {
 	var w way
 	for v := range f.t {
 		if f.t[v].IsZero() {
+			w.unset = append(w.unset, v)
 			continue
 		}
 		if f.evaluator.deferred.sources[v].kind == kept {
-			w.kept = append(w.kept, v)
 			continue
 		}
 		a, ok := f.assignment(v)
@@ -268,9 +276,6 @@ func (l *lesson) note(f *frame) {
 			return
 		}
 		w.changed = append(w.changed, a)
-	}
-	if n := len(l.ways); n > 0 && slices.Equal(l.ways[n-1].kept, w.kept) {
-		w.kept = l.ways[n-1].kept
 	}
 	l.ways = append(l.ways, w)
 }

@@ -167,6 +167,7 @@ func (c *compiler) generateComposition(args []argument, sc *scope, k then) act {
 		return c.generateTest(c.failing(args[0].expr, args[0].scope, Unsupported, `the engine cannot evaluate \cdot here`), k)
 	}
 	c.forgoes()
+	c.program.unsteady = true
 	first, firstUnit := c.generateApart(args[0])
 	second, secondUnit := c.generateApart(args[1])
 	next, n := k.act, len(c.program.Variables)

@@ -129,8 +129,16 @@ func (c *compiler) functionApply(e *syntax.FunctionApply, sc *scope, primed bool
 		return applyPartial(fn, arg.asValue(), all, c.site(e, sc))
 	}
 	g, a, at := fn.asValue(), arg.asValue(), c.site(e, sc)
+	slot, direct := c.slotOf(arg)
+	variable := c.variableOf(fn) - 1
+	direct = direct && variable >= 0 && variable < len(c.program.Variables)
 	return code{deps: all, value: func(f *frame) datum.Datum {
-		h, x := g(f), a(f)
+		var h, x datum.Datum
+		if direct {
+			h, x = f.s[variable], f.slots[slot]
+		} else {
+			h, x = g(f), a(f)
+		}
 		if v := datum.Probe(h, x); !v.IsZero() {
 			return v
 		}
@@ -176,8 +184,14 @@ func (c *compiler) field(e *syntax.FieldAccess, sc *scope, primed bool) code {
 		missing = Limit
 	}
 	r, name, cache, here := record.asValue(), datum.String(e.Field.Text), new(datum.FieldCache), c.site(e, sc)
+	slot, direct := c.slotOf(record)
 	return code{deps: all, point: at, value: func(f *frame) datum.Datum {
-		v := r(f)
+		var v datum.Datum
+		if direct {
+			v = f.slots[slot]
+		} else {
+			v = r(f)
+		}
 		f.evaluator.at = here
 		x, ok := datum.Field(v, name, cache)
 		if !ok {

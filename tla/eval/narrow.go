@@ -5,63 +5,79 @@ import (
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-// Many specifications have their messages in one set, and each handler looks
-// for the messages of its kind: \E m \in messages : m.type = "vote" /\ ... So
-// for each set the evaluator remembers the elements for which the first
-// conjuncts are true, if these conjuncts depend only on the element.
+// Many specifications keep their messages in one set, and each handler looks for
+// the messages of its type: \E m \in messages : m.type = "vote" /\ ... So the
+// set is narrowed to the elements that satisfy the first conjuncts, if these
+// depend only on the element. The narrowed set is computed once per state, and
+// counts as a variable: results that depend on it stay cached while messages of
+// other types come and go.
 
 // leastNarrowed is the smallest size of a set for which this is worth it.
 const leastNarrowed = 3
 
-// narrowed returns code for the set of a generator of \E, without the elements
-// for which the body is false in all states. The whole body must still be
-// evaluated for the other elements. If nothing can be gained, it returns the
-// generator's own code.
-func (c *compiler) narrowed(g generator, body syntax.Expr, inner *scope) code {
-	if g.tuple || g.set.deps.closed() || c.unit.called {
-		return g.set
+// narrow changes the set of a single generator of \E or of a filter so that it
+// lacks the elements for which the body is false in all states. The whole body
+// must still be evaluated for the other elements. Several generators stay as they
+// are, because their sets are all evaluated first.
+func (c *compiler) narrow(gens []generator, conjuncts []argument) {
+	g := &gens[0]
+	if len(gens) != 1 || g.tuple || g.set.deps.closed() || c.unit.called {
+		return
 	}
-	first := c.alone(body, inner, c.unit.numbers[g.slots[0]])
+	first := c.alone(conjuncts, c.unit.numbers[g.slots[0]])
 	if first == nil {
-		return g.set
+		return
 	}
-	holds, slot, site := connected(first, true), g.slots[0], c.program.recalls
+	holds, slot, set := connected(first, true), g.slots[0], g.set.asValue()
+	in := &inputs{site: c.program.recalls, work: worthRecalling}
 	c.program.recalls++
-	in := &inputs{site: site, work: worthRecalling}
-	set, narrow := g.set.asValue(), g.set
-	narrow.cheap, narrow.truth, narrow.change = false, nil, nil
-	narrow.value = func(f *frame) datum.Datum {
-		s := set(f)
+	x := code{deps: g.set.deps, site: g.set.site}
+	lasts := c.lasts(x)
+	x.value = func(f *frame) datum.Datum {
+		s, r := set(f), f.evaluator.recall
+		if !s.IsSet() || r == nil {
+			return s
+		}
 		if elems, ok := datum.Enumerated(s); !ok || len(elems) < leastNarrowed {
 			return s
 		}
 		hash, plain := s.Key()
-		r := f.evaluator.recall
 		k, ok := r.key(in, f)
-		if !ok || !plain {
+		switch {
+		case !plain || !ok && !lasts:
 			return s
+		case !ok:
+			return f.filtered(s, slot, holds)
 		}
 		k.add(hash)
-		if v, found := r.find(k, in); found {
-			return v
+		v, found := r.find(k, in)
+		if !found {
+			v = f.filtered(s, slot, holds)
+			r.keep(k, v)
 		}
-		v := f.filtered(s, slot, holds)
-		r.keep(k, v)
 		return v
 	}
-	return narrow
+	if g.set = x; lasts {
+		g.set = c.derive(x, c.lasting(x))
+	}
 }
 
-// narrowedAll returns the generators of \E with a narrowed set. It changes only
-// a single generator, because the sets of several generators are all evaluated
-// first.
-func (c *compiler) narrowedAll(gens []generator, body syntax.Expr, inner *scope) []generator {
-	if len(gens) != 1 {
-		return gens
+// narrowRepeated is narrow for a loop that is evaluated for several bindings of
+// other names. Such a loop may end early, so only the leading equations are
+// tested for all elements.
+func (c *compiler) narrowRepeated(gens []generator, e syntax.Expr, inner *scope, body code) {
+	if !c.without(body.deps, c.unit.numbers[gens[0].slots[0]]).onSlots() || !c.lasts(code{deps: gens[0].set.deps}) {
+		return
 	}
-	g := gens[0]
-	g.set = c.narrowed(g, body, inner)
-	return []generator{g}
+	all := c.conjuncts(e, inner)
+	for i, item := range all {
+		apply, _ := item.expr.(*syntax.Apply)
+		if o := c.info.Uses[apply].Object; o == nil || o.Name != "=" {
+			all = all[:i]
+			break
+		}
+	}
+	c.narrow(gens, all)
 }
 
 // filtered returns the elements of a set for which a condition holds. If the
@@ -84,8 +100,8 @@ func (f *frame) filtered(s datum.Datum, slot int, holds test) (left datum.Datum)
 
 // alone compiles the first conjuncts of a formula, as long as they depend only
 // on the slot with this number.
-func (c *compiler) alone(e syntax.Expr, sc *scope, number int32) (tests []test) {
-	for _, item := range c.conjuncts(e, sc) {
+func (c *compiler) alone(conjuncts []argument, number int32) (tests []test) {
+	for _, item := range conjuncts {
 		if c.aboutSteps(item.expr) {
 			break
 		}

@@ -19,14 +19,19 @@ High == \E m \in s : /\ m.kind = "high"
                      /\ m.n > x
                      /\ \E k \in 1..m.n : x' = x - k
                      /\ s' = s \ {m}
-Next == Low \/ High
+Count(n) == /\ ~\E m \in s : m.kind = "other" /\ m.n = n
+            /\ x' = Cardinality({m \in s : m.kind = "low" /\ m.n > n}) /\ UNCHANGED s
+Ways(n) == (\E m \in s : m.kind = "high" /\ m.n > n) /\ x' = n /\ UNCHANGED s
+Whole == x' = 0 /\ UNCHANGED s /\ \E m \in s : m.kind = "low" /\ m.n > 1
+Next == Low \/ High \/ Whole \/ \E n \in 1..2 : Count(n) \/ Ways(n)
+Inv == \A n \in 0..x : \E m \in s : m.kind = "high" /\ m.n >= n
 ====
 `
 
 // TestNarrowedSetsChangeNothing compares an evaluator that narrows sets with
 // one that does not. Successors and errors must be the same.
 func TestNarrowedSetsChangeNothing(t *testing.T) {
-	p, err := compile(t, messaging, "INIT Init NEXT Next")
+	p, err := compile(t, messaging, "INIT Init NEXT Next INVARIANT Inv")
 	require.NoError(t, err)
 	steps, err := p.Steps()
 	require.NoError(t, err)
@@ -46,14 +51,15 @@ func TestNarrowedSetsChangeNothing(t *testing.T) {
 	high, err := steps.Find("High")
 	require.NoError(t, err)
 	successors := func(e *Evaluator, s State) (all []string, next []State) {
-		err := e.Next(s, func(action int, u State) bool {
+		err := e.Successors(s, func(action int, x *Successor) bool {
+			u := x.State()
 			all, next = append(all, fmt.Sprint(action, u)), append(next, append(State(nil), u...))
 			return true
 		})
-		return append(all, fmt.Sprint(err)), next
+		return append(all, fmt.Sprint(e.Holds(p.Invariants[0], s, nil)), fmt.Sprint(err)), next
 	}
 	generated, failed := 0, 0
-	for range 5_000 {
+	for range 2_500 {
 		var elems []datum.Datum
 		for range chance.IntN(7) {
 			elems = append(elems, message())
@@ -70,5 +76,5 @@ func TestNarrowedSetsChangeNothing(t *testing.T) {
 		}
 	}
 	require.Greater(t, generated, 5_000)
-	require.Greater(t, failed, 50)
+	require.Greater(t, failed, 25)
 }

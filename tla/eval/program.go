@@ -43,7 +43,8 @@ type Program struct {
 	files              *files
 	sites              []place
 	siteNumbers        map[place]site
-	recalls            int // the number of pieces of code that remember results
+	recalls            int  // the number of pieces of code that remember results
+	unsteady           bool // see Evaluator.IsSteady
 	initUnit, nextUnit *unit
 	init, next         act
 	compiler           *compiler

@@ -88,6 +88,7 @@ func (c *compiler) filled(es []syntax.Expr, sc *scope, primed bool, empty func()
 func (c *compiler) filter(e *syntax.SetFilter, sc *scope, primed bool) code {
 	gens, inner := c.bounds([]*syntax.Bound{e.Bound}, sc, primed)
 	body := c.expr(e.Body, inner, primed)
+	c.narrowRepeated(gens, e.Body, inner, body)
 	all := c.enclose(gens, &body)
 	c.capture()
 	set, bind, holds, at := gens[0].set.asValue(), gens[0].bind(), body.asTest("{x \\in S : p}"), c.site(e, sc)

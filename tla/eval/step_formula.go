@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -97,7 +99,9 @@ func (c *formulas) quantified(e *syntax.Quantifier, sc *scope) node {
 	body := c.of(e.Body, inner)
 	what := &conjunct{expr: e, scope: sc, within: c.within}
 	if e.Op == `\E` {
-		return newSome(gens, e.Bounds, body, what).quickly(c.narrowedAll(gens, e.Body, inner))
+		narrowed := slices.Clone(gens)
+		c.narrow(narrowed, c.conjuncts(e.Body, inner))
+		return newSome(gens, e.Bounds, body, what).quickly(narrowed)
 	}
 	return newEvery(gens, e.Bounds, body, what)
 }

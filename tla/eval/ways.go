@@ -220,13 +220,15 @@ func (c *compiler) waysOfQuantifier(e *syntax.Quantifier, sc *scope) (x code, ma
 	if !ok {
 		return code{}, false, false
 	}
+	if e.Op == `\E` {
+		c.narrow(gens, c.conjuncts(e.Body, inner))
+	}
 	all := c.enclose(gens, &body)
 	if e.Op == `\A` && !multiple {
 		return code{deps: all, truth: loop(gens, body.asTest(`\A`))}, false, true
 	}
 	ways := number(body, multiple)
 	if e.Op == `\E` {
-		gens = c.narrowedAll(gens, e.Body, inner)
 		each := loop(gens, func(f *frame) bool {
 			so := f.evaluator.ways
 			f.evaluator.ways = so + ways(f)

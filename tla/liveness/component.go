@@ -32,11 +32,11 @@ func (p *product) duties(t tableau, fair []Fairness) (all []duty) {
 }
 
 // fairComponent returns strongly connected edges that meet all duties, or nil.
-func fairComponent(ctx context.Context, edges []edge, duties []duty) []edge {
+func (p *product) fairComponent(ctx context.Context, edges []edge, duties []duty) []edge {
 	if len(edges) == 0 {
 		return nil
 	}
-	for _, c := range components(ctx, edges) {
+	for _, c := range p.components(ctx, edges) {
 		size := len(c)
 		for _, d := range duties {
 			if !slices.ContainsFunc(c, d.answers) {
@@ -44,7 +44,7 @@ func fairComponent(ctx context.Context, edges []edge, duties []duty) []edge {
 			}
 		}
 		if len(c) < size {
-			c = fairComponent(ctx, c, duties)
+			c = p.fairComponent(ctx, c, duties)
 		}
 		if c != nil {
 			return c
@@ -54,24 +54,32 @@ func fairComponent(ctx context.Context, edges []edge, duties []duty) []edge {
 }
 
 // components returns the edges inside each strongly connected component, in
-// their order, or nil if ctx ends.
-func components(ctx context.Context, edges []edge) (all [][]edge) {
+// their order, or nil if ctx ends. The edges are sorted by the node they leave.
+func (p *product) components(ctx context.Context, edges []edge) (all [][]edge) {
 	// Vertex 0 stands for all nodes without outgoing edges, which are on no cycle.
-	by, vertex, out := leaving(edges), map[int]int32{}, [][]edge{nil}
-	for _, e := range edges {
+	// The edges of vertex v are edges[first[v]:first[v+1]].
+	vertex, first := p.vertex, []int{0}
+	for i, e := range edges {
 		if vertex[e.from] == 0 {
-			vertex[e.from], out = int32(len(out)), append(out, by[e.from])
+			vertex[e.from], first = int32(len(first)), push(first, i)
 		}
 	}
-	search := scc.Graph[int32, []edge]{Len: len(out), Edges: func(v int32) []edge { return out[v] }, Next: func(rest *[]edge) (int32, bool) {
+	defer func() {
+		for _, i := range first[1 : len(first)-1] {
+			vertex[edges[i].from] = 0
+		}
+	}()
+	first = append(first, len(edges))
+	search := scc.Graph[int32, []edge]{Len: len(first) - 1, Edges: func(v int32) []edge { return edges[first[v]:first[v+1]] }}
+	search.Next = func(rest *[]edge) (int32, bool) {
 		if len(*rest) == 0 {
 			return 0, false
 		}
 		to := (*rest)[0].to
 		*rest = (*rest)[1:]
 		return vertex[to], true
-	}}
-	root := make([]int32, len(out))
+	}
+	root := make([]int32, search.Len)
 	err := search.Components(ctx, nil, func(component []int32) {
 		for _, v := range component {
 			root[v] = component[0]
@@ -80,13 +88,14 @@ func components(ctx context.Context, edges []edge) (all [][]edge) {
 	if err != nil || ctx.Err() != nil {
 		return nil
 	}
-	places := map[int32]int{}
+	places := make([]int32, search.Len) // by root: the component's position + 1
 	for _, e := range edges {
 		if r := root[vertex[e.from]]; r == root[vertex[e.to]] {
-			if _, known := places[r]; !known {
-				places[r], all = len(all), append(all, nil)
+			if places[r] == 0 {
+				all = push(all, nil)
+				places[r] = int32(len(all))
 			}
-			all[places[r]] = append(all[places[r]], e)
+			all[places[r]-1] = push(all[places[r]-1], e)
 		}
 	}
 	return all

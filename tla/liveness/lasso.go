@@ -23,7 +23,7 @@ func Find(ctx context.Context, g *Graph, fair []Fairness, f *Formula) (*Lasso, e
 	}
 	p := multiply(ctx, g, t)
 	duties := p.duties(t, fair)
-	component := fairComponent(ctx, p.edges, duties)
+	component := p.fairComponent(ctx, p.edges, duties)
 	if component == nil {
 		return nil, context.Cause(ctx)
 	}

@@ -1,6 +1,9 @@
 package liveness
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // Graph has the states 0 to len(Steps)-1.
 type Graph struct {
@@ -43,15 +46,23 @@ type product struct {
 	nodes   []node
 	initial []int
 	edges   []edge
+	vertex  []int32 // by node, for components; all 0 between its calls
 }
 
 func multiply(ctx context.Context, g *Graph, t tableau) *product {
-	p, numbers := &product{}, map[node]int{}
+	p := &product{}
+	// Most states have one or two nodes, so they form a list: last has the last
+	// node of each state, and before links each node. Both hold numbers + 1.
+	last, before := make([]int, len(g.Steps)), []int(nil)
 	number := func(n node) int {
-		if _, known := numbers[n]; !known {
-			numbers[n], p.nodes = len(p.nodes), append(p.nodes, n)
+		for i := last[n.state]; i > 0; i = before[i-1] {
+			if p.nodes[i-1] == n {
+				return i - 1
+			}
 		}
-		return numbers[n]
+		p.nodes, before = push(p.nodes, n), push(before, last[n.state])
+		last[n.state] = len(p.nodes)
+		return len(p.nodes) - 1
 	}
 	for _, state := range g.Initial {
 		p.initial = append(p.initial, number(node{state, 1}))
@@ -63,19 +74,33 @@ func multiply(ctx context.Context, g *Graph, t tableau) *product {
 	answers := map[question][]demands{}
 	for from := 0; from < len(p.nodes) && ctx.Err() == nil; from++ {
 		n := p.nodes[from]
-		for i := range g.Steps[n.state] {
-			step := &g.Steps[n.state][i]
-			ways, known := answers[question{n.demands, step.Label}]
-			if !known {
-				ways = t.after(n.demands, step.Label)
-				answers[question{n.demands, step.Label}] = ways
+		steps := g.Steps[n.state]
+		var ways []demands
+		for i := range steps {
+			step := &steps[i]
+			if i == 0 || step.Label != steps[i-1].Label {
+				var known bool
+				if ways, known = answers[question{n.demands, step.Label}]; !known {
+					ways = t.after(n.demands, step.Label)
+					answers[question{n.demands, step.Label}] = ways
+				}
 			}
 			for _, rest := range ways {
-				p.edges = append(p.edges, edge{from, number(node{step.To, rest}), step})
+				p.edges = push(p.edges, edge{from, number(node{step.To, rest}), step})
 			}
 		}
 	}
+	p.vertex = make([]int32, len(p.nodes))
 	return p
+}
+
+// push is append, but it doubles the capacity. The smaller steps of append would
+// copy a large slice five times over.
+func push[T any](s []T, x T) []T {
+	if len(s) == cap(s) {
+		s = slices.Grow(s, len(s))
+	}
+	return append(s, x)
 }
 
 // leaving returns edges by the node that they leave. They are sorted by it.
