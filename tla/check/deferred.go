@@ -52,7 +52,8 @@ type shortcut struct {
 func (w *worker) takeShortcut() {
 	w.changed = eval.AllVariables
 	s := w.s.spec
-	if w.watch != nil || len(s.StepProperties)+len(s.ActionConstraints) > 0 || !w.fps.additive() || !steady(s.Constraints) {
+	_, graph := w.watch.(*graphWatcher) // it needs only fingerprints, too
+	if w.watch != nil && !graph || len(s.StepProperties)+len(s.ActionConstraints) > 0 || !w.fps.additive() || !steady(s.Constraints) {
 		return
 	}
 	next, _ := w.next.(deferring)
@@ -142,9 +143,11 @@ func (w *worker) flush() bool {
 		switch c := &batch[i]; {
 		case c.known && c.cut >= 0:
 			w.cuts[c.cut]++
-		case c.known:
-		case w.s.seen.has(c.fp):
-			w.recent.add(c.fp)
+		case c.known || w.s.seen.has(c.fp):
+			if w.recent.add(c.fp); w.watch != nil {
+				w.last, w.fresh = c.fp, false
+				w.watch.Step(c.action, nil)
+			}
 		default:
 			ok = w.unseen(c)
 			continue

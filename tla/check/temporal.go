@@ -149,6 +149,7 @@ func (w *graphWatcher) From(s eval.State) {
 	w.add(stutter, s, fp)
 }
 
+// Step reads t only if it is new, or if there is a view. Otherwise t may be nil.
 func (w *graphWatcher) Step(action int, t eval.State) {
 	fp, x := w.worker.last, &w.expanded[len(w.expanded)-1]
 	if w.worker.fresh {
