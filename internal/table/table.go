@@ -59,6 +59,8 @@ type Reader struct {
 	Sample []Row
 	// Skipped counts the title rows and comments skipped so far.
 	Skipped int
+	// Ragged makes All accept rows with more cells than the header.
+	Ragged bool
 
 	lines *Lines
 	ahead []string // lines that were read but not yet split
@@ -75,6 +77,16 @@ func Named(names ...string) func(string) bool {
 // row near the top with the most known column names, or else the last row of
 // text above the first number. Empty input has no columns and no rows.
 func NewReader(in io.Reader, known func(name string) bool) (*Reader, error) {
+	return newReader(in, known, known)
+}
+
+// NewWideReader is like [NewReader], for a table with at least two columns. A
+// line with only a known name is then a title.
+func NewWideReader(in io.Reader, known func(name string) bool) (*Reader, error) {
+	return newReader(in, known, Named())
+}
+
+func newReader(in io.Reader, known, onlyColumn func(string) bool) (*Reader, error) {
 	r := &Reader{lines: NewLines(in)}
 	for size := 0; len(r.ahead) < sampleLines && size < sampleBytes; {
 		line, err := r.lines.Next()
@@ -89,7 +101,7 @@ func NewReader(in io.Reader, known func(name string) bool) (*Reader, error) {
 			r.Skipped++
 		}
 	}
-	r.Separator = separator(r.ahead, known)
+	r.Separator = separator(r.ahead, onlyColumn)
 	for len(r.ahead) > 0 {
 		row, err := r.next()
 		if err == io.EOF {
@@ -126,7 +138,7 @@ func (r *Reader) All() iter.Seq2[Row, error] {
 			} else if row, err = r.next(); err == io.EOF {
 				return
 			}
-			if n := len(r.Header); err == nil && len(row.Cells) > n && filled(row.Cells[n:]) > 0 {
+			if n := len(r.Header); err == nil && !r.Ragged && len(row.Cells) > n && filled(row.Cells[n:]) > 0 {
 				err = Errorf(row.Line, "%d columns, expected %d; quote a value that contains %q", len(row.Cells), n, r.Separator)
 			}
 			if !r.isHeader(row) && !yield(row, err) || err != nil {
@@ -157,8 +169,12 @@ func (r *Reader) Column(flag, chosen string, usual func(name string) bool) (int,
 
 var (
 	quoted  = regexp.MustCompile(`"[^"]*"`)
-	numeric = regexp.MustCompile(`^[-+]?[.,]?\d[\d.,' ]*([eE][-+]?\d+)?$|^\d{1,4}[-/.]\d\d?[-/.]\d{1,4}([ T]\d|$)|\d:\d\d`)
+	numeric = regexp.MustCompile(`^[-+]?[.,]?\d[\d.,' ]*([eE][-+]?\d+)?$|^\d{1,4}[-/.]\d\d?[-/.]\d{1,4}([ T]\d|$)|(^|[ T:])\d\d?:\d\d(\D|$)`)
 	date    = regexp.MustCompile(`^\d{1,4}[-/.]\d\d?[-/.]\d{1,4}$`)
+	// namedMonth matches a date such as "2 Jan 2006" or "Jan 2, 2006".
+	namedMonth = regexp.MustCompile(`^(\d\d?[ -]\pL{3,9}[ -]|\pL{3,9} \d\d?, )\d{4}$`)
+	// commaFirst matches a line that begins with a time and a separating comma.
+	commaFirst = regexp.MustCompile(`^\s*[-+]?\d[\d.:TZ+-]*,\s*[^\d\s]`)
 	// afterDate matches the parts of a timestamp that follow a space.
 	afterDate = regexp.MustCompile(`^(\d\d?:\d\d\S*|[AP]M|UTC|[-+]\d\d:?\d\d)$`)
 )
@@ -188,7 +204,7 @@ var spreadsheetError = regexp.MustCompile(`^#(N/A|[A-Z/0]+[!?])`)
 func separator(lines []string, known func(string) bool) byte {
 	const separators = "\t;|, "
 	var have [len(separators)]int
-	total, single := 0, false
+	total, commas, single := 0, 0, false
 	for i, line := range lines {
 		if s, ok := strings.CutPrefix(strings.Trim(line, `"`), "sep="); ok && i == 0 && len(s) == 1 {
 			lines[0] = ""
@@ -201,12 +217,18 @@ func separator(lines []string, known func(string) bool) byte {
 		if total <= maxTitles && !numeric.MatchString(line) {
 			single = known(strings.Trim(line, `" `))
 		}
+		if commaFirst.MatchString(line) {
+			commas++
+		}
 		line = quoted.ReplaceAllString(strings.Trim(line, " "), "0")
 		for i, s := range separators {
 			if strings.ContainsRune(line, s) {
 				have[i]++
 			}
 		}
+	}
+	if 2*commas > total {
+		return ','
 	}
 	for i := range separators {
 		if 2*have[i] > total && (!single || i < 3) {
@@ -244,7 +266,7 @@ func (r *Reader) findHeader(known func(string) bool) (header, first int) {
 	for i, row := range r.Sample {
 		switch {
 		case wide && len(row.Cells) == 1 && !numeric.MatchString(row.Cells[0]):
-		case slices.ContainsFunc(row.Cells, numeric.MatchString):
+		case slices.ContainsFunc(row.Cells, numeric.MatchString), namedMonth.MatchString(row.Cells[0]):
 			return header, i
 		case !wide || filled(row.Cells) > 1:
 			header = i

@@ -21,6 +21,8 @@ type Times struct {
 	Format string
 	// Numbers parses times that are numbers.
 	Numbers
+	// MixedZones accepts a column in which only some dates have a zone.
+	MixedZones bool
 
 	unit    time.Duration // from Format, the column name, or the first time
 	guessed bool          // whether the unit is from the first time
@@ -110,7 +112,7 @@ func (t *Times) date(text string) (at time.Time, err error) {
 		t.zone = zone
 	case zone != t.zone && t.Format != "":
 		return at, fmt.Errorf("%.40q: expected the zone %s in all rows, or offsets such as -05:00", text, t.zone)
-	case zone != t.zone:
+	case zone != t.zone && !t.MixedZones:
 		return at, fmt.Errorf("%.40q: expected a time zone in all rows or in none", text)
 	}
 	return at, nil

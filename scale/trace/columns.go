@@ -7,6 +7,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/table"
@@ -23,8 +24,9 @@ func (t *sheet) errorf(i int, format string, args ...any) error {
 }
 
 var (
-	isTimeName  = table.Named("time", "times", "timestamp", "timestamps", "@timestamp", "_time", "date", "datetime", "at", "t", "ts")
-	isLoadName  = table.Named("load", "value", "values", "_value", "demand", "requests", "rps", "count", "sum", "average")
+	isTimeName  = table.Named("time", "timestamp", "@timestamp", "_time", "date", "datetime", "at", "t", "ts")
+	isLoadName  = table.Named("load", "value", "_value", "demand", "requests", "rps", "count", "sum", "average")
+	isTimesName = table.Named("times", "timestamps")
 	isLabelName = table.Named("pod", "instance", "host", "node", "container", "job", "service", "region", "series", "metric", "name", "label", "target", "_field")
 	isUnknown   = table.Named("", "nan", "null", "none", "na", "n/a", "#n/a", "-")
 )
@@ -36,6 +38,20 @@ func (t *sheet) columns(o Options) (at, load int, err error) {
 	load, loadErr := t.Column("--load-column", o.LoadColumn, isLoadName)
 	if err := errors.Join(timeErr, loadErr); err != nil {
 		return 0, 0, err
+	}
+	if at < 0 && len(t.Header) > 2 && t.unit == "line" && isTimeName(t.Header[0]) && !slices.ContainsFunc(t.Header[1:], isTimeName) {
+		at = 0 // the other candidates only have a unit in their names
+	}
+	// Plurals name the arrays of a JSON response. In CSV, "times" may be a count.
+	times, _ := t.Column("", "", isTimesName)
+	values, _ := t.Column("", "", table.Named("values"))
+	if t.unit == "entry" || times >= 0 && values >= 0 {
+		if at < 0 && times != load {
+			at = times
+		}
+		if load < 0 && values != at {
+			load = values
+		}
 	}
 	var used []int
 	for c := range t.Header {
@@ -63,7 +79,7 @@ func (t *sheet) columns(o Options) (at, load int, err error) {
 		return at, load, nil
 	}
 	switch first, second := t.profile(at), t.profile(load); {
-	case first.absolute || !first.valid || !second.ordered:
+	case first.absolute || !first.valid || !second.ordered || first.ordered && isTimeName(t.Header[at]):
 	case !named && (second.dates || second.absolute && !first.ordered):
 		return load, at, nil
 	case second.absolute || !named && !first.ordered && len(t.Sample) > 2:
@@ -76,7 +92,7 @@ func (t *sheet) columns(o Options) (at, load int, err error) {
 type profile struct {
 	valid    bool // dates or numbers
 	dates    bool
-	absolute bool // dates, or Unix times since 2001
+	absolute bool // dates, or Unix times since 2001 that are within about 10 years
 	ordered  bool // dates, or strictly ascending or descending numbers
 }
 
@@ -86,6 +102,7 @@ func (t *sheet) profile(column int) profile {
 		return profile{err == nil, err == nil, err == nil, err == nil}
 	}
 	p, numbers := profile{valid: true, absolute: true, ordered: true}, t.Numbers(column, "")
+	start, _ := numbers.Parse(t.Sample[0].Cell(column))
 	before, direction := 0.0, 0
 	for i, r := range t.Sample {
 		x, err := numbers.Parse(r.Cell(column))
@@ -93,7 +110,7 @@ func (t *sheet) profile(column int) profile {
 			direction = cmp.Compare(x, before)
 		}
 		p.valid = p.valid && (err == nil || i > 0 && isUnknown(r.Cell(column)))
-		p.absolute = p.absolute && x >= 1e9
+		p.absolute = p.absolute && x >= 1e9 && math.Abs(x-start) < start/4
 		p.ordered = p.ordered && err == nil && (i == 0 || direction != 0 && cmp.Compare(x, before) == direction)
 		before = x
 	}
@@ -101,7 +118,7 @@ func (t *sheet) profile(column int) profile {
 }
 
 func (t *sheet) times(column int, o Options) ([]time.Time, error) {
-	parser := t.Times(column, table.Times{Format: o.TimeFormat, Numbers: table.Numbers{Decimal: o.Decimal}})
+	parser := t.Times(column, table.Times{Format: o.TimeFormat, Numbers: table.Numbers{Decimal: o.Decimal}, MixedZones: true})
 	times := make([]time.Time, len(t.Sample))
 	for i, r := range t.Sample {
 		at, err := parser.Parse(r.Cell(column))
@@ -115,8 +132,9 @@ func (t *sheet) times(column int, o Options) ([]time.Time, error) {
 
 var (
 	// formatted matches a number with a multiplier and a unit: "1.43K req/s".
-	formatted   = regexp.MustCompile(`^(.*\d)\s*(?:(k|K|M|Mil|G|Bil)(?:\s+|$))?([\pL%][\pL%/ ]*)?$`)
-	multipliers = map[string]float64{"": 1, "k": 1e3, "K": 1e3, "M": 1e6, "Mil": 1e6, "G": 1e9, "Bil": 1e9}
+	// Other letters directly after the digits, as in 500m, may be multipliers too.
+	formatted   = regexp.MustCompile(`^(.*\d)(?:\s*(k|K|M|Mil|G|Bil|Tri))?((?:\s*[%/]|\s+\pL)[\pL%/ ]*)?$`)
+	multipliers = map[string]float64{"": 1, "k": 1e3, "K": 1e3, "M": 1e6, "Mil": 1e6, "G": 1e9, "Bil": 1e9, "Tri": 1e12}
 )
 
 func (t *sheet) loads(column int, decimal string) ([]float64, error) {
@@ -129,7 +147,7 @@ func (t *sheet) loads(column int, decimal string) ([]float64, error) {
 			continue
 		}
 		if m := formatted.FindStringSubmatch(text); m != nil {
-			digits[i], loads[i], unit = m[1], multipliers[m[2]], m[3]
+			digits[i], loads[i], unit = m[1], multipliers[m[2]], strings.TrimSpace(m[3])
 		}
 		if known++; known == 1 {
 			firstUnit = unit
@@ -152,24 +170,26 @@ func (t *sheet) loads(column int, decimal string) ([]float64, error) {
 const oneSeries = "expected the load of the whole service; aggregate the series first, as with sum(...) in PromQL"
 
 // checkLabels returns an error if a column divides the rows into series that
-// overlap in time. Such a column has the name of a label, or has text that
-// changes in most rows. order has the row indexes, sorted by time.
+// overlap in time: a value returns after a single row with another one. That
+// must happen once if the column has the name of a label, and otherwise in most
+// rows. order has the row indexes, sorted by time.
 func (t *sheet) checkLabels(order []int, at, load int) error {
 	for c, name := range t.Header {
 		if c == at || c == load || !isLabelName(name) && table.IsNumber(t.Sample[0].Cell(c)) {
 			continue
 		}
-		seen, returns, before := map[string]bool{}, 0, ""
+		seen, returns, before, run := map[string]bool{}, 0, "", 0
 		var example [2]string
 		for _, i := range order {
 			label := t.Sample[i].Cell(c)
 			if label == "" || label == before {
+				run += min(len(label), 1)
 				continue
 			}
-			if seen[label] {
+			if seen[label] && run == 1 {
 				returns, example = returns+1, [2]string{label, before}
 			}
-			seen[label], before = true, label
+			seen[label], before, run = true, label, 1
 		}
 		if returns > 0 && (isLabelName(name) || 2*returns >= len(order)) {
 			return fmt.Errorf("column %.40q has %d series, such as %.40q and %.40q: %s; remove the column if it is not a label", name, len(seen), example[0], example[1], oneSeries)

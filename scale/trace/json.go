@@ -20,6 +20,7 @@ func readJSON(in io.Reader) (*sheet, error) {
 	if err != nil {
 		return nil, err
 	}
+	text = bytes.ReplaceAll(text, []byte("\ufeff"), nil) // concatenated files have several marks
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
 	var entries []any
@@ -63,6 +64,9 @@ func sheetOf(entries []any) (*sheet, error) {
 	for i, entry := range entries {
 		values, isArray := entry.([]any)
 		object, isObject := entry.(map[string]any)
+		for len(values) > len(t.Header) && values[len(values)-1] == nil {
+			values = values[:len(values)-1]
+		}
 		if isObject != t.HasHeader || isObject == isArray || len(values) > len(t.Header) {
 			return nil, fmt.Errorf("entry %d: expected all entries to be pairs, or all to be objects", i+1)
 		}
@@ -92,52 +96,72 @@ func sheetOf(entries []any) (*sheet, error) {
 func series(v any) (found [][]any) {
 	switch v := v.(type) {
 	case map[string]any:
-		if entries := zip(v); len(entries) > 1 {
+		if entries := zip(v); len(entries) > 0 {
 			return [][]any{entries}
 		}
 		for _, name := range slices.Sorted(maps.Keys(v)) {
-			found = append(found, series(v[name])...)
+			// A series of Prometheus or Graphite counts even with one point.
+			if points, _ := v[name].([]any); len(points) == 1 && (name == "values" || name == "datapoints") && isPair(points[0]) {
+				found = append(found, points)
+			} else {
+				found = append(found, series(v[name])...)
+			}
 		}
 	case []any:
 		for _, e := range v {
 			found = append(found, series(e)...)
 		}
-		if found == nil && len(v) > 1 {
-			switch v[0].(type) {
-			case []any, map[string]any:
-				return [][]any{v}
-			}
+		if found == nil && len(v) > 1 && !isScalar(v[0]) {
+			return [][]any{v}
 		}
 	}
 	return found
 }
 
+func isScalar(v any) bool {
+	switch v.(type) {
+	case []any, map[string]any:
+		return false
+	}
+	return true
+}
+
+func isPair(v any) bool {
+	pair, _ := v.([]any)
+	return len(pair) == 2 && isScalar(pair[0]) && isScalar(pair[1])
+}
+
 // zip returns the entries of an object that has an array of times and arrays of
-// the same length, or Graphite's [value, time] pairs.
+// the same length, or Graphite's [value, Unix time] pairs.
 func zip(object map[string]any) (entries []any) {
 	if points, ok := object["datapoints"].([]any); ok && object["target"] != nil {
 		for _, p := range points {
-			if pair, ok := p.([]any); ok && len(pair) == 2 {
-				p = map[string]any{"value": pair[0], "time": pair[1]}
+			if !isPair(p) {
+				return nil
 			}
-			entries = append(entries, p)
+			pair, _ := p.([]any)
+			if at, err := strconv.ParseFloat(fmt.Sprint(pair[1]), 64); err != nil || at < 1e9 {
+				return nil
+			}
+			entries = append(entries, map[string]any{"value": pair[0], "time": pair[1]})
 		}
 		return entries
 	}
-	names := slices.Sorted(maps.Keys(object))
-	for _, name := range names {
-		if times, ok := object[name].([]any); ok && isTimeName(name) && len(times) > len(entries) {
-			entries = make([]any, len(times))
-		}
-	}
-	for i := range entries {
-		entry := map[string]any{}
-		for _, name := range names {
-			if column, ok := object[name].([]any); ok && len(column) == len(entries) {
-				entry[name] = column[i]
+	n, columns := 0, map[string][]any{}
+	for name, v := range object {
+		if column, _ := v.([]any); len(column) > 0 && isScalar(column[0]) {
+			if columns[name] = column; isTimeName(name) || isTimesName(name) {
+				n = max(n, len(column))
 			}
 		}
-		entries[i] = entry
+	}
+	maps.DeleteFunc(columns, func(_ string, column []any) bool { return len(column) != n })
+	for i := 0; i < n && len(columns) > 1; i++ {
+		entry := map[string]any{}
+		for name, column := range columns {
+			entry[name] = column[i]
+		}
+		entries = append(entries, entry)
 	}
 	return entries
 }

@@ -103,7 +103,7 @@ func readSheet(r io.Reader) (*sheet, error) {
 	if start = bytes.TrimSpace(start); len(start) > 0 && (start[0] == '[' || start[0] == '{') {
 		return readJSON(in)
 	}
-	reader, err := table.NewReader(in, func(name string) bool { return isTimeName(name) || isLoadName(name) })
+	reader, err := table.NewWideReader(in, func(name string) bool { return isTimeName(name) || isLoadName(name) })
 	if err != nil {
 		return nil, err
 	}

@@ -41,11 +41,19 @@ func TestFormsOfOneTrace(t *testing.T) {
 		`[{"target":"api","datapoints":[[1200.5,1772366400],[7,1772366460]]}]`, "1200.5,2026-03-01 12:00\n7,2026-03-01 12:01",
 		`{"MetricDataResults":[{"Id":"m1","Timestamps":["2026-03-01T12:01:00Z","2026-03-01T12:00:00Z"],"Values":[7,1200.5]}],"Messages":[]}`,
 		"\"Time\",\"api\"\n2026-03-01 12:00:00,1.2005K req/s\n2026-03-01 12:01:00,7 req/s",
+		"0,1.2005K/s\n60,7/s", "Requests\n0,1200.5\n60,7", "offset,times\n0,1200.5\n60,7", "time,value,values\n0,1200.5,1\n60,7,1",
+		"time,load,micros\n0,1200.5,1\n60,7,1", "when,up{host=a1:9100}\n0,1200.5\n60,7", "2026-03-01 12:00:00,1200.5\n2026-03-01T12:01:00Z,7",
+		`[[0,1200.5],[60,7,null]]`, "\ufeff[0,1200.5]\n\ufeff[60,7]", `{"time":[0,60],"data":[[0,1200.5],[60,7]]}`,
+		`{"times":[0,60],"qps":[1200.5,7]}`, `{"target":"api","datapoints":[[0,1200.5],[60,7]]}`,
 	} {
 		require.Equal(t, usual, read(text, Options{}), text)
 	}
 	require.Equal(t, "0s=1 1s=NaN 2s=NaN 3s=4", read("0,1\n1,\n2,N/A\n3,4", Options{}))
 	require.Equal(t, "0s=1 1s=5 2s=3", read("1,1772366400\n5,1772366401\n3,1772366402", Options{}))
+	require.Equal(t, "0s=1000 24h0m0s=NaN 48h0m0s=5", read("1 Mar 2026,1K\n2 Mar 2026,\n3 Mar 2026,5", Options{}))
+	require.Equal(t, "0s=2e+09 1s=2.1e+09", read("time,load\n0,2e9\n1,2.1e9", Options{}))
+	require.Equal(t, "0s=2e+09 1s=3e+09", read("0,2e9\n1,3e9", Options{}))
+	require.Equal(t, "0s=1 1s=2 2s=1 3s=4", read("time,load,target\n0,1,70\n1,2,80\n2,1,80\n3,4,70", Options{}))
 	trace, err := Read(strings.NewReader("1772366400000000000,1\n1772366460000000000,2"), Options{})
 	require.NoError(t, err)
 	require.Equal(t, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), trace[0].At)
@@ -65,7 +73,8 @@ func TestWhatIsAmbiguousNeedsAnOption(t *testing.T) {
 		{"0,\"1,200\"\n1,7", "may be 1200 or 1.2", Options{Decimal: "."}, "0s=1200 1s=7"},
 		{"time,a,b\n0,1,2\n1,3,4", "--load-column", Options{LoadColumn: "B"}, "0s=2 1s=4"},
 		{"1,0\n5,1\n3,2", "column 2 looks more like times", Options{TimeColumn: "2"}, "0s=1 1s=5 2s=3"},
-		{"time,load\n1,1772366400\n2,1772366401", "column 2 looks more", Options{TimeColumn: "2", LoadColumn: "1"}, "0s=1 1s=2"},
+		{"time,load\n1,1772366400\n5,1772366401\n3,1772366402", "column 2 looks more", Options{TimeColumn: "2", LoadColumn: "1"}, "0s=1 1s=5 2s=3"},
+		{"1,1772366400\n2,1772366401", "column 2 looks more", Options{TimeColumn: "2"}, "0s=1 1s=2"},
 		{"0,1,2\n1,3,4", "--time-column", Options{TimeColumn: "2", LoadColumn: "3"}, "0s=2 2s=4"},
 	} {
 		require.Contains(t, read(c.text, Options{}), c.message)
@@ -100,7 +109,9 @@ func TestErrors(t *testing.T) {
 		"time,load\noops,oops\n1,2\n2,3": `line 2: time "oops"`, "time,load\n0,1,5\n1,2,5": "line 2: 3 columns", "0,1\n1,\"2": "line 2",
 		"[[0,1],\n[1,2],\n]": "line 3: expected JSON", "[[0,1],2]": "entry 2", "[1,2]": "no series", `{"a":[[0,1],[1,2]],"b":[[0,1],[1,2]]}`: "2 series",
 		"pod,time,value\n1,0,1\n1,10,1\n2,5,2": `"pod" has 2 series`, "x,time,value\na,0,1\nb,1,5\na,2,1\nb,3,5": `"a": expected the load of the whole service`,
-		`[{"t":0,"load":1},{"t":1,"laod":2}]`: "entry 2: expected the fields",
+		"0,500m\n1,700m": `load "500m"`, "0,5Ki\n1,7Ki": `load "5Ki"`, `[{"values":[[0,1],[1,2]]},{"values":[[0,9]]}]`: "2 series",
+		`[{"Timestamps":[0,1],"Values":[1,2]},{"Timestamps":[0],"Values":[9]}]`: "2 series",
+		`[{"t":0,"load":1},{"t":1,"laod":2}]`:                                   "entry 2: expected the fields",
 	} {
 		require.Contains(t, read(text, Options{}), message, text)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"strings"
@@ -19,6 +20,39 @@ import (
 )
 
 const second = time.Second
+
+// Each layout has the same heartbeats of two nodes. The arguments of a row are
+// the time, the node's number, and a number that is neither.
+func TestTimeThenNodeNeedsNoOption(t *testing.T) {
+	for _, layout := range []string{
+		"\n%[1]s,%[2]d", "time,id\n%[1]s,%[2]d", "\n2026-01-02T03:04:0%[1]sZ,%[2]d", "\n4000%[1]s,n%[2]d", "\n2026010%[1]s,n%[2]d",
+		"time,who,rtt\n%s,n%d,%d", "time,server,host\n%[1]s,n%[2]d,h", "time,node,host\n%[1]s,%[2]d,h", "when,node,ms\n%s,n%d,%d",
+		"recv,node,ts\n%s,n%d,%d", "seq,node,time\n%[3]d,n%[2]d,%[1]s", "time,node\n%s,n%d,%d", "\n%[1]s,dc|%[2]d", "\n%[1]s,\tn%[2]d",
+	} {
+		text, row, _ := strings.Cut(layout, "\n")
+		for i := range 6 {
+			text += "\n" + fmt.Sprintf(row, fmt.Sprintf("%d.%d5", 1+i/2, i%2), i%2, 7*i)
+		}
+		traces, err := ReadCSV(strings.NewReader(text))
+		require.NoError(t, err, layout)
+		require.Len(t, traces, 2, layout)
+		require.Equal(t, time.Second, Interval(traces), layout)
+	}
+	traces, err := ReadCSV(strings.NewReader("0,1\n0,2\n1,1\n1,2"))
+	require.NoError(t, err)
+	require.Len(t, traces, 2)
+}
+
+func TestNumbersThatAreNotNodesAreRejected(t *testing.T) {
+	for _, text := range []string{
+		"0.1,1\n1.1,2\n2.1,3", "0.1,1\n0.2,1\n1.1,2\n1.2,2\n2.1,3\n2.2,3", "1,1772409600\n2,1772409600\n1,1772409601\n2,1772409601\n1,1772409602\n2,1772409602",
+		"0,10\n1,10\n2,10\n3,11\n4,10\n5,10\n6,10\n7,11", "time,node\n0,10,a\n1,20,a\n2,10,a",
+	} {
+		_, err := ReadCSV(strings.NewReader(text))
+		require.ErrorIs(t, err, ErrTrace, text)
+		require.ErrorContains(t, err, "column", text)
+	}
+}
 
 func TestReadCSV(t *testing.T) {
 	day := time.Duration(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC).UnixNano())
