@@ -37,20 +37,30 @@ var permission = regexp.MustCompile(`^` + word + `\s+(read|write)\s+` + word + `
 // A user is the common name of a client certificate. Write permission includes
 // read permission. The user and the prefix may be quoted as Go strings, which
 // also suppresses [Permissions.Warnings]. The text may be UTF-8 or UTF-16, with
-// a byte order mark and any line endings.
+// a byte order mark. Lines end in LF or CRLF, or all of them in CR.
 func ParsePermissions(text string) (*Permissions, error) {
+	decoded, err := io.ReadAll(table.Decode(strings.NewReader(text)))
+	if err != nil {
+		return nil, err
+	}
+	// In a file with LF, a CR must not turn the rest of a comment into a grant.
+	ending := "\n"
+	if text = string(decoded); !strings.Contains(text, ending) {
+		ending = "\r"
+	}
 	p := &Permissions{users: map[string]*user{}}
-	for lines := table.NewLines(strings.NewReader(text)); ; {
-		line, err := lines.Next()
-		if err == io.EOF {
-			return p, nil
-		} else if err != nil {
-			return nil, err
-		}
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !p.add(lines.Number, line) {
-			return nil, fmt.Errorf(`line %d is %.100q, expected a user, "read" or "write", and a prefix ("" for all keys)`, lines.Number, line)
+	for i, line := range strings.Split(text, ending) {
+		switch line = strings.TrimSpace(strings.TrimPrefix(line, "\ufeff")); {
+		case line == "":
+		case line[0] == '#':
+			if strings.Contains(line, "\r") {
+				p.warnings = append(p.warnings, fmt.Sprintf("line %d: the comment continues after a carriage return: use one kind of line ending", i+1))
+			}
+		case !p.add(i+1, line):
+			return nil, fmt.Errorf(`line %d is %.100q, expected a user, "read" or "write", and a prefix ("" for all keys)`, i+1, line)
 		}
 	}
+	return p, nil
 }
 
 // mistakes are patterns in unquoted words that are taken literally.

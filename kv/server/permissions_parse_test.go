@@ -27,3 +27,10 @@ func TestPermissionsAsEditorsSaveThem(t *testing.T) {
 		require.Contains(t, strings.Join(p.Warnings(), ""), warning)
 	}
 }
+
+func TestACarriageReturnDoesNotEndAComment(t *testing.T) {
+	p, err := ParsePermissions("a read b/\n# removed:\rb write \"\"\n")
+	require.NoError(t, err)
+	require.NotContains(t, p.users, "b")
+	require.Len(t, p.Warnings(), 1)
+}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/signal"
 	"strings"
@@ -48,6 +49,11 @@ Exit codes:
 	root.AddCommand(newServe(), newGet(), newPut(), newDel(), newWatch(), newCompact(), newStatus())
 	root.SetArgs(args)
 	root.SetIn(in)
+	if isDevice(out) { // values reach a pipe or a file unchanged
+		screen := terminal.NewWriter(out)
+		defer screen.Flush() //nolint:errcheck // nowhere to report it
+		out = screen
+	}
 	root.SetOut(out)
 	escaped := terminal.NewWriter(errs)
 	defer escaped.Flush() //nolint:errcheck // nowhere to report it
@@ -64,4 +70,14 @@ Exit codes:
 		return 3
 	}
 	return 2
+}
+
+// isDevice reports whether w is a character device, such as a terminal.
+func isDevice(w io.Writer) bool {
+	file, ok := w.(interface{ Stat() (fs.FileInfo, error) })
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&fs.ModeCharDevice != 0
 }

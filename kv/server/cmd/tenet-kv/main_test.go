@@ -66,7 +66,20 @@ func TestCommands(t *testing.T) {
 	}
 	watched := background(t, "watch", "--prefix", "", "--from=3", "--endpoints", address, "--timeout=1m")
 	require.Equal(t, []string{"3\tput\tab\t\"two\\nlines\"", "4\tdel\ta", "4\tdel\tab"}, []string{watched(), watched(), watched()})
+
+	output(t.Context(), "put", "e", "\x1b[2J", "--endpoints", address, "--timeout=1m")
+	get := []string{"get", "e", "--endpoints", address, "--timeout=1m"}
+	_, piped := output(t.Context(), get...)
+	require.Equal(t, "\x1b[2J\n", piped)
+	var shown device
+	require.Zero(t, run(t.Context(), get, nil, &shown, t.Output()))
+	require.Equal(t, `\u001b[2J`+"\n", shown.String())
 }
+
+// device is a buffer that reports itself as a character device.
+type device struct{ strings.Builder }
+
+func (*device) Stat() (os.FileInfo, error) { return os.Stat(os.DevNull) }
 
 func TestASilentServerIsNamed(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
