@@ -63,7 +63,7 @@ func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
 		fmt.Fprintf(command.ErrOrStderr(), "tenet: %v\n", quoted(expr, err))
 		return exitCode(specErrorCode(err))
 	}
-	_, err = fmt.Fprintln(command.OutOrStdout(), v)
+	_, err = fmt.Fprintln(dataOut(command), v)
 	return err
 }
 

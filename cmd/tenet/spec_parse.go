@@ -133,7 +133,7 @@ func (f *specParseFlags) module(command *cobra.Command, file string, text []byte
 	}
 	describeModule(tree, parsed)
 	if f.print {
-		if err := syntax.Print(command.OutOrStdout(), tree); err != nil {
+		if err := syntax.Print(dataOut(command), tree); err != nil {
 			return err
 		}
 	}
