@@ -310,6 +310,8 @@ func (c *catalog) benchmarks() (all []check) {
 		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, watches: []string{dir + "/..."}}
 		if slices.Contains(c.modules, dir) {
 			one.command = ".ci/run module " + dir
+		} else { // the shared go.mod and harness
+			one.watches = append(one.watches, "bench", "bench/internal/...")
 		}
 		switch dir {
 		case "bench/balance":
