@@ -39,10 +39,10 @@ const (
 // Decide returns the desired replica count at the time now. It ignores samples
 // after now.
 //
-// Decide never scales down on incomplete data. If the policy is invalid or the
-// metric is missing, it returns the count in the latest sample. A sample older
-// than MaxAge can only raise the count. For an empty history it returns Max,
-// the only count that cannot remove a needed replica.
+// If the policy is invalid or the latest sample has no metric, Decide returns
+// the count in that sample. A sample older than MaxAge can only raise the
+// count. For an empty history it returns Max, the only count that cannot remove
+// a needed replica.
 func (p Policy) Decide(now time.Time, history History) Decision {
 	return p.DecideWith(now, history, p.Predict.Forecast)
 }

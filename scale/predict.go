@@ -9,7 +9,7 @@ import (
 const (
 	day      = 24 * time.Hour
 	mostDays = 28
-	// overRecent caps the forecast, as a multiple of the recent peak.
+	// overRecent caps the trend line, as a multiple of the recent peak.
 	overRecent = 1.25
 )
 
