@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
@@ -211,8 +210,8 @@ func TestShutdownWaitsForCallsOfSeveralRequests(t *testing.T) {
 		shutdown := async(func() error { return s.Shutdown(background) })
 		_, late := s.Keys(background, "")
 		disk.Resume()
-		assert.ErrorIs(t, late, tenet.ErrClosed, "not an empty list")
-		assert.NoError(t, errors.Join(<-first, <-next, <-shutdown))
+		require.ErrorIs(t, late, tenet.ErrClosed, "not an empty list")
+		require.NoError(t, errors.Join(<-first, <-next, <-shutdown))
 	})
 }
 
@@ -257,10 +256,8 @@ func TestDataDirectoryOfAnotherServiceIsRefused(t *testing.T) {
 			for other, start := range services {
 				// Application replaces the only name that a kv/cluster stores.
 				if other != name && (application == "" || name != "cluster" && other != "cluster") {
-					wrong, _, err := named(start)(simulated(1, 1, s.disk, transporttest.New(1)))
-					if !assert.Error(t, err, "%s, named %q", other, application) {
-						_ = wrong.Shutdown(background)
-					}
+					_, _, err := named(start)(simulated(1, 1, s.disk, transporttest.New(1)))
+					require.Error(t, err, "%s, named %q", other, application)
 				}
 			}
 			require.NoError(t, runOne(t, named(start), s.disk).Shutdown(background))
@@ -272,10 +269,8 @@ func TestAnotherGroupIDIsRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := runOne(t, services["counter"], disktest.New(1))
 		require.NoError(t, s.Shutdown(background))
-		wrong, err := tenet.StartCounter(background, simulated(1, 1, s.disk, transporttest.New(1)), counter.Config{ID: 1})
-		if !assert.ErrorContains(t, err, "group ID is 0 in the data directory, but 1") {
-			_ = wrong.Shutdown(background)
-		}
+		_, err := tenet.StartCounter(background, simulated(1, 1, s.disk, transporttest.New(1)), counter.Config{ID: 1})
+		require.ErrorContains(t, err, "group ID is 0 in the data directory, but 1")
 	})
 }
 

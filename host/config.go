@@ -106,7 +106,7 @@ func (c *Config) hears() error {
 	if c.Listen != "" || len(c.nodes()) == 1 || c.Offline {
 		return nil
 	}
-	return fmt.Errorf("Listen is not set, expected the address at which peers reach this node, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
+	return fmt.Errorf("the field Listen is not set, expected the address at which peers reach this node, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
 }
 
 // complete validates c and fills in the defaults. Its error includes wrong.
@@ -115,7 +115,7 @@ func (c *Config) complete(wrong ...error) error {
 		wrong = append(wrong, errors.New("ID is 0, expected at least 1"))
 	}
 	if c.Dir == "" && c.Folder == nil {
-		wrong = append(wrong, errors.New("Dir is not set, expected a data directory"))
+		wrong = append(wrong, errors.New("the field Dir is not set, expected a data directory"))
 	}
 	if c.Dynamic && c.MembersChange {
 		wrong = append(wrong, errors.New("both Dynamic and MembersChange are set, expected at most one"))

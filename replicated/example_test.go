@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log"
 	"os"
 	"strconv"
 	"strings"
@@ -47,7 +46,7 @@ func Example() {
 	defer cancel()
 	dir, err := os.MkdirTemp("", "sum")
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
@@ -58,20 +57,20 @@ func Example() {
 		SegmentBytes: 1 << 20, ElectionTimeout: 100 * time.Millisecond, // for a quick start
 	})
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	result, err := node.Do(ctx, "5") // applied exactly once, from any node
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	fmt.Println("result:", result)
 
 	err = node.Read(ctx, func() { fmt.Println("read:", app.total) }) // linearizable
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	if err := node.Close(ctx); err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	// Output:
 	// result: 5
@@ -89,7 +88,7 @@ func ExampleNode_Add() {
 		Folder: disktest.New(1).Folder(), Network: network.Host("node1"), SegmentBytes: 1 << 20,
 	})
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	defer func() { _ = node.Close(ctx) }()
 
@@ -98,13 +97,13 @@ func ExampleNode_Add() {
 		Folder: disktest.New(2).Folder(), Network: network.Host("node2"), SegmentBytes: 1 << 20,
 	})
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	defer func() { _ = joined.Close(ctx) }()
 
 	err = node.Add(ctx, replicated.Member{ID: 2, Address: "node2:7000"})
 	if err != nil {
-		log.Fatal(err)
+		panic(err)
 	}
 	fmt.Println(node.Members())
 	// Output: [voter 1 at "node1:7000" voter 2 at "node2:7000"]

@@ -45,11 +45,12 @@ a partial backup, which restore rejects, and the exit code is 2.`,
 			}
 			out := dataOut(command)
 			var err error
-			if output != "-" {
+			switch {
+			case output != "-":
 				err = replaceFile(output, fetch)
-			} else if asTerminal(out) != nil {
+			case asTerminal(out) != nil:
 				return errors.New("refusing to write a backup to a terminal: use -o FILE, or > FILE")
-			} else {
+			default:
 				err = fetch(out)
 			}
 			if err == nil {

@@ -129,11 +129,12 @@ func (r *specReport) compare(o *opinion) {
 	if r.Outcome == outcomeFailed && strings.Contains(o.Text, "Error: Evaluating assumption") {
 		return // neither engine can evaluate it, but TLC has the exit code of a false assumption
 	}
-	if r.ExitCode != o.ExitCode {
+	switch {
+	case r.ExitCode != o.ExitCode:
 		r.Differences = append(r.Differences, fmt.Sprintf("verdict: %s (exit code %d) and TLC's %s (exit code %d)", r.Outcome, r.ExitCode, o.Outcome, o.ExitCode))
-	} else if r.Outcome == outcomeHolds && r.uncounted {
+	case r.Outcome == outcomeHolds && r.uncounted:
 		r.Warnings = append(r.Warnings, "State counts were not compared: with both VIEW and SYMMETRY they depend on the representative that each engine picks.")
-	} else if r.Outcome == outcomeHolds {
+	case r.Outcome == outcomeHolds:
 		// After a violation, the engines stop at different states.
 		differ("distinct states", r.Distinct, o.Distinct)
 		differ("generated states", r.Generated, o.Generated)

@@ -55,7 +55,7 @@ type credentials struct {
 // check reports what is missing, or cannot be read.
 func (c *TLS) check() error {
 	if c.Load == nil && (c.Cert == "" || c.Key == "" || c.CA == "") {
-		return errors.New("Cert, Key and CA (flags -cert, -key and -ca) are all required, unless Load is set")
+		return errors.New("the files Cert, Key and CA (flags -cert, -key and -ca) are all required, unless Load is set")
 	}
 	_, err := c.load()
 	return err

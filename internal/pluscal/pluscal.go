@@ -21,7 +21,7 @@ type Module struct {
 
 var (
 	begin       = regexp.MustCompile(`--(algorithm|fair\s+algorithm)\s+\w+`)
-	translation = regexp.MustCompile(`(?m)^(.*\bBEGIN +TRANSLATION\b.*)\n((?s).*?)^.*\bEND +TRANSLATION\b`)
+	translation = regexp.MustCompile(`(?m)^(.*\bBEGIN +TRANSLATION\b.*)\n((?s).*?)^.*\bEND +TRANSLATION\b`) //nolint:gocritic // with (?m), ^ is the start of a line
 	moduleEnd   = regexp.MustCompile(`(?m)^={4,}`)
 	checksums   = regexp.MustCompile(`(?i:ch(?:ec)?ksum\((p|t)[a-z+]+\))\s*=\s*"(\w+)"`)
 	token       = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*|\*\)|\\?\w+|\S`)
@@ -32,7 +32,7 @@ var (
 func Find(file, text string) *Module {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
 	at := begin.FindStringIndex(text)
-	if at == nil || moduleEnd.MatchString(text[:at[0]]) {
+	if len(at) == 0 || moduleEnd.MatchString(text[:at[0]]) {
 		return nil
 	}
 	if before := text[:at[0]]; strings.Count(before, "(*") <= strings.Count(before, "*)") {

@@ -75,7 +75,7 @@ func TestModels(t *testing.T) {
 			for _, goal := range system.Properties {
 				if goal.Kind == explore.Reachable {
 					goals[goal.Name] = true
-					assert.Error(t, goal.Holds(initial), "%s: %q holds in the initial state", system.Name, goal.Name)
+					require.Error(t, goal.Holds(initial), "%s: %q holds in the initial state", system.Name, goal.Name)
 				}
 			}
 		}

@@ -15,6 +15,7 @@
 package table
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -90,7 +91,7 @@ func newReader(in io.Reader, known, onlyColumn func(string) bool) (*Reader, erro
 	r := &Reader{lines: NewLines(in)}
 	for size := 0; len(r.ahead) < sampleLines && size < sampleBytes; {
 		line, err := r.lines.Next()
-		if err == io.EOF {
+		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, err
@@ -104,7 +105,7 @@ func newReader(in io.Reader, known, onlyColumn func(string) bool) (*Reader, erro
 	r.Separator = separator(r.ahead, onlyColumn)
 	for len(r.ahead) > 0 {
 		row, err := r.next()
-		if err == io.EOF {
+		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
 			return nil, err
@@ -135,7 +136,7 @@ func (r *Reader) All() iter.Seq2[Row, error] {
 			var err error
 			if i < len(r.Sample) {
 				row = r.Sample[i]
-			} else if row, err = r.next(); err == io.EOF {
+			} else if row, err = r.next(); errors.Is(err, io.EOF) {
 				return
 			}
 			if n := len(r.Header); err == nil && !r.Ragged && len(row.Cells) > n && filled(row.Cells[n:]) > 0 {
@@ -348,7 +349,7 @@ func (r *Reader) unquote(text string, line int) (cell, rest string, err error) {
 			return b.String(), after, nil
 		default:
 			b.WriteByte('\n')
-			if text, _, err = r.line(); err == io.EOF || b.Len() > MaxLine {
+			if text, _, err = r.line(); errors.Is(err, io.EOF) || b.Len() > MaxLine {
 				return "", "", Errorf(line, "a quote is not closed")
 			} else if err != nil {
 				return "", "", err

@@ -35,7 +35,7 @@ func Decode(r io.Reader) *bufio.Reader {
 	in := bufio.NewReader(r)
 	var b [4]byte
 	start, err := in.Peek(len(b))
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		return bufio.NewReader(&utf16Reader{err: err})
 	}
 	copy(b[:], start)
@@ -81,7 +81,7 @@ func (u *utf16Reader) Read(p []byte) (int, error) {
 }
 
 func (u *utf16Reader) next() rune {
-	if _, u.err = io.ReadFull(u.in, u.unit[:]); u.err == io.ErrUnexpectedEOF {
+	if _, u.err = io.ReadFull(u.in, u.unit[:]); errors.Is(u.err, io.ErrUnexpectedEOF) {
 		u.err = errTruncated
 	}
 	return rune(u.order.Uint16(u.unit[:]))
@@ -118,12 +118,12 @@ func NewLines(r io.Reader) *Lines {
 // data, and a line longer than [MaxLine] without reading the rest of it.
 func (l *Lines) Next() (string, error) {
 	if !l.scanner.Scan() {
-		switch err := l.scanner.Err(); err {
-		case nil:
+		switch err := l.scanner.Err(); {
+		case err == nil:
 			return "", io.EOF
-		case bufio.ErrTooLong:
+		case errors.Is(err, bufio.ErrTooLong):
 			return "", Errorf(l.Number+1, "longer than %d MiB: expected one record per line", MaxLine>>20)
-		case errTruncated:
+		case errors.Is(err, errTruncated):
 			return "", &Error{max(l.Number, 1), err}
 		default:
 			return "", err

@@ -97,7 +97,7 @@ var errTooShort = errors.New(`expected at least two rows of a time and a load, s
 func readSheet(r io.Reader) (*sheet, error) {
 	in := table.Decode(r)
 	start, err := in.Peek(in.Size())
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	if start = bytes.TrimSpace(start); len(start) > 0 && (start[0] == '[' || start[0] == '{') {

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/table"
 )
 
-var section = regexp.MustCompile(`(?m)^-{4,}[ \t]*CONFIG[ \t]+\w+[ \t]*-{4,}((?s).*?)(^={4,}|\z)`)
+var section = regexp.MustCompile(`(?m)^-{4,}[ \t]*CONFIG[ \t]+\w+[ \t]*-{4,}((?s).*?)(^={4,}|\z)`) //nolint:gocritic // with (?m), ^ is the start of a line
 
 // Text returns the configuration in the contents of a file, as UTF-8 without a
 // byte order mark. For a .tla file it returns the section after the module
