@@ -14,6 +14,7 @@ func TestSpecificationsReadFiles(t *testing.T) {
 	for name, text := range map[string]string{
 		"s/M.tla": "---- MODULE M ----\nEXTENDS Json, CSV, IOUtils\n====\n", "s/M.cfg": "",
 		"a.json": "\ufeff{\"b\": [1, true, \"x\"],\n\"a\": null}", "s/log": "1\r\n\r\n2.5\n{}", "bad": "1\n[2,\n", "big": "1e30", "t.csv": "1|x\n2|\n",
+		"twice": `[{"a": 1, "a": 2}]`, "once": `[{"a:": "\":"}]`, "latin": "\"\xe9\"", "empty": "\n",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -28,6 +29,11 @@ func TestSpecificationsReadFiles(t *testing.T) {
 		`ndJsonDeserialize("bad")`:                                    "cannot read bad: line 2: expected one JSON value",
 		`JsonDeserialize("bad")`:                                      "cannot read bad: line 2: expected one JSON value",
 		`JsonDeserialize("big")`:                                      "too large",
+		`JsonDeserialize("twice")`:                                    `<<[a |-> 2]>>`,
+		`JsonDeserialize("once")[1]["a:"]`:                            `"\":"`,
+		`ndJsonDeserialize("empty")`:                                  `<<>>`,
+		`ndJsonDeserialize("latin")`:                                  "not UTF-8",
+		`IOEnv.NoSuchVariable`:                                        "the environment (IOEnv) has no field NoSuchVariable",
 		`JsonDeserialize("s")`:                                        "not a regular file",
 		`ndJsonDeserialize("none")`:                                   "does not exist",
 		`CSVRead(<<"n">>, "|", "t.csv")`:                              "line 1: 2 columns, expected 1",
@@ -39,5 +45,5 @@ func TestSpecificationsReadFiles(t *testing.T) {
 			require.Equal(t, want, v.String(), expr)
 		}
 	}
-	require.Len(t, m.Program.FileWarnings(), 2, "the fraction and the missing CSV file")
+	require.Len(t, m.Program.FileWarnings(), 4, "the fraction, the missing CSV file, the repeated key and the empty file")
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -58,7 +59,11 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		case arg == "--":
 			return append(append(rewritten, arg), args...), nil
 		case arg == "-workers", arg == "--workers":
-			add("--workers", strings.Replace(next(), "auto", strconv.Itoa(runtime.GOMAXPROCS(0)), 1))
+			workers := next()
+			if workers == "auto" {
+				workers = strconv.Itoa(runtime.GOMAXPROCS(0))
+			}
+			add("--workers", workers)
 		case !singleDash.MatchString(arg), shorthands.MatchString(arg):
 			add(arg)
 		case isLibrary:
@@ -79,7 +84,7 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		case name == "simulate":
 			walks := strconv.FormatInt(math.MaxInt64, 10)
 			if len(args) > 0 && !strings.HasPrefix(args[0], "-") && (strings.Contains(args[0], "=") || strings.Trim(args[0], "0123456789") == "") {
-				if walks = strings.TrimPrefix(next(), "num="); strings.Contains(walks, "=") || walks == "0" {
+				if walks = strings.TrimPrefix(next(), "num="); strings.Contains(walks, "=") || strings.Trim(walks, "0") == "" {
 					return nil, fmt.Errorf("-simulate %s: expected only num=N, with N above 0", walks)
 				}
 			}
@@ -88,12 +93,20 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 			if format := next(); format != "dot" && format != "dot,actionlabels" {
 				return nil, fmt.Errorf("-dump %s: expected -dump dot,actionlabels FILE", format)
 			}
-			add("--dump", strings.TrimSuffix(next(), ".dot")+".dot")
+			file := next()
+			if file == "" || strings.HasPrefix(file, "-") {
+				return nil, errors.New("-dump needs a file: expected -dump dot,actionlabels FILE")
+			}
+			add("--dump", strings.TrimSuffix(file, ".dot")+".dot")
 		case known && option.remedy != "":
 			return nil, fmt.Errorf("TLC's option %s is not supported: %s", arg, option.remedy)
 		case known, strings.HasPrefix(arg, "-X"):
 			for range option.values {
-				arg += " " + next()
+				value := next()
+				if _, notNumber := strconv.Atoi(value); value == "" || value[0] == '-' && notNumber != nil {
+					return nil, fmt.Errorf("the option %s needs a value", arg)
+				}
+				arg += " " + value
 			}
 			root.PrintErrf("warning: the option %s has no effect here\n", arg)
 		case name == "help", command.Flag(strings.Split(name, "=")[0]) != nil:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -70,7 +71,10 @@ func (r *specReport) fill(found *check.Result) {
 		if found.Simulation != nil {
 			r.Outcome = outcomeSampled
 		}
-		return
+		if found.Simulation != nil || found.Complete {
+			return
+		}
+		r.Outcome, r.ExitCode = outcomeUndecided, check.Undecided.ExitCode() // after TLCSet("exit", TRUE)
 	case check.Undecided:
 		r.Outcome = outcomeUndecided
 	case check.SpecFailed, check.InvariantFailed:
@@ -103,6 +107,8 @@ func (r *specReport) checkPlusCal(ctx context.Context, file string) {
 			problem = file + ": the PlusCal translation was only partly checked, because Java or TLC is not installed"
 		} else if fresh, err := translator.Translate(ctx, file); err == nil {
 			problem = m.Compare(fresh)
+		} else {
+			problem = file + ": the PlusCal translation was only partly checked: " + err.Error()
 		}
 	}
 	if problem != "" && !slices.Contains(r.Warnings, problem) {
@@ -125,9 +131,6 @@ func (r *specReport) compare(o *opinion) {
 		if mine != tlcs {
 			r.Differences = append(r.Differences, fmt.Sprintf("%s: %s and TLC's %s", what, digits.Grouped(mine), digits.Grouped(tlcs)))
 		}
-	}
-	if r.Outcome == outcomeFailed && strings.Contains(o.Text, "Error: Evaluating assumption") {
-		return // neither engine can evaluate it, but TLC has the exit code of a false assumption
 	}
 	switch {
 	case r.ExitCode != o.ExitCode:
@@ -181,11 +184,8 @@ func (r *specReport) headline() string {
 		s := r.Result.Simulation
 		return fmt.Sprintf("NOTHING FOUND in %s random walks from seed %d, the longest of %d states: %s", digits.Grouped(s.Traces), s.Seed, s.Longest, checked)
 	case outcomeViolated:
-		name := r.Violated
-		if name == "" {
-			name = "a temporal property"
-		}
-		return "VIOLATION: " + name
+		nameless := map[int]string{10: "an assumption", 14: "an Assert"} // TLC prints only their positions
+		return "VIOLATION: " + cmp.Or(r.Violated, nameless[r.ExitCode], "a temporal property")
 	case outcomeDisagree:
 		return "THE ENGINES DISAGREE"
 	case outcomeSingle:

@@ -130,6 +130,9 @@ func (c *climb) checkSpecification(ctx context.Context, model *tla.Model, o chec
 		return 0
 	}
 	s := result.Stats
+	if result.Verdict == check.OK && !result.Complete { // after TLCSet("exit", TRUE)
+		result.Verdict = check.Undecided
+	}
 	switch result.Verdict {
 	case check.OK:
 		if slices.Contains(result.Warnings, check.NoFairBehavior) {

@@ -32,14 +32,15 @@ func (s *Spec) conclude(e Evaluator) *finding {
 	return nil
 }
 
-// unless returns the verdict for a formula that does not hold, unless the engine
-// could not evaluate it for reasons of its own. That is no violation.
+// unless returns the verdict for a formula that does not hold, unless it could
+// not be evaluated. Such a formula may be true, as <<1>> \notin [a : Nat] is. Only
+// a failed Assert is the specification's own report of a violation.
 func unless(err error, violated Verdict) Verdict {
 	var failed *eval.Error
-	if errors.As(err, &failed) && failed.IsInconclusive() {
-		return SpecFailed
+	if err == nil || errors.As(err, &failed) && failed.Kind == eval.Assertion {
+		return violated
 	}
-	return violated
+	return SpecFailed
 }
 
 // assumptions evaluates the ASSUMEs, and reports whether all are true.

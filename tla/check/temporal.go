@@ -238,23 +238,33 @@ func (g *stateGraph) labelStep(e Evaluator, label []byte, s, t eval.State, stutt
 	return nil, nil
 }
 
-// judge searches for a behavior that violates a property, and notes it in r.
+// judge searches for a behavior that violates a property, and notes it in r. A
+// property that cannot be decided does not hide the violation of a later one.
 func (g *stateGraph) judge(ctx context.Context, b *eval.Behaviors, r *Result) {
 	assumed := liveness.And(b.Assumed...)
+	undecided := false
 	for i, property := range b.Properties {
 		lasso, err := liveness.Find(ctx, &g.Graph, b.Fairness, liveness.And(assumed, liveness.Not(property)))
 		if lasso == nil && err == nil {
 			continue
 		}
-		f := g.spec.Temporal[i]
-		r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, f.Property, f.File, f.Span, err
+		f, found := g.spec.Temporal[i], *r
+		found.Verdict, found.Property, found.File, found.Span, found.Err = SpecFailed, f.Property, f.File, f.Span, err
 		if lasso != nil {
-			r.Verdict = TemporalViolated
-			r.Trace, r.Loop = g.trace(lasso)
+			found.Verdict = TemporalViolated
+			found.Trace, found.Loop = g.trace(lasso)
 			if g.spec.View != nil {
-				g.confirm(ctx, lasso, r)
+				g.confirm(ctx, lasso, &found)
 			}
 		}
+		if found.Verdict == TemporalViolated {
+			*r = found
+			return
+		} else if !undecided {
+			*r, undecided = found, true
+		}
+	}
+	if undecided || !r.Complete {
 		return
 	}
 	if g.spec.View != nil {

@@ -9,7 +9,7 @@ const (
 	// OK says that the check found no error. Result.Complete says whether it
 	// covered all reachable states.
 	OK Verdict = iota
-	// AssumptionFalse says that an ASSUME is false, or has no value.
+	// AssumptionFalse says that an ASSUME is false, or an Assert in it fails.
 	AssumptionFalse
 	// Deadlock says that a state has no successor.
 	Deadlock
@@ -24,13 +24,13 @@ const (
 	AssertFailed
 	// SpecFailed says that the specification cannot be evaluated: Init, Next, a
 	// constraint, [][A]_v, or any formula in an initial state. It is also the
-	// verdict if an ASSUME or a POSTCONDITION is beyond the engine's limits.
+	// verdict if an ASSUME or a POSTCONDITION cannot be evaluated.
 	SpecFailed
 	// InvariantFailed says that an invariant cannot be evaluated in a state
 	// that is not initial. This includes an Assert in it that fails.
 	InvariantFailed
-	// PostconditionFalse says that a POSTCONDITION is false, or has no value.
-	// Like TLC, it has the exit code of assumptions.
+	// PostconditionFalse says that a POSTCONDITION is false, or an Assert in it
+	// fails. Like TLC, it has the exit code of assumptions.
 	PostconditionFalse
 	// Undecided says that the search ended early, at a limit or with its
 	// context, and had found no error.

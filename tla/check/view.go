@@ -2,7 +2,6 @@ package check
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -19,7 +18,11 @@ import (
 // no whole state repeats.
 const replaySteps = 1000
 
-var errView = errors.New("the VIEW merges states that have different futures: a counterexample that was found with it cannot be replayed; check without the VIEW")
+// unconfirmed returns the error for a counterexample to the property in r that
+// is not known to be a behavior.
+func unconfirmed(r *Result, why string) error {
+	return &eval.Error{Kind: eval.Unsupported, File: r.File, Span: r.Span, Message: why + "; check without the VIEW"}
+}
 
 // replay follows a lasso with whole states.
 type replay struct {
@@ -29,12 +32,14 @@ type replay struct {
 	level       int // for a view that uses TLCGet("level")
 	node        int // of the last state of the trace
 	trace       []Step
+	stuck       error // the result if no step matches
 }
 
 // confirm replaces the trace in r by a behavior that follows the lasso. If there
-// is none, the check fails without a violation.
+// is none, or no whole state repeats, the check fails without a violation.
 func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) {
 	p := &replay{g: g, fps: newFingerprinter(g.spec), node: l.Initial, trace: r.Trace[:1:1]}
+	p.stuck = unconfirmed(r, "the VIEW merges states that have different futures: a counterexample that was found with it cannot be replayed")
 	host := eval.Host{Get: func(what string) (datum.Datum, bool) {
 		if what == "level" {
 			return datum.Int(int64(p.level)), true
@@ -51,8 +56,9 @@ func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) 
 			return
 		}
 		if len(rounds) > 1 && (len(p.trace)-rounds[0] >= replaySteps || ctx.Err() != nil) {
-			r.Trace, r.Loop = p.trace[:rounds[1]], rounds[0]
-			r.TraceNote = fmt.Sprintf("the loop returns to the same VIEW, not to the same state; it was replayed for %d steps", len(p.trace)-rounds[0])
+			r.Verdict, r.Trace, r.Loop = SpecFailed, p.trace[:rounds[1]], 0
+			r.Err = unconfirmed(r, fmt.Sprintf("the property is violated if the steps from state %d to state %d can repeat forever, which is not proved: "+
+				"they return to the same VIEW, but no state repeated in %d steps", rounds[0], rounds[1], len(p.trace)-rounds[0]))
 			return
 		}
 		rounds = append(rounds, len(p.trace))
@@ -84,7 +90,7 @@ func (p *replay) follow(steps []liveness.Step) error {
 			}
 		}
 		if !found {
-			return errView
+			return p.stuck
 		}
 		p.node = want.To
 	}

@@ -4,17 +4,23 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/table"
 )
 
-var section = regexp.MustCompile(`(?m)^-{4,}[ \t]*CONFIG[ \t]+\w+[ \t]*-{4,}((?s).*?)(^={4,}|\z)`) //nolint:gocritic // with (?m), ^ is the start of a line
+var (
+	moduleEnd = regexp.MustCompile(`={4,}`)
+	section   = regexp.MustCompile(`(?m)^-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,}((?s).*?)(?:^={4,}|\z)`) //nolint:gocritic // with (?m), ^ is the start of a line
+)
 
 // Text returns the configuration in the contents of a file, as UTF-8 without a
 // byte order mark. For a .tla file it returns the section after the module
-// that begins with "---- CONFIG Name ----", on its original lines.
+// that begins with "---- CONFIG Name ----", on its original lines. Of several
+// sections, it returns the one with the name of the module.
 func Text(file string, content []byte) ([]byte, error) {
 	text, err := io.ReadAll(table.Decode(bytes.NewReader(content)))
 	if err != nil {
@@ -24,9 +30,17 @@ func Text(file string, content []byte) ([]byte, error) {
 	if !isModule {
 		return text, nil
 	}
-	at := section.FindSubmatchIndex(text)
-	if at == nil {
+	end := moduleEnd.FindIndex(text)
+	all := slices.DeleteFunc(section.FindAllSubmatchIndex(text, -1), func(at []int) bool { return end == nil || at[1] <= end[1] })
+	if len(all) == 0 {
 		return nil, fmt.Errorf("%s has no configuration: write %s.cfg, name one with --config, or add a ---- CONFIG section after the module", file, name)
 	}
-	return append(bytes.Repeat([]byte("\n"), bytes.Count(text[:at[2]], []byte("\n"))), text[at[2]:at[3]]...), nil
+	if len(all) > 1 {
+		name = filepath.Base(name)
+		if all = slices.DeleteFunc(all, func(at []int) bool { return string(text[at[2]:at[3]]) != name }); len(all) != 1 {
+			return nil, fmt.Errorf("%s has several CONFIG sections: expected exactly one with the name %s", file, name)
+		}
+	}
+	from, to := all[0][4], all[0][5]
+	return append(bytes.Repeat([]byte("\n"), bytes.Count(text[:from], []byte("\n"))), text[from:to]...), nil
 }

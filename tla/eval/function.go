@@ -183,6 +183,10 @@ func (c *compiler) field(e *syntax.FieldAccess, sc *scope, primed bool) code {
 	if all.has(onWorld) { // TLC's TLCGet("stats") may have the field
 		missing = Limit
 	}
+	describe := abbreviated
+	if a, ok := e.Record.(*syntax.Apply); ok && a.Name.Text == "IOEnv" { // the environment may hold secrets
+		describe = func(datum.Datum) string { return "the environment (IOEnv)" }
+	}
 	r, name, cache, here := record.asValue(), datum.String(e.Field.Text), new(datum.FieldCache), c.site(e, sc)
 	slot, direct := c.slotOf(record)
 	return code{deps: all, point: at, value: func(f *frame) datum.Datum {
@@ -195,7 +199,7 @@ func (c *compiler) field(e *syntax.FieldAccess, sc *scope, primed bool) code {
 		f.evaluator.at = here
 		x, ok := datum.Field(v, name, cache)
 		if !ok {
-			panic(&failure{missing, here, abbreviated(v) + " has no field " + name.Text()})
+			panic(&failure{missing, here, describe(v) + " has no field " + name.Text()})
 		}
 		return x
 	}}

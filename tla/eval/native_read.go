@@ -14,10 +14,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/tla/datum"
 )
+
+// maxFile is the size of the largest file that a specification can read. Its
+// value takes many times as much memory.
+const maxFile = 1 << 30
 
 // files gives a specification read access to a file system. Each file is parsed
 // once, so its value is constant during a run.
@@ -58,6 +63,8 @@ func (f *files) text(name string) ([]byte, error) {
 		return nil, err
 	} else if !info.Mode().IsRegular() {
 		return nil, errors.New("not a regular file")
+	} else if info.Size() > maxFile {
+		return nil, fmt.Errorf("the file has %d bytes, expected at most 1 GiB: split it", info.Size())
 	}
 	file, err := f.fsys.Open(name)
 	if err != nil {
@@ -117,6 +124,9 @@ func readJSONLines(c *call) datum.Datum {
 				}
 			}
 		}
+		if err == nil && len(values) == 0 {
+			f.warn("%s is empty.", name)
+		}
 		return datum.Tuple(values), err
 	})
 }
@@ -130,6 +140,9 @@ func lines(text []byte) (all []string) {
 
 // parseJSON parses one JSON value that begins on the given line.
 func (f *files) parseJSON(name string, text []byte, line int) (datum.Datum, error) {
+	if !utf8.Valid(text) { // the decoder would make different strings equal
+		return datum.Datum{}, errors.New("the text is not UTF-8: convert the file")
+	}
 	var v any
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
@@ -140,7 +153,40 @@ func (f *files) parseJSON(name string, text []byte, line int) (datum.Datum, erro
 		}
 		return datum.Datum{}, fmt.Errorf("line %d: expected one JSON value: %w", line, err)
 	}
+	if members(v) != colons(text) {
+		f.warn("%s has an object with a repeated key. Only the last value counts.", name)
+	}
 	return f.fromJSON(name, v)
+}
+
+// members counts the members of all objects in a JSON value.
+func members(v any) (n int) {
+	switch v := v.(type) {
+	case []any:
+		for _, e := range v {
+			n += members(e)
+		}
+	case map[string]any:
+		for _, e := range v {
+			n += 1 + members(e)
+		}
+	}
+	return n
+}
+
+// colons counts the colons outside the strings of valid JSON: one for each member.
+func colons(text []byte) (n int) {
+	for i, quoted := 0, false; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case c == ':' && !quoted:
+			n++
+		}
+	}
+	return n
 }
 
 // fromJSON converts arrays to sequences, objects to records, and null to the

@@ -83,7 +83,9 @@ type Violation struct {
 // SpecError reports that TLC could not check the model, because of an error in
 // the specification or configuration, or because TLC failed.
 type SpecError struct {
-	Module   string
+	Module string
+	// ExitCode is TLC's exit code. It is 75 if TLC cannot evaluate an assumption,
+	// although TLC exits with 10 then.
 	ExitCode int
 	// Text is TLC's explanation.
 	Text string

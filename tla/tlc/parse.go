@@ -14,10 +14,15 @@ const (
 	lastViolation  = 14
 )
 
+// specFailed is TLC's exit code for a specification that it cannot evaluate.
+const specFailed = 75
+
 var (
 	statsLine  = regexp.MustCompile(`^([\d,]+) states generated, ([\d,]+) distinct states found, ([\d,]+) states left on queue\.`)
 	depthLine  = regexp.MustCompile(`^The depth of the complete state graph search is ([\d,]+)\.`)
 	brokenLine = regexp.MustCompile(`^Error: (?:(?:Invariant|Action property|Property) (\S+) is violated|(Deadlock) reached)`)
+	// unevaluated matches the failure to evaluate an assumption or a postcondition.
+	unevaluated = regexp.MustCompile(`^Error: Evaluating (?:assumption|post ?condition) `)
 	// errorBegin matches the first line of an error, and errorEnd the first
 	// line after it.
 	errorBegin = regexp.MustCompile(`^(Error:|Lexical error|Semantic errors:|\*\*\*)`)
@@ -26,8 +31,11 @@ var (
 
 // parse reads the whole output of TLC.
 func parse(out string, exitCode int, module string) (*Result, error) {
-	violated := exitCode >= firstViolation && exitCode <= lastViolation
 	text := errorText(out)
+	if exitCode == firstViolation && unevaluated.MatchString(text) && !strings.Contains(text, "Assert evaluated to FALSE") {
+		exitCode = specFailed // TLC exits as if the formula were false
+	}
+	violated := exitCode >= firstViolation && exitCode <= lastViolation
 	if exitCode != 0 && !violated {
 		if text == "" {
 			text = strings.TrimSpace(out)

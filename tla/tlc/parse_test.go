@@ -75,6 +75,15 @@ func TestParseWhatCannotBeChecked(t *testing.T) {
 	}
 }
 
+func TestAnAssumptionWithoutAValueIsNoViolation(t *testing.T) {
+	const failed = "Error: Evaluating assumption line 3, col 8 to line 3, col 15 of module M failed.\n"
+	_, err := parse(failed+"Overflow when computing 2^40\n", 10, "M")
+	require.ErrorContains(t, err, "TLC cannot check M (exit code 75)")
+	r, err := parse(failed+"The first argument of Assert evaluated to FALSE; the second argument was:\n", 10, "M")
+	require.NoError(t, err)
+	require.Equal(t, 10, r.Violation.ExitCode)
+}
+
 // TestParseTrustsNothingElse checks that TLC has succeeded only if its output
 // has both the counts and the message that there is no error.
 func TestParseTrustsNothingElse(t *testing.T) {

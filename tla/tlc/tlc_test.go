@@ -150,6 +150,15 @@ func TestFindTakesJavaFromItsHome(t *testing.T) {
 	require.Equal(t, filepath.Join(home, "bin", "java"), checker.java)
 }
 
+func TestTranslateStartsNoProgramForAModule(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "A.tla")
+	for _, options := range []string{"(spec B)", "\n(wf,\n-myspec B)"} {
+		require.NoError(t, os.WriteFile(file, []byte("PlusCal options "+options), 0o600))
+		_, err := new(TLC).Translate(t.Context(), file)
+		require.ErrorContains(t, err, "start a program")
+	}
+}
+
 func TestTranslate(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "A.tla")
 	require.NoError(t, os.WriteFile(file, []byte("---- MODULE A ----\n(* --algorithm A\nvariables n = 0; begin L: n := 1 end algorithm\n*)\n====\n"), 0o600))

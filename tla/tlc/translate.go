@@ -2,16 +2,25 @@ package tlc
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 )
 
+// runsTLC matches the PlusCal options spec and myspec, with which the translator
+// starts TLC on a module that the option names.
+var runsTLC = regexp.MustCompile(`options[^()\w]*\([^)]*spec`)
+
 // Translate returns a module as the PlusCal translator rewrites it, or "" if the
-// translator rejects the algorithm. It does not change the file.
+// translator rejects the algorithm. It does not change the file, and returns an
+// error if the module's options would make the translator start a program.
 func (t *TLC) Translate(ctx context.Context, file string) (string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", err
+	} else if runsTLC.Match(text) {
+		return "", errors.New("the options spec and myspec make the translator start a program")
 	}
 	work, err := os.MkdirTemp("", "tenet-pcal-")
 	if err != nil {
