@@ -50,7 +50,7 @@ func TestSpecProve(t *testing.T) {
 		{all, "", []string{`\A n \in Q :`, `\A n \in DOMAIN Q :`}, 150, "Election.tla:20:58: DOMAIN has no translation"},
 		{all, "--only Nothing", nil, 255, `no obligation has "Nothing"`},
 		{all, "--solver no-such-solver", nil, 2, "no-such-solver is no program"},
-		{all, "--save --only Vote", nil, 2, "--save: it needs the whole proof"},
+		{all, "--save --only Vote", nil, 2, "--save needs the whole proof"},
 	} {
 		args := append([]string{"spec", "prove", guideModel(t, c.lemmas, c.edit...), "--solver", "go"}, strings.Fields(c.flags)...)
 		code, out, errs := tenet(t, "", args...)
