@@ -110,6 +110,7 @@ Ends == <>(x = N)
 		{"N = 3 INVARIANT Near", 1, 12, "VIOLATION: Near"},
 		{"N = 3 INVARIANT Moved", 0, 12, "VIOLATION: Moved"},
 		{"N = 3 PROPERTY Flat", 1, 13, "VIOLATION: Flat"},
+		{"N = 3 PROPERTY Moved", 0, 13, "VIOLATION: Moved"},
 		{"N = 3", 1, 11, "VIOLATION: Deadlock"},
 		{"N = 0", 0, 10, "Assumption"},
 		{"N = 3 PROPERTY Ends", 0, exitUsage, "cannot check liveness"},

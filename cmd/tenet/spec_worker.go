@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -72,6 +73,11 @@ func (f *specCheckFlags) diagnose(config, output string) *tlc.Violation {
 	}
 	if last == nil {
 		return nil
+	}
+	for _, q := range p.InitialProperties {
+		if holds, err := e.Holds(q, last, nil); err == nil && !holds && strings.Contains(output, "the initial state:") {
+			return &tlc.Violation{Property: q.Name, Text: text, ExitCode: 13}
+		}
 	}
 	for _, q := range slices.Concat(p.Invariants, p.StateProperties) {
 		if holds, err := e.Holds(q, last, nil); err == nil && !holds {

@@ -106,8 +106,17 @@ func (t *TLC) Work(ctx context.Context, server string, o Options) error {
 	const class = "tlc2.tool.distributed.TLCWorker"
 	options = append(options, "-D"+class+".threadCount="+strconv.Itoa(o.Workers))
 	out, exitCode, err := t.run(ctx, work, append(append(options, t.javaOptions(o, work)...), class, host), o.Out)
-	if text := errorText(out); err == nil && (exitCode != 0 || text != "") {
-		err = fmt.Errorf("TLC's worker failed (exit code %d): %s", exitCode, text)
+	if err != nil {
+		return err
 	}
-	return err
+	return workerError(out, exitCode)
+}
+
+// workerError returns the error that the output of a worker reports, or nil.
+func workerError(out string, exitCode int) error {
+	const harmless = "Error: VM does not allow to get the UnicastRef port." // only the worker's name lacks the port
+	if text := errorText(strings.ReplaceAll(out, harmless, "")); exitCode != 0 || text != "" {
+		return fmt.Errorf("TLC's worker failed (exit code %d): %s", exitCode, text)
+	}
+	return nil
 }

@@ -84,6 +84,13 @@ func TestAnAssumptionWithoutAValueIsNoViolation(t *testing.T) {
 	require.Equal(t, 10, r.Violation.ExitCode)
 }
 
+func TestWorkerError(t *testing.T) {
+	const out = "Error: VM does not allow to get the UnicastRef port.\nWorker will be identified with port 0 in output\n"
+	require.NoError(t, workerError(out, 0))
+	require.Error(t, workerError(out, 1))
+	require.ErrorContains(t, workerError(out+"Error: connection lost\n", 0), "connection lost")
+}
+
 // TestParseTrustsNothingElse checks that TLC has succeeded only if its output
 // has both the counts and the message that there is no error.
 func TestParseTrustsNothingElse(t *testing.T) {
