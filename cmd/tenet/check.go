@@ -277,6 +277,13 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	if err := valuesUsed(r, m); err != nil {
 		return err
 	}
+	if strings.HasSuffix(r.Model, "mutex") && f.kind(r.Model) == kindLinearizable {
+		for i := range h.Operations { // a client still holds its lock after a timeout
+			if first, additional := h.SameClient[h.Operations[i].Process]; additional {
+				h.Operations[i].Process = first
+			}
+		}
+	}
 	if len(h.Operations) >= largeHistory && o.Memory > 0 {
 		if debug.SetGCPercent(largeGCPercent); f.isAlternative {
 			runtime.GC() // frees the memory of the first check

@@ -132,7 +132,7 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	line := newBar(command, "events", 0)
 	defer line.end()
 	events := &followed{
-		reader: reader, independent: c.input.independent, open: map[int64]history.Operation{},
+		reader: reader, independent: c.input.independent, open: map[int64]history.Operation{}, owners: map[string]int64{},
 		use: valueUse{report: &report{File: r.File, history: &history.History{Name: r.File}}, model: m, settled: map[[2]string]bool{}},
 	}
 	err = follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
@@ -151,9 +151,10 @@ type followed struct {
 	reader      *format.Reader
 	independent bool
 
-	mu   sync.Mutex // Follow reads in another goroutine, which may outlive it
-	use  valueUse
-	open map[int64]history.Operation
+	mu     sync.Mutex // Follow reads in another goroutine, which may outlive it
+	use    valueUse
+	open   map[int64]history.Operation
+	owners map[string]int64 // the process of each named client of a mutex
 }
 
 func (f *followed) Read() (history.Event, error) {
@@ -173,6 +174,12 @@ func (f *followed) Read() (history.Event, error) {
 		op := history.Operation{F: e.F, Key: e.Key, Input: e.Value, CallLine: int32(e.Line)}
 		if !f.independent && f.use.model.Shape() == model.Register && e.Value.Len() > 1 && history.NamesKeys(&history.History{Operations: []history.Operation{op}}) {
 			return e, &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("%s of %.60s names a key: use --independent", e.F, e.Value)}
+		}
+		if e.Client != "" && strings.HasSuffix(f.use.model.Name(), "mutex") {
+			if first, known := f.owners[e.Client]; known && first != e.Process {
+				return e, &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("client %q continues after an unknown outcome, and may still hold the mutex: check the history without --follow", e.Client)}
+			}
+			f.owners[e.Client] = e.Process
 		}
 		f.open[e.Process] = op
 		return e, nil

@@ -105,9 +105,15 @@ type valueUse struct {
 	// model is known to use or to ignore.
 	settled            map[[2]string]bool
 	anyValue, anyWrite bool
+	keyed, keyless     bool
 }
 
 func (u *valueUse) inspect(op *history.Operation) error {
+	if !u.keyed || !u.keyless {
+		if u.keyed, u.keyless = u.keyed || !op.Key.IsNil(), u.keyless || op.Key.IsNil(); u.keyed && u.keyless {
+			u.report.note("only some operations have a key (see line %d); the others count as operations on one more object", op.CallLine)
+		}
+	}
 	u.anyValue = u.anyValue || !op.Input.IsNil() || !op.Output.IsNil()
 	if !u.anyValue && !u.anyWrite {
 		a, _ := u.model.Decode(op)

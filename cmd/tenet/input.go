@@ -36,7 +36,7 @@ func (f *inputFlags) register(command *cobra.Command) {
 	command.Flags().BoolVar(&f.independent, "independent", false, "values are pairs [key value] of independent objects (jepsen.independent)")
 	command.Flags().StringSliceVar(&f.fields, "field", nil, "ROLE=NAME: the field or column that has a role ("+strings.Join(format.Roles(), ", ")+")")
 	command.Flags().StringVar(&f.order, "order", "", "what orders the events: file or time (default: file, and times must not contradict it)")
-	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05" (default: ISO 8601 and other unambiguous forms)`)
+	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05", or the unit of numbers, such as ms (default: ISO 8601 and other unambiguous forms)`)
 	complete(command, "format", names)
 	complete(command, "order", []string{string(format.OrderFile), string(format.OrderTime)})
 }

@@ -62,6 +62,9 @@ type Reader struct {
 	Skipped int
 	// Ragged makes All accept rows with more cells than the header.
 	Ragged bool
+	// Doubtful is the first skipped line that may be data, or 0: a title with
+	// several cells, or a row whose first cell begins with #.
+	Doubtful int
 
 	lines *Lines
 	ahead []string // lines that were read but not yet split
@@ -114,6 +117,9 @@ func newReader(in io.Reader, known, onlyColumn func(string) bool) (*Reader, erro
 	}
 	header, first := r.findHeader(known)
 	r.Skipped += first
+	if at := slices.IndexFunc(r.Sample[:max(header, 0)], func(row Row) bool { return filled(row.Cells) > 2 }); at >= 0 {
+		r.Doubtful = r.Sample[at].Line
+	}
 	if header >= 0 {
 		r.Header, r.HasHeader = r.Sample[header].Cells, true
 		r.Skipped--
@@ -294,6 +300,9 @@ func (r *Reader) next() (Row, error) {
 		}
 		if skip(text) {
 			r.Skipped += min(len(strings.TrimSpace(text)), 1)
+			if rest, ok := strings.CutPrefix(text, "#"); ok && r.Doubtful == 0 && strings.Count(rest, string(rune(r.Separator))) >= 2 && rest[0] != ' ' {
+				r.Doubtful = line
+			}
 			continue
 		}
 		if cells, err := r.split(text, line); err != nil || filled(cells) > 0 {

@@ -71,6 +71,9 @@ func (t *Times) Parse(text string) (time.Time, error) {
 	return t.date(text)
 }
 
+// HasZone reports whether the dates so far have a time zone.
+func (t *Times) HasZone() bool { return t.zone != "" }
+
 // layouts returns the unambiguous date formats. 01/02/2026 is not among them.
 func layouts() (all []string) {
 	for _, date := range []string{"2006-1-2", "2006/1/2", "2.1.2006", "2 Jan 2006", "2-Jan-2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {

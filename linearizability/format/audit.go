@@ -88,7 +88,7 @@ func (a *audit) next(e *history.Event, err error) error {
 	if err != nil {
 		return err
 	}
-	if a.clients.resolve(e); e.External {
+	if a.clients.resolve(e, a.invoked); e.External {
 		return nil
 	}
 	a.anonymous = !e.HasProcess

@@ -26,6 +26,7 @@ type calls struct {
 	column  [noRole]string // the name under which each role was seen
 	unit    [noRole]int64  // of start and end, if their names have one
 	ignored ignoredFields
+	saysOK  bool // the status of some call is a word for success
 	info    Info
 }
 
@@ -83,12 +84,15 @@ func (c *calls) history() (*history.History, error) {
 		return nil, err
 	}
 	c.resultIsStatus()
+	c.saysOK = slices.ContainsFunc(c.records, func(r record) bool {
+		return !r.cells[roleStatus].IsNil() && statuses[canonical(r.cells[roleStatus].String())] == history.OK
+	})
 	clocks := c.clocks()
 	h := &history.History{Name: c.name, Operations: make([]history.Operation, len(c.records))}
 	unknown, reads, results := 0, 0, 0
 	for i := range c.records {
 		op, r := &h.Operations[i], &c.records[i]
-		if wrong := cmp.Or(c.setOp(op, r), c.setTimes(op, r, clocks), setStatus(op, r), setValues(op, r)); wrong != "" {
+		if wrong := cmp.Or(c.setOp(op, r), c.setTimes(op, r, clocks), c.setStatus(op, r), c.setValues(op, r)); wrong != "" {
 			return nil, fail(c.name, r.line, wrong)
 		}
 		if op.Status == history.Info {
@@ -102,6 +106,7 @@ func (c *calls) history() (*history.History, error) {
 	if reads > 0 && results == 0 && len(c.ignored.keys) > 0 && c.column[roleOutput] == "" && c.opts.Fields["output"] == "" {
 		return nil, fail(c.name, 0, noResults(&c.ignored, "output"))
 	}
+	c.opts.clock = clocks[0].Kind()
 	c.info.note(c.ignored.note())
 	if c.info.Anonymous = c.column[roleClient] == "" && c.opts.file == ""; c.info.Anonymous {
 		c.info.note(anonymousNote)
@@ -143,30 +148,28 @@ func (c *calls) resultIsStatus() {
 func (c *calls) clocks() [2]*opfield.Clock {
 	start, end := cmp.Or(c.unit[roleStart], c.unit[roleEnd]), cmp.Or(c.unit[roleEnd], c.unit[roleStart])
 	if start != end {
-		return [2]*opfield.Clock{{Unit: start}, {Unit: end}}
+		return [2]*opfield.Clock{{Layout: c.opts.TimeFormat, Unit: start}, {Layout: c.opts.TimeFormat, Unit: end}}
 	}
 	clock := &opfield.Clock{Layout: c.opts.TimeFormat, Unit: start}
 	for i := 0; i < len(c.records) && clock.Unit == 0; i++ {
-		for _, v := range c.records[i].cells[roleStart : roleEnd+1] {
-			if x, isFloat := v.Float(); isFloat { // then 10 is in the unit of 10.5
-				clock.Unit = opfield.UnitOf(x)
-			}
-		}
+		clock.Expect(c.records[i].cells[roleStart]) // 10 is in the unit of a later 10.5
+		clock.Expect(c.records[i].cells[roleEnd])
 	}
 	return [2]*opfield.Clock{clock, clock}
 }
 
 func (c *calls) setOp(op *history.Operation, r *record) (wrong string) {
 	op.CallLine, op.ReturnLine = int32(r.line), int32(r.line)
-	op.Key, op.Final = r.cells[roleKey], r.cells[roleFinal] == history.Bool(true)
+	final := r.cells[roleFinal]
+	op.Key, op.Final = r.cells[roleKey], final == history.Bool(true) || final == history.Int(1)
+	if !op.Final && !isUnset(final) {
+		return fmt.Sprintf("%q is %s: expected true or false", c.column[roleFinal], opfield.Short(final))
+	}
 	if op.F, _ = r.cells[roleOp].Text(); op.F == "" {
 		return fmt.Sprintf("%q is %s: expected the name of an operation, such as get or put", c.column[roleOp], opfield.Short(r.cells[roleOp]))
 	}
 	if op.F == strings.ToUpper(op.F) || op.F[1:] == strings.ToLower(op.F[1:]) { // GET, Get
 		op.F = strings.ToLower(op.F)
-	}
-	if c.column[roleKey] != "" && op.Key.IsNil() != c.records[0].cells[roleKey].IsNil() {
-		return fmt.Sprintf("%q is empty in only one of lines %d and %d: expected a key in every call or in none", c.column[roleKey], c.records[0].line, r.line)
 	}
 	client := r.cells[roleClient]
 	name, isName := client.Text()
@@ -214,11 +217,19 @@ var statuses = map[string]history.Status{
 	"error": history.Info, "err": history.Info, "failed": history.Info, "failure": history.Info, "false": history.Info,
 }
 
-func setStatus(op *history.Operation, r *record) (wrong string) {
+// isUnset reports whether a cell is empty, false or 0.
+func isUnset(v history.Value) bool {
+	return v.IsNil() || v == history.String("") || v == history.Bool(false) || v == history.Int(0)
+}
+
+func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 	status, failure := r.cells[roleStatus], r.cells[roleError]
 	if status.IsNil() || status == history.String("") {
-		if op.ReturnTime != history.NoTime && (failure.IsNil() || failure == history.String("") || failure == history.Bool(false)) {
-			op.Status = history.OK
+		if op.ReturnTime == history.NoTime || !isUnset(failure) {
+			return ""
+		}
+		if op.Status = history.OK; c.saysOK {
+			return "the call has no status, but other calls are marked as successful: expected ok, fail (no effect) or unknown"
 		}
 		return ""
 	}
@@ -226,19 +237,27 @@ func setStatus(op *history.Operation, r *record) (wrong string) {
 	if op.Status, known = statuses[canonical(status.String())]; !known {
 		return fmt.Sprintf("the status is %s: expected ok, fail (no effect), or unknown, error or timeout (unknown outcome)", opfield.Short(status))
 	}
+	if op.Status == history.OK && !isUnset(failure) {
+		return fmt.Sprintf("the status is %s, but the error is %s: expected one outcome; ignore a field with --field error=- or --field status=-", opfield.Short(status), opfield.Short(failure))
+	}
 	return ""
 }
 
 // readers are the operations for which a single value is the result.
 var readers = strings.Fields("read get r load elements dequeue deq pop poll take receive generate")
 
-func setValues(op *history.Operation, r *record) (wrong string) {
-	value, from, to := r.cells[roleValue], r.cells[roleOld], r.cells[roleNew]
+func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
+	value, to := r.cells[roleValue], r.cells[roleNew]
 	op.Input, op.Output = r.cells[roleInput], r.cells[roleOutput]
+	if word, isText := op.Output.Text(); isText && op.Status == history.OK && c.opts.Fields["output"] == "" && !slices.Contains(readers, op.F) && op.Output != cmp.Or(op.Input, value) {
+		if status, known := statuses[canonical(word)]; known && status != history.OK {
+			return fmt.Sprintf("%s has the result %s, which looks like a status: expected it in a status field; if it is a result, confirm with --field output=NAME", op.F, opfield.Short(op.Output))
+		}
+	}
 	switch {
-	case strings.HasPrefix(op.F, "cas") || strings.HasPrefix(op.F, "compare"):
-		if op.Input = cmp.Or(to, op.Input, value); !from.IsNil() || op.Input.Len() == 0 {
-			op.Input = history.List(from, op.Input)
+	case isCAS(op.F):
+		if wrong := c.setCAS(op, r); wrong != "" {
+			return wrong
 		}
 	case !op.Input.IsNil() || slices.Contains(readers, op.F):
 		if !value.IsNil() && !op.Output.IsNil() && value != op.Output {
@@ -251,6 +270,29 @@ func setValues(op *history.Operation, r *record) (wrong string) {
 	}
 	if op.Status == history.Info {
 		op.Output = history.Nil
+	}
+	return ""
+}
+
+func isCAS(f string) bool { return strings.HasPrefix(f, "cas") || strings.HasPrefix(f, "compare") }
+
+// setCAS sets the argument of a compare-and-set to [old new].
+func (c *calls) setCAS(op *history.Operation, r *record) (wrong string) {
+	value, from, to := r.cells[roleValue], r.cells[roleOld], r.cells[roleNew]
+	argument := cmp.Or(to, op.Input, value)
+	if value != argument && value.Kind() == history.KindBool && op.Output.IsNil() { // whether it swapped
+		op.Output, value = value, history.Nil
+	}
+	switch {
+	case !to.IsNil() && (cmp.Or(value, to) != to || cmp.Or(op.Input, to) != to):
+		return fmt.Sprintf("%s has the new value %s, and also %s: expected only the fields old and new; choose with --field old=NAME or --field output=NAME",
+			op.F, opfield.Short(to), opfield.Short(cmp.Or(op.Input, value)))
+	case !to.IsNil() || !from.IsNil() || argument.Len() == 0 && c.column[roleOld] != "":
+		op.Input = history.List(from, argument)
+	case argument.Len() == 0:
+		return fmt.Sprintf("%s of %s has no old value: expected [old new], or the fields old and new; choose with --field old=NAME", op.F, opfield.Short(argument))
+	default:
+		op.Input = argument
 	}
 	return ""
 }

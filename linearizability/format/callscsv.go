@@ -77,18 +77,26 @@ func (c *calls) readTable(r io.Reader) error {
 				}
 			case r == roleKey: // 1 and 1.0 are different keys
 				rec.cells[r] = keyCell(text)
+			case r >= roleValue && r <= roleNew: // see typeValues
+				rec.cells[r] = history.String(text)
 			default:
 				rec.cells[r] = valueCell(text)
 			}
+		}
+		if n := len(row.Cells); n < len(columns) && !rec.cells[roleEnd].IsNil() && slices.Min(columns[n:]) != noRole {
+			return table.Errorf(row.Line, "%d columns, expected %d", n, len(columns))
 		}
 		if err := c.add(rec); err != nil {
 			return err
 		}
 	}
+	if t.Doubtful > 0 {
+		return table.Errorf(t.Doubtful, `the line is above the last header or begins with #, but looks like data: expected one header, "# " before a comment, and quotes around a cell that begins with #`)
+	}
 	if t.Skipped > 0 {
 		c.info.note(fmt.Sprintf("skipped %s with a title or a comment", display.Plural(t.Skipped, "line")))
 	}
-	c.appendsText()
+	c.typeValues()
 	return nil
 }
 
@@ -107,6 +115,9 @@ func (c *calls) columns(t *table.Reader) ([]role, error) {
 		}
 		switch r := columns[at]; {
 		case r == noRole && name == "":
+			if slices.ContainsFunc(t.Sample, func(row table.Row) bool { return row.Cell(at) != "" }) {
+				c.ignored.add(history.Int(int64(at + 1)))
+			}
 		case r == noRole:
 			c.ignored.add(history.String(name))
 		case c.column[r] == name && name != "":
@@ -181,23 +192,36 @@ func valueCell(text string) history.Value {
 	return history.String(text)
 }
 
-// appendsText turns integers back into strings if the calls append to text: a
-// table cannot distinguish 12 from "12".
-func (c *calls) appendsText() {
-	appends := false
+// typeValues gives the values of a table their types. They remain text if the
+// calls append to text, because a table cannot distinguish 12 from "12". For
+// several files, [OpenAll] decides this.
+func (c *calls) typeValues() {
+	appends, lists := false, false
 	for i := range c.records {
-		cells := &c.records[i].cells
-		f, _ := cells[roleOp].Text()
-		appends = appends || strings.EqualFold(f, "append")
-		if cells[roleValue].Kind() == history.KindList || cells[roleOutput].Kind() == history.KindList {
-			return
+		f, _ := c.records[i].cells[roleOp].Text()
+		appends = appends || isAppend(f)
+		for _, v := range c.records[i].cells[roleValue : roleNew+1] {
+			text, _ := v.Text()
+			lists = lists || strings.HasPrefix(text, "[") && valueCell(text).Kind() == history.KindList
 		}
 	}
-	for i := 0; appends && i < len(c.records); i++ {
+	if c.opts.text || c.opts.file == "" && appends && !lists {
+		for i := range c.records { // a compare-and-set still returns a boolean
+			cells := &c.records[i].cells
+			f, _ := cells[roleOp].Text()
+			if text, ok := cells[roleOutput].Text(); ok && isCAS(strings.ToLower(f)) {
+				cells[roleOutput] = valueCell(text)
+			}
+		}
+		return
+	}
+	for i := range c.records {
 		for r := roleValue; r <= roleNew; r++ {
-			if v := &c.records[i].cells[r]; v.Kind() == history.KindInt {
-				*v = history.String(v.String())
+			if text, ok := c.records[i].cells[r].Text(); ok {
+				c.records[i].cells[r] = valueCell(text)
 			}
 		}
 	}
 }
+
+func isAppend(f string) bool { return strings.EqualFold(f, "append") || strings.EqualFold(f, "concat") }

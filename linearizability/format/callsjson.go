@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
@@ -13,7 +14,8 @@ import (
 )
 
 // isCallsJSON reports whether the first object of a text is a whole call: it
-// has a start or an end, and is neither an invocation nor an operation of etcd.
+// has a start or an end, and is not an invocation, an event of the nemesis or an
+// operation of etcd.
 func isCallsJSON(text []byte, chosen map[string]string) bool {
 	v, _, err := json.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord()
 	if err != nil || v.Kind() != history.KindMap {
@@ -32,6 +34,9 @@ func isCallsJSON(text []byte, chosen map[string]string) bool {
 	}
 	if !get(v, "Call").IsNil() && !has(v, roleOp) && !has(get(v, "Input"), roleOp) {
 		return false // etcd's
+	}
+	if process, _ := get(v, "process").Text(); strings.HasPrefix(process, "nemesis") {
+		return false
 	}
 	return get(v, "type") != history.String("invoke") && get(v, "data").Kind() != history.KindList && has(v, roleStart, roleEnd)
 }

@@ -14,27 +14,32 @@ import (
 // clients assigns process numbers to named clients. A name that ends in a
 // number, such as c3, gets that number if it is free.
 type clients struct {
-	process map[string]int64 // the current process of each name
+	process map[string]int64 // the current process p of each name, or ^p if it ended
 	name    map[int64]string // of each assigned process
+	first   map[int64]int64  // see [history.History.SameClient]
 	next    int64            // greater than every process so far
 	numbers int64            // greater than every number that the input used
 }
 
 // resolve sets the process of an event. A name that only occurs in :info events
-// is not a client: this is how Jepsen logs a nemesis.
-func (c *clients) resolve(e *history.Event) {
+// is not a client: this is how Jepsen logs a nemesis. But before any invocation,
+// such an event may be a whole write of unknown outcome.
+func (c *clients) resolve(e *history.Event, invoked bool) {
 	if e.HasProcess {
 		e.Process = c.numbered(e.Process)
 		return
 	}
-	if _, known := c.process[e.Client]; e.Client == "" || e.Type == history.EventInfo && !known {
+	writes := !invoked && (slices.Contains(writers, e.F) || opfield.IsTransaction(e.Value))
+	if _, known := c.process[e.Client]; e.Client == "" || e.Type == history.EventInfo && !known && !writes {
 		return
 	}
 	e.Process, e.HasProcess, e.External = c.named(e.Client), true, false
 	if e.Type == history.EventInfo { // the operation may still be running, so the process ends
-		c.process[e.Client] = -1
+		c.process[e.Client] = ^e.Process
 	}
 }
+
+var writers = strings.Fields("write w put set store append add enqueue push cas txn")
 
 // numbered returns the process of a client that has a number in the input.
 func (c *clients) numbered(n int64) int64 {
@@ -47,7 +52,11 @@ func (c *clients) numbered(n int64) int64 {
 
 // named returns the process of a client that has a name in the input.
 func (c *clients) named(name string) int64 {
-	if p, known := c.process[name]; known && p >= 0 {
+	if p, known := c.process[name]; known {
+		if p < 0 {
+			p = c.another(^p)
+			c.process[name] = p
+		}
 		return p
 	}
 	p, err := strconv.ParseInt(name[len(strings.TrimRight(name, "0123456789")):], 10, 32)
@@ -65,9 +74,15 @@ func (c *clients) another(p int64) int64 {
 	if !named {
 		name = strconv.FormatInt(p, 10)
 	}
-	p = c.next
-	c.assign(p, name)
-	return p
+	if first, additional := c.first[p]; additional {
+		p = first
+	} else if c.first == nil {
+		c.first = map[int64]int64{}
+	}
+	added := c.next
+	c.assign(added, name)
+	c.first[added] = p
+	return added
 }
 
 func (c *clients) assign(p int64, name string) {

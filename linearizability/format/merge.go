@@ -32,6 +32,8 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 	all := &history.History{Name: strings.Join(paths, " + ")}
 	var total Info
 	var ends []int
+	var clock, clockOf string // the kind of times, and a file that has it
+	tables := false
 	var seen []os.FileInfo
 	step := int64(10) // a power of ten that is greater than all line numbers
 	for _, path := range paths {
@@ -43,9 +45,17 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 			return nil, total, fail(path, 0, "expected different files to merge, not a directory or the same file twice")
 		}
 		seen = append(seen, stat)
-		h, info, err := readPart(ctx, path, opts)
+		h, info, err := readPart(ctx, path, &opts)
 		if err != nil {
 			return nil, info, err
+		}
+		switch tables = tables || info.Format == CallsCSV; {
+		case len(h.Operations) == 0:
+			total.note(fmt.Sprintf("%q has no operations", path))
+		case clock != "" && opts.clock != clock:
+			return nil, total, fail(path, 0, fmt.Sprintf("the times are %s, but those of %q are %s: expected one clock for all files; --time-format s sets the unit of numbers", opts.clock, clockOf, clock))
+		default:
+			clock, clockOf = opts.clock, path
 		}
 		for i := range h.Operations {
 			for step <= int64(max(h.Operations[i].CallLine, h.Operations[i].ReturnLine)) {
@@ -60,6 +70,11 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 			total.note(note)
 		}
 	}
+	if tables && !opts.text && appendsText(all.Operations) {
+		opts.text = true
+		return OpenAll(ctx, paths, opts)
+	}
+	total.note(gapNote(all.Operations, ends, paths))
 	if step*int64(len(paths)+1) > math.MaxInt32 {
 		return nil, total, errors.New("too many lines to merge: concatenate the files and use --order time")
 	}
@@ -73,39 +88,29 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 			op.ReturnLine += int32(step) * int32(file+1)
 		}
 	}
-	total.note(fmt.Sprintf("merged %d files by time; line %d is line 1 of %q, line %d is line 1 of %q, and so on", len(paths), step+1, paths[0], 2*step+1, paths[1]))
+	lines := fmt.Sprintf("line %d is line 1 of %q, line %d is line 1 of %q, and so on", step+1, paths[0], 2*step+1, paths[1])
+	total.note(fmt.Sprintf("merged %d files by time; %s", len(paths), lines))
 	if _, err := limited(all, sortByTime(all, &total, opts.clients), &opts); err != nil {
-		return nil, total, err
+		return nil, total, fmt.Errorf("%w (%s)", err, lines)
 	}
 	total.note(opts.clients.legend())
+	all.SameClient = opts.clients.first
 	return all, total, nil
 }
 
 // readPart reads one of several files.
-func readPart(ctx context.Context, path string, opts Options) (*history.History, Info, error) {
+func readPart(ctx context.Context, path string, opts *Options) (*history.History, Info, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, Info{}, err
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	opts.file = path
-	h, info, _, err := read(ctx, file, path, &opts)
+	h, info, _, err := read(ctx, file, path, opts)
 	if err == nil {
 		err = requireTimes(h)
 	}
 	return h, info, err
-}
-
-func requireTimes(h *history.History) error {
-	for i := range h.Operations {
-		switch op := &h.Operations[i]; {
-		case h.Untimed || op.CallTime == history.NoTime || op.Status != history.Info && op.ReturnTime == history.NoTime:
-			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s has no start or no end time: expected both, to order operations by time", op.F))
-		case op.Status != history.Info && op.ReturnTime < op.CallTime:
-			return fail(h.Name, int(op.CallLine), fmt.Sprintf("%s ends before it starts: expected start and end times from one clock, in one unit", op.F))
-		}
-	}
-	return nil
 }
 
 // sortByTime sets Call and Return from CallTime and ReturnTime, and sorts the
@@ -116,10 +121,17 @@ func requireTimes(h *history.History) error {
 // Positions can express this for one client per time: its events come after the
 // calls and before the returns of the other clients.
 func sortByTime(h *history.History, info *Info, c *clients) error {
-	if err := requireTimes(h); err != nil {
+	if err := cmp.Or(requireTimes(h), requireKeys(h), requireOneSpelling(h)); err != nil {
 		return err
 	}
 	ops := h.Operations
+	unsorted, latest := map[int64]bool{}, map[int64]int64{} // by client
+	for i := range ops {
+		if before, some := latest[ops[i].Process]; some && ops[i].CallTime < before {
+			unsorted[ops[i].Process] = true
+		}
+		latest[ops[i].Process] = ops[i].CallTime
+	}
 	end := func(op *history.Operation) int64 {
 		if op.Status == history.Info {
 			return history.Never
@@ -129,7 +141,7 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 	slices.SortStableFunc(ops, func(a, b history.Operation) int {
 		return cmp.Or(cmp.Compare(a.CallTime, b.CallTime), cmp.Compare(end(&a), end(&b)))
 	})
-	ordered := separate(ops, info, c)
+	ordered := separate(ops, concurrentClients(ops, unsorted), info, c)
 	type event struct {
 		time  int64
 		phase int8
@@ -159,10 +171,27 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 	return nil
 }
 
+// concurrentClients returns the clients whose calls are not known to run one at
+// a time: two of them overlap, or two take no time at the same time and the
+// input does not list the client's calls in order.
+func concurrentClients(ops []history.Operation, unsorted map[int64]bool) map[int64]bool {
+	concurrent, previous := map[int64]bool{}, map[int64]*history.Operation{}
+	for i := range ops {
+		op := &ops[i]
+		if p := previous[op.Process]; p != nil && (op.CallTime < p.ReturnTime || unsorted[op.Process] && op.Status != history.Info && op.ReturnTime == p.CallTime) {
+			concurrent[op.Process] = true
+		}
+		if op.Status != history.Info {
+			previous[op.Process] = op
+		}
+	}
+	return concurrent
+}
+
 // separate gives a client additional processes where its operations overlap or
 // follow one of unknown outcome. It returns, for each time at which an operation
 // of a process ends and its next one starts, the first such process.
-func separate(ops []history.Operation, info *Info, c *clients) map[int64]int64 {
+func separate(ops []history.Operation, concurrent map[int64]bool, info *Info, c *clients) map[int64]int64 {
 	type lane struct{ process, free int64 }
 	lanes, ordered := map[int64][]lane{}, map[int64]int64{}
 	overlaps, ties := 0, 0
@@ -174,7 +203,7 @@ func separate(ops []history.Operation, info *Info, c *clients) map[int64]int64 {
 		}
 		client := op.Process
 		own, known := lanes[client]
-		at := slices.IndexFunc(own, func(l lane) bool { return l.free <= op.CallTime })
+		at := slices.IndexFunc(own, func(l lane) bool { return l.free < op.CallTime || l.free == op.CallTime && !concurrent[client] })
 		switch {
 		case !known:
 			own, at = []lane{{process: client}}, 0

@@ -39,13 +39,18 @@ type Options struct {
 	// Order selects what determines the order of events.
 	Order Order
 	// TimeFormat is a layout of package time, for dates that are not in a
-	// common unambiguous form such as ISO 8601.
+	// common unambiguous form such as ISO 8601. It may also be the unit of
+	// times that are numbers: ns, us, ms or s.
 	TimeFormat string
 
 	// clients numbers the named clients, across files.
 	clients *clients
 	// file is the name of the client of calls that name none, if not empty.
 	file string
+	// text is true if the values in the tables of several files are text.
+	text bool
+	// clock is set by reading: the kind of times that the input has.
+	clock string
 
 	// size is the size of the input in bytes, or 0 if it is unknown. It helps to
 	// allocate memory once.

@@ -144,6 +144,7 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 		return nil, info, err
 	}
 	info.note(opts.clients.legend())
+	h.SameClient = opts.clients.first
 	return h, info, nil
 }
 
@@ -171,7 +172,9 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 		return nil, Info{}, false, err
 	}
 	h, err = build(reader, opts)
-	info = reader.Info()
+	if info = reader.Info(); reader.audit.fields != nil {
+		opts.clock = reader.audit.fields.Clock.Kind()
+	}
 	if err == nil && h.Untimed {
 		info.note("the input has completions but no invocations, so only the order within each process is known")
 	}

@@ -76,6 +76,9 @@ type History struct {
 	// Packed holds the arguments and results of the operations if the reader
 	// packed them. Their Input and Output are then nil; see At and Unpack.
 	Packed *Packed
+	// SameClient maps each additional process that a reader gave to a client,
+	// as after an unknown outcome, to the first process of that client.
+	SameClient map[int64]int64
 	// Ignored counts the events that do not come from clients, such as those of
 	// a nemesis.
 	Ignored int

@@ -138,7 +138,7 @@ func (v Value) appendObject(b []byte) []byte {
 		}
 		key, isText := e.Key.Text()
 		if !isText {
-			key = e.Key.String()
+			key = string(e.Key.AppendEDN(nil))
 		}
 		b = append(appendQuoted(b, key), ':')
 		b = e.Value.AppendJSON(b)

@@ -18,6 +18,9 @@ func judgeEcho(r *run) error {
 	r.count("acknowledged", len(acknowledged))
 	for _, i := range acknowledged {
 		op := r.op(i)
+		if op.Output == op.Input && op.Output.Kind() != history.KindMap {
+			return r.errorf(i, "echo: expected the whole response, a map with the field echo, found %s", brief(op.Output))
+		}
 		got, found := op.Output.Lookup(history.Keyword("echo"))
 		if !found {
 			got, found = op.Output.Lookup(history.String("echo"))

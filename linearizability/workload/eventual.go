@@ -14,7 +14,8 @@ import (
 // stricter in two ways. Every final read must return every element that was
 // known when it began, whereas Maelstrom accepts a node that never gets an
 // element if a later read on another node has it. And no read may return an
-// element that was never added.
+// element that was never added, or whose add failed or had not begun. If all
+// final reads fail, a missing element may be late, and the verdict is undecided.
 var (
 	broadcast = check{
 		name:        "broadcast",
@@ -36,6 +37,20 @@ func judgeEventualSet(r *run) error {
 	if err := p.scan(); err != nil {
 		return err
 	}
+	added, finals := map[history.Value]int64{}, false // the first call that may have added each element
+	for _, i := range slices.Backward(r.ops) {
+		op := r.op(i)
+		if finals = finals || op.F == "read" && op.Final; op.F != "read" && op.Status != history.Fail {
+			added[op.Input] = op.Call
+		}
+	}
+	for _, read := range slices.Backward(p.reads) {
+		for _, v := range r.op(read).Output.Elems() {
+			if call, ok := added[v]; !ok || call > r.op(read).Return {
+				p.unexpected[v] = read
+			}
+		}
+	}
 	for _, read := range p.reads {
 		if !r.op(read).Final {
 			continue
@@ -50,10 +65,14 @@ func judgeEventualSet(r *run) error {
 			}
 		}
 	}
-	p.report()
+	if finals && !slices.ContainsFunc(p.reads, func(i int32) bool { return r.op(i).Final }) {
+		r.undecided("no read that is marked final (:final? true) succeeded")
+	} else {
+		p.report()
+	}
 	for _, v := range slices.SortedFunc(maps.Keys(p.unexpected), history.Compare) {
 		read := p.unexpected[v]
-		r.find("unexpected", []int32{read}, "%s returned %s, which was never added", r.name(read), brief(v))
+		r.find("unexpected", []int32{read}, "%s returned %s, which was never added before that read ended", r.name(read), brief(v))
 	}
 	return nil
 }

@@ -119,7 +119,7 @@ func genText(depth int) *rapid.Generator[string] {
 		rapid.SampledFrom([]string{"nil", "true", "false", ":a", ":b/c", "sym", "a.b/c", "-", "+", `\a`, `\newline`, `\u0041`, "1N", "-7N", "+3", "1.5", "1e3", "2.5E-3", "0", "-0", "0.0"}),
 		rapid.Map(rapid.Int64(), func(n int64) string { return fmt.Sprint(n) }),
 		rapid.Map(rapid.Float64Range(-1e9, 1e9), func(f float64) string { return history.Float(f).String() }),
-		rapid.Map(rapid.String(), func(s string) string { return history.String(strings.ToValidUTF8(s, "?")).String() }),
+		rapid.Map(rapid.String(), func(s string) string { return string(history.String(strings.ToValidUTF8(s, "?")).AppendEDN(nil)) }),
 		rapid.Map(rapid.StringMatching(`[a-z*!_?<>=][a-z0-9.*+!_?$%&=<>-]{0,9}`), func(s string) string { return ":" + s }),
 		rapid.StringMatching(`[1-9][0-9]{19,40}N`),
 	}

@@ -16,7 +16,7 @@ func TestClean(t *testing.T) {
 		"a\nb\tc":      "a b c",
 		"\x1b[31m":     `\u001b[31m`,
 		"\u202ex":      `\u202ex`,
-		"\U000e0001":   `\U000e0001`,
+		"\U000e0001":   `\udb40\udc01`,
 		"\xff":         "\ufffd",
 		"日本 ü ✓":       "日本 ü ✓",
 		"\x00\u2028\r": `\u0000\u2028 `,
@@ -61,7 +61,7 @@ func TestCounts(t *testing.T) {
 func TestCleanMakesOneVisibleLine(t *testing.T) {
 	require.Equal(t, "plain — ünïcode 漢字", Clean("plain — ünïcode 漢字"))
 	require.Equal(t, `a b\u001b[0m\u202e`, Clean("a\nb\x1b[0m\u202e"))
-	require.Equal(t, `\U000e0001`, Clean("\U000e0001"))
+	require.Equal(t, `\udb40\udc01`, Clean("\U000e0001"))
 	rapid.Check(t, func(t *rapid.T) {
 		s := Clean(string(rapid.SliceOf(rapid.Byte()).Draw(t, "bytes")) + rapid.String().Draw(t, "text"))
 		require.True(t, utf8.ValidString(s))

@@ -2,6 +2,8 @@ package opfield
 
 import (
 	"math"
+	"strconv"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -35,42 +37,96 @@ func (f *Fields) Of(name []byte) Field {
 // Clock converts the times of one input to nanoseconds. They are all dates or
 // all numbers.
 type Clock struct {
-	// Layout is the format of dates. If it is empty, it is detected.
+	// Layout is the format of dates, or the unit of numbers, such as ms. If it
+	// is empty, it is detected.
 	Layout string
 	// Unit is the number of nanoseconds per unit of a number. If it is zero,
-	// the first number sets it: 1 for an integer, and otherwise see [UnitOf].
+	// Layout or the first number other than 0 sets it; see [Clock.Expect].
 	Unit int64
 
-	dates *table.Times
-	// numbers is true after the first time that is a number.
-	numbers bool
+	kind    string // the result of Kind, for numbers
+	dates   *table.Times
+	numbers bool      // a time was a number
+	numeric bool      // Layout is empty or a unit
+	first   time.Time // the first time of day without a date
 }
 
-// UnitOf returns the unit of a time with a fraction: seconds, or a smaller unit
-// if the time is too large for seconds since 1970.
-func UnitOf(x float64) int64 {
-	unit := int64(1e9)
-	for unit > 1 && math.Abs(x)*float64(unit) > 4e18 {
-		unit /= 1000
+// The kinds of numbers.
+const (
+	withUnit  = "numbers with a unit"
+	integers  = "integers without a unit"
+	fractions = "fractions without a unit"
+)
+
+// Kind describes the times so far. Times of different kinds cannot be compared.
+// It returns "" if there were none.
+func (c *Clock) Kind() string {
+	switch {
+	case c.dates == nil:
+		return c.kind
+	case c.dates.HasZone():
+		return "dates with a time zone"
 	}
-	return unit
+	return "dates without a time zone"
+}
+
+// Expect announces a later time. If it has a fraction, then all numbers are
+// seconds, or a smaller unit if they are too large for seconds since 1970.
+// Otherwise integers are nanoseconds.
+func (c *Clock) Expect(v history.Value) {
+	if x, isFloat := c.number(v).Float(); isFloat && c.Unit == 0 {
+		c.kind, c.Unit = fractions, 1e9
+		for c.Unit > 1 && math.Abs(x)*float64(c.Unit) > 4e18 {
+			c.Unit /= 1000
+		}
+	}
+}
+
+// number unquotes a number, since JSON from protobuf quotes 64-bit integers. It
+// returns other values unchanged.
+func (c *Clock) number(v history.Value) history.Value {
+	if c.dates != nil {
+		return v
+	}
+	if !c.numeric {
+		unit := int64(table.Unit(c.Layout))
+		if c.numeric = c.Layout == "" || unit > 0; c.Unit == 0 {
+			c.Unit = unit
+		}
+		if c.Unit > 0 && c.kind == "" {
+			c.kind = withUnit
+		}
+	}
+	if text, _ := v.Text(); c.numeric && v.Kind() == history.KindString {
+		if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return history.Int(n)
+		}
+		if x, err := strconv.ParseFloat(text, 64); err == nil {
+			return history.Float(x)
+		}
+	}
+	return v
 }
 
 // Time returns v in nanoseconds, or the reason why it is not a time.
 func (c *Clock) Time(v history.Value) (nanos int64, wrong string) {
+	v = c.number(v)
 	n, isInt := v.Int()
 	x, isFloat := v.Float()
 	switch {
 	case v.IsNil():
 		return 0, "the time is missing"
 	case c.dates == nil && isInt:
-		c.numbers, c.Unit = true, max(c.Unit, 1)
-		if c.Unit == 1 || n*c.Unit/c.Unit == n {
+		if c.numbers = true; c.Unit == 0 {
+			c.kind, c.Unit = integers, int64(min(uint64(n), 1))
+		}
+		if c.Unit <= 1 || n*c.Unit/c.Unit == n {
 			return n * c.Unit, ""
 		}
 	case c.dates == nil && isFloat:
-		if c.numbers = true; c.Unit == 0 {
-			c.Unit = UnitOf(x)
+		c.numbers = true
+		if c.Expect(v); c.kind == integers && x != math.Trunc(x) {
+			return 0, "the time " + Short(v) + " has a fraction, but earlier times were read as nanoseconds: expected a unit, such as --time-format s"
 		}
 		if x *= float64(c.Unit); math.Abs(x) < math.MaxInt64 {
 			return int64(math.Round(x)), ""
@@ -88,9 +144,6 @@ func (c *Clock) Time(v history.Value) (nanos int64, wrong string) {
 
 func (c *Clock) date(v history.Value) (nanos int64, wrong string) {
 	text, _ := v.Text()
-	if n, ok := Decimal(text); ok && c.dates == nil && c.Layout == "" { // JSON from protobuf quotes 64-bit integers
-		return n * max(c.Unit, 1), ""
-	}
 	if c.dates == nil {
 		c.dates = &table.Times{Format: c.Layout}
 	}
@@ -99,7 +152,12 @@ func (c *Clock) date(v history.Value) (nanos int64, wrong string) {
 	case err != nil:
 		return 0, err.Error()
 	case at.Year() == 0: // a layout without a date
-		at = at.AddDate(1970, 0, 0)
+		if at = at.AddDate(1970, 0, 0); c.first.IsZero() {
+			c.first = at
+		}
+		if at.Sub(c.first).Abs() > 12*time.Hour {
+			return 0, Short(v) + " may be on another day than the first time: expected times with a date"
+		}
 	case at.Year() < 1700 || at.Year() > 2200:
 		return 0, "expected a year from 1700 to 2200, not " + Short(v)
 	}
