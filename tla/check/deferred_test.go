@@ -35,7 +35,7 @@ Wide == Next \/ Wait(-70..2)
 Late == clock # -3
 Incomplete == Wait(-5..0) \/ clock' = 1
 Counting == \E i \in 1..3 : Wait({TLCGet("generated") % 50})
-Composed == Wait(-5..0) \/ (Tick \cdot Tick)
+Composed == (Tick \cdot Tick) \/ Wait(-5..0)
 ====
 `
 
