@@ -56,8 +56,8 @@ type stepBack struct {
 	indexed     bool
 }
 
-func newAudit(name string, decoder eventDecoder, opts *Options) audit {
-	a := audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
+func newAudit(name string, decoder eventDecoder, opts *Options) *audit {
+	a := &audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
 	if !a.shared {
 		a.clients = &clients{}
 	}

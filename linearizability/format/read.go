@@ -32,7 +32,7 @@ type Reader struct {
 	err     error
 
 	mu    sync.Mutex // guards audit, so that Notes may be called during Read
-	audit audit
+	audit *audit
 }
 
 // eventDecoder is what a format of events implements. Errors other than io.EOF

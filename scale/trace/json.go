@@ -148,18 +148,19 @@ func zip(object map[string]any) (entries []any) {
 		return entries
 	}
 	n, columns := 0, map[string][]any{}
-	for name, v := range object {
-		if column, _ := v.([]any); len(column) > 0 && isScalar(column[0]) {
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		if column, _ := object[name].([]any); len(column) > 0 && isScalar(column[0]) {
 			if columns[name] = column; isTimeName(name) || isTimesName(name) {
 				n = max(n, len(column))
 			}
 		}
 	}
 	maps.DeleteFunc(columns, func(_ string, column []any) bool { return len(column) != n })
-	for i := 0; i < n && len(columns) > 1; i++ {
+	names := slices.Sorted(maps.Keys(columns))
+	for i := 0; i < n && len(names) > 1; i++ {
 		entry := map[string]any{}
-		for name, column := range columns {
-			entry[name] = column[i]
+		for _, name := range names {
+			entry[name] = columns[name][i]
 		}
 		entries = append(entries, entry)
 	}
