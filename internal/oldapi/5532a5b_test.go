@@ -56,7 +56,7 @@ func TestGhostLiteral(t *testing.T) {
 		Clients: [][]rafttest.Telling{{rafttest.ToldApplied | rafttest.ToldNotApplied, rafttest.ToldUnknown}},
 		Reads:   []rafttest.Read{{Asked: true, From: raft.Index(2), Answers: []raft.Index{1}, Failed: false}},
 	}
-	require.ErrorContains(t, violation(t, s, rafttest.AnswersAreTrue, g), "attempt 1 at command 1")
+	require.ErrorContains(t, violation(t, s, rafttest.AnswersAreTrue, g), "attempt 1 of command 1")
 	require.ErrorContains(t, violation(t, s, rafttest.ReadSafety, g), "read 1")
 	require.NotEqual(t, (&rafttest.Ghost{}).AppendTo(nil), g.AppendTo(nil))
 }
