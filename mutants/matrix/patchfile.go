@@ -16,7 +16,7 @@ import (
 // Such a file says what is wrong, then has a change of one place that git apply
 // takes:
 //
-//	votes are given before they are durable
+//	votes are granted before they are durable
 //
 //	Scenario: R04
 //	Mistake: the vote is on its way to the disk, which is as good as there
