@@ -8,9 +8,9 @@ import (
 // Many specifications keep their messages in one set, and each handler looks for
 // the messages of its type: \E m \in messages : m.type = "vote" /\ ... So the
 // set is narrowed to the elements that satisfy the first conjuncts, if these
-// depend only on the element. The narrowed set is computed once per state, and
-// counts as a variable: results that depend on it stay cached while messages of
-// other types come and go.
+// depend only on the element. The narrowed set is computed once per state. If
+// the whole set is a variable, the narrowed set counts as one too: results that
+// depend on it stay cached while messages of other types come and go.
 
 // leastNarrowed is the smallest size of a set for which this is worth it.
 const leastNarrowed = 3
@@ -57,8 +57,13 @@ func (c *compiler) narrow(gens []generator, conjuncts []argument) {
 		}
 		return v
 	}
-	if g.set = x; lasts {
+	switch {
+	case !lasts:
+		g.set = x
+	case g.set.variable != 0:
 		g.set = c.derive(x, c.lasting(x))
+	default: // a cache key would evaluate the set even where a guard excludes it
+		g.set = c.lasting(x)
 	}
 }
 

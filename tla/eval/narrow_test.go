@@ -3,7 +3,9 @@ package eval
 import (
 	"fmt"
 	"math/rand/v2"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -77,4 +79,28 @@ func TestNarrowedSetsChangeNothing(t *testing.T) {
 	}
 	require.Greater(t, generated, 5_000)
 	require.Greater(t, failed, 25)
+}
+
+// TestGuardedSetsAreNotEvaluated checks that no cache key evaluates the set of a
+// quantifier that a guard excludes. Fib(90) ends only when the host stops it.
+func TestGuardedSetsAreNotEvaluated(t *testing.T) {
+	p, err := compile(t, `---- MODULE M ----
+EXTENDS Integers
+VARIABLES n, y
+RECURSIVE Fib(_)
+Fib(k) == IF k < 2 THEN k ELSE Fib(k - 1) + Fib(k - 2)
+Init == n = 90 /\ y = 0
+Next == y' = 1 /\ n < 5 /\ \E m \in {[a |-> 1, b |-> Fib(n)]} : m.a = 1 /\ n' = m.b
+Inv == \A i \in 1..2 : n < 5 => \E m \in {[a |-> 1, b |-> Fib(n)]} : m.a = 1 /\ m.b = i
+====
+`, "INIT Init NEXT Next INVARIANT Inv")
+	require.NoError(t, err)
+	var stop atomic.Bool
+	defer time.AfterFunc(10*time.Second, func() { stop.Store(true) }).Stop()
+	e, s := p.Evaluator(Host{Stop: &stop}), State{datum.Int(90), datum.Int(0)}
+	require.NoError(t, e.Successors(s, func(int, *Successor) bool { return true }))
+	holds, err := e.Holds(p.Invariants[0], s, nil)
+	require.NoError(t, err)
+	require.True(t, holds)
+	require.False(t, stop.Load(), "the set was evaluated")
 }
