@@ -54,6 +54,17 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+// TestPostconditionsHaveNoState checks that reading the state is an error.
+func TestPostconditionsHaveNoState(t *testing.T) {
+	for _, post := range []string{`x = <<0>>`, `\A i \in {1} : x[i] = 0`, `ENABLED Next`, `UNCHANGED x`} {
+		m, err := tla.Load(inline("VARIABLE x\nInit == x = <<0>>\nNext == UNCHANGED x\nPost == "+post, "INIT Init NEXT Next POSTCONDITION Post"), "M.cfg")
+		require.NoError(t, err)
+		r, report := checkModel(t, m)
+		require.Equal(t, check.SpecFailed, r.Verdict, report)
+		require.Regexp(t, "without a state|x' is needed", report)
+	}
+}
+
 func checkModel(t *testing.T, m *tla.Model) (*check.Result, string) {
 	r, err := m.Check(t.Context(), check.Options{})
 	require.NoError(t, err)

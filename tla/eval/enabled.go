@@ -107,7 +107,11 @@ func (c *compiler) enabled(a argument, e syntax.Node, sc *scope, primed bool) co
 		width, missing = width+len(c.enabling.bound), len(c.enabling.assigned)
 	}
 	c.unit, c.enabling = current, around
+	at, variables := c.site(e, sc), len(c.program.Variables)
 	holds := func(f *frame) bool {
+		if len(f.s) < variables {
+			f.fail(at, noState, "ENABLED")
+		}
 		found := false
 		f.within(u, make(State, width), missing, body, func() bool {
 			found = true
@@ -120,7 +124,6 @@ func (c *compiler) enabled(a argument, e syntax.Node, sc *scope, primed bool) co
 	if !primed {
 		return code{deps: dependsOn(onState).or(dependsOn(onWorld)), truth: holds}
 	}
-	at := c.site(e, sc)
 	return code{deps: dependsOn(onNext).or(dependsOn(onWorld)), truth: func(f *frame) bool {
 		if f.t == nil || slices.ContainsFunc(f.t, datum.Datum.IsZero) {
 			panic(&failure{Unsupported, at, "the engine cannot evaluate ENABLED of the next state before all its variables have values"})

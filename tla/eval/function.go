@@ -134,7 +134,7 @@ func (c *compiler) functionApply(e *syntax.FunctionApply, sc *scope, primed bool
 	direct = direct && variable >= 0 && variable < len(c.program.Variables)
 	return code{deps: all, value: func(f *frame) datum.Datum {
 		var h, x datum.Datum
-		if direct {
+		if direct && variable < len(f.s) {
 			h, x = f.s[variable], f.slots[slot]
 		} else {
 			h, x = g(f), a(f)

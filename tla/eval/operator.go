@@ -83,7 +83,12 @@ func (c *compiler) variable(o *semantic.Object, e syntax.Node, sc *scope, primed
 		}}
 	}
 	if c.unit.mode != starting {
-		return code{cheap: true, deps: c.onVariable(i, false), variable: c.reads(i, false, point{}), site: at, value: func(f *frame) datum.Datum { return f.s[i] }}
+		return code{cheap: true, deps: c.onVariable(i, false), variable: c.reads(i, false, point{}), site: at, value: func(f *frame) datum.Datum {
+			if i >= len(f.s) {
+				f.fail(at, noState, "the variable "+o.Name)
+			}
+			return f.s[i]
+		}}
 	}
 	return code{cheap: true, deps: c.onVariable(i, false), site: at, value: func(f *frame) datum.Datum {
 		if f.s[i].IsZero() {
@@ -92,6 +97,9 @@ func (c *compiler) variable(o *semantic.Object, e syntax.Node, sc *scope, primed
 		return f.s[i]
 	}}
 }
+
+// noState is the message for an expression that needs a state where there is none.
+const noState = "%s cannot be used here: a POSTCONDITION is evaluated without a state"
 
 // unknownPrime returns the failure of reading a primed variable that has no
 // value yet.
