@@ -110,7 +110,8 @@ func (h *Host) compareShared(peer machine.NodeID, shared string) error {
 // Peers with other values are logged and listed by Problems, but their messages
 // are still delivered. A group that must not act on unconfirmed values calls
 // Confirm first. The values are stored once a majority has confirmed them, or
-// immediately if the group has records. Until then, a restart can correct them.
+// immediately if the group has records in the log. Until the values are stored,
+// a node can restart with corrected ones.
 func (h *Host) Require(group uint64, settings ...Setting) error {
 	a := &h.agreement
 	_, fixed := valuesOf(settings)
@@ -135,9 +136,9 @@ func (h *Host) Require(group uint64, settings ...Setting) error {
 
 // Confirm waits until a majority of Identity.Nodes has announced the settings
 // that Require declared for a group, so no two nodes are confirmed with
-// different settings. Once the settings are stored it returns immediately, also
-// after a restart. It fails with ErrSettings if too many nodes have other
-// values.
+// different settings. Once the settings are stored, Confirm returns
+// immediately, even after a restart. It fails with ErrSettings if too many
+// nodes have other values.
 func (h *Host) Confirm(ctx context.Context, group uint64) error {
 	a := &h.agreement
 	for {

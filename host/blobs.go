@@ -33,14 +33,15 @@ type blobs struct {
 type Transfer struct {
 	Blob machine.Blob
 	// RejectedBy is the peer that received the blob incomplete or with a wrong
-	// checksum, or 0 if a part is being sent.
+	// checksum, or 0 if the event only reports that a part of the blob is being
+	// sent.
 	RejectedBy machine.NodeID
 }
 
-// Transfers returns a channel of events while blobs are sent. Parts are sent
-// unverified, so the application should verify the blob, and replace it if it is
-// corrupt, missing or rejected. Events are dropped while the channel is full;
-// they repeat as long as the transfer does not finish.
+// Transfers returns a channel of events while blobs are sent. The host does not
+// verify the parts that it sends, so the application should verify the blob,
+// and replace it if it is corrupt, missing or rejected. Events are dropped
+// while the channel is full; they recur until the transfer finishes.
 func (g *Group) Transfers() <-chan Transfer { return g.blobs.transfers }
 
 func (b *blobs) report(t Transfer) {

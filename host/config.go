@@ -36,14 +36,14 @@ type Config struct {
 	Peers map[machine.NodeID]string
 	// MembersChange allows the nodes in Peers to differ from the last start.
 	// Use it only if no group needs a majority, as with counters and failure
-	// detectors. Consensus could decide twice, because majorities of two
-	// different lists need not intersect.
+	// detectors. Otherwise consensus could decide two different values, because
+	// majorities of two different node lists need not intersect.
 	MembersChange bool
 	// Dynamic is for groups that change their membership at run time and call
 	// Group.SetPeers. At the first start, Peers lists the initial members,
 	// which are stored in Identity.Nodes. After that, Peers only supplies
 	// addresses, and its entry for this node is advertised to others. Any node
-	// of the cluster may connect, even an unknown one.
+	// of the cluster may connect, even one that this host does not know yet.
 	Dynamic bool
 	// Join means that a Dynamic host is not an initial member. If the data
 	// directory is empty, Open fetches the cluster's identity from the other
@@ -56,14 +56,16 @@ type Config struct {
 	Settings string
 	// Shared lists further settings that must be equal on all nodes and across
 	// restarts. A data directory or peer with other values is rejected. Names
-	// and values may total about 900 bytes, and a value counts for at most 130.
+	// and values may total about 900 bytes, but a longer value counts as at
+	// most 130 bytes toward that total.
 	Shared []Setting
 	// Application names the program that owns the data. A data directory or
 	// peer with another name is rejected. An empty name is not compared; see
 	// Host.Claim.
 	Application string
 	// Check, if not nil, validates the rest of a service's configuration before
-	// the first start stores anything. It is not called for a joining node.
+	// the host stores anything at its first start. It is not called for a
+	// joining node.
 	Check func(Identity) error
 	// TLS enables mutual TLS on all connections. With nil they are plaintext.
 	TLS *transport.TLS

@@ -90,11 +90,11 @@ func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(
 // address.
 func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
 
-// SetPeers sets the group's nodes, on a host with Config.Dynamic. An address
-// may be "". After the first call, the host maintains connections to its
-// groups' nodes instead of Config.Peers. It still accepts messages from other
-// nodes, and dials them on demand. SetPeers never blocks, and does nothing on
-// other hosts.
+// SetPeers sets the group's nodes and their addresses, on a host with
+// Config.Dynamic. An address may be "". After the first call, the host
+// maintains connections to its groups' nodes instead of Config.Peers. It still
+// accepts messages from other nodes, and dials them on demand. SetPeers never
+// blocks, and does nothing on other hosts.
 func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 	h := g.host
 	if !h.config.Dynamic {
@@ -116,8 +116,8 @@ func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 }
 
 // Watcher is an Application that is notified of connection changes. All groups
-// share one connection, so even a group that sends nothing learns when a node
-// fails or returns.
+// share one connection per peer, so even a group that sends nothing learns when
+// a node fails or returns.
 type Watcher interface {
 	// PeerChanged reports that the connection to a node was established or
 	// lost. It runs in a network goroutine, and must not block.

@@ -17,19 +17,19 @@
 // share the write-ahead log and the connections.
 //
 // Each group has a goroutine that feeds inputs to the machine and executes its
-// output. It steps all pending inputs and then one Flush, so writes and
-// messages are batched under load. It never blocks on the disk, the network or
-// the application.
+// output. The goroutine passes the machine all pending inputs and then one
+// Flush, so writes and messages are batched under load. The goroutine never
+// blocks on the disk, the network or the application.
 //
 // # Guarantees
 //
-//   - An effect that depends on a batch is released only when the batch is
-//     durable.
+//   - An effect that depends on a batch of records is released only when the
+//     batch is durable.
 //   - A failed write stops the host, and [Host.Err] returns the cause. After a
 //     restart, the machine recovers from its durable records.
 //   - A disk that stalls for [Config.StallTimeout] pauses all groups, as if the
 //     process were stopped, so that other nodes can take over.
-//   - Timers, and the readings of a machine.Clocked protocol, use the monotonic
-//     clock.
+//   - The monotonic clock drives timers, and supplies the clock readings of a
+//     machine.Clocked protocol.
 //   - A snapshot is durable before the records that refer to it.
 package host

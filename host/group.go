@@ -185,16 +185,17 @@ func (g *Group) Request(id machine.RequestID, op machine.Op) bool {
 }
 
 // Decide is like Request, for a request that depends on the machine's state.
-// The machine gets no input between the call of f and the request that f
-// returns. If f returns nil, or the group stops first, there is no request and
-// no response.
+// The machine gets no input between the call to f and the submission of the
+// request that f returns. If f returns nil, or the group stops first, there is
+// no request and no response.
 func (g *Group) Decide(id machine.RequestID, f func(machine.Machine) machine.Op) bool {
 	return g.inbox.put(event{kind: decide, id: id, choose: f})
 }
 
-// Look calls f with the machine, and waits for f to return. It fails with the
-// error of Err if the group has stopped, or with the error of ctx. In that case
-// f may still be called later, such as when a stalled disk recovers.
+// Look calls f with the machine, and waits for f to return. It returns
+// Group.Err if the group has stopped, or the error of ctx if ctx ends first.
+// After a context error, f may still be called later, such as when a stalled
+// disk recovers.
 func (g *Group) Look(ctx context.Context, f func(machine.Machine)) error {
 	looked := make(chan struct{})
 	if g.inbox.put(event{kind: call, do: func(m machine.Machine) {
@@ -238,8 +239,8 @@ func (g *Group) Tell(to machine.NodeID, message machine.Data) {
 // CreateBlob starts a blob, such as a snapshot of the application.
 func (g *Group) CreateBlob() (*blob.Writer, error) { return g.blobs.store.Create() }
 
-// CommitBlob makes a blob durable. It is kept until ReleaseBlob, and as long as
-// the machine's storage names it.
+// CommitBlob makes a blob durable. The blob is kept until ReleaseBlob has been
+// called and the machine's storage no longer refers to it.
 func (g *Group) CommitBlob(w *blob.Writer, index uint64) (machine.Blob, error) {
 	return g.blobs.commit(w, index)
 }
@@ -247,7 +248,7 @@ func (g *Group) CommitBlob(w *blob.Writer, index uint64) (machine.Blob, error) {
 // ReleaseBlob releases the application's reference to a blob.
 func (g *Group) ReleaseBlob(b machine.Blob) { g.blobs.release(b) }
 
-// OpenBlob opens a blob. It can be read even if it is removed meanwhile.
+// OpenBlob opens a blob. An open blob remains readable even if it is removed.
 func (g *Group) OpenBlob(b machine.Blob) (*blob.Reader, error) { return g.blobs.store.Open(b) }
 
 // SendingSnapshot reports whether the machine was sending a snapshot after its

@@ -240,8 +240,9 @@ func (h *Host) fail(err error) {
 }
 
 // Close stops all groups, flushes the log, and unlocks the data directory. It
-// waits at most half a second for queued messages, and Config.StallTimeout for
-// a stalled disk. If the host had already failed, Close returns the cause.
+// waits at most half a second for queued messages to be sent, and at most
+// Config.StallTimeout for a stalled disk. If the host had already failed, Close
+// returns the cause.
 func (h *Host) Close() error {
 	var err error
 	h.closing.Do(h.rt, func() {

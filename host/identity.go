@@ -37,8 +37,10 @@ type Identity struct {
 	// records may have voted.
 	Repaired bool `json:"repaired,omitempty"`
 	// Restored means that Create or Adopt created the node's cluster. Release
-	// 20c9781 did not set it, and would ignore the log entries that renumber
-	// such a cluster, so nodes that differ in it reject each other.
+	// 20c9781 did not set this field, and would ignore the log entries that
+	// make such a cluster skip revisions and fencing tokens (see
+	// replicated.Renumberer). Nodes with different values of Restored therefore
+	// reject each other.
 	Restored bool `json:"restored,omitempty"`
 	// Folder is a random ID of the data directory. It distinguishes two
 	// directories with the same node ID.

@@ -63,7 +63,7 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 		case w.Origin != id.Origin || !slices.Equal(w.Nodes, id.Nodes):
 			return fmt.Errorf("host: node %d cannot join: its peers belong to different clusters named %q, expected one cluster", c.ID, c.Cluster)
 		case w.Settings != c.settingsText(*id):
-			return fmt.Errorf("host: node %d cannot join: it has %q, and the cluster has %q", c.ID, c.settingsText(*id), w.Settings)
+			return fmt.Errorf("host: node %d cannot join: its settings are %q, and the cluster has %q", c.ID, c.settingsText(*id), w.Settings)
 		case differ != nil:
 			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):

@@ -15,13 +15,14 @@ import (
 const damaged = ".damaged"
 
 // Repair gives a stopped node a new log, and keeps its identity. Each group
-// that the data directory ever had starts with the result of records, which
-// must inform the machine that it has lost its votes. The old log and blobs are
-// not read, but renamed with the suffix ".damaged".
+// that the data directory ever had starts with the records that the function
+// records returns. These records must inform the machine that it has lost its
+// votes. The old log and blobs are not read, but renamed with the suffix
+// ".damaged".
 //
-// Repair finds the groups by their directories "blobs-N". A group without one
-// starts without records, so its protocol must take Identity.Repaired into
-// account.
+// Repair finds the groups by their directories "blobs-N". A group without such
+// a directory starts without records, so its protocol must take
+// Identity.Repaired into account.
 //
 // Only c.Dir or c.Folder is required. If Repair is interrupted, the node cannot
 // start until Repair is called again.

@@ -10,9 +10,10 @@ import (
 // fails, these may be wrong too, and must not keep the corrected start out.
 
 // Retract rolls back the settings of a failed service start, and returns err.
-// It does nothing if err is nil. In a directory with older data, it removes the
-// settings adopted by this start. If the directory has no data and no group has
-// started, it lets the next start replace all settings and the initial members.
+// It does nothing if err is nil. If the data directory has data from an earlier
+// start, Retract removes the settings that the failed start adopted. If the
+// directory has no data and no group has started, Retract lets the next start
+// replace all settings and the initial members.
 func (h *Host) Retract(err error) error {
 	if err == nil || h == nil {
 		return err
@@ -70,10 +71,11 @@ func correct(folder disk.Folder, c *Config, id Identity) (Identity, error) {
 	return firstStart(folder, c, corrected)
 }
 
-// Claim compares an application's name with the data directory's, for a program
-// that knows the name only after Open. It fails with ErrSettings if they
-// differ; here "" counts as a name. If the directory had no name before this
-// start, Claim stores this one, unless check fails.
+// Claim compares an application's name with the name stored in the data
+// directory. It is for programs that know the name only after Open. Claim fails
+// with ErrSettings if the names differ; unlike in Config.Application, "" counts
+// as a name. If the directory had no name before this start, Claim stores the
+// given name, unless check fails.
 func (h *Host) Claim(application string, check func() error) error {
 	claimed, _ := valuesOf([]Setting{{Name: applicationSetting, Value: application}})
 	stored := values(h.Settings())

@@ -18,8 +18,8 @@ import (
 // host detects that by requesting the node's initial members.
 
 // ErrTwoClusters means that the nodes in Config.Peers have formed a cluster
-// that counts this node as a member, but its data directory belongs to another
-// cluster.
+// that counts this node as a member, but this node's data directory belongs to
+// another cluster.
 var ErrTwoClusters = errors.New("two clusters have the same name")
 
 // rivalInterval is the time between two requests, and the timeout of each.
@@ -52,7 +52,7 @@ func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welco
 			continue
 		}
 		warning = fmt.Sprintf("the data directory of node %d was created with the initial members %v, but those of nodes %v with %v: "+
-			"empty the data directories of the side that is wrong, and start new nodes of an existing cluster with Join", id.Node, id.Nodes, rivals, w.Nodes)
+			"empty the data directories of the nodes that have the wrong members, and start new nodes of an existing cluster with Join", id.Node, id.Nodes, rivals, w.Nodes)
 		if 2*len(rivals) > len(w.Nodes) {
 			return warning, fmt.Errorf("host: %w: %s", ErrTwoClusters, warning)
 		}

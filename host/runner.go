@@ -17,7 +17,7 @@ import (
 
 // Runner tracks the requests of one group: it allocates their IDs, limits how
 // many are pending, and matches responses to callers. Every error that it
-// returns is exactly one of:
+// returns matches exactly one of:
 //
 //   - machine.ErrNotApplied: the request was never submitted, was refused, or
 //     is ReadOnly.
@@ -39,9 +39,10 @@ type Runner struct {
 	pending map[machine.RequestID]*Call
 }
 
-// NewRunner returns a runner with at most limit pending requests, and at least
-// one. A request to the machine is pending until the machine responds, even if
-// its caller has given up, so the limit also holds while the disk stalls.
+// NewRunner returns a runner that allows at most limit pending requests. A
+// limit below 1 is treated as 1. A request to the machine is pending until the
+// machine responds, even if its caller has given up, so the limit also holds
+// while the disk stalls.
 func NewRunner(g *Group, limit int) *Runner {
 	rt := sched.Of(g.host)
 	return &Runner{
@@ -58,7 +59,8 @@ type Request struct {
 	// Send submits the request in another way, such as to another node. Pass
 	// the response to Runner.Reply or Runner.Reject.
 	Send func(machine.RequestID)
-	// ReadOnly marks a request whose outcome is never unknown.
+	// ReadOnly marks a request that changes no state. If it gets no response,
+	// the error matches machine.ErrNotApplied, never machine.ErrUnknown.
 	ReadOnly bool
 	// Deadline, if not zero, lets Runner.Expire cancel the request.
 	Deadline time.Time
@@ -69,15 +71,16 @@ type Request struct {
 	// is canceled. The machine may refuse it.
 	Cancel machine.Op
 	// Done, if not nil, is called once when the request ends, before waiters
-	// return. It must not block. It may not be called if the group stops.
+	// return. It must not block. If the group stops, Done might never be
+	// called.
 	Done func(machine.Result, error)
 }
 
 // ErrInterrupted means that Request.Interrupt was closed.
 var ErrInterrupted = errors.New("interrupted")
 
-// RefusedError is the cause of a request that the machine refused, if the
-// machine has a method Check(machine.Op) error that gives a reason.
+// RefusedError reports why the machine refused a request. It is used only if
+// the machine has a method Check(machine.Op) error that returns a reason.
 type RefusedError struct{ Reason error }
 
 func (e RefusedError) Error() string { return e.Reason.Error() }
@@ -96,8 +99,9 @@ type Call struct {
 	err     error
 }
 
-// Do submits a request and returns its response. At the limit, it first waits
-// for another request to end. It cancels a request that it stops waiting for.
+// Do submits a request and returns its response. If the limit of pending
+// requests is reached, Do first waits for another request to end. If Do stops
+// waiting for the response, it cancels the request.
 func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
 	if err := r.closed(ctx); err != nil {
 		return nil, outcome.NotApplied(err)
@@ -118,8 +122,8 @@ func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
 	return c.result, c.err
 }
 
-// Start submits a request without blocking, and fails at the limit. After an
-// error, Request.Done is not called.
+// Start submits a request without blocking, and fails if the limit of pending
+// requests is reached. After an error, Request.Done is not called.
 func (r *Runner) Start(q Request) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
@@ -271,8 +275,9 @@ func (r *Runner) end(id machine.RequestID, free bool, result machine.Result, err
 	return first
 }
 
-// Expire cancels the requests whose Deadline has passed, with the cause why.
-// Call it periodically, which costs less than a timer for each request.
+// Expire cancels the requests whose Deadline has passed, and reports the
+// argument why as the cause. Call it periodically, which costs less than a
+// timer for each request.
 func (r *Runner) Expire(why error) {
 	var overdue []*Call
 	now := r.rt.Now()
@@ -297,7 +302,7 @@ func (r *Runner) Reject(id machine.RequestID, why error) {
 	r.end(id, true, nil, outcome.NotApplied(why))
 }
 
-// Refused implements Application. A group that stops also refuses the requests
+// Refused implements Application. A stopping group refuses even the requests
 // that its machine would accept.
 func (r *Runner) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
 	r.mu.Lock()

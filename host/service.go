@@ -54,9 +54,9 @@ func (r *Runner) Enter(ctx context.Context) (context.Context, error) {
 func (r *Runner) Leave() { r.drain.leave() }
 
 // Shutdown stops the group gracefully. It rejects new requests with ErrClosed,
-// waits for those that a caller is waiting for, and closes the group and a
-// Dedicated host. If ctx ends first, it closes them at once and returns the
-// error of ctx.
+// waits for the requests that still have a waiting caller, and closes the
+// group. With Config.Dedicated, it also closes the host. If ctx ends first,
+// Shutdown stops waiting, closes them at once, and returns the error of ctx.
 func (r *Runner) Shutdown(ctx context.Context) error {
 	r.drain.begun.Store(true)
 	err := r.awaitCallers(ctx)
@@ -80,8 +80,8 @@ func (r *Runner) awaitCallers(ctx context.Context) error {
 	return nil
 }
 
-// Err returns nil until the group has stopped. Then it returns the failure of
-// the host, or ErrClosed if there was none.
+// Err returns nil until the group has stopped. Then it returns the error that
+// stopped the host, or ErrClosed if the host has not failed.
 func (r *Runner) Err() error {
 	select {
 	case <-r.group.Stopped():

@@ -16,9 +16,10 @@ import (
 // Setting is a configuration value that must be equal on all nodes. See
 // Config.Shared and Host.Require.
 //
-// A setting is compared only where both sides have its name. So a program can
-// add a setting in a rolling upgrade, and an existing data directory adopts it
-// at the next start. Names, and the text of values, must stay the same between
+// A setting is compared only if both sides (two peers, or the configuration and
+// the data directory) have a setting with that name. So a program can add a
+// setting in a rolling upgrade, and an existing data directory adopts it at the
+// next start. Names, and the text of values, must stay the same between
 // versions of a program.
 type Setting struct {
 	// Name is the setting's name in messages, such as "Limits.Idle".
@@ -30,7 +31,7 @@ type Setting struct {
 }
 
 // ErrSettings means that a Setting or the application's name differs from the
-// data directory's or a peer's.
+// value in the data directory or at a peer.
 var ErrSettings = errors.New("settings differ")
 
 const (
@@ -189,8 +190,8 @@ func (h *Host) store(change func(*storedSettings)) error {
 	return nil
 }
 
-// Settings returns the settings that the data directory stores, by name. Those
-// of Host.Require are named "group ID: NAME".
+// Settings returns the settings that the data directory stores, by name. The
+// settings from Host.Require are named "group ID: NAME".
 func (h *Host) Settings() map[string]string {
 	a := &h.agreement
 	a.mu.Lock()
@@ -207,9 +208,10 @@ func (h *Host) Settings() map[string]string {
 func groupSetting(group uint64, name string) string { return fmt.Sprintf("group %d: %s", group, name) }
 
 // ForgetSetting removes a setting from the data directory, which adopts the
-// configured value at its next start. name is a key of Host.Settings. It is for
-// renaming an application, and for a value that was adopted by mistake. It does
-// not make the stored data fit another value.
+// configured value at its next start. name is a key of Host.Settings. Use
+// ForgetSetting to rename an application, or to correct a value that was
+// adopted by mistake. It does not convert the stored data to match the new
+// value.
 func (h *Host) ForgetSetting(name string) error {
 	if _, ok := h.Settings()[name]; !ok {
 		return fmt.Errorf("host: the data directory has no setting %q, expected one of %q", name, slices.Sorted(maps.Keys(h.Settings())))

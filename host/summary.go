@@ -34,7 +34,7 @@ func (f *fold) add(records []machine.Record) {
 func (f *fold) addNow(records []machine.Record) {
 	for _, r := range records {
 		if err := f.storage.Add(r); err != nil {
-			panic(fmt.Sprintf("host: the machine of group %d wrote a record that cannot follow: %v", f.group, err))
+			panic(fmt.Sprintf("host: the machine of group %d wrote a record that cannot follow its earlier records: %v", f.group, err))
 		}
 	}
 }

@@ -10,8 +10,9 @@
 // The result is a [replicated.Node], with the same sessions, reads, snapshots,
 // clients and backups. Failure detection, failover and catch-up are automatic.
 //
-// With every strategy, the loss of a minority loses no acknowledged command,
-// and an isolated primary cannot acknowledge one. All strategies need a
-// majority of the nodes to make progress, and only Consensus supports
-// membership changes. docs/recovery.md compares their costs.
+// With every strategy, acknowledged commands survive the loss of a minority of
+// the nodes, and an isolated primary cannot acknowledge a command. All
+// strategies need a majority of the nodes to make progress, and only Consensus
+// supports membership changes. docs/recovery.md compares the costs of the
+// strategies.
 package recovery

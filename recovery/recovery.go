@@ -21,10 +21,10 @@ const (
 	// all backups and waits for a majority. Backups apply it too, so they are ready
 	// to take over.
 	PrimaryBackup Strategy = "primary-backup"
-	// Chain passes each command from node to node. A node without uncommitted
-	// entries reads locally. These reads assume that no clock runs more than
-	// twice as fast as another, and that all nodes have the same
-	// ElectionTimeout.
+	// Chain passes each command from node to node. A node that has no
+	// uncommitted entries serves reads locally. These reads assume that no
+	// clock runs more than twice as fast as another, and that all nodes have
+	// the same ElectionTimeout.
 	Chain Strategy = "chain"
 	// Replay runs the application at the primary only. Standbys store the log, and
 	// replay it when they take over, or when Read is called on them.
@@ -51,9 +51,9 @@ func Start(ctx context.Context, s Strategy, app rsm.StateMachine, c replicated.C
 // Log returns the strategy as a value for replicated.Config.Log.
 //
 // detection selects the failure detector: estimate.Fixed, Chen or Phi.
-// Heartbeats are sent every tenth of ElectionTimeout, so use that as the
-// Interval. nil selects a fixed timeout of ElectionTimeout, and is the only
-// valid value for Consensus.
+// Heartbeats are sent every tenth of ElectionTimeout, so set the detector's
+// Interval to that duration. A nil detection selects a fixed timeout of
+// ElectionTimeout, and is the only valid value for Consensus.
 func (s Strategy) Log(detection estimate.Settings) replicated.Log {
 	return func(c replicated.LogConfig) (replog.Protocol, error) {
 		switch err := s.check(); {

@@ -17,8 +17,9 @@ import (
 // together have in the log and in front of Apply. A slot is freed when the
 // command completes, not when its caller gives up.
 
-// ErrOverloaded is the cause of an ErrNotApplied from Do when the command would
-// have queued too long for its deadline. Retry later, or reduce the load.
+// ErrOverloaded means that Do rejected a command that would have queued too
+// long to meet its deadline. The error also matches ErrNotApplied. Retry later,
+// or reduce the load.
 var ErrOverloaded = errors.New("the cluster is overloaded")
 
 // overloaded is the outcome of an attempt that the leader rejects as late.

@@ -23,8 +23,8 @@ const (
 type BackupInfo struct {
 	// Cluster is the name of the source cluster.
 	Cluster string `json:"cluster"`
-	// Origin is a random ID of the backup. Nodes restored from different
-	// backups reject each other.
+	// Origin is a random ID that identifies the backup. Nodes restored from
+	// different backups reject each other.
 	Origin string `json:"origin"`
 	// Group is the application's group ID.
 	Group uint64 `json:"group"`
@@ -32,7 +32,7 @@ type BackupInfo struct {
 	// cluster's term at that time.
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
-	// Application is Config.Application, or "" if it had no name.
+	// Application is Config.Application, or "" if the application had no name.
 	Application string `json:"application,omitempty"`
 }
 

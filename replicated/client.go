@@ -14,13 +14,15 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// ClientConfig configures a client. The zero value connects in plaintext to the
-// application of [Start], in a cluster with the default name.
+// ClientConfig configures a client. The zero value connects in plaintext,
+// expects the default cluster name, and selects the application that [Start]
+// runs.
 type ClientConfig struct {
 	// Cluster and TLS are as in Config.
 	Cluster string
 	TLS     *TLS
-	// Group is the application's group ID. 0 selects the application of Start.
+	// Group is the application's group ID. The default, 0, selects the
+	// application that Start runs.
 	Group uint64
 	// Network replaces TCP if it is not nil.
 	Network transport.Network

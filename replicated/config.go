@@ -31,17 +31,18 @@ type Config struct {
 	// address in Peers.
 	Listen string
 	// Peers maps node IDs to addresses, including this node's. At a cluster's
-	// first start it lists the initial members, and must be identical on all of
-	// them. After that, membership changes only through methods such as
+	// first start it lists the initial members, and must be identical on all
+	// those nodes. After that, membership changes only through methods such as
 	// Node.Change, and Peers only overrides the members' stored addresses.
 	Peers Peers
 	// Join makes a new node join a running cluster instead of forming one. ID
 	// must be new to the cluster, and Peers must list this node and at least
-	// one running node. The node then waits for Node.Add or Node.Change at a
-	// member. Join is ignored if Dir already holds a node's data.
+	// one running node. The new node then waits until an existing member adds
+	// it with Node.Add or Node.Change. Join is ignored if Dir already holds a
+	// node's data.
 	Join bool
 	// Cluster is the cluster name, by default "tenet". Nodes reject peers and
-	// clients with another name, so give each cluster a unique one.
+	// clients with another name, so give each cluster a unique name.
 	Cluster string
 	// Log is the consensus protocol: Raft (the default) or MultiPaxos. It must
 	// be the same on all nodes and across restarts.
@@ -55,12 +56,12 @@ type Config struct {
 	ElectionTimeout time.Duration
 	// Leases lets the leader serve reads without a quorum round trip. Reads are
 	// then correct only if clock rates differ by less than 10 %, and no clock
-	// stops, as it does in a suspended virtual machine. With leases, Leases and
-	// ElectionTimeout must be the same on all nodes.
+	// stops, as it does in a suspended virtual machine. If Leases is set, both
+	// it and ElectionTimeout must be the same on all nodes.
 	Leases bool
 	// Quiet suspends the heartbeats and timers of an idle application. It is
 	// meant for a Server with many applications. The first call after a leader
-	// failure may have to wait for an election. Only Raft supports it.
+	// failure may have to wait for an election. Only Raft supports Quiet.
 	Quiet bool
 	// StallTimeout is how long a disk write may take before the node pauses, so
 	// that another node can become leader. The default is 2 s, and the minimum
@@ -73,17 +74,17 @@ type Config struct {
 	// at least two. The default is 64 MiB, and the range is 1 KiB to 1 GiB.
 	SegmentBytes int64
 	// Limits bounds the client sessions that deduplicate commands. The zero
-	// value selects DefaultLimits. Idle is in milliseconds, and Outstanding
-	// must be at most 2^47 in a new cluster. A node rejects a data directory or
-	// peer with other limits; only Restore can change them.
+	// value selects DefaultLimits. Limits.Idle is in milliseconds, and
+	// Limits.Outstanding must be at most 2^47 in a new cluster. A node rejects
+	// a data directory or peer with other limits; only Restore can change them.
 	Limits rsm.Limits
 	// Application is the application's name. A node rejects a data directory or
-	// peer with another name. If it is empty, the name comes from the
-	// application in group 1, which may implement rsm.Named.
+	// peer with another name. If it is empty, the application in group 1
+	// supplies the name, provided that it implements rsm.Named.
 	Application string
 	// Shared lists application settings that must be equal on all nodes. Check
-	// validates the application's configuration before the first start stores
-	// anything. See host.Config.
+	// validates the application's configuration before the node stores anything
+	// at its first start. See host.Config.
 	Shared []host.Setting
 	Check  func(host.Identity) error
 	// NoBackup, if not empty, makes Backup fail with this reason. It is meant
@@ -205,7 +206,7 @@ func (p *Peers) Set(text string) error {
 }
 
 // Flags registers the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
-// -leases, -cert, -key, -ca and -cert-roles. Parsing the set fills in the
+// -leases, -cert, -key, -ca and -cert-roles. Parsing the flag set fills in the
 // returned Config.
 func Flags(set *flag.FlagSet) *Config {
 	c, tls := &Config{Peers: Peers{}}, &TLS{}

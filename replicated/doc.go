@@ -22,7 +22,7 @@
 //     if it fails. Each error matches [ErrNotApplied] or [ErrUnknown].
 //   - Commands and [Node.Read] are linearizable, at any node.
 //   - A cluster without witnesses stays available, and keeps all acknowledged
-//     commands, if any minority of its voters is lost.
+//     commands, if it loses any minority of its voters.
 //
 // # Limits
 //

@@ -26,7 +26,7 @@ type LogConfig struct {
 	Nodes []machine.NodeID
 	// ElectionTimeout is Config.ElectionTimeout.
 	ElectionTimeout time.Duration
-	// Join means that this node is not among Nodes. It is set only for a log
+	// Join means that this node is not among Nodes. Join is set only for a log
 	// that implements replog.Changeable.
 	Join bool
 	// Repaired means that the node was repaired, so it may have forgotten votes

@@ -49,16 +49,16 @@ func (n *Node) located(members []Member) []Member {
 
 // Change replaces the membership with members, and returns when the change is
 // committed. Each new node must be running with Config.Join, and needs an
-// Address. It counts toward quorums only after it has caught up. Any member can
-// call Change, including one that the change removes.
+// Address. A new node counts toward quorums only after it has caught up. Any
+// member can call Change, including one that the change removes.
 //
 // The error matches ErrMembers if the change is invalid. Otherwise it matches
 // ErrNotApplied or ErrUnknown, and reports what the change was waiting for.
 // After ErrUnknown, new nodes may be learners and the change may still
 // complete. It is safe to repeat the call.
 //
-// Change overwrites concurrent changes. Add, Remove and Promote do not, because
-// each affects only one member.
+// Change overwrites concurrent membership changes. Add, Remove and Promote do
+// not, because each affects only one member.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
 	return editor(n.attempt).change(ctx, members)
 }
@@ -68,9 +68,9 @@ func (n *Node) Change(ctx context.Context, members ...Member) error {
 // calling Add again corrects its address. See [Node.Change] for the errors.
 func (n *Node) Add(ctx context.Context, m Member) error { return editor(n.attempt).add(ctx, m) }
 
-// Remove removes a node, which then stops with ErrRemoved. It does nothing if
-// the node is not a member. It blocks while the leader cannot reach a majority
-// of the remaining nodes. See [Node.Change] for the errors.
+// Remove removes a node, which then stops with ErrRemoved. Remove does nothing
+// if the node is not a member. The call blocks while the leader cannot reach a
+// majority of the remaining nodes. See [Node.Change] for the errors.
 func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 	err := editor(n.attempt).one(ctx, removeMember, Member{ID: id})
 	if id == n.config.ID && errors.Is(err, ErrRemoved) {

@@ -131,14 +131,15 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	return n, nil
 }
 
-// Do applies a command exactly once, and returns the application's result. Any
-// node can call it: Do forwards the command to the leader, and retries if
-// leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
+// Do applies a command exactly once, and returns the application's result. Do
+// can be called on any node: it forwards the command to the leader, and retries
+// if leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
 // wraps its cause.
 //
 // If commands arrive faster than they are applied, calls queue in order. A call
-// that would queue too long for the deadline of ctx fails immediately with
-// ErrNotApplied and ErrOverloaded. A call without a deadline always waits.
+// that would queue too long to meet the deadline of ctx fails immediately, with
+// an error that matches both ErrNotApplied and ErrOverloaded. A call without a
+// deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
 	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
 		defer n.background.Done(n.rt)

@@ -79,7 +79,7 @@ func (n *Node) propose(ctx context.Context, entry []byte, deadline time.Time) (r
 // proposeIn is propose for a view that has a leader.
 func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline time.Time) (rsm.Outcome, error) {
 	if len(entry) > MaxCommand+sessionOverhead {
-		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: an entry of %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
+		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: the log entry has %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
 	}
 	if err := ctx.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed

@@ -29,7 +29,7 @@ type question struct {
 }
 
 // Read performs a linearizable read. It calls f once the application has
-// applied every command that was acknowledged, at any node, before the call. No
+// applied every command that any node acknowledged before Read was called. No
 // command is applied while f runs, but other reads may run concurrently. f must
 // not modify the application, and must not call Do or Read on this node, which
 // would deadlock.

@@ -13,11 +13,11 @@ import (
 // can be marshaled as JSON.
 type Left struct {
 	host.Identity
-	// Protocol is the name of the log: "raft", "multipaxos", or "" for any
-	// other.
+	// Protocol is the consensus protocol: "raft", "multipaxos", or "" for any
+	// other protocol.
 	Protocol string `json:"protocol"`
-	// Groups are the applications, sorted by group ID. The application of Start
-	// is group 1.
+	// Groups are the applications, sorted by group ID. The application that
+	// Start runs is group 1.
 	Groups []GroupLeft `json:"groups"`
 	// Settings are the stored settings by name, such as "application".
 	Settings map[string]string `json:"settings,omitempty"`
@@ -32,7 +32,8 @@ type GroupLeft struct {
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
-	// Members is the latest stored membership, if the log supports changes.
+	// Members is the latest stored membership, if the protocol supports
+	// membership changes.
 	Members []MemberStatus `json:"members,omitempty"`
 }
 
@@ -80,13 +81,13 @@ func ForgetSetting(c Config, name string) error {
 // Afterwards, start the node with only itself in Peers, and add new nodes.
 //
 // Commands that only the lost nodes had are lost, even if they were
-// acknowledged. Unacknowledged commands may take effect. Recover fails without
-// changing anything if one of the others must be recovered instead because its
-// log is more recent. It also rejects a node whose repair is unfinished, and
-// others from a different cluster.
+// acknowledged. Unacknowledged commands may take effect. If a node in others
+// has a more recent log and must be recovered instead, Recover fails without
+// changing anything. Recover also fails if the node's repair is unfinished, or
+// if a node in others belongs to a different cluster.
 //
-// Recover is not atomic. Copy the data directory first, and after a crash
-// repeat the call on the copy.
+// Recover is not atomic. Copy the data directory first. If a crash interrupts
+// Recover, call it again on the copy.
 func Recover(c Config, others ...Config) error {
 	if err := recoverNode(c, others); err != nil {
 		return fmt.Errorf("replicated: recover a node: %w", err)

@@ -11,8 +11,9 @@ import (
 )
 
 // Renumberer is implemented by applications that issue monotonic numbers, such
-// as revisions or fencing tokens. A cluster created by Restore or Recover has
-// lost the latest numbers, and would otherwise issue them again.
+// as revisions or fencing tokens. A cluster created by Restore or Recover may
+// not know the latest numbers issued, and without Renumber would issue them
+// again.
 type Renumberer interface {
 	// Renumber skips all numbers that the lost cluster may have issued. Like
 	// Apply, it is called at the same log position on all replicas, before the
@@ -20,7 +21,8 @@ type Renumberer interface {
 	// or recovery, and now is the wall clock time of one node.
 	//
 	// Renumber is called again whenever one of the initial members starts. The
-	// application must store origin, also in its snapshots, and ignore repeats.
+	// application must store origin, include it in snapshots, and ignore later
+	// calls with the same origin.
 	Renumber(origin string, now time.Time)
 }
 

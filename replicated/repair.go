@@ -22,12 +22,12 @@ func nonce(rt *sched.Scheduler) uint64 { return rt.Rand().Uint64() | 1 }
 // c.Log.
 //
 // Repair renames the node's data files with the suffix ".damaged". After its
-// next start, the node receives the data from the leader. It has forgotten its
-// votes, so it counts as down until a majority of the members, not counting
-// itself, has readmitted it.
+// next start, the node receives the data from the leader. The node has
+// forgotten its votes, so it counts as down until a majority of the members has
+// readmitted it. The node itself does not count toward that majority.
 //
-// The same applies to each application that the node later starts without data,
-// because the data directory may predate that application.
+// Each application that the node later starts without data must also be
+// readmitted, because the data directory may predate that application.
 func Repair(c Config) error {
 	if c.Log == nil {
 		c.Log = Raft

@@ -43,8 +43,8 @@ func Open(c Config) (*Server, error) {
 	return &Server{config: c, host: h}, nil
 }
 
-// Host returns the underlying host, which can also run other machines. Their
-// group IDs must differ from those of the applications.
+// Host returns the underlying host, which can also run other machines. Each
+// such machine.Machine needs a group ID that no application uses.
 func (s *Server) Host() *host.Host { return s.host }
 
 // Close stops all nodes of the server immediately. For a graceful shutdown,

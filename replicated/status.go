@@ -18,8 +18,9 @@ type Status struct {
 	ID      machine.NodeID `json:"id"`
 	Cluster string         `json:"cluster"`
 	// Paused means that the node's consensus loop has not responded for half a
-	// second, for example because the disk is stalled. The node does not
-	// participate meanwhile, and the log's state in this Status may be stale.
+	// second, for example because the disk is stalled. A paused node takes no
+	// part in consensus, and the fields of this Status that describe its log
+	// may be stale.
 	Paused bool `json:"paused"`
 	// Role is "leader", "follower", "candidate" or "precandidate".
 	Role string `json:"role"`
@@ -33,7 +34,8 @@ type Status struct {
 	Committed uint64 `json:"committed"`
 	Last      uint64 `json:"last"`
 	// ApplyLag is how long the oldest committed entry has been waiting to be
-	// applied, or 0. Slow means that it is at least three election timeouts.
+	// applied, or 0. Slow means that ApplyLag is at least three election
+	// timeouts.
 	ApplyLag time.Duration `json:"apply_lag_nanoseconds,omitempty"`
 	Slow     bool          `json:"slow,omitempty"`
 	// Overloaded counts the commands that this node has rejected with
@@ -49,9 +51,9 @@ type Status struct {
 	// change is in progress.
 	Members  []MemberStatus `json:"members"`
 	Changing bool           `json:"changing"`
-	// Joining means that the node is not a member yet, and Removed that it no
-	// longer is one. Repairing means that it has lost its log, and waits to be
-	// readmitted.
+	// Joining means that the node is not a member yet, and Removed means that
+	// it is no longer a member. Repairing means that the node has lost its log,
+	// and is waiting to be readmitted.
 	Joining   bool `json:"joining,omitempty"`
 	Removed   bool `json:"removed,omitempty"`
 	Repairing bool `json:"repairing,omitempty"`
@@ -62,12 +64,12 @@ type Status struct {
 	// Log holds the statistics of the write-ahead log.
 	Log LogStatus `json:"log"`
 	// FirstNodes are the cluster's initial members, and Origin identifies the
-	// backup or recovery it started from. Nodes that differ in either belong to
-	// different clusters.
+	// backup or recovery that the cluster started from. Nodes that differ in
+	// either field belong to different clusters.
 	FirstNodes []machine.NodeID `json:"first_nodes,omitempty"`
 	Origin     string           `json:"origin,omitempty"`
-	// Warnings concern the configuration and the snapshot. Problems includes
-	// them.
+	// Warnings describes problems with the configuration or the snapshot. The
+	// result of Status.Problems includes these warnings.
 	Warnings []string `json:"warnings,omitempty"`
 	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has
 	// replaced since its start.
@@ -161,8 +163,8 @@ func logState(m replog.Node) Status {
 
 // Ready returns nil if the node can serve reads: the leader has confirmed its
 // leadership, and this node has applied everything committed by then. A witness
-// is ready when it knows the leader. So is a cold standby (recovery.Replay),
-// because a read would make it replay its log.
+// is ready when it knows the leader. The same holds for a cold standby
+// (recovery.Replay), because a test read would make the standby replay its log.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
 	if err != nil || n.view.Load().cold {

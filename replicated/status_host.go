@@ -28,9 +28,9 @@ type PeerStatus struct {
 // LogStatus holds the statistics of the write-ahead log since the node started.
 // All applications of a Server share that log.
 type LogStatus struct {
-	// Records counts the records written, Frames the batches that held them,
-	// Syncs the disk syncs (normally one per frame), and Bytes their total
-	// size.
+	// Records counts the records written, and Frames counts the batches that
+	// held them. Syncs counts the disk syncs, normally one per frame. Bytes is
+	// the total size written.
 	Records uint64 `json:"records"`
 	Frames  uint64 `json:"frames"`
 	Syncs   uint64 `json:"syncs"`
@@ -43,10 +43,11 @@ type LogStatus struct {
 	// Problem is the reason why the next segment cannot be allocated, such as a
 	// full disk, or "". The node stops when the current segment is full.
 	Problem string `json:"problem,omitempty"`
-	// Recovery describes the frames at the end of the log that were restored
-	// from a copy or dropped when the node started, or is "". Corrupt reports
-	// that the disk was at fault, and not a crash. Truncated reports that
-	// acknowledged commands may be lost, which only a cluster of one node allows.
+	// Recovery describes the frames at the end of the log that the node dropped
+	// or restored from a copy at startup. It is "" if there were none. Corrupt
+	// reports that the disk was at fault, and not a crash. Truncated reports
+	// that acknowledged commands may be lost; only a single-node cluster starts
+	// in that state.
 	Recovery  string `json:"recovery,omitempty"`
 	Corrupt   bool   `json:"corrupt,omitempty"`
 	Truncated bool   `json:"truncated,omitempty"`

@@ -89,9 +89,9 @@ func (c *Client) Attempt(seq, now uint64) (e Command, ok bool) {
 // A command that is not Applied can be retried or given up. An attempt settled
 // as Unknown can be settled again as Applied if its response arrives late.
 // After Applied or GiveUp, the Client forgets the command, and Settle returns
-// Unknown for its later outcomes, which the host must ignore. An outcome for
-// another session or sequence number settles no attempt, and also returns
-// Unknown.
+// Unknown for any later outcome of that command. The host must ignore that
+// result. An outcome for another session or sequence number settles no attempt,
+// and also returns Unknown.
 func (c *Client) Settle(seq uint64, o Outcome) Outcome {
 	w := c.find(seq)
 	switch {
@@ -135,8 +135,8 @@ func (c *Client) outcome(k Kind, seq uint64) Outcome {
 func (w *waiting) certain() bool { return w.open == 0 && !w.doubt }
 
 // GiveUp abandons a command. Once no earlier command is pending, the next
-// applied command acknowledges this one too. If it has not been applied by
-// then, it never will be.
+// command to be applied also acknowledges the abandoned command. If the
+// abandoned command has not been applied by then, it never will be.
 func (c *Client) GiveUp(seq uint64) {
 	switch at, found := c.place(seq); {
 	case !found:

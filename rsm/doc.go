@@ -13,11 +13,12 @@
 //
 // A client proposes a [Register] entry, whose log index becomes the session ID.
 // It numbers its commands 1, 2, 3... and proposes each as a [Command], reusing
-// the number for retries. [Client] does this bookkeeping. The host passes the
-// log's entries in order to a [Replica], which combines an application with its
-// sessions, and returns the [Outcome] to the client. If the log drops a
-// proposal or loses track of it, that is an Outcome too. [Outcome.Err] converts
-// an outcome to an error that matches [ErrNotApplied] or [ErrUnknown].
+// the number for retries. [Client] does this bookkeeping. A [Replica] combines
+// an application with its sessions. The host (the program that runs the log)
+// passes each entry in order to the Replica, and returns the resulting
+// [Outcome] to the client. An Outcome also reports when the log drops a
+// proposal or loses track of it. [Outcome.Err] converts an outcome to an error
+// that matches [ErrNotApplied] or [ErrUnknown].
 //
 // Reads do not go through the log. The log supplies a read index, and [Reads]
 // holds the read until the replica has applied that index.
@@ -33,6 +34,6 @@
 //
 // After a session expires, the outcome of its pending commands is unknown,
 // which is unavoidable with bounded memory. Deduplication works only within a
-// session, so a retry must use the same one. Limits cannot change during a
+// session, so a retry must use the same session. Limits cannot change during a
 // log's lifetime.
 package rsm

@@ -19,7 +19,8 @@ type Entry interface {
 
 type (
 	// Register creates a session. The entry's log index becomes the session ID.
-	// A client that retries may create two sessions, and uses one of them.
+	// A client that retries a Register may create two sessions, but uses only
+	// one of them.
 	Register struct {
 		// Now is a reading of the proposer's clock, in the unit of Limits.Idle.
 		Now uint64

@@ -11,15 +11,16 @@ import (
 // ErrNotApplied or ErrUnknown.
 var (
 	// ErrNotApplied means that the proposal has had no effect and never will.
-	// It is safe to propose the command again as a new one.
+	// It is safe to retry, even as a new command.
 	ErrNotApplied = machine.ErrNotApplied
 	// ErrUnknown means that the command may have taken effect. It is safe to
 	// retry with the same session and sequence number, but not as a new
 	// command.
 	ErrUnknown = machine.ErrUnknown
 
-	// ErrExpired means that the session has expired or never existed. The error
-	// also matches ErrUnknown or, from Client.Begin, ErrNotApplied.
+	// ErrExpired means that the session has expired or never existed. If
+	// Client.Begin returned the error, it also matches ErrNotApplied. Otherwise
+	// it also matches ErrUnknown.
 	ErrExpired = errors.New("session expired")
 	// ErrFreed means that the command's result was already acknowledged and
 	// freed. The error also matches ErrUnknown.

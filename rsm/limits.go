@@ -11,7 +11,7 @@ import (
 type Limits struct {
 	// Sessions is the maximum number of sessions, at least 1. Registering one
 	// more expires the least recently used session, whose client then cannot
-	// learn the outcomes of its commands. Set it well above the number of
+	// learn the outcomes of its commands. Set Sessions well above the number of
 	// clients that are active within Idle.
 	Sessions uint64
 	// Outstanding is how far a client's sequence numbers may run ahead of its
@@ -20,13 +20,13 @@ type Limits struct {
 	Outstanding uint64
 	// Idle is how long a session survives after its last entry, at least 1. It
 	// is measured in log time, the largest timestamp in the log so far, so a
-	// proposer with a fast clock expires sessions early. Set it well above both
-	// the clock skew and the longest time for which a client retries.
+	// proposer with a fast clock expires sessions early. Set Idle well above
+	// both the clock skew and the longest time for which a client retries.
 	Idle uint64
 }
 
-// DefaultLimits are 10,000 sessions with 256 outstanding commands each, which
-// expire after an hour if clocks are read in milliseconds.
+// DefaultLimits allow 10,000 sessions with 256 outstanding commands each.
+// Sessions expire after an idle hour if clocks are read in milliseconds.
 var DefaultLimits = Limits{Sessions: 10_000, Outstanding: 256, Idle: 60 * 60 * 1000}
 
 // Check returns an error that lists all invalid fields.

@@ -76,7 +76,7 @@ func (o Outcome) String() string {
 // Err returns nil for Applied and Registered. Otherwise it returns an error
 // that matches ErrNotApplied or ErrUnknown, and states the remedy. Expired and
 // Freed map to ErrUnknown, because an earlier attempt may have been applied.
-// Use Client to track whether there was one.
+// Use Client to track whether there was such an attempt.
 func (o Outcome) Err() error {
 	switch o.Kind {
 	case Applied, Registered:

@@ -23,9 +23,9 @@ type read struct {
 
 // Add makes a request wait until the log is applied up to index. The host never
 // reuses an ID, but a duplicated message can make the log respond twice. A
-// pending request then keeps its first index; either is valid, because both
-// were determined after the request began. The host must ignore responses for a
-// request that was already served or canceled.
+// pending request then keeps its first index. Either index is valid, because
+// both were determined after the request began. The host must ignore responses
+// for a request that was already served or canceled.
 func (r *Reads) Add(id machine.RequestID, index uint64) {
 	if slices.ContainsFunc(r.waiting, func(x read) bool { return x.id == id }) {
 		return

@@ -5,7 +5,8 @@ import "math"
 // Retention bounds the results that sessions keep for departed clients. Unlike
 // Limits, it is not part of the replicated state.
 type Retention struct {
-	// Bytes is the total size of results above which some are freed.
+	// Bytes is a threshold: Reclaim frees results while their total size
+	// exceeds it.
 	Bytes uint64
 	// Idle is the minimum time for which a session keeps its results, in the
 	// unit of Limits.Idle.
@@ -15,14 +16,16 @@ type Retention struct {
 // ResultBytes returns the size of the results that the sessions keep.
 func (r *Replica) ResultBytes() uint64 { return r.sessions.resultBytes }
 
-// Reclaim returns up to limit entries that free results until at most keep.Bytes
-// are left, least recently used session first. now is a reading of the
-// proposer's clock. Reclaim changes nothing: the leader proposes the entries.
+// Reclaim returns up to limit entries that, once applied, free stored results.
+// It starts with the least recently used session, and stops when at most
+// keep.Bytes would remain. now is a reading of the proposer's clock. Reclaim
+// changes nothing: the leader proposes the entries.
 //
-// Each entry is a Command that acknowledges a session's results for its client,
-// and whose own number is too far ahead to be applied. So replicas of every
-// version apply it in the same way. A client that retries a command afterwards
-// gets Freed: the outcome is unknown to it, and the command is not applied again.
+// Each entry is a Command that acknowledges a session's results on the client's
+// behalf. Its sequence number is too far ahead for the command itself to run.
+// Because the entry is an ordinary Command, replicas of every version process
+// it in the same way. A client that retries a command afterwards gets Freed:
+// the client cannot learn the outcome, and the command is not applied again.
 func (r *Replica) Reclaim(keep Retention, now uint64, limit int) []Command {
 	s := r.sessions
 	var entries []Command

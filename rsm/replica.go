@@ -40,8 +40,8 @@ func (r *Replica) Clone(app StateMachine) *Replica {
 }
 
 // Apply applies the entry at index, whose data is the encoding of an Entry, and
-// returns the outcome. It panics unless index is the one after Applied: a gap
-// or a repetition would make this replica differ from the others forever.
+// returns the outcome. It panics unless index is Applied()+1: a gap or a
+// repetition would make this replica differ from the others forever.
 func (r *Replica) Apply(index uint64, data string) Outcome {
 	r.next(index)
 	return r.sessions.Apply(index, data, r.app)
@@ -89,7 +89,7 @@ func (r *Replica) restore(in io.Reader) error {
 		return err
 	}
 	if sessions.limits != r.sessions.limits {
-		return fmt.Errorf("%w: the snapshot has %v, this replica %v; all replicas of a log need the same", ErrLimits, sessions.limits, r.sessions.limits)
+		return fmt.Errorf("%w: the snapshot has %v, this replica %v; all replicas of a log need the same limits", ErrLimits, sessions.limits, r.sessions.limits)
 	}
 	if err := r.app.Restore(frames); err != nil {
 		return fmt.Errorf("the application's part: %w", err)

@@ -23,8 +23,8 @@ func (s *Snapshot) Index() uint64 { return s.index }
 
 // WriteTo writes the snapshot in the format that Replica.Restore reads. It
 // returns the number of bytes written. Replicas that have applied the same
-// entries write the same bytes, if their applications do. WriteTo closes the
-// snapshot, whether it succeeds or not.
+// entries write the same bytes, provided that their applications write
+// identical snapshots. WriteTo closes the snapshot, whether it succeeds or not.
 func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	if s.app == nil {
 		return 0, fmt.Errorf("rsm: write the snapshot of %d: it was written or closed before", s.index)
@@ -48,8 +48,8 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	return frames.written, nil
 }
 
-// Close releases the application's view, if that is an io.Closer. Further calls
-// do nothing.
+// Close releases the value that StateMachine.Snapshot returned, if that value
+// is an io.Closer. Further calls do nothing.
 func (s *Snapshot) Close() error {
 	view, ok := s.app.(io.Closer)
 	if s.app = nil; !ok {
@@ -128,7 +128,7 @@ func SnapshotLimits(in io.Reader) (Limits, error) {
 // CopySnapshot verifies a snapshot like CheckSnapshot, and copies it to w with
 // the given limits. If the limits change, all sessions expire. The copy is
 // meant to seed all replicas of a new log. A log cannot start from index 0, so
-// the copy of such a snapshot has index 1.
+// a snapshot at index 0 is copied with index 1.
 func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err error) {
 	frames := &frameReader{in: in}
 	index, sessions, err := readHead(frames)

@@ -16,13 +16,14 @@ type Applier interface {
 // or a random number, the command must contain it.
 type StateMachine interface {
 	Applier
-	// Snapshot returns the current state. The result is written later, once,
-	// while further commands are applied, so it must be a copy or an immutable
-	// view. For a small state, a strings.Reader or bytes.Reader is enough.
-	// Equal states should produce equal bytes.
+	// Snapshot returns the current state. The result's WriteTo is called once,
+	// later, while further commands are being applied, so the result must be a
+	// copy or an immutable view. For a small state, a strings.Reader or
+	// bytes.Reader is enough. Equal states should produce equal bytes.
 	//
 	// If the result is an io.Closer, Close is called exactly once: after WriteTo,
-	// or instead of it. Release a view there, such as a read transaction.
+	// or instead of it. Use Close to release resources, such as a read
+	// transaction.
 	Snapshot() io.WriterTo
 	// Restore replaces the whole state with one that Snapshot wrote. It must
 	// read r to the end, and fail if r fails, because that means the snapshot

@@ -11,9 +11,9 @@
 //   - /status: the replicated.Status, as JSON.
 //   - /metrics: metrics in the Prometheus text format.
 //
-// The first two return 200, or 503 with the reason. Only /ready contacts other
-// nodes, to confirm the leader. No endpoint writes to disk, and all respond
-// within a second, even while the disk is stalled.
+// The /live and /ready endpoints return 200, or 503 with the reason. Only
+// /ready contacts other nodes, to confirm the leader. No endpoint writes to
+// disk, and all respond within a second, even while the disk is stalled.
 //
 // [Figures] exposes the same metrics to other systems. Module
 // github.com/tenet-go/tenet/replicated/otel exports them to OpenTelemetry.

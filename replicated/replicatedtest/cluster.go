@@ -48,7 +48,8 @@ type Config struct {
 // Cluster is a cluster on simulated machines. Only the test's goroutine may use
 // it.
 type Cluster struct {
-	// Network connects the machines. Host returns their names.
+	// Network connects the machines. The function Host returns a machine's name
+	// on this network.
 	Network *transporttest.Net
 
 	t       *testing.T
@@ -149,8 +150,9 @@ func (c *Cluster) Start(id machine.NodeID) {
 	c.running[id] = &node{n, app}
 }
 
-// Join starts a new node on a new machine, with the next node ID. It returns
-// the node as a voter, to pass to Add or Change on a member.
+// Join starts a new node on a new machine, with the next node ID. It returns a
+// Member of kind Voter, which the test passes to Add or Change on an existing
+// member.
 func (c *Cluster) Join() replicated.Member {
 	c.t.Helper()
 	id := c.addMachine()

@@ -26,15 +26,17 @@ import (
 type Simulation[A rsm.StateMachine] struct {
 	// App returns a new instance of the application in its initial state.
 	App func() A
-	// Command returns a command for a client to send. It depends only on r. A
-	// run keeps many copies, so commands may have 256 KiB on average.
+	// Command returns a command for a client to send. The command must depend
+	// only on r. A run keeps many copies of each command, so the average size
+	// must not exceed 256 KiB.
 	Command func(r *rand.Rand) string
 	// Invariant, unless it is nil, must return nil after each command.
 	Invariant func(A) error
-	// State returns the state as text, which is equal for equal states. If it is nil,
-	// replicas are compared by the bytes of their snapshots.
+	// State returns the state as text. Equal states must give equal text. If
+	// State is nil, replicas are compared by the bytes of their snapshots.
 	State func(A) string
-	// Runs is how many seeds are tried, 0 for 20. A run takes about 0.1 s.
+	// Runs is the number of seeds to try, by default 20. A run takes about 0.1
+	// s.
 	Runs int
 	// Settings pins values that the seed would otherwise choose, such as
 	// {"log": "raft", "nodes": "3"}.
@@ -47,9 +49,10 @@ type Simulation[A rsm.StateMachine] struct {
 // deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
 // violated.
 //
-// The plan of a failure is shrunk and saved in testdata/simulation/TESTNAME, and
-// later calls replay the saved plans first. The environment variable TENET_SEED
-// is the first seed, by default 1. See docs/simulation.md.
+// When a run fails, Simulate shrinks its plan (the input that reproduces the
+// run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
+// saved plans first. The environment variable TENET_SEED is the first seed, by
+// default 1. See docs/simulation.md.
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	t.Helper()
 	if s.App == nil || s.Command == nil || s.Runs < 0 {
