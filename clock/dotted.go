@@ -55,8 +55,8 @@ func (s *Siblings[V]) Values() []Sibling[V] { return s.values }
 func (s *Siblings[V]) Context() Vector { return s.seen.Clone() }
 
 // Put writes a value at a node and returns its dot. It replaces the values
-// covered by context, which is the result of Context when the writer read them,
-// or the zero Vector if the writer has read nothing.
+// covered by context. Pass the vector that Context returned when the writer
+// read the values, or the zero Vector if the writer has read nothing.
 func (s *Siblings[V]) Put(node uint64, context Vector, value V) Dot {
 	s.Delete(context)
 	d := s.seen.Next(node)

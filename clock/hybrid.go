@@ -59,10 +59,10 @@ type Hybrid struct {
 	ahead time.Duration
 }
 
-// NewHybrid returns a clock that rejects remote timestamps more than ahead in
-// the future, so that a fast node cannot drag the others forward. ahead must be
-// positive and should exceed the maximum clock skew; it need not include
-// message delay.
+// NewHybrid returns a clock that rejects remote timestamps that exceed local
+// physical time by more than the duration ahead. This limit keeps a node with a
+// fast clock from dragging the other clocks forward. ahead must be positive and
+// should exceed the maximum clock skew; it need not include message delay.
 //
 // After a restart, last must be the latest timestamp that this node issued. It
 // may be zero if physical time has certainly passed that timestamp.
@@ -100,10 +100,10 @@ func (h *Hybrid) Now(physical time.Time) Timestamp {
 	return h.last
 }
 
-// Receive returns the timestamp for the receipt of a message, which is later
-// than the message's timestamp sent. If sent is too far ahead of physical,
-// Receive returns an [*AheadError] and leaves the clock unchanged; drop the
-// message in that case.
+// Receive returns the timestamp for the receipt of a message. The result is
+// later than sent, the message's own timestamp. If sent is too far ahead of
+// physical, Receive returns an [*AheadError] and leaves the clock unchanged;
+// drop the message in that case.
 func (h *Hybrid) Receive(sent Timestamp, physical time.Time) (Timestamp, error) {
 	if wall := physical.UnixNano(); sent.Wall > wall {
 		by := time.Duration(sent.Wall - wall)

@@ -30,13 +30,15 @@ type Order uint8
 
 // The orders.
 const (
-	// Equal means that both contain the same events.
+	// Equal means that both versions contain the same events.
 	Equal Order = iota
-	// Before means that the second contains all events of the first, and more.
+	// Before means that the second version contains all events of the first, and
+	// more.
 	Before
-	// After means that the first contains all events of the second, and more.
+	// After means that the first version contains all events of the second, and
+	// more.
 	After
-	// Concurrent means that each contains an event that the other lacks.
+	// Concurrent means that each version contains an event that the other lacks.
 	Concurrent
 )
 

@@ -25,8 +25,9 @@ type Option func(*Counter)
 // rejects deltas with a different one.
 func Named(name string) Option { return func(c *Counter) { c.kind.name = name } }
 
-// Bounded keeps the counter from going below zero: a replica can decrement only
-// by the rights that it holds. See [Counter.Rights] and [Counter.Give].
+// Bounded keeps the counter from going below zero: each replica holds a quota,
+// called its rights, and can decrement by at most that amount. See
+// [Counter.Rights] and [Counter.Give].
 func Bounded() Option { return func(c *Counter) { c.kind.bounded = true } }
 
 // New returns an empty replica. The identity r must never have been used; see
@@ -43,11 +44,12 @@ func New(r Replica, options ...Option) *Counter {
 // rights. state is the result of [Counter.Missing] for the zero Digest. Restore
 // returns ErrOther if state belongs to a different counter.
 //
-// Restore only the latest state: one saved after the last Add, Give, Retire or
-// Merge, or at least before any later change was sent. An older state reuses
-// versions and loses counts; see ErrConflict. If the latest state is
-// unavailable, start a new incarnation with [New]. It learns the counts that
-// its peers know, but has no rights.
+// Restore only the latest state, saved after the last Add, Give, Retire or
+// Merge. An earlier state is safe only if no change made after it was sent to a
+// peer. Otherwise the replica reuses versions and loses updates; see
+// ErrConflict. If the latest state is unavailable, start a new incarnation with
+// [New]. The new incarnation learns the updates that its peers know, but has no
+// rights.
 func Restore(r Replica, state Delta, options ...Option) (*Counter, error) {
 	c := New(r, options...)
 	if at, found := search(state.shares, r, 0); found {
@@ -165,8 +167,8 @@ func (c *Counter) tell(shares []Share) Delta {
 
 // Digest summarizes the versions that the replica knows. A peer responds with
 // [Counter.Missing]. For its own share, the replica lists the last version that
-// it sent. If a peer has a later one, another process has used this identity,
-// and the response reveals the conflict.
+// it sent. If a peer has a later version, another process has used this
+// replica's identity, and the peer's response reveals the conflict.
 func (c *Counter) Digest() Digest {
 	d := c.state.digest()
 	if at, found := c.state.find(c.own.Replica, 0); found {
@@ -181,7 +183,7 @@ func (c *Counter) Digest() Digest {
 // Missing returns the shares that the sender of a digest lacks; for the zero
 // Digest, it returns the whole state. If the digest lists a later version of
 // this replica's share than the replica ever sent, Missing omits that share, so
-// that the sender keeps its copy. See ErrConflict.
+// that the digest's sender keeps its own copy. See ErrConflict.
 func (c *Counter) Missing(d Digest) Delta {
 	shares := c.state.missing(d)
 	if d.Version(c.own.Replica) > c.told.Version {

@@ -15,22 +15,23 @@
 // gossips with its peers. Its specification is spec/counter/Counter.tla.
 //
 // With the [Bounded] option the value never goes below zero, which suits stock,
-// seats and quotas. A replica can decrement only by the rights that it holds,
-// and replicas can transfer rights.
+// seats and quotas. Each replica holds part of the value as its rights, and can
+// decrement by at most that amount. Replicas can transfer rights to each other.
 //
 // # How it works
 //
-// Each replica owns a [Share], whose version increases with every change.
-// Merging keeps the latest version of each share, so messages may be lost,
-// duplicated or reordered (Shapiro et al., "Conflict-free Replicated Data
-// Types", 2011; Almeida et al., "Delta State Replicated Data Types", 2018). A
-// replica sends a [Digest] of the versions that it knows and receives a [Delta]
-// with any later ones.
+// Each replica owns a [Share], its contribution to the value. The share's
+// version increases with every change. Merging keeps the latest version of each
+// share, so messages may be lost, duplicated or reordered (Shapiro et al.,
+// "Conflict-free Replicated Data Types", 2011; Almeida et al., "Delta State
+// Replicated Data Types", 2018). A replica sends a [Digest] of the versions
+// that it knows and receives a [Delta] with any later versions.
 //
-// A retiring replica closes its share and names an heir. In a single version,
-// the heir adds the total to its own share and records the replica as retired.
-// Any replica that has this version discards the retired share, however often
-// it arrives. Retirement needs no clocks and no synchronous communication.
+// A retiring replica closes its share and names another replica as its heir.
+// The heir adds the closed share's total to its own share and records the
+// retirement, both in one new version. Any replica that has this version
+// discards the retired share, even if a peer sends that share again. Retirement
+// needs no clocks and no synchronous communication.
 //
 // # Limits
 //

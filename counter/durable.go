@@ -8,8 +8,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Known is a node's log record: a set of shares, which may include its own. It
-// is encoded as a [Delta], which also identifies the kind of counter.
+// Known is a node's log record: a set of shares, which may include the node's
+// own share. The record is encoded as a [Delta], which also states whether the
+// counter is bounded.
 type Known Delta
 
 // Shares returns the shares, sorted by replica. The caller must not modify
@@ -40,12 +41,12 @@ type Storage struct {
 // them.
 func (s *Storage) Shares() []Share { return s.state.shares }
 
-// Add applies a record. It returns ErrOther if only one of the record and the
-// storage belongs to a bounded counter.
+// Add applies a record. It returns ErrOther if the record and the storage
+// disagree on whether the counter is bounded.
 func (s *Storage) Add(r machine.Record) error {
 	known, ok := r.(Known)
 	if !ok {
-		return fmt.Errorf("counter: storage: a record of type %T (%v)", r, r)
+		return fmt.Errorf("counter: storage: cannot add a record of type %T (%v), expected counter.Known", r, r)
 	}
 	if known.kind != s.kind {
 		return fmt.Errorf("counter: storage: a record of %w: found a %v, expected a %v; Bounded cannot be changed", ErrOther, known.kind, s.kind)

@@ -17,12 +17,13 @@ var (
 	// ErrConflict means that two processes use the same identity, or that a
 	// replica lost its state and kept its identity.
 	//
-	// A replica detects the conflict when it receives different contents for the
-	// same version of a share, or a later version of its own share than it has
-	// sent. (For a [Node], every durable version counts as sent.) Detection after
-	// state loss is certain only if the replica, before sending its own share,
-	// merges the response to its Digest from a peer that has the old share. If
-	// peers see only different versions, the conflict goes unnoticed: the higher
-	// version wins, and updates that only the other had are lost.
+	// A replica detects the conflict in two cases: it receives different contents
+	// for the same version of a share, or it receives a version of its own share
+	// that is later than any it has sent. (For a [Node], every durable version
+	// counts as sent.) After state loss, detection is guaranteed only if the
+	// replica sends its Digest to a peer that has the old share, and merges the
+	// response before sending its own share. If peers see only different versions,
+	// the conflict goes unnoticed: the higher version wins, and updates that only
+	// the lower version contained are lost.
 	ErrConflict = errors.New("two replicas with one identity")
 )

@@ -204,7 +204,7 @@ func (n *Node) Rights() int64 {
 }
 
 // Retired reports whether the node has retired, and whether its heir has taken
-// over its share. Once handed is true, the node can be removed.
+// over the node's share. Once handed is true, the node can be removed.
 func (n *Node) Retired() (retired, handed bool) {
 	handed = n.state.retired.Has(Replica{Node: n.id})
 	return handed || n.own.transfers().Closed, handed
@@ -230,8 +230,8 @@ func (n *Node) Clone() machine.Machine {
 	return &c
 }
 
-// AppendTo appends the canonical encoding to b. It omits the node's latest own
-// share, which can be derived from the rest.
+// AppendTo appends the canonical encoding to b. It omits the latest version of
+// the node's own share, which can be derived from the rest of the state.
 func (n *Node) AppendTo(b []byte) []byte {
 	b = appendShares(append(b, wire.Bit(n.lost)), n.state.shares)
 	for _, k := range n.writing {

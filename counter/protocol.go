@@ -13,8 +13,8 @@ import (
 // Config configures the nodes of a counter.
 type Config struct {
 	// Nodes lists the nodes that gossip with each other. The lists may differ
-	// between nodes during a rolling restart. Updates spread only between nodes
-	// of which at least one lists the other.
+	// between nodes during a rolling restart. Two nodes exchange updates only if
+	// at least one of them lists the other.
 	Nodes []machine.NodeID
 	// Bounded keeps the counter from going below zero; see [Counter.Rights]. It
 	// must be the same on all nodes and cannot be changed.

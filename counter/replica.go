@@ -48,7 +48,7 @@ func (r Replica) AppendTo(b []byte) []byte {
 func readReplica(r *wire.Reader) Replica { return Replica{r.Node(), r.Uvarint("its incarnation")} }
 
 // Replicas is an immutable set of replicas. Consecutive incarnations of a node
-// take the space of one. The zero value is empty.
+// are stored as a single range. The zero value is empty.
 type Replicas struct{ runs []run } // in order, and neither overlapping nor adjacent
 
 // run is a node with its incarnations from first to last.

@@ -2,22 +2,23 @@ package counter
 
 import "fmt"
 
-// Retire stops the replica from accepting updates. When heir merges the closed
-// share, it takes over the total and the rights, and the other replicas then
-// drop the share. The value stays correct however long this takes, even if a
-// replica returns with the old share. The heir may be the node's next
-// incarnation, which need not be running yet.
+// Retire stops the replica from accepting updates. It marks the replica's share
+// as closed. When heir merges that share, heir takes over the share's total and
+// rights, and the other replicas then drop the share. The value stays correct
+// however long this takes, even if a replica reconnects with an old copy of the
+// share. The heir may be the node's next incarnation, which need not be running
+// yet.
 //
 // Choose an heir that stays active. Retire rejects an heir that is known to
 // have retired; if the heir retires later, its own heir takes over both shares.
-// Partitioned replicas can still retire to each other in a cycle. The value
-// then stays correct, but the shares are never dropped and the rights of a
-// bounded counter are lost. A share also remains if adding it to the heir's
-// would overflow.
+// Partitioned replicas can still name each other as heirs, forming a cycle. The
+// value then stays correct, but the shares are never dropped and the rights of
+// a bounded counter are lost. A share also remains if adding its total to the
+// heir's total would overflow.
 //
-// Before the process exits, another replica must merge its last Delta. A
-// replica that exits without retiring keeps its share forever, which is correct
-// but costs a few bytes.
+// Before the process exits, another replica must merge this replica's last
+// Delta. If a replica exits without retiring, the other replicas keep its share
+// forever, which is correct but costs a few bytes.
 func (c *Counter) Retire(heir Replica) error {
 	next, err := closing(&c.state, c.own, heir)
 	if err != nil {
@@ -28,7 +29,7 @@ func (c *Counter) Retire(heir Replica) error {
 }
 
 // Retired reports whether the replica has retired, and whether its heir has
-// taken over its share.
+// taken over the replica's share.
 func (c *Counter) Retired() (retired, handed bool) {
 	return c.own.transfers().Closed, c.state.retired.Has(c.own.Replica)
 }

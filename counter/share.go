@@ -16,15 +16,17 @@ import (
 type Share struct {
 	Replica Replica
 	Version uint64
-	// Total is the sum of the replica's updates and of the totals that it has
-	// inherited.
+	// Total is the sum of the replica's updates, plus the totals that it has taken
+	// over from retired replicas.
 	Total int64
-	// Transfers is nil for most shares.
+	// Transfers is nil unless the replica has given rights away, taken over a
+	// retired replica's share, or retired.
 	Transfers *Transfers
 }
 
-// Transfers records what a replica has inherited from others and given to them.
-// It is immutable.
+// Transfers records the retired replicas whose totals a replica has taken over,
+// the rights that it has given to other replicas, and its own retirement. It is
+// immutable.
 type Transfers struct {
 	// Retired holds the replicas whose totals are included in Share.Total. Their
 	// own shares are ignored.

@@ -33,7 +33,7 @@ const (
 	Full
 	// NoKey means that a put with Op.Keep named a key that does not exist.
 	NoKey
-	// TooLarge means that the response might exceed MaxAnswer.
+	// TooLarge means that the response might exceed MaxAnswer bytes.
 	TooLarge
 	// NotOwner means that the lease was not granted to Command.User.
 	NotOwner
@@ -83,8 +83,8 @@ func (*CompactedError) Is(target error) bool { return target == ErrCompacted }
 
 // Result is the result of one operation.
 type Result struct {
-	// Count is the number of keys that a get matched, ignoring Op.Limit, or that
-	// a delete removed.
+	// Count is the number of keys that a get matched (ignoring Op.Limit) or that a
+	// delete removed.
 	Count uint64
 	// Pairs holds the pairs that a get read. For a put or delete with
 	// Op.Previous, it holds the previous pairs.

@@ -10,8 +10,8 @@ import (
 
 // Command is an entry of the replicated log that a [State] applies.
 type Command struct {
-	// Seen is a tick that the sender has observed for at least one tick interval
-	// on its monotonic clock, or 0. See [State].
+	// Seen is a tick that the sender first observed at least one tick interval ago
+	// on its monotonic clock, or 0 if there is none. See [State].
 	Seen uint64
 	Do   Action
 	// User identifies the client, for servers that authenticate clients. Only the

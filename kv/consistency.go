@@ -14,14 +14,14 @@ type Consistency uint8
 
 // The consistency levels.
 const (
-	// Strong is linearizable: a read sees every write that was acknowledged
-	// before it began. It needs a majority of the nodes.
+	// Strong is linearizable: a read sees every write that was acknowledged before
+	// it began. Operations need a majority of the nodes.
 	Strong Consistency = iota
 	// Causal makes a write visible only after the writes it depends on, and gives
-	// a [Session] monotonic reads. It needs only one node.
+	// a [Session] monotonic reads. Operations need only one node.
 	Causal
 	// Eventual guarantees that the replicas of a key converge once they can
-	// communicate. It needs the configured read and write quorums.
+	// communicate. Operations need the configured read and write quorums.
 	Eventual
 )
 

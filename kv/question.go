@@ -7,17 +7,17 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Changes is a query for the changes to a span from revision From on.
+// Changes is a query for the changes to a span, starting at revision From.
 //
 // The response holds the changes of whole revisions, in order, in
 // Results[0].Pairs. A deletion is a pair with Version 0. Answer.Revision is the
-// last revision scanned; to continue, query from the next one. A future
-// revision has no changes.
+// last revision scanned; to continue, query from the revision after it. A
+// future revision has no changes.
 type Changes struct {
 	Span
 	From uint64
-	// Previous requests the previous pair of each change, in Results[1]. That
-	// pair is zero if the key did not exist or has been compacted.
+	// Previous also returns, in Results[1], the pair that each change replaced.
+	// That pair is zero if the key did not exist or the pair has been compacted.
 	Previous bool
 }
 
@@ -87,7 +87,7 @@ func (s *State) encodedGet(o *Op) string {
 	return string(appendPairs(wire.AppendUint(b, count), found, o.Without))
 }
 
-// Get executes an operation built by the function [Get].
+// Get executes a read operation built by the package-level function [Get].
 func (s *State) Get(o Op) Answer {
 	a := s.head(&o)
 	if a.Outcome != Done {

@@ -6,10 +6,10 @@ import (
 	"github.com/tenet-go/tenet/internal/renumber"
 )
 
-// Renumber implements replicated.Renumberer. After a restore, it skips to a
-// revision higher than any that the lost cluster issued and compacts the
-// history there, so a watch from an earlier revision fails with ErrCompacted.
-// Keys keep their revisions.
+// Renumber implements replicated.Renumberer. After a restore from a backup, it
+// skips to a revision higher than any that the original cluster issued. It then
+// compacts the history up to the new revision, so a watch from an earlier
+// revision fails with ErrCompacted. Keys keep their revisions.
 func (s *State) Renumber(origin string, now time.Time) {
 	if origin == "" || origin == s.origin {
 		return

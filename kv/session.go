@@ -39,8 +39,8 @@ func SessionOf(ctx context.Context) *Session {
 }
 
 // Token encodes the session as a string that is safe in HTTP headers, cookies
-// and URLs. It takes a few bytes for each node that has accepted a write. It is
-// neither secret nor signed. A nil session is treated as empty.
+// and URLs. The token takes a few bytes for each node that has accepted a
+// write, and is neither secret nor signed. A nil session is treated as empty.
 func (s *Session) Token() string {
 	return base64.RawURLEncoding.EncodeToString(s.Seen().AppendTo(nil))
 }

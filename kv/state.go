@@ -16,16 +16,16 @@ import (
 // # Revisions
 //
 // An empty store is at revision 1. Each transaction that modifies a key creates
-// the next revision, as does the end of a lease that has keys. Every revision
-// since the last compaction can be read and watched. A restored cluster skips
-// revisions; see [State.Renumber].
+// the next revision. So does the expiry or revocation of a lease that has keys.
+// Every revision since the last compaction can be read and watched. A restored
+// cluster skips revisions; see [State.Renumber].
 //
 // # Time
 //
 // The state reads no clock. As in package lock, it counts ticks: a command
-// advances the tick if its sender has observed the current one for a full tick
-// interval (Command.Seen). A lease expires TTL full ticks after the tick of its
-// last renewal, regardless of leader changes.
+// advances the tick if its sender first observed the current tick at least one
+// tick interval earlier (Command.Seen). A lease expires TTL full ticks after
+// the tick of its last renewal, regardless of leader changes.
 type State struct {
 	tick, revision, compacted uint64
 	limits                    Limits
@@ -54,7 +54,7 @@ func NewState() *State {
 // Revision returns the latest revision.
 func (s *State) Revision() uint64 { return s.revision }
 
-// Usage returns the memory that counts against each of the limits.
+// Usage returns the bytes in use, as counted against each field of [Limits].
 func (s *State) Usage() Limits { return Limits{s.size, s.recent} }
 
 // Limits returns the current memory limits.

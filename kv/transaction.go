@@ -18,7 +18,8 @@ type Reader interface {
 	Read(ctx context.Context, s Span) ([]Pair, error)
 }
 
-// Pending is the revision of a running transaction's own uncommitted writes.
+// Pending is the revision that a running transaction reports for its own
+// uncommitted writes.
 const Pending = math.MaxUint64
 
 // ErrNotRunning means that a [Txn] was used outside its transaction function.

@@ -6,9 +6,9 @@ import "slices"
 // otherwise it executes Else. All its writes share one revision. An operation
 // sees the writes of earlier operations; conditions do not.
 //
-// A store that runs a function as a transaction passes it a running Txn. The
-// function must not set the fields. It reads and writes through the methods,
-// [Map.In] or [Ref].
+// When a store runs a function as a transaction, it passes the function a Txn,
+// called a running transaction. The function must not set If, Then or Else. It
+// reads and writes through the Txn's methods, [Map.In] or [Ref].
 type Txn struct {
 	If         []Condition
 	Then, Else []Op
@@ -56,8 +56,8 @@ const (
 	NotEqual
 )
 
-// Condition tests a key, or every key of a span. An empty span is tested like a
-// missing key.
+// Condition tests a key, or every key of a span. A span that contains no keys
+// is treated as one missing key.
 type Condition struct {
 	Span
 	Target   Target
@@ -105,8 +105,8 @@ type Op struct {
 	Revision uint64
 	// Limit is the maximum number of pairs to return, or 0 for no limit.
 	Limit uint64
-	// Without omits the values from a read, or the pairs, which leaves only the
-	// count.
+	// Without makes a read omit either the values or the whole pairs. If the pairs
+	// are omitted, the read returns only the count.
 	Without Without
 	// Previous makes a put or delete return the previous pairs.
 	Previous bool
@@ -145,9 +145,9 @@ func Put(key, value string) Op { return Op{Kind: KindPut, Span: Span{Key: key}, 
 func Delete(s Span) Op { return Op{Kind: KindDelete, Span: s} }
 
 // Nested returns an operation that runs t inside another transaction. The
-// conditions of t do not see the outer transaction's writes. Its [Result] has
-// Count 1 if they hold and 0 otherwise, and is followed by the results of the
-// operations that t executed.
+// conditions of t do not see the outer transaction's writes. The operation's
+// [Result] has Count 1 if the conditions hold, and 0 otherwise. The results of
+// the operations that t executed follow that Result.
 func Nested(t Txn) Op { return Op{Kind: KindTxn, Txn: &t} }
 
 // ReadOnly reports whether neither branch of the transaction writes.

@@ -32,9 +32,9 @@ func (JSON[T]) Decode(s string) (value T, err error) {
 // Map gives typed access to the keys under a prefix. Keys passed to and
 // returned by its methods omit the prefix.
 //
-// Causal and Eventual keys have no revisions. For them, revisions are reported
-// as 0, and Create, Replace, Watch and GetWithin with a nonzero age return
-// ErrConsistency.
+// Causal and Eventual keys have no revisions. For these keys, methods report
+// revision 0. Create, Replace and Watch return ErrConsistency, as does
+// GetWithin with a nonzero age.
 type Map[T any] struct {
 	prefix      string
 	consistency Consistency
@@ -78,9 +78,10 @@ func (m *Map[T]) In(t *Txn) *Map[T] {
 }
 
 // Merging returns a copy of the map that resolves concurrent writes with merge.
-// Reads pass the values to merge in the same order on every node. Both values
-// may derive from the same earlier value, which merge must not count twice: set
-// union is correct, addition is not.
+// Reads pass the values to merge in the same order on every node. The two
+// arguments of merge may derive from the same earlier value, and merge must not
+// count that value twice. For example, set union is correct, but addition is
+// not.
 //
 // Without a merge function, the last writer wins: reads hide the other values
 // and the next write discards them, even though they were acknowledged. Strong
@@ -212,8 +213,8 @@ func (m *Map[T]) write(do, key string, value T, put func(text string) (uint64, e
 // Update writes nothing and returns the error.
 //
 // For a Strong key, Update retries after a concurrent write, so change may run
-// several times. For other keys, change runs once and concurrent values are
-// both kept; see [Map.Merging].
+// several times. For a Causal or Eventual key, change runs once, and the store
+// keeps both the result and any concurrently written value; see [Map.Merging].
 func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (Entry[T], error) {
 	for {
 		e, old, err := m.get(ctx, key, 0)
@@ -246,7 +247,7 @@ func (m *Map[T]) Delete(ctx context.Context, key string) (revision uint64, err e
 
 // Watch yields all changes starting at revision from, or at the next revision
 // if from is 0. See [Store]. After ErrCompacted, call All and watch from the
-// revision after the one it returns.
+// revision after the one that All returns.
 //
 // A value that cannot be decoded yields an error, and the watch continues. The
 // changes of one revision are yielded one at a time; a watch that resumes at

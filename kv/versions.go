@@ -9,8 +9,8 @@ func (s *State) Compacted() uint64 { return s.compacted }
 
 // ChangedSince reports whether a key of the span may have changed after
 // revision. The result is exact unless revision has been compacted. Compaction
-// discards deletions, so in that case only a single existing key can be
-// reported as unchanged.
+// discards deletions, so for a compacted revision ChangedSince can return false
+// only if the span is a single key that exists.
 func (s *State) ChangedSince(span Span, revision uint64) bool {
 	if revision >= s.revision {
 		return false

@@ -2,7 +2,7 @@ package kv
 
 import "context"
 
-// Weak is a store that accepts writes without agreeing on their order.
+// Weak is a store whose replicas accept writes without agreeing on their order.
 // Concurrent writes to a key leave several values, called siblings, until a
 // later write replaces them. A Weak is safe for concurrent use.
 type Weak interface {

@@ -22,8 +22,8 @@ const (
 	Waiting
 	// Busy means that a request with Acquire.Try found the lock unavailable.
 	Busy
-	// Absent means that the session has no such request: it was released, or the
-	// session accepts no more requests.
+	// Absent means that the session has no such request: the request was released,
+	// or the session accepts no more requests.
 	Absent
 	// Gone means that the session has expired or was closed.
 	Gone

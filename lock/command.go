@@ -17,8 +17,8 @@ type Command struct {
 
 // Stamp holds the sender's clock readings.
 type Stamp struct {
-	// Seen is a tick that the sender has observed for at least [Tick] on its
-	// monotonic clock, or 0. See [Lease.Seen].
+	// Seen is a tick that the sender first observed at least [Tick] ago on its
+	// monotonic clock, or 0 if there is none. See [Lease.Seen].
 	Seen uint64
 	// Wall is the sender's wall clock, in microseconds since the Unix epoch. It
 	// affects session IDs and tokens, but never who holds a lock. See [Table].
@@ -51,9 +51,9 @@ type (
 		// Name is the name of the lock, 1 to MaxName bytes long.
 		Name string
 		// Limit is the maximum number of concurrent holders, including this one: 1
-		// for an exclusive lock, more for a semaphore. The limits of all holders
-		// apply. Requests with the limit Unlimited share the lock only with each
-		// other.
+		// for an exclusive lock, more for a semaphore. If the holders have different
+		// limits, the smallest applies. Requests with the limit Unlimited share the
+		// lock only with each other.
 		Limit uint64
 		// Try makes the request fail instead of waiting.
 		Try bool

@@ -47,16 +47,18 @@ func (g *Guard) Highest() Token {
 // Do calls f and returns its error. It returns ErrOldToken instead if the guard
 // has seen a higher token, or ErrNoToken if token is 0.
 //
-// Calls with the same token run concurrently. A call with a higher token
-// rejects new calls with lower tokens, and waits for the running ones without a
-// timeout. If f can block on a process that may pause, use [Guard.DoContext].
+// Calls with the same token run concurrently. Once a call with a higher token
+// arrives, the guard rejects new calls with lower tokens. The call with the
+// higher token waits, without a timeout, for the running calls to return. If f
+// can block on a process that may pause, use [Guard.DoContext].
 func (g *Guard) Do(token Token, f func() error) error {
 	return g.DoContext(context.Background(), token, func(context.Context) error { return f() })
 }
 
-// DoContext is like Do but supports cancellation. If ctx is done while it waits
-// for older calls, it returns the cause. The context passed to f is canceled
-// with ctx, or with the cause ErrOldToken when a higher token arrives. f should
+// DoContext is like Do but supports cancellation. If ctx is done while
+// DoContext waits for calls with lower tokens, the error wraps
+// context.Cause(ctx). The context passed to f is canceled when ctx is done or a
+// higher token arrives; in the latter case its cause is ErrOldToken. f should
 // then return promptly, because the new holder is waiting for it.
 func (g *Guard) DoContext(ctx context.Context, token Token, f func(context.Context) error) error {
 	lost, err := g.enter(ctx, token)

@@ -14,17 +14,17 @@ func Ticks(ttl time.Duration) uint64 { return uint64((max(ttl, 0) + Tick - 1) / 
 // readings of the client's monotonic clock. It is not safe for concurrent use.
 //
 // A session is renewed when the log applies a command, which happens after the
-// client sent it. The session then lasts for its TTL in ticks, each at least
-// [Tick] long on some client's or node's clock. The client may therefore rely
-// on it for the TTL, measured from the send time, minus an allowance for clock
-// drift.
+// client sent that command. The session then lasts for its TTL in ticks, each
+// at least [Tick] long on some client's or node's clock. The client may
+// therefore rely on the session for the TTL, measured from the send time, minus
+// an allowance for clock drift.
 type Lease struct {
 	// Span is how long the session is valid after a command is sent. See [Span].
 	Span time.Duration
 	// Until is the time from which the client must treat the session as lost.
 	Until time.Duration
-	// Tick is the latest tick that the client has observed, and Since is when it
-	// first observed it.
+	// Tick is the latest tick that the client has observed, and Since is when the
+	// client first observed that tick.
 	Tick  uint64
 	Since time.Duration
 }
@@ -48,7 +48,7 @@ func (l *Lease) See(tick uint64, now time.Duration) {
 }
 
 // Seen returns the value of Stamp.Seen for a command sent now: the latest tick
-// if the client has observed it for at least [Tick], and otherwise 0.
+// if the client first observed it at least [Tick] ago, and otherwise 0.
 func (l *Lease) Seen(now time.Duration) uint64 {
 	if l.Tick == 0 || now-l.Since < Tick {
 		return 0

@@ -105,7 +105,7 @@ func (t *Table) readLocks(r *wire.Reader) {
 	for range r.CountOf("number of locks", lockSize) {
 		name, q := r.String("name"), &queue{}
 		if name <= before {
-			r.Fail("lock %.40q cannot follow lock %.40q", name, before)
+			r.Fail("lock %.40q cannot follow lock %.40q: names must be in ascending order", name, before)
 		}
 		before = name
 		holders := r.CountOf("number of holders", requestSize)
@@ -115,14 +115,14 @@ func (t *Table) readLocks(r *wire.Reader) {
 		for range holders {
 			one := t.readRequest(r, name)
 			if n := len(q.holding); one.grant.Token == 0 || !q.fits(&one) || n > 0 && q.holding[n-1].grant.Permit >= one.grant.Permit {
-				r.Fail("a request cannot hold lock %.40q beside %d others", name, n)
+				r.Fail("lock %.40q has a holder that is invalid or conflicts with the %d holders before it", name, n)
 			}
 			q.holding = append(q.holding, one)
 		}
 		for range r.CountOf("number of waiters", requestSize) {
 			one := t.readRequest(r, name)
 			if one.grant != (Grant{}) || len(q.waiting) == 0 && q.fits(&one) {
-				r.Fail("a request cannot wait for lock %.40q", name)
+				r.Fail("lock %.40q has a waiter that has a grant or should have been granted the lock", name)
 			}
 			q.waiting = append(q.waiting, one)
 		}

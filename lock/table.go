@@ -15,11 +15,11 @@ import (
 // # Time
 //
 // The table reads no clock; it counts ticks. A command advances the tick if its
-// sender has observed the current one for at least [Tick] on its own monotonic
-// clock. A command that names an earlier tick does not advance it. Every tick
-// therefore lasts at least Tick, regardless of who leads and of how long
-// commands are in flight. A session expires TTL full ticks after the tick of
-// its last renewal.
+// sender first observed the current tick at least [Tick] earlier, measured on
+// the sender's monotonic clock. A command that names an earlier tick does not
+// advance the time. Every tick therefore lasts at least Tick, regardless of
+// which node is the leader and how long commands are in flight. A session
+// expires TTL full ticks after the tick of its last renewal.
 //
 // A leader change neither expires a session early nor resets its TTL. Both
 // clients and nodes advance the tick, so all their clocks must respect the
@@ -28,9 +28,10 @@ import (
 // # Session IDs and tokens
 //
 // Session IDs and tokens come from one increasing sequence. Restoring a backup
-// would rewind it, so each number is also kept above the wall clock of every
-// command so far, in microseconds. [Table.Renumber] skips further ahead in case
-// such a clock was wrong. Nothing else depends on wall clocks.
+// would rewind the sequence, so each new number also exceeds the wall-clock
+// time (Stamp.Wall, in microseconds) of every command so far. [Table.Renumber]
+// skips further ahead in case a sender's wall clock was wrong. Nothing else
+// depends on wall clocks.
 type Table struct {
 	tick     uint64
 	last     uint64 // new session IDs and tokens are greater
@@ -66,9 +67,10 @@ func (t *Table) Apply(_ uint64, command string) string {
 	return t.apply(c).Encode()
 }
 
-// Renumber implements replicated.Renumberer. After a restore, it makes new
-// tokens higher than any that the lost cluster issued. Held locks keep their
-// tokens, except shared locks, whose token later holders would inherit.
+// Renumber implements replicated.Renumberer. After a restore from a backup, it
+// makes new tokens higher than any that the original cluster issued. Current
+// holders keep their tokens, except holders of shared locks. Those get a new
+// token, because later readers would otherwise inherit the old one.
 func (t *Table) Renumber(origin string, now time.Time) {
 	if origin != "" && origin != t.origin {
 		t.origin, t.last = origin, renumber.After(t.last, now)

@@ -8,8 +8,8 @@
 //	value, err := likes.Value(ctx) // may lag behind other nodes
 //	err = h.Close()
 //
-// Reads are local and may be stale. A lost disk loses the updates that had not
-// reached another node. See docs/counter.md.
+// Reads are local and may be stale. If a node loses its disk, updates that had
+// not reached another node are lost. See docs/counter.md.
 package group
 
 import (
@@ -76,9 +76,9 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on
-// this node. After ErrUnknown, the update may or may not count. Every other
-// error matches machine.ErrNotApplied and wraps host.ErrClosed, the context's
-// error or an error of package counter.
+// this node. After ErrUnknown, the update may or may not have been applied.
+// Every other error matches machine.ErrNotApplied and wraps its cause:
+// host.ErrClosed, the context's error or an error of package counter.
 func (c *Counter) Add(ctx context.Context, n int64) error {
 	return c.ask(ctx, counter.Add{Amount: n})
 }
@@ -88,8 +88,9 @@ func (c *Counter) Give(ctx context.Context, to machine.NodeID, amount int64) err
 	return c.ask(ctx, counter.Give{To: to, Amount: amount})
 }
 
-// Retire stops this node from accepting updates and passes its total to heir.
-// The node can be removed once [Counter.Retired] returns true.
+// Retire stops this node from accepting updates and passes its total (its
+// contribution to the value) to the node heir. The node can be removed once
+// [Counter.Retired] returns true.
 func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 	return c.ask(ctx, counter.Retire{Heir: heir})
 }

@@ -35,7 +35,8 @@ type Lease struct {
 }
 
 // Lease grants a lease and renews it until ctx is done. The lease expires ttl
-// after its last renewal; ttl is rounded up to ticks of half a second.
+// after its last renewal; ttl is rounded up to a multiple of half a second (one
+// tick).
 func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
 	grant := kv.Grant{Lease: s.rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
 	belief := lock.Lease{Span: lock.Span(grant.TTL, drift)}
@@ -58,8 +59,9 @@ func (l *Lease) ID() uint64 { return l.id }
 // ended. context.Cause returns ErrLost, kv.ErrNoLease, context.Canceled after
 // Revoke, or the cause of the context passed to [Store.Lease].
 //
-// Its Err and Done methods read the clock, so a process that was paused notices
-// the loss before its timers fire. Derived contexts rely on timers.
+// The context's Err and Done methods read the clock, so a process that was
+// paused notices the loss before its timers fire. Contexts derived from it
+// notice the loss only when the timers fire.
 func (l *Lease) Context() context.Context { return leaseContext{l.ctx, l} }
 
 type leaseContext struct {

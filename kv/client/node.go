@@ -32,7 +32,7 @@ type Node interface {
 // replicates s.
 //
 // If s is embedded in a larger state machine, call At on every node, even one
-// without clients: it starts the tick commands that expire leases.
+// without clients, because At starts the tick commands that expire leases.
 func (s *Service) At(n Node) Log {
 	s.clock.Start(n)
 	return &local{Node: n, service: s, rt: sched.Of(n)}
@@ -49,7 +49,7 @@ type local struct {
 	fresh time.Time
 }
 
-// Scheduler returns that of the node, for sched.Of.
+// Scheduler returns the node's scheduler. sched.Of calls it.
 func (l *local) Scheduler() *sched.Scheduler { return l.rt }
 
 // Query implements Log.

@@ -11,8 +11,8 @@ import (
 // such changes.
 //
 // f runs before any reader can see that revision, or before Notify returns. It
-// must not block or call the service. It is not called after stop returns.
-// Callbacks run in no particular order.
+// must not block or call the service. It is not called after the returned stop
+// function has returned. Callbacks run in no particular order.
 func (s *Service) Notify(span kv.Span, from uint64, f func(from uint64)) (stop func()) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -69,7 +69,7 @@ func refused(a kv.Answer, err error) (kv.Answer, error) {
 }
 
 // Get implements [kv.Store]. With a nonzero age, a client in a node's process
-// reads the local state, and contacts the leader only if its last linearizable
+// reads the local state, and contacts the leader only if the last linearizable
 // read is older than age. A client outside the cluster ignores age.
 func (s *Store) Get(ctx context.Context, get kv.Op, age time.Duration) (kv.Answer, error) {
 	if err := get.CheckGet(); err != nil {

@@ -18,8 +18,8 @@ const (
 )
 
 // Watch implements [kv.Store]. A watcher reads from the store's history at its
-// own pace, and nothing is queued for it. A slow watcher therefore blocks no
-// one, and a watch survives leader changes.
+// own pace, and the store queues no changes for the watcher. A slow watcher
+// therefore blocks no one, and a watch survives leader changes.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {

@@ -1,5 +1,6 @@
-// Package cluster runs a node of a key-value store with strong, causal and
-// eventual keys and cross-shard transactions, for applications.
+// Package cluster runs a node of a sharded key-value store, for applications.
+// The store offers strong, causal and eventual consistency, and transactions
+// across shards.
 //
 //	store, err := cluster.Start(ctx, cluster.Config{
 //		Config: node, // a replicated.Config
@@ -18,9 +19,9 @@
 // Transactions on strong keys are strictly serializable. Each consistency level
 // has its own key space, and writes at different levels are not ordered.
 //
-// A node has one data directory and one port, shared by a replicated log for
-// each shard (kv/shard/client), the causal store (kv/causal/group) and the
-// eventual store (kv/eventual/group). Clients run in the nodes' processes, all
+// A node runs one replicated log per shard (kv/shard/client), a causal store
+// (kv/causal/group) and an eventual store (kv/eventual/group). They all share
+// one data directory and one port. Clients run in the nodes' processes, all
 // data is held in memory, and there are no backups.
 //
 // See docs/consistency.md.

@@ -12,10 +12,10 @@ import (
 const SessionHeader = "Tenet-Session"
 
 // Sessions is middleware that resumes a [kv.Session] from the request's
-// [SessionHeader] and adds it to the request context. It sets the same header
-// on the response, to the session's state when the response begins. A client
-// that always sends back its latest token keeps its session guarantees across
-// servers. A malformed token gets status 400.
+// [SessionHeader] and adds it to the request context. The response carries the
+// same header, with the session's token as of the start of the response. A
+// client that always sends back its latest token keeps its session guarantees
+// across servers. A malformed token gets status 400.
 func Sessions(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		session := &kv.Session{}
@@ -70,18 +70,20 @@ func (r *response) Write(b []byte) (int, error) {
 	return r.ResponseWriter.Write(b)
 }
 
-// Flush implements http.Flusher, which has no errors.
+// Flush implements http.Flusher. It ignores errors, which that interface cannot
+// return.
 func (r *response) Flush() {
 	r.tell()
 	_ = http.NewResponseController(r.ResponseWriter).Flush()
 }
 
-// Unwrap is for http.ResponseController.
+// Unwrap returns the underlying writer, for use by http.ResponseController.
 func (r *response) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-// Transport is an [http.RoundTripper] that sends the [kv.Session] of a
-// request's context to a server that uses [Sessions], and merges the response's
-// token into that session. Requests without a session pass unchanged.
+// Transport is an [http.RoundTripper] for clients of a server that uses
+// [Sessions]. It sends the token of the [kv.Session] in the request's context,
+// and merges the response's token into that session. Requests without a session
+// pass unchanged.
 type Transport struct {
 	// Base sends the requests. nil means http.DefaultTransport.
 	Base http.RoundTripper

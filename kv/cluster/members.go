@@ -24,8 +24,8 @@ type Member struct {
 	// for a new node.
 	Address string
 	// Zone is the node's failure domain; the replicas of an eventual key are
-	// spread across zones (see package kv/ring). Repeat it in every call of
-	// Change, or the node loses its zone.
+	// spread across zones (see package kv/ring). Set Zone in every call to Change,
+	// or the node loses its zone.
 	Zone string
 }
 
@@ -34,8 +34,8 @@ type Member struct {
 // nodes must already be running with Config.Join.
 //
 // A removed node stops with replicated.ErrRemoved, so drain its clients first.
-// If it is down or partitioned, Change waits about 5 s for it, and writes that
-// exist only on that node are lost.
+// If that node is down or partitioned, Change waits about 5 s for it, and
+// writes that exist only on that node are lost.
 //
 // Call Change on a node that remains a member, and run only one change at a
 // time. After replicated.ErrUnknown the change may be partly done: retry with

@@ -29,8 +29,8 @@ type Config struct {
 	// TxnTimeout is how long an unresponsive transaction may hold its locks. 0
 	// means 2 s. Safety does not depend on it.
 	TxnTimeout time.Duration
-	// Eventual sets the replicas, quorums and zones of the eventual keys. Its ID
-	// must be 0.
+	// Eventual sets the replica count, quorums and zones of the eventual keys.
+	// Eventual.ID must be 0.
 	Eventual eventual.Config
 }
 
@@ -153,7 +153,8 @@ func (s *Store) Weak(c kv.Consistency) kv.Weak {
 func (s *Store) Shards() *shard.Store { return s.shards }
 
 // Done returns a channel that is closed when the node has stopped because it
-// was closed, was removed or failed. Call Close in every case.
+// was closed, was removed or failed. In all three cases, the caller must still
+// call Close.
 func (s *Store) Done() <-chan struct{} { return s.done }
 
 // Err returns the reason the node stopped, or nil while it is running.
@@ -174,7 +175,7 @@ func (s *Store) Close(ctx context.Context) error {
 	return err
 }
 
-// Shutdown is [Store.Close], under the name that all services share.
+// Shutdown calls [Store.Close]. Every Tenet service has a Shutdown method.
 func (s *Store) Shutdown(ctx context.Context) error { return s.Close(ctx) }
 
 // closeBelow stops all that was started before the shards.

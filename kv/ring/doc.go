@@ -6,9 +6,9 @@
 //
 // The hash space is divided into equal partitions, as in Dynamo (DeCandia et
 // al., 2007, §6.2). Each partition ranks the nodes by rendezvous hashing
-// (Thaler and Ravishankar, 1998) and picks its owners from each zone in turn.
-// An overloaded node gives up some partitions (Mirrokni, Thorup and
-// Zadimoghaddam, 2018).
+// (Thaler and Ravishankar, 1998) and picks its owners from each zone in turn. A
+// node that exceeds the load bound passes some of its partitions to other nodes
+// (Mirrokni, Thorup and Zadimoghaddam, 2018).
 //
 // # Guarantees
 //

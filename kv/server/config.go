@@ -21,8 +21,8 @@ type Config struct {
 	// keys, so Node.TLS is required if TLS.CA is set.
 	Node replicated.Config
 	// Endpoints lists the client address of every server, including this one.
-	// MemberList reports them. For a single server it defaults to Listen, or else
-	// DefaultEndpoint.
+	// MemberList reports these addresses. For a single server, the default is
+	// Listen, or DefaultEndpoint if Listen is empty.
 	Endpoints replicated.Peers
 	// Listen is the address to listen on for clients. "" means this server's
 	// address in Endpoints.
@@ -36,8 +36,8 @@ type Config struct {
 	// TLS.CA and should be the same on all servers. nil gives every client full
 	// access.
 	Permissions *Permissions
-	// Memory, if not zero, replaces the store's limits on all servers once this
-	// server has started. A zero field takes its value from kv.DefaultLimits.
+	// Memory, if not zero, replaces the store's memory limits on all servers once
+	// this server has started. A zero field takes its value from kv.DefaultLimits.
 	Memory kv.Limits
 	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
 	// MiB, as in etcd.

@@ -8,9 +8,9 @@
 //	return s.Wait(ctx)
 //
 // etcdctl and etcd's clients work unchanged with the KV, Watch, Lease and Lock
-// services, Status, MemberList and the alarm list. Other methods return
-// Unimplemented. [github.com/tenet-go/tenet/kv/server/remote] adapts etcd's
-// client to the typed API of package kv.
+// services. They can also call Status and MemberList, and list alarms. Other
+// methods return Unimplemented. [github.com/tenet-go/tenet/kv/server/remote]
+// adapts etcd's client to the typed API of package kv.
 //
 // Without [TLS] and [Permissions], every client has full access. The server is
 // a separate module, so that the library does not depend on gRPC.

@@ -39,8 +39,8 @@ func (s keys) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse,
 	return rangeResponse(s.header(a.Revision), r, a.Results[0]), nil
 }
 
-// RangeStream copies the values of only one part at a time. The last part has the
-// header.
+// RangeStream sends a range as a stream of responses, copying the values for
+// only one response at a time. The last response carries the header.
 func (s keys) RangeStream(r *pb.RangeRequest, stream pb.KV_RangeStreamServer) error {
 	a, err := s.get(stream.Context(), r)
 	if err != nil {

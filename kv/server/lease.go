@@ -37,7 +37,8 @@ func seconds(ticks uint64) int64 { return int64(ticks / ticksPerSecond) }
 // random steps, so that another user cannot predict and take them.
 func (s leases) newID() uint64 { return s.lastLease.Add(1+rand.Uint64N(1<<32))%kv.MaxLease + 1 }
 
-// LeaseGrant raises the TTL to at least the time that an election may take.
+// LeaseGrant grants a lease. It raises a short TTL to 1.5 election timeouts,
+// rounded up to whole seconds, to allow time for a leader election.
 func (s leases) LeaseGrant(ctx context.Context, r *pb.LeaseGrantRequest) (*pb.LeaseGrantResponse, error) {
 	if r.TTL > maxTTL {
 		return nil, rpctypes.ErrGRPCLeaseTTLTooLarge
@@ -147,7 +148,7 @@ func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveReques
 	return response, cmp.Or(err, denied)
 }
 
-// LeaseLeases lists leases in the order in which they expire, to a tick.
+// LeaseLeases lists leases in order of expiry, with a precision of one tick.
 func (s leases) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest) (*pb.LeaseLeasesResponse, error) {
 	response, u := &pb.LeaseLeasesResponse{}, s.user(ctx)
 	var all []kv.LeaseState

@@ -20,14 +20,15 @@ type Permissions struct {
 	warnings []string
 }
 
-// Warnings describes the lines that probably do not mean what was intended.
+// Warnings returns a message for each likely mistake in the parsed lines.
 func (p *Permissions) Warnings() []string { return p.warnings }
 
 const word = `("(?:[^"\\]|\\.)*"|[^\s"#]\S*)`
 
 var permission = regexp.MustCompile(`^` + word + `\s+(read|write)\s+` + word + `$`)
 
-// ParsePermissions reads lines of a user, "read" or "write", and a prefix of keys:
+// ParsePermissions parses one rule per line. A rule consists of a user, the
+// word "read" or "write", and a key prefix:
 //
 //	# a comment
 //	billing  write  invoices/
@@ -37,7 +38,8 @@ var permission = regexp.MustCompile(`^` + word + `\s+(read|write)\s+` + word + `
 // A user is the common name of a client certificate. Write permission includes
 // read permission. The user and the prefix may be quoted as Go strings, which
 // also suppresses [Permissions.Warnings]. The text may be UTF-8 or UTF-16, with
-// a byte order mark. Lines end in LF or CRLF, or all of them in CR.
+// a byte order mark. Lines end in LF or CRLF. CR alone is accepted if every
+// line ends in it.
 func ParsePermissions(text string) (*Permissions, error) {
 	decoded, err := io.ReadAll(table.Decode(strings.NewReader(text)))
 	if err != nil {

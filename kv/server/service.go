@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Shutdown is [Server.Close], under the name that all services share.
+// Shutdown calls [Server.Close]. Every Tenet service has a Shutdown method.
 func (s *Server) Shutdown(ctx context.Context) error { return s.Close(ctx) }
 
 // Done returns a channel that is closed when the server stops serving clients.

@@ -24,10 +24,10 @@ import (
 type TLS struct {
 	// Cert and Key are the server's certificate and private key.
 	Cert, Key string
-	// CA holds the certificate authorities of clients. If it is set, every client
-	// must present a certificate issued by one of them. A client CA must not be a
-	// peer CA or be signed by one. The peer port rejects any chain that contains
-	// a client CA.
+	// CA is the file of certificate authorities (CAs) that issue client
+	// certificates. If it is set, every client must present a certificate issued
+	// by one of these CAs. A client CA must not be a peer CA or be signed by one.
+	// The peer port rejects any chain that contains a client CA.
 	CA string
 }
 

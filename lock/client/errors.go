@@ -6,13 +6,13 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 )
 
-// Errors returned by this package. Test for them with [errors.Is]. The first
-// three are the reasons a lock is no longer held; context.Cause of
-// [Held.Context] returns one of them.
+// Errors returned by this package. Test for them with [errors.Is]. ErrLost,
+// ErrExpired and ErrReleased explain why a lock is no longer held;
+// context.Cause of [Held.Context] returns one of them.
 var (
-	// ErrLost means that the session could not be renewed in time. The service
-	// may keep it a little longer; after that, other clients can acquire the
-	// lock.
+	// ErrLost means that the session could not be renewed in time. The service may
+	// keep the session a little longer. Once the session expires, other clients
+	// can acquire the lock.
 	ErrLost = errors.New("contact with the lock service was lost")
 	// ErrExpired means that the service has ended the session. Another client may
 	// already hold the lock.

@@ -69,17 +69,18 @@ func (h *Held) Token() lock.Token { return h.grant.Token }
 // holders have different permits, so each permit can have its own guard.
 func (h *Held) Permit() int { return int(h.grant.Permit) }
 
-// Context returns a context that is canceled when the lock is released or lost,
-// before another client can acquire it. It carries the values of the context
-// passed to Lock, but not its cancellation. context.Cause returns ErrLost,
-// ErrExpired or ErrReleased.
+// Context returns a context that is canceled when the lock is released or lost.
+// The cancellation happens before another client can acquire the lock. The
+// context carries the values of the context passed to Lock, but not its
+// cancellation. context.Cause returns ErrLost, ErrExpired or ErrReleased.
 //
-// Its Err and Done methods read the clock, so a process that was paused notices
-// the loss before its timers fire. Derived contexts rely on timers.
+// The context's Err and Done methods read the clock, so a process that was
+// paused notices the loss before its timers fire. Contexts derived from it
+// notice the loss only when the timers fire.
 func (h *Held) Context() context.Context { return h.ctx }
 
 // Unlock cancels the lock's context and then releases the lock. If the lock was
-// no longer held, it returns ErrLost, ErrExpired or ErrReleased. After any
+// no longer held, Unlock returns ErrLost, ErrExpired or ErrReleased. After any
 // other error the lock may still block other clients, and the release is
 // retried in the background until the session ends.
 //

@@ -15,15 +15,15 @@ import (
 
 // Config configures a lock client. The zero value selects the defaults.
 type Config struct {
-	// TTL is how long the locks of an unresponsive client stay held. It must be
-	// at least 2 s; 0 means 10 s. A partitioned client must stop its work
-	// slightly sooner. With a shorter TTL, pauses and leader changes lose locks
-	// more often.
+	// TTL is how long the locks of an unresponsive client stay held. It must be at
+	// least 2 s; 0 means 10 s. A partitioned client must stop its work slightly
+	// before the TTL expires. With a shorter TTL, clients lose their locks more
+	// often during process pauses and leader changes.
 	TTL time.Duration
 	// Drift bounds the relative drift of the monotonic clocks of all clients and
-	// nodes: while one advances by a second, every other advances by at least
-	// 1-Drift seconds. It is at most 0.5. 0 means 0.01, which is 20 times the
-	// maximum frequency error under NTP.
+	// nodes: while one clock advances by a second, every other clock advances by
+	// at least 1-Drift seconds. Drift must be at most 0.5. Zero means 0.01, which
+	// is 20 times the maximum frequency error under NTP.
 	Drift float64
 
 	clock clock
@@ -94,7 +94,8 @@ func New(log Log, c Config) (*Locks, error) {
 // wait: the lock is held until Unlock is called or [Held.Context] is canceled.
 //
 // If the client loses its place in the queue, Lock returns ErrLost or
-// ErrExpired and can be retried. If ctx is done first, it returns ctx's error.
+// ErrExpired and can be retried. If ctx is done first, Lock returns ctx's
+// error.
 func (l *Locks) Lock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name})
 }

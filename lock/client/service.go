@@ -92,8 +92,8 @@ func (s *Service) wake(handed []lock.Handover) {
 // replicates s.
 //
 // If s is embedded in a larger state machine, call At on every node, even one
-// without clients: it starts the tick commands that expire the locks of dead
-// holders.
+// without clients, because At starts the tick commands that expire the locks of
+// dead holders.
 func (s *Service) At(n Node) Log {
 	if s.clock != nil { // nil without NewService
 		s.clock.Start(n)
@@ -107,7 +107,7 @@ type local struct {
 	service *Service
 }
 
-// Scheduler returns that of the node, for sched.Of.
+// Scheduler returns the node's scheduler. sched.Of calls it.
 func (l local) Scheduler() *sched.Scheduler { return sched.Of(l.Node) }
 
 // Query implements Log.

@@ -42,14 +42,15 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // with 428 Precondition Required if the token is missing, 400 Bad Request if it
 // is malformed, and 412 Precondition Failed if it is stale.
 //
-// A request with a higher token waits for the running requests, whose clients
-// have lost the lock and may have paused. Handler therefore cancels their
-// contexts, fails further reads of their bodies, and gives them one second to
-// write a response. next must not treat a partial body as complete.
+// A request with a higher token must wait for running requests with lower
+// tokens. The clients of those requests have lost the lock and may have paused.
+// Handler therefore cancels the older requests' contexts, fails further reads
+// of their bodies, and gives them one second to write a response. next must not
+// treat a partial body as complete.
 //
-// This relies on the deadlines of net/http's ResponseWriter. If middleware
-// wraps it without an Unwrap method, set the server's ReadTimeout and
-// WriteTimeout to bound the wait instead.
+// To interrupt requests, Handler sets deadlines on net/http's ResponseWriter.
+// If middleware wraps the ResponseWriter without an Unwrap method, set the
+// server's ReadTimeout and WriteTimeout to bound the wait instead.
 func Handler(g *lock.Guard, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		values := r.Header.Values(Header)

@@ -23,8 +23,8 @@ type Tokens struct {
 	// Table is the table name; "" means fencing_tokens. It is inserted into
 	// statements without quoting, so it must not come from untrusted input.
 	Table string
-	// Parameter is the placeholder for a statement's first parameter; "" means ?.
-	// Use $1 for PostgreSQL and @p1 for SQL Server.
+	// Parameter is the placeholder for a statement's first parameter; "" means
+	// "?". Use $1 for PostgreSQL and @p1 for SQL Server.
 	Parameter string
 }
 

@@ -13,8 +13,8 @@
 // [Store] implements [kv.Weak]. A write returns once it is durable on the local
 // node. A read is a map lookup under a lock and does not wait for the disk.
 //
-// Every node holds all keys in memory. A lost disk loses the writes that had
-// not reached another node. See docs/causal.md.
+// Every node holds all keys in memory. If a node loses its disk, writes that
+// had not reached another node are lost. See docs/causal.md.
 package group
 
 import (
@@ -34,8 +34,8 @@ import (
 type Config struct {
 	// ID is the group ID on the host. It must be the same on all nodes.
 	ID uint64
-	// Nodes lists the nodes of the store; nil means those of the host's Identity.
-	// It need not include this node.
+	// Nodes lists the nodes of the store; nil means the nodes in the host's
+	// Identity. The list need not include this node.
 	Nodes []machine.NodeID
 	// The remaining fields are documented in [causal.Config].
 	Interval, Patience                time.Duration
@@ -73,9 +73,9 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	return s, nil
 }
 
-// SetPeers replaces Config.Nodes until the node restarts. The addresses are
-// used by a Dynamic host and may be "". Nodes need not update their lists at
-// the same time.
+// SetPeers replaces Config.Nodes until the node restarts. The addresses may be
+// ""; a host configured as Dynamic uses them to reach the peers. Nodes need not
+// update their lists at the same time.
 func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) error {
 	if _, err := s.runner.Do(ctx, host.Request{Op: causal.SetPeers{Nodes: slices.Sorted(maps.Keys(peers))}}); err != nil {
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)

@@ -20,9 +20,9 @@ import (
 // then be stopped. Call it on a node that stays, before removing any node from
 // the peer lists.
 //
-// A leaving node that does not respond within Patience plus two rounds of
-// digests is presumed dead, and HandOver does not wait for writes that only it
-// has.
+// A leaving node that does not respond within Config.Patience plus two
+// anti-entropy rounds is presumed dead. HandOver does not wait for writes that
+// exist only on that node.
 func (s *Store) HandOver(ctx context.Context, leave, stay []machine.NodeID) error {
 	if err := s.handOver(ctx, leave, stay); err != nil {
 		return fmt.Errorf("causal: hand over at node %d: %w", s.id, err)

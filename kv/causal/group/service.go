@@ -2,9 +2,10 @@ package group
 
 import "context"
 
-// Shutdown stops the node gracefully: it rejects new writes and waits for
-// those in flight. If ctx ends first, it stops the node at once. A call that
-// still waits for its session or context to arrive fails with ErrNotApplied.
+// Shutdown stops the node gracefully: it rejects new writes and waits for those
+// in flight. If ctx ends first, it stops the node at once. A call that is still
+// waiting for the writes that its session or Write.Context depends on fails
+// with ErrNotApplied.
 func (s *Store) Shutdown(ctx context.Context) error { return s.runner.Shutdown(ctx) }
 
 // Done returns a channel that is closed when the node has stopped.

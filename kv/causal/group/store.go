@@ -22,8 +22,8 @@ import (
 // every write that the session has seen. If the context is done first, the
 // error matches causal.ErrBehind. Without a session, reads never wait.
 //
-// Every error matches rsm.ErrNotApplied, except that a write that may have
-// taken effect returns rsm.ErrUnknown.
+// If a failed write may have taken effect, its error matches rsm.ErrUnknown.
+// Every other error matches rsm.ErrNotApplied.
 type Store struct {
 	rt     *sched.Scheduler
 	id     machine.NodeID
@@ -70,8 +70,8 @@ func (s *Store) Keys(ctx context.Context, prefix string) (keys []string, err err
 }
 
 // Write replaces values of a key and returns once the write is durable on this
-// node. If w.Context was read on another node, Write first waits for those
-// values to arrive.
+// node. If w.Context was read on another node, Write first waits until the
+// values from that read reach this node.
 func (s *Store) Write(ctx context.Context, w kv.Write) error {
 	if err := s.write(ctx, w); err != nil {
 		return fmt.Errorf("causal: write %.64q at node %d: %w", w.Key, s.id, err)

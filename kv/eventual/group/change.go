@@ -28,7 +28,8 @@ type Status struct {
 	// hints.
 	Entries int
 	// Joining counts the partitions that the node owns but has not received yet.
-	// Holding counts those that it does not own and has not handed off yet.
+	// Holding counts the partitions that the node stores but does not own, and has
+	// yet to hand off.
 	Joining, Holding int
 }
 
@@ -64,8 +65,8 @@ func (s *Store) status(n *eventual.Node) Status {
 // Change waits until all the given nodes are reachable, the previous change has
 // finished, and every moving partition has enough available owners. It then
 // installs the new ring. It returns once the new owners have their data and
-// each leaving node has handed off its data or is suspected. The leaving nodes
-// can then be stopped.
+// each leaving node has handed off its data or is suspected to be down. The
+// leaving nodes can then be stopped.
 //
 // Run only one Change at a time. After an error, call it again with the same
 // nodes to resume.

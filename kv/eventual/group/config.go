@@ -23,8 +23,9 @@ import (
 type Config struct {
 	// ID is the group ID on the host.
 	ID uint64
-	// Nodes lists the members of the initial ring; nil means those of the host's
-	// Identity. After the first start, only [Store.Change] changes the ring.
+	// Nodes lists the members of the initial ring; nil means the nodes in the
+	// host's Identity. After the first start, only [Store.Change] changes the
+	// ring.
 	Nodes []ring.Node
 	// Replicas (N) is the number of nodes that own each key; 0 means 3, or the
 	// size of the initial ring if that is smaller. Partitions is the number of
@@ -34,9 +35,9 @@ type Config struct {
 	// a write wait for; 0 means a majority of Replicas. If R + W > N and Sloppy
 	// is false, a read sees every write that was acknowledged before it began.
 	ReadQuorum, WriteQuorum int
-	// Sloppy lets fallback nodes count toward quorums in place of suspected
-	// owners. A read may then miss an acknowledged write. With Sloppy and quorums
-	// of 1, a partitioned node can read and write every key.
+	// Sloppy lets fallback nodes count toward quorums in place of owners that are
+	// suspected to be down. A read may then miss an acknowledged write. With
+	// Sloppy and quorums of 1, a partitioned node can read and write every key.
 	Sloppy bool
 	// Interval is the mean time between anti-entropy rounds with each peer; 0
 	// means 500 ms.
@@ -47,7 +48,8 @@ type Config struct {
 	// threshold of 8 and a pause of 5 heartbeats.
 	Suspicion estimate.Settings
 	// Timeout is how long a read or write waits for other nodes; 0 means 2 s. A
-	// blind write is a read followed by a write, each with this timeout.
+	// blind write (kv.Write.Blind) is a read followed by a write, each with this
+	// timeout.
 	Timeout time.Duration
 	// Logger receives messages for operators. nil discards them.
 	Logger *slog.Logger

@@ -9,8 +9,9 @@
 //
 // [Store] implements [kv.Weak]. With the default quorums, a read sees every
 // write that was acknowledged before it began, but operations are not
-// linearizable: concurrent writes leave siblings. With Config.Sloppy and
-// quorums of 1, a partitioned node keeps accepting writes.
+// linearizable: concurrent writes leave a key with several values, called
+// siblings. With Config.Sloppy and quorums of 1, a partitioned node keeps
+// accepting writes.
 //
 // All data is held in memory. For typed access, use package kv/cluster. See
 // docs/eventual.md.

@@ -54,7 +54,7 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 		return nil, outcome.NotApplied(err)
 	}
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
-		return nil, fmt.Errorf("%w: %w: %d owners of partition %d, expected %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
+		return nil, fmt.Errorf("%w: %w: %d owners of partition %d responded, but the read quorum is %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
 	}
 	var disputed []string // their siblings are new, or were replaced
 	for k, n := range holders {

@@ -6,11 +6,11 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Shutdown is [Store.Close], under the name that all services share.
+// Shutdown calls [Store.Close]. Every Tenet service has a Shutdown method.
 func (s *Store) Shutdown(ctx context.Context) error { return s.Close(ctx) }
 
-// Done returns a channel that is closed when the nodes of all shards have
-// stopped.
+// Done returns a channel that is closed when the local replicas of all shards
+// have stopped.
 func (s *Store) Done() <-chan struct{} {
 	s.watching.Do(func() {
 		s.rt.Go(func() {
@@ -23,7 +23,8 @@ func (s *Store) Done() <-chan struct{} {
 	return s.done
 }
 
-// Err returns why the first shard's node has stopped, or nil while any runs.
+// Err returns nil while the local replica of any shard is running. After that,
+// it returns the reason the first shard's replica stopped.
 func (s *Store) Err() error {
 	for _, r := range s.replicas {
 		if r.node.Err() == nil {

@@ -24,12 +24,12 @@ type Config struct {
 	// on all nodes and cannot be changed.
 	Splits []string
 	// FirstGroup is the group ID of the first shard; 0 means 1. The other shards
-	// use the following IDs. It must be the same on all nodes.
+	// use the consecutive IDs after it. FirstGroup must be the same on all nodes.
 	FirstGroup uint64
 	// Timeout is how long an unresponsive transaction may hold locks or claims
-	// before this node resolves it; 0 means 2 s. Keep it well above the latency
-	// of two log writes, or attempts fail needlessly. Safety does not depend on
-	// it.
+	// (the key reservations of a retry) before this node resolves the transaction;
+	// 0 means 2 s. Keep Timeout well above the latency of two log writes, or
+	// transaction attempts fail needlessly. Safety does not depend on it.
 	Timeout time.Duration
 }
 
@@ -60,11 +60,11 @@ type Store struct {
 	done     chan struct{}
 }
 
-// Start starts a replica of every shard on server. It does not wait for peers;
-// transactions do. ctx applies only to startup.
+// Start starts a replica of every shard on server. It returns without waiting
+// for peers, but transactions wait for them. ctx applies only to startup.
 //
-// The first node to reach a majority fixes the splits. On a node with different
-// splits, every call fails with shard.ErrForeign.
+// The first node to contact a majority sets the splits permanently. On a node
+// with different splits, every call fails with shard.ErrForeign.
 func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
 	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{}), done: make(chan struct{})}
 	wrong := []error{s.splits.Check()}
@@ -186,7 +186,7 @@ func (s *Store) Nodes() []*replicated.Node {
 }
 
 // Resize sets the memory limits of every shard. After replicated.ErrUnknown,
-// only some shards may have the new limits.
+// some shards may have the new limits and others the old ones.
 func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	if err := s.ready(ctx); err != nil {
 		return err

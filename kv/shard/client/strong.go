@@ -12,7 +12,7 @@ import (
 )
 
 // ErrSeveralShards means that a call needs a single sequence of revisions but
-// spans several shards, each of which has its own.
+// spans several shards, each of which has its own sequence.
 var ErrSeveralShards = errors.New("the keys span several shards, which do not share revisions")
 
 // Strong returns the store as a [kv.Store]. Its calls are serialized with all

@@ -15,17 +15,17 @@ var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 //
 // Each run of f reads a consistent state. After a conflict, a read or the
 // commit fails and f runs again, whatever it returned. f must therefore have no
-// side effects except through t, and must not call the store. It is rerun only
+// side effects except through t, and must not call the store. Txn reruns f only
 // if the previous run had no effect.
 //
 // If f fails, Txn writes nothing and returns f's error. Any other error matches
-// replicated.ErrNotApplied, or replicated.ErrUnknown if the writes may have
-// taken effect or may do so later.
+// replicated.ErrUnknown if the writes may have taken effect or may do so later,
+// and replicated.ErrNotApplied otherwise.
 func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, false, f) }
 
 // View is like Txn for a read-only function. It takes no locks and never aborts
 // another transaction. After a conflicting write, f runs a second time on a
-// snapshot. It runs again only if that snapshot is compacted.
+// snapshot. It runs a third time only if that snapshot is compacted.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, true, f) }
 
 func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error {
