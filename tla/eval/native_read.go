@@ -59,11 +59,12 @@ func (f *files) text(name string) ([]byte, error) {
 			name, info, err = beside, other, nil
 		}
 	}
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, err
-	} else if !info.Mode().IsRegular() {
+	case !info.Mode().IsRegular():
 		return nil, errors.New("not a regular file")
-	} else if info.Size() > maxFile {
+	case info.Size() > maxFile:
 		return nil, fmt.Errorf("the file has %d bytes, expected at most 1 GiB: split it", info.Size())
 	}
 	file, err := f.fsys.Open(name)
