@@ -19,7 +19,7 @@ var ErrNoBackends = errors.New("balance: the pool has no backends")
 var errResponse = errors.New("balance: the response counts as a failure")
 
 // Transport is an [http.RoundTripper] that sends every request to a backend of
-// a pool, regardless of the host in its URL. That host stays in the Host
+// a pool, regardless of the host in its URL. The URL's host stays in the Host
 // header, unless the request goes through a forward proxy, which routes by that
 // header. A backend's address is "host:port", or "https://host:port" to also
 // set the scheme.
@@ -39,8 +39,8 @@ type Transport struct {
 	// Key returns the hash key of a request. Nil means the key in the request's
 	// context (see [WithKey]).
 	Key func(*http.Request) string
-	// Failed reports whether a response counts as a backend failure. Nil means
-	// that the statuses 500, 502, 503 and 504 do.
+	// Failed reports whether a response counts as a backend failure. If it is
+	// nil, the statuses 500, 502, 503 and 504 count as failures.
 	Failed func(*http.Response) bool
 }
 

@@ -33,7 +33,7 @@ const (
 	PowerOfTwo = choose.PowerOfTwo
 	// PeakEWMA picks the backend with the lowest product of open requests and
 	// latency. The latency is a moving average that rises fast and decays slowly.
-	// In a pool of more than 16, it compares 8 random backends.
+	// In a pool of more than 16 backends, the policy compares 8 random ones.
 	PeakEWMA = choose.PeakEWMA
 	// BoundedHash is consistent hashing with bounded loads: a key maps to the
 	// same backend unless that backend has too many open requests.

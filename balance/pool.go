@@ -43,9 +43,9 @@ func NewWithConfig(backends []Backend, c Config) (*Pool, error) {
 }
 
 // Pick returns the backend for a request. It does not block, and uses ctx only
-// for its key (see [WithKey]). The caller must not modify the backend. It is
-// nil only if the pool is empty: if all backends are unhealthy, Pick still
-// returns one.
+// for its key (see [WithKey]). The caller must not modify the backend. The
+// backend is nil only if the pool is empty: if all backends are unhealthy, Pick
+// still returns one.
 //
 // Call done when the request ends, even if it was canceled. Pass nil if the
 // backend handled the request, even with a result such as "not found". Any
@@ -125,8 +125,8 @@ func (p *Pool) Update(backends []Backend) {
 }
 
 // SetHealthy records the result of a health check or a failure detector. An
-// unhealthy backend gets no requests as long as another backend is healthy, and
-// begins slow start when it recovers. An unknown address is ignored.
+// unhealthy backend gets no requests as long as another backend is healthy. A
+// backend that recovers begins slow start. An unknown address is ignored.
 func (p *Pool) SetHealthy(address string, healthy bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

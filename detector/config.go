@@ -13,9 +13,9 @@ import (
 // Config configures failure detection. All members of a group must use the same
 // values, except for Members.
 type Config struct {
-	// Members lists the initial members, with or without this node. The node
-	// learns of further members from them. They are assumed alive until they fail
-	// to respond.
+	// Members lists the initial members, with or without this node. They are
+	// assumed alive until they fail to respond. The node learns of further
+	// members from the initial ones.
 	Members []machine.NodeID
 	// Heartbeats selects all-to-all heartbeats and their estimator:
 	// estimate.Fixed, Chen or Phi. Heartbeats suit groups of up to about 50
@@ -33,15 +33,16 @@ type Config struct {
 	// means 3.
 	Relays int
 	// Suspicion is the time, in intervals, that a suspect has to refute a
-	// suspicion before it is declared dead. 0 means 2 in groups of up to 8
-	// members. In larger groups 0 means 1, and the timeout is that short only
-	// after several members confirm the suspicion. Above 10 members the timeout
-	// is multiplied by log10 of the group size, because updates spread more
-	// slowly. A lower value detects crashes sooner, with more false positives.
+	// suspicion before it is declared dead. 0 selects the default: 2 in groups of
+	// up to 8 members, and 1 in larger groups. In larger groups the timeout
+	// starts longer, and drops to this value as other members confirm the
+	// suspicion. Above 10 members the timeout is multiplied by log10 of the group
+	// size, because updates spread more slowly. A lower value detects crashes
+	// sooner, with more false positives.
 	Suspicion int
 	// Tolerance is the maximum factor by which an overloaded or badly connected
 	// node lengthens its timeouts (Lifeguard's local health multiplier). 0 means
-	// 8, and 1 disables it.
+	// 8, and 1 keeps the timeouts fixed.
 	Tolerance int
 }
 

@@ -9,8 +9,8 @@ import (
 )
 
 // Change is the command that notifies the application of a member's new status
-// or restart. If other members declared this node dead, it gets two changes
-// about itself: dead, and then alive in a later incarnation.
+// or restart. If other members declared this node dead, the node reports two
+// changes about itself: dead, and then alive in a later incarnation.
 type Change struct{ Member }
 
 // Leave is the request to leave the group. The node notifies other members and

@@ -25,8 +25,8 @@ type State struct {
 	Suspicions []Suspicion
 }
 
-// Suspicion records when a member became suspect. A node that was paused moves
-// that time forward.
+// Suspicion records when a member became suspect. If the local node was paused,
+// it moves Since forward.
 type Suspicion struct {
 	Member machine.NodeID
 	Since  time.Duration

@@ -40,8 +40,8 @@ func newWatcher(n node) *Watcher {
 }
 
 // Level returns the suspicion level of a member at now, a reading of the host's
-// clock. Levels start at 0, and the member is suspect from
-// [estimate.Suspicious] on. Level returns 0 for the node itself and for unknown
+// clock. Levels start at 0, and a member is suspect once its level reaches
+// [estimate.Suspicious]. Level returns 0 for the node itself and for unknown
 // members.
 func (w *Watcher) Level(id machine.NodeID, now time.Duration) estimate.Level {
 	if at, is := w.watch(id); is && w.watches[at].estimator.Watching() {

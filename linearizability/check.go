@@ -176,7 +176,7 @@ func (c *check) decideWithin(ctx context.Context, part *Part, slice time.Duratio
 	c.decide(ctx, part)
 }
 
-var errSlice = errors.New("its slice of the time is over")
+var errSlice = errors.New("the object's time slice has expired")
 
 var errViolation = errors.New("another object is in violation")
 

@@ -24,7 +24,7 @@ const (
 // gives the reason.
 func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 	if c.options.Consistency == Sequential {
-		part.Why = "uncertified: what proves a history not linearizable does not prove it not sequentially consistent"
+		part.Why = "uncertified: a witness against linearizability does not prove a violation of sequential consistency"
 		return nil
 	}
 	if c.options.NoExplanation {

@@ -16,11 +16,12 @@ var ErrMemory = errors.New("memory limit reached")
 const memoryInterval = 10 * time.Millisecond
 
 // WithMemoryLimit returns a context that ends with the cause ErrMemory when the
-// program's memory comes near the given number of bytes, or when the live heap
-// exceeds three quarters of it. The program's memory is what the Go runtime has
-// from the operating system. The limit works best if the garbage collector
-// knows it too (runtime/debug.SetMemoryLimit), as in cmd/tenet. The caller
-// calls stop to end the limit. If bytes <= 0 there is no limit.
+// program's memory approaches the limit of the given number of bytes, or when
+// the live heap exceeds three quarters of that limit. The program's memory is
+// the memory that the Go runtime has obtained from the operating system. For
+// best results, also pass the limit to runtime/debug.SetMemoryLimit, as
+// cmd/tenet does. Call stop to remove the limit. If bytes <= 0 there is no
+// limit.
 func WithMemoryLimit(ctx context.Context, bytes int64) (limited context.Context, stop func()) {
 	if bytes <= 0 {
 		return ctx, func() {}

@@ -22,7 +22,7 @@ const (
 	Sequential
 )
 
-// String returns the name of the consistency on the command line.
+// String returns the name that the command line uses for the consistency.
 func (c Consistency) String() string { return [...]string{"linearizable", "sequential"}[c] }
 
 // DefaultMemory is the default of Options.Memory, in bytes.
@@ -35,9 +35,9 @@ type Options struct {
 	// while a violation is being explained, the outcome is still Invalid.
 	Timeout time.Duration
 	// Memory is the limit for the memory of the whole program while Check runs,
-	// in bytes. It counts what the Go runtime holds, not only what Check
-	// allocates. Check gives up when it is reached. 0 means DefaultMemory, and
-	// a negative number means no limit.
+	// in bytes. It covers all memory that the Go runtime holds, not only Check's
+	// allocations. Check gives up when the limit is reached. 0 means
+	// DefaultMemory, and a negative number means no limit.
 	Memory int64
 	// Workers is the number of objects checked at the same time; 0 means one
 	// for each processor.
@@ -45,7 +45,7 @@ type Options struct {
 	// Engines lists the names of the engines that may be used; nil means all
 	// that suit the model. It is for tests and comparisons.
 	Engines []string
-	// NoExplanation skips the explanation of a violation, and its certificate.
+	// NoExplanation skips explaining and certifying a violation.
 	NoExplanation bool
 	// All keeps checking the other objects after a violation.
 	All bool
@@ -53,7 +53,7 @@ type Options struct {
 	// operations checked so far. Calls come from several goroutines, but never
 	// concurrently.
 	Progress func(done, total int)
-	// Budget is the maximum number of configurations that the brute force
+	// Budget is the maximum number of configurations that the brute-force search
 	// visits to certify a violation; 0 means certificate.DefaultBudget.
 	Budget int
 }

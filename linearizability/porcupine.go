@@ -19,18 +19,18 @@ import (
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
-// CheckPorcupine is Check for a model and a history of Porcupine's types, with
-// the same engines, limits and certificates. It uses the model's Partition if
-// there is one; the keys of the verdict's parts are then the numbers of the
-// partitions. As in Porcupine itself, every operation must take effect, even if
-// its Return is far in the future. Operations in the verdict are positions in
-// ops or, if the model has a Partition, positions in the concatenated
-// partitions.
+// CheckPorcupine is like Check, but takes a Porcupine model and history. It has
+// the same engines, limits and certificates. If the model has a Partition
+// function, each partition becomes a part of the verdict, with the partition's
+// number as its key. As in Porcupine itself, every operation must take effect,
+// even if its Return is far in the future. Operations in the verdict are
+// positions in ops or, if the model has a Partition, positions in the
+// concatenated partitions.
 //
-// The limits also apply while a step runs. The context of a StepContext ends
-// with the limits, and a later result is discarded. A Step cannot be
-// interrupted: CheckPorcupine returns without waiting for it, and its goroutine
-// ends when the Step returns.
+// The limits also apply while a step runs. The context passed to StepContext
+// ends when a limit is reached, and a result returned after that is discarded.
+// A Step cannot be interrupted: CheckPorcupine returns without waiting for it,
+// and its goroutine ends when the Step returns.
 func CheckPorcupine(ctx context.Context, m porcupine.Model, ops []porcupine.Operation, o Options) (*Verdict, error) {
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		return nil, errors.New("porcupine model: expected Init, and Step or StepContext")

@@ -6,8 +6,8 @@
 // Each phase 1 quorum must intersect each phase 2 quorum, but quorums of the
 // same phase need not intersect (Howard, Malkhi and Spiegelman, "Flexible
 // Paxos: Quorum Intersection Revisited", 2016). Every constructor of a [System]
-// checks this, and otherwise returns a [DisjointError] with two disjoint
-// quorums.
+// checks the intersection. If the check fails, the constructor returns a
+// [DisjointError] with two disjoint quorums.
 //
 //   - [Majority]: more than half of the nodes, in both phases
 //   - [Flexible]: a separate quorum size for each phase

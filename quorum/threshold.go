@@ -106,7 +106,7 @@ type Member struct {
 const MostWeight = 1 << 16
 
 // Weighted returns a system in which a phase 1 quorum has a total weight of at
-// least phase1, and a phase 2 quorum of at least phase2.
+// least phase1, and a phase 2 quorum has a total weight of at least phase2.
 func Weighted(phase1, phase2 int, members ...Member) (System, error) {
 	ids := make([]machine.NodeID, len(members))
 	for i, m := range members {

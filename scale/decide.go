@@ -40,9 +40,9 @@ const (
 // after now.
 //
 // If the policy is invalid or the latest sample has no metric, Decide returns
-// the count in that sample. A sample older than MaxAge can only raise the
-// count. For an empty history it returns Max, the only count that cannot remove
-// a needed replica.
+// the replica count of the latest sample. A sample older than MaxAge can only
+// raise the count. For an empty history it returns Max, the only count that
+// cannot remove a needed replica.
 func (p Policy) Decide(now time.Time, history History) Decision {
 	return p.DecideWith(now, history, p.Predict.Forecast)
 }

@@ -13,9 +13,10 @@ type Sample struct {
 	// Starting counts the replicas that are not ready. Missing counts those that
 	// are ready but have not reported a metric.
 	Starting, Missing int
-	// Load is the sum of the metric over the remaining replicas, such as requests
-	// per second or CPU cores. With zero replicas, it is the load that is waiting
-	// to be served. A negative, infinite or NaN load counts as unknown.
+	// Load is the sum of the metric over the replicas that are neither Starting
+	// nor Missing. The metric may be, for example, requests per second or CPU
+	// cores. With zero replicas, it is the load that is waiting to be served. A
+	// negative, infinite or NaN load counts as unknown.
 	Load float64
 }
 

@@ -23,16 +23,17 @@ type Policy struct {
 	// Idle is the time without load after which the last replica is removed.
 	Idle time.Duration
 	// MaxAge is the age at which a sample becomes stale. It must exceed the
-	// sampling interval, because a longer gap in Down.Window blocks scaling down.
+	// sampling interval, because scaling down is blocked while Down.Window
+	// contains a gap between samples that is longer than MaxAge.
 	MaxAge time.Duration
-	// StartTimeout limits how long after a scale-up replicas that are still
-	// starting block scaling down.
+	// StartTimeout limits how long replicas that are still starting can block
+	// scaling down. It is measured from the scale-up.
 	StartTimeout time.Duration
 	// Predict adds replicas for the forecast load. The zero value disables it.
 	Predict Prediction
 	// Request is the resource request of one replica, in the unit of Target. Set
 	// it only if Target is a utilization of that request. When scaling down, a
-	// replica without a metric counts as having the larger of Request and Target,
+	// replica without a metric is assumed to have a load of max(Request, Target),
 	// as in the HPA.
 	Request float64
 }
@@ -40,14 +41,15 @@ type Policy struct {
 // Rules limit scaling in one direction, like behavior.scaleUp and
 // behavior.scaleDown of the HPA.
 type Rules struct {
-	// Tolerance is the relative deviation from the target that causes no change.
-	// 0.1 means 10%.
+	// Tolerance is the largest relative deviation from the target that causes no
+	// scaling. 0.1 means 10%.
 	Tolerance float64
 	// Window is the stabilization window. The policy makes the smallest change
 	// that any sample in the window recommends.
 	Window time.Duration
 	// Limits bound the rate of change. The most permissive limit applies, or the
-	// least permissive one if Strictest is set. No limits means any rate.
+	// least permissive one if Strictest is set. If Limits is empty, the rate is
+	// unlimited.
 	Limits    []Limit
 	Strictest bool
 	// Disabled blocks scaling in this direction, except to enforce Min and Max

@@ -14,8 +14,8 @@ const (
 )
 
 // Prediction configures the load forecast. The forecast only adds replicas to
-// those that the current load needs. It covers increases for which
-// Policy.Target would otherwise need headroom, so Target can be higher.
+// those that the current load needs. Because the forecast anticipates load
+// increases, Policy.Target needs less headroom and can be set higher.
 type Prediction struct {
 	// Lead is the forecast horizon: a replica's startup time plus the interval
 	// between decisions. 0 disables prediction.
@@ -23,11 +23,11 @@ type Prediction struct {
 	// Trend is the window over which a straight line is fitted to the load. It
 	// must contain at least three samples.
 	Trend time.Duration
-	// Deviations is the headroom above that line, in standard deviations of the
-	// load from the line. A noisy load thus gets more headroom.
+	// Deviations is the headroom above the trend line, in standard deviations of
+	// the load from the line. A noisy load thus gets more headroom.
 	Deviations float64
-	// Recent is how long a past burst keeps raising the forecast. The line plus
-	// its deviations is capped at 1.25 times the peak load in this window. 0
+	// Recent is how long a past burst keeps raising the forecast. The trend line
+	// plus its headroom is capped at 1.25 times the peak load in this window. 0
 	// means no cap, and a value above Trend is treated as Trend.
 	Recent time.Duration
 	// Days is the number of past days in the daily pattern, at most 28. An

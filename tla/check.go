@@ -12,10 +12,11 @@ import (
 )
 
 // Check explores all states of the model and checks everything that its
-// configuration names. A violation is in the result. The error is a
-// *TemporalError if the model has a temporal property and was loaded with
-// neither WithTemporal nor LeaveOutTemporal. If the specification uses
-// TLCGet("config") or TLCGet("queue"), the default is one worker, as in TLC.
+// configuration names. A violation is reported in the result, not as an error.
+// The error is a *TemporalError if the model has a temporal property and was
+// loaded with neither WithTemporal nor LeaveOutTemporal. If the specification
+// uses TLCGet("config") or TLCGet("queue"), the number of workers defaults to
+// 1, as in TLC.
 func (m *Model) Check(ctx context.Context, o check.Options) (*check.Result, error) {
 	if o.Workers == 0 && m.observesRun() {
 		o.Workers = 1
@@ -109,9 +110,9 @@ func (m *Model) warned(r *check.Result) *check.Result {
 }
 
 // Checked returns the names of the invariants, properties and postconditions
-// that are checked, in this order, and each kind in the order of the
-// configuration. It leaves out a property if LeaveOutTemporal has left out all
-// of it.
+// that are checked, in that order. Names of the same kind are in the order of
+// the configuration. A property that LeaveOutTemporal skipped entirely is
+// omitted.
 func (m *Model) Checked() []string {
 	names := []string{}
 	for _, n := range m.Config.Invariants {

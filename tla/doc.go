@@ -12,8 +12,8 @@
 // validates a recorded trace. Go programs describe their states with package
 // [github.com/tenet-go/tenet/tla/value].
 //
-// States are compared by 64-bit fingerprints. A construct that the engine does
-// not support is an error that names it. TLC is the reference, and package
-// [github.com/tenet-go/tenet/tla/tlc] runs it. docs/tla.md lists the supported
-// features and the differences from TLC.
+// States are compared by 64-bit fingerprints. An unsupported construct causes
+// an error that names the construct. TLC is the reference implementation, and
+// package [github.com/tenet-go/tenet/tla/tlc] runs it. docs/tla.md lists the
+// supported features and the differences from TLC.
 package tla

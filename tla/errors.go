@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// Part is a part of a model.
+// Part identifies the part of a model that failed to load.
 type Part uint8
 
 // The parts of a model that a [LoadError] can refer to.
@@ -21,9 +21,9 @@ const (
 	// Assignment means that the configuration leaves a constant without a value,
 	// or names an undefined formula.
 	Assignment
-	// Evaluation means that an expression needed before the search has no value,
-	// or that a formula has the wrong level for its use. An error in the SYMMETRY
-	// set belongs to Assignment.
+	// Evaluation means that an expression needed before the search cannot be
+	// evaluated, or that a formula has the wrong level for its use. An error in
+	// the SYMMETRY set belongs to Assignment.
 	Evaluation
 	// Support means that the specification uses a feature that the engine lacks.
 	Support

@@ -15,17 +15,17 @@ import (
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-// ExpressionFile is the file name that errors give for the text of an
-// expression that was passed to Evaluate.
+// ExpressionFile is the file name that errors report for positions in an
+// expression passed to Evaluate.
 const ExpressionFile = "the expression"
 
 // Evaluate computes an expression of constant level. The expression is read as
-// if it stood at the end of the model's root module, so it may use all
-// definitions there, and constants have the values of the model. Errors in the
-// text are of type *syntax.Error, or several of them joined. An expression that
-// has no value gives an *eval.Error, whose File is ExpressionFile if the place
-// is in the expression. The output of Print and PrintT goes to the model's Out.
-// Only one goroutine at a time may call Evaluate on a model.
+// if it stood at the end of the model's root module, so it may use all of that
+// module's definitions, and constants have the values that the model assigns.
+// Invalid text gives a *syntax.Error, or several of them joined. A failed
+// evaluation gives an *eval.Error, whose File is ExpressionFile if the failure
+// is in the expression itself. The output of Print and PrintT goes to the
+// model's Out. Only one goroutine at a time may call Evaluate on a model.
 func (m *Model) Evaluate(expr string) (datum.Datum, error) {
 	e, err := m.Spec.Expr(expr)
 	if err != nil {
@@ -62,8 +62,9 @@ func inExpression(err error) error {
 	return err
 }
 
-// calculator lists the modules that the module of Calculator extends: the
-// modules of the library that are for computing and whose names do not collide.
+// calculator lists the modules that are available in the model that Calculator
+// returns: the modules of the library that are for computing and whose names do
+// not collide.
 var calculator = []string{
 	"Integers", "Sequences", "FiniteSets", "Bags", "TLC", "SequencesExt", "FiniteSetsExt", "Functions", "Folds", "Bitwise", "Relation",
 }

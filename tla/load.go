@@ -70,10 +70,10 @@ func WithTemporal() Option {
 	return func(l *loading) { l.temporal = true }
 }
 
-// Load reads the configuration in the file cfg, and its specification. If cfg is
-// a .tla file, the configuration is its CONFIG section. The specification can
-// read any file of files with the modules Json, CSV and IOUtils. Errors are of
-// type *LoadError.
+// Load reads the configuration in the file cfg, and its specification. If cfg
+// is a .tla file, the configuration is its CONFIG section. Through the modules
+// Json, CSV and IOUtils, the specification can read any file in the file system
+// files. Errors are of type *LoadError.
 func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	byName := strings.TrimSuffix(strings.TrimSuffix(path.Base(cfg), ".cfg"), ".tla")
 	l := loading{module: byName}

@@ -50,7 +50,7 @@ func newCheck() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "check FILE...",
 		Short: "Check a history against a consistency model",
-		Long: `Check verifies that a history is linearizable, or has the consistency that --consistency names.
+		Long: `Check verifies that a history is linearizable, or satisfies the level set by --consistency.
 For transactions it reports which isolation levels hold, and the anomalies that violate the others.
 
 Without --model, the model is inferred from the input. FILE may be the directory of a Jepsen or
@@ -81,7 +81,7 @@ Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 	flags.BoolVar(&f.json, "json", false, "print the verdict as one JSON object")
 	flags.BoolVar(&f.all, "all", false, "keep checking the other keys after a violation")
 	flags.StringSliceVar(&f.engines, "engine", nil, "use only these engines: "+strings.Join(linearizability.EngineNames(), ", "))
-	flags.StringVar(&f.page, "page", "", "file for the HTML page, or none (default: a temporary file, on a violation)")
+	flags.StringVar(&f.page, "page", "", "file for the HTML page, or \"none\" (default: a temporary file, written only on a violation)")
 	flags.StringSliceVar(&f.assume, "assume", nil, "rw-register, transactions: assumptions about the version order, any of "+strings.Join(assumptionNames(), ", "))
 	flags.BoolVar(&f.onlyLevel, "only-level", false, "transaction models: check only the level of --consistency, which is faster")
 	complete(command, "assume", assumptionNames())

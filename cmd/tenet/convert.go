@@ -22,8 +22,9 @@ func newConvert() *cobra.Command {
 format cannot represent the history. In JSON, keywords become strings and sets become lists.
 
 The formats awdit-text, plume-text and dbcop hold transactions on non-negative integers. They drop
-times and unobserved transactions of unknown outcome; awdit-text also drops failed transactions.
-A history without times cannot be converted to a format with events.`,
+times, and transactions of unknown outcome that no read observed. awdit-text also drops failed
+transactions. A history without times cannot be converted to a format that lists invocations and
+completions.`,
 		Example: `  tenet history convert --to jepsen-json history.edn > history.ndjson
   tenet history convert --to jepsen-edn --output history.edn etcd_000.log
   tenet history convert --to plume-text rw-register.edn > history.txt`,
@@ -70,7 +71,7 @@ func nothingUnwritten(h *history.History, target format.Format) error {
 	}
 	for i := range decoded.Versions {
 		if v := &decoded.Versions[i]; v.Txn == txn.Nobody && v.Value == history.Int(0) {
-			return fmt.Errorf("%s: key %s is read as 0, which no transaction wrote, and in %s that is the initial value: expected a transaction that writes it",
+			return fmt.Errorf("%s: key %s is read as 0, which no transaction wrote; %s would hide this anomaly, because it treats 0 as the initial value",
 				h.Name, decoded.Keys[v.Key], target)
 		}
 	}

@@ -38,9 +38,9 @@ func newDetectorPlot() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "plot [FILE]",
 		Short: "Plot detection time against false suspicions for each failure detector",
-		Long: `Plot runs each failure detector with many thresholds over the arrival times of heartbeats. The SVG
-chart shows how soon each would detect a crash, and how often it would suspect a live node. The best
-settings are at the lower left. Without FILE, the heartbeats are generated.
+		Long: `Plot replays heartbeat arrival times through each failure detector, at many thresholds. The SVG
+chart shows how soon each detector would detect a crash, and how often it would suspect a live node.
+The best settings are at the lower left. Without FILE, the heartbeats are generated.
 
 FILE has one row per heartbeat: the time, and the node if there are several. All nodes must have
 been up throughout. "-" reads standard input.
@@ -59,7 +59,7 @@ been up throughout. "-" reads standard input.
 	flags.DurationVar(&f.network.Interval, "interval", time.Second, "heartbeat interval; measured if FILE is given")
 	flags.DurationVar(&f.network.Duration, "duration", 24*time.Hour, "duration of the generated trace")
 	flags.DurationVar(&f.network.Jitter, "jitter", 20*time.Millisecond, "mean network delay, exponentially distributed")
-	flags.DurationVar(&f.network.Busy, "busy-jitter", 200*time.Millisecond, "mean network delay during every second hour")
+	flags.DurationVar(&f.network.Busy, "busy-jitter", 200*time.Millisecond, "mean network delay during every other hour")
 	flags.Float64Var(&f.network.Loss, "loss", 0.001, "fraction of heartbeats lost")
 	flags.Float64Var(&f.network.Pauses, "pauses", 1, "sender pauses per hour")
 	flags.DurationVar(&f.network.Pause, "pause", time.Second, "mean length of a sender pause")

@@ -98,7 +98,7 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 	command.Flags().StringVar(&f.memory, "memory", "4GiB", "spill states to temporary files above this memory `size`, such as 500MB (0: never)")
 	command.Flags().DurationVar(&f.timeout, "timeout", 0, "stop after this time (0: no limit)")
 	command.Flags().IntVar(&f.maxDepth, "max-depth", 0, "stop at this search depth (0: no limit)")
-	command.Flags().Uint64Var(&f.maxWorlds, "max-worlds", 0, "stop at the first depth with at least this many states in total (0: no limit)")
+	command.Flags().Uint64Var(&f.maxWorlds, "max-worlds", 0, "stop after the depth at which the total number of states reaches this number (0: no limit)")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().StringVar(&f.keep, "keep", "", "save the schedule of a violation to this `file` (default a temporary file)")
 	command.Flags().BoolVar(&f.reduce, "reduce", false, "use state space reductions (raft, multipaxos): one worker, in memory; a counterexample may not be a shortest one")

@@ -31,7 +31,7 @@ func (f *followFlags) register(command *cobra.Command) {
 	flags := command.Flags()
 	flags.BoolVar(&f.on, "follow", false, "check events as they are appended to FILE or arrive on standard input (-)")
 	flags.DurationVar(&f.idle, "idle", 0, "with --follow: stop when the file has not grown for this long (0: never)")
-	flags.IntVar(&f.window, "window", 0, "with --follow: maximum number of events that wait for one operation to complete (default 10000)")
+	flags.IntVar(&f.window, "window", 0, "with --follow: number of events that may wait for an open operation before its outcome counts as unknown (default 10000)")
 }
 
 // runFollow checks a history while it grows, until it ends or a violation is
@@ -192,7 +192,7 @@ func (f *followed) Read() (history.Event, error) {
 	if !e.HasProcess { // the invocation is not known
 		f.use.anyValue = f.use.anyValue || !op.Input.IsNil() || !e.Value.IsNil()
 		if strings.HasSuffix(f.use.model.Name(), "mutex") {
-			return e, &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: expected one, as the owner of a mutex"}
+			return e, &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: a mutex needs the client to identify its owner"}
 		}
 		return e, nil
 	}

@@ -38,9 +38,9 @@ func newGenerate() *cobra.Command {
 same flags and seed produce the same history.
 
 For transaction models (list-append, rw-register, transactions), --isolation sets the level that the
-database provides, and --anomaly injects one anomaly halfway, on keys of its own. With either flag,
-register and kv are generated in the same way, with one operation per transaction. Otherwise the
-history of an object is linearizable, unless --corrupt changes some results.
+database provides, and --anomaly injects one anomaly halfway through, on separate keys. With either
+flag, the models register and kv are also generated as transactions, of one operation each. Without
+these flags, the history of an object is linearizable, unless --corrupt changes some results.
 
 ` + generateHelp(),
 		Example: `  tenet history generate --model list-append --transactions 100000 --sessions 20 --anomaly G1c -o g1c.edn
@@ -60,7 +60,7 @@ func (f *generateFlags) register(command *cobra.Command) {
 	flags.IntVar(&f.shape.Transactions, "operations", 1000, "alias of --transactions")
 	flags.IntVar(&f.shape.Sessions, "sessions", 10, "number of clients, each with at most one transaction open")
 	flags.IntVar(&f.shape.Keys, "keys", 0, "keys in use at once (default: 10 for transactions, no keys for objects)")
-	flags.IntVar(&f.shape.WritesPerKey, "writes-per-key", 32, "writes after which a key is replaced by a new one; limits the length of lists")
+	flags.IntVar(&f.shape.WritesPerKey, "writes-per-key", 32, "number of writes after which a key is replaced by a new one; limits the length of lists")
 	flags.IntVar(&f.shape.MinOps, "min-ops", 1, "minimum operations per transaction")
 	flags.IntVar(&f.shape.MaxOps, "max-ops", 4, "maximum operations per transaction")
 	flags.Float64Var(&f.shape.Reads, "reads", 0.5, "fraction of operations that read")

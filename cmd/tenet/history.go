@@ -52,7 +52,7 @@ func modelsHelp() string {
 		fmt.Fprintf(&b, "  %-15s %s\n", m, m.Summary())
 		fmt.Fprintf(&b, "  %15s   levels: %s\n", "", strings.Join(m.LevelNames(), ", "))
 	}
-	fmt.Fprintf(&b, "\nCausal consistency and session guarantees (--consistency) for the models %s:\n  %s\n  Combine monotonic-reads with other session guarantees by +.\n",
+	fmt.Fprintf(&b, "\nCausal consistency and session guarantees (--consistency) for the models %s:\n  %s\n  Use + to combine monotonic-reads with other session guarantees.\n",
 		strings.Join(causalModels, " and "), strings.Join(causal.Names(), ", "))
 	b.WriteString("\nWorkload checks of Jepsen and Maelstrom (--model):\n")
 	for _, name := range workload.Names() {

@@ -111,7 +111,7 @@ type valueUse struct {
 func (u *valueUse) inspect(op *history.Operation) error {
 	if !u.keyed || !u.keyless {
 		if u.keyed, u.keyless = u.keyed || !op.Key.IsNil(), u.keyless || op.Key.IsNil(); u.keyed && u.keyless {
-			u.report.note("only some operations have a key (see line %d); the others count as operations on one more object", op.CallLine)
+			u.report.note("only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
 		}
 	}
 	u.anyValue = u.anyValue || !op.Input.IsNil() || !op.Output.IsNil()

@@ -34,8 +34,8 @@ func (f *inputFlags) register(command *cobra.Command) {
 	}
 	command.Flags().StringVar(&f.format, "format", "", "input format: "+strings.Join(names, ", ")+" (default: detected)")
 	command.Flags().BoolVar(&f.independent, "independent", false, "values are pairs [key value] of independent objects (jepsen.independent)")
-	command.Flags().StringSliceVar(&f.fields, "field", nil, "ROLE=NAME: the field or column that has a role ("+strings.Join(format.Roles(), ", ")+")")
-	command.Flags().StringVar(&f.order, "order", "", "what orders the events: file or time (default: file, and times must not contradict it)")
+	command.Flags().StringSliceVar(&f.fields, "field", nil, "ROLE=NAME: read ROLE from the field or column NAME ("+strings.Join(format.Roles(), ", ")+")")
+	command.Flags().StringVar(&f.order, "order", "", "event order: file or time (default: file order, which the times must not contradict)")
 	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05", or the unit of numbers, such as ms (default: ISO 8601 and other unambiguous forms)`)
 	complete(command, "format", names)
 	complete(command, "order", []string{string(format.OrderFile), string(format.OrderTime)})

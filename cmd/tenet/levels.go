@@ -158,7 +158,7 @@ func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (leve
 	}
 	at := slices.IndexFunc(v.Levels, func(l transaction.LevelVerdict) bool { return l.Level == level })
 	if at < 0 {
-		return levelRow{}, fmt.Errorf("--consistency %s: the history has no times, expected a level without real-time order", name)
+		return levelRow{}, fmt.Errorf("--consistency %s: the history has no times; choose a level that does not need real-time order", name)
 	}
 	known := &v.Levels[at]
 	row := levelRow{Level: name, Verdict: known.Outcome.String(), Certified: known.Certified, Why: known.Why}

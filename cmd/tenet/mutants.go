@@ -61,8 +61,9 @@ check catches needs a justification in survivors.txt, next to the protocol's pat
 The source files are not modified. The command needs the Go toolchain, and must run
 inside a checkout of Tenet.
 
-Exit codes: 0 every mutant is caught or justified and every check catches one,
-1 otherwise, 2 usage error or a check fails on the unmodified source, 3 interrupted.`,
+Exit codes: 0 every mutant is caught or justified, and every check catches at least
+one mutant; 1 otherwise; 2 usage error, or a check fails on the unmodified source;
+3 interrupted.`,
 		Example: `  tenet mutants twopc
   tenet mutants twopc --only 'coordinator.go|T05'
   tenet mutants twopc --sample 40 --rungs exhaustive,walk

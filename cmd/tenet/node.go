@@ -15,9 +15,9 @@ func newNode() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Operate the nodes of a replicated state machine",
-		Long: `These commands operate clusters built on package replicated. restore, inspect, repair, recover and
-forget work on the data directory of a stopped node. The others connect to running nodes at their
-peer addresses. See docs/operating.md for the procedures.`,
+		Long: `These commands operate clusters built on package replicated. The commands restore, inspect, repair,
+recover and forget work on the data directory of a stopped node. The others connect to running nodes
+at their peer addresses. See docs/operating.md for the procedures.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer())
@@ -37,7 +37,7 @@ func (c *connection) register(command *cobra.Command) {
 	flags.StringVar(&c.tls.Cert, "cert", "", "enable TLS with this client certificate file")
 	flags.StringVar(&c.tls.Key, "key", "", "private key file of the certificate")
 	flags.StringVar(&c.tls.CA, "ca", "", "file with the trusted CA certificates")
-	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "require a node role of this cluster in the server's certificate")
+	flags.BoolVar(&c.tls.Roles, "cert-roles", false, "require the server's certificate to have a node role in this cluster")
 	command.MarkFlagsRequiredTogether("cert", "key", "ca")
 	command.PreRunE = func(*cobra.Command, []string) error {
 		if c.tls.Roles && c.tls.Cert == "" {

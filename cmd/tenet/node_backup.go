@@ -102,7 +102,7 @@ func newNodeRestore() *cobra.Command {
 		Use:   "restore --id N --dir DIR --peers PEERS FILE",
 		Short: "Create a node's data directory from a backup",
 		Long: `Restore the same backup on every node, each with its own --id and the same --peers, and then start
-them. They form a new cluster, which nodes of the old cluster reject. DIR must be empty.
+the nodes. They form a new cluster, and nodes of the old cluster reject them. DIR must be empty.
 
 The nodes keep the backup's session limits. To change them, give all nodes the same --max-sessions,
 --max-outstanding or --session-idle, and start them with these values in Config.Limits.`,

@@ -72,7 +72,8 @@ func newNodeForget() *cobra.Command {
 		Long: `Forget removes settings that inspect lists. The node adopts the configured values at its next start.
 Use it to rename the application, or if an upgraded node has adopted a wrong value.
 
-Do not use it to change Limits: replaying the log with other limits loses commands. Use restore.`,
+Do not use forget to change Limits: replaying the log with different limits loses commands. Use
+restore instead.`,
 		Example: `  tenet node forget --dir data/1 application`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, names []string) error {
@@ -98,7 +99,7 @@ Recover turns this node into a single-node cluster. Use it only if a majority is
   - Commands that only the lost nodes had are lost, even if acknowledged. If other nodes survive, pass
     their data directories with --beside: they may have commands that this node lacks.
   - Unacknowledged commands may take effect.
-  - Recover only one node: two would form two clusters. The old nodes reject it afterwards.
+  - Recover only one node: two would form two clusters. The old nodes reject the recovered node.
 `
 
 func newNodeRecover() *cobra.Command {
@@ -147,8 +148,8 @@ func newNodeRecover() *cobra.Command {
 
 // repairWarning explains when a repair does not help.
 const repairWarning = `Repair renames the node's log and snapshot files with the suffix .damaged. After its next start, the
-node receives the data from the leader. It counts as down until then, so the other members must form
-a majority without it. If they do not, use recover or restore instead.
+node receives the data from the leader. Until then the node counts as down, so the other members
+must form a majority without it. If they cannot, use recover or restore instead.
 `
 
 func newNodeRepair() *cobra.Command {
@@ -179,7 +180,7 @@ func newNodeRepair() *cobra.Command {
 		},
 	}
 	command.Flags().StringVar(&dir, "dir", "", "data directory of the node")
-	command.Flags().StringVar(&name, "log", "", "consensus protocol of the cluster, raft or multipaxos; a corrupt log does not reveal it")
+	command.Flags().StringVar(&name, "log", "", "consensus protocol of the cluster, raft or multipaxos; it cannot be read from a corrupt log")
 	command.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	if err := errors.Join(command.MarkFlagRequired("dir"), command.MarkFlagRequired("log")); err != nil {
 		panic(err) // the flags were defined above

@@ -114,7 +114,7 @@ func newNodeAdd() *cobra.Command {
 		Short: "Add a node to a running cluster",
 		Long: `Start the new node first, with -join, an empty data directory and a node ID that the cluster has
 never used. ADDRESS is the address of any member. The node is a learner until it has caught up, and
-then a voter. After a timeout it may remain a learner: add it again, or remove it.`,
+then a voter. If the command times out, the node may remain a learner: add it again, or remove it.`,
 		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001`,
 	}, func(text string) (memberEdit, error) {
 		var one replicated.Peers

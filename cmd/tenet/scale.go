@@ -49,8 +49,8 @@ func newScaleSimulate() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "simulate FILE",
 		Short: "Replay a recorded load under several scaling policies and compare their costs",
-		Long: `Simulate replays a load under several scaling policies. It prints the cost and the time under
-capacity of each, and writes an SVG chart.
+		Long: `Simulate replays a load under several scaling policies. It prints each policy's cost and how long
+the load exceeded the capacity, and writes an SVG chart.
 
 FILE has one series: the load of the whole service, in any unit, as a rate and not a counter. Each
 value holds until the next. An empty value is a missing metric. "-" reads standard input.

@@ -18,11 +18,11 @@ func newShrink() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "shrink FILE...",
 		Short: "Reduce an invalid history to a small one that is still invalid",
-		Long: `Shrink removes only operations whose removal keeps a linearizable history
-linearizable, so the result proves that the original is invalid. It removes reads,
-whole keys, whole values if the model allows it, and everything after the first
-operation that cannot be linearized; calls that are open there stay open. It writes
-the result as a history, and a summary to standard error.
+		Long: `Shrink removes operations only in ways that cannot introduce a violation, so the
+result proves that the original is invalid. It removes reads, all operations on a
+key, and, if the model allows it, all operations on a value. It also cuts the history
+after the first operation that cannot be linearized; calls that are open at the cut
+stay open. Shrink writes the result as a history, and a summary to standard error.
 
 Exit codes: 0 a history was written, 2 usage error, bad input or a valid history,
 3 undecided.`,

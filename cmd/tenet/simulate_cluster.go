@@ -44,9 +44,9 @@ func newSimulateCluster() *cobra.Command {
 deterministic simulation. The seed determines the settings, the faults and the order
 of goroutines. A violation is shrunk and saved. See docs/simulation.md.
 
-With --faults, runs continue until that many faults have had an effect, or until
---runs if it is given. With only --timeout, they continue for that time. If --timeout
-expires before --faults or --runs is reached, the result is undecided.
+With --faults, runs continue until that many faults have had an effect, or until an
+explicit --runs limit is reached. With only --timeout, runs continue for that time.
+If --timeout expires before --faults or --runs is reached, the result is undecided.
 
 Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 		Example: `  tenet simulate cluster --seed 7 --log
@@ -63,7 +63,7 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 	flags.Uint64Var(&f.search.Seed, "seed", 1, "seed of the first run; later runs use the following seeds")
 	flags.IntVar(&f.search.Runs, "runs", 1, "number of runs")
 	flags.IntVar(&f.search.Faults, "faults", 0, "run until this many faults have had an effect (0: no target)")
-	flags.DurationVar(&f.timeout, "timeout", 0, "start no run after this time (0: no limit)")
+	flags.DurationVar(&f.timeout, "timeout", 0, "stop starting new runs after this time (0: no limit)")
 	flags.StringVar(&f.keepGoing, "keep-going", "", "continue after a violation, and save its unshrunk plan in this `directory`")
 	flags.IntVar(&f.search.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
 	flags.StringVar(&f.system, "system", f.names[0], "service to simulate: "+strings.Join(f.names, ", ")+", or all in turn")

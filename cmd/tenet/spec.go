@@ -30,7 +30,7 @@ func newSpec() *cobra.Command {
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Check TLA+ specifications, evaluate expressions and validate traces",
 		Long: `These commands use a TLA+ engine written in Go, and need no Java. With --engine tlc or both,
-tenet spec check also runs TLC, which does.
+tenet spec check also runs TLC, which needs Java.
 
 Modules are searched for in the directory of the root module, the --library directories,
 ../abstract, and the built-in library: the standard modules and the most used CommunityModules.`,

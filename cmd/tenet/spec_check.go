@@ -29,7 +29,7 @@ const (
 	engineBoth = "both"
 )
 
-const moduleUsage = "root module, by name or file, if it is not named like the configuration"
+const moduleUsage = "root module, by name or file, if its name differs from the configuration's"
 
 var engines = []string{engineGo, engineTLC, engineBoth}
 

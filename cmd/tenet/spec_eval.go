@@ -31,8 +31,9 @@ func newSpecEval() *cobra.Command {
 		Long: `Eval prints the value of an expression without variables. By default the expression can use
 ` + strings.Join(tla.CalculatorModules(), ", ") + `.
 
-With --module it can use the definitions of a module without constants, and with --cfg those of a
-model. Print and PrintT write to standard error. Put "--" before an expression that begins with "-".
+With --module, the expression can use the definitions of a module that has no constants. With --cfg,
+it can use the definitions of a model. Print and PrintT write to standard error. Put "--" before an
+expression that begins with "-".
 
 Exit codes: 0 success, 75 evaluation error, 150 invalid TLA+, 255 unsupported, 2 usage error.`,
 		Example: `  tenet spec eval '{x * x : x \in 1..5}'

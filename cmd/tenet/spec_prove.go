@@ -37,18 +37,19 @@ func newSpecProve() *cobra.Command {
 		Use:   "prove MODEL.cfg",
 		Args:  cobra.ExactArgs(1),
 		Short: "Prove the invariants of a model for constants of any size",
-		Long: `Prove shows that the INVARIANTS of a model together are inductive: they hold initially, and every
-action preserves them. The proof covers all constants that satisfy the ASSUMEs. The model's own
-constants are only for a first test on reachable states, in which every action must be taken.
+		Long: `Prove shows that the conjunction of a model's INVARIANTS is inductive: it holds initially, and every
+action preserves it. The proof covers all constant values that satisfy the ASSUMEs. The values in
+the configuration are used only for a preliminary test on reachable states, in which every action
+must be taken.
 
 Types come from the ASSUMEs and from invariants such as TypeOK. docs/proofs.md is the guide.
 
-The default solver is $SMT_SOLVER, z3 or cvc5. Without one, or with --solver go, the prover in Go
-checks the certificates in MODEL.cert and searches for those that are missing. It prints no
-counterexamples. It also takes the obligations that a solver does not decide within seconds.
+The default solver is $SMT_SOLVER, z3 or cvc5. Without a solver, or with --solver go, the prover in
+Go checks the certificates in MODEL.cert and searches for missing certificates. That prover prints
+no counterexamples. It also takes over the obligations that a solver does not decide within seconds.
 
 Exit codes: 0 proved, 18 not proved, 16 undecided or interrupted, 2 usage error. An error in the
-model or on a reachable state has the code that tenet spec check gives it.`,
+model or on a reachable state has the same exit code as in tenet spec check.`,
 		Example: `  tenet spec prove spec/raft/Proof.cfg
   tenet spec prove --solver cvc5 spec/raft/Proof.cfg
   tenet spec prove --weaken spec/lock/Proof.cfg`,
@@ -97,7 +98,7 @@ func (f *specProveFlags) prepare(config string) (err error) {
 		f.Certificates, err = smt.ParseCertificates(string(text))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !f.save {
-		return fmt.Errorf("%s: %w; write it again with --save", certificateFile(config), err)
+		return fmt.Errorf("%s: %w; regenerate the file with --save", certificateFile(config), err)
 	}
 	return nil
 }
@@ -197,7 +198,7 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	}
 	if len(r.NotTaken) > 0 {
 		fmt.Fprintf(w, "%s: not proved: the test on reachable states never took %s.\nA proof says nothing about an action "+
-			"that cannot happen. Correct it, or choose constants with which it happens soon.\n", r.Model, strings.Join(r.NotTaken, ", "))
+			"that cannot happen. Correct the action, or choose constants with which the test reaches it sooner.\n", r.Model, strings.Join(r.NotTaken, ", "))
 		return exitNotProved
 	}
 	outside := 0
@@ -216,7 +217,7 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	if i := slices.IndexFunc(r.Obligations, func(o smt.Obligation) bool { return o.Counterexample != nil }); i >= 0 {
 		writeCounterexample(w, r.Obligations[i])
 	} else if r.Count(smt.Failed) > 0 {
-		w.WriteString("No counterexample is printed. That needs z3 or cvc5, and one with at most 7 elements of each sort.\n")
+		w.WriteString("No counterexample is printed. Printing one needs z3 or cvc5, and a counterexample with at most 7 elements of each sort.\n")
 	}
 	verdict, code := "proved for any size", 0
 	switch {
@@ -231,7 +232,7 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 		"%d outside the decidable fragment.\n", r.Model, verdict, r.Solver, r.Seconds, r.Lemmas, r.Actions,
 		r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
 	if len(r.LeftToGo) > 0 {
-		fmt.Fprintf(w, "%s did not decide these soon; they are proved by certificates: %s.\n", r.Solver, strings.Join(r.LeftToGo, ", "))
+		fmt.Fprintf(w, "%s did not decide these obligations in time; they are proved by certificates: %s.\n", r.Solver, strings.Join(r.LeftToGo, ", "))
 	}
 	if r.Test != nil {
 		fmt.Fprintf(w, "Tested first on %d states of the model, in which every action was taken.\n", r.Tested)

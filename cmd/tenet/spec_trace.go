@@ -40,9 +40,10 @@ JSON object per line, with the state after each event. "-" reads standard input.
 
   {"action": "HandlePrepare", "state": {"x": 1, "log": [], "acked": {"#set": [1, 2]}}}
 
-An omitted variable may have any value. An event without an action matches any step, or none; as the
-first event, it is the initial state. Values are JSON, or TLA+ as TLC prints it: {"#tla": "..."}, or
-"tla" in place of "state". docs/tla.md lists all forms.
+An omitted variable may have any value. An event without an action matches any step, including a
+stuttering step. If the first event has no action, it describes the initial state. Values are JSON,
+or TLA+ as TLC prints it: write {"#tla": "..."} for one value, or "tla" in place of "state" for the
+whole state. docs/tla.md lists all forms.
 
 Exit codes: 0 the trace matches, 1 it does not, 2 usage error or invalid trace file, 16 interrupted
 or too many candidate states, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,

@@ -66,7 +66,7 @@ interrupted.`,
   tenet verify --deep --only 'raft/(MCTerms|simulation)$' --shorten 50`,
 	}
 	command.Flags().BoolVar(&f.deep, "deep", false, "add the large models and long runs: takes hours and 10 GB of temporary files")
-	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the run time of real processes by this")
+	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the run time of real processes by this factor")
 	command.Flags().StringVar(&f.only, "only", "", "run only the checks that match this `regexp`: PROTOCOL/MODEL, /proof, /rules, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the random schedules and simulations")

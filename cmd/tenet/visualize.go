@@ -9,8 +9,9 @@ func newVisualize() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "visualize FILE...",
 		Short: "Draw a history and its verdict as an HTML page",
-		Long: `Visualize checks a history and writes an HTML page for any verdict: the failing operations of a
-violation, or the order that explains a valid history. The page is one file and works offline.
+		Long: `Visualize checks a history and writes an HTML page, whatever the verdict. The page shows the failing
+operations of a violation, or the order that explains a valid history. It is one file and works
+offline.
 
 The exit codes are the same as for check.`,
 		Example:           `  tenet history visualize --model cas-register --output history.html history.edn`,

@@ -27,7 +27,7 @@ func (f *workloadFlags) register(command *cobra.Command) {
 	flags.Int64Var(&f.total, "total", 0, "bank: the sum of all balances (default: the sum in the first successful read)")
 	flags.BoolVar(&f.negative, "negative-balances", false, "bank: accounts may be overdrawn")
 	flags.IntVar(&f.groupSize, "group-size", 0, fmt.Sprintf("long-fork: the number of keys in each read (default %d)", workload.DefaultGroupSize))
-	flags.BoolVar(&f.allowStale, "allow-stale", false, "set-full: allow reads that miss an element for a while after its add")
+	flags.BoolVar(&f.allowStale, "allow-stale", false, "set-full: allow reads that miss an element for a while after it was added")
 	f.hasTotal = func() bool { return flags.Changed("total") }
 }
 

@@ -38,7 +38,7 @@ type Config struct {
 	// Logger receives messages for operators. Nil discards them.
 	Logger *slog.Logger
 
-	// Folder replaces Dir, and Network replaces TCP, if they are not nil. They
+	// Folder, if not nil, replaces Dir. Network, if not nil, replaces TCP. Both
 	// are for tests.
 	Folder  disk.Folder
 	Network transport.Network

@@ -89,8 +89,8 @@ func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 // or the member is closed. Each change is yielded once. If many changes are
 // pending, only the latest for each member is kept.
 //
-// If other members declared this member dead, it gets two changes about itself:
-// dead, and then alive in a later incarnation.
+// If other members declared this member dead, Changes yields two changes about
+// this member: dead, and then alive in a later incarnation.
 func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 	return func(yield func(detector.Change) bool) {
 		for {
@@ -115,16 +115,16 @@ func (d *Detector) Changes(ctx context.Context) iter.Seq[detector.Change] {
 }
 
 // Quality returns this member's detection times and false positives. Declaring
-// a member dead counts as a detection, or as a mistake if the member later
-// refutes it.
+// a member dead counts as a detection, or as a false positive if that member
+// later refutes the declaration.
 func (d *Detector) Quality() quality.Quality {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.meter.Quality(d.rt.Since(d.begun))
 }
 
-// Leave announces this member's departure, and closes it. If ctx is done first,
-// the other members will declare it dead instead.
+// Leave announces this member's departure, and closes the member. If ctx is
+// done first, the others will declare the member dead instead.
 func (d *Detector) Leave(ctx context.Context) error {
 	// A member that is still starting rejects the request, and leaves silently.
 	if call, err := d.runner.Start(host.Request{Op: detector.Leave{}}); err == nil {

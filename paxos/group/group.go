@@ -21,8 +21,8 @@ import (
 
 // ErrUnknown means that no response arrived in time, so the update may or may
 // not take effect, now or later. An update that fails with any other error has
-// no effect; that error matches machine.ErrNotApplied, or comes from the update
-// function.
+// no effect. Such an error either matches machine.ErrNotApplied or was returned
+// by the update function.
 var ErrUnknown = machine.ErrUnknown
 
 // ErrConflict means that a concurrent move won, so the register does not have
@@ -33,15 +33,16 @@ var ErrConflict = errors.New("the register was moved by a concurrent call")
 // errors.Is.
 var (
 	// ErrNotJoined means that the node has no data and does not vote.
-	ErrNotJoined = errors.New("this node has no data: if the cluster is new, call Join once; if the node has lost its data, replace it with a new node ID by calling Move on another node; if the register was deleted, use another one")
+	ErrNotJoined = errors.New("this node has no data: if the cluster is new, call Join once; if the node has lost its data, replace it with a new node ID by calling Move on another node; if the register was deleted, use another group ID")
 	// ErrJoined means that the node has already joined.
 	ErrJoined = errors.New("group: join: this node has already joined")
 	// ErrElsewhere means that the register has moved away from this node, or
 	// has not yet moved to it.
-	ErrElsewhere = errors.New("the register is on other nodes: use it there, or call Move there to bring it here")
+	ErrElsewhere = errors.New("the register is on other nodes: use one of those nodes, or call Move on one of them to add this node")
 	// ErrDeleted means that the register was deleted.
 	ErrDeleted = errors.New("this register was deleted: use another group ID")
-	// ErrTooLarge means that an update returned a value above Config.MaxValue.
+	// ErrTooLarge means that an update returned a value whose encoding is larger
+	// than Config.MaxValue.
 	ErrTooLarge = errors.New("value too large")
 )
 
@@ -50,17 +51,17 @@ type Config struct {
 	// Group is the group ID of the register. It must be the same on all nodes,
 	// and unique on each host.
 	Group uint64
-	// Nodes is the initial quorum system. Keep it unchanged across restarts,
-	// even after a Move: the current nodes are stored in the register. A node
-	// that is added later leaves Nodes zero.
+	// Nodes is the initial quorum system. Keep it unchanged across restarts, even
+	// after a Move: the current nodes are stored in the register. On a node that
+	// is added later, leave Nodes at its zero value.
 	Nodes quorum.System
 	// RetryInterval is the base timeout of a ballot, as in paxos.Config: 100 µs
 	// to 2 years, or 0 for 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
-	// bytes. The default and maximum is 32 MiB. A larger stored value can be
-	// read, and replaced by one that is no larger. Nodes may use different
-	// limits.
+	// bytes. The default and maximum is 32 MiB. If the stored value already
+	// exceeds the limit, the node can still read it, and can replace it with a
+	// value of at most the same size. Nodes may use different limits.
 	MaxValue int
 }
 
@@ -99,7 +100,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	}
 	id := h.Identity().Node
 	if first := c.Nodes.Members(); len(first) > 0 && !c.Nodes.Has(id) {
-		return nil, fmt.Errorf("group: this host is node %d, expected one of %v, or empty Config.Nodes on a node that is added later", id, first)
+		return nil, fmt.Errorf("group: this host is node %d, expected one of %v; on a node that is added later, leave Config.Nodes empty", id, first)
 	}
 	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: machines.Remembering(), Codec: register.Codec{}})
 	if err != nil {
@@ -125,7 +126,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 // returns ErrJoined.
 //
 // Do not call Join on every start. A node that has lost its data looks like a
-// new one, and if it joined, updates could be lost.
+// new node, and letting it join again could lose updates.
 func (r *Register[T]) Join(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
@@ -184,7 +185,8 @@ func (r *Register[T]) Delete(ctx context.Context) error {
 // its group ID: delayed messages would be mistaken for new ones.
 //
 // Removed also returns when the register has moved away and this node has
-// dropped the value. The node then keeps the list of the next nodes.
+// dropped the value. This node then still stores the list of the nodes that the
+// register moved to.
 func (r *Register[T]) Removed(ctx context.Context) error {
 	var removed chan struct{}
 	if err := r.group.Look(ctx, func(machine.Machine) {

@@ -26,17 +26,19 @@ func (r *Register[T]) Nodes(ctx context.Context) (quorum.System, error) {
 // the old and the new nodes.
 //
 // Each new node opens the register without Config.Nodes, and calls Join once.
-// Move waits for that before it changes anything, so a wrong node ID cannot
-// lose the register. Replace a node that has lost its data with a new node ID.
+// Move waits for the new nodes to join before it changes anything, so a wrong
+// node ID cannot lose the register. If a node has lost its data, replace it
+// with a node that has a new ID.
 //
-// addresses lists the new nodes that are not yet peers of the host, and may be
-// nil. Adding peers requires host.Config.Dynamic on all hosts.
+// The addresses argument lists the new nodes that are not yet peers of the
+// host, and may be nil. Adding peers requires host.Config.Dynamic on all hosts.
 //
 // When Move returns nil, quorums of the new nodes have the value, and the
 // removed nodes may be shut down. After ErrUnknown or a crash, the move may or
 // may not take effect, now or later: keep all nodes running, and retry on any
-// node that stays. ErrConflict means that another move interfered; Nodes
-// returns the result. After any other error, the call had no effect.
+// node that is in both the old and the new set. ErrConflict means that another
+// move interfered; call Nodes to get the current nodes. After any other error,
+// the call had no effect.
 func (r *Register[T]) Move(ctx context.Context, to quorum.System, addresses map[machine.NodeID]string) error {
 	if id := r.host.Identity().Node; !to.Has(id) {
 		return outcome.NotApplied(fmt.Errorf("group: move: this is node %d, expected one of %v: call Move at a node that stays", id, to.Members()))
@@ -103,11 +105,11 @@ func (r *Register[T]) lacks(reports map[machine.NodeID]report, coming []machine.
 		switch {
 		case !slices.Contains(coming, id):
 		case !answered:
-			return fmt.Errorf("node %d does not respond: it must run and open the register, and be a peer of this host unless both are Dynamic", id)
+			return fmt.Errorf("node %d does not respond: it must run and open the register, and be a peer of this host unless both hosts are Dynamic", id)
 		case !one.Joined:
 			return fmt.Errorf("node %d has not called Join", id)
 		case one.First != "" && r.first != "" && one.First != r.first:
-			return fmt.Errorf("node %d has different Config.Nodes than this one, expected none on a node that is added later", id)
+			return fmt.Errorf("node %d has different Config.Nodes than this one; on a node that is added later, leave Config.Nodes empty", id)
 		}
 		if one.Joined {
 			ready = to.Add(ready, id)

@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// Shutdown stops the node gracefully: it waits for the calls that came before
-// it, and later calls fail. If ctx ends first, it stops the node at once.
+// Shutdown stops the node gracefully: it waits for earlier calls to finish, and
+// later calls fail. If ctx ends first, Shutdown stops the node at once.
 func (r *Register[T]) Shutdown(ctx context.Context) error {
 	// A call may make several requests, so wait for the call and not only for
 	// its current request.

@@ -41,9 +41,10 @@ type Config struct {
 	Manager Manager
 	// Acceptors are the nodes that store the votes; nil means all nodes of the
 	// cluster. A majority of them must be up. Nodes with different lists ignore
-	// each other, and Start fails if the data directory holds another list.
-	// Begin and Resolve wait until a majority of all nodes has been seen with
-	// this list once. Until then, a restart can correct the list.
+	// each other, and Start fails if the data directory holds another list. Begin
+	// and Resolve wait until this node has seen, at least once, that a majority
+	// of all nodes has the same list. Until then, you can correct the list by
+	// restarting the node.
 	Acceptors []machine.NodeID
 	// TransactionTimeout and TakeoverTimeout are as in paxoscommit.Config. Zero
 	// selects the defaults, 10 s and 500 ms.
@@ -91,7 +92,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	case err != nil:
 		return nil, err
 	case !protocol.Nodes().Has(identity.Node):
-		return nil, fmt.Errorf("paxoscommit: node %d has joined later, expected one of the first nodes %v", identity.Node, protocol.Nodes())
+		return nil, fmt.Errorf("paxoscommit: node %d joined the cluster after it was created, expected one of the initial nodes %v", identity.Node, protocol.Nodes())
 	case identity.Repaired:
 		return nil, fmt.Errorf("paxoscommit: node %d was repaired, so it may have lost votes and promises, and must not take part", identity.Node)
 	}
@@ -132,8 +133,9 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 }
 
 // Resolve returns nil if the transaction is committed, and twopc.ErrAborted if
-// it is aborted. It decides an undecided transaction, even without its
-// coordinator; before Commit, that aborts the transaction.
+// it is aborted. It forces a decision on an undecided transaction, even without
+// the coordinator. If Commit has not been called yet, Resolve aborts the
+// transaction.
 //
 // The error matches twopc.ErrUnknown if no majority of the acceptors responds
 // before ctx ends, or if the transaction has been forgotten. Only the
@@ -186,7 +188,8 @@ func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
 }
 
 // Kept returns the number of transactions, branches, ballots and vote sets that
-// the node holds. It drops to 0 when the cluster is idle and all nodes are up.
+// the node holds. The number drops to 0 when the cluster is idle and all nodes
+// are up.
 func (n *Node) Kept(ctx context.Context) (int, error) {
 	var count int
 	if err := n.group.Look(ctx, func(m machine.Machine) {

@@ -17,9 +17,9 @@ import (
 // stops, and the call is repeated after the next start.
 type Manager interface {
 	// Enlist validates the work and acquires its locks. It must change nothing
-	// else, and need not write to disk. Its result is returned to the client.
-	// An error, such as a lock conflict, aborts the transaction, and no further
-	// call follows for it.
+	// else, and need not write to disk. Its result is returned to the client. An
+	// error, such as a lock conflict, aborts the transaction, and the manager
+	// gets no further calls for that transaction.
 	Enlist(t twopc.Txn, work string) (answer string, err error)
 	// Restore reacquires the locks of a prepared branch, after a restart and
 	// before any Enlist. Branches that are not restored are aborted.

@@ -41,7 +41,7 @@ func decodeNote(b []byte) (note, error) {
 	t := twopc.Txn{Coordinator: machine.NodeID(coordinator), Epoch: r.Uvarint("the epoch"), Number: r.Uvarint("the number")}
 	m := note{kind, t, r.String("the text")}
 	if kind > failed || coordinator > math.MaxUint32 || t.Epoch == 0 || t.Number == 0 || len(m.text) > MaxWork {
-		r.Fail("no node sends a note of kind %d about %v with %d bytes", kind, t, len(m.text))
+		r.Fail("invalid note of kind %d about %v with %d bytes", kind, t, len(m.text))
 	}
 	return m, r.End()
 }
@@ -91,6 +91,6 @@ func (n *Node) hear(from machine.NodeID, m note) {
 	select {
 	case n.requests <- m:
 	default:
-		n.tell(from, note{failed, m.txn, "too many requests wait for the resource manager"})
+		n.tell(from, note{failed, m.txn, "too many requests are waiting for the resource manager"})
 	}
 }

@@ -6,8 +6,9 @@ import "context"
 // those in flight. If ctx ends first, it stops the node at once. In both cases
 // it then waits until no call to the manager is running.
 //
-// A transaction that has not called Commit yet is aborted. A later Commit still
-// returns twopc.ErrUnknown, because the node cannot look up the outcome.
+// A transaction on which Commit has not been called yet is aborted. A later
+// Commit nevertheless returns twopc.ErrUnknown, because the node cannot look up
+// the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
 	defer n.Close()
 	return n.runner.Shutdown(ctx)

@@ -47,9 +47,9 @@ func (n *Node) Begin(ctx context.Context) (*Txn, error) {
 func (t *Txn) ID() twopc.Txn { return t.id }
 
 // Enlist sends work to the manager of a node, and returns the manager's result.
-// Call it at most once for each node. If it fails before Commit is called, the
-// transaction aborts, and the error matches twopc.ErrAborted. A manager's error
-// is passed on as text only.
+// Call it at most once for each node. If Enlist fails before Commit is called,
+// the transaction aborts, and the error matches twopc.ErrAborted. A manager's
+// error is passed on as text only.
 func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answer string, err error) {
 	if err = t.admit(at, work); err == nil {
 		answer, err = t.node.ask(ctx, at, note{enlist, t.id, work})
@@ -112,8 +112,8 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 }
 
 // Commit commits the transaction on all enlisted nodes. It returns nil once the
-// commit is decided. The managers may learn of it slightly later, and hold
-// their locks until then. Calling Commit again is safe.
+// commit is decided. The managers may learn of the decision slightly later, and
+// hold their locks until then. Calling Commit again is safe.
 func (t *Txn) Commit(ctx context.Context) error {
 	participants, err := t.seal()
 	if err != nil {
@@ -155,7 +155,7 @@ func (t *Txn) Abort() {
 // client. The caller holds the lock.
 func (t *Txn) abort(why error) error {
 	if t.asked {
-		return fmt.Errorf("paxoscommit: %v: %w; for the transaction, see what Commit returns: %w", t.id, why, twopc.ErrUnknown)
+		return fmt.Errorf("paxoscommit: %v: %w; Commit reports the outcome of the transaction: %w", t.id, why, twopc.ErrUnknown)
 	}
 	if t.aborted == nil {
 		t.aborted = fmt.Errorf("paxoscommit: %v is %w and %w: %w", t.id, twopc.ErrAborted, twopc.ErrNotApplied, why)
