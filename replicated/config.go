@@ -70,6 +70,12 @@ type Config struct {
 	// SnapshotBytes is how much the log grows between snapshots, by default
 	// 64 MiB. If the last snapshot was larger, its size is used instead.
 	SnapshotBytes int64
+	// CommitDelay is how long the transaction of an [rsm.Persistent] application
+	// may stay open for further commands. It delays no call: Do does not wait
+	// for the commit, and Read ends the transaction. Set it to about 20 ms if
+	// each commit syncs the disk. With 0, a transaction ends as soon as no
+	// command is waiting.
+	CommitDelay time.Duration
 	// SegmentBytes is the size of each write-ahead log file, of which there are
 	// at least two. The default is 64 MiB, and the range is 1 KiB to 1 GiB.
 	SegmentBytes int64

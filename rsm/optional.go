@@ -1,0 +1,110 @@
+package rsm
+
+import "io"
+
+// Call is one command of a batch.
+type Call struct {
+	// Index is the log index of the command.
+	Index   uint64
+	Command string
+	// Result is set by the application.
+	Result string
+}
+
+// Batcher is a StateMachine that applies commands in batches, and that can
+// fail. Its Apply method is never called; embed [BatchOnly] to supply one.
+type Batcher interface {
+	// ApplyBatch applies the commands in order, and sets each Result. Replicas
+	// divide the log into different batches, so the state and the results must
+	// not depend on where a batch begins or ends. The slice is reused.
+	//
+	// Return an error only for a local failure, such as a disk error: the node
+	// then stops, and discards the batch's results. A command that all replicas
+	// reject must be reported in its Result instead.
+	//
+	// The node also stops if a Batcher's snapshot fails for a reason other than
+	// an error of the writer. See [FailedSnapshot].
+	ApplyBatch(batch []Call) error
+}
+
+// BatchOnly can be embedded in a [Batcher] to complete the StateMachine
+// interface.
+type BatchOnly struct{}
+
+// Apply panics, because the commands of a Batcher go to ApplyBatch.
+func (BatchOnly) Apply(uint64, string) string {
+	panic("rsm: Apply was called on an application that embeds BatchOnly: implement ApplyBatch(batch []rsm.Call) error")
+}
+
+// FailedSnapshot returns a snapshot whose WriteTo returns err. Return it from
+// StateMachine.Snapshot if the state cannot be read.
+func FailedSnapshot(err error) io.WriterTo { return failedSnapshot{err} }
+
+type failedSnapshot struct{ err error }
+
+func (f failedSnapshot) WriteTo(io.Writer) (int64, error) { return 0, f.err }
+
+// Persistent is a Batcher that keeps its state in a database. After a restart,
+// the replica resumes after the last command that the database has, without a
+// Restore. The log is compacted after a Sync, without a Snapshot.
+//
+// The commands of one or more calls of ApplyBatch form a transaction, which
+// Commit ends. Each transaction also stores a few records of the replica: the
+// applied index, and the results that make retries safe. A crash may lose the
+// transactions since the last Sync, but only whole ones, and only the latest.
+//
+// Snapshot is called only for a peer or a backup. It and Restore are called
+// between transactions. A snapshot need not contain the records, and Restore
+// may keep, replace or delete them. Restore need not be atomic or durable: if a
+// crash interrupts it, it is called again.
+//
+// The methods are not called concurrently, except that Sync and a snapshot's
+// WriteTo run beside the others. The application opens its database before the
+// node starts. After the node has been closed, the application rolls back any
+// open transaction and closes the database.
+type Persistent interface {
+	Batcher
+	// Commit stores the records, each replacing the record with the same key,
+	// and commits them atomically with the commands since the last Commit. There
+	// may be no such commands. The transaction need not be durable yet.
+	Commit(records []Record) error
+	// Record returns the value of a committed record, or "" if there is none.
+	Record(key uint32) (string, error)
+	// Sync makes the transactions durable that were committed before the call.
+	Sync() error
+}
+
+// Record is data of the replica that a [Persistent] application stores, apart
+// from its own. The value is opaque, and may be empty.
+type Record struct {
+	Key   uint32
+	Value string
+}
+
+// ConcurrentReader is a [Persistent] application whose reads are isolated from
+// its open transaction, because they use read transactions of the database.
+// The host then runs reads beside ApplyBatch and Commit, but not beside Restore.
+type ConcurrentReader interface {
+	Persistent
+	// ConcurrentReads only marks the type. It is never called.
+	ConcurrentReads()
+}
+
+// Versioned is a StateMachine whose set of commands grows from version to
+// version. An application without this method has version 0.
+type Versioned interface {
+	// ApplicationVersion returns the version of this build. A build must apply
+	// the commands of all lower versions exactly as those versions did.
+	ApplicationVersion() uint64
+}
+
+// Digester is a StateMachine whose state can be compared with that of other
+// replicas on request.
+type Digester interface {
+	// Digest returns a view of the current state, under the rules of
+	// StateMachine.Snapshot. The host hashes the bytes that the view writes, so
+	// equal states must write equal bytes, whatever their layout on disk. The
+	// bytes must not include the records of a [Persistent] application. If
+	// Snapshot meets these rules, Digest can return its result.
+	Digest() io.WriterTo
+}
