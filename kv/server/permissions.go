@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/kv"
 )
@@ -128,6 +130,15 @@ func (s *Server) user(ctx context.Context) *user {
 		return u
 	}
 	return &user{}
+}
+
+// administrator returns nil if the caller may administer the cluster, and
+// otherwise the error for the client.
+func (s *Server) administrator(ctx context.Context) error {
+	if !s.user(ctx).administers() {
+		return rpctypes.ErrGRPCPermissionDenied
+	}
+	return nil
 }
 
 type prefixes []kv.Span

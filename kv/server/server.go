@@ -20,6 +20,7 @@ import (
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -30,6 +31,7 @@ type Server struct {
 	cluster uint64 // etcd's cluster ID
 	node    *replicated.Node
 	service *client.Service
+	meta    *meta.Replica
 	store   *client.Store
 	grpc    *grpc.Server
 	// written is the highest revision that this server has returned for a write.
@@ -74,10 +76,10 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 			}
 		}()
 	}
-	s := &Server{config: c, service: client.NewService(), ready: make(chan struct{})}
+	s := &Server{config: c, service: client.NewService(), meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.lastLease.Store(rand.Uint64())
 	s.cluster = crc64.Checksum([]byte("tenet "+c.Node.Cluster), crc64.MakeTable(crc64.ECMA))
-	if s.node, err = replicated.Start(ctx, s.service, c.Node); err != nil {
+	if s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))

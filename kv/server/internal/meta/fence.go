@@ -1,0 +1,49 @@
+package meta
+
+import (
+	"encoding/binary"
+	"strconv"
+)
+
+// FenceKey is the key of the auth revision, a decimal number. A write that was
+// authorized at one revision has no effect if it is applied at another.
+const FenceKey = "auth/revision"
+
+// fenced marks a value of kv.Command.Seen as an auth revision. No tick is that
+// large, so every version of the store ignores the value. A member can
+// therefore fence its writes before it knows that all members have the table.
+const fenced = 1 << 62
+
+// Fence returns the kv.Command.Seen of a command that must be applied only at
+// the given auth revision. At any other, its result is Stale.
+func Fence(revision uint64) uint64 { return fenced | revision }
+
+// fences reports whether an encoded kv.Command has another revision's Fence.
+// The encoding begins with the kind, the user if the kind's top bit is set, and
+// Seen.
+func (t *Table) fences(command string) bool {
+	if command == "" {
+		return false
+	}
+	rest := command[1:]
+	if command[0]&0x80 != 0 {
+		length, name := uvarint(rest)
+		rest = name[min(length, uint64(len(name))):]
+	}
+	seen, _ := uvarint(rest)
+	return seen&fenced != 0 && seen != Fence(t.AuthRevision())
+}
+
+// AuthRevision returns the value of FenceKey, or 0 if there is none.
+func (t *Table) AuthRevision() (revision uint64) {
+	if value := t.Get(FenceKey); value != "" {
+		revision, _ = strconv.ParseUint(value, 10, 62)
+	}
+	return revision
+}
+
+// uvarint returns 0 if s is malformed. The store rejects such a command.
+func uvarint(s string) (value uint64, rest string) {
+	value, n := binary.Uvarint([]byte(s[:min(len(s), binary.MaxVarintLen64)]))
+	return value, s[max(n, 0):]
+}

@@ -1,0 +1,74 @@
+package server
+
+import (
+	"context"
+	"io"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
+)
+
+// withMetadata is the replicated application: the store and the metadata table.
+type withMetadata struct {
+	*client.Service
+	meta *meta.Replica
+}
+
+func (withMetadata) ApplicationVersion() uint64 { return meta.Version }
+
+func (a withMetadata) Apply(index uint64, command string) string {
+	if result, handled := a.meta.Apply(command); handled {
+		return result
+	}
+	return a.Service.Apply(index, command)
+}
+
+func (a withMetadata) Recognizes(command string) bool {
+	return meta.IsSwap(command) || a.Service.Recognizes(command)
+}
+
+func (a withMetadata) Snapshot() io.WriterTo { return a.meta.Snapshot(a.Service.Snapshot()) }
+
+func (a withMetadata) Restore(r io.Reader) error { return a.meta.Restore(r, a.Service.Restore) }
+
+// catchUp waits until the local state, including s.meta.Table(), has every
+// change that any member had acknowledged before the call.
+func (s *Server) catchUp(ctx context.Context) error {
+	ctx, cancel := s.limited(ctx)
+	defer cancel()
+	return blame(ctx, s.node.Read(ctx, func() {}))
+}
+
+// updateMetadata changes the metadata table atomically. It calls change with
+// the latest table, and again whenever another update came first. An error from
+// change ends the update. After success, s.meta.Table() includes the changes.
+func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (meta.Changes, error)) error {
+	ctx, cancel := s.limited(ctx)
+	defer cancel()
+	for {
+		if err := s.catchUp(ctx); err != nil {
+			return err
+		}
+		before := s.meta.Table()
+		changes, err := change(before)
+		if err != nil {
+			return err
+		}
+		if after, err := before.With(changes); err != nil {
+			return status.Error(codes.ResourceExhausted, err.Error())
+		} else if after.Encode() == before.Encode() {
+			return nil
+		}
+		switch result, err := s.node.Do(ctx, before.Swap(changes)); {
+		case err != nil:
+			return blame(ctx, err)
+		case result == meta.Swapped:
+			return s.catchUp(ctx)
+		case result != meta.Stale:
+			return status.Errorf(codes.Internal, "the metadata update was rejected with result %.40q", result)
+		}
+	}
+}
