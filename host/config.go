@@ -45,6 +45,9 @@ type Config struct {
 	// addresses, and its entry for this node is advertised to others. Any node
 	// of the cluster may connect, even one that this host does not know yet.
 	Dynamic bool
+	// PeersAreHints makes a Dynamic host use another node's address in Peers
+	// only until that node or a group has supplied one.
+	PeersAreHints bool
 	// Join means that a Dynamic host is not an initial member. If the data
 	// directory is empty, Open fetches the cluster's identity from the other
 	// nodes in Peers, and fails if none responds or this node ID was used

@@ -33,6 +33,9 @@ func (h *Host) connect() (err error) {
 		} else if watch, err = h.checkRivals(context.Background()); err != nil {
 			return h.config.inFolder(err)
 		}
+		if h.config.PeersAreHints {
+			c.Peers = nil // the transport would prefer them to the directory
+		}
 	}
 	if h.network, err = transport.Start(c); err != nil {
 		return h.Retract(err)

@@ -25,20 +25,24 @@ type directory struct {
 
 	mu sync.Mutex
 	// An address in Config.Peers overrides one that a group has agreed on,
-	// which overrides one that the node has advertised.
-	configured, agreed, told map[machine.NodeID]string
+	// which overrides one that the node has advertised, which overrides a hint.
+	configured, agreed, told, hints map[machine.NodeID]string
 }
 
 func readDirectory(folder disk.Folder, c *Config) (*directory, error) {
 	told, err := readTable(folder, addressesFile)
-	return &directory{folder: folder, logger: c.Logger, configured: maps.Clone(c.Peers), agreed: map[machine.NodeID]string{}, told: told}, err
+	d := &directory{folder: folder, logger: c.Logger, configured: maps.Clone(c.Peers), agreed: map[machine.NodeID]string{}, told: told}
+	if c.PeersAreHints {
+		d.configured, d.hints = map[machine.NodeID]string{c.ID: c.Peers[c.ID]}, d.configured
+	}
+	return d, err
 }
 
 // Address returns the address of a node, or "".
 func (d *directory) Address(id machine.NodeID) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return cmp.Or(d.configured[id], d.agreed[id], d.told[id])
+	return cmp.Or(d.configured[id], d.agreed[id], d.told[id], d.hints[id])
 }
 
 // Fallback returns the address that a node has advertised, unless one is
@@ -76,7 +80,9 @@ func (d *directory) agree(id machine.NodeID, address string) {
 func (d *directory) all() map[machine.NodeID]string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	all := maps.Clone(d.told)
+	all := map[machine.NodeID]string{}
+	maps.Copy(all, d.hints)
+	maps.Copy(all, d.told)
 	maps.Copy(all, d.agreed)
 	maps.Copy(all, d.configured)
 	return all

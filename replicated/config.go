@@ -35,6 +35,9 @@ type Config struct {
 	// those nodes. After that, membership changes only through methods such as
 	// Node.Change, and Peers only overrides the members' stored addresses.
 	Peers Peers
+	// PeersAreHints makes the stored addresses of other nodes override Peers, so
+	// that a member can move to another address without a restart of this node.
+	PeersAreHints bool
 	// Join makes a new node join a running cluster instead of forming one. ID
 	// must be new to the cluster, and Peers must list this node and at least
 	// one running node. The new node then waits until an existing member adds
@@ -167,7 +170,7 @@ func (c *Config) host() host.Config {
 	return host.Config{
 		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network,
-		Application: c.Application, Shared: c.shared(),
+		Application: c.Application, Shared: c.shared(), PeersAreHints: c.PeersAreHints,
 	}
 }
 

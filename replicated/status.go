@@ -27,6 +27,9 @@ type Status struct {
 	// Leader is the leader in Term, or 0 if it is unknown.
 	Leader machine.NodeID `json:"leader"`
 	Term   uint64         `json:"term"`
+	// LeaderChanges counts the terms in which this node has known a leader since
+	// it started.
+	LeaderChanges uint64 `json:"leader_changes,omitempty"`
 	// Applied is the last index that the application has applied, Committed is
 	// the last index known to be committed, and Last is the last index in the
 	// log.
@@ -139,7 +142,7 @@ func (n *Node) Status() (Status, error) {
 	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
-	s.Joining = n.joining(v)
+	s.Joining, s.LeaderChanges = n.joining(v), v.elections
 	n.describe(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	return s, err

@@ -35,6 +35,8 @@ type LogStatus struct {
 	Frames  uint64 `json:"frames"`
 	Syncs   uint64 `json:"syncs"`
 	Bytes   uint64 `json:"bytes"`
+	// FrameTimes is how long it took to write and sync each frame.
+	FrameTimes wal.Histogram `json:"frame_times,omitzero"`
 	// Segments is the number of log files in use.
 	Segments int `json:"segments"`
 	// Writing is how long the current write and its sync have been running, or
@@ -69,6 +71,7 @@ func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
 func logStatus(s wal.Stats) LogStatus {
 	l := LogStatus{Records: s.Records, Frames: s.Frames, Syncs: s.Syncs, Bytes: s.Bytes, Segments: s.Segments, Writing: s.Writing}
 	l.Recovery, l.Corrupt, l.Truncated = s.Recovery, s.Corrupt, s.Truncated
+	l.FrameTimes = s.FrameTimes
 	if s.Ahead != nil {
 		l.Problem = s.Ahead.Error()
 	}

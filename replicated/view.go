@@ -14,6 +14,9 @@ import (
 type view struct {
 	leader machine.NodeID // 0 if it is not known
 	term   uint64
+	// elections counts the terms whose leader this node has known, and elected is
+	// the last of them.
+	elections, elected uint64
 	replog.Membership
 	// version identifies the membership, and is never 0. On the leader, it
 	// stays the same until a change is complete.
@@ -51,6 +54,9 @@ func (n application) Stepped(m machine.Machine) {
 	}
 	if v.leader != old.leader || v.term != old.term {
 		n.intake.reset() // proposals of an earlier term may be answered late
+	}
+	if v.leader != 0 && (v.term != v.elected || v.elections == 0) {
+		v.elections, v.elected = v.elections+1, v.term
 	}
 	if !v.Changing || v.leader != n.config.ID {
 		v.version = v.Index + 1

@@ -135,6 +135,8 @@ type Stats struct {
 	// and Bytes their total size. Syncs counts one sync per frame, plus extra
 	// ones for frames too large to copy and for segment changes.
 	Records, Frames, Syncs, Bytes uint64
+	// FrameTimes is how long it took to write and sync each frame.
+	FrameTimes Histogram
 	// Segments is the number of files in use.
 	Segments int
 	// Writing is how long the current write and sync have been running. A disk

@@ -303,6 +303,7 @@ func (l *Log) finish(f *frame) {
 	l.stats.Frames++
 	l.stats.Syncs++
 	l.stats.Bytes += uint64(len(f.buf))
+	l.stats.FrameTimes.add(l.rt.Now().Sub(l.writing))
 	l.writing = time.Time{}
 	if cap(f.buf) <= 2*frameFull && len(l.free) < 2 {
 		f.reset()
