@@ -33,6 +33,7 @@ type call struct {
 	id      machine.RequestID
 	result  chan answered
 	permit  permit // of a proposal to this node's machine
+	term    *Term  // if the proposal is valid only in one term
 	// question is the batch of reads that waits for the result.
 	question *question
 }

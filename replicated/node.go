@@ -39,6 +39,10 @@ type Node struct {
 	serving   atomic.Int64
 	// running ends when the node has stopped.
 	running context.Context
+	// open ends when Close is called.
+	open    context.Context
+	shut    context.CancelFunc
+	leaders leaders
 	// editing has a value while this node executes an edit as the leader.
 	editing chan struct{}
 
@@ -97,6 +101,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
 	}
 	n.editing = make(chan struct{}, 1)
+	n.open, n.shut = context.WithCancel(context.Background())
 	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(rt), true
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
@@ -208,6 +213,7 @@ func (n *Node) Close(ctx context.Context) error {
 		}
 	}
 	defer close(n.closed)
+	n.shut()
 	err := n.finish(ctx)
 	if n.owned {
 		err = both(err, n.host.Close())

@@ -87,9 +87,9 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
 	switch {
 	case p.leader == n.config.ID && tick.FromKeeper(ctx):
-		n.submit(call{outcome: p.outcome}, string(entry), permit{})
+		n.submit(call{outcome: p.outcome, term: view.only}, string(entry), permit{})
 	case p.leader == n.config.ID:
-		p.withdraw = n.admit(call{outcome: p.outcome}, string(entry), deadline)
+		p.withdraw = n.admit(call{outcome: p.outcome, term: view.only}, string(entry), deadline)
 	default:
 		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(n.rt.Now(), n.config.ElectionTimeout)
 		n.group.Tell(p.leader, newForward(n.rt, p.id, entry, deadline, n.sendsTimeouts(view)))
@@ -181,6 +181,10 @@ func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() 
 
 func (n *Node) submit(c call, entry string, p permit) {
 	c.permit = p
+	if c.term != nil {
+		c.term.submit(n.calls.add(c), entry)
+		return
+	}
 	n.group.Request(n.calls.add(c), n.log.Propose(entry))
 }
 

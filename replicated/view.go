@@ -24,6 +24,8 @@ type view struct {
 	witness bool // this node is one
 	quiet   bool // the machine has no timer
 	cold    bool // this node is a standby that applies nothing unless it is read
+	// only is set in a copy of the view, whose proposals are bound to that term.
+	only *Term
 	// changed is closed when another view replaces this one. Unless the view is
 	// quiet, this happens once in each election timeout, even if nothing has
 	// changed.
@@ -86,6 +88,7 @@ func (n *Node) adopt(v, old *view) {
 func (n *Node) show(v view) {
 	v.changed = make(chan struct{})
 	close(n.view.Swap(&v).changed)
+	n.noteLeader(&v)
 }
 
 // PeerChanged wakes a quiet machine whose leader or follower has gone or come
