@@ -21,7 +21,7 @@ func (h *Host) connect() (err error) {
 	c := transport.Config{
 		Self: h.config.ID, Cluster: h.config.Cluster, Origin: h.identity.Origin, Folder: h.identity.Folder,
 		Listen: h.config.Listen, Peers: h.config.Peers, Network: h.config.Network, TLS: h.config.TLS,
-		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Changed: h.peerChanged,
+		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Changed: h.peerChanged, Stopped: h.peerStopped,
 		Settings: h.config.handshakeSettings(h.identity), Shared: h.config.handshake(), Compare: h.compareShared,
 	}
 	watch := false

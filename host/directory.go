@@ -130,6 +130,22 @@ type Watcher interface {
 	PeerChanged(machine.NodeID)
 }
 
+// StopWatcher is an Application that is notified when a peer's process appears
+// to have exited. See transport.Config.Stopped.
+type StopWatcher interface {
+	// PeerStopped is a hint, and may be wrong. It runs in a network goroutine,
+	// and must not block.
+	PeerStopped(machine.NodeID)
+}
+
+func (h *Host) peerStopped(id machine.NodeID) {
+	for _, g := range h.running() {
+		if w, ok := g.app.(StopWatcher); ok {
+			w.PeerStopped(id)
+		}
+	}
+}
+
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.announce(id)
 	for _, g := range h.running() {

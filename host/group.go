@@ -192,6 +192,13 @@ func (g *Group) Decide(id machine.RequestID, f func(machine.Machine) machine.Op)
 	return g.inbox.put(event{kind: decide, id: id, choose: f})
 }
 
+// FireEarly fires the timer that f returns, if that timer is pending. f may
+// return nil. The machine gets no input between the call to f and the timer.
+// The machine's clock is not affected.
+func (g *Group) FireEarly(f func(machine.Machine) machine.Timer) {
+	g.inbox.put(event{kind: expire, timer: f})
+}
+
 // Look calls f with the machine, and waits for f to return. It returns
 // Group.Err if the group has stopped, or the error of ctx if ctx ends first.
 // After a context error, f may still be called later, such as when a stalled

@@ -17,13 +17,15 @@ const (
 	decide
 	call
 	summarize
+	expire
 )
 
 // event is something that waits for a group's goroutine.
 type event struct {
 	kind eventKind
 	// from and message belong to receive and arrive, blob and missing to arrive,
-	// id and op to request, id and choose to decide, and do to call.
+	// id and op to request, id and choose to decide, do to call, and timer to
+	// expire.
 	from    machine.NodeID
 	message machine.Message
 	size    int // of the encoded message
@@ -33,6 +35,7 @@ type event struct {
 	op      machine.Op
 	choose  func(machine.Machine) machine.Op
 	do      func(machine.Machine)
+	timer   func(machine.Machine) machine.Timer
 }
 
 // inbox is what waits for a group's goroutine, which takes all of it at once.

@@ -156,6 +156,11 @@ func (l *loop) handle(e *event) {
 		e.do(l.machine)
 	case summarize:
 		l.summarize()
+	case expire:
+		if timer := e.timer(l.machine); timer != nil && l.timers.find(timer) >= 0 {
+			l.timers.stop(timer)
+			l.step(machine.Fire{Timer: timer})
+		}
 	}
 }
 

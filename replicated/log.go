@@ -90,6 +90,19 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	return multipaxos.New(config)
 }
 
+// electionTimers returns the timer after which a follower forgets its leader,
+// and the one after which it begins a pre-vote. Both are nil for a log whose
+// timers are not known to be safe at any time.
+func electionTimers(codec machine.Codec) (leader, election machine.Timer) {
+	switch codec.(type) {
+	case raft.Codec:
+		return raft.LeaderTimer, raft.ElectionTimer
+	case multipaxos.Codec:
+		return multipaxos.LeaderTimer, multipaxos.ElectionTimer
+	}
+	return nil, nil
+}
+
 // logs are the logs of this module, by their names.
 var logs = []struct {
 	name string

@@ -6,6 +6,7 @@ import "github.com/tenet-go/tenet/internal/sched"
 var (
 	markElected    = sched.NewMark("replicated: a node becomes the leader")
 	markDeposed    = sched.NewMark("replicated: a leader steps down")
+	markFailOver   = sched.NewMark("replicated: a follower finds its leader's port closed")
 	markChanging   = sched.NewMark("replicated: a leader enters a joint configuration")
 	markRemoved    = sched.NewMark("replicated: a node learns of its removal")
 	markProbe      = sched.NewMark("replicated: a forwarded command is probed")

@@ -124,6 +124,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.running, n.receiving = running, newBudget(rt, running.Done())
 	n.background.Go(rt, n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
+	n.electSoleVoter()
 	n.background.Go(rt, func() {
 		defer stop()
 		n.remind()

@@ -2,7 +2,9 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"net"
+	"syscall"
 )
 
 // Network creates connections. [TCP] is the real network, and package
@@ -26,4 +28,11 @@ func (tcp) Listen(address string) (net.Listener, error) { return net.Listen("tcp
 func (tcp) Dial(ctx context.Context, address string) (net.Conn, error) {
 	var d net.Dialer
 	return d.DialContext(ctx, "tcp", address)
+}
+
+// connectionRefused reports whether a dial has failed because nothing listens
+// at the address.
+func connectionRefused(err error) bool {
+	const wsaeconnrefused = syscall.Errno(10061) // Windows
+	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaeconnrefused)
 }

@@ -36,6 +36,7 @@ type peer struct {
 	mu       sync.Mutex
 	folder   [16]byte // of the process at the other end of open connections
 	live     int
+	reached  string // the address of the last connection, until Config.Stopped is called
 	stats    PeerStats
 	reported map[string]bool // what went wrong since the last success, by kind
 	random   *rand.Rand
@@ -187,6 +188,9 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	raw, err := p.t.config.Network.Dial(ctx, address)
 	if err != nil {
 		from.discard() // it would be old when there is a connection
+		if why == forMessages && connectionRefused(err) && p.vacated(address) {
+			p.t.config.Stopped(p.id)
+		}
 		return err
 	}
 	p.t.open(raw)
@@ -281,8 +285,21 @@ func (p *peer) connected(address string, version uint16) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stats.Connected, p.stats.Since, p.stats.Version = true, p.t.rt.Now(), version
+	p.reached = address
 	clear(p.reported)
 	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", address, "version", version)
+}
+
+// vacated reports whether the peer was last reached at address, and has no
+// connection left. It reports true once.
+func (p *peer) vacated(address string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.live > 0 || p.reached != address {
+		return false
+	}
+	p.reached = ""
+	return true
 }
 
 // failed records why there is no connection. Of each kind of error, only the

@@ -54,6 +54,11 @@ type Config struct {
 	// Changed is called when the connection for messages to a peer is made or
 	// lost. It must not block. It may be nil.
 	Changed func(peer machine.NodeID)
+	// Stopped is called if all connections with a peer have ended and its
+	// address refuses a new one, at most once per lost connection. The peer's
+	// process has then probably exited, but a firewall has the same effect. It
+	// must not block. It may be nil.
+	Stopped func(peer machine.NodeID)
 	// Network makes connections. nil is [TCP].
 	Network Network
 	// TLS enables mutual TLS. With nil, connections are plaintext, and anyone
@@ -212,6 +217,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.Changed == nil {
 		c.Changed = func(machine.NodeID) {}
+	}
+	if c.Stopped == nil {
+		c.Stopped = func(machine.NodeID) {}
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)

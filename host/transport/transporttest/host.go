@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -23,7 +24,7 @@ type Host struct {
 // The errors of connecting and listening, wrapped in a net.OpError.
 var (
 	ErrNoSuchHost = errors.New("no such host")
-	ErrRefused    = errors.New("connection refused")
+	ErrRefused    = error(syscall.ECONNREFUSED)
 	ErrReset      = errors.New("connection reset by peer")
 	ErrInUse      = errors.New("address already in use")
 )
