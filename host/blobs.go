@@ -27,6 +27,7 @@ type blobs struct {
 	dirty chan struct{}
 
 	transfers chan Transfer
+	withheld  func(machine.Blob) bool // may be nil
 }
 
 // Transfer is an event in sending a blob to a peer.
@@ -181,6 +182,9 @@ func (b *blobs) needed() []machine.Blob {
 func (b *blobs) opener(p machine.Part) func() (io.ReadCloser, error) {
 	return func() (io.ReadCloser, error) {
 		b.report(Transfer{Blob: p.Blob})
+		if b.withheld != nil && b.withheld(p.Blob) {
+			return nil, fmt.Errorf("%v is withheld", p.Blob)
+		}
 		r, err := b.store.Open(p.Blob)
 		if err != nil {
 			return nil, err

@@ -177,6 +177,35 @@ func (g *Group) Rewrite(records []machine.Record) {
 	g.host.log.Replace(g.config.ID, records)
 }
 
+// Reseed is Rewrite for a group that is about to be started: it also replaces
+// the group's storage, and waits until the records are durable.
+func (g *Group) Reseed(records []machine.Record) error {
+	storage := g.config.Protocol.Empty(g.host.config.ID)
+	for _, r := range records {
+		if err := storage.Add(r); err != nil {
+			return err
+		}
+	}
+	g.Rewrite(records)
+	for {
+		if done, err := g.host.log.Replaced(g.config.ID); err != nil || g.host.Err() != nil {
+			return errors.Join(err, g.host.Err())
+		} else if done {
+			break
+		}
+		g.rt.Sleep(time.Millisecond)
+	}
+	g.storage = storage
+	g.blobs.name(0, storage)
+	g.blobs.durable(0)
+	return nil
+}
+
+// Withhold keeps the blobs for which f returns true from being sent. Instead,
+// each attempt only appears in Transfers, so that the application can replace
+// the blob. Call Withhold before Start.
+func (g *Group) Withhold(f func(machine.Blob) bool) { g.blobs.withheld = f }
+
 // Request submits a request to the machine. The Application receives the
 // response. If the group has stopped, Request returns false and there is no
 // response.

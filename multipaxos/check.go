@@ -78,6 +78,11 @@ func (n *Node) Check(op machine.Op) error {
 			return fmt.Errorf("multipaxos: snapshot at %d: %w: expected one after %d, and at most at %d", at, ErrSnapshot, n.snapshot.Index, n.chosen)
 		}
 		return nil
+	case ReplaceSnapshot:
+		if at := op.Snapshot.Index; at == 0 || at != n.snapshot.Index {
+			return fmt.Errorf("multipaxos: snapshot at %d: %w: expected one that replaces %v", at, ErrSnapshot, n.snapshot)
+		}
+		return nil
 	case TransferLeadership:
 		return n.checkTransfer(op.To)
 	case Change:

@@ -54,6 +54,7 @@ const (
 	tagTransferLeadership
 	tagProposeAll
 	tagChange
+	tagReplaceSnapshot
 )
 
 // The first byte of each result.
@@ -209,6 +210,11 @@ func (o TakeSnapshot) AppendTo(b []byte) []byte {
 // AppendTo appends the canonical encoding to b.
 func (o TransferLeadership) AppendTo(b []byte) []byte {
 	return wire.AppendUint(append(b, tagTransferLeadership), o.To)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (o ReplaceSnapshot) AppendTo(b []byte) []byte {
+	return TakeSnapshot(o).AppendTo(append(b, tagReplaceSnapshot))
 }
 
 // AppendTo appends the canonical encoding to b.

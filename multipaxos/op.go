@@ -31,6 +31,10 @@ type (
 	// durable, as it was after the entry at Snapshot.Index. It is answered by
 	// SnapshotTaken, after which earlier snapshots are not needed to recover.
 	TakeSnapshot struct{ Snapshot machine.Blob }
+	// ReplaceSnapshot is a TakeSnapshot for the index of the newest snapshot,
+	// whose bytes it replaces. The specification knows a snapshot only by its
+	// position in the log, so its models do not make this request.
+	ReplaceSnapshot TakeSnapshot
 	// TransferLeadership asks the leader to transfer its leadership to the node
 	// To. If To is None, the target is the first node that answers and has all
 	// entries. The answer is LeadershipTransferred or TransferFailed, after one
@@ -63,3 +67,5 @@ func (o TransferLeadership) String() string {
 func (o Change) String() string {
 	return fmt.Sprintf("change to %v", o.Members) + unlessZero(", phase 2 by %d", o.Phase2)
 }
+
+func (o ReplaceSnapshot) String() string { return TakeSnapshot(o).String() + ", as a replacement" }

@@ -31,6 +31,9 @@ func (p *Protocol) ReadIndex() machine.Op { return Read{} }
 // TakeSnapshot returns the request TakeSnapshot.
 func (p *Protocol) TakeSnapshot(s machine.Blob) machine.Op { return TakeSnapshot{s} }
 
+// ReplaceSnapshot returns the request ReplaceSnapshot.
+func (p *Protocol) ReplaceSnapshot(s machine.Blob) machine.Op { return ReplaceSnapshot{s} }
+
 // TransferLeadership returns the request TransferLeadership.
 func (p *Protocol) TransferLeadership(to machine.NodeID) machine.Op { return TransferLeadership{to} }
 

@@ -56,7 +56,7 @@ func (s *Storage) Add(r machine.Record) error {
 	case Voted:
 		legal = s.addVotes(r)
 	case Compact:
-		legal = s.snapshot.Index < r.Snapshot.Index && r.Snapshot.Index <= s.log.complete(s.chosen) &&
+		legal = max(s.snapshot.Index, 1) <= r.Snapshot.Index && r.Snapshot.Index <= s.log.complete(s.chosen) &&
 			s.log.base <= r.Base && r.Base <= r.Snapshot.Index
 		if legal {
 			s.roster = s.log.rosterAt(r.Snapshot.Index, s.snapshot.Index, s.roster)

@@ -85,6 +85,11 @@ func (n *Node) Check(op machine.Op) error {
 			return fmt.Errorf("raft: snapshot at %d: %w: expected one after %d, and at most at %d", op.Index, ErrSnapshot, n.snapshot.Index, n.commitIndex)
 		}
 		return nil
+	case ReplaceSnapshot:
+		if op.Index == 0 || op.Index != n.snapshot.Index || n.isWitness(n.id) {
+			return fmt.Errorf("raft: snapshot at %d: %w: expected one that replaces %v", op.Index, ErrSnapshot, n.snapshot)
+		}
+		return nil
 	case TransferLeadership:
 		return n.checkTransfer(op.To)
 	case ChangeMembers:

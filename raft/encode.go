@@ -56,6 +56,7 @@ const (
 	tagTakeSnapshot
 	tagTransferLeadership
 	tagChangeMembers
+	tagReplaceSnapshot
 )
 
 // The first byte of each result.
@@ -200,6 +201,11 @@ func (Read) AppendTo(b []byte) []byte { return append(b, tagRead) }
 // AppendTo appends the canonical encoding to b.
 func (o TakeSnapshot) AppendTo(b []byte) []byte {
 	return wire.AppendUint(wire.AppendUint(wire.AppendUint(append(b, tagTakeSnapshot), o.Index), o.Size), o.Handle)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (o ReplaceSnapshot) AppendTo(b []byte) []byte {
+	return TakeSnapshot(o).AppendTo(append(b, tagReplaceSnapshot))
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -204,6 +204,8 @@ func (n *Node) request(id machine.RequestID, op machine.Op, out *machine.Output)
 		}
 	case TakeSnapshot:
 		n.takeSnapshot(id, op, out)
+	case ReplaceSnapshot:
+		n.takeSnapshot(id, TakeSnapshot(op), out)
 	case TransferLeadership:
 		n.transferLeadership(id, op, out)
 	case ChangeMembers:

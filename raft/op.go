@@ -35,6 +35,10 @@ type (
 		Size   uint64
 		Handle uint64
 	}
+	// ReplaceSnapshot is a TakeSnapshot for the index of the newest snapshot,
+	// whose bytes it replaces. The specification knows a snapshot only by its
+	// position in the log, so its models do not make this request.
+	ReplaceSnapshot TakeSnapshot
 	// TransferLeadership asks the leader to transfer its leadership to the node
 	// To (thesis §3.10). If To is None, the target is the first node that
 	// answers and has all entries. The answer is LeadershipTransferred or
@@ -61,3 +65,5 @@ func (o TransferLeadership) String() string {
 func (o TakeSnapshot) String() string {
 	return fmt.Sprintf("took a snapshot at %d, %d bytes, handle %d", o.Index, o.Size, o.Handle)
 }
+
+func (o ReplaceSnapshot) String() string { return TakeSnapshot(o).String() + ", as a replacement" }

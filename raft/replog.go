@@ -33,6 +33,11 @@ func (p *Protocol) TakeSnapshot(s machine.Blob) machine.Op {
 	return TakeSnapshot{Index: s.Index, Size: s.Size, Handle: s.Handle}
 }
 
+// ReplaceSnapshot returns the request ReplaceSnapshot.
+func (p *Protocol) ReplaceSnapshot(s machine.Blob) machine.Op {
+	return ReplaceSnapshot{Index: s.Index, Size: s.Size, Handle: s.Handle}
+}
+
 // TransferLeadership returns the request TransferLeadership.
 func (p *Protocol) TransferLeadership(to machine.NodeID) machine.Op { return TransferLeadership{to} }
 

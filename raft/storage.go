@@ -64,7 +64,7 @@ func (s *Storage) Add(r machine.Record) error {
 			s.log.entries = append(s.log.entries, r.Entries...)
 		}
 	case Compact:
-		legal = s.snapshot.Index < r.Snapshot.Index && s.log.matches(r.Snapshot.Index, r.Snapshot.Term) &&
+		legal = max(s.snapshot.Index, 1) <= r.Snapshot.Index && s.log.matches(r.Snapshot.Index, r.Snapshot.Term) &&
 			s.log.base <= r.Base && r.Base <= r.Snapshot.Index && r.Snapshot.check() == nil
 		if legal {
 			s.snapshot = r.Snapshot

@@ -19,11 +19,16 @@ import (
 // that a slow application does not delay heartbeats.
 type applier struct {
 	rt *sched.Scheduler
-	// Only the applier's goroutine changes replica and broken, with lock held.
-	// If broken is set, the application's state must not be read.
+	// replica and broken are changed with lock held, and only the applier's
+	// goroutine applies entries. If broken is set, the application's state must
+	// not be read.
 	lock    sync.RWMutex
 	replica *rsm.Replica
 	broken  error
+	// restoring is held in addition to lock while the state is replaced, and
+	// while broken is set. Work that runs beside Apply holds it for reading.
+	restoring sync.RWMutex
+	batch     batch
 
 	mu      sync.Mutex
 	queue   []work
@@ -43,6 +48,7 @@ type applier struct {
 type work struct {
 	entries  replog.Committed
 	snapshot *blob.Reader // to be restored, if it is not nil
+	blob     machine.Blob // of snapshot
 	item     backlogItem
 }
 
@@ -56,12 +62,15 @@ func (n application) Apply(c machine.Command) {
 	case replog.Committed:
 		n.applier.put(work{entries: c})
 	case replog.Restored:
+		if isCheckpoint(c.Restored()) {
+			return // only at startup, where resume has checked it
+		}
 		in, err := n.group.OpenBlob(c.Restored())
 		if err != nil {
 			n.group.Fail(fmt.Errorf("replicated: cannot read the application's snapshot, so the node has stopped: %w", err))
 			return
 		}
-		n.applier.put(work{snapshot: in})
+		n.applier.put(work{snapshot: in, blob: c.Restored()})
 	}
 }
 
@@ -77,8 +86,13 @@ func (a *applier) put(w work) {
 	a.full.Store(a.backlog.full())
 	a.queue = append(a.queue, w)
 	a.mu.Unlock()
+	signal(a.wake)
+}
+
+// signal fills a channel of capacity 1, unless it is full.
+func signal(c chan struct{}) {
 	select {
-	case a.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -112,21 +126,30 @@ func (a *applier) lag() time.Duration {
 
 // apply is the applier's goroutine.
 func (n *Node) apply() {
+	if err := n.applyUntilStopped(); err != nil {
+		n.group.Fail(err)
+	}
+}
+
+func (n *Node) applyUntilStopped() error {
 	a := n.applier
 	var queue []work
 	for {
 		select {
 		case <-sched.Case(n.rt, a.stopped):
-			return
+			return n.publish(true)
 		case <-sched.Wait(n.rt, a.wake):
 		}
-		for queue = a.take(queue); len(queue) > 0; queue = a.take(queue) {
+		for more := true; more; more = len(queue) > 0 {
+			queue = a.take(queue)
 			for i := range queue {
 				if err := n.carryOut(&queue[i]); err != nil {
-					n.group.Fail(err)
-					return
+					return err
 				}
 				queue[i] = work{}
+			}
+			if err := n.publish(false); err != nil {
+				return err
 			}
 		}
 	}
@@ -142,20 +165,23 @@ func (n *Node) carryOut(w *work) error {
 		n.rt.Reach(markSkipped)
 		n.skip(w.entries)
 	case w.snapshot != nil:
-		if err := n.restoreSnapshot(w.snapshot); err != nil {
+		if err := n.publish(true); err != nil || w.blob.Index <= a.batch.last {
+			return err
+		}
+		if err := n.restoreSnapshot(w.snapshot, w.blob); err != nil {
+			if a.hasStopped() {
+				return nil
+			}
 			err = n.host.Retract(err)
 			return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
 		}
-		a.move(a.replica.Applied())
-	default:
-		applied, bytes, err := n.applyEntries(w.entries)
-		if err != nil {
-			return err
+		a.move(a.batch.last)
+		if n.checkpoints != nil {
+			signal(n.checkpoints.wake) // to free the snapshot's disk space
 		}
-		a.move(applied)
-		n.grow(bytes)
+	default:
+		return n.applyEntries(w.entries)
 	}
-	n.rt.Observe(sched.Results, int(a.replica.ResultBytes()))
 	return nil
 }
 
@@ -181,44 +207,28 @@ func (n *Node) skip(c replog.Committed) {
 	}
 }
 
-func (n *Node) restoreSnapshot(in io.Reader) error {
+// restoreSnapshot replaces the state. The snapshot's content may be ahead of
+// b.Index: see announce.
+func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
 	a := n.applier
+	if err := n.awaitStored(); err != nil {
+		return err
+	}
 	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
-	err := a.replica.Restore(in)
+	a.rt.Lock(&a.restoring)
+	err := a.replica.Restore(n.metered("restoring a snapshot", b.Size).reader(in))
+	if err == nil && a.replica.Applied() < b.Index {
+		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d", rsm.ErrDamaged, a.replica.Applied(), b.Index)
+	}
 	if err != nil {
 		n.poison(err)
 	}
-	return err
-}
-
-// applyEntries applies entries and completes the calls that proposed them. It
-// returns the last index and the entries' size in the log. An error means that
-// the application panicked.
-func (n *Node) applyEntries(c replog.Committed) (applied uint64, bytes int64, err error) {
-	a := n.applier
-	a.rt.Lock(&a.lock)
-	defer a.lock.Unlock()
-	defer func() {
-		if value := recover(); value != nil {
-			err = n.panicked(applied, value)
-		}
-	}()
-	for e := range c.Committed() {
-		applied, bytes = e.Index, bytes+int64(len(e.Data))+entryOverhead
-		if e.Internal {
-			a.replica.Pass(e.Index)
-			continue
-		}
-		outcome := a.replica.Apply(e.Index, e.Data)
-		if outcome.Kind == rsm.Malformed {
-			n.renumber(e.Data)
-		}
-		if e.Request != 0 {
-			n.settle(e.Request, outcome)
-		}
+	a.restoring.Unlock()
+	if err == nil {
+		a.batch.last = a.replica.Applied()
 	}
-	return applied, bytes, nil
+	return err
 }
 
 // move records the index up to which the log is applied.
@@ -242,6 +252,9 @@ func (a *applier) await(ctx context.Context, index uint64) error {
 		}
 		if a.moved == nil {
 			a.moved = make(chan struct{})
+			if a.batch.delay > 0 {
+				signal(a.wake) // the index may be in the open transaction
+			}
 		}
 		moved := a.moved
 		a.mu.Unlock()
@@ -265,17 +278,35 @@ func (a *applier) look(f func()) error {
 	return a.broken
 }
 
+// read calls f to read the application: like look, or beside Apply if the
+// application allows that.
+func (n *Node) read(f func()) error {
+	if _, ok := n.app.(rsm.ConcurrentReader); ok {
+		return n.applier.beside(f)
+	}
+	return n.applier.look(f)
+}
+
+// beside calls f while no snapshot is restored.
+func (a *applier) beside(f func()) error {
+	a.rt.RLock(&a.restoring)
+	defer a.restoring.RUnlock()
+	if a.broken == nil {
+		f()
+	}
+	return a.broken
+}
+
+// awaited reports whether a goroutine waits in await.
+func (a *applier) awaited() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.moved != nil
+}
+
 // reached returns the index up to which the log is applied.
 func (a *applier) reached() uint64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.applied
-}
-
-// snapshot returns the current state, which can be written while the
-// application continues.
-func (a *applier) snapshot() *rsm.Snapshot {
-	a.rt.Lock(&a.lock)
-	defer a.lock.Unlock()
-	return a.replica.Snapshot()
 }

@@ -23,13 +23,13 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.Read(ctx, func() {}); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
-	snapshot := n.applier.snapshot()
+	snapshot := n.snapshot()
 	err := writeBackupHead(w, BackupInfo{
 		Cluster: n.config.Cluster, Origin: n.rt.Text(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
 		Application: n.config.Application,
 	})
 	if err == nil {
-		_, err = snapshot.WriteTo(w)
+		err = n.writeSnapshot(w, snapshot)
 	}
 	if err := errors.Join(err, snapshot.Close()); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)

@@ -6,8 +6,6 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/multipaxos"
-	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -36,30 +34,18 @@ func (s *Server) claim(n *Node) error {
 // foreign reports whether a log has commands, and app recognizes none. A log with
 // a snapshot is left to Restore, since it may have only a few commands.
 func foreign(app rsm.Recognizer, storage machine.Durable) (found bool) {
-	var entries []string
-	switch s := storage.(type) {
-	case *raft.Storage:
-		if len(s.Blobs()) == 0 {
-			for _, e := range s.Entries() {
-				entries = append(entries, e.Data)
-			}
-		}
-	case *multipaxos.Storage:
-		if len(s.Blobs()) == 0 {
-			for _, votes := range s.Votes() {
-				for _, e := range votes.Entries {
-					entries = append(entries, e.Data)
-				}
-			}
-		}
+	if keeper, ok := storage.(machine.BlobKeeper); ok && len(keeper.Blobs()) > 0 {
+		return false
 	}
-	for _, data := range entries {
-		entry, _ := rsm.DecodeEntry(data) // those of the log itself are no commands
-		if c, ok := entry.(rsm.Command); ok && c.Data != "" {
-			if app.Recognizes(c.Data) {
-				return false
+	for _, entries := range storedEntries(storage) {
+		for e := range entries.Committed() {
+			entry, _ := rsm.DecodeEntry(e.Data) // those of the log itself are no commands
+			if c, ok := entry.(rsm.Command); ok && c.Data != "" {
+				if app.Recognizes(c.Data) {
+					return false
+				}
+				found = true
 			}
-			found = true
 		}
 	}
 	return found

@@ -71,13 +71,14 @@ type Config struct {
 	// is 100 µs.
 	StallTimeout time.Duration
 	// SnapshotBytes is how much the log grows between snapshots, by default
-	// 64 MiB. If the last snapshot was larger, its size is used instead.
+	// 64 MiB. If the last snapshot was larger, its size is used instead,
+	// unless the application is [rsm.Persistent].
 	SnapshotBytes int64
 	// CommitDelay is how long the transaction of an [rsm.Persistent] application
 	// may stay open for further commands. It delays no call: Do does not wait
 	// for the commit, and Read ends the transaction. Set it to about 20 ms if
 	// each commit syncs the disk. With 0, a transaction ends as soon as no
-	// command is waiting.
+	// command is waiting. At most half of ElectionTimeout is used.
 	CommitDelay time.Duration
 	// SegmentBytes is the size of each write-ahead log file, of which there are
 	// at least two. The default is 64 MiB, and the range is 1 KiB to 1 GiB.
@@ -124,6 +125,9 @@ func (c *Config) complete() error {
 	}
 	if c.SnapshotBytes < 0 {
 		wrong = append(wrong, fmt.Errorf("SnapshotBytes is %d, expected 0 or more", c.SnapshotBytes))
+	}
+	if c.CommitDelay < 0 {
+		wrong = append(wrong, fmt.Errorf("CommitDelay is %v, expected 0 or more", c.CommitDelay))
 	}
 	if err := durations.Check("ElectionTimeout", c.ElectionTimeout); err != nil {
 		wrong = append(wrong, err)

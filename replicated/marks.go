@@ -17,6 +17,10 @@ var (
 	markSkipped    = sched.NewMark("replicated: committed entries are skipped")
 	markScrubbed   = sched.NewMark("replicated: a corrupt snapshot is replaced")
 	markRelieved   = sched.NewMark("replicated: a slow leader transfers leadership")
+	markCheckpoint = sched.NewMark("replicated: the log is compacted without a snapshot")
+	markShared     = sched.NewMark("replicated: a snapshot replaces a checkpoint for a follower")
+	markResumed    = sched.NewMark("replicated: a node resumes from its database")
+	markAhead      = sched.NewMark("replicated: entries that the state already has are skipped")
 	markReclaimed  = sched.NewMark("replicated: results of idle sessions are freed")
 )
 

@@ -47,8 +47,10 @@ type Node struct {
 	editing chan struct{}
 
 	snapshots snapshots
-	view      atomic.Pointer[view]
-	seen      atomic.Pointer[Status] // the last Status that did not time out
+	// checkpoints is nil unless the application is rsm.Persistent.
+	checkpoints *checkpoints
+	view        atomic.Pointer[view]
+	seen        atomic.Pointer[Status] // the last Status that did not time out
 	// doing counts the calls of Do and Read, background the node's goroutines.
 	doing, background sched.WaitGroup
 	mu                sync.Mutex
@@ -59,7 +61,8 @@ type Node struct {
 }
 
 // Start starts a node. It returns without waiting for a leader; Do and Read
-// wait for one. app must be in its initial state. ctx applies only to startup.
+// wait for one. app must be in its initial state, unless it is
+// [rsm.Persistent]. ctx applies only to startup.
 //
 // There is no separate bootstrap step: to create a cluster, start each node in
 // Config.Peers.
@@ -116,6 +119,10 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		return nil, err
 	}
 	n.applier.stopped, n.session.closed = n.group.Stopped(), n.group.Stopped()
+	n.applier.batch = newBatch(app, min(s.config.CommitDelay, s.config.ElectionTimeout/2))
+	if err := n.resume(); err != nil {
+		return nil, err
+	}
 	renumber := n.prepareRenumbering()
 	if err := n.group.Start(application{n}); err != nil {
 		return nil, err
@@ -130,6 +137,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		n.remind()
 	})
 	n.background.Go(rt, n.scrub)
+	if n.checkpoints != nil {
+		n.background.Go(rt, n.compact)
+	}
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
 	n.background.Go(rt, renumber)

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -14,7 +15,7 @@ import (
 // is logged to slog.Default().
 type PanicError struct {
 	// Group is the application's group ID, and Index is the log index passed to
-	// Apply.
+	// Apply. For an rsm.Batcher, it is the first index of the batch.
 	Group, Index uint64
 	// Value is the argument of panic, and Stack the stack trace at the panic.
 	Value any
@@ -29,15 +30,29 @@ func (e *PanicError) Error() string {
 // panicked reports a panic that was just recovered. The applier's lock is held.
 func (n *Node) panicked(index uint64, value any) error {
 	err := &PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())}
-	n.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
-	if !n.config.Logger.Enabled(n.running, slog.LevelError) {
+	return n.abort(err, fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
+}
+
+// failed reports an error of the application. The applier's lock is held.
+func (n *Node) failed(err error) error {
+	err = fmt.Errorf("replicated: group %d has stopped, so that its state does not diverge: %w; "+
+		"remove the cause and restart the node, which repeats the work", n.number, err)
+	return n.abort(err, err)
+}
+
+// abort returns err, and makes reads fail with brief.
+func (n *Node) abort(err, brief error) error {
+	n.rt.Lock(&n.applier.restoring)
+	n.poison(brief)
+	n.applier.restoring.Unlock()
+	if !n.config.Logger.Enabled(context.Background(), slog.LevelError) {
 		slog.Error("the node has stopped", "node", n.config.ID, "error", err) // Err may never be called
 	}
 	return err
 }
 
 // poison makes reads and snapshots fail, because the application is in a state
-// that no log leads to. The applier's lock is held.
+// that no log leads to. The applier's lock and restoring are held.
 func (n *Node) poison(why error) {
 	n.applier.broken = why
 	n.applier.replica, _ = rsm.NewReplica(poisoned{why}, DefaultLimits) // these limits are valid

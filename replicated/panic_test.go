@@ -66,7 +66,7 @@ func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 
 		// A read or backup that has its index already must not see the state.
 		require.Error(t, n.applier.look(func() { t.Error("the state was read") }))
-		_, err = n.applier.snapshot().WriteTo(io.Discard)
+		_, err = n.snapshot().WriteTo(io.Discard)
 		require.Error(t, err)
 
 		require.ErrorAs(t, start(fragile{}).Wait(t.Context()), &second)

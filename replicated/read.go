@@ -30,8 +30,9 @@ type question struct {
 
 // Read performs a linearizable read. It calls f once the application has
 // applied every command that any node acknowledged before Read was called. No
-// command is applied while f runs, but other reads may run concurrently. f must
-// not modify the application, and must not call Do or Read on this node, which
+// command is applied while f runs, unless the application is an
+// [rsm.ConcurrentReader], but other reads may run concurrently. f must not
+// modify the application, and must not call Do or Read on this node, which
 // would deadlock.
 //
 // Read confirms the current leader, which takes one round trip and no disk
@@ -46,7 +47,7 @@ func (n *Node) Read(ctx context.Context, f func()) error {
 	if err != nil {
 		return err
 	}
-	return n.applier.look(f)
+	return n.read(f)
 }
 
 // readIndex returns the index up to which the log must be applied for a read

@@ -72,8 +72,7 @@ func (n *Node) awaitRenumbering(ctx context.Context) error {
 	}
 }
 
-// renumber applies an entry that rsm has found malformed. The applier's lock is
-// held.
+// renumber applies a control entry. The applier's lock is held.
 func (n *Node) renumber(entry string) {
 	rest, tagged := strings.CutPrefix(entry, renumberTag)
 	if app, ok := n.app.(Renumberer); ok && tagged && len(rest) > 8 {

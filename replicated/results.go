@@ -14,8 +14,8 @@ func (n *Node) retention() rsm.Retention {
 // maxReclaimed is how many sessions are freed in one election timeout.
 const maxReclaimed = 4096
 
-// boundResults starts reclaim if the sessions keep too much. It is called by the
-// applier's goroutine.
+// boundResults starts reclaim if the sessions keep too much. The applier's lock is
+// held.
 func (n *Node) boundResults() {
 	if n.applier.replica.ResultBytes() > n.retention().Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
 		n.rt.Reach(markReclaimed)

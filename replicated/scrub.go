@@ -51,6 +51,10 @@ func (n *Node) scrub() {
 			return
 		case <-sched.Case(n.rt, timer.C):
 		case t = <-sched.Wait(n.rt, n.group.Transfers()):
+			if isCheckpoint(t.Blob) {
+				s = scrubber{n.share(t.Blob), n.rt.Now()}
+				continue
+			}
 			if !s.due(t, n.rt.Now()) {
 				continue
 			}
@@ -140,11 +144,14 @@ func (n *Node) replace(bad machine.Blob, why error, rejected bool) {
 	}
 }
 
-// takeNow takes a snapshot, unless one is being written.
+// takeNow takes a snapshot or a checkpoint, unless one is being written.
 func (n *Node) takeNow() error {
 	if !n.snapshots.taking.CompareAndSwap(false, true) {
 		return nil
 	}
 	defer n.snapshots.taking.Store(false)
-	return n.take(n.applier.snapshot())
+	if n.checkpoints != nil {
+		return n.checkpoint(n.applier.reached())
+	}
+	return n.take(n.snapshot())
 }

@@ -225,7 +225,7 @@ func (n *Node) query(question string, err error) (o rsm.Outcome) {
 	if !ok {
 		return rsm.Outcome{Kind: rsm.Malformed}
 	}
-	if err != nil || n.applier.look(func() { o = rsm.Outcome{Kind: rsm.Applied, Result: app.Query(question)} }) != nil {
+	if err != nil || n.read(func() { o = rsm.Outcome{Kind: rsm.Applied, Result: app.Query(question)} }) != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}
 	}
 	return o

@@ -3,9 +3,14 @@ package replicated
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // snapshots decides when a snapshot of the application's state replaces the
@@ -36,7 +41,10 @@ const entryOverhead = 16
 // command does not depend on the size of the state. A snapshot transfer
 // postpones it.
 func (n *Node) grow(bytes int64) {
-	n.boundResults()
+	if n.checkpoints != nil {
+		n.checkpoints.grow(bytes)
+		return
+	}
 	s := &n.snapshots
 	s.grown += bytes
 	due := s.transfers.due(s.grown, max(n.config.SnapshotBytes, s.last.Load()), n.group.SendingSnapshot())
@@ -44,7 +52,7 @@ func (n *Node) grow(bytes int64) {
 		return
 	}
 	s.grown = 0
-	snapshot := n.applier.snapshot()
+	snapshot := n.snapshot()
 	n.background.Go(n.rt, func() {
 		defer s.taking.Store(false)
 		if err := n.take(snapshot); err != nil {
@@ -60,16 +68,61 @@ func (n *Node) take(snapshot *rsm.Snapshot) error {
 	if err != nil {
 		return errors.Join(err, snapshot.Close())
 	}
-	if _, err := snapshot.WriteTo(w); err != nil {
+	if err := n.writeSnapshot(w, snapshot); err != nil {
 		w.Abort()
 		return err
 	}
-	b, err := n.group.CommitBlob(w, snapshot.Index())
+	b, err := n.announce(w, snapshot.Index())
+	if err == nil {
+		n.snapshots.last.Store(int64(b.Size))
+	}
+	return err
+}
+
+// snapshot returns the current state, which can be written while the
+// application continues.
+func (n *Node) snapshot() *rsm.Snapshot {
+	a := n.applier
+	a.rt.Lock(&a.lock)
+	defer a.lock.Unlock()
+	if err := n.commit(); err != nil {
+		n.group.Fail(err) // the replica is now one whose snapshots fail
+	}
+	return a.replica.Snapshot()
+}
+
+// writeSnapshot writes a snapshot, until the node stops. It stops the node if
+// an rsm.Batcher cannot read its own state.
+func (n *Node) writeSnapshot(w io.Writer, s *rsm.Snapshot) error {
+	_, err := s.WriteTo(n.metered("writing a snapshot", 0).writer(w))
+	if _, strict := n.app.(rsm.Batcher); strict && errors.Is(err, rsm.ErrSnapshot) {
+		n.group.Fail(fmt.Errorf("replicated: group %d has stopped: %w; remove the cause and restart the node", n.number, err))
+	}
+	return err
+}
+
+// announce commits a snapshot of the state at index, and makes it the newest
+// one of the log.
+//
+// After a restart, a database can be ahead of what the log knows to be
+// committed, and the log may be unable to commit until a follower has this
+// snapshot. The snapshot then gets the lower index, and a node that restores it
+// skips the entries in between.
+func (n *Node) announce(w *blob.Writer, index uint64) (machine.Blob, error) {
+	state, running := n.logNow()
+	if !running {
+		w.Abort()
+		return machine.Blob{}, ErrClosed
+	}
+	b, err := n.group.CommitBlob(w, min(index, state.Committed))
 	if err != nil {
-		return err
+		return b, err
 	}
 	defer n.group.ReleaseBlob(b)
-	n.snapshots.last.Store(int64(b.Size))
-	_, err = n.request(context.Background(), n.log.TakeSnapshot(b))
-	return err
+	op := n.log.TakeSnapshot(b)
+	if n.checkpoints != nil && b.Index == state.Snapshot.Index {
+		op = n.log.(replog.Replacer).ReplaceSnapshot(b)
+	}
+	_, err = n.request(context.Background(), op)
+	return b, err
 }

@@ -120,7 +120,7 @@ const glance = 500 * time.Millisecond
 
 // Status returns the node's current status. It fails if the node has stopped.
 func (n *Node) Status() (Status, error) {
-	applied := n.applier.reached() // first, so that it is not beyond Committed
+	applied := n.applier.reached()
 	seen := make(chan Status, 1)
 	ctx, cancel := n.rt.WithTimeout(context.Background(), glance)
 	defer cancel()
@@ -138,6 +138,7 @@ func (n *Node) Status() (Status, error) {
 		s.Paused, err = true, nil
 	}
 	s.ID, s.Cluster, s.Applied = n.config.ID, n.config.Cluster, applied
+	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
 	s.ApplyLag, s.Slow = n.lag()
 	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()
 	v := n.view.Load()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -140,9 +141,11 @@ func (n *Node) remind() {
 }
 
 // sleep waits for an election timeout. It returns false if the node stops.
-func (n *Node) sleep() bool {
+func (n *Node) sleep() bool { return n.sleepFor(n.config.ElectionTimeout) }
+
+func (n *Node) sleepFor(d time.Duration) bool {
 	select {
-	case <-sched.Case(n.rt, n.rt.After(n.config.ElectionTimeout)):
+	case <-sched.Case(n.rt, n.rt.After(d)):
 		return true
 	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return false

@@ -8,8 +8,8 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
-// Entry is the content of a log entry: a Register or a Command. Its encoding is
-// the data that a host proposes.
+// Entry is the content of a log entry: a Register, a Command or a
+// RequireVersion. Its encoding is the data that a host proposes.
 type Entry interface {
 	// AppendTo appends the canonical encoding to b and returns the extended slice.
 	AppendTo(b []byte) []byte
@@ -40,10 +40,18 @@ type (
 		// Data is the command for the application.
 		Data string
 	}
+	// RequireVersion records that all replicas need at least this version of a
+	// [Versioned] application from now on. Release 20c9781 ignores the entry,
+	// and rejects later snapshots, so a host must not propose it before all
+	// replicas have announced that version.
+	RequireVersion struct{ Version uint64 }
 )
 
-func (Register) isEntry() {}
-func (Command) isEntry()  {}
+func (Register) isEntry()       {}
+func (Command) isEntry()        {}
+func (RequireVersion) isEntry() {}
+
+func (e RequireVersion) String() string { return fmt.Sprintf("require version %d", e.Version) }
 
 func (e Register) String() string { return fmt.Sprintf("register at time %d", e.Now) }
 func (e Command) String() string {
@@ -55,7 +63,13 @@ func (e Command) String() string {
 const (
 	tagRegister byte = 1
 	tagCommand  byte = 2
+	tagVersion  byte = 'v'
 )
+
+// AppendTo appends the canonical encoding to b.
+func (e RequireVersion) AppendTo(b []byte) []byte {
+	return binary.AppendUvarint(append(b, tagVersion), e.Version)
+}
 
 // AppendTo appends the canonical encoding to b.
 func (e Register) AppendTo(b []byte) []byte {
@@ -83,13 +97,15 @@ func DecodeEntry(data string) (Entry, error) {
 		return nil, err
 	case tag == tagRegister:
 		return Register{Now: e.Now}, nil
+	case tag == tagVersion:
+		return RequireVersion{Version: e.Seq}, nil
 	default:
 		return e, nil
 	}
 }
 
 // readEntry decodes an entry without allocating. For a Register, only Now is
-// set.
+// set. For a RequireVersion, Seq is the version.
 func readEntry(data string) (tag byte, e Command, err error) {
 	r := wire.OfString(data)
 	tag = r.Byte("the kind of entry")
@@ -98,6 +114,8 @@ func readEntry(data string) (tag byte, e Command, err error) {
 		e.Now = r.Uvarint("the time")
 	case tagCommand:
 		e = readCommand(r)
+	case tagVersion:
+		e.Seq = r.Uvarint("the version")
 	default:
 		r.Fail("unknown entry kind %d", tag)
 	}

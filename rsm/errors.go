@@ -33,6 +33,12 @@ var (
 	ErrDamaged = errors.New("corrupt snapshot")
 	// ErrLimits means that a snapshot was taken by a replica with other Limits.
 	ErrLimits = errors.New("limits differ")
+	// ErrOutdated means that the log requires a later version of the
+	// application. See RequireVersion.
+	ErrOutdated = errors.New("the application is too old")
+	// ErrSnapshot means that the application has failed to write a snapshot,
+	// although the writer has not failed.
+	ErrSnapshot = errors.New("the application's snapshot failed")
 )
 
 // Error is an error about a proposal.

@@ -26,6 +26,7 @@ type frameWriter struct {
 	frame   []byte // the length, which is not yet set, and the payload so far
 	sum     uint32
 	written int64
+	failed  bool // out has returned an error
 }
 
 func newFrameWriter(out io.Writer) *frameWriter {
@@ -71,6 +72,7 @@ func (w *frameWriter) put(b []byte) error {
 	if err == nil && n < len(b) {
 		err = io.ErrShortWrite
 	}
+	w.failed = w.failed || err != nil
 	return err
 }
 

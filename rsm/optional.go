@@ -54,14 +54,16 @@ func (f failedSnapshot) WriteTo(io.Writer) (int64, error) { return 0, f.err }
 // transactions since the last Sync, but only whole ones, and only the latest.
 //
 // Snapshot is called only for a peer or a backup. It and Restore are called
-// between transactions. A snapshot need not contain the records, and Restore
-// may keep, replace or delete them. Restore need not be atomic or durable: if a
-// crash interrupts it, it is called again.
+// between transactions. Restore may keep or delete the records. It need not be
+// atomic: if a crash interrupts it, it is called again. But it must be durable
+// no later than the next Commit. Only an atomic Restore, such as one that
+// replaces a file, may copy records from the snapshot.
 //
-// The methods are not called concurrently, except that Sync and a snapshot's
-// WriteTo run beside the others. The application opens its database before the
-// node starts. After the node has been closed, the application rolls back any
-// open transaction and closes the database.
+// The methods are not called concurrently, with two exceptions: a snapshot's
+// WriteTo runs beside all of them, and Sync beside all but Restore. The
+// application opens its database before the node starts; a database without
+// records must be in the initial state. After the node has been closed, the
+// application rolls back any open transaction and closes the database.
 type Persistent interface {
 	Batcher
 	// Commit stores the records, each replacing the record with the same key,

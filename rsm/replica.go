@@ -12,9 +12,11 @@ type Replica struct {
 	app      StateMachine
 	sessions *Sessions
 	applied  uint64
-	// broken is the error of a Restore that has failed. The application's state
-	// is then not the state of any log.
-	broken error
+	// broken is the error of a Restore, ApplyBatch or Commit that has failed.
+	// The application's state is then not the state of any log.
+	broken  error
+	pending pending
+	journal *journal // nil before Resume
 }
 
 // NewReplica returns a replica that has applied nothing. app must be in its
@@ -34,17 +36,40 @@ func (r *Replica) Applied() uint64 { return r.applied }
 func (r *Replica) Sessions() *Sessions { return r.sessions.Clone() }
 
 // Clone returns an independent copy. Its application is app, which must be a
-// copy of this replica's application.
+// copy of this replica's application. The copy never calls Commit.
 func (r *Replica) Clone(app StateMachine) *Replica {
 	return &Replica{app: app, sessions: r.sessions.Clone(), applied: r.applied, broken: r.broken}
 }
 
 // Apply applies the entry at index, whose data is the encoding of an Entry, and
 // returns the outcome. It panics unless index is Applied()+1: a gap or a
-// repetition would make this replica differ from the others forever.
+// repetition would make this replica differ from the others forever. It also
+// panics where ApplyBatch would return an error, so use ApplyBatch for a
+// [Batcher] or a [Versioned] application.
 func (r *Replica) Apply(index uint64, data string) Outcome {
-	r.next(index)
-	return r.sessions.Apply(index, data, r.app)
+	one := [1]Logged{{Index: index, Data: data}}
+	if err := r.ApplyBatch(one[:]); err != nil {
+		panic(err)
+	}
+	return one[0].Outcome
+}
+
+// Version returns the highest version of the RequireVersion entries so far.
+func (r *Replica) Version() uint64 { return r.sessions.version }
+
+// checkVersion returns an error if the application is older than required.
+func (r *Replica) checkVersion(required uint64) error {
+	if required == 0 {
+		return nil
+	}
+	own := uint64(0)
+	if app, ok := r.app.(Versioned); ok {
+		own = app.ApplicationVersion()
+	}
+	if own < required {
+		return fmt.Errorf("%w: this build has version %d, but the cluster requires version %d: upgrade it", ErrOutdated, own, required)
+	}
+	return nil
 }
 
 // Pass skips an entry that does not come from a client, such as a Raft leader's
@@ -53,7 +78,7 @@ func (r *Replica) Pass(index uint64) { r.next(index) }
 
 func (r *Replica) next(index uint64) {
 	if r.broken != nil {
-		panic(fmt.Sprintf("rsm: the entry at %d was applied after a failed Restore: %v", index, r.broken))
+		panic(fmt.Sprintf("rsm: the entry at %d was applied after a failed Restore or batch: %v", index, r.broken))
 	}
 	if index != r.applied+1 {
 		panic(fmt.Sprintf("rsm: the entry at %d was given, expected %d", index, r.applied+1))
@@ -62,20 +87,33 @@ func (r *Replica) next(index uint64) {
 }
 
 // Snapshot returns the current state. It may be written while the replica
-// applies further entries.
+// applies further entries. Snapshot first calls Commit; if that fails, so does
+// the snapshot's WriteTo.
 func (r *Replica) Snapshot() *Snapshot {
 	if r.broken != nil {
-		panic(fmt.Sprintf("rsm: Snapshot was called after a failed Restore: %v", r.broken))
+		panic(fmt.Sprintf("rsm: Snapshot was called after a failed Restore or batch: %v", r.broken))
+	}
+	if err := r.Commit(); err != nil {
+		return &Snapshot{r.applied, nil, FailedSnapshot(err)}
 	}
 	return &Snapshot{r.applied, r.sessions.AppendTo(nil), r.app.Snapshot()}
 }
 
 // Restore replaces the state with a snapshot. in must contain exactly one
-// snapshot. The error wraps ErrDamaged, ErrLimits, or an error from the
-// application or from in. After an error, the application may be partially
-// restored, and the only valid call is another Restore.
+// snapshot. The error wraps ErrDamaged, ErrLimits, ErrOutdated, or an error
+// from the application or from in. After an error, the application may be
+// partially restored, and the only valid call is another Restore. Restore calls
+// Commit before and after it replaces the state.
 func (r *Replica) Restore(in io.Reader) error {
-	r.broken = r.restore(in)
+	if r.broken == nil {
+		if err := r.Commit(); err != nil {
+			return err
+		}
+	}
+	if r.broken = r.restore(in); r.broken == nil && r.journal != nil {
+		r.journal.restart()
+		return r.Commit()
+	}
 	if r.broken != nil {
 		return fmt.Errorf("rsm: restore a snapshot: %w", r.broken)
 	}
@@ -90,6 +128,9 @@ func (r *Replica) restore(in io.Reader) error {
 	}
 	if sessions.limits != r.sessions.limits {
 		return fmt.Errorf("%w: the snapshot has %v, this replica %v; all replicas of a log need the same limits", ErrLimits, sessions.limits, r.sessions.limits)
+	}
+	if err := r.checkVersion(sessions.version); err != nil {
+		return err
 	}
 	if err := r.app.Restore(frames); err != nil {
 		return fmt.Errorf("the application's part: %w", err)

@@ -18,6 +18,8 @@ type Sessions struct {
 	order queue
 	// resultBytes is the size of all results.
 	resultBytes uint64
+	// version is the highest of any RequireVersion.
+	version uint64
 }
 
 // NewSessions returns the sessions of a log without entries.
@@ -44,6 +46,10 @@ func (s *Sessions) Apply(index uint64, data string, app Applier) Outcome {
 	tag, e, err := readEntry(data)
 	if err != nil {
 		return Outcome{Kind: Malformed}
+	}
+	if tag == tagVersion {
+		s.version = max(s.version, e.Seq)
+		return Outcome{Kind: Applied}
 	}
 	s.advance(e.Now)
 	if tag == tagRegister {
@@ -120,7 +126,7 @@ func (s *Sessions) command(index uint64, e *Command, app Applier) Outcome {
 
 // Clone returns an independent copy.
 func (s *Sessions) Clone() *Sessions {
-	c := &Sessions{limits: s.limits, time: s.time, byID: make(map[uint64]*session, len(s.byID))}
+	c := &Sessions{limits: s.limits, time: s.time, version: s.version, byID: make(map[uint64]*session, len(s.byID))}
 	for x := s.order.first; x != nil; x = x.after {
 		c.add(&session{id: x.id, active: x.active, acknowledged: x.acknowledged, results: slices.Clone(x.results)})
 	}

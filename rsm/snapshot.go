@@ -37,7 +37,9 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	head = binary.BigEndian.AppendUint64(head, uint64(len(s.sessions)))
 	_, err := frames.Write(append(head, s.sessions...))
 	if err == nil {
-		_, err = s.app.WriteTo(frames)
+		if _, err = s.app.WriteTo(frames); err != nil && !frames.failed {
+			err = fmt.Errorf("%w: %w", ErrSnapshot, err)
+		}
 	}
 	if err == nil {
 		err = frames.end()
@@ -133,7 +135,7 @@ func CopySnapshot(w io.Writer, in io.Reader, limits Limits) (index uint64, err e
 	frames := &frameReader{in: in}
 	index, sessions, err := readHead(frames)
 	if err == nil && sessions.limits != limits {
-		sessions, err = &Sessions{limits: limits, time: sessions.time}, limits.Check()
+		sessions, err = &Sessions{limits: limits, time: sessions.time, version: sessions.version}, limits.Check()
 	}
 	if err == nil {
 		_, err = (&Snapshot{max(index, 1), sessions.AppendTo(nil), bufio.NewReader(frames)}).WriteTo(w)

@@ -10,12 +10,15 @@ import (
 
 // AppendTo appends the canonical encoding to b. Sessions with equal encodings
 // behave in the same way, and the same log gives the same encoding at all
-// replicas. The encoding has the limits, the time, and the sessions in the
-// order of their last use.
+// replicas. The encoding has the limits, the time, the sessions in the order of
+// their last use, and the required version unless it is 0.
 func (s *Sessions) AppendTo(b []byte) []byte {
 	b = wire.AppendUints(b, s.limits.Sessions, s.limits.Outstanding, s.limits.Idle, s.time, uint64(len(s.byID)))
 	for x := s.order.first; x != nil; x = x.after {
 		b = x.appendTo(b)
+	}
+	if s.version > 0 {
+		b = binary.AppendUvarint(b, s.version)
 	}
 	return b
 }
@@ -65,6 +68,11 @@ func decodeSessions(b []byte) (*Sessions, error) {
 			break
 		}
 		s.add(x)
+	}
+	if !r.Failed() && r.More() {
+		if s.version = r.Uvarint("the required version"); s.version == 0 {
+			r.Fail("the required version is 0, expected it to be omitted")
+		}
 	}
 	return s, r.EndAs(ErrMalformed)
 }

@@ -70,6 +70,14 @@ func (l *Log) begin(id uint64, s *summary) {
 	l.mark(kindBegin, s.group, s)
 }
 
+// Replaced reports whether all replacements of a group's records are durable.
+// The error is that of a log that has failed.
+func (l *Log) Replaced(id uint64) (bool, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.group(id).pending == 0, l.err
+}
+
 // Reclaimable reports whether a summary of the group would free enough segments
 // to be worth writing before Options.Summarize requests one. Call it after the
 // group's state has shrunk.

@@ -76,6 +76,16 @@ type Protocol interface {
 	Survive(own machine.Durable, others []machine.Durable) ([]machine.Record, error)
 }
 
+// Replacer is a Protocol whose newest snapshot can be replaced by another one
+// of the same index, and in which only the leader sends snapshots.
+// Applications with state on disk need such a log.
+type Replacer interface {
+	// ReplaceSnapshot returns a request that announces another durable snapshot
+	// for the index of the newest one. It gets its response when all earlier
+	// records of the node are durable. Transfers restart with the new snapshot.
+	ReplaceSnapshot(s machine.Blob) machine.Op
+}
+
 // BehindError reports that another surviving node has a more recent log.
 type BehindError struct {
 	// Other is that node's index in the others argument of Survive.

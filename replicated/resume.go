@@ -1,0 +1,124 @@
+package replicated
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos"
+	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// ErrDatabase means that the database of an [rsm.Persistent] application does
+// not belong to the log in the data directory, or is missing or corrupt.
+var ErrDatabase = errors.New("the application's database does not match the data directory")
+
+// resume continues from the database of a persistent application. It is called
+// before the group starts.
+func (n *Node) resume() error {
+	var out machine.Output
+	log := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node).State()
+	app, ok := n.app.(rsm.Persistent)
+	if !ok {
+		if isCheckpoint(log.Snapshot) {
+			return fmt.Errorf("replicated: %w: the state up to log index %d is in a database, but the application is not rsm.Persistent: "+
+				"start the application that has the database, or repair the node to get the state from another one", ErrDatabase, log.Snapshot.Index)
+		}
+		return nil
+	}
+	if _, ok := n.log.(replog.Replacer); !ok {
+		return errors.New("replicated: configuration: the application is rsm.Persistent, expected Raft or MultiPaxos as its log")
+	}
+	n.checkpoints = &checkpoints{usual: n.config.SnapshotBytes, wake: make(chan struct{}, 1)}
+	n.group.Withhold(isCheckpoint)
+
+	id, a := n.host.Identity(), n.applier
+	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
+	owner := directory + ", origin " + id.Origin
+	stored, err := rsm.Owner(app)
+	if err == nil && stored != "" && !strings.HasPrefix(stored, directory+",") {
+		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrDatabase, stored, directory)
+	}
+	if err == nil {
+		err = a.replica.Resume(owner)
+	}
+	applied := a.replica.Applied()
+	switch {
+	case errors.Is(err, rsm.ErrRecords):
+		err = fmt.Errorf("%w: %w", ErrDatabase, err)
+	case err == nil && applied < log.Snapshot.Index:
+		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d, so it is an old copy or has lost data", ErrDatabase, applied, log.Snapshot.Index)
+	}
+	switch {
+	case errors.Is(err, ErrDatabase) && hasSnapshot(log): // as after an interrupted Restore, which the log now repeats
+		a.replica.Reset(owner)
+		return nil
+	case errors.Is(err, ErrDatabase):
+		return fmt.Errorf("replicated: %w; correct the paths, or delete the database and repair the node; see docs/state-on-disk.md", err)
+	case err != nil:
+		return fmt.Errorf("replicated: %w", err)
+	case applied == 0:
+		return nil
+	}
+	a.batch.last = applied
+	if stored != owner {
+		a.replica.SetOwner(stored)
+		if err := n.reseed(log.Term, owner); err != nil {
+			return fmt.Errorf("replicated: continue the recovered log from the application's database: %w", err)
+		}
+	}
+	a.move(a.batch.last)
+	n.rt.Reach(markResumed)
+	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.batch.last)
+	return nil
+}
+
+// reseed runs at the first start after Recover. The database may have applied
+// entries that the node's own log had not stored yet, and no other node can
+// supply them any more. So the database takes the log's remaining entries, and
+// the log begins anew from the database. The new owner marks that as done.
+func (n *Node) reseed(term uint64, owner string) error {
+	a := n.applier
+	for _, c := range storedEntries(n.group.Storage()) {
+		if err := n.applyEntries(c); err != nil {
+			return err
+		}
+	}
+	if err := n.publish(true); err != nil {
+		return err
+	}
+	w, err := n.syncDatabase()
+	if err != nil {
+		return err
+	}
+	b, err := n.group.CommitBlob(w, a.batch.last)
+	if err != nil {
+		return err
+	}
+	defer n.group.ReleaseBlob(b)
+	if err := n.group.Reseed(n.log.Seed(b, max(term, 1))); err != nil {
+		return err
+	}
+	a.replica.SetOwner(owner)
+	if err := a.replica.Commit(); err != nil {
+		return err
+	}
+	return n.app.(rsm.Persistent).Sync()
+}
+
+// storedEntries returns all entries of a log's storage, committed or not.
+func storedEntries(storage machine.Durable) (all []replog.Committed) {
+	switch s := storage.(type) {
+	case *raft.Storage:
+		base, _ := s.Base()
+		all = append(all, raft.ApplyEntries{First: base + 1, Entries: s.Entries()})
+	case *multipaxos.Storage:
+		for _, votes := range s.Votes() {
+			all = append(all, multipaxos.ApplyEntries{First: votes.First, Entries: votes.Entries})
+		}
+	}
+	return all
+}
