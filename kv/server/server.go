@@ -39,6 +39,8 @@ type Server struct {
 	written atomic.Uint64
 	// lastLease is what the last number of a lease was made of.
 	lastLease atomic.Uint64
+	// exporting has an element while Snapshot runs.
+	exporting chan struct{}
 
 	// running ends when the server stops, and led also when it has known no
 	// leader for a while. Their causes are errors for clients.
@@ -77,6 +79,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 		}()
 	}
 	s := &Server{config: c, service: client.NewService(), meta: meta.NewReplica(), ready: make(chan struct{})}
+	s.exporting = make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
 	s.cluster = crc64.Checksum([]byte("tenet "+c.Node.Cluster), crc64.MakeTable(crc64.ECMA))
 	if s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node); err != nil {

@@ -46,7 +46,7 @@ Exit codes:
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	root.AddCommand(newServe(), newGet(), newPut(), newDel(), newWatch(), newCompact(), newStatus())
+	root.AddCommand(newServe(), newGet(), newPut(), newDel(), newWatch(), newCompact(), newStatus(), newSnapshot())
 	root.SetArgs(args)
 	root.SetIn(in)
 	if isDevice(out) { // values reach a pipe or a file unchanged
