@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/auth"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -36,6 +37,12 @@ type Config struct {
 	// TLS.CA and should be the same on all servers. nil gives every client full
 	// access.
 	Permissions *Permissions
+	// TokenTTL is how long a token of the Auth service stays valid without use.
+	// 0 means 5 minutes, as in etcd.
+	TokenTTL time.Duration
+	// BcryptCost is the cost of new password hashes, from 4 to 16. 0 means 10, as
+	// in etcd.
+	BcryptCost int
 	// Memory, if not zero, replaces the store's memory limits on all servers once
 	// this server has started. A zero field takes its value from kv.DefaultLimits.
 	Memory kv.Limits
@@ -75,6 +82,12 @@ func (c *Config) complete() error {
 	}
 	if c.Progress != 0 && c.Progress < time.Millisecond {
 		wrong = append(wrong, fmt.Errorf("the watch progress interval is %v, expected 0 or at least 1ms", c.Progress))
+	}
+	if c.TokenTTL < 0 {
+		wrong = append(wrong, fmt.Errorf("the token TTL is %v, expected 0 or more", c.TokenTTL))
+	}
+	if c.BcryptCost != 0 && (c.BcryptCost < auth.MinCost || c.BcryptCost > auth.MaxCost) {
+		wrong = append(wrong, fmt.Errorf("the bcrypt cost is %d, expected %d to %d", c.BcryptCost, auth.MinCost, auth.MaxCost))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))

@@ -56,11 +56,7 @@ func (s leases) LeaseGrant(ctx context.Context, r *pb.LeaseGrantRequest) (*pb.Le
 }
 
 func (s leases) LeaseRevoke(ctx context.Context, r *pb.LeaseRevokeRequest) (*pb.LeaseRevokeResponse, error) {
-	u := s.user(ctx)
-	if u.administers() {
-		u = anybody
-	}
-	a, err := s.do(ctx, u, kv.Revoke{Lease: uint64(r.ID)})
+	a, err := s.do(ctx, s.user(ctx), kv.Revoke{Lease: uint64(r.ID)})
 	if err != nil {
 		return nil, err
 	}
@@ -142,6 +138,8 @@ func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveReques
 		for _, key := range state.LeaseKeys(l.Lease) {
 			if u.read.cover(kv.Span{Key: key}) {
 				response.Keys = append(response.Keys, []byte(key))
+			} else if u.account != "" {
+				denied = rpctypes.ErrGRPCPermissionDenied
 			}
 		}
 	})
@@ -154,10 +152,11 @@ func (s leases) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest) (*pb.
 	var all []kv.LeaseState
 	err := s.read(ctx, false, func(state *kv.State) { response.Header, all = s.header(state.Revision()), state.Leases() })
 	slices.SortStableFunc(all, func(a, b kv.LeaseState) int { return cmp.Compare(a.Left, b.Left) })
+	var listed []uint64
 	for _, l := range all {
 		if u.sees(l) {
-			response.Leases = append(response.Leases, &pb.LeaseStatus{ID: int64(l.Lease)})
+			response.Leases, listed = append(response.Leases, &pb.LeaseStatus{ID: int64(l.Lease)}), append(listed, l.Lease)
 		}
 	}
-	return response, err
+	return response, cmp.Or(err, s.permitLeases(ctx, u, u.read, listed))
 }

@@ -28,39 +28,56 @@ const lockTTL = 60
 var errPlaceLost = status.Error(codes.Aborted, "the lease ended or the key was deleted while waiting for the lock")
 
 func (s locks) Lock(ctx context.Context, r *v3lockpb.LockRequest) (*v3lockpb.LockResponse, error) {
-	u, lease := s.user(ctx), r.Lease
-	queue := kv.Op{Kind: kv.KindGet, Span: kv.Prefix(string(r.Name) + "/"), Without: kv.WithoutValues}
-	if !u.write.cover(queue.Span) {
-		return nil, rpctypes.ErrGRPCPermissionDenied
+	place, revision, err := s.acquire(ctx, r.Name, r.Lease, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &v3lockpb.LockResponse{Header: s.header(revision), Key: []byte(place.Key)}, nil
+}
+
+// contenders returns the keys of a lock or an election.
+func contenders(name []byte) kv.Span { return kv.Prefix(string(name) + "/") }
+
+// mayContend checks that the caller may read and write the keys of contenders.
+func (s locks) mayContend(ctx context.Context, span kv.Span) error {
+	if u := s.user(ctx); !u.write.cover(span) || !u.read.cover(span) {
+		return rpctypes.ErrGRPCPermissionDenied
+	}
+	return nil
+}
+
+// acquire puts a contender's key, and returns it with a revision in which it is
+// the oldest.
+func (s locks) acquire(ctx context.Context, name []byte, lease int64, value []byte) (place kv.Pair, revision uint64, err error) {
+	queue := kv.Op{Kind: kv.KindGet, Span: contenders(name), Without: kv.WithoutValues}
+	if err := s.mayContend(ctx, queue.Span); err != nil {
+		return place, 0, err
 	}
 	if lease == 0 {
 		granted, err := leases{Server: s.Server}.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: lockTTL})
 		if err != nil {
-			return nil, err
+			return place, 0, err
 		}
 		lease = granted.ID
 	}
-	put := kv.Put(fmt.Sprintf("%s%x", queue.Key, lease), "")
+	put := kv.Put(fmt.Sprintf("%s%x", queue.Key, lease), string(value))
 	put.Lease = uint64(lease)
 	// The outcome is needed also if the client leaves, to take the key back.
 	regardless := context.WithoutCancel(ctx)
-	a, err := s.do(regardless, u, &kv.Txn{Then: []kv.Op{queue, put, kv.Get(put.Span)}})
+	a, err := s.do(regardless, s.user(ctx), &kv.Txn{Then: []kv.Op{queue, put, kv.Get(put.Span)}})
 	if err != nil {
-		return nil, err
+		return place, 0, err
 	}
-	place, revision := a.Results[2].Pairs[0], a.Revision
+	place, revision = a.Results[2].Pairs[0], a.Revision
 	if err = ctx.Err(); a.Results[0].Count > 0 {
 		revision, err = s.wait(ctx, queue, place)
 	}
-	if err == nil {
-		return &v3lockpb.LockResponse{Header: s.header(revision), Key: []byte(place.Key)}, nil
-	}
 	// If another request has put the key too, such as a second attempt at another
 	// server, that one may hold the lock. What is left ends with its lease.
-	if place.Version == 1 {
-		_, _ = s.do(regardless, u, &kv.Txn{If: []kv.Condition{kv.Unchanged(place.Key, place.ModRevision)}, Then: []kv.Op{kv.Delete(put.Span)}})
+	if err != nil && place.Version == 1 {
+		_, _ = s.do(regardless, anybody, &kv.Txn{If: []kv.Condition{kv.Unchanged(place.Key, place.ModRevision)}, Then: []kv.Op{kv.Delete(put.Span)}})
 	}
-	return nil, err
+	return place, revision, err
 }
 
 // wait returns a revision in which place is the oldest key of the queue.
@@ -71,6 +88,9 @@ func (s locks) wait(ctx context.Context, queue kv.Op, place kv.Pair) (uint64, er
 		a, err := s.store.Get(ctx, queue, 0)
 		if err != nil {
 			return 0, blame(ctx, err)
+		}
+		if err := s.mayContend(ctx, queue.Span); err != nil {
+			return 0, err
 		}
 		pairs := a.Results[0].Pairs
 		slices.SortStableFunc(pairs, orders[pb.RangeRequest_CREATE])

@@ -72,3 +72,17 @@ func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (m
 		}
 	}
 }
+
+// followMetadata calls f now and after every change of the local table, until
+// ctx is done.
+func (s *Server) followMetadata(ctx context.Context, f func()) {
+	for {
+		_, changed := s.meta.Watch()
+		f()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return
+		}
+	}
+}

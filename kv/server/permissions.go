@@ -1,15 +1,11 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/tenet-go/tenet/internal/table"
 	"github.com/tenet-go/tenet/kv"
@@ -101,6 +97,7 @@ func (p *Permissions) add(number int, line string) (ok bool) {
 	u := p.users[name]
 	if u.read = append(u.read, kv.Prefix(prefix)); words[2] == "write" {
 		u.write = append(u.write, kv.Prefix(prefix))
+		u.leases, u.admin = true, u.admin || prefix == ""
 	}
 	return true
 }
@@ -110,71 +107,4 @@ func unquote(word string) (string, error) {
 		return strconv.Unquote(word)
 	}
 	return word, nil
-}
-
-// user is a client with what it may do.
-type user struct {
-	name        string
-	read, write prefixes
-}
-
-// anybody is each client of a server without permissions.
-var anybody = &user{read: prefixes{kv.Prefix("")}, write: prefixes{kv.Prefix("")}}
-
-// user returns who has sent a request.
-func (s *Server) user(ctx context.Context) *user {
-	if s.config.Permissions == nil {
-		return anybody
-	}
-	if u := s.config.Permissions.users[commonName(ctx)]; u != nil {
-		return u
-	}
-	return &user{}
-}
-
-// administrator returns nil if the caller may administer the cluster, and
-// otherwise the error for the client.
-func (s *Server) administrator(ctx context.Context) error {
-	if !s.user(ctx).administers() {
-		return rpctypes.ErrGRPCPermissionDenied
-	}
-	return nil
-}
-
-type prefixes []kv.Span
-
-// cover reports whether one prefix has all keys that a span could ever have.
-func (all prefixes) cover(s kv.Span) bool {
-	return slices.ContainsFunc(all, func(p kv.Span) bool {
-		return p.Contains(s.Key) && (p.End == kv.Last || s.End != kv.Last && s.End <= p.End)
-	})
-}
-
-// administers reports whether the user may write all keys.
-func (u *user) administers() bool { return u.write.cover(kv.Prefix("")) }
-
-// sees reports whether the user may know of a lease.
-func (u *user) sees(l kv.LeaseState) bool { return l.User == u.name || u.administers() }
-
-// may reports whether the user may do all that an action might do, whichever
-// conditions hold. The store checks whose a lease is, in the step that uses it.
-func (u *user) may(action kv.Action) bool {
-	switch t := action.(type) {
-	case *kv.Txn:
-		return !slices.ContainsFunc(t.If, func(c kv.Condition) bool { return !u.read.cover(c.Span) }) &&
-			!slices.ContainsFunc(t.Then, u.mayNot) && !slices.ContainsFunc(t.Else, u.mayNot)
-	case kv.Grant, kv.Renew, kv.Revoke:
-		return len(u.write) > 0
-	}
-	return u.administers()
-}
-
-func (u *user) mayNot(o kv.Op) bool {
-	switch o.Kind {
-	case kv.KindGet:
-		return !u.read.cover(o.Span)
-	case kv.KindTxn:
-		return !u.may(o.Txn)
-	}
-	return !u.write.cover(o.Span)
 }

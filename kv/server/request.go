@@ -16,33 +16,34 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
 
 // unary intercepts every unary request.
-func (s *Server) unary(ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 	if err := s.admit(ctx); err != nil {
 		return nil, err
 	}
 	if proto.Size(request.(proto.Message)) > s.config.MaxRequest {
 		return nil, rpctypes.ErrGRPCRequestTooLarge
 	}
-	response, err := handle(ctx, request)
+	response, err := s.authorized(ctx, info.FullMethod, request, handle)
 	return response, etcdError(err)
 }
 
 // streaming intercepts every stream.
-func (s *Server) streaming(service any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
 	if err := s.admit(stream.Context()); err != nil {
 		return err
 	}
-	return etcdError(handle(service, stream))
+	return etcdError(s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error { return handle(service, stream) }))
 }
 
-// admit rejects unknown users, and requests that require a leader while there
-// is none.
+// admit rejects users that the permissions file does not list, and requests that
+// require a leader while there is none.
 func (s *Server) admit(ctx context.Context) error {
-	if len(s.user(ctx).read) == 0 {
+	if p := s.config.Permissions; p != nil && p.users[commonName(ctx)] == nil {
 		return rpctypes.ErrGRPCPermissionDenied
 	}
 	if leader, _ := s.node.Leader(); leader == 0 && requiresLeader(ctx) {
@@ -120,21 +121,18 @@ func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // do executes an action through the log, if the user has permission.
 func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, error) {
-	c := kv.Command{Do: action, User: u.name}
+	c := kv.Command{Do: action}
 	if err := c.Check(); errors.Is(err, kv.ErrTwice) {
 		return kv.Answer{}, err
 	} else if err != nil {
 		return kv.Answer{}, status.Error(codes.InvalidArgument, err.Error())
-	}
-	if !u.may(action) {
-		return kv.Answer{}, rpctypes.ErrGRPCPermissionDenied
 	}
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
 	if _, renews := action.(kv.Renew); renews {
 		ctx = noDeadline{ctx}
 	}
-	result, err := s.node.Do(ctx, c.Encode())
+	result, err := s.propose(ctx, u, c)
 	if err != nil {
 		return kv.Answer{}, blame(ctx, err)
 	}
@@ -148,10 +146,33 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	return a, a.Err()
 }
 
+// propose returns the result of a command. If permissions change before the
+// command is applied, it has no effect, and propose checks and proposes it again.
+func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, error) {
+	for {
+		if err := s.permit(ctx, u, c.Do); err != nil {
+			return "", err
+		}
+		c.User, c.Seen = u.name, u.fence
+		if _, revokes := c.Do.(kv.Revoke); revokes && u.admin {
+			c.User = ""
+		}
+		result, err := s.node.Do(ctx, c.Encode())
+		if err != nil || result != meta.Stale {
+			return result, err
+		}
+		if err := s.catchUp(ctx); err != nil {
+			return "", err
+		}
+		u = s.user(ctx)
+	}
+}
+
 // read calls f with a state that includes every write acknowledged by any
-// server, or only by this server if the read is serializable.
+// server, or only by this server if the read is serializable. With Auth, no
+// client's read is served as serializable, since it could miss a revocation.
 func (s *Server) read(ctx context.Context, serializable bool, f func(*kv.State)) error {
-	if serializable && s.current() {
+	if _, client := grpc.Method(ctx); serializable && !(client && s.rules().Enabled) && s.current() {
 		s.service.View(f)
 		return nil
 	}

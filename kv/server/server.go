@@ -13,6 +13,7 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
@@ -34,6 +35,7 @@ type Server struct {
 	meta    *meta.Replica
 	store   *client.Store
 	grpc    *grpc.Server
+	access  access
 	// written is the highest revision that this server has returned for a write.
 	// A follower receives the leader's response before it applies the command.
 	written atomic.Uint64
@@ -94,6 +96,8 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	pb.RegisterClusterServer(s.grpc, cluster{Server: s})
 	pb.RegisterMaintenanceServer(s.grpc, cluster{Server: s})
 	v3lockpb.RegisterLockServer(s.grpc, locks{Server: s})
+	v3electionpb.RegisterElectionServer(s.grpc, elections{Server: s})
+	s.startAuth()
 	lose := s.expectLeader()
 	s.background.Go(func() { s.followLeader(lose) })
 	s.background.Go(s.prepare)

@@ -19,8 +19,8 @@ import (
 // messages that etcd stores in its buckets authUsers and authRoles.
 type State struct {
 	Enabled bool
-	// Revision increases with every change. It is 0 before the first change,
-	// which etcd reports as 1.
+	// Revision increases with every change except enabling. It is 0 before the
+	// first change, which etcd reports as 1.
 	Revision uint64
 	// Users and Roles are indexed by name.
 	Users map[string]*authpb.User
@@ -44,7 +44,7 @@ const (
 // Read returns the state that a table holds. The caller may modify it.
 func Read(t *meta.Table) (*State, error) {
 	s := &State{
-		Enabled: t.Get(secretKey) != "", Revision: t.AuthRevision(), secret: t.Get(secretKey),
+		Enabled: t.Get(secretKey) != "", Revision: t.AuthGeneration() / 2, secret: t.Get(secretKey),
 		Users: map[string]*authpb.User{}, Roles: map[string]*authpb.Role{}, epochs: map[string]string{},
 	}
 	var err error
@@ -68,11 +68,14 @@ func (s *State) Changes(t *meta.Table) (meta.Changes, error) {
 	for key := range t.Under(prefix) {
 		changes[prefix+key] = ""
 	}
-	if s.Revision > 0 {
-		changes[meta.FenceKey] = strconv.FormatUint(s.Revision, 10)
-	}
+	// As in etcd, enabling creates no revision. It must create a generation.
+	generation := 2 * s.Revision
 	if s.Enabled {
 		changes[secretKey] = cmp.Or(s.secret, rand.Text())
+		generation++
+	}
+	if generation > 0 {
+		changes[meta.FenceKey] = strconv.FormatUint(generation, 10)
 	}
 	var failed error
 	put := func(key string, m proto.Message) {

@@ -5,20 +5,21 @@ import (
 	"strconv"
 )
 
-// FenceKey is the key of the auth revision, a decimal number. A write that was
-// authorized at one revision has no effect if it is applied at another.
-const FenceKey = "auth/revision"
+// FenceKey is the key of the auth generation, a decimal number that increases
+// whenever permissions change. A write that was authorized in one generation
+// has no effect if it is applied in another.
+const FenceKey = "auth/generation"
 
-// fenced marks a value of kv.Command.Seen as an auth revision. No tick is that
+// fenced marks a value of kv.Command.Seen as an auth generation. No tick is that
 // large, so every version of the store ignores the value. A member can
 // therefore fence its writes before it knows that all members have the table.
 const fenced = 1 << 62
 
-// Fence returns the kv.Command.Seen of a command that must be applied only at
-// the given auth revision. At any other, its result is Stale.
-func Fence(revision uint64) uint64 { return fenced | revision }
+// Fence returns the kv.Command.Seen of a command that must be applied only in
+// the given auth generation. In any other, its result is Stale.
+func Fence(generation uint64) uint64 { return fenced | generation }
 
-// fences reports whether an encoded kv.Command has another revision's Fence.
+// fences reports whether an encoded kv.Command has another generation's Fence.
 // The encoding begins with the kind, the user if the kind's top bit is set, and
 // Seen.
 func (t *Table) fences(command string) bool {
@@ -31,15 +32,15 @@ func (t *Table) fences(command string) bool {
 		rest = name[min(length, uint64(len(name))):]
 	}
 	seen, _ := uvarint(rest)
-	return seen&fenced != 0 && seen != Fence(t.AuthRevision())
+	return seen&fenced != 0 && seen != Fence(t.AuthGeneration())
 }
 
-// AuthRevision returns the value of FenceKey, or 0 if there is none.
-func (t *Table) AuthRevision() (revision uint64) {
+// AuthGeneration returns the value of FenceKey, or 0 if there is none.
+func (t *Table) AuthGeneration() (generation uint64) {
 	if value := t.Get(FenceKey); value != "" {
-		revision, _ = strconv.ParseUint(value, 10, 62)
+		generation, _ = strconv.ParseUint(value, 10, 62)
 	}
-	return revision
+	return generation
 }
 
 // uvarint returns 0 if s is malformed. The store rejects such a command.

@@ -1,0 +1,214 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// A member's users and roles may be stale. Four mechanisms make up for that:
+//
+//   - A write is fenced: it has no effect if the rules change before it is
+//     applied. See Server.propose.
+//   - A read catches up, and is repeated if the rules have changed.
+//   - A stream checks the rules before every message that it sends.
+//   - Every other call catches up before it is checked.
+
+// need is what a method requires before its handler runs.
+type need int
+
+const (
+	// needAdmin is the default, so that a method is closed unless it is listed.
+	needAdmin need = iota
+	// needLocalAdmin is for methods that work without a quorum while Auth is
+	// disabled.
+	needLocalAdmin
+	// needUser is for methods whose handlers catch up and check the keys.
+	needUser
+	// needLatestUser is for methods that every user may call.
+	needLatestUser
+	needNothing
+)
+
+var needs = map[string]need{
+	pb.KV_Range_FullMethodName:                    needUser,
+	pb.KV_RangeStream_FullMethodName:              needLatestUser,
+	pb.KV_Put_FullMethodName:                      needUser,
+	pb.KV_DeleteRange_FullMethodName:              needUser,
+	pb.KV_Txn_FullMethodName:                      needUser,
+	pb.Watch_Watch_FullMethodName:                 needLatestUser,
+	pb.Lease_LeaseGrant_FullMethodName:            needUser,
+	pb.Lease_LeaseRevoke_FullMethodName:           needUser,
+	pb.Lease_LeaseKeepAlive_FullMethodName:        needLatestUser,
+	pb.Lease_LeaseTimeToLive_FullMethodName:       needUser,
+	pb.Lease_LeaseLeases_FullMethodName:           needUser,
+	v3lockpb.Lock_Lock_FullMethodName:             needUser,
+	v3lockpb.Lock_Unlock_FullMethodName:           needUser,
+	v3electionpb.Election_Campaign_FullMethodName: needUser,
+	v3electionpb.Election_Proclaim_FullMethodName: needUser,
+	v3electionpb.Election_Resign_FullMethodName:   needUser,
+	v3electionpb.Election_Leader_FullMethodName:   needUser,
+	v3electionpb.Election_Observe_FullMethodName:  needLatestUser,
+	pb.Cluster_MemberList_FullMethodName:          needLatestUser,
+	pb.Maintenance_Status_FullMethodName:          needUser, // stays local, to diagnose a lost quorum
+	pb.Maintenance_Defragment_FullMethodName:      needLocalAdmin,
+	pb.Maintenance_Hash_FullMethodName:            needLocalAdmin,
+	pb.Maintenance_HashKV_FullMethodName:          needLocalAdmin,
+	pb.Maintenance_Snapshot_FullMethodName:        needLocalAdmin,
+	pb.Auth_UserGet_FullMethodName:                needUser,
+	pb.Auth_RoleGet_FullMethodName:                needUser,
+	pb.Auth_AuthStatus_FullMethodName:             needNothing,
+	pb.Auth_Authenticate_FullMethodName:           needNothing,
+}
+
+func needOf(method string, request any) need {
+	if alarm, is := request.(*pb.AlarmRequest); is && alarm.Action == pb.AlarmRequest_GET {
+		return needLatestUser
+	} else if strings.HasPrefix(method, "/grpc.health.v1.Health/") {
+		return needNothing
+	}
+	return needs[method]
+}
+
+// enter checks a call before its handler runs. It returns the rules that it
+// used, also with an error.
+func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
+	r := s.rules()
+	if n == needNothing {
+		return r, nil
+	}
+	if n == needAdmin || r.Enabled && n != needUser {
+		if err := s.catchUp(ctx); err != nil {
+			return r, err
+		}
+		r = s.rules()
+	}
+	u := s.identify(ctx, r)
+	if u.unknown != nil || !u.admin && (n == needAdmin || n == needLocalAdmin) {
+		return r, u.denial()
+	}
+	if !r.Enabled {
+		return r, nil
+	}
+	if token := token(ctx); token != "" {
+		if _, issued := r.Verify(token); !s.access.expiry.Use(token, issued, time.Now()) {
+			return r, rpctypes.ErrGRPCInvalidAuthToken
+		}
+	}
+	return r, nil
+}
+
+// authorized runs the handler of a unary request if the caller has permission.
+func (s *Server) authorized(ctx context.Context, method string, request any, handle grpc.UnaryHandler) (response any, err error) {
+	for n := needOf(method, request); ctx.Err() == nil; {
+		var r *rules
+		if r, err = s.enter(ctx, n); err == nil {
+			response, err = handle(ctx, request)
+		}
+		refused := denies(err)
+		if refused && r.Enabled && n == needUser { // the permission or the token may be new
+			if err := s.catchUp(ctx); err != nil {
+				return nil, err
+			}
+		}
+		if s.rules() == r || !refused && !onlyReads(request) {
+			return response, err
+		}
+	}
+	return nil, ctx.Err()
+}
+
+func denies(err error) bool {
+	return err != nil && (errors.Is(err, rpctypes.ErrGRPCPermissionDenied) || errors.Is(err, rpctypes.ErrGRPCInvalidAuthToken) || errors.Is(err, rpctypes.ErrGRPCUserEmpty))
+}
+
+// onlyReads reports whether a request reads without going through the log.
+func onlyReads(request any) bool {
+	switch r := request.(type) {
+	case *pb.TxnRequest:
+		return !slices.ContainsFunc(slices.Concat(r.Success, r.Failure), func(o *pb.RequestOp) bool {
+			return o.GetRequestRange() == nil && (o.GetRequestTxn() == nil || !onlyReads(o.GetRequestTxn()))
+		})
+	case *pb.AlarmRequest:
+		return r.Action == pb.AlarmRequest_GET
+	case *pb.RangeRequest, *pb.LeaseTimeToLiveRequest, *pb.LeaseLeasesRequest, *pb.MemberListRequest,
+		*pb.HashRequest, *pb.HashKVRequest, *v3electionpb.LeaderRequest:
+		return true
+	}
+	return false
+}
+
+// errRevoked has a code that makes etcd's clients open the stream again. They
+// then resume the watches that are still permitted.
+var errRevoked = status.Error(codes.Unavailable, "the client's permissions have changed: open the stream again")
+
+// guard is a stream that ends as soon as its client loses any permission.
+type guard struct {
+	grpc.ServerStream
+	server *Server
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+
+	mu    sync.Mutex
+	rules *rules
+	held  *user // under rules
+}
+
+type guardKey struct{}
+
+// guarded runs the handler of a stream while the caller has permission.
+func (s *Server) guarded(stream grpc.ServerStream, method string, handle func(grpc.ServerStream) error) error {
+	n := needOf(method, nil)
+	r, err := s.enter(stream.Context(), n)
+	if err != nil {
+		return err
+	} else if n == needNothing {
+		return handle(stream)
+	}
+	g := &guard{ServerStream: stream, server: s, rules: r, held: s.identify(stream.Context(), r)}
+	g.ctx, g.cancel = context.WithCancelCause(context.WithValue(stream.Context(), guardKey{}, g))
+	var following sync.WaitGroup
+	defer following.Wait()
+	defer g.cancel(nil)
+	following.Go(func() { s.followMetadata(g.ctx, func() { g.user() }) })
+	if err = handle(g); err != nil && errors.Is(context.Cause(g.ctx), errRevoked) {
+		return errRevoked
+	}
+	return err
+}
+
+func (g *guard) Context() context.Context { return g.ctx }
+
+// SendMsg checks the rules after the message's data were read, so the rules are
+// at least as new as the data.
+func (g *guard) SendMsg(m any) error {
+	if err := g.user().unknown; err != nil {
+		return err
+	}
+	return g.ServerStream.SendMsg(m)
+}
+
+func (g *guard) user() *user {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if r, old := g.server.rules(), g.held; r != g.rules && old.unknown == nil {
+		u := g.server.identify(g.ServerStream.Context(), r)
+		if u.unknown != nil || old.admin && !u.admin || !u.read.include(old.read) || !u.write.include(old.write) {
+			u = &user{unknown: errRevoked}
+			g.cancel(errRevoked)
+		}
+		g.rules, g.held = r, u
+	}
+	return g.held
+}

@@ -1,0 +1,69 @@
+package auth
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
+
+// Token returns a token for a user. It holds the name and the time, signed with
+// the cluster's secret, so every member can verify it without a record of it.
+func (s *State) Token(user string, now time.Time) string {
+	claim := wire.AppendString(wire.AppendUint(nil, uint64(now.UnixMilli())), user)
+	return base64.RawURLEncoding.EncodeToString(append(s.sign(user, claim), claim...))
+}
+
+func (s *State) sign(user string, claim []byte) []byte {
+	mac := hmac.New(sha256.New, []byte(s.secret))
+	mac.Write(wire.AppendStrings(nil, []string{string(claim), s.epochs[user], string(s.Users[user].GetPassword())}))
+	return mac.Sum(nil)
+}
+
+// Verify returns the user and the issue time of a token. The user is "" if the
+// token is malformed or forged, or if the user's password has been set, the user
+// has been deleted or Auth has been disabled since.
+func (s *State) Verify(token string) (user string, issued time.Time) {
+	b, err := base64.RawURLEncoding.DecodeString(token)
+	if err != nil || len(b) < sha256.Size || !s.Enabled {
+		return "", time.Time{}
+	}
+	signature, claim := b[:sha256.Size], b[sha256.Size:]
+	r := wire.InPlace(claim)
+	issued, user = time.UnixMilli(int64(r.Uvarint("time"))), r.String("user")
+	if r.End() != nil || s.Users[user] == nil || !hmac.Equal(signature, s.sign(user, claim)) {
+		return "", time.Time{}
+	}
+	return user, issued
+}
+
+// maxTracked is how many tokens in use a member is certain to remember. A token
+// that it forgets expires by its issue time.
+const maxTracked = 1 << 15
+
+// Expiry expires tokens that have not been used at this member for TTL.
+type Expiry struct {
+	TTL time.Duration
+
+	mu            sync.Mutex
+	recent, older map[string]time.Time // last use, by signature
+}
+
+// Use reports whether a verified token is still valid, and if so extends it.
+func (e *Expiry) Use(token string, issued, now time.Time) bool {
+	id := token[:base64.RawURLEncoding.EncodedLen(sha256.Size)]
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if min(now.Sub(issued), now.Sub(e.recent[id]), now.Sub(e.older[id])) >= e.TTL {
+		return false
+	}
+	if e.recent == nil || len(e.recent) == maxTracked {
+		e.recent, e.older = map[string]time.Time{}, e.recent
+	}
+	e.recent[strings.Clone(id)] = now
+	return true
+}
