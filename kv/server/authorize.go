@@ -130,7 +130,7 @@ func (s *Server) authorized(ctx context.Context, method string, request any, han
 }
 
 func denies(err error) bool {
-	return err != nil && (errors.Is(err, rpctypes.ErrGRPCPermissionDenied) || errors.Is(err, rpctypes.ErrGRPCInvalidAuthToken) || errors.Is(err, rpctypes.ErrGRPCUserEmpty))
+	return errors.Is(err, rpctypes.ErrGRPCPermissionDenied) || errors.Is(err, rpctypes.ErrGRPCInvalidAuthToken) || errors.Is(err, rpctypes.ErrGRPCUserEmpty)
 }
 
 // onlyReads reports whether a request reads without going through the log.

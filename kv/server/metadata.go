@@ -44,10 +44,17 @@ func (s *Server) catchUp(ctx context.Context) error {
 
 // updateMetadata changes the metadata table atomically. It calls change with
 // the latest table, and again whenever another update came first. An error from
-// change ends the update. After success, s.meta.Table() includes the changes.
+// change ends the update, and change must not call updateMetadata.
+// After success, s.meta.Table() includes the changes.
 func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (meta.Changes, error)) error {
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
+	select { // concurrent updates would only invalidate each other
+	case s.updating <- struct{}{}:
+		defer func() { <-s.updating }()
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 	for {
 		if err := s.catchUp(ctx); err != nil {
 			return err

@@ -36,6 +36,8 @@ type Server struct {
 	store   *client.Store
 	grpc    *grpc.Server
 	access  access
+	// updating is held by the one call of updateMetadata that runs.
+	updating chan struct{}
 	// written is the highest revision that this server has returned for a write.
 	// A follower receives the leader's response before it applies the command.
 	written atomic.Uint64
@@ -82,6 +84,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	}
 	s := &Server{config: c, service: client.NewService(), meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.exporting = make(chan struct{}, 1)
+	s.updating = make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
 	s.cluster = crc64.Checksum([]byte("tenet "+c.Node.Cluster), crc64.MakeTable(crc64.ECMA))
 	if s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node); err != nil {

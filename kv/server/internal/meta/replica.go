@@ -36,7 +36,7 @@ func (t *Table) Swap(changes Changes) string {
 
 // IsSwap reports whether a command has the form of a result of [Table.Swap].
 func IsSwap(command string) bool {
-	return strings.HasPrefix(command, swapTag) && len(command) > len(swapTag)+sha256.Size
+	return strings.HasPrefix(command, swapTag) && len(command) >= len(swapTag)+sha256.Size
 }
 
 // Replica holds a node's copy of the table. An application passes its commands,
