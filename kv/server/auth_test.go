@@ -108,8 +108,10 @@ func TestRevocationHoldsAtAStaleMember(t *testing.T) {
 				must(stale.Get(ann, "a"))
 				watch := watchKey(ann, stale, "a")
 				c.isolate(c.follower)
+				must(conn.UserAdd(root, "new", "new"))
+				must(conn.UserGrantRole(root, "new", "root"))
 				require.NoError(t, revoke(root, conn))
-				root = login(t.Context(), conn, "root")
+				root = login(t.Context(), conn, "new")
 				revision := must(conn.Put(root, "a", "secret")).Header.Revision
 
 				var requests sync.WaitGroup
@@ -119,7 +121,7 @@ func TestRevocationHoldsAtAStaleMember(t *testing.T) {
 				if name != "enable" {
 					requests.Go(func() { assert.Error(t, failure(stale.Get(ann, "a", clientv3.WithSerializable()))) })
 				}
-				requests.Go(func() { assert.NoError(t, failure(stale.Get(root, "a")), "a new token is valid at once") })
+				requests.Go(func() { assert.NoError(t, failure(stale.Get(root, "a")), "a new user is known at once") })
 				time.Sleep(10 * time.Millisecond) // of virtual time
 				for _, other := range c.servers {
 					c.net.Heal(hostOf(c.follower), hostOf(other))

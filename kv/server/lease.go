@@ -44,7 +44,7 @@ func (s leases) LeaseGrant(ctx context.Context, r *pb.LeaseGrantRequest) (*pb.Le
 		return nil, rpctypes.ErrGRPCLeaseTTLTooLarge
 	}
 	if r.ID < 0 {
-		return nil, status.Error(codes.Unimplemented, "negative lease IDs not implemented")
+		return nil, status.Error(codes.Unimplemented, "negative lease IDs not implemented: use a positive ID, or 0 to let the server choose")
 	}
 	least := int64((s.config.Node.ElectionTimeout*3/2 + time.Second - 1) / time.Second)
 	grant := kv.Grant{Lease: cmp.Or(uint64(r.ID), s.newID()), TTL: min(uint64(max(r.TTL, least))*ticksPerSecond, kv.MaxTTL)}

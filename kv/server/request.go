@@ -56,12 +56,6 @@ func requiresLeader(ctx context.Context) bool {
 	return slices.Contains(metadata.ValueFromIncomingContext(ctx, rpctypes.MetadataRequireLeaderKey), rpctypes.MetadataHasLeader)
 }
 
-// unknown handles calls to unregistered services.
-func unknown(_ any, stream grpc.ServerStream) error {
-	method, _ := grpc.MethodFromServerStream(stream)
-	return status.Errorf(codes.Unimplemented, "method %s not implemented", method)
-}
-
 // lasting returns the context for a long-lived request. It is canceled when the
 // server stops, or when the leader is lost if the client requires one.
 func (s *Server) lasting(ctx context.Context) (context.Context, context.CancelCauseFunc) {

@@ -130,7 +130,7 @@ func TestWhatIsMissingIsNamed(t *testing.T) {
 		ctx, conn := t.Context(), c.dial(c.follower)
 		for name, err := range map[string]error{
 			"MemberRemove": failure(conn.MemberRemove(ctx, 1)),
-			"Auth/UserAdd": failure(conn.UserAdd(ctx, "ann", "")),
+			"etcdutl":      failure(conn.Downgrade(ctx, clientv3.DowngradeValidate, "3.6")),
 			"Defragment":   failure(conn.Defragment(ctx, conn.Endpoints()[0])),
 			"DEACTIVATE":   failure(conn.AlarmDisarm(ctx, &clientv3.AlarmMember{MemberID: 1})),
 		} {
