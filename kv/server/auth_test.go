@@ -108,10 +108,9 @@ func TestRevocationHoldsAtAStaleMember(t *testing.T) {
 				must(stale.Get(ann, "a"))
 				watch := watchKey(ann, stale, "a")
 				c.isolate(c.follower)
-				must(conn.UserAdd(root, "new", "new"))
-				must(conn.UserGrantRole(root, "new", "root"))
+				must(conn.RoleGrantPermission(root, "ann", "z", "", readWrite))
 				require.NoError(t, revoke(root, conn))
-				root = login(t.Context(), conn, "new")
+				root = login(t.Context(), conn, "root")
 				revision := must(conn.Put(root, "a", "secret")).Header.Revision
 
 				var requests sync.WaitGroup
@@ -121,7 +120,9 @@ func TestRevocationHoldsAtAStaleMember(t *testing.T) {
 				if name != "enable" {
 					requests.Go(func() { assert.Error(t, failure(stale.Get(ann, "a", clientv3.WithSerializable()))) })
 				}
-				requests.Go(func() { assert.NoError(t, failure(stale.Get(root, "a")), "a new user is known at once") })
+				if name == "permission" {
+					requests.Go(func() { assert.NoError(t, failure(stale.Get(ann, "z")), "a grant holds too") })
+				}
 				time.Sleep(10 * time.Millisecond) // of virtual time
 				for _, other := range c.servers {
 					c.net.Heal(hostOf(c.follower), hostOf(other))
