@@ -66,6 +66,11 @@ type Config struct {
 	// meant for a Server with many applications. The first call after a leader
 	// failure may have to wait for an election. Only Raft supports Quiet.
 	Quiet bool
+	// ReplaceDead, unless it is 0, makes the leader replace a voter that has been
+	// unreachable for that long with a live learner that has caught up. The dead
+	// voter becomes a learner in the same membership change. Without such a spare,
+	// nothing changes. Set it on all nodes, well above the time of a reboot.
+	ReplaceDead time.Duration
 	// StallTimeout is how long a disk write may take before the node pauses, so
 	// that another node can become leader. The default is 2 s, and the minimum
 	// is 100 µs.
@@ -130,6 +135,9 @@ func (c *Config) complete() error {
 		wrong = append(wrong, fmt.Errorf("CommitDelay is %v, expected 0 or more", c.CommitDelay))
 	}
 	if err := durations.Check("ElectionTimeout", c.ElectionTimeout); err != nil {
+		wrong = append(wrong, err)
+	}
+	if err := durations.Check("ReplaceDead (flag -replace-dead)", c.ReplaceDead); err != nil {
 		wrong = append(wrong, err)
 	}
 	if c.Limits == (rsm.Limits{}) {
@@ -219,8 +227,8 @@ func (p *Peers) Set(text string) error {
 }
 
 // Flags registers the flags -id, -dir, -listen, -peers, -join, -cluster, -log,
-// -leases, -cert, -key, -ca and -cert-roles. Parsing the flag set fills in the
-// returned Config.
+// -leases, -replace-dead, -cert, -key, -ca and -cert-roles. Parsing the flag set
+// fills in the returned Config.
 func Flags(set *flag.FlagSet) *Config {
 	c, tls := &Config{Peers: Peers{}}, &TLS{}
 	set.Func("id", "node `ID`, at least 1", func(s string) error {
@@ -233,6 +241,7 @@ func Flags(set *flag.FlagSet) *Config {
 	set.Var(&c.Peers, "peers", "initial members as `1=host:port,2=host:port,...`; with -join, this node and at least one running node")
 	set.BoolVar(&c.Join, "join", false, "join a running cluster, and wait to be added as a member")
 	set.BoolVar(&c.Leases, "leases", false, "serve reads from a leader lease, which relies on clocks; must be the same on all nodes")
+	set.DurationVar(&c.ReplaceDead, "replace-dead", 0, "replace a voter that is unreachable for this `duration` with a caught-up learner (default never)")
 	set.Func("log", "consensus `protocol`, raft or multipaxos; must be the same on all nodes and across restarts (default raft)", func(s string) (err error) {
 		c.Log, err = LogNamed(s)
 		return err

@@ -29,6 +29,9 @@ type edit struct {
 	// members has all members for setMembers, none for listMembers, and
 	// otherwise one.
 	members []Member
+	// yields means that the edit must not replace a change in progress. Only the
+	// leader's own edits set it, so it has no encoding.
+	yields bool
 }
 
 type verb uint8

@@ -121,6 +121,8 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 		return nil, rsm.Outcome{Kind: rsm.Applied, Result: string(replog.AppendMembers(nil, before))}
 	case e.version != v.version:
 		return nil, rsm.Outcome{Kind: rsm.NotApplied, Seq: v.version}
+	case e.yields && v.Changing:
+		return nil, refusal(replog.ErrChanging)
 	case e.verb == transferLead:
 		return n.planTransfer(before, e.members[0].ID)
 	}

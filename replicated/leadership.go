@@ -155,20 +155,20 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 	if limit := n.config.Limits.Outstanding; limit > maxOutstanding {
 		return fmt.Errorf("replicated: Limits.Outstanding is %d, and Lead needs at most 2^47; use Restore to change the limits", limit)
 	}
-	var t *Term
-	for {
-		if err := n.awaitLeaders(ctx, func() bool {
-			next := n.leaders.term
-			if next == nil || next == t {
-				return false
-			}
-			t = next
-			return true
-		}); err != nil {
-			return err
-		}
-		if err := t.run(ctx, f); err != nil {
-			return err
+	t, err := n.nextTerm(ctx, nil)
+	for err == nil {
+		if err = t.run(ctx, f); err == nil {
+			t, err = n.nextTerm(ctx, t)
 		}
 	}
+	return err
+}
+
+// nextTerm waits until this node leads in a term other than last.
+func (n *Node) nextTerm(ctx context.Context, last *Term) (t *Term, err error) {
+	err = n.awaitLeaders(ctx, func() bool {
+		t = n.leaders.term
+		return t != nil && t != last
+	})
+	return t, err
 }

@@ -21,6 +21,7 @@ var (
 	markShared     = sched.NewMark("replicated: a snapshot replaces a checkpoint for a follower")
 	markResumed    = sched.NewMark("replicated: a node resumes from its database")
 	markAhead      = sched.NewMark("replicated: entries that the state already has are skipped")
+	markReplacing  = sched.NewMark("replicated: a dead voter is replaced")
 	markReclaimed  = sched.NewMark("replicated: results of idle sessions are freed")
 )
 

@@ -140,6 +140,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if n.checkpoints != nil {
 		n.background.Go(rt, n.compact)
 	}
+	if s.config.ReplaceDead > 0 {
+		n.background.Go(rt, n.replaceDead)
+	}
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
 	n.background.Go(rt, renumber)

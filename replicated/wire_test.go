@@ -25,7 +25,7 @@ func FuzzMessage(f *testing.F) {
 	f.Add(forward{id: 1, entry: []byte("e")}.AppendTo(nil))
 	f.Add(forward{id: 1, entry: []byte("e"), timed: true, timeout: maxTimeout}.AppendTo(nil))
 	for v := range transferLead + 2 {
-		f.Add(edit{1, v, 2, members}.AppendTo(nil))
+		f.Add(edit{id: 1, verb: v, version: 2, members: members}.AppendTo(nil))
 		f.Add(edit{verb: v}.AppendTo(nil))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

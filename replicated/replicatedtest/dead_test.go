@@ -1,0 +1,91 @@
+package replicatedtest_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+)
+
+const deadAfter = 10 * time.Second
+
+// withSpare runs f on three voters, of which node 1 leads, and the learner 4.
+func withSpare(t *testing.T, f func(*testing.T, *replicatedtest.Cluster)) {
+	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "quiet": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
+		t.Run(name, func(t *testing.T) {
+			run(t, func(c *replicated.Config) {
+				c.Log, c.Quiet, c.ReplaceDead, c.SegmentBytes = log, name == "quiet", deadAfter, 1<<16
+			}, func(t *testing.T, c *replicatedtest.Cluster) {
+				spare := c.Join()
+				spare.Kind = replicated.Learner
+				require.NoError(t, c.Node(1).Add(soon(t), spare))
+				require.NoError(t, c.Node(1).Transfer(soon(t), 1))
+				f(t, c)
+			})
+		})
+	}
+}
+
+// expectAfter sleeps in virtual time, and then checks the members.
+func expectAfter(t *testing.T, c *replicatedtest.Cluster, d time.Duration, members string) {
+	t.Helper()
+	time.Sleep(d)
+	requireMembers(t, c, members)
+}
+
+func TestDeadVoterIsReplacedAndReturnsAsASpare(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		for range 2 { // it flaps
+			c.Crash(3)
+			time.Sleep(deadAfter / 2) // virtual
+			c.Start(3)
+			expectAfter(t, c, deadAfter/2, "1 2 3 learner-4")
+		}
+		c.Crash(3)
+		expectAfter(t, c, 2*deadAfter, "1 2 learner-3 4")
+		c.Crash(1) // the leader: the cluster tolerates a failure again
+		countTo(t, c.Node(2), 1)
+		expectAfter(t, c, 2*deadAfter, "1 2 learner-3 4") // no spare is alive
+		c.Start(3)
+		expectAfter(t, c, 2*deadAfter, "learner-1 2 3 4")
+	})
+}
+
+func TestNewLeaderWaitsAgainBeforeItReplaces(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		c.Stop(3)
+		time.Sleep(deadAfter * 8 / 10) // virtual
+		require.NoError(t, c.Node(1).Transfer(soon(t), 2))
+		expectAfter(t, c, deadAfter*7/10, "1 2 3 learner-4")
+		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
+	})
+}
+
+func TestReplacementWaitsForTheOperatorsChange(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		late := c.Join()
+		c.Isolate(late.ID)
+		require.ErrorIs(t, c.Node(1).Add(limited(t, 3*time.Second), late), replicated.ErrUnknown)
+		c.Stop(3)
+		expectAfter(t, c, 2*deadAfter, "1 2 3 learner-4 learner-5")
+		c.Rejoin(late.ID)
+		expectAfter(t, c, 3*deadAfter, "1 2 learner-3 4 5")
+	})
+}
+
+func TestLearnerThatLagsIsNoSpare(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		c.Disk(4).Stall("log/*")
+		countTo(t, c.Node(1), 1)
+		c.Stop(3)
+		time.Sleep(2 * deadAfter) // virtual
+		s, err := c.Node(1).Status()
+		require.NoError(t, err)
+		require.False(t, s.Changing)
+		c.Disk(4).Resume()
+		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
+	})
+}
