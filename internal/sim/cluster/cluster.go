@@ -70,6 +70,8 @@ type Application struct {
 	// apply any other command that was sent. If it is nil, the operator never
 	// recovers.
 	Recovered func(index uint64)
+	// ReplaceDead is that of replicated.Config.
+	ReplaceDead time.Duration
 }
 
 // Node is a node that has started.
@@ -165,14 +167,14 @@ func (c *Cluster) peers() replicated.Peers {
 
 // Service returns the service, to which the application may add faults and checks.
 func (c *Cluster) Service() sim.Service {
-	return sim.Service{
+	return c.withReplacement(sim.Service{
 		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed, Watch: c.watch,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
 			"restore": c.alone(c.restore), "recover": c.alone(c.recoverNode), "half-requests": c.sendHalfRequests,
 			"wrong-setting": c.alone(c.misconfigure), "wrong-node": c.alone(c.runWrongNode),
 		},
-	}
+	})
 }
 
 // consensus reports whether the log can change members and be repaired.
@@ -192,7 +194,7 @@ func (c *Cluster) config(p *sim.Process) replicated.Config {
 		ElectionTimeout: w.Duration("election-timeout"), Leases: w.Bool("leases") && c.consensus(), Quiet: w.Bool("quiet") && name == "raft",
 		SnapshotBytes: int64(w.Int("snapshot-bytes")), SegmentBytes: int64(w.Int("segment-bytes")),
 		Limits: rsm.Limits{Sessions: uint64(w.Int("sessions")), Outstanding: uint64(w.Int("outstanding")), Idle: replicated.DefaultLimits.Idle},
-		Logger: p.Logger, Folder: p.Folder, Network: p.Network,
+		Logger: p.Logger, Folder: p.Folder, Network: p.Network, ReplaceDead: c.app.ReplaceDead,
 	}
 }
 
@@ -351,7 +353,7 @@ func (c *Cluster) check() {
 					if problems := s.Problems(); err != nil || len(problems) > 0 {
 						return errors.Join(err, fmt.Errorf("node %d reports: %s", m.ID, strings.Join(problems, "; ")))
 					}
-					if !slices.Equal(g.Members(), c.members) {
+					if !c.expected(g.Members()) {
 						return fmt.Errorf("node %d has the members %v, expected %v", m.ID, g.Members(), c.members)
 					}
 				}

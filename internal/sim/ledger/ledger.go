@@ -42,6 +42,7 @@ type ledger struct {
 	// Commands up to the ID inherited may be applied before Renumber.
 	restores  int32
 	inherited int
+	terms     terms
 }
 
 type entry struct {
@@ -54,6 +55,7 @@ type entry struct {
 
 func newLedger(w *sim.World, app *App) *ledger {
 	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}}
+	l.terms.of = map[int]*term{}
 	l.entries = []entry{{state: app.hash(l.reference)}}
 	return l
 }
@@ -73,6 +75,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 	if err := l.refused[e.id]; err != nil {
 		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
 	}
+	l.checkTerm(e)
 	e.result = l.reference.Apply(e.index, e.command)
 	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
 	l.entries, l.positions[e.id] = append(l.entries, e), position

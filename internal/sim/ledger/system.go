@@ -57,6 +57,7 @@ func System(name string, app App) *sim.System {
 		Name:  name,
 		Marks: cluster.Marks("application"),
 		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3"),
+			sim.Choice("lead", "off off on"), sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
 			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link")),
 		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
 		New:    func(w *sim.World) sim.Service { return newRun(w, &app) },
@@ -91,11 +92,14 @@ func newRun(w *sim.World, app *App) sim.Service {
 			return func(index uint64) { r.ledgers[0].rollBack(index, floor) }
 		},
 		Recovered: func(index uint64) { r.ledgers[0].recover(index, r.commands) },
+
+		ReplaceDead: w.Duration("replace-dead"),
 	})
 	s := r.cluster.Service()
 	checkCluster := s.Check
 	s.Check = func() {
 		checkCluster()
+		r.checkLead()
 		r.checkSnapshotsGoOn()
 		r.check()
 		if r.load() {
@@ -151,6 +155,7 @@ func (r *run) panicInApply(f sim.Fault, m *sim.Machine) bool {
 
 // serve starts the clients that call a node directly.
 func (r *run) serve(n *cluster.Node) {
+	r.lead(n)
 	n.Work(func(ctx context.Context) error {
 		group := n.Rand().IntN(len(r.ledgers))
 		if n.Rand().IntN(2) == 0 {
