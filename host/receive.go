@@ -34,6 +34,9 @@ func (r receiver) Message(from machine.NodeID, channel uint64, b []byte) {
 }
 
 func (g *Group) receive(from machine.NodeID, b []byte) {
+	if f, ok := g.app.(Filter); ok && f.Ignores(from) {
+		return
+	}
 	m, ok := g.decode(from, b)
 	if !ok {
 		return

@@ -70,6 +70,9 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 	return build(c, begin, func(h *Host) error {
 		for _, group := range slices.Sorted(maps.Keys(fresh)) {
 			h.log.Replace(group, fresh[group])
+			if err := removeFile(h.folder, fmt.Sprintf(quarantineFile, group)); err != nil {
+				return err
+			}
 		}
 		return nil
 	})

@@ -11,6 +11,12 @@ type Throttler interface {
 	Throttled() bool
 }
 
+// Filter is an Application that can keep a node's messages from the machine.
+type Filter interface {
+	// Ignores is called for each message, from goroutines other than the group's.
+	Ignores(from machine.NodeID) bool
+}
+
 // throttle returns what the machine receives of a message, or nil.
 func (g *Group) throttle(m machine.Message) machine.Message {
 	if t, ok := g.app.(Throttler); !ok || !t.Throttled() {

@@ -227,6 +227,7 @@ func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
 	a.restoring.Unlock()
 	if err == nil {
 		a.batch.last = a.replica.Applied()
+		n.observeRestore(a.batch.last)
 	}
 	return err
 }

@@ -133,6 +133,7 @@ func (n *Node) flush() error {
 	if err := n.applier.replica.ApplyBatch(b.entries); err != nil {
 		return n.failed(err)
 	}
+	n.observeVersion()
 	for i := range b.entries {
 		e := &b.entries[i]
 		if isControl(e.Data) {
@@ -152,13 +153,11 @@ func (n *Node) flush() error {
 
 // control applies a control entry. The applier's lock is held, and all earlier
 // commands are committed.
-func (n *Node) control(_ uint64, entry string) error {
+func (n *Node) control(index uint64, entry string) error {
 	n.renumber(entry)
+	n.hashState(index, entry)
 	return nil
 }
-
-// observe is called with the outcome of each entry that is not internal.
-func (n *Node) observe(uint64, rsm.Outcome) {}
 
 // commit ends the open transaction, if there is one. The applier's lock is held.
 func (n *Node) commit() error {

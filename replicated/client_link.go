@@ -19,6 +19,7 @@ type link struct {
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
 	timed      atomic.Bool            // the node reads timeouts
+	required   atomic.Uint64          // a version that the log is known to require
 
 	mu      sync.Mutex
 	waiting map[machine.RequestID]chan rsm.Outcome

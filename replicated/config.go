@@ -105,6 +105,10 @@ type Config struct {
 	// NoBackup, if not empty, makes Backup fail with this reason. It is meant
 	// for a Server whose applications are useless without each other.
 	NoBackup string
+	// TolerateDivergence keeps a node running, and lets it start, although its
+	// results or state differ from those of a majority. It then serves wrong
+	// data, and only reports the difference. See DivergedError.
+	TolerateDivergence bool
 	// Logger receives log messages. With nil they are discarded, so set it in
 	// production, for example to slog.Default().
 	Logger *slog.Logger

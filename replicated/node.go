@@ -58,6 +58,7 @@ type Node struct {
 	closed            chan struct{} // when Close has returned
 
 	renumbering renumbering
+	comparing   comparing
 }
 
 // Start starts a node. It returns without waiting for a leader; Do and Read
@@ -118,11 +119,15 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := s.claim(n); err != nil {
 		return nil, err
 	}
+	if err := n.prepareComparing(); err != nil {
+		return nil, err
+	}
 	n.applier.stopped, n.session.closed = n.group.Stopped(), n.group.Stopped()
 	n.applier.batch = newBatch(app, min(s.config.CommitDelay, s.config.ElectionTimeout/2))
 	if err := n.resume(); err != nil {
 		return nil, err
 	}
+	n.observeVersion()
 	renumber := n.prepareRenumbering()
 	if err := n.group.Start(application{n}); err != nil {
 		return nil, err
@@ -143,6 +148,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if s.config.ReplaceDead > 0 {
 		n.background.Go(rt, n.replaceDead)
 	}
+	n.background.Go(rt, n.compareResults)
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
 	n.background.Go(rt, renumber)

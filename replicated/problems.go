@@ -49,7 +49,7 @@ func (s Status) Problems() []string {
 			add("%s", p.lack())
 		}
 	}
-	return append(problems, s.Warnings...)
+	return append(append(problems, s.replicaProblems()...), s.Warnings...)
 }
 
 // lack reports why there is no connection.

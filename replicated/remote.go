@@ -100,6 +100,7 @@ func (r *partReader) next() ([]byte, error) {
 
 // serveTools serves the connections of tools.
 func (n *Node) serveTools() {
+	n.host.Serve(verifyKind(n.number), n.serveVerify)
 	n.host.Serve(statusKind(n.number), func(conn net.Conn) {
 		n.serveTool(conn, func(_ context.Context, w io.Writer) error {
 			s, err := n.Status()

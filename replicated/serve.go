@@ -208,6 +208,8 @@ func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline t
 		return rsm.Outcome{Kind: rsm.Malformed}
 	}
 	switch stamped := e.(type) {
+	case rsm.RequireVersion:
+		return n.requireFor(ctx, stamped.Version)
 	case rsm.Register:
 		stamped.Now = now(n.rt)
 		e = stamped

@@ -44,6 +44,17 @@ type Status struct {
 	// Overloaded counts the commands that this node has rejected with
 	// ErrOverloaded since it started.
 	Overloaded uint64 `json:"overloaded,omitempty"`
+	// Version is the version of this node's application, and RequiredVersion is
+	// the version that the log requires of all members. See Node.DoVersion.
+	Version         uint64 `json:"version"`
+	RequiredVersion uint64 `json:"required_version"`
+	// Compared is the index of the last result that has matched those of a
+	// majority of the voters. Diverged is the index at which a majority has
+	// contradicted this node, or 0. Replicas describes the other voters and
+	// learners.
+	Compared uint64          `json:"compared"`
+	Diverged uint64          `json:"diverged,omitempty"`
+	Replicas []ReplicaStatus `json:"replicas,omitempty"`
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
@@ -145,6 +156,7 @@ func (n *Node) Status() (Status, error) {
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
 	s.Joining, s.LeaderChanges = n.joining(v), v.elections
 	n.describe(&s)
+	n.withComparer(func(c *comparing) { c.describe(&s) })
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	return s, err
 }

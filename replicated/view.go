@@ -95,6 +95,7 @@ func (n *Node) show(v view) {
 // PeerChanged wakes a quiet machine whose leader or follower has gone or come
 // back.
 func (n application) PeerChanged(id machine.NodeID) {
+	signal(n.comparing.urgent)
 	if v := n.view.Load(); v.leader == id || v.leader == n.config.ID {
 		n.wake(v)
 	}

@@ -214,8 +214,10 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 	case edit:
 		n.leadFor(from, m)
 	case answer:
-		if m != readsTimeouts {
+		if m.id != 0 {
 			n.settle(m.id, m.outcome)
+		} else if m != readsTimeouts {
+			n.receiveNote(from, m.outcome)
 		} else if v := n.view.Load(); v.leader == from {
 			n.timed.Store(v)
 		}

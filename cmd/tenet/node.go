@@ -20,7 +20,7 @@ recover and forget work on the data directory of a stopped node. The others conn
 at their peer addresses. See docs/operating.md for the procedures.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
-	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer())
+	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())
 	return command
 }
 

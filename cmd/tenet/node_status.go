@@ -125,11 +125,11 @@ func writeNodesJSON(w io.Writer, answers []nodeStatus) error {
 
 func writeNodes(w io.Writer, answers []nodeStatus) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "ADDRESS\tNODE\tROLE\tTERM\tLEADER\tAPPLIED\tCOMMITTED\tLAST\tSNAPSHOT")
+	fmt.Fprintln(table, "ADDRESS\tNODE\tROLE\tTERM\tLEADER\tAPPLIED\tCOMMITTED\tLAST\tSNAPSHOT\tCOMPARED\tVERSION\tREQUIRED")
 	for _, a := range answers {
 		s := a.Status
 		if s == nil {
-			fmt.Fprintf(table, "%s\t?\tno response\t\t\t\t\t\t\n", a.Address)
+			fmt.Fprintf(table, "%s\t?\tno response\t\t\t\t\t\t\t\t\t\n", a.Address)
 			continue
 		}
 		leader := "?"
@@ -142,7 +142,8 @@ func writeNodes(w io.Writer, answers []nodeStatus) error {
 				role = m.Kind
 			}
 		}
-		fmt.Fprintf(table, "%s\t%d\t%s\t%d\t%s\t%d\t%d\t%d\t%d\n", a.Address, s.ID, role, s.Term, leader, s.Applied, s.Committed, s.Last, s.Snapshot)
+		fmt.Fprintf(table, "%s\t%d\t%s\t%d\t%s\t%d\t%d\t%d\t%d\t%d\t%d\t%d\n", a.Address, s.ID, role, s.Term, leader,
+			s.Applied, s.Committed, s.Last, s.Snapshot, s.Compared, s.Version, s.RequiredVersion)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -26,6 +26,7 @@ func (s *sum) Apply(_ uint64, command string) string {
 	return strconv.Itoa(s.value)
 }
 func (s *sum) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(s.value)) }
+func (s *sum) Digest() io.WriterTo   { return s.Snapshot() }
 func (s *sum) Restore(r io.Reader) error {
 	_, err := fmt.Fscan(r, &s.value)
 	return err
@@ -60,6 +61,12 @@ func do(t *testing.T, args ...string) string {
 	return out
 }
 
+func TestNodeVerify(t *testing.T) {
+	n, address := startNode(t, t.TempDir())
+	require.Regexp(t, `DIGEST\n1 +2 +[0-9a-f]{64}\n$`, do(t, "node", "verify", "--cluster", "sums", address))
+	require.NoError(t, n.Close(t.Context()))
+}
+
 func TestNode(t *testing.T) {
 	folder := t.TempDir()
 	old, restored, file := filepath.Join(folder, "old"), filepath.Join(folder, "restored"), filepath.Join(folder, "backup")
@@ -69,7 +76,7 @@ func TestNode(t *testing.T) {
 	require.Equal(t, "5", result)
 	require.NoError(t, n.Ready(t.Context())) // the answer leaves before Applied moves
 
-	require.Regexp(t, address+` +1 +leader +1 +1 +3 +3 +3 +0\n$`, do(t, "node", "status", "--cluster", "sums", address))
+	require.Regexp(t, address+` +1 +leader +1 +1 +3 +3 +3 +0 +3 +0 +0\n$`, do(t, "node", "status", "--cluster", "sums", address))
 	var answers []nodeStatus
 	require.NoError(t, json.Unmarshal([]byte(do(t, "node", "status", "--json", "--cluster", "sums", address)), &answers))
 	require.Equal(t, uint64(3), answers[0].Status.Applied)

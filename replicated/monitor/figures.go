@@ -82,6 +82,12 @@ func Figures() []Figure {
 		one("tenet.node.repairing", "", "1 while the node is being repaired and waits to be readmitted.", func(s *replicated.Status) float64 { return truth(s.Repairing) }),
 		one("tenet.apply.lag", "s", "How long the oldest committed entry has waited for the application.",
 			func(s *replicated.Status) float64 { return s.ApplyLag.Seconds() }),
+		one("tenet.apply.compared.index", "", "Last log index whose result has matched those of a majority of the voters.",
+			func(s *replicated.Status) float64 { return float64(s.Compared) }),
+		one("tenet.apply.differing", "", "Number of members known to differ from this node in results or state, or to have diverged.", differing),
+		one("tenet.application.version", "", "Version of this node's application.", func(s *replicated.Status) float64 { return float64(s.Version) }),
+		one("tenet.application.required.version", "", "Version of the application that the log requires of all members.",
+			func(s *replicated.Status) float64 { return float64(s.RequiredVersion) }),
 		count("tenet.commands.overloaded", "", "Commands that this node has rejected because the cluster was overloaded.",
 			func(s *replicated.Status) uint64 { return s.Overloaded }),
 		count("tenet.log.records", "", "Records written to the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Records }),
@@ -117,6 +123,14 @@ func peer(name, unit, help string, counter bool, read func(*replicated.PeerStatu
 				value(number(s.Peers[i].ID), read(&s.Peers[i]))
 			}
 		}}
+}
+
+func differing(s *replicated.Status) float64 {
+	members := truth(s.Diverged != 0)
+	for _, r := range s.Replicas {
+		members += truth(r.ResultDiffers != 0 || r.StateDiffers != 0 || r.Diverged != 0)
+	}
+	return members
 }
 
 func truth(is bool) float64 {

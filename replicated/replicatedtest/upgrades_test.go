@@ -1,0 +1,238 @@
+package replicatedtest_test
+
+import (
+	"io"
+	"path"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// release is a counter that can double its value from version 2 on.
+type release struct {
+	counter
+	version uint64
+	digests *atomic.Int64
+}
+
+func (r *release) ApplicationVersion() uint64 { return r.version }
+
+func (r *release) Apply(index uint64, command string) string {
+	if command == "double" && r.version >= 2 {
+		r.value *= 2
+	}
+	return r.counter.Apply(index, command)
+}
+
+func (r *release) Digest() io.WriterTo {
+	r.digests.Add(1)
+	return r.Snapshot()
+}
+
+// fleet is a cluster whose next node starts with a copy of next.
+type fleet struct {
+	*replicatedtest.Cluster
+	next   release
+	config replicated.Config // of the last start
+	change func(*replicated.Config)
+}
+
+func onEachFleet(t *testing.T, f func(*testing.T, *fleet)) {
+	for _, l := range logs {
+		t.Run(l.name, func(t *testing.T) {
+			c := &fleet{next: release{version: 1, digests: new(atomic.Int64)}, change: func(*replicated.Config) {}}
+			replicatedtest.Run(t, replicatedtest.Config{
+				App: func() rsm.StateMachine { app := c.next; return &app },
+				Change: func(config *replicated.Config) {
+					config.Log = l.log
+					c.change(config)
+					c.config = *config
+				},
+			}, func(t *testing.T, cluster *replicatedtest.Cluster) {
+				c.Cluster = cluster
+				for i := range 5 {
+					countTo(t, c.Node(1), i+1)
+				}
+				f(t, c)
+			})
+		})
+	}
+}
+
+// restart restarts a node with a version, and with a value that it has kept.
+func (c *fleet) restart(id machine.NodeID, version uint64, kept int) {
+	c.Stop(id)
+	c.next.version, c.next.value = version, kept
+	c.Start(id)
+	c.next.value = 0
+}
+
+// settled returns a node's status after a few rounds of comparisons.
+func (c *fleet) settled(t *testing.T, id machine.NodeID) (_ replicated.Status, problems string) {
+	time.Sleep(5 * time.Second) // virtual
+	s, err := c.Node(id).Status()
+	require.NoError(t, err)
+	return s, strings.Join(s.Problems(), "\n")
+}
+
+// diverged waits for a node to stop.
+func (c *fleet) diverged(t *testing.T, id machine.NodeID) *replicated.DivergedError {
+	var e *replicated.DivergedError
+	require.ErrorAs(t, c.Node(id).Wait(limited(t, 10*time.Second)), &e)
+	require.Equal(t, id, e.Node)
+	c.Crash(id)
+	return e
+}
+
+func TestCommandWaitsForTheVersionOfAllMembers(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		client, learner := c.Dial(), c.Join()
+		learner.Kind = replicated.Learner
+		require.NoError(t, client.Add(soon(t), learner))
+		refused := func(why string) {
+			_, local := c.Node(1).DoVersion(soon(t), 2, "double")
+			_, remote := client.DoVersion(soon(t), 2, "double")
+			for _, err := range []error{local, remote} {
+				require.ErrorIs(t, err, replicated.ErrVersion)
+				require.ErrorIs(t, err, replicated.ErrNotApplied)
+				require.ErrorContains(t, err, why)
+			}
+		}
+		refused("node 3 runs version 1")
+		c.Stop(4)
+		for id := range machine.NodeID(3) {
+			c.restart(id+1, 2, 0)
+		}
+		refused("but node 4 has announced no version")
+		c.next.version = 1
+		c.Start(4)
+		refused("but node 4 runs version 1")
+		c.restart(4, 2, 0)
+		c.settled(t, 1)
+		c.Stop(3) // its last announcement counts
+		result, err := client.DoVersion(soon(t), 2, "double")
+		require.NoError(t, err)
+		require.Equal(t, "10", result)
+		s, _ := c.settled(t, 4)
+		require.Equal(t, []uint64{2, 2, 2}, []uint64{s.Version, s.RequiredVersion, s.Replicas[0].Version})
+
+		c.next.version = 1
+		c.Start(3)
+		require.ErrorIs(t, c.Node(3).Wait(soon(t)), rsm.ErrOutdated)
+		require.Equal(t, 5, c.App(3).(*release).value)
+	})
+}
+
+// A bare host announces no version, like a node of 20c9781.
+func TestLearnerWithoutAVersionGetsNoEntries(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		_, err := c.Node(1).DoVersion(soon(t), 1, "0")
+		require.NoError(t, err)
+		h, err := host.Open(host.Config{
+			ID: 4, Cluster: "tenet", Listen: "old:1", Peers: replicated.Peers{1: c.config.Peers[1], 4: "old:1"}, Dynamic: true, Join: true,
+			Settings: "log " + path.Base(t.Name()), SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: c.Network.Host("old"),
+		})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, h.Close()) }()
+		log, err := c.config.Log(replicated.LogConfig{Nodes: h.Identity().Nodes, Join: true, ElectionTimeout: time.Second})
+		require.NoError(t, err)
+		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: log, Codec: log.Codec()})
+		require.NoError(t, err)
+		require.NoError(t, g.Start(host.NewRunner(g, 1)))
+		require.Error(t, c.Node(1).Add(limited(t, 10*time.Second), replicated.Member{ID: 4, Address: "old:1"}))
+		_, problems := c.settled(t, c.Leader())
+		require.Contains(t, problems, "node 4 gets no entries")
+		require.NoError(t, g.Look(soon(t), func(m machine.Machine) { assert.Zero(t, m.(replog.Node).State().Committed) }))
+	})
+}
+
+func TestNodeThatAppliesTheLogTwiceStopsUntilItIsRepaired(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		s, problems := c.settled(t, 1)
+		require.Empty(t, problems)
+		require.Equal(t, s.Applied, s.Compared)
+		c.restart(2, 1, 5)
+		e := c.diverged(t, 2)
+		require.Equal(t, &replicated.DivergedError{Node: 2, Group: 1, Index: s.Applied - 4, Peers: []machine.NodeID{1, 3}}, e)
+		_, problems = c.settled(t, 1)
+		require.Contains(t, problems, "node 2 has diverged")
+
+		c.config.Folder, c.config.Network = c.Disk(2).Folder(), c.Network.Host(replicatedtest.Host(2))
+		_, err := replicated.Start(t.Context(), &release{}, c.config)
+		require.ErrorIs(t, err, replicated.ErrDiverged)
+		require.ErrorContains(t, err, e.Error())
+		require.NoError(t, replicated.Repair(c.config))
+		c.Start(2)
+		countTo(t, c.Node(2), 6)
+		_, problems = c.settled(t, 1)
+		require.Empty(t, problems)
+	})
+}
+
+func TestOldVersionStopsOnlyOnceAMajorityContradictsIt(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		c.restart(1, 2, 0)
+		c.Stop(2)
+		_, err := c.Node(1).Do(soon(t), "double")
+		require.NoError(t, err)
+		_, problems := c.settled(t, 1)
+		require.Contains(t, problems, "the result of node 3 at log index")
+		s, problems := c.settled(t, 3)
+		require.Contains(t, problems, "the result of node 1 at log index")
+		c.Start(2)
+		require.Equal(t, s.Applied, c.diverged(t, 3).Index)
+	})
+}
+
+func TestToleratedDivergenceIsReported(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		c.change = func(c *replicated.Config) { c.TolerateDivergence = true }
+		c.restart(2, 1, 5)
+		_, problems := c.settled(t, 2)
+		require.Contains(t, problems, "the node has diverged")
+	})
+}
+
+func TestVerifyComparesStates(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		client := c.Dial()
+		v, err := client.Verify(soon(t))
+		require.NoError(t, err)
+		require.Len(t, v.Members, 3)
+		require.Equal(t, "ef2d127de37b942baad06145e54b0c619a1f22327b2ebbcfbec78f5564afe39d", v.Members[2].Digest, "the SHA-256 hash of 5")
+
+		c.Stop(3)
+		v, err = c.Node(1).Verify(soon(t))
+		require.ErrorContains(t, err, "node 3: no response")
+		require.NotErrorIs(t, err, replicated.ErrDiverged)
+		require.NotEmpty(t, v.Members[1].Digest)
+		c.Start(3)
+		c.settled(t, 3)
+		require.EqualValues(t, 5, c.next.digests.Load(), "replayed entries start no work")
+
+		bad := c.Leader() // which the client is connected to
+		require.NoError(t, c.Node(bad).Read(soon(t), func() { c.App(bad).(*release).value++ }))
+		v, err = client.Verify(soon(t))
+		require.ErrorIs(t, err, replicated.ErrDiverged)
+		for _, m := range v.Members {
+			require.Equal(t, m.ID == bad, m.Diverged)
+		}
+		require.True(t, c.diverged(t, bad).State)
+	})
+	run(t, func(*replicated.Config) {}, func(t *testing.T, c *replicatedtest.Cluster) {
+		_, err := c.Dial().Verify(soon(t))
+		require.ErrorContains(t, err, "does not implement rsm.Digester")
+	})
+}
