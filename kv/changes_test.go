@@ -36,7 +36,7 @@ func TestAnAnswerEndsWithARevision(t *testing.T) {
 			}
 			for revision := uint64(2); revision <= s.Revision(); revision++ {
 				want := 0
-				for _, p := range s.changes {
+				for _, p := range s.storage.(*memory).changes {
 					if p.ModRevision == revision && span.Contains(p.Key) {
 						want++
 					}

@@ -17,7 +17,8 @@
 //	ann, err := users.Get(ctx, "ann")
 //
 // Reads and writes are linearizable unless you choose a weaker [Consistency] or
-// a read with bounded staleness. All data is held in memory, within [Limits].
+// a read with bounded staleness. The size of a store is bounded by [Limits].
+// kv/server keeps the data on disk, and the other stores keep it in memory.
 //
 // [State] is the deterministic state machine behind a store. Applications
 // rarely use it directly.

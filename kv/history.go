@@ -19,31 +19,19 @@ func (h *history) add(p *Pair) {
 	h.newest = p
 }
 
-// live returns the current pair, or nil if the key does not exist.
-func (h *history) live() *Pair {
-	if h == nil || h.newest.Version == 0 {
-		return nil
-	}
-	return h.newest
-}
-
-// at returns the pair as of a revision, or nil if the key did not exist.
+// at returns the last version up to a revision, or nil.
 func (h *history) at(revision uint64) *Pair {
 	if h == nil {
 		return nil
 	}
-	p := h.newest
-	if p.ModRevision > revision {
-		after := sort.Search(len(h.older), func(i int) bool { return h.older[i].ModRevision > revision })
-		if after == 0 {
-			return nil
-		}
-		p = h.older[after-1]
+	if h.newest.ModRevision <= revision {
+		return h.newest
 	}
-	if p.Version == 0 {
+	after := sort.Search(len(h.older), func(i int) bool { return h.older[i].ModRevision > revision })
+	if after == 0 {
 		return nil
 	}
-	return p
+	return h.older[after-1]
 }
 
 // compact drops the versions that reads at revision or later do not need, and

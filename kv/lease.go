@@ -2,8 +2,9 @@ package kv
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/kvsnapshot"
 )
 
 // lease is a lease that has not ended.
@@ -11,8 +12,12 @@ type lease struct {
 	id, ttl uint64
 	renewed uint64 // the tick
 	user    string
-	// keys are those that end with it.
-	keys map[string]struct{}
+}
+
+func leaseOf(l kvsnapshot.Lease) *lease { return &lease{l.ID, l.TTL, l.Renewed, l.User} }
+
+func (l *lease) record() kvsnapshot.Lease {
+	return kvsnapshot.Lease{ID: l.id, TTL: l.ttl, Renewed: l.renewed, User: l.user}
 }
 
 // leaseOverhead is what a lease is counted for, in bytes.
@@ -76,11 +81,7 @@ func (s *State) Leases() []LeaseState {
 // LeaseKeys returns the sorted keys attached to a lease, or nil if the lease
 // does not exist.
 func (s *State) LeaseKeys(id uint64) []string {
-	l := s.lease(id)
-	if l == nil {
-		return nil
-	}
-	return slices.Sorted(maps.Keys(l.keys))
+	return slices.Collect(s.storage.LeaseKeys(id))
 }
 
 // pass advances to the next tick if seen is the current one, and revokes the
@@ -110,6 +111,7 @@ func (s *State) grant(g Grant, user string) Outcome {
 	}
 	s.size += l.size()
 	s.leases = slices.Insert(s.leases, at, l)
+	s.storage.SetLease(l.record())
 	return Done
 }
 
@@ -119,6 +121,7 @@ func (s *State) renew(id uint64) Outcome {
 		return NoLease
 	}
 	l.renewed = s.tick
+	s.storage.SetLease(l.record())
 	return Done
 }
 
@@ -128,13 +131,13 @@ func (s *State) revoke(id uint64) Outcome {
 	if !found {
 		return NoLease
 	}
-	keys := s.LeaseKeys(id)
-	if len(keys) > 0 {
-		s.revision++
+	next := s.revision + 1
+	for key := range s.storage.LeaseKeys(id) {
+		s.revision = next
+		s.delete(key)
 	}
-	for _, key := range keys {
-		s.delete(s.index.get(key).live())
-	}
+	s.storage.Seal()
+	s.storage.SetLease(kvsnapshot.Lease{ID: id})
 	s.size -= s.leases[at].size()
 	s.leases = slices.Delete(s.leases, at, at+1)
 	return Done
@@ -144,14 +147,10 @@ func (s *State) revoke(id uint64) Outcome {
 // of the pair after it.
 func (s *State) attach(before, after *Pair) {
 	if before != nil && before.Lease != 0 && before.Lease != after.Lease {
-		delete(s.lease(before.Lease).keys, before.Key)
+		s.storage.Detach(before.Lease, before.Key)
 	}
-	if after.Lease != 0 {
-		l := s.lease(after.Lease)
-		if l.keys == nil {
-			l.keys = map[string]struct{}{}
-		}
-		l.keys[after.Key] = struct{}{}
+	if after.Lease != 0 && (before == nil || before.Lease != after.Lease) {
+		s.storage.Attach(after.Lease, after.Key)
 	}
 }
 

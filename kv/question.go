@@ -79,6 +79,9 @@ func (s *State) encodedGet(o *Op) string {
 	}
 	var one [1]*Pair
 	found, count := s.read(o, one[:0])
+	if s.Err() != nil {
+		return Answer{}.Encode()
+	}
 	size := 64
 	for _, p := range found {
 		size += len(p.Key) + len(p.Value) + 32
@@ -106,7 +109,7 @@ func (s *State) Get(o Op) Answer {
 		}
 	}
 	a.Results = []Result{result}
-	return a
+	return s.checked(a)
 }
 
 // Look executes a read-only transaction without a log entry. It returns the
@@ -117,17 +120,17 @@ func (s *State) Look(t *Txn) Answer {
 	}
 	outcome, ops := s.choose(t)
 	if _, refused := s.prepare(ops, ""); refused != Done {
-		return s.answer(refused)
+		return s.checked(s.answer(refused))
 	}
 	a := s.answer(outcome)
 	for _, o := range ops {
 		if o.Kind == KindGet {
-			a.Results = append(a.Results, s.Get(o).Results[0])
+			a.Results = append(a.Results, s.Get(o).Results...)
 		} else {
 			a.Results = append(a.Results, Result{Count: uint64(o.Kind - kindElse)})
 		}
 	}
-	return a
+	return s.checked(a)
 }
 
 // Changes executes a [Changes] query.
@@ -141,19 +144,19 @@ func (s *State) Changes(c Changes) Answer {
 	if c.Previous {
 		told = told[:2]
 	}
-	size, at := uint64(0), s.changed(c.From)
-	for i, p := range s.changes[at:] {
-		if n := at + i; (size > maxTold || i > maxLooked) && s.changes[n-1].ModRevision < p.ModRevision {
+	var size, looked, last uint64
+	for p := range s.changes(c.From, c.Span) {
+		if (size > maxTold || looked > maxLooked) && last < p.ModRevision {
 			a.Revision = p.ModRevision - 1
 			break
 		}
-		if !c.Contains(p.Key) {
+		if looked, last = looked+1, p.ModRevision; !c.Contains(p.Key) {
 			continue
 		}
 		size += p.size()
 		told[0].Pairs = append(told[0].Pairs, *p)
 		if c.Previous {
-			before := s.index.get(p.Key).at(p.ModRevision - 1)
+			before := s.find(p.Key, p.ModRevision-1, true)
 			if before == nil {
 				before = &Pair{}
 			}
@@ -162,7 +165,7 @@ func (s *State) Changes(c Changes) Answer {
 		}
 	}
 	a.Results = told
-	return a
+	return s.checked(a)
 }
 
 // CheckGet returns an error unless o is a valid get operation.

@@ -15,6 +15,7 @@ func (s *State) Renumber(origin string, now time.Time) {
 		return
 	}
 	s.origin, s.revision = origin, renumber.After(s.revision, now)
-	s.before = s.revision
+	s.before, s.touched = s.revision, nil
 	s.compact(s.revision)
+	s.save()
 }

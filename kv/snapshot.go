@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -9,56 +10,72 @@ import (
 
 // snapshot is a state that stays as it is.
 type snapshot struct {
-	head    kvsnapshot.Header
-	leases  []kvsnapshot.Lease
-	index   index
-	changes []*Pair
+	head   kvsnapshot.Header
+	leases []kvsnapshot.Lease
+	keys   *Frozen
 }
 
 // Snapshot implements rsm.StateMachine. It copies only the leases; the rest of
-// the state is copied on write.
+// the state is copied on write. The result is also an io.Closer, which must be
+// closed if the state is on disk.
 func (s *State) Snapshot() io.WriterTo {
 	leases := make([]kvsnapshot.Lease, len(s.leases))
 	for i, l := range s.leases {
-		leases[i] = kvsnapshot.Lease{ID: l.id, TTL: l.ttl, Renewed: l.renewed, User: l.user}
+		leases[i] = l.record()
 	}
-	head := kvsnapshot.Header{Tick: s.tick, Revision: s.revision, Compacted: s.compacted, Total: s.limits.Total, History: s.limits.History, Origin: s.origin}
-	return &snapshot{head, leases, s.index.freeze(), s.changes}
+	return &snapshot{s.header(), leases, s.Freeze()}
+}
+
+// Close implements io.Closer.
+func (s *snapshot) Close() error {
+	s.keys.Close()
+	return nil
 }
 
 // WriteTo implements io.WriterTo.
-func (s *snapshot) WriteTo(out io.Writer) (int64, error) {
-	w := kvsnapshot.NewWriter(out) // Finish returns its first error
-	_ = w.Header(s.head)
-	for _, l := range s.leases {
-		_ = w.Lease(l)
+func (s *snapshot) WriteTo(out io.Writer) (int64, error) { return kvsnapshot.Write(out, s) }
+
+// Send implements kvsnapshot.Source.
+func (s *snapshot) Send(sink kvsnapshot.Sink) error {
+	state, all := &s.keys.state, Span{End: Last}
+	err := sink.Header(s.head)
+	for i := 0; err == nil && i < len(s.leases); i++ {
+		err = sink.Lease(s.leases[i])
 	}
-	for h := range s.index.within(Span{End: Last}) {
-		oldest := h.newest
-		if len(h.older) > 0 {
-			oldest = h.older[0]
+	if err != nil {
+		return err
+	}
+	if state.compacted > 0 {
+		for p := range state.pairs(all, state.compacted-1, true) {
+			if err := sink.Base(kvsnapshot.Pair(*p)); err != nil {
+				return err
+			}
 		}
-		if oldest.ModRevision < s.head.Compacted {
-			_ = w.Base(kvsnapshot.Pair(*oldest))
+	}
+	for p := range state.changes(state.compacted, all) {
+		if err := sink.Change(kvsnapshot.Pair(*p)); err != nil {
+			return err
 		}
 	}
-	for _, p := range s.changes {
-		_ = w.Change(kvsnapshot.Pair(*p))
-	}
-	return w.Finish()
+	return state.Err()
 }
 
 // Restore implements rsm.StateMachine. It rejects a malformed or inconsistent
-// snapshot.
+// snapshot, and then leaves the state as it was.
 func (s *State) Restore(in io.Reader) error {
 	r := &restorer{s: NewState()}
+	if s.storage != nil {
+		r.s.storage = s.storage.Blank()
+	}
 	err := kvsnapshot.Read(in, r)
 	if err == nil {
 		err = r.attach()
 	}
-	if err != nil {
+	r.s.save()
+	if err := cmp.Or(r.s.Err(), err); err != nil {
 		return fmt.Errorf("kv: restore a snapshot: %w", err)
 	}
+	r.s.storage.Install()
 	*s = *r.s
 	return nil
 }
@@ -70,44 +87,46 @@ type restorer struct {
 }
 
 func (r *restorer) Header(h kvsnapshot.Header) error {
-	s := r.s
-	r.head, s.tick, s.revision, s.before, s.compacted = h, h.Tick, h.Revision, h.Revision, h.Compacted
-	s.limits, s.origin = Limits{h.Total, h.History}, h.Origin
+	r.head = h
+	r.s.setHeader(h)
 	return nil
 }
 
 func (r *restorer) Lease(record kvsnapshot.Lease) error {
-	l := &lease{id: record.ID, ttl: record.TTL, renewed: record.Renewed, user: record.User}
+	l := leaseOf(record)
 	r.s.leases = append(r.s.leases, l)
 	r.s.size += l.size()
+	r.s.storage.SetLease(record)
 	return nil
 }
 
 func (r *restorer) Base(record kvsnapshot.Pair) error {
 	p := Pair(record)
-	r.s.index.change(p.Key).add(&p)
+	r.s.storage.AddBase(&p, p.size())
 	r.s.size += p.size()
-	return nil
+	return r.s.Err()
 }
 
 func (r *restorer) Change(record kvsnapshot.Pair) error {
 	p := Pair(record)
-	h := r.s.index.change(p.Key)
-	if err := r.head.Follows((*kvsnapshot.Pair)(h.newest), &record); err != nil {
+	r.s.storage.Seal() // a corrupt snapshot may change a key twice in a revision
+	before := r.s.storage.Edit(p.Key, false)
+	if err := r.head.Follows((*kvsnapshot.Pair)(before), &record); err != nil {
 		return err
 	}
-	p.Key = h.key
-	h.add(&p)
-	r.s.record(&p)
-	return nil
+	if before != nil {
+		p.Key = before.Key
+	}
+	r.s.add(&p)
+	return r.s.Err()
 }
 
 // attach finds the keys of the leases.
 func (r *restorer) attach() error {
-	for h := range r.s.index.within(Span{End: Last}) {
-		if p := h.live(); p != nil && p.Lease != 0 {
+	for p := range r.s.pairs(Span{End: Last}, latest, false) {
+		if p.Lease != 0 {
 			if r.s.lease(p.Lease) == nil {
-				return fmt.Errorf("key %.100q refers to lease %d, which does not exist", h.key, p.Lease)
+				return fmt.Errorf("key %.100q refers to lease %d, which does not exist", p.Key, p.Lease)
 			}
 			r.s.attach(nil, p)
 		}

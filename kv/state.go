@@ -3,7 +3,6 @@ package kv
 import (
 	"iter"
 	"slices"
-	"sort"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -31,24 +30,24 @@ type State struct {
 	limits                    Limits
 	// size is what counts for Limits.Total, and recent what counts for History.
 	size, recent uint64
-	index        index
-	// changes are those of the revisions from compacted on, in their order.
-	changes []*Pair
-	leases  []*lease // by number
+	storage      Storage
+	leases       []*lease // by number
 	// origin is that of the last Renumber, or "".
 	origin string
 
-	// before is the revision before the last command, which is no part of the
-	// state. The rest is memory that is used again.
-	before uint64
-	txn    Txn
-	found  []*Pair
-	out    []byte
+	// before is the revision before the last command, and touched has the keys
+	// that it modified, up to maxTouched. They are no part of the state.
+	before  uint64
+	touched []string
+	// The rest is memory that is used again.
+	txn   Txn
+	found []*Pair
+	out   []byte
 }
 
 // NewState returns an empty state.
 func NewState() *State {
-	return &State{tick: 1, revision: 1, before: 1, limits: DefaultLimits, index: newIndex()}
+	return &State{tick: 1, revision: 1, before: 1, limits: DefaultLimits, storage: newMemory()}
 }
 
 // Revision returns the latest revision.
@@ -60,10 +59,12 @@ func (s *State) Usage() Limits { return Limits{s.size, s.recent} }
 // Limits returns the current memory limits.
 func (s *State) Limits() Limits { return s.limits }
 
+const maxTouched = 1024
+
 // Touched reports whether the last command modified a key in the span.
 func (s *State) Touched(span Span) bool {
-	for i := len(s.changes) - 1; i >= 0 && s.changes[i].ModRevision > s.before; i-- {
-		if span.Contains(s.changes[i].Key) {
+	for key := range s.TouchedKeys() {
+		if span.Contains(key) {
 			return true
 		}
 	}
@@ -73,8 +74,16 @@ func (s *State) Touched(span Span) bool {
 // TouchedKeys returns the keys that the last command modified.
 func (s *State) TouchedKeys() iter.Seq[string] {
 	return func(yield func(string) bool) {
-		for i := len(s.changes) - 1; i >= 0 && s.changes[i].ModRevision > s.before; i-- {
-			if !yield(s.changes[i].Key) {
+		if len(s.touched) == maxTouched {
+			for p := range s.changes(max(s.before+1, s.compacted), Span{}) {
+				if !yield(p.Key) {
+					return
+				}
+			}
+			return
+		}
+		for _, key := range s.touched {
+			if !yield(key) {
 				return
 			}
 		}
@@ -83,7 +92,16 @@ func (s *State) TouchedKeys() iter.Seq[string] {
 
 // Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (s *State) Apply(_ uint64, command string) string {
-	s.before = s.revision
+	s.before, s.touched = s.revision, s.touched[:0]
+	result := s.execute(command)
+	if s.save(); s.Err() != nil {
+		s.revision = s.before
+		return Answer{}.Encode()
+	}
+	return result
+}
+
+func (s *State) execute(command string) string {
 	c, err := decodeCommand([]byte(command), &s.txn)
 	if err != nil {
 		return s.answer(Malformed).Encode()
@@ -202,12 +220,10 @@ func (s *State) choose(t *Txn) (Outcome, []Op) {
 func (s *State) hold(all []Condition) bool {
 	for i := range all {
 		c, found := &all[i], false
-		for h := range s.index.within(c.Span) {
-			if p := h.live(); p != nil {
-				found = true
-				if !c.holds(p) {
-					return false
-				}
+		for p := range s.pairs(c.Span, latest, c.Target == Value) {
+			found = true
+			if !c.holds(p) {
+				return false
 			}
 		}
 		if !found && (c.Target == Value || !c.holds(&Pair{})) {
@@ -267,7 +283,7 @@ func (s *State) prepare(ops []Op, user string) (changes bool, refused Outcome) {
 				return false, NotOwner
 			}
 			if o.Keep != KeepNothing {
-				before := s.index.get(o.Key).live()
+				before := s.find(o.Key, latest, o.Keep&KeepValue != 0)
 				if before == nil {
 					return false, NoKey
 				}
@@ -307,11 +323,13 @@ func (s *State) answerFits(ops []Op) bool {
 			if deleted {
 				o.Limit = 0
 			}
-			var one [1]*Pair
-			found, _ := s.read(&o, one[:0])
-			for _, p := range found {
+			n := uint64(0)
+			for p := range s.pairs(o.Span, o.at(), o.Without == WithoutNothing) {
 				if size += numbers + len(p.Key); o.Without == WithoutNothing {
 					size += len(p.Value)
+				}
+				if n++; n == o.Limit || size > MaxAnswer {
+					break
 				}
 			}
 		}
@@ -344,10 +362,8 @@ func (o *Op) keep(before *Pair) {
 }
 
 func (s *State) any(span Span) bool {
-	for h := range s.index.within(span) {
-		if h.live() != nil {
-			return true
-		}
+	for range s.pairs(span, latest, false) {
+		return true
 	}
 	return false
 }
@@ -366,53 +382,56 @@ func (s *State) run(o *Op, size int) {
 			s.found = append(s.found, before)
 		}
 	case KindDelete:
-		s.found, count = s.read(&Op{Span: o.Span}, s.found)
-		for _, p := range s.found {
-			s.delete(p)
-		}
-		if !o.Previous {
-			clear(s.found)
-			s.found = s.found[:0]
+		for p := range s.pairs(o.Span, latest, o.Previous) {
+			s.delete(p.Key)
+			if count++; o.Previous {
+				s.found = append(s.found, p)
+			}
 		}
 	}
 	s.out = appendPairs(wire.AppendUint(s.out, count), s.found, o.Without)
 	clear(s.found)
 }
 
-// read appends the pairs that a read returns, with their values, and counts all
-// that there are.
+// at returns the revision at which an operation reads.
+func (o *Op) at() uint64 {
+	if o.Revision == 0 {
+		return latest
+	}
+	return o.Revision
+}
+
+// read appends the pairs that a read returns, and counts all that there are.
 func (s *State) read(o *Op, found []*Pair) (pairs []*Pair, count int) {
-	for h := range s.index.within(o.Span) {
-		p := h.live()
-		if o.Revision != 0 {
-			p = h.at(o.Revision)
+	if o.End == "" || o.Without != WithoutPairs {
+		for p := range s.pairs(o.Span, o.at(), o.Without == WithoutNothing) {
+			if count++; o.Without != WithoutPairs {
+				found = append(found, p)
+			}
+			if uint64(count) == o.Limit {
+				break
+			}
 		}
-		if p == nil {
-			continue
-		}
-		count++
-		if o.Without != WithoutPairs && (o.Limit == 0 || uint64(count) <= o.Limit) {
-			found = append(found, p)
+		if o.End == "" || o.Limit == 0 || uint64(count) < o.Limit {
+			return found, count
 		}
 	}
-	return found, count
+	return found, int(s.storage.Count(o.Span, o.at()))
 }
 
 // put sets a key, and returns the pair before. The strings are parts of a command
 // of the given size.
 func (s *State) put(o *Op, size int) *Pair {
-	h := s.index.change(o.Key)
+	before := s.storage.Edit(o.Key, o.Previous)
 	p := &Pair{Value: keep(o.Value, size), CreateRevision: s.revision, ModRevision: s.revision, Version: 1, Lease: o.Lease}
-	var before *Pair
-	if h.newest == nil {
-		h.key = keep(o.Key, size)
-	} else if before = h.live(); before != nil {
+	if before == nil {
+		p.Key = keep(o.Key, size)
+	} else if p.Key = before.Key; before.Version == 0 {
+		before = nil
+	} else {
 		p.CreateRevision, p.Version = before.CreateRevision, before.Version+1
 	}
-	p.Key = h.key
-	h.add(p)
-	s.attach(before, p)
-	s.record(p)
+	s.record(before, p)
 	return before
 }
 
@@ -425,16 +444,22 @@ func keep(s string, size int) string {
 	return s
 }
 
-func (s *State) delete(before *Pair) {
-	p := &Pair{Key: before.Key, ModRevision: s.revision}
-	s.index.change(p.Key).add(p)
-	s.attach(before, p)
-	s.record(p)
+// delete deletes a key that exists.
+func (s *State) delete(key string) {
+	s.record(s.storage.Edit(key, false), &Pair{Key: key, ModRevision: s.revision})
 }
 
-// record notes a change.
-func (s *State) record(p *Pair) {
-	s.changes = append(s.changes, p)
+// record stores a change of the current command.
+func (s *State) record(before, after *Pair) {
+	s.add(after)
+	s.attach(before, after)
+	if len(s.touched) < maxTouched {
+		s.touched = append(s.touched, after.Key)
+	}
+}
+
+func (s *State) add(p *Pair) {
+	s.storage.Add(p, p.size())
 	s.size += p.size()
 	s.recent += p.size()
 }
@@ -455,10 +480,13 @@ func (s *State) trim() {
 // forget forgets the older half of the changes, and reports whether there were
 // some.
 func (s *State) forget() bool {
-	if s.compacted == s.revision || len(s.changes) == 0 {
+	if s.compacted == s.revision {
 		return false
 	}
-	to := s.changes[len(s.changes)/2].ModRevision
+	to := s.storage.Middle(s.compacted)
+	if to == 0 {
+		return false
+	}
 	if to <= s.compacted { // one revision has most of them
 		to = s.revision
 	}
@@ -470,30 +498,6 @@ func (s *State) forget() bool {
 // keeps the changes of revision itself, so a client that read the previous
 // revision can watch from there.
 func (s *State) compact(revision uint64) {
-	for _, p := range s.changes[:s.changed(revision+1)] {
-		h := s.index.get(p.Key)
-		if h == nil {
-			continue
-		}
-		compacted := *h
-		freed := compacted.compact(revision)
-		s.size -= freed
-		switch {
-		case compacted.newest == nil:
-			s.index.remove(p.Key)
-		case freed > 0:
-			*s.index.change(p.Key) = compacted
-		}
-	}
-	left := s.changed(revision)
-	for _, p := range s.changes[:left] {
-		s.recent -= p.size()
-	}
-	s.changes = slices.Clone(s.changes[left:]) // snapshots still use the others
-	s.compacted = revision
-}
-
-// changed returns where the changes of a revision and later ones begin.
-func (s *State) changed(revision uint64) int {
-	return sort.Search(len(s.changes), func(i int) bool { return s.changes[i].ModRevision >= revision })
+	freed := s.storage.Compact(s.compacted, revision)
+	s.size, s.recent, s.compacted = s.size-freed.Total, s.recent-freed.History, revision
 }

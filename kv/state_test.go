@@ -110,14 +110,14 @@ func audit(t require.TestingT, s *State) {
 		size += uint64(len(l.user))
 	}
 	before := ""
-	for h := range s.index.within(Span{End: Last}) {
+	for h := range s.storage.(*memory).index.within(Span{End: Last}) {
 		require.Greater(t, h.key, before)
 		before = h.key
 		for _, p := range append(h.older[:len(h.older):len(h.older)], h.newest) {
 			size += p.size()
 		}
 	}
-	for _, p := range s.changes {
+	for _, p := range s.storage.(*memory).changes {
 		recent += p.size()
 	}
 	require.Equal(t, Limits{size, recent}, s.Usage())

@@ -1,6 +1,9 @@
 package kv
 
-import "slices"
+import (
+	"iter"
+	"slices"
+)
 
 // This file supports transactions across several states, for package kv/shard.
 
@@ -16,8 +19,8 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 		return false
 	}
 	found := false
-	for h := range s.index.within(span) {
-		if h.newest.ModRevision > revision {
+	for p := range s.newest(span, false) {
+		if p.ModRevision > revision {
 			return true
 		}
 		found = true
@@ -25,15 +28,33 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 	return revision < s.compacted && (span.End != "" || !found)
 }
 
+// newest yields the last version of each key of a span, including the deletions
+// that have not been compacted.
+func (s *State) newest(span Span, values bool) iter.Seq[*Pair] {
+	if span.End == "" && span.Key != "" {
+		span.End = span.Key + "\x00"
+	}
+	return func(yield func(*Pair) bool) {
+		c := s.storage.Scan(span, latest, values)
+		defer c.Close()
+		for p := c.Next(); p != nil; p = c.Next() {
+			if (p.Version != 0 || p.ModRevision >= s.compacted) && !yield(p) {
+				return
+			}
+		}
+	}
+}
+
 // Visible reads a span, ignoring the revisions for which visible returns false.
 // visible must return true for all revisions up to the last compaction.
 func (s *State) Visible(span Span, visible func(revision uint64) bool) []Pair {
 	var pairs []Pair
-	for h := range s.index.within(span) {
-		p := h.newest
-		for i := len(h.older); p != nil && !visible(p.ModRevision); i-- {
-			if p = nil; i > 0 {
-				p = h.older[i-1]
+	for p := range s.newest(span, true) {
+		for p != nil && !visible(p.ModRevision) {
+			if p.ModRevision <= s.compacted {
+				p = nil
+			} else {
+				p = s.storage.Find(p.Key, p.ModRevision-1, true)
 			}
 		}
 		if p != nil && p.Version != 0 {
@@ -52,6 +73,7 @@ func (s *State) MakeRoom(ops []Op) bool {
 			room += pairOverhead + uint64(len(o.Key)+len(o.Value))
 		}
 	}
+	defer s.save()
 	return room == 0 || s.makeRoom(room)
 }
 

@@ -57,6 +57,10 @@ type Sink interface {
 	Change(Pair) error
 }
 
+// Source passes the records of a snapshot to a Sink. The result of
+// kv.State.Snapshot implements it.
+type Source interface{ Send(Sink) error }
+
 // Append appends the encoding of h to b.
 func (h Header) Append(b []byte) []byte {
 	b = wire.AppendUints(b, h.Tick, h.Revision, h.Compacted, h.Total, h.History)

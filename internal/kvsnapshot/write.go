@@ -81,3 +81,12 @@ func (w *Writer) write(b []byte) {
 		w.written += int64(n)
 	}
 }
+
+// Write encodes the records of a source, and returns their size in bytes.
+func Write(out io.Writer, source Source) (int64, error) {
+	w := NewWriter(out)
+	if err := source.Send(w); err != nil {
+		return w.written, err
+	}
+	return w.Finish()
+}

@@ -26,11 +26,25 @@ type Service struct {
 type hook = tick.Hook
 
 // NewService returns an empty service.
-func NewService() *Service {
-	s := &Service{state: kv.NewState()}
+func NewService() *Service { return NewServiceOf(kv.NewState()) }
+
+// NewServiceOf returns a service that owns an existing state. If the state is on
+// disk, the caller must check [Service.Err] after each command and read.
+func NewServiceOf(state *kv.State) *Service {
+	s := &Service{state: state}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
 	s.hook = tick.NewHook(s.clock)
+	if _, leases := state.Time(); leases > 0 {
+		s.see()
+	}
 	return s
+}
+
+// Err returns [kv.State.Err].
+func (s *Service) Err() error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.state.Err()
 }
 
 // Apply implements rsm.StateMachine.
@@ -39,11 +53,27 @@ func (s *Service) Apply(index uint64, command string) string {
 	defer s.mu.Unlock()
 	before := s.state.Revision()
 	result := s.state.Apply(index, command)
-	if s.state.Revision() > before {
+	switch {
+	case s.state.Revision() == before:
+	case s.state.Compacted() > before+1 || touchedMany(s.state):
+		s.watchers.wakeAll(before + 1)
+	default:
 		s.watchers.wakeTouched(before+1, s.state)
 	}
 	s.see()
 	return result
+}
+
+// touchedMany reports whether waking all watchers is cheaper than comparing each
+// with every key that the last command modified.
+func touchedMany(state *kv.State) bool {
+	n := 0
+	for range state.TouchedKeys() {
+		if n++; n == 1024 {
+			return true
+		}
+	}
+	return false
 }
 
 // see reports the time of the state to the clock. mu is held.
@@ -69,16 +99,25 @@ func (s *Service) Snapshot() io.WriterTo {
 	return s.state.Snapshot()
 }
 
+// Freeze returns a view of the local state for a long read, which does not block
+// commands as View would. The caller must close it.
+func (s *Service) Freeze() *kv.Frozen {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.Freeze()
+}
+
 // Restore implements rsm.StateMachine.
 func (s *Service) Restore(r io.Reader) error {
-	restored := kv.NewState()
+	var restored kv.State // reads continue on the original meanwhile
+	s.View(func(state *kv.State) { restored = *state })
 	if err := restored.Restore(r); err != nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before := s.state.Revision()
-	s.state = restored
+	s.state = &restored
 	s.watchers.wakeAll(before + 1)
 	s.see()
 	return nil

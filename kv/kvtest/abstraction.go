@@ -36,7 +36,7 @@ func nodeValue(n *explore.Node, inbox explore.Inbox) value.Value {
 			offered = append(offered, s)
 		}
 	}
-	snapshot := func(s Snapshot) value.Value { return replicaValue(restored(s)) }
+	snapshot := func(s Snapshot) value.Value { return replicaValue(restored(nil, s)) }
 	return value.Tuple(replicaValue(r), specmap.Tuple(disk, snapshot), specmap.Set(offered, snapshot))
 }
 

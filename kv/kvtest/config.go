@@ -28,6 +28,8 @@ type Config struct {
 	Crashes int
 	// Situations are those that must be reached, such as Expired.
 	Situations []string
+	// NewState returns an empty state for a replica. nil means kv.NewState.
+	NewState func() *kv.State
 }
 
 // System validates the configuration, and returns the system to explore.

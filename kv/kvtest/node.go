@@ -39,7 +39,7 @@ func (p protocol) Recover(id machine.NodeID, storage machine.Durable, out *machi
 		out.SetTimer(repeat{})
 	}
 	s := *storage.(*Snapshot)
-	return &node{config: p.Config, id: id, replica: restored(s), saved: s.Index}
+	return &node{config: p.Config, id: id, replica: restored(p.NewState, s), saved: s.Index}
 }
 
 // node is the machine around a replica.
@@ -128,7 +128,7 @@ func (n *node) snapshot(index int, out *machine.Output) {
 func (n *node) install(s Snapshot, out *machine.Output) {
 	if s.Index > n.applied && n.journal.Outstanding() == 0 {
 		out.Action = ActionInstall
-		n.replica, n.saved = restored(s), s.Index
+		n.replica, n.saved = restored(n.empty, s), s.Index
 		out.Persist(n.journal.Next(), s)
 	}
 }

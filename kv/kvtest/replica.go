@@ -20,6 +20,7 @@ import (
 // only in memory. So each replica is made from the beginning: it is restored from
 // the snapshot that its node has started from, and applies all commands since.
 type replica struct {
+	empty   func() *kv.State
 	base    Snapshot
 	log     []string // up to applied; what the snapshot has is left empty
 	applied int
@@ -37,8 +38,11 @@ var (
 
 // replay makes a replica, and returns the snapshot that it has taken at an index
 // on its way, if it has come by it.
-func replay(base Snapshot, log []string, at int) (r *replica, taken io.WriterTo) {
-	r = &replica{base: base, log: log, applied: base.Index, state: kv.NewState()}
+func replay(empty func() *kv.State, base Snapshot, log []string, at int) (r *replica, taken io.WriterTo) {
+	if empty == nil {
+		empty = kv.NewState
+	}
+	r = &replica{empty: empty, base: base, log: log, applied: base.Index, state: empty()}
 	if base.Data != "" {
 		in := readers.Get().(*bufio.Reader)
 		defer readers.Put(in)
@@ -58,20 +62,20 @@ func replay(base Snapshot, log []string, at int) (r *replica, taken io.WriterTo)
 	return r, taken
 }
 
-func restored(s Snapshot) *replica {
-	r, _ := replay(s, make([]string, s.Index), 0)
+func restored(empty func() *kv.State, s Snapshot) *replica {
+	r, _ := replay(empty, s, make([]string, s.Index), 0)
 	return r
 }
 
 // after returns the replica when it has applied more commands.
 func (r *replica) after(commands ...string) *replica {
-	next, _ := replay(r.base, slices.Concat(r.log, commands), 0)
+	next, _ := replay(r.empty, r.base, slices.Concat(r.log, commands), 0)
 	return next
 }
 
 // written returns the snapshot that was taken at an index, and is written now.
 func (r *replica) written(index int) Snapshot {
-	_, taken := replay(r.base, r.log, index)
+	_, taken := replay(r.empty, r.base, r.log, index)
 	var data strings.Builder
 	out := writers.Get().(*bufio.Writer)
 	defer writers.Put(out)

@@ -55,8 +55,8 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 		IsLearner: slices.ContainsFunc(s.node.Members(), func(m replicated.Member) bool { return m.ID == node.ID && m.Kind == replicated.Learner }),
 	}
 	s.service.View(func(state *kv.State) {
-		size := max(int64(state.Usage().Total), 1) // etcdctl divides by it
-		response.Header, response.DbSize, response.DbSizeInUse, response.DbSizeQuota = s.header(state.Revision()), size, size, int64(state.Limits().Total)
+		response.Header, response.DbSizeQuota = s.header(state.Revision()), int64(state.Limits().Total)
+		response.DbSize, response.DbSizeInUse = s.dbSize(state.Usage().Total)
 	})
 	if node.Leader == 0 {
 		response.Errors = append(response.Errors, "no leader is known")

@@ -43,9 +43,17 @@ type Config struct {
 	// BcryptCost is the cost of new password hashes, from 4 to 16. 0 means 10, as
 	// in etcd.
 	BcryptCost int
-	// Memory, if not zero, replaces the store's memory limits on all servers once
-	// this server has started. A zero field takes its value from kv.DefaultLimits.
+	// Memory, if not zero, replaces the store's size limits on all servers once
+	// this server has started. They apply on disk as in memory. A zero field takes
+	// its value from kv.DefaultLimits.
 	Memory kv.Limits
+	// InMemory keeps the whole store in memory, instead of in a Pebble database in
+	// Node.Dir. It is implied if Node.Folder is set, or if Node.Log is neither Raft
+	// nor MultiPaxos. The servers of a cluster may differ in it.
+	InMemory bool
+	// Cache is the size of the database's block cache in bytes. 0 means
+	// DefaultCache.
+	Cache int64
 	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
 	// MiB, as in etcd.
 	MaxRequest int
@@ -88,6 +96,9 @@ func (c *Config) complete() error {
 	}
 	if c.BcryptCost != 0 && (c.BcryptCost < auth.MinCost || c.BcryptCost > auth.MaxCost) {
 		wrong = append(wrong, fmt.Errorf("the bcrypt cost is %d, expected %d to %d", c.BcryptCost, auth.MinCost, auth.MaxCost))
+	}
+	if c.Cache < 0 {
+		wrong = append(wrong, fmt.Errorf("the cache size is %d bytes, expected 0 or more", c.Cache))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))

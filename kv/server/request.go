@@ -168,11 +168,14 @@ func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, er
 func (s *Server) read(ctx context.Context, serializable bool, f func(*kv.State)) error {
 	if _, client := grpc.Method(ctx); serializable && !(client && s.rules().Enabled) && s.current() {
 		s.service.View(f)
-		return nil
+		return s.storeErr()
 	}
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
-	return blame(ctx, s.node.Read(ctx, func() { s.service.View(f) }))
+	if err := s.node.Read(ctx, func() { s.service.View(f) }); err != nil {
+		return blame(ctx, err)
+	}
+	return s.storeErr()
 }
 
 // current reports whether the state has all that this server has acknowledged,

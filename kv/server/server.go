@@ -33,6 +33,7 @@ type Server struct {
 	node    *replicated.Node
 	service *client.Service
 	meta    *meta.Replica
+	disk    *onDisk // nil if the store is in memory
 	store   *client.Store
 	grpc    *grpc.Server
 	access  access
@@ -82,12 +83,12 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 			}
 		}()
 	}
-	s := &Server{config: c, service: client.NewService(), meta: meta.NewReplica(), ready: make(chan struct{})}
+	s := &Server{config: c, ready: make(chan struct{})}
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
 	s.cluster = crc64.Checksum([]byte("tenet "+c.Node.Cluster), crc64.MakeTable(crc64.ECMA))
-	if s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node); err != nil {
+	if err = s.startNode(ctx); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))
@@ -104,6 +105,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	lose := s.expectLeader()
 	s.background.Go(func() { s.followLeader(lose) })
 	s.background.Go(s.prepare)
+	s.background.Go(s.stopOnFailure)
 	s.background.Go(func() {
 		if err := s.grpc.Serve(c.Listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
 			s.failed.Store(err)
@@ -227,5 +229,5 @@ func (s *Server) Close(ctx context.Context) error {
 	stopping.Wait()
 	s.background.Wait()
 	failed, _ := s.failed.Load().(error)
-	return errors.Join(failed, err)
+	return errors.Join(failed, err, s.closeStore())
 }

@@ -276,6 +276,8 @@ func (s *watchStream) look(in interest, now uint64) *batch {
 	s.service.View(func(state *kv.State) { a = state.Changes(in.Changes) })
 	if a.Outcome == kv.Compacted {
 		return &batch{interest: in, compacted: a.Compacted}
+	} else if a.Outcome != kv.Done { // the store has failed, and the server stops
+		return &batch{interest: in, through: in.From - 1}
 	}
 	b := &batch{interest: in, through: a.Revision}
 	var events []*mvccpb.Event

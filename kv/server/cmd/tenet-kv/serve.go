@@ -47,6 +47,8 @@ serves etcd's API.`,
 	permissions := f.String("permissions", "", "permissions `file`, with lines of the form: USER read|write PREFIX")
 	total := f.Uint32("memory", 0, "set the store's size limit on all servers, in `MiB` (1024 in a new store)")
 	history := f.Uint32("history", 0, "set the part of --memory that old revisions may use, in `MiB` (128 in a new store)")
+	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
+	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
 	f.IntVar(&c.MaxRequest, "max-request-bytes", 3<<19, "maximum request `size`")
 	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "maximum `number` of operations in a transaction")
 	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "interval between progress notifications to idle watchers that request them")
@@ -73,6 +75,7 @@ serves etcd's API.`,
 			node.Peers = replicated.Peers{node.ID: cmp.Or(node.Listen, "127.0.0.1:2380")}
 		}
 		node.Logger = slog.New(slog.NewTextHandler(command.ErrOrStderr(), nil))
+		c.Cache = int64(*cache) << 20
 		c.Node, c.Memory = *node, kv.Limits{Total: uint64(*total) << 20, History: uint64(*history) << 20}
 		return serve(command, c, *web)
 	}

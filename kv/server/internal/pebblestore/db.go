@@ -1,0 +1,228 @@
+package pebblestore
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"sync"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Options configures a DB. All fields but FS are required.
+type Options struct {
+	Dir    string
+	FS     vfs.FS
+	Logger *slog.Logger
+	// Cache is the size of the block cache, MemTable that of a write buffer, and
+	// Recent that of the latest changes that are kept in memory. All are in bytes.
+	Cache, MemTable int64
+	Recent          int
+}
+
+// DB is an open database. Commit must not run concurrently with the commands of
+// its state. Close must not run concurrently with anything.
+type DB struct {
+	options Options
+	pebble  *pebble.DB
+	// current is the store of the state, and last the highest generation in use.
+	current   atomic.Pointer[store]
+	last      atomic.Uint32
+	committed atomic.Pointer[committed]
+	// metadata is the committed metadata table.
+	metadata string
+
+	// writing is held while a store's batch is applied.
+	writing    sync.Mutex
+	sweeper    sweeper
+	wake       chan struct{}
+	closing    chan struct{}
+	background sync.WaitGroup
+
+	err    atomic.Pointer[error]
+	failed chan struct{}
+}
+
+// Open opens or creates a database, and returns its state as of the last Commit
+// that has survived.
+func Open(o Options) (*DB, *kv.State, error) {
+	db := &DB{options: o, wake: make(chan struct{}, 1), closing: make(chan struct{}), failed: make(chan struct{})}
+	var err error
+	if db.pebble, err = pebble.Open(o.Dir, db.pebbleOptions()); err != nil {
+		return nil, nil, fmt.Errorf("open the store in %s: %w", o.Dir, err)
+	}
+	root, current := tables{0, db, db.pebble}, generation(1)
+	root.get(root.key(tableRoot), func(b []byte) {
+		r := wire.NewReader(b)
+		if found := r.Uvarint("format"); found != format {
+			r.Fail("the format is %d, expected %d: use the version of Tenet that wrote it", found, format)
+		}
+		current = generation(r.AtMost("generation", math.MaxUint32))
+		db.ok(r.End())
+	})
+	root.get(root.key(tableMetadata), func(b []byte) { db.metadata = string(b) })
+	s := db.newStore(current)
+	s.set(root.key(tableRoot), wire.AppendUints(nil, format, current))
+	interrupted := root.entries((current + 1).key(0), []byte{0xff})
+	if interrupted.next() { // the generation of a restore that was not committed
+		db.ok(s.batch.DeleteRange((current + 1).key(0), []byte{0xff}, nil))
+	}
+	interrupted.Close()
+	s.Seal()
+	s.recover()
+	s.Install()
+	db.last.Store(uint32(current))
+	db.committed.Store(&committed{current, s.head.Compacted})
+	state, err := kv.OpenState(s)
+	if err != nil {
+		return nil, nil, errors.Join(err, db.pebble.Close())
+	}
+	db.background.Go(db.sweepInBackground)
+	return db, state, nil
+}
+
+func (db *DB) pebbleOptions() *pebble.Options {
+	o := &pebble.Options{
+		FS: db.options.FS, Logger: logger{db.options.Logger}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
+		// Pebble takes the write buffers out of the cache.
+		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
+		L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
+		EventListener: &pebble.EventListener{
+			BackgroundError: func(err error) { db.ok(err) },
+			DataCorruption:  func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
+		},
+	}
+	o.Experimental.SpanPolicyFunc = splitTables
+	for i := range o.Levels {
+		o.Levels[i].BlockSize, o.Levels[i].IndexBlockSize, o.Levels[i].FilterPolicy = 8<<10, 64<<10, bloom.FilterPolicy(10)
+		o.TargetFileSizes[i] = 32 << 20
+	}
+	return o
+}
+
+// logger implements pebble.Logger.
+type logger struct{ *slog.Logger }
+
+func (l logger) Infof(format string, args ...any) { l.Debug("pebble: " + fmt.Sprintf(format, args...)) }
+func (l logger) Errorf(format string, args ...any) {
+	l.Error("pebble: " + fmt.Sprintf(format, args...))
+}
+
+// Fatalf must not return. Pebble calls it if it cannot write its manifest.
+func (l logger) Fatalf(format string, args ...any) {
+	l.Errorf(format, args...)
+	panic("pebble: " + fmt.Sprintf(format, args...))
+}
+
+// ok reports whether err is nil. Otherwise the DB fails.
+func (db *DB) ok(err error) bool {
+	if err == nil {
+		return true
+	}
+	failure := fmt.Errorf("the store in %s has failed: %w", db.options.Dir, err)
+	if db.err.CompareAndSwap(nil, &failure) {
+		close(db.failed)
+	}
+	return false
+}
+
+// Err returns the first failure of a read or write, including those in the
+// background. After it, the DB neither reads nor writes.
+func (db *DB) Err() error {
+	if err := db.err.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Failed is closed when Err is not nil.
+func (db *DB) Failed() <-chan struct{} { return db.failed }
+
+// apply writes and resets a batch.
+func (db *DB) apply(batch *pebble.Batch) {
+	if db.Err() == nil {
+		db.ok(db.pebble.Apply(batch, pebble.NoSync))
+	}
+	batch.Reset()
+}
+
+// Commit commits the commands or the restore since the last call, together with
+// the records and the metadata table.
+func (db *DB) Commit(records []rsm.Record, metadata string) error {
+	const root = generation(0)
+	s, before := db.current.Load(), *db.committed.Load()
+	batch := db.pebble.NewBatch() // a concurrent read would seal the store's batch
+	defer batch.Close()
+	s.commit(batch)
+	for _, r := range records {
+		db.ok(batch.Set(root.key(tableRecords, uint64(r.Key)), []byte(r.Value), nil))
+	}
+	if metadata != db.metadata {
+		db.ok(batch.Set(root.key(tableMetadata), []byte(metadata), nil))
+		db.metadata = metadata
+	}
+	if s.generation != before.generation {
+		db.ok(batch.Set(root.key(tableRoot), wire.AppendUints(nil, format, s.generation), nil))
+		db.ok(batch.DeleteRange(generation(1).key(0), s.key(0), nil))
+	}
+	db.apply(batch)
+	if now := (committed{s.generation, s.head.Compacted}); now != before {
+		db.committed.Store(&committed{now.generation, now.compacted})
+		select {
+		case db.wake <- struct{}{}:
+		default:
+		}
+	}
+	return db.Err()
+}
+
+// Record returns a committed record, or "".
+func (db *DB) Record(key uint32) (value string, err error) {
+	root := tables{0, db, db.pebble}
+	root.get(root.key(tableRecords, uint64(key)), func(b []byte) { value = string(b) })
+	return value, db.Err()
+}
+
+// Metadata returns the committed metadata table.
+func (db *DB) Metadata() string { return db.metadata }
+
+// Sync makes the earlier commits durable.
+func (db *DB) Sync() error {
+	if db.Err() != nil {
+		return db.Err()
+	}
+	if flushed, err := db.pebble.AsyncFlush(); db.ok(err) {
+		select {
+		case <-flushed:
+		case <-db.failed: // Pebble would retry forever
+		}
+	}
+	return db.Err()
+}
+
+// Size returns the size of the database's files in bytes.
+func (db *DB) Size() int64 {
+	if db.Err() != nil {
+		return 0
+	}
+	return int64(db.pebble.Metrics().DiskSpaceUsage())
+}
+
+// Close syncs and closes the database. The next Open undoes uncommitted commands.
+func (db *DB) Close() error {
+	close(db.closing)
+	db.background.Wait()
+	err := db.Sync()
+	db.writing.Lock()
+	defer db.writing.Unlock()
+	db.ok(pebble.ErrClosed) // so that a late call gets an error, not Pebble's panic
+	return errors.Join(err, db.pebble.Close())
+}

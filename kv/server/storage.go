@@ -1,0 +1,185 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
+	"github.com/tenet-go/tenet/kv/server/internal/pebblestore"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// DefaultCache is the default of Config.Cache.
+const DefaultCache = 128 << 20
+
+// storeDir is the subdirectory of the data directory that holds the database.
+const storeDir = "kv"
+
+// onDisk is the replicated application with its state in Pebble.
+type onDisk struct {
+	withMetadata
+	db     *pebblestore.DB
+	close  func() error
+	logger *slog.Logger
+}
+
+var _ rsm.Persistent = (*onDisk)(nil)
+
+// onDisk reports whether the store is a database in the data directory.
+func (c *Config) onDisk() bool {
+	if c.InMemory || c.Node.Folder != nil || c.Node.Dir == "" {
+		return false
+	}
+	if c.Node.Log == nil {
+		return true
+	}
+	log, err := c.Node.Log(replicated.LogConfig{Nodes: []machine.NodeID{1, 2, 3}, ElectionTimeout: c.Node.ElectionTimeout})
+	_, supported := log.(replog.Replacer)
+	return supported || err != nil
+}
+
+// startNode opens the store and starts the node.
+func (s *Server) startNode(ctx context.Context) (err error) {
+	c := &s.config
+	s.meta = meta.NewReplica()
+	if !c.onDisk() {
+		s.service = client.NewService()
+		s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node)
+		return err
+	}
+	dir := filepath.Join(c.Node.Dir, storeDir)
+	_, missing := os.Stat(dir)
+	_, missingParent := os.Stat(c.Node.Dir)
+	db, state, err := pebblestore.Open(pebblestore.Options{Dir: dir, Logger: c.Node.Logger, Cache: cmp.Or(c.Cache, DefaultCache), MemTable: 32 << 20, Recent: 8 << 20})
+	if err != nil {
+		return fmt.Errorf("kv server: %w", err)
+	}
+	table, err := meta.Decode(db.Metadata())
+	if err == nil {
+		s.meta.Set(table)
+		s.service = client.NewServiceOf(state)
+		s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), c.Node.Logger}
+		s.node, err = replicated.Start(ctx, s.disk, c.Node)
+	}
+	if err == nil {
+		return nil
+	}
+	err = errors.Join(err, db.Close())
+	if errors.Is(missing, fs.ErrNotExist) { // the directory may not even be Tenet's
+		err = errors.Join(err, os.RemoveAll(dir))
+	}
+	if errors.Is(missingParent, fs.ErrNotExist) {
+		_ = os.Remove(c.Node.Dir) // fails unless it is empty
+	}
+	return err
+}
+
+// stopOnFailure stops the server and its node if the store fails. The node by
+// itself would notice only at its next command.
+func (s *Server) stopOnFailure() {
+	if s.disk == nil {
+		return
+	}
+	select {
+	case <-s.disk.db.Failed():
+		s.config.Node.Logger.Error("stopping the server", "error", s.disk.db.Err())
+		s.stop(rpctypes.ErrGRPCStopped)
+		_ = s.node.Close(s.running) // at once; Close reports the store's error
+	case <-s.running.Done():
+	}
+}
+
+// storeErr returns the failure of the store. A read is valid only if storeErr
+// returns nil after it.
+func (s *Server) storeErr() error {
+	if s.disk == nil {
+		return nil
+	}
+	return s.disk.db.Err()
+}
+
+// closeStore closes the store after the node.
+func (s *Server) closeStore() error {
+	if s.disk == nil {
+		return nil
+	}
+	closed := make(chan error, 1)
+	go func() { closed <- s.disk.close() }()
+	select {
+	case err := <-closed:
+		return err
+	case <-time.After(30 * time.Second):
+		return errors.New("kv server: closing the store timed out, probably because the disk is stalled")
+	}
+}
+
+// dbSize returns the size of the store, given its usage, and how much of that
+// size is not reclaimable. Both are positive, because etcdctl divides by them.
+func (s *Server) dbSize(usage uint64) (size, inUse int64) {
+	size = max(int64(usage), 1)
+	if s.disk == nil {
+		return size, size
+	}
+	files := max(s.disk.db.Size(), 1)
+	return files, min(files, size)
+}
+
+func (a *onDisk) ApplyBatch(batch []rsm.Call) error {
+	for i := range batch {
+		batch[i].Result = a.Apply(batch[i].Index, batch[i].Command)
+	}
+	return a.db.Err()
+}
+
+func (a *onDisk) Commit(records []rsm.Record) error {
+	return a.db.Commit(records, a.meta.Table().Encode())
+}
+
+func (a *onDisk) Record(key uint32) (string, error) { return a.db.Record(key) }
+
+func (a *onDisk) Sync() error { return a.db.Sync() }
+
+// Restore also migrates a data directory that has a snapshot but no database.
+func (a *onDisk) Restore(snapshot io.Reader) error {
+	a.logger.Info("loading a snapshot into the store on disk")
+	in := &loading{Reader: snapshot, logger: a.logger, began: time.Now()}
+	if err := a.withMetadata.Restore(in); err != nil {
+		return err
+	}
+	a.logger.Info("loaded the snapshot", "MiB", in.read>>20, "took", time.Since(in.began).Round(time.Millisecond))
+	return nil
+}
+
+// loading logs the progress of a restore every 5 seconds.
+type loading struct {
+	io.Reader
+	logger *slog.Logger
+	began  time.Time
+	logged time.Duration
+	read   int64
+}
+
+func (l *loading) Read(b []byte) (int, error) {
+	n, err := l.Reader.Read(b)
+	l.read += int64(n)
+	if elapsed := time.Since(l.began); elapsed-l.logged >= 5*time.Second {
+		l.logged = elapsed
+		l.logger.Info("still loading the snapshot", "MiB", l.read>>20)
+	}
+	return n, err
+}
