@@ -69,6 +69,12 @@ func (t *Term) Index() uint64 { return t.index }
 // Every error matches either ErrNotApplied or ErrUnknown. If the cause is the
 // end of the term, it also matches ErrNotLeader.
 func (t *Term) Do(ctx context.Context, command string) (string, error) {
+	return t.DoVersion(ctx, 0, command)
+}
+
+// DoVersion is like [Term.Do], for a command that needs at least this version of
+// the application. See [Node.DoVersion].
+func (t *Term) DoVersion(ctx context.Context, version uint64, command string) (result string, err error) {
 	n := t.node
 	if err := n.enter(); err != nil {
 		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
@@ -77,7 +83,11 @@ func (t *Term) Do(ctx context.Context, command string) (string, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer n.rt.OnDone(t.leading, cancel)()
-	result, err := t.session.do(ctx, command)
+	if err = n.require(ctx, version); err != nil {
+		err = gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+	} else {
+		result, err = t.session.do(ctx, command)
+	}
 	switch {
 	case !errors.Is(err, context.Canceled) || t.leading.Err() == nil:
 		return result, err

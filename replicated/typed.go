@@ -1,0 +1,216 @@
+package replicated
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Codec converts between values of type T and strings. Encode must be
+// deterministic. It has the same methods as kv.Codec.
+type Codec[T any] interface {
+	Encode(value T) (string, error)
+	Decode(s string) (T, error)
+}
+
+// Doer is a [Node], a [Client] or a [Term].
+type Doer interface {
+	Do(ctx context.Context, command string) (string, error)
+	DoVersion(ctx context.Context, version uint64, command string) (string, error)
+}
+
+// Typed describes an application's commands of type C and their results of type
+// R, or its queries and their results. Callers and the application use the same
+// value. The zero value encodes both types as JSON.
+type Typed[C, R any] struct {
+	// Commands and Results replace JSON. By default, a command with an unknown
+	// field is undecodable, because ignoring the field would change its meaning.
+	// Unknown fields of a result are ignored.
+	Commands Codec[C]
+	Results  Codec[R]
+	// Errors are the application's sentinel errors, which errors.Is finds in a
+	// caller's [RejectedError]. Their texts identify them, and must differ.
+	Errors []error
+	// Version, if not nil, returns the application version that a command
+	// requires of all members. See [Node.DoVersion].
+	Version func(C) uint64
+}
+
+// RejectedError is an error that the application returned as the result of a
+// command or query. It matches neither ErrNotApplied nor ErrUnknown.
+type RejectedError struct {
+	// Message is the text of the error. It must be the same on all replicas.
+	Message string
+	// Err is the first of Typed.Errors that the error matched, or nil.
+	Err error
+}
+
+func (e *RejectedError) Error() string { return e.Message }
+func (e *RejectedError) Unwrap() error { return e.Err }
+
+// ErrUndecodable means that the application could not decode a command or
+// query, which therefore had no effect. The error also matches ErrNotApplied.
+var ErrUndecodable = errors.New("the application cannot decode the command: check that it has the caller's type and codec, and set Typed.Version for new commands")
+
+// The first byte of a result. A codec's error is not part of the result, because
+// its text may differ between builds.
+const (
+	resultValue       = "=" // then the encoded value
+	resultRejected    = "!" // then the sentinel's quoted text, and the message
+	resultUndecodable = "?"
+	resultUnencodable = "#"
+)
+
+// Do applies a command at to, and returns its result. An error is either a
+// [*RejectedError], or matches one of ErrNotApplied and ErrUnknown.
+func (t Typed[C, R]) Do(ctx context.Context, to Doer, command C) (R, error) {
+	return t.call(command, func(encoded string) (string, error) {
+		if t.Version != nil {
+			if version := t.Version(command); version > 0 {
+				return to.DoVersion(ctx, version, encoded)
+			}
+		}
+		return to.Do(ctx, encoded)
+	})
+}
+
+// Query runs a linearizable query. See [Client.Query].
+func (t Typed[C, R]) Query(ctx context.Context, client *Client, query C) (R, error) {
+	return t.call(query, func(encoded string) (string, error) { return client.Query(ctx, encoded) })
+}
+
+func (t Typed[C, R]) call(command C, send func(string) (string, error)) (none R, _ error) {
+	encoded, err := t.commands().Encode(command)
+	if err != nil {
+		return none, fmt.Errorf("replicated: cannot encode the command: %w", outcome.NotApplied(err))
+	}
+	result, err := send(encoded)
+	if err != nil {
+		return none, err
+	}
+	switch tag := result[:min(len(result), 1)]; {
+	case tag == resultValue:
+		var value R
+		if value, err = t.results().Decode(result[1:]); err == nil {
+			return value, nil
+		}
+	case tag == resultRejected:
+		if quoted, invalid := strconv.QuotedPrefix(result[1:]); invalid == nil {
+			rejected := &RejectedError{Message: result[1+len(quoted):]}
+			text, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+			rejected.Err = t.sentinel(func(e error) bool { return e.Error() == text })
+			return none, rejected
+		}
+	case result == resultUndecodable:
+		return none, fmt.Errorf("replicated: %w", outcome.NotApplied(ErrUndecodable))
+	case result == resultUnencodable:
+		err = errors.New("the application could not encode it")
+	}
+	if err == nil {
+		err = fmt.Errorf("it begins with %.20q, expected a result of Typed.Apply", result)
+	}
+	return none, fmt.Errorf("replicated: the command was executed, but its result is unreadable: %w", outcome.Unknown(err))
+}
+
+// Apply implements the application's Apply or Query method. It decodes the
+// command, calls f, and encodes the result or error. If the command cannot be
+// decoded, f is not called, and the caller gets ErrUndecodable.
+func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
+	c, err := t.commands().Decode(command)
+	if err != nil {
+		return resultUndecodable
+	}
+	value, err := f(c)
+	if err != nil {
+		text := ""
+		if sentinel := t.matching(err); sentinel != nil {
+			text = sentinel.Error()
+		}
+		return resultRejected + strconv.QuoteToASCII(text) + err.Error()
+	}
+	encoded, err := t.results().Encode(value)
+	if err != nil {
+		return resultUnencodable
+	}
+	return resultValue + encoded
+}
+
+// ApplyBatch implements [rsm.Batcher]. It is like [Typed.Apply] for each
+// command, except that an error of f is a result only if it matches one of
+// Errors or is a [*RejectedError]. Any other error is a local failure, such as a
+// disk error: ApplyBatch returns it, which stops the node.
+func (t Typed[C, R]) ApplyBatch(batch []rsm.Call, f func(index uint64, command C) (R, error)) error {
+	for i := range batch {
+		var failure error
+		batch[i].Result = t.Apply(batch[i].Command, func(c C) (value R, _ error) {
+			value, failure = f(batch[i].Index, c)
+			return value, failure
+		})
+		if _, rejected := errors.AsType[*RejectedError](failure); failure != nil && !rejected && t.matching(failure) == nil {
+			return failure
+		}
+	}
+	return nil
+}
+
+// matching returns the first of Errors that err matches, or nil.
+func (t Typed[C, R]) matching(err error) error {
+	return t.sentinel(func(e error) bool { return errors.Is(err, e) })
+}
+
+func (t Typed[C, R]) sentinel(is func(error) bool) error {
+	for _, e := range t.Errors {
+		if e != nil && is(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+func (t Typed[C, R]) commands() Codec[C] {
+	if t.Commands == nil {
+		return strictJSON[C]{}
+	}
+	return t.Commands
+}
+
+func (t Typed[C, R]) results() Codec[R] {
+	if t.Results == nil {
+		return plainJSON[R]{}
+	}
+	return t.Results
+}
+
+type plainJSON[T any] struct{}
+
+func (plainJSON[T]) Encode(value T) (string, error) {
+	b, err := json.Marshal(&value) // a pointer has all methods, as in Decode
+	return string(b), err
+}
+
+func (plainJSON[T]) Decode(s string) (value T, err error) {
+	err = json.Unmarshal([]byte(s), &value)
+	return value, err
+}
+
+// strictJSON rejects unknown fields.
+type strictJSON[T any] struct{ plainJSON[T] }
+
+func (strictJSON[T]) Decode(s string) (value T, err error) {
+	d := json.NewDecoder(strings.NewReader(s))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&value); err != nil {
+		return value, err
+	}
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return value, errors.New("data follows the JSON value")
+	}
+	return value, nil
+}
