@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -20,7 +21,10 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -224,5 +228,24 @@ func TestMetadataUpdatesAreAtomicAndOutsideTheKeySpace(t *testing.T) {
 		require.Equal(t, "12", c.follower.meta.Table().Get("n"))
 		a := must(c.follower.store.Txn(t.Context(), kv.Txn{Then: []kv.Op{kv.Put("a", "")}})) // as package kv/client writes
 		require.EqualValues(t, 2, a.Revision)
+	})
+}
+
+// The third member runs the application of the versions without the table.
+func TestUsersNeedAllMembersToHaveTheTable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, c, config := t.Context(), &three{t: t, net: transporttest.New(1)}, Config{}
+		config.Node.Peers = replicated.Peers{1: "node1:2380", 2: "node2:2380", 3: "node3:2380"}
+		config.Endpoints = replicated.Peers{1: "node1:2379", 2: "node2:2379"}
+		conn, service := c.dial(c.add(1, config), c.add(2, config)), client.NewService()
+		old := must(replicated.Start(ctx, service, replicated.Config{
+			ID: 3, Peers: config.Node.Peers, Folder: disktest.New(3).Folder(), Network: c.net.Host("node3"), SegmentBytes: 1 << 20,
+		}))
+		defer func() { require.NoError(t, old.Close(ctx)) }()
+		err := failure(conn.RoleAdd(ctx, "r"))
+		require.Equal(t, codes.FailedPrecondition, status.Code(err))
+		require.ErrorContains(t, err, "node 3 runs version 0")
+		must(conn.Put(ctx, "a", "fenced"))
+		require.Equal(t, "fenced", must(client.New(service.At(old)).Get(ctx, kv.Get(kv.Span{Key: "a"}), 0)).Results[0].Pairs[0].Value)
 	})
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"io"
 
 	"google.golang.org/grpc/codes"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // withMetadata is the replicated application: the store and the metadata table.
@@ -69,7 +71,9 @@ func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (m
 		} else if after.Encode() == before.Encode() {
 			return nil
 		}
-		switch result, err := s.node.Do(ctx, before.Swap(changes)); {
+		switch result, err := s.node.DoVersion(ctx, meta.Version, before.Swap(changes)); {
+		case errors.Is(err, replicated.ErrVersion):
+			return status.Error(codes.FailedPrecondition, err.Error())
 		case err != nil:
 			return blame(ctx, err)
 		case result == meta.Swapped:
