@@ -116,7 +116,7 @@ func (s accounts) UserChangePassword(ctx context.Context, r *pb.AuthUserChangePa
 }
 
 func (s accounts) AuthEnable(ctx context.Context, _ *pb.AuthEnableRequest) (*pb.AuthEnableResponse, error) {
-	h, err := s.edit(ctx, (*auth.State).Enable)
+	h, err := s.edit(ctx, func(a *auth.State) error { return cmp.Or(s.refuseSharedCA(), a.Enable()) })
 	return &pb.AuthEnableResponse{Header: h}, err
 }
 

@@ -3,45 +3,41 @@ package server
 import (
 	"context"
 	"fmt"
-	"slices"
+	"hash/crc64"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/member"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// cluster implements the parts of etcd's Cluster and Maintenance services that
-// clients need.
+// cluster implements etcd's Cluster and Maintenance services.
 type cluster struct {
 	pb.UnimplementedClusterServer
 	pb.UnimplementedMaintenanceServer
 	*Server
 }
 
-// apiVersion is the version of etcd whose API is served. Clients choose features
+// APIVersion is the version of etcd whose API is served. Clients choose features
 // by it.
-const apiVersion = "3.7.0"
+const APIVersion = "3.7.0"
 
-func (s cluster) MemberList(ctx context.Context, r *pb.MemberListRequest) (*pb.MemberListResponse, error) {
-	response := &pb.MemberListResponse{}
-	if err := s.read(ctx, !r.Linearizable, func(state *kv.State) { response.Header = s.header(state.Revision()) }); err != nil {
-		return nil, err
+// clusterID returns the ID in response headers. Clusters that were started with
+// etcd's flags all have the same name, and differ in their first node IDs.
+func clusterID(n *replicated.Node) uint64 {
+	node, _ := n.Status() // these fields are always set
+	text := "tenet " + node.Cluster
+	if len(node.FirstNodes) > 0 && node.FirstNodes[0] >= member.FirstDerivedID {
+		text += fmt.Sprintf(" %d", node.FirstNodes)
 	}
-	scheme := "http://"
-	if s.config.TLS != (TLS{}) {
-		scheme = "https://"
-	}
-	for _, m := range s.node.Members() {
-		member := &pb.Member{ID: uint64(m.ID), Name: fmt.Sprint("node", uint64(m.ID)), PeerURLs: []string{"tenet://" + m.Address}, IsLearner: m.Kind == replicated.Learner}
-		if address := s.config.Endpoints[m.ID]; address != "" && m.Kind != replicated.Witness {
-			member.ClientURLs = []string{scheme + address}
-		}
-		response.Members = append(response.Members, member)
-	}
-	return response, nil
+	return crc64.Checksum([]byte(text), crc64.MakeTable(crc64.ECMA))
+}
+
+// usage returns the size that counts toward the store's limit, and that limit.
+func (s *Server) usage() (used, limit uint64) {
+	s.service.View(func(state *kv.State) { used, limit = state.Usage().Total, state.Limits().Total })
+	return used, limit
 }
 
 func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse, error) {
@@ -50,14 +46,16 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 		return nil, err
 	}
 	response := &pb.StatusResponse{
-		Version: apiVersion, DowngradeInfo: &pb.DowngradeInfo{},
+		Version: APIVersion, DowngradeInfo: &pb.DowngradeInfo{},
 		Leader: uint64(node.Leader), RaftTerm: node.Term, RaftIndex: node.Committed, RaftAppliedIndex: node.Applied,
-		IsLearner: slices.ContainsFunc(s.node.Members(), func(m replicated.Member) bool { return m.ID == node.ID && m.Kind == replicated.Learner }),
+		IsLearner: s.isLearner(), Header: s.header(s.revision()),
 	}
-	s.service.View(func(state *kv.State) {
-		response.Header, response.DbSizeQuota = s.header(state.Revision()), int64(state.Limits().Total)
-		response.DbSize, response.DbSizeInUse = s.dbSize(state.Usage().Total)
-	})
+	used, limit := s.usage()
+	response.DbSize, response.DbSizeInUse = s.dbSize(used)
+	response.DbSizeQuota = int64(limit)
+	for _, a := range s.alarms(node) {
+		response.Errors = append(response.Errors, fmt.Sprintf("memberID:%d alarm:%v", a.MemberID, a.Alarm))
+	}
 	if node.Leader == 0 {
 		response.Errors = append(response.Errors, "no leader is known")
 	}
@@ -65,13 +63,4 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 		response.Errors = append(response.Errors, "the node is unresponsive: its disk may be stalled")
 	}
 	return response, nil
-}
-
-// Alarm always returns an empty list: a full store accepts puts again as soon
-// as it has room.
-func (s cluster) Alarm(_ context.Context, r *pb.AlarmRequest) (*pb.AlarmResponse, error) {
-	if r.Action != pb.AlarmRequest_GET {
-		return nil, status.Errorf(codes.Unimplemented, "method Alarm with action %v not implemented", r.Action)
-	}
-	return &pb.AlarmResponse{Header: s.header(s.revision())}, nil
 }

@@ -2,14 +2,18 @@ package server
 
 import (
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"time"
 
+	"google.golang.org/grpc"
+
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/auth"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -21,9 +25,15 @@ type Config struct {
 	// Node configures the cluster node. Its peer port gives full access to all
 	// keys, so Node.TLS is required if TLS.CA is set.
 	Node replicated.Config
-	// Endpoints lists the client address of every server, including this one.
-	// MemberList reports these addresses. For a single server, the default is
-	// Listen, or DefaultEndpoint if Listen is empty.
+	// Name, ClientURLs and PeerURLs are what MemberList reports for this server,
+	// on all members. The defaults are "node" with the node ID, the address in
+	// Endpoints, and the address in Node.Peers.
+	Name                 string
+	ClientURLs, PeerURLs []string
+	// Endpoints lists client addresses. Unless ClientURLs is set, it must include
+	// this server's. MemberList reports the others only until those servers have
+	// published their own. For a single server, the default is Listen, or
+	// DefaultEndpoint if Listen is empty.
 	Endpoints replicated.Peers
 	// Listen is the address to listen on for clients. "" means this server's
 	// address in Endpoints.
@@ -31,8 +41,20 @@ type Config struct {
 	// Listener, if not nil, is used instead of Listen. Once Start succeeds, the
 	// server owns and closes it.
 	Listener net.Listener
+	// Ports are further addresses to listen on.
+	Ports []Port
+	// HTTP configures the JSON gateway, and which HTTP requests are accepted.
+	HTTP HTTP
+	// GRPC overrides the server's gRPC options, such as keepalive. It must not
+	// include credentials or interceptors.
+	GRPC []grpc.ServerOption
 	// TLS secures client connections. The zero value means plaintext.
 	TLS TLS
+	// AdjustTLS, if not nil, may change the TLS configuration of each client
+	// connection, such as its versions and cipher suites.
+	AdjustTLS func(*tls.Config)
+	// PeerNames restricts the certificates that the peer port accepts.
+	PeerNames PeerNames
 	// Permissions restricts the keys that each user may access. It requires
 	// TLS.CA and should be the same on all servers. nil gives every client full
 	// access.
@@ -54,6 +76,8 @@ type Config struct {
 	// Cache is the size of the database's block cache in bytes. 0 means
 	// DefaultCache.
 	Cache int64
+	// Retention configures automatic compaction.
+	Retention Retention
 	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
 	// MiB, as in etcd.
 	MaxRequest int
@@ -67,10 +91,10 @@ type Config struct {
 
 func (c *Config) complete() error {
 	var wrong []error
-	if len(c.Endpoints) == 0 && len(c.Node.Peers) == 1 {
+	if len(c.Endpoints) == 0 && len(c.ClientURLs) == 0 && len(c.Node.Peers) == 1 {
 		c.Endpoints = replicated.Peers{c.Node.ID: cmp.Or(c.Listen, DefaultEndpoint)}
 	}
-	if c.Node.ID != 0 && c.Endpoints[c.Node.ID] == "" {
+	if c.Node.ID != 0 && c.Endpoints[c.Node.ID] == "" && (len(c.ClientURLs) == 0 || c.Listen == "" && c.Listener == nil && len(c.Ports) == 0) {
 		wrong = append(wrong, fmt.Errorf("the endpoints are %q, expected a client address for this node (%d)", c.Endpoints, c.Node.ID))
 	}
 	if c.TLS != (TLS{}) && (c.TLS.Cert == "" || c.TLS.Key == "") {
@@ -79,8 +103,15 @@ func (c *Config) complete() error {
 	if c.Permissions != nil && c.TLS.CA == "" {
 		wrong = append(wrong, errors.New("permissions need a client CA, because users are identified by their certificates"))
 	}
-	if c.TLS.CA != "" && (c.Node.TLS == nil || c.Node.TLS.CA == "" || c.Node.TLS.Load != nil) {
-		wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys"))
+	if c.Node.TLS == nil || c.Node.TLS.CA == "" || c.Node.TLS.Load != nil {
+		if c.TLS.CA != "" {
+			wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys"))
+		} else if c.PeerNames.any() {
+			wrong = append(wrong, errors.New("allowed peer names need TLS files for the peer port"))
+		}
+	}
+	if r := c.Retention; r.Period != 0 && (r.Period < time.Second || r.Revisions != 0) {
+		wrong = append(wrong, fmt.Errorf("the retention is %v and %d revisions, expected either at least 1s or a number of revisions", r.Period, r.Revisions))
 	}
 	if c.MaxRequest < 0 || c.MaxRequest > replicated.MaxCommand/2 {
 		wrong = append(wrong, fmt.Errorf("the maximum request size is %d bytes, expected 0 to %d", c.MaxRequest, replicated.MaxCommand/2))
@@ -106,9 +137,26 @@ func (c *Config) complete() error {
 	if c.Memory != (kv.Limits{}) {
 		c.Memory = kv.Limits{Total: cmp.Or(c.Memory.Total, kv.DefaultLimits.Total), History: cmp.Or(c.Memory.History, kv.DefaultLimits.History)}
 	}
-	c.Listen = cmp.Or(c.Listen, c.Endpoints[c.Node.ID])
+	c.Listen, c.Name = cmp.Or(c.Listen, c.Endpoints[c.Node.ID]), cmp.Or(c.Name, defaultName(c.Node.ID))
+	if len(c.ClientURLs) == 0 {
+		c.ClientURLs = c.endpointURLs(c.Node.ID)
+	}
 	c.MaxRequest, c.MaxOps, c.Progress = cmp.Or(c.MaxRequest, 3<<19), cmp.Or(c.MaxOps, 128), cmp.Or(c.Progress, 10*time.Minute)
 	c.Node.ElectionTimeout = cmp.Or(c.Node.ElectionTimeout, time.Second)
 	c.Node.Logger = cmp.Or(c.Node.Logger, slog.New(slog.DiscardHandler))
 	return nil
+}
+
+func defaultName(id machine.NodeID) string { return fmt.Sprint("node", uint64(id)) }
+
+// endpointURLs returns a server's entry in Endpoints as a list of URLs.
+func (c *Config) endpointURLs(id machine.NodeID) []string {
+	switch address := c.Endpoints[id]; {
+	case address == "":
+		return nil
+	case c.TLS != (TLS{}):
+		return []string{"https://" + address}
+	default:
+		return []string{"http://" + address}
+	}
 }

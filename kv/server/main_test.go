@@ -38,6 +38,7 @@ type three struct {
 	net              *transporttest.Net
 	servers          []*Server
 	leader, follower *Server
+	failed           *Server // is expected to end with an error
 }
 
 func hostOf(s *Server) string { return fmt.Sprint("node", uint64(s.config.Node.ID)) }
@@ -64,7 +65,11 @@ func (c *three) add(id uint64, config Config) *Server {
 	config.Node.ID, config.Node.Folder, config.Node.Network, config.Node.SegmentBytes = machine.NodeID(id), disktest.New(id).Folder(), host, 1<<20
 	config.Listener = must(host.Listen(":2379"))
 	s := must(Start(t.Context(), config))
-	t.Cleanup(func() { require.NoError(t, s.Wait(t.Context())) })
+	t.Cleanup(func() {
+		if err := s.Wait(t.Context()); s != c.failed {
+			require.NoError(t, err)
+		}
+	})
 	c.servers = append(c.servers, s)
 	return s
 }

@@ -128,6 +128,9 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	}
 	result, err := s.propose(ctx, u, c)
 	if err != nil {
+		if errors.Is(err, replicated.ErrUnknown) || errors.Is(err, replicated.ErrNotApplied) {
+			s.metrics.failedProposals.Add(1)
+		}
 		return kv.Answer{}, blame(ctx, err)
 	}
 	a, err := kv.DecodeAnswer(result)

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc64"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,7 +16,7 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/tenet-go/tenet/kv"
@@ -39,6 +39,15 @@ type Server struct {
 	access  access
 	// updating is held by the one call of updateMetadata that runs.
 	updating chan struct{}
+	http     *http.Server
+	keyring  *keyring
+	metrics  metrics
+	// grpcConns and httpConns receive the connections of all client ports.
+	grpcConns, httpConns *handoff
+	// reconfiguring has an element during a membership change, and raising is
+	// held while an alarm is raised.
+	reconfiguring chan struct{}
+	raising       sync.Mutex
 	// written is the highest revision that this server has returned for a write.
 	// A follower receives the leader's response before it applies the command.
 	written atomic.Uint64
@@ -56,7 +65,7 @@ type Server struct {
 	// Config.Memory is in effect.
 	ready      chan struct{}
 	background sync.WaitGroup
-	failed     atomic.Value // why no more clients are accepted
+	failed     atomic.Pointer[error] // why no more clients are accepted
 }
 
 // Start starts a server and returns once it accepts connections, without
@@ -65,35 +74,36 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	if err := c.complete(); err != nil {
 		return nil, err
 	}
-	options := c.options()
-	if c.TLS != (TLS{}) {
-		ring := &keyring{clients: c.TLS, peers: c.Node.TLS, logger: c.Node.Logger}
-		if _, err := ring.load(); err != nil {
-			return nil, fmt.Errorf("kv server: %w", err)
-		}
-		options, c.Node.TLS = append(options, grpc.Creds(credentials.NewTLS(ring.forClients()))), ring.forPeers()
+	ring, err := c.newKeyring()
+	if err != nil {
+		return nil, fmt.Errorf("kv server: %w", err)
 	}
-	if c.Listener == nil {
-		if c.Listener, err = net.Listen("tcp", c.Listen); err != nil {
-			return nil, fmt.Errorf("kv server: listen for clients: %w", err)
-		}
-		defer func() {
-			if err != nil {
-				c.Listener.Close()
+	c.Node.TLS = ring.forPeers()
+	given := c.Listener
+	ports, err := c.listen()
+	defer func() {
+		for i, p := range ports {
+			if err != nil && (i > 0 || given == nil) {
+				p.Close()
 			}
-		}()
+		}
+	}()
+	if err != nil {
+		return nil, fmt.Errorf("kv server: listen for clients: %w", err)
 	}
 	s := &Server{config: c, ready: make(chan struct{})}
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
+	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
-	s.cluster = crc64.Checksum([]byte("tenet "+c.Node.Cluster), crc64.MakeTable(crc64.ECMA))
 	if err = s.startNode(ctx); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))
+	s.cluster = clusterID(s.node)
 	s.running, s.stop = context.WithCancelCause(context.Background())
-	s.grpc = grpc.NewServer(append(options, grpc.UnaryInterceptor(s.unary), grpc.StreamInterceptor(s.streaming))...)
+	s.grpc = grpc.NewServer(append(c.options(), grpc.Creds(greeted{insecure.NewCredentials()}),
+		grpc.ChainUnaryInterceptor(s.metrics.unary, s.unary), grpc.ChainStreamInterceptor(s.metrics.streaming, s.streaming))...)
 	pb.RegisterKVServer(s.grpc, keys{Server: s})
 	pb.RegisterWatchServer(s.grpc, watches{Server: s})
 	pb.RegisterLeaseServer(s.grpc, leases{Server: s})
@@ -106,28 +116,69 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	s.background.Go(func() { s.followLeader(lose) })
 	s.background.Go(s.prepare)
 	s.background.Go(s.stopOnFailure)
-	s.background.Go(func() {
-		if err := s.grpc.Serve(c.Listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
-			s.failed.Store(err)
-		}
-		s.stop(rpctypes.ErrGRPCStopped)
-	})
+	s.background.Go(s.publish)
+	if c.Retention != (Retention{}) {
+		s.background.Go(s.compact)
+	}
+	if ring.shared {
+		s.background.Go(func() { s.followMetadata(s.running, s.stopIfAuthEnabled) })
+	}
+	s.serve(ports)
 	return s, nil
 }
 
+// serve starts to accept clients.
+func (s *Server) serve(ports []clientPort) {
+	s.metrics.register(s)
+	s.http, s.grpcConns, s.httpConns = s.newHTTP(), newHandoff(s.Addr()), newHandoff(s.Addr())
+	// A handoff fails only when Close has closed it.
+	s.background.Go(func() { _ = s.grpc.Serve(s.grpcConns) })
+	s.background.Go(func() { _ = s.http.Serve(s.httpConns) })
+	for _, p := range ports {
+		if at, is := p.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && p.serves != OnlyMetrics && (!p.secure || s.config.TLS.CA == "") {
+			s.config.Node.Logger.Warn("clients need no certificate, so without Auth they can read and write all keys", "address", at.String())
+		}
+		s.background.Go(func() { s.accept(p) })
+	}
+}
+
+// fail stops serving clients. Err, Wait and Close return the first such error.
+func (s *Server) fail(err error) {
+	s.failed.CompareAndSwap(nil, &err)
+	s.stop(rpctypes.ErrGRPCStopped)
+}
+
+// failure returns the error of fail, or nil.
+func (s *Server) failure() error {
+	if err := s.failed.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// pause waits for d. It returns false if the server stops first.
+func (s *Server) pause(d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-s.running.Done():
+		return false
+	}
+}
+
 func (c *Config) options() []grpc.ServerOption {
-	return []grpc.ServerOption{
+	return append([]grpc.ServerOption{
 		grpc.MaxRecvMsgSize(c.MaxRequest + 512<<10), // what is a little too large gets etcd's error
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute}),
-		grpc.ConnectionTimeout(5 * time.Second), // Close waits for handshakes
+		grpc.ConnectionTimeout(handshakeTimeout), // Close waits for handshakes
 		grpc.UnknownServiceHandler(unknown),
 		grpc.WaitForHandlers(true),
 		// Workers keep their stacks, and fixed windows need no pings to size them.
 		grpc.NumStreamWorkers(256),
 		grpc.StaticStreamWindowSize(1 << 20),
 		grpc.StaticConnWindowSize(4 << 20),
-	}
+	}, c.GRPC...)
 }
 
 // prepare makes the server ready.
@@ -175,7 +226,7 @@ func (s *Server) followLeader(lose context.CancelCauseFunc) {
 	}
 }
 
-// Addr returns the address of the client port.
+// Addr returns the address of the first client port.
 func (s *Server) Addr() net.Addr { return s.config.Listener.Addr() }
 
 // Node returns the underlying node, for status and backups. [Server.Close]
@@ -220,14 +271,18 @@ func (s *Server) Close(ctx context.Context) error {
 	defer cancel()
 	var stopping sync.WaitGroup
 	stopping.Go(func() {
-		s.grpc.GracefulStop()
+		var draining sync.WaitGroup
+		draining.Go(s.grpc.GracefulStop)
+		_ = s.http.Shutdown(grace) // it fails when the grace period is over
+		draining.Wait()
 		cancel()
 	})
 	<-grace.Done()
 	stopping.Go(s.grpc.Stop)
+	_ = s.http.Close() // its listener cannot fail
 	err := s.node.Close(ctx)
 	stopping.Wait()
 	s.background.Wait()
-	failed, _ := s.failed.Load().(error)
-	return errors.Join(failed, err, s.closeStore())
+	s.metrics.wait()
+	return errors.Join(s.failure(), err, s.closeStore())
 }

@@ -18,6 +18,5 @@ func (s *Server) Err() error {
 	if s.running.Err() == nil {
 		return nil
 	}
-	failed, _ := s.failed.Load().(error)
-	return cmp.Or(failed, s.node.Err(), replicated.ErrClosed)
+	return cmp.Or(s.failure(), s.node.Err(), replicated.ErrClosed)
 }

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"reflect"
+	"slices"
 	"sync"
 
 	"google.golang.org/grpc/credentials"
@@ -26,9 +27,29 @@ type TLS struct {
 	Cert, Key string
 	// CA is the file of certificate authorities (CAs) that issue client
 	// certificates. If it is set, every client must present a certificate issued
-	// by one of these CAs. A client CA must not be a peer CA or be signed by one.
-	// The peer port rejects any chain that contains a client CA.
+	// by one of these CAs. The peer port gives full access, so a client CA may
+	// be a peer CA, or be signed by one, only if Config.PeerNames is set, or if
+	// neither Config.Permissions nor Auth restricts clients. With separate CAs,
+	// the peer port rejects any chain that contains a client CA.
 	CA string
+}
+
+// PeerNames lists the names of peers. If there are any, the certificate at the
+// other end of each peer connection must have one of them.
+type PeerNames struct {
+	// CommonNames are compared with the subject's common name.
+	CommonNames []string
+	// Hosts are compared with the DNS names and IP addresses.
+	Hosts []string
+}
+
+func (n PeerNames) any() bool { return len(n.CommonNames)+len(n.Hosts) > 0 }
+
+func (n PeerNames) check(c *x509.Certificate) error {
+	if !n.any() || slices.Contains(n.CommonNames, c.Subject.CommonName) || slices.ContainsFunc(n.Hosts, func(h string) bool { return c.VerifyHostname(h) == nil }) {
+		return nil
+	}
+	return fmt.Errorf("the certificate %.100q has none of the allowed peer names", c.Subject.CommonName)
 }
 
 // commonName returns the name in the verified certificate of a client, or "".
@@ -46,13 +67,21 @@ func commonName(ctx context.Context) string {
 type keyring struct {
 	clients TLS
 	peers   *replicated.TLS
+	names   PeerNames
+	adjust  func(*tls.Config)
 	logger  *slog.Logger
+	// shared means that client certificates may open the peer port. After the
+	// first load it is true only if they do, so a rotation cannot introduce that.
+	shared bool
 
 	mu   sync.Mutex
 	last *ports
 }
 
-type ports struct{ clients, peers port }
+type ports struct {
+	clients, peers port
+	shared         bool // client certificates open the peer port
+}
 
 // port is what the files of one port have.
 type port struct {
@@ -86,29 +115,61 @@ func readPort(cert, key, ca string) (p port, err error) {
 	return p, nil
 }
 
+// newKeyring loads the TLS files, if there are any.
+func (c *Config) newKeyring() (*keyring, error) {
+	k := &keyring{clients: c.TLS, peers: c.Node.TLS, names: c.PeerNames, adjust: c.AdjustTLS, logger: c.Node.Logger, shared: c.Permissions == nil}
+	now, err := k.load()
+	k.shared = err == nil && now.shared
+	return k, err
+}
+
+// guardsPeers reports whether the peer port needs more checks than its own.
+func (k *keyring) guardsPeers() bool { return k.clients.CA != "" || k.names.any() }
+
 func (k *keyring) read() (_ *ports, err error) {
 	var p ports
-	if p.clients, err = readPort(k.clients.Cert, k.clients.Key, k.clients.CA); err != nil || k.clients.CA == "" {
+	if k.clients != (TLS{}) {
+		p.clients, err = readPort(k.clients.Cert, k.clients.Key, k.clients.CA)
+	}
+	if err != nil || !k.guardsPeers() {
 		return &p, err
 	}
 	if p.peers, err = readPort(k.peers.Cert, k.peers.Key, k.peers.CA); err != nil {
 		return nil, err
 	}
+	overlap := p.overlap()
+	if p.shared = overlap != nil && !k.names.any(); p.shared && !k.shared {
+		return nil, fmt.Errorf("clients of the CA %q in %s could use the peer port, which trusts %s and gives access to all keys: %s",
+			overlap.Subject, k.clients.CA, k.peers.CA, sharedCARemedy)
+	}
+	check := func(chain []*x509.Certificate) error {
+		if err := k.names.check(chain[0]); err != nil || overlap != nil {
+			return err
+		}
+		// A longer chain between the two CAs is in neither file, so it can only be
+		// detected in the handshake.
+		return p.refuseClients(chain)
+	}
+	p.peers.pool = x509.NewCertPool()
+	for _, ofPeers := range p.peers.authorities {
+		// Constraints do not apply to a certificate that is itself in the pool.
+		if ofPeers.IsCA || k.names.check(ofPeers) == nil {
+			p.peers.pool.AddCertWithConstraint(ofPeers, check)
+		}
+	}
+	return &p, nil
+}
+
+// overlap returns a client CA that is a peer CA or is signed by one, or nil.
+func (p *ports) overlap() *x509.Certificate {
 	for _, ofClients := range p.clients.authorities {
 		for _, ofPeers := range p.peers.authorities {
 			if sameKey(ofClients, ofPeers) || ofClients.CheckSignatureFrom(ofPeers) == nil {
-				return nil, fmt.Errorf("clients of the CA %q in %s could use the peer port, which trusts %s and gives access to all keys: use a separate CA for peers",
-					ofClients.Subject, k.clients.CA, k.peers.CA)
+				return ofClients
 			}
 		}
 	}
-	// A longer chain between the two CAs is in neither file, so it can only be
-	// detected in the handshake.
-	p.peers.pool = x509.NewCertPool()
-	for _, ofPeers := range p.peers.authorities {
-		p.peers.pool.AddCertWithConstraint(ofPeers, p.refuseClients)
-	}
-	return &p, nil
+	return nil
 }
 
 // refuseClients rejects a chain that contains a client CA.
@@ -143,22 +204,25 @@ func (k *keyring) load() (*ports, error) {
 	return k.last, nil
 }
 
-func (k *keyring) forClients() *tls.Config {
+func (k *keyring) forClients(protocols []string) *tls.Config {
 	return &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		now, err := k.load()
 		if err != nil {
 			return nil, err
 		}
-		c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{now.clients.own}, SessionTicketsDisabled: true}
+		c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{now.clients.own}, SessionTicketsDisabled: true, NextProtos: protocols}
 		if k.clients.CA != "" {
 			c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, now.clients.pool
+		}
+		if k.adjust != nil {
+			k.adjust(c)
 		}
 		return c, nil
 	}}
 }
 
 func (k *keyring) forPeers() *replicated.TLS {
-	if k.clients.CA == "" {
+	if !k.guardsPeers() {
 		return k.peers
 	}
 	peers := copySettings(k.peers)

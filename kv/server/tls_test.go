@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -141,4 +142,34 @@ func TestThePeerPortKeepsItsRoles(t *testing.T) {
 	require.Nil(t, s.Node.TLS.Load)
 	require.True(t, peers.Roles)
 	require.Equal(t, "node1", peers.NodeName)
+}
+
+func TestOneCAForPeersAndClients(t *testing.T) {
+	s := secure(t, `ann read a`)
+	s.TLS.CA = s.peers.cert
+	named := s.Config
+	named.PeerNames.CommonNames = []string{"node"}
+	simulate(t, named, func(t *testing.T, c *three) {
+		ann := issue(t, "ann", s.peers)
+		require.NoError(t, failure(c.dialTLS(s.showing(ann), c.leader).Get(t.Context(), "a")))
+		require.Error(t, s.dialPeers(c, ann))
+		require.NoError(t, s.dialPeers(c, issue(t, "node", s.peers)))
+	})
+	s.Permissions, named.Permissions = nil, nil
+	simulate(t, s.Config, func(t *testing.T, c *three) {
+		conn := c.dialTLS(s.showing(issue(t, "ann", s.peers)), c.leader)
+		must(conn.Put(t.Context(), "a", ""))
+		require.ErrorContains(t, failure(conn.AuthEnable(t.Context())), "use a separate CA for peers")
+	})
+	simulate(t, named, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dialTLS(s.showing(issue(t, "root", s.peers)), c.leader)
+		must(conn.UserAddWithOptions(ctx, "root", "", &clientv3.UserAddOptions{NoPassword: true}))
+		must(conn.RoleAdd(ctx, "root"))
+		must(conn.UserGrantRole(ctx, "root", "root"))
+		must(conn.AuthEnable(ctx))
+		require.NoError(t, c.follower.Close(ctx))
+		config := c.follower.config
+		config.Listener, config.Node.TLS, config.PeerNames = must(config.Node.Network.Listen(":2379")), s.Node.TLS, PeerNames{}
+		require.ErrorContains(t, must(Start(ctx, config)).Wait(ctx), "clients could bypass it")
+	})
 }

@@ -73,6 +73,7 @@ func (s watches) Watch(stream pb.Watch_WatchServer) error {
 		for _, w := range ws.watchers {
 			w.stop()
 		}
+		s.metrics.watchers.Add(-int64(len(ws.watchers)))
 	}()
 	requests := receive(ctx, cancel, stream.Recv)
 	ticker := time.NewTicker(s.config.Progress)
@@ -132,6 +133,7 @@ func (s *watchStream) create(r *pb.WatchCreateRequest) error {
 		w.id, taken = s.nextID, s.watchers[s.nextID] != nil
 	}
 	s.watchers[w.id] = w
+	s.metrics.watchers.Add(1)
 	s.await(w)
 	return s.stream.Send(&pb.WatchResponse{Header: s.header(now), WatchId: w.id, Created: true})
 }
@@ -154,6 +156,7 @@ func (s *watchStream) refusal(r *pb.WatchCreateRequest, span kv.Span) string {
 func (s *watchStream) cancel(w *watcher, compacted uint64) error {
 	w.stop()
 	delete(s.watchers, w.id)
+	s.metrics.watchers.Add(-1)
 	return s.stream.Send(&pb.WatchResponse{Header: s.header(s.revision()), WatchId: w.id, Canceled: true, CompactRevision: int64(compacted)})
 }
 

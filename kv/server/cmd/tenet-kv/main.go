@@ -32,7 +32,8 @@ func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) 
 		Use:         "tenet-kv",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: "tenet kv"},
 		Long: `Run and query a replicated key-value store that serves etcd's v3 API.
-For transactions, leases and locks, use etcdctl.
+For transactions, leases and locks, use etcdctl. With etcd's server flags and no
+command, tenet-kv runs a server: see "tenet kv etcd --help".
 
 Exit codes:
   0  success
@@ -46,7 +47,10 @@ Exit codes:
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
 	}
-	root.AddCommand(newServe(), newGet(), newPut(), newDel(), newWatch(), newCompact(), newStatus(), newSnapshot())
+	root.AddCommand(newServe(), newEtcd(), newGet(), newPut(), newDel(), newWatch(), newCompact(), newStatus(), newSnapshot())
+	if startsLikeEtcd(root, args) {
+		args = append([]string{"etcd"}, args...)
+	}
 	root.SetArgs(args)
 	root.SetIn(in)
 	if isDevice(out) { // values reach a pipe or a file unchanged

@@ -12,7 +12,9 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server"
@@ -47,8 +49,7 @@ serves etcd's API.`,
 	permissions := f.String("permissions", "", "permissions `file`, with lines of the form: USER read|write PREFIX")
 	total := f.Uint32("memory", 0, "set the store's size limit on all servers, in `MiB` (1024 in a new store)")
 	history := f.Uint32("history", 0, "set the part of --memory that old revisions may use, in `MiB` (128 in a new store)")
-	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
-	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
+	setMemory := memoryFlags(f, &c)
 	f.IntVar(&c.MaxRequest, "max-request-bytes", 3<<19, "maximum request `size`")
 	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "maximum `number` of operations in a transaction")
 	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "interval between progress notifications to idle watchers that request them")
@@ -63,11 +64,8 @@ serves etcd's API.`,
 			return errors.New("--client-ca is empty, expected a file")
 		}
 		if f.Changed("permissions") {
-			if c.Permissions, err = readPermissions(*permissions); err != nil {
+			if c.Permissions, err = loadPermissions(command, *permissions); err != nil {
 				return err
-			}
-			for _, warning := range c.Permissions.Warnings() {
-				command.PrintErrf("warning: %s: %s\n", *permissions, warning)
 			}
 		}
 		if len(node.Peers) == 0 {
@@ -75,14 +73,22 @@ serves etcd's API.`,
 			node.Peers = replicated.Peers{node.ID: cmp.Or(node.Listen, "127.0.0.1:2380")}
 		}
 		node.Logger = slog.New(slog.NewTextHandler(command.ErrOrStderr(), nil))
-		c.Cache = int64(*cache) << 20
+		setMemory()
 		c.Node, c.Memory = *node, kv.Limits{Total: uint64(*total) << 20, History: uint64(*history) << 20}
 		return serve(command, c, *web)
 	}
 	return command
 }
 
-func readPermissions(file string) (*server.Permissions, error) {
+// memoryFlags registers the flags that size a server's memory. After they are
+// parsed, set stores them in c.
+func memoryFlags(f *pflag.FlagSet, c *server.Config) (set func()) {
+	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
+	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
+	return func() { c.Cache = int64(*cache) << 20 }
+}
+
+func loadPermissions(command *cobra.Command, file string) (*server.Permissions, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("--permissions: %w", err)
@@ -90,6 +96,9 @@ func readPermissions(file string) (*server.Permissions, error) {
 	p, err := server.ParsePermissions(string(text))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	for _, warning := range p.Warnings() {
+		command.PrintErrf("warning: %s: %s\n", file, warning)
 	}
 	return p, nil
 }
@@ -114,11 +123,11 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		h := &http.Server{Handler: monitor.Handler(s.Node()), ReadHeaderTimeout: 10 * time.Second}
 		go h.Serve(l) //nolint:errcheck // it ends with the listener
 	}
-	if at, is := s.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && c.TLS.CA == "" {
-		c.Node.Logger.Warn("clients are not authenticated and can read and write all keys: set --client-ca")
-	}
 	if s.Ready(ctx) == nil {
 		fmt.Fprintf(command.OutOrStdout(), "node %d serves clients at %s\n", c.Node.ID, s.Addr())
+		if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil { // etcd's units have Type=notify
+			c.Node.Logger.Warn("cannot notify systemd", "error", err)
+		}
 	}
 	return s.Wait(ctx)
 }

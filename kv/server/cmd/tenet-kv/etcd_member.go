@@ -1,0 +1,226 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/kv/server/internal/member"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// completePeers configures the peer port.
+func (e *etcdFlags) completePeers() error {
+	c := &e.config
+	c.Node.ElectionTimeout = time.Duration(e.electionMillis) * time.Millisecond
+	if len(e.listenPeer) == 0 {
+		return errors.New("--listen-peer-urls is empty, expected a URL")
+	}
+	var addresses []string
+	for _, url := range e.listenPeer {
+		address, err := member.Address([]string{url})
+		if err != nil {
+			return fmt.Errorf("--listen-peer-urls: %w", err)
+		} else if isSecure(url) != isSecure(e.listenPeer[0]) {
+			return errors.New("--listen-peer-urls has both http and https, expected one of them")
+		}
+		addresses = append(addresses, address)
+	}
+	if c.Node.Listen = addresses[0]; len(addresses) > 1 {
+		c.Node.Network = severalAddresses{transport.TCP, addresses}
+	}
+	if !isSecure(e.listenPeer[0]) {
+		e.ignoreSet("no peer URL uses TLS", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth")
+	} else if c.Node.TLS = &e.peerTLS; e.peerTLS.Cert == "" || e.peerTLS.Key == "" || e.peerTLS.CA == "" {
+		return errors.New("https peer URLs need --peer-cert-file, --peer-key-file and --peer-trusted-ca-file")
+	}
+	return nil
+}
+
+// completeMember finds the node ID and the peers: in the data directory, from
+// the running cluster, or from --initial-cluster.
+func (e *etcdFlags) completeMember(ctx context.Context) error {
+	c := &e.config
+	c.Name, c.Node.Dir, c.Node.PeersAreHints = e.name, e.dir(), true
+	if e.state != "new" && e.state != "existing" {
+		return fmt.Errorf("--initial-cluster-state is %q, expected new or existing", e.state)
+	}
+	folder, err := disk.OS(e.dir())
+	if err != nil {
+		return fmt.Errorf("--data-dir: %w", err)
+	}
+	identity, err := host.ReadIdentity(folder)
+	fresh := errors.Is(err, fs.ErrNotExist)
+	if _, err := os.Stat(filepath.Join(e.dir(), "member")); err == nil && fresh {
+		return e.holdsEtcdData()
+	}
+	if err != nil && !fresh {
+		return fmt.Errorf("--data-dir %s: %w", e.dir(), err)
+	}
+	members, err := e.members()
+	if err != nil {
+		return err
+	}
+	if !fresh {
+		err = e.restart(identity, members)
+	} else if c.PeerURLs, err = e.own(members); err == nil && e.state == "existing" {
+		err = e.join(ctx, members)
+	} else if err == nil {
+		var first replicated.Config
+		first, err = e.nodeConfig()
+		c.Node.ID, c.Node.Peers = first.ID, first.Peers
+	}
+	if err == nil && c.Node.TLS == nil && slices.ContainsFunc(c.PeerURLs, isSecure) {
+		return errors.New("this member's peer URL is https, but --listen-peer-urls is http: peers would connect without TLS")
+	}
+	return err
+}
+
+func (e *etcdFlags) holdsEtcdData() error {
+	flags := fmt.Sprintf("--name %s --data-dir NEW_DIR", e.name)
+	for _, name := range []string{"initial-cluster", "initial-cluster-token"} {
+		if f := e.set.Lookup(name); f.Changed {
+			flags += fmt.Sprintf(" --%s %s", name, f.Value)
+		}
+	}
+	if len(e.peerURLs) > 0 {
+		flags += " --initial-advertise-peer-urls " + strings.Join(e.peerURLs, ",")
+	}
+	return fmt.Errorf("--data-dir %s holds etcd's data, which must be imported. Run \"etcdctl snapshot save etcd.db\" once, then on each member\n"+
+		"  tenet-kv snapshot restore etcd.db %s\nand start with --data-dir NEW_DIR. See docs/kv-migration.md", e.dir(), flags)
+}
+
+// restart configures a member that has data. As in etcd, the --initial-* flags
+// may be outdated or missing.
+func (e *etcdFlags) restart(identity host.Identity, members map[string][]string) error {
+	c := &e.config
+	c.Node.ID, c.Node.Cluster, c.Node.Peers = identity.Node, identity.Cluster, replicated.Peers{}
+	for name, urls := range members {
+		address, _ := member.Address(urls) // members has checked them
+		if id := e.id(name, address); slices.Contains(identity.Nodes, id) {
+			c.Node.Peers[id] = address
+		}
+	}
+	if c.PeerURLs = e.peerURLs; len(c.PeerURLs) == 0 && e.initialCluster != "" {
+		c.PeerURLs = members[e.name]
+	}
+	if len(c.PeerURLs) == 0 {
+		c.PeerURLs = e.listenPeer
+	}
+	address, err := member.Address(c.PeerURLs)
+	if name, _, _ := net.SplitHostPort(address); err == nil && (name == "" || net.ParseIP(name).IsUnspecified()) {
+		err = fmt.Errorf("peers cannot dial %s, expected this member's address", address)
+	}
+	if c.Node.Peers[c.Node.ID] = address; err != nil {
+		return fmt.Errorf("--initial-advertise-peer-urls: %w", err)
+	}
+	return nil
+}
+
+// join asks the running members for the node ID that MemberAdd has assigned to
+// this member's peer URL.
+func (e *etcdFlags) join(ctx context.Context, members map[string][]string) error {
+	node := &e.config.Node
+	var latest replicated.Status
+	var failed []error
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		if address, _ := member.Address(members[name]); name != e.name {
+			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: node.TLS})
+			cancel()
+			if failed = append(failed, err); err == nil && s.Committed >= latest.Committed {
+				latest = s
+			}
+		}
+	}
+	if latest.ID == 0 {
+		return errors.Join(append([]error{errors.New("--initial-cluster-state is existing, but no other member of --initial-cluster responds")}, failed...)...)
+	}
+	own, _ := member.Address(e.config.PeerURLs)
+	node.Join, node.Peers = true, replicated.Peers{}
+	for _, m := range latest.Members {
+		if node.Peers[m.ID] = m.Address; m.Address == own {
+			node.ID = m.ID
+		}
+	}
+	if node.ID == 0 {
+		return fmt.Errorf("the cluster has no member at %s: first run \"etcdctl member add %s --peer-urls %s\"", own, e.name, strings.Join(e.config.PeerURLs, ","))
+	}
+	return nil
+}
+
+// severalAddresses is a network whose listener has more than one address.
+type severalAddresses struct {
+	transport.Network
+	addresses []string
+}
+
+func (n severalAddresses) Listen(string) (net.Listener, error) {
+	m := &mergedListener{accepted: make(chan accepted), closed: make(chan struct{})}
+	for _, address := range n.addresses {
+		l, err := n.Network.Listen(address)
+		if err != nil {
+			return nil, errors.Join(err, m.Close())
+		}
+		m.all = append(m.all, l)
+		go m.forward(l)
+	}
+	return m, nil
+}
+
+type accepted struct {
+	conn net.Conn
+	err  error
+}
+
+type mergedListener struct {
+	all      []net.Listener
+	accepted chan accepted
+	closed   chan struct{}
+	once     sync.Once
+}
+
+func (m *mergedListener) forward(l net.Listener) {
+	for {
+		conn, err := l.Accept()
+		select {
+		case m.accepted <- accepted{conn, err}:
+		case <-m.closed:
+			if err == nil {
+				conn.Close()
+			}
+			return
+		}
+	}
+}
+
+func (m *mergedListener) Accept() (net.Conn, error) {
+	select {
+	case a := <-m.accepted:
+		return a.conn, a.err
+	case <-m.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (m *mergedListener) Addr() net.Addr { return m.all[0].Addr() }
+
+func (m *mergedListener) Close() (err error) {
+	m.once.Do(func() { close(m.closed) })
+	for _, l := range m.all {
+		err = errors.Join(err, l.Close())
+	}
+	return err
+}

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+)
+
+func freeURL(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer l.Close()
+	return "http://" + l.Addr().String()
+}
+
+// lines is a writer that passes on each write.
+type lines chan string
+
+func (l lines) Write(b []byte) (int, error) {
+	l <- string(b)
+	return len(b), nil
+}
+
+// startMember returns a client of a member that is ready, and what stops it.
+func startMember(t *testing.T, flags string) (*clientv3.Client, func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	out, done := make(lines, 1), make(chan struct{})
+	go func() {
+		defer close(done)
+		defer close(out)
+		run(ctx, strings.Fields(flags+" -election-timeout 200 --listen-client-urls http://127.0.0.1:0"), nil, out, t.Output())
+	}()
+	stop := func() { cancel(); <-done }
+	t.Cleanup(stop)
+	_, address, ready := strings.Cut(strings.TrimSpace(<-out), " at ")
+	require.True(t, ready)
+	conn, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, Logger: zap.NewNop()})
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn, stop
+}
+
+func TestAMemberJoinsAndMoves(t *testing.T) {
+	ctx, dir, a, b, moved, metrics := t.Context(), t.TempDir(), freeURL(t), freeURL(t), freeURL(t), freeURL(t)
+	first, _ := startMember(t, fmt.Sprintf("--name a --data-dir %s/a --initial-cluster-token t --initial-cluster a=%s --listen-peer-urls %s,%[2]s --listen-metrics-urls %[4]s",
+		dir, a, freeURL(t), metrics))
+	for path, want := range map[string]int{"/livez": 200, "/v3/kv/range": 404} {
+		response, err := http.Get(metrics + path)
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+		require.Equal(t, want, response.StatusCode)
+	}
+	joiner := fmt.Sprintf("--name b --data-dir %s/b --initial-cluster-state existing --initial-cluster a=%s,b=%s --listen-peer-urls ", dir, a, b)
+	_, out := output(ctx, strings.Fields(joiner+b+" --listen-client-urls http://127.0.0.1:0")...)
+	require.Contains(t, out, "etcdctl member add b --peer-urls "+b)
+	added, err := first.MemberAddAsLearner(ctx, []string{b})
+	require.NoError(t, err)
+	_, stop := startMember(t, joiner+b)
+	stop()
+	_, err = first.MemberUpdate(ctx, added.Member.ID, []string{moved})
+	require.NoError(t, err)
+	second, _ := startMember(t, fmt.Sprintf("--name b --data-dir %s/b --listen-peer-urls %s", dir, moved))
+	list, err := second.MemberList(ctx)
+	require.NoError(t, err)
+	require.Equal(t, []string{moved}, list.Members[0].PeerURLs)
+	require.Equal(t, added.Header.ClusterId, list.Header.ClusterId)
+}
+
+func TestBadEtcdFlagsStartNoServer(t *testing.T) {
+	etcd := t.TempDir()
+	require.NoError(t, os.MkdirAll(filepath.Join(etcd, "member", "wal"), 0o700))
+	for flags, want := range map[string]string{
+		"--nmae=a":                                                    "unknown flag: --nmae",
+		"--client-cert-auth true":                                     `"true" is not a flag`,
+		"--data-dir=" + etcd:                                          "tenet-kv snapshot restore etcd.db --name default",
+		"--force-new-cluster":                                         "--force-new-cluster is not supported",
+		"--client-crl-file=a":                                         "--client-crl-file is not supported",
+		"--initial-cluster=a=http://127.0.0.1:0":                      `no member "default"`,
+		"--initial-cluster=default=127.0.0.1:0":                       "expected http://HOST:PORT",
+		"--initial-cluster-state=old":                                 "expected new or existing",
+		"--initial-cluster-state=existing":                            "no other member",
+		"--auto-compaction-retention=soon":                            "expected a number",
+		"--peer-cert-allowed-cn=a":                                    "need TLS files",
+		"--listen-peer-urls=https://127.0.0.1:0":                      "both http and https",
+		"--listen-client-urls=https://127.0.0.1:0":                    "needs a certificate",
+		"--listen-client-urls=https://127.0.0.1:0 --client-cert-auth": "needs --trusted-ca-file",
+		"--initial-advertise-peer-urls=https://127.0.0.1:0":           "without TLS",
+	} {
+		dir := t.TempDir()
+		code, out := output(t.Context(), strings.Fields("--listen-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --data-dir "+dir+" "+flags)...)
+		require.Contains(t, out, want)
+		require.Equal(t, 2, code)
+		require.NoFileExists(t, filepath.Join(dir, "IDENTITY"), flags)
+	}
+}
+
+func TestSourcesOfSettings(t *testing.T) {
+	t.Setenv("ETCD_NAME", "variable")
+	t.Setenv("ETCD_DATA_DIR", t.TempDir())
+	t.Setenv("ETCD_NMAE", "misspelled")
+	e, err := parseEtcd(strings.Fields("--name flag --experimental-watch-progress-notify-interval 5s --snapshot-count 5 --log-level error --auto-tls=false"))
+	require.NoError(t, err)
+	command, log := newEtcd(), &strings.Builder{}
+	command.SetErr(log)
+	command.SetOut(io.Discard)
+	_, err = e.openLog(command)
+	require.NoError(t, err)
+	require.NoError(t, e.complete(command))
+	require.Equal(t, []any{"flag", os.Getenv("ETCD_DATA_DIR"), 5 * time.Second}, []any{e.config.Name, e.config.Node.Dir, e.config.Progress})
+	for _, setting := range []string{"ETCD_NAME", "ETCD_NMAE", "--snapshot-count"} {
+		require.Contains(t, log.String(), `"setting":"`+setting)
+	}
+
+	file := filepath.Join(t.TempDir(), "etcd.yml")
+	t.Setenv("ETCD_CONFIG_FILE", file)
+	text := "name: file\nwal-dir:\nwatch-progress-notify-interval: 2000000000\npeer-transport-security:\n  key-file: k\n  allowed-cn: [a, b]\n"
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	e, err = parseEtcd(nil)
+	require.NoError(t, err)
+	require.Equal(t, []any{"file", "", 2 * time.Second, "k", []string{"a", "b"}}, []any{e.name, e.dataDir, e.config.Progress, e.peerTLS.Key, e.config.PeerNames.CommonNames})
+	require.NoError(t, os.WriteFile(file, []byte("nmae: a"), 0o600))
+	_, err = parseEtcd(nil)
+	require.ErrorContains(t, err, "nmae")
+}

@@ -1,0 +1,203 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/etcdserverpb/gw"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
+	electiongw "go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb/gw"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
+	lockgw "go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb/gw"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/protobuf/encoding/protojson"
+)
+
+const (
+	// maxGatewayResponse bounds a message before it is converted to JSON.
+	maxGatewayResponse = 64 << 20
+	// requestTimeout bounds the time to receive an HTTP request's header, and
+	// then its body, unless that is streamed.
+	requestTimeout = 30 * time.Second
+)
+
+// httpClient is an HTTP connection. Its gateway calls go through a gRPC
+// connection of their own, which has the same certificate and address. So they
+// pass the same checks as gRPC calls, and no header can claim an identity.
+type httpClient struct {
+	*clientConn
+	grpc *grpc.ClientConn // nil until the first call; HTTP/1 requests are sequential
+}
+
+type httpClientKey struct{}
+
+func httpClientOf(ctx context.Context) *httpClient { return ctx.Value(httpClientKey{}).(*httpClient) }
+
+// newHTTP returns the server of the JSON gateway, health checks and metrics.
+func (s *Server) newHTTP() *http.Server {
+	mux := http.NewServeMux()
+	s.handleHealth(mux)
+	mux.Handle("GET /metrics", s.metrics.handler())
+	if !s.config.HTTP.NoGateway {
+		gateway := s.gateway(sync.OnceValues(newGatewayMux))
+		mux.Handle("/v3/", gateway)
+		mux.Handle("/v3beta/", gateway)
+	}
+	var clients sync.Map // net.Conn to *httpClient
+	return &http.Server{
+		Handler: s.config.HTTP.guard(mux), ReadHeaderTimeout: requestTimeout, IdleTimeout: 10 * time.Minute,
+		ErrorLog: slog.NewLogLogger(s.config.Node.Logger.Handler(), slog.LevelWarn),
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			client := &httpClient{clientConn: conn.(*clientConn)}
+			clients.Store(conn, client)
+			return context.WithValue(ctx, httpClientKey{}, client)
+		},
+		ConnState: func(conn net.Conn, state http.ConnState) {
+			if state != http.StateClosed {
+				return
+			}
+			if client, _ := clients.LoadAndDelete(conn); client.(*httpClient).grpc != nil {
+				_ = client.(*httpClient).grpc.Close() // fails only the second time
+			}
+		},
+	}
+}
+
+// HTTP configures HTTP on the client ports.
+type HTTP struct {
+	// NoGateway disables the JSON gateway.
+	NoGateway bool
+	// Origins lists the origins of the web pages that may send requests, or "*".
+	// By default none may, because a browser would lend them its certificate and
+	// its access to the network.
+	Origins []string
+	// Hosts, if not empty, lists the host names that plaintext requests may be
+	// addressed to, or "*".
+	Hosts []string
+}
+
+// guard enforces Origins and Hosts.
+func (c HTTP) guard(next http.Handler) http.Handler {
+	has := func(list []string, s string) bool { return slices.Contains(list, s) || slices.Contains(list, "*") }
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if len(c.Hosts) > 0 && httpClientOf(r.Context()).identity == nil && !has(c.Hosts, (&url.URL{Host: r.Host}).Hostname()) {
+			http.Error(w, "the host name of this request is not in --host-whitelist", http.StatusMisdirectedRequest)
+			return
+		}
+		if origin := r.Header.Get("Origin"); origin != "" {
+			if !has(c.Origins, origin) {
+				http.Error(w, "the origin of this request is not in --cors", http.StatusForbidden)
+				return
+			}
+			w.Header().Set("Access-Control-Allow-Origin", origin)
+			w.Header().Set("Access-Control-Allow-Headers", "accept, content-type, authorization")
+			if w.Header().Set("Vary", "Origin"); r.Method == http.MethodOptions {
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+func newGatewayMux() (*runtime.ServeMux, error) {
+	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.JSONPb{
+		MarshalOptions:   protojson.MarshalOptions{UseProtoNames: true},
+		UnmarshalOptions: protojson.UnmarshalOptions{DiscardUnknown: true},
+	}))
+	ctx, conn := context.Background(), callersConn{}
+	return mux, errors.Join(
+		gw.RegisterKVHandlerClient(ctx, mux, pb.NewKVClient(conn)),
+		gw.RegisterWatchHandlerClient(ctx, mux, pb.NewWatchClient(conn)),
+		gw.RegisterLeaseHandlerClient(ctx, mux, pb.NewLeaseClient(conn)),
+		gw.RegisterClusterHandlerClient(ctx, mux, pb.NewClusterClient(conn)),
+		gw.RegisterMaintenanceHandlerClient(ctx, mux, pb.NewMaintenanceClient(conn)),
+		gw.RegisterAuthHandlerClient(ctx, mux, pb.NewAuthClient(conn)),
+		lockgw.RegisterLockHandlerClient(ctx, mux, v3lockpb.NewLockClient(conn)),
+		electiongw.RegisterElectionHandlerClient(ctx, mux, v3electionpb.NewElectionClient(conn)),
+	)
+}
+
+func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		client := httpClientOf(r.Context())
+		if client.serves == OnlyMetrics {
+			http.NotFound(w, r)
+			return
+		}
+		if err := s.limitBody(w, r); err != nil {
+			code := http.StatusBadRequest
+			if _, large := errors.AsType[*http.MaxBytesError](err); large {
+				code = http.StatusRequestEntityTooLarge
+			}
+			http.Error(w, err.Error(), code)
+			return
+		}
+		mux, err := routes()
+		if err == nil && client.grpc == nil {
+			client.grpc, err = s.dialAs(client.clientConn)
+		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		if rest, beta := strings.CutPrefix(r.URL.Path, "/v3beta/"); beta {
+			r.URL.Path = "/v3/" + rest
+		}
+		mux.ServeHTTP(w, r)
+	}
+}
+
+// limitBody bounds the size of a request's body. It reads the body, unless that
+// is chunked: a client may send more requests of a stream as responses arrive.
+func (s *Server) limitBody(w http.ResponseWriter, r *http.Request) error {
+	control := http.NewResponseController(w)
+	r.Body = http.MaxBytesReader(w, r.Body, 2*int64(s.config.MaxRequest)+1<<20)
+	if r.ContentLength < 0 {
+		w.Header().Set("Connection", "close") // the gateway may still be reading when it returns
+		return control.EnableFullDuplex()
+	}
+	if err := control.SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
+		return err
+	}
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
+	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	return control.SetReadDeadline(time.Time{})
+}
+
+// dialAs connects to the gRPC server in memory, with the identity of client.
+func (s *Server) dialAs(client *clientConn) (*grpc.ClientConn, error) {
+	dial := func(context.Context, string) (net.Conn, error) {
+		near, far := net.Pipe()
+		s.grpcConns.hand(&clientConn{Conn: far, remote: client.remote, identity: client.identity})
+		return near, nil
+	}
+	return grpc.NewClient("passthrough:///gateway", grpc.WithContextDialer(dial), grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithStaticStreamWindowSize(1<<20), grpc.WithStaticConnWindowSize(1<<20), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxGatewayResponse)))
+}
+
+// callersConn sends each call through the connection of its httpClient.
+type callersConn struct{}
+
+func (callersConn) Invoke(ctx context.Context, method string, request, response any, options ...grpc.CallOption) error {
+	return httpClientOf(ctx).grpc.Invoke(ctx, method, request, response, options...)
+}
+
+func (callersConn) NewStream(ctx context.Context, stream *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	return httpClientOf(ctx).grpc.NewStream(ctx, stream, method, options...)
+}

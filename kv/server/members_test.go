@@ -1,0 +1,71 @@
+package server
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func TestMemberChanges(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dial(c.follower)
+		url := func(id uint64) []string { return []string{fmt.Sprintf("http://node%d:2380", id)} }
+		join := func(id uint64) {
+			peers := replicated.Peers{1: "node1:2380", machine.NodeID(id): fmt.Sprintf("node%d:2380", id)}
+			c.add(id, Config{Name: "new", ClientURLs: []string{"http://new:2379"}, Node: replicated.Config{Join: true, Peers: peers}})
+			time.Sleep(10 * time.Second) // virtual
+		}
+		require.ErrorIs(t, failure(conn.MemberAdd(ctx, url(1))), rpctypes.ErrPeerURLExist)
+		require.ErrorIs(t, failure(conn.MemberAdd(ctx, []string{"unix://node4:1"})), rpctypes.ErrMemberBadURLs)
+		require.ErrorIs(t, failure(conn.MemberRemove(ctx, 1<<32+1)), rpctypes.ErrMemberNotFound)
+		require.ErrorIs(t, failure(conn.MemberUpdate(ctx, 9, url(9))), rpctypes.ErrMemberNotFound)
+		require.ErrorIs(t, failure(conn.MemberPromote(ctx, 1)), rpctypes.ErrMemberNotLearner)
+		require.ErrorIs(t, failure(conn.MoveLeader(ctx, 1)), rpctypes.ErrNotLeader)
+
+		removed := must(conn.MemberAdd(ctx, url(4))).Member.ID
+		require.Len(t, must(conn.MemberRemove(ctx, removed)).Members, 3)
+		learner := must(conn.MemberAddAsLearner(ctx, url(4))).Member.ID
+		require.Equal(t, removed+1, learner, "IDs are not reused")
+		require.Empty(t, must(conn.MemberUpdate(ctx, learner, url(learner))).Members[3].Name)
+		require.ErrorIs(t, failure(conn.MemberPromote(ctx, learner)), rpctypes.ErrMemberLearnerNotReady)
+		require.ErrorIs(t, failure(c.dial(c.leader).MoveLeader(ctx, learner)), rpctypes.ErrBadLeaderTransferee)
+		join(learner)
+		m := must(conn.MemberList(ctx)).Members[3]
+		require.Equal(t, []any{"new", url(learner), []string{"http://new:2379"}, true}, []any{m.Name, m.PeerURLs, m.ClientURLs, m.IsLearner})
+		require.False(t, must(conn.MemberPromote(ctx, learner)).Members[3].IsLearner)
+
+		join(must(conn.MemberAdd(ctx, url(learner+1))).Member.ID)
+		require.False(t, must(conn.MemberList(ctx)).Members[4].IsLearner, "a voter promotes itself")
+	})
+}
+
+func TestARemovalKeepsTheQuorum(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dial(c.leader)
+		require.NoError(t, c.follower.Close(ctx))
+		time.Sleep(5 * time.Second) // virtual
+		require.ErrorIs(t, failure(conn.MemberRemove(ctx, uint64(c.leader.config.Node.ID))), rpctypes.ErrUnhealthy)
+		must(conn.MemberRemove(ctx, uint64(c.follower.config.Node.ID)))
+	})
+}
+
+func TestRetention(t *testing.T) {
+	for _, keep := range []Retention{{Period: 4 * time.Minute}, {Revisions: 1}} {
+		simulate(t, Config{Retention: keep, Node: replicated.Config{ElectionTimeout: 10 * time.Second}}, func(t *testing.T, c *three) {
+			ctx, conn := t.Context(), c.dial(c.leader)
+			for _, wait := range []time.Duration{0, 3 * time.Minute, 3 * time.Minute} { // revisions 2 to 4
+				must(conn.Put(ctx, "a", ""))
+				time.Sleep(wait) // virtual
+			}
+			require.ErrorIs(t, failure(conn.Get(ctx, "a", clientv3.WithRev(2))), rpctypes.ErrCompacted)
+			must(conn.Get(ctx, "a", clientv3.WithRev(3)))
+		})
+	}
+}

@@ -1,0 +1,170 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"github.com/tenet-go/tenet/kv"
+)
+
+// metrics are a server's metrics, under etcd's names.
+type metrics struct {
+	server   *Server
+	registry *prometheus.Registry
+	methods  map[string]*methodMetrics // by full name; read-only while serving
+	requests *prometheus.CounterVec
+
+	watchers, failedProposals atomic.Int64
+	collecting                sync.Mutex
+}
+
+// methodMetrics are looked up once, to keep label hashing off the request path.
+type methodMetrics struct {
+	started prometheus.Counter
+	handled [codes.Unauthenticated + 1]prometheus.Counter
+	seconds prometheus.Observer // nil for streams
+}
+
+// register creates the metrics, after s has registered its gRPC services.
+func (m *metrics) register(s *Server) {
+	m.server, m.registry, m.methods = s, prometheus.NewRegistry(), map[string]*methodMetrics{}
+	m.registry.MustRegister(m, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	add, labels := promauto.With(m.registry), []string{"grpc_type", "grpc_service", "grpc_method", "grpc_code"}
+	m.requests = add.NewCounterVec(prometheus.CounterOpts{Name: "etcd_server_client_requests_total", Help: "Client requests."}, []string{"type", "client_api_version"})
+	started := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_started_total", Help: "RPCs started."}, labels[:3])
+	handled := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_handled_total", Help: "RPCs completed."}, labels)
+	seconds := add.NewHistogramVec(prometheus.HistogramOpts{Name: "grpc_server_handling_seconds", Help: "Latency of unary RPCs."}, labels[:3])
+	for service, info := range s.grpc.GetServiceInfo() {
+		for _, method := range info.Methods {
+			one, kind := &methodMetrics{}, "unary"
+			switch {
+			case method.IsClientStream:
+				kind = "bidi_stream"
+			case method.IsServerStream:
+				kind = "server_stream"
+			default:
+				one.seconds = seconds.WithLabelValues(kind, service, method.Name)
+			}
+			one.started = started.WithLabelValues(kind, service, method.Name)
+			for code := range one.handled {
+				one.handled[code] = handled.WithLabelValues(kind, service, method.Name, codes.Code(code).String())
+			}
+			m.methods["/"+service+"/"+method.Name] = one
+		}
+	}
+}
+
+func (m *metrics) handler() http.Handler {
+	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{MaxRequestsInFlight: 16})
+}
+
+// begin counts a request. Clients choose the version, so only 3.0 to 3.9 become
+// labels.
+func (m *metrics) begin(ctx context.Context, kind string, method *methodMetrics) {
+	version := "unknown"
+	if v := metadata.ValueFromIncomingContext(ctx, rpctypes.MetadataClientAPIVersionKey); len(v) > 0 {
+		if minor, is := strings.CutPrefix(v[0], "3."); is && len(minor) == 1 && '0' <= minor[0] && minor[0] <= '9' {
+			version = v[0]
+		}
+	}
+	m.requests.WithLabelValues(kind, version).Inc()
+	method.started.Inc()
+}
+
+func (m *metrics) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	method, began := m.methods[info.FullMethod], time.Now()
+	m.begin(ctx, "unary", method)
+	response, err := handle(ctx, request)
+	if errors.Is(err, rpctypes.ErrGRPCNoSpace) {
+		m.server.raiseNoSpace()
+	}
+	method.handled[status.Code(err)].Inc()
+	method.seconds.Observe(time.Since(began).Seconds())
+	return response, err
+}
+
+func (m *metrics) streaming(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+	method := m.methods[info.FullMethod]
+	if method == nil { // an unknown method
+		return handle(service, stream)
+	}
+	m.begin(stream.Context(), "stream", method)
+	err := handle(service, stream)
+	method.handled[status.Code(err)].Inc()
+	return err
+}
+
+// wait waits for Collect. After the node has stopped, later calls do not use the
+// store.
+func (m *metrics) wait() {
+	m.collecting.Lock()
+	defer m.collecting.Unlock()
+}
+
+// Describe implements prometheus.Collector, without declaring the metrics.
+func (m *metrics) Describe(chan<- *prometheus.Desc) {}
+
+// Collect reports the state of the node and the store.
+func (m *metrics) Collect(out chan<- prometheus.Metric) {
+	m.collecting.Lock()
+	defer m.collecting.Unlock()
+	s := m.server
+	node, err := s.node.Status()
+	if err != nil {
+		return // the server is stopping
+	}
+	report := func(kind prometheus.ValueType, name, help string, value uint64, labels prometheus.Labels) {
+		out <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, labels), kind, float64(value))
+	}
+	gauge := func(name, help string, value uint64) { report(prometheus.GaugeValue, name, help, value, nil) }
+	flag := func(name, help string, set bool) { gauge(name, help, map[bool]uint64{true: 1}[set]) }
+
+	report(prometheus.GaugeValue, "etcd_server_id", "Member ID, in hexadecimal.", 1, prometheus.Labels{"server_id": fmt.Sprintf("%x", uint64(node.ID))})
+	flag("etcd_server_has_leader", "Whether a leader is known.", node.Leader != 0)
+	flag("etcd_server_is_leader", "Whether this member is the leader.", node.Leader == node.ID)
+	flag("etcd_server_is_learner", "Whether this member is a learner.", s.isLearner())
+	report(prometheus.CounterValue, "etcd_server_leader_changes_seen_total", "Terms in which a leader was seen.", node.LeaderChanges, nil)
+	report(prometheus.CounterValue, "etcd_server_proposals_failed_total", "Writes that failed in consensus.", uint64(m.failedProposals.Load()), nil)
+	gauge("etcd_server_proposals_committed_total", "Index of the last committed log entry.", node.Committed)
+	gauge("etcd_server_proposals_applied_total", "Index of the last applied log entry.", node.Applied)
+	for _, p := range node.Peers {
+		report(prometheus.CounterValue, "etcd_network_peer_sent_failures_total", "Messages to a peer that were dropped.",
+			p.Dropped, prometheus.Labels{"To": fmt.Sprintf("%x", uint64(p.ID))})
+	}
+
+	times, buckets := node.Log.FrameTimes, map[float64]uint64{}
+	for i, count := range times.AtMost {
+		buckets[(time.Millisecond << i).Seconds()] = count
+	}
+	fsync := prometheus.NewDesc("etcd_disk_wal_fsync_duration_seconds", "Latency of a write to the write-ahead log, with its sync.", nil, nil)
+	out <- prometheus.MustNewConstHistogram(fsync, times.Count, times.Sum.Seconds(), buckets)
+
+	// Alerts compare the size with the quota, which does not count files here.
+	used, limit := s.usage()
+	gauge("etcd_mvcc_db_total_size_in_bytes", "Size of keys, values, history and leases, which the quota limits.", used)
+	gauge("etcd_server_quota_backend_bytes", "Size limit of the store.", limit)
+	if s.disk != nil {
+		gauge("tenet_kv_database_bytes", "Size of the database's files.", uint64(s.disk.db.Size()))
+	}
+	var compacted uint64
+	s.service.View(func(state *kv.State) { compacted = state.Compacted() })
+	gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", compacted)
+	gauge("etcd_debugging_mvcc_current_revision", "Current revision.", s.revision())
+	gauge("etcd_debugging_mvcc_watcher_total", "Watchers on this member.", uint64(m.watchers.Load()))
+}

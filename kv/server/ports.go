@@ -1,0 +1,221 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+)
+
+// Port is an address at which a server accepts clients.
+type Port struct {
+	// URL is http://HOST:PORT or unix://PATH for plaintext, and https://HOST:PORT
+	// or unixs://PATH for Config.TLS. Plaintext clients have no certificate, so
+	// Config.TLS.CA does not restrict them.
+	URL string
+	// Serves selects the protocols. The zero value means all.
+	Serves Protocols
+}
+
+// Protocols selects what a [Port] serves.
+type Protocols uint8
+
+const (
+	// AllProtocols is gRPC and HTTP.
+	AllProtocols Protocols = iota
+	// OnlyGRPC is gRPC without HTTP.
+	OnlyGRPC
+	// OnlyHTTP is the JSON gateway, the health checks and the metrics.
+	OnlyHTTP
+	// OnlyMetrics is the health checks and the metrics.
+	OnlyMetrics
+)
+
+// handshakeTimeout bounds a client's TLS handshake and first bytes.
+const handshakeTimeout = 5 * time.Second
+
+// clientPort is an open Port.
+type clientPort struct {
+	net.Listener
+	secure bool
+	serves Protocols
+}
+
+// listen opens the client ports, and sets c.Listener to the first. After an
+// error, the caller closes the returned ports.
+func (c *Config) listen() (ports []clientPort, err error) {
+	secure := c.TLS != (TLS{})
+	if c.Listener == nil && c.Listen != "" {
+		if c.Listener, err = net.Listen("tcp", c.Listen); err != nil {
+			return nil, err
+		}
+	}
+	if c.Listener != nil {
+		ports = append(ports, clientPort{c.Listener, secure, AllProtocols})
+	}
+	for _, p := range c.Ports {
+		u, err := url.Parse(p.URL)
+		if err != nil {
+			return ports, err
+		}
+		port, network := clientPort{secure: u.Scheme == "https" || u.Scheme == "unixs", serves: p.Serves}, "tcp"
+		switch {
+		case u.Scheme == "unix" || u.Scheme == "unixs":
+			network = "unix"
+		case u.Scheme != "http" && u.Scheme != "https" || u.Port() == "" || u.Path != "":
+			return ports, fmt.Errorf("the URL is %q, expected http://HOST:PORT, https://HOST:PORT or unix://PATH", p.URL)
+		}
+		if port.secure && !secure {
+			return ports, fmt.Errorf("%s needs a certificate and its key", p.URL)
+		}
+		if port.Listener, err = net.Listen(network, u.Host+u.Path); err != nil {
+			return ports, err
+		}
+		ports = append(ports, port)
+	}
+	c.Listener = ports[0].Listener
+	return ports, nil
+}
+
+// accept routes the connections of a port until the server stops.
+func (s *Server) accept(p clientPort) {
+	defer p.Close()
+	defer context.AfterFunc(s.running, func() { p.Close() })()
+	for {
+		conn, err := p.Accept()
+		var temporary interface{ Temporary() bool }
+		switch {
+		case err == nil:
+			s.background.Go(func() { s.route(conn, p) })
+		case s.running.Err() != nil:
+			return
+		case errors.As(err, &temporary) && temporary.Temporary(): // such as too many open files
+			s.config.Node.Logger.Warn("cannot accept a client connection", "error", err)
+			s.pause(time.Second)
+		default:
+			s.fail(fmt.Errorf("kv server: accept clients: %w", err))
+			return
+		}
+	}
+}
+
+// route passes a connection to the gRPC server if it begins like HTTP/2, and
+// otherwise to the HTTP server. Neither then pays for the other.
+func (s *Server) route(raw net.Conn, p clientPort) {
+	keep := context.AfterFunc(s.running, func() { raw.Close() })
+	conn, err := s.greet(raw, p)
+	keep()
+	switch isGRPC := err == nil && string(conn.peeked) == "PRI "; {
+	case isGRPC && (p.serves == AllProtocols || p.serves == OnlyGRPC):
+		s.grpcConns.hand(conn)
+	case err == nil && !isGRPC && p.serves != OnlyGRPC:
+		s.httpConns.hand(conn)
+	default:
+		raw.Close()
+	}
+}
+
+// greet does the TLS handshake, if any, and reads the first bytes.
+func (s *Server) greet(raw net.Conn, p clientPort) (*clientConn, error) {
+	conn := &clientConn{Conn: raw, remote: raw.RemoteAddr(), serves: p.serves, peeked: make([]byte, len("PRI "))}
+	if err := raw.SetDeadline(time.Now().Add(handshakeTimeout)); err != nil {
+		return nil, err
+	}
+	if p.secure {
+		// gRPC clients offer only h2. Other clients offer both, and get HTTP/1.1.
+		protocols := []string{"http/1.1", "h2"}
+		if p.serves == OnlyGRPC {
+			protocols = protocols[1:]
+		}
+		secure := tls.Server(raw, s.keyring.forClients(protocols))
+		if err := secure.Handshake(); err != nil {
+			if !errors.Is(err, io.EOF) && s.running.Err() == nil { // not a TCP probe
+				s.config.Node.Logger.Warn("rejected a client connection", "from", conn.remote, "error", err)
+			}
+			return nil, err
+		}
+		conn.Conn = secure
+		conn.identity = credentials.TLSInfo{State: secure.ConnectionState(), CommonAuthInfo: credentials.CommonAuthInfo{SecurityLevel: credentials.PrivacyAndIntegrity}}
+	}
+	if _, err := io.ReadFull(conn.Conn, conn.peeked); err != nil {
+		return nil, err
+	}
+	return conn, raw.SetDeadline(time.Time{})
+}
+
+// clientConn is a client connection after its handshake.
+type clientConn struct {
+	net.Conn
+	peeked   []byte
+	remote   net.Addr
+	identity credentials.AuthInfo // nil for plaintext
+	serves   Protocols
+}
+
+func (c *clientConn) RemoteAddr() net.Addr { return c.remote }
+
+func (c *clientConn) Read(b []byte) (int, error) {
+	if len(c.peeked) == 0 {
+		return c.Conn.Read(b)
+	}
+	n := copy(b, c.peeked)
+	c.peeked = c.peeked[n:]
+	return n, nil
+}
+
+// greeted passes the result of the handshake to gRPC.
+type greeted struct {
+	credentials.TransportCredentials
+}
+
+func (greeted) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	if identity := conn.(*clientConn).identity; identity != nil {
+		return conn, identity, nil
+	}
+	return insecure.NewCredentials().ServerHandshake(conn)
+}
+
+// handoff is a listener for connections that are already accepted.
+type handoff struct {
+	addr   net.Addr
+	conns  chan *clientConn
+	closed chan struct{}
+	once   sync.Once
+}
+
+func newHandoff(addr net.Addr) *handoff {
+	return &handoff{addr: addr, conns: make(chan *clientConn), closed: make(chan struct{})}
+}
+
+// hand passes conn to Accept, or closes it.
+func (h *handoff) hand(conn *clientConn) {
+	select {
+	case h.conns <- conn:
+	case <-h.closed:
+		conn.Close()
+	}
+}
+
+func (h *handoff) Accept() (net.Conn, error) {
+	select {
+	case conn := <-h.conns:
+		return conn, nil
+	case <-h.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (h *handoff) Addr() net.Addr { return h.addr }
+
+func (h *handoff) Close() error {
+	h.once.Do(func() { close(h.closed) })
+	return nil
+}
