@@ -33,6 +33,7 @@
 //	version vectors, hybrid logical clocks      clock
 //	consistent hashing                          kv/ring
 //	health checks and metrics of a node         replicated/monitor, replicated/otel
+//	run an FSM written for hashicorp/raft       replicated/hashicorp
 //
 // # Test my system
 //

@@ -1,0 +1,15 @@
+module github.com/tenet-go/tenet/examples/ledger
+
+go 1.26.0
+
+require (
+	github.com/stretchr/testify v1.12.1
+	github.com/tenet-go/tenet v0.0.0-20261226174407-1708202533ff
+	go.etcd.io/bbolt v1.5.0
+	go.uber.org/goleak v1.3.0
+)
+
+require (
+	go.yaml.in/yaml/v3 v3.0.5 // indirect
+	golang.org/x/sys v0.50.0 // indirect
+)

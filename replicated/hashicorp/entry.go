@@ -1,0 +1,74 @@
+package hashicorp
+
+import (
+	"encoding/binary"
+	"errors"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// An entry is one command of package replicated. Its header has the format, the
+// proposal's ID (or 0), the term and the leader's time. Items follow, each with
+// a kind and two byte strings.
+const (
+	entryFormat = 0xc1 // begins no UTF-8 or MessagePack value
+	headerSize  = 1 + 3*8
+	itemSize    = 1 + 2*4
+
+	itemCommand = 1 // data and extensions
+	itemName    = 2 // a server ID
+)
+
+func appendHeader(b []byte, id, term uint64, now time.Time) []byte {
+	b = binary.BigEndian.AppendUint64(append(b, entryFormat), id)
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, term), uint64(now.UnixNano()))
+}
+
+func appendItem(b []byte, kind byte, first, second []byte) []byte {
+	b = binary.BigEndian.AppendUint32(append(b, kind), uint32(len(first)))
+	b = binary.BigEndian.AppendUint32(b, uint32(len(second)))
+	return append(append(b, first...), second...)
+}
+
+func nameEntry(id raft.ServerID) string {
+	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(id), nil))
+}
+
+// entry is a decoded entry. Its logs have no index yet.
+type entry struct {
+	id    uint64
+	logs  []*raft.Log
+	names []raft.ServerID
+}
+
+var errEntry = errors.New("hashicorp: the command was not made by Raft.Apply, and was ignored")
+
+func decodeEntry(s string) (entry, error) {
+	if len(s) < headerSize || s[0] != entryFormat {
+		return entry{}, errEntry
+	}
+	e := entry{id: binary.BigEndian.Uint64([]byte(s[1:9]))}
+	term, now := binary.BigEndian.Uint64([]byte(s[9:17])), time.Unix(0, int64(binary.BigEndian.Uint64([]byte(s[17:25]))))
+	for s = s[headerSize:]; s != ""; {
+		if len(s) < itemSize {
+			return entry{}, errEntry
+		}
+		kind, middle := s[0], uint64(binary.BigEndian.Uint32([]byte(s[1:5])))
+		end := middle + uint64(binary.BigEndian.Uint32([]byte(s[5:9])))
+		switch s = s[itemSize:]; {
+		case end > uint64(len(s)) || kind != itemCommand && kind != itemName:
+			return entry{}, errEntry
+		case kind == itemName:
+			e.names = append(e.names, raft.ServerID(s[:middle]))
+		default:
+			// Each log has its own memory, because the FSM may keep it.
+			e.logs = append(e.logs, &raft.Log{
+				Type: raft.LogCommand, Term: term, AppendedAt: now,
+				Data: append([]byte(nil), s[:middle]...), Extensions: append([]byte(nil), s[middle:end]...),
+			})
+		}
+		s = s[end:]
+	}
+	return e, nil
+}

@@ -1,0 +1,263 @@
+package hashicorp
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// stateMachine runs a raft.FSM as an rsm.Batcher.
+type stateMachine struct {
+	rsm.BatchOnly
+	// mu serializes the calls of fsm, and the changes of state.
+	mu    sync.Mutex
+	fsm   raft.FSM
+	state atomic.Pointer[state]
+	// Whoever takes proposal must complete its futures.
+	proposal atomic.Pointer[proposal]
+}
+
+// state is the replicated state beside the FSM's. It is immutable. A snapshot is
+// one line with its JSON, followed by the FSM's bytes.
+type state struct {
+	Format int `json:"hashicorp"`
+	// Index and Term are those of the last command.
+	Index uint64 `json:"index"`
+	Term  uint64 `json:"term"`
+	// BaseTerm is the last term of the imported cluster. It is added to terms.
+	BaseTerm uint64 `json:"base_term"`
+	Names    names  `json:"names"`
+}
+
+const snapshotFormat = 1
+
+func newStateMachine(fsm raft.FSM) (*stateMachine, error) {
+	if fsm == nil {
+		return nil, errors.New("hashicorp: the FSM is nil")
+	}
+	if _, ok := fsm.(raft.ConfigurationStore); ok {
+		return nil, errors.New("hashicorp: the FSM is a raft.ConfigurationStore, whose StoreConfiguration would never be called: use GetConfiguration instead")
+	}
+	m := &stateMachine{fsm: fsm}
+	m.state.Store(&state{Format: snapshotFormat, Names: names{}})
+	return m, nil
+}
+
+// ApplicationName keeps other applications out of the cluster and its data.
+func (*stateMachine) ApplicationName() string { return "hashicorp" }
+
+func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var logs []*raft.Log
+	p, own := m.proposal.Load(), -1 // the position of p's commands in logs
+	next := *m.state.Load()
+	for i, call := range batch {
+		e, err := decodeEntry(call.Command)
+		if err != nil {
+			batch[i].Result = err.Error()
+			continue
+		}
+		batch[i].Result = ""
+		if p != nil && e.id == p.id {
+			own = len(logs)
+		}
+		for _, log := range e.logs {
+			next.Index, next.Term = next.Index+1, next.BaseTerm+log.Term
+			log.Index, log.Term = next.Index, next.Term
+		}
+		logs = append(logs, e.logs...)
+		for _, id := range e.names {
+			if next.Names.check(id) == nil {
+				next.Names = maps.Clone(next.Names)
+				next.Names[nodeID(id)] = id
+			}
+		}
+	}
+	first := m.state.Load().Index + 1
+	responses, err := applyLogs(m.fsm, logs)
+	if err != nil {
+		return err
+	}
+	m.state.Store(&next)
+	if own >= 0 && m.proposal.CompareAndSwap(p, nil) {
+		p.complete(first+uint64(own), responses[own:])
+	}
+	return nil
+}
+
+// applyLogs passes commands to fsm, and returns its responses.
+func applyLogs(fsm raft.FSM, logs []*raft.Log) ([]any, error) {
+	responses := make([]any, 0, len(logs))
+	batching, ok := fsm.(raft.BatchingFSM)
+	if !ok {
+		for _, log := range logs {
+			responses = append(responses, fsm.Apply(log))
+		}
+		return responses, nil
+	}
+	for batch := range slices.Chunk(logs, maxBatch) {
+		some := batching.ApplyBatch(batch)
+		if len(some) != len(batch) {
+			return nil, fmt.Errorf("hashicorp: the FSM's ApplyBatch returned %d responses for %d logs", len(some), len(batch))
+		}
+		responses = append(responses, some...)
+	}
+	return responses, nil
+}
+
+func (m *stateMachine) Snapshot() io.WriterTo {
+	s, err := m.snapshot()
+	if err != nil {
+		return rsm.FailedSnapshot(err)
+	}
+	return s
+}
+
+func (m *stateMachine) snapshot() (*snapshot, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	view, err := m.fsm.Snapshot()
+	if err != nil {
+		return nil, fmt.Errorf("hashicorp: the FSM's Snapshot failed: %w", err)
+	}
+	return &snapshot{m.state.Load(), view}, nil
+}
+
+func (m *stateMachine) Restore(r io.Reader) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	in, s := bufio.NewReader(r), state{Names: names{}}
+	line, err := in.ReadBytes('\n')
+	if err != nil {
+		return fmt.Errorf("hashicorp: read the snapshot's header: %w", err)
+	}
+	if json.Unmarshal(line, &s) != nil || s.Format != snapshotFormat || s.Names == nil {
+		return fmt.Errorf("hashicorp: the snapshot begins with %.40q, expected a header of format %d", line, snapshotFormat)
+	}
+	if err := m.fsm.Restore(io.NopCloser(in)); err != nil {
+		return fmt.Errorf("hashicorp: the FSM's Restore failed: %w", err)
+	}
+	m.state.Store(&s)
+	_, err = io.Copy(io.Discard, in) // an FSM need not read to the end
+	return err
+}
+
+// snapshot is a raft.FSMSnapshot as a snapshot of package rsm.
+type snapshot struct {
+	*state
+	view raft.FSMSnapshot
+}
+
+func (s *snapshot) WriteTo(w io.Writer) (int64, error) {
+	var header bytes.Buffer
+	if err := json.NewEncoder(&header).Encode(s.state); err != nil {
+		return 0, err
+	}
+	size, err := header.WriteTo(w)
+	if err != nil {
+		return size, err
+	}
+	n, err := s.persist(w, fmt.Sprintf("%d-%d", s.Term, s.Index))
+	return size + n, err
+}
+
+// persist writes the FSM's bytes.
+func (s *snapshot) persist(w io.Writer, id string) (int64, error) {
+	out := &sink{w: w, id: id}
+	err := s.view.Persist(out)
+	if err == nil && out.canceled {
+		err = errors.New("hashicorp: the FSM's Persist canceled the snapshot")
+	}
+	return out.size, cmp.Or(out.err, err) // the writer's error does not stop the node
+}
+
+func (s *snapshot) Close() error {
+	s.view.Release()
+	return nil
+}
+
+// sink is a raft.SnapshotSink that remembers the first error of w.
+type sink struct {
+	w                io.Writer
+	id               string
+	size             int64
+	err              error
+	closed, canceled bool
+}
+
+func (s *sink) Write(b []byte) (n int, _ error) {
+	if s.err == nil {
+		n, s.err = s.w.Write(b)
+		s.size += int64(n)
+	}
+	return n, s.err
+}
+
+func (s *sink) ID() string { return s.id }
+
+func (s *sink) Close() error {
+	s.closed = true
+	return s.err
+}
+
+// Cancel does nothing after Close, so an FSM can defer it.
+func (s *sink) Cancel() error {
+	s.canceled = s.canceled || !s.closed
+	return nil
+}
+
+// Snapshot writes the FSM's state to Config.Snapshots, in the FSM's own format.
+// It does not compact the log: the node does that as the log grows.
+func (r *Raft) Snapshot() raft.SnapshotFuture {
+	f := &snapshotFuture{store: r.config.Snapshots}
+	f.future = start(func() error {
+		if r.State() == raft.Shutdown {
+			return raft.ErrRaftShutdown
+		}
+		if r.AppliedIndex() == 0 {
+			return raft.ErrNothingNewToSnapshot
+		}
+		s, err := r.machine.snapshot()
+		if err != nil {
+			return err
+		}
+		defer s.view.Release()
+		_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
+		out, err := f.store.Create(raft.SnapshotVersionMax, s.Index, s.Term, r.configuration(), s.Index, addresses)
+		if err != nil {
+			return err
+		}
+		if _, err := s.persist(out, out.ID()); err != nil {
+			return errors.Join(err, out.Cancel())
+		}
+		f.id = out.ID()
+		return out.Close()
+	})
+	return f
+}
+
+type snapshotFuture struct {
+	*future
+	store raft.SnapshotStore
+	id    string
+}
+
+func (f *snapshotFuture) Open() (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if err := f.Error(); err != nil {
+		return nil, nil, err
+	}
+	return f.store.Open(f.id)
+}

@@ -1,0 +1,331 @@
+// Package hashicorp runs an unchanged raft.FSM of github.com/hashicorp/raft on
+// package replicated, for applications that move to Tenet. [Raft] has the common
+// methods of raft.Raft, with the same signatures, futures and errors. [Import]
+// and [Restore] move an existing cluster's data.
+//
+// The nodes do not speak hashicorp/raft's protocol, so the whole cluster moves
+// at once. docs/hashicorp.md has the steps, and lists what differs.
+package hashicorp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Config configures one server. LocalID, Servers and Node.Dir are required.
+type Config struct {
+	// LocalID is this server's ID. A server that was removed or has lost its
+	// data directory needs a new ID. An ID such as "3" is also the node ID in
+	// Tenet's logs and commands; other IDs are hashed.
+	LocalID raft.ServerID
+	// Servers replaces BootstrapCluster and the transport. It lists the initial
+	// voters, including this server, and must be the same on all of them. With
+	// Node.Join, it lists this server and at least one running server.
+	Servers []raft.Server
+	// NotifyCh receives true when this server becomes the leader, and false when
+	// that ends. Until a value is received, the server does not become the
+	// leader again.
+	NotifyCh chan<- bool
+	// Snapshots receives the snapshots of [Raft.Snapshot]. By default the latest
+	// is kept in memory. The node does not read this store.
+	Snapshots raft.SnapshotStore
+	// Node has all other settings. Its ID and Peers are derived from LocalID and
+	// Servers. Its Logger defaults to slog.Default().
+	Node replicated.Config
+}
+
+// node returns the configuration for package replicated.
+func (c Config) node() (replicated.Config, error) {
+	n := c.Node
+	n.ID, n.Peers = nodeID(c.LocalID), replicated.Peers{}
+	var wrong []error
+	known, listed := names{}, false
+	for _, s := range c.Servers {
+		if err := known.check(s.ID); err != nil {
+			wrong = append(wrong, err)
+		} else if known[nodeID(s.ID)] != "" {
+			wrong = append(wrong, fmt.Errorf("server %q is listed twice", s.ID))
+		} else if s.Suffrage != raft.Voter {
+			wrong = append(wrong, fmt.Errorf("server %q is a %v, expected a voter: add it later with AddNonvoter", s.ID, s.Suffrage))
+		}
+		known[nodeID(s.ID)], n.Peers[nodeID(s.ID)] = s.ID, string(s.Address)
+		listed = listed || s.ID == c.LocalID
+	}
+	if !listed {
+		wrong = append(wrong, fmt.Errorf("LocalID %q is not in Servers", c.LocalID))
+	}
+	if len(wrong) > 0 {
+		return n, fmt.Errorf("hashicorp: configuration: %w", errors.Join(wrong...))
+	}
+	if n.Logger == nil {
+		n.Logger = slog.Default()
+	}
+	return n, nil
+}
+
+// Raft is one server. It is safe for concurrent use.
+type Raft struct {
+	config  Config
+	node    *replicated.Node
+	machine *stateMachine
+	// term is nil unless this server is the leader, and has applied all earlier
+	// entries.
+	term     atomic.Pointer[term]
+	queue    chan *applyFuture
+	leaderCh chan bool
+	// running ends at Shutdown, or when the node stops by itself. stopped is
+	// closed when the goroutines have ended after that.
+	running  context.Context
+	stop     context.CancelFunc
+	stopped  chan struct{}
+	closeErr error
+}
+
+// term is one period of this server's leadership, which ends with ctx.
+type term struct {
+	*replicated.Term
+	ctx context.Context
+}
+
+// NewRaft starts a server. It returns after fsm has been restored from the
+// latest snapshot, if there is one. fsm must be in its initial state.
+func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
+	m, err := newStateMachine(fsm)
+	if err != nil {
+		return nil, err
+	}
+	if c.Node, err = c.node(); err != nil {
+		return nil, err
+	}
+	if c.Snapshots == nil {
+		c.Snapshots = raft.NewInmemSnapshotStore()
+	}
+	node, err := replicated.Start(context.Background(), m, c.Node)
+	if err != nil {
+		return nil, err
+	}
+	for s, err := node.Status(); err != nil || s.Applied < s.Snapshot; s, err = node.Status() {
+		if err != nil {
+			return nil, errors.Join(err, closeNode(node))
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+	r := &Raft{
+		config: c, node: node, machine: m,
+		queue: make(chan *applyFuture, maxBatch), leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
+	}
+	r.running, r.stop = context.WithCancel(context.Background())
+	go r.run()
+	return r, nil
+}
+
+func (r *Raft) run() {
+	defer close(r.stopped)
+	var proposer sync.WaitGroup
+	proposer.Go(r.propose)
+	if err := r.node.Lead(r.running, r.lead); r.running.Err() == nil {
+		r.config.Node.Logger.Error("the server has stopped", "error", err)
+	}
+	r.stop()
+	proposer.Wait()
+	r.closeErr = closeNode(r.node)
+}
+
+func closeNode(node *replicated.Node) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	if err := node.Close(ctx); !errors.Is(err, replicated.ErrRemoved) {
+		return err
+	}
+	return nil
+}
+
+// lead runs while this server is the leader.
+func (r *Raft) lead(ctx context.Context, t *replicated.Term) error {
+	// Servers that join later learn the initial servers' IDs from the log.
+	for _, s := range r.config.Servers {
+		if r.machine.state.Load().Names[nodeID(s.ID)] != "" {
+			continue
+		}
+		if _, err := t.Do(ctx, nameEntry(s.ID)); err != nil && ctx.Err() != nil {
+			return nil
+		} // after another error, the next leader retries
+	}
+	r.term.Store(&term{t, ctx})
+	r.notify(true)
+	<-ctx.Done()
+	r.term.Store(nil)
+	r.notify(false)
+	return nil
+}
+
+func (r *Raft) notify(leader bool) {
+	select {
+	case <-r.leaderCh:
+	default:
+	}
+	r.leaderCh <- leader
+	if r.config.NotifyCh == nil {
+		return
+	}
+	select {
+	case r.config.NotifyCh <- leader:
+		return
+	case <-r.running.Done():
+	case <-r.node.Done():
+	}
+	select { // a server that stops does not wait for the receiver
+	case r.config.NotifyCh <- leader:
+	default:
+	}
+}
+
+// leading returns the current term, or the error for a call that needs the
+// leader.
+func (r *Raft) leading() (*term, error) {
+	if r.running.Err() != nil || r.node.Err() != nil {
+		return nil, raft.ErrRaftShutdown
+	}
+	t := r.term.Load()
+	if leader, number := r.node.Leader(); t == nil || leader != r.config.Node.ID || number != t.Number() {
+		return nil, raft.ErrNotLeader
+	}
+	return t, nil
+}
+
+// Node returns the underlying node, for Read, Backup, Err and package monitor.
+// Do not call its Do: the FSM gets commands only from Apply.
+func (r *Raft) Node() *replicated.Node { return r.node }
+
+// State returns Leader, Follower or Shutdown. A candidate, and a new leader that
+// is still applying earlier entries, are reported as Follower.
+func (r *Raft) State() raft.RaftState {
+	switch _, err := r.leading(); {
+	case err == nil:
+		return raft.Leader
+	case errors.Is(err, raft.ErrRaftShutdown):
+		return raft.Shutdown
+	}
+	return raft.Follower
+}
+
+// Leader returns the leader's address, or "" if it is unknown.
+func (r *Raft) Leader() raft.ServerAddress {
+	address, _ := r.LeaderWithID()
+	return address
+}
+
+// LeaderWithID returns the leader's address and ID, or "" if they are unknown.
+func (r *Raft) LeaderWithID() (raft.ServerAddress, raft.ServerID) {
+	id, _ := r.node.Leader()
+	if state := r.State(); state == raft.Leader || state == raft.Follower && id != r.config.Node.ID {
+		for _, m := range r.node.Members() {
+			if m.ID == id {
+				return raft.ServerAddress(m.Address), r.serverID(id)
+			}
+		}
+	}
+	return "", ""
+}
+
+// LeaderCh receives true when this server becomes the leader, and false when
+// that ends. It keeps only the latest value; Config.NotifyCh loses none.
+func (r *Raft) LeaderCh() <-chan bool { return r.leaderCh }
+
+// VerifyLeader confirms with a quorum that this server is the leader. The FSM
+// has then applied every command that was acknowledged before the call.
+func (r *Raft) VerifyLeader() raft.Future {
+	return r.asLeader(func(t *term) error {
+		err := r.node.Read(t.ctx, func() {})
+		if now, _ := r.leading(); err != nil || now != t {
+			return r.lost()
+		}
+		return nil
+	})
+}
+
+// lost returns the error of a call that was in progress when the term ended.
+func (r *Raft) lost() error {
+	if r.State() == raft.Shutdown {
+		return raft.ErrRaftShutdown
+	}
+	return raft.ErrLeadershipLost
+}
+
+// AppliedIndex returns the raft.Log.Index of the last command that the FSM has
+// applied. It counts commands, and is not a position in Tenet's log.
+func (r *Raft) AppliedIndex() uint64 { return r.machine.state.Load().Index }
+
+// CurrentTerm returns the current term.
+func (r *Raft) CurrentTerm() uint64 {
+	_, number := r.node.Leader()
+	return r.machine.state.Load().BaseTerm + number
+}
+
+// Stats returns state, term, applied_index, num_peers and latest_configuration.
+// The Status of [Raft.Node] has much more.
+func (r *Raft) Stats() map[string]string {
+	servers, peers := r.configuration().Servers, 0
+	for _, s := range servers {
+		if s.Suffrage == raft.Voter && s.ID != r.config.LocalID {
+			peers++
+		}
+	}
+	return map[string]string{
+		"state": r.State().String(), "term": fmt.Sprint(r.CurrentTerm()), "applied_index": fmt.Sprint(r.AppliedIndex()),
+		"num_peers": strconv.Itoa(peers), "latest_configuration": fmt.Sprintf("%+v", servers),
+	}
+}
+
+// Shutdown stops the server, and transfers leadership if it is the leader.
+// Pending calls fail with raft.ErrRaftShutdown.
+func (r *Raft) Shutdown() raft.Future {
+	r.stop()
+	return start(func() error {
+		<-r.stopped
+		return r.closeErr
+	})
+}
+
+// future is the result of a call that runs in its own goroutine.
+type future struct {
+	done chan struct{}
+	err  error
+}
+
+func start(f func() error) *future {
+	result := &future{done: make(chan struct{})}
+	go func() {
+		defer close(result.done)
+		result.err = f()
+	}()
+	return result
+}
+
+func (r *Raft) asLeader(f func(*term) error) *future {
+	t, err := r.leading()
+	return start(func() error {
+		if err != nil {
+			return err
+		}
+		return f(t)
+	})
+}
+
+func (f *future) Error() error {
+	<-f.done
+	return f.err
+}
+
+// Index is 0, because only commands have an index.
+func (*future) Index() uint64 { return 0 }
