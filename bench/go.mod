@@ -4,6 +4,7 @@ go 1.26.0
 
 replace (
 	github.com/tenet-go/tenet => ../
+	github.com/tenet-go/tenet/examples/ledger => ../examples/ledger
 	github.com/tenet-go/tenet/kv/server => ../kv/server
 )
 
@@ -35,8 +36,10 @@ require (
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/stretchr/testify v1.12.1
 	github.com/tenet-go/tenet v0.0.0-20261226174407-1708202533ff
+	github.com/tenet-go/tenet/examples/ledger v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000
 	github.com/tikv/client-go/v2 v2.0.4
+	go.etcd.io/bbolt v1.5.0
 	go.etcd.io/etcd/api/v3 v3.7.4
 	go.etcd.io/etcd/client/v3 v3.7.4
 	go.etcd.io/etcd/server/v3 v3.7.4
@@ -125,7 +128,6 @@ require (
 	github.com/twmb/murmur3 v1.1.3 // indirect
 	github.com/xiang90/probing v0.0.0-20221125231312-a49e3df8f510 // indirect
 	github.com/yuin/gopher-lua v1.1.1 // indirect
-	go.etcd.io/bbolt v1.5.0 // indirect
 	go.etcd.io/etcd/client/pkg/v3 v3.7.4 // indirect
 	go.etcd.io/etcd/etcdctl/v3 v3.7.4 // indirect
 	go.etcd.io/etcd/pkg/v3 v3.7.4 // indirect

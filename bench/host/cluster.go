@@ -6,13 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/loopback"
 )
-
-// nodes is the size of a cluster.
-const nodes = 3
 
 // cluster is three nodes of one system in this process. They communicate by TCP
 // on loopback, and each keeps its data in its own folder.
@@ -46,9 +42,6 @@ var systems = []system{
 	{"etcd", startEtcd},
 }
 
-// startTimeout is how long a cluster may take to elect a leader.
-const startTimeout = time.Minute
-
 // addresses returns a source of loopback addresses for the nodes whose data is
 // in dir. After a restart it returns the same ones.
 func addresses(dir string) func(count int) ([]string, error) {
@@ -64,9 +57,4 @@ func addresses(dir string) func(count int) ([]string, error) {
 		}
 		return all, os.WriteFile(file, []byte(strings.Join(all, "\n")), 0o600)
 	}
-}
-
-// closed closes a cluster that could not be started, and returns the reason.
-func closed(c cluster, err error) (cluster, error) {
-	return nil, errors.Join(err, c.Close())
 }

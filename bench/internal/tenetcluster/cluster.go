@@ -24,6 +24,13 @@ type Cluster[A rsm.StateMachine] struct {
 // Start starts the nodes in dir, on loopback addresses that it gets from
 // addresses, and waits for a leader.
 func Start[A rsm.StateMachine](ctx context.Context, dir string, addresses func(int) ([]string, error), newApp func() A) (*Cluster[A], error) {
+	return StartWith(ctx, replicated.Config{}, dir, addresses, newApp)
+}
+
+// StartWith is like Start, with the settings of config.
+func StartWith[A rsm.StateMachine](
+	ctx context.Context, config replicated.Config, dir string, addresses func(int) ([]string, error), newApp func() A,
+) (*Cluster[A], error) {
 	listen, err := addresses(3)
 	if err != nil {
 		return nil, err
@@ -31,7 +38,8 @@ func Start[A rsm.StateMachine](ctx context.Context, dir string, addresses func(i
 	peers := replicated.Peers{1: listen[0], 2: listen[1], 3: listen[2]}
 	c, apps := &Cluster[A]{}, []A{newApp(), newApp(), newApp()}
 	for i, id := range peers.IDs() {
-		node, err := replicated.Start(ctx, apps[i], replicated.Config{ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: peers})
+		config.ID, config.Dir, config.Peers = id, filepath.Join(dir, fmt.Sprint(id)), peers
+		node, err := replicated.Start(ctx, apps[i], config)
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
