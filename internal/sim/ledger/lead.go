@@ -100,7 +100,7 @@ func (r *run) watchLeadership(n *cluster.Node, g *replicated.Node) {
 		case len(owed) > 0 && owed[0].Term < event.Term:
 			r.w.Failf(noGaps, "%s has known %+v, but its next event is %+v", n.Name, owed[0], event)
 		}
-		for range n.Rand().IntN(16) {
+		for left := n.Rand().IntN(16); left > 0 && !r.w.Healing(); left-- {
 			var now replicated.Leadership
 			n.Sleep(r.w.Duration("election-timeout") / 4)
 			if now.Leader, now.Term = g.Leader(); len(owed) == 0 && now != event || len(owed) > 0 && now != owed[len(owed)-1] {
