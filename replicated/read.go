@@ -17,6 +17,16 @@ type reads struct {
 	// in flight, or about to be.
 	next *question
 	busy bool
+	// asked is the last question that the machine has received. Only the group's
+	// goroutine uses it.
+	asked *question
+}
+
+// hurry retries the question in flight, which a failed leader never answers.
+func (r *reads) hurry() {
+	if q := r.asked; q != nil && q.timeout.Stop() {
+		q.timeout.Reset(0)
+	}
 }
 
 // question is one ReadIndex request. When done is closed, index is the log
@@ -100,6 +110,7 @@ func (n *Node) askForReads(q *question) {
 				n.retryReads(q)
 			}
 		})
+		n.reads.asked = q
 		return n.log.ReadIndex()
 	})
 }

@@ -57,6 +57,7 @@ func (n application) Stepped(m machine.Machine) {
 	}
 	if v.leader != old.leader || v.term != old.term {
 		n.intake.reset() // proposals of an earlier term may be answered late
+		n.reads.hurry()
 	}
 	if v.leader != 0 && (v.term != v.elected || v.elections == 0) {
 		v.elections, v.elected = v.elections+1, v.term

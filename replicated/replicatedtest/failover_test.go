@@ -79,6 +79,7 @@ func TestFailoverSkipsTheElectionTimeout(t *testing.T) {
 			if leases {
 				limit = 800 * time.Millisecond
 			}
+			require.NoError(t, c.Node(old%3+1).Read(t.Context(), func() {})) // which first goes to the old leader
 			result, err := c.Node(old%3+1).Do(t.Context(), "1")
 			require.NoError(t, err)
 			require.Equal(t, "3", result)
