@@ -2,6 +2,7 @@ package kv
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
@@ -83,6 +84,9 @@ func (s *State) Leases() []LeaseState {
 func (s *State) LeaseKeys(id uint64) []string {
 	return slices.Collect(s.storage.LeaseKeys(id))
 }
+
+// AttachedKeys yields what [State.LeaseKeys] returns, one key at a time.
+func (s *State) AttachedKeys(id uint64) iter.Seq[string] { return s.storage.LeaseKeys(id) }
 
 // pass advances to the next tick if seen is the current one, and revokes the
 // leases that have then expired.

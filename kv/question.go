@@ -135,36 +135,57 @@ func (s *State) Look(t *Txn) Answer {
 
 // Changes executes a [Changes] query.
 func (s *State) Changes(c Changes) Answer {
-	a := s.answer(Done)
-	if c.From < s.compacted {
-		a.Outcome = Compacted
-		return a
-	}
 	told := make([]Result, 1, 2)
 	if c.Previous {
 		told = told[:2]
 	}
-	var size, looked, last uint64
-	for p := range s.changes(c.From, c.Span) {
-		if (size > maxTold || looked > maxLooked) && last < p.ModRevision {
-			a.Revision = p.ModRevision - 1
-			break
+	var size, last uint64
+	a := s.EachChange(c, func(p, before *Pair) bool {
+		if size > maxTold && last < p.ModRevision {
+			return false
 		}
-		if looked, last = looked+1, p.ModRevision; !c.Contains(p.Key) {
-			continue
-		}
-		size += p.size()
+		size, last = size+p.size(), p.ModRevision
 		told[0].Pairs = append(told[0].Pairs, *p)
 		if c.Previous {
-			before := s.find(p.Key, p.ModRevision-1, true)
 			if before == nil {
 				before = &Pair{}
 			}
 			size += before.size()
 			told[1].Pairs = append(told[1].Pairs, *before)
 		}
+		return true
+	})
+	if a.Outcome == Done {
+		a.Results = told
 	}
-	a.Results = told
+	return a
+}
+
+// EachChange is [State.Changes] without a limit on the size: instead of returning
+// the changes, it passes them to f until f returns false. Answer.Revision is then
+// the revision before that change. previous is nil if there is none, or without
+// c.Previous. f must not modify the pairs, which are invalid after an error.
+func (s *State) EachChange(c Changes, f func(change, previous *Pair) bool) Answer {
+	a := s.answer(Done)
+	if c.From < s.compacted {
+		a.Outcome = Compacted
+		return a
+	}
+	var looked, last uint64
+	for p := range s.changes(c.From, c.Span) {
+		stop := looked > maxLooked && last < p.ModRevision
+		if looked, last = looked+1, p.ModRevision; !stop && c.Contains(p.Key) {
+			var before *Pair
+			if c.Previous {
+				before = s.find(p.Key, p.ModRevision-1, true)
+			}
+			stop = !f(p, before)
+		}
+		if stop {
+			a.Revision = p.ModRevision - 1
+			break
+		}
+	}
 	return s.checked(a)
 }
 
