@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,7 @@ func start(ctx context.Context, s *system, dir string) (*cluster, error) {
 				"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint,
 			}
 		}
-		c.commands = append(c.commands, append([]string{filepath.Join(dir, s.program)}, args...))
+		c.commands = append(c.commands, append([]string{filepath.Join(cmp.Or(*programs, dir), s.program)}, args...))
 		if err := c.start(ctx, i); err != nil {
 			c.close()
 			return nil, err

@@ -32,6 +32,9 @@ type sample struct {
 
 func (s sample) rate() float64 { return float64(len(s.latencies)) / s.took.Seconds() }
 
+// cpuPerOp is in seconds.
+func (s sample) cpuPerOp() float64 { return s.cpu.Seconds() / float64(len(s.latencies)) }
+
 func (s sample) p99() time.Duration {
 	slices.Sort(s.latencies)
 	return s.latencies[len(s.latencies)*99/100]

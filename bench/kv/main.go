@@ -25,6 +25,8 @@ var (
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
 	serve       = flag.String("serve", "", "further `flags` for Tenet's servers, such as --log=multipaxos or --leases")
 	only        = flag.String("only", "", "run only the loads with this `text` in their name")
+	named       = flag.String("system", "", "run only the systems with this `text` in their name; ratios are to the first one")
+	programs    = flag.String("programs", "", "do not build the servers, but run \"server\" (etcd) and \"tenet-kv\" from this absolute `directory`")
 	fill        = flag.Uint("fill", 0, "instead of the loads, put this many `MB` of new keys, and print the longest pause")
 )
 
@@ -64,11 +66,14 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	fmt.Fprintln(os.Stderr, "building the servers")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", dir, "go.etcd.io/etcd/server/v3", "github.com/tenet-go/tenet/kv/server/cmd/tenet-kv").CombinedOutput(); err != nil {
-		return fmt.Errorf("go build, which must run in bench/kv: %w\n%s", err, out)
+	if *programs == "" {
+		fmt.Fprintln(os.Stderr, "building the servers")
+		if out, err := exec.CommandContext(ctx, "go", "build", "-o", dir, "go.etcd.io/etcd/server/v3", "github.com/tenet-go/tenet/kv/server/cmd/tenet-kv").CombinedOutput(); err != nil {
+			return fmt.Errorf("go build, which must run in bench/kv: %w\n%s", err, out)
+		}
 	}
 	systems := []*system{{"etcd", etcd, dialTheirs, nil}, {"Tenet, etcd's client", tenet, dialTheirs, nil}, {"Tenet, own client", tenet, dialOurs, nil}}
+	systems = slices.DeleteFunc(systems, func(s *system) bool { return !strings.Contains(s.name, *named) })
 	var started []*cluster
 	defer func() {
 		for _, c := range started {
@@ -82,7 +87,7 @@ func run(ctx context.Context) (err error) {
 		started = append(started, s.cluster)
 	}
 	if *fill > 0 {
-		return compareFills(ctx, systems[:2], *fill)
+		return compareFills(ctx, systems[:min(2, len(systems))], *fill)
 	}
 	if err := compareLoads(ctx, systems); err != nil || *kills == 0 {
 		return err
@@ -91,7 +96,7 @@ func run(ctx context.Context) (err error) {
 }
 
 func compareLoads(ctx context.Context, systems []*system) error {
-	fmt.Println("| load | system | per second | × etcd | p99, ms | × etcd | servers' CPU per op, µs |\n|---|---|--:|--:|--:|--:|--:|")
+	fmt.Println("| load | system | per second | × etcd | p99, ms | × etcd | servers' CPU per op, µs | × etcd |\n|---|---|--:|--:|--:|--:|--:|--:|")
 	for _, l := range loads {
 		if !strings.Contains(l.name, *only) {
 			continue
@@ -106,8 +111,8 @@ func compareLoads(ctx context.Context, systems []*system) error {
 			if i == 0 {
 				base = got
 			}
-			fmt.Printf("| %s | %s | %.0f | %.1f | %.2f | %.2f | %.1f |\n", name, s.name, got.rate(), got.rate()/base.rate(),
-				got.p99().Seconds()*1e3, got.p99().Seconds()/base.p99().Seconds(), got.cpu.Seconds()*1e6/float64(len(got.latencies)))
+			fmt.Printf("| %s | %s | %.0f | %.1f | %.2f | %.2f | %.1f | %.2f |\n", name, s.name, got.rate(), got.rate()/base.rate(),
+				got.p99().Seconds()*1e3, got.p99().Seconds()/base.p99().Seconds(), got.cpuPerOp()*1e6, got.cpuPerOp()/base.cpuPerOp())
 			name = ""
 		}
 	}
