@@ -78,6 +78,10 @@ type Config struct {
 	Cache int64
 	// Retention configures automatic compaction.
 	Retention Retention
+	// ClientMemory limits the memory of responses and watchers, in bytes. One
+	// response can have about 30% of it. It must be at least 16 times MaxRequest.
+	// 0 means DefaultClientMemory.
+	ClientMemory int
 	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
 	// MiB, as in etcd.
 	MaxRequest int
@@ -116,6 +120,9 @@ func (c *Config) complete() error {
 	if c.MaxRequest < 0 || c.MaxRequest > replicated.MaxCommand/2 {
 		wrong = append(wrong, fmt.Errorf("the maximum request size is %d bytes, expected 0 to %d", c.MaxRequest, replicated.MaxCommand/2))
 	}
+	if least := max(16*cmp.Or(c.MaxRequest, 3<<19), 1<<20); c.ClientMemory != 0 && c.ClientMemory < least {
+		wrong = append(wrong, fmt.Errorf("the client memory is %d bytes, expected at least %d: 16 times the maximum request size, and 1 MiB", c.ClientMemory, least))
+	}
 	if c.MaxOps < 0 || c.MaxOps > kv.MaxOps {
 		wrong = append(wrong, fmt.Errorf("the maximum number of operations per transaction is %d, expected 0 to %d", c.MaxOps, kv.MaxOps))
 	}
@@ -142,6 +149,7 @@ func (c *Config) complete() error {
 		c.ClientURLs = c.endpointURLs(c.Node.ID)
 	}
 	c.MaxRequest, c.MaxOps, c.Progress = cmp.Or(c.MaxRequest, 3<<19), cmp.Or(c.MaxOps, 128), cmp.Or(c.Progress, 10*time.Minute)
+	c.ClientMemory = cmp.Or(c.ClientMemory, DefaultClientMemory)
 	c.Node.ElectionTimeout = cmp.Or(c.Node.ElectionTimeout, time.Second)
 	c.Node.Logger = cmp.Or(c.Node.Logger, slog.New(slog.DiscardHandler))
 	return nil

@@ -24,6 +24,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 )
 
 const (
@@ -40,6 +41,8 @@ const (
 type httpClient struct {
 	*clientConn
 	grpc *grpc.ClientConn // nil until the first call; HTTP/1 requests are sequential
+	// pending counts the response to the current call against the budget.
+	pending *connection
 }
 
 type httpClientKey struct{}
@@ -156,6 +159,8 @@ func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerF
 		if rest, beta := strings.CutPrefix(r.URL.Path, "/v3beta/"); beta {
 			r.URL.Path = "/v3/" + rest
 		}
+		client.pending = s.budget.track(client.clientConn)
+		defer client.pending.forget()
 		mux.ServeHTTP(w, r)
 	}
 }
@@ -195,7 +200,10 @@ func (s *Server) dialAs(client *clientConn) (*grpc.ClientConn, error) {
 type callersConn struct{}
 
 func (callersConn) Invoke(ctx context.Context, method string, request, response any, options ...grpc.CallOption) error {
-	return httpClientOf(ctx).grpc.Invoke(ctx, method, request, response, options...)
+	client := httpClientOf(ctx)
+	err := client.grpc.Invoke(ctx, method, request, response, options...)
+	client.pending.charge(4 * proto.Size(response.(proto.Message))) // the message, and its JSON as that grows
+	return err
 }
 
 func (callersConn) NewStream(ctx context.Context, stream *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {

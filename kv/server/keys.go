@@ -2,10 +2,12 @@ package server
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/tenet-go/tenet/kv"
 )
@@ -14,49 +16,6 @@ import (
 type keys struct {
 	pb.UnimplementedKVServer
 	*Server
-}
-
-// get reads the pairs from which a range is selected.
-func (s keys) get(ctx context.Context, r *pb.RangeRequest) (a kv.Answer, err error) {
-	get, err := parseRange(r)
-	if err != nil {
-		return a, err
-	}
-	if !s.user(ctx).read.cover(get.Span) {
-		return a, rpctypes.ErrGRPCPermissionDenied
-	}
-	if err := s.read(ctx, r.Serializable, func(state *kv.State) { a = state.Get(get) }); err != nil {
-		return a, err
-	}
-	return a, a.Err()
-}
-
-func (s keys) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse, error) {
-	a, err := s.get(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	return rangeResponse(s.header(a.Revision), r, a.Results[0]), nil
-}
-
-// RangeStream sends a range as a stream of responses, copying the values for
-// only one response at a time. The last response carries the header.
-func (s keys) RangeStream(r *pb.RangeRequest, stream pb.KV_RangeStreamServer) error {
-	a, err := s.get(stream.Context(), r)
-	if err != nil {
-		return err
-	}
-	pairs, more := selected(r, a.Results[0])
-	for {
-		n := fitting(pairs, s.config.MaxRequest, func(p kv.Pair) int { return len(p.Key) + len(p.Value) + 64 })
-		part := &pb.RangeResponse{Kvs: keyValues(pairs[:n])}
-		if pairs = pairs[n:]; len(pairs) == 0 {
-			part.Header, part.More, part.Count = s.header(a.Revision), more, int64(a.Results[0].Count)
-		}
-		if err := stream.Send(&pb.RangeStreamResponse{RangeResponse: part}); err != nil || len(pairs) == 0 {
-			return err
-		}
-	}
 }
 
 // fitting returns how many of the first elements fit into room: at least one, if
@@ -75,11 +34,13 @@ func (s keys) Put(ctx context.Context, r *pb.PutRequest) (*pb.PutResponse, error
 	if err != nil {
 		return nil, err
 	}
-	a, err := s.do(ctx, s.user(ctx), &kv.Txn{Then: []kv.Op{put}})
+	h := s.budget.hold(ctx)
+	defer h.release()
+	a, err := s.write(h, &kv.Txn{Then: []kv.Op{put}})
 	if err != nil {
 		return nil, err
 	}
-	return putResponse(s.header(a.Revision), a.Results[0]), nil
+	return attach(h, putResponse(s.header(a.Revision), a.Results[0])), nil
 }
 
 func (s keys) DeleteRange(ctx context.Context, r *pb.DeleteRangeRequest) (*pb.DeleteRangeResponse, error) {
@@ -87,11 +48,49 @@ func (s keys) DeleteRange(ctx context.Context, r *pb.DeleteRangeRequest) (*pb.De
 	if err != nil {
 		return nil, err
 	}
-	a, err := s.do(ctx, s.user(ctx), &kv.Txn{Then: []kv.Op{deletion}})
+	h := s.budget.hold(ctx)
+	defer h.release()
+	a, err := s.write(h, &kv.Txn{Then: []kv.Op{deletion}})
+	if errors.Is(err, kv.ErrTooLarge) {
+		a, err = s.deleteLarge(h, r)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return deleteResponse(s.header(a.Revision), a.Results[0]), nil
+	return attach(h, deleteResponse(s.header(a.Revision), a.Results[0])), nil
+}
+
+// deleteLarge deletes keys whose previous pairs exceed kv.MaxAnswer, so that the
+// pairs cannot pass through the log's result. It reads them first: a response
+// that is too large is then refused before the keys are gone, and a compaction
+// that the deletion causes does no harm.
+func (s keys) deleteLarge(h *hold, r *pb.DeleteRangeRequest) (kv.Answer, error) {
+	previous := &pb.RangeRequest{Key: r.Key, RangeEnd: r.RangeEnd}
+	get, err := s.prepareRange(h.ctx, previous)
+	if err != nil {
+		return kv.Answer{}, err
+	}
+	revision, read, err := s.gather(h, previous, get)
+	if err != nil {
+		return kv.Answer{}, err
+	}
+	noPuts := kv.Condition{Span: get.Span, Target: kv.ModRevision, Relation: kv.Less, Number: revision + 1}
+	a, err := s.do(h.ctx, s.user(h.ctx), &kv.Txn{Then: []kv.Op{kv.Nested(kv.Txn{If: []kv.Condition{noPuts}}), kv.Delete(get.Span)}})
+	if err != nil {
+		return a, err
+	}
+	if deleted := a.Results[1].Count; deleted == 0 {
+		read = kv.Result{}
+	} else if a.Results[0].Count == 0 || deleted != read.Count { // the range changed in between
+		if get.Revision, err = a.Revision-1, s.read(h.ctx, true, func(*kv.State) {}); err == nil {
+			_, read, err = s.gather(h, previous, get)
+		}
+		if err != nil {
+			return a, status.Errorf(codes.Aborted, "%d keys were deleted at revision %d, but their previous values cannot be returned: %v", deleted, a.Revision, err)
+		}
+	}
+	a.Results = []kv.Result{read}
+	return a, nil
 }
 
 func (s keys) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error) {
@@ -99,16 +98,69 @@ func (s keys) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error
 	if err != nil {
 		return nil, err
 	}
+	h := s.budget.hold(ctx)
+	defer h.release()
 	var a kv.Answer
-	if u := s.user(ctx); !t.ReadOnly() || (kv.Command{Do: t}).Check() != nil || !u.may(t) {
-		a, err = s.do(ctx, u, t) // do also reports why it is rejected
-	} else if err = s.read(ctx, serializable(r), func(state *kv.State) { a = state.Look(t) }); err == nil {
-		err = a.Err()
+	if !t.ReadOnly() || (kv.Command{Do: t}).Check() != nil || !s.user(ctx).may(t) {
+		a, err = s.write(h, t) // write also reports why it is rejected
+	} else {
+		a, err = s.look(h, t, serializable(r))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return txnResponse(s.header(a.Revision), r, a), nil
+	return attach(h, txnResponse(s.header(a.Revision), r, a)), nil
+}
+
+// write executes a transaction through the log, once there is memory for its
+// results.
+func (s keys) write(h *hold, t *kv.Txn) (kv.Answer, error) {
+	u := s.user(h.ctx)
+	if u.may(t) {
+		if err := h.reserve(s.estimate(t)); err != nil {
+			return kv.Answer{}, err
+		}
+	}
+	return s.do(h.ctx, u, t)
+}
+
+// look executes a read-only transaction, once there is memory for its results.
+func (s keys) look(h *hold, t *kv.Txn, serializable bool) (a kv.Answer, err error) {
+	if err := s.read(h.ctx, serializable, func(*kv.State) {}); err != nil {
+		return a, err
+	}
+	if err := h.reserve(s.estimate(t)); err != nil {
+		return a, err
+	}
+	s.service.View(func(state *kv.State) { a = state.Look(t) })
+	return a, a.Err()
+}
+
+// estimate returns the cost of the results that the larger branch of t has in
+// the local state. The state may change before t runs, but kv.MaxAnswer bounds
+// the error.
+func (s keys) estimate(t *kv.Txn) int {
+	return max(s.estimateOps(t.Then), s.estimateOps(t.Else))
+}
+
+func (s keys) estimateOps(ops []kv.Op) (sum int) {
+	const most = 3 * kv.MaxAnswer // cost counts two copies, and overhead
+	for _, o := range ops {
+		switch {
+		case sum >= most:
+		case o.Txn != nil:
+			sum += s.estimate(o.Txn)
+		case o.Kind == kv.KindGet || o.Previous:
+			s.view(o.Span, func(state reader) {
+				for p := range state.Pairs(o) { // the transaction itself reports an error
+					if sum += cost(&p); sum >= most {
+						break
+					}
+				}
+			})
+		}
+	}
+	return min(sum, most)
 }
 
 // serializable reports whether a transaction consists of one or more

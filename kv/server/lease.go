@@ -118,39 +118,62 @@ func (s leases) renew(ctx context.Context, id int64) (*pb.LeaseKeepAliveResponse
 	return &pb.LeaseKeepAliveResponse{Header: s.header(a.Revision), ID: id, TTL: seconds(l.TTL)}, err
 }
 
-func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveRequest) (*pb.LeaseTimeToLiveResponse, error) {
-	response, u := &pb.LeaseTimeToLiveResponse{ID: r.ID, TTL: -1}, s.user(ctx)
-	var denied error
-	err := s.read(ctx, false, func(state *kv.State) {
-		response.Header = s.header(state.Revision())
-		l, found := state.Lease(uint64(r.ID))
-		if !found {
-			return
-		}
-		if !u.sees(l) {
-			denied = kv.ErrNotOwner
-			return
-		}
-		// Clients expect less than was granted, also right after the grant.
-		if response.TTL, response.GrantedTTL = seconds(max(l.Left, 1)-1), seconds(l.TTL); !r.Keys {
-			return
-		}
-		for _, key := range state.LeaseKeys(l.Lease) {
-			if u.read.cover(kv.Span{Key: key}) {
-				response.Keys = append(response.Keys, []byte(key))
-			} else if u.account != "" {
-				denied = rpctypes.ErrGRPCPermissionDenied
-			}
-		}
+func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveRequest) (response *pb.LeaseTimeToLiveResponse, err error) {
+	h, u := s.budget.hold(ctx), s.user(ctx)
+	defer h.release()
+	err = h.fit(func() (denied error) {
+		err := s.read(ctx, false, func(state *kv.State) { response, denied = s.timeToLive(h, u, state, r) })
+		return cmp.Or(err, denied)
 	})
-	return response, cmp.Or(err, denied)
+	if err != nil {
+		return nil, err
+	}
+	return attach(h, response), nil
+}
+
+// timeToLive returns nil if the response does not fit into h.
+func (s leases) timeToLive(h *hold, u *user, state *kv.State, r *pb.LeaseTimeToLiveRequest) (*pb.LeaseTimeToLiveResponse, error) {
+	response := &pb.LeaseTimeToLiveResponse{Header: s.header(state.Revision()), ID: r.ID, TTL: -1}
+	l, found := state.Lease(uint64(r.ID))
+	if !found {
+		return response, nil
+	}
+	if !u.sees(l) {
+		return nil, kv.ErrNotOwner
+	}
+	// Clients expect less than was granted, also right after the grant.
+	if response.TTL, response.GrantedTTL = seconds(max(l.Left, 1)-1), seconds(l.TTL); !r.Keys {
+		return response, nil
+	}
+	for key := range state.AttachedKeys(l.Lease) {
+		switch {
+		case u.read.cover(kv.Span{Key: key}):
+			if !h.add(2*len(key) + 64) {
+				return nil, nil
+			}
+			response.Keys = append(response.Keys, readOnly(key))
+		case u.account != "":
+			return nil, rpctypes.ErrGRPCPermissionDenied
+		}
+	}
+	return response, nil
 }
 
 // LeaseLeases lists leases in order of expiry, with a precision of one tick.
 func (s leases) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest) (*pb.LeaseLeasesResponse, error) {
-	response, u := &pb.LeaseLeasesResponse{}, s.user(ctx)
+	const leaseCost = 160 // as a kv.LeaseState, as a message, and encoded
+	response, h, u := &pb.LeaseLeasesResponse{}, s.budget.hold(ctx), s.user(ctx)
+	defer h.release()
 	var all []kv.LeaseState
-	err := s.read(ctx, false, func(state *kv.State) { response.Header, all = s.header(state.Revision()), state.Leases() })
+	if err := h.fit(func() error {
+		return s.read(ctx, false, func(state *kv.State) {
+			if _, n := state.Time(); h.add(n * leaseCost) {
+				response.Header, all = s.header(state.Revision()), state.Leases()
+			}
+		})
+	}); err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(all, func(a, b kv.LeaseState) int { return cmp.Compare(a.Left, b.Left) })
 	var listed []uint64
 	for _, l := range all {
@@ -158,5 +181,8 @@ func (s leases) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest) (*pb.
 			response.Leases, listed = append(response.Leases, &pb.LeaseStatus{ID: int64(l.Lease)}), append(listed, l.Lease)
 		}
 	}
-	return response, cmp.Or(err, s.permitLeases(ctx, u, u.read, listed))
+	if err := s.permitLeases(ctx, u, u.read, listed); err != nil {
+		return nil, err
+	}
+	return attach(h, response), nil
 }

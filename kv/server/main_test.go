@@ -43,10 +43,15 @@ type three struct {
 
 func hostOf(s *Server) string { return fmt.Sprint("node", uint64(s.config.Node.ID)) }
 
-func start(t *testing.T, config Config) *three {
-	c := &three{t: t, net: transporttest.New(1)}
+// unstarted returns the network and the configuration of three servers.
+func unstarted(t *testing.T, config Config) (*three, Config) {
 	config.Node.Peers = replicated.Peers{1: "node1:2380", 2: "node2:2380", 3: "node3:2380"}
 	config.Endpoints = replicated.Peers{1: "node1:2379", 2: "node2:2379", 3: "node3:2379"}
+	return &three{t: t, net: transporttest.New(1)}, config
+}
+
+func start(t *testing.T, config Config) *three {
+	c, config := unstarted(t, config)
 	for id := uint64(1); id <= 3; id++ {
 		c.add(id, config)
 	}

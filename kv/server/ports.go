@@ -177,7 +177,7 @@ type greeted struct {
 }
 
 func (greeted) ServerHandshake(conn net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	if identity := conn.(*clientConn).identity; identity != nil {
+	if identity := conn.(*connection).Conn.(*clientConn).identity; identity != nil {
 		return conn, identity, nil
 	}
 	return insecure.NewCredentials().ServerHandshake(conn)

@@ -34,6 +34,9 @@ func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerI
 
 // streaming intercepts every stream.
 func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+	if err := s.awaitElection(stream.Context()); err != nil {
+		return err
+	}
 	if err := s.admit(stream.Context()); err != nil {
 		return err
 	}
@@ -50,6 +53,24 @@ func (s *Server) admit(ctx context.Context) error {
 		return rpctypes.ErrGRPCNoLeader
 	}
 	return nil
+}
+
+// awaitElection delays a stream that requires a leader while one is being elected.
+// etcd's client reopens a broken watch at once, and ends it for good on
+// ErrGRPCNoLeader. A server that is starting therefore never returns that error.
+func (s *Server) awaitElection(ctx context.Context) error {
+	if leader, _ := s.node.Leader(); leader != 0 || !requiresLeader(ctx) {
+		return nil
+	}
+	select {
+	case <-s.ready:
+		ctx, cancel := context.WithTimeout(ctx, s.config.Node.ElectionTimeout)
+		defer cancel()
+		_ = s.catchUp(ctx) // admit reports that there is still no leader
+		return nil
+	default:
+		return etcdError(s.catchUp(ctx))
+	}
 }
 
 func requiresLeader(ctx context.Context) bool {

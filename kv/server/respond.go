@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"slices"
+	"unsafe"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -10,12 +11,19 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
+// keyValue returns a message that shares the bytes of p, and must not be modified.
 func keyValue(p *kv.Pair) *mvccpb.KeyValue {
 	return &mvccpb.KeyValue{
-		Key: []byte(p.Key), Value: []byte(p.Value), Lease: int64(p.Lease),
+		Key: readOnly(p.Key), Value: readOnly(p.Value), Lease: int64(p.Lease),
 		CreateRevision: int64(p.CreateRevision), ModRevision: int64(p.ModRevision), Version: int64(p.Version),
 	}
 }
+
+func readOnly(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
+
+// cost returns the memory that a pair takes in a response: as it was read, as a
+// message, and encoded.
+func cost(p *kv.Pair) int { return 2*(len(p.Key)+len(p.Value)) + 320 }
 
 func keyValues(pairs []kv.Pair) []*mvccpb.KeyValue {
 	all := make([]*mvccpb.KeyValue, len(pairs))
@@ -33,22 +41,29 @@ var orders = map[pb.RangeRequest_SortTarget]func(a, b kv.Pair) int{
 	pb.RangeRequest_MOD:     func(a, b kv.Pair) int { return cmp.Compare(a.ModRevision, b.ModRevision) },
 }
 
+// filtered reports whether the revision filters of a range exclude p.
+func filtered(r *pb.RangeRequest, p kv.Pair) bool {
+	outside := func(n uint64, least, most int64) bool { return int64(n) < least || most != 0 && int64(n) > most }
+	return outside(p.ModRevision, r.MinModRevision, r.MaxModRevision) || outside(p.CreateRevision, r.MinCreateRevision, r.MaxCreateRevision)
+}
+
+func sortPairs(r *pb.RangeRequest, pairs []kv.Pair) {
+	order := orders[r.SortTarget]
+	slices.SortStableFunc(pairs, func(a, b kv.Pair) int {
+		if r.SortOrder == pb.RangeRequest_DESCEND {
+			return order(b, a)
+		}
+		return order(a, b)
+	})
+}
+
 // selected filters, sorts and cuts what was read for a range. more says whether
 // the limit has left some out.
 func selected(r *pb.RangeRequest, read kv.Result) (pairs []kv.Pair, more bool) {
 	pairs, more = read.Pairs, !r.CountOnly && uint64(len(read.Pairs)) < read.Count
 	if !plain(r) {
-		outside := func(n uint64, least, most int64) bool { return int64(n) < least || most != 0 && int64(n) > most }
-		pairs = slices.DeleteFunc(pairs, func(p kv.Pair) bool {
-			return outside(p.ModRevision, r.MinModRevision, r.MaxModRevision) || outside(p.CreateRevision, r.MinCreateRevision, r.MaxCreateRevision)
-		})
-		order := orders[r.SortTarget]
-		slices.SortStableFunc(pairs, func(a, b kv.Pair) int {
-			if r.SortOrder == pb.RangeRequest_DESCEND {
-				return order(b, a)
-			}
-			return order(a, b)
-		})
+		pairs = slices.DeleteFunc(pairs, func(p kv.Pair) bool { return filtered(r, p) })
+		sortPairs(r, pairs)
 		if more = r.Limit > 0 && int64(len(pairs)) > r.Limit; more {
 			pairs = pairs[:r.Limit]
 		}

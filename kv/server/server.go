@@ -36,6 +36,7 @@ type Server struct {
 	disk    *onDisk // nil if the store is in memory
 	store   *client.Store
 	grpc    *grpc.Server
+	budget  *budget
 	access  access
 	// updating is held by the one call of updateMetadata that runs.
 	updating chan struct{}
@@ -102,7 +103,8 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	s.store = client.New(s.service.At(s.node))
 	s.cluster = clusterID(s.node)
 	s.running, s.stop = context.WithCancelCause(context.Background())
-	s.grpc = grpc.NewServer(append(c.options(), grpc.Creds(greeted{insecure.NewCredentials()}),
+	s.budget = newBudget(c.ClientMemory, c.Node.Logger)
+	s.grpc = grpc.NewServer(append(c.options(), s.budget.codec(), grpc.Creds(greeted{insecure.NewCredentials()}),
 		grpc.ChainUnaryInterceptor(s.metrics.unary, s.unary), grpc.ChainStreamInterceptor(s.metrics.streaming, s.streaming))...)
 	pb.RegisterKVServer(s.grpc, keys{Server: s})
 	pb.RegisterWatchServer(s.grpc, watches{Server: s})
@@ -132,7 +134,7 @@ func (s *Server) serve(ports []clientPort) {
 	s.metrics.register(s)
 	s.http, s.grpcConns, s.httpConns = s.newHTTP(), newHandoff(s.Addr()), newHandoff(s.Addr())
 	// A handoff fails only when Close has closed it.
-	s.background.Go(func() { _ = s.grpc.Serve(s.grpcConns) })
+	s.background.Go(func() { _ = s.grpc.Serve(s.budget.listen(s.grpcConns)) })
 	s.background.Go(func() { _ = s.http.Serve(s.httpConns) })
 	for _, p := range ports {
 		if at, is := p.Addr().(*net.TCPAddr); is && !at.IP.IsLoopback() && p.serves != OnlyMetrics && (!p.secure || s.config.TLS.CA == "") {

@@ -246,8 +246,11 @@ func (s *Server) permitLeases(ctx context.Context, u *user, allowed prefixes, le
 	}
 	err := s.read(ctx, false, func(state *kv.State) {
 		for _, lease := range leases {
-			if slices.ContainsFunc(state.LeaseKeys(lease), func(key string) bool { return !allowed.cover(kv.Span{Key: key}) }) {
-				denied = rpctypes.ErrGRPCPermissionDenied
+			for key := range state.AttachedKeys(lease) {
+				if !allowed.cover(kv.Span{Key: key}) {
+					denied = rpctypes.ErrGRPCPermissionDenied
+					return
+				}
 			}
 		}
 	})

@@ -1,0 +1,181 @@
+package server
+
+import (
+	"context"
+	"net"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/encoding"
+	grpcproto "google.golang.org/grpc/encoding/proto"
+	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/protobuf/proto"
+)
+
+// gRPC queues a response and lets its handler return. This file keeps the
+// response counted until gRPC frees its buffer or the connection closes.
+
+// codec is gRPC's protobuf codec, with buffers that count against a budget.
+type codec struct {
+	encoding.CodecV2
+	budget *budget
+}
+
+func (b *budget) codec() grpc.ServerOption {
+	return grpc.ForceServerCodecV2(codec{encoding.GetCodecV2(grpcproto.Name), b})
+}
+
+// encoded is a message that is the concatenation of buffers. Sending it does not
+// take over the sender's references.
+type encoded mem.BufferSlice
+
+func (c codec) Marshal(v any) (mem.BufferSlice, error) {
+	if parts, is := v.(encoded); is {
+		mem.BufferSlice(parts).Ref()
+		return mem.BufferSlice(parts), nil
+	}
+	attached, is := c.budget.attached.LoadAndDelete(v)
+	if !is {
+		return c.CodecV2.Marshal(v)
+	}
+	h := attached.(*hold)
+	defer h.release()
+	buffer, err := h.encode(v.(proto.Message), 1)
+	return mem.BufferSlice{buffer}, err
+}
+
+// attach passes the reservation on to the response of a unary request.
+func attach[M proto.Message](h *hold, response M) M {
+	if max(h.need, h.size) <= h.free {
+		return response
+	}
+	h.lock()
+	part := h.split(h.need)
+	h.unlock()
+	h.budget.attached.Store(response, part)
+	context.AfterFunc(h.ctx, func() {
+		if _, unsent := part.budget.attached.LoadAndDelete(response); unsent {
+			part.release()
+		}
+	})
+	return response
+}
+
+const (
+	// minBuffer is the smallest capacity for which gRPC reports the end of use.
+	minBuffer = 1<<10 + 1
+	// queuedCost is what gRPC keeps for a queued message, besides its bytes. Flow
+	// control lets a stream queue about maxQueued short messages.
+	queuedCost, maxQueued = 256, 1024
+)
+
+// encode encodes m into a buffer that takes its part of the reservation along,
+// and that the given number of messages will share.
+func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
+	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(make([]byte, 0, max(proto.Size(m), minBuffer)), m)
+	if err != nil {
+		return nil, err
+	}
+	h.lock()
+	defer h.unlock()
+	sending := h.budget.sending[h.conn]
+	if sending == nil { // the connection is closed, so gRPC drops the message
+		return mem.SliceBuffer(data), nil
+	}
+	part := h.split(cap(data) + min(messages, maxQueued)*queuedCost)
+	sending[part] = time.Now()
+	return mem.NewBuffer(&data, releaser{part}), nil
+}
+
+// send sends one message of a stream, and releases h.
+func (h *hold) send(stream grpc.ServerStream, m proto.Message) error {
+	buffer, err := h.encode(m, 1)
+	if h.release(); err != nil {
+		return err
+	}
+	defer buffer.Free()
+	return stream.SendMsg(encoded{buffer})
+}
+
+// releaser is the mem.BufferPool of one buffer.
+type releaser struct{ *hold }
+
+func (releaser) Get(length int) *[]byte { return new(make([]byte, length)) }
+func (r releaser) Put(*[]byte)          { r.release() }
+
+// listen returns a listener whose connections the budget can find and close.
+func (b *budget) listen(l net.Listener) net.Listener { return listener{l, b} }
+
+type listener struct {
+	net.Listener
+	budget *budget
+}
+
+func (l listener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return l.budget.track(conn), nil
+}
+
+// track counts the pending responses of conn, until Close or forget.
+func (b *budget) track(conn net.Conn) *connection {
+	c := &connection{Conn: conn, budget: b}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.sending[c] = map[*hold]time.Time{}
+	return c
+}
+
+// connection is a client's connection.
+type connection struct {
+	net.Conn
+	budget *budget
+	held   [pools]int // guarded by budget.mu
+}
+
+// localAddr lets a handler find its connection.
+type localAddr struct {
+	net.Addr
+	conn *connection
+}
+
+func (c *connection) LocalAddr() net.Addr { return localAddr{c.Conn.LocalAddr(), c} }
+
+// Close releases the pending responses, which gRPC drops without freeing them.
+func (c *connection) Close() error {
+	c.forget()
+	return c.Conn.Close()
+}
+
+// charge counts a response that is already in memory, until Close or forget.
+func (c *connection) charge(n int) {
+	h := &hold{budget: c.budget, conn: c}
+	h.lock()
+	defer h.unlock()
+	if sending := c.budget.sending[c]; sending != nil {
+		sending[h.split(n)] = time.Now()
+	}
+}
+
+func (c *connection) forget() {
+	c.budget.mu.Lock()
+	defer c.budget.mu.Unlock()
+	for h := range c.budget.sending[c] {
+		h.move(h.pool, 0)
+	}
+	delete(c.budget.sending, c)
+}
+
+// connectionOf returns the connection of a request. A call from within the
+// process gets one that counts as closed.
+func connectionOf(ctx context.Context) *connection {
+	if p, ok := peer.FromContext(ctx); ok {
+		if local, is := p.LocalAddr.(localAddr); is {
+			return local.conn
+		}
+	}
+	return &connection{}
+}
