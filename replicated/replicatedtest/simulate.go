@@ -133,8 +133,8 @@ func (s *Simulation[A]) checkRestore(seed uint64) error {
 		all := applied + 1 + r.Uint64N(50)
 		for index := uint64(1); index <= all; index++ {
 			command := s.Command(r)
-			if leader.Apply(index, command); index <= applied {
-				behind.Apply(index, command)
+			if ledger.Apply(leader, index, command); index <= applied {
+				ledger.Apply(behind, index, command)
 			}
 		}
 		snapshot, err := snapshotOf(leader)

@@ -49,6 +49,8 @@ type Application struct {
 	// Start replaces New for a service that opens its server itself. It sets the
 	// node's Groups, and returns what closes the groups and the server.
 	Start func(*Node, replicated.Config) (stop func(context.Context) error, _ error)
+	// Configure, unless it is nil, completes a node's configuration.
+	Configure func(*replicated.Config)
 	// Serve starts the clients in a node's process, with Work.
 	Serve func(*Node)
 	// Remote starts those in a process outside, which has a client for each group.
@@ -203,6 +205,9 @@ func (c *Cluster) run(p *sim.Process) error {
 	s := c.starts[p.Machine.ID]
 	s.err = nil
 	config := c.config(p)
+	if c.app.Configure != nil {
+		c.app.Configure(&config)
+	}
 	if s.mistake != nil {
 		s.mistake(&config)
 	}

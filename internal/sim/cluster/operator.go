@@ -166,6 +166,9 @@ func (c *Cluster) corruptTransfer(r *rand.Rand, m *sim.Machine, behind time.Dura
 	return len(faults) > 0
 }
 
+// Copy moves the files of a stopped node to a new disk, where all are durable.
+func (c *Cluster) Copy(m *sim.Machine) { m.Disk = c.diskWith(must(corrupt.Read(m.Disk.Folder()))) }
+
 func (c *Cluster) diskWith(image corrupt.Image) *disktest.Disk {
 	d := disktest.New(c.w.Rand().Uint64())
 	must(0, image.Write(d.Folder()))

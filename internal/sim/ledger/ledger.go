@@ -76,7 +76,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
 	}
 	l.checkTerm(e)
-	e.result = l.reference.Apply(e.index, e.command)
+	e.result = Apply(l.reference, e.index, e.command)
 	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
 	l.entries, l.positions[e.id] = append(l.entries, e), position
 	if l.app.Invariant != nil {
@@ -96,7 +96,7 @@ func (e entry) String() string {
 func (l *ledger) replay(position int) (app rsm.StateMachine, agrees bool) {
 	app, agrees = l.app.New(), true
 	for _, e := range l.entries[1 : position+1] {
-		agrees = app.Apply(e.index, e.command) == e.result && agrees
+		agrees = Apply(app, e.index, e.command) == e.result && agrees
 	}
 	return app, agrees && l.app.hash(app) == l.entries[position].state
 }

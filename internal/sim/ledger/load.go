@@ -72,7 +72,7 @@ func (r *run) slowFollower(caller, slow *cluster.Node) {
 	r.offer(caller, 20*time.Millisecond, 3*time.Second)
 	w.Sleep(5 * election)
 	_ = r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
-		entries, next := r.ledgers[0].entries, n.Apps[0].(*replica).position+1
+		entries, next := r.ledgers[0].entries, replicaOf(n.Apps[0]).position+1
 		// With scaled limits it refuses entries, so those that it has may be new to it.
 		late := next < len(entries)-1 && w.Elapsed()-entries[next].at > 5*election && w.Int("limits-divisor") == 1
 		if s, _ := n.Groups[0].Status(); late && !s.Slow {

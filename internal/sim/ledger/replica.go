@@ -45,6 +45,8 @@ type health struct {
 	panics   bool
 	panicked []uint64
 	victim   *sim.Process
+	// fails makes the next ApplyBatch return an error.
+	fails bool
 }
 
 // wrap puts a command's ID and padding before it. Its result gets the same padding.
@@ -75,7 +77,7 @@ func (r *replica) Apply(index uint64, wrapped string) string {
 	}
 	r.position++
 	want := r.l.entryAt(r.position, entry{index: index, id: id, command: command}, r.p.Name)
-	result := r.app.Apply(index, command)
+	result := Apply(r.app, index, command)
 	if result != want.result {
 		r.l.diagnose(r, fmt.Sprintf("%v returns %.60q at %s, but %.60q at another instance", want, result, r.p.Name, want.result))
 	} else if r.position%compareEvery == 0 {
@@ -124,15 +126,26 @@ func (r *replica) Snapshot() io.WriterTo {
 	return &view{r: r, head: header{int64(r.position), r.renumbered}, app: r.app.Snapshot()}
 }
 
+// encode returns a snapshot at once.
+func (r *replica) encode() string {
+	v := view{r: r, head: header{int64(r.position), r.renumbered}, app: r.app.Snapshot()}
+	defer func() { _ = release(v.app) }() // the content is complete
+	return v.encode().String()
+}
+
 func (v *view) WriteTo(w io.Writer) (int64, error) {
 	v.r.p.Sleep(v.r.p.Jitter(v.r.l.w.Duration("think") / 4))
 	// The application may hold a lock while it writes, so it must not wait for w.
+	return v.encode().WriteTo(w)
+}
+
+func (v *view) encode() *bytes.Buffer {
 	var b bytes.Buffer
 	_ = binary.Write(&b, binary.BigEndian, v.head) // a header has a fixed size
 	if _, err := v.app.WriteTo(&b); err != nil {
 		v.r.l.w.Failf(complete, "a snapshot cannot be written to memory: %v", err)
 	}
-	return b.WriteTo(w)
+	return &b
 }
 
 func (v *view) Close() error {

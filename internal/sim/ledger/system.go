@@ -51,6 +51,23 @@ func (a *App) hash(app rsm.StateMachine) uint64 {
 	return h.Sum64()
 }
 
+// Apply applies one command to an application of any kind, and commits it.
+func Apply(app rsm.StateMachine, index uint64, command string) string {
+	batcher, ok := app.(rsm.Batcher)
+	if !ok {
+		return app.Apply(index, command)
+	}
+	batch := []rsm.Call{{Index: index, Command: command}}
+	err := batcher.ApplyBatch(batch)
+	if p, ok := app.(rsm.Persistent); ok && err == nil {
+		err = p.Commit(nil)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("the application fails on the command %.60q: %v", command, err))
+	}
+	return batch[0].Result
+}
+
 // System returns the system that runs an application.
 func System(name string, app App) *sim.System {
 	return &sim.System{
@@ -60,7 +77,7 @@ func System(name string, app App) *sim.System {
 			sim.Choice("lead", "off off on"), sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
 			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link")),
 		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
-		New:    func(w *sim.World) sim.Service { return newRun(w, &app) },
+		New:    func(w *sim.World) sim.Service { return newRun(w, &app, false) },
 	}
 }
 
@@ -70,6 +87,7 @@ type run struct {
 	cluster  *cluster.Cluster
 	ledgers  []*ledger // by group
 	healths  map[machine.NodeID]*health
+	onDisk   bool // see OnDisk
 	commands int
 	largest  int // command, in bytes
 	large    int // faults in progress
@@ -77,22 +95,26 @@ type run struct {
 	cancels map[*sim.Process][]context.CancelFunc
 }
 
-func newRun(w *sim.World, app *App) sim.Service {
-	r := &run{w: w, healths: map[machine.NodeID]*health{}, cancels: map[*sim.Process][]context.CancelFunc{}}
+func newRun(w *sim.World, app *App, onDisk bool) sim.Service {
+	r := &run{w: w, onDisk: onDisk, healths: map[machine.NodeID]*health{}, cancels: map[*sim.Process][]context.CancelFunc{}}
 	for range w.Int("groups") {
 		r.ledgers = append(r.ledgers, newLedger(w, app))
 	}
 	r.cluster = cluster.New(w, cluster.Application{
 		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote, Read: func(n *cluster.Node) { r.chaseAt(n, 0) },
 		New: func(p *sim.Process, group int) rsm.StateMachine {
-			return &replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1}
+			return r.store(&replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1}, group)
 		},
 		Backup: func() func(uint64) {
 			floor := r.ledgers[0].floor
 			return func(index uint64) { r.ledgers[0].rollBack(index, floor) }
 		},
-		Recovered: func(index uint64) { r.ledgers[0].recover(index, r.commands) },
-
+		Recovered: func(index uint64) { r.ledgers[0].recover(max(index, r.inDatabase()), r.commands) },
+		Configure: func(c *replicated.Config) {
+			if onDisk {
+				c.CommitDelay = w.Duration("commit-delay")
+			}
+		},
 		ReplaceDead: w.Duration("replace-dead"),
 	})
 	s := r.cluster.Service()
@@ -106,7 +128,7 @@ func newRun(w *sim.World, app *App) sim.Service {
 			r.check()
 		}
 	}
-	s.Faults["panic"] = r.panicInApply
+	s.Faults["panic"], s.Faults["apply-error"] = r.panicInApply, r.failInApply
 	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
 		more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&r.healthOf(m.ID).applied)
 		r.healthOf(m.ID).slowness += more
@@ -147,7 +169,9 @@ func (r *run) panicInApply(f sim.Fault, m *sim.Machine) bool {
 	for len(h.panicked) > before && !h.victim.Killed() {
 		r.w.Sleep(10 * time.Millisecond)
 	}
-	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.Contains(h.panicked, e.Index) {
+	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.ContainsFunc(h.panicked, func(index uint64) bool {
+		return index == e.Index || r.onDisk && index > e.Index // the first of a batch
+	}) {
 		r.w.Failf(contract, "Apply panics at the log indexes %v, but %s reports %d", h.panicked, n.Name, e.Index)
 	}
 	return len(h.panicked) > before
@@ -171,7 +195,7 @@ func (r *run) serve(n *cluster.Node) {
 
 func (r *run) readAt(ctx context.Context, n *cluster.Node, group int) error {
 	return r.read(n.Process, group, func() (position string, err error) {
-		err = n.Groups[group].Read(ctx, func() { position = n.Apps[group].(*replica).Query("") })
+		err = n.Groups[group].Read(ctx, func() { position = n.Apps[group].(replicated.Querier).Query("") })
 		return position, err
 	})
 }
@@ -259,7 +283,7 @@ func (r *run) check() {
 		for group, l := range r.ledgers {
 			r.w.Eventually(func() error {
 				return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
-					err, replica := r.readAt(ctx, n, group), n.Apps[group].(*replica)
+					err, replica := r.readAt(ctx, n, group), replicaOf(n.Apps[group])
 					if replica.compare(); err == nil && (replica.position != len(l.entries)-1 || replica.views != 0) {
 						err = fmt.Errorf("%s has applied %d of %d commands, and has %d open snapshots", n.Name, replica.position, len(l.entries)-1, replica.views)
 					}

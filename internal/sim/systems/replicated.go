@@ -12,10 +12,16 @@ import (
 )
 
 // Replicated is package replicated on all logs, those of package recovery too.
-var Replicated = ledger.System("replicated", ledger.App{
+var Replicated = ledger.System("replicated", checksums)
+
+// Persistent is package replicated with an application whose state is in a
+// database.
+var Persistent = ledger.OnDisk("persistent", checksums)
+
+var checksums = ledger.App{
 	New:     func() rsm.StateMachine { return new(checksum) },
 	Command: func(r *rand.Rand) string { return fmt.Sprint(r.IntN(1000)) },
-})
+}
 
 // checksum is an application whose every result depends on all earlier commands.
 type checksum struct{ sum uint32 }

@@ -8,6 +8,7 @@ import "github.com/tenet-go/tenet/internal/sim"
 func All() []*sim.System {
 	return []*sim.System{
 		Replicated,
+		Persistent,
 		Lock,
 		KV,
 		Shard,
