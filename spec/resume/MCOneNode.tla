@@ -1,0 +1,4 @@
+------------------------------ MODULE MCOneNode ------------------------------
+\* Crashes and retries, in all logs of three entries.
+EXTENDS Resume
+=============================================================================
