@@ -24,6 +24,10 @@ type batch struct {
 	// transaction may stay open.
 	limit int
 	delay time.Duration
+	// slow means that the last batch was long and took longer than windowSlack.
+	// The next one is then short, which shows the windows of the callers the
+	// latency without a queue. Otherwise they would never shrink under overload.
+	slow bool
 
 	// entries are not yet applied. requests has the proposer of each, or 0.
 	entries  []rsm.Logged
@@ -117,7 +121,7 @@ func (n *Node) add(e replog.Entry) error {
 		return nil
 	}
 	b.entries, b.requests = append(b.entries, rsm.Logged{Index: e.Index, Data: e.Data}), append(b.requests, e.Request)
-	if b.bytes += len(e.Data); control || len(b.entries) >= b.limit || b.bytes >= maxBatchBytes {
+	if b.bytes += len(e.Data); control || len(b.entries) >= b.limit || b.slow && len(b.entries) >= minWindow || b.bytes >= maxBatchBytes {
 		return n.flush()
 	}
 	return nil
@@ -130,9 +134,14 @@ func (n *Node) flush() error {
 	if len(b.entries) == 0 {
 		return nil
 	}
+	var begun time.Time
+	if len(b.entries) > minWindow {
+		begun = n.rt.Now()
+	}
 	if err := n.applier.replica.ApplyBatch(b.entries); err != nil {
 		return n.failed(err)
 	}
+	b.slow = !begun.IsZero() && n.rt.Since(begun) > windowSlack
 	n.observeVersion()
 	for i := range b.entries {
 		e := &b.entries[i]

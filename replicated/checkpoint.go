@@ -7,7 +7,9 @@ import (
 	"io"
 	"slices"
 	"sync/atomic"
+	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -31,7 +33,10 @@ type checkpoints struct {
 	// logged is the size of all applied entries, and covered is what it was at
 	// the index of the last checkpoint or snapshot.
 	logged, covered atomic.Int64
-	wake            chan struct{}
+	// wake calls for a checkpoint, and wanted for a snapshot in place of one.
+	wake, wanted chan struct{}
+	// shared is the last snapshot that was written for a follower.
+	shared atomic.Pointer[machine.Blob]
 }
 
 func (c *checkpoints) grow(bytes int64) {
@@ -89,12 +94,16 @@ func (h *holding) waits(log replog.State, connected func(machine.NodeID) bool) b
 func hasSnapshot(log replog.State) bool { return log.Snapshot.Size > 0 && !isCheckpoint(log.Snapshot) }
 
 // compact is the goroutine that takes checkpoints: when the log has grown by
-// Config.SnapshotBytes, and to free the disk space of a snapshot.
+// Config.SnapshotBytes, and to free the disk space of a snapshot. It also writes
+// those snapshots.
 func (n *Node) compact() {
 	c := n.checkpoints
 	var h holding
 	for {
 		log, running := n.logNow()
+		if !running {
+			return
+		}
 		logged := c.logged.Load()
 		grown, next := logged-c.covered.Load(), holding{index: min(n.applier.reached(), log.Committed), logged: logged}
 		if !h.needed(log, true) {
@@ -120,16 +129,16 @@ func (n *Node) compact() {
 			}
 			n.sleep()
 		}
+		wake, poll := c.wake, (<-chan time.Time)(nil)
 		if h.index > 0 { // wake would fire with each batch
-			running = n.sleepFor(n.config.ElectionTimeout / pollsPerTimeout)
-		} else {
-			select {
-			case <-sched.Case(n.rt, c.wake):
-			case <-sched.Wait(n.rt, n.group.Stopped()):
-			}
+			wake, poll = nil, n.rt.After(n.config.ElectionTimeout/pollsPerTimeout)
 		}
-		if !running || n.applier.hasStopped() {
-			return
+		select {
+		case <-sched.Case(n.rt, wake):
+		case <-sched.Case(n.rt, poll):
+		case <-sched.Case(n.rt, c.wanted):
+			n.share()
+		case <-sched.Wait(n.rt, n.group.Stopped()):
 		}
 	}
 }
@@ -170,23 +179,37 @@ func (n *Node) syncDatabase() (w *blob.Writer, err error) {
 	return w, nil
 }
 
-// share replaces a checkpoint that a follower needs by a snapshot. It returns
-// the log's newest snapshot.
-func (n *Node) share(checkpoint machine.Blob) machine.Blob {
+// handles reports whether scrub need not act on an event of a transfer: it is a
+// follower's request for a checkpoint, or concerns a snapshot that was just
+// written. c may be nil.
+func (c *checkpoints) handles(t host.Transfer) bool {
+	if c == nil {
+		return false
+	}
+	if isCheckpoint(t.Blob) {
+		signal(c.wanted)
+		return true
+	}
+	shared := c.shared.Load()
+	return shared != nil && *shared == t.Blob && t.RejectedBy == 0
+}
+
+// share replaces a checkpoint that a follower needs by a snapshot.
+func (n *Node) share() {
 	log, _ := n.logNow()
-	if log.Snapshot != checkpoint || !n.snapshots.taking.CompareAndSwap(false, true) {
-		return log.Snapshot // the follower's request recurs
+	if !isCheckpoint(log.Snapshot) || !n.snapshots.taking.CompareAndSwap(false, true) {
+		return // the follower's request recurs
 	}
 	n.rt.Reach(markShared)
 	n.config.Logger.Info("writing a snapshot for a follower", "group", n.number)
 	c := n.checkpoints
 	logged := c.logged.Load()
 	err := n.take(n.snapshot())
-	if err == nil {
+	if log, _ = n.logNow(); err == nil {
 		c.covered.Store(logged)
+		c.shared.Store(&log.Snapshot)
 	}
 	n.snapshots.taking.Store(false)
-	signal(c.wake)
 	if err != nil && n.Err() == nil {
 		problem := fmt.Sprintf("a follower needs a snapshot, which takes as much disk space as the state: %v", err)
 		n.config.Logger.Warn(problem, "group", n.number)
@@ -194,8 +217,6 @@ func (n *Node) share(checkpoint machine.Blob) machine.Blob {
 		defer n.snapshots.problem.Store(nil)
 		n.sleepFor(patience * n.config.ElectionTimeout)
 	}
-	log, _ = n.logNow()
-	return log.Snapshot
 }
 
 // awaitStored waits until the log's newest snapshot is the one with which the

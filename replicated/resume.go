@@ -32,7 +32,7 @@ func (n *Node) resume() error {
 	if _, ok := n.log.(replog.Replacer); !ok {
 		return errors.New("replicated: configuration: the application is rsm.Persistent, expected Raft or MultiPaxos as its log")
 	}
-	n.checkpoints = &checkpoints{usual: n.config.SnapshotBytes, wake: make(chan struct{}, 1)}
+	n.checkpoints = &checkpoints{usual: n.config.SnapshotBytes, wake: make(chan struct{}, 1), wanted: make(chan struct{}, 1)}
 	n.group.Withhold(isCheckpoint)
 
 	id, a := n.host.Identity(), n.applier

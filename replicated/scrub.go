@@ -51,11 +51,7 @@ func (n *Node) scrub() {
 			return
 		case <-sched.Case(n.rt, timer.C):
 		case t = <-sched.Wait(n.rt, n.group.Transfers()):
-			if isCheckpoint(t.Blob) {
-				s = scrubber{n.share(t.Blob), n.rt.Now()}
-				continue
-			}
-			if !s.due(t, n.rt.Now()) {
+			if n.checkpoints.handles(t) || !s.due(t, n.rt.Now()) {
 				continue
 			}
 		}

@@ -14,6 +14,7 @@ type Call struct {
 // Batcher is a StateMachine that applies commands in batches, and that can
 // fail. Its Apply method is never called; embed [BatchOnly] to supply one.
 type Batcher interface {
+	StateMachine
 	// ApplyBatch applies the commands in order, and sets each Result. Replicas
 	// divide the log into different batches, so the state and the results must
 	// not depend on where a batch begins or ends. The slice is reused.
@@ -60,10 +61,11 @@ func (f failedSnapshot) WriteTo(io.Writer) (int64, error) { return 0, f.err }
 // replaces a file, may copy records from the snapshot.
 //
 // The methods are not called concurrently, with two exceptions: a snapshot's
-// WriteTo runs beside all of them, and Sync beside all but Restore. The
-// application opens its database before the node starts; a database without
-// records must be in the initial state. After the node has been closed, the
-// application rolls back any open transaction and closes the database.
+// WriteTo runs beside all of them, and Sync beside all but Restore. Restore may
+// wait until open snapshots are closed. The application opens its database
+// before the node starts; a database without records must be in the initial
+// state. After the node has been closed, the application rolls back any open
+// transaction and closes the database.
 type Persistent interface {
 	Batcher
 	// Commit stores the records, each replacing the record with the same key,

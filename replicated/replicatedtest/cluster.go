@@ -39,6 +39,9 @@ type Config struct {
 	// App returns a new application in its initial state. It is called each
 	// time a node starts.
 	App func() rsm.StateMachine
+	// AppOf replaces App for an application that needs its node ID, for example
+	// to open the database of an rsm.Persistent application.
+	AppOf func(machine.NodeID) rsm.StateMachine
 	// Seed determines which unsynced writes survive a crash.
 	Seed uint64
 	// Change, if not nil, can modify a node's configuration before it starts.
@@ -79,7 +82,10 @@ func Run(t *testing.T, config Config, f func(*testing.T, *Cluster)) {
 	if config.Nodes == 0 {
 		config.Nodes = 3
 	}
-	if config.App == nil {
+	if config.AppOf == nil && config.App != nil {
+		config.AppOf = func(machine.NodeID) rsm.StateMachine { return config.App() }
+	}
+	if config.AppOf == nil {
 		t.Fatal("replicatedtest: Config.App is nil, expected a function that returns a new application")
 	}
 	synctest.Test(t, func(t *testing.T) {
@@ -131,6 +137,18 @@ func (c *Cluster) Start(id machine.NodeID) {
 	if c.running[id] != nil {
 		c.t.Fatalf("replicatedtest: node %d is already running", id)
 	}
+	config := c.ConfigOf(id)
+	app := c.config.AppOf(id)
+	n, err := replicated.Start(c.t.Context(), app, config)
+	if err != nil {
+		c.t.Fatalf("replicatedtest: start node %d: %v", id, err)
+	}
+	c.running[id] = &node{n, app}
+}
+
+// ConfigOf returns the configuration with which a node starts, for functions
+// such as replicated.Repair.
+func (c *Cluster) ConfigOf(id machine.NodeID) replicated.Config {
 	config := replicated.Config{
 		ID: id, Peers: maps.Clone(c.peers), SegmentBytes: 1 << 20,
 		Folder: c.disks[id].Folder(), Network: c.Network.Host(Host(id)),
@@ -142,12 +160,7 @@ func (c *Cluster) Start(id machine.NodeID) {
 	if c.config.Change != nil {
 		c.config.Change(&config)
 	}
-	app := c.config.App()
-	n, err := replicated.Start(c.t.Context(), app, config)
-	if err != nil {
-		c.t.Fatalf("replicatedtest: start node %d: %v", id, err)
-	}
-	c.running[id] = &node{n, app}
+	return config
 }
 
 // Join starts a new node on a new machine, with the next node ID. It returns a

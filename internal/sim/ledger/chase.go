@@ -23,9 +23,12 @@ func (r *run) chaseAt(n *cluster.Node, group int) {
 	n.Go(func() {
 		ctx, cancel := n.WithTimeout(n.Stopping, 3*r.w.Duration("election-timeout"))
 		defer cancel()
-		if r.w.Rand().IntN(8) == 0 {
+		switch choice := r.w.Rand().IntN(8); {
+		case choice == 0:
 			r.backUp(ctx, n, group)
-		} else {
+		case choice == 1 && r.onDisk && r.w.Rand().IntN(4) == 0:
+			_ = r.verify(ctx, n, group) // the end of the run shows that it succeeds
+		default:
 			_ = r.readAt(ctx, n, group) // other clients show that reads succeed
 		}
 	})

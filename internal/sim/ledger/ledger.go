@@ -36,6 +36,7 @@ type ledger struct {
 	// errors of those that were reported as not applied.
 	positions map[int]int
 	refused   map[int]error
+	versioned map[int]bool // the commands of DoVersion
 	// floor is the last position that a completed operation has seen.
 	floor int
 	// restores counts how often the cluster has started from a backup.
@@ -54,7 +55,7 @@ type entry struct {
 }
 
 func newLedger(w *sim.World, app *App) *ledger {
-	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}}
+	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}, versioned: map[int]bool{}}
 	l.terms.of = map[int]*term{}
 	l.entries = []entry{{state: app.hash(l.reference)}}
 	return l

@@ -28,7 +28,7 @@ func OnDisk(name string, app App) *sim.System {
 	s.Settings = append(slices.DeleteFunc(s.Settings, func(s sim.Setting) bool { return s.Name == "log" }),
 		sim.Choice("log", "raft raft multipaxos"), sim.Choice("commit-delay", "0s 20ms 20ms 1s"),
 		sim.Choice("concurrent-reads", "off on"), sim.Choice("in-memory-node", "off off off on"))
-	s.Faults = append(s.Faults, "apply-error")
+	s.Faults = append(s.Faults, "apply-error", "upgrade", "diverge")
 	s.New = func(w *sim.World) sim.Service { return newRun(w, &app, true) }
 	return s
 }
@@ -132,6 +132,8 @@ func (p *persistent) Snapshot() io.WriterTo {
 	}
 	return p.replica.Snapshot()
 }
+
+func (p *persistent) Digest() io.WriterTo { return p.Snapshot() }
 
 // Restore is not atomic: it first destroys the state and some of the records.
 func (p *persistent) Restore(in io.Reader) error {

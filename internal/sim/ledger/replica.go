@@ -22,9 +22,10 @@ var (
 
 // replica wraps the application at one node, and compares it with the ledger.
 type replica struct {
-	l   *ledger
-	p   *sim.Process
-	app rsm.StateMachine
+	l       *ledger
+	p       *sim.Process
+	app     rsm.StateMachine
+	version uint64
 	*health
 
 	// position counts the commands that were applied, and renumbered is the
@@ -47,6 +48,9 @@ type health struct {
 	victim   *sim.Process
 	// fails makes the next ApplyBatch return an error.
 	fails bool
+	// wrong adds wrongSuffix to all results.
+	wrong    bool
+	upgraded bool
 }
 
 // wrap puts a command's ID and padding before it. Its result gets the same padding.
@@ -75,6 +79,7 @@ func (r *replica) Apply(index uint64, wrapped string) string {
 	if id > r.l.inherited {
 		r.checkRenumbered()
 	}
+	r.checkVersion(id)
 	r.position++
 	want := r.l.entryAt(r.position, entry{index: index, id: id, command: command}, r.p.Name)
 	result := Apply(r.app, index, command)
@@ -83,8 +88,14 @@ func (r *replica) Apply(index uint64, wrapped string) string {
 	} else if r.position%compareEvery == 0 {
 		r.compare()
 	}
+	if r.wrong {
+		result += wrongSuffix
+	}
 	return padding + result
 }
+
+// wrongSuffix marks the results of a node that has diverged. Clients ignore it.
+const wrongSuffix = "\x00diverged"
 
 func (r *replica) compare() {
 	if r.l.app.hash(r.app) != r.l.entries[r.position].state {

@@ -103,7 +103,7 @@ func newRun(w *sim.World, app *App, onDisk bool) sim.Service {
 	r.cluster = cluster.New(w, cluster.Application{
 		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote, Read: func(n *cluster.Node) { r.chaseAt(n, 0) },
 		New: func(p *sim.Process, group int) rsm.StateMachine {
-			return r.store(&replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1}, group)
+			return r.store(&replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1, version: r.versionOf(p.Machine)}, group)
 		},
 		Backup: func() func(uint64) {
 			floor := r.ledgers[0].floor
@@ -124,11 +124,18 @@ func newRun(w *sim.World, app *App, onDisk bool) sim.Service {
 		r.checkLead()
 		r.checkSnapshotsGoOn()
 		r.check()
+		if onDisk {
+			w.Eventually(func() error {
+				return r.cluster.At(r.cluster.Replicas()[0], func(ctx context.Context, n *cluster.Node) error { return r.verify(ctx, n, 0) })
+			})
+		}
 		if r.load() {
 			r.check()
 		}
 	}
 	s.Faults["panic"], s.Faults["apply-error"] = r.panicInApply, r.failInApply
+	s.Faults["upgrade"] = r.upgrade
+	s.Faults["diverge"] = r.cluster.Diverge(func(m *sim.Machine, wrong bool) { r.healthOf(m.ID).wrong = wrong })
 	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
 		more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&r.healthOf(m.ID).applied)
 		r.healthOf(m.ID).slowness += more
@@ -183,7 +190,7 @@ func (r *run) serve(n *cluster.Node) {
 	n.Work(func(ctx context.Context) error {
 		group := n.Rand().IntN(len(r.ledgers))
 		if n.Rand().IntN(2) == 0 {
-			return r.do(ctx, n.Process, group, n.Groups[group].Do)
+			return r.do(ctx, n.Process, group, r.doOf(n.Process, group, n.Groups[group]))
 		}
 		err := r.readAt(ctx, n, group)
 		if errors.Is(err, replicated.ErrWitness) {
@@ -204,7 +211,7 @@ func (r *run) remote(p *sim.Process, clients []*replicated.Client) {
 	p.Work(func(ctx context.Context) error {
 		group := p.Rand().IntN(len(r.ledgers))
 		if p.Rand().IntN(2) == 0 {
-			return r.do(ctx, p, group, clients[group].Do)
+			return r.do(ctx, p, group, r.doOf(p, group, clients[group]))
 		}
 		return r.read(p, group, func() (string, error) { return clients[group].Query(ctx, "") })
 	})
@@ -238,7 +245,7 @@ func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do f
 	l, id := r.ledgers[group], r.commands
 	r.w.Logf("%s: command %d begins: %.60q", p.Name, id, command[strings.IndexByte(command, '|')+1:])
 	result, err := do(ctx, command)
-	result, position := result[min(padding, len(result)):], l.positions[id]
+	result, position := strings.TrimSuffix(result[min(padding, len(result)):], wrongSuffix), l.positions[id]
 	r.w.Logf("%s: command %d ends: %v", p.Name, id, cmp.Or[any](err, "applied"))
 	switch no, unknown := errors.Is(err, replicated.ErrNotApplied), errors.Is(err, replicated.ErrUnknown); {
 	case err == nil && position == 0:

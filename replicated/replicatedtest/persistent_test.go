@@ -1,0 +1,298 @@
+package replicatedtest_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// database is a persistent count of commands. The value outlives its node.
+type database struct {
+	rsm.BatchOnly
+	mu                           sync.Mutex
+	open                         int
+	committed, synced            image
+	snapshots, restores, commits int
+	broken                       string // the method that fails
+}
+
+type image struct {
+	count   int
+	records map[uint32]string
+}
+
+var errDisk = errors.New("disk error")
+
+// do calls f, unless the method is broken.
+func (a *database) do(method string, f func()) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.broken == method {
+		return errDisk
+	}
+	f()
+	return nil
+}
+
+func (a *database) ApplyBatch(batch []rsm.Call) error {
+	return a.do("ApplyBatch", func() {
+		for i := range batch {
+			a.open++
+			batch[i].Result = fmt.Sprint(a.open)
+		}
+	})
+}
+
+func (a *database) Commit(records []rsm.Record) error {
+	return a.do("Commit", func() {
+		next := image{a.open, map[uint32]string{}}
+		maps.Copy(next.records, a.committed.records)
+		for _, r := range records {
+			next.records[r.Key] = r.Value
+		}
+		a.committed = next
+		a.commits++
+	})
+}
+
+func (a *database) Record(key uint32) (value string, err error) {
+	err = a.do("Record", func() { value = a.committed.records[key] })
+	return value, err
+}
+
+func (a *database) Sync() error { return a.do("Sync", func() { a.synced = a.committed }) }
+
+func (a *database) Snapshot() (view io.WriterTo) {
+	if err := a.do("Snapshot", func() { a.snapshots, view = a.snapshots+1, strings.NewReader(fmt.Sprint(a.committed.count)) }); err != nil {
+		return rsm.FailedSnapshot(err)
+	}
+	return view
+}
+
+func (a *database) Restore(r io.Reader) (err error) {
+	_ = a.do("Restore", func() {
+		a.restores++
+		_, err = fmt.Fscan(r, &a.open)
+	})
+	return err
+}
+
+func (a *database) get(field *int) (value int) {
+	_ = a.do("get", func() { value = *field })
+	return value
+}
+
+type databases map[machine.NodeID]*database
+
+// onDisk runs f on both logs. A command of pad makes a checkpoint due.
+func onDisk(t *testing.T, delay time.Duration, f func(*testing.T, *replicatedtest.Cluster, databases)) {
+	for _, name := range []string{"raft", "multipaxos"} {
+		t.Run(name, func(t *testing.T) {
+			all := databases{1: {}, 2: {}, 3: {}, 4: {}}
+			replicatedtest.Run(t, replicatedtest.Config{
+				AppOf: func(id machine.NodeID) rsm.StateMachine {
+					all[id].open = all[id].committed.count
+					return all[id]
+				},
+				Change: func(c *replicated.Config) {
+					c.Log, _ = replicated.LogNamed(name)
+					c.SnapshotBytes, c.CommitDelay = int64(len(pad)), delay
+				},
+			}, func(t *testing.T, c *replicatedtest.Cluster) { f(t, c, all) })
+		})
+	}
+}
+
+var pad = strings.Repeat(".", 1<<16)
+
+func count(t *testing.T, n *replicated.Node, commands int, command string) {
+	t.Helper()
+	for range commands {
+		_, err := n.Do(t.Context(), command)
+		require.NoError(t, err)
+	}
+	time.Sleep(2 * time.Second) // virtual: all nodes apply the commands, and take their checkpoints
+}
+
+func requireCount(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID, want int) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	app, got := c.App(id).(*database), 0
+	require.NoError(t, c.Node(id).Read(ctx, func() { got = app.get(&app.committed.count) }))
+	require.Equal(t, want, got)
+}
+
+func TestPersistentNodeResumesWithoutASnapshot(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 2, pad)
+		count(t, c.Node(1), 3, "")
+		c.Crash(2)
+		require.Equal(t, 2, all[2].synced.count)
+		all[2].committed = all[2].synced
+		c.Start(2)
+		c.Crash(3)
+		c.Start(3)
+		count(t, c.Node(1), 1, "")
+		for id := range machine.NodeID(3) {
+			requireCount(t, c, id+1, 6)
+			s, err := c.Node(id + 1).Status()
+			require.NoError(t, err)
+			require.NotZero(t, s.Snapshot, "the log is compacted")
+			require.Zero(t, all[id+1].snapshots+all[id+1].restores)
+		}
+	})
+}
+
+// compactWithout makes the others compact the entries that a stopped node lacks.
+// The log keeps its last 10,000 entries.
+func compactWithout(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID) (commands int) {
+	c.Stop(id)
+	var calls sync.WaitGroup
+	leader := c.Node(c.Leader())
+	for range 1000 {
+		calls.Go(func() { count(t, leader, 11, "") })
+	}
+	calls.Wait()
+	count(t, leader, 1, pad)
+	return 11_001
+}
+
+// After a restart, node 1 knows only its checkpoint to be committed, and can
+// commit nothing more until node 3 has its state.
+func TestSnapshotForAFollowerThatTheQuorumNeeds(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		commands := 1 + compactWithout(t, c, 3) + 2
+		count(t, c.Node(1), 2, "")
+		require.Zero(t, all[1].snapshots+all[2].snapshots, "a node that is down needs no snapshot")
+		c.Crash(2)
+		c.Crash(1)
+		c.Start(1)
+		c.Start(3)
+		requireCount(t, c, 3, commands)
+		time.Sleep(time.Minute) // the snapshot is kept for a while, in case node 2 returns
+		require.Equal(t, []int{1, 1}, []int{all[1].snapshots, all[3].restores})
+		for _, id := range []machine.NodeID{1, 3} {
+			s, err := c.Node(id).Status()
+			require.NoError(t, err)
+			require.EqualValues(t, len("tenet checkpoint\n"), s.SnapshotBytes, "the snapshot's disk space is freed")
+		}
+	})
+}
+
+func TestCommitDelayHoldsBackNoCall(t *testing.T) {
+	onDisk(t, time.Hour, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		id := c.Leader()
+		count(t, c.Node(id), 1, "")
+		app, begun := all[id], time.Now()
+		before := app.get(&app.commits)
+		for range 20 {
+			_, err := c.Node(id).Do(t.Context(), "")
+			require.NoError(t, err)
+		}
+		require.Equal(t, before, app.get(&app.commits))
+		requireCount(t, c, id, 21)
+		require.Equal(t, before+1, app.get(&app.commits))
+		require.Less(t, time.Since(begun), 100*time.Millisecond, "in virtual time")
+	})
+}
+
+func TestAFailureOfTheDatabaseStopsOnlyItsNode(t *testing.T) {
+	for _, method := range []string{"ApplyBatch", "Commit", "Sync", "Snapshot"} {
+		t.Run(method, func(t *testing.T) {
+			onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+				count(t, c.Node(1), 1, "")
+				require.NoError(t, all[3].do("set", func() { all[3].broken = method }))
+				count(t, c.Node(1), 1, pad)
+				require.Error(t, c.Node(3).Backup(t.Context(), io.Discard))
+				<-c.Node(3).Done()
+				require.ErrorIs(t, c.Node(3).Err(), errDisk)
+				c.Crash(3)
+				all[3].broken = ""
+				c.Start(3)
+				requireCount(t, c, 3, 2)
+			})
+		})
+	}
+}
+
+func TestAWrongDatabaseIsRefused(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		old := all[3].committed
+		count(t, c.Node(1), 1, pad)
+		var backup bytes.Buffer
+		require.NoError(t, c.Node(1).Backup(t.Context(), &backup))
+		c.Stop(3)
+		config := c.ConfigOf(3)
+		start := func(app rsm.StateMachine) error {
+			_, err := replicated.Start(t.Context(), app, config)
+			require.ErrorIs(t, err, replicated.ErrDatabase)
+			return err
+		}
+		require.ErrorContains(t, start(&database{}), "ends at log index 0")
+		require.ErrorContains(t, start(&database{committed: old}), "old copy")
+		require.ErrorContains(t, start(&database{committed: all[2].synced}), "belongs to node 2")
+		require.ErrorContains(t, start(struct{ rsm.StateMachine }{all[3]}), "not rsm.Persistent")
+
+		require.NoError(t, replicated.Repair(config))
+		all[3] = &database{}
+		c.Start(3)
+		requireCount(t, c, 3, 2)
+
+		config.Folder, config.Network, config.Peers = disktest.New(9).Folder(), c.Network.Host("other"), replicated.Peers{3: "other:7000"}
+		require.ErrorContains(t, start(&database{committed: old}), "belongs to node 3")
+		config.Folder = disktest.New(10).Folder()
+		require.NoError(t, replicated.Restore(config, &backup))
+		restored, err := replicated.Start(t.Context(), &database{}, config)
+		require.NoError(t, err)
+		result, err := restored.Do(t.Context(), "")
+		require.NoError(t, errors.Join(err, restored.Close(t.Context())))
+		require.Equal(t, "3", result)
+	})
+}
+
+// The database has applied commands that the node's own log lacks.
+func TestRecoverKeepsADatabaseThatIsAheadOfTheLog(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		id := c.Leader()%3 + 1
+		c.Disk(id).Stall("*")
+		for range 3 {
+			_, err := c.Node(c.Leader()).Do(t.Context(), "")
+			require.NoError(t, err)
+		}
+		time.Sleep(time.Second)
+		require.Equal(t, 4, all[id].get(&all[id].committed.count))
+		for id := range machine.NodeID(3) {
+			c.Crash(id + 1)
+		}
+		c.Disk(id).Resume()
+		config := c.ConfigOf(id)
+		require.NoError(t, replicated.Recover(config))
+		config.Peers = replicated.Peers{id: config.Peers[id]}
+		for _, want := range []string{"5", "6"} {
+			n, err := replicated.Start(t.Context(), all[id], config)
+			require.NoError(t, err)
+			result, err := n.Do(t.Context(), "")
+			require.NoError(t, errors.Join(err, n.Close(t.Context())))
+			require.Equal(t, want, result)
+		}
+	})
+}
