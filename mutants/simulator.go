@@ -3,6 +3,7 @@ package mutants
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,10 +13,12 @@ import (
 const simulatorBugs = "internal/sim/testdata/bugs"
 
 // searches are the systems that look for bugs. Each bug belongs to the first one
-// whose directory has its file.
+// that lists a prefix of its file.
 var searches = []search{
 	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
-	{"paxoscommit", "twopc/", 200}, {"replicated", "", 3000},
+	{"paxoscommit", "twopc/", 200},
+	{"persistent", "rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go replicated/version.go replicated/comparer.go", 1000},
+	{"replicated", "", 3000},
 }
 
 // simulator returns faults that the running system once had, and the bugs of a
@@ -32,13 +35,15 @@ func simulator() *matrix.Subject {
 
 // search is the check "tenet simulate cluster --system system --runs runs".
 type search struct {
-	system, dir string
-	runs        int
+	system string
+	// files are prefixes, separated by spaces.
+	files string
+	runs  int
 }
 
 func searchFor(file string) search {
 	i := 0
-	for !strings.HasPrefix(file, searches[i].dir) {
+	for !slices.ContainsFunc(strings.Split(searches[i].files, " "), func(prefix string) bool { return strings.HasPrefix(file, prefix) }) {
 		i++
 	}
 	return searches[i]

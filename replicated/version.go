@@ -82,6 +82,9 @@ func (n *Node) checkVersions(ctx context.Context, version uint64) error {
 	_, err := n.pollPeers(ctx)
 	var behind []string
 	n.withComparer(func(c *comparing) {
+		if _, member := replog.Find(c.members.Members, c.id); !member { // it may know none of them
+			behind = append(behind, fmt.Sprintf("node %d cannot check that, because it is not a member", c.id))
+		}
 		if !n.view.Load().witness && c.self.version < version {
 			behind = append(behind, fmt.Sprintf("node %d runs version %d", c.id, c.self.version))
 		}

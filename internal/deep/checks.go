@@ -238,7 +238,7 @@ func (c *catalog) outsideTests() (all []check) {
 		name, args     string
 		needs, watches []string
 	}{
-		{"tlc/exit-codes", "./cmd/tenet -run AreTLCs -tlc", tlc, []string{"cmd/tenet"}},
+		{"tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed' -tlc", tlc, []string{"cmd/tenet"}},
 		{"tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", tlc, engine},
 		{"tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", tlc, engine},
 		{"tlc/generated", fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed %d", c.shorten(20), c.seed), tlc, engine},
