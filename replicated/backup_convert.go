@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"math"
 
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -58,6 +59,9 @@ type snapshotOnly struct {
 	state   io.WriterTo
 	restore func(io.Reader) error
 }
+
+// ApplicationVersion accepts a backup that requires any version.
+func (snapshotOnly) ApplicationVersion() uint64 { return math.MaxUint64 }
 
 func (a snapshotOnly) Snapshot() io.WriterTo     { return a.state }
 func (a snapshotOnly) Restore(r io.Reader) error { return a.restore(r) }
