@@ -69,6 +69,9 @@ type Config struct {
 	// this server has started. They apply on disk as in memory. A zero field takes
 	// its value from kv.DefaultLimits.
 	Memory kv.Limits
+	// KeepLargerLimits makes Memory only raise the store's limits, so that a
+	// default does not shrink a store that a restore has enlarged.
+	KeepLargerLimits bool
 	// InMemory keeps the whole store in memory, instead of in a Pebble database in
 	// Node.Dir. It is implied if Node.Folder is set, or if Node.Log is neither Raft
 	// nor MultiPaxos. The servers of a cluster may differ in it.

@@ -187,8 +187,13 @@ func (c *Config) options() []grpc.ServerOption {
 func (s *Server) prepare() {
 	for {
 		err := s.node.Read(s.running, func() {})
-		if err == nil && s.config.Memory != (kv.Limits{}) {
-			_, err = s.store.Do(s.running, kv.Resize{Limits: s.config.Memory})
+		if limits := s.config.Memory; err == nil && limits != (kv.Limits{}) {
+			if s.config.KeepLargerLimits {
+				s.service.View(func(state *kv.State) {
+					limits = kv.Limits{Total: max(limits.Total, state.Limits().Total), History: max(limits.History, state.Limits().History)}
+				})
+			}
+			_, err = s.store.Do(s.running, kv.Resize{Limits: limits})
 		}
 		if err == nil {
 			close(s.ready)

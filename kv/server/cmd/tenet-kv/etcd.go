@@ -63,7 +63,7 @@ func newEtcdFlags() *etcdFlags {
 	f.StringSliceVar(&e.listenMetrics, "listen-metrics-urls", nil, "`URLs` that serve only metrics and health checks")
 	f.StringSliceVar(&c.ClientURLs, "advertise-client-urls", nil, "client `URLs` in the member list (default --listen-client-urls)")
 	f.Uint32Var(&e.electionMillis, "election-timeout", 1000, "election timeout in `milliseconds`")
-	f.Int64Var(&e.quota, "quota-backend-bytes", 0, "size limit of the store in `bytes`, for all members (default 2 GiB)")
+	f.Int64Var(&e.quota, "quota-backend-bytes", 0, "size limit of the store in `bytes`, for all members (default: at least 2 GiB)")
 	f.StringVar(&e.compactionMode, "auto-compaction-mode", "periodic", "`mode`: periodic or revision")
 	f.StringVar(&e.retention, "auto-compaction-retention", "0", "`history` to keep: hours, a duration, or a number of revisions")
 	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "maximum `number` of operations in a transaction")
@@ -315,7 +315,7 @@ func (e *etcdFlags) completeStore() (err error) {
 	if e.quota < 0 {
 		quota = 1 << 60
 	}
-	e.config.Memory = kv.Limits{Total: quota, History: quota}
+	e.config.Memory, e.config.KeepLargerLimits = kv.Limits{Total: quota, History: quota}, e.quota == 0
 	e.setMemory()
 	keep := &e.config.Retention
 	n, err := strconv.ParseUint(cmp.Or(e.retention, "0"), 10, 63)

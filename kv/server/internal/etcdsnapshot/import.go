@@ -73,7 +73,7 @@ func (im *importer) scan(bump uint64) error {
 	// A store at its limits would discard history and reject puts.
 	h.Total, h.History = max(kv.DefaultLimits.Total, (2*total)>>20<<20), max(kv.DefaultLimits.History, (2*history)>>20<<20)
 	if (kv.Limits{Total: h.Total, History: h.History}) != kv.DefaultLimits {
-		im.logger.Warn("raised the store's limits to twice the imported data; a server's --memory and --history replace them",
+		im.logger.Warn("raised the store's limits for the imported data; an explicit --quota-backend-bytes, --memory or --history replaces them",
 			"memoryMiB", h.Total>>20, "historyMiB", h.History>>20)
 	}
 	im.summary.Revision, im.summary.Compacted, im.summary.Leases = h.Revision, h.Compacted, len(im.leases)
