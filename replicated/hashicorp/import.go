@@ -29,6 +29,9 @@ type Stores struct {
 // It restores that server's latest snapshot into fsm, which must be in its
 // initial state, and applies all later commands. A command that was in flight
 // when the cluster stopped may therefore take effect.
+//
+// A log store that was opened at a wrong path looks like a compacted log. So
+// check that index is at least the old leader's last AppliedIndex.
 func Import(w io.Writer, fsm raft.FSM, servers ...Stores) (index uint64, err error) {
 	m, err := newStateMachine(fsm)
 	if err != nil {
@@ -44,8 +47,8 @@ func Import(w io.Writer, fsm raft.FSM, servers ...Stores) (index uint64, err err
 			best = s
 		}
 	}
-	if best.index == 0 {
-		return 0, errors.New("hashicorp: import: the stores have no snapshot and no log: check their paths")
+	if len(servers) == 0 {
+		return 0, errors.New("hashicorp: import: got no stores, expected those of a majority of the voters")
 	}
 	c, err := best.replay(fsm)
 	if err == nil {
@@ -89,6 +92,9 @@ func inspect(stores Stores) (s source, err error) {
 	}
 	s.index, s.term = s.snapshot.Index, s.snapshot.Term
 	last, err := s.Logs.LastIndex()
+	if err == nil && last == 0 && s.index == 0 { // it must not count toward the majority
+		err = errors.New("the stores have no snapshot and no log: check their paths, or omit this server")
+	}
 	if err != nil || last <= s.index {
 		return s, err
 	}

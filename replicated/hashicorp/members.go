@@ -50,9 +50,18 @@ func (r *Raft) serverID(id machine.NodeID) raft.ServerID {
 	return cmp.Or(r.machine.state.Load().Names[id], raft.ServerID(fmt.Sprint(uint32(id))))
 }
 
+// address returns the address at which this server dials a member. The stored
+// address is outdated if the member has moved.
+func (r *Raft) address(m replicated.Member) raft.ServerAddress {
+	if c := &r.config.Node; !c.PeersAreHints && c.Peers[m.ID] != "" {
+		return raft.ServerAddress(c.Peers[m.ID])
+	}
+	return raft.ServerAddress(m.Address)
+}
+
 func (r *Raft) configuration() (c raft.Configuration) {
 	for _, m := range r.node.Members() {
-		s := raft.Server{ID: r.serverID(m.ID), Address: raft.ServerAddress(m.Address)}
+		s := raft.Server{ID: r.serverID(m.ID), Address: r.address(m)}
 		if m.Kind == replicated.Learner {
 			s.Suffrage = raft.Nonvoter
 		}
@@ -91,7 +100,7 @@ func (r *Raft) AddNonvoter(id raft.ServerID, address raft.ServerAddress, prevInd
 func (r *Raft) add(s raft.Server, prevIndex uint64, timeout time.Duration) *future {
 	return r.change(s.ID, prevIndex, timeout, func(ctx context.Context, t *term) error {
 		if slices.Contains(r.configuration().Servers, raft.Server{ID: s.ID, Address: s.Address}) {
-			return nil
+			return r.node.Promote(ctx, nodeID(s.ID)) // waits if that configuration is not committed yet
 		}
 		if _, err := t.Do(ctx, nameEntry(s.ID)); err != nil {
 			return err

@@ -135,6 +135,9 @@ func TestMigration(t *testing.T) {
 	require.Error(t, err)
 	_, err = hashicorp.Import(&backup, &list{}, leader.old)
 	require.ErrorContains(t, err, "expected a majority")
+	wrongPaths := hashicorp.Stores{ID: leader.old.ID, Logs: raft.NewInmemStore(), Snapshots: raft.NewInmemSnapshotStore()}
+	_, err = hashicorp.Import(&backup, &list{}, stale.old, wrongPaths)
+	require.ErrorContains(t, err, "check their paths", "empty stores must not complete a majority")
 	index, err := hashicorp.Import(&backup, &list{}, stale.old, leader.old)
 	require.NoError(t, err)
 

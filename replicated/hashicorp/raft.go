@@ -30,7 +30,8 @@ type Config struct {
 	LocalID raft.ServerID
 	// Servers replaces BootstrapCluster and the transport. It lists the initial
 	// voters, including this server, and must be the same on all of them. With
-	// Node.Join, it lists this server and at least one running server.
+	// Node.Join, it lists this server and at least one running server. After the
+	// first start, it only overrides the members' addresses.
 	Servers []raft.Server
 	// NotifyCh receives true when this server becomes the leader, and false when
 	// that ends. Until a value is received, the server does not become the
@@ -114,7 +115,8 @@ func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	if err != nil {
 		return nil, err
 	}
-	for s, err := node.Status(); err != nil || s.Applied < s.Snapshot; s, err = node.Status() {
+	// The status of a paused node may lack the snapshot.
+	for s, err := node.Status(); err != nil || s.Paused || s.Applied < s.Snapshot; s, err = node.Status() {
 		if err != nil {
 			return nil, errors.Join(err, closeNode(node))
 		}
@@ -231,7 +233,7 @@ func (r *Raft) LeaderWithID() (raft.ServerAddress, raft.ServerID) {
 	if state := r.State(); state == raft.Leader || state == raft.Follower && id != r.config.Node.ID {
 		for _, m := range r.node.Members() {
 			if m.ID == id {
-				return raft.ServerAddress(m.Address), r.serverID(id)
+				return r.address(m), r.serverID(id)
 			}
 		}
 	}
@@ -266,7 +268,7 @@ func (r *Raft) lost() error {
 // applied. It counts commands, and is not a position in Tenet's log.
 func (r *Raft) AppliedIndex() uint64 { return r.machine.state.Load().Index }
 
-// CurrentTerm returns the current term.
+// CurrentTerm returns the node's term plus the last term of an imported cluster.
 func (r *Raft) CurrentTerm() uint64 {
 	_, number := r.node.Leader()
 	return r.machine.state.Load().BaseTerm + number

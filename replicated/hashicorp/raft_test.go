@@ -271,6 +271,26 @@ func TestMembership(t *testing.T) {
 	})
 }
 
+func TestServersOverridesStoredAddresses(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, follower := c.settle()
+		moved := raft.Server{ID: follower.ID, Address: "moved:7000"}
+		d := c.start("d", true, named("d"), leader.Server, moved)
+		require.NoError(c, leader.AddNonvoter(d.ID, d.Address, 0, 0).Error())
+		c.settle()
+		require.Contains(c, d.GetConfiguration().Configuration().Servers, moved)
+	})
+}
+
+func TestRepeatedAddVoterNeedsAQuorum(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, follower := c.settle()
+		require.NoError(c, leader.AddVoter(follower.ID, follower.Address, 0, 0).Error())
+		c.net.Isolate(string(leader.ID))
+		require.Error(c, leader.AddVoter(follower.ID, follower.Address, 0, time.Minute).Error())
+	})
+}
+
 func TestFailedSnapshotStopsTheServer(t *testing.T) {
 	run(t, func(c *cluster) {
 		leader, follower := c.settle()
