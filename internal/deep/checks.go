@@ -328,6 +328,8 @@ func (c *catalog) benchmarks() (all []check) {
 		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", watches: []string{"bench"}},
 		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, watches: []string{"bench", "bench/store"}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", watches: server},
+		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, watches: server},
+		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, watches: server},
 		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, watches: server},
 		check{
 			name: "peers/etcd-raft-faults", expect: passed, watches: []string{"raft"},
