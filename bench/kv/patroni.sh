@@ -33,12 +33,12 @@ if [ "$(id -u)" = 0 ]; then # PostgreSQL refuses to run as root
 fi
 "$("${as[@]}" sh -c 'command -v python3')" -m venv --without-pip venv # a Python that this user can run
 python3 -m pip --python venv/bin/python install -q --disable-pip-version-check 'patroni[etcd3]==4.1.5' 'psycopg[binary]==3.3.11'
-initdb=$(command -v initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' | tail -1 || true)
+initdb=$(compgen -G '/usr/lib/postgresql/*/bin/initdb' | tail -1 || command -v initdb || true)
 if [ -z "$initdb" ]; then
   micromamba create -q -y -p "$work/conda" -c conda-forge --override-channels postgresql
   initdb=$work/conda/bin/initdb
 fi
-bin=$(dirname "$initdb")
+bin=$(dirname "$(realpath "$initdb")")
 venv/bin/patroni --version && "$bin/postgres" --version
 
 port() { echo $((${PORT:-19400} + $1)); }

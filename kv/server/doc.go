@@ -1,4 +1,4 @@
-// Package server serves Tenet's key-value store over etcd's v3 gRPC API, for
+// Package server serves Tenet's key-value store over etcd's v3 API, for
 // applications that embed the server. The tenet-kv command runs it standalone.
 //
 //	s, err := server.Start(ctx, server.Config{Node: node})
@@ -7,13 +7,13 @@
 //	}
 //	return s.Wait(ctx)
 //
-// etcdctl and etcd's clients work unchanged with the KV, Watch, Lease and Lock
-// services. They can also call Status and MemberList, and list alarms. Other
-// methods return Unimplemented. [github.com/tenet-go/tenet/kv/server/remote]
-// adapts etcd's client to the typed API of package kv.
+// etcdctl and etcd's clients work unchanged. The client port also serves etcd's
+// JSON gateway, health checks and metrics over HTTP.
+// [github.com/tenet-go/tenet/kv/server/remote] adapts etcd's client to the
+// typed API of package kv.
 //
-// Without [TLS] and [Permissions], every client has full access. The server is
-// a separate module, so that the library does not depend on gRPC.
+// Without [Permissions] or etcd's Auth, every client has full access. The
+// server is a separate module, so that the library does not depend on gRPC.
 //
 // See docs/kv-server.md.
 package server
