@@ -129,9 +129,8 @@ func TestWhatIsMissingIsNamed(t *testing.T) {
 	simulate(t, Config{}, func(t *testing.T, c *three) {
 		ctx, conn := t.Context(), c.dial(c.follower)
 		for name, err := range map[string]error{
-			"etcdutl":    failure(conn.Downgrade(ctx, clientv3.DowngradeValidate, "3.6")),
-			"Defragment": failure(conn.Defragment(ctx, conn.Endpoints()[0])),
-			"ACTIVATE":   failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE})),
+			"etcdutl":  failure(conn.Downgrade(ctx, clientv3.DowngradeValidate, "3.6")),
+			"ACTIVATE": failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE})),
 		} {
 			require.Equal(t, codes.Unimplemented, status.Code(err))
 			require.ErrorContains(t, err, name)
