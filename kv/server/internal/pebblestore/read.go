@@ -147,6 +147,11 @@ func (t *tables) changes(from uint64) entries {
 
 // Find implements kv.Storage.
 func (s *store) Find(key string, revision uint64, values bool) *kv.Pair {
+	if !s.frozen {
+		if hot, is := s.recent.live[key]; is && hot.mod <= revision {
+			return hot.whole
+		}
+	}
 	s.Seal()
 	return s.pair(key, s.at(key, s.version(s.newest(key)), revision), values)
 }
@@ -197,24 +202,39 @@ func (c *changeCursor) Next() *kv.Pair {
 	return c.s.pair(one.key, one.version, c.values.Contains(one.key))
 }
 
-// recent holds the latest changes in memory, for the watchers that keep up.
+// recent holds the latest changes in memory, for the watchers that keep up and
+// for the keys that are written often.
 type recent struct {
 	// changes is complete from revision from on. It only grows at its end or is
 	// replaced, so frozen copies can share it.
 	changes []*kv.Pair
 	from    uint64
 	size    int
+	// live has the changes that are the newest version of an existing key. Frozen
+	// copies must not use it.
+	live map[string]hotKey
+}
+
+type hotKey struct {
+	version
+	whole *kv.Pair
 }
 
 // add appends a change. Beyond limit bytes, it keeps what fits into half as many.
-func (r *recent) add(p *kv.Pair, limit int) {
-	size := func(p *kv.Pair) int { return len(p.Key) + len(p.Value) + 128 }
+func (r *recent) add(p *kv.Pair, v version, limit int) {
+	size := func(p *kv.Pair) int { return len(p.Key) + len(p.Value) + 256 }
+	if delete(r.live, p.Key); p.Version != 0 {
+		r.live[p.Key] = hotKey{v, p}
+	}
 	r.changes = append(r.changes, p)
 	if r.size += size(p); r.size <= limit {
 		return
 	}
 	for ; r.size > limit/2; r.changes = r.changes[1:] {
-		r.size, r.from = r.size-size(r.changes[0]), r.changes[0].ModRevision+1
+		old := r.changes[0]
+		if r.size, r.from = r.size-size(old), old.ModRevision+1; r.live[old.Key].whole == old {
+			delete(r.live, old.Key)
+		}
 	}
 	r.changes = append([]*kv.Pair(nil), r.changes...)
 }

@@ -35,7 +35,7 @@ type store struct {
 const maxBatch = 1 << 20
 
 func (db *DB) newStore(g generation) *store {
-	return &store{tables: tables{g, db, db.pebble}, counts: &counts{}, batch: db.pebble.NewBatch(), leases: map[uint64]kvsnapshot.Lease{}}
+	return &store{tables: tables{g, db, db.pebble}, recent: recent{live: map[string]hotKey{}}, counts: &counts{}, batch: db.pebble.NewBatch(), leases: map[uint64]kvsnapshot.Lease{}}
 }
 
 // Err implements kv.Storage.
@@ -63,6 +63,10 @@ func (s *store) spill() {
 
 // Edit implements kv.Storage.
 func (s *store) Edit(key string, values bool) *kv.Pair {
+	if hot, is := s.recent.live[key]; is {
+		s.edited = hot.version
+		return hot.whole
+	}
 	s.edited = s.version(s.newest(key))
 	return s.pair(key, s.edited, values)
 }
@@ -107,7 +111,7 @@ func (s *store) Add(p *kv.Pair, size uint64) {
 	if p.Version == 0 {
 		s.totals.deleted += size
 	}
-	s.recent.add(p, s.db.options.Recent)
+	s.recent.add(p, c.version, s.db.options.Recent)
 }
 
 // before returns the totals of the changes before a revision.
