@@ -82,7 +82,8 @@ func (s keys) deleteLarge(h *hold, r *pb.DeleteRangeRequest) (kv.Answer, error) 
 	if deleted := a.Results[1].Count; deleted == 0 {
 		read = kv.Result{}
 	} else if a.Results[0].Count == 0 || deleted != read.Count { // the range changed in between
-		if get.Revision, err = a.Revision-1, s.read(h.ctx, true, func(*kv.State) {}); err == nil {
+		read, get.Revision = kv.Result{}, a.Revision-1
+		if err = s.read(h.ctx, true, func(*kv.State) {}); err == nil {
 			_, read, err = s.gather(h, previous, get)
 		}
 		if err != nil {
@@ -121,7 +122,19 @@ func (s keys) write(h *hold, t *kv.Txn) (kv.Answer, error) {
 			return kv.Answer{}, err
 		}
 	}
-	return s.do(h.ctx, u, t)
+	a, err := s.do(h.ctx, u, t)
+	h.need = resultsCost(a)
+	return a, err
+}
+
+// resultsCost returns what an estimate should have been.
+func resultsCost(a kv.Answer) (sum int) {
+	for _, r := range a.Results {
+		for i := range r.Pairs {
+			sum += cost(&r.Pairs[i])
+		}
+	}
+	return sum
 }
 
 // look executes a read-only transaction, once there is memory for its results.
@@ -133,6 +146,7 @@ func (s keys) look(h *hold, t *kv.Txn, serializable bool) (a kv.Answer, err erro
 		return a, err
 	}
 	s.service.View(func(state *kv.State) { a = state.Look(t) })
+	h.need = resultsCost(a)
 	return a, a.Err()
 }
 
