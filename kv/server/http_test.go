@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -197,4 +198,18 @@ func TestADivergedMemberIsCorrupt(t *testing.T) {
 		must(conn.MemberRemove(ctx, id))
 		require.Empty(t, must(conn.AlarmList(ctx)).Alarms)
 	})
+}
+
+func TestOnlyAStaleSocketIsReplaced(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs Unix")
+	}
+	t.Chdir(t.TempDir()) // socket paths must be short
+	config := Config{Ports: []Port{{URL: "unix://socket"}}}
+	first := must(config.listen())[0].Listener.(*net.UnixListener)
+	config.Listener = nil
+	require.ErrorContains(t, failure(config.listen()), "already in use")
+	first.SetUnlinkOnClose(false) // as after kill -9
+	require.NoError(t, first.Close())
+	require.NoError(t, must(config.listen())[0].Close())
 }

@@ -8,7 +8,9 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"os"
 	"sync"
+	"syscall"
 	"time"
 
 	"google.golang.org/grpc/credentials"
@@ -76,6 +78,9 @@ func (c *Config) listen() (ports []clientPort, err error) {
 		if port.secure && !secure {
 			return ports, fmt.Errorf("%s needs a certificate and its key", p.URL)
 		}
+		if network == "unix" {
+			removeStaleSocket(u.Host + u.Path)
+		}
 		if port.Listener, err = net.Listen(network, u.Host+u.Path); err != nil {
 			return ports, err
 		}
@@ -83,6 +88,18 @@ func (c *Config) listen() (ports []clientPort, err error) {
 	}
 	c.Listener = ports[0].Listener
 	return ports, nil
+}
+
+// removeStaleSocket removes the socket that a killed server has left behind.
+func removeStaleSocket(path string) {
+	if info, err := os.Lstat(path); err != nil || info.Mode().Type() != os.ModeSocket {
+		return
+	}
+	if conn, err := net.Dial("unix", path); err == nil {
+		conn.Close()
+	} else if errors.Is(err, syscall.ECONNREFUSED) {
+		_ = os.Remove(path) // Listen reports that it is still there
+	}
 }
 
 // accept routes the connections of a port until the server stops.
