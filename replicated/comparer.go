@@ -232,9 +232,16 @@ func (c *comparer) compare(p *peer, m note) {
 func (c *comparer) judgeState() {
 	if own := c.self.state; own.digest != "" {
 		judge(c, DivergedError{Index: own.index, State: true}, own.digest, func(p *peer) (string, bool) {
-			return p.state.digest, p.state.index == own.index && p.state.digest != ""
+			return p.state.digest, c.canCompare(p)
 		})
 	}
+}
+
+// canCompare reports whether a peer's digest of the state must equal this node's.
+// Another version of the application may write the same state differently.
+func (c *comparer) canCompare(p *peer) bool {
+	own := c.self.state
+	return own.digest != "" && p.state.digest != "" && p.state.index == own.index && p.version == c.self.version
 }
 
 // judge makes e the verdict if a majority of the voters agrees on a value other

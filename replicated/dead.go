@@ -137,15 +137,16 @@ func (n *Node) sight(v *view, elected time.Time, ready []machine.NodeID) []sight
 // committed in earlier. It requests their status, because the leader's record of
 // their progress shows neither Apply nor, in a quiet group, that they still run.
 func (n *Node) readyLearners(v *view, earlier replog.State) (ready []machine.NodeID) {
-	for _, m := range n.located(v.Members) {
+	for _, m := range v.Members {
 		lost := slices.ContainsFunc(earlier.Followers, func(f replog.Follower) bool { return f.ID == m.ID && f.Lost })
 		if m.Kind != Learner || lost || len(n.unreachable(m)) > 0 {
 			continue
 		}
 		ctx, cancel := n.rt.WithTimeout(n.open, n.config.ElectionTimeout)
-		s, err := FetchStatus(ctx, m.Address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
+		address := n.host.AddressOf(m.ID) // Config.Peers overrides m.Address
+		s, err := FetchStatus(ctx, address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
 		cancel()
-		if err == nil && s.ID == m.ID && !s.Paused && !s.Slow && !s.Repairing && s.Applied >= earlier.Committed {
+		if err == nil && s.ID == m.ID && !s.Paused && !s.Slow && !s.Repairing && s.Diverged == 0 && s.Applied >= earlier.Committed {
 			ready = append(ready, m.ID)
 		}
 	}

@@ -236,8 +236,8 @@ func (c *comparing) describe(s *Status) {
 	s.Version, s.RequiredVersion, s.Compared, s.Diverged = c.self.version, c.required.Load(), c.compared(), c.self.diverged
 	for _, p := range c.peers {
 		r := ReplicaStatus{ID: p.id, Announced: p.epoch != 0, Version: p.version, ResultDiffers: p.first, Diverged: p.diverged}
-		if own := c.self.state; own.index == p.state.index && own.digest != p.state.digest && own.digest != "" && p.state.digest != "" {
-			r.StateDiffers = own.index
+		if c.canCompare(p) && p.state != c.self.state {
+			r.StateDiffers = p.state.index
 		}
 		s.Replicas = append(s.Replicas, r)
 	}

@@ -72,7 +72,9 @@ const noDigester = "the application does not implement rsm.Digester, which is ne
 //
 // The error is nil only if all members report the same digest. It matches
 // [ErrDiverged] if two digests differ. If a member has no digest, for example
-// because it is down, Verify returns the other digests and an error.
+// because it is down, Verify returns the other digests and an error. Versions of
+// the application may write equal states differently, so a different digest from
+// another version counts as none.
 //
 // A node hashes one view at a time, so Verify first waits for earlier calls.
 // When ctx ends, Verify returns, but the members finish hashing. On a witness,
@@ -113,7 +115,7 @@ func (n *Node) proposeVerify(ctx context.Context) (index uint64, epochs []uint64
 	if err := n.Read(ctx, func() {}); err != nil {
 		return 0, nil, err
 	}
-	mark, err := n.pollPeers(ctx)
+	mark, err := n.pollPeers(ctx, 0)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -149,6 +151,8 @@ func (c *comparing) verification(index uint64, epochs []uint64, alive func(*peer
 	for _, p := range append([]*peer{{id: c.id, announcement: c.self}}, c.peers...) {
 		m := MemberDigest{ID: p.id, Diverged: p.diverged != 0}
 		switch {
+		case p.state.index == index && p.state.digest != "" && p.state != c.self.state && p.version != c.self.version:
+			m.Problem = fmt.Sprintf("it runs version %d of the application, whose digest may differ from that of version %d", p.version, c.self.version)
 		case p.state.index == index && !p.state.hashing():
 			m.Digest, m.Problem = p.state.digest, p.state.problem
 		case m.Diverged && p.id != c.id && (!alive(p) || !slices.Contains(epochs, p.epoch)):

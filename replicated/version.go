@@ -27,9 +27,9 @@ func (versionError) Unwrap() error   { return ErrVersion }
 
 // DoVersion is like [Node.Do], for a command that needs at least this version of
 // the application (see [rsm.Versioned]). It fails with [ErrVersion] unless all
-// voters and learners have announced such a version. It waits up to two election
-// timeouts for a member's announcement. A member that is down counts with the
-// last version that it has announced to this node.
+// voters and learners have announced such a version. A member that is down counts
+// with the last version that it has announced to this node. If that is too low,
+// DoVersion waits up to two election timeouts for the member to restart.
 //
 // The first successful check is recorded in the log, even if the command then
 // fails. From then on, DoVersion costs no more than Do, and a node with a lower
@@ -79,7 +79,7 @@ func raise(a *atomic.Uint64, value uint64) {
 
 // checkVersions returns an error unless all members run at least this version.
 func (n *Node) checkVersions(ctx context.Context, version uint64) error {
-	_, err := n.pollPeers(ctx)
+	_, err := n.pollPeers(ctx, version)
 	var behind []string
 	n.withComparer(func(c *comparing) {
 		if _, member := replog.Find(c.members.Members, c.id); !member { // it may know none of them
@@ -107,14 +107,14 @@ func (n *Node) checkVersions(ctx context.Context, version uint64) error {
 }
 
 // pollPeers asks all peers for their announcements, and waits for them for up to
-// two election timeouts. It does not wait for a peer that has announced itself
-// and then lost its connection. A peer has responded if its echo exceeds mark.
-func (n *Node) pollPeers(ctx context.Context) (mark uint64, err error) {
+// two election timeouts. It does not wait for a disconnected peer that has
+// announced at least this version. A peer has responded if its echo exceeds mark.
+func (n *Node) pollPeers(ctx context.Context, version uint64) (mark uint64, err error) {
 	end := n.rt.Now().Add((patience - 1) * n.config.ElectionTimeout)
 	n.withComparer(func(c *comparing) { mark = c.serial })
 	err = n.awaitNotes(ctx, func(c *comparing, alive func(*peer) bool) bool {
 		for _, p := range c.peers {
-			if p.echo <= mark && (p.epoch == 0 || alive(p)) {
+			if p.echo <= mark && (p.epoch == 0 || p.version < version || alive(p)) {
 				return !n.rt.Now().Before(end)
 			}
 		}

@@ -1,11 +1,13 @@
 package replicatedtest_test
 
 import (
+	"maps"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
@@ -73,6 +75,35 @@ func TestReplacementWaitsForTheOperatorsChange(t *testing.T) {
 		expectAfter(t, c, 2*deadAfter, "1 2 3 learner-4 learner-5")
 		c.Rejoin(late.ID)
 		expectAfter(t, c, 3*deadAfter, "1 2 learner-3 4 5")
+	})
+}
+
+func TestSpareIsFoundAtItsConfiguredAddress(t *testing.T) {
+	moved := replicated.Peers{}
+	run(t, func(c *replicated.Config) {
+		c.ReplaceDead = deadAfter
+		maps.Copy(c.Peers, moved)
+	}, func(t *testing.T, c *replicatedtest.Cluster) {
+		moved[4] = c.Join().Address
+		require.NoError(t, c.Node(1).Add(soon(t), replicated.Member{ID: 4, Kind: replicated.Learner, Address: "former:1"}))
+		for id := range machine.NodeID(3) {
+			c.Stop(id + 1)
+			c.Start(id + 1)
+		}
+		c.Crash(3)
+		expectAfter(t, c, 3*deadAfter, "1 2 learner-3 4")
+	})
+}
+
+func TestLearnerThatHasDivergedIsNoSpare(t *testing.T) {
+	run(t, func(c *replicated.Config) { c.ReplaceDead, c.TolerateDivergence = deadAfter, true }, func(t *testing.T, c *replicatedtest.Cluster) {
+		spare := c.Join()
+		spare.Kind, c.App(spare.ID).(*counter).value = replicated.Learner, 100
+		require.NoError(t, c.Node(1).Add(soon(t), spare))
+		countTo(t, c.Node(1), 1)
+		time.Sleep(deadAfter) // virtual
+		c.Crash(3)
+		expectAfter(t, c, 3*deadAfter, "1 2 3 learner-4")
 	})
 }
 

@@ -1,6 +1,7 @@
 package replicatedtest_test
 
 import (
+	"fmt"
 	"io"
 	"path"
 	"strings"
@@ -20,7 +21,8 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// release is a counter that can double its value from version 2 on.
+// release is a counter that can double its value from version 2 on. Version 3
+// changes the format of the digest.
 type release struct {
 	counter
 	version uint64
@@ -38,6 +40,9 @@ func (r *release) Apply(index uint64, command string) string {
 
 func (r *release) Digest() io.WriterTo {
 	r.digests.Add(1)
+	if r.version >= 3 {
+		return strings.NewReader(fmt.Sprintf("%08d", r.value))
+	}
 	return r.Snapshot()
 }
 
@@ -135,6 +140,21 @@ func TestCommandWaitsForTheVersionOfAllMembers(t *testing.T) {
 	})
 }
 
+func TestCommandFollowsTheLastRestartAtOnce(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		c.restart(1, 2, 0)
+		c.restart(2, 2, 0)
+		require.NoError(t, c.Node(1).Transfer(soon(t), 1))
+		c.settled(t, 1)
+		c.Stop(3)
+		c.settled(t, 1)
+		c.Start(3)
+		result, err := c.Node(1).DoVersion(soon(t), 2, "double")
+		require.NoError(t, err)
+		require.Equal(t, "10", result)
+	})
+}
+
 // A bare host announces no version, like a node of 20c9781.
 func TestLearnerWithoutAVersionGetsNoEntries(t *testing.T) {
 	onEachFleet(t, func(t *testing.T, c *fleet) {
@@ -202,6 +222,24 @@ func TestToleratedDivergenceIsReported(t *testing.T) {
 		c.restart(2, 1, 5)
 		_, problems := c.settled(t, 2)
 		require.Contains(t, problems, "the node has diverged")
+	})
+}
+
+func TestVerifyDuringAnUpgradeStopsNoNode(t *testing.T) {
+	onEachFleet(t, func(t *testing.T, c *fleet) {
+		c.restart(3, 2, 0)
+		c.settled(t, 3)
+		_, err := c.Node(3).Verify(soon(t))
+		require.NoError(t, err, "equal digests count across versions")
+		c.restart(3, 3, 0)
+		c.settled(t, 3)
+		for _, id := range []machine.NodeID{1, 3} {
+			_, err = c.Node(id).Verify(soon(t))
+			require.ErrorContains(t, err, "whose digest may differ")
+			require.NotErrorIs(t, err, replicated.ErrDiverged)
+			_, problems := c.settled(t, id)
+			require.Empty(t, problems)
+		}
 	})
 }
 
