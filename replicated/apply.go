@@ -165,6 +165,9 @@ func (n *Node) carryOut(w *work) error {
 		n.rt.Reach(markSkipped)
 		n.skip(w.entries)
 	case w.snapshot != nil:
+		if n.checkpoints != nil {
+			defer signal(n.checkpoints.wake) // to free the snapshot's disk space
+		}
 		if err := n.publish(true); err != nil || w.blob.Index <= a.batch.last {
 			return err
 		}
@@ -176,9 +179,6 @@ func (n *Node) carryOut(w *work) error {
 			return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
 		}
 		a.move(a.batch.last)
-		if n.checkpoints != nil {
-			signal(n.checkpoints.wake) // to free the snapshot's disk space
-		}
 	default:
 		return n.applyEntries(w.entries)
 	}

@@ -63,7 +63,14 @@ func (n *Node) applyEntries(c replog.Committed) error {
 	b := &n.applier.batch
 	err := n.change(func() error {
 		for e := range c.Committed() {
-			if err := n.add(e); err != nil {
+			before := b.unpublished
+			err := n.add(e)
+			if err == nil && before/maxTransaction < b.unpublished/maxTransaction { // c may be the whole log
+				if err = n.flush(); err == nil {
+					err = n.commit()
+				}
+			}
+			if err != nil {
 				return err
 			}
 		}

@@ -3,6 +3,7 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/machine"
@@ -16,11 +17,16 @@ import (
 // not belong to the log in the data directory, or is missing or corrupt.
 var ErrDatabase = errors.New("the application's database does not match the data directory")
 
+// originLabel separates the data directory from the cluster's origin in the
+// owner of a database. Recover changes only the origin.
+const originLabel = ", origin "
+
 // resume continues from the database of a persistent application. It is called
 // before the group starts.
 func (n *Node) resume() error {
 	var out machine.Output
-	log := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node).State()
+	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node)
+	log := recovered.State()
 	app, ok := n.app.(rsm.Persistent)
 	if !ok {
 		if isCheckpoint(log.Snapshot) {
@@ -37,23 +43,27 @@ func (n *Node) resume() error {
 
 	id, a := n.host.Identity(), n.applier
 	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
-	owner := directory + ", origin " + id.Origin
+	owner := directory + originLabel + id.Origin
 	stored, err := rsm.Owner(app)
-	if err == nil && stored != "" && !strings.HasPrefix(stored, directory+",") {
-		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrDatabase, stored, directory)
-	}
-	if err == nil {
+	switch its, _, _ := strings.Cut(stored, originLabel); {
+	case err != nil:
+	case stored != "" && its != directory:
+		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrDatabase, its, directory)
+	case stored != "" && stored != owner && (id.Repaired || hasOthers(recovered, id.Node)): // reseed would split the cluster
+		err = fmt.Errorf("%w: it is a copy from before the cluster was recovered", ErrDatabase)
+	default:
 		err = a.replica.Resume(owner)
 	}
 	applied := a.replica.Applied()
 	switch {
 	case errors.Is(err, rsm.ErrRecords):
 		err = fmt.Errorf("%w: %w", ErrDatabase, err)
-	case err == nil && applied < log.Snapshot.Index:
+	case err == nil && applied < log.Snapshot.Index && log.Snapshot.Size > 0: // a witness compacts without any state
 		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d, so it is an old copy or has lost data", ErrDatabase, applied, log.Snapshot.Index)
 	}
 	switch {
 	case errors.Is(err, ErrDatabase) && hasSnapshot(log): // as after an interrupted Restore, which the log now repeats
+		n.config.Logger.Info("overwriting the application's database with the log's snapshot", "group", n.number, "reason", err)
 		a.replica.Reset(owner)
 		return nil
 	case errors.Is(err, ErrDatabase):
@@ -74,6 +84,12 @@ func (n *Node) resume() error {
 	n.rt.Reach(markResumed)
 	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.batch.last)
 	return nil
+}
+
+// hasOthers reports whether a log has a member other than this node.
+func hasOthers(log replog.Node, self machine.NodeID) bool {
+	m, ok := log.(replog.ChangeableNode)
+	return ok && slices.ContainsFunc(m.Membership().Members, func(m Member) bool { return m.ID != self })
 }
 
 // reseed runs at the first start after Recover. The database may have applied

@@ -88,6 +88,9 @@ func Owner(app Persistent) (string, error) {
 // The error wraps ErrRecords, ErrLimits, ErrOutdated, or an error of the
 // application. After an error, the only valid call is Restore.
 func (r *Replica) Resume(owner string) error {
+	if _, ok := r.app.(Persistent); !ok {
+		return fmt.Errorf("rsm: resume: the application is %T, expected one that implements Persistent", r.app)
+	}
 	r.Reset("")
 	r.broken = r.resume()
 	r.SetOwner(owner)
@@ -98,7 +101,7 @@ func (r *Replica) Resume(owner string) error {
 }
 
 // Reset is Resume for a database whose records and state are to be ignored. The
-// next call must be Restore.
+// next call must be Restore. Reset panics unless the application is Persistent.
 func (r *Replica) Reset(owner string) {
 	r.applied, r.journal = 0, &journal{app: r.app.(Persistent), head: head{owner: owner}, stale: true}
 }

@@ -175,3 +175,22 @@ func TestAFailedBatchIsNeverCommitted(t *testing.T) {
 	require.ErrorIs(t, r.Commit(), app.fail)
 	require.Len(t, app.commits, 1)
 }
+
+func TestRestoreDiscardsTheCommandsOfAFailedBatch(t *testing.T) {
+	r, app, err := resumeFrom(t, commit{})
+	require.NoError(t, err)
+	r.Apply(1, string(rsm.Register{}.AppendTo(nil)))
+	snapshot := bytesOf(t, r)
+	require.ErrorIs(t, r.ApplyBatch([]rsm.Logged{
+		{Index: 2, Data: string(rsm.Command{Session: 1, Seq: 1}.AppendTo(nil))}, {Index: 3, Data: string(rsm.RequireVersion{Version: 1}.AppendTo(nil))},
+	}), rsm.ErrOutdated)
+	require.NoError(t, r.Restore(strings.NewReader(snapshot)))
+	r.Apply(2, "malformed")
+	require.Empty(t, app.text)
+}
+
+func TestResumeNeedsAPersistentApplication(t *testing.T) {
+	r, err := rsm.NewReplica(new(memo), smallLimits)
+	require.NoError(t, err)
+	require.ErrorContains(t, r.Resume("owner"), "Persistent")
+}

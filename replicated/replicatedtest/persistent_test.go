@@ -16,9 +16,11 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // database is a persistent count of commands. The value outlives its node.
@@ -28,6 +30,7 @@ type database struct {
 	open                         int
 	committed, synced            image
 	snapshots, restores, commits int
+	largest                      int    // the most commands in one transaction
 	broken                       string // the method that fails
 }
 
@@ -65,7 +68,7 @@ func (a *database) Commit(records []rsm.Record) error {
 		for _, r := range records {
 			next.records[r.Key] = r.Value
 		}
-		a.committed = next
+		a.committed, a.largest = next, max(a.largest, next.count-a.committed.count)
 		a.commits++
 	})
 }
@@ -294,5 +297,63 @@ func TestRecoverKeepsADatabaseThatIsAheadOfTheLog(t *testing.T) {
 			require.NoError(t, errors.Join(err, n.Close(t.Context())))
 			require.Equal(t, want, result)
 		}
+	})
+}
+
+// A copy of the database from before Recover must not seed the log a second
+// time: the node would forget the new members, and lead a cluster of its own.
+func TestADatabaseFromBeforeRecoverIsRefusedLater(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		for id := range machine.NodeID(3) {
+			c.Crash(id + 1)
+		}
+		old := all[1].committed
+		require.NoError(t, replicated.Recover(c.ConfigOf(1)))
+		c.Start(1)
+		require.NoError(t, c.Node(1).Add(soon(t), c.Join()))
+		c.Crash(1)
+		require.NoError(t, replicated.Repair(c.ConfigOf(1)))
+		_, err := replicated.Start(t.Context(), &database{committed: old}, c.ConfigOf(1))
+		require.ErrorIs(t, err, replicated.ErrDatabase)
+		require.ErrorContains(t, err, "before the cluster was recovered")
+	})
+}
+
+// A witness compacts its log, although its database stays empty.
+func TestPersistentWitnessRestarts(t *testing.T) {
+	config := replicatedtest.Config{App: func() rsm.StateMachine { return &database{} }, Nodes: 2}
+	config.Change = func(c *replicated.Config) {
+		c.Log = func(c replicated.LogConfig) (replog.Protocol, error) {
+			log := raft.Config{Voters: c.Nodes, ElectionTimeout: c.ElectionTimeout, NoTrailingEntries: true}
+			if c.Join {
+				log.Voters, log.Join = nil, 1
+			}
+			return raft.New(log)
+		}
+	}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		witness := c.Join()
+		witness.Kind = replicated.Witness
+		require.NoError(t, c.Node(1).Add(soon(t), witness))
+		count(t, c.Node(1), 1, "")
+		s, err := c.Node(witness.ID).Status()
+		require.NoError(t, err)
+		require.NotZero(t, s.Snapshot)
+		c.Crash(witness.ID)
+		c.Start(witness.ID)
+	})
+}
+
+// After a restart, the log commits all of its entries at once.
+func TestReplayIsSplitIntoTransactions(t *testing.T) {
+	config := replicatedtest.Config{App: func() rsm.StateMachine { return &database{} }, Nodes: 1}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		count(t, c.Node(1), 20, strings.Repeat(".", 1<<20))
+		c.Crash(1)
+		c.Start(1)
+		requireCount(t, c, 1, 20)
+		app := c.App(1).(*database)
+		require.Equal(t, 16, app.get(&app.largest))
 	})
 }
