@@ -72,6 +72,9 @@ func run(ctx context.Context) (err error) {
 			return fmt.Errorf("go build, which must run in bench/kv: %w\n%s", err, out)
 		}
 	}
+	if *size > 0 {
+		return compareSizes(ctx, dir)
+	}
 	systems := []*system{{"etcd", etcd, dialTheirs, nil}, {"Tenet, etcd's client", tenet, dialTheirs, nil}, {"Tenet, own client", tenet, dialOurs, nil}}
 	systems = slices.DeleteFunc(systems, func(s *system) bool { return !strings.Contains(s.name, *named) })
 	var started []*cluster

@@ -1,0 +1,157 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
+	"github.com/tenet-go/tenet/internal/loopback"
+)
+
+var (
+	size      = flag.Float64("size", 0, "instead of the loads, put this many `GB` into one server, and print its memory, disk usage and restart time")
+	valueSize = flag.Uint("value", 10_000, "`bytes` of each value with -size")
+	stores    = flag.String("stores", "pebble,memory,etcd", "the `stores` to measure with -size")
+)
+
+// compareSizes fills a single server of each store with random values under
+// keys in scattered order, reads all of them, kills the server and restarts it.
+func compareSizes(ctx context.Context, dir string) error {
+	free, err := loopback.Addresses(2)
+	if err != nil {
+		return err
+	}
+	peer, endpoint, keys := free[0], free[1], int(*size*1e9)/int(max(*valueSize, 1))
+	quota := 2*keys*int(*valueSize+300) + 1<<30
+	ours := append([]string{filepath.Join(dir, tenet), "serve", "--dir=data", "--listen", peer, "--client-listen", endpoint, "--memory", strconv.Itoa(quota >> 20)}, strings.Fields(*serve)...)
+	commands := map[string][]string{
+		"pebble": ours,
+		"memory": append(ours[:len(ours):len(ours)], "--in-memory"),
+		"etcd": {
+			filepath.Join(dir, etcd), "--data-dir=data", "--log-level=error", "--quota-backend-bytes", strconv.Itoa(quota), "--initial-cluster=default=http://" + peer,
+			"--listen-peer-urls=http://" + peer, "--initial-advertise-peer-urls=http://" + peer, "--listen-client-urls=http://" + endpoint, "--advertise-client-urls=http://" + endpoint,
+		},
+	}
+	fmt.Println("| store | GB | put, MB/s | list, MB/s | peak RSS, MiB | on disk, GB | restart, s | RSS after restart, MiB |\n|---|--:|--:|--:|--:|--:|--:|--:|")
+	for name := range strings.SplitSeq(*stores, ",") {
+		if commands[name] == nil {
+			return fmt.Errorf("-stores has %q, expected pebble, memory or etcd", name)
+		}
+		c := &cluster{endpoints: []string{endpoint}, commands: [][]string{commands[name]}, dir: dir}
+		err := measureSize(ctx, c, name, keys)
+		if c.close(); err == nil {
+			err = os.RemoveAll(filepath.Join(dir, "data"))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func measureSize(ctx context.Context, c *cluster, name string, keys int) error {
+	conn, _, err := serveAlone(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+	began, bytes := time.Now(), float64(keys)*float64(*valueSize)
+	err = drive.Share(4*fillClients, keys, func(_, i int) error {
+		if i%(keys/10+1) == 0 {
+			fmt.Fprintf(os.Stderr, "%s: %d of %d keys\n", name, i, keys)
+		}
+		value := make([]byte, *valueSize)
+		rand.Read(value)
+		_, err := conn.Put(ctx, fmt.Sprintf("fill/%016x", uint64(i)*0x9e3779b97f4a7c15), string(value))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	put := time.Since(began)
+	if err := list(ctx, conn, keys); err != nil {
+		return err
+	}
+	listed, peak, disk := time.Since(began)-put, c.peak(), diskUsage(filepath.Join(c.dir, "data"))
+	c.kill(0)
+	again, restart, err := serveAlone(ctx, c)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = again.Close() }()
+	after := c.peak()
+	if got, err := again.Get(ctx, "fill/", clientv3.WithPrefix(), clientv3.WithCountOnly()); err != nil {
+		return err
+	} else if got.Count != int64(keys) {
+		return fmt.Errorf("%d keys after the restart, expected %d", got.Count, keys)
+	}
+	fmt.Printf("| %s | %.1f | %.0f | %.0f | %d | %.2f | %.1f | %d |\n",
+		name, bytes/1e9, bytes/1e6/put.Seconds(), bytes/1e6/listed.Seconds(), peak>>20, float64(disk)/1e9, restart.Seconds(), after>>20)
+	return nil
+}
+
+// list reads all keys in pages of 500 at one revision, as Kubernetes does.
+func list(ctx context.Context, conn *clientv3.Client, keys int) error {
+	for from, revision := "fill/", int64(0); keys > 0; {
+		page, err := conn.Get(ctx, from, clientv3.WithRange("fill0"), clientv3.WithLimit(500), clientv3.WithRev(revision))
+		if err != nil {
+			return err
+		} else if page.Count != int64(keys) {
+			return fmt.Errorf("%d keys from %s on, expected %d", page.Count, from, keys)
+		}
+		from, revision, keys = string(page.Kvs[len(page.Kvs)-1].Key)+"\x00", page.Header.Revision, keys-len(page.Kvs)
+	}
+	return nil
+}
+
+// serveAlone starts the server, and returns the time until a linearizable read
+// and a put have succeeded.
+func serveAlone(ctx context.Context, c *cluster) (*clientv3.Client, time.Duration, error) {
+	began := time.Now()
+	if err := c.start(ctx, 0); err != nil {
+		return nil, 0, err
+	}
+	for {
+		ready, err := leads(ctx, c.endpoints[0])
+		if ready {
+			break
+		} else if ctx.Err() != nil || time.Since(began) > 10*time.Minute {
+			return nil, 0, fmt.Errorf("%s does not serve: %w", strings.Join(c.commands[0], " "), err)
+		}
+	}
+	conn, err := dial(c.endpoints[0])
+	if err == nil {
+		_, err = conn.Put(ctx, "a", "")
+	}
+	return conn, time.Since(began), err
+}
+
+// peak returns the first server's highest RSS in bytes, or 0 where there is no
+// /proc.
+func (c *cluster) peak() (bytes int64) {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.running[0].Process.Pid))
+	_, rest, _ := strings.Cut(string(text), "VmHWM:")
+	_, _ = fmt.Sscan(rest, &bytes)
+	return bytes << 10
+}
+
+// diskUsage skips the files that disappear while it counts.
+func diskUsage(dir string) (bytes int64) {
+	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			bytes += info.Size()
+		}
+		return nil
+	})
+	return bytes
+}
