@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -66,19 +67,27 @@ func measureSize(ctx context.Context, c *cluster, name string, keys int) error {
 	}
 	defer func() { _ = conn.Close() }()
 	began, bytes := time.Now(), float64(keys)*float64(*valueSize)
-	err = drive.Share(4*fillClients, keys, func(_, i int) error {
+	var retries atomic.Int64
+	err = drive.Share(fillClients, keys, func(_, i int) error {
 		if i%(keys/10+1) == 0 {
 			fmt.Fprintf(os.Stderr, "%s: %d of %d keys\n", name, i, keys)
 		}
 		value := make([]byte, *valueSize)
 		rand.Read(value)
-		_, err := conn.Put(ctx, fmt.Sprintf("fill/%016x", uint64(i)*0x9e3779b97f4a7c15), string(value))
-		return err
+		for failed := 0; ; failed++ { // a server rejects puts while its disk is behind
+			_, err := conn.Put(ctx, fmt.Sprintf("fill/%016x", uint64(i)*0x9e3779b97f4a7c15), string(value))
+			if err == nil || failed == 100 || ctx.Err() != nil {
+				return err
+			}
+			retries.Add(1)
+			time.Sleep(100 * time.Millisecond)
+		}
 	})
 	if err != nil {
 		return err
 	}
 	put := time.Since(began)
+	fmt.Fprintf(os.Stderr, "%s: %d puts were retried\n", name, retries.Load())
 	if err := list(ctx, conn, keys); err != nil {
 		return err
 	}
