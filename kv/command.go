@@ -48,7 +48,7 @@ type (
 	Pass struct{}
 )
 
-// Limits bounds the memory of a [State], in bytes. Sizes are estimates: a pair
+// Limits bounds the size of a [State], in bytes. Sizes are estimates: a pair
 // counts as its key and value plus a fixed overhead.
 type Limits struct {
 	// Total limits keys, values, history and leases together. A write that would

@@ -206,6 +206,10 @@ func (c *catalog) longTests() (all []check) {
 		name: "long/reductions", expect: passed,
 		command: fmt.Sprintf("TENET_SEED=%d go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.seed, c.shorten(20)),
 	})
+	all = append(all, check{
+		name: "long/kv-pebble", expect: passed, watches: []string{"kv", "kv/kvtest", "kv/server/internal/pebblestore"},
+		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed %d", 400/c.shorten(20), c.seed),
+	})
 	all = append(all, check{name: "long/wal-spec", command: "TENET_FULL=1 go test -count=1 -v ./host/wal -run AllBehaviors -large", expect: passed})
 	return append(all, check{name: "long/multipaxos-leases", command: "TENET_FULL=1 go test -count=1 -v ./multipaxos -run WithLeases -leases", expect: passed})
 }
