@@ -208,12 +208,13 @@ func (db *DB) Sync() error {
 	return db.Err()
 }
 
-// Size returns the size of the database's files in bytes.
+// Size returns the size of the database's files in bytes, without those that
+// Pebble is writing or about to remove.
 func (db *DB) Size() int64 {
 	if db.Err() != nil {
 		return 0
 	}
-	return int64(db.pebble.Metrics().DiskSpaceUsage())
+	return int64(db.pebble.Metrics().Table.Local.LiveSize)
 }
 
 // Close syncs and closes the database. The next Open undoes uncommitted commands.

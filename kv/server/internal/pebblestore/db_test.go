@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"bytes"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"slices"
@@ -80,6 +81,22 @@ func TestLargeCommandsAreAtomic(t *testing.T) {
 		require.True(t, bytes.Equal(before, image(t, state)))
 		require.Len(t, state.LeaseKeys(1), keys)
 	}
+	require.NoError(t, db.Close())
+}
+
+func TestDefragmentReturnsSpace(t *testing.T) {
+	db, state := open(t, vfs.NewMem(), 0)
+	for i := range 200 {
+		do(t, state, then(kv.Put(fmt.Sprint(i), strings.Repeat(rand.Text(), 1+i%20))))
+	}
+	require.NoError(t, db.Commit(nil, ""))
+	require.NoError(t, db.Sync())
+	full := db.Size()
+	do(t, state, kv.Compact{Revision: do(t, state, then(kv.Delete(kv.Prefix("")))).Revision})
+	do(t, state, kv.Compact{Revision: do(t, state, then(kv.Put("a", "b"))).Revision})
+	require.NoError(t, db.Commit(nil, ""))
+	require.NoError(t, db.Defragment(t.Context()))
+	require.Less(t, db.Size(), full/3)
 	require.NoError(t, db.Close())
 }
 

@@ -104,7 +104,7 @@ func (d draw) command() string {
 		c.Do = kv.Resize{Limits: kv.Limits{Total: pick[uint64](d, 4000, 9000, 1<<30), History: pick[uint64](d, 0, 3000, 9000, 1<<30)}}
 	default:
 		t := &kv.Txn{Else: []kv.Op{d.op()}}
-		for range 1 + d.IntN(3) {
+		for range pick(d, 1, 1, 2, 3, manyEdits+1) {
 			t.Then = append(t.Then, d.op())
 		}
 		if d.IntN(3) == 0 {

@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"bytes"
 	"sort"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -28,11 +29,17 @@ type store struct {
 	leases map[uint64]kvsnapshot.Lease
 	// edited is the version that Edit has returned.
 	edited version
+	// edits counts the calls of Edit since the last Seal. After manyEdits, they
+	// share an iterator, which is faster for the ascending keys of a large delete.
+	edits  int
+	shared entries
 	buffer []byte
 }
 
 // maxBatch is the size at which writes go to Pebble before the revision ends.
 const maxBatch = 1 << 20
+
+const manyEdits = 4
 
 func (db *DB) newStore(g generation) *store {
 	return &store{tables: tables{g, db, db.pebble}, recent: recent{live: map[string]hotKey{}}, counts: &counts{}, batch: db.pebble.NewBatch(), leases: map[uint64]kvsnapshot.Lease{}}
@@ -46,6 +53,10 @@ func (s *store) delete(key []byte)     { s.db.ok(s.batch.Delete(key, nil)) }
 
 // Seal implements kv.Storage. It makes the writes visible to reads.
 func (s *store) Seal() {
+	if s.edits > 0 {
+		s.edits = 0
+		s.shared.Close()
+	}
 	if !s.frozen && !s.batch.Empty() {
 		s.db.writing.Lock()
 		defer s.db.writing.Unlock()
@@ -67,7 +78,18 @@ func (s *store) Edit(key string, values bool) *kv.Pair {
 		s.edited = hot.version
 		return hot.whole
 	}
-	s.edited = s.version(s.newest(key))
+	if s.edits++; s.edits == manyEdits {
+		s.shared = s.keys(kv.Span{End: kv.Last})
+	}
+	switch at, it := s.newest(key), s.shared.it; {
+	case it == nil:
+		s.edited = s.version(at)
+	case it.SeekGE(at) && bytes.Equal(it.Key(), at):
+		s.edited = s.decode(s.shared.value())
+	default:
+		s.edited = version{}
+		s.db.ok(it.Error())
+	}
 	return s.pair(key, s.edited, values)
 }
 
