@@ -128,15 +128,14 @@ func (s *Server) closeStore() error {
 	}
 }
 
-// dbSize returns the size of the store, given its usage, and how much of that
-// size is not reclaimable. Both are positive, because etcdctl divides by them.
+// dbSize returns the size of the store, and the part that counts toward its
+// limit. etcd's tools expect 0 < inUse <= size, even if the files are smaller.
 func (s *Server) dbSize(usage uint64) (size, inUse int64) {
-	size = max(int64(usage), 1)
+	inUse = max(int64(usage), 1)
 	if s.disk == nil {
-		return size, size
+		return inUse, inUse
 	}
-	files := max(s.disk.db.Size(), 1)
-	return files, min(files, size)
+	return max(s.disk.db.Size(), inUse), inUse
 }
 
 func (a *onDisk) ApplyBatch(batch []rsm.Call) error {

@@ -159,7 +159,7 @@ func newStatus() *cobra.Command {
 				if len(s.Errors) > 0 {
 					state = strings.Join(s.Errors, ", ")
 				}
-				lines[i] = fmt.Sprintf("%s: node %d, revision %d, %d of %d MiB, %s\n", endpoint, s.Header.GetMemberId(), s.Header.GetRevision(), s.DbSize>>20, s.DbSizeQuota>>20, state)
+				lines[i] = fmt.Sprintf("%s: node %d, revision %d, %d of %d MiB, %s\n", endpoint, s.Header.GetMemberId(), s.Header.GetRevision(), s.DbSizeInUse>>20, s.DbSizeQuota>>20, state)
 			})
 		}
 		asking.Wait()
