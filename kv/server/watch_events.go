@@ -101,7 +101,7 @@ func (s *watchStream) look(h *hold, in interest, now uint64) (b batch, err error
 	switch {
 	case a.Outcome == kv.Compacted:
 		return batch{compacted: a.Compacted}, nil
-	case h.short:
+	case h.short && a.Err() == nil:
 		return batch{through: a.Revision}, nil
 	}
 	b.through = a.Revision
