@@ -87,8 +87,8 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	}
 	err := f.ledger.ApplyBatch(calls)
 	if err == nil && time.Since(f.committed) >= f.delay {
-		f.committed = time.Now()
 		err = f.ledger.Commit([]rsm.Record{{Value: strconv.FormatUint(logs[len(logs)-1].Index, 10)}})
+		f.committed = time.Now()
 	}
 	if err != nil {
 		panic(err) // an FSM cannot report a failure
