@@ -9,6 +9,9 @@ import (
 // quarantineFile holds the reason why a group's data must not be used.
 const quarantineFile = "QUARANTINE-%d"
 
+// discardedFile has the reason of the last quarantine that Repair has ended.
+const discardedFile = "DISCARDED-%d"
+
 // Quarantine durably records why a group's data must not be used again. The
 // host does not enforce that: a service checks Quarantined before it starts the
 // group. Repair removes the record.
@@ -31,4 +34,31 @@ func (h *Host) Quarantined(group uint64) (string, error) {
 	default:
 		return fmt.Sprintf("the file %s reports: %s", name, reason), nil
 	}
+}
+
+// Discarded returns the reason of the last quarantine that Repair has ended, or
+// "". Data that the group kept elsewhere before that must not be used either.
+func (h *Host) Discarded(group uint64) (string, error) {
+	reason, err := readFile(h.folder, fmt.Sprintf(discardedFile, group))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return string(reason), err
+}
+
+// endQuarantine is the part of Repair that moves the record of a quarantine.
+func (h *Host) endQuarantine(group uint64) error {
+	name := fmt.Sprintf(quarantineFile, group)
+	reason, err := readFile(h.folder, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	// The random text tells two quarantines apart, even if the file is corrupt.
+	if err := replaceFile(h.folder, fmt.Sprintf(discardedFile, group), fmt.Appendf(nil, "%s (%s)", reason, h.rt.Text())); err != nil {
+		return err
+	}
+	if err := h.folder.Sync(); err != nil {
+		return err
+	}
+	return removeFile(h.folder, name)
 }

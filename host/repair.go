@@ -70,7 +70,7 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 	return build(c, begin, func(h *Host) error {
 		for _, group := range slices.Sorted(maps.Keys(fresh)) {
 			h.log.Replace(group, fresh[group])
-			if err := removeFile(h.folder, fmt.Sprintf(quarantineFile, group)); err != nil {
+			if err := h.endQuarantine(group); err != nil {
 				return err
 			}
 		}

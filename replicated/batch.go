@@ -20,14 +20,14 @@ const (
 // batch has the entries on their way to the application. Only the applier's
 // goroutine changes it.
 type batch struct {
-	// limit is how many entries are applied at once, and delay is how long a
+	// limit is how many entries can be applied at once, and delay is how long a
 	// transaction may stay open.
 	limit int
 	delay time.Duration
-	// slow means that the last batch was long and took longer than windowSlack.
-	// The next one is then short, which shows the windows of the callers the
-	// latency without a queue. Otherwise they would never shrink under overload.
-	slow bool
+	// fit is how many entries probably take no longer than windowSlack, or than
+	// twice single, the time of the last batch of one entry.
+	fit    int
+	single time.Duration
 
 	// entries are not yet applied. requests has the proposer of each, or 0.
 	entries  []rsm.Logged
@@ -50,7 +50,22 @@ func newBatch(app rsm.StateMachine, delay time.Duration) batch {
 	if _, ok := app.(rsm.Persistent); ok {
 		b.delay = delay
 	}
+	b.fit = b.limit
 	return b
+}
+
+// measure adapts fit to the time that the entries took. All commands of a batch
+// complete together, so long batches would hide the idle latency from the
+// callers' windows, which would then never shrink under overload.
+func (b *batch) measure(took time.Duration) {
+	if len(b.entries) == 1 {
+		b.single = took
+	}
+	target := max(2*b.single, windowSlack)
+	fit := int(min(int64(len(b.entries))*int64(target)/int64(max(took, 1)), maxBatch))
+	if took > target || fit > b.fit {
+		b.fit = max(fit, 1)
+	}
 }
 
 // isControl reports whether an entry is one of the node's own. rsm finds such an
@@ -128,7 +143,7 @@ func (n *Node) add(e replog.Entry) error {
 		return nil
 	}
 	b.entries, b.requests = append(b.entries, rsm.Logged{Index: e.Index, Data: e.Data}), append(b.requests, e.Request)
-	if b.bytes += len(e.Data); control || len(b.entries) >= b.limit || b.slow && len(b.entries) >= minWindow || b.bytes >= maxBatchBytes {
+	if b.bytes += len(e.Data); control || len(b.entries) >= b.fit || b.bytes >= maxBatchBytes {
 		return n.flush()
 	}
 	return nil
@@ -142,13 +157,15 @@ func (n *Node) flush() error {
 		return nil
 	}
 	var begun time.Time
-	if len(b.entries) > minWindow {
+	if b.limit > 1 {
 		begun = n.rt.Now()
 	}
 	if err := n.applier.replica.ApplyBatch(b.entries); err != nil {
 		return n.failed(err)
 	}
-	b.slow = !begun.IsZero() && n.rt.Since(begun) > windowSlack
+	if b.limit > 1 {
+		b.measure(n.rt.Since(begun))
+	}
 	n.observeVersion()
 	for i := range b.entries {
 		e := &b.entries[i]

@@ -3,6 +3,7 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -43,6 +44,13 @@ func (n *Node) resume() error {
 
 	id, a := n.host.Identity(), n.applier
 	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
+	discarded, err := n.host.Discarded(n.number)
+	if err != nil {
+		return fmt.Errorf("replicated: %w; repair the node again", err)
+	}
+	if discarded != "" { // so that a database that has diverged is refused
+		directory += fmt.Sprintf(" after the repair of divergence %08x", crc32.ChecksumIEEE([]byte(discarded)))
+	}
 	owner := directory + originLabel + id.Origin
 	stored, err := rsm.Owner(app)
 	switch its, _, _ := strings.Cut(stored, originLabel); {

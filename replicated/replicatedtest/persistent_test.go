@@ -357,3 +357,23 @@ func TestReplayIsSplitIntoTransactions(t *testing.T) {
 		require.Equal(t, 16, app.get(&app.largest))
 	})
 }
+
+func TestADivergedDatabaseIsRefusedAfterARepair(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		require.NoError(t, all[3].do("set", func() { all[3].open += 100 }))
+		count(t, c.Node(1), 1, "")
+		<-c.Node(3).Done()
+		require.ErrorIs(t, c.Node(3).Err(), replicated.ErrDiverged)
+		c.Crash(3)
+		require.NoError(t, replicated.Repair(c.ConfigOf(3)))
+		_, err := replicated.Start(t.Context(), all[3], c.ConfigOf(3))
+		require.ErrorIs(t, err, replicated.ErrDatabase)
+		all[3] = &database{}
+		c.Start(3)
+		requireCount(t, c, 3, 2)
+		c.Stop(3)
+		c.Start(3)
+		requireCount(t, c, 3, 2)
+	})
+}

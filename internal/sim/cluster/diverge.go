@@ -9,7 +9,8 @@ import (
 )
 
 // Diverge returns a fault that makes the results of one node wrong, by calling
-// set. That node must stop, and no other. The operator then repairs it.
+// set. That node must stop, and no other. The operator then repairs it,
+// and set must delete its database.
 func (c *Cluster) Diverge(set func(m *sim.Machine, wrong bool)) func(sim.Fault, *sim.Machine) bool {
 	return c.alone(func(_ sim.Fault, m *sim.Machine) bool {
 		if !c.repairable() || c.app.ReplaceDead > 0 {
@@ -26,8 +27,8 @@ func (c *Cluster) Diverge(set func(m *sim.Machine, wrong bool)) func(sim.Fault, 
 		})
 		release := m.Hold()
 		m.Kill()
-		set(m, false)
 		c.repair(m)
+		set(m, false)
 		release()
 		c.w.Retry(fmt.Sprintf("bring node %d back", m.ID), func() error { return c.At(m.ID, ready) })
 		return true

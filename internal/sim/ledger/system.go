@@ -135,7 +135,7 @@ func newRun(w *sim.World, app *App, onDisk bool) sim.Service {
 	}
 	s.Faults["panic"], s.Faults["apply-error"] = r.panicInApply, r.failInApply
 	s.Faults["upgrade"] = r.upgrade
-	s.Faults["diverge"] = r.cluster.Diverge(func(m *sim.Machine, wrong bool) { r.healthOf(m.ID).wrong = wrong })
+	s.Faults["diverge"] = r.cluster.Diverge(r.diverge)
 	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
 		more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&r.healthOf(m.ID).applied)
 		r.healthOf(m.ID).slowness += more

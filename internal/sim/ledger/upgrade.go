@@ -86,3 +86,16 @@ func (r *run) verify(ctx context.Context, n *cluster.Node, group int) error {
 	}
 	return err
 }
+
+// diverge begins or ends the fault "diverge".
+func (r *run) diverge(m *sim.Machine, wrong bool) {
+	if r.healthOf(m.ID).wrong = wrong; wrong {
+		return
+	}
+	r.cluster.Copy(m) // which no fault hits before the node starts
+	for group := range r.ledgers {
+		dir, _ := m.Disk.Folder().Sub(databaseDir(group))
+		_ = dir.Remove(databaseFile) // a node that is in memory has none
+		_ = dir.Sync()
+	}
+}
