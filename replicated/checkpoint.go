@@ -61,8 +61,8 @@ const (
 	// pollsPerTimeout is how often compact looks at the followers in an election
 	// timeout.
 	pollsPerTimeout = 4
-	// maxAbsent is for how many polls a snapshot is kept for a follower that has
-	// disconnected, since it may resume the transfer after a restart.
+	// maxAbsent is for how many polls the log or a snapshot is kept for a follower
+	// that has disconnected, since it may be restarting.
 	maxAbsent = 30 * pollsPerTimeout
 	// maxHeld bounds the log that is kept for followers, unless
 	// Config.SnapshotBytes is large.
@@ -80,15 +80,16 @@ func (h *holding) needed(log replog.State, grown bool) bool {
 	return grown && h.index > log.Snapshot.Index || hasSnapshot(log) && h.index >= log.Snapshot.Index
 }
 
-// waits reports whether the checkpoint at h.index must wait for a follower.
-func (h *holding) waits(log replog.State, connected func(machine.NodeID) bool) bool {
+// waits reports whether the checkpoint at h.index must wait for a follower. A
+// short log is also kept for a follower that may be restarting.
+func (h *holding) waits(log replog.State, short bool, connected func(machine.NodeID) bool) bool {
 	behind := slices.DeleteFunc(slices.Clone(log.Followers), func(f replog.Follower) bool { return f.Match >= h.index })
 	if slices.ContainsFunc(behind, func(f replog.Follower) bool { return connected(f.ID) }) {
 		h.absent = 0
 		return true
 	}
 	h.absent++
-	return len(behind) > 0 && hasSnapshot(log) && h.absent <= maxAbsent
+	return len(behind) > 0 && (short || hasSnapshot(log)) && h.absent <= maxAbsent
 }
 
 func hasSnapshot(log replog.State) bool { return log.Snapshot.Size > 0 && !isCheckpoint(log.Snapshot) }
@@ -112,7 +113,7 @@ func (n *Node) compact() {
 		if h.index == 0 && next.needed(log, grown >= c.usual) {
 			h = next
 		}
-		waits := h.index > 0 && h.waits(log, n.connected)
+		waits := h.index > 0 && h.waits(log, grown/2 < c.usual, n.connected)
 		if waits && grown >= holdLimit(c.usual, max(n.snapshots.last.Load(), int64(n.rt.Scale(minBacklog)))) {
 			n.config.Logger.Warn("the log is compacted although a follower still needs it: if the follower never catches up, raise SnapshotBytes", "group", n.number)
 			h, waits = next, false

@@ -173,6 +173,7 @@ func compactWithout(t *testing.T, c *replicatedtest.Cluster, id machine.NodeID) 
 	}
 	calls.Wait()
 	count(t, leader, 1, pad)
+	time.Sleep(time.Minute) // the leader waits for the node
 	return 11_001
 }
 
@@ -375,5 +376,21 @@ func TestADivergedDatabaseIsRefusedAfterARepair(t *testing.T) {
 		c.Stop(3)
 		c.Start(3)
 		requireCount(t, c, 3, 2)
+	})
+}
+
+func TestAShortRestartNeedsNoSnapshot(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		c.Stop(3)
+		leader := c.Node(c.Leader())
+		count(t, leader, 1, pad)
+		s, err := leader.Status()
+		require.NoError(t, err)
+		require.Zero(t, s.Snapshot, "the checkpoint waits")
+		c.Start(3)
+		count(t, leader, 1, "")
+		s, err = leader.Status()
+		require.NoError(t, err)
+		require.NotZero(t, s.Snapshot)
 	})
 }

@@ -109,7 +109,13 @@ func (p *persistent) Commit(records []rsm.Record) error {
 	return p.db.commit(p.encode(), records)
 }
 
-func (p *persistent) Sync() error { return p.db.file.Sync() }
+func (p *persistent) Sync() error {
+	err := p.db.file.Sync()
+	if p.db.state == halfRestored && p.calls > 0 {
+		p.l.w.Failf(contract, "%s calls Sync beside Restore", p.p.Name)
+	}
+	return err
+}
 
 // Query returns the committed position.
 func (p *persistent) Query(string) string {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -76,8 +77,9 @@ func (r *replica) Digest() io.WriterTo { return r.Snapshot() }
 // changes only results.
 func (r *run) verify(ctx context.Context, n *cluster.Node, group int) error {
 	v, err := n.Groups[group].Verify(ctx)
+	first := ""
 	for _, m := range v.Members {
-		if m.Digest != "" && v.Members[0].Digest != "" && m.Digest != v.Members[0].Digest {
+		if first = cmp.Or(first, m.Digest); m.Digest != "" && m.Digest != first {
 			r.w.Failf(equalReplicas, "Verify at %s reports different states: %v", n.Name, err)
 		}
 	}
