@@ -80,6 +80,11 @@ func (s accounts) Authenticate(ctx context.Context, r *pb.AuthenticateRequest) (
 	if err := s.catchUp(ctx); err != nil {
 		return nil, err
 	}
+	if auth.LacksSecret(s.meta.Table()) {
+		if err := s.updateMetadata(ctx, auth.ChooseSecret); err != nil {
+			return nil, err
+		}
+	}
 	// If the password changes during the check, the token is already invalid.
 	rules := s.rules()
 	if !rules.Enabled {

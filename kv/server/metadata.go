@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/auth"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -71,7 +72,13 @@ func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (m
 		} else if after.Encode() == before.Encode() {
 			return nil
 		}
-		switch result, err := s.node.DoVersion(ctx, meta.Version, before.Swap(changes)); {
+		version := uint64(meta.Version)
+		if auth.LacksSecret(before) {
+			// Every member has loaded the imported table, or cannot start. Logins
+			// must not wait for the announcement of one that is down.
+			version = 0
+		}
+		switch result, err := s.node.DoVersion(ctx, version, before.Swap(changes)); {
 		case errors.Is(err, replicated.ErrVersion):
 			return status.Error(codes.FailedPrecondition, err.Error())
 		case err != nil:

@@ -29,7 +29,7 @@ func (s *State) sign(user string, claim []byte) []byte {
 // has been deleted or Auth has been disabled since.
 func (s *State) Verify(token string) (user string, issued time.Time) {
 	b, err := base64.RawURLEncoding.DecodeString(token)
-	if err != nil || len(b) < sha256.Size || !s.Enabled {
+	if err != nil || len(b) < sha256.Size || !s.Enabled || s.secret == noSecret {
 		return "", time.Time{}
 	}
 	signature, claim := b[:sha256.Size], b[sha256.Size:]

@@ -131,7 +131,7 @@ func (im *importer) scanAuth() error {
 	if enabled != "" && enabled != "\x00" && enabled != "\x01" || len(revision) != 0 && len(revision) != 8 {
 		return corrupt("the auth settings are malformed")
 	}
-	state := &auth.State{Enabled: enabled == "\x01"}
+	state := auth.Imported(enabled == "\x01")
 	if len(revision) == 8 && binary.BigEndian.Uint64(revision) > 1 { // etcd starts at 1
 		state.Revision = binary.BigEndian.Uint64(revision)
 	}

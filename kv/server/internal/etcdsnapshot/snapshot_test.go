@@ -12,15 +12,19 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/authpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/auth"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -52,8 +56,8 @@ func write(t *testing.T, content []byte) string {
 	return path
 }
 
-// load returns the state that a restore would store.
-func load(t *testing.T, content []byte, bump uint64) (*kv.State, error) {
+// convert returns the snapshot that a restore would store.
+func convert(t *testing.T, content []byte, bump uint64) (*bytes.Buffer, error) {
 	file, discard, err := scratch(t.TempDir())
 	require.NoError(t, err)
 	defer discard()
@@ -66,11 +70,16 @@ func load(t *testing.T, content []byte, bump uint64) (*kv.State, error) {
 	if err == nil {
 		_, err = im.WriteTo(&b)
 	}
+	return &b, err
+}
+
+func load(t *testing.T, content []byte, bump uint64) (*kv.State, error) {
+	b, err := convert(t, content, bump)
 	if err != nil {
 		return nil, err
 	}
 	s := kv.NewState()
-	require.NoError(t, s.Restore(&b), "the store must accept whatever is imported")
+	require.NoError(t, meta.NewReplica().Restore(b, s.Restore), "the store must accept whatever is imported")
 	return s, nil
 }
 
@@ -149,6 +158,21 @@ func TestUnfinishedCompactionIsCompleted(t *testing.T) {
 	require.Equal(t, []kv.Pair{{Key: "a", CreateRevision: 2, ModRevision: 3, Version: 2}, {Key: "c", CreateRevision: 6, ModRevision: 7, Version: 2}},
 		all(s, 7).Results[0].Pairs)
 	require.Equal(t, kv.Compacted, all(s, 6).Outcome)
+}
+
+func TestAuthIsImportedWithoutASecret(t *testing.T) {
+	file := database(t, put("a", 2, 2, 1, 0), entry{authBucket, []byte(authEnabledKey), []byte{1}},
+		entry{userBucket, []byte("root"), must(proto.Marshal(&authpb.User{Name: []byte("root")}))})
+	first := must(convert(t, file, 0))
+	require.Equal(t, first.String(), must(convert(t, file, 0)).String(), "all members must get the same state")
+	table, _, err := meta.ReadHeader(first)
+	require.NoError(t, err)
+	for _, want := range []string{"", "root"} {
+		state := must(auth.Read(table))
+		user, _ := state.Verify(state.Token("root", time.Now()))
+		require.Equal(t, want, user)
+		table = must(table.With(must(auth.ChooseSecret(table))))
+	}
 }
 
 func TestLimitsAreRaised(t *testing.T) {
