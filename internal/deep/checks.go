@@ -326,6 +326,7 @@ func (c *catalog) benchmarks() (all []check) {
 		all = append(all, one)
 	}
 	server := []string{"kv", "kv/client", "kv/server/..."}
+	snapshots := []string{"kv/server/internal/etcdsnapshot"}
 	return append(all,
 		// The top package, and the directories that have no tests.
 		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, watches: []string{"bench", "bench/internal/...", "bench/stateright"}},
@@ -335,6 +336,9 @@ func (c *catalog) benchmarks() (all []check) {
 		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, watches: server},
 		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, watches: server},
 		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, watches: server},
+		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, watches: snapshots},
+		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, watches: server},
+		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, watches: server},
 		check{
 			name: "peers/etcd-raft-faults", expect: passed, watches: []string{"raft"},
 			command: fmt.Sprintf("go test -C bench/raft -count=1 -v -timeout 0 -run Faults . -args -runs %d", 1000/c.shorten(10)),
