@@ -1,27 +1,31 @@
 // Package integration takes the place of the package by which etcd's tests start
-// their clusters: see etcd-tests.sh. It starts servers of Tenet, with simulated
-// disks and a simulated network between them, and real sockets for clients.
+// their clusters: see etcd-tests.sh. It starts servers of Tenet, with Pebble stores,
+// a simulated network between them, and Unix sockets for clients.
 package integration
 
 import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/client/pkg/v3/testutil"
+	"go.etcd.io/etcd/client/pkg/v3/types"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3rpc"
 	"go.uber.org/zap"
 
-	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server"
@@ -31,6 +35,7 @@ import (
 
 const (
 	RequestWaitTimeout = 5 * time.Second
+	DefaultTokenJWT    = "jwt"
 	ThroughProxy       = false
 	electionTimeout    = 100 * time.Millisecond // as in etcd's tests
 )
@@ -51,48 +56,77 @@ type ClusterConfig struct {
 	WatchProgressNotifyInterval                              time.Duration
 	// These change nothing here.
 	UseBridge, DisableStrictReconfigCheck bool
+	AuthToken                             string
+	MaxLearners, SnapshotCount            int
 }
 
 type Cluster struct {
 	Members []*Member
-	t       tb
+	config  ClusterConfig
+	dir     string
 	net     *transporttest.Net
 }
 
 type Member struct {
 	GRPCURL       string
 	ElectionTicks int
-	ServerConfig  timeouts
+	ServerConfig
+	// These are nil and empty. Only tests that are omitted use them.
+	ServerClient *clientv3.Client
+	DataDir      string
 
 	cluster      *Cluster
 	host, socket string
 	config       server.Config
-	disk         *disktest.Disk
 	server       *server.Server
 	bridge       *bridge
 	client       *clientv3.Client
 }
 
-type timeouts struct{}
+type ServerConfig struct{ PeerURLs types.URLs }
 
-func (timeouts) ReqTimeout() time.Duration { return 5*time.Second + 2*electionTimeout }
+func (ServerConfig) ReqTimeout() time.Duration { return 5*time.Second + 2*electionTimeout }
+
+// MustNewMember adds a member that has no ID or peers yet.
+func (c *Cluster) MustNewMember(tb) *Member {
+	n := len(c.Members)
+	m := &Member{ElectionTicks: 10, cluster: c, host: fmt.Sprint("node", n), socket: fmt.Sprint(c.dir, "/", n)}
+	m.GRPCURL, m.PeerURLs = "unix://"+m.socket, types.MustNewURLs([]string{"http://" + m.host + ":1"})
+	m.config = server.Config{
+		Node: replicated.Config{
+			Dir: m.socket + ".data", Log: must(replicated.LogNamed(cmp.Or(os.Getenv("LOG"), "raft"))),
+			Network: c.net.Host(m.host), ElectionTimeout: electionTimeout, SegmentBytes: 1 << 18,
+		},
+		ClientURLs: []string{m.GRPCURL}, PeerURLs: m.PeerURLs.StringSlice(), BcryptCost: 4, // as in etcd's tests
+		Memory: kv.Limits{Total: uint64(c.config.QuotaBackendBytes)}, MaxRequest: int(c.config.MaxRequestBytes),
+		Progress: cmp.Or(c.config.WatchProgressNotifyInterval, v3rpc.GetProgressReportInterval()),
+	}
+	c.Members = append(c.Members, m)
+	return m
+}
+
+func (c *Cluster) InitializeMemberWithResponse(_ tb, m *Member, r *clientv3.MemberAddResponse) {
+	m.config.Node.ID, m.config.Node.Join, m.config.Node.Peers = machine.NodeID(r.Member.ID), true, replicated.Peers{}
+	for _, other := range r.Members {
+		m.config.Node.Peers[machine.NodeID(other.ID)] = types.MustNewURLs(other.PeerURLs)[0].Host
+	}
+}
+
+func (c *Cluster) AddAndLaunchLearnerMember(t tb) {
+	m := c.MustNewMember(t)
+	c.InitializeMemberWithResponse(t, m, must(c.Client(0).MemberAddAsLearner(context.Background(), m.PeerURLs.StringSlice())))
+	must(0, m.Launch())
+}
+
+func (c *Cluster) GetLearnerMembers() ([]*pb.Member, error) {
+	return slices.DeleteFunc(must(c.Client(0).MemberList(context.Background())).Members, func(m *pb.Member) bool { return !m.IsLearner }), nil
+}
 
 func NewCluster(t tb, config *ClusterConfig) *Cluster {
-	c, dir := &Cluster{t: t, net: transporttest.New(1)}, must(os.MkdirTemp("", ""))
-	peers, endpoints := replicated.Peers{}, replicated.Peers{}
+	c, peers := &Cluster{config: *config, dir: must(os.MkdirTemp("", "")), net: transporttest.New(1)}, replicated.Peers{}
 	for i := range config.Size {
-		id := machine.NodeID(i + 1)
-		m := &Member{ElectionTicks: 10, cluster: c, host: fmt.Sprint("node", i), socket: fmt.Sprint(dir, "/", i), disk: disktest.New(1)}
-		m.GRPCURL, peers[id], endpoints[id] = "unix://"+m.socket, m.host+":1", m.socket
-		m.config = server.Config{
-			Node: replicated.Config{
-				ID: id, Peers: peers, Log: must(replicated.LogNamed(cmp.Or(os.Getenv("LOG"), "raft"))),
-				Network: c.net.Host(m.host), ElectionTimeout: electionTimeout, SegmentBytes: 1 << 18,
-			},
-			Endpoints: endpoints, Memory: kv.Limits{Total: uint64(config.QuotaBackendBytes)}, MaxRequest: int(config.MaxRequestBytes),
-			Progress: cmp.Or(config.WatchProgressNotifyInterval, v3rpc.GetProgressReportInterval()),
-		}
-		c.Members = append(c.Members, m)
+		m, id := c.MustNewMember(t), machine.NodeID(i+1)
+		m.config.Node.ID, m.config.Node.Peers, peers[id] = id, peers, m.PeerURLs[0].Host
 	}
 	for _, m := range c.Members {
 		must(0, m.Restart(t))
@@ -114,11 +148,13 @@ func (c *Cluster) Terminate(t tb) {
 		}
 		m.Stop(t)
 	}
+	os.RemoveAll(c.dir)
 }
 
-func (c *Cluster) Client(i int) *clientv3.Client { return c.Members[i].client }
-func (c *Cluster) RandClient() *clientv3.Client  { return c.Client(rand.N(len(c.Members))) }
-func (c *Cluster) TakeClient(i int)              { c.Members[i].client = nil }
+func (c *Cluster) ClusterClient(tb) (*clientv3.Client, error) { return c.Client(0), nil }
+func (c *Cluster) Client(i int) *clientv3.Client              { return c.Members[i].client }
+func (c *Cluster) RandClient() *clientv3.Client               { return c.Client(rand.N(len(c.Members))) }
+func (c *Cluster) TakeClient(i int)                           { c.Members[i].client = nil }
 
 func (c *Cluster) WaitLeader(t tb) int {
 	running := slices.DeleteFunc(slices.Clone(c.Members), func(m *Member) bool { return m.server.Node().Err() != nil })
@@ -127,19 +163,22 @@ func (c *Cluster) WaitLeader(t tb) int {
 			m.WaitOK(t)
 		}
 		if leader, _ := running[0].server.Node().Leader(); leader != 0 {
-			return int(leader) - 1
+			return slices.IndexFunc(c.Members, func(m *Member) bool { return m.ID() == uint64(leader) })
 		}
 	}
 }
 
 func (m *Member) Restart(tb) (err error) {
 	m.bridge = &bridge{Listener: must(net.Listen("unix", m.socket))}
-	m.config.Listener, m.config.Node.Folder = m.bridge, m.disk.Folder()
+	m.config.Listener = m.bridge
 	m.server, err = server.Start(context.Background(), m.config)
 	return err
 }
 
 func (m *Member) Stop(tb) {
+	if m.server == nil {
+		return
+	}
 	now, cancel := context.WithCancel(context.Background())
 	cancel()
 	m.server.Close(now)
@@ -148,6 +187,8 @@ func (m *Member) Stop(tb) {
 func (m *Member) WaitOK(tb)                   { must(0, m.server.Ready(context.Background())) }
 func (m *Member) WaitStarted(tb)              {} // Restart has waited
 func (m *Member) StopNotify() <-chan struct{} { return m.server.Node().Done() }
+func (m *Member) ID() uint64                  { return uint64(m.config.Node.ID) }
+func (m *Member) Launch() error               { return m.Restart(nil) }
 func (m *Member) URL() string                 { return m.GRPCURL }
 func (m *Member) Bridge() *bridge             { return m.bridge }
 
@@ -187,19 +228,34 @@ func (b *bridge) DropConnections() {
 	}
 }
 
-// Tests that come to these are about etcd's insides, or about changes of members.
+func (m *Member) ReadyNotify() <-chan struct{} {
+	m.WaitOK(nil)
+	ready := make(chan struct{})
+	close(ready)
+	return ready
+}
 
-func SkipIfNoGoFail(t tb)                                   { t.Skip("SKIPPED: needs etcd's failpoints") }
-func (c *Cluster) AddAndLaunchLearnerMember(t tb)           { t.Skip("SKIPPED: needs MemberAdd") }
-func (c *Cluster) GetLearnerMembers() ([]*pb.Member, error) { panic("only after a learner was added") }
-func (m *Member) ReadyNotify() <-chan struct{}              { panic("only after a learner was added") }
-
-func (m *Member) Metric(string, ...string) (string, error) {
-	m.cluster.t.Skip("SKIPPED: holds until it reads etcd's metrics")
+// Metric returns the first sample of /metrics that has a name and labels, or "".
+func (m *Member) Metric(name string, labels ...string) (string, error) {
+	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", m.socket) }
+	response := must((&http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}).Get("http://localhost/metrics"))
+	defer response.Body.Close()
+	for line := range strings.Lines(string(must(io.ReadAll(response.Body)))) {
+		if strings.HasPrefix(line, name) && !slices.ContainsFunc(labels, func(l string) bool { return !strings.Contains(line, l) }) {
+			return strings.Fields(line)[1], nil
+		}
+	}
 	return "", nil
 }
 
-func BeforeTest(t tb) { testutil.RegisterLeakDetection(t) }
+func SkipIfNoGoFail(t tb) { t.Skip("needs etcd's failpoints") }
+
+// A failpoint that a test passes to BeforeTest only delays etcd. It is ignored.
+type failpoint struct{}
+
+func WithFailpoint(string, string) failpoint { return failpoint{} }
+
+func BeforeTest(t tb, _ ...failpoint) { testutil.RegisterLeakDetection(t) }
 
 func NewClient(_ tb, config clientv3.Config) (*clientv3.Client, error) {
 	config.Logger = zap.NewNop()
@@ -229,14 +285,18 @@ func CloseClients(_ tb, all []*clientv3.Client) {
 }
 
 type services struct {
-	Auth  pb.AuthClient
-	KV    pb.KVClient
-	Watch pb.WatchClient
-	Lease pb.LeaseClient
-	Lock  v3lockpb.LockClient
+	Auth     pb.AuthClient
+	KV       pb.KVClient
+	Watch    pb.WatchClient
+	Lease    pb.LeaseClient
+	Lock     v3lockpb.LockClient
+	Election v3electionpb.ElectionClient
 }
 
 func ToGRPC(c *clientv3.Client) services {
 	conn := c.ActiveConnection()
-	return services{pb.NewAuthClient(conn), pb.NewKVClient(conn), pb.NewWatchClient(conn), pb.NewLeaseClient(conn), v3lockpb.NewLockClient(conn)}
+	return services{
+		pb.NewAuthClient(conn), pb.NewKVClient(conn), pb.NewWatchClient(conn), pb.NewLeaseClient(conn),
+		v3lockpb.NewLockClient(conn), v3electionpb.NewElectionClient(conn),
+	}
 }

@@ -26,8 +26,11 @@ func (runner) TestMain(m *testing.M) { m.Run() }
 func (runner) BeforeTest(testing.TB) {}
 
 func (runner) NewCluster(_ context.Context, t testing.TB, options ...config.ClusterOption) interfaces.Cluster {
-	return servers{integration.NewCluster(t, &integration.ClusterConfig{Size: config.NewClusterConfig(options...).ClusterSize})}
+	c := config.NewClusterConfig(options...)
+	return servers{integration.NewCluster(t, &integration.ClusterConfig{Size: c.ClusterSize, QuotaBackendBytes: c.QuotaBackendBytes})}
 }
+
+var WithAuth, WithAuthToken, WithEndpoints = e2e.WithAuth, e2e.WithAuthToken, e2e.WithEndpoints
 
 type servers struct{ all *integration.Cluster }
 
