@@ -42,7 +42,7 @@ one() {
     if [[ $1.$2 == ${pattern%%/*} ]]; then
       expected=${kind/omit/skip} why=$reason
       [ "$kind" != omit ] || omitted=$2${pattern#"${pattern%%/*}"}
-      [ "$kind" != fail ] || limit=15s
+      [ "$kind" != fail ] || limit=30s
     fi
   done < <(grep -v '^#' different.txt)
   if ! "bin/$1.test" -test.v -test.timeout $limit -test.run "^$2\$" -test.skip "$omitted" >"$log" 2>&1; then
@@ -52,7 +52,7 @@ one() {
   fi
   if [ $outcome != "$expected" ]; then
     why="UNEXPECTED, should $expected"
-    printf '\n%s\n' "$(head -n 40 "$log" | cut -c 1-200)" >&2
+    printf '\n%s\n' "$1.$2: $(grep -a -B3 -A6 -e Error: -e '^panic' -e '^--- ' "$log" | head -n 40 | cut -c 1-200)" >&2
   fi
   printf '%s\t%s\t%s\t%s\n' "$1" "$2" $outcome "$why"
   printf . >&2

@@ -51,7 +51,8 @@ func (s *Server) raiseNoSpace() {
 
 func (s cluster) Alarm(ctx context.Context, r *pb.AlarmRequest) (*pb.AlarmResponse, error) {
 	if r.Action != pb.AlarmRequest_GET && r.Action != pb.AlarmRequest_DEACTIVATE {
-		return nil, status.Errorf(codes.Unimplemented, "method Alarm with action %v not implemented: only servers raise alarms", r.Action)
+		return nil, status.Errorf(codes.Unimplemented,
+			"method Alarm with action %v not implemented: only servers raise alarms; to stop writes, lower the quota or revoke write permissions", r.Action)
 	}
 	if err := s.catchUp(ctx); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,10 +16,14 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/genproto/googleapis/api/annotations"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -66,7 +71,8 @@ var (
 )
 
 func TestEveryMethodChecksItsCaller(t *testing.T) {
-	withAuth(t, func(t *testing.T, c *three, conn *clientv3.Client, _, ann context.Context) {
+	withAuth(t, func(t *testing.T, c *three, conn *clientv3.Client, root, ann context.Context) {
+		web := c.web(nil, c.leader)
 		call := func(ctx context.Context, method string) error {
 			ctx, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()
@@ -74,18 +80,30 @@ func TestEveryMethodChecksItsCaller(t *testing.T) {
 			_ = stream.SendMsg(&emptypb.Empty{}) // RecvMsg reports the error
 			return stream.RecvMsg(&emptypb.Empty{})
 		}
-		methods := 0
+		var methods []string
+		routes := 0
 		for service, info := range c.leader.grpc.GetServiceInfo() {
 			for _, m := range info.Methods {
 				method := "/" + service + "/" + m.Name
-				if methods++; slices.Contains(publicMethods, m.Name) || service == "grpc.health.v1.Health" {
+				if methods = append(methods, method); slices.Contains(publicMethods, m.Name) || service == "grpc.health.v1.Health" {
 					continue
 				}
 				assert.ErrorIs(t, call(t.Context(), method), rpctypes.ErrGRPCUserEmpty, method)
 				assert.Equal(t, !slices.Contains(userMethods, m.Name), status.Code(call(ann, method)) == codes.PermissionDenied, method)
+				options := must(protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(service + "." + m.Name))).Options()
+				if route := proto.GetExtension(options, annotations.E_Http).(*annotations.HttpRule).GetPost(); route != "" {
+					web.expect(route, "{}", 400, "user name is empty")
+					routes++
+				}
 			}
 		}
-		require.GreaterOrEqual(t, methods, 49)
+		require.GreaterOrEqual(t, len(methods), 49)
+		require.GreaterOrEqual(t, routes, 46)
+		for _, method := range methods { // root may call all, and those that are unsupported name a remedy
+			if method != pb.Auth_AuthDisable_FullMethodName {
+				assert.NotRegexp(t, "not implemented$|permission denied", fmt.Sprint(call(root, method)), method)
+			}
+		}
 		disarm := &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, Alarm: pb.AlarmType_NOSPACE}
 		require.ErrorIs(t, failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ann, disarm)), rpctypes.ErrGRPCPermissionDenied)
 	})

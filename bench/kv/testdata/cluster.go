@@ -89,7 +89,7 @@ func (ServerConfig) ReqTimeout() time.Duration { return 5*time.Second + 2*electi
 
 // MustNewMember adds a member that has no ID or peers yet.
 func (c *Cluster) MustNewMember(tb) *Member {
-	n := len(c.Members)
+	n, quota := len(c.Members), uint64(cmp.Or(c.config.QuotaBackendBytes, 2<<30)) // as --quota-backend-bytes does
 	m := &Member{ElectionTicks: 10, cluster: c, host: fmt.Sprint("node", n), socket: fmt.Sprint(c.dir, "/", n)}
 	m.GRPCURL, m.PeerURLs = "unix://"+m.socket, types.MustNewURLs([]string{"http://" + m.host + ":1"})
 	m.config = server.Config{
@@ -98,7 +98,7 @@ func (c *Cluster) MustNewMember(tb) *Member {
 			Network: c.net.Host(m.host), ElectionTimeout: electionTimeout, SegmentBytes: 1 << 18,
 		},
 		ClientURLs: []string{m.GRPCURL}, PeerURLs: m.PeerURLs.StringSlice(), BcryptCost: 4, // as in etcd's tests
-		Memory: kv.Limits{Total: uint64(c.config.QuotaBackendBytes)}, MaxRequest: int(c.config.MaxRequestBytes),
+		Memory: kv.Limits{Total: quota, History: quota}, MaxRequest: int(c.config.MaxRequestBytes),
 		Progress: cmp.Or(c.config.WatchProgressNotifyInterval, v3rpc.GetProgressReportInterval()),
 	}
 	c.Members = append(c.Members, m)
