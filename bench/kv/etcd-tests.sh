@@ -50,7 +50,8 @@ one() {
   elif [ -n "$omitted" ] || grep -aq -e '^--- SKIP' -e 'not supported by this cluster' "$log"; then
     outcome=skip
   fi
-  if [ $outcome != "$expected" ]; then
+  [ $outcome != pass ] || why=
+  if [[ ! $outcome =~ $expected ]]; then
     why="UNEXPECTED, should $expected"
     printf '\n%s\n' "$1.$2: $(grep -a -B3 -A6 -e Error: -e '^panic' -e '^--- ' "$log" | head -n 40 | cut -c 1-200)" >&2
   fi

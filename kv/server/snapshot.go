@@ -42,9 +42,9 @@ func (s cluster) Snapshot(_ *pb.SnapshotRequest, stream pb.Maintenance_SnapshotS
 			return status.Errorf(codes.Internal, "read the snapshot: %v", err)
 		}
 		left -= int64(len(blob))
-		if err := stream.Send(&pb.SnapshotResponse{RemainingBytes: uint64(left), Blob: blob}); err != nil {
+		if err := stream.Send(&pb.SnapshotResponse{RemainingBytes: uint64(left), Blob: blob, Version: APIVersion}); err != nil {
 			return err
 		}
 	}
-	return stream.Send(&pb.SnapshotResponse{Blob: file.Sum})
+	return stream.Send(&pb.SnapshotResponse{Blob: file.Sum, Version: APIVersion})
 }

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -206,6 +207,7 @@ func (m *Member) links(others []*Member, change func(from, to string)) {
 type bridge struct {
 	net.Listener
 	paused sync.Mutex
+	held   atomic.Bool // whether PauseConnections holds paused
 	conns  sync.Map
 }
 
@@ -219,8 +221,21 @@ func (b *bridge) Accept() (net.Conn, error) {
 	return conn, err
 }
 
-func (b *bridge) PauseConnections()   { b.paused.Lock() }
-func (b *bridge) UnpauseConnections() { b.paused.Unlock() }
+func (b *bridge) PauseConnections() {
+	b.paused.Lock()
+	b.held.Store(true)
+}
+
+func (b *bridge) UnpauseConnections() {
+	if b.held.Swap(false) {
+		b.paused.Unlock()
+	}
+}
+
+func (b *bridge) Close() error {
+	b.UnpauseConnections()
+	return b.Listener.Close()
+}
 
 func (b *bridge) DropConnections() {
 	for conn := range b.conns.Range {
