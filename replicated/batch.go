@@ -62,10 +62,7 @@ func (b *batch) measure(took time.Duration) {
 		b.single = took
 	}
 	target := max(2*b.single, windowSlack)
-	fit := int(min(int64(len(b.entries))*int64(target)/int64(max(took, 1)), maxBatch))
-	if took > target || fit > b.fit {
-		b.fit = max(fit, 1)
-	}
+	b.fit = int(min(max(int64(len(b.entries))*int64(target)/int64(max(took, 1)), 1), maxBatch))
 }
 
 // isControl reports whether an entry is one of the node's own. rsm finds such an
