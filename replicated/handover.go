@@ -45,8 +45,8 @@ func (n *Node) watch(p *progress, committed uint64) {
 		p.applied, p.since = applied, 0
 		return
 	}
-	if p.since++; p.since%stuck == 0 && n.view.Load().leader == n.config.ID {
-		n.config.Logger.Warn("the application is stuck on one command, so leadership is transferred", "applied", applied, "committed", committed)
+	if p.since++; p.since%stuck == 0 && n.view.Load().leader == n.config.ID && len(n.Members()) > 1 {
+		n.config.Logger.Warn("the application is stuck on one command or a restore, so leadership is transferred", "applied", applied, "committed", committed)
 		n.background.Go(n.rt, func() {
 			ctx, cancel := n.rt.WithTimeout(context.Background(), stuck*n.config.ElectionTimeout)
 			defer cancel()
