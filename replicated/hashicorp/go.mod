@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/hashicorp/raft v1.8.0
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261226174407-1708202533ff
+	github.com/tenet-go/tenet v0.0.0-20261226204620-ddf05b5c0d4a
 	go.uber.org/goleak v1.3.0
 )
 
@@ -20,12 +20,4 @@ require (
 	github.com/mattn/go-isatty v0.0.17 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
 	golang.org/x/sys v0.50.0 // indirect
-)
-
-// hashicorp/go-metrics lists these for a package that this module does not use.
-// In the workspace they would raise the versions that kv/server is built with.
-exclude (
-	github.com/prometheus/client_golang v1.24.1
-	github.com/prometheus/client_model v0.6.3
-	github.com/prometheus/procfs v0.21.1
 )
