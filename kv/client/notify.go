@@ -1,6 +1,7 @@
 package client
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/kv"
@@ -34,7 +35,11 @@ type watcher struct {
 type watchers struct {
 	mu           sync.Mutex
 	keys, ranges bySpan
+	// touched has up to maxTouched keys that wakeRanges has yet to look at.
+	touched []string
 }
+
+const maxTouched = 1024
 
 type bySpan map[kv.Span]map[*watcher]struct{}
 
@@ -67,13 +72,27 @@ func (ws *watchers) wakeTouched(revision uint64, state *kv.State) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for key := range state.TouchedKeys() {
+		if len(ws.keys) == 0 && len(ws.ranges) == 0 {
+			break
+		}
 		ws.keys.wake(kv.Span{Key: key}, revision)
+		if ws.touched = append(ws.touched, key); len(ws.touched) == maxTouched {
+			ws.wakeRanges(revision)
+		}
 	}
+	ws.wakeRanges(revision)
+}
+
+// wakeRanges wakes the watchers of the ranges that contain a key of ws.touched,
+// and empties it.
+func (ws *watchers) wakeRanges(revision uint64) {
+	slices.Sort(ws.touched)
 	for span := range ws.ranges {
-		if state.Touched(span) {
+		if i, _ := slices.BinarySearch(ws.touched, span.Key); i < len(ws.touched) && span.Contains(ws.touched[i]) {
 			ws.ranges.wake(span, revision)
 		}
 	}
+	ws.touched = slices.Delete(ws.touched, 0, len(ws.touched))
 }
 
 func (ws *watchers) wakeAll(revision uint64) {

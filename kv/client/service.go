@@ -29,7 +29,7 @@ type hook = tick.Hook
 func NewService() *Service { return NewServiceOf(kv.NewState()) }
 
 // NewServiceOf returns a service that owns an existing state. If the state is on
-// disk, the caller must check [Service.Err] after each command and read.
+// disk, the caller must check [kv.State.Err] after each command and read.
 func NewServiceOf(state *kv.State) *Service {
 	s := &Service{state: state}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
@@ -40,40 +40,20 @@ func NewServiceOf(state *kv.State) *Service {
 	return s
 }
 
-// Err returns [kv.State.Err].
-func (s *Service) Err() error {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.state.Err()
-}
-
 // Apply implements rsm.StateMachine.
 func (s *Service) Apply(index uint64, command string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before := s.state.Revision()
 	result := s.state.Apply(index, command)
-	switch {
-	case s.state.Revision() == before:
-	case s.state.Compacted() > before+1 || touchedMany(s.state):
-		s.watchers.wakeAll(before + 1)
-	default:
+	if s.state.Revision() > before {
 		s.watchers.wakeTouched(before+1, s.state)
+		if s.state.Compacted() > before+1 || s.state.Err() != nil { // TouchedKeys may have missed some
+			s.watchers.wakeAll(before + 1)
+		}
 	}
 	s.see()
 	return result
-}
-
-// touchedMany reports whether waking all watchers is cheaper than comparing each
-// with every key that the last command modified.
-func touchedMany(state *kv.State) bool {
-	n := 0
-	for range state.TouchedKeys() {
-		if n++; n == 1024 {
-			return true
-		}
-	}
-	return false
 }
 
 // see reports the time of the state to the clock. mu is held.
