@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -145,9 +146,15 @@ func (s keys) look(h *hold, t *kv.Txn, serializable bool) (a kv.Answer, err erro
 	if err := h.reserve(s.estimate(t)); err != nil {
 		return a, err
 	}
-	s.service.View(func(state *kv.State) { a = state.Look(t) })
+	s.view(hasRange(t), func(state reader) { a = state.Look(t) })
 	h.need = resultsCost(a)
-	return a, a.Err()
+	return a, cmp.Or(s.storeErr(), a.Err())
+}
+
+// hasRange reports whether a condition or an operation of t has a range.
+func hasRange(t *kv.Txn) bool {
+	ranged := func(o kv.Op) bool { return o.End != "" || o.Txn != nil && hasRange(o.Txn) }
+	return slices.ContainsFunc(t.If, func(c kv.Condition) bool { return c.End != "" }) || slices.ContainsFunc(t.Then, ranged) || slices.ContainsFunc(t.Else, ranged)
 }
 
 // estimate returns the cost of the results that the larger branch of t has in
@@ -165,7 +172,7 @@ func (s keys) estimateOps(ops []kv.Op) (sum int) {
 		case o.Txn != nil:
 			sum += s.estimate(o.Txn)
 		case o.Kind == kv.KindGet || o.Previous:
-			s.view(o.Span, func(state reader) {
+			s.view(o.End != "", func(state reader) {
 				for p := range state.Pairs(o) { // the transaction itself reports an error
 					if sum += cost(&p); sum >= most {
 						break

@@ -15,12 +15,14 @@ import (
 type reader interface {
 	Revision() uint64
 	Get(kv.Op) kv.Answer
+	Look(*kv.Txn) kv.Answer
 	Pairs(kv.Op) iter.Seq2[kv.Pair, error]
 }
 
-// view calls f with the local state. Reading a range does not block writes.
-func (s *Server) view(span kv.Span, f func(reader)) {
-	if span.End == "" {
+// view calls f with the local state. If f reads ranges, it gets a frozen copy, so
+// that it does not block writes.
+func (s *Server) view(ranges bool, f func(reader)) {
+	if !ranges {
 		s.service.View(func(state *kv.State) { f(state) })
 		return
 	}
@@ -58,7 +60,7 @@ func (s keys) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse,
 // gather reads the pairs from which a range is selected, within the budget.
 func (s keys) gather(h *hold, r *pb.RangeRequest, get kv.Op) (revision uint64, read kv.Result, err error) {
 	err = h.fit(func() (err error) {
-		s.view(get.Span, func(state reader) {
+		s.view(get.End != "", func(state reader) {
 			revision = state.Revision()
 			read, err = scan(h, state, r, get)
 		})

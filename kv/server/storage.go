@@ -15,6 +15,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/kv/server/internal/pebblestore"
@@ -66,8 +67,10 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	_, missing := os.Stat(dir)
 	_, missingParent := os.Stat(c.Node.Dir)
 	db, state, err := pebblestore.Open(pebblestore.Options{Dir: dir, Logger: c.Node.Logger, Cache: cmp.Or(c.Cache, DefaultCache), MemTable: 32 << 20, Recent: 8 << 20})
-	if err != nil {
+	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("kv server: %w", err)
+	} else if err != nil {
+		return fmt.Errorf("kv server: %w; see docs/kv-storage.md#crashes-and-disk-failures", err)
 	}
 	table, err := meta.Decode(db.Metadata())
 	if err == nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +17,9 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -142,6 +145,17 @@ func TestStoresOnDiskAndInMemoryAgree(t *testing.T) {
 	ctx, c := t.Context(), newDisks(t, 3)
 	c.configs[1].InMemory = true
 	c.start(0, 1, 2)
+	whole := func(i int) uint32 { // equal only while no lease makes the time pass
+		require.NoError(t, c.servers[i].catchUp(ctx))
+		return must(pb.NewMaintenanceClient(c.dial(c.servers[i]).ActiveConnection()).Hash(ctx, &pb.HashRequest{})).Hash
+	}
+	first := must(c.dial(c.servers[0]).Put(ctx, "b", "1")).Header.Revision
+	before, keys := whole(0), c.hash(0, first)
+	require.Equal(t, []uint32{before, before}, []uint32{whole(1), whole(2)})
+	must(c.dial(c.servers[0]).Grant(ctx, 3600))
+	require.NotEqual(t, before, whole(0))
+	require.Equal(t, keys, c.hash(0, first))
+
 	revision := c.fill(0, "a")
 	want := c.hash(0, revision)
 	c.fill(1, "a")
@@ -160,6 +174,8 @@ func TestStoresOnDiskAndInMemoryAgree(t *testing.T) {
 	conn := c.dial(c.servers[0])
 	last := must(conn.Delete(ctx, "a", clientv3.WithPrefix())).Header.Revision
 	must(conn.Compact(ctx, last))
+	read := must(conn.Txn(ctx).If(clientv3.Compare(clientv3.Version("b"), "=", 1).WithPrefix()).Then(clientv3.OpGet("", clientv3.WithPrefix())).Commit())
+	require.Len(t, read.Responses[0].GetResponseRange().Kvs, 1)
 	var hashes []uint32
 	for _, s := range c.servers {
 		require.NoError(t, s.catchUp(ctx))
@@ -173,6 +189,31 @@ func TestStoresOnDiskAndInMemoryAgree(t *testing.T) {
 		require.True(t, 0 < status.DbSizeInUse && status.DbSizeInUse <= status.DbSize, "%v", status)
 	}
 	require.Equal(t, []uint32{hashes[0], hashes[0], hashes[0]}, hashes)
+}
+
+func TestStoreOnDiskIsPrivate(t *testing.T) {
+	c := newDisks(t, 1)
+	dir := filepath.Join(c.configs[0].Node.Dir, "new")
+	c.configs[0].Node.Dir = dir
+	require.NoError(t, c.try(0))
+	second := c.configs[0]
+	second.Listener = must(c.net.Host("other").Listen(":2379"))
+	defer second.Listener.Close()
+	require.ErrorIs(t, failure(Start(t.Context(), second)), disk.ErrLocked)
+	if runtime.GOOS != "windows" {
+		for _, name := range []string{dir, filepath.Join(dir, storeDir)} {
+			require.Zero(t, must(os.Stat(name)).Mode()&0o007, "other users have access to %s", name)
+		}
+	}
+}
+
+func TestTransactionsWithRangesReadAFrozenState(t *testing.T) {
+	key, all := kv.Get(kv.Span{Key: "a"}), kv.Get(kv.Prefix("a"))
+	require.False(t, hasRange(&kv.Txn{If: []kv.Condition{{Span: key.Span}}, Then: []kv.Op{key, kv.Nested(kv.Txn{Else: []kv.Op{key}})}}))
+	for _, txn := range []kv.Txn{{If: []kv.Condition{{Span: all.Span}}}, {Then: []kv.Op{key, all}}, {Else: []kv.Op{all}}} {
+		require.True(t, hasRange(&txn))
+		require.True(t, hasRange(&kv.Txn{Then: []kv.Op{kv.Nested(txn)}}))
+	}
 }
 
 func TestCorruptStoreStopsTheServer(t *testing.T) {

@@ -1,10 +1,14 @@
 package pebblestore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 
@@ -12,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/rsm"
@@ -91,7 +96,7 @@ func Open(o Options) (*DB, *kv.State, error) {
 
 func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
-		FS: db.options.FS, Logger: logger{db.options.Logger}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
+		FS: cmp.Or[vfs.FS](db.options.FS, dataFS{vfs.Default}), Logger: logger{db.options.Logger}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
 		// Pebble takes the write buffers out of the cache.
 		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
 		L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
@@ -107,6 +112,31 @@ func (db *DB) pebbleOptions() *pebble.Options {
 	}
 	return o
 }
+
+// dataFS creates and locks a directory like a node's data directory. With Pebble's
+// own mode, every user of the machine could read the keys.
+type dataFS struct{ vfs.FS }
+
+func (dataFS) MkdirAll(dir string, _ os.FileMode) error {
+	_, err := disk.OS(dir)
+	return err
+}
+
+func (dataFS) Lock(file string) (io.Closer, error) {
+	dir, err := disk.OS(filepath.Dir(file))
+	if err != nil {
+		return nil, err
+	}
+	unlock, err := dir.Lock()
+	if err != nil {
+		return nil, err
+	}
+	return closer(unlock), nil
+}
+
+type closer func() error
+
+func (c closer) Close() error { return c() }
 
 // logger implements pebble.Logger.
 type logger struct{ *slog.Logger }
