@@ -6,6 +6,7 @@ import (
 	"maps"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/authpb"
@@ -29,6 +30,9 @@ func (s *Server) startAuth() {
 	s.access.hasher = auth.NewHasher(cmp.Or(s.config.BcryptCost, 10), max(runtime.GOMAXPROCS(0)/4, 1))
 	pb.RegisterAuthServer(s.grpc, accounts{Server: s})
 	log, enabled := s.config.Node.Logger, false
+	plaintext := s.config.TLS.Cert == "" || slices.ContainsFunc(s.config.Ports, func(p Port) bool {
+		return strings.HasPrefix(p.URL, "http://") && p.Serves != OnlyMetrics
+	})
 	report := func() {
 		was := enabled
 		if enabled = s.rules().Enabled; enabled == was {
@@ -38,8 +42,8 @@ func (s *Server) startAuth() {
 		if enabled && s.config.Node.TLS == nil {
 			log.Warn("authentication does not protect the peer port: anyone who reaches it has full access; enable peer TLS or firewall the port")
 		}
-		if enabled && s.config.TLS.Cert == "" {
-			log.Warn("passwords and tokens are sent in plaintext: enable TLS on the client port")
+		if enabled && plaintext {
+			log.Warn("passwords and tokens are sent in plaintext: enable TLS on all client ports")
 		}
 	}
 	s.background.Go(func() { s.followMetadata(s.running, report) })

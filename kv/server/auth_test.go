@@ -104,6 +104,7 @@ func TestEveryMethodChecksItsCaller(t *testing.T) {
 				assert.NotRegexp(t, "not implemented$|permission denied", fmt.Sprint(call(root, method)), method)
 			}
 		}
+		assert.Equal(t, codes.Unimplemented, status.Code(call(ann, "/no.Such/Method")))
 		disarm := &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, Alarm: pb.AlarmType_NOSPACE}
 		require.ErrorIs(t, failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ann, disarm)), rpctypes.ErrGRPCPermissionDenied)
 	})
@@ -227,6 +228,18 @@ func TestBothThePermissionsFileAndAuthMustAllow(t *testing.T) {
 		} {
 			require.ErrorIs(t, err, rpctypes.ErrPermissionDenied, "request %d", i)
 		}
+	})
+}
+
+func TestWithTokensOnlyACertificateNamesNoUser(t *testing.T) {
+	s := secure(t, "")
+	s.Permissions, s.TokensOnly, s.BcryptCost = nil, true, 4
+	simulate(t, s.Config, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dialTLS(s.showing(issue(t, "root", s.users)), c.leader)
+		addAccounts(ctx, conn)
+		must(conn.AuthEnable(ctx))
+		require.ErrorIs(t, failure(conn.Put(ctx, "a", "")), rpctypes.ErrUserEmpty)
+		must(conn.Put(login(ctx, conn, "ann"), "a", ""))
 	})
 }
 

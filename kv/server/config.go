@@ -59,6 +59,9 @@ type Config struct {
 	// TLS.CA and should be the same on all servers. nil gives every client full
 	// access.
 	Permissions *Permissions
+	// TokensOnly makes the Auth service ignore the names in client certificates,
+	// as etcd does without --client-cert-auth.
+	TokensOnly bool
 	// TokenTTL is how long a token of the Auth service stays valid without use.
 	// 0 means 5 minutes, as in etcd.
 	TokenTTL time.Duration

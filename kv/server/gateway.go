@@ -22,7 +22,9 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	lockgw "go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb/gw"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 )
@@ -30,8 +32,8 @@ import (
 const (
 	// maxGatewayResponse bounds a message before it is converted to JSON.
 	maxGatewayResponse = 64 << 20
-	// requestTimeout bounds the time to receive an HTTP request's header, and
-	// then its body, unless that is streamed.
+	// requestTimeout bounds the time to receive an HTTP request, except for the
+	// body of a stream, and to send a response that is not the gateway's.
 	requestTimeout = 30 * time.Second
 )
 
@@ -61,7 +63,8 @@ func (s *Server) newHTTP() *http.Server {
 	}
 	var clients sync.Map // net.Conn to *httpClient
 	return &http.Server{
-		Handler: s.config.HTTP.guard(mux), ReadHeaderTimeout: requestTimeout, IdleTimeout: 10 * time.Minute,
+		Handler: s.config.HTTP.guard(mux), MaxHeaderBytes: 64 << 10, IdleTimeout: 10 * time.Minute,
+		ReadTimeout: requestTimeout, WriteTimeout: requestTimeout + 2*s.config.Node.ElectionTimeout, // a probe may wait for a quorum
 		ErrorLog: slog.NewLogLogger(s.config.Node.Logger.Handler(), slog.LevelWarn),
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			client := &httpClient{clientConn: conn.(*clientConn)}
@@ -116,9 +119,11 @@ func (c HTTP) guard(next http.Handler) http.Handler {
 }
 
 func newGatewayMux() (*runtime.ServeMux, error) {
-	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, &runtime.JSONPb{
+	mux := runtime.NewServeMux(runtime.WithMarshalerOption(runtime.MIMEWildcard, marshaler{&runtime.JSONPb{
 		MarshalOptions:   protojson.MarshalOptions{UseProtoNames: true},
 		UnmarshalOptions: protojson.UnmarshalOptions{DiscardUnknown: true},
+	}}), runtime.WithStreamErrorHandler(func(ctx context.Context, err error) *status.Status {
+		return status.Convert(etcdError(blame(ctx, err)))
 	}))
 	ctx, conn := context.Background(), callersConn{}
 	return mux, errors.Join(
@@ -140,6 +145,9 @@ func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerF
 			http.NotFound(w, r)
 			return
 		}
+		if rest, beta := strings.CutPrefix(r.URL.Path, "/v3beta/"); beta {
+			r.URL.Path = "/v3/" + rest
+		}
 		if err := s.limitBody(w, r); err != nil {
 			code := http.StatusBadRequest
 			if _, large := errors.AsType[*http.MaxBytesError](err); large {
@@ -156,8 +164,11 @@ func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerF
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
-		if rest, beta := strings.CutPrefix(r.URL.Path, "/v3beta/"); beta {
-			r.URL.Path = "/v3/" + rest
+		if streamsRequests(r) {
+			ctx, fail := context.WithCancelCause(r.Context())
+			defer fail(nil)
+			r = r.WithContext(ctx)
+			r.Body = requestStream{r.Body, fail}
 		}
 		client.pending = s.budget.track(client.clientConn)
 		defer client.pending.forget()
@@ -165,24 +176,52 @@ func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerF
 	}
 }
 
-// limitBody bounds the size of a request's body. It reads the body, unless that
-// is chunked: a client may send more requests of a stream as responses arrive.
+func streamsRequests(r *http.Request) bool {
+	return r.URL.Path == "/v3/watch" || r.URL.Path == "/v3/lease/keepalive"
+}
+
+// limitBody bounds the size of a request's body, and lifts the deadlines once it
+// has read the body. It does not read the chunked body of a stream, whose client
+// may send more requests as responses arrive.
 func (s *Server) limitBody(w http.ResponseWriter, r *http.Request) error {
-	control := http.NewResponseController(w)
-	r.Body = http.MaxBytesReader(w, r.Body, 2*int64(s.config.MaxRequest)+1<<20)
-	if r.ContentLength < 0 {
-		w.Header().Set("Connection", "close") // the gateway may still be reading when it returns
-		return control.EnableFullDuplex()
-	}
-	if err := control.SetReadDeadline(time.Now().Add(requestTimeout)); err != nil {
+	control, limit := http.NewResponseController(w), 2*int64(s.config.MaxRequest)+1<<20
+	if err := control.SetWriteDeadline(time.Time{}); err != nil {
 		return err
 	}
-	body, err := io.ReadAll(r.Body)
+	if r.ContentLength < 0 && streamsRequests(r) {
+		// Another goroutine reads the body. It must not touch w, and may still be
+		// reading when the gateway returns.
+		r.Body = http.MaxBytesReader(nil, r.Body, limit)
+		w.Header().Set("Connection", "close")
+		return errors.Join(control.EnableFullDuplex(), control.SetReadDeadline(time.Time{}))
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	if err != nil {
 		return err
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	return control.SetReadDeadline(time.Time{})
+}
+
+// requestStream is the body of a call that takes a stream of requests.
+type requestStream struct {
+	io.ReadCloser
+	fail context.CancelCauseFunc
+}
+
+// marshaler ends a stream whose next request cannot be read. grpc-gateway would
+// only stop reading, and then not even notice that the client has left.
+type marshaler struct{ *runtime.JSONPb }
+
+func (m marshaler) NewDecoder(body io.Reader) runtime.Decoder {
+	decoder := m.JSONPb.NewDecoder(body)
+	return runtime.DecoderFunc(func(request any) error {
+		err := decoder.Decode(request)
+		if stream, is := body.(requestStream); is && err != nil && !errors.Is(err, io.EOF) {
+			stream.fail(status.Errorf(codes.InvalidArgument, "cannot read the next request: %v", err))
+		}
+		return err
+	})
 }
 
 // dialAs connects to the gRPC server in memory, with the identity of client.

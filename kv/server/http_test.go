@@ -93,6 +93,32 @@ func TestGateway(t *testing.T) {
 	})
 }
 
+// The client sends the start of a request, and then stalls.
+func TestStalledAndMalformedRequestsEnd(t *testing.T) {
+	const chunked = " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+	simulate(t, Config{MaxRequest: 1000}, func(t *testing.T, c *three) {
+		for _, test := range [][2]string{
+			{"GET /metrics HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\n", "Connection: close"},
+			{"POST /v3/kv/put" + chunked + "1\r\n{\r\n", "400 Bad Request"},
+			{"POST /v3/watch" + chunked + "1\r\n}\r\n0\r\n\r\n", "invalid character"},
+			{"POST /v3beta/watch" + chunked + "100800\r\n" + strings.Repeat(" ", 0x100800) + "\r\n0\r\n\r\n", "body too large"},
+		} {
+			conn := must(c.net.Host("client").Dial(t.Context(), c.leader.config.Listen))
+			require.NoError(t, conn.SetDeadline(time.Now().Add(2*requestTimeout)))
+			must(io.WriteString(conn, test[0]))
+			response, err := io.ReadAll(conn)
+			require.NoError(t, err, "%.30q", test[0])
+			require.Contains(t, string(response), test[1])
+			require.NoError(t, conn.Close())
+		}
+	})
+}
+
+func TestANodeWithoutAnIDIsAnError(t *testing.T) {
+	_, config := unstarted(t, Config{InMemory: true})
+	require.ErrorContains(t, failure(Start(t.Context(), config)), "ID")
+}
+
 func TestGatewayHasTheCallersPermissions(t *testing.T) {
 	s := secure(t, "ann write a\nnode write \"\"")
 	simulate(t, s.Config, func(t *testing.T, c *three) {

@@ -86,7 +86,9 @@ func (c *Config) listen() (ports []clientPort, err error) {
 		}
 		ports = append(ports, port)
 	}
-	c.Listener = ports[0].Listener
+	if len(ports) > 0 { // otherwise the node has no ID, which replicated.Start reports
+		c.Listener = ports[0].Listener
+	}
 	return ports, nil
 }
 

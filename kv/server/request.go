@@ -34,6 +34,9 @@ func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerI
 
 // streaming intercepts every stream.
 func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+	if service == nil { // an unknown method, whose handler only says so
+		return handle(service, stream)
+	}
 	if err := s.awaitElection(stream.Context()); err != nil {
 		return err
 	}

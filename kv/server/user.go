@@ -106,7 +106,7 @@ func (s *Server) identify(ctx context.Context, r *rules) *user {
 	}
 	if r.Enabled {
 		var err error
-		if id.account, err = r.account(ctx); err != nil {
+		if id.account, err = r.account(ctx, s.config.TokensOnly); err != nil {
 			return &user{unknown: err}
 		}
 	}
@@ -123,9 +123,9 @@ func (s *Server) identify(ctx context.Context, r *rules) *user {
 	return &u
 }
 
-// account returns the user of a request's token or, without a token, the common
-// name of its certificate.
-func (r *rules) account(ctx context.Context) (string, error) {
+// account returns the user of a request's token or, without a token and unless
+// tokensOnly is set, the common name of its certificate.
+func (r *rules) account(ctx context.Context, tokensOnly bool) (string, error) {
 	switch token, name := token(ctx), commonName(ctx); {
 	case r.corrupt != nil:
 		return "", r.corrupt
@@ -134,7 +134,7 @@ func (r *rules) account(ctx context.Context) (string, error) {
 			return "", rpctypes.ErrGRPCInvalidAuthToken
 		}
 		return name, nil
-	case name == "":
+	case name == "" || tokensOnly:
 		return "", rpctypes.ErrGRPCUserEmpty
 	case r.Users[name] == nil:
 		return "", rpctypes.ErrGRPCPermissionDenied

@@ -79,7 +79,7 @@ func newEtcdFlags() *etcdFlags {
 	f.StringVar(&c.TLS.Cert, "cert-file", "", "server certificate `file` for https client URLs")
 	f.StringVar(&c.TLS.Key, "key-file", "", "private key `file` for --cert-file")
 	f.StringVar(&c.TLS.CA, "trusted-ca-file", "", "require client certificates issued by a CA in this `file`")
-	f.BoolVar(&e.clientAuth, "client-cert-auth", false, "require client certificates; needs --trusted-ca-file")
+	f.BoolVar(&e.clientAuth, "client-cert-auth", false, "take a client certificate's common name as the user; needs --trusted-ca-file")
 	f.StringVar(&e.peerTLS.Cert, "peer-cert-file", "", "certificate `file` for https peer URLs")
 	f.StringVar(&e.peerTLS.Key, "peer-key-file", "", "private key `file` for --peer-cert-file")
 	f.StringVar(&e.peerTLS.CA, "peer-trusted-ca-file", "", "`file` with the CAs of peer certificates")
@@ -257,7 +257,7 @@ func (e *etcdFlags) complete(command *cobra.Command) (err error) {
 
 func (e *etcdFlags) completeClients() error {
 	c := &e.config
-	c.HTTP.NoGateway, c.TokenTTL = !e.gateway, time.Duration(e.tokenSeconds)*time.Second
+	c.HTTP.NoGateway, c.TokensOnly, c.TokenTTL = !e.gateway, !e.clientAuth, time.Duration(e.tokenSeconds)*time.Second
 	c.GRPC = []grpc.ServerOption{
 		grpc.MaxConcurrentStreams(e.streams), grpc.KeepaliveParams(e.keepalive),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: e.minPing, PermitWithoutStream: true}),

@@ -118,6 +118,7 @@ func TestSourcesOfSettings(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, e.complete(command))
 	require.Equal(t, []any{"flag", os.Getenv("ETCD_DATA_DIR"), 5 * time.Second}, []any{e.config.Name, e.config.Node.Dir, e.config.Progress})
+	require.True(t, e.config.TokensOnly, "without --client-cert-auth")
 	for _, setting := range []string{"ETCD_NAME", "ETCD_NMAE", "--snapshot-count"} {
 		require.Contains(t, log.String(), `"setting":"`+setting)
 	}
