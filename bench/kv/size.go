@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"flag"
@@ -34,16 +35,20 @@ func compareSizes(ctx context.Context, dir string) error {
 	}
 	peer, endpoint, keys := free[0], free[1], int(*size*1e9)/int(max(*valueSize, 1))
 	quota := 2*keys*int(*valueSize+300) + 1<<30
-	ours := append([]string{filepath.Join(dir, tenet), "serve", "--dir=data", "--listen", peer, "--client-listen", endpoint, "--memory", strconv.Itoa(quota >> 20)}, strings.Fields(*serve)...)
+	ours := append([]string{filepath.Join(cmp.Or(*programs, dir), tenet), "serve", "--dir=data", "--listen", peer, "--client-listen", endpoint, "--memory", strconv.Itoa(quota >> 20)}, strings.Fields(*serve)...)
 	commands := map[string][]string{
 		"pebble": ours,
 		"memory": append(ours[:len(ours):len(ours)], "--in-memory"),
 		"etcd": {
-			filepath.Join(dir, etcd), "--data-dir=data", "--log-level=error", "--quota-backend-bytes", strconv.Itoa(quota), "--initial-cluster=default=http://" + peer,
+			filepath.Join(cmp.Or(*programs, dir), etcd), "--data-dir=data", "--log-level=error", "--quota-backend-bytes", strconv.Itoa(quota), "--initial-cluster=default=http://" + peer,
 			"--listen-peer-urls=http://" + peer, "--initial-advertise-peer-urls=http://" + peer, "--listen-client-urls=http://" + endpoint, "--advertise-client-urls=http://" + endpoint,
 		},
 	}
-	fmt.Println("| store | GB | put, MB/s | list, MB/s | peak RSS, MiB | on disk, GB | restart, s | RSS after restart, MiB |\n|---|--:|--:|--:|--:|--:|--:|--:|")
+	header := "| store | GB | put, MB/s | list, MB/s | peak RSS, MiB | on disk, GB | restart, s | RSS after restart, MiB |\n|---|--:|--:|--:|--:|--:|--:|--:|"
+	if *ranges {
+		header = rangesHeader
+	}
+	fmt.Println(header)
 	for name := range strings.SplitSeq(*stores, ",") {
 		if commands[name] == nil {
 			return fmt.Errorf("-stores has %q, expected pebble, memory or etcd", name)
@@ -88,6 +93,9 @@ func measureSize(ctx context.Context, c *cluster, name string, keys int) error {
 	}
 	put := time.Since(began)
 	fmt.Fprintf(os.Stderr, "%s: %d puts were retried\n", name, retries.Load())
+	if *ranges {
+		return measureRanges(ctx, c, conn, name)
+	}
 	if err := list(ctx, conn, keys); err != nil {
 		return err
 	}
