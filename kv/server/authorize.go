@@ -125,9 +125,7 @@ func (s *Server) authorized(ctx context.Context, method string, request any, han
 		if s.rules() == r || !refused && !onlyReads(request) {
 			return response, err
 		}
-		if h, counted := s.budget.attached.LoadAndDelete(response); counted {
-			h.(*hold).release() // the next attempt needs the memory
-		}
+		s.budget.discard(response) // the next attempt needs the memory
 	}
 	return nil, ctx.Err()
 }

@@ -124,7 +124,7 @@ func (h *hold) move(to, size int) {
 // poolFor returns the pool for a response. One connection cannot take more than
 // an eighth of the small pool. The lock is held.
 func (h *hold) poolFor(size int) int {
-	if size <= maxSmall && h.conn.held[smallPool] < h.budget.pools[smallPool].limit/8 {
+	if limit := h.budget.pools[smallPool].limit; size <= min(maxSmall, limit) && h.conn.held[smallPool] < limit/8 {
 		return smallPool
 	}
 	return largePool
@@ -195,17 +195,22 @@ func (h *hold) wait(n int) error {
 		case <-w.granted:
 			return nil
 		case <-ticker.C:
-			for _, c := range h.budget.stalled(w) {
-				h.budget.logger.Warn("disconnecting a client that receives its responses too slowly while other requests wait for memory", "client", c.RemoteAddr())
-				c.Close()
-			}
+			h.budget.disconnectStalled(w)
 		case <-ctx.Done():
+			h.budget.disconnectStalled(w) // a short deadline ends before the first tick
 			h.lock()
 			defer h.unlock()
 			p.queue = slices.DeleteFunc(p.queue, func(other *waiter) bool { return other == w })
 			h.move(h.pool, 0)
 			return context.Cause(ctx)
 		}
+	}
+}
+
+func (b *budget) disconnectStalled(w *waiter) {
+	for _, c := range b.stalled(w) {
+		b.logger.Warn("disconnecting a client that receives its responses too slowly while other requests wait for memory", "client", c.RemoteAddr())
+		c.Close()
 	}
 }
 
@@ -252,6 +257,16 @@ func (h *hold) split(n int) *hold {
 	part.move(h.pool, n)
 	h.move(h.pool, max(h.size-n, 0))
 	return part
+}
+
+// awaitClient marks the whole reservation as waiting for the client to receive it.
+// Only encode and release may follow.
+func (h *hold) awaitClient() {
+	h.lock()
+	defer h.unlock()
+	if sending := h.budget.sending[h.conn]; sending != nil {
+		sending[h] = time.Now()
+	}
 }
 
 // release frees the reservation. It may be called again.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -41,15 +43,17 @@ func used(s *Server) (all [pools]int) {
 	return all
 }
 
-// stall sends requests on a new connection, and reads no response.
-func (c *three) stall(s *Server, times int, method string, request any) {
+// stall sends requests on a new connection, reads no response, and returns the
+// last stream.
+func (c *three) stall(s *Server, times int, method string, request any) (stream grpc.ClientStream) {
 	conn := must(grpc.NewClient("passthrough:///"+s.config.Listen, grpc.WithContextDialer(c.net.Host("client").Dial),
 		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithStaticStreamWindowSize(64<<10)))
 	c.t.Cleanup(func() { _ = conn.Close() })
 	for range times {
-		stream := must(conn.NewStream(c.t.Context(), &grpc.StreamDesc{ServerStreams: true}, method))
+		stream = must(conn.NewStream(c.t.Context(), &grpc.StreamDesc{ServerStreams: true}, method))
 		require.NoError(c.t, stream.SendMsg(request))
 	}
+	return stream
 }
 
 func TestScenarioH45_LargeRangesAreServedInTurnOrRefused(t *testing.T) {
@@ -115,6 +119,63 @@ func TestScenarioH45_AStalledClientIsCountedAndThenDisconnected(t *testing.T) {
 	}
 }
 
+func TestRequestsWithShortDeadlinesDisconnectAStalledClient(t *testing.T) {
+	simulate(t, tight, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		fillRange(t, conn, "a", 40, 25_000)
+		c.stall(c.leader, 1, pb.KV_Range_FullMethodName, &pb.RangeRequest{Key: []byte("a"), RangeEnd: []byte("b")})
+		time.Sleep(2 * stallTimeout)
+		require.Error(t, failure(conn.Get(within(t, 100*time.Millisecond), "a", clientv3.WithPrefix())))
+		require.NoError(t, failure(conn.Get(within(t, 100*time.Millisecond), "a", clientv3.WithPrefix())))
+	})
+}
+
+func TestASlowReaderOfASortedStreamIsDisconnected(t *testing.T) {
+	simulate(t, tight, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		fillRange(t, conn, "a", 40, 25_000)
+		slow := c.stall(c.leader, 1, pb.KV_RangeStream_FullMethodName, &pb.RangeRequest{Key: []byte("a"), RangeEnd: []byte("b"), SortOrder: pb.RangeRequest_DESCEND})
+		var reading sync.WaitGroup
+		defer reading.Wait()
+		reading.Go(func() {
+			for slow.RecvMsg(&pb.RangeStreamResponse{}) == nil {
+				time.Sleep(stallTimeout / 4)
+			}
+		})
+		time.Sleep(time.Second)
+		require.NoError(t, failure(conn.Get(within(t, 2*stallTimeout), "a", clientv3.WithPrefix())))
+	})
+}
+
+func TestTheSmallestBudgetServesRangesAndLaggingWatchers(t *testing.T) {
+	simulate(t, Config{ClientMemory: 1 << 20, MaxRequest: 64 << 10}, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		fillRange(t, conn, "a", 20, 25_000)
+		require.Len(t, must(conn.Get(t.Context(), "a", clientv3.WithPrefix(), clientv3.WithLimit(4))).Kvs, 4)
+		stream := watching(t.Context(), conn, &pb.WatchCreateRequest{Key: []byte("a"), RangeEnd: []byte("b"), StartRevision: 2})
+		for next := int64(2); next < 22; {
+			r := must(stream.Recv())
+			require.Empty(t, r.CancelReason)
+			for _, e := range r.Events {
+				require.Equal(t, next, e.Kv.ModRevision)
+				next++
+			}
+		}
+	})
+}
+
+func TestABufferThatIsNeverFreedIsReleased(t *testing.T) {
+	b := newBudget(DefaultClientMemory, slog.Default())
+	h := &hold{budget: b, conn: b.track(nil)}
+	must(h.encode(&pb.WatchResponse{}, 1))
+	require.Eventually(t, func() bool {
+		runtime.GC()
+		h.lock()
+		defer h.unlock()
+		return b.pools[smallPool].used == 0 && len(b.sending[h.conn]) == 0
+	}, time.Minute, time.Millisecond)
+}
+
 func TestScenarioH45_WatchersLeaveRoomForOtherClients(t *testing.T) {
 	simulate(t, tight, func(t *testing.T, c *three) {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -157,9 +218,10 @@ func TestARevisionBeyondTheBudgetCancelsItsWatchers(t *testing.T) {
 	simulate(t, tight, func(t *testing.T, c *three) {
 		conn := c.dial(c.leader)
 		fillRange(t, conn, "a", 60, 25_000)
-		stream := watching(t.Context(), conn, &pb.WatchCreateRequest{Key: []byte("a"), RangeEnd: []byte("b"), PrevKv: true})
-		must(stream.Recv())
 		deleted := must(conn.Delete(t.Context(), "a", clientv3.WithPrefix()))
+		stream := watching(t.Context(), conn, &pb.WatchCreateRequest{Key: []byte("a"), RangeEnd: []byte("b"), PrevKv: true, StartRevision: deleted.Header.Revision - 2})
+		must(stream.Recv())
+		require.Len(t, must(stream.Recv()).Events, 2, "the revisions before it are delivered")
 		r := must(stream.Recv())
 		require.Contains(t, r.CancelReason, "--client-memory")
 		require.Equal(t, deleted.Header.Revision+1, r.CompactRevision)

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"net"
+	"runtime"
 	"time"
 
 	"google.golang.org/grpc"
@@ -54,12 +55,15 @@ func attach[M proto.Message](h *hold, response M) M {
 	part := h.split(h.need)
 	h.unlock()
 	h.budget.attached.Store(response, part)
-	context.AfterFunc(h.ctx, func() {
-		if _, unsent := part.budget.attached.LoadAndDelete(response); unsent {
-			part.release()
-		}
-	})
+	context.AfterFunc(h.ctx, func() { part.budget.discard(response) })
 	return response
+}
+
+// discard releases the reservation of a response, unless the codec has taken it.
+func (b *budget) discard(response any) {
+	if h, unsent := b.attached.LoadAndDelete(response); unsent {
+		h.(*hold).release()
+	}
 }
 
 const (
@@ -85,7 +89,8 @@ func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
 	}
 	part := h.split(cap(data) + min(messages, maxQueued)*queuedCost)
 	sending[part] = time.Now()
-	return mem.NewBuffer(&data, releaser{part}), nil
+	// gRPC never frees a buffer that it queues just as the stream is canceled.
+	return mem.NewBuffer(&data, releaser{part, runtime.AddCleanup(&data, (*hold).release, part)}), nil
 }
 
 // send sends one message of a stream, and releases h.
@@ -99,10 +104,17 @@ func (h *hold) send(stream grpc.ServerStream, m proto.Message) error {
 }
 
 // releaser is the mem.BufferPool of one buffer.
-type releaser struct{ *hold }
+type releaser struct {
+	*hold
+	cleanup runtime.Cleanup
+}
 
 func (releaser) Get(length int) *[]byte { return new(make([]byte, length)) }
-func (r releaser) Put(*[]byte)          { r.release() }
+
+func (r releaser) Put(*[]byte) {
+	r.cleanup.Stop()
+	r.release()
+}
 
 // listen returns a listener whose connections the budget can find and close.
 func (b *budget) listen(l net.Listener) net.Listener { return listener{l, b} }

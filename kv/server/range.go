@@ -174,6 +174,7 @@ func (s keys) streamSorted(r *pb.RangeRequest, get kv.Op, stream pb.KV_RangeStre
 	if err != nil {
 		return err
 	}
+	h.awaitClient() // or a client that takes one part now and then would keep the rest
 	for pairs, more := selected(r, read); ; {
 		n := fitting(pairs, s.config.MaxRequest, streamedSize)
 		part := &pb.RangeResponse{Kvs: keyValues(pairs[:n])}

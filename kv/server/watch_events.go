@@ -71,8 +71,8 @@ func (s *watchStream) serve(g *group, now uint64) error {
 	return s.sendAll(h, g, responses)
 }
 
-// look reads a batch. If it does not fit into h, it has no events, and ends
-// before the revision that was too much.
+// look reads a batch, which ends before the first revision that does not fit into
+// h. h stays short only if no events come before that revision.
 func (s *watchStream) look(h *hold, in interest, now uint64) (b batch, err error) {
 	room, last := batchBytes, uint64(0)
 	if in.fragment {
@@ -102,7 +102,8 @@ func (s *watchStream) look(h *hold, in interest, now uint64) (b batch, err error
 	case a.Outcome == kv.Compacted:
 		return batch{compacted: a.Compacted}, nil
 	case h.short && a.Err() == nil:
-		return batch{through: a.Revision}, nil
+		whole := slices.IndexFunc(b.events, func(e *mvccpb.Event) bool { return uint64(e.Kv.ModRevision) > a.Revision })
+		b.events, h.short = append([]*mvccpb.Event(nil), b.events[:whole]...), whole == 0
 	}
 	b.through = a.Revision
 	return b, a.Err()
