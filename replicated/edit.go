@@ -152,6 +152,31 @@ func (attempt editor) add(ctx context.Context, m Member) error {
 	return err
 }
 
+// setAddress uses setMembers, which leaders of all releases understand. Each
+// attempt lists the members after it has learned their version, so the leader
+// rejects it if another change has completed since.
+func (attempt editor) setAddress(ctx context.Context, id machine.NodeID, address string) error {
+	_, err := editor(func(ctx context.Context, e edit) (rsm.Outcome, error) {
+		o, err := attempt(ctx, edit{verb: listMembers})
+		if o.Kind != rsm.Applied {
+			return rsm.Outcome{Kind: rsm.NotApplied}, err
+		}
+		if e.members, _, err = replog.CutMembers(o.Result); err != nil {
+			return refusal(err), nil
+		}
+		i := slices.IndexFunc(e.members, func(m Member) bool { return m.ID == id })
+		if i < 0 {
+			return refusal(cannot("node %d is not a member", id)), nil
+		}
+		e.members[i].Address = address
+		if err := checkAddress(e.members[i]); err != nil {
+			return refusal(err), nil
+		}
+		return attempt(ctx, e)
+	}).do(ctx, edit{verb: setMembers}, ErrNotApplied)
+	return err
+}
+
 // attempt sends an edit to a node, which forwards it to the leader.
 func (c *Client) attempt(ctx context.Context, e edit) (rsm.Outcome, error) {
 	return c.ask(ctx, func(id machine.RequestID) machine.Data {

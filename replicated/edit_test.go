@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 
@@ -25,5 +26,17 @@ func TestDelayedEditHasNoEffect(t *testing.T) {
 		require.NoError(t, n.Add(t.Context(), Member{ID: 2, Kind: Learner, Address: "b:1"}))
 		require.Equal(t, rsm.NotApplied, n.lead(t.Context(), delayed).Kind)
 		require.Len(t, n.Members(), 2)
+
+		// Node 3 is added after setAddress has listed the members.
+		interrupted := editor(func(ctx context.Context, e edit) (rsm.Outcome, error) {
+			if e.version != 0 && len(e.members) == 2 {
+				require.NoError(t, n.Add(ctx, Member{ID: 3, Kind: Learner, Address: "c:1"}))
+			}
+			return n.attempt(ctx, e)
+		})
+		require.NoError(t, interrupted.setAddress(t.Context(), 2, "b:2"))
+		require.Equal(t, []Member{{ID: 2, Kind: Learner, Address: "b:2"}, {ID: 3, Kind: Learner, Address: "c:1"}}, n.Members()[1:])
+		require.ErrorIs(t, n.SetAddress(t.Context(), 4, "d:1"), ErrMembers)
+		require.ErrorIs(t, n.SetAddress(t.Context(), 2, ""), ErrMembers)
 	})
 }

@@ -57,8 +57,8 @@ func (n *Node) located(members []Member) []Member {
 // After ErrUnknown, new nodes may be learners and the change may still
 // complete. It is safe to repeat the call.
 //
-// Change overwrites concurrent membership changes. Add, Remove and Promote do
-// not, because each affects only one member.
+// Change overwrites concurrent membership changes. Add, Remove, Promote and
+// SetAddress do not, because each affects only one member.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
 	return editor(n.attempt).change(ctx, members)
 }
@@ -83,6 +83,12 @@ func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 // the errors.
 func (n *Node) Promote(ctx context.Context, id machine.NodeID) error {
 	return editor(n.attempt).one(ctx, promoteMember, Member{ID: id})
+}
+
+// SetAddress changes a member's stored address. Config.Peers overrides it,
+// unless Config.PeersAreHints is set. See [Node.Change] for the errors.
+func (n *Node) SetAddress(ctx context.Context, id machine.NodeID, address string) error {
+	return editor(n.attempt).setAddress(ctx, id, address)
 }
 
 // Transfer transfers leadership to a voter, and returns when that voter is the

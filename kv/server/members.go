@@ -60,7 +60,8 @@ func (s *Server) updateMember(ctx context.Context, id machine.NodeID, change fun
 // describeSelf sets the fields that a member's own configuration decides.
 func (s *Server) describeSelf(r *memberRecord) {
 	r.Name, r.ClientURLs, r.SharedCA = s.config.Name, s.config.ClientURLs, s.keyring.shared
-	if !reaches(r.PeerURLs, s.config.Node.Peers[s.config.Node.ID]) {
+	// The configured URLs may predate a MemberUpdate.
+	if m, _ := s.findMember(uint64(s.config.Node.ID)); !reaches(r.PeerURLs, m.Address) {
 		r.PeerURLs = s.config.PeerURLs
 	}
 }
@@ -257,20 +258,18 @@ func (s *Server) checkQuorumWithout(id machine.NodeID) error {
 
 func (s cluster) MemberUpdate(ctx context.Context, r *pb.MemberUpdateRequest) (*pb.MemberUpdateResponse, error) {
 	err := s.reconfigure(ctx, func(ctx context.Context) error {
-		members := s.node.Members()
-		i := slices.IndexFunc(members, func(m replicated.Member) bool { return uint64(m.ID) == r.ID })
-		if i < 0 {
+		m, found := s.findMember(r.ID)
+		if !found {
 			return rpctypes.ErrGRPCMemberNotFound
 		}
 		address, err := s.freeAddress(r.PeerURLs, r.ID)
-		if err == nil && address != members[i].Address {
-			members[i].Address = address
-			err = s.node.Change(ctx, members...)
+		if err == nil && address != m.Address {
+			err = s.node.SetAddress(ctx, m.ID, address)
 		}
 		if err != nil {
 			return err
 		}
-		return s.updateMember(ctx, members[i].ID, func(m *memberRecord) { m.PeerURLs = r.PeerURLs })
+		return s.updateMember(ctx, m.ID, func(record *memberRecord) { record.PeerURLs = r.PeerURLs })
 	})
 	if err != nil {
 		return nil, err
