@@ -15,6 +15,8 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
+const defaultPeerURL = "http://localhost:2380"
+
 // bootstrap holds the flags with which etcd and etcdutl describe a member and
 // its initial cluster.
 type bootstrap struct {
@@ -29,7 +31,7 @@ func (b *bootstrap) register(f *pflag.FlagSet) {
 	f.StringVar(&b.dataDir, "data-dir", "", "data `directory` (default NAME.etcd)")
 	f.StringVar(&b.initialCluster, "initial-cluster", "", "initial members as `name=URL,name=URL,...` (default: only this member)")
 	f.StringVar(&b.token, "initial-cluster-token", "etcd-cluster", "`text` that distinguishes clusters with the same initial members")
-	f.StringSliceVar(&b.peerURLs, "initial-advertise-peer-urls", nil, "peer `URLs` of this member (default: its entry in --initial-cluster, or http://localhost:2380)")
+	listVar(f, &b.peerURLs, "initial-advertise-peer-urls", nil, "peer `URLs` of this member (default: its entry in --initial-cluster, or http://localhost:2380)")
 }
 
 // dir returns the data directory.
@@ -40,7 +42,7 @@ func (b *bootstrap) members() (map[string][]string, error) {
 	urls := map[string][]string{}
 	if b.initialCluster == "" {
 		if urls[b.name] = slices.Clone(b.peerURLs); len(b.peerURLs) == 0 {
-			urls[b.name] = []string{"http://localhost:2380"}
+			urls[b.name] = []string{defaultPeerURL}
 		}
 	}
 	for entry := range strings.FieldsFuncSeq(b.initialCluster, func(r rune) bool { return r == ',' }) {
@@ -72,7 +74,7 @@ func (b *bootstrap) own(members map[string][]string) ([]string, error) {
 }
 
 // id derives the node ID of an initial member. Nodes that disagree about the
-// token or the members get different IDs, and so reject each other.
+// token or the members derive different sets of IDs, and so reject each other.
 func (b *bootstrap) id(name, address string) machine.NodeID {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", b.token, name, address))
 	return member.FirstDerivedID + machine.NodeID(binary.BigEndian.Uint32(sum[:]))%member.FirstDerivedID

@@ -57,11 +57,11 @@ func newEtcdFlags() *etcdFlags {
 	f.StringVar(&e.configFile, "config-file", "", "YAML `file` that replaces all other flags and variables")
 	f.BoolVar(&e.version, "version", false, "print the version of etcd's API")
 	f.StringVar(&e.state, "initial-cluster-state", "new", "`state`: new, or existing to join after \"etcdctl member add\"")
-	f.StringSliceVar(&e.listenPeer, "listen-peer-urls", []string{"http://localhost:2380"}, "`URLs` to listen on for peers")
-	f.StringSliceVar(&e.listenClient, "listen-client-urls", []string{"http://localhost:2379"}, "`URLs` to listen on for gRPC and HTTP")
-	f.StringSliceVar(&e.listenHTTP, "listen-client-http-urls", nil, "`URLs` that serve HTTP instead of --listen-client-urls")
-	f.StringSliceVar(&e.listenMetrics, "listen-metrics-urls", nil, "`URLs` that serve only metrics and health checks")
-	f.StringSliceVar(&c.ClientURLs, "advertise-client-urls", nil, "client `URLs` in the member list (default --listen-client-urls)")
+	listVar(f, &e.listenPeer, "listen-peer-urls", []string{defaultPeerURL}, "`URLs` to listen on for peers")
+	listVar(f, &e.listenClient, "listen-client-urls", []string{"http://localhost:2379"}, "`URLs` to listen on for gRPC and HTTP")
+	listVar(f, &e.listenHTTP, "listen-client-http-urls", nil, "`URLs` that serve HTTP instead of --listen-client-urls")
+	listVar(f, &e.listenMetrics, "listen-metrics-urls", nil, "`URLs` that serve only metrics and health checks")
+	listVar(f, &c.ClientURLs, "advertise-client-urls", nil, "client `URLs` in the member list (default --listen-client-urls)")
 	f.Uint32Var(&e.electionMillis, "election-timeout", 1000, "election timeout in `milliseconds`")
 	f.Int64Var(&e.quota, "quota-backend-bytes", 0, "size limit of the store in `bytes`, for all members (default: at least 2 GiB)")
 	f.StringVar(&e.compactionMode, "auto-compaction-mode", "periodic", "`mode`: periodic or revision")
@@ -74,8 +74,8 @@ func newEtcdFlags() *etcdFlags {
 	f.DurationVar(&e.keepalive.Time, "grpc-keepalive-interval", time.Minute, "idle time before the server pings a client")
 	f.DurationVar(&e.keepalive.Timeout, "grpc-keepalive-timeout", 20*time.Second, "time to wait for the response to a ping")
 	f.BoolVar(&e.gateway, "enable-grpc-gateway", true, "serve the JSON gateway")
-	f.StringSliceVar(&c.HTTP.Origins, "cors", nil, "`origins` of the web pages that may send requests, or *")
-	f.StringSliceVar(&c.HTTP.Hosts, "host-whitelist", nil, "host `names` that plaintext HTTP requests may use (default all)")
+	listVar(f, &c.HTTP.Origins, "cors", nil, "`origins` of the web pages that may send requests, or *")
+	listVar(f, &c.HTTP.Hosts, "host-whitelist", nil, "host `names` that plaintext HTTP requests may use (default all)")
 	f.StringVar(&c.TLS.Cert, "cert-file", "", "server certificate `file` for https client URLs")
 	f.StringVar(&c.TLS.Key, "key-file", "", "private key `file` for --cert-file")
 	f.StringVar(&c.TLS.CA, "trusted-ca-file", "", "require client certificates issued by a CA in this `file`")
@@ -84,18 +84,18 @@ func newEtcdFlags() *etcdFlags {
 	f.StringVar(&e.peerTLS.Key, "peer-key-file", "", "private key `file` for --peer-cert-file")
 	f.StringVar(&e.peerTLS.CA, "peer-trusted-ca-file", "", "`file` with the CAs of peer certificates")
 	f.Bool("peer-client-cert-auth", false, "require peer certificates, as https peer URLs always do")
-	f.StringSliceVar(&c.PeerNames.CommonNames, "peer-cert-allowed-cn", nil, "common `names` that peer certificates may have")
-	f.StringSliceVar(&c.PeerNames.Hosts, "peer-cert-allowed-hostname", nil, "host `names` that peer certificates may have")
+	listVar(f, &c.PeerNames.CommonNames, "peer-cert-allowed-cn", nil, "common `names` that peer certificates may have")
+	listVar(f, &c.PeerNames.Hosts, "peer-cert-allowed-hostname", nil, "host `names` that peer certificates may have")
 	f.StringVar(&e.minTLS, "tls-min-version", "TLS1.2", "lowest TLS `version` for clients; peers use TLS1.3")
 	f.StringVar(&e.maxTLS, "tls-max-version", "", "highest TLS `version` for clients")
-	f.StringSliceVar(&e.ciphers, "cipher-suites", nil, "TLS 1.2 cipher `suites` for clients")
+	listVar(f, &e.ciphers, "cipher-suites", nil, "TLS 1.2 cipher `suites` for clients")
 	f.Uint32Var(&e.tokenSeconds, "auth-token-ttl", 300, "`seconds` for which an unused token stays valid")
 	f.IntVar(&c.BcryptCost, "bcrypt-cost", 10, "`cost` of password hashes")
 	f.StringVar(&e.permissions, "permissions", "", "permissions `file`, as for the serve command")
 	e.setMemory = memoryFlags(f, c)
 	f.StringVar(&e.logLevel, "log-level", "info", "`level`: debug, info, warn or error")
 	f.StringVar(&e.logFormat, "log-format", "json", "`format`: json or console")
-	f.StringSliceVar(&e.logOutputs, "log-outputs", []string{"default"}, "`targets`: stderr, stdout or files")
+	listVar(f, &e.logOutputs, "log-outputs", []string{"default"}, "`targets`: stderr, stdout or files")
 	e.ignored, e.refused = registerUnsupported(f, ignoredFlags), registerUnsupported(f, refusedFlags)
 	return e
 }
@@ -247,12 +247,13 @@ func (e *etcdFlags) complete(command *cobra.Command) (err error) {
 	if err := errors.Join(append(wrong, err, e.completeClients(), e.completePeers(), e.completeStore())...); err != nil {
 		return err
 	}
+	err = e.completeMember(command.Context())
 	for _, r := range e.reports { // whatever --log-level is
 		record := slog.NewRecord(time.Now(), slog.LevelWarn, "ignoring a setting", 0)
 		record.Add("setting", r[0], "reason", r[1])
 		_ = c.Node.Logger.Handler().Handle(context.Background(), record) // nowhere to report it
 	}
-	return e.completeMember(command.Context())
+	return err
 }
 
 func (e *etcdFlags) completeClients() error {
@@ -288,6 +289,8 @@ func (e *etcdFlags) completeClients() error {
 	}
 	if e.clientAuth && c.TLS.CA == "" {
 		return errors.New("--client-cert-auth needs --trusted-ca-file")
+	} else if !e.clientAuth && c.TLS.CA != "" {
+		e.ignore("--client-cert-auth=false", "unlike in etcd, Auth takes the common name of every trusted certificate as a user")
 	}
 	least, leastErr := tlsutil.GetTLSVersion(e.minTLS)
 	most, mostErr := tlsutil.GetTLSVersion(e.maxTLS)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -63,6 +64,31 @@ func registerUnsupported(f *pflag.FlagSet, table map[string]string) map[string]s
 	}
 	return texts
 }
+
+// list is a comma-separated flag. As in etcd, the last occurrence counts, and
+// repeated elements are dropped.
+type list []string
+
+func listVar(f *pflag.FlagSet, p *[]string, name string, value []string, usage string) {
+	*p = value
+	f.Var((*list)(p), name, usage)
+}
+
+func (l *list) Set(text string) error {
+	*l = nil
+	for element := range strings.SplitSeq(text, ",") {
+		if element = strings.TrimSpace(element); element != "" && !slices.Contains(*l, element) {
+			*l = append(*l, element)
+		}
+	}
+	if len(*l) == 0 && text != "" { // "$A,$B" with unset variables must not lift a restriction
+		return errors.New("all elements are empty")
+	}
+	return nil
+}
+
+func (l *list) String() string { return strings.Join(*l, ",") }
+func (*list) Type() string     { return "list" }
 
 // withoutExperimental maps the flags of etcd 3.5 to their later names.
 func withoutExperimental(_ *pflag.FlagSet, name string) pflag.NormalizedName {

@@ -78,9 +78,7 @@ func (e *etcdFlags) completeMember(ctx context.Context) error {
 	} else if c.PeerURLs, err = e.own(members); err == nil && e.state == "existing" {
 		err = e.join(ctx, members)
 	} else if err == nil {
-		var first replicated.Config
-		first, err = e.nodeConfig()
-		c.Node.ID, c.Node.Peers = first.ID, first.Peers
+		err = e.create(ctx, members)
 	}
 	if err == nil && c.Node.TLS == nil && slices.ContainsFunc(c.PeerURLs, isSecure) {
 		return errors.New("this member's peer URL is https, but --listen-peer-urls is http: peers would connect without TLS")
@@ -113,18 +111,57 @@ func (e *etcdFlags) restart(identity host.Identity, members map[string][]string)
 			c.Node.Peers[id] = address
 		}
 	}
+	if e.initialCluster != "" && !identity.Joined() && (len(c.Node.Peers) != len(members) || len(members) != len(identity.Nodes)) {
+		e.ignore("--initial-cluster", fmt.Sprintf("the data directory was created or restored with other members (%d in all) or another token; "+
+			"unless the members were changed since, this member belongs to a separate cluster", len(identity.Nodes)))
+	}
 	if c.PeerURLs = e.peerURLs; len(c.PeerURLs) == 0 && e.initialCluster != "" {
 		c.PeerURLs = members[e.name]
 	}
 	if len(c.PeerURLs) == 0 {
 		c.PeerURLs = e.listenPeer
+		if host, _, _ := net.SplitHostPort(c.Node.Listen); host == "" || net.ParseIP(host).IsUnspecified() {
+			if len(identity.Nodes) > 1 || identity.Joined() {
+				return fmt.Errorf("peers cannot dial %s: set --initial-advertise-peer-urls to this member's URL", c.Node.Listen)
+			}
+			c.PeerURLs = []string{defaultPeerURL} // as at the first start
+		}
 	}
 	address, err := member.Address(c.PeerURLs)
-	if name, _, _ := net.SplitHostPort(address); err == nil && (name == "" || net.ParseIP(name).IsUnspecified()) {
-		err = fmt.Errorf("peers cannot dial %s, expected this member's address", address)
-	}
 	if c.Node.Peers[c.Node.ID] = address; err != nil {
 		return fmt.Errorf("--initial-advertise-peer-urls: %w", err)
+	}
+	return nil
+}
+
+// survey returns the status of the other member that has committed the most.
+// Its ID is 0 if none responds, and the error then has the reasons.
+func (e *etcdFlags) survey(ctx context.Context, members map[string][]string, timeout time.Duration) (latest replicated.Status, failed error) {
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		if address, _ := member.Address(members[name]); name != e.name {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: e.config.Node.TLS})
+			cancel()
+			if failed = errors.Join(failed, err); err == nil && s.Committed >= latest.Committed {
+				latest = s
+			}
+		}
+	}
+	return latest, failed
+}
+
+// create configures an initial member of a new cluster. It fails if the others
+// already run a cluster without it, because the first start stores the members.
+func (e *etcdFlags) create(ctx context.Context, members map[string][]string) error {
+	first, err := e.nodeConfig()
+	if err != nil {
+		return err
+	}
+	e.config.Node.ID, e.config.Node.Peers = first.ID, first.Peers
+	other, _ := e.survey(ctx, members, time.Second) // they need not run yet
+	if other.Leader != 0 && !slices.ContainsFunc(other.Members, func(m replicated.MemberStatus) bool { return m.ID == first.ID }) {
+		return errors.New("other members of --initial-cluster already run a cluster without this one: use their --initial-cluster and " +
+			"--initial-cluster-token or, after \"etcdctl member add\", --initial-cluster-state existing")
 	}
 	return nil
 }
@@ -133,20 +170,9 @@ func (e *etcdFlags) restart(identity host.Identity, members map[string][]string)
 // this member's peer URL.
 func (e *etcdFlags) join(ctx context.Context, members map[string][]string) error {
 	node := &e.config.Node
-	var latest replicated.Status
-	var failed []error
-	for _, name := range slices.Sorted(maps.Keys(members)) {
-		if address, _ := member.Address(members[name]); name != e.name {
-			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: node.TLS})
-			cancel()
-			if failed = append(failed, err); err == nil && s.Committed >= latest.Committed {
-				latest = s
-			}
-		}
-	}
+	latest, failed := e.survey(ctx, members, 5*time.Second)
 	if latest.ID == 0 {
-		return errors.Join(append([]error{errors.New("--initial-cluster-state is existing, but no other member of --initial-cluster responds")}, failed...)...)
+		return errors.Join(errors.New("--initial-cluster-state is existing, but no other member of --initial-cluster responds"), failed)
 	}
 	own, _ := member.Address(e.config.PeerURLs)
 	node.Join, node.Peers = true, replicated.Peers{}
@@ -157,6 +183,10 @@ func (e *etcdFlags) join(ctx context.Context, members map[string][]string) error
 	}
 	if node.ID == 0 {
 		return fmt.Errorf("the cluster has no member at %s: first run \"etcdctl member add %s --peer-urls %s\"", own, e.name, strings.Join(e.config.PeerURLs, ","))
+	}
+	if slices.Contains(latest.FirstNodes, node.ID) {
+		return fmt.Errorf("the data directory is empty, but %s is an initial member: if it has lost its data, run \"etcdctl member remove %x\" and add it again; "+
+			"if it has never run, use --initial-cluster-state new", own, uint64(node.ID))
 	}
 	return nil
 }

@@ -15,6 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/machine"
 )
 
 func freeURL(t *testing.T) string {
@@ -66,15 +69,50 @@ func TestAMemberJoinsAndMoves(t *testing.T) {
 	require.Contains(t, out, "etcdctl member add b --peer-urls "+b)
 	added, err := first.MemberAddAsLearner(ctx, []string{b})
 	require.NoError(t, err)
+	_, out = output(ctx, strings.Fields(joiner+b+" --listen-client-urls http://127.0.0.1:0 --initial-cluster-state new")...)
+	require.Contains(t, out, "already run a cluster without this one")
 	_, stop := startMember(t, joiner+b)
 	stop()
 	_, err = first.MemberUpdate(ctx, added.Member.ID, []string{moved})
 	require.NoError(t, err)
-	second, _ := startMember(t, fmt.Sprintf("--name b --data-dir %s/b --listen-peer-urls %s", dir, moved))
+	second, _ := startMember(t, fmt.Sprintf("--name b --data-dir %s/b --listen-peer-urls %s --initial-advertise-peer-urls %s", dir, moved, b))
 	list, err := second.MemberList(ctx)
 	require.NoError(t, err)
 	require.Equal(t, []string{moved}, list.Members[0].PeerURLs)
 	require.Equal(t, added.Header.ClusterId, list.Header.ClusterId)
+	_, out = output(ctx, strings.Fields(fmt.Sprintf("--name a --data-dir %s/lost --initial-cluster-state existing --initial-cluster a=%s,b=%s "+
+		"--listen-peer-urls %[2]s --listen-client-urls http://127.0.0.1:0", dir, a, moved))...)
+	require.Contains(t, out, fmt.Sprintf("etcdctl member remove %x", added.Header.MemberId))
+}
+
+// The flags are only evaluated: nothing listens at these addresses.
+func TestFlagsAtARestart(t *testing.T) {
+	const wildcard, two = "--listen-peer-urls http://0.0.0.0:1", "--initial-cluster default=http://a:1,b=http://b:1"
+	for _, c := range []struct {
+		flags          string
+		nodes          []machine.NodeID // besides this one
+		address, wrong string
+	}{
+		{flags: wildcard, address: "localhost:2380"},
+		{flags: wildcard + " --initial-advertise-peer-urls http://0.0.0.0:1 --initial-cluster default=http://0.0.0.0:1", address: "0.0.0.0:1"},
+		{flags: wildcard, nodes: []machine.NodeID{1}, wrong: "peers cannot dial"},
+		{flags: two, nodes: []machine.NodeID{newEtcdFlags().id("b", "b:1")}, address: "a:1"},
+		{flags: two, address: "a:1", wrong: "separate cluster"},
+	} {
+		e, err := parseEtcd(strings.Fields(c.flags))
+		require.NoError(t, err)
+		require.NoError(t, e.completePeers())
+		members, err := e.members()
+		require.NoError(t, err)
+		id := e.id("default", c.address)
+		err = e.restart(host.Identity{Node: id, Nodes: append(c.nodes, id)}, members)
+		require.Equal(t, c.address, e.config.Node.Peers[id])
+		if problems := fmt.Sprint(err, e.reports); c.wrong == "" {
+			require.Equal(t, "<nil> []", problems)
+		} else {
+			require.Contains(t, problems, c.wrong)
+		}
+	}
 }
 
 func TestBadEtcdFlagsStartNoServer(t *testing.T) {
@@ -92,7 +130,7 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 		"--initial-cluster-state=existing":                            "no other member",
 		"--auto-compaction-retention=soon":                            "expected a number",
 		"--peer-cert-allowed-cn=a":                                    "need TLS files",
-		"--listen-peer-urls=https://127.0.0.1:0":                      "both http and https",
+		"--listen-peer-urls=http://127.0.0.1:0,https://127.0.0.1:0":   "both http and https",
 		"--listen-client-urls=https://127.0.0.1:0":                    "needs a certificate",
 		"--listen-client-urls=https://127.0.0.1:0 --client-cert-auth": "needs --trusted-ca-file",
 		"--initial-advertise-peer-urls=https://127.0.0.1:0":           "without TLS",
@@ -111,6 +149,8 @@ func TestSourcesOfSettings(t *testing.T) {
 	t.Setenv("ETCD_NMAE", "misspelled")
 	e, err := parseEtcd(strings.Fields("--name flag --experimental-watch-progress-notify-interval 5s --snapshot-count 5 --log-level error --auto-tls=false"))
 	require.NoError(t, err)
+	require.NoError(t, e.set.Parse([]string{"--cors=a", "--cors=b, c,b"}))
+	require.Equal(t, []string{"b", "c"}, e.config.HTTP.Origins)
 	command, log := newEtcd(), &strings.Builder{}
 	command.SetErr(log)
 	command.SetOut(io.Discard)

@@ -85,7 +85,7 @@ func (s *source) open(skipHash bool, p *progress) error {
 		case tx.Bucket([]byte(keyBucket)) == nil || tx.Bucket([]byte(metaBucket)) == nil:
 			return errors.New(`not an etcd snapshot: the bbolt database lacks the bucket "key" or "meta"`)
 		case !hashed && !skipHash:
-			return errors.New("the snapshot has no checksum: if it is a copy of member/snap/db, set --skip-hash-check")
+			return errors.New("the snapshot has no checksum, so it is truncated or a copy of member/snap/db: copy it again or, for such a copy, set --skip-hash-check")
 		}
 		return nil
 	})
