@@ -71,6 +71,9 @@ func (n *Node) resume() error {
 	}
 	switch {
 	case errors.Is(err, ErrDatabase) && hasSnapshot(log): // as after an interrupted Restore, which the log now repeats
+		if stored == "" {
+			err = errors.New("the database is empty")
+		}
 		n.config.Logger.Info("overwriting the application's database with the log's snapshot", "group", n.number, "reason", err)
 		a.replica.Reset(owner)
 		return nil
