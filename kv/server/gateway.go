@@ -47,6 +47,12 @@ type httpClient struct {
 	pending *connection
 }
 
+func (c *httpClient) close() {
+	if c.grpc != nil {
+		_ = c.grpc.Close() // fails only the second time
+	}
+}
+
 type httpClientKey struct{}
 
 func httpClientOf(ctx context.Context) *httpClient { return ctx.Value(httpClientKey{}).(*httpClient) }
@@ -62,8 +68,12 @@ func (s *Server) newHTTP() *http.Server {
 		mux.Handle("/v3beta/", gateway)
 	}
 	var clients sync.Map // net.Conn to *httpClient
+	var protocols http.Protocols
+	protocols.SetHTTP1(true)
+	protocols.SetUnencryptedHTTP2(true) // route has done the TLS handshake
 	return &http.Server{
-		Handler: s.config.HTTP.guard(mux), MaxHeaderBytes: 64 << 10, IdleTimeout: 10 * time.Minute,
+		Protocols: &protocols,
+		Handler:   s.config.HTTP.guard(mux), MaxHeaderBytes: 64 << 10, IdleTimeout: 10 * time.Minute,
 		ReadTimeout: requestTimeout, WriteTimeout: requestTimeout + 2*s.config.Node.ElectionTimeout, // a probe may wait for a quorum
 		ErrorLog: slog.NewLogLogger(s.config.Node.Logger.Handler(), slog.LevelWarn),
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
@@ -75,8 +85,8 @@ func (s *Server) newHTTP() *http.Server {
 			if state != http.StateClosed {
 				return
 			}
-			if client, _ := clients.LoadAndDelete(conn); client.(*httpClient).grpc != nil {
-				_ = client.(*httpClient).grpc.Close() // fails only the second time
+			if client, found := clients.LoadAndDelete(conn); found {
+				client.(*httpClient).close()
 			}
 		},
 	}
@@ -155,6 +165,11 @@ func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerF
 			}
 			http.Error(w, err.Error(), code)
 			return
+		}
+		if r.ProtoMajor > 1 { // its requests are concurrent, so they share nothing
+			client = &httpClient{clientConn: client.clientConn}
+			defer client.close()
+			r = r.WithContext(context.WithValue(r.Context(), httpClientKey{}, client))
 		}
 		mux, err := routes()
 		if err == nil && client.grpc == nil {

@@ -239,3 +239,18 @@ func TestOnlyAStaleSocketIsReplaced(t *testing.T) {
 	require.NoError(t, first.Close())
 	require.NoError(t, must(config.listen())[0].Close())
 }
+
+// A proxy for gRPC offers the same protocols as an HTTP client.
+func TestTheFirstRequestChoosesBetweenGRPCAndHTTP(t *testing.T) {
+	s := secure(t, `node write ""`)
+	simulate(t, s.Config, func(t *testing.T, c *three) {
+		user := issue(t, "node", s.users)
+		response := c.web(s.showing(user), c.leader).open("/version", nil) //nolint:bodyclose // open closes it
+		require.Equal(t, []int{200, 2}, []int{response.StatusCode, response.ProtoMajor})
+
+		proxy := c.web(s.showing(user), c.leader)
+		proxy.header.Set("Content-Type", "application/grpc")
+		const empty, serving = "\x00\x00\x00\x00\x00", "\x00\x00\x00\x00\x02\x08\x01"
+		require.Equal(t, serving, proxy.expect("/grpc.health.v1.Health/Check", empty, 200))
+	})
+}

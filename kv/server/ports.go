@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -9,10 +10,14 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
 
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 )
@@ -126,13 +131,13 @@ func (s *Server) accept(p clientPort) {
 	}
 }
 
-// route passes a connection to the gRPC server if it begins like HTTP/2, and
-// otherwise to the HTTP server. Neither then pays for the other.
+// route passes a connection to the gRPC server or to the HTTP server. Neither
+// then pays for the other.
 func (s *Server) route(raw net.Conn, p clientPort) {
 	keep := context.AfterFunc(s.running, func() { raw.Close() })
 	conn, err := s.greet(raw, p)
 	keep()
-	switch isGRPC := err == nil && string(conn.peeked) == "PRI "; {
+	switch isGRPC := err == nil && conn.isGRPC; {
 	case isGRPC && (p.serves == AllProtocols || p.serves == OnlyGRPC):
 		s.grpcConns.hand(conn)
 	case err == nil && !isGRPC && p.serves != OnlyGRPC:
@@ -148,13 +153,20 @@ func (s *Server) greet(raw net.Conn, p clientPort) (*clientConn, error) {
 	if err := raw.SetDeadline(time.Now().Add(handshakeTimeout)); err != nil {
 		return nil, err
 	}
+	ambiguous := false // gRPC clients offer only h2, but proxies offer what HTTP clients do
 	if p.secure {
-		// gRPC clients offer only h2. Other clients offer both, and get HTTP/1.1.
-		protocols := []string{"http/1.1", "h2"}
-		if p.serves == OnlyGRPC {
-			protocols = protocols[1:]
-		}
-		secure := tls.Server(raw, s.keyring.forClients(protocols))
+		secure := tls.Server(raw, &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+			protocols := []string{"h2", "http/1.1"}
+			switch p.serves {
+			case AllProtocols:
+				ambiguous = slices.Contains(hello.SupportedProtos, "http/1.1")
+			case OnlyGRPC:
+				protocols = protocols[:1]
+			default:
+				protocols = protocols[1:]
+			}
+			return s.keyring.forClients(protocols).GetConfigForClient(hello)
+		}})
 		if err := secure.Handshake(); err != nil {
 			if !errors.Is(err, io.EOF) && s.running.Err() == nil { // not a TCP probe
 				s.config.Node.Logger.Warn("rejected a client connection", "from", conn.remote, "error", err)
@@ -167,7 +179,40 @@ func (s *Server) greet(raw net.Conn, p clientPort) (*clientConn, error) {
 	if _, err := io.ReadFull(conn.Conn, conn.peeked); err != nil {
 		return nil, err
 	}
+	if conn.isGRPC = string(conn.peeked) == "PRI "; conn.isGRPC && ambiguous {
+		if err := raw.SetDeadline(time.Now().Add(firstRequestTimeout)); err != nil {
+			return nil, err
+		}
+		conn.isGRPC = !conn.beginsWithHTTP()
+	}
 	return conn, raw.SetDeadline(time.Time{})
+}
+
+// firstRequestTimeout is how long the server waits for the first request of an
+// HTTP/2 connection. gRPC clients send none before the server has spoken.
+const firstRequestTimeout = time.Second
+
+// beginsWithHTTP peeks at an HTTP/2 connection, and reports whether its first
+// request is one without gRPC's content type.
+func (c *clientConn) beginsWithHTTP() bool {
+	const limit = 64 << 10
+	seen := bytes.NewBuffer(c.peeked)
+	defer func() { c.peeked = seen.Bytes() }()
+	in := io.TeeReader(io.LimitReader(c.Conn, limit), seen)
+	_, err := io.CopyN(io.Discard, in, int64(len(http2.ClientPreface)-seen.Len()))
+	frames := http2.NewFramer(nil, in)
+	frames.SetMaxReadFrameSize(limit)
+	frames.ReadMetaHeaders, frames.MaxHeaderListSize = hpack.NewDecoder(4096, nil), limit
+	for err == nil {
+		var frame http2.Frame
+		frame, err = frames.ReadFrame()
+		if headers, is := frame.(*http2.MetaHeadersFrame); is && err == nil {
+			return !slices.ContainsFunc(headers.Fields, func(f hpack.HeaderField) bool {
+				return f.Name == "content-type" && strings.HasPrefix(f.Value, "application/grpc")
+			})
+		}
+	}
+	return false
 }
 
 // clientConn is a client connection after its handshake.
@@ -177,6 +222,7 @@ type clientConn struct {
 	remote   net.Addr
 	identity credentials.AuthInfo // nil for plaintext
 	serves   Protocols
+	isGRPC   bool
 }
 
 func (c *clientConn) RemoteAddr() net.Addr { return c.remote }
