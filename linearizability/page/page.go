@@ -2,13 +2,11 @@ package page
 
 import (
 	"bytes"
-	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"fmt"
-	"html/template"
 	"io"
 
+	"github.com/tenet-go/tenet/internal/pageshell"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
@@ -81,14 +79,11 @@ var (
 	//go:embed page.js
 	script string
 
-	parsed = template.Must(template.New("page").Parse(source))
+	parsed = pageshell.Template(source, style, script)
 )
 
 // document is the data of the template.
 type document struct {
-	Policy   string
-	Style    template.CSS
-	Script   template.JS
 	Title    string
 	Verdict  string
 	Mark     string
@@ -124,9 +119,6 @@ func Write(w io.Writer, p Page) error {
 
 func (p *Page) document() *document {
 	d := &document{
-		Policy:  policy(),
-		Style:   template.CSS(style),
-		Script:  template.JS(script), //nolint:gosec // constant: embedded, nothing is filled in
 		Title:   p.heading(),
 		Verdict: p.Verdict,
 		Mark:    map[string]string{valid: "✓", invalid: "✗", unknown: "?"}[p.Verdict],
@@ -157,16 +149,6 @@ func (p *Page) document() *document {
 	d.Legend = p.legend(d.Charts)
 	d.Notes = p.notes(failing, drawn)
 	return d
-}
-
-// policy returns the content security policy: nothing is loaded, and only the
-// page's own script and style apply.
-func policy() string {
-	hash := func(s string) string {
-		sum := sha256.Sum256([]byte(s))
-		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
-	}
-	return "default-src 'none'; base-uri 'none'; form-action 'none'; script-src " + hash(script) + "; style-src " + hash(style)
 }
 
 // caption says how to read the pictures.
