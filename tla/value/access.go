@@ -91,3 +91,31 @@ func part(parts string) Value {
 	n, used := uvarint(parts)
 	return Value{parts[used : used+n]}
 }
+
+// Pairs returns the pairs of a function, sorted by key, and reports whether v
+// is a function. Tuples and records are functions.
+func (v Value) Pairs() ([]Pair, bool) {
+	if v.IsZero() || v.code[0] != kindFunction {
+		return nil, false
+	}
+	parts := v.parts()
+	pairs := make([]Pair, len(parts)/2)
+	for i := range pairs {
+		pairs[i] = Pair{parts[2*i], parts[2*i+1]}
+	}
+	return pairs, true
+}
+
+// Fields returns the fields of a record, sorted by name, and reports whether v
+// is a record: a function over strings.
+func (v Value) Fields() ([]Field, bool) {
+	pairs, ok := v.Pairs()
+	var fields []Field
+	for _, p := range pairs {
+		if p.Key.code[0] != kindString {
+			return nil, false
+		}
+		fields = append(fields, Field{p.Key.code[1:], p.Value})
+	}
+	return fields, ok
+}
