@@ -1,0 +1,4 @@
+// Package conformance holds examples, for applications, that check Go code
+// against a TLA+ spec. Each subdirectory is one example, and README.md lists
+// them.
+package conformance
