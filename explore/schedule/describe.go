@@ -2,16 +2,15 @@ package schedule
 
 import (
 	"fmt"
-	"hash/fnv"
-	"strings"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/reflected"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // Describer may be implemented by machines and storages, so that transcripts
 // show what a step changes in them. One that implements neither Describer nor
-// fmt.Stringer is shown as the size and a hash of its encoding.
+// fmt.Stringer is described by reflection, with one line per field.
 type Describer interface {
 	// Describe returns the state in lines of text, one fact a line: equal
 	// states have equal lines.
@@ -32,19 +31,11 @@ func Describe(n *explore.Node) []string {
 	return lines
 }
 
-func describe(state interface{ AppendTo(b []byte) []byte }) []string {
-	switch s := state.(type) {
-	case interface{ Unwrap() machine.Machine }: // of package machinetest
+func describe(state any) []string {
+	if s, ok := state.(interface{ Unwrap() machine.Machine }); ok { // of package machinetest
 		return describe(s.Unwrap())
-	case Describer:
-		return s.Describe()
-	case fmt.Stringer:
-		return strings.Split(strings.TrimSuffix(s.String(), "\n"), "\n")
 	}
-	encoded := state.AppendTo(nil)
-	h := fnv.New32a()
-	h.Write(encoded)
-	return []string{fmt.Sprintf("state of %d bytes, hash %08x", len(encoded), h.Sum32())}
+	return reflected.Describe(state)
 }
 
 func titled(title string, lines []string) []string {

@@ -300,11 +300,14 @@ func TestLoopsAreShown(t *testing.T) {
 	require.Same(t, v, schedule.Shorten(system, nil, v))
 }
 
-func TestWhatCannotBeDescribedIsHashed(t *testing.T) {
+func TestStatesWithoutDescriptionAreReflected(t *testing.T) {
 	node := &explore.Node{ID: 1, Durable: opaque{1}}
-	require.Equal(t, []string{"down", "storage: state of 1 bytes, hash 040c5b8c"}, schedule.Describe(node))
-	node.Durable = opaque{2}
-	require.NotEqual(t, []string{"down", "storage: state of 1 bytes, hash 040c5b8c"}, schedule.Describe(node))
+	require.Equal(t, []string{"down", "storage: [1]"}, schedule.Describe(node))
+	node.Durable = &struct {
+		opaque
+		term int
+	}{opaque{2}, 3}
+	require.Equal(t, []string{"down", "storage: opaque: [2]", "storage: term: 3"}, schedule.Describe(node))
 	node.Durable = spoken{}
 	require.Equal(t, []string{"down", "storage: two", "storage: lines"}, schedule.Describe(node))
 }
