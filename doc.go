@@ -50,6 +50,7 @@
 //	I want                                      import
 //	consensus with my own storage and network   raft, multipaxos, paxos
 //	atomic commit as a pure state machine       twopc, twopc/paxoscommit
+//	to model-check plain Go structs             explore/plain
 //	to write a protocol                         machine, quorum
 //	to model-check, simulate and fuzz it        explore, explore/evidence
 //	to run it on a disk and a network           host

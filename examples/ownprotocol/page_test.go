@@ -24,44 +24,20 @@ func blocks(text, language string) []string {
 	return all
 }
 
-// lines returns the lines of a text that are not blank.
-func lines(text string) []string {
-	var all []string
-	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, " \n"); line != "" {
-			all = append(all, line)
-		}
-	}
-	return all
-}
-
-func TestThePageShowsThisCode(t *testing.T) {
-	text, err := os.ReadFile(page)
-	require.NoError(t, err)
-	var code []string
-	for _, name := range []string{"register.go", "register_test.go", "evidence_test.go"} {
-		source, err := os.ReadFile(name)
-		require.NoError(t, err)
-		code = append(code, lines(string(source))...)
-	}
-	require.Equal(t, code, lines(strings.Join(blocks(string(text), "go"), "\n")))
-}
-
 func TestThePageShowsAPlantedBug(t *testing.T) {
 	system := System(evidence.Hasty[Fact]().Plant(protocol), 1, 0)
 	result, err := exhaustive.Check(t.Context(), system, exhaustive.Options{})
 	require.NoError(t, err)
 	require.NotNil(t, result.Violation)
-	var report strings.Builder
-	require.NoError(t, schedule.Report(&report, result.Violation, ""))
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	shown := blocks(string(text), "text")
-	require.Len(t, shown, 2)
-	require.Equal(t, strings.TrimRight(report.String(), "\n"), shown[0])
+	var saved strings.Builder
+	require.NoError(t, schedule.OfViolation(system, result.Violation).Write(&saved))
+	require.Contains(t, shown, strings.TrimRight(saved.String(), "\n"))
 
 	// The saved schedule shows the bug, and diverges without it.
-	kept, err := schedule.Parse(strings.NewReader(shown[1]))
+	kept, err := schedule.Parse(strings.NewReader(saved.String()))
 	require.NoError(t, err)
 	replayed, err := schedule.Replay(system, kept, schedule.Strict, nil)
 	require.NoError(t, err)

@@ -1,0 +1,44 @@
+package plain
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/schedule"
+)
+
+const (
+	maxStates = 1_000_000
+	maxDepth  = 1_000
+)
+
+// Check searches all schedules of any system. It fails the test with a
+// counterexample if a property is violated, and also if a goal is unreachable.
+//
+// Check fails if the search is incomplete at depth 1,000, or at the first depth
+// with a million states in total. For other limits, call exhaustive.Check.
+func Check(t testing.TB, system *explore.System) {
+	t.Helper()
+	result, err := exhaustive.Check(t.Context(), system, exhaustive.Options{
+		MaxWorlds: maxStates, MaxDepth: maxDepth, Interval: 10 * time.Second,
+		Progress: func(p exhaustive.Progress) { t.Logf("%s: %d states, depth %d", p.Phase, p.Distinct, p.Level) },
+	})
+	switch {
+	case err != nil:
+		t.Fatal(err)
+	case result.Violation != nil:
+		var report strings.Builder
+		_ = schedule.Report(&report, result.Violation, "") // a Builder does not fail
+		t.Fatal(report.String())
+	case !result.Complete:
+		t.Fatalf("the search is incomplete at its limit (%s): bound the counters, queues and retries, "+
+			"use fewer nodes, or call exhaustive.Check with higher limits", result.Limit)
+	case len(result.Unreached) > 0:
+		t.Fatalf("none of the %d states reaches the goals %q", result.Distinct, result.Unreached)
+	default:
+		t.Logf("all properties hold in %d states", result.Distinct)
+	}
+}
