@@ -263,6 +263,18 @@ func (r *report) certification() string {
 	return "certified by brute force on " + counted(len(r.Witness), "operation")
 }
 
+// operationCounts relates the number of operations in the page's history to the
+// number that was checked. With --follow, the page has only recent operations.
+func operationCounts(held, checked int) string {
+	switch {
+	case checked < held:
+		return fmt.Sprintf("%d, of which %d were checked and %d cannot affect the verdict", held, checked, held-checked)
+	case checked > held:
+		return fmt.Sprintf("%d on this page, of %d that were checked", held, checked)
+	}
+	return fmt.Sprint(held)
+}
+
 // page returns the content of the HTML page.
 func (r *report) page() page.Page {
 	p := page.Page{
@@ -273,7 +285,7 @@ func (r *report) page() page.Page {
 	if p.Reason == "" {
 		p.Reason = r.Why
 	}
-	p.Summary = append(p.Summary, page.Field{Name: "operations", Value: fmt.Sprint(r.Operations)})
+	p.Summary = append(p.Summary, page.Field{Name: "operations", Value: operationCounts(len(r.history.Operations), r.Operations)})
 	if r.Objects > 1 {
 		p.Summary = append(p.Summary, page.Field{Name: "objects", Value: fmt.Sprint(r.Objects)})
 	}

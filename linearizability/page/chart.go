@@ -76,7 +76,7 @@ func (l lane) name() string {
 // the larger picture each is drawn as recorded.
 func (p *Page) chart(id string, ops []int32, times clock) *chart {
 	failing := id == "failing"
-	manyKeys := p.manyKeys(ops)
+	keys := p.keyLabels(ops)
 	pl := &plan{history: p.History, ops: ops, order: p.place(ops), gap: 7}
 	if failing {
 		pl.gap = 20
@@ -87,7 +87,8 @@ func (p *Page) chart(id string, ops []int32, times clock) *chart {
 		return end(&p.History.Operations[i]) == history.Never || failing && p.Pending[i]
 	}
 	pl.label = func(i int32) string {
-		s := display.Abbreviate(label(&p.History.Operations[i], pl.open(i), manyKeys), maxLabel)
+		op := &p.History.Operations[i]
+		s := keys[op.Key] + display.Abbreviate(label(op, pl.open(i), false), maxLabel)
 		if i == p.earliest() {
 			s = "✗ " + s
 		}
@@ -120,15 +121,6 @@ func (p *Page) chartName(failing bool) string {
 		return "Timeline with the order that explains every result"
 	}
 	return "Timeline of the beginning of the history"
-}
-
-func (p *Page) manyKeys(ops []int32) bool {
-	for _, i := range ops {
-		if p.History.Operations[i].Key != p.History.Operations[ops[0]].Key {
-			return true
-		}
-	}
-	return false
 }
 
 // bar draws one operation.

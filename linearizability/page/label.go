@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
@@ -15,6 +16,7 @@ const (
 	maxValue  = 240
 	maxReason = 2000
 	maxLabel  = 32
+	maxKey    = 20
 	maxStates = 12
 )
 
@@ -53,6 +55,54 @@ func label(op *history.Operation, open, withKey bool) string {
 		b.WriteString(" → ?")
 	}
 	return b.String()
+}
+
+// keyLabels returns the text that stands before the labels of each key of ops,
+// or nil if they have one key. If a key is long, the words with which all keys
+// begin and end are omitted, so that the part in which they differ remains.
+func (p *Page) keyLabels(ops []int32) map[history.Value]string {
+	keys := map[history.Value][]rune{}
+	for _, i := range ops {
+		key := p.History.Operations[i].Key
+		keys[key] = []rune(display.Clean(key.String()))
+	}
+	if len(keys) < 2 {
+		return nil
+	}
+	delete(keys, history.Nil)
+	// shared counts the runes that all keys have in common, up to the last
+	// separator among them. at returns a key's rune number n from one end.
+	shared := func(room int, at func(key []rune, n int) rune) (count int) {
+		for n := range room {
+			seen := map[rune]bool{}
+			var r rune
+			for _, key := range keys {
+				r = at(key, n)
+				seen[r] = true
+			}
+			if len(seen) > 1 {
+				break
+			}
+			if n > 0 && !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+				count = n + 1
+			}
+		}
+		return count
+	}
+	shortest, longest, head, tail := math.MaxInt, 0, 0, 0
+	for _, key := range keys {
+		shortest, longest = min(shortest, len(key)), max(longest, display.Width(string(key)))
+	}
+	if longest > maxKey && len(keys) > 1 {
+		head = shared(shortest-1, func(key []rune, n int) rune { return key[n] })
+		tail = shared(shortest-1-head, func(key []rune, n int) rune { return key[len(key)-1-n] })
+	}
+	labels := map[history.Value]string{}
+	for v, key := range keys {
+		text := strings.Repeat("…", min(head, 1)) + string(key[head:len(key)-tail]) + strings.Repeat("…", min(tail, 1))
+		labels[v] = display.Abbreviate(text, maxKey) + ": "
+	}
+	return labels
 }
 
 // hasHoles reports whether the result fills in parts of an argument: whether

@@ -132,7 +132,7 @@ func (p *Page) document() *document {
 			d.More = len(p.States) - maxStates
 			break
 		}
-		d.States = append(d.States, display.Cut(display.Clean(s), maxValue))
+		d.States = append(d.States, display.Abbreviate(display.Clean(s), maxValue))
 	}
 	failing, drawn := p.failing(), p.window()
 	times := p.times()

@@ -67,8 +67,8 @@ func (p *Page) textChoice(ops []int32) []int32 {
 
 // textLine is the drawing of one operation.
 type textLine struct {
-	mark, process, label, lines string
-	from, to                    int // columns of the bar; to is -1 if it has no end
+	mark, process, key, label, lines string
+	from, to                         int // columns of the bar; to is -1 if it has no end
 }
 
 func (p *Page) textBars(b *strings.Builder, ops []int32) {
@@ -81,7 +81,7 @@ func (p *Page) textBars(b *strings.Builder, ops []int32) {
 	processes, labels, numbers := 0, 0, 0
 	for _, l := range lines {
 		processes = max(processes, display.Width(l.process))
-		labels = max(labels, display.Width(l.label))
+		labels = max(labels, display.Width(l.key+l.label))
 		numbers = max(numbers, display.Width(l.lines))
 	}
 	room := columns - processes - numbers - 6 // mark and spaces between the four columns
@@ -89,7 +89,7 @@ func (p *Page) textBars(b *strings.Builder, ops []int32) {
 	labels = min(labels, max(8, room-bars))
 	scale(lines, bars)
 	for _, l := range lines {
-		text := display.Abbreviate(l.label, labels)
+		text := display.Cut(l.key+display.Abbreviate(l.label, max(1, labels-display.Width(l.key))), labels)
 		row := fmt.Sprintf("%s %s %s %s%s %s", l.mark, pad(l.process, processes), drawBar(l, bars), text, strings.Repeat(" ", max(0, labels-display.Width(text))), l.lines)
 		b.WriteString(strings.TrimRight(row, " ") + "\n")
 	}
@@ -104,17 +104,17 @@ func (p *Page) textLines(ops []int32) []textLine {
 	pl.open = func(i int32) bool { return end(&p.History.Operations[i]) == history.Never || p.Pending[i] }
 	lines := make([]textLine, len(ops))
 	at := make(map[int32]int, len(ops))
-	manyKeys := p.manyKeys(ops)
+	keys := p.keyLabels(ops)
 	placed := p.place(ops)
 	for k, i := range ops {
 		op := &p.History.Operations[i]
 		at[i] = k
-		lines[k] = textLine{mark: " ", process: fmt.Sprintf("p%d", op.Process), label: label(op, pl.open(i), manyKeys), lines: lineRange(op), to: -1}
+		lines[k] = textLine{mark: " ", process: fmt.Sprintf("p%d", op.Process), key: keys[op.Key], label: label(op, pl.open(i), false), lines: lineRange(op), to: -1}
 		if i == p.earliest() {
 			lines[k].mark = "✗"
 		}
 		if n := placed.number[i]; n > 0 {
-			lines[k].label = fmt.Sprintf("#%d %s", n, lines[k].label)
+			lines[k].key = fmt.Sprintf("#%d %s", n, lines[k].key)
 		}
 	}
 	for rank, e := range pl.collect() {
@@ -180,6 +180,6 @@ func (p *Page) textStates(b *strings.Builder) {
 			fmt.Fprintf(b, "  and %d more\n", len(p.States)-k)
 			break
 		}
-		b.WriteString("  " + display.Cut(display.Clean(s), columns-2) + "\n")
+		b.WriteString("  " + display.Abbreviate(display.Clean(s), columns-2) + "\n")
 	}
 }

@@ -1,0 +1,20 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestPageRelatesItsCountsOfOperations(t *testing.T) {
+	const calls = "op,value,start,end,status\nwrite,1,1,2,ok\nwrite,2,3,4,fail\nread,2,5,6,ok\n"
+	file := filepath.Join(t.TempDir(), "page.html")
+	code, _, errs := tenet(t, calls, "history", "check", "--page", file, "-")
+	require.Equal(t, exitViolated, code, errs)
+	page, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Contains(t, string(page), "<dd>3, of which 2 were checked and 1 cannot affect the verdict</dd>")
+	require.Contains(t, string(page), "of the history&#39;s 3.")
+}
