@@ -20,6 +20,7 @@
 //   - history: values, operations, and a Recorder for live systems.
 //   - format: readers and writers of history files.
 //   - model: sequential specifications, such as register and queue.
+//   - tlamodel: sequential specifications written in TLA+.
 //   - transaction: isolation levels, causal consistency and session guarantees.
 //   - workload: the checks of Jepsen's and Maelstrom's workloads.
 //   - follow: online checking of a growing history.

@@ -56,12 +56,16 @@ For transactions it reports which isolation levels hold, and the anomalies that 
 Without --model, the model is inferred from the input. FILE may be the directory of a Jepsen or
 Maelstrom run. Several files are merged by time.
 
+--model also takes a TLA+ module that defines Init and an action for each operation, such as
+Withdraw(amount, result) for withdraw. docs/conformance.md describes the convention.
+
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
 "Certified" means that an independent checker verified the verdict.
 
 Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 		Example: `  tenet history check store/latest
   tenet history check --model cas-register history.edn
+  tenet history check --model Wallet.tla wallet.edn
   tenet history check --model register --independent --init 0 history.edn
   tenet history check --model kv --field start=sent --field end=received client-*.csv
   tenet history check --model list-append --consistency serializable history.edn
@@ -127,7 +131,8 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 		return nil, info, err
 	}
 	r := &report{File: strings.Join(paths, " "), Format: string(info.Format), Notes: notesOf(info.Notes), history: h, command: commandLine(command, paths)}
-	if !f.input.independent && h.Packed == nil && history.NamesKeys(h) {
+	// To a TLA+ action, a pair may be two arguments.
+	if !f.input.independent && !isModule(f.model.name) && h.Packed == nil && history.NamesKeys(h) {
 		if err := history.Independent(h); err != nil {
 			return nil, info, err
 		}
@@ -146,7 +151,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 // the chosen model does not understand.
 func (f *checkFlags) withSuggestion(r *report, err error) error {
 	var flaw *history.Error
-	if !errors.As(err, &flaw) || flaw.Line == 0 {
+	if !errors.As(err, &flaw) || flaw.Line == 0 || isModule(r.Model) {
 		return err
 	}
 	if models := inferModels(r.history); len(models) > 0 && !slices.Contains(models, r.Model) {
@@ -270,11 +275,8 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	if err != nil {
 		return err
 	}
-	m, err := f.newModel(r)
+	check, err := f.newChecker(r)
 	if err != nil {
-		return err
-	}
-	if err := valuesUsed(r, m); err != nil {
 		return err
 	}
 	if strings.HasSuffix(r.Model, "mutex") && f.kind(r.Model) == kindLinearizable {
@@ -293,7 +295,7 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	bar := newBar(command, "checking", int64(len(h.Operations)))
 	o.Progress = func(done, _ int) { bar.at(int64(done)) }
 	o.Timeout = 0 // ctx has the time limit, which includes reading
-	v, err := await(ctx, func() (*linearizability.Verdict, error) { return linearizability.Check(ctx, m, h, o) })
+	v, err := await(ctx, func() (*linearizability.Verdict, error) { return check(ctx, o) })
 	bar.end()
 	if err != nil {
 		return err

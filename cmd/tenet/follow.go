@@ -92,6 +92,9 @@ func (f *checkFlags) followedModel(command *cobra.Command, r *report, info forma
 	if err := knownModel(r.Model); err != nil {
 		return err
 	}
+	if isModule(r.Model) {
+		return fmt.Errorf("--follow does not apply to --model %s: check the finished history", r.Model)
+	}
 	if kind := f.kind(r.Model); kind != kindFollow {
 		return fmt.Errorf("--follow does not apply to --model %s (%s): it checks the linearizability of objects", r.Model, kind)
 	}

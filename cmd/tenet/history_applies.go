@@ -72,6 +72,9 @@ func (f *checkFlags) flagsApply(command *cobra.Command, name string, info format
 			return fmt.Errorf("--%s needs --follow", flag)
 		}
 	}
+	if f.model.config != "" && !isModule(name) {
+		return fmt.Errorf("--config does not apply to --model %s: it is for a TLA+ module", name)
+	}
 	kind := f.kind(name)
 	for _, s := range flagScopes {
 		if command.Flags().Changed(s.flag) && !slices.Contains(s.to, kind) && !slices.Contains(s.to, name) {

@@ -70,10 +70,10 @@ func suggestedModel(info format.Info) string {
 }
 
 func knownModel(name string) error {
-	if slices.Contains(checkNames(), name) {
+	if slices.Contains(checkNames(), name) || isModule(name) {
 		return nil
 	}
-	return fmt.Errorf("--model %q: expected one of %s", name, strings.Join(checkNames(), ", "))
+	return fmt.Errorf("--model %q: expected one of %s, or a .tla file", name, strings.Join(checkNames(), ", "))
 }
 
 var (

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
@@ -39,7 +40,7 @@ func TestAgreesWithBuiltInModels(t *testing.T) {
 		m, err := model.New(name, model.Options{HasInit: name != "queue"})
 		require.NoError(t, err)
 		seen := map[engine.Outcome]int{}
-		for seed := range 150 {
+		for seed := range sample.Of(200) {
 			rng := rand.New(rand.NewPCG(uint64(seed), 1))
 			options := variants[seed%len(variants)]
 			h, err := generate.Small(rng, name)
@@ -55,7 +56,7 @@ func TestAgreesWithBuiltInModels(t *testing.T) {
 			require.Equal(t, want.Certified, got.Certified, "%s, seed %d: %s", name, seed, got.Why)
 			seen[got.Outcome]++
 		}
-		require.Greater(t, min(seen[engine.Valid], seen[engine.Invalid]), 30, name)
+		require.Greater(t, min(seen[engine.Valid], seen[engine.Invalid]), sample.Of(40), name)
 	}
 }
 
@@ -66,7 +67,7 @@ func TestNondeterminismAgreesWithEveryChoice(t *testing.T) {
 	register, err := model.New("register", model.Options{HasInit: true})
 	require.NoError(t, err)
 	seen := map[bool]int{}
-	for seed := range 150 {
+	for seed := range sample.Of(200) {
 		h, err := generate.Random(rand.New(rand.NewPCG(uint64(seed), 2)), "register", generate.Options{Operations: 8, Clients: 3, InfoRate: 0.15, Reads: 0.7})
 		require.NoError(t, err)
 		rng := rand.New(rand.NewPCG(uint64(seed), 3))
@@ -96,7 +97,7 @@ func TestNondeterminismAgreesWithEveryChoice(t *testing.T) {
 		require.True(t, got.Certified, "seed %d: %s", seed, got.Why)
 		seen[want]++
 	}
-	require.Greater(t, min(seen[true], seen[false]), 15)
+	require.Greater(t, min(seen[true], seen[false]), sample.Of(20))
 }
 
 // check checks sequential calls, each [f input output], against a module with

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/tlamodel"
+)
+
+// isModule reports whether the value of --model names a TLA+ module.
+func isModule(name string) bool { return strings.HasSuffix(name, ".tla") }
+
+// checker decides the history of a report.
+type checker func(context.Context, linearizability.Options) (*linearizability.Verdict, error)
+
+// newChecker returns the check against the model of a report, which is built in
+// or a TLA+ module.
+func (f *checkFlags) newChecker(r *report) (checker, error) {
+	if !isModule(r.Model) {
+		m, err := f.newModel(r)
+		if err != nil {
+			return nil, err
+		}
+		return func(ctx context.Context, o linearizability.Options) (*linearizability.Verdict, error) {
+			return linearizability.Check(ctx, m, r.history, o)
+		}, valuesUsed(r, m)
+	}
+	if f.model.init != "" || f.model.failedCAS != "not-applied" || f.model.nilReads != "value" {
+		return nil, fmt.Errorf("--init, --failed-cas and --nil-reads do not apply to --model %s: the module defines the initial state and the operations", r.Model)
+	}
+	object, err := tlamodel.Load(disk{}, filepath.ToSlash(r.Model), filepath.ToSlash(f.model.config))
+	if err != nil {
+		return nil, fmt.Errorf("--model %s: %w", r.Model, err)
+	}
+	for _, op := range r.history.Operations {
+		if op.Key != r.history.Operations[0].Key {
+			r.note("each key is a separate %s; operations without a key form one more", strings.TrimSuffix(filepath.Base(r.Model), ".tla"))
+			break
+		}
+	}
+	return func(ctx context.Context, o linearizability.Options) (*linearizability.Verdict, error) {
+		return object.Check(ctx, r.history, o)
+	}, nil
+}
