@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/spelling"
@@ -38,6 +39,9 @@ type exploreFlags struct {
 	keep      string
 	reduce    bool
 	without   []string
+	page      pictureFile
+	serve     bool
+	listen    string
 }
 
 // reductionNames are the names of exhaustive.Reductions, by their bits.
@@ -77,6 +81,7 @@ error, 3 a limit ended the search.`,
   tenet explore twopc --participants 3 --scopes 1,2/2,3 --crashes 1
   tenet explore raft --max-term 2 --campaigning 1 --commands 0
   tenet explore raft --max-term 2 --campaigning 1,2 --reduce
+  tenet explore raft --serve
   tenet explore textbook-2pc --resource-managers 7 --json`,
 	}
 	for _, p := range explored {
@@ -103,10 +108,21 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 	command.Flags().StringVar(&f.keep, "keep", "", "save the schedule of a violation to this `file` (default a temporary file)")
 	command.Flags().BoolVar(&f.reduce, "reduce", false, "use state space reductions (raft, multipaxos): one worker, in memory; a counterexample may not be a shortest one")
 	command.Flags().StringSliceVar(&f.without, "without", nil, "with --reduce, turn off some reductions: "+strings.Join(reductionNames, ","))
+	f.page.register(command, "a violation")
+	command.Flags().BoolVar(&f.serve, "serve", false, "do not search: choose the events in a browser, until interrupted")
+	command.Flags().StringVar(&f.listen, "listen", "", "loopback `address` for --serve (default a free port of 127.0.0.1)")
+	for _, search := range []string{"workers", "memory", "timeout", "max-depth", "max-worlds", "json", "keep", "reduce", "without", "page"} {
+		command.MarkFlagsMutuallyExclusive("serve", search)
+	}
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		system, err := p.System(chosen()...)
 		if err != nil {
 			return err
+		}
+		if f.serve {
+			return picture.Serve(command.Context(), system, f.listen, command.OutOrStdout())
+		} else if f.listen != "" {
+			return errors.New("--listen needs --serve")
 		}
 		return f.run(command, system)
 	}
@@ -237,7 +253,8 @@ func (f *exploreFlags) print(command *cobra.Command, r *exploreReport) error {
 		replay = saveSchedule(command, r.system, r.violation, f.keep)
 		r.Violation.Replay = replay
 	}
-	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
+	err := printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
+	return errors.Join(err, f.page.writeViolation(command, r.system, r.violation, replay))
 }
 
 // saveSchedule writes the schedule of a violation to a file and returns the

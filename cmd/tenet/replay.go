@@ -9,10 +9,13 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/rundiagram"
 )
 
 func newReplay() *cobra.Command {
 	var skipping bool
+	var page pictureFile
 	command := &cobra.Command{
 		Use:   "replay FILE",
 		Args:  cobra.ExactArgs(1),
@@ -25,6 +28,7 @@ the code.`,
 		Example: `  tenet replay violation.schedule`,
 	}
 	command.Flags().BoolVar(&skipping, "skip", false, "skip events that are not enabled, instead of stopping")
+	page.register(command, "the run")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		s, err := schedule.ReadFile(args[0])
 		if err != nil {
@@ -41,14 +45,24 @@ the code.`,
 		if skipping {
 			mode = schedule.Skipping
 		}
-		return replay(command, args[0], system, s, mode)
+		r, err := schedule.Replay(system, s, mode, nil)
+		if r == nil {
+			return fmt.Errorf("%s: %w", args[0], err)
+		}
+		return errors.Join(printReplay(command, args[0], r, err), page.write(command, func() *diagram.Diagram {
+			d := rundiagram.OfReplay(system, r, s.Value(schedule.PropertyKey))
+			if err != nil {
+				d.Verdict, d.Reason, d.Excerpt = diagram.Diverged, "The next event of the schedule does not match the code.", err.Error()
+			}
+			return d
+		}))
 	}
 	return command
 }
 
-func replay(command *cobra.Command, path string, system *explore.System, s *schedule.Schedule, mode schedule.Mode) error {
+// printReplay prints the results of schedule.Replay.
+func printReplay(command *cobra.Command, path string, r *schedule.Replayed, err error) error {
 	out := command.OutOrStdout()
-	r, err := schedule.Replay(system, s, mode, nil)
 	var divergence *schedule.Divergence
 	switch {
 	case errors.As(err, &divergence):

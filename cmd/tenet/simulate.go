@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -22,6 +23,7 @@ type simulateFlags struct {
 	options walk.Options
 	json    bool
 	keep    string
+	page    pictureFile
 }
 
 func newSimulate() *cobra.Command {
@@ -63,6 +65,7 @@ func newSimulateProtocol(p *evidence.Protocol) *cobra.Command {
 	command.Flags().IntVar(&o.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().StringVar(&f.keep, "keep", "", "save the schedule of a violation to this `file` (default a temporary file)")
+	f.page.register(command, "a violation")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		return f.run(command, p, chosen())
 	}
@@ -162,7 +165,8 @@ func (f *simulateFlags) print(command *cobra.Command, r *simulateReport) error {
 		replay = saveSchedule(command, r.system, r.violation, f.keep)
 		r.Violation.Replay = replay
 	}
-	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
+	err := printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
+	return errors.Join(err, f.page.writeViolation(command, r.system, r.violation, replay))
 }
 
 func (r *simulateReport) write(w io.Writer, replay string) error {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/sim"
@@ -32,6 +33,7 @@ type clusterFlags struct {
 	json, log            bool
 	timeout              time.Duration
 	keepGoing            string
+	page                 pictureFile
 	found                []*clusterViolation // with keepGoing
 }
 
@@ -78,7 +80,9 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 	for _, campaign := range []string{"faults", "timeout", "keep-going"} {
 		command.MarkFlagsMutuallyExclusive("log", campaign)
 	}
+	f.page.register(command, "a violation, or a single run,")
 	command.MarkFlagsMutuallyExclusive("keep", "keep-going")
+	command.MarkFlagsMutuallyExclusive("page", "keep-going")
 	return command
 }
 
@@ -94,7 +98,8 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		if err != nil {
 			return err
 		}
-		return f.print(command, newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(plan, log)))
+		r := newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(plan, log))
+		return errors.Join(f.print(command, r), f.draw(command, r, system, plan))
 	}
 	totals, err := f.find(command, log)
 	if err != nil {
@@ -120,7 +125,28 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 			r.Violation.Replay = "tenet simulate cluster --log --replay " + quote(name)
 		}
 	}
-	return f.print(command, r)
+	var system *sim.System
+	var plan sim.Plan
+	if r.Violation != nil {
+		system, plan = totals.System, r.Violation.Plan
+	} else if totals.Runs == 1 {
+		system, plan = f.search.Draw(f.search.Seed)
+	}
+	return errors.Join(f.print(command, r), f.draw(command, r, system, plan))
+}
+
+// draw runs a plan again to write its page. system is nil if there is no plan.
+func (f *clusterFlags) draw(command *cobra.Command, r *clusterReport, system *sim.System, plan sim.Plan) error {
+	return f.page.write(command, func() *diagram.Diagram {
+		if system == nil || r.Violation != nil && r.Violation.Escaped() {
+			return nil
+		}
+		d, _ := system.Diagram(plan)
+		if r.Violation != nil {
+			d.Command = r.Violation.Replay
+		}
+		return d
+	})
 }
 
 // shortfall returns why a search that ended before its last run is incomplete,

@@ -16,6 +16,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/specdiagram"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/modules"
@@ -52,6 +54,7 @@ type specCheckFlags struct {
 	seed       uint64
 	json       bool
 	quiet      bool
+	page       pictureFile
 
 	bytes  int64 // the value of memory in bytes
 	seeded bool  // the flag seed was given
@@ -111,6 +114,7 @@ Exit codes are TLC's, except those marked *:
 	flags.StringVar(&f.serve, "serve", "", "run TLC's distributed mode at this `HOST:PORT`; see tenet spec worker")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not print progress, the specification's output, or TLC's output")
+	f.page.register(command, "a counterexample")
 	complete(command, "engine", engines)
 	command.RunE = func(command *cobra.Command, args []string) error {
 		f.seeded = flags.Changed("seed")
@@ -144,6 +148,8 @@ func (f *specCheckFlags) validate() (err error) {
 		return errors.New("--depth needs --simulate")
 	case f.seeded && f.simulate == 0:
 		return errors.New("--seed needs --simulate")
+	case f.page != "" && f.engine == engineTLC:
+		return errors.New("--page needs --engine go or both")
 	case f.coverage && f.engine == engineTLC:
 		return errors.New("--coverage needs --engine go or both")
 	case f.temporal && (f.leaveOut || f.simulate > 0 || f.bytes > 0):
@@ -190,6 +196,12 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 	} else {
 		err = r.write(out, f.coverage)
 	}
+	err = errors.Join(err, f.page.write(command, func() *diagram.Diagram {
+		if r.Result == nil || len(r.Result.Trace) == 0 {
+			return nil
+		}
+		return specdiagram.Of(config, r.loaded, r.Result)
+	}))
 	if r.ExitCode != 0 {
 		err = errors.Join(err, exitCode(r.ExitCode))
 	}
@@ -217,6 +229,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 		}
 		r.Properties, r.unnamed, r.beyondTLC = m.Checked(), unnamed(m.Program), beyondTLC(m.Config)
 		r.uncounted = m.Program.View != nil && len(m.Program.Symmetry) > 0
+		r.loaded = m
 		r.Result, err = f.search(command, m)
 	}
 	var load *tla.LoadError

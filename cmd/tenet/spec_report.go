@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/pluscal"
+	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
@@ -44,9 +45,10 @@ type specReport struct {
 	// Result is the full result of the engine go, including the trace.
 	Result *check.Result `json:"result,omitempty"`
 
-	unnamed   string   // what is checked although no property is named
-	uncounted bool     // the model has VIEW and SYMMETRY, so the counts of the engines may differ
-	beyondTLC []string // keywords of the configuration that TLC 2.18 does not have
+	loaded    *tla.Model // of Result
+	unnamed   string     // what is checked although no property is named
+	uncounted bool       // the model has VIEW and SYMMETRY, so the counts of the engines may differ
+	beyondTLC []string   // keywords of the configuration that TLC 2.18 does not have
 }
 
 // opinion is the result of one engine for a model.

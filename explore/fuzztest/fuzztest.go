@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
@@ -131,6 +132,8 @@ func Fuzz(f *testing.F, system *explore.System, options Options) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if v := Run(system, data, options); v != nil {
+			v = schedule.Shorten(system, options.Spec, v)
+			picture.Log(t, system, v)
 			t.Fatal(report(system, v, options))
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
@@ -47,10 +48,16 @@ var order = []explore.EventKind{
 }
 
 // Check draws schedules of system and fails t at the first that violates a
-// property. It logs what the schedules have seen.
+// property. It logs what the schedules have seen. With go test -artifacts, a
+// failure leaves a picture; see [picture.Log].
 func Check(t rapid.TB, system *explore.System, options Options) {
 	t.Helper()
 	p := newProperty(system, options)
+	defer func() { // rapid.Check does not return after a failure
+		if t, ok := t.(picture.TB); ok && p.failure != nil {
+			picture.Log(t, system, schedule.Shorten(p.system, options.Spec, p.failure))
+		}
+	}()
 	rapid.Check(t, p.check)
 	t.Logf("%v", p.seen)
 }
@@ -66,6 +73,7 @@ type property struct {
 	stop    int // each draw ends the schedule if it gives one of this many numbers
 	moods   *rapid.Generator[mood]
 	seen    *seen
+	failure *explore.Violation // the last one, which rapid has shrunk
 }
 
 func newProperty(system *explore.System, options Options) *property {
@@ -77,7 +85,7 @@ func newProperty(system *explore.System, options Options) *property {
 	}
 	// rapid draws such a number about half as often as if all were equally likely.
 	stop := max(options.Steps/2, 2)
-	return &property{system.Remembering(), options, stop, rapid.Custom(drawMood), newSeen(system)}
+	return &property{system.Remembering(), options, stop, rapid.Custom(drawMood), newSeen(system), nil}
 }
 
 func (p *property) check(t *rapid.T) {
@@ -94,6 +102,7 @@ func (p *property) check(t *rapid.T) {
 		p.seen.actions[string(drawn.transition.Action)]++
 		v = course.Take(drawn.transition)
 	}
+	p.failure = v
 	short := &shortened{property: p, violation: v}
 	t.Log(short)
 	t.Fatalf("%s is violated: %s", v.Property, firstLine(v.Why))

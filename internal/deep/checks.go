@@ -253,6 +253,7 @@ func (c *catalog) outsideTests() (all []check) {
 		{"proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", []string{"z3", "cvc5"}, []string{"tla/smt"}},
 		{"proof/cvc5", "./spec -run TestSecondOpinion -deep", []string{"cvc5"}, nil},
 		{"proof/weakened", "./spec -run TestGuardsAreNeeded -deep", nil, nil},
+		{"browser/pictures", "./explore/picture -run TestBrowser -browser", []string{"chromium"}, []string{"explore/picture", "internal/diagram", "internal/pageshell"}},
 		{"corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", corpora, engine},
 		{"corpus/examples", "./tla -run TestExamples", corpora[:1], engine},
 	} {

@@ -24,6 +24,7 @@ type auditKey struct {
 // audit keeps what the log of one group has acknowledged, and what it may have besides.
 type audit struct {
 	p       *Process
+	group   uint64
 	durable machine.Durable
 	pending []batch
 	watcher Watcher
@@ -43,7 +44,7 @@ func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	if last := w.audits[key]; last != nil && !last.explains(recovered) {
 		w.Failf("a restart keeps what was durable", "group %d at %s recovers a state that is not that of its acknowledged records and some later ones", group, f.p.Name)
 	}
-	a := &audit{p: f.p, durable: recovered.Clone()}
+	a := &audit{p: f.p, group: group, durable: recovered.Clone()}
 	if w.audits[key] = a; w.service.Watch != nil {
 		a.watcher = w.service.Watch(f.p, a.durable)
 	}
@@ -57,6 +58,7 @@ func (m *Machine) Synced(group uint64) bool {
 }
 
 func (a *audit) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
+	a.drawStep(in, m, out)
 	if a.watcher != nil {
 		_, in = machine.Reading(in)
 		a.watcher(in, m, out)
@@ -93,6 +95,7 @@ func (a *audit) Persisted(seq machine.Seq) {
 }
 
 func (a *audit) Sends(to machine.NodeID, m machine.Message) {
+	a.drawSend(to, m)
 	if w := a.p.world; w.service.Backed != nil && !w.service.Backed(a.durable, to, m) {
 		w.Failf("promises are durable", "%s sends %v to node %d before its log has made that durable", a.p.Name, m, to)
 	}

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -207,7 +209,8 @@ func (w *World) inject(f Fault, target machine.NodeID) {
 	}
 	w.faults++
 	w.over = max(w.over, w.Elapsed()+f.For)
-	w.Logf("FAULT at %s: %v", m.name, f)
+	w.printf("FAULT at %s: %v", m.name, f)
+	w.draw(m.name, diagram.Fault, "Fault begins", fmt.Sprint(f))
 	injected, hit := false, w.watch(f, m)
 	if own := w.service.Faults[f.Kind]; own != nil {
 		injected = own(f, m)
@@ -218,11 +221,13 @@ func (w *World) inject(f Fault, target machine.NodeID) {
 	}
 	w.faults--
 	if !injected {
-		w.Logf("without effect at %s: %v", m.name, f)
+		w.printf("without effect at %s: %v", m.name, f)
+		w.draw(m.name, diagram.Fault, "Fault ends without effect", f.Kind)
 		return
 	}
 	w.result.Faults[f.Kind]++
-	w.Logf("over at %s: %v", m.name, f)
+	w.printf("over at %s: %v", m.name, f)
+	w.draw(m.name, diagram.Fault, "Fault ends", f.Kind)
 }
 
 // addHost connects a host with all others.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -47,6 +48,9 @@ func (w *World) AddMachine() *Machine {
 	m.Address = m.name + ":7000"
 	m.ReplaceDisk()
 	w.addHost(m.name)
+	if w.isDrawing() {
+		w.drawing.lane(m.name) // in the order of the IDs
+	}
 	w.Machines = append(w.Machines, m)
 	w.Go(m.supervise)
 	return m
@@ -108,6 +112,7 @@ func (m *Machine) Kill() {
 	m.Disk.Kill()
 	if p := m.Process; p != nil {
 		m.Process = nil
+		m.world.draw(m.name, diagram.Crash, "Process ends", "")
 		p.Kill()
 	}
 }
@@ -143,7 +148,8 @@ func (m *Machine) supervise() {
 		w.result.Restarts += min(starts, 1)
 		p := w.newProcess(m.name, m)
 		m.Process, p.diskFailed = p, m.diskFaults > 0
-		w.Logf("%s starts", m.name)
+		w.printf("%s starts", m.name)
+		w.draw(m.name, diagram.Start, "Process starts", "")
 		returned := make(chan error, 1)
 		p.Go(func() { returned <- w.service.Node(p) })
 		select {

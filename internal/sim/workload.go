@@ -52,7 +52,10 @@ func (k *worker) call(timeout time.Duration) {
 	begun := w.Elapsed()
 	w.result.Operations++
 	k.busy++
+	number := w.result.Operations
+	k.p.drawCall("Call", number, nil)
 	err := k.op(ctx)
+	k.p.drawCall("Return", number, err)
 	k.busy--
 	if err != nil {
 		k.err = err

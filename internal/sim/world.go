@@ -47,6 +47,7 @@ type World struct {
 	service  Service
 	result   *Result
 	log      io.Writer
+	drawing  *drawing // nil unless the run is drawn
 	syncTime time.Duration
 	// startTime is the most that the start of a process takes.
 	startTime time.Duration
@@ -108,9 +109,11 @@ const RecoveryBound = 90 * time.Second
 
 // Run runs a plan that Check accepts. log, unless it is nil, receives the faults
 // and the nodes' log messages, which does not change the run.
-func (s *System) Run(p Plan, log io.Writer) *Result {
+func (s *System) Run(p Plan, log io.Writer) *Result { return s.runWith(p, log, nil) }
+
+func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
 	w := &World{
-		sim: sched.New(p.Seed), plan: p, settings: map[string]string{}, audits: map[auditKey]*audit{}, log: log,
+		sim: sched.New(p.Seed), plan: p, settings: map[string]string{}, audits: map[auditKey]*audit{}, log: log, drawing: g,
 		result: &Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}},
 		net:    transporttest.New(p.Seed), cuts: map[[2]string]int{}, triggers: map[sched.Mark][]Fault{},
 	}
@@ -184,11 +187,21 @@ func (w *World) run(s *System) {
 func (w *World) Failf(property, format string, args ...any) {
 	v := &Violation{property, fmt.Sprintf(format, args...), w.sim.Elapsed()}
 	w.Logf("VIOLATION of %s: %s", v.Property, v.Message)
+	if w.drawing != nil {
+		w.drawing.stopped = true
+	}
 	w.sim.Fail(v)
 }
 
 // Logf adds a line to the log of the run.
 func (w *World) Logf(format string, args ...any) {
+	if w.printf(format, args...); w.isDrawing() {
+		w.drawLog(fmt.Sprintf(format, args...))
+	}
+}
+
+// printf is Logf for events that the caller draws itself.
+func (w *World) printf(format string, args ...any) {
 	if w.log != nil {
 		_, _ = fmt.Fprintf(w.log, "%11.6f %s\n", w.sim.Elapsed().Seconds(), fmt.Sprintf(format, args...))
 	}

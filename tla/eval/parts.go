@@ -18,6 +18,8 @@ func (v Variables) With(variable int) Variables { return v | 1<<min(variable, 63
 type conjunctTest struct {
 	test  test
 	reads Variables // its truth depends on nothing else
+	file  string
+	span  syntax.Span
 }
 
 // HoldsAfter reports whether a predicate is true of t. It must be true of some
@@ -38,6 +40,22 @@ func (e *Evaluator) HoldsAfter(p *Predicate, t State, changed Variables) (holds 
 		}
 	}
 	return true, nil
+}
+
+// FalseConjunct returns the place of the first conjunct of a state predicate
+// that is false in s. It looks into definitions without parameters. found is
+// false if the predicate holds or cannot be evaluated.
+func (e *Evaluator) FalseConjunct(p *Predicate, s State) (file string, span syntax.Span, found bool) {
+	var err error
+	defer e.recover(&err)
+	f := e.frame(p.unit)
+	f.s, f.t = s, nil
+	for _, c := range p.conjuncts {
+		if !c.test(f) {
+			return c.file, c.span, true
+		}
+	}
+	return "", syntax.Span{}, false
 }
 
 // definedConjuncts returns the parts of a conjunction. It enters definitions

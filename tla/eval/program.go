@@ -228,7 +228,7 @@ func (b *builder) predicate(name string, e syntax.Expr, sc *scope) *Predicate {
 		p.steady = p.steady && !x.deps.has(onWorld) && !x.deps.has(onChance)
 		reads := c.readsOf(x.deps)
 		tests = append(tests, c.recalled(x.sealed()).asTest("the formula "+name))
-		p.conjuncts = append(p.conjuncts, conjunctTest{tests[len(tests)-1], reads})
+		p.conjuncts = append(p.conjuncts, conjunctTest{tests[len(tests)-1], reads, item.scope.file, item.expr.Place()})
 	}
 	p.test = connected(tests, true)
 	return p

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
@@ -57,6 +58,7 @@ func replay(t *testing.T, p *evidence.Protocol, file string) {
 	require.True(t, known || property == explore.Contract, "there is no property %q", property)
 
 	r, err := schedule.Replay(system, s, schedule.Strict, nil)
+	picture.Log(t, system, r.Violation)
 	require.Nil(t, r.Violation, "%v", r.Violation)
 	if s.Value(departsKey) == "" {
 		require.NoError(t, err, "if only the bug makes that event possible, say why in a header line %q", departsKey)

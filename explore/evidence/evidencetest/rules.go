@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/syntax"
@@ -39,6 +40,7 @@ func Rules(t *testing.T, p *evidence.Protocol) {
 		if r.Violation != nil {
 			var report strings.Builder
 			require.NoError(t, schedule.Report(&report, r.Violation, ""))
+			picture.Log(t, r.System, r.Violation)
 			t.Fatalf("%s: %v\n%s", r.System.Name, r.Violation, &report)
 		}
 		t.Logf("%s: models %v: %+v; %d runs: %+v", tie.Module, r.Models, r.Searched, r.Runs, r.Simulated)

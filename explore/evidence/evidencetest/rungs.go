@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/rapidtest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine/machinetest"
@@ -48,6 +49,7 @@ func exhaust(t *testing.T, s *explore.System, spec explore.Spec) *exhaustive.Res
 	r, err := exhaustive.Check(t.Context(), s, exhaustive.Options{Workers: 1, MaxWorlds: most, Spec: spec})
 	require.NoError(t, err)
 	if r.Violation != nil {
+		picture.Log(t, s, r.Violation)
 		t.Fatal(r.Violation)
 	}
 	require.True(t, r.Complete, r.Limit)
@@ -118,6 +120,9 @@ func simulate(t *testing.T, p *evidence.Protocol) {
 		totals, _, err := p.Simulate(t.Context(), s.Flags, o)
 		require.NoError(t, err)
 		if totals.Violation != nil {
+			system, err := p.SimulatedSystem(s.Flags...)
+			require.NoError(t, err)
+			picture.Log(t, system, &totals.Violation.Violation)
 			t.Fatal(totals.Violation)
 		}
 		require.Positive(t, totals.Faults.Total())
