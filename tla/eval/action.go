@@ -138,7 +138,7 @@ func (c *compiler) generateExists(e *syntax.Quantifier, sc *scope, k then) act {
 	gens, inner := c.bounds(e.Bounds, sc, false)
 	for i := range gens {
 		gens[i].set = c.reused(gens[i].set)
-		k.spine = k.spine && gens[i].set.deps.closed()
+		k.spine = k.spine && (c.labels != nil || gens[i].set.deps.closed())
 	}
 	c.narrow(gens, c.conjuncts(e.Body, inner))
 	for _, g := range gens {

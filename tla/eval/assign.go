@@ -56,8 +56,8 @@ func (c *compiler) generateDefinition(o *semantic.Object, args []argument, e syn
 	}
 	inner := c.withArguments(o.Params, args, outer)
 	named := k.spine
-	k.spine = named && c.constantArguments(args)
-	body := c.enteringAct(inner, outer, c.generate(o.Body, inner, k))
+	k.spine = named && (c.labels != nil || c.constantArguments(args))
+	body := c.labeled(o, args, named, func() act { return c.enteringAct(inner, outer, c.generate(o.Body, inner, k)) })
 	if !named {
 		return body, true
 	}

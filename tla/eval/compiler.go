@@ -10,6 +10,7 @@ import (
 
 // compiler turns expressions into code.
 type compiler struct {
+	labels     *Labeler  // set while a Labeler is compiled
 	inFairness bool      // the ENABLED of a WF or SF is being compiled
 	enabling   *enabling // nil outside of ENABLED, and in a plain ENABLED of the root module
 

@@ -43,7 +43,19 @@ type Binding struct {
 func (b Binding) String() string { return b.Name + " = " + b.Value.String() }
 
 // Steps compiles the actions of a program. Errors are of type *Error.
-func (p *Program) Steps() (s *Steps, err error) {
+func (p *Program) Steps() (_ *Steps, err error) {
+	own := p.fork()
+	defer own.recoverCompiling(&err)
+	s := &Steps{program: own, byName: map[string]*Step{}, divided: map[string]bool{}}
+	if own.nextExpr != nil {
+		s.compileAll()
+	}
+	s.initial = s.compileInitial()
+	return s, nil
+}
+
+// fork returns a copy of the program in which more code can be compiled.
+func (p *Program) fork() *Program {
 	own := *p
 	own.sites, own.siteNumbers = slices.Clone(p.sites), map[place]site{}
 	c := *p.compiler
@@ -52,23 +64,20 @@ func (p *Program) Steps() (s *Steps, err error) {
 	c.acts = maps.Clone(c.acts)
 	c.readings, c.readingNumbers, c.derived = slices.Clone(c.readings), maps.Clone(c.readingNumbers), slices.Clone(c.derived)
 	own.compiler = &c
-	defer func() {
-		switch reason := recover().(type) {
-		case nil:
-		case *Error:
-			s, err = nil, reason
-		case *failure:
-			s, err = nil, own.errorAt(reason.kind, reason.site, reason.message)
-		default:
-			panic(reason)
-		}
-	}()
-	s = &Steps{program: &own, byName: map[string]*Step{}, divided: map[string]bool{}}
-	if own.nextExpr != nil {
-		s.compileAll()
+	return &own
+}
+
+// recoverCompiling, when deferred, turns a failure of the compiler into *err.
+func (p *Program) recoverCompiling(err *error) {
+	switch reason := recover().(type) {
+	case nil:
+	case *Error:
+		*err = reason
+	case *failure:
+		*err = p.errorAt(reason.kind, reason.site, reason.message)
+	default:
+		panic(reason)
 	}
-	s.initial = s.compileInitial()
-	return s, nil
 }
 
 // Names returns the names of the actions. The first is Next, which is all

@@ -1,0 +1,3 @@
+---- MODULE Large ----
+EXTENDS Bolt
+====
