@@ -63,9 +63,12 @@ func TestOfErrors(t *testing.T) {
 		"if this is a cycle":                        cycle,
 		"At: time.Time has no exported fields":      struct{ At time.Time }{},
 		"Role: value_test.role.MarshalTLA: no role": server{},
-		"two keys":         map[any]int{int8(1): 1, 1: 2},
-		"zero Value":       []value.Value{{}},
-		"have the name id": struct{ ID, Id int }{},
+		"two keys":   map[any]int{int8(1): 1, 1: 2},
+		"zero Value": []value.Value{{}},
+		"have the name id": struct {
+			header
+			ID int
+		}{},
 		`unknown option "sets"`: struct {
 			A []int `tla:",sets"`
 		}{},
