@@ -47,9 +47,9 @@ func TestThePageShowsThisCodeAndItsFailures(t *testing.T) {
 		require.NotNil(t, result.Violation)
 		var report strings.Builder
 		require.NoError(t, schedule.Report(&report, result.Violation, ""))
-		require.True(t, strings.Contains(page, report.String()), "the page lacks:\n%s", &report)
+		require.Contains(t, page, report.String())
 	}
-	require.True(t, strings.Contains(page, source), "the page lacks ring_test.go")
+	require.Contains(t, page, source)
 }
 
 func TestSimulationFailsWithoutRetries(t *testing.T) {

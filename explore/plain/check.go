@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
@@ -17,6 +18,7 @@ const (
 
 // Check searches all schedules of any system. It fails the test with a
 // counterexample if a property is violated, and also if a goal is unreachable.
+// With go test -artifacts, it also keeps a picture of the counterexample.
 //
 // Check fails if the search is incomplete at depth 1,000, or at the first depth
 // with a million states in total. For other limits, call exhaustive.Check.
@@ -32,6 +34,7 @@ func Check(t testing.TB, system *explore.System) {
 	case result.Violation != nil:
 		var report strings.Builder
 		_ = schedule.Report(&report, result.Violation, "") // a Builder does not fail
+		picture.Log(t, system, result.Violation)
 		t.Fatal(report.String())
 	case !result.Complete:
 		t.Fatalf("the search is incomplete at its limit (%s): bound the counters, queues and retries, "+

@@ -44,7 +44,7 @@ func (c *Context) Send(to ID, m any) {
 	if to < 1 || to > c.Nodes {
 		panic(fmt.Sprintf("plain: node %d sends to node %d, but the IDs are 1 to %d", c.ID, to, c.Nodes))
 	}
-	encoded := encode(m) // rejects cycles, so it precedes Clone
+	encoded := must(reflected.Append(nil, m)) // rejects cycles, so it precedes Clone
 	c.out.Send(to, message{reflected.Clone(m), encoded}, 0)
 }
 
@@ -60,10 +60,9 @@ func (c *Context) SetTimer(name string) {
 // StopTimer stops a timer, which need not be pending.
 func (c *Context) StopTimer(name string) { c.out.StopTimer(timer(name)) }
 
-// encode panics on an error, which drivers report as a violation of the
+// must panics if encoding failed. Drivers report that as a violation of the
 // contract, with the schedule that led to it.
-func encode(x any) string {
-	b, err := reflected.Append(nil, x)
+func must(b []byte, err error) string {
 	if err != nil {
 		panic("plain: " + err.Error())
 	}
@@ -106,7 +105,7 @@ func (a *adapter) Step(in machine.Input, out *machine.Output) {
 func (a *adapter) handle(action machine.Action, out *machine.Output, handler func(*Context)) {
 	c := Context{ID: a.id, Nodes: a.nodes, Action: action, node: a.node, out: out}
 	handler(&c)
-	if encoded := encode(a.node); encoded != a.encoded || !out.Empty() {
+	if encoded := must(reflected.AppendUntyped(nil, a.node)); encoded != a.encoded || !out.Empty() {
 		a.encoded, out.Action = encoded, c.Action
 	}
 }

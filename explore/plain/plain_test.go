@@ -2,6 +2,8 @@ package plain
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -42,12 +44,19 @@ func (r *recorder) Fatalf(format string, args ...any) { r.failure = fmt.Sprintf(
 
 func TestMessagesAreCopied(t *testing.T) {
 	system := System(2,
-		Always("intact", func(n []gossip) bool { return n[1].got[1] == nil || n[1].got[1][0] == 10 }),
+		Always("intact", func(n []gossip) bool { return len(n[1].got[1]) == 0 || n[1].got[1][0] == 10 }),
 		Reachable("received", func(n []gossip) bool { return n[1].got[1] != nil }),
 		Reachable("down", func(n []gossip) bool { return n[1].got == nil }))
 	system.Faults.Crashes = 1
 	Check(t, system)
 	machinetest.Run(t, system, nil)
+}
+
+func TestCheckDrawsTheCounterexample(t *testing.T) {
+	Check(&recorder{TB: t}, System(2, Always("deaf", func(n []gossip) bool { return len(n[0].got) == 0 })))
+	page, err := os.ReadFile(filepath.Join(t.ArtifactDir(), "counterexample.html"))
+	require.NoError(t, err)
+	require.Contains(t, string(page), "got: {2: [20]}")
 }
 
 type idle struct{}

@@ -20,8 +20,17 @@ import (
 // Append returns an error for a value whose behavior depends on more than its
 // contents, such as a function, or two pointers to the same variable.
 func Append(b []byte, x any) ([]byte, error) {
+	if x == nil {
+		return appendString(b, ""), nil
+	}
+	return AppendUntyped(appendString(b, typeName(reflect.TypeOf(x))), x)
+}
+
+// AppendUntyped is like [Append], but omits the type of x, which must not be
+// nil. It is for values that are compared only with values of the same type.
+func AppendUntyped(b []byte, x any) ([]byte, error) {
 	var e encoder
-	b, err := e.value(b, reflect.ValueOf(&x).Elem())
+	b, err := e.value(b, reflect.ValueOf(x))
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode (%T)%s: %s", x, err.path, err.reason)
 	}
