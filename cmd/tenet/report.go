@@ -266,13 +266,14 @@ func (r *report) certification() string {
 // operationCounts relates the number of operations in the page's history to the
 // number that was checked. With --follow, the page has only recent operations.
 func operationCounts(held, checked int) string {
+	number := func(n int) string { return strings.Fields(counted(n, "operation"))[0] }
 	switch {
 	case checked < held:
-		return fmt.Sprintf("%d, of which %d were checked and %d cannot affect the verdict", held, checked, held-checked)
+		return fmt.Sprintf("%s (%s checked; the rest cannot affect the verdict)", number(held), number(checked))
 	case checked > held:
-		return fmt.Sprintf("%d on this page, of %d that were checked", held, checked)
+		return fmt.Sprintf("%s on this page (%s checked)", number(held), number(checked))
 	}
-	return fmt.Sprint(held)
+	return number(held)
 }
 
 // page returns the content of the HTML page.

@@ -15,6 +15,6 @@ func TestPageRelatesItsCountsOfOperations(t *testing.T) {
 	require.Equal(t, exitViolated, code, errs)
 	page, err := os.ReadFile(file)
 	require.NoError(t, err)
-	require.Contains(t, string(page), "<dd>3, of which 2 were checked and 1 cannot affect the verdict</dd>")
+	require.Contains(t, string(page), "<dd>3 (2 checked; the rest cannot affect the verdict)</dd>")
 	require.Contains(t, string(page), "of the history&#39;s 3.")
 }

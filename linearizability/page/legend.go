@@ -32,7 +32,7 @@ func (o *overview) Legend() []legend {
 	add(info > 0, "info", "outcome unknown")
 	add(fail > 0, "fail", "failed")
 	add(o.Span > 0, "span", "drawn below")
-	add(len(o.Marks) > 0, "mark", "in the failing part")
+	add(len(o.Marks) > 0, "mark", "drawn, and in the failing part")
 	add(o.Earliest >= 0, "head", "the earliest operation at which no order exists")
 	return items
 }
