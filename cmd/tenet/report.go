@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -266,14 +267,13 @@ func (r *report) certification() string {
 // operationCounts relates the number of operations in the page's history to the
 // number that was checked. With --follow, the page has only recent operations.
 func operationCounts(held, checked int) string {
-	number := func(n int) string { return strings.Fields(counted(n, "operation"))[0] }
 	switch {
 	case checked < held:
-		return fmt.Sprintf("%s (%s checked; the rest cannot affect the verdict)", number(held), number(checked))
+		return fmt.Sprintf("%s (%s checked; the rest cannot affect the verdict)", digits.Grouped(held), digits.Grouped(checked))
 	case checked > held:
-		return fmt.Sprintf("%s on this page (%s checked)", number(held), number(checked))
+		return fmt.Sprintf("%s on this page (%s checked)", digits.Grouped(held), digits.Grouped(checked))
 	}
-	return number(held)
+	return digits.Grouped(held)
 }
 
 // page returns the content of the HTML page.
