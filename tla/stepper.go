@@ -17,3 +17,16 @@ func (m *Model) Stepper() (*step.Stepper, error) { return step.New(m.Program) }
 func (m *Model) CheckTrace(ctx context.Context, r io.Reader, o trace.Options) (*trace.Result, error) {
 	return trace.Check(ctx, m.Program, r, o)
 }
+
+// CheckRecording reads the files that package record wrote, given as files or
+// directories, and looks for an order of their events that is a behavior of the
+// model's specification: see trace.CheckRecording. A rejected recording is a
+// Failure in the result, not an error. It does not check invariants and
+// properties.
+func (m *Model) CheckRecording(ctx context.Context, o trace.Options, paths ...string) (*trace.Result, error) {
+	r, err := trace.ReadRecording(ctx, paths...)
+	if err != nil {
+		return nil, err
+	}
+	return trace.CheckRecording(ctx, m.Program, r, o)
+}

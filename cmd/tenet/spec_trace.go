@@ -24,6 +24,7 @@ type specTraceFlags struct {
 	module   string
 	hidden   int
 	most     int
+	states   int
 	stutters []string
 	behavior bool
 	json     bool
@@ -32,8 +33,8 @@ type specTraceFlags struct {
 func newSpecTrace() *cobra.Command {
 	f := &specTraceFlags{}
 	command := &cobra.Command{
-		Use:   "trace --spec MODEL.cfg TRACE.ndjson",
-		Args:  cobra.ExactArgs(1),
+		Use:   "trace --spec MODEL.cfg {TRACE.ndjson | DIRECTORY | FILE...}",
+		Args:  cobra.MinimumNArgs(1),
 		Short: "Validate a recorded trace against a specification",
 		Long: `Trace checks that some behavior of the specification matches a recorded trace. The trace has one
 JSON object per line, with the state after each event. "-" reads standard input.
@@ -45,10 +46,15 @@ stuttering step. If the first event has no action, it describes the initial stat
 or TLA+ as TLC prints it: write {"#tla": "..."} for one value, or "tla" in place of "state" for the
 whole state. docs/tla.md lists all forms.
 
+The Go package tla/record writes a recording instead: one file for each process, with vector clocks.
+Pass its files or their directory. A recording matches if some order of its events that the clocks
+allow is a behavior of the specification. docs/conformance.md describes recordings.
+
 Exit codes: 0 the trace matches, 1 it does not, 2 usage error or invalid trace file, 16 interrupted
-or too many candidate states, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,
+or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,
 		Example: `  tenet spec trace --spec spec/twopc/MCOneParticipant.cfg trace.ndjson
-  tenet spec trace --spec Queue.cfg --hidden 2 --stutters Tick trace.ndjson`,
+  tenet spec trace --spec Queue.cfg --hidden 2 --stutters Tick trace.ndjson
+  tenet spec trace --spec Raft.cfg recording/`,
 	}
 	flags := command.Flags()
 	f.register(command)
@@ -56,10 +62,11 @@ or too many candidate states, 75 evaluation error, 150, 151 or 255 the model can
 	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.IntVar(&f.hidden, "hidden", 0, "maximum number of unlogged steps before each event")
 	flags.IntVar(&f.most, "max-candidates", 0, "maximum number of candidate states per event (default 100,000)")
+	flags.IntVar(&f.states, "max-states", 0, "maximum number of states to search in a recording (default 1,000,000 plus 10 per event)")
 	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may leave the state unchanged, regardless of the specification")
 	flags.BoolVar(&f.behavior, "behavior", false, "print the matching behavior")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON, with the behavior")
-	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args[0]) }
+	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args) }
 	return command
 }
 
@@ -75,23 +82,33 @@ type traceReport struct {
 	Why        string         `json:"why,omitempty"`
 	Behavior   []behaviorStep `json:"behavior,omitempty"`
 	Seconds    float64        `json:"seconds"`
+
+	// Only for a recording:
+	Processes int             `json:"processes,omitempty"`
+	States    int             `json:"states,omitempty"`    // that the search visited
+	Truncated []string        `json:"truncated,omitempty"` // incomplete lines that were skipped
+	Blocked   []trace.Blocked `json:"blocked,omitempty"`   // events that cannot follow the longest order
 }
 
 // behaviorStep is a state of a behavior that matches the trace.
 type behaviorStep struct {
 	Line   int               `json:"line,omitempty"` // 0 if the step was not logged
+	File   string            `json:"file,omitempty"` // only in a recording
 	Action string            `json:"action,omitempty"`
 	State  map[string]string `json:"state"`
 
 	variables []string
 }
 
-func (f *specTraceFlags) run(command *cobra.Command, file string) error {
+func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	if f.spec == "" {
 		return errors.New("--spec is required: expected a configuration file (.cfg)")
 	}
 	if f.hidden < 0 || f.most < 0 {
 		return fmt.Errorf("--hidden %d --max-candidates %d: expected 0 or more", f.hidden, f.most)
+	}
+	if f.states < 0 {
+		return fmt.Errorf("--max-states %d: expected 0 or more", f.states)
 	}
 	options := []tla.Option{tla.WithLibrary(f.beside(f.spec)...)}
 	if f.module != "" {
@@ -101,7 +118,10 @@ func (f *specTraceFlags) run(command *cobra.Command, file string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
-	in := command.InOrStdin()
+	if len(paths) > 1 || isRecording(paths[0]) {
+		return f.runRecording(command, m, paths)
+	}
+	file, in := paths[0], command.InOrStdin()
 	if file != "-" {
 		opened, err := os.Open(file)
 		if err != nil {
@@ -122,18 +142,22 @@ func (f *specTraceFlags) run(command *cobra.Command, file string) error {
 	case err != nil:
 		return specFailure(command, fmt.Errorf("%s: %w", file, err))
 	}
-	r := newTraceReport(file, f.spec, found)
+	r := f.report(file, found)
 	r.Seconds = time.Since(begin).Seconds()
 	return f.print(command.OutOrStdout(), r)
 }
 
-func newTraceReport(file, spec string, found *trace.Result) *traceReport {
-	r := &traceReport{Trace: file, Spec: spec, Outcome: outcomeHolds, Events: found.Events, Candidates: found.Candidates, Most: found.Most}
+func (f *specTraceFlags) report(file string, found *trace.Result) *traceReport {
+	r := &traceReport{Trace: file, Spec: f.spec, Outcome: outcomeHolds, Events: found.Events, Candidates: found.Candidates, Most: found.Most}
 	if found.Failure != nil {
 		r.Outcome, r.Line, r.Why = outcomeViolated, found.Failure.Line, found.Failure.Error()
+		r.Blocked = found.Failure.Blocked
+	}
+	if !f.json && !f.behavior {
+		return r
 	}
 	for _, s := range found.Behavior {
-		b := behaviorStep{Line: s.Line, Action: s.Action, State: map[string]string{}, variables: found.Variables}
+		b := behaviorStep{Line: s.Line, File: s.File, Action: s.Call(), State: map[string]string{}, variables: found.Variables}
 		for i, v := range s.State {
 			b.State[found.Variables[i]] = v.String()
 		}
@@ -154,9 +178,16 @@ func (f *specTraceFlags) print(w io.Writer, r *traceReport) error {
 
 func (r *traceReport) text(behavior bool) string {
 	var b strings.Builder
-	if r.Outcome == outcomeViolated {
+	for _, place := range r.Truncated {
+		fmt.Fprintf(&b, "%s: skipped an incomplete line, as a crash leaves it\n", place)
+	}
+	switch {
+	case r.Outcome == outcomeViolated:
 		fmt.Fprintf(&b, "%s: VIOLATION: %s\n", r.Trace, r.Why)
-	} else {
+	case r.Processes > 0:
+		fmt.Fprintf(&b, "%s: FITS %s: %s in %s, %s searched, %.1f s\n", r.Trace, r.Spec,
+			counted(r.Events, "event"), counted(r.Processes, "file"), counted(r.States, "state"), r.Seconds)
+	default:
 		fmt.Fprintf(&b, "%s: FITS %s: %s, %s at the end, at most %s at any event, %.1f s\n", r.Trace, r.Spec,
 			counted(r.Events, "event"), counted(r.Candidates, "possible state"), digits.Grouped(r.Most), r.Seconds)
 	}
@@ -168,7 +199,9 @@ func (r *traceReport) text(behavior bool) string {
 		if what == "" {
 			what = "initial state"
 		}
-		if s.Line > 0 {
+		if s.File != "" {
+			where = fmt.Sprintf("%s:%d", s.File, s.Line)
+		} else if s.Line > 0 {
 			where = fmt.Sprintf("line %d", s.Line)
 		}
 		fmt.Fprintf(&b, "%s (%s)\n", what, where)

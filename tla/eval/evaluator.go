@@ -34,11 +34,12 @@ type Evaluator struct {
 	saved       []datum.Datum // slots of universal quantifiers in actions
 	keepsFrames bool          // a value may need any of the frames
 	yield       func(action int, s State) bool
-	ways        int64 // in which the condition that is being counted is true
-	kept        []int // variables that UNCHANGED has given values, innermost last
-	missing     int   // how many variables have no value yet, while states are generated
-	action      int   // the action that is taken
-	composed    int64 // states in the middle of compositions
+	arguments   []datum.Datum // of the Call that is being evaluated
+	ways        int64         // in which the condition that is being counted is true
+	kept        []int         // variables that UNCHANGED has given values, innermost last
+	missing     int           // how many variables have no value yet, while states are generated
+	action      int           // the action that is taken
+	composed    int64         // states in the middle of compositions
 	recall      *recall
 	deferred    deferral
 	successor   Successor // which Successors yields

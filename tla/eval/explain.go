@@ -67,6 +67,7 @@ type conjunct struct {
 	scope       *scope
 	within      *within
 	left, right expr
+	prefix      string // printed before expr
 }
 
 // bind adds the value of a name. It does nothing if the same name already has
@@ -88,7 +89,7 @@ func (x *Explanation) fail(f *frame, c *conjunct, err *Error) {
 	}
 	failed := Conjunct{Kind: c.kind, Within: c.within.names(), Err: err}
 	if c.expr != nil {
-		failed.Text, failed.Span = oneLine(syntax.PrintExpr(c.expr)), c.expr.Place()
+		failed.Text, failed.Span = c.prefix+oneLine(syntax.PrintExpr(c.expr)), c.expr.Place()
 	}
 	if c.scope != nil {
 		failed.File = c.scope.file

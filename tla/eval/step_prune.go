@@ -12,6 +12,7 @@ type pruning struct {
 	name    string
 	divided map[string]bool // the definitions on the way to it
 	seen    []string        // all definitions that can be named, outer ones first
+	use     *actionUse      // if set, only this use of the definition is compiled
 }
 
 // of compiles the branches that lead to the definition. It follows the rules by
@@ -30,7 +31,7 @@ func (c *pruning) of(e syntax.Expr, sc *scope) node {
 		if e.Op == `\E` && e.Bounds[0].Set != nil {
 			gens, inner := c.bounds(e.Bounds, sc, false)
 			if body := c.of(e.Body, inner); body != nil {
-				return newSome(gens, e.Bounds, body, nil)
+				return newSome(gens, e.Bounds, c.use.pin(gens, e.Bounds, sc, body), nil)
 			}
 		}
 	case *syntax.Let:
@@ -86,6 +87,9 @@ func (c *pruning) definition(o *semantic.Object, args []argument, e *syntax.Appl
 		return nil
 	}
 	c.seen = append(c.seen, o.Name)
+	if o.Name == c.name && c.use != nil {
+		return c.use.compile(o, args, e, sc)
+	}
 	if o.Name == c.name {
 		return (&formulas{compiler: c.compiler}).definition(o, args, e, sc)
 	}

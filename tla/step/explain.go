@@ -15,6 +15,14 @@ const (
 	maxText        = 400
 )
 
+// Describe returns the conjuncts of an explanation that do not hold, with their
+// positions and values, as an Error prints them.
+func Describe(x *eval.Explanation) string {
+	var b strings.Builder
+	writeExplanation(&b, x)
+	return strings.TrimPrefix(b.String(), ": ")
+}
+
 // writeExplanation says which conjuncts do not hold, and why.
 func writeExplanation(b *strings.Builder, x *eval.Explanation) {
 	fmt.Fprintf(b, ": %d of %d conjuncts do not hold", x.Failed, x.Held+x.Failed)

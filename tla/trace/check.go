@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/step"
 )
@@ -25,6 +26,13 @@ type Options struct {
 	// Stutters are actions that may leave the state unchanged, whatever the
 	// specification says about them. The specification need not have them.
 	Stutters []string
+	// MaxStates limits the search of [CheckRecording]: the number of distinct
+	// pairs of a position in the recording and a state. 0 stands for 1,000,000
+	// plus 10 for each event. At the limit, the result is ErrUndecided.
+	MaxStates int
+	// Progress, if set, is called by CheckRecording after every 16,384 states,
+	// with the length of the longest order found and the number of states.
+	Progress func(events, states int)
 }
 
 // DefaultMaxCandidates is the default of Options.MaxCandidates.
@@ -42,6 +50,9 @@ func (o *Options) validate() error {
 	if o.Hidden < 0 || o.MaxCandidates < 0 {
 		return fmt.Errorf("trace: options: Hidden is %d and MaxCandidates is %d, expected 0 or more", o.Hidden, o.MaxCandidates)
 	}
+	if o.MaxStates < 0 {
+		return fmt.Errorf("trace: options: MaxStates is %d, expected 0 or more", o.MaxStates)
+	}
 	return nil
 }
 
@@ -51,7 +62,10 @@ type Result struct {
 	Events int
 	// Candidates counts the states in which the specification may be at the
 	// end. Most is the largest number of such states after any event.
+	// CheckRecording follows one state at a time, and sets both to 1.
 	Candidates, Most int
+	// States counts the states that CheckRecording visited.
+	States int
 	// Failure reports where the trace is not allowed. It is nil if the
 	// specification allows the whole trace.
 	Failure *Failure
@@ -66,6 +80,9 @@ type Step struct {
 	Line   int    // of the event; 0 for a step that was not logged
 	Action string // the name in the event, or else in the specification; "" for an initial state
 	State  eval.State
+	// File, Process and Args are set for the events of a recording.
+	File, Process string
+	Args          []datum.Datum
 }
 
 // Check looks for a behavior of a program that fits a recorded trace. If there
@@ -122,7 +139,7 @@ type candidate struct {
 func (c *candidate) behavior() []Step {
 	var steps []Step
 	for ; c != nil; c = c.parent {
-		steps = append(steps, Step{c.line, c.action, c.state})
+		steps = append(steps, Step{Line: c.line, Action: c.action, State: c.state})
 	}
 	slices.Reverse(steps)
 	return steps

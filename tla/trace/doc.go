@@ -33,4 +33,12 @@
 // event. If no state matches an event, the trace is invalid, and a [Failure]
 // shows the closest states. With [Options].Hidden, Check also searches for
 // unlogged steps between events.
+//
+// # Recordings
+//
+// A recording has one file for each process, written by package
+// [github.com/tenet-go/tenet/tla/record], and its events are only partially
+// ordered. [ReadRecording] merges the files. [CheckRecording] accepts the
+// recording if some order that the clocks allow is a behavior of the
+// specification.
 package trace

@@ -32,11 +32,19 @@ type Failure struct {
 	// is one of the initial states. It is nil if there is no such state.
 	Nearest       eval.State
 	NearestAction string
-	differences   []string
-	variables     []string
+	// Blocked is set by CheckRecording, in place of Why and Nearest. It lists
+	// the events that the clocks allow after the longest order, none of which
+	// the specification allows. Line and Action are those of the first.
+	Blocked     []Blocked
+	summary     string // of a failure with Blocked
+	differences []string
+	variables   []string
 }
 
 func (f *Failure) Error() string {
+	if len(f.Blocked) > 0 {
+		return f.summary + listBlocked(f.Blocked)
+	}
 	var b strings.Builder
 	what := "the step"
 	if f.Action != "" {
