@@ -40,7 +40,7 @@
 //	I want                                      import
 //	to simulate my state machine under faults   replicated/replicatedtest
 //	to test Go code against a TLA+ spec         tla/drive
-//	to check my service's events against a spec tla/record
+//	to record a service for a TLA+ spec check   tla/record
 //	to check a history for linearizability      linearizability
 //	to check the isolation of transactions      linearizability/transaction
 //	to model-check or prove a TLA+ spec         tla, tla/smt

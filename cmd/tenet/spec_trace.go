@@ -11,7 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/specdiagram"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/trace"
@@ -28,6 +30,7 @@ type specTraceFlags struct {
 	stutters []string
 	behavior bool
 	json     bool
+	page     pictureFile
 }
 
 func newSpecTrace() *cobra.Command {
@@ -66,6 +69,7 @@ or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot b
 	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may leave the state unchanged, regardless of the specification")
 	flags.BoolVar(&f.behavior, "behavior", false, "print the matching behavior")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON, with the behavior")
+	f.page.register(command, "a rejected trace")
 	command.RunE = func(command *cobra.Command, args []string) error { return f.run(command, args) }
 	return command
 }
@@ -144,7 +148,11 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	}
 	r := f.report(file, found)
 	r.Seconds = time.Since(begin).Seconds()
-	return f.print(command.OutOrStdout(), r)
+	return errors.Join(f.print(command.OutOrStdout(), r), f.draw(command, file, m, found))
+}
+
+func (f *specTraceFlags) draw(command *cobra.Command, title string, m *tla.Model, found *trace.Result) error {
+	return f.page.write(command, func() *diagram.Diagram { return specdiagram.OfRejection(title, m.Program, found) })
 }
 
 func (f *specTraceFlags) report(file string, found *trace.Result) *traceReport {

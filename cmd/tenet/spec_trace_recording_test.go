@@ -2,21 +2,22 @@ package main
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/tla/record"
+	recorder "github.com/tenet-go/tenet/tla/record"
 )
 
 func TestSpecTraceRecording(t *testing.T) {
 	dir, token := t.TempDir(), ""
 	for _, name := range []string{"a", "b", "c"} { // c counts wrongly
-		r, err := record.Open(dir, name)
+		r, err := recorder.Open(dir, name)
 		require.NoError(t, err)
-		require.NoError(t, errors.Join(r.Observe(token), r.Record("Up", record.Var("x").Is(min(2, int(name[0]-'a')+1))), r.Close()))
+		require.NoError(t, errors.Join(r.Observe(token), r.Record("Up", recorder.Var("x").Is(min(2, int(name[0]-'a')+1))), r.Close()))
 		token = r.Token()
 	}
 	for _, c := range []struct {
@@ -27,6 +28,8 @@ func TestSpecTraceRecording(t *testing.T) {
 		{"@a.ndjson", exitHolds, "1 event in 1 file, 2 states searched"},
 		{"--behavior @b.ndjson @a.ndjson", exitHolds, "b.ndjson:2)\n  /\\ x = 2"},
 		{"@", exitViolated, "c.ndjson:2: Up\n"},
+		{"--page @page.html @", exitViolated, "page: "},
+		{"--page @plain.html testdata/spec/skipping.ndjson", exitViolated, "page: "},
 		{"--json @", exitViolated, `"process": "c"`},
 		{"--max-states 2 @", 16, "undecided at the limit of 2 states"},
 		{"--max-states -1 @", exitUsage, "--max-states -1"},
@@ -43,4 +46,8 @@ func TestSpecTraceRecording(t *testing.T) {
 		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
 		require.Contains(t, out+errs, c.want, c.args)
 	}
+	page, err := os.ReadFile(filepath.Join(dir, "page.html"))
+	require.NoError(t, err)
+	require.Contains(t, string(page), `"lanes":["a","b","c"]`)
+	require.Contains(t, string(page), `{"from":0,"to":1,"sent":1,"ended":2,`)
 }

@@ -83,6 +83,9 @@ type Step struct {
 	// File, Process and Args are set for the events of a recording.
 	File, Process string
 	Args          []datum.Datum
+	// After lists the steps of other processes that the event's clock newly
+	// includes, as indexes into the behavior.
+	After []int
 }
 
 // Check looks for a behavior of a program that fits a recorded trace. If there

@@ -76,15 +76,25 @@ type node struct {
 }
 
 func (n *node) behavior() []Step {
-	var steps []Step
+	var path []*node
 	for ; n != nil; n = n.parent {
-		step := Step{Action: n.action, State: n.state}
+		path = append(path, n)
+	}
+	slices.Reverse(path)
+	steps, places := make([]Step, len(path)), map[int][]int{} // of each process's events
+	for i, n := range path {
+		step := &steps[i]
+		step.Action, step.State = n.action, n.state
 		if e := n.event; e != nil {
 			step.File, step.Line, step.Process, step.Args = e.process.file, e.line, e.process.name, e.args
+			for _, d := range e.after {
+				if d.count > 0 && d.process != e.process.index {
+					step.After = append(step.After, places[d.process][d.count-1])
+				}
+			}
+			places[e.process.index] = append(places[e.process.index], i)
 		}
-		steps = append(steps, step)
 	}
-	slices.Reverse(steps)
 	return steps
 }
 
