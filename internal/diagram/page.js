@@ -17,7 +17,7 @@
   const failed = run.dataset.failed === 'true';
 
   const ROW = 25;
-  const LANE = lanes.length > 5 ? 70 : 96;
+  const LANE = lanes.length > 5 ? 58 : 88;
   const left = 34 + 8 * Math.max(...steps.map((s) => s.label.length));
   const textX = left + lanes.length * LANE + 12;
   /** @param {number} lane */
@@ -61,7 +61,9 @@
   /** @type {(parent: Element, fate: string, x1: number, y1: number, x2: number, y2: number) => SVGElement} */
   const arrow = (parent, fate, x1, y1, x2, y2) => {
     const g = draw(parent, 'g', { class: `arrow ${fate}` });
-    const [cx, cy] = [(x1 + x2) / 2 + (x1 === x2 ? LANE / 2 : 0), (y1 + y2) / 2]; // a message to oneself bends
+    // An arrow bends to return to its own lane, or to miss the steps of the lanes that it crosses.
+    const cx = (x1 + x2) / 2 + (x1 === x2 ? LANE / 2 : 0);
+    const cy = (y1 + y2) / 2 + (fate !== 'pending' && Math.abs(x2 - x1) > LANE ? ROW * 0.6 : 0);
     draw(g, 'path', { class: 'shaft', d: `M${x1} ${y1}Q${cx} ${cy} ${x2} ${y2}` });
     draw(g, 'path', { d: fates[fate][0], transform: `translate(${x2} ${y2}) rotate(${(Math.atan2(y2 - cy, x2 - cx) * 180) / Math.PI})` });
     return g;
@@ -84,7 +86,7 @@
   });
   const drawnArrows = arrows.map((a) => {
     const [x1, x2, y1] = [x(a.from), x(a.to), y(a.sent)];
-    if (a.fate === 'pending') return arrow(svg, a.fate, x1, y1, x1 + (x2 - x1) * 0.3, y1 + ROW * 0.45);
+    if (a.fate === 'pending') return arrow(svg, a.fate, x1, y1, x2 - Math.sign(x2 - x1) * 14, y1 + ROW * 0.4);
     return arrow(svg, a.fate, x1, y1, a.fate === 'lost' ? x2 - Math.sign(x2 - x1) * 18 : x2, y(a.ended));
   });
   steps.forEach((s, i) => {
@@ -119,8 +121,10 @@
   const swatch = (kind) => (icon) => draw(icon, 'rect', { class: `row ${kind}`, x: 12, width: 24, height: 14 });
   if (failed) key(loop > 0 ? 'steps that repeat forever' : 'the step that shows the violation', swatch('failing'));
   if (!failed || last > 0) key('selected step', swatch('current'));
-  add(byId('legend'), 'span', '+ new in the state', 'added');
-  add(byId('legend'), 'span', '− no longer in the state', 'removed');
+  const changes = add(byId('legend'), 'span', 'in the state: ');
+  add(changes, 'span', '+ new', 'added');
+  changes.append(' ');
+  add(changes, 'span', '− gone', 'removed');
 
   /**
    * Returns the lines of both states in order, by their longest common subsequence.
@@ -165,7 +169,7 @@
       if (a.sent === current && a.fate !== 'duplicate') add(panel, 'code', `sends to ${lanes[a.to]}: ${a.label}`);
     }
     const before = stateAfter(Math.max(current - 1, 0));
-    for (const [name, lines] of stateAfter(current)) {
+    for (const [name, lines] of [...stateAfter(current)].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))) {
       add(panel, 'h3', name);
       for (const [change, line] of difference(before.get(name) ?? [], lines)) {
         add(panel, 'code', { '': '  ', added: '+ ', removed: '− ' }[change] + line, change);

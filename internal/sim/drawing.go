@@ -22,6 +22,7 @@ const (
 // draws no random number, so it does not change the run.
 type drawing struct {
 	lanes             []string
+	groups            []string // the names of the states
 	landmarks, window []*event
 	// before has the states at the beginning of the window.
 	before  []diagram.State
@@ -143,6 +144,19 @@ func (w *World) drawLog(line string) {
 	w.draw(name, diagram.Note, "Log", rest)
 }
 
+// drawEnd adds the end of the node's process, which ends its groups' states.
+func (m *Machine) drawEnd() {
+	e := m.world.draw(m.name, diagram.Crash, "Process ends", "")
+	if e == nil {
+		return
+	}
+	for _, name := range m.world.drawing.groups {
+		if strings.HasPrefix(name, m.name+",") {
+			e.States = append(e.States, diagram.State{Name: name, Lines: []string{"down"}})
+		}
+	}
+}
+
 // drawCall adds the beginning or the end of a client's call.
 func (p *Process) drawCall(action string, number int, err error) {
 	if !p.world.isDrawing() || p.Killed() {
@@ -197,6 +211,9 @@ func (a *audit) drawStep(in machine.Input, m machine.Machine, out *machine.Outpu
 		}}}
 	case interface{ Describe() []string }:
 		e.States = []diagram.State{{Name: name, Lines: m.Describe()}}
+	}
+	if e.States != nil && !slices.Contains(w.drawing.groups, name) {
+		w.drawing.groups = append(w.drawing.groups, name)
 	}
 }
 

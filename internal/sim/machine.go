@@ -112,7 +112,7 @@ func (m *Machine) Kill() {
 	m.Disk.Kill()
 	if p := m.Process; p != nil {
 		m.Process = nil
-		m.world.draw(m.name, diagram.Crash, "Process ends", "")
+		m.drawEnd()
 		p.Kill()
 	}
 }
@@ -161,6 +161,8 @@ func (m *Machine) supervise() {
 			}
 			if m.Process == p && !p.checked {
 				m.Kill()
+			} else if m.Process == p {
+				m.drawEnd()
 			}
 			if err != nil {
 				w.Sleep(restartDelay)

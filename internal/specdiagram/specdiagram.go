@@ -144,7 +144,7 @@ func (l *layout) changes(i int) string {
 		if text := after.String(); text != before.String() && len(text) <= shortValue/2 {
 			all = append(all, name+" = "+text)
 		} else if text != before.String() {
-			all = append(all, name)
+			all = append(all, name+" changes")
 		}
 	}
 	for v, name := range l.program.Variables {

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/exhaustive"
+	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/graph"
@@ -123,6 +124,7 @@ func search(t testing.TB, p *evidence.Protocol, m *evidence.Model, spec explore.
 	s.Properties = nil
 	found, err := exhaustive.Check(t.Context(), s, exhaustive.Options{Spec: spec})
 	require.NoError(t, err)
+	picture.Log(t, s, found.Violation)
 	return found
 }
 

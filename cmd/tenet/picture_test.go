@@ -1,0 +1,67 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/sim/systems"
+)
+
+func TestPictures(t *testing.T) {
+	const bug = " raft --planted the-answer-goes-to-another-request --workers 1 --keep DIR/s"
+	dir := t.TempDir()
+	for _, c := range []struct {
+		args       string
+		code       int
+		page, errs string
+	}{
+		{"explore" + bug + " --model MCSingle --page DIR/p", exitViolated, "tenet replay ", "page: "},
+		{"replay DIR/s --page DIR/p", exitViolated, "verdict violated", "page: "},
+		{"replay DIR/s --page DIR/missing/p", exitViolated, "", "--page: open "},
+		{"simulate" + bug + " --runs 50 --events 200 --page DIR/p", exitViolated, "verdict violated", "page: "},
+		{"simulate twopc --events 10 --page DIR/p", exitHolds, "", "no counterexample to draw"},
+		{"simulate cluster --seed 2 --set nodes=1 --page DIR/p", exitHolds, `"kind":"client"`, "page: "},
+		{"spec check ../../docs/pictures/Retry.tla --page DIR/p", 13, "repeat forever.", "page: "},
+		{"spec check ../../docs/pictures/Retry.tla --engine tlc --page DIR/p", exitUsage, "", "--page needs --engine go"},
+		{"explore twopc --listen 127.0.0.1:0", exitUsage, "", "--listen needs --serve"},
+		{"explore twopc --serve --listen 8080", exitUsage, "", "needs a loopback address"},
+	} {
+		require.NoError(t, os.RemoveAll(filepath.Join(dir, "p")))
+		args := strings.Fields(c.args)
+		for i := range args {
+			args[i] = strings.Replace(args[i], "DIR", dir, 1)
+		}
+		code, _, errs := tenet(t, "", args...)
+		require.Equal(t, c.code, code, "%s: %s", c.args, errs)
+		require.Contains(t, errs, c.errs, c.args)
+		page, err := os.ReadFile(filepath.Join(dir, "p"))
+		require.Equal(t, c.page != "", err == nil, c.args)
+		require.Contains(t, string(page), c.page, c.args)
+	}
+}
+
+func TestPicturesDoNotChangeClusterRuns(t *testing.T) {
+	all := systems.All()
+	for _, s := range all[:sample.Of(len(all))] {
+		plan := s.Draw(2)
+		plan.Settings["nodes"] = "3"
+		d, drawn := s.Diagram(plan)
+		require.Equal(t, s.Run(plan, nil), drawn, s.Name)
+		require.LessOrEqual(t, len(d.Steps), diagram.MaxSteps, s.Name)
+		delivered := 0
+		for _, a := range d.Arrows {
+			if a.Fate == diagram.Delivered {
+				require.Less(t, a.Sent, a.Ended, s.Name)
+				require.Equal(t, a.To, d.Steps[a.Ended].Lane, s.Name)
+				delivered++
+			}
+		}
+		require.Positive(t, delivered, s.Name)
+	}
+}
