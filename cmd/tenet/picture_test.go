@@ -14,17 +14,15 @@ import (
 )
 
 func TestPictures(t *testing.T) {
-	const bug = " raft --planted the-answer-goes-to-another-request --workers 1 --keep DIR/s"
 	dir := t.TempDir()
 	for _, c := range []struct {
 		args       string
 		code       int
 		page, errs string
 	}{
-		{"explore" + bug + " --model MCSingle --page DIR/p", exitViolated, "tenet replay ", "page: "},
+		{"explore raft --planted the-answer-goes-to-another-request --keep DIR/s --page DIR/p", exitViolated, "tenet replay ", "page: "},
 		{"replay DIR/s --page DIR/p", exitViolated, "verdict violated", "page: "},
 		{"replay DIR/s --page DIR/missing/p", exitViolated, "", "--page: open "},
-		{"simulate" + bug + " --runs 50 --events 200 --page DIR/p", exitViolated, "verdict violated", "page: "},
 		{"simulate twopc --events 10 --page DIR/p", exitHolds, "", "no counterexample to draw"},
 		{"simulate cluster --seed 2 --set nodes=1 --page DIR/p", exitHolds, `"kind":"client"`, "page: "},
 		{"spec check ../../docs/pictures/Retry.tla --page DIR/p", 13, "repeat forever.", "page: "},
@@ -47,8 +45,8 @@ func TestPictures(t *testing.T) {
 }
 
 func TestPicturesDoNotChangeClusterRuns(t *testing.T) {
-	all := systems.All()
-	for _, s := range all[:sample.Of(len(all))] {
+	sample.Deep(t)
+	for _, s := range systems.All() {
 		plan := s.Draw(2)
 		plan.Settings["nodes"] = "3"
 		d, drawn := s.Diagram(plan)

@@ -131,6 +131,7 @@ func TestDiagramEndsAtTheViolation(t *testing.T) {
 	s := toy(func(*World, *Process) error { return errors.New("no") }, succeed)
 	d, r := s.Diagram(s.Draw(1))
 	require.NotNil(t, r.Violation)
+	require.Equal(t, s.Run(s.Draw(1), nil), r)
 	require.Contains(t, d.Reason, r.Violation.Property)
 	require.Contains(t, d.Steps[len(d.Steps)-1].Detail, "VIOLATION")
 }
