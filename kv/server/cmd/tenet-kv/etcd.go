@@ -289,8 +289,6 @@ func (e *etcdFlags) completeClients() error {
 	}
 	if e.clientAuth && c.TLS.CA == "" {
 		return errors.New("--client-cert-auth needs --trusted-ca-file")
-	} else if !e.clientAuth && c.TLS.CA != "" {
-		e.ignore("--client-cert-auth=false", "unlike in etcd, Auth takes the common name of every trusted certificate as a user")
 	}
 	least, leastErr := tlsutil.GetTLSVersion(e.minTLS)
 	most, mostErr := tlsutil.GetTLSVersion(e.maxTLS)
