@@ -71,7 +71,7 @@ func TestStorageRefusesWhatCannotFollow(t *testing.T) {
 		"no entries":                      raft.Append{PrevIndex: 5},
 		"entries of later terms":          raft.Append{PrevIndex: 5, Entries: parseLog(t, "4:-")},
 		"terms that go down":              raft.Append{PrevIndex: 5, Entries: parseLog(t, "2:x")},
-		"an older snapshot":               raft.Compact{Snapshot: meta(3, 2), Base: 3},
+		"an older snapshot":               raft.Compact{Snapshot: meta(2, 1), Base: 2},
 		"a snapshot of another term":      raft.Compact{Snapshot: meta(4, 3), Base: 4},
 		"a snapshot of what is not there": raft.Compact{Snapshot: meta(6, 3), Base: 5},
 		"a log from behind its snapshot":  raft.Compact{Snapshot: meta(4, 2), Base: 5},

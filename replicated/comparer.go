@@ -181,7 +181,8 @@ func (c *comparer) receive(from machine.NodeID, m note) (news bool) {
 			p.votes = map[uint64]uint64{}
 		}
 		p.votes[m.to] = m.digests[0]
-		judge(c, DivergedError{Index: m.to}, c.hashes.digest(m.to-1, m.to), func(p *peer) (uint64, bool) {
+		own := c.hashes.digest(m.to-1, m.to)
+		judge(c, DivergedError{Index: m.to, Log: (own^m.digests[0])&commandBits != 0}, own, func(p *peer) (uint64, bool) {
 			hash, voted := p.votes[m.to]
 			return hash, voted
 		})

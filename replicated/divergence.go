@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -27,11 +28,19 @@ type DivergedError struct {
 	// State is true, it is the index at which Verify has compared the states.
 	Index uint64
 	State bool
+	// Log means that the nodes have applied different commands at Index, so this
+	// node may have the only copy of acknowledged ones. The error then matches
+	// host.ErrDiverged instead of ErrDiverged, and the node must not be repaired.
+	Log bool
 	// Peers are the nodes that agree with each other.
 	Peers []machine.NodeID
 }
 
 func (e *DivergedError) Error() string {
+	if e.Log {
+		return fmt.Sprintf("replicated: %v: node %d has another command at log index %d of group %d than nodes %v; "+
+			"do not restart or repair any node: see \"Diverged replicas\" in docs/corruption.md", host.ErrDiverged, e.Node, e.Index, e.Group, e.Peers)
+	}
 	what := "result"
 	if e.State {
 		what = "state"
@@ -41,8 +50,13 @@ func (e *DivergedError) Error() string {
 		e.Node, what, e.Index, e.Group, e.Peers)
 }
 
-// Unwrap returns ErrDiverged.
-func (e *DivergedError) Unwrap() error { return ErrDiverged }
+// Unwrap returns ErrDiverged, or host.ErrDiverged if Log is set.
+func (e *DivergedError) Unwrap() error {
+	if e.Log {
+		return host.ErrDiverged
+	}
+	return ErrDiverged
+}
 
 // resultWindow is how many log entries a node can compare. Each takes 8 bytes.
 const resultWindow = 1 << 18
@@ -195,6 +209,10 @@ func (n *Node) compareResults() {
 // quarantine stops the node, and keeps it from starting again.
 func (n *Node) quarantine(e DivergedError) {
 	e.Node, e.Group = n.config.ID, n.number
+	if e.Log { // the node may be the one to recover
+		n.group.Fail(&e)
+		return
+	}
 	if err := n.host.Quarantine(n.number, e.Error()); err != nil {
 		n.config.Logger.Error("cannot record that the node has diverged: do not restart it before it is repaired", "error", err)
 	}
@@ -247,13 +265,13 @@ func (c *comparing) describe(s *Status) {
 func (s Status) replicaProblems() (problems []string) {
 	add := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	if s.Diverged != 0 {
-		add("the node has diverged from a majority of the voters at log index %d: repair it", s.Diverged)
+		add("the node has diverged from a majority of the voters at log index %d: see its error", s.Diverged)
 	}
 	for _, r := range s.Replicas {
 		learner := slices.ContainsFunc(s.Members, func(m MemberStatus) bool { return m.ID == r.ID && m.Kind == Learner.String() })
 		switch {
 		case r.Diverged != 0:
-			add("node %d has diverged from a majority of the voters at log index %d: repair it", r.ID, r.Diverged)
+			add("node %d has diverged from a majority of the voters at log index %d: see its error", r.ID, r.Diverged)
 		case s.Diverged != 0:
 		case r.ResultDiffers != 0:
 			add("the result of node %d at log index %d differs from this node's", r.ID, r.ResultDiffers)

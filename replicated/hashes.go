@@ -59,8 +59,12 @@ func (buffer *resultHasher) hash(index uint64, o rsm.Outcome) uint64 {
 		n := copy(buffer[:], rest)
 		crc, rest = crc32.Update(crc, castagnoli, buffer[:n]), rest[n:]
 	}
-	return mix(mix(index) ^ uint64(len(o.Result))<<32 ^ uint64(crc))
+	return mix(mix(index)^uint64(len(o.Result))<<32^uint64(crc))&^commandBits | (mix(mix(o.Session)^o.Seq)|1)&commandBits
 }
+
+// commandBits are the bits of a hash that identify the command. If they differ,
+// the logs do.
+const commandBits = 1<<16 - 1
 
 // mix is the output function of SplitMix64, a bijection. It keeps two wrong
 // results from canceling each other in a sum.

@@ -137,8 +137,9 @@ func size(ctx context.Context, out io.Writer, dir string, bytes int64, d time.Du
 		run  func() error
 	}{
 		{"write the state", func() error { return prefill(ctx, filepath.Join(dir, "1.db"), bytes) }},
-		{"start the nodes", func() error { return errors.Join(leader.start(), follower.start(), witness.start()) }},
+		{"start node 1", leader.start},
 		{"wait for node 1", func() error { return leader.serves(ctx) }},
+		{"start the other nodes", func() error { return errors.Join(follower.start(), witness.start()) }},
 		{"connect", func() (err error) {
 			client, err = replicated.Dial(ctx, []string{leader.address}, replicated.ClientConfig{})
 			return err
