@@ -123,6 +123,7 @@ func TestCommandWaitsForTheVersionOfAllMembers(t *testing.T) {
 		refused("but node 4 has announced no version")
 		c.next.version = 1
 		c.Start(4)
+		c.settled(t, 1) // the others may take longer to reconnect than DoVersion waits
 		refused("but node 4 runs version 1")
 		c.restart(4, 2, 0)
 		c.settled(t, 1)
