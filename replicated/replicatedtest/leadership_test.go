@@ -153,7 +153,7 @@ func TestLeadershipHasNoGaps(t *testing.T) {
 			consumers.Go(func() {
 				for change, err := range n.Leadership(t.Context()) {
 					if err != nil {
-						assert.ErrorIs(t, err, replicated.ErrClosed)
+						assert.ErrorIs(t, err, replicated.ErrClosed) //nolint:testifylint // not the test's goroutine
 						continue // which ends the loop too
 					}
 					seen[i] = append(seen[i], change)
