@@ -5,12 +5,13 @@ go 1.26.0
 require (
 	github.com/hashicorp/raft v1.8.0
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261226204620-ddf05b5c0d4a
+	github.com/tenet-go/tenet v0.0.0-20261226212655-5f7b944690f2
 	go.etcd.io/bbolt v1.5.0
 	go.uber.org/goleak v1.3.0
 )
 
 require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
 	github.com/fatih/color v1.13.0 // indirect
 	github.com/hashicorp/go-hclog v1.6.3 // indirect
 	github.com/hashicorp/go-immutable-radix v1.3.1 // indirect

@@ -154,7 +154,7 @@ func TestLeadershipHasNoGaps(t *testing.T) {
 				for change, err := range n.Leadership(t.Context()) {
 					if err != nil {
 						assert.ErrorIs(t, err, replicated.ErrClosed) //nolint:testifylint // not the test's goroutine
-						continue // which ends the loop too
+						continue                                     // which ends the loop too
 					}
 					seen[i] = append(seen[i], change)
 					time.Sleep(delay) // virtual
