@@ -28,6 +28,7 @@ func (r *runner[S]) check() (*Result, error) {
 	}
 	result := r.result
 	result.States, result.Unmapped = len(g.nodes), g.unmapped()
+	result.Omitted = slices.DeleteFunc(slices.Clone(g.program.Variables), func(name string) bool { return slices.Contains(g.projected, name) })
 	for _, n := range g.nodes {
 		result.Ambiguous += n.skipped
 		for _, c := range n.calls {

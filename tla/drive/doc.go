@@ -27,7 +27,7 @@
 // invariants or liveness: use package tla for that. It obeys CONSTRAINT and
 // ACTION_CONSTRAINT, and ignores VIEW and SYMMETRY. A step that consists of
 // several mapped actions, as in A /\ B, calls only the first: map the enclosing
-// definition instead. Do the same for I!A and J!A, which both have the name A.
-// The initial states, and the successors of one state, may number at most
-// 100,000.
+// definition instead. Do the same for I!A, J!A and I(n)!A, which all have the
+// name A and only its arguments. The initial states, and the successors of one
+// state, may number at most 100,000.
 package drive

@@ -117,6 +117,7 @@ func TestReports(t *testing.T) {
 	}
 	for want, change := range map[string]func(*driver){
 		"set either Config or Model":           func(d *driver) { d.Model = nil },
+		"no action has a function":             func(d *driver) { d.Actions = drive.Actions{"Push": nil, "Pop": nil} },
 		"a limit is negative":                  func(d *driver) { d.Walks = -1 },
 		"no action Psh (Push?)":                func(d *driver) { d.Actions["Psh"] = nil },
 		"func(*drive_test.queue, argument)":    func(d *driver) { d.Actions["Pop"] = func(*queue) {} },
@@ -164,6 +165,7 @@ Next == Toss \/ Show \/ Claim`, "")
 		{[]int{3}, false, "closest of 2 states"},
 		{[]int{2, 2, 1}, true, "covered 4 of 4 edges"},
 		{[]int{2, 1}, true, "skipped 1 calls"},
+		{[]int{2, 1}, true, "did not compare side"},
 		{[]int{3}, true, "at step 2, Show"},
 	} {
 		tosses := 0
@@ -206,6 +208,20 @@ Next == \/ x < 2 /\ ENABLED Add(0, 0) /\ LET y == x + 1 IN Add(y, 0)
 	require.NoError(t, err)
 	require.Equal(t, []string{"1 0", "2 0"}, got)
 	require.Equal(t, []string{"Never", "Set"}, r.Unmapped, "as in TLC, the innermost definition names a step")
+}
+
+// An action without primes is called, even if it is true in several ways.
+func TestReadsAreCalled(t *testing.T) {
+	r := drive.Driver[int]{
+		Model: load(t, `VARIABLE x
+Init == x = 2
+Below(n) == n < x
+Next == (\E n \in 0..3 : Below(n)) /\ UNCHANGED x`, ""),
+		New:     func() (int, error) { return 2, nil },
+		Actions: drive.Actions{"Below": func(int, int) {}},
+		State:   func(x int) (any, error) { return map[string]int{"x": x}, nil },
+	}.Test(t)
+	require.Equal(t, 2, r.Calls["Below"])
 }
 
 func FuzzQueue(f *testing.F) { queueDriver(f).Fuzz(f) }

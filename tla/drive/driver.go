@@ -38,7 +38,7 @@ type Driver[S any] struct {
 	// Actions has a function for each action.
 	Actions Actions
 	// State projects the system to a struct or map that value.StateOf converts.
-	// It may omit variables, but always the same ones.
+	// It may omit variables, but always the same ones: see [Result.Omitted].
 	State func(S) (any, error)
 
 	// MaxStates is the size of the largest model whose edges are all covered. A
@@ -128,8 +128,11 @@ func (d Driver[S]) runner(ctx context.Context, logf func(string, ...any)) (_ *ru
 	if (d.Config == "") == (d.Model == nil) {
 		errs = append(errs, errors.New("set either Config or Model"))
 	}
-	if d.New == nil || d.State == nil || len(d.Actions) == 0 {
-		errs = append(errs, errors.New("set New, State and Actions"))
+	if d.New == nil || d.State == nil {
+		errs = append(errs, errors.New("set New and State"))
+	}
+	if !slices.ContainsFunc(slices.Collect(maps.Values(d.Actions)), func(f any) bool { return f != nil }) {
+		errs = append(errs, errors.New("no action has a function: add one to Actions"))
 	}
 	if min(d.MaxStates, d.MaxSteps, d.Walks, d.Attempts) < 0 {
 		errs = append(errs, errors.New("a limit is negative: use 0 for the default of MaxStates, MaxSteps, Walks or Attempts"))

@@ -34,6 +34,8 @@ type Result struct {
 	// Unreached are the actions whose function was never called, Unmapped those
 	// that are not in Actions, and Excluded those that are mapped to nil.
 	Unreached, Unmapped, Excluded []string
+	// Omitted are the variables that State omits, which were not compared.
+	Omitted []string
 }
 
 // String returns a summary on one line.
@@ -48,6 +50,9 @@ func (r *Result) String() string {
 	if r.Ambiguous > 0 {
 		text += fmt.Sprintf("; skipped %d calls whose guards depend on variables that State omits", r.Ambiguous)
 	}
+	if len(r.Omitted) > 0 {
+		text += "; did not compare " + strings.Join(r.Omitted, ", ")
+	}
 	if len(r.Excluded) > 0 {
 		text += "; excluded " + strings.Join(r.Excluded, ", ")
 	}
@@ -58,10 +63,12 @@ func (r *Result) String() string {
 func (r *Result) Err() error {
 	var errs []error
 	if len(r.Unmapped) > 0 {
-		errs = append(errs, fmt.Errorf("no function for %s: add one to Actions, or nil to exclude the action", strings.Join(r.Unmapped, ", ")))
+		errs = append(errs, fmt.Errorf("no function for %s: add one to Actions, or nil to exclude the action; "+
+			"if it contains mapped actions, give its other branches their own definitions and map those", strings.Join(r.Unmapped, ", ")))
 	}
 	if len(r.Unreached) > 0 {
-		errs = append(errs, fmt.Errorf("never reached %s: check the guards, constants and limits, or map the action to nil", strings.Join(r.Unreached, ", ")))
+		errs = append(errs, fmt.Errorf("never reached %s: check the guards, constants and limits, "+
+			"and that no enclosing definition is in Actions; or map the action to nil", strings.Join(r.Unreached, ", ")))
 	}
 	return errors.Join(errs...)
 }

@@ -51,8 +51,9 @@ const (
 // fields of a nested struct.
 //
 // Of returns an error, which names the part of x, for any other type, for an
-// integer above 2^63-1, for two keys of a map that convert to one value, for
-// more than 100 levels of nesting (as in a cycle), and for more than 2^22 parts.
+// integer above 2^63-1, for two keys of a map or elements of a set that convert
+// to one value, for more than 100 levels of nesting (as in a cycle), and for
+// more than 2^22 parts.
 func Of(x any) (Value, error) {
 	var e encoder
 	return e.encode(reflect.ValueOf(x), tagOptions{}, 0)
@@ -159,10 +160,17 @@ func (e *encoder) list(x reflect.Value, o tagOptions, depth int) (Value, error) 
 		}
 		elems = append(elems, v)
 	}
-	if o.set {
-		return Set(elems...), nil
+	if !o.set {
+		return Tuple(elems...), nil
 	}
-	return Tuple(elems...), nil
+	// Dropping a duplicate would hide a bug such as a vote that counts twice.
+	slices.SortFunc(elems, Compare)
+	for i := 1; i < len(elems); i++ {
+		if elems[i-1] == elems[i] {
+			return Value{}, failf("the set has %s twice: if the code allows duplicates, remove them first", brief(elems[i]))
+		}
+	}
+	return Set(elems...), nil
 }
 
 func (e *encoder) mapping(x reflect.Value, o tagOptions, depth int) (Value, error) {

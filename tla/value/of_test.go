@@ -69,6 +69,9 @@ func TestOfErrors(t *testing.T) {
 			header
 			ID int
 		}{},
+		"Votes: the set has 1 twice": struct {
+			Votes []int `tla:",set"`
+		}{[]int{1, 2, 1}},
 		`unknown option "sets"`: struct {
 			A []int `tla:",sets"`
 		}{},
