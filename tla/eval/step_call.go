@@ -99,18 +99,23 @@ func (u *actionUse) compile(o *semantic.Object, args []argument, e *syntax.Apply
 	}
 	u.parameters = len(args)
 	var all []node
+	emit := u.program.yieldNext
 	for i, a := range args[:min(u.given, len(args))] {
-		if slot, ok := u.slotOf(a.expr, a.scope); ok {
+		slot, bound := u.slotOf(a.expr, a.scope)
+		if bound {
 			u.pinned[slot] = i
 		}
 		passed, given := u.argumentCode(a, false).sealed().asValue(), givenArgument(i)
-		all = append(all, &leaf{
-			func(f *frame) bool { return datum.Identical(given(f), passed(f)) },
-			conjunct{prefix: fmt.Sprintf("argument %d = ", i+1), expr: a.expr, scope: a.scope, left: given, right: passed},
-		})
+		same := func(f *frame) bool { return datum.Identical(given(f), passed(f)) }
+		if next := emit; !bound && u.unit.mode == stepping {
+			// An argument such as Head(queue) has a value only after the guards hold.
+			emit = func(f *frame) bool { return !same(f) || next(f) }
+			continue
+		}
+		all = append(all, &leaf{same, conjunct{prefix: fmt.Sprintf("argument %d = ", i+1), expr: a.expr, scope: a.scope, left: given, right: passed}})
 	}
 	if u.unit.mode == stepping {
-		return and(append(all, yielding(u.generateObject(o, args, e, sc, then{act: u.program.yieldNext}))))
+		return and(append(all, yielding(u.generateObject(o, args, e, sc, then{act: emit}))))
 	}
 	return and(append(all, (&formulas{compiler: u.compiler}).definition(o, args, e, sc)))
 }

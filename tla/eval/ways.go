@@ -14,7 +14,7 @@ import (
 // counted compiles a condition whose ways can be counted. ok is false if e is not
 // such a condition.
 func (c *compiler) counted(e syntax.Expr, sc *scope, k then) (a act, ok bool) {
-	if c.unit.mode != stepping || c.unit.called || k.spine || c.entered || c.info.Levels[e] > semantic.StateLevel {
+	if c.unit.mode != stepping || c.unit.called || k.spine || c.entered || c.labels != nil || c.info.Levels[e] > semantic.StateLevel {
 		return nil, false
 	}
 	x, many, ok := c.ways(e, sc)
