@@ -17,8 +17,9 @@ const (
 )
 
 // Check searches all schedules of any system. It fails the test with a
-// counterexample if a property is violated, and also if a goal is unreachable.
-// With go test -artifacts, it also keeps a picture of the counterexample.
+// counterexample if a property is violated. With go test -artifacts, it keeps a
+// picture of the counterexample. It also fails if a goal is unreachable, or if
+// the system has no properties.
 //
 // Check fails if the search is incomplete at depth 1,000, or at the first depth
 // with a million states in total. For other limits, call exhaustive.Check.
@@ -41,6 +42,8 @@ func Check(t testing.TB, system *explore.System) {
 			"use fewer nodes, or call exhaustive.Check with higher limits", result.Limit)
 	case len(result.Unreached) > 0:
 		t.Fatalf("none of the %d states reaches the goals %q", result.Distinct, result.Unreached)
+	case len(system.Properties) == 0:
+		t.Fatal("the system has no properties: pass some to plain.System")
 	default:
 		t.Logf("all properties hold in %d states", result.Distinct)
 	}

@@ -91,6 +91,7 @@ func TestCheckFails(t *testing.T) {
 		"sends to node 0, but the IDs are 1 to 2":       System[wrongNode](2),
 		`sets timer "retry", but has no method Timeout`: System[noTimeout](1),
 		"incomplete at its limit (depth 1000)":          System[counter](1),
+		"the system has no properties":                  System[idle](1),
 		"the system has no nodes":                       System[idle](-1),
 		`states reaches the goals ["never"]`:            System(1, Reachable("never", func([]idle) bool { return false })),
 		"Learn 1: deliver":                              System(2, Always("deaf", func(n []gossip) bool { return len(n[0].got) == 0 })),

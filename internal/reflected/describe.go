@@ -12,7 +12,7 @@ import (
 
 // String describes x and its type in one line. Values that [Append] accepts
 // have equal descriptions if and only if they have equal encodings.
-func String(x any) string { return text(reflect.ValueOf(&x).Elem(), nil) }
+func String(x any) string { return new(describer).text(reflect.ValueOf(&x).Elem()) }
 
 // Describe returns the result of the Describe or String method of x. Without
 // either, it describes a struct, or a pointer to one, with one line per field,
@@ -29,46 +29,63 @@ func Describe(x any) []string {
 	case !v.IsValid():
 		return []string{"nil"}
 	case v.Kind() == reflect.Struct:
-		return fieldTexts(v, nil)
+		return new(describer).fields(v)
 	}
-	return []string{text(v, nil)}
+	return []string{new(describer).text(v)}
 }
 
-// reference identifies a pointer, slice or map that is being described.
+// maxRepeats limits how often shared parts are described again, which can take
+// exponential time.
+const maxRepeats = 1000
+
+// reference identifies a pointer, slice or map.
 type reference struct {
 	typ     reflect.Type
 	address uintptr
 }
 
-func text(v reflect.Value, path []reference) string {
+type describer struct {
+	open    map[reference]bool // all that were seen; true while being described
+	repeats int
+}
+
+func (d *describer) text(v reflect.Value) string {
 	if nilable(v) && v.IsNil() {
 		return "nil"
 	}
-	if k := v.Kind(); k == reflect.Pointer || k == reflect.Map || k == reflect.Slice && v.Len() > 0 {
+	if k := v.Kind(); k == reflect.Map || (k == reflect.Pointer || k == reflect.Slice && v.Len() > 0) && v.Type().Elem().Size() > 0 {
 		r := reference{v.Type(), v.Pointer()}
-		if slices.Contains(path, r) {
+		switch open, seen := d.open[r]; {
+		case open:
 			return "<cycle>"
+		case seen && d.repeats == maxRepeats:
+			return "<shared>"
+		case seen:
+			d.repeats++
+		case d.open == nil:
+			d.open = map[reference]bool{}
 		}
-		path = append(path, r)
+		d.open[r] = true
+		defer func() { d.open[r] = false }()
 	}
 	switch v.Kind() {
 	case reflect.Pointer:
-		return "&" + text(v.Elem(), path)
+		return "&" + d.text(v.Elem())
 	case reflect.Interface:
 		if v = v.Elem(); v.Kind() == reflect.Struct {
-			return typeName(v.Type()) + text(v, path)
+			return typeName(v.Type()) + d.text(v)
 		}
-		return typeName(v.Type()) + "(" + text(v, path) + ")"
+		return typeName(v.Type()) + "(" + d.text(v) + ")"
 	case reflect.Struct:
-		return "{" + strings.Join(fieldTexts(v, path), ", ") + "}"
+		return "{" + strings.Join(d.fields(v), ", ") + "}"
 	case reflect.Slice, reflect.Array:
 		elements := make([]string, v.Len())
 		for i := range elements {
-			elements[i] = text(v.Index(i), path)
+			elements[i] = d.text(v.Index(i))
 		}
 		return "[" + strings.Join(elements, ", ") + "]"
 	case reflect.Map:
-		return "{" + strings.Join(entryTexts(v, path), ", ") + "}"
+		return "{" + strings.Join(d.entries(v), ", ") + "}"
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
 		return "<" + v.Kind().String() + ">"
 	default:
@@ -76,16 +93,16 @@ func text(v reflect.Value, path []reference) string {
 	}
 }
 
-func fieldTexts(v reflect.Value, path []reference) []string {
+func (d *describer) fields(v reflect.Value) []string {
 	fields := make([]string, v.NumField())
 	for i := range fields {
-		fields[i] = v.Type().Field(i).Name + ": " + text(v.Field(i), path)
+		fields[i] = v.Type().Field(i).Name + ": " + d.text(v.Field(i))
 	}
 	return fields
 }
 
-// entryTexts sorts integer keys by value, and other keys by their text.
-func entryTexts(v reflect.Value, path []reference) []string {
+// entries sorts integer keys by value, and other keys by their text.
+func (d *describer) entries(v reflect.Value) []string {
 	type entry struct {
 		signed   int64
 		unsigned uint64
@@ -93,7 +110,7 @@ func entryTexts(v reflect.Value, path []reference) []string {
 	}
 	var entries []entry
 	for key, value := range v.Seq2() {
-		e := entry{text: text(key, path) + ": " + text(value, path)}
+		e := entry{text: d.text(key) + ": " + d.text(value)}
 		if key.CanInt() {
 			e.signed = key.Int()
 		} else if key.CanUint() {

@@ -149,7 +149,7 @@ func (e *encoder) entries(b []byte, v reflect.Value) ([]byte, *unsupported) {
 			entry, err = e.value(entry, value)
 		}
 		if err != nil {
-			return nil, err.in("[" + text(key, nil) + "]")
+			return nil, err.in("[" + new(describer).text(key) + "]")
 		}
 		entries = append(entries, entry)
 	}

@@ -168,3 +168,11 @@ func TestDescribe(t *testing.T) {
 			v     any
 		}{map[int]string{10: "a", 2: "b", -1: "c"}, time.May, &[]int{1, 2}, func() {}, uint8(1)}))
 }
+
+func TestDescribeLimitsSharedParts(t *testing.T) {
+	var x any = 1
+	for range 60 { // 2^60 paths
+		x = &[2]any{x, x}
+	}
+	require.Contains(t, Describe(x)[0], "<shared>")
+}
