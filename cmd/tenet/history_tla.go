@@ -41,11 +41,6 @@ func (f *checkFlags) newChecker(r *report) (checker, error) {
 	if slices.ContainsFunc(ops, func(op history.Operation) bool { return op.Key != ops[0].Key }) {
 		r.note("each key is a separate %s; operations without a key share one", strings.TrimSuffix(filepath.Base(r.Model), ".tla"))
 	}
-	if strings.HasPrefix(r.Format, "calls-") && !slices.ContainsFunc(ops, func(op history.Operation) bool {
-		return op.Status == history.OK && !op.Input.IsNil() && op.Input != op.Output
-	}) {
-		r.note("every result repeats its argument, as in a table with the column value; an action that has both needs the columns input and output")
-	}
 	return func(ctx context.Context, o linearizability.Options) (*linearizability.Verdict, error) {
 		return object.Check(ctx, r.history, o)
 	}, nil

@@ -88,7 +88,7 @@ func (c *calls) history() (*history.History, error) {
 		return !r.cells[roleStatus].IsNil() && statuses[canonical(r.cells[roleStatus].String())] == history.OK
 	})
 	clocks := c.clocks()
-	h := &history.History{Name: c.name, Operations: make([]history.Operation, len(c.records))}
+	h := &history.History{Name: c.name, Operations: make([]history.Operation, len(c.records)), OneValue: c.oneValue()}
 	unknown, reads, results := 0, 0, 0
 	for i := range c.records {
 		op, r := &h.Operations[i], &c.records[i]
@@ -115,6 +115,13 @@ func (c *calls) history() (*history.History, error) {
 		c.info.note(fmt.Sprintf("unknown outcome (an error, a timeout or no end time): %s", display.Plural(unknown, "call")))
 	}
 	return h, nil
+}
+
+// oneValue reports whether the table lacks a column for arguments or one for
+// results. A value column may stand for either, so it counts as neither.
+func (c *calls) oneValue() bool {
+	has := func(r role) bool { return c.column[r] != "" }
+	return !has(roleOutput) || !has(roleInput) && (has(roleValue) || !has(roleNew))
 }
 
 // noResults is the message for an input whose reads seem to have their results

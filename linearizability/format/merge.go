@@ -63,6 +63,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 			}
 		}
 		all.Operations, all.Ignored = append(all.Operations, h.Operations...), all.Ignored+h.Ignored
+		all.OneValue = all.OneValue || h.OneValue && len(h.Operations) > 0
 		ends = append(ends, len(all.Operations))
 		total.Format, total.Model = cmp.Or(total.Format, info.Format), cmp.Or(total.Model, info.Model)
 		total.Events, total.Bytes, total.Anonymous = total.Events+info.Events, total.Bytes+info.Bytes, total.Anonymous || info.Anonymous

@@ -73,6 +73,10 @@ type History struct {
 	// Untimed is true if the source has no real-time order. Call and Return
 	// then only order the operations within each process.
 	Untimed bool
+	// OneValue is true if the source is a table without separate fields for
+	// arguments and results. Input and Output are then unreliable for an
+	// operation that has both.
+	OneValue bool
 	// Packed holds the arguments and results of the operations if the reader
 	// packed them. Their Input and Output are then nil; see At and Unpack.
 	Packed *Packed

@@ -26,7 +26,7 @@ import (
 type objectModel struct {
 	*Object
 	actions    map[string]*action // by Operation.F
-	null       datum.Datum
+	null       datum.Datum        // zero if the object has no Nil
 	initial    *states
 	evaluators sync.Pool
 
@@ -44,6 +44,9 @@ func (m *objectModel) prepare(h *history.History) error {
 	for i := range h.Operations {
 		if op := &h.Operations[i]; m.actions[op.F] == nil {
 			a, err := m.find(op.F)
+			if err == nil && h.OneValue && a.hasResult && len(a.params) > 0 {
+				err = fmt.Errorf("%s has an argument and a result, but the table does not separate them: expected the columns input and output; choose them with --field input=NAME --field output=NAME", a.name)
+			}
 			if err != nil {
 				return &history.Error{Name: h.Name, Line: int(op.CallLine), Msg: err.Error()}
 			}
@@ -74,7 +77,10 @@ func (m *objectModel) initialize() (err error) {
 			return fmt.Errorf("%s:%v: the assumption is false: change the constants in the configuration", a.File, a.Span.Start)
 		}
 	}
-	if m.null = datum.Model(nilName); p.View != nil {
+	if m.models[nilName] {
+		m.null = datum.Model(nilName)
+	}
+	if p.View != nil {
 		if m.null, err = e.Value(p.View, nil, nil); err != nil {
 			return fmt.Errorf("%w; write CONSTANT Nil instead of this definition", err)
 		}
@@ -110,7 +116,6 @@ func (m *objectModel) Decode(op *history.Operation) (decoded model.Action, err e
 	if err != nil {
 		return decoded, err
 	}
-	m.convertAll(args)
 	decoded = model.Action{Op: model.Other, Known: op.Status == history.OK, C: history.String(op.F)}
 	if len(args) > 0 {
 		decoded.A = op.Input
@@ -124,6 +129,9 @@ func (m *objectModel) Decode(op *history.Operation) (decoded model.Action, err e
 		decoded.B = op.Output
 	case !acknowledges(op):
 		err = fmt.Errorf("%s returned %.60s, but %s has no result: add a last parameter named result", op.F, op.Output, a.name)
+	}
+	if err == nil {
+		m.convertAll(args) // reports a bad value before the search, with its line
 	}
 	return decoded, err
 }

@@ -89,7 +89,7 @@ func (o *Object) addModels(v *config.Value) {
 	if v == nil {
 		return
 	}
-	if v.Kind == config.Model && v.Text != nilName {
+	if v.Kind == config.Model {
 		o.models[v.Text] = true
 	}
 	for _, e := range v.Elems {

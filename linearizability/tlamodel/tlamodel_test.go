@@ -146,6 +146,8 @@ func TestConvention(t *testing.T) {
 		{"Do", get + "DoAppend(v) == x' = v", "", "[:append {:a [1 #{:b}]} nil] [:get nil {:a [1 #{:b}]}]", "valid"},
 		{"model values", "CONSTANT S\nHas(v, result) == result = (v \\in S)", "CONSTANT S = {a}", "[:has :a true] [:has :b false]", "valid"},
 		{"own Nil", get + "Nil == 0", "", "[:get nil nil]", "valid"},
+		{"Nil in the configuration", get + "CONSTANT None\nInit == x = None", "CONSTANT None = Nil", "[:get nil nil]", "valid"},
+		{"unexpected nil", get + "CONSTANT Nil", "", "[:get nil nil]", "invalid"},
 		{"SPECIFICATION", get + "Spec == x = 7 /\\ [][x' = x]_x", "SPECIFICATION Spec", "[:get nil 7]", "valid"},
 		{"CONFIG section", get + "Init == x = 0\nOne == x = 1\n====\n---- CONFIG M ----\nINIT One", "", "[:get nil 1]", "valid"},
 
@@ -155,6 +157,8 @@ func TestConvention(t *testing.T) {
 		{"misnamed result", "Get(r) == r = x", "", "[:get nil 0]", "add a last parameter named result"},
 		{"ignored argument", get, "", "[:get 5 0]", "Get takes none"},
 		{"too few arguments", "Put(a, b) == x' = a", "", "[:put 1 nil]", "Put takes the arguments [a b]"},
+		{"nil under another name", get + "CONSTANT None\nInit == x = None", "CONSTANT None = None", "[:get nil nil]", "has no Nil"},
+		{"missing argument", "Put(v) == x' = v", "", "[:put nil nil]", "has no Nil"},
 		{"float", get, "", "[:get nil 0.5]", "0.5 has no TLA+ value"},
 		{"mixed set", get, "", `[:get nil #{1 "a"}]`, "compare"},
 		{"evaluation", "Div(n) == x' = n \\div x", "", "[:div 1 nil]", "cannot evaluate div 1 in the state x = 0: M.tla:4:"},

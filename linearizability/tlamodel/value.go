@@ -27,6 +27,9 @@ func catch(err *error) {
 func (m *objectModel) convert(v history.Value) datum.Datum {
 	switch v.Kind() {
 	case history.KindNil:
+		if m.null.IsZero() {
+			panic(&datum.Error{Message: fmt.Sprintf("an argument or result is nil or missing, but %s has no Nil: record the value, or declare CONSTANT Nil and use it for nil", m.file)})
+		}
 		return m.null
 	case history.KindBool:
 		b, _ := v.Bool()
@@ -36,7 +39,7 @@ func (m *objectModel) convert(v history.Value) datum.Datum {
 		return datum.Int(n)
 	case history.KindString, history.KindKeyword, history.KindSymbol:
 		text, _ := v.Text()
-		if m.models[text] {
+		if m.models[text] && text != nilName {
 			return datum.Model(text)
 		}
 		return datum.String(text)
