@@ -254,7 +254,7 @@ func (f *exploreFlags) print(command *cobra.Command, r *exploreReport) error {
 		r.Violation.Replay = replay
 	}
 	err := printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
-	return errors.Join(err, f.page.writeViolation(command, r.system, r.violation, replay))
+	return cmp.Or(err, f.page.writeViolation(command, r.system, r.violation, replay))
 }
 
 // saveSchedule writes the schedule of a violation to a file and returns the

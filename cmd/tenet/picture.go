@@ -18,7 +18,8 @@ func (p *pictureFile) register(command *cobra.Command, what string) {
 }
 
 // write writes the diagram that draw returns, if the flag asks for a page. draw
-// returns nil if there is nothing to draw.
+// returns nil if there is nothing to draw. write prints its own error, and
+// callers return it only if they have no other, so that it hides no verdict.
 func (p pictureFile) write(command *cobra.Command, draw func() *diagram.Diagram) error {
 	if p == "" || p == "none" { // as for histories
 		return nil
@@ -29,7 +30,6 @@ func (p pictureFile) write(command *cobra.Command, draw func() *diagram.Diagram)
 		return nil
 	}
 	if err := d.WriteFile(string(p)); err != nil {
-		// Printed here, because the exit code of a violation takes precedence.
 		fmt.Fprintf(command.ErrOrStderr(), "tenet: --page: %v\n", err)
 		return exitCode(exitUsage)
 	}

@@ -26,6 +26,7 @@ func TestPictures(t *testing.T) {
 		{"simulate twopc --events 10 --page DIR/p", exitHolds, "", "no counterexample to draw"},
 		{"simulate cluster --seed 2 --set nodes=1 --page DIR/p", exitHolds, `"kind":"client"`, "page: "},
 		{"spec check ../../docs/pictures/Retry.tla --page DIR/p", 13, "repeat forever.", "page: "},
+		{"spec check ../../docs/pictures/Retry.tla --page DIR/missing/p", 13, "", "--page: open "},
 		{"spec check ../../docs/pictures/Retry.tla --engine tlc --page DIR/p", exitUsage, "", "--page needs --engine go"},
 		{"explore twopc --listen 127.0.0.1:0", exitUsage, "", "--listen needs --serve"},
 		{"explore twopc --serve --listen 8080", exitUsage, "", "needs a loopback address"},

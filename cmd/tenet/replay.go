@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -49,7 +50,7 @@ the code.`,
 		if r == nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
-		return errors.Join(printReplay(command, args[0], r, err), page.write(command, func() *diagram.Diagram {
+		return cmp.Or(printReplay(command, args[0], r, err), page.write(command, func() *diagram.Diagram {
 			d := rundiagram.OfReplay(system, r, s.Value(schedule.PropertyKey))
 			if err != nil {
 				d.Verdict, d.Reason, d.Excerpt = diagram.Diverged, "The next event of the schedule does not match the code.", err.Error()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -166,7 +165,7 @@ func (f *simulateFlags) print(command *cobra.Command, r *simulateReport) error {
 		r.Violation.Replay = replay
 	}
 	err := printReport(command, r.Outcome, f.json, r, func(w io.Writer) error { return r.write(w, replay) })
-	return errors.Join(err, f.page.writeViolation(command, r.system, r.violation, replay))
+	return cmp.Or(err, f.page.writeViolation(command, r.system, r.violation, replay))
 }
 
 func (r *simulateReport) write(w io.Writer, replay string) error {

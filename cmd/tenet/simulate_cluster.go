@@ -99,7 +99,7 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 			return err
 		}
 		r := newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(plan, log))
-		return errors.Join(f.print(command, r), f.draw(command, r, system, plan))
+		return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
 	}
 	totals, err := f.find(command, log)
 	if err != nil {
@@ -132,7 +132,7 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 	} else if totals.Runs == 1 {
 		system, plan = f.search.Draw(f.search.Seed)
 	}
-	return errors.Join(f.print(command, r), f.draw(command, r, system, plan))
+	return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
 }
 
 // draw runs a plan again to write its page. system is nil if there is no plan.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -196,16 +197,15 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 	} else {
 		err = r.write(out, f.coverage)
 	}
-	err = errors.Join(err, f.page.write(command, func() *diagram.Diagram {
+	if r.ExitCode != 0 {
+		err = errors.Join(err, exitCode(r.ExitCode))
+	}
+	return cmp.Or(err, f.page.write(command, func() *diagram.Diagram {
 		if r.Result == nil || len(r.Result.Trace) == 0 {
 			return nil
 		}
 		return specdiagram.Of(config, r.loaded, r.Result)
 	}))
-	if r.ExitCode != 0 {
-		err = errors.Join(err, exitCode(r.ExitCode))
-	}
-	return err
 }
 
 // checkGo checks the model with the engine of package tla. Errors in the model

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -148,7 +149,7 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	}
 	r := f.report(file, found)
 	r.Seconds = time.Since(begin).Seconds()
-	return errors.Join(f.print(command.OutOrStdout(), r), f.draw(command, file, m, found))
+	return cmp.Or(f.print(command.OutOrStdout(), r), f.draw(command, file, m, found))
 }
 
 func (f *specTraceFlags) draw(command *cobra.Command, title string, m *tla.Model, found *trace.Result) error {

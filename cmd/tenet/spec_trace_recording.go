@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -73,5 +74,5 @@ func (f *specTraceFlags) runRecording(command *cobra.Command, m *tla.Model, path
 	}
 	r := f.report(name, found)
 	r.Processes, r.States, r.Truncated, r.Seconds = recording.Processes, found.States, recording.Truncated, time.Since(begin).Seconds()
-	return errors.Join(f.print(command.OutOrStdout(), r), f.draw(command, name, m, found))
+	return cmp.Or(f.print(command.OutOrStdout(), r), f.draw(command, name, m, found))
 }

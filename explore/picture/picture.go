@@ -27,7 +27,7 @@ type TB interface {
 
 // Log writes the page of a violation to counterexample.html in the test's
 // artifact directory, and logs how to get it. It does nothing if v is nil, and
-// never fails the test.
+// never fails the test. A second call in one test replaces the page.
 func Log(t TB, system *explore.System, v *explore.Violation) {
 	t.Helper()
 	if v == nil {

@@ -191,6 +191,44 @@ func TestServe(t *testing.T) {
 	request("GET", "", "/other", http.StatusNotFound)
 }
 
+// get returns the status of a request with these header names and values, or 0.
+func get(ctx context.Context, url string, header ...string) int {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return 0
+	}
+	for r.Close = true; len(header) > 0; header = header[2:] {
+		r.Header.Set(header[0], header[1])
+	}
+	response, err := http.DefaultClient.Do(r)
+	if err != nil || response.Body.Close() != nil {
+		return 0
+	}
+	return response.StatusCode
+}
+
+func TestOtherSitesCanOnlyLink(t *testing.T) {
+	url := serve(t, counters(explore.Once))
+	for dest, want := range map[string]int{"document": http.StatusOK, "image": http.StatusForbidden, "empty": http.StatusForbidden} {
+		require.Equal(t, want, get(t.Context(), url, "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", dest), dest)
+	}
+}
+
+func TestServeLimitsWaitingRequests(t *testing.T) {
+	s, release := counters(explore.Once), make(chan struct{})
+	s.Properties[0].Holds = func(*explore.World) error { <-release; return nil }
+	url, statuses := serve(t, s), make(chan int, 17)
+	for range cap(statuses) {
+		go func() { statuses <- get(t.Context(), url) }()
+	}
+	first := <-statuses
+	close(release)
+	require.Equal(t, http.StatusServiceUnavailable, first)
+	for range cap(statuses) - 1 {
+		require.Equal(t, http.StatusOK, <-statuses)
+	}
+}
+
 func TestServeNeedsLoopback(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

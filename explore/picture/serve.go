@@ -12,7 +12,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
@@ -21,8 +21,11 @@ import (
 	"github.com/tenet-go/tenet/internal/rundiagram"
 )
 
-// maxPath is the maximum number of events in a link.
-const maxPath = 500
+const (
+	maxPath     = 500 // events in a link
+	maxRequests = 16  // that are served or wait for their turn
+	ioTimeout   = 10 * time.Second
+)
 
 // Serve serves the interactive explorer of a system until ctx ends, and then
 // returns nil. It prints the URL to out. The address must be a loopback
@@ -48,7 +51,9 @@ func Serve(ctx context.Context, system *explore.System, address string, out io.W
 	if _, err := fmt.Fprintf(out, "Exploring %s at http://%s/\n", system.Name, listener.Addr()); err != nil {
 		return errors.Join(err, listener.Close())
 	}
-	server := &http.Server{Handler: &explorer{system: system}, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
+	e := &explorer{system: system, turn: make(chan struct{}, 1)}
+	defer func() { e.turn <- struct{}{} }() // no request uses system after the return
+	server := &http.Server{Handler: e, ReadHeaderTimeout: ioTimeout, IdleTimeout: ioTimeout, MaxHeaderBytes: 64 << 10}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // Serve reports the listener's errors
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
@@ -62,15 +67,21 @@ func isLoopback(host string) bool {
 }
 
 type explorer struct {
-	mu     sync.Mutex // a System need not be safe for concurrent use
 	system *explore.System
+	// turn is held while a page is built and sent: a System need not be safe
+	// for concurrent use, and only one page is in memory.
+	turn     chan struct{}
+	requests atomic.Int32
 }
 
 func (e *explorer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
+	site := r.Header.Get("Sec-Fetch-Site")
 	switch {
 	case !isLoopback((&url.URL{Host: r.Host}).Hostname()): // DNS rebinding
 		http.Error(w, "the Host header must be localhost or a loopback address", http.StatusForbidden)
+	case (site == "cross-site" || site == "same-site") && r.Header.Get("Sec-Fetch-Dest") != "document":
+		http.Error(w, "another site may link to the explorer, but not load it", http.StatusForbidden)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		w.Header().Set("Allow", "GET, HEAD")
 		http.Error(w, "only GET and HEAD are allowed", http.StatusMethodNotAllowed)
@@ -79,16 +90,33 @@ func (e *explorer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		http.Error(w, "malformed link: "+err.Error(), http.StatusBadRequest)
 	default:
-		d, err := e.follow(strings.FieldsFunc(query.Get("path"), func(r rune) bool { return r == '-' }))
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		w.Header().Set("Content-Type", "text/html; charset=utf-8")
-		w.Header().Set("Content-Security-Policy", "frame-ancestors 'none'")
-		w.Header().Set("Cache-Control", "no-store")
-		_ = d.Write(w) // the browser has gone
+		e.servePath(r.Context(), w, strings.FieldsFunc(query.Get("path"), func(r rune) bool { return r == '-' }))
 	}
+}
+
+func (e *explorer) servePath(ctx context.Context, w http.ResponseWriter, path []string) {
+	defer e.requests.Add(-1)
+	if e.requests.Add(1) > maxRequests {
+		http.Error(w, "too many requests are waiting: try again", http.StatusServiceUnavailable)
+		return
+	}
+	select {
+	case e.turn <- struct{}{}:
+		defer func() { <-e.turn }()
+	case <-ctx.Done():
+		return
+	}
+	d, err := e.follow(path)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.Header().Set("Content-Security-Policy", "frame-ancestors 'none'")
+	w.Header().Set("Cache-Control", "no-store")
+	// Both fail only if the browser has gone or does not read.
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(ioTimeout))
+	_ = d.Write(w)
 }
 
 // token names an event in a link. Unlike an index, it does not select another
@@ -105,8 +133,6 @@ func (e *explorer) follow(path []string) (*diagram.Diagram, error) {
 	if len(path) > maxPath {
 		return nil, fmt.Errorf("the link has %d events, and the limit is %d", len(path), maxPath)
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
 	course, v := schedule.Begin(e.system, nil)
 	for i, name := range path {
 		candidates, happened := course.Candidates(), false

@@ -80,6 +80,9 @@ const (
 	Client Kind = "client"
 	Fault  Kind = "fault"
 	Note   Kind = "note"
+	// Rejected is an event that cannot follow the other steps. Several are
+	// alternatives, not a sequence.
+	Rejected Kind = "rejected"
 )
 
 // State is a part of the global state, such as that of one node.
@@ -107,6 +110,7 @@ const (
 	Delivered Fate = "delivered"
 	Duplicate Fate = "duplicate"
 	Lost      Fate = "lost"
+	Removed   Fate = "removed" // received or lost
 	Pending   Fate = "pending" // lost or still in flight
 )
 

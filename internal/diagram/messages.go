@@ -24,9 +24,9 @@ func (m *Messages) Send(key string, step, from, to int, label string) {
 	m.Arrows = append(m.Arrows, Arrow{From: from, To: to, Sent: step, Fate: Pending, Label: label})
 }
 
-// End records that a message is Delivered or Lost in a step. A delivery of a
-// message that is no longer in flight is a Duplicate. End reports whether the
-// message was ever sent.
+// End records that a message is Delivered, Lost or Removed in a step. A
+// delivery of a message that is no longer in flight is a Duplicate. End reports
+// whether the message was ever sent.
 func (m *Messages) End(key string, step int, fate Fate) bool {
 	latest, sent := m.latest[key]
 	if waiting := m.inFlight[key]; len(waiting) > 0 {

@@ -17,7 +17,8 @@
   const failed = run.dataset.failed === 'true';
 
   const ROW = 25;
-  const LANE = lanes.length > 5 ? 58 : 88;
+  const NAME = 32; // characters of a lane's name
+  const LANE = Math.max(lanes.length > 5 ? 58 : 88, ...lanes.map((name) => 8 * Math.min(name.length, NAME)));
   const left = 34 + 8 * Math.max(...steps.map((s) => s.label.length));
   const textX = left + lanes.length * LANE + 12;
   /** @param {number} lane */
@@ -47,6 +48,7 @@
     start: ['m-6 -5h12l-6 11z', 'start or recovery'],
     fault: ['m0 -7l7 7l-7 7l-7 -7z', 'a fault begins or ends'],
     note: ['m-5 -1h10v2h-10z', 'log message'],
+    rejected: ['m-6 0a6 6 0 1 0 12 0a6 6 0 1 0 -12 0m2 4l8 -8', 'an event that the spec does not allow next'],
   };
   /** @type {(parent: Element, kind: string, cx: number, cy: number) => SVGElement} */
   const symbol = (parent, kind, cx, cy) => draw(parent, 'path', { class: `symbol ${kind}`, d: `M${cx} ${cy}${symbols[kind][0]}` });
@@ -56,6 +58,7 @@
     delivered: ['M-12 -4l7 4l-7 4', 'message'],
     duplicate: ['M-12 -4l7 4l-7 4M-17 -4l7 4l-7 4', 'delivered again'],
     lost: ['M-4 -4l8 8m0 -8l-8 8', 'lost'],
+    removed: ['M-12 -4l7 4l-7 4', 'removed from the network: received or lost'],
     pending: ['M0 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0 -5 0', 'not delivered: lost or still in flight'],
   };
   /** @type {(parent: Element, fate: string, x1: number, y1: number, x2: number, y2: number) => SVGElement} */
@@ -72,7 +75,7 @@
   const svg = draw(run, 'svg', { height: (steps.length + (ending ? 1 : 0)) * ROW + 4 });
   const rows = steps.map((s, i) => {
     const row = draw(svg, 'rect', { class: 'row', id: `row${i}`, y: i * ROW, width: '100%', height: ROW });
-    row.classList.toggle('failing', failed && (loop > 0 ? i >= loop : i === last));
+    row.classList.toggle('failing', failed && (loop > 0 ? i >= loop : i === last || s.kind === 'rejected'));
     draw(row, 'title', {}, `${s.action} ${s.detail ?? ''}`);
     row.addEventListener('click', () => select(i));
     return row;
@@ -102,7 +105,7 @@
   svg.setAttribute('width', String(width));
   if (lanes.length > 0) {
     const head = draw(byId('head'), 'svg', { width, height: ROW });
-    lanes.forEach((name, lane) => draw(head, 'text', { class: 'name', x: x(lane), y: 18 }, clip(name, Math.floor(LANE / 7))));
+    lanes.forEach((name, lane) => draw(head, 'text', { class: 'name', x: x(lane), y: 18 }, clip(name, NAME)));
   }
 
   /** @type {(text: string, paint: (icon: Element) => void) => void} */

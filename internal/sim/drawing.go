@@ -124,6 +124,7 @@ func (g *drawing) evict() {
 	e := g.window[0]
 	g.window, g.before = g.window[1:], diagram.Merge(g.before, e.States)
 	if e.Kind == diagram.Fault || e.Kind == diagram.Crash || e.Kind == diagram.Start {
+		e.States = nil // the later steps that replace them are omitted
 		if g.landmarks = append(g.landmarks, e); len(g.landmarks) <= maxLandmarks {
 			return
 		}

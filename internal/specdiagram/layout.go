@@ -19,6 +19,9 @@ var (
 
 const (
 	maxLanes = 16
+	// maxCopies limits the arrows for the copies of a message that one step adds
+	// to a bag or removes from it.
+	maxCopies = 16
 	// maxProbes limits how often the next-state relation is evaluated to find
 	// the messages that steps read.
 	maxProbes = 5000
@@ -166,7 +169,9 @@ func (l *layout) connect(i int, active []int) []int {
 			// A further copy in a bag may come from the network, not the sender.
 			if had := copies(before[v], m); m.copies > had {
 				from := slices.Index(l.nodes, m.from)
-				l.messages.Send(fmt.Sprint(v, m.text), i, from, slices.Index(l.nodes, m.to), m.text)
+				for range min(m.copies-had, maxCopies) {
+					l.messages.Send(fmt.Sprint(v, m.text), i, from, slices.Index(l.nodes, m.to), m.text)
+				}
 				if had == 0 && !slices.Contains(active, from) {
 					active = append(active, from)
 				}
@@ -176,15 +181,29 @@ func (l *layout) connect(i int, active []int) []int {
 	for _, v := range l.networks {
 		for _, m := range before[v] {
 			key, acts := fmt.Sprint(v, m.text), slices.Contains(active, slices.Index(l.nodes, m.to))
-			switch removed := copies(after[v], m) < m.copies; {
-			case removed && !acts:
-				l.messages.End(key, i, diagram.Lost)
-			case removed, acts && l.needs(i, v, m):
-				l.messages.End(key, i, diagram.Delivered)
+			removed, fate := m.copies-copies(after[v], m), diagram.Delivered
+			if removed > 0 && !acts {
+				fate = l.removal(i)
+			} else if removed <= 0 && acts && l.needs(i, v, m) {
+				removed = 1
+			}
+			for range min(removed, maxCopies) {
+				l.messages.End(key, i, fate)
 			}
 		}
 	}
 	return active
+}
+
+// removal returns the fate of a message that step i removes without an effect
+// on the receiver's lane. A variable outside the lanes may be the receiver's.
+func (l *layout) removal(i int) diagram.Fate {
+	for v, after := range l.trace[i].State {
+		if !slices.Contains(l.perNode, v) && !slices.Contains(l.networks, v) && !datum.Identical(l.trace[i-1].State[v], after) {
+			return diagram.Removed
+		}
+	}
+	return diagram.Lost
 }
 
 // needs reports whether step i would be impossible without a message that stays
@@ -228,6 +247,9 @@ func (l *layout) notes() (notes []string) {
 	if len(l.networks) > 0 {
 		notes = append(notes, "The arrows are inferred from: "+names(l.networks)+". An arrow ends at a step of the receiver that removes the message "+
 			"or is impossible without it. A message that is removed without an effect on the receiver is drawn as lost.")
+	}
+	if slices.ContainsFunc(l.messages.Arrows, func(a diagram.Arrow) bool { return a.Fate == diagram.Removed }) {
+		notes = append(notes, "If such a step changes a variable that belongs to no lane, the message may have been received instead.")
 	}
 	if l.probes > maxProbes {
 		notes = append(notes, fmt.Sprintf("The search for deliveries stopped after %d tests, so later ones may be missing.", maxProbes))

@@ -34,7 +34,10 @@ func OfRejection(title string, p *eval.Program, r *trace.Result) *diagram.Diagra
 	l := &layout{program: p}
 	for i, s := range r.Behavior[first:] {
 		l.trace = append(l.trace, check.Step{State: s.State})
-		step := diagram.Step{Label: strconv.Itoa(first + i), Lane: lane(s.Process), Action: cmp.Or(s.Call(), "Initial state"), States: l.describe(s.State)}
+		step := diagram.Step{Label: strconv.Itoa(first + i), Lane: lane(s.Process), Action: s.Call(), States: l.describe(s.State)}
+		if first+i == 0 {
+			step.Action = cmp.Or(step.Action, "Initial state")
+		}
 		if i > 0 {
 			step.Detail = l.changes(i)
 		}
@@ -48,7 +51,14 @@ func OfRejection(title string, p *eval.Program, r *trace.Result) *diagram.Diagra
 		}
 	}
 	for _, b := range r.Failure.Blocked {
-		d.Steps = append(d.Steps, diagram.Step{Lane: lane(b.Process), Kind: diagram.Fault, Action: b.Event, Detail: fmt.Sprintf("not allowed: %s:%d", b.File, b.Line)})
+		d.Steps = append(d.Steps, diagram.Step{Lane: lane(b.Process), Kind: diagram.Rejected, Action: b.Event, Detail: fmt.Sprintf("not allowed: %s:%d", b.File, b.Line)})
+	}
+	if f := r.Failure; len(f.Blocked) == 0 {
+		d.Steps = append(d.Steps, diagram.Step{
+			Lane: diagram.NoLane, Kind: diagram.Rejected, Action: cmp.Or(f.Action, "Event"), Detail: fmt.Sprint("not allowed: line ", f.Line),
+		})
+	} else if len(f.Blocked) > 1 {
+		d.Ending = fmt.Sprintf("The last %d events are alternatives: the spec allows none of them next.", len(f.Blocked))
 	}
 	if first > 0 {
 		d.Notes = append(d.Notes, fmt.Sprintf("Only the last %d of %d steps are shown.", maxRecorded, len(r.Behavior)-1))

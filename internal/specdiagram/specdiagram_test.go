@@ -3,6 +3,7 @@ package specdiagram_test
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/internal/specdiagram"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/trace"
 )
 
 func draw(t *testing.T, m *tla.Model) (d *diagram.Diagram, arrows []string) {
@@ -47,6 +49,13 @@ func TestInference(t *testing.T) {
 			`n = <<0, 0>> /\ net = [m \in {M(1)} |-> 1]`, `n' = [n EXCEPT ![2] = 2] /\ net' = [net EXCEPT ![M(1)] = 0]`, "n[2] < 2",
 			[]string{"[1]", "[2]"}, []string{"[1]0 [2]1 delivered"},
 		},
+		"two copies at once": {
+			`n = <<0, 0>> /\ net = [m \in {M(1)} |-> 2]`, `n' = [n EXCEPT ![2] = @ + 1] /\ net' = [net EXCEPT ![M(1)] = @ - 1]`, "n[2] < 2",
+			[]string{"[1]", "[2]"}, []string{"[1]0 [2]1 delivered", "[1]0 [2]2 delivered"},
+		},
+		"a receiver whose state is outside the lanes": {
+			`n = <<0, 0>> /\ net = {M(1)}`, `n' = <<0, 2, 0>> /\ net' = {}`, "n[2] < 2", []string{"[1]", "[2]"}, []string{"[1]0 [2]1 removed"},
+		},
 		"an array is not a set of nodes": {`n = <<0, 0>> /\ net = {}`, `n' = <<1, 0>> /\ UNCHANGED net`, "n[1] = 0", nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,4 +71,18 @@ func TestInference(t *testing.T) {
 			require.Equal(t, c.excerpt, d.Excerpt)
 		})
 	}
+}
+
+func TestRejectionEndsWithTheRejectedEvent(t *testing.T) {
+	m, err := tla.Load(fstest.MapFS{
+		"S.cfg": {Data: []byte("INIT Init NEXT Next")},
+		"S.tla": {Data: []byte("---- MODULE S ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = n + 1\n====")},
+	}, "S.cfg")
+	require.NoError(t, err)
+	events := `{"state": {"n": 0}}` + "\n" + `{"state": {"n": 1}}` + "\n" + `{"state": {"n": 5}}` + "\n"
+	r, err := trace.Check(t.Context(), m.Program, strings.NewReader(events), trace.Options{})
+	require.NoError(t, err)
+	d := specdiagram.OfRejection("", m.Program, r)
+	require.Len(t, d.Steps, 3)
+	require.Equal(t, diagram.Step{Lane: diagram.NoLane, Kind: diagram.Rejected, Action: "Event", Detail: "not allowed: line 3"}, d.Steps[2])
 }
