@@ -2,6 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -29,11 +32,24 @@ func (p pictureFile) write(command *cobra.Command, draw func() *diagram.Diagram)
 		fmt.Fprintf(command.ErrOrStderr(), "tenet: %s was not written: there is no counterexample to draw\n", p)
 		return nil
 	}
-	if err := d.WriteFile(string(p)); err != nil {
+	err := p.checkReplaceable()
+	if err == nil {
+		err = d.WriteFile(string(p))
+	}
+	if err != nil {
 		fmt.Fprintf(command.ErrOrStderr(), "tenet: --page: %v\n", err)
 		return exitCode(exitUsage)
 	}
 	fmt.Fprintf(command.ErrOrStderr(), "page: %s\n", p)
+	return nil
+}
+
+// checkReplaceable protects the first input of "--page rec/*.ndjson".
+func (p pictureFile) checkReplaceable() error {
+	name := string(p)
+	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !strings.HasPrefix(strings.ToLower(filepath.Ext(name)), ".htm") {
+		return fmt.Errorf("%s exists and is not replaced: expected a new file, or a name that ends in .html", name)
+	}
 	return nil
 }
 

@@ -88,7 +88,7 @@ func TestEveryMethodChecksItsCaller(t *testing.T) {
 				if methods = append(methods, method); slices.Contains(publicMethods, m.Name) || service == "grpc.health.v1.Health" {
 					continue
 				}
-				assert.ErrorIs(t, call(t.Context(), method), rpctypes.ErrGRPCUserEmpty, method)
+				require.ErrorIs(t, call(t.Context(), method), rpctypes.ErrGRPCUserEmpty, method)
 				assert.Equal(t, !slices.Contains(userMethods, m.Name), status.Code(call(ann, method)) == codes.PermissionDenied, method)
 				options := must(protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(service + "." + m.Name))).Options()
 				if route := proto.GetExtension(options, annotations.E_Http).(*annotations.HttpRule).GetPost(); route != "" {

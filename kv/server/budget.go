@@ -199,9 +199,9 @@ func (h *hold) wait(n int) error {
 		case <-ctx.Done():
 			h.budget.disconnectStalled(w) // a short deadline ends before the first tick
 			h.lock()
-			defer h.unlock()
 			p.queue = slices.DeleteFunc(p.queue, func(other *waiter) bool { return other == w })
 			h.move(h.pool, 0)
+			h.unlock()
 			return context.Cause(ctx)
 		}
 	}
@@ -210,7 +210,7 @@ func (h *hold) wait(n int) error {
 func (b *budget) disconnectStalled(w *waiter) {
 	for _, c := range b.stalled(w) {
 		b.logger.Warn("disconnecting a client that receives its responses too slowly while other requests wait for memory", "client", c.RemoteAddr())
-		c.Close()
+		_ = c.Close() // it may be closed already
 	}
 }
 

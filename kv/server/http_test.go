@@ -44,7 +44,7 @@ func (w *web) open(path string, body io.Reader) *http.Response {
 	r := must(http.NewRequestWithContext(w.t.Context(), map[bool]string{true: "GET", false: "POST"}[body == nil], w.base+path, body))
 	r.Header = w.header
 	response := must(w.client.Do(r))
-	w.t.Cleanup(func() { response.Body.Close() })
+	w.t.Cleanup(func() { _ = response.Body.Close() })
 	return response
 }
 
@@ -68,7 +68,7 @@ func TestGateway(t *testing.T) {
 	simulate(t, Config{MaxRequest: 1000, HTTP: HTTP{Origins: []string{"https://friend"}}}, func(t *testing.T, c *three) {
 		w := c.web(nil, c.follower)
 		requests, send := io.Pipe()
-		defer send.Close()
+		defer func() { _ = send.Close() }()
 		go io.WriteString(send, `{"create_request":{"key":"Yg=="}}`) //nolint:errcheck // a response shows that it arrived
 		chunked := bufio.NewReader(w.open("/v3/watch", requests).Body)
 		must(chunked.ReadString('\n'))

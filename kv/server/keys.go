@@ -173,7 +173,7 @@ func (s keys) estimateOps(ops []kv.Op) (sum int) {
 			sum += s.estimate(o.Txn)
 		case o.Kind == kv.KindGet || o.Previous:
 			s.view(o.End != "", func(state reader) {
-				for p := range state.Pairs(o) { // the transaction itself reports an error
+				for p := range state.Pairs(o) { //nolint:errcheck // the transaction itself reports an error
 					if sum += cost(&p); sum >= most {
 						break
 					}

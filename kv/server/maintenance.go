@@ -65,7 +65,7 @@ func (s *Server) hash(ctx context.Context, h *hasher) error {
 		}
 	}
 	snapshot := s.service.Snapshot()
-	defer snapshot.(io.Closer).Close()
+	defer func() { _ = snapshot.(io.Closer).Close() }() // it was only read
 	h.ctx, h.sum = ctx, crc32.New(crc32.MakeTable(crc32.Castagnoli))
 	h.out = kvsnapshot.NewWriter(h.sum)
 	if err := snapshot.(kvsnapshot.Source).Send(h); err != nil {

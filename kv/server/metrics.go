@@ -114,7 +114,7 @@ func (m *metrics) streaming(service any, stream grpc.ServerStream, info *grpc.St
 // store.
 func (m *metrics) wait() {
 	m.collecting.Lock()
-	defer m.collecting.Unlock()
+	defer m.collecting.Unlock() //nolint:gocritic // staticcheck refuses an empty critical section
 }
 
 // Describe implements prometheus.Collector, without declaring the metrics.

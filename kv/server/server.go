@@ -99,7 +99,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
-	if err = s.startNode(ctx); err != nil {
+	if err := s.startNode(ctx); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated"
@@ -392,5 +393,28 @@ func TestAShortRestartNeedsNoSnapshot(t *testing.T) {
 		s, err = leader.Status()
 		require.NoError(t, err)
 		require.NotZero(t, s.Snapshot)
+	})
+}
+
+// A crash within Restore would otherwise leave neither the old state nor a log
+// that repeats the Restore.
+func TestRestoreWaitsUntilTheLogHasItsSnapshot(t *testing.T) {
+	sample.Deep(t)
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		if c.Leader() == 3 {
+			require.NoError(t, c.Node(3).Transfer(t.Context(), 1))
+			count(t, c.Node(1), 0, "")
+		}
+		commands := 1 + compactWithout(t, c, 3)
+		c.Start(3)
+		<-c.Disk(3).Stall("log/*.wal")
+		time.Sleep(time.Second)
+		s, err := c.Node(3).Status()
+		require.NoError(t, err)
+		require.NotZero(t, s.Snapshot, "the machine has installed it")
+		require.Zero(t, all[3].get(&all[3].restores))
+		c.Disk(3).Resume()
+		requireCount(t, c, 3, commands)
 	})
 }

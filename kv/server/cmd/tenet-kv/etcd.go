@@ -116,11 +116,12 @@ effect. If it would be unsafe to ignore one, the server does not start.`,
 	command.Flags().AddFlagSet(newEtcdFlags().set) // for the help text
 	command.RunE = func(command *cobra.Command, args []string) error {
 		e, err := parseEtcd(args)
-		if errors.Is(err, pflag.ErrHelp) {
+		switch {
+		case errors.Is(err, pflag.ErrHelp):
 			return command.Help()
-		} else if err != nil {
+		case err != nil:
 			return err
-		} else if e.version {
+		case e.version:
 			_, err := fmt.Fprintf(command.OutOrStdout(), "etcd Version: %s\nServer: tenet-kv\n", server.APIVersion)
 			return err
 		}
@@ -195,7 +196,7 @@ func (e *etcdFlags) openLog(command *cobra.Command) (closeAll func(), err error)
 	var files []*os.File
 	closeAll = func() {
 		for _, file := range files {
-			file.Close()
+			_ = file.Close() // there is no log left to report to
 		}
 	}
 	var outputs []io.Writer

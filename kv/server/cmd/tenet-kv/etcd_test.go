@@ -119,7 +119,7 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 	etcd := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(etcd, "member", "wal"), 0o700))
 	for flags, want := range map[string]string{
-		"--nmae=a":                                                    "unknown flag: --nmae",
+		"--naim=a":                                                    "unknown flag: --naim",
 		"--client-cert-auth true":                                     `"true" is not a flag`,
 		"--data-dir=" + etcd:                                          "tenet-kv snapshot restore etcd.db --name default",
 		"--force-new-cluster":                                         "--force-new-cluster is not supported",
@@ -146,7 +146,7 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 func TestSourcesOfSettings(t *testing.T) {
 	t.Setenv("ETCD_NAME", "variable")
 	t.Setenv("ETCD_DATA_DIR", t.TempDir())
-	t.Setenv("ETCD_NMAE", "misspelled")
+	t.Setenv("ETCD_NAIM", "misspelled")
 	e, err := parseEtcd(strings.Fields("--name flag --experimental-watch-progress-notify-interval 5s --snapshot-count 5 --log-level error --auto-tls=false"))
 	require.NoError(t, err)
 	require.NoError(t, e.set.Parse([]string{"--cors=a", "--cors=b, c,b"}))
@@ -159,7 +159,7 @@ func TestSourcesOfSettings(t *testing.T) {
 	require.NoError(t, e.complete(command))
 	require.Equal(t, []any{"flag", os.Getenv("ETCD_DATA_DIR"), 5 * time.Second}, []any{e.config.Name, e.config.Node.Dir, e.config.Progress})
 	require.True(t, e.config.TokensOnly, "without --client-cert-auth")
-	for _, setting := range []string{"ETCD_NAME", "ETCD_NMAE", "--snapshot-count"} {
+	for _, setting := range []string{"ETCD_NAME", "ETCD_NAIM", "--snapshot-count"} {
 		require.Contains(t, log.String(), `"setting":"`+setting)
 	}
 
@@ -170,7 +170,7 @@ func TestSourcesOfSettings(t *testing.T) {
 	e, err = parseEtcd(nil)
 	require.NoError(t, err)
 	require.Equal(t, []any{"file", "", 2 * time.Second, "k", []string{"a", "b"}}, []any{e.name, e.dataDir, e.config.Progress, e.peerTLS.Key, e.config.PeerNames.CommonNames})
-	require.NoError(t, os.WriteFile(file, []byte("nmae: a"), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte("naim: a"), 0o600))
 	_, err = parseEtcd(nil)
-	require.ErrorContains(t, err, "nmae")
+	require.ErrorContains(t, err, "naim")
 }

@@ -54,7 +54,7 @@ func TestSpansAreTheUnionOfThePermissions(t *testing.T) {
 			want := slices.ContainsFunc(granted, func(p *authpb.Permission) bool {
 				return kv.Span{Key: string(p.Key), End: string(p.RangeEnd)}.Contains(key)
 			})
-			require.True(t, want == slices.ContainsFunc(spans, func(s kv.Span) bool { return s.Contains(key) }), "%q in %v", key, granted)
+			require.Equal(t, want, slices.ContainsFunc(spans, func(s kv.Span) bool { return s.Contains(key) }), "%q in %v", key, granted)
 		}
 		for i := 1; i < len(spans); i++ {
 			require.True(t, spans[i-1].End != kv.Last && spans[i-1].End < spans[i].Key, "%q are not merged", spans)
@@ -101,7 +101,7 @@ func TestHasherLimitsItsCoresItsQueueAndTheCost(t *testing.T) {
 		}
 		synctest.Wait()
 		assert.Len(t, running, 2)
-		assert.ErrorIs(t, h.Check(ctx, enabled(t), "stranger", ""), rpctypes.ErrGRPCRequestTooManyRequests)
+		assert.ErrorIs(t, h.Check(ctx, enabled(t), "stranger", ""), rpctypes.ErrGRPCRequestTooManyRequests) //nolint:testifylint // the waiters must be released
 		cancel()
 		callers.Wait()
 

@@ -50,7 +50,7 @@ func (s *source) open(skipHash bool, p *progress) error {
 	if err != nil {
 		return err
 	}
-	defer file.Close()
+	defer func() { _ = file.Close() }() // it was only read
 	info, err := file.Stat()
 	if err != nil {
 		return err

@@ -123,7 +123,7 @@ func (t *Table) Header() string {
 func ReadHeader(snapshot io.Reader) (t *Table, store io.Reader, err error) {
 	in := bufio.NewReaderSize(snapshot, 1<<16)
 	head, err := in.Peek(len(snapshotFormat) + 4)
-	if err != nil && err != io.EOF {
+	if err != nil && err != io.EOF { //nolint:errorlint // an error that wraps it means truncation
 		return nil, nil, err
 	}
 	if err != nil || !strings.HasPrefix(string(head), snapshotFormat) {

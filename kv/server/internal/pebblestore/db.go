@@ -189,8 +189,8 @@ func (db *DB) apply(batch *pebble.Batch) {
 func (db *DB) Commit(records []rsm.Record, metadata string) error {
 	const root = generation(0)
 	s, before := db.current.Load(), *db.committed.Load()
-	batch := db.pebble.NewBatch() // a concurrent read would seal the store's batch
-	defer batch.Close()
+	batch := db.pebble.NewBatch()        // a concurrent read would seal the store's batch
+	defer func() { _ = batch.Close() }() // it only frees memory
 	s.commit(batch)
 	for _, r := range records {
 		db.ok(batch.Set(root.key(tableRecords, uint64(r.Key)), []byte(r.Value), nil))

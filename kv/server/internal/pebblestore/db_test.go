@@ -117,7 +117,7 @@ func TestFailuresAreNeverResults(t *testing.T) {
 		}},
 		"snapshot": {errorfs.OpFileReadAt, func(_ *DB, s *kv.State) bool {
 			snapshot := s.Snapshot()
-			defer snapshot.(io.Closer).Close()
+			defer func() { _ = snapshot.(io.Closer).Close() }()
 			_, err := snapshot.WriteTo(io.Discard)
 			return err != nil
 		}},

@@ -74,7 +74,7 @@ func (g generation) attached(lease uint64, key string) []byte {
 // splitTables keeps the changes and the values in files of their own.
 func splitTables(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
 	if len(start) >= prefixLength && start[4] < tableValues {
-		end = append(start[:4:4], max(start[4]+1, tableChanges))
+		end = append(start[:4:4], max(start[4]+1, tableChanges)) //nolint:gocritic // a copy
 	}
 	return pebble.SpanPolicy{}, end, nil
 }

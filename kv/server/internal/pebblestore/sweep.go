@@ -57,7 +57,7 @@ func (db *DB) sweep() (more bool) {
 	w.target = target
 
 	batch := db.pebble.NewBatch()
-	defer batch.Close()
+	defer func() { _ = batch.Close() }() // it only frees memory
 	e := t.entries(w.next, t.key(tableChanges, target.compacted+1))
 	defer e.Close()
 	var deletions []change
