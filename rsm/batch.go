@@ -30,9 +30,9 @@ func (r *Replica) ApplyBatch(entries []Logged) error {
 func (r *Replica) applyBatch(entries []Logged) error {
 	var app Applier = r.app
 	if _, ok := r.app.(Batcher); ok {
-		app = &r.pending
+		app = r.pending
 	}
-	p := &r.pending
+	p := r.pending
 	for i := range entries {
 		e := &entries[i]
 		r.next(e.Index)
@@ -73,7 +73,7 @@ func (r *Replica) flush(entries []Logged) error {
 	if len(calls) == 0 {
 		return nil
 	}
-	r.pending = pending{calls[:0], places[:0]}
+	*r.pending = pending{calls[:0], places[:0]}
 	defer clear(calls)
 	first, last := calls[0].Index, calls[len(calls)-1].Index
 	if err := r.app.(Batcher).ApplyBatch(calls); err != nil {

@@ -15,7 +15,7 @@ type Replica struct {
 	// broken is the error of a Restore, ApplyBatch or Commit that has failed.
 	// The application's state is then not the state of any log.
 	broken  error
-	pending pending
+	pending *pending
 	journal *journal // nil before Resume
 }
 
@@ -26,7 +26,7 @@ func NewReplica(app StateMachine, limits Limits) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Replica{app: app, sessions: sessions}, nil
+	return &Replica{app: app, sessions: sessions, pending: new(pending)}, nil
 }
 
 // Applied returns the index up to which the log is applied.
@@ -38,7 +38,7 @@ func (r *Replica) Sessions() *Sessions { return r.sessions.Clone() }
 // Clone returns an independent copy. Its application is app, which must be a
 // copy of this replica's application. The copy never calls Commit.
 func (r *Replica) Clone(app StateMachine) *Replica {
-	return &Replica{app: app, sessions: r.sessions.Clone(), applied: r.applied, broken: r.broken}
+	return &Replica{app: app, sessions: r.sessions.Clone(), applied: r.applied, broken: r.broken, pending: new(pending)}
 }
 
 // Apply applies the entry at index, whose data is the encoding of an Entry, and

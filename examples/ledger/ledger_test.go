@@ -218,7 +218,8 @@ func TestCommandsAndCatchUp(t *testing.T) {
 func digest(l *Ledger) string {
 	var text strings.Builder
 	v := l.Digest()
-	if _, err := v.WriteTo(&text); errors.Join(err, v.(io.Closer).Close()) != nil {
+	_, err := v.WriteTo(&text)
+	if err := errors.Join(err, v.(io.Closer).Close()); err != nil {
 		panic(err)
 	}
 	return text.String()

@@ -210,7 +210,7 @@ func TestLeadership(t *testing.T) {
 		require.NoError(c, old.VerifyLeader().Error())
 		require.Same(c, raft.ErrNotLeader, follower.VerifyLeader().Error())
 		address, id := follower.LeaderWithID()
-		require.Equal(c, old.Server, raft.Server{ID: id, Address: address})
+		require.Equal(c, raft.Server{ID: id, Address: address}, old.Server)
 
 		c.net.Isolate(string(old.ID))
 		sent, verified := old.Apply([]byte("lost"), 0), old.VerifyLeader()
