@@ -48,6 +48,8 @@ type comparison struct {
 	next, limit, matched uint64
 	// first and latest are indexes at which the results differ, or 0.
 	first, latest uint64
+	// logs means that the commands differ at some index.
+	logs bool
 	// votes has the peer's hashes of disputed indexes, from the current round.
 	votes map[uint64]uint64
 }
@@ -182,7 +184,8 @@ func (c *comparer) receive(from machine.NodeID, m note) (news bool) {
 		}
 		p.votes[m.to] = m.digests[0]
 		own := c.hashes.digest(m.to-1, m.to)
-		judge(c, DivergedError{Index: m.to, Log: (own^m.digests[0])&commandBits != 0}, own, func(p *peer) (uint64, bool) {
+		p.logs = p.logs || (own^m.digests[0])&commandBits != 0
+		judge(c, DivergedError{Index: m.to}, own, func(p *peer) (uint64, bool) {
 			hash, voted := p.votes[m.to]
 			return hash, voted
 		})
@@ -221,6 +224,7 @@ func (c *comparer) compare(p *peer, m note) {
 			return
 		default:
 			// Many of the following results differ too. One in each round is enough.
+			p.logs = p.logs || (digest^c.hashes.digest(from, to))&commandBits != 0
 			p.first, p.latest, p.next = cmp.Or(p.first, to), to, c.hashes.last
 			c.askVotes(to)
 			return
@@ -254,10 +258,10 @@ func judge[V comparable](c *comparer, e DivergedError, own V, vote func(*peer) (
 		if !voted || value == own || c.verdict != nil {
 			continue
 		}
-		e.Peers = nil
+		e.Peers, e.Log = nil, false
 		for _, p := range c.peers {
 			if v, voted := vote(p); voted && v == value && p.voters == c.self.voters {
-				e.Peers = append(e.Peers, p.id)
+				e.Peers, e.Log = append(e.Peers, p.id), e.Log || p.logs
 			}
 		}
 		if c.majority(func(id machine.NodeID) bool { return slices.Contains(e.Peers, id) }) {

@@ -28,7 +28,7 @@ type DivergedError struct {
 	// State is true, it is the index at which Verify has compared the states.
 	Index uint64
 	State bool
-	// Log means that the nodes have applied different commands at Index, so this
+	// Log means that the nodes have applied different commands, so this
 	// node may have the only copy of acknowledged ones. The error then matches
 	// host.ErrDiverged instead of ErrDiverged, and the node must not be repaired.
 	Log bool
@@ -38,7 +38,7 @@ type DivergedError struct {
 
 func (e *DivergedError) Error() string {
 	if e.Log {
-		return fmt.Sprintf("replicated: %v: node %d has another command at log index %d of group %d than nodes %v; "+
+		return fmt.Sprintf("replicated: %v: node %d has applied other commands, up to log index %d of group %d, than nodes %v; "+
 			"do not restart or repair any node: see \"Diverged replicas\" in docs/corruption.md", host.ErrDiverged, e.Node, e.Index, e.Group, e.Peers)
 	}
 	what := "result"

@@ -18,7 +18,7 @@ type Logged struct {
 // then invalid, and the only valid call is Restore.
 func (r *Replica) ApplyBatch(entries []Logged) error {
 	if err := r.applyBatch(entries); err != nil {
-		r.broken, r.pending = err, pending{}
+		r.broken, *r.pending = err, pending{}
 		return err
 	}
 	if r.journal != nil {

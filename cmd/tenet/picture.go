@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -47,7 +46,7 @@ func (p pictureFile) write(command *cobra.Command, draw func() *diagram.Diagram)
 // checkReplaceable protects the first input of "--page rec/*.ndjson".
 func (p pictureFile) checkReplaceable() error {
 	name := string(p)
-	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !strings.HasPrefix(strings.ToLower(filepath.Ext(name)), ".htm") {
+	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() > 0 && filepath.Ext(name) != ".html" {
 		return fmt.Errorf("%s exists and is not replaced: expected a new file, or a name that ends in .html", name)
 	}
 	return nil

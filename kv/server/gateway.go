@@ -207,7 +207,9 @@ func (s *Server) limitBody(w http.ResponseWriter, r *http.Request) error {
 		// Another goroutine reads the body. It must not touch w, and may still be
 		// reading when the gateway returns.
 		r.Body = http.MaxBytesReader(nil, r.Body, limit)
-		w.Header().Set("Connection", "close")
+		if r.ProtoMajor == 1 { // HTTP/2 would drain a connection that other requests share
+			w.Header().Set("Connection", "close")
+		}
 		return errors.Join(control.EnableFullDuplex(), control.SetReadDeadline(time.Time{}))
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))

@@ -17,7 +17,6 @@ import (
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/health"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/keepalive"
 
@@ -115,7 +114,7 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	pb.RegisterMaintenanceServer(s.grpc, cluster{Server: s})
 	v3lockpb.RegisterLockServer(s.grpc, locks{Server: s})
 	v3electionpb.RegisterElectionServer(s.grpc, elections{Server: s})
-	healthpb.RegisterHealthServer(s.grpc, health.NewServer()) // like etcd's, it only shows that the process serves
+	healthpb.RegisterHealthServer(s.grpc, grpcHealth{Server: s})
 	s.startAuth()
 	lose := s.expectLeader()
 	s.background.Go(func() { s.followLeader(lose) })
