@@ -2,6 +2,7 @@ package trace
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -59,6 +60,21 @@ func (s *search) failure() (*Failure, error) {
 		f.Blocked = append(f.Blocked, Blocked{e.process.file, e.line, e.process.name, e.String(), why})
 	}
 	return f, nil
+}
+
+// unmatched returns an error if a failure may be due to a use of an action that
+// events cannot match. Every action that was tried counts, not only the blocked
+// ones: such a use might have allowed another order, or led to another state.
+func (s *search) unmatched(steps *eval.Steps, f *Failure) error {
+	for _, action := range slices.Sorted(maps.Keys(s.tried)) {
+		if at := steps.UnmatchedUse(action); at != "" {
+			return s.tried[action].errorf("no verdict: events cannot match the use of %[1]s at %[2]s, "+
+				`because Next does not reach it through \/, \E and top-level definitions alone. `+
+				"Give that branch its own action and record that name; if it shares the body of %[1]s, move the body to an operator that both call. "+
+				"Without that use, these events are blocked:%[3]s", action, at, listBlocked(f.Blocked))
+		}
+	}
+	return nil
 }
 
 // frontier returns the events that the clocks allow after the longest order.

@@ -26,9 +26,13 @@ var ErrUndecided = errors.New("undecided")
 // and visits each pair of a cut and a state once, comparing them by 64-bit
 // fingerprints. If the first choice always fits, it visits one state per event.
 //
-// Errors are of type *RecordingError for an unknown action or variable,
-// ErrUndecided, ErrTooManyCandidates, errors of evaluation, and the error of
-// the context.
+// An event matches only the uses of its action that the next-state relation
+// reaches through disjunctions, \E and definitions. If no order is found and
+// the search tried an action that has another use, there is no verdict.
+//
+// Errors are of type *RecordingError for such a use and for an unknown action
+// or variable, ErrUndecided, ErrTooManyCandidates, errors of evaluation, and
+// the error of the context.
 func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Options) (*Result, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -38,7 +42,7 @@ func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Option
 	}
 	o.MaxCandidates = cmp.Or(o.MaxCandidates, DefaultMaxCandidates)
 	o.MaxStates = cmp.Or(o.MaxStates, 1_000_000+10*r.Events)
-	s := &search{recording: r, options: o, cut: make(cut, len(r.processes)), seen: map[visit]struct{}{}}
+	s := &search{recording: r, options: o, cut: make(cut, len(r.processes)), seen: map[visit]struct{}{}, tried: map[string]*recorded{}}
 	steps, err := s.compile(p)
 	if err != nil {
 		return nil, err
@@ -50,6 +54,9 @@ func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Option
 	result := &Result{Candidates: 1, Most: 1, States: len(s.seen), Variables: p.Variables}
 	if err == nil && s.longest.events < r.Events {
 		result.Failure, err = s.failure()
+		if err == nil {
+			err = s.unmatched(steps, result.Failure)
+		}
 	}
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
@@ -125,6 +132,8 @@ type search struct {
 	seen    map[visit]struct{}
 	waiting int   // pending nodes, which MaxStates limits too
 	longest *node // the first node with the most events
+
+	tried map[string]*recorded // for each action, the last event that was tried
 }
 
 // compile resolves the actions and variables of all events.
@@ -248,7 +257,7 @@ func (s *search) expand(n *node) error {
 		})
 		return cmp.Or(err, s.tooMany(n))
 	}
-	n.tried = e
+	n.tried, s.tried[e.action] = e, e
 	err := s.successors(e, n.state, func(t eval.State) bool {
 		return s.mismatches(e, t) > 0 ||
 			s.offer(n, &node{parent: n, event: e, action: e.action, events: n.events + 1, cut: n.cut + s.weights[e.process.index]}, t)
