@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -50,7 +51,7 @@ func TestMigration(t *testing.T) {
 
 func execute(t *testing.T, program string, args ...string) string {
 	out, err := exec.CommandContext(t.Context(), program, args...).Output()
-	if exit, is := err.(*exec.ExitError); is {
+	if exit, is := errors.AsType[*exec.ExitError](err); is {
 		require.NoError(t, err, "%s %v: %s", program, args, exit.Stderr)
 	}
 	return string(must(out, err))

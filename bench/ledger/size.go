@@ -121,7 +121,7 @@ func size(ctx context.Context, out io.Writer, dir string, bytes int64, d time.Du
 			p.args = append(p.args, "-join")
 		}
 		nodes = append(nodes, p)
-		defer func() { err = errors.Join(err, p.kill()) }()
+		defer func() { err = errors.Join(err, p.kill()) }() //nolint:gocritic // all run until the end
 	}
 	leader, follower, witness := nodes[0], nodes[1], nodes[2]
 	var client *replicated.Client

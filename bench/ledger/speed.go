@@ -144,7 +144,7 @@ func measure(ctx context.Context, dir string, start starter, clients int, d time
 		if failed != nil {
 			return r, 0, failed
 		}
-		defer func() { err = errors.Join(err, l.Close()) }()
+		defer func() { err = errors.Join(err, l.Close()) }() //nolint:gocritic // all are open until the end
 		ledgers = append(ledgers, l)
 	}
 	c, err := start(ctx, dir, func() (l *ledger.Ledger) {

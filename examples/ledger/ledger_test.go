@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -205,10 +206,13 @@ func TestCommandsAndCatchUp(t *testing.T) {
 			c.post(strings.Repeat("x", 1000))
 		}
 		time.Sleep(time.Minute)
+		before, err := os.Stat(c.ledgers[3].path)
+		require.NoError(c, err)
 		c.Start(3)
-		opened := c.ledgers[3].db
 		require.Equal(c, []string{"3", "3", "3"}, c.balances())
-		require.NotSame(c, opened, c.ledgers[3].db, "node 3 has restored a snapshot")
+		after, err := os.Stat(c.ledgers[3].path)
+		require.NoError(c, err)
+		require.False(c, os.SameFile(before, after), "node 3 has restored a snapshot")
 		want := digest(c.ledgers[1])
 		require.Equal(c, want, digest(c.ledgers[3]))
 		require.Contains(c, want, "transfer alice bob 2")

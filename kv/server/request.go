@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
@@ -43,7 +44,29 @@ func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.Str
 	if err := s.admit(stream.Context()); err != nil {
 		return err
 	}
-	return etcdError(s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error { return handle(service, stream) }))
+	handled := false
+	err := s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error {
+		handled = true
+		return handle(service, stream)
+	})
+	if !handled && info.IsClientStream {
+		awaitRequest(stream)
+	}
+	return etcdError(err)
+}
+
+// awaitRequest waits up to a second for the first request of a rejected stream.
+// If the stream ends before that is sent, etcd's client reports only EOF.
+func awaitRequest(stream grpc.ServerStream) {
+	received := make(chan struct{})
+	go func() {
+		defer close(received)
+		_ = stream.RecvMsg(&emptypb.Empty{}) // it ends with the stream
+	}()
+	select {
+	case <-received:
+	case <-time.After(time.Second):
+	}
 }
 
 // admit rejects users that the permissions file does not list, and requests that

@@ -101,6 +101,11 @@ func (a *database) get(field *int) (value int) {
 	return value
 }
 
+func (a *database) copyOf(field *image) (value image) {
+	_ = a.do("get", func() { value = *field })
+	return value
+}
+
 type databases map[machine.NodeID]*database
 
 // onDisk runs f on both logs. A command of pad makes a checkpoint due.
@@ -158,7 +163,7 @@ func TestPersistentNodeResumesWithoutASnapshot(t *testing.T) {
 			s, err := c.Node(id + 1).Status()
 			require.NoError(t, err)
 			require.NotZero(t, s.Snapshot, "the log is compacted")
-			require.Zero(t, all[id+1].snapshots+all[id+1].restores)
+			require.Zero(t, all[id+1].get(&all[id+1].snapshots)+all[id+1].get(&all[id+1].restores))
 		}
 	})
 }
@@ -185,14 +190,14 @@ func TestSnapshotForAFollowerThatTheQuorumNeeds(t *testing.T) {
 		count(t, c.Node(1), 1, "")
 		commands := 1 + compactWithout(t, c, 3) + 2
 		count(t, c.Node(1), 2, "")
-		require.Zero(t, all[1].snapshots+all[2].snapshots, "a node that is down needs no snapshot")
+		require.Zero(t, all[1].get(&all[1].snapshots)+all[2].get(&all[2].snapshots), "a node that is down needs no snapshot")
 		c.Crash(2)
 		c.Crash(1)
 		c.Start(1)
 		c.Start(3)
 		requireCount(t, c, 3, commands)
 		time.Sleep(time.Minute) // the snapshot is kept for a while, in case node 2 returns
-		require.Equal(t, []int{1, 1}, []int{all[1].snapshots, all[3].restores})
+		require.Equal(t, []int{1, 1}, []int{all[1].get(&all[1].snapshots), all[3].get(&all[3].restores)})
 		for _, id := range []machine.NodeID{1, 3} {
 			s, err := c.Node(id).Status()
 			require.NoError(t, err)
@@ -240,7 +245,7 @@ func TestAFailureOfTheDatabaseStopsOnlyItsNode(t *testing.T) {
 func TestAWrongDatabaseIsRefused(t *testing.T) {
 	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
 		count(t, c.Node(1), 1, "")
-		old := all[3].committed
+		old := all[3].copyOf(&all[3].committed)
 		count(t, c.Node(1), 1, pad)
 		var backup bytes.Buffer
 		require.NoError(t, c.Node(1).Backup(t.Context(), &backup))
@@ -253,7 +258,7 @@ func TestAWrongDatabaseIsRefused(t *testing.T) {
 		}
 		require.ErrorContains(t, start(&database{}), "ends at log index 0")
 		require.ErrorContains(t, start(&database{committed: old}), "old copy")
-		require.ErrorContains(t, start(&database{committed: all[2].synced}), "belongs to node 2")
+		require.ErrorContains(t, start(&database{committed: all[2].copyOf(&all[2].synced)}), "belongs to node 2")
 		require.ErrorContains(t, start(struct{ rsm.StateMachine }{all[3]}), "not rsm.Persistent")
 
 		require.NoError(t, replicated.Repair(config))
@@ -310,7 +315,7 @@ func TestADatabaseFromBeforeRecoverIsRefusedLater(t *testing.T) {
 		for id := range machine.NodeID(3) {
 			c.Crash(id + 1)
 		}
-		old := all[1].committed
+		old := all[1].copyOf(&all[1].committed)
 		require.NoError(t, replicated.Recover(c.ConfigOf(1)))
 		c.Start(1)
 		require.NoError(t, c.Node(1).Add(soon(t), c.Join()))
