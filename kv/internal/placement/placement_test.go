@@ -1,0 +1,348 @@
+package placement
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+type ids = []machine.NodeID
+
+const shardBytes = 1 << 20
+
+// model applies plans. A handoff takes one to three rounds. Its targets are
+// unreported for up to one round, and young for up to three.
+type model struct {
+	Settings
+	rand    *rand.Rand
+	nodes   []Node // node i has the ID i+1
+	shards  []Shard
+	age     map[int]int
+	running []Handoff
+	next    int
+	begun   int
+	copied  int64 // the bytes of the sources of all handoffs
+}
+
+func newModel(s Settings, seed uint64) *model {
+	return &model{Settings: s, rand: rand.New(rand.NewPCG(seed, 0)), age: map[int]int{}}
+}
+
+func (m *model) addNode(region, zone int) machine.NodeID {
+	id := machine.NodeID(len(m.nodes) + 1)
+	m.nodes = append(m.nodes, Node{ID: id, Region: fmt.Sprint("r", region), Zone: fmt.Sprint("z", zone)})
+	return id
+}
+
+func (m *model) newShard(bytes int64, load float64, nodes ids) Shard {
+	m.next++
+	m.age[m.next] = m.rand.IntN(3)
+	return Shard{Number: m.next, Nodes: nodes, Leader: nodes[m.rand.IntN(len(nodes))], Bytes: bytes, Load: load, Splittable: bytes > 1000}
+}
+
+func (m *model) someNodes(n int) (nodes ids) {
+	for _, i := range m.rand.Perm(len(m.nodes))[:min(n, len(m.nodes))] {
+		nodes = append(nodes, m.nodes[i].ID)
+	}
+	return nodes
+}
+
+func (m *model) index(number int) int {
+	return slices.IndexFunc(m.shards, func(s Shard) bool { return s.Number == number })
+}
+
+func (m *model) count(nodes ids, health ...Health) (count int) {
+	for _, id := range nodes {
+		if slices.Contains(health, m.nodes[id-1].Health) {
+			count++
+		}
+	}
+	return count
+}
+
+func (m *model) quorum(nodes ids) bool { return m.count(nodes, Up, Leaving) > len(nodes)/2 }
+
+// round makes and checks one plan, and reports whether anything may follow it.
+func (m *model) round(t require.TestingT) (active bool) {
+	seen := slices.Clone(m.shards)
+	for i, s := range m.shards {
+		if age := m.age[s.Number]; age < 3 {
+			seen[i].Young, seen[i].Load, active = true, 0, true
+			if age == 0 {
+				seen[i].Leader, seen[i].Bytes = 0, 0
+			}
+			m.age[s.Number]++
+		}
+	}
+	handoffs, transfers := Plan(m.Settings, m.nodes, seen, m.running)
+	m.running = append(m.running, handoffs...)
+	m.begun += len(handoffs)
+	m.check(t, transfers)
+	for _, tr := range transfers {
+		m.shards[m.index(tr.Shard)].Leader = tr.To
+	}
+	active = active || len(m.running)+len(transfers) > 0
+	m.running = slices.DeleteFunc(m.running, func(h Handoff) bool { return m.rand.IntN(2) == 0 && m.finish(h) })
+	return active
+}
+
+func (m *model) check(t require.TestingT, transfers []Transfer) {
+	used, perNode := map[int]bool{}, map[machine.NodeID]int{}
+	for _, h := range m.running {
+		involved := slices.Concat(h.To...)
+		require.Contains(t, []int{2, 3}, len(h.From)+len(h.To))
+		for i, number := range h.From {
+			s := m.shards[m.index(h.From[0])+i]
+			require.True(t, s.Number == number && !used[number] && m.quorum(s.Nodes) && (i == 0 || !s.Pinned), "source %+v of %v", s, h)
+			used[number], involved = true, append(involved, s.Nodes...)
+		}
+		for _, to := range h.To {
+			require.True(t, m.quorum(to) && m.count(to, Dead, Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
+		}
+		slices.Sort(involved)
+		for _, id := range slices.Compact(involved) {
+			perNode[id] += m.count(ids{id}, Up, Leaving)
+			require.LessOrEqual(t, perNode[id], m.MaxHandoffs)
+		}
+	}
+	for _, tr := range transfers {
+		require.True(t, !used[tr.Shard] && m.nodes[tr.To-1].Health == Up && slices.Contains(m.shards[m.index(tr.Shard)].Nodes, tr.To), "%v", tr)
+	}
+}
+
+func (m *model) finish(h Handoff) bool {
+	at := m.index(h.From[0])
+	var bytes int64
+	var load float64
+	for _, s := range m.shards[at : at+len(h.From)] {
+		bytes, load = bytes+s.Bytes, load+s.Load
+	}
+	m.copied += bytes
+	var targets []Shard
+	if len(h.To) == 2 { // sizes split evenly, loads do not
+		part := load * m.rand.Float64()
+		targets = append(targets, m.newShard(bytes/2, part, h.To[0]))
+		bytes, load = bytes-bytes/2, load-part
+	}
+	targets = append(targets, m.newShard(bytes, load, h.To[len(h.To)-1]))
+	targets[0].Pinned = m.shards[at].Pinned
+	m.shards = slices.Replace(m.shards, at, at+len(h.From), targets...)
+	return true
+}
+
+func (m *model) settle(t require.TestingT) {
+	for rounds := 0; m.round(t); rounds++ {
+		require.Less(t, rounds, 3000, "no convergence: %v", m.running)
+	}
+}
+
+func (m *model) bytesOn(id machine.NodeID) (bytes int64) {
+	for _, s := range m.shards {
+		if slices.Contains(s.Nodes, id) {
+			bytes += s.Bytes
+		}
+	}
+	return bytes
+}
+
+// checkSpread compares nodes with the best that the Up nodes allow.
+func (m *model) checkSpread(t require.TestingT, nodes ids) {
+	have, could, zones, allZones := map[string]int{}, map[string]int{}, map[string]map[string]bool{}, map[string]map[string]bool{}
+	for _, n := range m.nodes {
+		if zones[n.Region] == nil {
+			zones[n.Region], allZones[n.Region] = map[string]bool{}, map[string]bool{}
+		}
+		if n.Health == Up {
+			could[n.Region]++
+			allZones[n.Region][n.Zone] = true
+		}
+		if slices.Contains(nodes, n.ID) {
+			have[n.Region]++
+			zones[n.Region][n.Zone] = true
+		}
+	}
+	for a := range could {
+		for b := range could {
+			require.False(t, have[a] > have[b]+1 && could[b] > have[b], "%v has too many replicas in %s", nodes, a)
+		}
+		require.Len(t, zones[a], min(have[a], len(allZones[a])), "zones of %v in %s", nodes, a)
+	}
+	require.Equal(t, could[m.LeaderRegion] > 0, have[m.LeaderRegion] > 0, "%v in the leader region", nodes)
+}
+
+func drawModel(t *rapid.T, health ...Health) *model {
+	m := newModel(Settings{
+		Factor: rapid.IntRange(1, 5).Draw(t, "factor"), ShardBytes: shardBytes, MaxHandoffs: rapid.IntRange(1, 3).Draw(t, "handoffs"),
+		ShardLoad:    rapid.SampledFrom([]float64{0, 2000}).Draw(t, "load"),
+		LeaderRegion: rapid.SampledFrom([]string{"", "r0"}).Draw(t, "leaders"),
+	}, rapid.Uint64().Draw(t, "seed"))
+	regions, zones := rapid.IntRange(1, 4).Draw(t, "regions"), rapid.IntRange(1, 3).Draw(t, "zones")
+	for i := range rapid.IntRange(1, 12).Draw(t, "nodes") {
+		m.addNode(m.rand.IntN(regions), m.rand.IntN(zones))
+		if i > 0 && m.rand.IntN(4) == 0 {
+			m.nodes[i].Health = health[m.rand.IntN(len(health))]
+		}
+	}
+	for i := range rapid.IntRange(1, 16).Draw(t, "shards") {
+		s := m.newShard(m.rand.Int64N(4*shardBytes)>>m.rand.IntN(10), float64(m.rand.IntN(8000)>>m.rand.IntN(12)), m.someNodes(1+m.rand.IntN(6)))
+		s.Pinned, s.MustMove = m.rand.IntN(5) == 0, i == 0
+		m.shards = append(m.shards, s)
+	}
+	return m
+}
+
+func TestPlansConvergeToAGoodPlacement(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := drawModel(t, Up, Dead, Leaving)
+		m.settle(t)
+		up := m.count(m.someNodes(len(m.nodes)), Up)
+		for _, s := range m.shards {
+			if !m.quorum(s.Nodes) {
+				continue
+			}
+			require.Equal(t, min(m.Factor, up), m.count(s.Nodes, Up), "%+v", s)
+			require.False(t, s.MustMove || m.count(s.Nodes, Leaving) > 0 || up >= m.Factor && len(s.Nodes) != m.Factor, "%+v", s)
+			require.False(t, s.Splittable && (s.Bytes > shardBytes || m.ShardLoad > 0 && s.Load > m.ShardLoad), "%+v must split", s)
+			if m.count(s.Nodes, Dead) == 0 {
+				m.checkSpread(t, s.Nodes)
+				preferred := slices.ContainsFunc(s.Nodes, func(id machine.NodeID) bool { return m.nodes[id-1].Region == m.LeaderRegion })
+				require.Equal(t, preferred, m.nodes[s.Leader-1].Region == m.LeaderRegion, "leader of %+v", s)
+			}
+		}
+	})
+}
+
+func TestPlansConvergeWithSuspects(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := drawModel(t, Suspect, Suspect, Dead, Leaving)
+		m.settle(t)
+		a, b := Plan(m.Settings, m.nodes, m.shards, nil)
+		require.Empty(t, a)
+		require.Empty(t, b)
+	})
+}
+
+// balanced returns a settled model with equal regions and ten shards a node.
+func balanced(t *rapid.T) *model {
+	m := newModel(Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2}, rapid.Uint64().Draw(t, "seed"))
+	regions, load := rapid.SampledFrom([]int{1, 3}).Draw(t, "regions"), rapid.SampledFrom([]float64{0, 500}).Draw(t, "load")
+	for i := range 3 * rapid.IntRange(1, 4).Draw(t, "nodes") {
+		m.addNode(i%regions, 0)
+	}
+	for range 10 * len(m.nodes) {
+		m.shards = append(m.shards, m.newShard(shardBytes/2+m.rand.Int64N(shardBytes/2), load*m.rand.Float64(), m.someNodes(3)))
+	}
+	m.settle(t)
+	m.begun, m.copied = 0, 0
+	return m
+}
+
+func TestChangesMoveOnlyTheirShare(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := balanced(t)
+
+		// Noise in the measured loads moves next to nothing.
+		for i := range m.shards {
+			m.shards[i].Load *= 0.95 + m.rand.Float64()/10
+		}
+		m.settle(t)
+		require.LessOrEqual(t, m.begun, len(m.shards)/10)
+
+		m.copied = 0
+		added := m.addNode(0, 0)
+		m.settle(t)
+		var total, peers float64
+		for _, n := range m.nodes {
+			if n.Region == "r0" {
+				total, peers = total+float64(m.bytesOn(n.ID)), peers+1
+			}
+		}
+		require.InDelta(t, 1, float64(m.bytesOn(added))/(total/peers), 0.25, "the new node's part of its share")
+		require.Less(t, float64(m.copied)/(total/peers), 1.5, "copied, relative to the share")
+
+		// A node that is silent for a while causes no handoff.
+		m.begun, m.nodes[0].Health = 0, Suspect
+		m.settle(t)
+		require.LessOrEqual(t, m.begun, 2)
+	})
+}
+
+func TestPlan(t *testing.T) {
+	move := func(from int, to ...ids) []Handoff { return []Handoff{{[]int{from}, to}} }
+	on := func(nodes ...machine.NodeID) Shard { return Shard{Nodes: nodes, Leader: nodes[0]} }
+	sized := func(bytes int64) Shard { return Shard{Nodes: ids{1, 2, 3}, Leader: 1, Bytes: bytes, Splittable: true} }
+	for _, c := range []struct {
+		name   string
+		health []Health
+		shards []Shard
+		want   []Handoff
+	}{
+		{"no nodes", nil, []Shard{on(1)}, nil},
+		{"no shards", []Health{Up}, nil, nil},
+		{"a dead replica is replaced, and the others stay", []Health{Up, Up, Up, Up, Dead}, []Shard{on(3, 4, 5)}, move(0, ids{1, 3, 4})},
+		{"no quorum", []Health{Up, Dead, Dead, Up, Up}, []Shard{on(1, 2, 3)}, nil},
+		{"a dead replica stays if nothing replaces it", []Health{Up, Up, Dead}, []Shard{on(1, 2, 3)}, nil},
+		{"a removed node does not", []Health{Up, Up}, []Shard{on(1, 2, 3)}, move(0, ids{1, 2})},
+		{"a suspect stays", []Health{Up, Up, Suspect, Up}, []Shard{on(1, 2, 3)}, nil},
+		{"dead before leaving", []Health{Up, Up, Leaving, Dead, Up}, []Shard{on(1, 2, 3), on(1, 2, 4)}, move(1, ids{1, 2, 5})},
+		{"a large shard splits", []Health{Up, Up, Up}, []Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
+		{"a new node gets a half", []Health{Up, Up, Up, Up}, []Shard{sized(shardBytes / 2)}, move(0, ids{1, 2, 3}, ids{2, 3, 4})},
+		{"but not of a tiny shard", []Health{Up, Up, Up, Up}, []Shard{sized(shardBytes / 20)}, nil},
+		{"small neighbors merge", []Health{Up, Up, Up}, []Shard{sized(10), sized(shardBytes / 5)}, []Handoff{{[]int{0, 1}, []ids{{1, 2, 3}}}}},
+		{"larger ones do not", []Health{Up, Up, Up}, []Shard{sized(10), sized(shardBytes / 4)}, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var nodes []Node
+			for i, h := range c.health {
+				nodes = append(nodes, Node{ID: machine.NodeID(i + 1), Health: h})
+			}
+			for i := range c.shards {
+				c.shards[i].Number = i
+			}
+			got, _ := Plan(Settings{Factor: 3, ShardBytes: shardBytes}, nodes, c.shards, nil)
+			require.Equal(t, c.want, got)
+		})
+	}
+}
+
+func TestVotersAreSpreadAndStable(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := drawModel(t, Up, Dead, Leaving)
+		voters := Voters(m.Settings, m.nodes, m.shards[0].Nodes)
+		require.Equal(t, min(max(m.Factor, 3), m.count(m.someNodes(len(m.nodes)), Up)), m.count(voters, Up))
+		require.Zero(t, m.count(voters, Leaving))
+		require.Equal(t, voters, Voters(m.Settings, m.nodes, voters))
+		if m.count(voters, Dead) == 0 {
+			m.checkSpread(t, voters)
+			m.nodes[voters[0]-1] = Node{ID: voters[0], Health: Suspect}
+			require.Equal(t, voters, Voters(m.Settings, m.nodes, voters), "with a silent voter")
+		}
+	})
+}
+
+// BenchmarkPlan plans for 1,000 nodes in 9 zones and 10,000 random shards.
+func BenchmarkPlan(b *testing.B) {
+	for _, name := range []string{"unbalanced", "region dead"} {
+		m := newModel(Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2, LeaderRegion: "r0"}, 1)
+		for i := range 1000 {
+			if m.addNode(i%3, i/3%3); name == "region dead" && i%3 == 2 {
+				m.nodes[i].Health = Dead
+			}
+		}
+		for range 10000 {
+			in := func(region int) machine.NodeID { return machine.NodeID(3*m.rand.IntN(333) + region + 1) }
+			m.shards = append(m.shards, m.newShard(shardBytes/2+m.rand.Int64N(shardBytes/2), 500*m.rand.Float64(), ids{in(0), in(1), in(2)}))
+		}
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				Plan(m.Settings, m.nodes, m.shards, nil)
+			}
+		})
+	}
+}
