@@ -128,7 +128,7 @@ func (p *planner) balance() {
 		var bestTo *node
 		var most float64
 		for _, sh := range from.shards {
-			if len(destinations) == 0 || !sh.steady() || len(sh.set) != p.factor || sh.has(Dead) || sh.full() {
+			if len(destinations) == 0 || !sh.steady() || sh.Young || len(sh.set) != p.factor || sh.has(Dead) || sh.full() {
 				continue
 			}
 			if to, g := bestSwap(sh.set, sh.weight, from, destinations, most); to != nil {

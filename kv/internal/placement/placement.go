@@ -69,7 +69,7 @@ type Shard struct {
 	// MustMove shards are handed off even if they are well placed.
 	MustMove bool
 	// Young means that Load is not yet measured. The shard is not merged, and
-	// not split or moved because of load.
+	// not split because of load, or moved for balance.
 	Young bool
 	// Busy means that the shard is a source of a running handoff.
 	Busy bool
