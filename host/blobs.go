@@ -206,7 +206,7 @@ func (g *Group) tidy() {
 			return
 		case <-sched.Wait(g.rt, g.blobs.dirty):
 		}
-		if err := g.blobs.clean(); err != nil {
+		if err := g.blobs.clean(); err != nil && !g.host.Destroyed(g.config.ID) {
 			g.host.config.Logger.Warn("old snapshots could not be removed", "group", g.config.ID, "error", err)
 		}
 	}

@@ -15,6 +15,7 @@ func (h *Host) connect() (err error) {
 	if err := h.load(); err != nil {
 		return h.config.inFolder(err)
 	}
+	h.sweep()
 	if h.config.Offline {
 		h.config.Listen, h.config.Peers = "", nil
 	}

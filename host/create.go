@@ -40,7 +40,7 @@ func build(c Config, begin func(disk.Folder, *Config) (Identity, error), fill fu
 		err = h.log.Close() // which waits for the disk
 	}
 	if err == nil {
-		h.identity.Unfinished = false
+		h.identity.Unfinished, h.identity.cataloged = false, h.cataloged
 		err = writeIdentity(folder, h.identity)
 	}
 	if err != nil {
@@ -59,7 +59,7 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	case err == nil && !before.Unfinished:
 		err = fmt.Errorf("host: the data directory already holds node %d of cluster %q, expected an empty directory", before.Node, before.Cluster)
 	case err == nil:
-		err = errors.Join(clearLog(folder), forgetPeers(folder))
+		err = errors.Join(clearLog(folder), removeMetadata(folder, catalogFile), forgetPeers(folder))
 	}
 	if err != nil {
 		return Identity{}, err

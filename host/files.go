@@ -18,7 +18,7 @@ import (
 // checksum. Each has a copy, which replaces it if it is corrupt or missing.
 // Release 20c9781 wrote neither checksum nor copy: its files get both at the
 // next start.
-var metadataFiles = []string{identityFile, peersFile, addressesFile, settingsFile}
+var metadataFiles = []string{identityFile, peersFile, addressesFile, settingsFile, catalogFile}
 
 const (
 	copySuffix = ".copy"
@@ -72,7 +72,7 @@ func readMetadata(folder disk.Folder, name string) ([]byte, error) {
 		return text, err
 	}
 	remedy := "delete both files, and the node will learn their content again"
-	if name == identityFile {
+	if name == identityFile || name == catalogFile {
 		remedy = "replace the node by one with a new node ID"
 	}
 	// The causes are not wrapped: one of them may be fs.ErrNotExist.

@@ -72,8 +72,8 @@ func (closedGroup) Unwrap() error    { return ErrClosed }
 
 // Recover reads a group's records from the log. The group does not run until
 // Group.Start. The error matches ErrRunning if the group is already running,
-// and ErrClosed if the group or the host was closed. To restart a closed group,
-// reopen the host.
+// ErrDestroyed if it was destroyed, and ErrClosed if the group or the host was
+// closed. To restart a closed group, reopen the host.
 func (h *Host) Recover(c GroupConfig) (*Group, error) {
 	h.mu.RLock()
 	err := h.vacant(c.ID)
@@ -86,7 +86,11 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
 	}
 	if err != nil {
-		return nil, h.Retract(fmt.Errorf("host: group %d: %w", c.ID, err))
+		err = fmt.Errorf("host: group %d: %w", c.ID, err)
+		if _, created := h.GroupIdentity(c.ID); created {
+			return nil, err
+		}
+		return nil, h.Retract(err)
 	}
 	return g, nil
 }
@@ -97,6 +101,8 @@ func (h *Host) vacant(id uint64) error {
 	switch {
 	case h.Err() != nil:
 		return h.Err()
+	case h.Destroyed(id):
+		return fmt.Errorf("host: group %d: %w", id, ErrDestroyed)
 	case h.groups[id] != nil:
 		return fmt.Errorf("host: group %d %w", id, ErrRunning)
 	case closed:

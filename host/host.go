@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
@@ -41,6 +42,12 @@ type Host struct {
 	// they would keep all later files of the log.
 	closed map[uint64]machine.Durable
 	serve  map[string]func(net.Conn)
+
+	catalog atomic.Pointer[catalog]
+	// cataloging is held while a group is created or destroyed. It guards
+	// cataloged, which means that the stored identity has catalogFormat.
+	cataloging sync.Mutex
+	cataloged  bool
 
 	unopened unopened
 	failure  sync.Once
@@ -88,6 +95,12 @@ func (h *Host) openFolder(identify func(disk.Folder, *Config) (Identity, error))
 		return errors.Join(fmt.Errorf("host: sync the data directory: %w", err), h.unlock())
 	}
 	if h.identity, err = identify(h.folder, &h.config); err == nil {
+		var c *catalog
+		c, err = readCatalog(h.folder, h.identity)
+		h.catalog.Store(c)
+		h.cataloged = h.identity.cataloged
+	}
+	if err == nil {
 		h.config.ID, h.config.Cluster = h.identity.Node, h.identity.Cluster
 		h.mu.Lock() // the log may call summarize at once, which needs h.log
 		h.log, err = h.openLog()
@@ -181,7 +194,10 @@ func (h *Host) Scheduler() *sched.Scheduler { return h.rt }
 func (h *Host) Identity() Identity { return h.identity }
 
 // Recorded returns the sorted IDs of the groups that have records in the log.
-func (h *Host) Recorded() []uint64 { return h.log.Groups() }
+func (h *Host) Recorded() []uint64 { return slices.DeleteFunc(h.log.Groups(), h.Destroyed) }
+
+// TLS returns Config.TLS, with which a service checks the roles of its clients.
+func (h *Host) TLS() *transport.TLS { return h.config.TLS }
 
 // Address returns the address at which the host listens.
 func (h *Host) Address() net.Addr { return h.network.Address() }
@@ -193,11 +209,14 @@ func (h *Host) Peers() map[machine.NodeID]transport.PeerStats { return h.network
 func (h *Host) Log() wal.Stats { return h.log.Stats() }
 
 // Serve registers f as the handler for client connections of the given kind. f
-// runs in a new goroutine for each connection, and owns the connection.
+// runs in a new goroutine for each connection, and owns the connection. A nil f
+// removes the handler.
 func (h *Host) Serve(kind string, f func(net.Conn)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.serve[kind] = f
+	if h.serve[kind] = f; f == nil {
+		delete(h.serve, kind)
+	}
 }
 
 // Done returns a channel that is closed when the host has stopped, by Close or

@@ -45,6 +45,8 @@ type Identity struct {
 	// Folder is a random ID of the data directory. It distinguishes two
 	// directories with the same node ID.
 	Folder [16]byte `json:"-"`
+
+	cataloged bool // the file has catalogFormat
 }
 
 // Joined reports whether the node joined later, and so is not an initial
@@ -67,6 +69,9 @@ var ErrUnfinished = errors.New("host: the data directory is incomplete, because 
 const (
 	identityFile   = "IDENTITY"
 	identityFormat = "tenet data folder, format 1"
+	// catalogFormat is the format once a group was created or destroyed. Older
+	// releases would start such a group with the wrong members, or revive it.
+	catalogFormat = "tenet data folder, format 2 (with created or destroyed groups)"
 )
 
 // NewOrigin returns a new random value for Identity.Origin.
@@ -176,7 +181,11 @@ func hasData(parent disk.Folder, name string) bool {
 }
 
 func writeIdentity(folder disk.Folder, id Identity) error {
-	if err := writeJSON(folder, identityFile, identityText{identityFormat, id, hex.EncodeToString(id.Folder[:])}); err != nil {
+	format := identityFormat
+	if id.cataloged {
+		format = catalogFormat
+	}
+	if err := writeJSON(folder, identityFile, identityText{format, id, hex.EncodeToString(id.Folder[:])}); err != nil {
 		return fmt.Errorf("host: store the node's identity: %w", err)
 	}
 	return nil
@@ -203,12 +212,13 @@ func parseIdentity(text []byte) (id Identity, err error) {
 	}
 	folder, err := hex.DecodeString(file.Folder)
 	switch {
-	case file.Format != identityFormat:
+	case file.Format != identityFormat && file.Format != catalogFormat:
 		return id, fmt.Errorf("the format is %q, expected %q", file.Format, identityFormat)
 	case err != nil || len(folder) != len(id.Folder):
 		return id, fmt.Errorf("the directory ID is %q, expected %d hexadecimal digits", file.Folder, 2*len(id.Folder))
 	}
 	id = file.Identity
+	id.cataloged = file.Format == catalogFormat
 	copy(id.Folder[:], folder)
 	return id, nil
 }

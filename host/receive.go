@@ -102,6 +102,9 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 	err := g.blobs.store.WritePart(part, body)
 	missing := errors.Is(err, blob.ErrGap)
 	if err != nil && !missing {
+		if r.Destroyed(g.config.ID) {
+			return
+		}
 		g.host.config.Logger.Warn("a part of a snapshot could not be written", "group", g.config.ID, "error", err)
 		g.blobs.release(part.Blob)
 		if errors.Is(err, blob.ErrDamaged) {
@@ -122,7 +125,8 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 	serve := r.serve[kind]
 	r.mu.RUnlock()
 	if serve == nil {
-		r.config.Logger.Warn("a client requested an unknown service", "kind", kind, "from", conn.RemoteAddr())
+		// Clients of a group retry while it is not created yet, or no longer exists.
+		r.config.Logger.Debug("a client requested an unknown service", "kind", kind, "from", conn.RemoteAddr())
 		conn.Close()
 		return
 	}

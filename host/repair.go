@@ -39,22 +39,22 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 		} else if len(known) == 0 {
 			return id, fmt.Errorf("host: node %d has never had a peer, so no other node has its data: restore a backup", id.Node)
 		}
-		subs, err := folder.Subs()
+		catalog, err := readCatalog(folder, id)
+		if err != nil {
+			return id, err
+		}
+		groups, err := groupFolders(folder)
 		if err != nil {
 			return id, err
 		}
 		old := []string{"log"}
-		for _, name := range subs {
-			var group uint64
-			if _, err := fmt.Sscanf(name, blobsFolder, &group); err != nil {
-				continue
-			}
+		for _, group := range slices.DeleteFunc(groups, catalog.destroyed) {
 			if fresh[group], err = records(id); err != nil {
 				return id, err
 			}
-			old = append(old, name)
+			old = append(old, fmt.Sprintf(blobsFolder, group))
 		}
-		if len(fresh) == 0 {
+		if len(fresh) == 0 && !id.cataloged {
 			return id, fmt.Errorf("host: node %d has no group directory, such as "+blobsFolder+", so no group would learn that it has lost its votes: "+
 				"create an empty one for each group, and repeat the repair", id.Node, 1)
 		}
@@ -68,6 +68,11 @@ func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
 		return id, err
 	}
 	return build(c, begin, func(h *Host) error {
+		if h.catalog.Load().NewFrom != 0 {
+			if err := h.changeCatalog(func(c *catalog) { c.NewFrom = 0 }); err != nil {
+				return err
+			}
+		}
 		for _, group := range slices.Sorted(maps.Keys(fresh)) {
 			h.log.Replace(group, fresh[group])
 			if err := h.endQuarantine(group); err != nil {

@@ -37,7 +37,7 @@ func (h *Host) rewrite(group uint64) {
 		u.postponed = append(u.postponed, group)
 		return
 	}
-	if u.opened[group] {
+	if u.opened[group] || h.Destroyed(group) {
 		return
 	}
 	records, read := u.records[group]

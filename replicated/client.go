@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
@@ -41,6 +43,8 @@ type Client struct {
 	rt      *sched.Scheduler
 	config  ClientConfig
 	session *session
+	// opened is set with session, at the first connection.
+	opened atomic.Bool
 	// base is a random offset for all sequence numbers. See propose.
 	base uint64
 	// ctx ends with the client, and background counts its goroutines.
@@ -62,9 +66,16 @@ type Client struct {
 // returns when one node accepts the connection, when ctx ends, or when all
 // nodes reject the client with an error such as [transport.OtherCluster].
 func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, error) {
-	if len(addresses) == 0 {
-		return nil, errors.New("replicated: no address to dial")
+	client := NewClient(addresses, c)
+	if _, err := client.connected(ctx); err != nil {
+		return nil, errors.Join(err, client.Close())
 	}
+	return client, nil
+}
+
+// NewClient is like [Dial], but the client connects at its first call, which then
+// reports the errors of Dial. The group need not exist yet.
+func NewClient(addresses []string, c ClientConfig) *Client {
 	c.complete()
 	rt := sched.Of(c.Network)
 	client := &Client{
@@ -73,23 +84,34 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	client.connecting <- struct{}{}
-	l, err := client.connected(ctx)
-	if err == nil {
-		err = checkClientLimits(l.limits)
+	return client
+}
+
+// open completes the client with the limits of its first connection. The caller
+// has taken the value of c.connecting.
+func (c *Client) open(l *link) error {
+	if c.opened.Load() {
+		return nil
 	}
-	if err != nil {
-		return nil, errors.Join(err, client.Close())
+	if err := checkClientLimits(l.limits); err != nil {
+		return err
 	}
-	client.session = newSession(rt, l.limits, client.propose)
-	client.session.closed = client.ctx.Done()
-	client.start(client.stayInTouch)
-	return client, nil
+	c.session = newSession(c.rt, l.limits, c.propose)
+	c.session.closed = c.ctx.Done()
+	c.opened.Store(true)
+	c.start(c.stayInTouch)
+	return nil
 }
 
 // Do applies a command exactly once, and returns the application's result.
 // Every error matches ErrNotApplied or ErrUnknown, and wraps its cause. Under
 // overload, Do behaves like [Node.Do].
 func (c *Client) Do(ctx context.Context, command string) (string, error) {
+	if !c.opened.Load() {
+		if _, err := c.connected(ctx); err != nil {
+			return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+		}
+	}
 	return c.session.do(ctx, command)
 }
 
@@ -266,6 +288,10 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 	refusals := 0
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
 		c.mu.Lock()
+		if len(c.book.addresses) == 0 {
+			c.mu.Unlock()
+			return nil, errors.New("replicated: no address to dial")
+		}
 		l, closed, address := c.link, c.closed, c.book.addresses[0]
 		known := len(c.book.addresses)
 		c.mu.Unlock()
@@ -273,7 +299,7 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 		case closed:
 			return nil, ErrClosed
 		case l != nil && l.alive():
-			return l, nil
+			return l, c.open(l)
 		}
 		next, err := c.connect(ctx, address)
 		c.mu.Lock()
@@ -328,7 +354,9 @@ func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 		m, err = decode(b)
 	}
 	first, ok := m.(hello)
-	if err != nil || !ok {
+	if errors.Is(err, io.EOF) {
+		return nil, errors.Join(fmt.Errorf("replicated: the node at %s does not run group %d: %w", address, c.config.Group, err), conn.Close())
+	} else if err != nil || !ok {
 		return nil, errors.Join(fmt.Errorf("replicated: unexpected response from %s, which may not be a Tenet node: %w", address, err), conn.Close())
 	}
 	if !c.belongs(first.origin) {

@@ -152,10 +152,24 @@ func (attempt editor) add(ctx context.Context, m Member) error {
 	return err
 }
 
-// setAddress uses setMembers, which leaders of all releases understand. Each
-// attempt lists the members after it has learned their version, so the leader
-// rejects it if another change has completed since.
 func (attempt editor) setAddress(ctx context.Context, id machine.NodeID, address string) error {
+	return attempt.alter(ctx, id, func(m *Member) error {
+		m.Address = address
+		return checkAddress(*m)
+	})
+}
+
+func (attempt editor) demote(ctx context.Context, id machine.NodeID) error {
+	return attempt.alter(ctx, id, func(m *Member) error {
+		m.Kind = Learner // the leader refuses that for a witness
+		return nil
+	})
+}
+
+// alter changes one member. It uses setMembers, which leaders of all releases
+// understand. Each attempt lists the members after it has learned their version,
+// so the leader rejects it if another change has completed since.
+func (attempt editor) alter(ctx context.Context, id machine.NodeID, change func(*Member) error) error {
 	_, err := editor(func(ctx context.Context, e edit) (rsm.Outcome, error) {
 		o, err := attempt(ctx, edit{verb: listMembers})
 		if o.Kind != rsm.Applied {
@@ -168,8 +182,7 @@ func (attempt editor) setAddress(ctx context.Context, id machine.NodeID, address
 		if i < 0 {
 			return refusal(cannot("node %d is not a member", id)), nil
 		}
-		e.members[i].Address = address
-		if err := checkAddress(e.members[i]); err != nil {
+		if err := change(&e.members[i]); err != nil {
 			return refusal(err), nil
 		}
 		return attempt(ctx, e)

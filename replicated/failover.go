@@ -37,11 +37,23 @@ func (n application) PeerStopped(id machine.NodeID) {
 	}
 }
 
-// electSoleVoter starts an election if this node is the only voter.
-func (n *Node) electSoleVoter() {
+// electFirst starts an election if this node is the only voter, or if a created
+// group has not had a term. The order of its candidates depends on the group ID,
+// which spreads the leaders. The first one retries often, because the others may
+// create the group a moment later.
+func (n *Node) electFirst(created bool) {
 	v := n.view.Load()
-	if len(v.Outgoing) == 0 && slices.Equal(v.votersExcept(0), []machine.NodeID{n.config.ID}) {
-		n.campaign(v.term, 0, n.config.ElectionTimeout/turnsPerTimeout)
+	voters, turn := v.votersExcept(0), n.config.ElectionTimeout/turnsPerTimeout
+	switch i := slices.Index(voters, n.config.ID); {
+	case i < 0 || len(v.Outgoing) > 0:
+	case len(voters) == 1:
+		n.campaign(v.term, 0, turn)
+	case created && v.term == 0:
+		if rank := time.Duration((uint64(i) + n.number) % uint64(len(voters))); rank == 0 {
+			n.campaign(0, 0, turn/2)
+		} else {
+			n.campaign(0, rank*turn, time.Duration(len(voters))*turn)
+		}
 	}
 }
 

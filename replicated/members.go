@@ -57,8 +57,8 @@ func (n *Node) located(members []Member) []Member {
 // After ErrUnknown, new nodes may be learners and the change may still
 // complete. It is safe to repeat the call.
 //
-// Change overwrites concurrent membership changes. Add, Remove, Promote and
-// SetAddress do not, because each affects only one member.
+// Change overwrites concurrent membership changes. Add, Remove, Promote, Demote
+// and SetAddress do not, because each affects only one member.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
 	return editor(n.attempt).change(ctx, members)
 }
@@ -83,6 +83,12 @@ func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 // the errors.
 func (n *Node) Promote(ctx context.Context, id machine.NodeID) error {
 	return editor(n.attempt).one(ctx, promoteMember, Member{ID: id})
+}
+
+// Demote makes a voter a learner. It does nothing if the node is a learner. See
+// [Node.Change] for the errors.
+func (n *Node) Demote(ctx context.Context, id machine.NodeID) error {
+	return editor(n.attempt).demote(ctx, id)
 }
 
 // SetAddress changes a member's stored address. Config.Peers overrides it,
@@ -123,6 +129,11 @@ func (c *Client) Remove(ctx context.Context, id machine.NodeID) error {
 // Promote makes a learner a voter. See [Node.Promote].
 func (c *Client) Promote(ctx context.Context, id machine.NodeID) error {
 	return editor(c.attempt).one(ctx, promoteMember, Member{ID: id})
+}
+
+// Demote makes a voter a learner. See [Node.Demote].
+func (c *Client) Demote(ctx context.Context, id machine.NodeID) error {
+	return editor(c.attempt).demote(ctx, id)
 }
 
 // Transfer transfers leadership. See [Node.Transfer].

@@ -82,17 +82,33 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 }
 
 // Start starts one application on the server. group is the application's group
-// ID, which must be the same in all processes.
+// ID, which must be the same in all processes. Its initial members are those of
+// the cluster, unless [Server.Create] has made the group.
 func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) (_ *Node, err error) {
-	defer func() { err = s.host.Retract(err) }()
+	defer func() {
+		if _, created := s.host.GroupIdentity(group); !created && !s.host.Destroyed(group) {
+			err = s.host.Retract(err)
+		}
+	}()
 	if app == nil {
-		return nil, errors.New("replicated: there is no application to start: app is nil")
+		return nil, errNoApplication
 	}
+	release, err := s.reserve(ctx, group)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	return s.start(ctx, group, app)
+}
+
+// start starts a group that the caller has reserved.
+func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
+	id, created := s.host.GroupIdentity(group)
 	replica, err := rsm.NewReplica(app, s.config.Limits)
 	if err != nil {
 		return nil, err
 	}
-	log, err := s.config.Log(s.config.logConfig(s.host.Identity()))
+	log, err := s.config.Log(s.config.logConfig(id))
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +125,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(rt), true
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
-		first.Members = replog.Voters(s.host.Identity().Nodes...)
+		first.Members = replog.Voters(id.Nodes...)
 	}
 	n.view.Store(first)
 	n.session = newSession(rt, s.config.Limits, n.propose)
@@ -136,7 +152,7 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.running, n.receiving = running, newBudget(rt, running.Done())
 	n.background.Go(rt, n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
-	n.electSoleVoter()
+	n.electFirst(created)
 	n.background.Go(rt, func() {
 		defer stop()
 		n.remind()
@@ -153,6 +169,9 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.serveTools()
 	n.background.Go(rt, renumber)
 	tick.Attach(app, n)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nodes[group] = n
 	return n, nil
 }
 

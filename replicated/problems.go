@@ -84,4 +84,4 @@ func (n *Node) leaderless(err error) error {
 
 // joining reports whether the node is not an initial member, and has not seen a
 // membership change yet.
-func (n *Node) joining(v *view) bool { return v.Index == 0 && n.host.Identity().Joined() }
+func (n *Node) joining(v *view) bool { return v.Index == 0 && n.identity().Joined() }

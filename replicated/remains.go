@@ -19,6 +19,7 @@ type remains struct {
 	name string
 	// groups are the applications, sorted by group ID.
 	groups []*host.Group
+	logs   []replog.Protocol // of each group
 }
 
 // examine opens a data directory and reads it as the node would. Without c.Log,
@@ -55,16 +56,21 @@ func (r *remains) find() error {
 }
 
 func (r *remains) read(log Log) (err error) {
-	r.groups = nil
+	r.groups, r.logs = nil, nil
 	if r.log, err = log(new(Config).logConfig(r.host.Identity())); err != nil {
 		return err
 	}
 	for _, number := range r.host.Recorded() {
-		g, err := r.host.Recover(host.GroupConfig{ID: number, Protocol: r.log, Codec: r.log.Codec()})
+		id, _ := r.host.GroupIdentity(number)
+		own, err := log(new(Config).logConfig(id))
 		if err != nil {
 			return err
 		}
-		r.groups = append(r.groups, g)
+		g, err := r.host.Recover(host.GroupConfig{ID: number, Protocol: own, Codec: own.Codec()})
+		if err != nil {
+			return err
+		}
+		r.groups, r.logs = append(r.groups, g), append(r.logs, own)
 	}
 	return nil
 }
@@ -72,7 +78,7 @@ func (r *remains) read(log Log) (err error) {
 // node returns the machine with which groups[i] would start.
 func (r *remains) node(i int) replog.Node {
 	var out machine.Output // what the node would do at once, if it ran
-	return r.log.Recover(r.host.Identity().Node, r.groups[i].Storage(), &out).(replog.Node)
+	return r.logs[i].Recover(r.host.Identity().Node, r.groups[i].Storage(), &out).(replog.Node)
 }
 
 // checkComplete refuses a node that has not received the cluster's data yet,
@@ -132,14 +138,18 @@ func (r *remains) survive(others []*remains) (map[uint64][]machine.Record, error
 	all := map[uint64][]machine.Record{}
 	for _, from := range append([]*remains{r}, others...) {
 		for _, group := range from.host.Recorded() {
-			if all[group] != nil {
+			if all[group] != nil || r.host.Destroyed(group) {
 				continue
 			}
 			storages := make([]machine.Durable, len(others))
 			for i, o := range others {
 				storages[i] = o.storage(group)
 			}
-			records, err := r.log.Survive(r.storage(group), storages)
+			log := r.log
+			if i := slices.Index(r.host.Recorded(), group); i >= 0 {
+				log = r.logs[i]
+			}
+			records, err := log.Survive(r.storage(group), storages)
 			var behind *replog.BehindError
 			if errors.As(err, &behind) {
 				return nil, fmt.Errorf("node %d has a more recent log of group %d than node %d: recover the former, and pass the latter as another survivor (flag --beside)",

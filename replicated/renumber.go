@@ -44,7 +44,7 @@ type renumberingKey struct{}
 // prepareRenumbering returns what the node must run in the background once it has
 // started. It is called before the node can get a request.
 func (n *Node) prepareRenumbering() (run func()) {
-	id := n.host.Identity()
+	id := n.identity()
 	if _, ok := n.app.(Renumberer); !ok || !id.Restored || id.Joined() {
 		return func() {}
 	}

@@ -42,7 +42,7 @@ func (n *Node) resume() error {
 	n.checkpoints = &checkpoints{usual: n.config.SnapshotBytes, wake: make(chan struct{}, 1), wanted: make(chan struct{}, 1)}
 	n.group.Withhold(isCheckpoint)
 
-	id, a := n.host.Identity(), n.applier
+	id, a := n.identity(), n.applier
 	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
 	discarded, err := n.host.Discarded(n.number)
 	if err != nil {

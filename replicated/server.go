@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"fmt"
+	"sync"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/recovery/vr"
@@ -16,6 +17,12 @@ type Server struct {
 	host   *host.Host
 	// derived means that Start has taken Config.Application from its application.
 	derived bool
+
+	mu    sync.Mutex
+	nodes map[uint64]*Node // started, and not destroyed
+	// reserved has the groups that are being started or destroyed. The channel is
+	// closed afterwards.
+	reserved map[uint64]chan struct{}
 }
 
 // Open opens a data directory and listens for peers. Call [Server.Start] for
@@ -40,7 +47,7 @@ func Open(c Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Server{config: c, host: h}, nil
+	return &Server{config: c, host: h, nodes: map[uint64]*Node{}, reserved: map[uint64]chan struct{}{}}, nil
 }
 
 // Host returns the underlying host, which can also run other machines. Each

@@ -69,7 +69,7 @@ func (c Config) of(app rsm.StateMachine) Config {
 
 // describe adds the cluster's identity and the warnings to a status.
 func (n *Node) describe(s *Status) {
-	id := n.host.Identity()
+	id := n.identity()
 	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, n.host.Problems()
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	if problem := n.snapshots.problem.Load(); problem != nil {

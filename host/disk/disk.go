@@ -20,6 +20,7 @@ type Folder interface {
 	// Rename renames a file, and replaces any file that has the new name.
 	Rename(from, to string) error
 	// Remove removes a file. If it is open, it can still be read and written.
+	// It also removes an empty subdirectory, or else fails with fs.ErrNotExist.
 	Remove(name string) error
 	// Names returns the sorted names of the files, excluding subdirectories and
 	// the lock file.

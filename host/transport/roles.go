@@ -87,6 +87,14 @@ func (c *TLS) RequireAdmin(conn net.Conn, cluster string) error {
 	return nil
 }
 
+// RequireNode is like [TLS.RequireAdmin], for the role of any node.
+func (c *TLS) RequireNode(conn net.Conn, cluster string) error {
+	if refused := c.require(conn, cluster, anyNode); refused != nil {
+		return refused
+	}
+	return nil
+}
+
 // roleFor returns the role that the sender of a hello needs.
 func (c *Config) roleFor(h *hello) string {
 	switch {

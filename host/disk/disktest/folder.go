@@ -150,6 +150,13 @@ func (f *folder) Remove(name string) error {
 		return err
 	}
 	defer leave()
+	if sub := f.subs[name]; sub != nil {
+		if len(sub.names)+len(sub.subs) > 0 {
+			return f.wrong("remove", name, fs.ErrExist)
+		}
+		delete(f.subs, name) // durably, as Sub has created it
+		return nil
+	}
 	if f.names[name] == nil {
 		return f.wrong("remove", name, fs.ErrNotExist)
 	}

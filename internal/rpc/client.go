@@ -1,0 +1,232 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// maxIdle is how long a client keeps a connection without calls.
+const maxIdle = 30 * time.Second
+
+var (
+	// ErrNotSent means that no handler has got the request, or ever will.
+	ErrNotSent = errors.New("the request was not sent")
+	// ErrBusy means that the server is at its limit of requests in progress. It
+	// comes with ErrNotSent.
+	ErrBusy = errors.New("the server has too many requests in progress")
+	// ErrClosed means that the client was closed.
+	ErrClosed = outcome.Closed("rpc: closed")
+)
+
+// RemoteError is the text of a handler's error, up to 64 KiB.
+type RemoteError string
+
+func (e RemoteError) Error() string { return string(e) }
+
+// Config configures a client.
+type Config struct {
+	// Cluster is the cluster name, by default "tenet". Kind is that of Serve.
+	Cluster, Kind string
+	// TLS is nil for plaintext, and Network for TCP.
+	TLS     *transport.TLS
+	Network transport.Network
+}
+
+// Client calls any number of servers. It is safe for concurrent use.
+type Client struct {
+	rt         *sched.Scheduler
+	config     Config
+	ctx        context.Context
+	cancel     context.CancelFunc
+	background sched.WaitGroup
+
+	mu    sync.Mutex
+	links map[string]*link
+	last  uint64 // call ID
+}
+
+// link is the client's end of a connection.
+type link struct {
+	// ready is closed once stream or err is set.
+	ready chan struct{}
+	*stream
+	err error
+
+	// Client.mu guards these. idle is the time since the last call has ended.
+	calls map[uint64]chan frame
+	idle  time.Duration
+}
+
+// NewClient returns a client, which connects to a server at its first call.
+func NewClient(c Config) *Client {
+	c.Cluster = cmp.Or(c.Cluster, "tenet")
+	client := &Client{rt: sched.Of(c.Network), config: c, links: map[string]*link{}}
+	client.ctx, client.cancel = context.WithCancel(context.Background())
+	return client
+}
+
+// Call sends a request to the server at address, and returns the response. It
+// does not keep request. The error is a [RemoteError] if the handler has failed.
+// After any other error that does not match [ErrNotSent], the handler may have
+// run, or may still be running.
+func (c *Client) Call(ctx context.Context, address string, request []byte) ([]byte, error) {
+	notSent := func(err error) ([]byte, error) {
+		return nil, fmt.Errorf("rpc: call %s: %w: %w", address, ErrNotSent, err)
+	}
+	if len(request) > MaxRequest {
+		return notSent(fmt.Errorf("it has %d bytes, expected at most %d", len(request), MaxRequest))
+	}
+	response := make(chan frame, 1)
+	l, id := c.begin(address, response)
+	if l == nil {
+		return notSent(ErrClosed)
+	}
+	defer c.take(l, id)
+	select {
+	case <-sched.Case(c.rt, l.ready):
+	case <-sched.Wait(c.rt, ctx.Done()):
+		return notSent(ctx.Err())
+	}
+	if l.err != nil {
+		return notSent(c.closedOr(l.err))
+	}
+	if err := l.send(ctx, frame{tagRequest, id, request}); err != nil {
+		return notSent(c.closedOr(err))
+	}
+	var f frame
+	select {
+	case f = <-sched.Case(c.rt, response):
+	case <-sched.Case(c.rt, l.ctx.Done()):
+		select {
+		case f = <-response:
+		default:
+			return nil, fmt.Errorf("rpc: call %s: %w", address, c.closedOr(l.lost()))
+		}
+	case <-sched.Wait(c.rt, ctx.Done()):
+		l.signal(tagCancel, id)
+		return nil, fmt.Errorf("rpc: call %s: %w", address, ctx.Err())
+	}
+	switch f.tag {
+	case tagBusy:
+		return notSent(ErrBusy)
+	case tagError:
+		return nil, RemoteError(f.body)
+	}
+	return f.body, nil
+}
+
+func (c *Client) closedOr(err error) error {
+	if c.ctx.Err() != nil {
+		return ErrClosed
+	}
+	return err
+}
+
+// begin registers a call. The link is nil if the client is closed.
+func (c *Client) begin(address string, response chan frame) (*link, uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ctx.Err() != nil {
+		return nil, 0
+	}
+	l := c.links[address]
+	if l == nil {
+		l = &link{ready: make(chan struct{}), calls: map[uint64]chan frame{}}
+		c.links[address] = l
+		c.background.Go(c.rt, func() { c.run(address, l) })
+	}
+	c.last++
+	l.calls[c.last], l.idle = response, 0
+	return l, c.last
+}
+
+// take ends a call, and returns its channel if it had not ended.
+func (c *Client) take(l *link, id uint64) chan frame {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	response := l.calls[id]
+	delete(l.calls, id)
+	return response
+}
+
+// drop makes later calls use a new connection. With onlyIdle, it counts one
+// keep-alive interval, and drops l only once that has been idle for maxIdle.
+func (c *Client) drop(address string, l *link, onlyIdle bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(l.calls) == 0 {
+		l.idle += keepAlive
+	}
+	if onlyIdle && l.idle < maxIdle || c.links[address] != l {
+		return false
+	}
+	delete(c.links, address)
+	return true
+}
+
+// run connects, and delivers responses until the connection ends.
+func (c *Client) run(address string, l *link) {
+	if l.stream, l.err = c.connect(address); l.err != nil {
+		c.drop(address, l, false)
+		close(l.ready)
+		return
+	}
+	close(l.ready)
+	defer l.conn.Close()
+	c.background.Go(c.rt, func() {
+		l.write(func() {
+			if c.drop(address, l, true) {
+				l.end(nil)
+			}
+		})
+	})
+	for {
+		f, err := l.read(MaxResponse)
+		if err == nil && f.tag != tagAlive && (f.tag < tagResponse || f.tag > tagBusy) {
+			err = fmt.Errorf("unknown message kind %d", f.tag)
+		}
+		if err != nil {
+			c.drop(address, l, false)
+			l.end(err)
+			return
+		}
+		if response := c.take(l, f.id); response != nil && f.tag != tagAlive {
+			response <- f
+		}
+	}
+}
+
+// connect waits for the server's first frame, because a host completes the
+// handshake even for a kind that it does not serve.
+func (c *Client) connect(address string) (*stream, error) {
+	conn, err := transport.Dial(c.ctx, c.config.Network, address, c.config.Cluster, c.config.Kind, c.config.TLS)
+	if err != nil {
+		return nil, err
+	}
+	s := newStream(c.ctx, c.rt, conn)
+	f, err := s.read(0)
+	if err == nil && f.tag != tagAlive {
+		err = fmt.Errorf("unknown message kind %d", f.tag)
+	}
+	if err != nil {
+		s.end(err)
+		return nil, fmt.Errorf("the node does not serve %q: %w", c.config.Kind, err)
+	}
+	return s, nil
+}
+
+// Close ends all calls and connections.
+func (c *Client) Close() {
+	c.mu.Lock()
+	c.cancel()
+	c.mu.Unlock()
+	c.background.Wait(c.rt)
+}
