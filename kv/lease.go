@@ -113,10 +113,14 @@ func (s *State) grant(g Grant, user string) Outcome {
 	case !s.makeRoom(l.size()):
 		return Full
 	}
+	s.addLease(at, l)
+	return Done
+}
+
+func (s *State) addLease(at int, l *lease) {
 	s.size += l.size()
 	s.leases = slices.Insert(s.leases, at, l)
 	s.storage.SetLease(l.record())
-	return Done
 }
 
 func (s *State) renew(id uint64) Outcome {

@@ -58,7 +58,7 @@ func (c *Coordinator) checkCommit(op Commit) error {
 		why = "no participants are listed; abort a transaction that has nothing to commit"
 	case !op.Participants.isSet():
 		why = "the participants are not in order or have duplicates; build the set with NewNodeSet"
-	case !op.Participants.Within(c.participants):
+	case c.participants != nil && !op.Participants.Within(c.participants):
 		why = "not all of these nodes are participants of the cluster, " + c.participants.String()
 	case phase == Preparing || phase == Committing:
 		why = "the commit was already requested, and is not decided yet; retry later"

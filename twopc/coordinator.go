@@ -135,6 +135,9 @@ func (c *Coordinator) persistCoordinator(seq machine.Seq, out *machine.Output) {
 func recoverCoordinator(p *Protocol, id machine.NodeID, storage *CoordinatorStorage, out *machine.Output) *Coordinator {
 	out.Action = ActionRecover
 	c := &Coordinator{id: id, participants: p.participants, epoch: storage.epoch + 1, next: 1}
+	if p.anyParticipant {
+		c.participants = nil
+	}
 	c.journal.write(EpochRecord{c.epoch}, out)
 	for _, r := range storage.commits {
 		c.txns.put(decided(r))

@@ -18,6 +18,8 @@ type Config struct {
 	Coordinators []machine.NodeID
 	// Participants are the nodes at which branches are enlisted.
 	Participants []machine.NodeID
+	// AnyParticipant lets coordinators commit at nodes that are not listed.
+	AnyParticipant bool
 
 	// TransactionTimeout is the longest time that a transaction may take from
 	// Begin to its last vote, including its work. 0 means 10 s. Transactions
@@ -35,6 +37,7 @@ type Config struct {
 type Protocol struct {
 	coordinators, participants NodeSet
 	transaction, retry         time.Duration
+	anyParticipant             bool
 }
 
 // New returns the protocol of a cluster, or an error that lists all that is
@@ -42,7 +45,7 @@ type Protocol struct {
 func New(c Config) (*Protocol, error) {
 	p := &Protocol{
 		NewNodeSet(c.Coordinators...), NewNodeSet(c.Participants...),
-		cmp.Or(c.TransactionTimeout, 10*time.Second), cmp.Or(c.RetryInterval, 200*time.Millisecond),
+		cmp.Or(c.TransactionTimeout, 10*time.Second), cmp.Or(c.RetryInterval, 200*time.Millisecond), c.AnyParticipant,
 	}
 	var wrong []error
 	if p.transaction < 0 {

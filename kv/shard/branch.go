@@ -47,6 +47,9 @@ func (s *State) prepare(c Prepare) Outcome {
 	if !s.canPrepare(&c) {
 		return Malformed
 	}
+	if s.phase == Draining {
+		return Moved
+	}
 	b := Branch{Txn: c.Txn, Part: c.Part, Era: s.era, locks: c.Part.footprint()}
 	if outcome := s.admit(&b.Part, b.locks); outcome != Done {
 		return outcome
@@ -84,6 +87,7 @@ func (s *State) decide(d twopc.Decision, era uint64) []Request {
 		s.branches = slices.Delete(s.branches, at, at+1)
 		step(s.participant, machine.Request{ID: 1, Op: twopc.Forget{Txn: d.Txn}})
 	}
+	s.drain()
 	return s.requests(out)
 }
 

@@ -23,8 +23,8 @@ func (s *State) findClaim(id ID) (at int, found bool) {
 }
 
 func (s *State) claim(c Claim) Outcome {
-	if !s.owns(c.Footprint) {
-		return Foreign
+	if outcome := s.holds(c.Footprint); outcome != Done {
+		return outcome
 	}
 	at, found := s.findClaim(c.ID)
 	if !found {

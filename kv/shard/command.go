@@ -160,9 +160,11 @@ const (
 	// Foreign means that the keys belong to another shard, or that the shard was
 	// opened with a different key range.
 	Foreign
+	// Moved means that the shard does not serve its keys, because of a handoff.
+	Moved
 )
 
-var outcomes = [...]string{"malformed", "done", "blocked", "stale", "aborted", "full", "foreign"}
+var outcomes = [...]string{"malformed", "done", "blocked", "stale", "aborted", "full", "foreign", "moved"}
 
 func (o Outcome) String() string {
 	if int(o) >= len(outcomes) {
@@ -178,7 +180,7 @@ type Answer struct {
 	Era uint64
 	// Epoch is the epoch of the shard's coordinator. Only Commit sets it.
 	Epoch uint64
-	// Keys is the key-value result of a Look, Recall, Commit or Maintain.
+	// Keys is the key-value result of a Look, Recall, Changes, Commit or Maintain.
 	Keys kv.Answer
 	// Sends holds follow-up commands that the caller should deliver to other
 	// shards.

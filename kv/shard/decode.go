@@ -18,8 +18,8 @@ func DecodeCommand(s string) (Command, error) {
 func DecodeAnswer(s string) (Answer, error) {
 	r := wire.InPlace([]byte(s))
 	a := Answer{Outcome: Outcome(r.Byte("outcome")), Era: r.Uvarint("era"), Epoch: r.Uvarint("epoch")}
-	if a.Outcome > Foreign {
-		r.Fail("the outcome is %d, expected at most %d", a.Outcome, Foreign)
+	if a.Outcome > Moved {
+		r.Fail("the outcome is %d, expected at most %d", a.Outcome, Moved)
 	}
 	var err error
 	if a.Keys, err = kv.DecodeAnswer(r.String("answer of the keys")); err != nil {
@@ -57,10 +57,50 @@ func readCommand(r *wire.Reader) Command {
 		return readDeliver(r)
 	case tagMaintain:
 		return Maintain{readAction(r)}
+	case tagCreate:
+		return readCreate(r)
+	case tagLoad:
+		return readLoad(r)
+	case tagThaw:
+		return Thaw{}
+	case tagFreeze:
+		return Freeze{readShard(r)}
+	case tagResume:
+		return Resume{readShard(r)}
+	case tagRetire:
+		return Retire{}
+	case tagDrop:
+		return Drop{}
+	case tagChanges:
+		return Changes{readSpan(r), r.Uvarint("revision")}
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagMaintain)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagChanges)
 		return nil
 	}
+}
+
+func readCreate(r *wire.Reader) Create {
+	c := Create{readShard(r), readSpan(r), r.AtMost("the revision", maxCounter), r.AtMost("the era", maxCounter),
+		kv.Limits{Total: r.Uvarint("total limit"), History: r.Uvarint("limit of the history")}}
+	if err := placeOf(c.Span).Splits.Check(); err != nil {
+		r.Fail("%v", err)
+	} else if c.Shard < MaxShards {
+		r.Fail("a handoff creates shard %d, expected at least %d", c.Shard, MaxShards)
+	}
+	return c
+}
+
+func readLoad(r *wire.Reader) (c Load) {
+	for range r.CountOf("number of leases", 3) {
+		c.Leases = append(c.Leases, kv.LeaseState{Lease: r.Uvarint("lease"), TTL: r.Uvarint("time to live"), User: r.String("user")})
+	}
+	for range r.CountOf("number of pairs", 6) {
+		c.Pairs = append(c.Pairs, kv.Pair{
+			Key: r.String("key"), Value: r.String("value"), CreateRevision: r.Uvarint("create revision"),
+			ModRevision: r.AtMost("the mod revision", maxCounter), Version: r.Uvarint("version"), Lease: r.Uvarint("lease"),
+		})
+	}
+	return c
 }
 
 func readOpen(r *wire.Reader) (c Open) {
@@ -110,8 +150,8 @@ func readVotes(r *wire.Reader) (votes []Vote) {
 
 func readShard(r *wire.Reader) int {
 	n := r.Uvarint("shard")
-	if n >= MaxShards {
-		r.Fail("shard %d, expected less than %d", n, MaxShards)
+	if n >= MaxNumber {
+		r.Fail("shard %d, expected less than %d", n, MaxNumber)
 		return 0
 	}
 	return int(n)
@@ -122,7 +162,7 @@ const maxCounter = 1 << 62
 
 func readTxn(r *wire.Reader) twopc.Txn {
 	id := r.Uvarint("coordinator")
-	if id%2 != 0 || id/2 >= MaxShards {
+	if id%2 != 0 || id/2 >= MaxNumber {
 		r.Fail("node %d is not the coordinator of a shard", id)
 		id = 0
 	}

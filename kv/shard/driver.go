@@ -51,7 +51,8 @@ var ErrForeign = errors.New("the shards were opened with other splits")
 
 // Driver runs the client side of one transaction, without I/O. The caller
 // executes Requests concurrently and passes the responses to Hear, until no
-// requests remain. Each command must be applied at most once.
+// requests remain. Each command must be applied at most once. An Advance that is
+// Moved must not be passed to Hear: advance the shards that now have its keys.
 //
 // The first attempt is optimistic. In later attempts, a transaction claims the
 // keys that it touches and a view reads a snapshot.
@@ -60,7 +61,10 @@ var ErrForeign = errors.New("the shards were opened with other splits")
 // shallow copy is independent.
 type Driver struct {
 	Splits Splits
-	ID     ID
+	// Numbers has the number of each shard of Splits. If it is nil, the shards
+	// are numbered from 0. The caller may set it before the first call.
+	Numbers []int
+	ID      ID
 	// View reports that the transaction is read-only and makes no claims.
 	View bool
 
@@ -112,6 +116,17 @@ func NewDriver(splits Splits, id ID, view bool, reached uint64) *Driver {
 	return &Driver{Splits: splits, ID: id, View: view, Era: reached, Reached: reached}
 }
 
+// number returns the number of a shard of Splits.
+func (d *Driver) number(index int) int {
+	if d.Numbers == nil {
+		return index
+	}
+	return d.Numbers[index]
+}
+
+// owner returns the number of the shard that owns a key.
+func (d *Driver) owner(key string) int { return d.number(d.Splits.Of(key)) }
+
 // visit returns the visit of a shard, to be changed before the next call.
 func (d *Driver) visit(shard int) *Visit {
 	at, found := slices.BinarySearchFunc(d.Visits, shard, func(v Visit, shard int) int { return v.Shard - shard })
@@ -141,7 +156,7 @@ func (d *Driver) recalls() bool { return d.Again && d.View }
 // other fields.
 func (d *Driver) Read(get kv.Op) {
 	d.Get, d.Result = get, kv.Answer{}
-	v := d.visit(d.Splits.Of(get.Key))
+	v := d.visit(d.owner(get.Key))
 	if d.View || v.Touched.Reads.has(get.Span) {
 		d.proceed()
 		return
@@ -176,7 +191,7 @@ func (d *Driver) Commit(t *kv.Txn, epoch func(shard int) uint64) {
 // divide gives each shard its part of a transaction.
 func (d *Driver) divide(t *kv.Txn) {
 	if shard, whole := d.Splits.Home(t); whole {
-		d.visit(shard).Txn = t
+		d.visit(d.number(shard)).Txn = t
 		return
 	}
 	parts := map[int]*kv.Txn{}
@@ -184,7 +199,7 @@ func (d *Driver) divide(t *kv.Txn) {
 		for shard, span := range d.Splits.Cut(o.Span) {
 			if parts[shard] == nil {
 				parts[shard] = new(kv.Txn)
-				d.visit(shard).Txn = parts[shard]
+				d.visit(d.number(shard)).Txn = parts[shard]
 			}
 			o.Span = span
 			parts[shard].Then = append(parts[shard].Then, o)

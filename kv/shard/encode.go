@@ -21,6 +21,14 @@ const (
 	tagCommit
 	tagDeliver
 	tagMaintain
+	tagCreate
+	tagLoad
+	tagThaw
+	tagFreeze
+	tagResume
+	tagRetire
+	tagDrop
+	tagChanges
 )
 
 // AppendTo implements Command.
@@ -81,6 +89,46 @@ func (c Deliver) AppendTo(b []byte) []byte {
 
 // AppendTo implements Command.
 func (c Maintain) AppendTo(b []byte) []byte { return appendAction(append(b, tagMaintain), c.Action) }
+
+// AppendTo implements Command.
+func (c Create) AppendTo(b []byte) []byte {
+	b = appendSpan(wire.AppendUint(append(b, tagCreate), c.Shard), c.Span)
+	return wire.AppendUints(b, c.Revision, c.Era, c.Limits.Total, c.Limits.History)
+}
+
+// AppendTo implements Command.
+func (c Load) AppendTo(b []byte) []byte {
+	b = wire.AppendUint(append(b, tagLoad), len(c.Leases))
+	for _, l := range c.Leases {
+		b = wire.AppendString(wire.AppendUints(b, l.Lease, l.TTL), l.User)
+	}
+	b = wire.AppendUint(b, len(c.Pairs))
+	for i := range c.Pairs {
+		p := &c.Pairs[i]
+		b = wire.AppendUints(wire.AppendString(wire.AppendString(b, p.Key), p.Value), p.CreateRevision, p.ModRevision, p.Version, p.Lease)
+	}
+	return b
+}
+
+// AppendTo implements Command.
+func (Thaw) AppendTo(b []byte) []byte { return append(b, tagThaw) }
+
+// AppendTo implements Command.
+func (c Freeze) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagFreeze), c.Handoff) }
+
+// AppendTo implements Command.
+func (c Resume) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, tagResume), c.Handoff) }
+
+// AppendTo implements Command.
+func (Retire) AppendTo(b []byte) []byte { return append(b, tagRetire) }
+
+// AppendTo implements Command.
+func (Drop) AppendTo(b []byte) []byte { return append(b, tagDrop) }
+
+// AppendTo implements Command.
+func (c Changes) AppendTo(b []byte) []byte {
+	return binary.AppendUvarint(appendSpan(append(b, tagChanges), c.Span), c.From)
+}
 
 // AppendTo appends the encoding to b.
 func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(wire.AppendUint(b, r.Shard)) }

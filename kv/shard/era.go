@@ -21,6 +21,8 @@ func (s *State) recall(q Recall) (Answer, ID) {
 	switch {
 	case !s.owns(Footprint{Reads: SpansOf(q.Span)}):
 		return Answer{Outcome: Foreign}, ID{}
+	case !s.serves():
+		return Answer{Outcome: Moved}, ID{}
 	case s.era < q.Era:
 		return Answer{Outcome: Blocked}, ID{}
 	case s.stamps.of(s.keys.Compacted()).peak >= q.Era:

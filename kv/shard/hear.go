@@ -47,6 +47,8 @@ func refusal(shard int, o Outcome) error {
 		return fmt.Errorf("shard %d: %w", shard, kv.ErrFull)
 	case Foreign:
 		return fmt.Errorf("shard %d rejected the keys: %w", shard, ErrForeign)
+	case Moved:
+		return fmt.Errorf("shard %d: %w", shard, ErrMoved)
 	case Malformed:
 		return fmt.Errorf("shard %d rejected the command as malformed: the cluster may be running an older version", shard)
 	}
@@ -79,9 +81,9 @@ func (d *Driver) wait(asked []Request, answers []Answer) {
 func (d *Driver) proceed() {
 	switch reads := d.Get != (kv.Op{}); {
 	case reads && d.recalls():
-		d.Stage, d.Requests = Reading, []Request{{d.Splits.Of(d.Get.Key), Recall{d.Get.Span, d.Era}}}
+		d.Stage, d.Requests = Reading, []Request{{d.owner(d.Get.Key), Recall{d.Get.Span, d.Era}}}
 	case reads:
-		v := d.visit(d.Splits.Of(d.Get.Key))
+		v := d.visit(d.owner(d.Get.Key))
 		d.Stage, d.Requests = Reading, []Request{{v.Shard, Look{v.Seen, d.Get}}}
 	case d.Epoch == 0:
 		d.Stage = Running
@@ -115,7 +117,7 @@ func (d *Driver) spread() {
 	}
 	d.Stage = Spreading
 	for shard := range d.Splits.Shards() {
-		d.Requests = append(d.Requests, Request{shard, Advance{d.Era}})
+		d.Requests = append(d.Requests, Request{d.number(shard), Advance{d.Era}})
 	}
 	d.Reached = d.Era // when the answers are there
 }
@@ -134,7 +136,7 @@ func (d *Driver) afterSpreading() {
 // check asks a shard whether earlier reads are unchanged. If all are, they held
 // at the moment of the last read.
 func (d *Driver) check(v *Visit) Command {
-	if v.Seen.Spans.Len() == 0 || v.Shard == d.Splits.Of(d.Get.Key) {
+	if v.Seen.Spans.Len() == 0 || v.Shard == d.owner(d.Get.Key) {
 		return nil
 	}
 	return Look{Seen: v.Seen}
@@ -215,7 +217,7 @@ func (d *Driver) tidy() {
 		return Release{d.ID}
 	})
 	requests := slices.Concat(d.Requests, d.Owed)
-	*d = Driver{Splits: d.Splits, ID: d.ID, View: d.View, Stage: Tidying, Requests: requests, Result: d.Result, Err: d.Err}
+	*d = Driver{Splits: d.Splits, Numbers: d.Numbers, ID: d.ID, View: d.View, Stage: Tidying, Requests: requests, Result: d.Result, Err: d.Err}
 	d.relay(nil)
 }
 

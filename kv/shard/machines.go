@@ -22,11 +22,9 @@ func persist(m machine.Machine, out *machine.Output) {
 
 // recover makes a machine of this shard from records.
 func (s *State) recover(id machine.NodeID, records []machine.Record) machine.Machine {
-	c := twopc.Config{Coordinators: []machine.NodeID{Coordinator(s.place.Shard)}}
-	for shard := range s.place.Splits.Shards() {
-		c.Participants = append(c.Participants, participant(shard))
-	}
-	protocol, err := twopc.New(c)
+	protocol, err := twopc.New(twopc.Config{
+		Coordinators: []machine.NodeID{Coordinator(s.number)}, Participants: []machine.NodeID{participant(s.number)}, AnyParticipant: true,
+	})
 	if err != nil {
 		panic("shard: the machines have different numbers: " + err.Error())
 	}
@@ -56,17 +54,17 @@ func (s *State) recoverCoordinator(epoch uint64, decisions []Decided) {
 		records = append(records, r)
 		s.eras[d.Txn] = d.Era
 	}
-	s.coordinator = s.recover(Coordinator(s.place.Shard), records).(*twopc.Coordinator)
+	s.coordinator = s.recover(Coordinator(s.number), records).(*twopc.Coordinator)
 }
 
 // recoverParticipant makes a participant without branches.
 func (s *State) recoverParticipant() {
-	s.participant = s.recover(participant(s.place.Shard), nil).(*twopc.Participant)
+	s.participant = s.recover(participant(s.number), nil).(*twopc.Participant)
 }
 
-// isPeer reports whether there is such a shard, other than this one.
+// isPeer reports whether there may be such a shard, other than this one.
 func (s *State) isPeer(shard int) bool {
-	return shard != s.place.Shard && shard < s.place.Splits.Shards()
+	return shard != s.number && (shard < s.place.Splits.Shards() || max(shard, s.number) >= MaxShards)
 }
 
 // deliver gives a message to the machine that it is for.
@@ -93,7 +91,7 @@ func (s *State) deliver(c Deliver) Answer {
 // requests returns the messages of a machine as commands to other shards.
 func (s *State) requests(out *machine.Output) (all []Request) {
 	for _, send := range out.Sends {
-		c := Deliver{From: s.place.Shard, Message: send.Message}
+		c := Deliver{From: s.number, Message: send.Message}
 		if d, decides := send.Message.(twopc.Decision); decides {
 			c.Era = s.eras[d.Txn]
 		}
@@ -132,7 +130,7 @@ func (s *State) Errands() (all []Errand) {
 		fire(coordinator, twopc.ResendTimer{Txn: t.Txn})
 	}
 	for i := range s.claims {
-		all = append(all, Errand{Request{s.place.Shard, Release{s.claims[i].ID}}, s.claims[i].Renewals})
+		all = append(all, Errand{Request{s.number, Release{s.claims[i].ID}}, s.claims[i].Renewals})
 	}
 	return all
 }

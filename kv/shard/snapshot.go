@@ -14,6 +14,10 @@ import (
 // the head, which has everything except the keys, and the snapshot of the keys.
 const snapshotFormat = "tenet shard, format 1\n"
 
+// tagLife begins the head of a shard that has taken part in a handoff. No command
+// has this tag.
+const tagLife = 0
+
 type snapshot struct {
 	head []byte
 	keys io.WriterTo
@@ -38,6 +42,9 @@ func (s snapshot) WriteTo(w io.Writer) (int64, error) {
 func (s *State) appendHead(b []byte) []byte {
 	if s.place == nil {
 		return b
+	}
+	if s.life != (life{}) {
+		b = wire.AppendUints(append(b, tagLife, byte(s.phase)), uint64(s.number), uint64(s.handoff), s.born)
 	}
 	b = binary.AppendUvarint(s.place.AppendTo(b), s.era)
 	b = wire.AppendUint(b, len(s.stamps))
@@ -92,18 +99,43 @@ func (s *State) restore(in io.Reader) error {
 		return err
 	}
 	r := wire.NewReader(head.Bytes())
+	number := -1
+	if head.Bytes()[0] == tagLife {
+		number = s.readLife(r)
+	}
 	place, opens := readCommand(r).(Open)
 	if !opens || r.Failed() {
 		r.Fail("expected the place of the shard")
 		return r.End()
 	}
-	s.open(place)
+	if number < 0 {
+		number = place.Shard
+	} else if number != place.Shard && number < MaxShards {
+		r.Fail("the shard has the numbers %d and %d", number, place.Shard)
+	}
+	s.assign(place, number)
 	s.era = r.AtMost("the era", maxCounter)
 	s.readStamps(r)
 	s.readClaims(r)
 	s.readBranches(r)
 	s.readDecisions(r)
+	if !s.serves() && len(s.branches)+len(s.claims) > 0 || s.phase == Draining && len(s.branches) == 0 {
+		r.Fail("a %v shard has %d branches and %d claims", s.phase, len(s.branches), len(s.claims))
+	}
+	if s.phase == Filling && (number < MaxShards || s.keys.Usage().History > 0 || len(s.stamps) > 0) {
+		r.Fail("shard %d is filling, but has served", number)
+	}
 	return r.End()
+}
+
+func (s *State) readLife(r *wire.Reader) (number int) {
+	r.Byte("tag")
+	s.phase, number = Phase(r.AtMost("the phase", uint64(Dropped))), readShard(r)
+	s.handoff, s.born = readShard(r), r.AtMost("the first revision", maxCounter)
+	if s.life == (life{}) {
+		r.Fail("shard %d has not taken part in a handoff", number)
+	}
+	return number
 }
 
 func (s *State) readStamps(r *wire.Reader) {

@@ -13,7 +13,7 @@ import (
 // on.
 type Splits []string
 
-// MaxShards is the maximum number of shards.
+// MaxShards is the maximum number of shards that a store can start with.
 const MaxShards = 1 << 10
 
 // Check returns an error if the splits are invalid.
@@ -41,6 +41,18 @@ func (s Splits) Of(key string) int {
 		at++
 	}
 	return at
+}
+
+// Span returns the keys of a shard.
+func (s Splits) Span(shard int) kv.Span {
+	span := kv.Span{End: kv.Last}
+	if shard > 0 {
+		span.Key = s[shard-1]
+	}
+	if shard < len(s) {
+		span.End = s[shard]
+	}
+	return span
 }
 
 // Cut yields, in order, each shard that overlaps a span, with its part of the

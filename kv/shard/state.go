@@ -16,7 +16,10 @@ import (
 type State struct {
 	// place is nil until the shard is opened. Then the machines are made.
 	place *Open
-	keys  *kv.State
+	// number is place.Shard, unless a handoff has created the shard.
+	number int
+	life
+	keys *kv.State
 
 	era    uint64
 	stamps stamps
@@ -38,7 +41,7 @@ func NewState() *State { return &State{keys: kv.NewState(), eras: map[twopc.Txn]
 // Place returns the command that opened the shard, and reports whether there
 // was one.
 func (s *State) Place() (Open, bool) {
-	if s.place == nil {
+	if s.place == nil || s.number >= MaxShards {
 		return Open{}, false
 	}
 	return *s.place, true
@@ -65,8 +68,11 @@ func (s *State) Renumber(origin string, now time.Time) {
 }
 
 func (s *State) do(c Command) Answer {
-	if c, opens := c.(Open); opens {
+	switch c := c.(type) {
+	case Open:
 		return Answer{Outcome: s.open(c)}
+	case Create:
+		return Answer{Outcome: s.create(c)}
 	}
 	if s.place == nil {
 		return Answer{Outcome: Foreign}
@@ -76,6 +82,9 @@ func (s *State) do(c Command) Answer {
 		a, _ := s.Ask(c)
 		return a
 	case Advance:
+		if c.Era > s.era && !s.serves() {
+			return Answer{Outcome: Moved}
+		}
 		s.era = max(s.era, c.Era)
 	case Claim:
 		return Answer{Outcome: s.claim(c)}
@@ -93,6 +102,18 @@ func (s *State) do(c Command) Answer {
 		return s.deliver(c)
 	case Maintain:
 		return s.maintain(c.Action)
+	case Load:
+		return Answer{Outcome: s.load(c)}
+	case Thaw:
+		return Answer{Outcome: s.thaw()}
+	case Freeze:
+		return Answer{Outcome: s.freeze(c)}
+	case Resume:
+		return Answer{Outcome: s.resume(c)}
+	case Retire:
+		return Answer{Outcome: s.retire()}
+	case Drop:
+		return Answer{Outcome: s.drop()}
 	}
 	return Answer{Outcome: Done}
 }
@@ -100,13 +121,17 @@ func (s *State) do(c Command) Answer {
 func (s *State) open(c Open) Outcome {
 	switch {
 	case s.place == nil:
-		s.place = &c
-		s.recoverCoordinator(1, nil)
-		s.recoverParticipant()
-	case c.Shard != s.place.Shard || !slices.Equal(c.Splits, s.place.Splits):
+		s.assign(c, c.Shard)
+	case c.Shard != s.number || !slices.Equal(c.Splits, s.place.Splits):
 		return Foreign
 	}
 	return Done
+}
+
+func (s *State) assign(place Open, number int) {
+	s.place, s.number = &place, number
+	s.recoverCoordinator(1, nil)
+	s.recoverParticipant()
 }
 
 // owns reports whether all keys of a footprint are this shard's.
@@ -117,6 +142,9 @@ func (s *State) owns(f Footprint) bool {
 func (s *State) maintain(action kv.Action) Answer {
 	switch action.(type) {
 	case kv.Compact, kv.Resize:
+		if !s.serves() {
+			return Answer{Outcome: Moved}
+		}
 		return Answer{Outcome: Done, Keys: s.change(action, s.era)}
 	}
 	return Answer{Outcome: Malformed}
@@ -146,6 +174,8 @@ func (s *State) Ask(q Question) (a Answer, by ID) {
 		a, by = s.recall(q)
 	case Wait:
 		a.Outcome, by = s.wait(q.ID)
+	case Changes:
+		a = s.changes(q)
 	}
 	a.Era = s.era
 	return a, by
@@ -158,8 +188,8 @@ func (s *State) look(q *Look) (Answer, ID) {
 	if reads {
 		f.Reads = f.Reads.With(q.Get.Span)
 	}
-	if !s.owns(f) {
-		return Answer{Outcome: Foreign}, ID{}
+	if outcome := s.holds(f); outcome != Done {
+		return Answer{Outcome: outcome}, ID{}
 	}
 	if s.changed(q.Seen) {
 		return Answer{Outcome: Stale}, ID{}
@@ -186,8 +216,8 @@ func (s *State) changed(seen Seen) bool {
 
 // admit reports whether a part with this footprint may commit now.
 func (s *State) admit(p *Part, f Footprint) Outcome {
-	if !s.owns(f) {
-		return Foreign
+	if outcome := s.holds(f); outcome != Done {
+		return outcome
 	}
 	if s.changed(p.Seen) {
 		return Stale
