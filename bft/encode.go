@@ -1,0 +1,198 @@
+package bft
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// The first byte of each encoding. Tags are stored and sent, so they never
+// change. All are below 64.
+const (
+	tagVote = iota + 1
+	tagCertificate
+	tagProposal
+	tagBlock
+	tagFetch
+	tagStatus
+	tagCompact
+	tagEquivocation
+	tagSubmit
+	tagCommit
+	tagRestore
+	tagBehind
+	tagViewTimer
+	tagRetransmitTimer
+)
+
+func (r Ref) appendTo(b []byte) []byte {
+	return wire.AppendString(wire.AppendUint(b, r.View), string(r.Digest[:]))
+}
+
+func (s Statement) appendTo(b []byte) []byte  { return s.Ref.appendTo(append(b, byte(s.Kind))) }
+func (c Checkpoint) appendTo(b []byte) []byte { return c.Ref.appendTo(wire.AppendUint(b, c.Height)) }
+
+func (s Signature) appendTo(b []byte) []byte {
+	return wire.AppendString(wire.AppendUint(b, s.Signer), s.Bytes)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (v Vote) AppendTo(b []byte) []byte {
+	return v.Signature.appendTo(v.Statement.appendTo(append(b, tagVote)))
+}
+
+// AppendTo appends the canonical encoding to b.
+func (c Certificate) AppendTo(b []byte) []byte {
+	b = wire.AppendUint(c.appendTo(append(b, tagCertificate)), len(c.Signatures))
+	for _, s := range c.Signatures {
+		b = s.appendTo(b)
+	}
+	return b
+}
+
+// AppendTo appends the canonical encoding to to.
+func (b Block) AppendTo(to []byte) []byte {
+	return wire.AppendStrings(b.Parent.appendTo(wire.AppendUint(append(to, tagBlock), b.View)), b.Commands)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (p Proposal) AppendTo(b []byte) []byte {
+	return wire.AppendString(p.Block.AppendTo(append(b, tagProposal)), p.Signature)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (f Fetch) AppendTo(b []byte) []byte { return f.appendTo(append(b, tagFetch)) }
+
+// AppendTo appends the canonical encoding to b.
+func (s Status) AppendTo(b []byte) []byte {
+	return wire.AppendBool(wire.AppendUints(append(b, tagStatus), s.Final, s.Base), s.Response)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (c Compact) AppendTo(b []byte) []byte { return c.appendTo(append(b, tagCompact)) }
+
+// AppendTo appends the canonical encoding to b.
+func (e Equivocation) AppendTo(b []byte) []byte {
+	return e.Second.AppendTo(e.First.AppendTo(append(b, tagEquivocation)))
+}
+
+// AppendTo appends the canonical encoding to b.
+func (s Submit) AppendTo(b []byte) []byte { return wire.AppendString(append(b, tagSubmit), s.Command) }
+
+// AppendTo appends the canonical encoding to b.
+func (r Result) AppendTo(b []byte) []byte { return append(b, byte(r)) }
+
+// AppendTo appends the canonical encoding to b.
+func (c Commit) AppendTo(b []byte) []byte {
+	return wire.AppendStrings(c.appendTo(append(b, tagCommit)), c.Commands)
+}
+
+// AppendTo appends the canonical encoding to b.
+func (r Restore) AppendTo(b []byte) []byte { return r.appendTo(append(b, tagRestore)) }
+
+// AppendTo appends the canonical encoding to to.
+func (b Behind) AppendTo(to []byte) []byte { return wire.AppendUint(append(to, tagBehind), b.Peer) }
+
+// AppendTo appends the canonical encoding to b.
+func (t ViewTimer) AppendTo(b []byte) []byte { return append(b, tagViewTimer, t.Backoff) }
+
+// AppendTo appends the canonical encoding to b.
+func (RetransmitTimer) AppendTo(b []byte) []byte { return append(b, tagRetransmitTimer) }
+
+// AppendTo implements machine.Durable.
+func (s *Storage) AppendTo(b []byte) []byte { return wire.AppendList(b, s.Records()) }
+
+// AppendTo implements machine.Machine.
+func (n *Node) AppendTo(b []byte) []byte {
+	b = n.journal.AppendTo(n.state.AppendTo(wire.AppendUint(b, n.id)))
+	b = wire.AppendUint(b, len(n.state.rounds))
+	for _, r := range n.state.rounds {
+		b = append(r.certified.appendTo(b), wire.Bit(r.fetched), wire.Bit(r.proposal != nil))
+		if r.proposal != nil {
+			b = r.proposal.ref().appendTo(b)
+		}
+	}
+	for _, p := range n.peers {
+		b = wire.AppendBool(wire.AppendUint(b, p.final), p.silent)
+	}
+	b = wire.AppendStrings(wire.AppendUints(b, n.view, n.timedView), n.queue)
+	return wire.AppendBool(n.timer.AppendTo(b), n.retransmitting)
+}
+
+// Codec decodes messages and records. It is a machine.Codec.
+type Codec struct{}
+
+// DecodeMessage decodes a message. It does not verify signatures.
+func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
+	r := wire.NewReader(b)
+	return wire.Finish[machine.Message](r, "bft: message", read(r, tagVote, tagCertificate, tagProposal, tagBlock, tagFetch, tagStatus))
+}
+
+// DecodeRecord decodes a record.
+func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
+	r := wire.NewReader(b)
+	record := read(r, tagVote, tagCertificate, tagBlock, tagCompact, tagEquivocation)
+	if block, ok := record.(Block); ok {
+		record = &hashed{block, block.Ref().Digest}
+	}
+	return wire.Finish[machine.Record](r, "bft: record", record)
+}
+
+// read reads a value that has one of these tags, or fails and returns nil.
+func read(r *wire.Reader, tags ...byte) machine.Data {
+	tag := r.Byte("the type")
+	if !slices.Contains(tags, tag) {
+		r.Fail("unexpected type %d", tag)
+		return nil
+	}
+	switch tag {
+	case tagVote:
+		return Vote{readStatement(r), readSignature(r)}
+	case tagCertificate:
+		c := Certificate{Statement: readStatement(r)}
+		c.Signatures = readList(r, r.CountOf("the signatures", 2), readSignature)
+		return c
+	case tagProposal:
+		b, _ := read(r, tagBlock).(Block)
+		return Proposal{b, r.String("the signature")}
+	case tagBlock:
+		b := Block{View: r.Uvarint("the view"), Parent: readRef(r)}
+		b.Commands = readList(r, r.Count("the commands"), func(r *wire.Reader) string { return r.String("a command") })
+		return b
+	case tagFetch:
+		return Fetch{readRef(r)}
+	case tagStatus:
+		return Status{r.Uvarint("the final view"), r.Uvarint("the base view"), r.Bool("the response flag")}
+	case tagCompact:
+		return Compact{Checkpoint{r.Uvarint("the height"), readRef(r)}}
+	default:
+		first, _ := read(r, tagVote).(Vote)
+		second, _ := read(r, tagVote).(Vote)
+		return Equivocation{first, second}
+	}
+}
+
+func readList[T any](r *wire.Reader, count int, element func(*wire.Reader) T) []T {
+	list := slices.Grow([]T(nil), count)
+	for len(list) < count && !r.Failed() {
+		list = append(list, element(r))
+	}
+	return list
+}
+
+func readRef(r *wire.Reader) Ref {
+	ref := Ref{View: r.Uvarint("the view")}
+	digest := r.String("the digest")
+	if len(digest) != len(ref.Digest) {
+		r.Fail("the digest has %d bytes, expected %d", len(digest), len(ref.Digest))
+	}
+	copy(ref.Digest[:], digest)
+	return ref
+}
+
+func readStatement(r *wire.Reader) Statement {
+	return Statement{Kind(r.AtMost("the kind of vote", uint64(Finalize))), readRef(r)}
+}
+
+func readSignature(r *wire.Reader) Signature { return Signature{r.Node(), r.String("the signature")} }
