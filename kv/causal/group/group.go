@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
@@ -48,7 +49,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if c.Nodes == nil {
 		c.Nodes = h.Identity().Nodes
 	}
-	s := &Store{rt: sched.Of(h), id: h.Identity().Node}
+	s := &Store{rt: sched.Of(h), id: h.Identity().Node, planned: len(c.Nodes) - 1}
 	n := &node{store: s}
 	p, err := causal.NewProtocol(causal.Config{
 		Nodes: c.Nodes, Interval: c.Interval, Patience: c.Patience, MessageBytes: c.MessageBytes, LogBytes: c.LogBytes, HoldBytes: c.HoldBytes,
@@ -58,7 +59,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		return nil, err
 	}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
-	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: causal.Codec{}}); err != nil {
+	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: paced{p, &s.pace}, Codec: causal.Codec{}}); err != nil {
 		return nil, err
 	}
 	s.runner = host.NewRunner(s.group, maxPending)
@@ -81,7 +82,18 @@ func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) e
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)
 	}
 	s.group.SetPeers(peers)
+	s.pace.Set(len(peers)-1, s.planned)
 	return nil
+}
+
+// paced stretches all timers once the store has outgrown Config.Nodes.
+type paced struct {
+	*causal.Protocol
+	pace *pace.Pace
+}
+
+func (p paced) Timeout(t machine.Timer) (least, most time.Duration) {
+	return p.pace.Stretch(p.Protocol.Timeout(t))
 }
 
 // Close stops the store. Its data stays on the host.

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
@@ -31,6 +32,9 @@ type Store struct {
 	runner *host.Runner
 	// patience is the timeout after which a silent peer is presumed dead.
 	patience time.Duration
+	// The timers are those for planned peers, stretched by pace.
+	planned int
+	pace    pace.Pace
 	// surveys has a chan report for the number of each survey that runs.
 	surveys sync.Map
 

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -19,7 +20,9 @@ import (
 
 // Config configures one store on a host. It must be the same on all nodes. With
 // the zero Config, each key has 3 replicas and both quorums are 2. Interval and
-// Heartbeat must be 0 or between 100 µs and 2 years.
+// Heartbeat must be 0 or between 100 µs and 2 years. In a ring of more than 9
+// nodes, they and the times of Suspicion are multiplied by the number of peers
+// divided by 8, rounded up, so that the idle traffic of a node stays constant.
 type Config struct {
 	// ID is the group ID on the host.
 	ID uint64
@@ -124,7 +127,8 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: eventual.Codec{}})
+	slower := new(pace.Pace)
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: paced{protocol, slower}, Codec: eventual.Codec{}})
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +141,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
-		peers:    peers{rt: rt, method: method, begun: rt.Now(), all: map[machine.NodeID]*peer{}},
+		peers:    peers{rt: rt, method: method, pace: slower, ticked: rt.Now(), all: map[machine.NodeID]*peer{}},
 		clock:    hybrid,
 		stopped:  make(chan struct{}),
 	}

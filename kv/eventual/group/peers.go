@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -38,11 +39,34 @@ func (v *view) trusted(nodes []machine.NodeID) (count int) {
 type peers struct {
 	rt     *sched.Scheduler
 	method *estimate.Method
-	begun  time.Time
+	pace   *pace.Pace
 	view   atomic.Pointer[view] // changed with mu held
 
 	mu  sync.Mutex
 	all map[machine.NodeID]*peer // those of the ring, and those that are heard
+	// The estimators' clock showed elapsed at ticked.
+	elapsed time.Duration
+	ticked  time.Time
+}
+
+// now reads the estimators' clock, which runs as much slower as the heartbeats.
+func (p *peers) now() time.Duration {
+	now := p.rt.Now()
+	p.elapsed, p.ticked = p.elapsed+now.Sub(p.ticked)/time.Duration(p.pace.Factor()), now
+	return p.elapsed
+}
+
+// paced stretches the interval of anti-entropy in a large ring.
+type paced struct {
+	*eventual.Protocol
+	pace *pace.Pace
+}
+
+func (p paced) Timeout(t machine.Timer) (least, most time.Duration) {
+	if _, ok := t.(eventual.PeerTimer); ok {
+		return p.pace.Stretch(p.Protocol.Timeout(t))
+	}
+	return p.Protocol.Timeout(t)
 }
 
 type peer struct {
@@ -53,7 +77,7 @@ type peer struct {
 // watch returns a peer, and begins to watch it if it is new.
 func (p *peers) watch(id machine.NodeID) *peer {
 	if p.all[id] == nil {
-		p.all[id] = &peer{estimator: p.method.Start(p.rt.Since(p.begun))}
+		p.all[id] = &peer{estimator: p.method.Start(p.now())}
 	}
 	return p.all[id]
 }
@@ -62,7 +86,7 @@ func (p *peers) watch(id machine.NodeID) *peer {
 // nothing. Silent nodes outside of the ring are forgotten.
 func (p *peers) publish(v view) {
 	v.suspects, v.outdated = nil, make(chan struct{})
-	now := p.rt.Since(p.begun)
+	now := p.now()
 	for id, peer := range p.all {
 		switch {
 		case now < peer.estimator.Deadline():
@@ -91,6 +115,7 @@ func (s *Store) follow(data *eventual.Storage) {
 			s.peers.watch(n.ID)
 		}
 	}
+	s.peers.pace.Set(len(data.Ring().Nodes)-1, 0)
 	s.connect(data.Ring(), whereabouts{})
 	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement()})
 }
@@ -128,7 +153,7 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 			"peer", from, "version", v.epoch.Version)
 	}
 	peer.last = h
-	peer.estimator.Heartbeat(s.rt.Since(s.peers.begun))
+	peer.estimator.Heartbeat(s.peers.now())
 	if slices.Contains(v.suspects, from) {
 		s.peers.publish(*v)
 	}
@@ -141,13 +166,13 @@ func (s *Store) run(every time.Duration) {
 	ticker := s.rt.NewTicker(every)
 	defer ticker.Stop()
 	late := fmt.Errorf("%w within %v", ErrUnavailable, s.timeout)
-	for {
+	for tick := 0; ; tick++ {
 		select {
 		case <-sched.Case(s.rt, s.group.Stopped()):
 			return
 		case <-sched.Wait(s.rt, ticker.C):
 		}
-		s.look(s.beat) // so that a node whose disk hangs is silent
+		s.look(func(n *eventual.Node) { s.beat(n, tick) }) // so that a node whose disk hangs is silent
 		s.group.Request(0, s.congestion())
 		s.compareQuorums()
 		s.peers.mu.Lock()
@@ -198,12 +223,18 @@ func (s *Store) heartbeat(n *eventual.Node) heartbeat {
 	return heartbeat{epoch: n.Data().Epoch(), sent: true, joins: status.Joining > 0, holds: status.Holding > 0}
 }
 
-func (s *Store) beat(n *eventual.Node) {
+// beat sends a heartbeat to the peers whose turn it is.
+func (s *Store) beat(n *eventual.Node, tick int) {
 	h := s.heartbeat(n)
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	ids := slices.Sorted(maps.Keys(s.peers.all))
+	// A node outside of the ring may know a smaller one, and expect more heartbeats.
+	r, factor := n.Data().Ring(), s.peers.pace.Factor()
 	for _, id := range ids {
+		if (tick+int(id))%factor != 0 && r.Has(id) {
+			continue
+		}
 		s.group.Tell(id, h)
 		if s.host.AddressOf(id) != "" {
 			continue
@@ -213,7 +244,7 @@ func (s *Store) beat(n *eventual.Node) {
 		}
 	}
 	// A new node knows only the first ring, whose nodes may all be gone.
-	if r := n.Data().Ring(); r.Version == 0 && !r.Has(s.id) {
+	if r.Version == 0 && !r.Has(s.id) {
 		for _, id := range s.host.Addressed() {
 			if id != s.id && s.peers.all[id] == nil {
 				s.group.Tell(id, h)
