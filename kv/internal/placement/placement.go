@@ -141,8 +141,8 @@ func Voters(s Settings, nodes []Node, current []machine.NodeID) []machine.NodeID
 	if usable.has(Suspect) && len(usable) <= t.factor {
 		fixed = usable // the spread is unknown while a voter is silent
 	}
-	next := t.choose(fixed, voters)
-	if len(next) == 0 || len(voters) <= s.Factor && !voters.has(Leaving) && !voters.has(unlisted) && onlyShrinks(voters, next) {
+	next := t.choose(fixed, voters).padded(voters, s.Factor)
+	if len(next) == 0 {
 		return voters.ids()
 	}
 	return next.ids()

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -103,7 +104,7 @@ func (m *model) check(t require.TestingT, transfers []Transfer) {
 			used[number], involved = true, append(involved, s.Nodes...)
 		}
 		for _, to := range h.To {
-			require.True(t, m.quorum(to) && m.count(to, Dead, Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
+			require.True(t, m.quorum(to) && m.count(to, Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
 		}
 		slices.Sort(involved)
 		for _, id := range slices.Compact(involved) {
@@ -198,6 +199,7 @@ func drawModel(t *rapid.T, health ...Health) *model {
 }
 
 func TestPlansConvergeToAGoodPlacement(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawModel(t, Up, Dead, Leaving)
 		m.settle(t)
@@ -219,6 +221,7 @@ func TestPlansConvergeToAGoodPlacement(t *testing.T) {
 }
 
 func TestPlansConvergeWithSuspects(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawModel(t, Suspect, Suspect, Dead, Leaving)
 		m.settle(t)
@@ -244,6 +247,7 @@ func balanced(t *rapid.T) *model {
 }
 
 func TestChangesMoveOnlyTheirShare(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := balanced(t)
 
@@ -288,6 +292,7 @@ func TestPlan(t *testing.T) {
 		{"a dead replica is replaced, and the others stay", []Health{Up, Up, Up, Up, Dead}, []Shard{on(3, 4, 5)}, move(0, ids{1, 3, 4})},
 		{"no quorum", []Health{Up, Dead, Dead, Up, Up}, []Shard{on(1, 2, 3)}, nil},
 		{"a dead replica stays if nothing replaces it", []Health{Up, Up, Dead}, []Shard{on(1, 2, 3)}, nil},
+		{"also in a split", []Health{Up, Up, Dead}, []Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
 		{"a removed node does not", []Health{Up, Up}, []Shard{on(1, 2, 3)}, move(0, ids{1, 2})},
 		{"a suspect stays", []Health{Up, Up, Suspect, Up}, []Shard{on(1, 2, 3)}, nil},
 		{"dead before leaving", []Health{Up, Up, Leaving, Dead, Up}, []Shard{on(1, 2, 3), on(1, 2, 4)}, move(1, ids{1, 2, 5})},
@@ -312,6 +317,7 @@ func TestPlan(t *testing.T) {
 }
 
 func TestVotersAreSpreadAndStable(t *testing.T) {
+	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
 		m := drawModel(t, Up, Dead, Leaving)
 		voters := Voters(m.Settings, m.nodes, m.shards[0].Nodes)

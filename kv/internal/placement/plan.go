@@ -173,14 +173,14 @@ func (p *planner) replace(inNeed func(*shard) bool) func() {
 func (p *planner) relocate(sh *shard) set {
 	p.add(sh.set, sh.weight.times(-1))
 	defer p.add(sh.set, sh.weight)
-	return p.choose(nil, sh.set)
+	return p.choose(nil, sh.set).padded(sh.set, p.Factor)
 }
 
 func (p *planner) hasDead(sh *shard) bool {
 	if !sh.has(Dead) && !sh.has(unlisted) {
 		return false
 	}
-	return len(sh.set) <= p.factor || len(sh.set) > p.Factor || !onlyShrinks(sh.set, p.choose(nil, sh.set))
+	return len(sh.set) <= p.factor || !slices.Equal(sh.ids(), p.relocate(sh).ids())
 }
 
 func (p *planner) missesFactor(sh *shard) bool {

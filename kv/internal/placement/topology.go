@@ -63,11 +63,15 @@ func (s set) ids() []machine.NodeID {
 	return ids
 }
 
-// onlyShrinks reports whether next drops nodes of old for no gain in fault
+// padded adds dead nodes of old to s, up to size, where that costs no fault
 // tolerance. A dead node that nothing replaces is worth keeping: it may return.
-func onlyShrinks(old, next set) bool {
-	return len(next) < len(old) && next.spare() <= old.spare() &&
-		!slices.ContainsFunc(next, func(n *node) bool { return !slices.Contains(old, n) })
+func (s set) padded(old set, size int) set {
+	for _, n := range old {
+		if more := append(slices.Clip(s), n); n.Health == Dead && len(more) <= size && more.spare() >= s.spare() {
+			s = more
+		}
+	}
+	return s
 }
 
 // The terms of a set's cost, each of which outweighs all later ones.
