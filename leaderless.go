@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	counter "github.com/tenet-go/tenet/counter/group"
 	"github.com/tenet-go/tenet/detector"
@@ -71,18 +73,32 @@ func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Nod
 	return start(ctx, hostConfig("paxoscommit", c.ID, node), commit.Start, c)
 }
 
-// StartDetector starts a member of a failure detection group. The members are
-// the Peers, and an empty Cluster means "detector". ctx applies only to the start.
+// StartDetector starts a member of a failure detection group. The first members
+// are the Peers. With Join, the other nodes in Peers are only seeds, from which
+// this node fetches the member list. An empty Cluster means "detector". ctx
+// applies only to the start.
 func StartDetector(ctx context.Context, node Config, c detector.Config) (*membership.Detector, error) {
 	if err := errors.Join(ctx.Err(), check("detector", node,
-		setting{"Join", node.Join}, setting{"Application", node.Application != ""},
+		setting{"Application", node.Application != ""},
 		setting{"Shared", node.Shared != nil}, setting{"Check", node.Check != nil},
 		setting{"StallTimeout", node.StallTimeout != 0}, setting{"SegmentBytes", node.SegmentBytes != 0},
 	)); err != nil {
 		return nil, err
 	}
+	var seeds []string
+	if node.Join {
+		for _, id := range slices.Sorted(maps.Keys(node.Peers)) {
+			if id != node.ID && len(seeds) < membership.MaxSeeds {
+				seeds = append(seeds, node.Peers[id])
+			}
+		}
+		if len(seeds) == 0 {
+			return nil, errors.New("tenet: configuration of detector: Join is set, but Peers has no other node: add a running member")
+		}
+		node.Peers = Peers{node.ID: node.Peers[node.ID]}
+	}
 	return membership.Join(membership.Config{
-		ID: node.ID, Dir: node.Dir, Folder: node.Folder, Listen: node.Listen, Peers: node.Peers,
+		ID: node.ID, Dir: node.Dir, Folder: node.Folder, Listen: node.Listen, Peers: node.Peers, Seeds: seeds,
 		Group: node.Cluster, TLS: node.TLS, Network: node.Network, Logger: node.Logger, Detection: c,
 	})
 }

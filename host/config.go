@@ -32,13 +32,17 @@ type Config struct {
 	Listen string
 	// Peers maps the other nodes' IDs to their addresses. Host names are
 	// resolved on each dial. An entry for this node is ignored unless Dynamic
-	// is set.
+	// or AnyPeer is set.
 	Peers map[machine.NodeID]string
 	// MembersChange allows the nodes in Peers to differ from the last start.
 	// Use it only if no group needs a majority, as with counters and failure
 	// detectors. Otherwise consensus could decide two different values, because
 	// majorities of two different node lists need not intersect.
 	MembersChange bool
+	// AnyPeer lets any node of the cluster connect to a host with
+	// MembersChange, even one that is not in Peers. The host advertises its own
+	// entry in Peers, and stores the addresses that such nodes advertise.
+	AnyPeer bool
 	// Dynamic is for groups that change their membership at run time and call
 	// Group.SetPeers. At the first start, Peers lists the initial members,
 	// which are stored in Identity.Nodes. After that, Peers only supplies
@@ -124,6 +128,9 @@ func (c *Config) complete(wrong ...error) error {
 	}
 	if c.Dynamic && c.MembersChange {
 		wrong = append(wrong, errors.New("both Dynamic and MembersChange are set, expected at most one"))
+	}
+	if c.AnyPeer && !c.MembersChange {
+		wrong = append(wrong, errors.New("a host with AnyPeer must have MembersChange"))
 	}
 	if c.Join && !c.Dynamic {
 		wrong = append(wrong, errors.New("a host with Join must be Dynamic"))

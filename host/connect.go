@@ -25,6 +25,9 @@ func (h *Host) connect() (err error) {
 		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Changed: h.peerChanged, Stopped: h.peerStopped,
 		Settings: h.config.handshakeSettings(h.identity), Shared: h.config.handshake(), Compare: h.compareShared,
 	}
+	if h.config.AnyPeer && !h.config.Offline {
+		c.Directory = unlisted{h.directory}
+	}
 	watch := false
 	if h.config.Dynamic && !h.config.Offline {
 		c.Directory, c.NodeKinds = h.directory, []string{joinKind}

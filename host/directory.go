@@ -56,17 +56,45 @@ func (d *directory) Fallback(id machine.NodeID) string {
 
 // Introduce stores the address that a node has advertised.
 func (d *directory) Introduce(id machine.NodeID, address string) {
+	d.store(map[machine.NodeID]string{id: address})
+}
+
+func (d *directory) store(addresses map[machine.NodeID]string) {
 	sched.Of(d.folder).Lock(&d.writing)
 	defer d.writing.Unlock()
-	if d.told[id] == address {
+	changed := false
+	d.mu.Lock()
+	for id, address := range addresses {
+		changed = changed || d.told[id] != address
+		d.told[id] = address
+	}
+	d.mu.Unlock()
+	if !changed {
 		return
 	}
-	d.mu.Lock()
-	d.told[id] = address
-	d.mu.Unlock()
 	if err := writeJSON(d.folder, addressesFile, d.told); err != nil {
-		d.logger.Warn("cannot store a node's address, so it will be forgotten at the next restart", "node", id, "error", err)
+		d.logger.Warn("cannot store a node's address, so it will be forgotten at the next restart", "error", err)
 	}
+}
+
+// unlisted is the directory of a host with Config.AnyPeer. It stores no address
+// that is configured, so a node is forgotten when it is removed from Peers.
+type unlisted struct{ *directory }
+
+// Introduce implements transport.Directory.
+func (u unlisted) Introduce(id machine.NodeID, address string) {
+	if u.configured[id] == "" {
+		u.directory.Introduce(id, address)
+	}
+}
+
+// Introduce stores addresses as if their nodes had advertised them, on a host
+// with Config.AnyPeer. It skips the nodes in Config.Peers, and waits for the
+// disk.
+func (h *Host) Introduce(addresses map[machine.NodeID]string) {
+	addresses = maps.Clone(addresses)
+	maps.DeleteFunc(addresses, func(id machine.NodeID, _ string) bool { return h.directory.configured[id] != "" })
+	h.directory.store(addresses)
 }
 
 func (d *directory) agree(id machine.NodeID, address string) {

@@ -17,6 +17,9 @@ type application struct {
 // Apply implements host.Application.
 func (a application) Apply(c machine.Command) { a.note(c.(detector.Change)) }
 
+// Tell implements host.Application.
+func (a application) Tell(from machine.NodeID, message []byte) { a.receiveAddresses(from, message) }
+
 // note keeps a change for Changes, and measures it.
 func (d *Detector) note(c detector.Change) {
 	d.mu.Lock()

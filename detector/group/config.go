@@ -1,10 +1,12 @@
 package group
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
+	"net"
 	"slices"
 
 	"github.com/tenet-go/tenet/detector"
@@ -14,17 +16,25 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Config configures one member. ID, Dir and Peers are required.
+// Config configures one member. ID, Dir and this member's address are required.
 type Config struct {
 	// ID is this member's node ID, at least 1.
 	ID machine.NodeID
 	// Dir is the data directory, which stores a restart counter. It is created if
 	// it does not exist.
 	Dir string
-	// Listen is the address to listen on, such as ":7001". "" means this member's
-	// address in Peers.
+	// Address is where other members reach this one, such as "10.0.0.4:7001". ""
+	// means this member's address in Peers.
+	Address string
+	// Listen is the address to listen on, such as ":7001". "" means Address.
 	Listen string
-	// Peers maps the ID of every member, including this one, to its address.
+	// Seeds are the addresses of running members. This member fetches the
+	// member list from one of them, and all members learn of it. The first start
+	// fails if no seed responds, unless Address is the first seed: that member
+	// starts a new group.
+	Seeds []string
+	// Peers maps the IDs of members that are known in advance to their addresses.
+	// These addresses override those that the members advertise.
 	Peers map[machine.NodeID]string
 	// Group is the name of the group. "" means "detector". Connections from
 	// members of other groups are rejected.
@@ -33,7 +43,7 @@ type Config struct {
 	// case anyone who can reach Listen is trusted.
 	TLS *transport.TLS
 	// Detection configures failure detection. The zero value suits a network
-	// within one region. Its Members field is set from Peers.
+	// within one region. Its Members field is ignored.
 	Detection detector.Config
 	// Logger receives messages for operators. Nil discards them.
 	Logger *slog.Logger
@@ -44,28 +54,44 @@ type Config struct {
 	Network transport.Network
 }
 
-// complete checks c, and returns the configurations of the host and the
-// protocol.
-func (c *Config) complete() (host.Config, *detector.Protocol, error) {
+// complete checks c, fills in the defaults, and returns the configuration of
+// the host.
+func (c *Config) complete() (host.Config, error) {
 	var wrong []error
-	if c.Peers[c.ID] == "" {
-		wrong = append(wrong, fmt.Errorf("no address for this member (ID %d) in Peers %v: add it", c.ID, c.Peers))
+	switch listed := c.Peers[c.ID]; {
+	case listed == "" && c.Address == "":
+		wrong = append(wrong, fmt.Errorf("no address for this member (ID %d) in Peers %v: add it, or set Address", c.ID, c.Peers))
+	case listed != "" && c.Address != "" && listed != c.Address:
+		wrong = append(wrong, fmt.Errorf("this member has the Address %q, and %q in Peers: set only one", c.Address, listed))
+	case c.Address != "" || len(c.Seeds) > 0:
+		wrong = append(wrong, checkAddress("this member's address", cmp.Or(c.Address, listed)))
 	}
-	d := c.Detection
-	d.Members = slices.Sorted(maps.Keys(c.Peers))
-	protocol, err := detector.New(d)
+	if len(c.Seeds) > MaxSeeds {
+		wrong = append(wrong, fmt.Errorf("there are %d Seeds, expected at most %d", len(c.Seeds), MaxSeeds))
+	}
+	for _, seed := range c.Seeds {
+		wrong = append(wrong, checkAddress("a seed", seed))
+	}
+	c.Address, c.Group = cmp.Or(c.Address, c.Peers[c.ID]), cmp.Or(c.Group, "detector")
+	peers := map[machine.NodeID]string{}
+	maps.Copy(peers, c.Peers)
+	c.Peers, peers[c.ID] = peers, c.Address
+	c.Detection.Members = slices.Sorted(maps.Keys(c.Peers))
+	_, err := detector.New(c.Detection)
 	if err = errors.Join(append(wrong, err)...); err != nil {
-		return host.Config{}, nil, fmt.Errorf("group: configuration: %w", err)
+		return host.Config{}, fmt.Errorf("group: configuration: %w", err)
 	}
-	h := host.Config{
-		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, MembersChange: true, TLS: c.TLS, SegmentBytes: 1 << 20,
-		Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+	return host.Config{
+		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: cmp.Or(c.Listen, c.Address), Peers: c.Peers, MembersChange: true, AnyPeer: true,
+		TLS: c.TLS, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+	}, nil
+}
+
+// checkAddress returns an error unless other members can dial an address.
+func checkAddress(what, address string) error {
+	name, port, err := net.SplitHostPort(address)
+	if err != nil || name == "" || net.ParseIP(name).IsUnspecified() || port == "" || port == "0" || len(address) > maxAddress {
+		return fmt.Errorf("%s is %.100q, expected a host:port that other members can dial", what, address)
 	}
-	if h.Cluster == "" {
-		h.Cluster = "detector"
-	}
-	if h.Listen == "" {
-		h.Listen = c.Peers[c.ID]
-	}
-	return h, protocol, nil
+	return nil
 }

@@ -10,7 +10,8 @@
 //	}
 //	return d.Shutdown(context.Background())
 //
-// [Join] starts the same [Detector] from this package's own [Config].
+// [Join] starts the same [Detector] from this package's own [Config], with
+// which a new member can join a running group by seed addresses.
 // [Detector.Members] returns the current view of the group, and
 // [Detector.Quality] measures detection times and false positives.
 //

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/internal/loopback"
 )
 
@@ -42,4 +43,16 @@ func Example() {
 	// Output:
 	// 2 is suspect in 1.0
 	// 2 is dead in 1.0
+}
+
+// A new member joins a running group through one of its members.
+func ExampleJoin() {
+	d, err := group.Join(group.Config{ID: 4, Dir: "data/4", Address: "10.0.0.4:7001", Seeds: []string{"10.0.0.1:7001"}})
+	if err != nil {
+		log.Panic(err)
+	}
+	defer d.Close()
+	for change := range d.Changes(context.Background()) {
+		fmt.Println(change, "at", d.Address(change.ID))
+	}
 }

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -26,6 +24,9 @@ type Detector struct {
 	interval time.Duration
 	begun    time.Time
 	runner   *host.Runner
+	book     *addressBook
+	// background has the goroutine that maintains book.
+	background sched.WaitGroup
 
 	mu      sync.Mutex
 	changes []detector.Change // those that were not taken yet
@@ -44,15 +45,23 @@ const maxLeaving = 1024
 var ErrClosed = outcome.Closed("group: closed")
 
 // Join starts a member. Its error lists every invalid field of c, or describes
-// the problem with the data directory.
+// the problem with the data directory or the seeds.
 func Join(c Config) (*Detector, error) {
-	configured, protocol, err := c.complete()
+	configured, err := c.complete()
 	if err != nil {
 		return nil, err
 	}
 	h, err := host.Open(configured)
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)
+	}
+	book := newAddressBook(h, &c)
+	if c.Detection.Members, err = book.bootstrap(&c); err != nil {
+		return nil, errors.Join(fmt.Errorf("group: %w", h.Retract(err)), h.Close())
+	}
+	protocol, err := detector.New(c.Detection)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
 	const number = 1 // the only machine of this host
 	g, err := h.Recover(host.GroupConfig{ID: number, Protocol: protocol, Codec: detector.Codec{}})
@@ -61,10 +70,11 @@ func Join(c Config) (*Detector, error) {
 	}
 	rt := sched.Of(h)
 	d := &Detector{
-		rt: rt, host: h, group: g, interval: protocol.Interval(), begun: rt.Now(), runner: host.NewRunner(g, maxLeaving), members: len(c.Peers),
+		rt: rt, host: h, group: g, interval: protocol.Interval(), begun: rt.Now(), runner: host.NewRunner(g, maxLeaving),
+		book: book, members: len(c.Detection.Members),
 		lives: map[machine.NodeID]uint32{}, suspect: map[machine.NodeID]time.Duration{}, more: make(chan struct{}, 1),
 	}
-	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
+	for _, id := range c.Detection.Members {
 		if id != c.ID {
 			d.watch(id, 1, 0)
 		}
@@ -72,8 +82,13 @@ func Join(c Config) (*Detector, error) {
 	if err := g.Start(application{d.runner, d}); err != nil {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
+	h.Serve(seedKind, d.serveSeed)
+	d.background.Go(rt, d.exchangeAddresses)
 	return d, nil
 }
+
+// Address returns the address of a member, or "" if it is not known yet.
+func (d *Detector) Address(id machine.NodeID) string { return d.host.AddressOf(id) }
 
 // Members returns this member's view of all members, including itself, sorted
 // by ID. It fails with [ErrClosed] or the context's error.
@@ -136,7 +151,10 @@ func (d *Detector) Leave(ctx context.Context) error {
 }
 
 // Close stops the member without notifying the others, like a crash.
-func (d *Detector) Close() error { return d.host.Close() }
+func (d *Detector) Close() error {
+	defer d.background.Wait(d.rt)
+	return d.host.Close()
+}
 
 // closed returns the error for one of the host, which may have failed.
 func (d *Detector) closed(err error) error {

@@ -1,0 +1,125 @@
+package group_test
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/detector/group"
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// seeded starts a member on a host, with seeds and no Peers.
+func (c *cluster) seeded(id machine.NodeID, on string, seeds ...string) error {
+	if c.disks[id] == nil {
+		c.disks[id] = disktest.New(uint64(id))
+	}
+	d, err := group.Join(group.Config{ID: id, Address: on + ":1", Seeds: seeds, Detection: c.config, Folder: c.disks[id].Folder(), Network: c.network.Host(on)})
+	if err == nil {
+		c.members[id] = d
+	}
+	return err
+}
+
+// agree checks that each member sees n members, all alive at their addresses.
+func (c *cluster) agree(n int) {
+	c.t.Helper()
+	time.Sleep(15 * time.Second) // virtual
+	for at, d := range c.members {
+		members, err := d.Members(c.t.Context())
+		require.NoError(c.t, err)
+		require.Len(c.t, members, n, "at %d", at)
+		for _, m := range members {
+			require.Equal(c.t, detector.Alive, m.Status, "at %d: %v", at, m)
+			if other := c.members[m.ID]; other != nil {
+				require.Equal(c.t, other.Address(m.ID), d.Address(m.ID), "at %d", at)
+			}
+		}
+	}
+}
+
+func TestMembersJoinBySeeds(t *testing.T) {
+	for name, test := range map[string]struct {
+		config detector.Config
+		size   machine.NodeID
+	}{
+		"probes":                {detector.Config{}, 6},
+		"probes in large group": {detector.Config{}, 10},
+		"heartbeats":            {detector.Config{Heartbeats: estimate.Phi{Threshold: 8}}, 6},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := start(t, test.config)
+				defer c.close()
+				for id := machine.NodeID(4); id <= test.size; id++ { // the seeds know only some of the others
+					require.NoError(t, c.seeded(id, fmt.Sprint("node", id), "nobody:1", peers[1+id%3]))
+				}
+				c.agree(int(test.size))
+				for _, d := range c.members {
+					require.Zero(t, d.Quality().Mistakes)
+				}
+
+				// Two members move at once, and cannot announce that to each other.
+				require.NoError(t, c.members[4].Close())
+				require.NoError(t, c.members[5].Close())
+				require.NoError(t, c.seeded(4, "moved4", "nobody:1"))
+				require.NoError(t, c.seeded(5, "moved5", "nobody:1"))
+				c.agree(int(test.size))
+
+				// Nobody calls a member that has left, and its Peers lack most members.
+				require.NoError(t, c.members[1].Leave(t.Context()))
+				time.Sleep(5 * time.Second)
+				c.join(1)
+				c.agree(int(test.size))
+			})
+		})
+	}
+}
+
+func TestSeedsAreChecked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := start(t, detector.Config{})
+		defer c.close()
+		require.ErrorContains(t, c.seeded(4, "node4", "node5:1", "node4:1"), "member 4 cannot join: no seed responds")
+		require.NoError(t, c.seeded(5, "node5", "node5:1", "node4:1"), "the first seed starts a group")
+		require.NoError(t, c.seeded(4, "node4", "node5:1", "node4:1"))
+		time.Sleep(5 * time.Second)
+		require.NoError(t, c.members[4].Close())
+		c.disks[4] = nil
+		require.ErrorContains(t, c.seeded(4, "node4", "node5:1"), "already used this node ID")
+		require.ErrorContains(t, c.seeded(6, "0.0.0.0", "node5"), `this member's address is "0.0.0.0:1"`)
+		require.ErrorContains(t, c.seeded(6, "node6", "node5"), `a seed is "node5"`)
+	})
+}
+
+// Member 3 runs as in release 20c9781: it accepts only its Peers, and ignores
+// messages about addresses.
+func TestSeedsWithAnOldMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := start(t, detector.Config{})
+		defer c.close()
+		require.NoError(t, c.members[3].Close())
+		delete(c.members, 3)
+		h, err := host.Open(host.Config{
+			ID: 3, Cluster: "detector", Listen: peers[3], Peers: peers, MembersChange: true, Folder: c.disks[3].Folder(), Network: c.network.Host("node3"),
+		})
+		require.NoError(t, err)
+		defer h.Close()
+		protocol, err := detector.New(detector.Config{Members: []machine.NodeID{1, 2}})
+		require.NoError(t, err)
+		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: protocol, Codec: detector.Codec{}})
+		require.NoError(t, err)
+		require.NoError(t, g.Start(host.NewRunner(g, 1)))
+
+		require.ErrorContains(t, c.seeded(4, "node4", "node3:1"), "a release without seeds")
+		require.NoError(t, c.seeded(4, "node4", "node3:1", "node1:1"))
+		c.agree(4)
+	})
+}
