@@ -45,14 +45,14 @@ func keeperOf(s Source, c Consistency) (keeper, error) {
 	switch s := s.(type) {
 	case Mixed:
 		if c == Strong {
-			return storeKeeper{reads{s}, s.Strong()}, nil
+			return storeKeeper{reads{s}, s.Strong(), 0}, nil
 		}
 		if w := s.Weak(c); w != nil {
 			return weakKeeper{w, c}, nil
 		}
 	case Store:
 		if c == Strong {
-			return storeKeeper{reads{s}, s}, nil
+			return storeKeeper{reads{s}, s, 0}, nil
 		}
 	case *Txn:
 		if c == Strong {
@@ -92,15 +92,30 @@ func (r reads) all(ctx context.Context, prefix string) ([]held, uint64, error) {
 type storeKeeper struct {
 	reads
 	store Store
+	lease uint64
+}
+
+// withLease returns a keeper whose writes attach their keys to a lease.
+func withLease(k keeper, id uint64) (keeper, error) {
+	s, ok := k.(storeKeeper)
+	if !ok {
+		return nil, outcome.NotApplied(fmt.Errorf("%w: only strong keys can be put with a lease, and only outside a transaction function", ErrConsistency))
+	}
+	s.lease = id
+	return s, nil
+}
+
+func (k storeKeeper) puts(key, value string) []Op {
+	return []Op{{Kind: KindPut, Span: Span{Key: key}, Value: value, Lease: k.lease}}
 }
 
 func (k storeKeeper) put(ctx context.Context, key, value string) (uint64, error) {
-	a, err := k.store.Txn(ctx, Txn{Then: []Op{Put(key, value)}})
+	a, err := k.store.Txn(ctx, Txn{Then: k.puts(key, value)})
 	return a.Revision, err
 }
 
 func (k storeKeeper) replace(ctx context.Context, key, value string, revision uint64) (uint64, error) {
-	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: []Op{Put(key, value)}})
+	a, err := k.store.Txn(ctx, Txn{If: []Condition{Unchanged(key, revision)}, Then: k.puts(key, value)})
 	if err == nil && a.Outcome == Otherwise {
 		err = outcome.NotApplied(ErrChanged)
 	}

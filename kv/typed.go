@@ -40,6 +40,7 @@ type Map[T any] struct {
 	consistency Consistency
 	codec       Codec[T]
 	merge       func(older, newer T) T
+	lease       uint64
 	// keeper is nil if each call fails, with err.
 	keeper keeper
 	err    error
@@ -75,6 +76,19 @@ func (m *Map[T]) In(t *Txn) *Map[T] {
 		inside.keeper, inside.err = keeperOf(t, m.consistency)
 	}
 	return &inside
+}
+
+// WithLease returns a copy of the map whose Put, Create, Replace and Update
+// attach the key to a lease, so that the key is deleted when the lease ends.
+// They fail with ErrNoLease if it has ended. A later write without the lease
+// detaches the key. An id of 0 means no lease.
+//
+// Only Strong keys can have a lease, and not in a transaction function: such
+// writes fail with ErrConsistency.
+func (m *Map[T]) WithLease(id uint64) *Map[T] {
+	leased := *m
+	leased.lease = id
+	return &leased
 }
 
 // Merging returns a copy of the map that resolves concurrent writes with merge.
@@ -178,29 +192,33 @@ func (m *Map[T]) All(ctx context.Context) (entries []Entry[T], revision uint64, 
 
 // Put sets a key and returns the revision.
 func (m *Map[T]) Put(ctx context.Context, key string, value T) (revision uint64, err error) {
-	return m.write("put", key, value, func(text string) (uint64, error) { return m.keeper.put(ctx, m.prefix+key, text) })
+	return m.write("put", key, value, func(k keeper, text string) (uint64, error) { return k.put(ctx, m.prefix+key, text) })
 }
 
 // Create sets a key that does not exist yet. It returns ErrChanged if the key
 // exists.
 func (m *Map[T]) Create(ctx context.Context, key string, value T) (revision uint64, err error) {
-	return m.write("create", key, value, func(text string) (uint64, error) { return m.keeper.replace(ctx, m.prefix+key, text, 0) })
+	return m.write("create", key, value, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, 0) })
 }
 
 // Replace sets a key if it was last modified at revision, which usually comes
 // from an [Entry]. Otherwise it returns ErrChanged.
 func (m *Map[T]) Replace(ctx context.Context, key string, value T, revision uint64) (newRevision uint64, err error) {
-	return m.write("replace", key, value, func(text string) (uint64, error) { return m.keeper.replace(ctx, m.prefix+key, text, revision) })
+	return m.write("replace", key, value, func(k keeper, text string) (uint64, error) { return k.replace(ctx, m.prefix+key, text, revision) })
 }
 
 // write encodes a value, and lets put write it.
-func (m *Map[T]) write(do, key string, value T, put func(text string) (uint64, error)) (revision uint64, err error) {
+func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) (uint64, error)) (revision uint64, err error) {
 	var text string
 	if err = m.err; err == nil {
 		text, err = m.codec.Encode(value)
 	}
+	k := m.keeper
+	if err == nil && m.lease != 0 {
+		k, err = withLease(k, m.lease)
+	}
 	if err == nil {
-		revision, err = put(text)
+		revision, err = put(k, text)
 	}
 	if err != nil {
 		return 0, m.fail(do, key, err)
@@ -225,7 +243,7 @@ func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, erro
 		if err != nil {
 			return Entry[T]{}, m.fail("update", key, err)
 		}
-		e.Revision, err = m.write("update", key, e.Value, func(text string) (uint64, error) { return m.keeper.update(ctx, &old, text) })
+		e.Revision, err = m.write("update", key, e.Value, func(k keeper, text string) (uint64, error) { return k.update(ctx, &old, text) })
 		if !errors.Is(err, ErrChanged) {
 			return e, err
 		}

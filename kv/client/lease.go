@@ -25,7 +25,8 @@ const drift = 0.01
 // deleted when it expires or is revoked.
 type Lease struct {
 	id     uint64
-	store  *Store
+	rt     *sched.Scheduler
+	store  Lessor
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	ended  chan struct{} // when it is no longer renewed
@@ -38,21 +39,36 @@ type Lease struct {
 // after its last renewal; ttl is rounded up to a multiple of half a second (one
 // tick).
 func (s *Store) Lease(ctx context.Context, ttl time.Duration) (*Lease, error) {
-	grant := kv.Grant{Lease: s.rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
+	return grantLease(ctx, s.rt, s, ttl)
+}
+
+// Lessor executes [kv.Grant], [kv.Renew] and [kv.Revoke] for a [Lease].
+type Lessor interface {
+	// Do is like [Store.Do].
+	Do(ctx context.Context, action kv.Action) (kv.Answer, error)
+}
+
+// NewLease is [Store.Lease] for other store implementations.
+func NewLease(ctx context.Context, s Lessor, ttl time.Duration) (*Lease, error) {
+	return grantLease(ctx, sched.Of(s), s, ttl)
+}
+
+func grantLease(ctx context.Context, rt *sched.Scheduler, s Lessor, ttl time.Duration) (*Lease, error) {
+	grant := kv.Grant{Lease: rt.Rand().Uint64N(kv.MaxLease) + 1, TTL: lock.Ticks(ttl)}
 	belief := lock.Lease{Span: lock.Span(grant.TTL, drift)}
-	began := s.rt.Now()
+	began := rt.Now()
 	if _, err := s.Do(ctx, grant); err != nil {
 		return nil, fmt.Errorf("grant a lease of %v: %w", ttl, err)
 	}
 	belief.Renewed(0)
-	l := &Lease{id: grant.Lease, store: s, ended: make(chan struct{}), began: began}
+	l := &Lease{id: grant.Lease, rt: rt, store: s, ended: make(chan struct{}), began: began}
 	l.until.Store(int64(belief.Until))
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
-	s.rt.Go(func() { l.keep(belief) })
+	rt.Go(func() { l.keep(belief) })
 	return l, nil
 }
 
-// ID returns the lease ID, for use in kv.Op.Lease.
+// ID returns the lease ID, for kv.Map.WithLease and kv.Op.Lease.
 func (l *Lease) ID() uint64 { return l.id }
 
 // Context returns a context that is canceled as soon as the lease may have
@@ -83,7 +99,7 @@ func (c leaseContext) Done() <-chan struct{} {
 
 // check ends the context if the lease may be over.
 func (l *Lease) check() {
-	if l.store.rt.Since(l.began) >= time.Duration(l.until.Load()) {
+	if l.rt.Since(l.began) >= time.Duration(l.until.Load()) {
 		l.cancel(ErrLost)
 	}
 }
@@ -91,7 +107,7 @@ func (l *Lease) check() {
 // Revoke ends the lease and deletes its keys.
 func (l *Lease) Revoke(ctx context.Context) error {
 	l.cancel(context.Canceled)
-	<-sched.Wait(l.store.rt, l.ended)
+	<-sched.Wait(l.rt, l.ended)
 	_, err := l.store.Do(ctx, kv.Revoke{Lease: l.id})
 	return err
 }
@@ -100,7 +116,7 @@ func (l *Lease) Revoke(ctx context.Context) error {
 // since l.began.
 func (l *Lease) keep(belief lock.Lease) {
 	defer close(l.ended)
-	rt, began := l.store.rt, l.began
+	rt, began := l.rt, l.began
 	for {
 		select {
 		case <-sched.Case(rt, rt.After(min(belief.Span/3, belief.Until-rt.Since(began)))):

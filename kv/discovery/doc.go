@@ -1,0 +1,20 @@
+// Package discovery is service discovery and dynamic configuration on a
+// key-value store, for applications. It works with the stores of kv/client and
+// kv/cluster, and encodes values as JSON.
+//
+// A server registers itself, and a client keeps a pool of the registered
+// servers:
+//
+//	r, err := discovery.Register(ctx, store, "api/a", balance.Backend{Address: "10.0.0.1:80"}, 5*time.Second)
+//	stop, err := discovery.Feed(ctx, store, "api/", pool, func(err error) { log.Print(err) })
+//
+// [Follow] yields the values under a prefix, and [FollowValue] a single value,
+// whenever they change. All three continue through compaction, failover and
+// shard handoffs, and report values that they cannot decode.
+//
+// A follower that is partitioned from the store keeps its last view, and a
+// server that has died stays registered until its lease expires. Combine
+// discovery with the pool's health checks.
+//
+// See docs/discovery.md.
+package discovery

@@ -1,0 +1,68 @@
+package discovery
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/tenet-go/tenet/balance"
+	"github.com/tenet-go/tenet/kv"
+)
+
+// Feed keeps the backends of a pool equal to the [balance.Backend] values under
+// a prefix, until stop is called or the store is closed. It returns after the
+// first update; ctx applies only until then.
+//
+// Feed passes the errors of [Follow] to report, one at a time. A backend without
+// an address is an invalid value. While the store is unreachable, the pool keeps
+// its backends. report must not call stop.
+func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Pool, report func(error)) (stop func(), err error) {
+	if pool == nil || report == nil {
+		return nil, errors.New("discovery: feed: pool or report is nil, expected both")
+	}
+	life, cancel := context.WithCancel(context.Background())
+	fed, stopped := make(chan struct{}), make(chan struct{})
+	var last error
+	go func(fed chan struct{}) {
+		defer close(stopped)
+		for backends, err := range followPrefix(life, store, prefix, decodeBackend) {
+			if err != nil {
+				if last = err; life.Err() == nil {
+					report(err)
+				}
+				continue
+			}
+			list := make([]balance.Backend, 0, len(backends))
+			for _, name := range slices.Sorted(maps.Keys(backends)) {
+				list = append(list, backends[name])
+			}
+			if pool.Update(list); fed != nil {
+				close(fed)
+				fed = nil
+			}
+		}
+	}(fed)
+	stop = func() {
+		cancel()
+		<-stopped
+	}
+	select {
+	case <-fed:
+		return stop, nil
+	case <-stopped:
+		err = last
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	stop()
+	return nil, err
+}
+
+func decodeBackend(text string) (balance.Backend, error) {
+	b, err := kv.JSON[balance.Backend]{}.Decode(text)
+	if err == nil && b.Address == "" {
+		err = errors.New("the backend has no Address")
+	}
+	return b, err
+}
