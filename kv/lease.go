@@ -133,6 +133,15 @@ func (s *State) renew(id uint64) Outcome {
 	return Done
 }
 
+// Postpone gives a lease that is in its last tick one more, for package
+// kv/shard. It has no effect on other leases.
+func (s *State) Postpone(id uint64) {
+	if l := s.lease(id); l != nil && l.over(s.tick+1) {
+		l.renewed++
+		s.storage.SetLease(l.record())
+	}
+}
+
 // revoke ends a lease and deletes its keys, in one revision.
 func (s *State) revoke(id uint64) Outcome {
 	at, found := s.findLease(id)

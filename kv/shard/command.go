@@ -124,7 +124,9 @@ type (
 		Era uint64
 	}
 
-	// Maintain executes a kv.Compact or kv.Resize.
+	// Maintain executes a kv.Compact, kv.Resize, kv.Grant, kv.Renew or
+	// kv.Revoke. A Revoke is Blocked by branches that lock keys of the lease.
+	// Release 20c9781 has only the first two.
 	Maintain struct{ Action kv.Action }
 )
 

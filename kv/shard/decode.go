@@ -73,8 +73,10 @@ func readCommand(r *wire.Reader) Command {
 		return Drop{}
 	case tagChanges:
 		return Changes{readSpan(r), r.Uvarint("revision")}
+	case tagTick:
+		return Tick{r.Uvarint("tick")}
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagChanges)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagTick)
 		return nil
 	}
 }

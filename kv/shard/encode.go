@@ -29,6 +29,7 @@ const (
 	tagRetire
 	tagDrop
 	tagChanges
+	tagTick
 )
 
 // AppendTo implements Command.
@@ -129,6 +130,9 @@ func (Drop) AppendTo(b []byte) []byte { return append(b, tagDrop) }
 func (c Changes) AppendTo(b []byte) []byte {
 	return binary.AppendUvarint(appendSpan(append(b, tagChanges), c.Span), c.From)
 }
+
+// AppendTo implements Command.
+func (c Tick) AppendTo(b []byte) []byte { return binary.AppendUvarint(append(b, tagTick), c.Seen) }
 
 // AppendTo appends the encoding to b.
 func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(wire.AppendUint(b, r.Shard)) }

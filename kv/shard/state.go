@@ -102,6 +102,8 @@ func (s *State) do(c Command) Answer {
 		return s.deliver(c)
 	case Maintain:
 		return s.maintain(c.Action)
+	case Tick:
+		return Answer{Outcome: s.tick(c)}
 	case Load:
 		return Answer{Outcome: s.load(c)}
 	case Thaw:
@@ -146,19 +148,26 @@ func (s *State) maintain(action kv.Action) Answer {
 			return Answer{Outcome: Moved}
 		}
 		return Answer{Outcome: Done, Keys: s.change(action, s.era)}
+	case kv.Grant, kv.Renew, kv.Revoke:
+		return s.lease(action)
 	}
 	return Answer{Outcome: Malformed}
 }
 
 // change gives the keys a command. A revision that it makes is of that era.
 func (s *State) change(action kv.Action, era uint64) kv.Answer {
+	return s.execute(kv.Command{Do: action}, era)
+}
+
+// execute is change for any command. A tick may make several revisions.
+func (s *State) execute(c kv.Command, era uint64) kv.Answer {
 	before := s.keys.Revision()
-	a, err := kv.DecodeAnswer(s.keys.Apply(0, kv.Command{Do: action}.Encode()))
+	a, err := kv.DecodeAnswer(s.keys.Apply(0, c.Encode()))
 	if err != nil {
 		panic("shard: the keys write answers that can be read: " + err.Error())
 	}
 	if a.Revision > before {
-		s.stamps.add(a.Revision, era)
+		s.stamps.add(before+1, era)
 	}
 	s.stamps.trim(a.Compacted)
 	return a
