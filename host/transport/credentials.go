@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"sync"
+
+	"github.com/tenet-go/tenet/internal/tlsfiles"
 )
 
 // TLS has the credentials of a node, client or tool. Both ends of a connection
@@ -18,7 +20,8 @@ import (
 //
 // The files are read for each connection, so renewal needs no restart. If they
 // are unreadable or do not match, as during a replacement, the last good
-// credentials are used. Existing connections stay open.
+// credentials are used. If there are none yet, the first use waits up to 3 s
+// for files that exist to become valid. Existing connections stay open.
 type TLS struct {
 	// Cert, Key and CA are PEM files: this end's certificate with any
 	// intermediates, its private key, and the trusted CA certificates. A node's
@@ -57,8 +60,21 @@ func (c *TLS) check() error {
 	if c.Load == nil && (c.Cert == "" || c.Key == "" || c.CA == "") {
 		return errors.New("the files Cert, Key and CA (flags -cert, -key and -ca) are all required, unless Load is set")
 	}
-	_, err := c.load()
+	_, err := c.await(context.Background())
 	return err
+}
+
+// await is like load, but waits for a replacement of the files to finish if
+// there are no credentials yet.
+func (c *TLS) await(ctx context.Context) (now *credentials, err error) {
+	if now, err = c.load(); err == nil || c.Load != nil {
+		return now, err
+	}
+	err = tlsfiles.Await(ctx, func() (err error) {
+		now, err = c.load()
+		return err
+	})
+	return now, err
 }
 
 // load returns the current credentials, or the last good ones.
@@ -99,7 +115,7 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 	if c == nil {
 		return raw, nil
 	}
-	now, err := c.load()
+	now, err := c.await(ctx)
 	if err != nil {
 		return nil, err
 	}

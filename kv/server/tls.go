@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/peer"
 
+	"github.com/tenet-go/tenet/internal/tlsfiles"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -115,10 +116,22 @@ func readPort(cert, key, ca string) (p port, err error) {
 	return p, nil
 }
 
+// awaitPort is like readPort, but waits for a replacement of the files to finish.
+func awaitPort(cert, key, ca string) (p port, err error) {
+	err = tlsfiles.Await(context.Background(), func() (err error) {
+		p, err = readPort(cert, key, ca)
+		return err
+	})
+	return p, err
+}
+
 // newKeyring loads the TLS files, if there are any.
 func (c *Config) newKeyring() (*keyring, error) {
 	k := &keyring{clients: c.TLS, peers: c.Node.TLS, names: c.PeerNames, adjust: c.AdjustTLS, logger: c.Node.Logger, shared: c.Permissions == nil}
-	now, err := k.load()
+	now, err := k.read(awaitPort)
+	if err == nil {
+		k.last = now
+	}
 	k.shared = err == nil && now.shared
 	return k, err
 }
@@ -126,7 +139,7 @@ func (c *Config) newKeyring() (*keyring, error) {
 // guardsPeers reports whether the peer port needs more checks than its own.
 func (k *keyring) guardsPeers() bool { return k.clients.CA != "" || k.names.any() }
 
-func (k *keyring) read() (_ *ports, err error) {
+func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *ports, err error) {
 	var p ports
 	if k.clients != (TLS{}) {
 		p.clients, err = readPort(k.clients.Cert, k.clients.Key, k.clients.CA)
@@ -190,7 +203,7 @@ func sameKey(a, b *x509.Certificate) bool {
 
 // load returns what the files have, or what they had when they were last good.
 func (k *keyring) load() (*ports, error) {
-	now, err := k.read()
+	now, err := k.read(readPort)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	switch {

@@ -10,8 +10,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -85,6 +87,19 @@ func TestOnlyCertificatesOfTheAuthorityAreBelieved(t *testing.T) {
 		require.NoError(t, os.Rename(next.cert, s.users.cert))
 		require.Error(t, get(before))
 		require.NoError(t, get(after))
+	})
+}
+
+func TestStartWaitsForAReplacementOfTheCertificate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := secure(t, "")
+		next := issue(t, "node", s.peers)
+		require.NoError(t, os.Rename(next.cert, s.TLS.Cert))
+		_, err := s.newKeyring()
+		require.ErrorContains(t, err, "private key does not match")
+		time.AfterFunc(time.Second, func() { assert.NoError(t, os.Rename(next.key, s.TLS.Key)) })
+		_, err = s.newKeyring()
+		require.NoError(t, err)
 	})
 }
 

@@ -18,6 +18,10 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
+// mismatchTime is how long a new certificate lacks its key, so that some nodes
+// start or connect in that state.
+const mismatchTime = 100 * time.Millisecond
+
 // credentials are files for mutual TLS, which nodes and clients share.
 type credentials struct {
 	*replicated.TLS
@@ -45,12 +49,12 @@ func newCredentials(dir string) (*credentials, error) {
 	if err := replaceFile(c.CA, c.authority.pem()); err != nil {
 		return nil, err
 	}
-	return c, c.issue()
+	return c, c.issue(func() {})
 }
 
-// issue writes a new certificate and its key. Between the two writes, the
-// files do not match.
-func (c *credentials) issue() error {
+// issue writes a new certificate and its key. It calls mismatched between the
+// two writes, when the files do not match.
+func (c *credentials) issue(mismatched func()) error {
 	cert, key, err := c.authority.issue()
 	if err != nil {
 		return err
@@ -58,6 +62,7 @@ func (c *credentials) issue() error {
 	if err := replaceFile(c.Cert, cert); err != nil {
 		return err
 	}
+	mismatched()
 	return replaceFile(c.Key, key)
 }
 
@@ -76,7 +81,7 @@ func (c *credentials) replace(ctx context.Context, in *processtest.Cluster, r *m
 		func() error { return replaceFile(c.CA, append(old.pem(), next.pem()...)) },
 		func() error {
 			c.authority = next
-			return c.issue()
+			return c.issue(func() { time.Sleep(mismatchTime) })
 		},
 		func() error { return replaceFile(c.CA, next.pem()) },
 	} {
