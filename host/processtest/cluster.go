@@ -164,7 +164,7 @@ func (m *Member) Retire(ctx context.Context, cause func() error) error {
 	case <-p.ended:
 	case <-ctx.Done():
 	case <-time.After(endTime):
-		m.Violate("node %d did not stop within %v", m.ID, endTime)
+		m.blame("node %d did not stop within %v", m.ID, endTime)
 	}
 	return nil
 }
@@ -172,7 +172,7 @@ func (m *Member) Retire(ctx context.Context, cause func() error) error {
 // Start starts the node's process, and returns when the node runs.
 func (m *Member) Start(ctx context.Context) {
 	if p := m.launch(unlimited); p != nil && !m.runs(ctx, p) && ctx.Err() == nil && !p.over() {
-		m.Violate("node %d did not start within %v", m.ID, startTime)
+		m.blame("node %d did not start within %v", m.ID, startTime)
 	}
 }
 
@@ -215,7 +215,7 @@ func (m *Member) watch(p *process) {
 	}
 	m.Note("node %d exited: %s", m.ID, m.state(p))
 	if !p.expected() {
-		m.Violate("node %d exited unexpectedly: %s", m.ID, m.state(p))
+		m.blame("node %d exited unexpectedly: %s", m.ID, m.state(p))
 	}
 }
 

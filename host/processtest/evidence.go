@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/tenet-go/tenet/explore/evidence"
 )
@@ -17,8 +18,8 @@ func (r *Report) Rung(err error) evidence.Rung {
 	case errors.Is(err, ErrUnsupported):
 		return evidence.Rung{Outcome: evidence.NotRun, Result: err.Error()}
 	case r.Violation != "":
-		rung.Outcome, rung.Result = evidence.Violated, r.Violation
-		rung.Details = r.Evidence + " has the fault log, and the logs and data of the nodes."
+		rung.Outcome = evidence.Violated
+		rung.Result, rung.Details, _ = strings.Cut(r.Violation+"\n"+r.Evidence+" has the fault log, and the logs and data of the nodes.", "\n")
 	case errors.Is(err, context.Canceled):
 		rung.Outcome, rung.Result = evidence.Undecided, "interrupted"
 	case err != nil:

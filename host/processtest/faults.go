@@ -122,7 +122,7 @@ func rollingRestart(ctx context.Context, c *Cluster, r *rand.Rand) {
 		select {
 		case <-p.ended:
 		case <-time.After(endTime):
-			c.Violate("node %d did not end within %v after SIGTERM", m.ID, endTime)
+			m.blame("node %d did not end within %v after SIGTERM", m.ID, endTime)
 			return
 		}
 		m.Start(ctx)

@@ -35,7 +35,8 @@ type Report struct {
 	Seed uint64
 	// Faults counts the injected faults by name.
 	Faults map[string]int
-	// Violation describes the check that failed, or is "".
+	// Violation describes the check that failed, or is "". If a node has exited
+	// or is stuck, the lines after the first quote its log.
 	Violation string
 	// Evidence is the cluster's directory, with the fault log (faults.log) and
 	// the logs and data of the nodes. It is kept after a violation or

@@ -3,6 +3,7 @@ package processtest
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,6 +55,10 @@ func TestWhatComesOfARun(t *testing.T) {
 			rung := r.Rung(err)
 			require.Equal(t, c.outcome, rung.Outcome)
 			require.Contains(t, rung.Result, c.result)
+			if strings.Contains(c.result, "exited unexpectedly") {
+				require.NotContains(t, rung.Result, "\n")
+				require.Regexp(t, `^\| stopped: (EOF|no program "none")\n`, rung.Details)
+			}
 			if c.outcome == evidence.Violated {
 				require.FileExists(t, r.Evidence+"/faults.log")
 			} else {
