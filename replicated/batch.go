@@ -17,7 +17,7 @@ const (
 	maxTransaction = 16 << 20
 )
 
-// batch has the entries on their way to the application. Only the applier's
+// batch has the entries that are waiting to be applied. Only the applier's
 // goroutine changes it.
 type batch struct {
 	// limit is how many entries can be applied at once, and delay is how long a
@@ -25,7 +25,8 @@ type batch struct {
 	limit int
 	delay time.Duration
 	// fit is how many entries probably take no longer than windowSlack, or than
-	// twice single, the time of the last batch of one entry.
+	// twice single. That is the time of the last batch of one entry, or of a
+	// later batch that was faster.
 	fit    int
 	single time.Duration
 
@@ -58,7 +59,7 @@ func newBatch(app rsm.StateMachine, delay time.Duration) batch {
 // complete together, so long batches would hide the idle latency from the
 // callers' windows, which would then never shrink under overload.
 func (b *batch) measure(took time.Duration) {
-	if len(b.entries) == 1 {
+	if len(b.entries) == 1 || took < b.single { // the single entry may have stalled
 		b.single = took
 	}
 	target := max(2*b.single, windowSlack)
