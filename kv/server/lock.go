@@ -73,8 +73,9 @@ func (s locks) acquire(ctx context.Context, name []byte, lease int64, value []by
 		revision, err = s.wait(ctx, queue, place)
 	}
 	// If another request has put the key too, such as a second attempt at another
-	// server, that one may hold the lock. What is left ends with its lease.
+	// server, that one may hold the lock.
 	if err != nil && place.Version == 1 {
+		// The caller needs the first error. If this fails, the key ends with its lease.
 		_, _ = s.do(regardless, anybody, &kv.Txn{If: []kv.Condition{kv.Unchanged(place.Key, place.ModRevision)}, Then: []kv.Op{kv.Delete(put.Span)}})
 	}
 	return place, revision, err

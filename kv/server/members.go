@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -36,6 +37,9 @@ type memberRecord struct {
 // lastAddedKey is the metadata key of the last ID that MemberAdd has assigned.
 const lastAddedKey = "member/last"
 
+// claimKey is the metadata key of the ID that MemberAdd is adding at an address.
+func claimKey(address string) string { return "adding/" + address }
+
 func memberKey(id machine.NodeID) string { return fmt.Sprint("member/", uint64(id)) }
 
 func readMember(t *meta.Table, id machine.NodeID) (r memberRecord, found bool) {
@@ -51,7 +55,7 @@ func (r memberRecord) encode() string {
 // updateMember changes a member's record.
 func (s *Server) updateMember(ctx context.Context, id machine.NodeID, change func(*memberRecord)) error {
 	return s.updateMetadata(ctx, func(t *meta.Table) (meta.Changes, error) {
-		r, _ := readMember(t, id)
+		r, _ := readMember(t, id) // a missing record is created
 		change(&r)
 		return meta.Changes{memberKey(id): r.encode()}, nil
 	})
@@ -60,7 +64,8 @@ func (s *Server) updateMember(ctx context.Context, id machine.NodeID, change fun
 // describeSelf sets the fields that a member's own configuration decides.
 func (s *Server) describeSelf(r *memberRecord) {
 	r.Name, r.ClientURLs, r.SharedCA = s.config.Name, s.config.ClientURLs, s.keyring.shared
-	// The configured URLs may predate a MemberUpdate.
+	// The configured URLs may predate a MemberUpdate. They also apply while this
+	// node is not a member, and so has no address.
 	if m, _ := s.findMember(uint64(s.config.Node.ID)); !reaches(r.PeerURLs, m.Address) {
 		r.PeerURLs = s.config.PeerURLs
 	}
@@ -88,7 +93,7 @@ func (s *Server) publish() {
 }
 
 func (s *Server) promoteSelf() error {
-	if r, _ := readMember(s.meta.Table(), s.config.Node.ID); r.Promote {
+	if r, _ := readMember(s.meta.Table(), s.config.Node.ID); r.Promote { // false without a record
 		return s.node.Promote(s.running, s.config.Node.ID)
 	}
 	return nil
@@ -183,22 +188,23 @@ func (s *Server) freeAddress(urls []string, id uint64) (string, error) {
 func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.MemberAddResponse, error) {
 	added := replicated.Member{Kind: replicated.Learner}
 	err := s.reconfigure(ctx, func(ctx context.Context) (err error) {
-		if added.Address, err = s.freeAddress(r.PeerURLs, 0); err != nil {
-			return err
-		}
-		err = s.updateMetadata(ctx, func(t *meta.Table) (meta.Changes, error) {
+		err = s.updateMetadata(ctx, func(t *meta.Table) (_ meta.Changes, err error) {
+			if added.Address, err = s.freeAddress(r.PeerURLs, 0); err != nil {
+				return nil, err
+			}
 			last, _ := strconv.ParseUint(t.Get(lastAddedKey), 10, 32) // 0 at first
 			for taken := true; taken; last = uint64(added.ID) {
 				added.ID = max(machine.NodeID(last+1), member.FirstAddedID)
 				_, taken = s.findMember(uint64(added.ID))
 			}
 			record := memberRecord{PeerURLs: r.PeerURLs, Promote: !r.IsLearner}
-			return meta.Changes{lastAddedKey: strconv.FormatUint(last, 10), memberKey(added.ID): record.encode()}, nil
+			id := strconv.FormatUint(last, 10)
+			return meta.Changes{lastAddedKey: id, claimKey(added.Address): id, memberKey(added.ID): record.encode()}, nil
 		})
 		if err != nil {
 			return err
 		}
-		return s.node.Add(ctx, added)
+		return s.addClaimed(ctx, added)
 	})
 	if err != nil {
 		return nil, err
@@ -207,6 +213,28 @@ func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.Mem
 		Header: s.header(s.revision()), Members: s.members(),
 		Member: &pb.Member{ID: uint64(added.ID), PeerURLs: r.PeerURLs, IsLearner: r.IsLearner},
 	}, nil
+}
+
+// addClaimed adds a member that has claimed its address. Requests at different
+// servers can all find an address free. The last claim wins, so that a request
+// that was abandoned blocks no later one, and the other members are removed
+// again. Releasing the claim changes the table, so a request that has not yet
+// made its claim checks the address again.
+func (s *Server) addClaimed(ctx context.Context, m replicated.Member) error {
+	if err := s.node.Add(ctx, m); err != nil {
+		return err
+	}
+	won := false
+	err := s.updateMetadata(ctx, func(t *meta.Table) (meta.Changes, error) {
+		if won = t.Get(claimKey(m.Address)) == strconv.FormatUint(uint64(m.ID), 10); won {
+			return meta.Changes{claimKey(m.Address): ""}, nil
+		}
+		return meta.Changes{memberKey(m.ID): ""}, nil
+	})
+	if err != nil || won {
+		return err
+	}
+	return cmp.Or(s.node.Remove(ctx, m.ID), rpctypes.ErrGRPCPeerURLExist)
 }
 
 func (s cluster) MemberRemove(ctx context.Context, r *pb.MemberRemoveRequest) (*pb.MemberRemoveResponse, error) {

@@ -46,6 +46,25 @@ func TestMemberChanges(t *testing.T) {
 	})
 }
 
+func TestConcurrentAddsOfOneURL(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		conns := []*clientv3.Client{c.dial(c.leader), c.dial(c.follower)}
+		for round := range 5 {
+			errs := make(chan error, len(conns))
+			for i, conn := range conns {
+				go func() {
+					time.Sleep(time.Duration(i*round) * time.Millisecond) // virtual
+					errs <- failure(conn.MemberAdd(t.Context(), []string{"http://node4:2380"}))
+				}()
+			}
+			require.ElementsMatch(t, []error{nil, rpctypes.ErrPeerURLExist}, []error{<-errs, <-errs})
+			members := must(conns[0].MemberList(t.Context())).Members
+			require.Len(t, members, 4)
+			must(conns[0].MemberRemove(t.Context(), members[3].ID))
+		}
+	})
+}
+
 func TestARemovalKeepsTheQuorum(t *testing.T) {
 	simulate(t, Config{}, func(t *testing.T, c *three) {
 		ctx, conn := t.Context(), c.dial(c.leader)
