@@ -31,10 +31,10 @@ func (h grpcHealth) List(ctx context.Context, _ *healthpb.HealthListRequest) (*h
 
 func (h grpcHealth) Watch(r *healthpb.HealthCheckRequest, stream healthpb.Health_WatchServer) error {
 	serving, err := h.Check(stream.Context(), r)
-	if err == nil {
-		err = stream.Send(serving)
+	if err != nil { // gRPC's health protocol keeps such a stream open
+		serving = &healthpb.HealthCheckResponse{Status: healthpb.HealthCheckResponse_SERVICE_UNKNOWN}
 	}
-	if err != nil {
+	if err := stream.Send(serving); err != nil {
 		return err
 	}
 	select {

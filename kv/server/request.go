@@ -41,18 +41,17 @@ func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.Str
 	if err := s.awaitElection(stream.Context()); err != nil {
 		return err
 	}
-	if err := s.admit(stream.Context()); err != nil {
-		return err
+	handled, err := false, s.admit(stream.Context())
+	if err == nil {
+		err = etcdError(s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error {
+			handled = true
+			return handle(service, stream)
+		}))
 	}
-	handled := false
-	err := s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error {
-		handled = true
-		return handle(service, stream)
-	})
 	if !handled && info.IsClientStream {
 		awaitRequest(stream)
 	}
-	return etcdError(err)
+	return err
 }
 
 // awaitRequest waits up to a second for the first request of a rejected stream.
