@@ -24,6 +24,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
+      - uses: mamba-org/setup-micromamba@v2
       - run: |
           # A forced push or a first push has no previous commit.
           git cat-file -e "$BASE^{commit}" || unset BASE

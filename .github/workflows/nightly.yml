@@ -24,6 +24,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
+      - uses: mamba-org/setup-micromamba@v2
       - name: Download the TLA+ corpora
         working-directory: ${{ runner.temp }}
         run: |

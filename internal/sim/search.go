@@ -179,7 +179,8 @@ const shrinkRuns = 200
 
 // Shrink returns a plan with fewer faults and plainer settings that violates the
 // same property, and its violation. A change to a plan changes all later steps, so
-// the result is small but not minimal.
+// the result is small but not minimal. If p does not reproduce the violation,
+// Shrink returns p and v.
 func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Violation) {
 	runs, escaped := 0, v.Escaped()
 	try := func(change func(*Plan)) bool {
@@ -197,7 +198,9 @@ func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Viola
 		p, v = q, found
 		return true
 	}
-	for shrunk := true; shrunk; {
+	// The first run is not an attempt to shrink, and is not counted.
+	shrunk := try(func(*Plan) {})
+	for runs = 0; shrunk; {
 		before := len(p.Faults)
 		if end := v.At + time.Millisecond; end < p.Duration {
 			try(func(q *Plan) {

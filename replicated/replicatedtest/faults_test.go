@@ -19,9 +19,17 @@ import (
 )
 
 var (
-	runs = flag.Int("runs", sample.Of(6), "how many clusters TestFaults runs for each log")
+	runs = flag.Int("runs", defaultRuns(), "how many clusters TestFaults runs for each log")
 	seed = flag.Uint64("seed", 1, "the seed of the first")
 )
+
+// defaultRuns leaves all seeds but the first to the deep tier.
+func defaultRuns() int {
+	if sample.Full() {
+		return 6
+	}
+	return 1
+}
 
 // tally counts the answers to the clients' increments.
 type tally struct {

@@ -104,7 +104,7 @@ func TestSimulateFindsTheMistakesOfAnApplication(t *testing.T) {
 		"an invariant":      {func() rsm.StateMachine { return new(stock) }, func(rsm.StateMachine) error { return errors.New("sold out") }, "sold out"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "a clock" && name != "a forgotten field" {
+			if name != "a clock" {
 				sample.Deep(t)
 			}
 			t.Chdir(t.TempDir())
