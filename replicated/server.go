@@ -54,6 +54,16 @@ func Open(c Config) (*Server, error) {
 // such machine.Machine needs a group ID that no application uses.
 func (s *Server) Host() *host.Host { return s.host }
 
+// Config returns the server's configuration, with the defaults filled in. The
+// caller must not modify its maps and slices.
+func (s *Server) Config() Config { return s.config }
+
+// Client returns the configuration with which a node with this configuration
+// connects to a group, such as one that it is not a member of.
+func (c Config) Client(group uint64) ClientConfig {
+	return ClientConfig{Cluster: c.Cluster, TLS: c.TLS, Group: group, Network: c.Network}
+}
+
 // Close stops all nodes of the server immediately. For a graceful shutdown,
 // close each node first.
 func (s *Server) Close() error { return s.host.Close() }

@@ -61,6 +61,19 @@ func (n *Node) grow(bytes int64) {
 	})
 }
 
+// Compact takes a snapshot on this node now, unless one is being written. That
+// frees the disk space of a state that has shrunk, without waiting for the log to
+// grow by Config.SnapshotBytes.
+func (n *Node) Compact() error {
+	if n.view.Load().witness {
+		return ErrWitness
+	} else if !n.join() {
+		return ErrClosed
+	}
+	defer n.background.Done(n.rt)
+	return n.takeNow()
+}
+
 // take makes a snapshot durable, and then has the machine compact the log. It
 // closes the snapshot.
 func (n *Node) take(snapshot *rsm.Snapshot) error {

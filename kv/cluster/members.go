@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/ring"
+	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -30,8 +31,10 @@ type Member struct {
 }
 
 // Change replaces the membership with members, while the store keeps serving.
-// It migrates the eventual keys, then the causal keys, then each shard. New
-// nodes must already be running with Config.Join.
+// It migrates the eventual keys, then the causal keys, then the shards. New
+// nodes must already be running with Config.Join. With a ReplicationFactor,
+// Change waits until the nodes that leave are empty, and new nodes get their
+// share of the shards after it has returned.
 //
 // A removed node stops with replicated.ErrRemoved, so drain its clients first.
 // If that node is down or partitioned, Change waits about 5 s for it, and
@@ -75,6 +78,9 @@ func (s *Store) check(members []Member) error {
 	if len(members) < s.replicas {
 		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.replicas)
 	}
+	if l := s.shards.Layout(); len(members) < min(l.ReplicationFactor, len(l.Members)) {
+		return fmt.Errorf("got %d members, expected at least %d, the ReplicationFactor", len(members), l.ReplicationFactor)
+	}
 	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})
 	return err
 }
@@ -115,10 +121,26 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 	if err := s.causal.HandOver(ctx, leave, stay); err != nil {
 		return err
 	}
-	// The first shard is the last: the causal keys follow its members.
+	// The first shard is the last: the causal keys follow its members. A static
+	// store may get its directory at any time.
 	for i, n := range slices.Backward(s.shards.Nodes()) {
+		if err := s.shards.Drain(ctx, leave...); err == nil {
+			return s.remove(ctx, leave)
+		} else if !errors.Is(err, shard.ErrStatic) {
+			return err
+		}
 		if err := n.Change(ctx, voters...); err != nil {
 			return fmt.Errorf("shard %d: %w", i, err)
+		}
+	}
+	return nil
+}
+
+// remove removes drained nodes.
+func (s *Store) remove(ctx context.Context, nodes []machine.NodeID) error {
+	for _, id := range nodes {
+		if err := s.shards.Nodes()[0].Remove(ctx, id); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -24,8 +24,19 @@ type Config struct {
 	replicated.Config
 	// Splits are the shard boundaries of the strong keys, in ascending order.
 	// {"m"} creates one shard for the keys before "m" and one for the rest.
-	// Splits cannot be changed later.
+	// Splits cannot be changed later. With a ReplicationFactor, the store adds
+	// boundaries by itself.
 	Splits []string
+	// ReplicationFactor is the number of nodes that hold each strong key. With 0,
+	// the store is static: every node holds all of them. It and the next five
+	// fields are described in [shard.Placement]. With a ReplicationFactor,
+	// ReplaceDead is how long a node may be unreachable before its replicas are
+	// replaced, by default 5 minutes.
+	ReplicationFactor int
+	Zone, Region      string
+	LeaderRegion      string
+	ShardBytes        int64
+	ShardLoad         float64
 	// TxnTimeout is how long an unresponsive transaction may hold its locks. 0
 	// means 2 s. Safety does not depend on it.
 	TxnTimeout time.Duration
@@ -62,6 +73,9 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
 	}
 	node := c.Config
+	if c.ReplicationFactor > 0 {
+		node.ReplaceDead = 0 // the placement policy does it
+	}
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "a kv/cluster has no backups: a backup would contain only one shard, and no causal or eventual keys"
 	server, err := replicated.Open(node)
@@ -75,9 +89,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	s.background.Go(s.rt, s.followMembers)
 	s.background.Go(s.rt, func() {
 		defer close(s.done)
-		for _, n := range s.shards.Nodes() {
-			<-sched.Wait(s.rt, n.Done())
-		}
+		<-sched.Wait(s.rt, s.shards.Done())
 		s.closeWeak() // a removed node has no more writes to hand over
 	})
 	return s, nil
@@ -85,7 +97,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 
 // check validates the configuration before the first start stores anything.
 func (c *Config) check(id host.Identity) error {
-	wrong := []error{c.Eventual.Check(id), sharding.Splits(c.Splits).Check()}
+	wrong := []error{c.Eventual.Check(id), sharding.Splits(c.Splits).Check(), c.placement().Check()}
 	if c.TxnTimeout != 0 && c.TxnTimeout < time.Millisecond {
 		wrong = append(wrong, fmt.Errorf("TxnTimeout is %v, expected 0 or at least 1ms", c.TxnTimeout))
 	}
@@ -93,6 +105,13 @@ func (c *Config) check(id host.Identity) error {
 		wrong = append(wrong, c.Check(id))
 	}
 	return errors.Join(wrong...)
+}
+
+func (c *Config) placement() shard.Placement {
+	return shard.Placement{
+		ReplicationFactor: c.ReplicationFactor, Zone: c.Zone, Region: c.Region, LeaderRegion: c.LeaderRegion,
+		ShardBytes: c.ShardBytes, ShardLoad: c.ShardLoad, DeadAfter: c.ReplaceDead,
+	}
 }
 
 func (s *Store) start(ctx context.Context, c *Config) (err error) {
@@ -111,7 +130,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 		return err
 	}
 	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))
-	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout})
+	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: c.placement()})
 	return err
 }
 
@@ -149,7 +168,8 @@ func (s *Store) Weak(c kv.Consistency) kv.Weak {
 }
 
 // Shards returns the sharded store that holds the strong keys, for setting
-// limits and reading node status. [Store.Close] closes it.
+// limits, reading its map and status, and splitting or moving shards by hand.
+// [Store.Close] closes it.
 func (s *Store) Shards() *shard.Store { return s.shards }
 
 // Done returns a channel that is closed when the node has stopped because it

@@ -13,6 +13,13 @@ func DecodeCommand(s string) (Command, error) {
 	return wire.Finish(r, "shard: decode a command", readCommand(r))
 }
 
+// DecodeRequest decodes the output of [Request.AppendTo]. It returns an error for
+// malformed input.
+func DecodeRequest(s string) (Request, error) {
+	r := wire.InPlace([]byte(s))
+	return wire.Finish(r, "shard: decode a request", Request{readShard(r), readCommand(r)})
+}
+
 // DecodeAnswer decodes the output of [Answer.AppendTo]. It returns an error for
 // malformed input.
 func DecodeAnswer(s string) (Answer, error) {

@@ -17,6 +17,8 @@
 // Each shard is a key range with its own replicated log. A transaction function
 // may run several times, so it must have no side effects except through t.
 //
-// The splits are fixed, every node stores every shard in memory, and clients
-// run in the nodes' processes. See docs/shard.md.
+// All data is held in memory. By default every node stores every shard. With a
+// [Placement], shards split, merge and move, and each is on a few of the nodes.
+// [Dial] connects a client in another process. See docs/shard.md and
+// docs/placement.md.
 package client

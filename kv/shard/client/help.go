@@ -25,7 +25,8 @@ func (s *Store) help() {
 	var underWay sync.Map // by request
 	for s.pause(nil) {
 		now, seen := s.rt.Now(), map[errand]time.Time{}
-		for _, r := range s.replicas {
+		_, replicas := s.replicas()
+		for _, r := range replicas {
 			var errands []shard.Errand
 			r.view(func(state *shard.State) { errands = state.Errands() })
 			for _, e := range errands {

@@ -104,7 +104,8 @@ func (c *cluster) crash(id machine.NodeID) {
 // errands returns what is left of transactions at a node.
 func (c *cluster) errands(ctx context.Context, id machine.NodeID) (all []shard.Errand) {
 	c.t.Helper()
-	for _, r := range c.stores[id].replicas {
+	_, replicas := c.stores[id].replicas()
+	for _, r := range replicas {
 		require.NoError(c.t, r.catchUp(ctx))
 		r.view(func(s *shard.State) { all = append(all, s.Errands()...) })
 	}

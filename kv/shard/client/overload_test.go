@@ -21,7 +21,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 	runWithTimeout(t, nil, 10*time.Second, func(ctx context.Context, t *testing.T, c *cluster) {
 		s := c.stores[1]
 		d := s.begin(false)
-		d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicas[i].epoch.Load() })
+		d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicaOf(i).epoch.Load() })
 		answers, err := s.round(ctx, d.Requests)
 		require.NoError(t, err)
 		d.Hear(answers)
@@ -32,7 +32,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 				c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(to), 50_000)
 			}
 		}
-		node := s.replicas[0].node
+		node := s.replicaOf(0).node
 		load, stop := context.WithCancel(t.Context())
 		var callers sync.WaitGroup
 		defer callers.Wait()

@@ -1,14 +1,15 @@
 package client
 
 import (
+	"bufio"
 	"context"
-	"fmt"
 	"io"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -25,22 +26,34 @@ type replica struct {
 	changed chan struct{}
 	wanted  atomic.Bool
 
-	// era and epoch are the latest that this node knows the shard to have.
-	era, epoch atomic.Uint64
-	// advancing has a value while a goroutine advances the era.
-	advancing chan struct{}
+	*progress
+	// opened shows whether the state has a key range.
+	opened atomic.Bool
 	// fresh is when a read began whose state the node has reached.
 	fresh atomic.Pointer[time.Time]
+
+	// reads and writes count the requests since the last report.
+	reads, writes atomic.Uint64
+	meter         meter
+
+	// directory is nil, except in the first shard of a store that has one.
+	// redirected has a value after a change.
+	directory  atomic.Pointer[directory.Directory]
+	redirected chan struct{}
 }
 
 func newReplica() *replica {
-	return &replica{state: shard.NewState(), changed: make(chan struct{}), advancing: make(chan struct{}, 1)}
+	return &replica{state: shard.NewState(), changed: make(chan struct{}), progress: newProgress(), redirected: make(chan struct{}, 1)}
 }
 
 // Apply implements rsm.StateMachine.
 func (r *replica) Apply(index uint64, command string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if command != "" && command[0] == directory.Tag {
+		return r.applyDirectory(command)
+	}
+	r.writes.Add(1)
 	defer r.wake()
 	return r.state.Apply(index, command)
 }
@@ -57,26 +70,35 @@ func (r *replica) Renumber(origin string, now time.Time) {
 func (r *replica) Snapshot() io.WriterTo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if d := r.directory.Load(); d != nil {
+		return withDirectory{d, r.state.Snapshot()}
+	}
 	return r.state.Snapshot()
 }
 
 // Restore implements rsm.StateMachine.
 func (r *replica) Restore(in io.Reader) error {
-	restored := shard.NewState()
-	if err := restored.Restore(in); err != nil {
+	buffered, restored := bufio.NewReader(in), shard.NewState()
+	d, err := readDirectory(buffered)
+	if err == nil {
+		err = restored.Restore(buffered)
+	}
+	if err != nil {
 		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.state = restored
+	if r.state = restored; d != nil {
+		r.redirect(d)
+	}
 	r.wake()
 	return nil
 }
 
 // wake notifies waiters of a state change. mu is held.
 func (r *replica) wake() {
-	raise(&r.era, r.state.Era())
-	raise(&r.epoch, r.state.Epoch())
+	r.note(r.state.Era(), r.state.Epoch())
+	r.opened.Store(r.state.Epoch() > 0)
 	if r.wanted.Swap(false) {
 		close(r.changed)
 		r.changed = make(chan struct{})
@@ -124,20 +146,22 @@ func (r *replica) until(ctx context.Context, f func(*shard.State) bool) error {
 	}
 }
 
-// carryOut executes a command, avoiding the log where possible.
-func (r *replica) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
-	switch c := c.(type) {
-	case shard.Recall: // a stale state may respond
-		return r.ask(ctx, c)
-	case shard.Question:
+// usable reports whether the replica runs, and is a member of its group. A node
+// that joins a store with a directory starts the static shards, but joins none.
+func (r *replica) usable(number int) bool {
+	return r.node.Err() == nil && (number >= shard.MaxShards || r.opened.Load())
+}
+
+// answer executes a question.
+func (r *replica) answer(ctx context.Context, q shard.Question) (shard.Answer, error) {
+	_, recalls := q.(shard.Recall)
+	_, watches := q.(shard.Changes)
+	if stale := recalls || watches; !stale || !r.opened.Load() { // a stale state may respond to these two
 		if err := r.catchUp(ctx); err != nil {
 			return shard.Answer{}, err
 		}
-		return r.ask(ctx, c)
-	case shard.Advance:
-		return r.advance(ctx, c)
 	}
-	return r.do(ctx, c)
+	return r.ask(ctx, q)
 }
 
 // catchUp waits until the state has all that was acknowledged before.
@@ -149,6 +173,10 @@ func (r *replica) catchUp(ctx context.Context) error {
 // ask runs a query. If a transaction blocks it, ask waits for that transaction,
 // but not for the next one, since there may always be another.
 func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, err error) {
+	if q, watches := q.(shard.Changes); watches {
+		return r.changes(ctx, q)
+	}
+	r.reads.Add(1)
 	var first *shard.ID
 	err = r.until(ctx, func(s *shard.State) bool {
 		var by shard.ID
@@ -160,33 +188,24 @@ func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, er
 	return a, err
 }
 
-// advance writes to the log only if the shard is not known to have the era.
-func (r *replica) advance(ctx context.Context, c shard.Advance) (shard.Answer, error) {
-	if r.era.Load() < c.Era {
-		select {
-		case sched.Slot(r.rt, r.advancing) <- struct{}{}:
-			defer func() { <-sched.Wait(r.rt, r.advancing) }()
-		case <-sched.Wait(r.rt, ctx.Done()):
-			return shard.Answer{}, ctx.Err()
+// changes waits until there are changes to report, or there will be none.
+func (r *replica) changes(ctx context.Context, q shard.Changes) (a shard.Answer, err error) {
+	err = r.until(ctx, func(s *shard.State) bool {
+		if a, _ = s.Ask(q); a.Outcome != shard.Done || a.Keys.Err() != nil {
+			return a.Outcome != shard.Blocked
 		}
-	}
-	if era := r.era.Load(); era >= c.Era {
-		return shard.Answer{Outcome: shard.Done, Era: era}, nil
-	}
-	return r.do(ctx, c)
+		q.From = max(q.From, a.Keys.Revision+1)
+		phase, _ := s.Phase()
+		return len(a.Keys.Results[0].Pairs) > 0 || a.Keys.Revision < s.Keys().Revision() || phase == shard.Retired
+	})
+	return a, err
 }
 
 // do applies a command, exactly once.
 func (r *replica) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
-	result, err := r.node.Do(ctx, string(c.AppendTo(make([]byte, 0, 256))))
+	result, err := r.node.Do(ctx, encode(c))
 	if err != nil {
 		return shard.Answer{}, err
 	}
-	a, err := shard.DecodeAnswer(result)
-	if err != nil {
-		return a, fmt.Errorf("%w: %w", replicated.ErrUnknown, err)
-	}
-	raise(&r.era, a.Era)
-	raise(&r.epoch, a.Epoch)
-	return a, nil
+	return r.hear(result)
 }

@@ -14,7 +14,7 @@ import (
 
 func TestAQueryWaitsOnlyForTheFirstBlockingTransaction(t *testing.T) {
 	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
-		r := c.stores[1].replicas[0]
+		r := c.stores[1].replicaOf(0)
 		ids := []shard.ID{{Time: 1}, {Time: 2}, {Time: 3}}
 		for _, id := range ids {
 			_, err := r.do(ctx, shard.Claim{ID: id, Footprint: shard.Footprint{Writes: shard.SpansOf(kv.Span{Key: "a"})}})
@@ -38,7 +38,7 @@ func TestAQueryWaitsOnlyForTheFirstBlockingTransaction(t *testing.T) {
 func TestAdvanceToAnEarlierEraReturnsTheCurrentOne(t *testing.T) {
 	r := newReplica()
 	r.era.Store(5)
-	a, err := r.advance(t.Context(), shard.Advance{Era: 3})
+	a, err := (&route{store: &Store{}, replica: r, progress: r.progress}).advance(t.Context(), shard.Advance{Era: 3})
 	require.NoError(t, err)
 	require.Equal(t, shard.Answer{Outcome: shard.Done, Era: 5}, a)
 }

@@ -51,7 +51,7 @@ func TestScenarioH44_RevisionsOfShardsNeverGoBack(t *testing.T) {
 		require.Greater(t, revision(c.stores[1]), lost)
 
 		var snapshot bytes.Buffer
-		_, err = c.stores[1].replicas[2].Snapshot().WriteTo(&snapshot)
+		_, err = c.stores[1].replicaOf(2).Snapshot().WriteTo(&snapshot)
 		require.NoError(t, err)
 		require.NoError(t, newReplica().Restore(&snapshot))
 	})

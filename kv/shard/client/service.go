@@ -2,34 +2,41 @@ package client
 
 import (
 	"context"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // Shutdown calls [Store.Close]. Every Tenet service has a Shutdown method.
 func (s *Store) Shutdown(ctx context.Context) error { return s.Close(ctx) }
 
-// Done returns a channel that is closed when the local replicas of all shards
-// have stopped.
+// Done returns a channel that is closed when all local replicas have stopped, or
+// when a Store from [Dial] is closed.
 func (s *Store) Done() <-chan struct{} {
+	if s.node == nil {
+		return s.life.Done()
+	}
 	s.watching.Do(func() {
 		s.rt.Go(func() {
 			defer close(s.done)
-			for _, r := range s.replicas {
-				<-sched.Wait(s.rt, r.node.Done())
+			<-sched.Wait(s.rt, s.node.first.node.Done()) // from then on there are no new replicas
+			for _, n := range s.Nodes() {
+				<-sched.Wait(s.rt, n.Done())
 			}
 		})
 	})
 	return s.done
 }
 
-// Err returns nil while the local replica of any shard is running. After that,
-// it returns the reason the first shard's replica stopped.
+// Err returns nil until [Store.Done] would be closed. After that, it returns the
+// reason the first shard's replica stopped.
 func (s *Store) Err() error {
-	for _, r := range s.replicas {
-		if r.node.Err() == nil {
-			return nil
-		}
+	if s.node == nil {
+		return s.closed(nil)
 	}
-	return s.replicas[0].node.Err()
+	if slices.ContainsFunc(s.Nodes(), func(n *replicated.Node) bool { return n.Err() == nil }) {
+		return nil
+	}
+	return s.node.first.node.Err()
 }

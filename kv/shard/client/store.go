@@ -1,45 +1,33 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Config configures the shards of a store.
-type Config struct {
-	// Splits are the shard boundaries, in ascending order. {"m"} creates one
-	// shard for the keys before "m" and one for the rest. Splits must be the same
-	// on all nodes and cannot be changed.
-	Splits []string
-	// FirstGroup is the group ID of the first shard; 0 means 1. The other shards
-	// use the consecutive IDs after it. FirstGroup must be the same on all nodes.
-	FirstGroup uint64
-	// Timeout is how long an unresponsive transaction may hold locks or claims
-	// (the key reservations of a retry) before this node resolves the transaction;
-	// 0 means 2 s. Keep Timeout well above the latency of two log writes, or
-	// transaction attempts fail needlessly. Safety does not depend on it.
-	Timeout time.Duration
-}
-
-// Store runs one replica of every shard and is a client of them all. It is safe
-// for concurrent use.
+// Store is a client of all shards. One from [Start] also runs replicas: of every
+// shard, or with a ReplicationFactor of its share. It is safe for concurrent use.
 type Store struct {
-	rt       *sched.Scheduler
-	splits   shard.Splits
-	timeout  time.Duration
-	replicas []*replica
+	rt      *sched.Scheduler
+	timeout time.Duration
+	// node is nil in a Store from Dial.
+	node  *node
+	table atomic.Pointer[table]
+	// dial is for the first shard, and members returns its members.
+	dial    replicated.ClientConfig
+	members func() []replicated.Member
+	calls   *rpc.Client
 
 	// opened is closed when the shards have their splits or openErr is set.
 	opened  chan struct{}
@@ -60,70 +48,11 @@ type Store struct {
 	done     chan struct{}
 }
 
-// Start starts a replica of every shard on server. It returns without waiting
-// for peers, but transactions wait for them. ctx applies only to startup.
-//
-// The first node to contact a majority sets the splits permanently. On a node
-// with different splits, every call fails with shard.ErrForeign.
-func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
-	s := &Store{splits: slices.Clone(c.Splits), timeout: cmp.Or(c.Timeout, 2*time.Second), opened: make(chan struct{}), done: make(chan struct{})}
-	wrong := []error{s.splits.Check()}
-	if server == nil {
-		wrong = append(wrong, errors.New("the server is nil, expected one from replicated.Open"))
-	}
-	if s.timeout < time.Millisecond {
-		wrong = append(wrong, fmt.Errorf("the Timeout is %v, expected 0 or at least 1ms", c.Timeout))
-	}
-	if err := errors.Join(wrong...); err != nil {
-		if server != nil {
-			err = server.Host().Retract(err)
-		}
-		return nil, fmt.Errorf("shard: configuration: %w", err)
-	}
-	s.rt = sched.Of(server.Host())
+func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
+	s := &Store{rt: rt, dial: c, opened: make(chan struct{}), done: make(chan struct{})}
+	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
 	s.life, s.end = context.WithCancel(context.Background())
-	for i := range s.splits.Shards() {
-		r := newReplica()
-		r.rt = s.rt
-		var err error
-		if r.node, err = server.Start(ctx, cmp.Or(c.FirstGroup, 1)+uint64(i), r); err != nil {
-			over, cancel := context.WithCancel(ctx)
-			cancel()
-			_ = s.Close(over) // nothing was done, and nothing is handed over
-			return nil, fmt.Errorf("shard: start shard %d: %w", i, err)
-		}
-		s.replicas = append(s.replicas, r)
-	}
-	s.loops.Go(s.rt, func() {
-		s.openErr = s.open()
-		if close(s.opened); s.openErr == nil {
-			s.help()
-		}
-	})
-	return s, nil
-}
-
-// open assigns each shard its key range, in order, so that the first shard
-// arbitrates between nodes with different splits.
-func (s *Store) open() error {
-	for i, r := range s.replicas {
-		place, opened := r.place()
-		for !opened {
-			_, err := r.do(s.life, shard.Open{Splits: s.splits, Shard: i})
-			if err == nil {
-				err = r.node.Read(s.life, func() {})
-			}
-			if err != nil && (s.life.Err() != nil || r.node.Err() != nil || errors.Is(err, replicated.ErrWitness) || errors.Is(err, replicated.ErrRemoved)) {
-				return cmp.Or(r.node.Err(), s.closed(err))
-			}
-			place, opened = r.place()
-		}
-		if place.Shard != i || !slices.Equal(place.Splits, s.splits) {
-			return fmt.Errorf("%w: expected shard %d of the splits %q, but the group holds shard %d of the splits %q: give all nodes the same Splits and FirstGroup",
-				shard.ErrForeign, i, s.splits, place.Shard, place.Splits)
-		}
-	}
-	return nil
+	return s
 }
 
 // closed returns ErrClosed if the store is closed, and otherwise err.
@@ -170,17 +99,33 @@ func (s *Store) Close(ctx context.Context) error {
 	stop()
 	s.end()
 	s.loops.Wait(s.rt)
-	errs := make([]error, len(s.replicas))
-	s.together(len(errs), func(i int) { errs[i] = s.replicas[i].node.Close(ctx) })
+	s.disconnect()
+	_, replicas := s.replicas()
+	errs := make([]error, len(replicas))
+	s.together(len(errs), func(i int) { errs[i] = replicas[i].node.Close(ctx) })
 	return errors.Join(errs...)
 }
 
-// Nodes returns the local replica of each shard, for status and membership
-// changes.
-func (s *Store) Nodes() []*replicated.Node {
-	nodes := make([]*replicated.Node, len(s.replicas))
-	for i, r := range s.replicas {
-		nodes[i] = r.node
+// disconnect ends all calls to and from other processes.
+func (s *Store) disconnect() {
+	if s.node != nil && s.node.serving != nil {
+		s.node.serving.Close()
+	}
+	if t := s.table.Load(); t != nil {
+		for _, sh := range t.Shards() {
+			t.routes[sh.Number].close()
+		}
+	}
+	s.calls.Close()
+}
+
+// Nodes returns the local replicas by shard number, for status. The first is that
+// of shard 0, whose members are the nodes of the store. Only a static store allows
+// membership changes through the others. A Store from [Dial] has none.
+func (s *Store) Nodes() (nodes []*replicated.Node) {
+	_, replicas := s.replicas()
+	for _, r := range replicas {
+		nodes = append(nodes, r.node)
 	}
 	return nodes
 }
@@ -191,13 +136,13 @@ func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	if err := s.ready(ctx); err != nil {
 		return err
 	}
-	for i, r := range s.replicas {
-		if _, err := r.do(ctx, shard.Maintain{Action: kv.Resize{Limits: limits}}); err != nil {
-			if i > 0 {
-				err = outcome.Unknown(err) // earlier shards have the limits
-			}
-			return fmt.Errorf("shard: resize shard %d: %w", i, err)
-		}
+	c := shard.Maintain{Action: kv.Resize{Limits: limits}}
+	_, err := s.send(ctx, shard.Request{Shard: s.table.Load().numbers[0], Command: c})
+	if err == nil {
+		err = outcome.Unknown(s.everywhere(ctx, c)) // the first shard has the limits
+	}
+	if err != nil {
+		return fmt.Errorf("shard: resize: %w", err)
 	}
 	return nil
 }

@@ -32,8 +32,7 @@ func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error
 	if f == nil {
 		return notApplied(errors.New("the function of the transaction is nil"))
 	}
-	t := s.begin(view)
-	return t.attempts(ctx, func() error {
+	return s.transact(ctx, view, func(t *transaction) error {
 		running := kv.Begin(t)
 		own := f(running)
 		writes, err := running.End()

@@ -146,7 +146,7 @@ func TestEntriesInTheLogs(t *testing.T) {
 		s := c.stores[1]
 		entries := func(f func(*kv.Txn) error, call func(context.Context, func(*kv.Txn) error) error) (n [3]uint64) {
 			applied := func(i int) uint64 {
-				require.NoError(t, s.replicas[i].catchUp(ctx))
+				require.NoError(t, s.replicaOf(i).catchUp(ctx))
 				status, err := s.Nodes()[i].Status()
 				require.NoError(t, err)
 				return status.Applied

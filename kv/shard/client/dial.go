@@ -1,0 +1,143 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv/internal/directory"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// layout is what a client in another process needs to know about a store.
+type layout struct {
+	timeout time.Duration
+	members []replicated.Member
+	// directory is nil if the node has none that is newer than the client's.
+	directory *directory.Directory
+}
+
+func (l *layout) appendTo(b []byte) []byte {
+	b = wire.AppendUint(wire.AppendUint(b, uint64(l.timeout)), len(l.members))
+	for _, m := range l.members {
+		b = wire.AppendString(wire.AppendUint(b, m.ID), m.Address)
+	}
+	if l.directory != nil {
+		b = wire.AppendString(b, string(l.directory.AppendTo(nil)))
+	}
+	return b
+}
+
+func decodeLayout(b []byte) (*layout, error) {
+	r := wire.NewReader(b)
+	l := &layout{timeout: max(time.Duration(r.AtMost("the timeout", math.MaxInt64)), time.Millisecond)}
+	for range r.CountOf("number of members", 2) {
+		l.members = append(l.members, replicated.Member{ID: r.Node(), Address: r.String("address")})
+	}
+	if r.More() {
+		var err error
+		if l.directory, err = directory.Decode(r.String("directory")); err != nil {
+			r.Fail("%v", err)
+		}
+	}
+	return wire.Finish(r, "decode a layout", l)
+}
+
+// Dial returns a client of a store that runs in other processes, given the
+// addresses of some of its nodes. It returns when one node has responded, when
+// ctx ends, or when all nodes reject the client. c.Group is Config.FirstGroup.
+//
+// The client has no replicas. It follows the store's map and membership, and
+// sends each request to the nodes of its shard.
+func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*Store, error) {
+	if len(addresses) == 0 {
+		return nil, errors.New("shard: no address to dial")
+	}
+	c.Group = max(c.Group, 1)
+	s := newStore(sched.Of(c.Network), c)
+	l, err := s.firstLayout(ctx, addresses)
+	if err != nil {
+		s.end()
+		s.calls.Close()
+		return nil, fmt.Errorf("shard: dial: %w", err)
+	}
+	var members atomic.Pointer[[]replicated.Member]
+	members.Store(&l.members)
+	s.timeout, s.members = l.timeout, func() []replicated.Member { return slices.Clone(*members.Load()) }
+	s.publish(l.directory)
+	close(s.opened)
+	s.loops.Go(s.rt, func() { s.followLayout(slices.Clone(addresses), &members) })
+	s.loops.Go(s.rt, s.sweep)
+	return s, nil
+}
+
+func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*layout, error) {
+	response, err := s.calls.Call(ctx, address, wire.AppendUint([]byte{callLayout}, next))
+	if err != nil {
+		return nil, err
+	}
+	return decodeLayout(response)
+}
+
+func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, error) {
+	var last error
+	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+		refusals := 0
+		for _, address := range addresses {
+			l, err := s.fetchLayout(ctx, address, 0)
+			if err == nil && l.directory != nil {
+				return l, nil
+			}
+			if ctx.Err() == nil {
+				last = err
+			}
+			if errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, transport.WrongRole) {
+				refusals++
+			}
+		}
+		if refusals == len(addresses) {
+			return nil, last
+		}
+		select {
+		case <-sched.Case(s.rt, s.rt.After(pause)):
+		case <-sched.Wait(s.rt, ctx.Done()):
+			return nil, errors.Join(ctx.Err(), last)
+		}
+	}
+}
+
+// followLayout polls the nodes in turn, so that one with a stale directory
+// delays the client only once. The client's directory never goes back (S12).
+func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicated.Member]) {
+	for turn, failures := s.rt.Rand().IntN(1<<20), 0; s.life.Err() == nil; turn++ {
+		addresses := slices.Clone(seeds)
+		for _, m := range *members.Load() {
+			addresses = append(addresses, m.Address)
+		}
+		t := s.table.Load()
+		l, err := s.fetchLayout(s.life, addresses[turn%len(addresses)], t.Version+1)
+		if err != nil {
+			failures++
+			_ = s.backOff(s.life, t, failures) // the loop ends if it fails
+			continue
+		}
+		// Members that a stale node does not know are kept while they hold replicas.
+		for _, m := range *members.Load() {
+			holds := func(sh directory.Shard) bool { return slices.Contains(sh.Nodes, m.ID) }
+			if !slices.ContainsFunc(l.members, func(other replicated.Member) bool { return other.ID == m.ID }) && slices.ContainsFunc(t.Serving, holds) {
+				l.members = append(l.members, m)
+			}
+		}
+		members.Store(&l.members)
+		if failures = 0; l.directory != nil && l.directory.Version > t.Version {
+			s.publish(l.directory)
+		}
+	}
+}

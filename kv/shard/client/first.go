@@ -1,0 +1,97 @@
+package client
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/tenet-go/tenet/kv/internal/directory"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// This file puts the directory into the replica of the first shard.
+
+// version is the application version that has the directory and handoffs.
+const version = 1
+
+// ApplicationVersion implements rsm.Versioned.
+func (*replica) ApplicationVersion() uint64 { return version }
+
+// applyDirectory applies a command of the directory. The result is the number of
+// the next shard before the command, or empty if the command is refused.
+func (r *replica) applyDirectory(command string) string {
+	c, err := directory.DecodeCommand(command)
+	if place, opened := r.state.Place(); err != nil || !opened || place.Shard != 0 {
+		return ""
+	}
+	before := r.directory.Load()
+	if before == nil {
+		before = directory.Static(nil)
+	}
+	after, ok := before.Apply(c)
+	if !ok {
+		return ""
+	}
+	r.redirect(after)
+	return strconv.Itoa(before.Next)
+}
+
+func (r *replica) redirect(d *directory.Directory) {
+	r.directory.Store(d)
+	select {
+	case r.redirected <- struct{}{}:
+	default:
+	}
+}
+
+// direct applies a command to the directory. It returns 0 if the command is
+// refused, and after Begin the ID of the handoff.
+func (r *replica) direct(ctx context.Context, c directory.Command) (int, error) {
+	result, err := r.node.Do(ctx, encode(c))
+	if err != nil || result == "" {
+		return 0, err
+	}
+	id, err := strconv.Atoi(result)
+	if err != nil {
+		return 0, fmt.Errorf("%w: the directory responds with %.100q", replicated.ErrUnknown, result)
+	}
+	return id, nil
+}
+
+// directoryFormat begins a snapshot that has a directory. Then come the length of
+// the directory in 4 bytes, the directory, and the snapshot of the shard.
+const directoryFormat = "tenet directory, format 1\n"
+
+type withDirectory struct {
+	directory *directory.Directory
+	shard     io.WriterTo
+}
+
+// WriteTo implements io.WriterTo.
+func (s withDirectory) WriteTo(w io.Writer) (int64, error) {
+	d := s.directory.AppendTo(nil)
+	n, err := w.Write(append(binary.BigEndian.AppendUint32([]byte(directoryFormat), uint32(len(d))), d...))
+	if err != nil {
+		return int64(n), err
+	}
+	more, err := s.shard.WriteTo(w)
+	return int64(n) + more, err
+}
+
+// readDirectory reads the directory that a snapshot begins with, or returns nil.
+func readDirectory(in *bufio.Reader) (*directory.Directory, error) {
+	head, _ := in.Peek(len(directoryFormat) + 4) // the shard reports a short snapshot
+	length, found := bytes.CutPrefix(head, []byte(directoryFormat))
+	if !found || len(length) < 4 {
+		return nil, nil
+	}
+	var b bytes.Buffer // which grows only with the bytes that are there
+	if _, err := io.CopyN(&b, in, int64(len(head))+int64(binary.BigEndian.Uint32(length))); err != nil {
+		return nil, fmt.Errorf("shard: restore the directory: %w", err)
+	}
+	return directory.Decode(string(b.Bytes()[len(head):]))
+}

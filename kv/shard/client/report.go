@@ -1,0 +1,147 @@
+package client
+
+import (
+	"math"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// report is what a node tells the placer in each interval.
+type report struct {
+	node         machine.NodeID
+	zone, region string
+	factor       int
+	shards       []usage
+}
+
+// usage describes one replica.
+type usage struct {
+	number int
+	leads  bool
+	// load is in requests a second. Only the leader counts writes, and measures.
+	load uint64
+	measure
+}
+
+// measure is the size of a shard's current pairs, and a key that halves them, or "".
+type measure struct {
+	bytes  uint64
+	middle string
+}
+
+func (p *report) appendTo(b []byte) []byte {
+	b = wire.AppendString(wire.AppendString(wire.AppendUint(b, p.node), p.zone), p.region)
+	b = wire.AppendUints(b, p.factor, len(p.shards))
+	for _, u := range p.shards {
+		b = wire.AppendString(wire.AppendUints(wire.AppendBool(wire.AppendUint(b, u.number), u.leads), u.load, u.bytes), u.middle)
+	}
+	return b
+}
+
+func readReport(r *wire.Reader) *report {
+	p := &report{node: r.Node(), zone: r.String("zone"), region: r.String("region"), factor: int(r.AtMost("the factor", MaxReplicationFactor))}
+	for range r.CountOf("number of shards", 5) {
+		p.shards = append(p.shards, usage{
+			int(r.AtMost("the shard", shard.MaxNumber)), r.Bool("leadership"), r.Uvarint("load"),
+			measure{r.AtMost("the size", math.MaxInt64>>20), r.String("middle key")},
+		})
+	}
+	return p
+}
+
+const (
+	// pairsPerReport is how many pairs a shard scans in an interval, on average.
+	pairsPerReport = 20_000
+	// maxMiddle bounds the length of a key at which a shard splits by itself.
+	maxMiddle = 1024
+)
+
+// meter tracks the usage of a replica. Only the reporting goroutine uses it.
+type meter struct {
+	load float64
+	measure
+	// revision is that of the measure, and debt the scanned pairs not yet paid for.
+	revision uint64
+	debt     int
+}
+
+// usage updates the meter after some time has elapsed.
+func (r *replica) usage(number int, leads bool, elapsed time.Duration) usage {
+	m := &r.meter
+	requests, writes := r.reads.Swap(0), r.writes.Swap(0)
+	if m.debt = max(0, m.debt-pairsPerReport); leads {
+		requests += writes
+	}
+	m.load += (float64(requests)/max(elapsed, time.Microsecond).Seconds() - m.load) / 3
+	if !leads {
+		return usage{number: number, load: uint64(m.load)}
+	}
+	var keys *kv.Frozen
+	r.mu.Lock()
+	if phase, _ := r.state.Phase(); m.debt == 0 && phase == shard.Serving && m.revision != r.state.Keys().Revision() {
+		keys = r.state.Keys().Freeze()
+	}
+	r.mu.Unlock()
+	if keys != nil {
+		defer keys.Close()
+		m.revision = keys.Revision()
+		m.measure, m.debt = measureOf(keys)
+	}
+	return usage{number, m.revision != 0, uint64(m.load), m.measure}
+}
+
+// measureOf also returns the number of pairs.
+func measureOf(keys *kv.Frozen) (m measure, count int) {
+	all := kv.Get(kv.Prefix(""))
+	for p := range keys.Pairs(all) { // a state in memory does not fail
+		m.bytes, count = m.bytes+p.Size(), count+1
+	}
+	before, below := "", uint64(0)
+	for p := range keys.Pairs(all) {
+		if before != "" && 2*below+p.Size() >= m.bytes {
+			n := 0
+			for n < len(before) && before[n] == p.Key[n] {
+				n++
+			}
+			if n < maxMiddle {
+				m.middle = p.Key[:n+1]
+			}
+			break
+		}
+		before, below = p.Key, below+p.Size()
+	}
+	return m, count
+}
+
+// report sends this node's report to the placer, and begins the leadership
+// transfers that it asks for.
+func (n *node) report(elapsed time.Duration) {
+	p := &report{node: n.id, zone: n.config.Zone, region: n.config.Region, factor: n.config.ReplicationFactor}
+	numbers, replicas := n.replicas()
+	for i, r := range replicas {
+		p.shards = append(p.shards, r.usage(numbers[i], n.leads(r), elapsed))
+	}
+	var response []byte
+	if leader, _ := n.first.node.Leader(); leader == n.id {
+		response = n.placer.hear(n.rt.Now(), p)
+	} else if m, known := replog.Find(n.members(), leader); known {
+		ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+		defer cancel()
+		response, _ = n.calls.Call(ctx, m.Address, p.appendTo([]byte{callReport})) // the next report replaces it
+	}
+	for in := wire.NewReader(response); in.More() && !in.Failed(); {
+		r, to := n.replicaOf(int(in.AtMost("the shard", shard.MaxNumber))), in.Node()
+		if r != nil && !in.Failed() {
+			n.spawn(&n.loops, func() {
+				ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+				defer cancel()
+				_ = r.node.Transfer(ctx, to) // the placer asks again if it is still needed
+			})
+		}
+	}
+}

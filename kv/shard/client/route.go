@@ -1,0 +1,233 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/internal/rpc"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv/internal/directory"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// route leads to one shard: to this node's replica if it has one, and otherwise
+// to the nodes that do.
+type route struct {
+	directory.Shard
+	store   *Store
+	replica *replica
+	*progress
+	// leader is the node that last claimed to lead the shard, or 0.
+	leader atomic.Uint64
+
+	mu sync.Mutex
+	// client is nil while there are no remote writes. users counts those in
+	// progress, and used shows whether one began since the last sweep.
+	client       *replicated.Client
+	users        int
+	used, closed bool
+}
+
+// progress is what a process knows about a shard's counters.
+type progress struct {
+	// era and epoch are the latest that the shard is known to have.
+	era, epoch atomic.Uint64
+	// advancing has a value while a goroutine advances the era.
+	advancing chan struct{}
+}
+
+func newProgress() *progress { return &progress{advancing: make(chan struct{}, 1)} }
+
+func (p *progress) note(era, epoch uint64) {
+	raise(&p.era, era)
+	raise(&p.epoch, epoch)
+}
+
+// hear decodes a response.
+func (p *progress) hear(result string) (shard.Answer, error) {
+	a, err := shard.DecodeAnswer(result)
+	if err != nil {
+		return a, fmt.Errorf("%w: %w", replicated.ErrUnknown, err)
+	}
+	p.note(a.Era, a.Epoch)
+	return a, nil
+}
+
+func (s *Store) newRoute(sh directory.Shard) *route {
+	if r := s.replicaOf(sh.Number); r != nil {
+		return &route{Shard: sh, store: s, replica: r, progress: r.progress}
+	}
+	return &route{Shard: sh, store: s, progress: newProgress()}
+}
+
+// local returns the replica to use, or nil.
+func (r *route) local() *replica {
+	if r.replica == nil || r.store.table.Load().Version == 0 || r.replica.usable(r.Number) {
+		return r.replica
+	}
+	return nil
+}
+
+// carryOut executes a command, avoiding the log where possible.
+func (r *route) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
+	switch c := c.(type) {
+	case shard.Question:
+		if local := r.local(); local != nil {
+			return local.answer(ctx, c)
+		}
+		return r.ask(ctx, c)
+	case shard.Advance:
+		return r.advance(ctx, c)
+	}
+	return r.do(ctx, c)
+}
+
+// advance writes to the log only if the shard is not known to have the era.
+func (r *route) advance(ctx context.Context, c shard.Advance) (shard.Answer, error) {
+	if rt := r.store.rt; r.era.Load() < c.Era {
+		select {
+		case sched.Slot(rt, r.advancing) <- struct{}{}:
+			defer func() { <-sched.Wait(rt, r.advancing) }()
+		case <-sched.Wait(rt, ctx.Done()):
+			return shard.Answer{}, ctx.Err()
+		}
+	}
+	if era := r.era.Load(); era >= c.Era {
+		return shard.Answer{Outcome: shard.Done, Era: era}, nil
+	}
+	return r.do(ctx, c)
+}
+
+// do applies a command, exactly once.
+func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
+	if local := r.local(); local != nil {
+		return local.do(ctx, c)
+	}
+	client, err := r.acquire()
+	if err != nil {
+		return shard.Answer{}, notApplied(err)
+	}
+	defer r.release()
+	result, err := client.Do(ctx, encode(c))
+	if err != nil {
+		return shard.Answer{}, err
+	}
+	return r.hear(result)
+}
+
+func encode(c shard.Command) string { return string(c.AppendTo(make([]byte, 0, 256))) }
+
+// holders returns the members that have a replica, the last known leader first.
+func (r *route) holders() ([]replicated.Member, error) {
+	holders := slices.DeleteFunc(r.store.members(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
+	if len(holders) == 0 {
+		return nil, fmt.Errorf("shard %d is on the nodes %v, none of which is a member", r.Number, r.Nodes)
+	}
+	first := max(0, slices.IndexFunc(holders, func(m replicated.Member) bool { return m.ID == machine.NodeID(r.leader.Load()) }))
+	return slices.Concat(holders[first:], holders[:first]), nil
+}
+
+func (r *route) acquire() (*replicated.Client, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.closed {
+		return nil, replicated.ErrClosed
+	}
+	if r.client == nil {
+		holders, err := r.holders()
+		if err != nil {
+			return nil, err
+		}
+		var addresses []string
+		for _, m := range holders {
+			addresses = append(addresses, m.Address)
+		}
+		config := r.store.dial
+		config.Group += uint64(r.Number)
+		r.client = replicated.NewClient(addresses, config)
+	}
+	r.users, r.used = r.users+1, true
+	return r.client, nil
+}
+
+func (r *route) release() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.users--
+}
+
+// sweep closes the connection if it has been idle since the last sweep.
+func (r *route) sweep() {
+	r.mu.Lock()
+	client := r.client
+	idle := client != nil && (r.closed || !r.used && r.users == 0)
+	if r.used = false; idle {
+		r.client = nil
+	}
+	r.mu.Unlock()
+	if idle {
+		_ = client.Close() // it does not fail
+	}
+}
+
+// close ends the remote calls, and refuses new ones.
+func (r *route) close() {
+	r.mu.Lock()
+	r.closed = true
+	r.mu.Unlock()
+	r.sweep()
+}
+
+func (r *route) isClosed() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.closed
+}
+
+// ask puts a question to the replicas in turn, until one responds.
+func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error) {
+	s := r.store
+	request := shard.Request{Shard: r.Number, Command: q}.AppendTo([]byte{callAsk})
+	if len(request) > rpc.MaxRequest {
+		return shard.Answer{}, fmt.Errorf("the read set has %d bytes, expected at most %d", len(request), rpc.MaxRequest)
+	}
+	for retries := 0; ; retries++ {
+		t := s.table.Load()
+		holders, err := r.holders()
+		for _, m := range holders {
+			var response []byte
+			if response, err = s.calls.Call(ctx, m.Address, request); err == nil {
+				return r.hearRemote(response)
+			}
+			if ctx.Err() != nil || r.isClosed() {
+				break
+			}
+		}
+		if r.isClosed() {
+			return shard.Answer{}, replicated.ErrClosed
+		}
+		if stop := s.backOff(ctx, t, retries); stop != nil {
+			if errors.Is(err, stop) {
+				return shard.Answer{}, err
+			}
+			return shard.Answer{}, fmt.Errorf("%w: no replica of shard %d responds: %v", stop, r.Number, err) //nolint:errorlint // only the reason to stop is the cause
+		}
+	}
+}
+
+func (r *route) hearRemote(response []byte) (shard.Answer, error) {
+	in := wire.InPlace(response)
+	leader, result := in.Uvarint("leader"), in.String("answer")
+	if err := in.End(); err != nil {
+		return shard.Answer{}, fmt.Errorf("the response of shard %d: %w", r.Number, err)
+	}
+	r.leader.Store(leader)
+	return r.hear(result)
+}

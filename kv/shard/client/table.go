@@ -1,0 +1,153 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv/internal/directory"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// table is one version of the directory, with a route to each shard in it.
+type table struct {
+	*directory.Directory
+	// splits and numbers describe the serving shards to a shard.Driver.
+	splits  shard.Splits
+	numbers []int
+	routes  map[int]*route
+	// replaced is closed when there is a newer table.
+	replaced chan struct{}
+}
+
+// publish makes a directory the current one. One goroutine calls it.
+func (s *Store) publish(d *directory.Directory) {
+	old := cmp.Or(s.table.Load(), &table{Directory: d, replaced: make(chan struct{})})
+	t := &table{Directory: d, routes: map[int]*route{}, replaced: make(chan struct{})}
+	for i, sh := range d.Serving {
+		if t.numbers = append(t.numbers, sh.Number); i > 0 {
+			t.splits = append(t.splits, sh.Span.Key)
+		}
+	}
+	for _, sh := range d.Shards() {
+		if t.routes[sh.Number] = old.routes[sh.Number]; t.routes[sh.Number] == nil {
+			t.routes[sh.Number] = s.newRoute(sh)
+		}
+	}
+	s.table.Store(t)
+	close(old.replaced)
+	for _, sh := range old.Shards() {
+		if t.routes[sh.Number] == nil {
+			old.routes[sh.Number].close()
+		}
+	}
+}
+
+// tableWhen returns the current table as soon as ok accepts it.
+func (s *Store) tableWhen(ctx context.Context, ok func(*table) bool) (*table, error) {
+	for {
+		t := s.table.Load()
+		if ok(t) {
+			return t, nil
+		}
+		if err := s.await(ctx, t, nil); err != nil {
+			return t, err
+		}
+	}
+}
+
+// await waits until a table is replaced, or a timer fires.
+func (s *Store) await(ctx context.Context, t *table, timer <-chan time.Time) error {
+	select {
+	case <-sched.Case(s.rt, t.replaced):
+	case <-sched.Case(s.rt, timer):
+	case <-sched.Case(s.rt, s.life.Done()):
+	case <-sched.Wait(s.rt, ctx.Done()):
+	}
+	return s.closed(ctx.Err())
+}
+
+// backOff waits before a retry, but not beyond the life of a table. A newer
+// table is not required: the shard may be about to thaw or resume.
+func (s *Store) backOff(ctx context.Context, t *table, retries int) error {
+	pause := min(time.Millisecond<<min(retries, 10), max(s.timeout/32, time.Millisecond))
+	timer := s.rt.NewTimer(pause/2 + s.rt.Jitter(pause))
+	defer timer.Stop()
+	return s.await(ctx, t, timer.C)
+}
+
+var (
+	markMoved = sched.NewMark("shard: a transaction starts again after a handoff")
+	markGone  = sched.NewMark("shard: a request is for a shard that is gone")
+)
+
+// send executes a request at its shard, wherever that is.
+func (s *Store) send(ctx context.Context, r shard.Request) (shard.Answer, error) {
+	// Another node may have named a shard that this one does not know yet.
+	t, err := s.tableWhen(ctx, func(t *table) bool { return t.routes[r.Shard] != nil || t.Gone(r.Shard) })
+	if err != nil {
+		return shard.Answer{}, notApplied(err)
+	}
+	if route := t.routes[r.Shard]; route != nil {
+		a, err := route.carryOut(ctx, r.Command)
+		if err == nil || s.table.Load().routes[r.Shard] != nil {
+			return a, err
+		}
+		// The shard has gone meanwhile, and with it the only record of the outcome.
+		// Only a Commit can have had an effect that lasts.
+		if _, commits := r.Command.(shard.Commit); commits && !errors.Is(err, replicated.ErrNotApplied) {
+			return a, err
+		}
+	}
+	s.rt.Reach(markGone)
+	return shard.Gone(r), nil
+}
+
+// sendAll executes requests concurrently.
+func (s *Store) sendAll(ctx context.Context, requests []shard.Request) ([]shard.Answer, error) {
+	answers, errs := make([]shard.Answer, len(requests)), make([]error, len(requests))
+	s.together(len(requests), func(i int) { answers[i], errs[i] = s.send(ctx, requests[i]) })
+	return answers, cmp.Or(errs...)
+}
+
+func moved(a shard.Answer) bool { return a.Outcome == shard.Moved }
+
+// everywhere executes an idempotent command until all serving shards of one table
+// have accepted it. Handoffs pass its effect on to later shards.
+func (s *Store) everywhere(ctx context.Context, c shard.Command) error {
+	for retries := 0; ; retries++ {
+		t := s.table.Load()
+		requests := make([]shard.Request, len(t.numbers))
+		for i, number := range t.numbers {
+			requests[i] = shard.Request{Shard: number, Command: c}
+		}
+		answers, err := s.sendAll(ctx, requests)
+		if err != nil || !slices.ContainsFunc(answers, moved) {
+			return err
+		}
+		if err := s.backOff(ctx, t, retries); err != nil {
+			return err
+		}
+	}
+}
+
+// round executes a driver's requests concurrently. An era that is spread follows
+// the keys that have moved.
+func (s *Store) round(ctx context.Context, requests []shard.Request) ([]shard.Answer, error) {
+	answers, err := s.sendAll(ctx, requests)
+	if err != nil || !slices.ContainsFunc(answers, moved) {
+		return answers, err
+	}
+	c, spreads := requests[0].Command.(shard.Advance)
+	if !spreads {
+		return answers, nil
+	}
+	for i := range answers {
+		answers[i].Outcome = shard.Done
+	}
+	return answers, s.everywhere(ctx, c)
+}
