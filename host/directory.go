@@ -124,6 +124,13 @@ func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(
 // address.
 func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
 
+// SetAddress is like SetPeers for a node that the host dials only on demand.
+func (g *Group) SetAddress(id machine.NodeID, address string) {
+	if g.host.config.Dynamic {
+		g.host.directory.agree(id, address)
+	}
+}
+
 // SetPeers sets the group's nodes and their addresses, on a host with
 // Config.Dynamic. An address may be "". After the first call, the host
 // maintains connections to its groups' nodes instead of Config.Peers. It still

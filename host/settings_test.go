@@ -285,7 +285,10 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 		one, two := running(t, c), running(t, simulated(network, 2, 1, 2))
 		time.Sleep(time.Second) // virtual: they meet
 		require.NoError(t, two.Close())
+		require.NoError(t, one.DestroyGroup(9)) // so that it has a catalog
 		require.NoError(t, one.Close())
+		want := one.Identity()
+		want.cataloged = true
 		for _, name := range metadataFiles {
 			good, err := readFile(c.Folder, name)
 			require.NoError(t, err)
@@ -300,7 +303,7 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 				},
 			} {
 				harm()
-				require.Equal(t, one.Identity(), reopen(t, c))
+				require.Equal(t, want, reopen(t, c))
 				for _, file := range []string{name, name + copySuffix} {
 					content, _ := readFile(c.Folder, file)
 					require.Equal(t, string(good), string(content), file)

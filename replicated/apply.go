@@ -175,7 +175,9 @@ func (n *Node) carryOut(w *work) error {
 			if a.hasStopped() {
 				return nil
 			}
-			err = n.host.Retract(err)
+			if _, created := n.host.GroupIdentity(n.number); !created {
+				err = n.host.Retract(err)
+			}
 			return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
 		}
 		a.move(a.batch.last)

@@ -158,7 +158,7 @@ func (n *Node) flush() error {
 	if b.limit > 1 {
 		begun = n.rt.Now()
 	}
-	if err := n.applier.replica.ApplyBatch(b.entries); err != nil {
+	if err := n.applyBatch(); err != nil {
 		return n.failed(err)
 	}
 	if b.limit > 1 {

@@ -32,8 +32,9 @@ type call struct {
 	from    machine.NodeID
 	id      machine.RequestID
 	result  chan answered
-	permit  permit // of a proposal to this node's machine
-	term    *Term  // if the proposal is valid only in one term
+	permit  permit  // of a proposal to this node's machine
+	term    *Term   // if the proposal is valid only in one term
+	trace   *traced // if the proposal is traced
 	// question is the batch of reads that waits for the result.
 	question *question
 }

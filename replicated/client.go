@@ -28,6 +28,8 @@ type ClientConfig struct {
 	Group uint64
 	// Network replaces TCP if it is not nil.
 	Network transport.Network
+	// Tracer is as in Config.
+	Tracer Tracer
 }
 
 func (c *ClientConfig) complete() {
@@ -45,6 +47,8 @@ type Client struct {
 	session *session
 	// opened is set with session, at the first connection.
 	opened atomic.Bool
+	// lazy means that the client disconnects while it is idle.
+	lazy bool
 	// base is a random offset for all sequence numbers. See propose.
 	base uint64
 	// ctx ends with the client, and background counts its goroutines.
@@ -67,6 +71,7 @@ type Client struct {
 // nodes reject the client with an error such as [transport.OtherCluster].
 func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, error) {
 	client := NewClient(addresses, c)
+	client.lazy = false
 	if _, err := client.connected(ctx); err != nil {
 		return nil, errors.Join(err, client.Close())
 	}
@@ -74,12 +79,13 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 }
 
 // NewClient is like [Dial], but the client connects at its first call, which then
-// reports the errors of Dial. The group need not exist yet.
+// reports the errors of Dial. The group need not exist yet. After 30 seconds without a
+// call, the client disconnects, and misses membership changes until the next call.
 func NewClient(addresses []string, c ClientConfig) *Client {
 	c.complete()
 	rt := sched.Of(c.Network)
 	client := &Client{
-		rt: rt, config: c, book: addressBook{addresses: slices.Clone(addresses)},
+		rt: rt, config: c, lazy: true, book: addressBook{addresses: slices.Clone(addresses)},
 		connecting: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
@@ -106,7 +112,12 @@ func (c *Client) open(l *link) error {
 // Do applies a command exactly once, and returns the application's result.
 // Every error matches ErrNotApplied or ErrUnknown, and wraps its cause. Under
 // overload, Do behaves like [Node.Do].
-func (c *Client) Do(ctx context.Context, command string) (string, error) {
+func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
+	if t := c.config.Tracer; t != nil {
+		var end func(error)
+		ctx, end = t.Start(ctx, Span{Step: StepDo, Group: c.config.Group})
+		defer func() { end(err) }()
+	}
 	if !c.opened.Load() {
 		if _, err := c.connected(ctx); err != nil {
 			return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
@@ -187,7 +198,11 @@ func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) 
 
 func (c *Client) proposeAt(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
 	return c.askAt(ctx, l, func(id machine.RequestID) machine.Data {
-		return newForward(c.rt, id, e.AppendTo(nil), deadline, l.timed.Load())
+		f := newForward(c.rt, id, e.AppendTo(nil), deadline, l.timed.Load())
+		if l.traced.Load() {
+			f.trace = inject(ctx, c.config.Tracer, f.entry)
+		}
+		return f
 	})
 }
 

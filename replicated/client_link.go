@@ -19,6 +19,7 @@ type link struct {
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
 	timed      atomic.Bool            // the node reads timeouts
+	traced     atomic.Bool            // the node reads spans
 	required   atomic.Uint64          // a version that the log is known to require
 
 	mu      sync.Mutex
@@ -68,6 +69,9 @@ func (l *link) await(ctx context.Context, outcome <-chan rsm.Outcome) (o rsm.Out
 func (l *link) answer(a answer) {
 	if a == readsTimeouts {
 		l.timed.Store(true)
+		return
+	} else if a == readsTraces {
+		l.traced.Store(true)
 		return
 	}
 	l.mu.Lock()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // addressBook has the addresses at which a client looks for the cluster.
@@ -117,12 +118,16 @@ func (c *Client) replace(old, next *link) bool {
 	return current
 }
 
+// idleIntervals is the number of client intervals without a request after which a
+// lazy client disconnects.
+const idleIntervals = 30
+
 // stayInTouch redials a lost connection even while no call needs it, so that an
 // idle client sees membership changes. It also switches away from a node that
 // has had no leader for several seconds, because that node may be partitioned
 // or may have missed its removal.
 func (c *Client) stayInTouch() {
-	for {
+	for last, idle := machine.RequestID(0), 0; ; {
 		select {
 		case <-sched.Case(c.rt, c.rt.After(clientInterval)):
 		case <-sched.Wait(c.rt, c.ctx.Done()):
@@ -130,8 +135,18 @@ func (c *Client) stayInTouch() {
 		}
 		c.mu.Lock()
 		l, address := c.link, c.book.addresses[0]
+		if idle++; c.last != last {
+			last, idle = c.last, 0
+		}
+		leaves := l != nil && c.lazy && idle >= idleIntervals
+		if leaves {
+			c.link, idle = nil, 0
+		}
 		c.mu.Unlock()
-		if l.alive() && l.leaderless.Load() < patience {
+		if leaves {
+			l.leave()
+		}
+		if leaves || l == nil || l.alive() && l.leaderless.Load() < patience {
 			continue
 		}
 		next, err := c.connect(c.ctx, address)

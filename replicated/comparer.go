@@ -23,6 +23,7 @@ type comparer struct {
 	hashes  resultHashes
 	members replog.Membership
 	peers   []*peer // the other members that apply entries, sorted by ID
+	near    neighborhood
 	// serial is that of the last note sent. round and began are what it was when
 	// the current round and the current epoch began.
 	serial, round, began uint64
@@ -33,7 +34,8 @@ type comparer struct {
 
 // peer is what a comparer knows about another node.
 type peer struct {
-	id machine.NodeID
+	id      machine.NodeID
+	learner bool
 	// announcement is the latest one, or zero. It came in the note with this
 	// serial. echo is the latest request that the peer has responded to.
 	announcement
@@ -78,12 +80,16 @@ func (c *comparer) setMembers(m replog.Membership) {
 		}
 	}
 	slices.SortFunc(peers, func(a, b *peer) int { return cmp.Compare(a.id, b.id) })
-	c.members, c.peers = m, peers
+	for _, p := range peers {
+		member, _ := replog.Find(m.Members, p.id)
+		p.learner = member.ID != 0 && member.Kind == Learner
+	}
+	c.members, c.peers, c.near = m, peers, newNeighborhood(m, c.id, c.near.leader)
 }
 
 // peer returns nil for this node, for a witness, and for a node that is no member.
 func (c *comparer) peer(id machine.NodeID) *peer {
-	if i := slices.IndexFunc(c.peers, func(p *peer) bool { return p.id == id }); i >= 0 {
+	if i, found := slices.BinarySearchFunc(c.peers, id, func(p *peer, id machine.NodeID) int { return cmp.Compare(p.id, id) }); found {
 		return c.peers[i]
 	}
 	return nil
@@ -113,6 +119,12 @@ func (c *comparer) ask() {
 	var disputed []uint64
 	for _, p := range c.peers {
 		awaited := c.self.state.digest != "" && (p.passed < c.self.state.index || p.state.hashing())
+		if !c.near.has(p.id, p.learner) {
+			if awaited && !p.learner { // the voters decide about the state
+				c.askRange(p)
+			}
+			continue
+		}
 		if p.echo <= c.began || p.next < c.hashes.last || awaited {
 			c.askRange(p)
 		}
@@ -144,7 +156,9 @@ func (c *comparer) askRange(p *peer) {
 func (c *comparer) askVotes(index uint64) {
 	if c.verdict == nil && c.hashes.has(index-1, index) {
 		for _, p := range c.peers {
-			c.tell(p.id, note{request: true, vote: true, from: index - 1, to: index})
+			if !p.learner || c.near.has(p.id, p.learner) {
+				c.tell(p.id, note{request: true, vote: true, from: index - 1, to: index})
+			}
 		}
 	}
 }
@@ -305,7 +319,7 @@ func (c *comparer) compared() (index uint64) {
 		}
 	}
 	for _, m := range c.members.Members {
-		if at := matched(m.ID); at > index && c.majority(func(id machine.NodeID) bool { return matched(id) >= at }) {
+		if at := matched(m.ID); m.Kind != Learner && at > index && c.majority(func(id machine.NodeID) bool { return matched(id) >= at }) {
 			index = at
 		}
 	}

@@ -112,6 +112,9 @@ type Config struct {
 	// Logger receives log messages. With nil they are discarded, so set it in
 	// production, for example to slog.Default().
 	Logger *slog.Logger
+	// Tracer, if not nil, records the spans of commands. A trace ends at a node
+	// that has no Tracer.
+	Tracer Tracer
 
 	// Folder replaces Dir, and Network replaces TCP, if they are not nil.
 	// Package replicatedtest simulates both.

@@ -113,7 +113,7 @@ func (n *Node) withComparer(f func(*comparing)) {
 	defer c.mu.Unlock()
 	v := n.view.Load()
 	c.setMembers(v.Membership)
-	c.self.cold = v.cold
+	c.self.cold, c.near.leader = v.cold, v.leader
 	f(c)
 }
 
@@ -253,6 +253,9 @@ type ReplicaStatus struct {
 func (c *comparing) describe(s *Status) {
 	s.Version, s.RequiredVersion, s.Compared, s.Diverged = c.self.version, c.required.Load(), c.compared(), c.self.diverged
 	for _, p := range c.peers {
+		if !c.near.has(p.id, p.learner) { // what this node knows may be old
+			continue
+		}
 		r := ReplicaStatus{ID: p.id, Announced: p.epoch != 0, Version: p.version, ResultDiffers: p.first, Diverged: p.diverged}
 		if c.canCompare(p) && p.state != c.self.state {
 			r.StateDiffers = p.state.index

@@ -135,10 +135,11 @@ func (attempt editor) one(ctx context.Context, v verb, m Member) error {
 }
 
 func (attempt editor) change(ctx context.Context, members []Member) error {
-	if len(members) > replog.MostMembers {
-		return fmt.Errorf("replicated: change the members: %w", replog.CheckMembers(members))
+	members = slices.SortedStableFunc(slices.Values(members), func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	if err := replog.CheckMembers(members); err != nil && len(members) > replog.MostMembers { // the leader may not decode them
+		return fmt.Errorf("replicated: change the members: %w", err)
 	}
-	_, err := attempt.do(ctx, edit{verb: setMembers, members: slices.Clone(members)}, ErrNotApplied)
+	_, err := attempt.do(ctx, edit{verb: setMembers, members: members}, ErrNotApplied)
 	return err
 }
 

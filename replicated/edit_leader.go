@@ -131,6 +131,9 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 		return nil, refusal(cannot("%v", errFixed))
 	}
 	after, err := e.applyTo(before)
+	if err == nil {
+		err = n.checkGrowth(before, after)
+	}
 	if err != nil {
 		return nil, refusal(err)
 	}

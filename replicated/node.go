@@ -33,6 +33,8 @@ type Node struct {
 	intake admission
 	// timed is the last view whose leader is known to read timeouts.
 	timed atomic.Pointer[view]
+	// tracing is the last view whose leader is known to read spans.
+	tracing atomic.Pointer[view]
 	// receiving is the memory budget of partly received requests. serving
 	// counts the bytes of the requests in progress.
 	receiving *budget
@@ -184,13 +186,18 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // that would queue too long to meet the deadline of ctx fails immediately, with
 // an error that matches both ErrNotApplied and ErrOverloaded. A call without a
 // deadline always waits.
-func (n *Node) Do(ctx context.Context, command string) (string, error) {
+func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
 		defer n.background.Done(n.rt)
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer n.rt.OnDone(n.running, cancel)()
 		return n.session.apply(ctx, command) // a queue would slow down the service's time
+	}
+	if t := n.config.Tracer; t != nil {
+		var end func(error)
+		ctx, end = t.Start(ctx, n.span(StepDo))
+		defer func() { end(err) }()
 	}
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)

@@ -77,7 +77,7 @@ func (n *Node) propose(ctx context.Context, entry []byte, deadline time.Time) (r
 }
 
 // proposeIn is propose for a view that has a leader.
-func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline time.Time) (rsm.Outcome, error) {
+func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline time.Time) (o rsm.Outcome, _ error) {
 	if len(entry) > MaxCommand+sessionOverhead {
 		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: the log entry has %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
 	}
@@ -85,14 +85,23 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
 	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
+	var trace *traced
+	if inject(ctx, n.config.Tracer, entry) != "" {
+		trace = &traced{ctx: ctx}
+	}
 	switch {
 	case p.leader == n.config.ID && tick.FromKeeper(ctx):
 		n.submit(call{outcome: p.outcome, term: view.only}, string(entry), permit{})
 	case p.leader == n.config.ID:
-		p.withdraw = n.admit(call{outcome: p.outcome, term: view.only}, string(entry), deadline)
+		p.withdraw = n.admit(call{outcome: p.outcome, term: view.only, trace: trace}, string(entry), deadline)
 	default:
 		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(n.rt.Now(), n.config.ElectionTimeout)
-		n.group.Tell(p.leader, newForward(n.rt, p.id, entry, deadline, n.sendsTimeouts(view)))
+		f := newForward(n.rt, p.id, entry, deadline, n.sendsTimeouts(view))
+		if trace != nil {
+			f.trace = n.traceForward(trace, view)
+			defer func() { trace.finish(o) }()
+		}
+		n.group.Tell(p.leader, f)
 	}
 	o, ended := n.await(ctx, view, &p)
 	switch {
@@ -212,6 +221,7 @@ func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 
 // tell delivers the outcome of a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
+	c.trace.finish(o)
 	if c.permit.gate != nil {
 		// Entries that do not reach Apply, such as registrations, are too cheap to
 		// show the capacity.

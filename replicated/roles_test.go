@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -130,6 +131,26 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 }
 
 // The procedure of docs/certificates.md, followed by changes of the members.
+func TestAHandlerChecksTheRoleOfItsCaller(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		issue, c := newCA(t), s.config(1, 1)
+		c.TLS = issue("sums/node/1", true)
+		server, err := replicated.Open(c)
+		require.NoError(t, err)
+		defer func() { require.NoError(t, server.Close()) }()
+		defer rpc.Serve(server.Host(), "roles", func(ctx context.Context, _ []byte) ([]byte, error) {
+			return fmt.Append(nil, rpc.RequireNode(ctx) == nil, rpc.RequireAdmin(ctx) == nil), nil
+		}).Close()
+		for role, want := range map[string]string{"node/2": "true false", "admin": "false true", "client": "false false"} {
+			client := rpc.NewClient(rpc.Config{Cluster: "sums", Kind: "roles", TLS: issue("sums/"+role, true), Network: s.client().Network})
+			got, err := client.Call(t.Context(), "host1:1", nil)
+			client.Close()
+			require.NoError(t, err)
+			require.Equal(t, want, string(got), role)
+		}
+	})
+}
+
 func TestSwitchARunningClusterToRoles(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		issue := newCA(t)

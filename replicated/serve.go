@@ -133,7 +133,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 		address := n.host.AddressOf(v.leader)
 		if !v.Equal(members) {
 			members, due = v.Membership, true
-			told.version, told.members, told.removed = v.version, n.located(v.Members), v.Removed
+			told.version, told.members, told.removed = v.version, forClients(n.located(v.Members)), v.Removed
 			if v.Changing {
 				told.version = 0
 			}
@@ -146,6 +146,9 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 			}
 		}
 		if !announced { // after the first hello, which clients expect first
+			if n.config.Tracer != nil {
+				_, _ = f.write(ctx, readsTraces)
+			}
 			_, _ = f.write(ctx, readsTimeouts) // the reader sees that the connection is gone
 		}
 		due, announced = false, true
@@ -170,11 +173,16 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 	case forward:
 		a.id = m.id
 		deadline := m.deadline(n.rt.Now())
+		trace := n.continueTrace(connected, m, StepServe)
+		if trace != nil {
+			connected = trace.ctx
+		}
 		if v, err := n.awaitLeader(ctx); err != nil {
 			a.outcome.Kind = rsm.NotApplied
 		} else {
 			a.outcome = n.proposeFor(connected, v, m.entry, deadline)
 		}
+		trace.finish(a.outcome)
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)

@@ -139,7 +139,10 @@ func (n *Node) awaitNotes(ctx context.Context, done func(c *comparing, alive fun
 				marks[len(marks)-1] = c.serial
 				c.poll()
 			}
-			finished = done(c, func(p *peer) bool { return links[p.id].Connected && p.echo >= marks[0] })
+			finished = done(c, func(p *peer) bool {
+				link, kept := links[p.id]
+				return (link.Connected || !kept && c.near.sparse) && p.echo >= marks[0]
+			})
 			changed = c.changed.Next(n.rt)
 		})
 		if finished {
@@ -160,12 +163,13 @@ func (n *Node) awaitNotes(ctx context.Context, done func(c *comparing, alive fun
 
 // Ignores implements host.Filter. Once the log requires a version, the leader
 // ignores a learner that has announced none, and so sends it no entries. The
-// learner may run 20c9781, which would skip the requirement.
+// learner may run 20c9781, which would skip the requirement. The same holds
+// in a group with more members than that release can decode.
 func (n application) Ignores(from machine.NodeID) (ignores bool) {
-	if n.comparing.required.Load() == 0 {
+	v := n.view.Load()
+	if n.comparing.required.Load() == 0 && len(v.Members) <= replog.MostMembers {
 		return false
 	}
-	v := n.view.Load()
 	if m, known := replog.Find(v.Members, from); known && m.Kind == Learner && v.leader == n.config.ID {
 		n.withComparer(func(c *comparing) {
 			p := c.peer(from)

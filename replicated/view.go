@@ -25,6 +25,7 @@ type view struct {
 	witness bool // this node is one
 	quiet   bool // the machine has no timer
 	cold    bool // this node is a standby that applies nothing unless it is read
+	sparse  bool // not all members are neighbors
 	// only is set in a copy of the view, whose proposals are bound to that term.
 	only *Term
 	// changed is closed when another view replaces this one. Unless the view is
@@ -54,6 +55,8 @@ func (n application) Stepped(m machine.Machine) {
 		n.adopt(&v, old)
 	} else if v.leader == old.leader && v.term == old.term && v.quiet == old.quiet && v.cold == old.cold {
 		return
+	} else if v.sparse && v.leader != old.leader {
+		n.keepNeighbors(&v)
 	}
 	if v.leader != old.leader || v.term != old.term {
 		n.intake.reset() // proposals of an earlier term may be answered late
@@ -75,12 +78,10 @@ func (n *Node) adopt(v, old *view) {
 		v.leader = old.leader // its responses are in flight
 		return
 	}
-	peers := map[machine.NodeID]string{}
 	for _, m := range slices.Concat(v.Outgoing, v.Members) {
-		peers[m.ID] = m.Address
 		v.witness = v.witness || m.ID == n.config.ID && m.Kind == Witness
 	}
-	n.group.SetPeers(peers)
+	n.keepNeighbors(v)
 	if !v.Changing {
 		n.config.Logger.Info("current membership", "group", n.number, "members", fmt.Sprint(v.Members))
 	}

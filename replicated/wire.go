@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -23,6 +24,7 @@ const (
 	tagEdit    byte = 5
 	tagLeave   byte = 6 // a hello from a node that was removed
 	tagTimed   byte = 7 // a forward with a timeout
+	tagTraced  byte = 8 // a forward with a span and a timeout
 )
 
 // readsTimeouts announces that its sender understands tagTimed. Released nodes
@@ -45,6 +47,8 @@ type (
 		// limit. It is sent in microseconds.
 		timed   bool
 		timeout time.Duration
+		// trace is the caller's span, or "". It requires timed.
+		trace string
 	}
 	// answer is the response to a forward, a query or an edit.
 	answer struct {
@@ -95,10 +99,13 @@ func (f forward) deadline(now time.Time) time.Time {
 
 // AppendTo appends the encoding to b.
 func (f forward) AppendTo(b []byte) []byte {
-	if f.timed {
-		b = binary.AppendUvarint(append(b, tagTimed), uint64(f.timeout.Microseconds()))
-	} else {
+	switch {
+	case !f.timed:
 		b = append(b, tagForward)
+	case f.trace == "":
+		b = binary.AppendUvarint(append(b, tagTimed), uint64(f.timeout.Microseconds()))
+	default:
+		b = binary.AppendUvarint(wire.AppendString(append(b, tagTraced), f.trace), uint64(f.timeout.Microseconds()))
 	}
 	b = binary.AppendUvarint(b, uint64(f.id))
 	return append(binary.AppendUvarint(b, uint64(len(f.entry))), f.entry...)
@@ -146,7 +153,7 @@ func appendMembers(b []byte, version uint64, members []Member) []byte {
 // can report what is wrong with it.
 func readMembers(r *wire.Reader) (version uint64, members []Member) {
 	version = r.Uvarint("the version of the members")
-	for range r.AtMost("the number of members", replog.MostMembers) {
+	for range r.AtMost("the number of members", replog.MostWithLearners) {
 		members = append(members, Member{
 			ID: r.Node(), Kind: replog.Kind(r.AtMost("a kind", math.MaxUint8)), Address: r.String("an address"),
 		})
@@ -167,8 +174,13 @@ func decode(b []byte) (any, error) {
 	r := wire.NewReader(b)
 	var m any
 	switch tag := r.Byte("the kind of message"); tag {
-	case tagForward, tagTimed:
-		f := forward{timed: tag == tagTimed}
+	case tagForward, tagTimed, tagTraced:
+		f := forward{timed: tag != tagForward}
+		if tag == tagTraced {
+			if f.trace = r.String("the span"); f.trace == "" || len(f.trace) > maxTrace {
+				r.Fail("the span has %d bytes, expected 1 to %d", len(f.trace), maxTrace)
+			}
+		}
 		if f.timed {
 			f.timeout = time.Duration(min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))) * time.Microsecond
 		}
@@ -208,17 +220,22 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 	switch m := m.(type) {
 	case forward:
 		if !m.timed {
+			if n.config.Tracer != nil {
+				n.group.Tell(from, readsTraces)
+			}
 			n.group.Tell(from, readsTimeouts)
 		}
-		n.admit(call{from: from, id: m.id}, string(m.entry), m.deadline(n.rt.Now()))
+		n.admit(call{from: from, id: m.id, trace: n.continueTrace(context.Background(), m, StepPropose)}, string(m.entry), m.deadline(n.rt.Now()))
 	case edit:
 		n.leadFor(from, m)
 	case answer:
 		if m.id != 0 {
 			n.settle(m.id, m.outcome)
-		} else if m != readsTimeouts {
+		} else if m != readsTimeouts && m != readsTraces {
 			n.receiveNote(from, m.outcome)
-		} else if v := n.view.Load(); v.leader == from {
+		} else if v := n.view.Load(); v.leader == from && m == readsTraces {
+			n.tracing.Store(v)
+		} else if v.leader == from {
 			n.timed.Store(v)
 		}
 	}

@@ -24,6 +24,7 @@ func FuzzMessage(f *testing.F) {
 	f.Add(hello{members: members, removed: true}.AppendTo(nil))
 	f.Add(forward{id: 1, entry: []byte("e")}.AppendTo(nil))
 	f.Add(forward{id: 1, entry: []byte("e"), timed: true, timeout: maxTimeout}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: []byte("e"), timed: true, trace: "span"}.AppendTo(nil))
 	for v := range transferLead + 2 {
 		f.Add(edit{id: 1, verb: v, version: 2, members: members}.AppendTo(nil))
 		f.Add(edit{verb: v}.AppendTo(nil))

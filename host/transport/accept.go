@@ -178,7 +178,7 @@ func (t *Transport) hear(s stream, from source, handle func([]byte) error) error
 	sent := make(chan struct{})
 	t.others.Go(t.rt, func() {
 		defer close(sent)
-		if err := t.send(s, from, broken); err != nil {
+		if err := t.send(s, from, broken, func() bool { return false }); err != nil {
 			s.Close() // so that the read fails
 		}
 	})

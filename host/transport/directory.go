@@ -27,7 +27,8 @@ const maxPeers = 4096
 
 // Keep sets the nodes to which connections are maintained, replacing
 // Config.Peers. All other nodes are guests: their messages are accepted and
-// they are dialed on demand, but Stats omits them. Keep never blocks.
+// they are dialed on demand, but Stats omits them. A connection to a guest is
+// closed after 30 keep-alive intervals without a message. Keep never blocks.
 func (t *Transport) Keep(ids []machine.NodeID) {
 	for _, id := range ids {
 		t.add(id)
@@ -72,6 +73,7 @@ func (t *Transport) recipient(id machine.NodeID, why purpose) *peer {
 		p = t.add(id)
 	}
 	if p != nil && !p.kept.Load() {
+		p.used[why].Store(true)
 		signal(p.needed[why])
 	}
 	return p

@@ -24,6 +24,7 @@ type peer struct {
 	address  string                  // of Config.Peers
 	kept     atomic.Bool             // false for a guest
 	needed   [purposes]chan struct{} // by purpose: a guest is to be dialed
+	used     [purposes]atomic.Bool   // by purpose: a guest was sent something lately
 	messages *queue
 	parts    *partQueue
 	alive    [purposes]chan struct{} // by purpose: the peer has connected to us
@@ -206,19 +207,50 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	}
 	defer p.leave()
 	handle := func([]byte) error { return errAnswered }
+	idled, intervals := false, 0
+	idle := func() bool {
+		if intervals++; p.kept.Load() || p.used[why].Swap(false) || why == forExpress && p.messagesUp.Load() {
+			intervals = 0
+		}
+		idled = (intervals >= guestIntervals || intervals > 0 && why == forExpress) && p.release(why)
+		return idled
+	}
 	if why == forMessages {
 		p.messagesUp.Store(true)
 		defer p.messagesUp.Store(false)
 		p.connected(address, answer.version)
 		p.t.config.Changed(p.id)
-		defer p.t.config.Changed(p.id)
+		defer func() {
+			if !idled { // nothing has happened to the peer
+				p.t.config.Changed(p.id)
+			}
+		}()
 		signal(p.needed[forExpress])
 	}
 	if why == forExpress {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
 	}
-	return p.use(stream{conn, p.t.rt, silentIntervals * p.t.config.KeepAlive}, from, handle)
+	return p.use(stream{conn, p.t.rt, silentIntervals * p.t.config.KeepAlive}, from, handle, idle)
+}
+
+// guestIntervals is the number of keep-alive intervals after which an unused
+// connection to a guest is closed. The express connection follows that for
+// messages.
+const guestIntervals = 30
+
+// release withdraws an old request to dial a guest. It returns false, and leaves
+// a request, if the connection is needed after all.
+func (p *peer) release(why purpose) bool {
+	select {
+	case <-p.needed[why]:
+	default:
+	}
+	if p.used[why].Load() || p.kept.Load() {
+		signal(p.needed[why])
+		return false
+	}
+	return true
 }
 
 // greet does the handshake, within the time of ctx.
@@ -230,9 +262,9 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 	})
 }
 
-// use sends until the connection breaks or the transport is closed. handle gets
-// what comes back.
-func (p *peer) use(s stream, from source, handle func([]byte) error) error {
+// use sends until the connection breaks, is idle, or the transport is closed.
+// handle gets what comes back.
+func (p *peer) use(s stream, from source, handle func([]byte) error, idle func() bool) error {
 	broken := make(chan struct{})
 	var readErr error
 	p.t.others.Go(p.t.rt, func() {
@@ -240,9 +272,9 @@ func (p *peer) use(s stream, from source, handle func([]byte) error) error {
 		readErr = receive(s, handle)
 		s.Close() // so that a write that waits fails
 	})
-	err := p.t.send(s, from, broken)
+	err := p.t.send(s, from, broken, idle)
 	if end, ok := s.Conn.(interface{ CloseWrite() error }); ok && err == nil && end.CloseWrite() == nil {
-		// The transport is closed. If this end closed the connection at once,
+		// Nothing more is sent. If this end closed the connection at once,
 		// the peer's next keep-alive frame would be refused, and with that the
 		// peer would lose what it has not read yet. Close bounds the time.
 		<-sched.Wait(p.t.rt, broken)

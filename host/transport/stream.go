@@ -50,7 +50,8 @@ func (s stream) Write(b []byte) (int, error) {
 
 // send writes the frames of from until the connection breaks, which closes
 // broken, or until the transport is closed and no frames wait. from may be nil.
-func (t *Transport) send(s stream, from source, broken <-chan struct{}) error {
+// It also returns if idle, which it calls in each keep-alive interval, is true.
+func (t *Transport) send(s stream, from source, broken <-chan struct{}, idle func() bool) error {
 	tick := t.rt.NewTicker(t.config.KeepAlive)
 	defer tick.Stop()
 	var wake <-chan struct{}
@@ -72,6 +73,9 @@ func (t *Transport) send(s stream, from source, broken <-chan struct{}) error {
 		case <-sched.Case(t.rt, wake):
 			t.rt.Yield() // other groups that are ready to send share the write
 		case <-sched.Case(t.rt, tick.C):
+			if idle() {
+				return nil
+			}
 			if _, err := s.Write(keepAlive); err != nil {
 				return err
 			}

@@ -1,7 +1,8 @@
-// Package otel exports the metrics of a replicated.Node to OpenTelemetry, for
-// applications. It is a separate module, so that importers of replicated do not
-// download its dependencies.
+// Package otel exports the metrics and traces of a replicated.Node to
+// OpenTelemetry, for applications. It is a separate module, so that importers of
+// replicated do not download its dependencies.
 //
+//	config.Tracer = otel.NewTracer(tracerProvider)
 //	registration, err := otel.Register(provider.Meter("my service"), node)
 package otel
 

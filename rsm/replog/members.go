@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -20,8 +21,11 @@ var (
 
 // The limits of a list of members.
 const (
-	// MostMembers is the largest number of members.
+	// MostMembers is the largest number of voters and witnesses. Release 20c9781
+	// also counts learners, and cannot decode a longer list.
 	MostMembers = 64
+	// MostWithLearners is the largest number of members of all kinds.
+	MostWithLearners = 1024
 	// MostAddressBytes is the length of the longest address.
 	MostAddressBytes = 1024
 )
@@ -56,8 +60,8 @@ func Find(members []Member, id machine.NodeID) (Member, bool) {
 // kinds must be valid, there must be a Voter, and the list must be within the
 // limits. The error matches ErrMembers.
 func CheckMembers(members []Member) error {
-	if len(members) > MostMembers {
-		return invalid("there are %d, expected at most %d", len(members), MostMembers)
+	if err := checkSize(members, ""); err != nil {
+		return err
 	}
 	before, voter := machine.NodeID(0), false
 	for _, m := range members {
@@ -81,22 +85,38 @@ func CheckMembers(members []Member) error {
 
 // CheckChange validates a membership change. It returns an error matching
 // ErrMembers if CheckMembers rejects to, if a member changes to or from a
-// witness, or if both lists together have more than MostMembers nodes.
+// witness, or if both lists together exceed the limits.
 func CheckChange(from, to []Member) error {
 	if err := CheckMembers(to); err != nil {
 		return err
 	}
-	together := len(from)
+	together := slices.Clone(from)
 	for _, m := range to {
 		old, ok := Find(from, m.ID)
-		if !ok {
-			together++
-		} else if (old.Kind == Witness) != (m.Kind == Witness) {
+		switch {
+		case !ok:
+			together = append(together, m)
+		case (old.Kind == Witness) != (m.Kind == Witness):
 			return invalid("node %d is a %v and cannot become a %v: add a node with a new ID", m.ID, old.Kind, m.Kind)
+		case old.Kind == Learner:
+			together[slices.Index(from, old)] = m
 		}
 	}
-	if together > MostMembers {
-		return invalid("there are %d during the change, expected at most %d", together, MostMembers)
+	return checkSize(together, " during the change")
+}
+
+func checkSize(members []Member, when string) error {
+	voting := 0
+	for _, m := range members {
+		if m.Kind != Learner {
+			voting++
+		}
+	}
+	switch {
+	case voting > MostMembers:
+		return invalid("there are %d%s, expected at most %d besides learners", voting, when, MostMembers)
+	case len(members) > MostWithLearners:
+		return invalid("there are %d%s, expected at most %d", len(members), when, MostWithLearners)
 	}
 	return nil
 }
@@ -134,7 +154,7 @@ func CutMembers(s string) (members []Member, rest string, err error) {
 		}
 		return 0
 	}
-	for range number("the number of members", MostMembers) {
+	for range number("the number of members", MostWithLearners) {
 		id, kind := number("a node", math.MaxUint32), number("a kind", uint64(Witness))
 		length := int(number("the length of an address", MostAddressBytes))
 		if length > len(s) {
