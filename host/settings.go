@@ -155,7 +155,7 @@ func (h *Host) loadSettings() (err error) {
 	if a.stored, err = readSettings(h.folder); err != nil || h.config.Offline {
 		return err
 	}
-	a.unused = len(h.Recorded()) == 0 && h.identity.Origin == "" && !h.identity.Repaired && !h.identity.Joined()
+	a.unused = len(h.Recorded()) == 0 && h.identity.Origin == "" && !h.identity.Repaired && !h.identity.Joined() && !h.identity.cataloged
 	_, configured := h.config.shared()
 	if maps.Equal(a.stored.Host.with(configured), a.stored.Host) {
 		return nil

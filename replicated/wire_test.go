@@ -16,6 +16,18 @@ func TestListingTheMembersTakesNoMembers(t *testing.T) {
 	require.ErrorContains(t, err, "invalid edit of kind 0 with 1 members")
 }
 
+// A client of release 20c9781 cannot decode more than 64 members.
+func TestClientsAreSentAllVotersAndSomeLearners(t *testing.T) {
+	var members []Member
+	for id := range machine.NodeID(100) {
+		members = append(members, Member{ID: id + 1, Kind: Learner})
+	}
+	members[0].Kind, members[99].Kind = Voter, Voter
+	sent := forClients(members)
+	require.Len(t, sent, replog.MostMembers)
+	require.Subset(t, sent, replog.Voters(1, 100))
+}
+
 // FuzzMessage reads any bytes. What is accepted is written and read again, and an
 // edit gives valid members or an ErrMembers.
 func FuzzMessage(f *testing.F) {
