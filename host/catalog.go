@@ -272,7 +272,7 @@ func removeFolder(parent disk.Folder, name string) error {
 	for _, name := range names {
 		err = errors.Join(err, removeFile(folder, name))
 	}
-	if err = errors.Join(err, folder.Sync()); err != nil {
+	if err := errors.Join(err, folder.Sync()); err != nil {
 		return err
 	}
 	// A Folder that cannot remove directories keeps the empty one.

@@ -61,7 +61,7 @@ func (s *Server) Config() Config { return s.config }
 // Client returns the configuration with which a node with this configuration
 // connects to a group, such as one that it is not a member of.
 func (c Config) Client(group uint64) ClientConfig {
-	return ClientConfig{Cluster: c.Cluster, TLS: c.TLS, Group: group, Network: c.Network}
+	return ClientConfig{Cluster: c.Cluster, TLS: c.TLS, Group: group, Network: c.Network, Tracer: c.Tracer}
 }
 
 // Close stops all nodes of the server immediately. For a graceful shutdown,

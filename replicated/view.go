@@ -51,11 +51,12 @@ func (n application) Stepped(m machine.Machine) {
 	if m, ok := m.(replog.ChangeableNode); ok {
 		v.Membership = m.Membership()
 	}
-	if !v.Equal(old.Membership) {
+	switch {
+	case !v.Equal(old.Membership):
 		n.adopt(&v, old)
-	} else if v.leader == old.leader && v.term == old.term && v.quiet == old.quiet && v.cold == old.cold {
+	case v.leader == old.leader && v.term == old.term && v.quiet == old.quiet && v.cold == old.cold:
 		return
-	} else if v.sparse && v.leader != old.leader {
+	case v.sparse && v.leader != old.leader:
 		n.keepNeighbors(&v)
 	}
 	if v.leader != old.leader || v.term != old.term {

@@ -56,8 +56,9 @@ func run(t *testing.T, test func(*testing.T, *pair)) {
 
 func (p *pair) echo(t *testing.T, request []byte) {
 	response, err := p.client.Call(t.Context(), address, request)
-	assert.NoError(t, err)
-	assert.True(t, bytes.Equal(request, response))
+	if assert.NoError(t, err) {
+		assert.True(t, bytes.Equal(request, response))
+	}
 }
 
 func TestCalls(t *testing.T) {
@@ -207,7 +208,8 @@ func TestSimulatedCallsRunAtMostOnce(t *testing.T) {
 		return sim.Trace()
 	}
 	for seed := range uint64(10) {
-		require.Equal(t, simulate(seed), simulate(seed))
+		first := simulate(seed)
+		require.Equal(t, first, simulate(seed))
 	}
 	require.Equal(t, map[string]bool{
 		"failed false, not sent false, executed 1": true, "failed true, not sent true, executed 0": true,

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.opentelemetry.io/otel/attribute"
@@ -14,6 +15,10 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/otel"
@@ -94,5 +99,33 @@ func TestOneTraceFromTheCallToApply(t *testing.T) {
 		_, err = client.Do(t.Context(), strings.Repeat("x", replicated.MaxCommand+1))
 		require.Error(t, err)
 		require.Equal(t, sdk.Status{Code: codes.Error, Description: err.Error()}, exporter.GetSpans()[0].Status)
+	})
+}
+
+func TestAPutIsTracedToAShardOnAnotherNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		exporter, network := tracetest.NewInMemoryExporter(), transporttest.New(1)
+		provider := func(s sdk.Sampler) *sdk.TracerProvider {
+			return sdk.NewTracerProvider(sdk.WithSyncer(exporter), sdk.WithSampler(sdk.ParentBased(s)))
+		}
+		peers, stores := replicated.Peers{1: "node1:1", 2: "node2:1"}, map[machine.NodeID]*cluster.Store{}
+		for _, id := range peers.IDs() {
+			store, err := cluster.Start(t.Context(), cluster.Config{ReplicationFactor: 1, Config: replicated.Config{
+				ID: id, Peers: peers, SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: network.Host(replicatedtest.Host(id)),
+				Tracer: otel.NewTracer(provider(sdk.NeverSample())), // so that the store's own commands are not recorded
+			}})
+			require.NoError(t, err)
+			defer func() { require.NoError(t, store.Close(t.Context())) }()
+			stores[id] = store
+		}
+		time.Sleep(20 * time.Second) // virtual: the keys are placed
+		holders := stores[1].Shards().Layout().Shards[0].Nodes
+		require.Len(t, holders, 1)
+
+		ctx, root := provider(sdk.AlwaysSample()).Tracer("test").Start(t.Context(), "request")
+		_, err := kv.In[int](stores[3-holders[0]].Strong(), "", kv.Strong).Put(ctx, "key", 1)
+		require.NoError(t, err)
+		root.End()
+		require.Equal(t, []string{"request 0", "tenet.Do 0", fmt.Sprint("tenet.serve ", holders[0]), fmt.Sprint("tenet.Apply ", holders[0])}, chain(t, exporter))
 	})
 }
