@@ -74,7 +74,7 @@ func (o *operation) run(ctx context.Context, t *kv.Txn) (result kv.Result, err e
 	case o.Revision != 0:
 		return result, notApplied(ErrSeveralShards)
 	case o.Lease != 0:
-		return result, notApplied(kv.ErrNoLease)
+		return result, notApplied(errLeaseAcrossShards)
 	case o.Op == kv.Put(o.Key, o.Value):
 		return result, t.Put(o.Key, o.Value)
 	}
@@ -118,6 +118,8 @@ func (o *operation) put(t *kv.Txn, before []kv.Pair) error {
 	switch {
 	case o.Keep != kv.KeepNothing && len(before) == 0:
 		return notApplied(kv.ErrNotFound)
+	case o.Keep&kv.KeepLease != 0 && before[0].Lease != 0:
+		return notApplied(errLeaseAcrossShards)
 	case o.Keep&kv.KeepValue != 0:
 		return t.Put(o.Key, before[0].Value)
 	}

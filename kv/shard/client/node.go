@@ -111,6 +111,7 @@ func (n *node) startReplica(number int, start func(group uint64, r *replica) (*r
 	if r.node, err = start(n.config.FirstGroup+uint64(number), r); err != nil {
 		return err
 	}
+	r.clock.Start(r.node)
 	n.localMu.Lock()
 	defer n.localMu.Unlock()
 	n.local[number] = r

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -25,6 +27,9 @@ type replica struct {
 	// changed is closed by the next command, if wanted shows a waiter.
 	changed chan struct{}
 	wanted  atomic.Bool
+
+	// clock ends ticks while the shard has leases.
+	clock *tick.Keeper
 
 	*progress
 	// opened shows whether the state has a key range.
@@ -43,7 +48,9 @@ type replica struct {
 }
 
 func newReplica() *replica {
-	return &replica{state: shard.NewState(), changed: make(chan struct{}), progress: newProgress(), redirected: make(chan struct{}, 1)}
+	r := &replica{state: shard.NewState(), changed: make(chan struct{}), progress: newProgress(), redirected: make(chan struct{}, 1)}
+	r.clock = tick.NewKeeper(r, lock.Tick, func(seen uint64) string { return encode(shard.Tick{Seen: seen}) })
+	return r
 }
 
 // Apply implements rsm.StateMachine.
@@ -99,6 +106,7 @@ func (r *replica) Restore(in io.Reader) error {
 func (r *replica) wake() {
 	r.note(r.state.Era(), r.state.Epoch())
 	r.opened.Store(r.state.Epoch() > 0)
+	r.clock.See(r.state.Ticking())
 	if r.wanted.Swap(false) {
 		close(r.changed)
 		r.changed = make(chan struct{})

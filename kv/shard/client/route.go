@@ -108,6 +108,9 @@ func (r *route) advance(ctx context.Context, c shard.Advance) (shard.Answer, err
 // do applies a command, exactly once.
 func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	if local := r.local(); local != nil {
+		if r.needsVersion(c) {
+			return r.doVersion(ctx, local.node, c)
+		}
 		return local.do(ctx, c)
 	}
 	client, err := r.acquire()
@@ -115,6 +118,9 @@ func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 		return shard.Answer{}, notApplied(err)
 	}
 	defer r.release()
+	if r.needsVersion(c) {
+		return r.doVersion(ctx, client, c)
+	}
 	result, err := client.Do(ctx, encode(c))
 	if err != nil {
 		return shard.Answer{}, err

@@ -43,6 +43,8 @@ type Store struct {
 	chores, loops sched.WaitGroup
 	mu            sync.Mutex
 	closing       bool
+	// lessors has a *lessor for the ID of each lease that has not ended.
+	lessors sync.Map
 
 	watching sync.Once // starts the goroutine that closes done
 	done     chan struct{}

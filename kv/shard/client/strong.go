@@ -17,9 +17,10 @@ var ErrSeveralShards = errors.New("the keys span several shards, which do not sh
 // other transactions, except for Watch and for Get with a nonzero age.
 //
 // Within one shard, calls work as in package kv/client and use that shard's
-// revisions, but there are no leases. Across shards, Txn and Get run as
-// transactions and Answer.Revision is 0; Watch and reads at an old revision
-// fail with ErrSeveralShards.
+// revisions. Across shards, Txn and Get run as transactions, Watch keeps only
+// the order of each key's changes, and Answer.Revision and Change.Revision are
+// 0. Calls that name a revision, and puts with a lease, then fail with
+// ErrSeveralShards. The result is also a [kv.Follower].
 func (s *Store) Strong() kv.Store { return strong{s} }
 
 type strong struct{ store *Store }
@@ -27,6 +28,9 @@ type strong struct{ store *Store }
 // Txn implements kv.Store.
 func (s strong) Txn(ctx context.Context, txn kv.Txn) (a kv.Answer, err error) {
 	if err := (kv.Command{Do: &txn}).Check(); err != nil {
+		return a, notApplied(err)
+	}
+	if err := s.store.attach(ctx, &txn); err != nil {
 		return a, notApplied(err)
 	}
 	whole := true

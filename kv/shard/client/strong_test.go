@@ -123,7 +123,7 @@ func TestRevisionsAndWatchesWithinOneShard(t *testing.T) {
 		_, err = s.Get(ctx, old, 0)
 		require.ErrorIs(t, err, ErrSeveralShards)
 		var last error
-		for _, last = range s.Watch(ctx, kv.Prefix(""), 0) {
+		for _, last = range s.Watch(ctx, kv.Prefix(""), first) {
 		}
 		require.ErrorIs(t, last, ErrSeveralShards)
 		for _, last = range s.Watch(limited(t, time.Second), kv.Span{}, first) {

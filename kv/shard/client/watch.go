@@ -1,10 +1,12 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,59 +17,127 @@ import (
 
 // Watch implements kv.Store.
 func (s strong) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
+	return s.store.changes(ctx, watch{span: span, from: from})
+}
+
+// Follow implements kv.Follower.
+func (s strong) Follow(ctx context.Context, span kv.Span) iter.Seq2[kv.Change, error] {
+	return s.store.changes(ctx, watch{span: span, content: true})
+}
+
+// watch is one run of Watch or Follow. Each shard that it reads has one cursor,
+// and each key is under one cursor at a time, so its changes stay in order.
+type watch struct {
+	store *Store
+	span  kv.Span
+	// from is the first revision of interest, or 0. content asks for the pairs
+	// before the changes.
+	from    uint64
+	content bool
+	yield   func(kv.Change, error) bool
+	// arrived has the parts of the span whose cursors have reached the beginning
+	// of a merged shard, and wait for those of its other sources.
+	arrived map[int][]kv.Span
+}
+
+// cursor is a watch's position in one shard.
+type cursor struct {
+	shard int
+	shard.Changes
+}
+
+func (s *Store) changes(ctx context.Context, w watch) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
-		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {
+		w := w
+		w.store, w.yield, w.arrived = s, yield, map[int][]kv.Span{}
+		cursors, first, err := w.start(ctx)
+		if err == nil && (!w.content || yield(first, nil)) {
+			err = w.tail(ctx, cursors)
+		}
+		if err != nil {
 			yield(kv.Change{}, fmt.Errorf("shard: watch: %w", err))
 		}
 	}
 }
 
-// watch calls tell for each revision with changes, until it returns false.
-func (s strong) watch(ctx context.Context, span kv.Span, from uint64, tell func(kv.Change) bool) error {
-	if err := kv.Get(span).CheckGet(); err != nil {
-		return err
-	}
-	t := s.store.table.Load()
-	i, whole := t.splits.Within(span)
-	if !whole {
-		return ErrSeveralShards
-	}
-	if err := s.store.ready(ctx); err != nil {
-		return err
-	}
-	if from == 0 {
-		// The revision is one of this shard, or of a later owner of the keys.
-		now, err := s.Get(ctx, kv.Op{Kind: kv.KindGet, Span: span, Without: kv.WithoutPairs}, 0)
-		if err != nil {
-			return err
-		} else if now.Revision == 0 {
-			return ErrSeveralShards
+// cursors returns a cursor for each serving shard that has keys of the span.
+func (w *watch) cursors(t *table) (all []cursor) {
+	for _, sh := range t.Serving {
+		if part, ok := sh.Overlap(w.span); ok {
+			all = append(all, cursor{sh.Number, shard.Changes{Span: part, From: w.from}})
 		}
-		from = now.Revision + 1
 	}
-	return s.store.tail(ctx, []cursor{{t.numbers[i], shard.Changes{Span: span, From: from}, from}}, tell)
+	if len(all) == 0 { // the span is empty
+		return []cursor{{t.numbers[t.splits.Of(w.span.Key)], shard.Changes{Span: w.span, From: w.from}}}
+	}
+	return all
 }
 
-// cursor is a watch's position in one shard. Revisions below floor are skipped.
-type cursor struct {
-	shard int
-	shard.Changes
-	floor uint64
+// start returns the first cursors, and the content before them.
+func (w *watch) start(ctx context.Context) (cursors []cursor, content kv.Change, err error) {
+	s := w.store
+	if err := kv.Get(w.span).CheckGet(); err != nil {
+		return nil, content, err
+	}
+	if err := s.ready(ctx); err != nil {
+		return nil, content, err
+	}
+	if w.from != 0 {
+		if cursors = w.cursors(s.table.Load()); len(cursors) > 1 {
+			err = fmt.Errorf("%w: watch from revision 0, or use kv.Follow", ErrSeveralShards)
+		}
+		return cursors, content, err
+	}
+	read := map[int]kv.Answer{}
+	for {
+		cursors = w.cursors(s.table.Load())
+		unread := slices.DeleteFunc(slices.Clone(cursors), func(c cursor) bool { return read[c.shard].Outcome == kv.Done })
+		if len(unread) == 0 {
+			break
+		}
+		// A read that has gone to the successors of its shard is not used: that shard
+		// is in no later table.
+		answers, errs := make([]kv.Answer, len(unread)), make([]error, len(unread))
+		s.together(len(unread), func(i int) {
+			get := kv.Get(unread[i].Span)
+			if !w.content {
+				get.Without = kv.WithoutPairs
+			}
+			answers[i], errs[i] = strong{s}.Get(ctx, get, 0)
+		})
+		if err := cmp.Or(errs...); err != nil {
+			return nil, content, err
+		}
+		for i, c := range unread {
+			read[c.shard] = answers[i]
+		}
+	}
+	for i, c := range cursors {
+		a := read[c.shard]
+		cursors[i].From, content.Pairs = a.Revision+1, append(content.Pairs, a.Results[0].Pairs...)
+		if len(cursors) == 1 {
+			content.Revision = a.Revision
+		}
+	}
+	return cursors, content, nil
 }
 
 // polled has the changes at a cursor, and the cursors that come after them.
 type polled struct {
 	pairs []kv.Pair
-	floor uint64
 	next  []cursor
+	// owned has, for each cursor that begins a successor, all keys of the watch
+	// that the successor owns.
+	owned []kv.Span
 	err   error
 }
 
-// tail passes on the changes from the cursors on. A key has one cursor at a time,
-// so its changes stay in order.
-func (s *Store) tail(ctx context.Context, cursors []cursor, tell func(kv.Change) bool) error {
+// tail yields the changes from the cursors on. It holds at most one response for
+// each of them.
+func (w *watch) tail(ctx context.Context, cursors []cursor) error {
+	rt := w.store.rt
 	var polls sched.WaitGroup
-	defer polls.Wait(s.rt)
+	defer polls.Wait(rt)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var mu sync.Mutex
@@ -75,12 +145,13 @@ func (s *Store) tail(ctx context.Context, cursors []cursor, tell func(kv.Change)
 	var arrived sched.Notifier
 	for running := 0; ; {
 		var p polled
-		if running == 0 && len(cursors) == 1 {
-			p = s.poll(ctx, cursors[0])
+		alone := running == 0 && len(cursors) == 1
+		if alone {
+			p = w.poll(ctx, cursors[0])
 		} else {
 			for _, c := range cursors {
-				polls.Go(s.rt, func() {
-					p := s.poll(ctx, c)
+				polls.Go(rt, func() {
+					p := w.poll(ctx, c)
 					mu.Lock()
 					defer mu.Unlock()
 					ready = append(ready, p)
@@ -89,36 +160,71 @@ func (s *Store) tail(ctx context.Context, cursors []cursor, tell func(kv.Change)
 			}
 			mu.Lock()
 			for len(ready) == 0 {
-				arrived.Wait(s.rt, &mu, time.Time{})
+				arrived.Wait(rt, &mu, time.Time{})
 			}
 			p, ready, running = ready[0], ready[1:], running+len(cursors)-1
 			mu.Unlock()
 		}
-		if cursors = p.next; p.err != nil {
+		if p.err != nil {
 			return p.err
 		}
-		for pairs := p.pairs; len(pairs) > 0; {
-			n, revision := 1, pairs[0].ModRevision
-			for n < len(pairs) && pairs[n].ModRevision == revision {
-				n++
-			}
-			if revision >= p.floor && !tell(kv.Change{Revision: revision, Pairs: pairs[:n:n]}) {
-				return nil
-			}
-			pairs = pairs[n:]
+		if !w.deliver(p.pairs, alone && len(w.arrived) == 0) {
+			return nil
+		}
+		if cursors = p.next; p.owned != nil {
+			cursors = w.join(p)
 		}
 	}
 }
 
+// deliver yields pairs by revision, and reports whether the caller wants more. A
+// watch can resume after a revision only if it is of the whole span.
+func (w *watch) deliver(pairs []kv.Pair, whole bool) bool {
+	for len(pairs) > 0 {
+		n, revision := 1, pairs[0].ModRevision
+		for n < len(pairs) && pairs[n].ModRevision == revision {
+			n++
+		}
+		change := kv.Change{Pairs: pairs[:n:n]}
+		if whole {
+			change.Revision = revision
+		}
+		if revision >= w.from && !w.yield(change, nil) {
+			return false
+		}
+		pairs = pairs[n:]
+	}
+	return true
+}
+
+// join returns a cursor for each successor whose sources have all been read.
+func (w *watch) join(p polled) (cursors []cursor) {
+	for i, c := range p.next {
+		parts := append(w.arrived[c.shard], c.Span)
+		slices.SortFunc(parts, func(a, b kv.Span) int { return cmp.Compare(a.Key, b.Key) })
+		c.Span = parts[0]
+		for _, part := range parts[1:] {
+			if part.Key == c.End {
+				c.End = part.End
+			}
+		}
+		if w.arrived[c.shard] = parts; c.Span == p.owned[i] {
+			delete(w.arrived, c.shard)
+			cursors = append(cursors, c)
+		}
+	}
+	return cursors
+}
+
 // poll waits for changes at a cursor. After the last ones of a retired shard, it
 // returns cursors at the beginning of the successors.
-func (s *Store) poll(ctx context.Context, c cursor) polled {
-	a, err := s.send(ctx, shard.Request{Shard: c.shard, Command: c.Changes})
+func (w *watch) poll(ctx context.Context, c cursor) polled {
+	a, err := w.store.send(ctx, shard.Request{Shard: c.shard, Command: c.Changes})
 	switch {
 	case err != nil:
 		return polled{err: err}
 	case a.Outcome == shard.Moved:
-		return s.succeed(ctx, c)
+		return w.succeed(ctx, c)
 	case a.Outcome == shard.Blocked:
 		return polled{next: []cursor{c}}
 	case a.Outcome != shard.Done:
@@ -129,18 +235,19 @@ func (s *Store) poll(ctx context.Context, c cursor) polled {
 		return polled{err: errors.New("the response has no changes")}
 	}
 	c.From = max(c.From, a.Keys.Revision+1)
-	return polled{pairs: a.Keys.Results[0].Pairs, floor: c.floor, next: []cursor{c}}
+	return polled{pairs: a.Keys.Results[0].Pairs, next: []cursor{c}}
 }
 
-func (s *Store) succeed(ctx context.Context, c cursor) (p polled) {
-	t, err := s.tableWhen(ctx, func(t *table) bool { return !t.Serves(c.shard) })
+func (w *watch) succeed(ctx context.Context, c cursor) (p polled) {
+	t, err := w.store.tableWhen(ctx, func(t *table) bool { return !t.Serves(c.shard) })
 	if err != nil {
 		return polled{err: err}
 	}
 	rest := c.Span
 	for _, next := range t.Successors(c.shard) {
 		if part, ok := next.Overlap(rest); ok && part.Key == rest.Key {
-			p.next = append(p.next, cursor{next.Number, shard.Changes{Span: part}, c.floor})
+			owned, _ := next.Overlap(w.span)
+			p.next, p.owned = append(p.next, cursor{next.Number, shard.Changes{Span: part}}), append(p.owned, owned)
 			if rest.Key = part.End; part.End == rest.End {
 				return p
 			}

@@ -1,0 +1,93 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/discovery"
+	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+var _ discovery.Store = (*Store)(nil)
+
+// leaseKeys puts keys under a new lease.
+func leaseKeys(t *testing.T, s *shard.Store, ttl time.Duration, keys ...string) *client.Lease {
+	lease, err := s.Lease(within(t, time.Hour), ttl)
+	require.NoError(t, err)
+	for _, key := range keys {
+		_, err := kv.In[int](s.Strong(), "").WithLease(lease.ID()).Put(within(t, time.Minute), key, 0)
+		require.NoError(t, err)
+	}
+	return lease
+}
+
+func splitAtM(c *Config) { c.Splits = []string{"m"} }
+
+func TestLeasesInAStaticStore(t *testing.T) {
+	simulate(t, 1, splitAtM, func(t *testing.T, w *world) {
+		ctx, s, remote := within(t, time.Hour), w.at(1), w.dial()
+		defer func() { require.NoError(t, remote.Close(ctx)) }()
+		w.crash(3) // before it has announced its version
+		for _, store := range []*shard.Store{s.Shards(), remote} {
+			_, err := kv.In[int](store.Strong(), "").WithLease(leaseKeys(t, store, time.Second).ID()).Put(ctx, "a", 0)
+			require.ErrorIs(t, err, replicated.ErrVersion)
+		}
+		w.start(3)
+		time.Sleep(5 * time.Second)
+
+		id := leaseKeys(t, s.Shards(), 2*time.Second, "a", "x").ID()
+		leased := kv.Op{Kind: kv.KindPut, Span: kv.Span{Key: "b"}, Lease: id}
+		kept := kv.Op{Kind: kv.KindPut, Span: kv.Span{Key: "a"}, Keep: kv.KeepLease}
+		for _, op := range []kv.Op{leased, kept} {
+			_, err := s.Strong().Txn(ctx, kv.Txn{Then: []kv.Op{op, kv.Put("y", "")}})
+			require.ErrorIs(t, err, shard.ErrSeveralShards)
+		}
+		_, err := w.at(2).Strong().Txn(ctx, kv.Txn{Then: []kv.Op{leased}})
+		require.ErrorIs(t, err, kv.ErrNoLease, "another store would not renew it")
+		_, err = kv.In[int](s, "", kv.Causal).WithLease(id).Put(ctx, "a", 0)
+		require.ErrorIs(t, err, kv.ErrConsistency)
+		_, err = s.Lease(ctx, 0)
+		require.ErrorContains(t, err, "expected an ID from 1")
+
+		revoked := leaseKeys(t, remote, time.Hour, "c", "z")
+		require.Len(t, everything(t, w.at(2)), 4)
+		require.NoError(t, revoked.Revoke(ctx))
+		time.Sleep(6 * time.Second)
+		require.Len(t, everything(t, w.at(2)), 2)
+		w.crash(1)
+		until(t, "the keys of a dead node expire", func() bool { return len(everything(t, w.at(2))) == 0 })
+	})
+}
+
+func TestLeasesOutliveHandoffsAndFailovers(t *testing.T) {
+	simulate(t, 2, placed, func(t *testing.T, w *world) {
+		ctx, s, remote := within(t, time.Hour), w.at(1).Shards(), w.dial()
+		defer func() { require.NoError(t, remote.Close(ctx)) }()
+		var many []string
+		for i := range 70 { // more than a lease tracks one by one
+			many = append(many, fmt.Sprint("k", i))
+		}
+		kept, revoked := leaseKeys(t, remote, 8*time.Second, "a", "x"), leaseKeys(t, s, 8*time.Second, append(many, "z")...)
+		require.NoError(t, s.Split(ctx, "m"))
+		require.NoError(t, s.Split(ctx, "f"))
+		require.NoError(t, s.Merge(ctx, "m"))
+		w.crash(2)
+		time.Sleep(12 * time.Second)
+		require.NoError(t, kept.Context().Err())
+		require.Len(t, everything(t, w.at(3)), 73)
+		require.NoError(t, revoked.Revoke(ctx))
+		require.Len(t, everything(t, w.at(3)), 2)
+
+		w.net.Isolate("client")
+		until(t, "a key expires", func() bool { return len(everything(t, w.at(3))) < 2 })
+		require.ErrorIs(t, context.Cause(kept.Context()), client.ErrLost)
+		until(t, "both keys expire", func() bool { return len(everything(t, w.at(3))) == 0 })
+	})
+}
