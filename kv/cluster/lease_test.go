@@ -32,9 +32,9 @@ func splitAtM(c *Config) { c.Splits = []string{"m"} }
 
 func TestLeasesInAStaticStore(t *testing.T) {
 	simulate(t, 1, splitAtM, func(t *testing.T, w *world) {
+		w.crash(3) // before it has announced its version
 		ctx, s, remote := within(t, time.Hour), w.at(1), w.dial()
 		defer func() { require.NoError(t, remote.Close(ctx)) }()
-		w.crash(3) // before it has announced its version
 		for _, store := range []*shard.Store{s.Shards(), remote} {
 			_, err := kv.In[int](store.Strong(), "").WithLease(leaseKeys(t, store, time.Second).ID()).Put(ctx, "a", 0)
 			require.ErrorIs(t, err, replicated.ErrVersion)

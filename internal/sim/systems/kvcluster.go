@@ -13,9 +13,10 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// KVCluster is package kv/cluster: the workload of Shard, and beside it causal
-// and eventual keys on the same host. Each of those is written once. A node
-// that was repaired must not start, so there is no corruption.
+// KVCluster is package kv/cluster: the workload of Shard with leases and
+// watches, and beside it causal and eventual keys on the same host. Each of
+// those is written once. A node that was repaired must not start, so there is no
+// corruption.
 var KVCluster = &sim.System{
 	Name:     "kv-cluster",
 	Marks:    cluster.Marks("shard"),
@@ -23,6 +24,7 @@ var KVCluster = &sim.System{
 	Faults:   []string{"transfer", "members", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
 		r, stores := newShardRun(w), map[*cluster.Node]*kvcluster.Store{}
+		leased := &leasedKeys{shardRun: r}
 		leaving := map[*sim.Machine]bool{}
 		weak := []*weakKeys{{w: w, consistency: kv.Causal, leaving: leaving}, {w: w, consistency: kv.Eventual, leaving: leaving}}
 		c := cluster.New(w, cluster.Application{
@@ -47,6 +49,7 @@ var KVCluster = &sim.System{
 			},
 			Serve: func(n *cluster.Node) {
 				n.Work(func(ctx context.Context) error { return r.do(ctx, n) })
+				leased.work(n)
 				for _, k := range weak {
 					n.Work(func(ctx context.Context) error { return k.do(ctx, n.Process, stores[n].Weak(k.consistency)) })
 				}
@@ -54,6 +57,7 @@ var KVCluster = &sim.System{
 		})
 		return checking(c.Service(), func() {
 			r.check(c)
+			leased.check(c)
 			if c.At(c.Replicas()[0], func(ctx context.Context, n *cluster.Node) error { return n.Groups[0].Backup(ctx, io.Discard) }) == nil {
 				w.Failf(apiContract, "a backup of one shard passes for one of the store")
 			}

@@ -204,8 +204,8 @@ func (w *watch) join(p polled) (cursors []cursor) {
 		slices.SortFunc(parts, func(a, b kv.Span) int { return cmp.Compare(a.Key, b.Key) })
 		c.Span = parts[0]
 		for _, part := range parts[1:] {
-			if part.Key == c.End {
-				c.End = part.End
+			if part.Key == c.Span.End {
+				c.Span.End = part.End
 			}
 		}
 		if w.arrived[c.shard] = parts; c.Span == p.owned[i] {
