@@ -16,6 +16,7 @@ import (
 // evidence draws schedules of.
 
 func FuzzBalanceSchedules(f *testing.F)    { schedules(f, "balance") }
+func FuzzBenOrSchedules(f *testing.F)      { schedules(f, "benor") }
 func FuzzScaleSchedules(f *testing.F)      { schedules(f, "scale") }
 func FuzzCounterSchedules(f *testing.F)    { schedules(f, "counter") }
 func FuzzDetectorSchedules(f *testing.F)   { schedules(f, "detector") }
@@ -36,7 +37,7 @@ func schedules(f *testing.F, protocol string) {
 
 // targets are the fuzz targets of schedules, by protocol.
 var targets = map[string]func(*testing.F){
-	"balance": FuzzBalanceSchedules, "scale": FuzzScaleSchedules,
+	"balance": FuzzBalanceSchedules, "benor": FuzzBenOrSchedules, "scale": FuzzScaleSchedules,
 	"counter": FuzzCounterSchedules, "detector": FuzzDetectorSchedules, "lock": FuzzLockSchedules, "multipaxos": FuzzMultiPaxosSchedules, "paxos": FuzzPaxosSchedules,
 	"raft": FuzzRaftSchedules, "twopc": FuzzTwoPhaseCommitSchedules, "kv": FuzzKVSchedules,
 	"recovery": FuzzRecoverySchedules, "eventual": FuzzEventualSchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,

@@ -18,7 +18,7 @@ var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
 	"counter/group", "detector/group", "paxos/group", "twopc/paxoscommit/group", "lock/client",
 	"kv/client", "kv/causal/group", "kv/eventual/group", "kv/shard/client", "kv/cluster",
-	"internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
+	"benor/group", "internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
 }
 
 // unsimulated are their files that the simulator never enters.

@@ -4,6 +4,7 @@ package protocols
 
 import (
 	"github.com/tenet-go/tenet/balance/balancetest"
+	"github.com/tenet-go/tenet/benor/benortest"
 	"github.com/tenet-go/tenet/counter/countertest"
 	"github.com/tenet-go/tenet/detector/detectortest"
 	"github.com/tenet-go/tenet/explore/evidence"
@@ -39,5 +40,6 @@ func All() []*evidence.Protocol {
 		balancetest.Evidence(),
 		scaletest.Evidence(),
 		recoverytest.Evidence(),
+		benortest.Evidence(),
 	}
 }

@@ -19,5 +19,6 @@ func All() []*sim.System {
 		Causal,
 		Eventual,
 		PaxosCommit,
+		BenOr,
 	}
 }

@@ -1,0 +1,3 @@
+---- MODULE MCCoins ----
+EXTENDS BenOr
+====

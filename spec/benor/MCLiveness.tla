@@ -1,0 +1,3 @@
+---- MODULE MCLiveness ----
+EXTENDS BenOr
+====

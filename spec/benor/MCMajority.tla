@@ -1,0 +1,3 @@
+---- MODULE MCMajority ----
+EXTENDS BenOr
+====

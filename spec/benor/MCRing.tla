@@ -1,0 +1,3 @@
+---- MODULE MCRing ----
+EXTENDS BenOr
+====
