@@ -57,7 +57,9 @@ func newLimitsCAP() *cobra.Command {
 		if err != nil || dir == "" {
 			return err
 		}
-		write := func(name, history string) error { return os.WriteFile(filepath.Join(dir, name), []byte(history), 0o666) }
+		write := func(name, history string) error {
+			return os.WriteFile(filepath.Join(dir, name), []byte(history), 0o666)
+		}
 		if err := cmp.Or(os.MkdirAll(dir, 0o777), write("strong.edn", strong), write("eventual.edn", eventual)); err != nil {
 			return fmt.Errorf("--histories: %w", err)
 		}
