@@ -301,11 +301,14 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 	}
 	defer func() { c.connecting <- struct{}{} }()
 	refusals := 0
-	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+	for pause, attempts := time.Millisecond, 0; ; pause, attempts = min(2*pause, time.Second), attempts+1 {
 		c.mu.Lock()
 		if len(c.book.addresses) == 0 {
 			c.mu.Unlock()
 			return nil, errors.New("replicated: no address to dial")
+		}
+		if c.link != nil && attempts == 0 && !c.link.alive() {
+			c.book.postpone(c.link.address)
 		}
 		l, closed, address := c.link, c.closed, c.book.addresses[0]
 		known := len(c.book.addresses)
@@ -316,7 +319,12 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 		case l != nil && l.alive():
 			return l, c.open(l)
 		}
-		next, err := c.connect(ctx, address)
+		attempt, cancel := ctx, context.CancelFunc(func() {})
+		if attempts < known-1 { // a node without power does not refuse, and others may be up
+			attempt, cancel = c.rt.WithTimeout(ctx, clientInterval)
+		}
+		next, err := c.connect(attempt, address)
+		cancel()
 		c.mu.Lock()
 		c.book.postpone(address)
 		c.mu.Unlock()
@@ -378,6 +386,7 @@ func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 		return nil, errors.Join(errOtherOrigin, conn.Close())
 	}
 	l.limits = first.limits
+	l.heard.Store(true)
 	c.hear(l, first)
 	if first.removed {
 		return nil, errors.Join(fmt.Errorf("replicated: the node at %s was removed from the cluster", address), conn.Close())
@@ -428,6 +437,7 @@ func (c *Client) receive(l *link) {
 		if err != nil {
 			return
 		}
+		l.heard.Store(true)
 		switch m, _ := decode(b); m := m.(type) {
 		case answer:
 			l.answer(m)

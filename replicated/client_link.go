@@ -18,6 +18,7 @@ type link struct {
 	lost       chan struct{}          // closed when the connection is gone
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
+	heard      atomic.Bool            // a message has arrived since stayInTouch last looked
 	timed      atomic.Bool            // the node reads timeouts
 	traced     atomic.Bool            // the node reads spans
 	required   atomic.Uint64          // a version that the log is known to require

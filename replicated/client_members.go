@@ -125,7 +125,8 @@ const idleIntervals = 30
 // stayInTouch redials a lost connection even while no call needs it, so that an
 // idle client sees membership changes. It also switches away from a node that
 // has had no leader for several seconds, because that node may be partitioned
-// or may have missed its removal.
+// or may have missed its removal. After a missed heartbeat, it switches if
+// another node knows of a new leader.
 func (c *Client) stayInTouch() {
 	for last, idle := machine.RequestID(0), 0; ; {
 		select {
@@ -134,7 +135,12 @@ func (c *Client) stayInTouch() {
 			return
 		}
 		c.mu.Lock()
-		l, address := c.link, c.book.addresses[0]
+		l := c.link
+		silent := l != nil && !l.heard.Swap(false)
+		if silent {
+			c.book.postpone(l.address)
+		}
+		address := c.book.addresses[0]
 		if idle++; c.last != last {
 			last, idle = c.last, 0
 		}
@@ -146,7 +152,7 @@ func (c *Client) stayInTouch() {
 		if leaves {
 			l.leave()
 		}
-		if leaves || l == nil || l.alive() && l.leaderless.Load() < patience {
+		if leaves || l == nil || l.alive() && l.leaderless.Load() < patience && !silent {
 			continue
 		}
 		next, err := c.connect(c.ctx, address)
@@ -155,10 +161,16 @@ func (c *Client) stayInTouch() {
 		c.mu.Unlock()
 		switch {
 		case err != nil:
-		case (!l.alive() || next.leaderless.Load() == 0) && c.replace(l, next):
+		case l.inferior(next) && c.replace(l, next):
 			l.conn.Close() // what waits there is retried
 		default:
 			next.conn.Close()
 		}
 	}
+}
+
+// inferior reports whether a connection that is in doubt should give way to a new one.
+func (l *link) inferior(next *link) bool {
+	leader := *next.leader.Load()
+	return !l.alive() || leader != "" && (l.leaderless.Load() >= patience || leader != *l.leader.Load())
 }

@@ -283,3 +283,30 @@ func TestAWatchFollowsItsKeysThroughHandoffs(t *testing.T) {
 		require.Equal(t, sharding.Dropped, replicas[0].Phase)
 	})
 }
+
+// A node without power neither responds nor resets its connections.
+func TestCallsToOtherNodesFailOverBeforeTheirConnectionsTimeOut(t *testing.T) {
+	simulate(t, 6, func(c *Config) { placed(c); c.ElectionTimeout = 300 * time.Millisecond }, func(t *testing.T, w *world) {
+		ctx, s := within(t, time.Hour), w.at(1)
+		w.start(4)
+		require.NoError(t, s.Change(ctx, memberList(1, 2, 3, 4)...))
+		require.NoError(t, s.Shards().Move(ctx, "a", 2, 3, 4))
+		put := func() {
+			_, err := s.Strong().Txn(within(t, 3*time.Second), kv.Txn{Then: []kv.Op{kv.Put("a", "1")}})
+			assert.NoError(t, err)
+		}
+		get := func() {
+			_, err := s.Get(within(t, 3*time.Second), kv.Get(kv.Span{Key: "a"}), 0)
+			assert.NoError(t, err)
+		}
+		put()
+		get()
+		replicas := w.at(4).Shards().Nodes()
+		leader, _ := replicas[len(replicas)-1].Leader()
+		w.crash(leader)
+		var calls sync.WaitGroup
+		calls.Go(put)
+		calls.Go(get)
+		calls.Wait()
+	})
+}

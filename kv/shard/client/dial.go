@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -18,14 +17,14 @@ import (
 
 // layout is what a client in another process needs to know about a store.
 type layout struct {
-	timeout time.Duration
-	members []replicated.Member
+	timeout, interval time.Duration
+	members           []replicated.Member
 	// directory is nil if the node has none that is newer than the client's.
 	directory *directory.Directory
 }
 
 func (l *layout) appendTo(b []byte) []byte {
-	b = wire.AppendUint(wire.AppendUint(b, uint64(l.timeout)), len(l.members))
+	b = wire.AppendUint(wire.AppendUints(b, uint64(l.timeout), uint64(l.interval)), len(l.members))
 	for _, m := range l.members {
 		b = wire.AppendString(wire.AppendUint(b, m.ID), m.Address)
 	}
@@ -37,7 +36,10 @@ func (l *layout) appendTo(b []byte) []byte {
 
 func decodeLayout(b []byte) (*layout, error) {
 	r := wire.NewReader(b)
-	l := &layout{timeout: max(time.Duration(r.AtMost("the timeout", math.MaxInt64)), time.Millisecond)}
+	duration := func(what string) time.Duration {
+		return min(max(time.Duration(r.Uvarint(what)), time.Millisecond), time.Hour)
+	}
+	l := &layout{timeout: duration("timeout"), interval: duration("election timeout")}
 	for range r.CountOf("number of members", 2) {
 		l.members = append(l.members, replicated.Member{ID: r.Node(), Address: r.String("address")})
 	}
@@ -70,7 +72,7 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 	}
 	var members atomic.Pointer[[]replicated.Member]
 	members.Store(&l.members)
-	s.timeout, s.members = l.timeout, func() []replicated.Member { return slices.Clone(*members.Load()) }
+	s.timeout, s.interval, s.members = l.timeout, l.interval, func() []replicated.Member { return slices.Clone(*members.Load()) }
 	s.publish(l.directory)
 	close(s.opened)
 	s.loops.Go(s.rt, func() { s.followLayout(slices.Clone(addresses), &members) })

@@ -108,7 +108,7 @@ func (n *node) place() {
 
 // adjustVoters takes one step toward the wanted voters of the first group.
 func (n *node) adjustVoters(have, want []machine.NodeID) {
-	ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+	ctx, cancel := n.step()
 	defer cancel()
 	var err error
 	if at := slices.IndexFunc(want, func(id machine.NodeID) bool { return !slices.Contains(have, id) }); at >= 0 {

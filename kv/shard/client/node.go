@@ -26,8 +26,6 @@ type node struct {
 	server *replicated.Server
 	id     machine.NodeID
 	logger *slog.Logger
-	// interval is the election timeout, and the unit of all times of placement.
-	interval time.Duration
 	// first is the replica of shard 0, whose group all nodes are members of. It
 	// holds the directory.
 	first   *replica
@@ -59,8 +57,8 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 	c.Splits, c.FirstGroup = slices.Clone(c.Splits), cmp.Or(c.FirstGroup, 1)
 	settings := server.Config()
 	s := newStore(sched.Of(server.Host()), settings.Client(c.FirstGroup))
-	n := &node{Store: s, config: c, server: server, id: settings.ID, logger: settings.Logger, interval: settings.ElectionTimeout, local: map[int]*replica{}}
-	s.node, s.timeout = n, cmp.Or(c.Timeout, 2*time.Second)
+	n := &node{Store: s, config: c, server: server, id: settings.ID, logger: settings.Logger, local: map[int]*replica{}}
+	s.node, s.timeout, s.interval = n, cmp.Or(c.Timeout, 2*time.Second), settings.ElectionTimeout
 	n.static, n.endStatic = context.WithCancel(s.life)
 	if err := n.reopen(ctx); err != nil {
 		over, cancel := context.WithCancel(ctx)

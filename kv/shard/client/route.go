@@ -1,8 +1,8 @@
 package client
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -24,7 +24,7 @@ type route struct {
 	store   *Store
 	replica *replica
 	*progress
-	// leader is the node that last claimed to lead the shard, or 0.
+	// leader is the last leader that a replica named, or else that replica.
 	leader atomic.Uint64
 
 	mu sync.Mutex
@@ -208,9 +208,12 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 		t := s.table.Load()
 		holders, err := r.holders()
 		for _, m := range holders {
+			// A node responds within two intervals. Later rounds allow for large responses.
+			attempt, cancel := s.rt.WithTimeout(ctx, s.interval*5/2<<min(retries, 8))
 			var response []byte
-			if response, err = s.calls.Call(ctx, m.Address, request); err == nil {
-				return r.hearRemote(response)
+			response, err = s.calls.Call(attempt, m.Address, request)
+			if cancel(); err == nil {
+				return r.hearRemote(m.ID, response)
 			}
 			if ctx.Err() != nil || r.isClosed() {
 				break
@@ -220,20 +223,17 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 			return shard.Answer{}, replicated.ErrClosed
 		}
 		if stop := s.backOff(ctx, t, retries); stop != nil {
-			if errors.Is(err, stop) {
-				return shard.Answer{}, err
-			}
 			return shard.Answer{}, fmt.Errorf("%w: no replica of shard %d responds: %v", stop, r.Number, err) //nolint:errorlint // only the reason to stop is the cause
 		}
 	}
 }
 
-func (r *route) hearRemote(response []byte) (shard.Answer, error) {
+func (r *route) hearRemote(from machine.NodeID, response []byte) (shard.Answer, error) {
 	in := wire.InPlace(response)
 	leader, result := in.Uvarint("leader"), in.String("answer")
 	if err := in.End(); err != nil {
 		return shard.Answer{}, fmt.Errorf("the response of shard %d: %w", r.Number, err)
 	}
-	r.leader.Store(leader)
+	r.leader.Store(cmp.Or(leader, uint64(from)))
 	return r.hear(result)
 }

@@ -89,7 +89,7 @@ func (n *node) serveLayout(ctx context.Context, next uint64) ([]byte, error) {
 	if err := n.ready(ctx); err != nil {
 		return nil, fmt.Errorf("node %d is not yet a member of a running store: %w", n.id, err)
 	}
-	l := layout{timeout: n.timeout, members: n.members()}
+	l := layout{timeout: n.timeout, interval: n.interval, members: n.members()}
 	if t, err := n.tableWhen(ctx, func(t *table) bool { return t.Version >= next }); err == nil {
 		l.directory, l.members = t.Directory, n.members()
 	}

@@ -21,6 +21,8 @@ import (
 type Store struct {
 	rt      *sched.Scheduler
 	timeout time.Duration
+	// interval is the election timeout, and the unit of all times of placement.
+	interval time.Duration
 	// node is nil in a Store from Dial.
 	node  *node
 	table atomic.Pointer[table]

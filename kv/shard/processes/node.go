@@ -16,14 +16,18 @@ import (
 var program = processtest.Register("shard", func(s *processtest.Settings) (processtest.Node, error) { return start(s) })
 
 func start(s *processtest.Settings) (*node, error) {
-	store, err := cluster.Start(context.Background(), cluster.Config{
+	store, err := cluster.Start(context.Background(), configOf(s))
+	return &node{store, store}, err
+}
+
+func configOf(s *processtest.Settings) cluster.Config {
+	return cluster.Config{
 		Config: replicated.Config{
 			ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
 			ElectionTimeout: 200 * time.Millisecond, SnapshotBytes: 16 << 10, SegmentBytes: 64 << 10, // so that nodes start from snapshots
 		},
 		Splits: workload.Splits(), TxnTimeout: 400 * time.Millisecond,
-	})
-	return &node{store, store}, err
+	}
 }
 
 // node is a node in its process.

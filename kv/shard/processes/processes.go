@@ -7,7 +7,8 @@
 //   - After all faults heal, every node serves every workload. So a killed
 //     process leaves no lock behind.
 //
-// A program that calls [Evidence] must begin with processtest.Main.
+// [Growth] checks the same while nodes join and leave, and shards split, merge
+// and move. A program that calls either must begin with processtest.Main.
 package processes
 
 import (
@@ -89,6 +90,10 @@ func (r *run) round(ctx context.Context, c *faultrun.Cluster, decks []*processte
 	for _, one := range clients {
 		c.Expect(ctx, faultrun.Healed, one.try)
 	}
+	return r.check(ctx, c, all)
+}
+
+func (r *run) check(ctx context.Context, c *faultrun.Cluster, all *workload.Run) error {
 	verdicts, err := all.Check(context.WithoutCancel(ctx)) // an interrupted run is checked too
 	for i := range verdicts {
 		err = errors.Join(err, r.report(c, &verdicts[i]))
