@@ -82,8 +82,10 @@ func readCommand(r *wire.Reader) Command {
 		return Changes{readSpan(r), r.Uvarint("revision")}
 	case tagTick:
 		return Tick{r.Uvarint("tick")}
+	case tagPeek:
+		return readPeek(r)
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagTick)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagPeek)
 		return nil
 	}
 }
@@ -135,6 +137,14 @@ func readLook(r *wire.Reader) Look {
 		r.Fail("a look has a transaction, expected at most one read")
 	}
 	return c
+}
+
+func readPeek(r *wire.Reader) Peek {
+	tag, look := r.Byte("kind of read"), readLook(r)
+	if tag != tagLook || look.Seen.Spans.Len() > 0 || look.Seen.Revision != 0 {
+		r.Fail("expected a look without a read set")
+	}
+	return Peek{look.Get, r.Uvarint("revision"), r.Uvarint("limit")}
 }
 
 func readDeliver(r *wire.Reader) Deliver {

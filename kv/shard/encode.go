@@ -30,6 +30,7 @@ const (
 	tagDrop
 	tagChanges
 	tagTick
+	tagPeek
 )
 
 // AppendTo implements Command.
@@ -45,6 +46,11 @@ func (c Look) AppendTo(b []byte) []byte {
 		t.Then = []kv.Op{c.Get}
 	}
 	return appendAction(c.Seen.appendTo(append(b, tagLook)), &t)
+}
+
+// AppendTo implements Command.
+func (c Peek) AppendTo(b []byte) []byte {
+	return wire.AppendUints(Look{Get: c.Get}.AppendTo(append(b, tagPeek)), c.Revision, c.Limit)
 }
 
 // AppendTo implements Command.

@@ -15,7 +15,13 @@ type Spans struct {
 	// Single keys are apart from ranges, so that they are found by binary search.
 	// Both lists are in order.
 	keys, ranges []kv.Span
+	// older has further spans. Each level of a large set has more than twice the
+	// spans of the one before, so adding a span copies few on average.
+	older *Spans
 }
+
+// flatSpans is the size from which a level is not copied to add one span.
+const flatSpans = 32
 
 // SpansOf returns the set of the spans.
 func SpansOf(spans ...kv.Span) Spans { return Spans{}.With(spans...) }
@@ -26,7 +32,25 @@ func compareSpans(a, b kv.Span) int {
 
 // With returns the set with the given spans added.
 func (s Spans) With(spans ...kv.Span) Spans {
-	return Spans{merge(s.keys, spans, true), merge(s.ranges, spans, false)}
+	if s.Len() >= flatSpans {
+		if spans = slices.DeleteFunc(slices.Clone(spans), s.has); len(spans) > 0 && s.level() >= flatSpans {
+			older := s
+			s = Spans{older: &older}
+		}
+	}
+	s.keys, s.ranges = merge(s.keys, spans, true), merge(s.ranges, spans, false)
+	for s.older != nil && 2*s.level() >= s.older.level() {
+		s = s.joined()
+	}
+	return s
+}
+
+// level returns the number of spans in the first level.
+func (s Spans) level() int { return len(s.keys) + len(s.ranges) }
+
+// joined returns the set with its first two levels joined.
+func (s Spans) joined() Spans {
+	return Spans{merge(s.older.keys, s.keys, true), merge(s.older.ranges, s.ranges, false), s.older.older}
 }
 
 // merge returns a list with those spans added that are single keys, or are not.
@@ -45,12 +69,21 @@ func merge(list, spans []kv.Span, single bool) []kv.Span {
 }
 
 // Len returns the number of spans.
-func (s Spans) Len() int { return len(s.keys) + len(s.ranges) }
+func (s Spans) Len() int {
+	if s.older != nil {
+		return s.level() + s.older.Len()
+	}
+	return s.level()
+}
 
 // All yields the single keys in order, then the ranges.
 func (s Spans) All() iter.Seq[kv.Span] {
 	return func(yield func(kv.Span) bool) {
-		for _, list := range [...][]kv.Span{s.keys, s.ranges} {
+		flat := s
+		for flat.older != nil {
+			flat = flat.joined()
+		}
+		for _, list := range [...][]kv.Span{flat.keys, flat.ranges} {
 			for _, span := range list {
 				if !yield(span) {
 					return
@@ -64,7 +97,7 @@ func (s Spans) union(other Spans) Spans {
 	if s.Len() == 0 {
 		return other
 	}
-	return Spans{merge(s.keys, other.keys, true), merge(s.ranges, other.ranges, false)}
+	return s.With(slices.Collect(other.All())...)
 }
 
 // has reports whether this very span is in the set.
@@ -74,13 +107,13 @@ func (s Spans) has(span kv.Span) bool {
 		list = s.keys
 	}
 	_, found := slices.BinarySearchFunc(list, span, compareSpans)
-	return found
+	return found || s.older != nil && s.older.has(span)
 }
 
 // touches reports whether a key of the span is in a span of the set.
 func (s Spans) touches(span kv.Span) bool {
 	at, _ := slices.BinarySearchFunc(s.keys, kv.Span{Key: span.Key}, compareSpans)
-	if at < len(s.keys) && span.Contains(s.keys[at].Key) {
+	if at < len(s.keys) && span.Contains(s.keys[at].Key) || s.older != nil && s.older.touches(span) {
 		return true
 	}
 	return slices.ContainsFunc(s.ranges, func(r kv.Span) bool {
@@ -94,7 +127,8 @@ func (s Spans) overlaps(other Spans) bool {
 	if s.Len() > other.Len() {
 		s, other = other, s
 	}
-	return slices.ContainsFunc(s.keys, other.touches) || slices.ContainsFunc(s.ranges, other.touches)
+	return slices.ContainsFunc(s.keys, other.touches) || slices.ContainsFunc(s.ranges, other.touches) ||
+		s.older != nil && s.older.overlaps(other)
 }
 
 func (s Spans) String() string {

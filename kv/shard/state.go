@@ -183,6 +183,8 @@ func (s *State) Ask(q Question) (a Answer, by ID) {
 		a, by = s.recall(q)
 	case Wait:
 		a.Outcome, by = s.wait(q.ID)
+	case Peek:
+		a = s.peek(&q)
 	case Changes:
 		a = s.changes(q)
 	}

@@ -77,6 +77,14 @@ func (r *route) local() *replica {
 
 // carryOut executes a command, avoiding the log where possible.
 func (r *route) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
+	if look, ok := c.(shard.Look); ok {
+		if peek, worthwhile := look.Peek(); worthwhile {
+			a, err := r.carryOut(ctx, peek)
+			if a, confirmed := look.Confirm(a); confirmed || err != nil {
+				return a, err
+			}
+		}
+	}
 	switch c := c.(type) {
 	case shard.Question:
 		if local := r.local(); local != nil {
