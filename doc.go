@@ -10,6 +10,7 @@
 //	I want                                      call                  documented in
 //	my own state machine, replicated            replicated.Start      replicated
 //	... by primary-backup or a chain            recovery.Start        recovery
+//	... on nodes that may lie (Byzantine)       group.Start           bft/group
 //	a linearizable key-value store              StartKV               kv, kv/client
 //	... with etcd's API (a nested module)       server.Start          kv/server
 //	... with shards and three consistencies     cluster.Start         kv/cluster

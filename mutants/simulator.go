@@ -16,7 +16,7 @@ const simulatorBugs = "internal/sim/testdata/bugs"
 // that lists a prefix of its file.
 var searches = []search{
 	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
-	{"paxoscommit", "twopc/", 200},
+	{"paxoscommit", "twopc/", 200}, {"bft", "bft/", 200},
 	{"persistent", "rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go replicated/version.go replicated/comparer.go", 1000},
 	{"replicated", "", 3000},
 }

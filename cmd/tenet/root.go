@@ -33,7 +33,8 @@ use an installed tenet: go run turns every failure into exit code 1.`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newLimits(), newNode(), newKV())
+	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newLimits())
+	root.AddCommand(newNode(), newKV(), newBFT())
 	root.SetFlagErrorFunc(suggestFlag)
 	explainArguments(root)
 	return root

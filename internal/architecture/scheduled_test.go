@@ -16,7 +16,7 @@ const (
 // simulated are the packages that the deterministic simulator runs.
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
-	"counter/group", "detector/group", "paxos/group", "twopc/paxoscommit/group", "lock/client",
+	"counter/group", "detector/group", "paxos/group", "twopc/paxoscommit/group", "lock/client", "bft/group", "bft/group/grouptest",
 	"kv/client", "kv/causal/group", "kv/eventual/group", "kv/shard/client", "kv/cluster",
 	"benor/group", "internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
 }

@@ -2,7 +2,10 @@
 // host, for Tenet's own tests.
 package systems
 
-import "github.com/tenet-go/tenet/internal/sim"
+import (
+	"github.com/tenet-go/tenet/bft/group/grouptest"
+	"github.com/tenet-go/tenet/internal/sim"
+)
 
 // All returns all systems.
 func All() []*sim.System {
@@ -20,5 +23,6 @@ func All() []*sim.System {
 		Eventual,
 		PaxosCommit,
 		BenOr,
+		grouptest.System,
 	}
 }

@@ -1,0 +1,419 @@
+package group
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/bft"
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+var (
+	markProof     = sched.NewMark("bft: a node reports a proof of equivocation")
+	markCertified = sched.NewMark("bft: a node's snapshot is certified")
+	markChunk     = sched.NewMark("bft: a chunk of a snapshot arrives")
+	markRejected  = sched.NewMark("bft: a fetched snapshot has the wrong hash")
+	markInstalled = sched.NewMark("bft: a fetched snapshot is installed")
+)
+
+const (
+	// chunkBytes is the size of the chunks in which snapshots travel.
+	chunkBytes = 256 << 10
+	// chunkTicks is how many times Config.Timeout a chunk may take.
+	chunkTicks = 8
+)
+
+// checkpoints takes, certifies, serves and fetches snapshots.
+//
+// All nodes take a snapshot after the same blocks, and sign its hash. A node
+// truncates its log only to a snapshot that it stores with f+1 signatures. So
+// whoever lacks those blocks can fetch the snapshot from it, and verify it.
+type checkpoints struct {
+	n      *Node
+	store  store
+	wake   signal
+	chunks signal
+	free   chan struct{} // holds a value while a job is submitted or written
+
+	// These belong to the goroutine of run.
+	pending     *snapshotFile // the node's newest snapshot, until it is certified
+	uncertified int           // snapshots in a row
+	source      machine.NodeID
+
+	// The remaining fields are guarded by Node.mu.
+	job    *job
+	stable format.Certificate   // of the stored snapshot
+	votes  []format.Certificate // the latest of each node
+	// best is the highest valid certificate seen. Nothing else says how far the
+	// cluster is (scenario Y19). due is best as of one to two ticks ago.
+	best, bestAtTick, due format.Certificate
+	// stableAtTick is stable as of the last tick.
+	stableAtTick, compacted bft.Checkpoint
+	wanted, chunk           format.Message // the request in flight, and its response
+	wantedFrom              machine.NodeID
+	pins                    []*pin // by node
+}
+
+// job is a state of which a snapshot is due.
+type job struct {
+	bft.Checkpoint
+	header []byte
+	state  io.WriterTo
+}
+
+func (j *job) release() {
+	if c, ok := j.state.(io.Closer); ok {
+		c.Close()
+	}
+}
+
+// pin keeps a snapshot readable for a peer that fetches it, even after a newer
+// one has replaced it.
+type pin struct {
+	format.Snapshot
+	file disk.File
+	idle int // ticks
+}
+
+func (c *checkpoints) init(n *Node) {
+	nodes := len(n.keys.Nodes)
+	*c = checkpoints{
+		n: n, wake: newSignal(), chunks: newSignal(), free: make(chan struct{}, 1),
+		votes: make([]format.Certificate, nodes), pins: make([]*pin, nodes),
+	}
+	c.source = n.id
+	c.nextSource()
+}
+
+func (c *checkpoints) nextSource() {
+	for ok := false; !ok; ok = c.source != c.n.id {
+		c.source = c.source%machine.NodeID(len(c.votes)) + 1
+	}
+}
+
+// open restores the stored snapshot. A corrupt one is fetched again from a peer.
+func (c *checkpoints) open(config *Config) (err error) {
+	if c.store, err = openStore(config); err != nil {
+		return err
+	}
+	certificate, file, err := c.store.load()
+	if file == nil {
+		return err
+	}
+	defer file.Close()
+	if err == nil && !c.n.keys.VerifyCertificate(certificate, c.n.keys.Faulty()+1) {
+		err = errCorrupt
+	}
+	if err == nil {
+		err = verifyContent(file, certificate.Snapshot)
+	}
+	if errors.Is(err, errCorrupt) {
+		c.n.logger.Error("the stored snapshot is corrupt: the node will fetch one from its peers", "error", err)
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("bft: read the snapshot: %w", err)
+	}
+	c.stable, c.best = certificate, certificate
+	return c.n.restore(certificate.Snapshot, file)
+}
+
+// submit passes a job to run. It waits for the previous one, so that no node
+// leaves out a snapshot that the others sign.
+func (c *checkpoints) submit(j *job) {
+	n := c.n
+	select {
+	case sched.Slot(n.rt, c.free) <- struct{}{}:
+	case <-sched.Wait(n.rt, n.ctx.Done()):
+		j.release()
+		return
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.ctx.Err() != nil { // run may have returned
+		j.release()
+		return
+	}
+	c.job = j
+	c.wake.raise()
+}
+
+// run does all writing of snapshots, until the node stops.
+func (c *checkpoints) run() {
+	n := c.n
+	defer func() { c.pending.close() }()
+	for stopping := false; !stopping; {
+		select {
+		case <-sched.Case(n.rt, c.wake):
+		case <-sched.Wait(n.rt, n.ctx.Done()):
+		}
+		n.mu.Lock()
+		j, due, reachable := c.job, c.due, n.backlog.reachable()
+		c.job, stopping = nil, n.ctx.Err() != nil
+		n.mu.Unlock()
+		var err error
+		if j != nil {
+			err = c.take(j)
+			<-sched.Wait(n.rt, c.free)
+		}
+		if err == nil {
+			err = c.certify()
+		}
+		if err == nil && due.Height > reachable {
+			err = c.fetch()
+		}
+		if err != nil && n.ctx.Err() == nil {
+			n.group.Fail(fmt.Errorf("bft: snapshot: %w", err))
+		}
+	}
+}
+
+// take writes a snapshot, and announces its hash.
+func (c *checkpoints) take(j *job) error {
+	defer j.release()
+	n := c.n
+	if j.Height <= n.Status().Checkpoint {
+		return nil
+	}
+	if c.uncertified++; c.uncertified > 4 && c.uncertified&(c.uncertified-1) == 0 {
+		n.logger.Warn("no other node has confirmed this node's snapshots, so its log keeps growing: equal states must write equal snapshots",
+			"snapshots", c.uncertified)
+	}
+	c.pending.close()
+	c.pending = nil
+	f, err := c.store.create(n.ctx, "taken")
+	if err != nil {
+		return err
+	}
+	if _, err = f.Write(j.header); err == nil {
+		_, err = j.state.WriteTo(f)
+	}
+	if err != nil {
+		f.close()
+		return err
+	}
+	s := f.describe(j.Checkpoint)
+	vote := format.Certificate{Snapshot: s, Signatures: []bft.Signature{{Signer: n.id, Bytes: n.keys.SignSnapshot(s)}}}
+	n.mu.Lock()
+	c.pending, c.votes[n.id-1] = f, vote
+	n.mu.Unlock()
+	n.tellAll(format.Message{Kind: format.Vote, Certificate: vote})
+	return nil
+}
+
+// certify stores the pending snapshot once f+1 nodes have signed it.
+func (c *checkpoints) certify() error {
+	n := c.n
+	n.mu.Lock()
+	certificate, stored := format.Certificate{Snapshot: c.votes[n.id-1].Snapshot}, c.stable.Height
+	for _, v := range c.votes {
+		if v.Snapshot == certificate.Snapshot && len(certificate.Signatures) <= n.keys.Faulty() {
+			certificate.Signatures = append(certificate.Signatures, v.Signatures...)
+		}
+	}
+	if c.best.Snapshot == certificate.Snapshot {
+		certificate = c.best
+	}
+	n.mu.Unlock()
+	if c.pending == nil || len(certificate.Signatures) <= n.keys.Faulty() || certificate.Height <= stored {
+		return nil
+	}
+	n.rt.Reach(markCertified)
+	f := c.pending
+	defer f.close()
+	c.pending = nil
+	return c.publish(f, certificate)
+}
+
+func (c *checkpoints) publish(f *snapshotFile, certificate format.Certificate) error {
+	if err := c.store.publish(f, certificate); err != nil {
+		return err
+	}
+	c.n.mu.Lock()
+	defer c.n.mu.Unlock()
+	c.stable, c.uncertified = certificate, 0
+	c.consider(certificate)
+	return nil
+}
+
+// consider notes a valid certificate. The caller holds Node.mu.
+func (c *checkpoints) consider(certificate format.Certificate) {
+	if certificate.Height > c.best.Height {
+		c.best = certificate
+	}
+}
+
+// tick repeats the announcements. Truncating the log and fetching a snapshot both
+// wait for a tick, so that a node that is just behind catches up by blocks.
+func (c *checkpoints) tick() {
+	n := c.n
+	n.mu.Lock()
+	stable, vote := c.stable, c.votes[n.id-1]
+	if c.stableAtTick != c.compacted {
+		c.compacted = c.stableAtTick
+		n.group.Request(compacting, bft.Compact{Checkpoint: c.compacted})
+	}
+	c.stableAtTick, c.due, c.bestAtTick = stable.Checkpoint, c.bestAtTick, c.best
+	n.mu.Unlock()
+	if stable.Height > 0 {
+		n.tellAll(format.Message{Kind: format.Stable, Certificate: stable})
+	}
+	if vote.Height > stable.Height {
+		n.tellAll(format.Message{Kind: format.Vote, Certificate: vote})
+	}
+	c.unpin(false)
+	c.wake.raise()
+}
+
+// receive handles a peer's message.
+func (c *checkpoints) receive(from machine.NodeID, m format.Message) {
+	n, certificate := c.n, m.Certificate
+	n.mu.Lock()
+	best, vote := c.best, c.votes[from-1]
+	if m.Kind == format.Chunk && from == c.wantedFrom && m.Height == c.wanted.Height && m.Offset == c.wanted.Offset {
+		c.chunk = m
+		c.chunks.raise()
+	}
+	n.mu.Unlock()
+	switch {
+	case m.Kind == format.Fetch:
+		n.tell(from, format.Message{Kind: format.Chunk, Height: m.Height, Offset: m.Offset, Data: c.read(from, m.Height, m.Offset)})
+	case m.Kind == format.Stable && certificate.Height > best.Height && n.keys.VerifyCertificate(certificate, n.keys.Faulty()+1):
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		c.consider(certificate)
+		c.wake.raise()
+	case m.Kind == format.Vote && certificate.Snapshot != vote.Snapshot && n.keys.VerifyCertificate(certificate, 1) && certificate.Signatures[0].Signer == from:
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		c.votes[from-1] = certificate
+		c.wake.raise()
+	}
+}
+
+// read returns a chunk for a peer, or "" if the node lacks it.
+func (c *checkpoints) read(from machine.NodeID, height, offset uint64) string {
+	n := c.n
+	n.mu.Lock()
+	p, stable := c.pins[from-1], c.stable.Height
+	c.pins[from-1] = nil // this call owns it now
+	n.mu.Unlock()
+	if (p == nil || p.Height != height) && stable == height {
+		p.close()
+		certificate, file, err := c.store.load()
+		if p = (&pin{Snapshot: certificate.Snapshot, file: file}); err != nil {
+			p.Height = 0
+		}
+	}
+	if p == nil || p.Height != height || offset >= p.Size {
+		p.close()
+		return ""
+	}
+	b := make([]byte, min(uint64(n.rt.Buffer(chunkBytes)), p.Size-offset))
+	read, _ := p.file.ReadAt(b, int64(offset)) // the peer rejects a short chunk
+	n.mu.Lock()
+	p.idle, p, c.pins[from-1] = 0, c.pins[from-1], p
+	n.mu.Unlock()
+	p.close()
+	return string(b[:read])
+}
+
+func (p *pin) close() {
+	if p != nil && p.file != nil {
+		p.file.Close()
+	}
+}
+
+// unpin closes the pins that are no longer read, or all.
+func (c *checkpoints) unpin(all bool) {
+	c.n.mu.Lock()
+	unused := slices.Clone(c.pins)
+	for i, p := range c.pins {
+		if p != nil && p.idle < chunkTicks && !all {
+			p.idle, unused[i] = p.idle+1, nil
+		} else {
+			c.pins[i] = nil
+		}
+	}
+	c.n.mu.Unlock()
+	for _, p := range unused {
+		p.close()
+	}
+}
+
+// fetch tries to install the best certified snapshot from one peer. If that peer
+// fails, a later call tries the next one.
+func (c *checkpoints) fetch() error {
+	n := c.n
+	n.mu.Lock()
+	certificate := c.best
+	n.mu.Unlock()
+	f, err := c.store.create(n.ctx, "fetched")
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	for reported := n.rt.Now(); f.size < certificate.Size; {
+		data := c.request(certificate.Height, f.size)
+		if uint64(len(data)) != min(uint64(n.rt.Buffer(chunkBytes)), certificate.Size-f.size) {
+			c.nextSource()
+			return nil
+		}
+		n.rt.Reach(markChunk)
+		if _, err := io.WriteString(f, data); err != nil {
+			return err
+		}
+		if n.rt.Since(reported) > 10*time.Second {
+			reported = n.rt.Now()
+			n.logger.Info("fetching a snapshot", "from", c.source, "bytes", f.size, "of", certificate.Size)
+		}
+	}
+	// The hash covers the position of each chunk (scenario Y20).
+	if f.describe(certificate.Checkpoint) != certificate.Snapshot {
+		n.rt.Reach(markRejected)
+		n.logger.Warn("a peer has sent a snapshot with the wrong hash: trying the next peer", "from", c.source, "height", certificate.Height)
+		c.nextSource()
+		return nil
+	}
+	if err := c.publish(f, certificate); err != nil {
+		return err
+	}
+	n.rt.Reach(markInstalled)
+	n.logger.Info("installing a certified snapshot", "from", c.source, "height", certificate.Height)
+	if err := n.restore(certificate.Snapshot, f.file); err != nil {
+		return err
+	}
+	n.group.Request(compacting, bft.Compact{Checkpoint: certificate.Checkpoint})
+	return nil
+}
+
+// request returns a chunk from the source, or "" after a timeout.
+func (c *checkpoints) request(height, offset uint64) string {
+	n, m := c.n, format.Message{Kind: format.Fetch, Height: height, Offset: offset}
+	n.mu.Lock()
+	c.wanted, c.wantedFrom, c.chunk = m, c.source, format.Message{}
+	n.mu.Unlock()
+	n.tell(c.source, m)
+	timeout := n.rt.NewTimer(chunkTicks * n.timeout)
+	defer timeout.Stop()
+	for {
+		select {
+		case <-sched.Case(n.rt, c.chunks):
+		case <-sched.Case(n.rt, timeout.C):
+			return ""
+		case <-sched.Wait(n.rt, n.ctx.Done()):
+			return ""
+		}
+		n.mu.Lock()
+		chunk := c.chunk
+		n.mu.Unlock()
+		if chunk.Kind == format.Chunk {
+			return chunk.Data
+		}
+	}
+}

@@ -1,0 +1,401 @@
+package group
+
+import (
+	"bufio"
+	"context"
+	"crypto/ed25519"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// ClientConfig configures a client.
+type ClientConfig struct {
+	// Members is the cluster's membership.
+	Members Membership
+	// Key is the private key of one of Members.Clients. Up to 16 clients may use
+	// one key at a time.
+	Key ed25519.PrivateKey
+	// Network replaces TCP if it is not nil.
+	Network transport.Network
+}
+
+const (
+	// maxCalls bounds the calls that wait for the next batches.
+	maxCalls = 16 * format.MaxOps
+	// retryInterval is how often a client sends an unanswered batch again.
+	retryInterval = time.Second
+)
+
+// Client executes commands and queries, and trusts no single node. It is safe
+// for concurrent use. Concurrent calls share a batch and its signatures, so a
+// process should have one Client.
+type Client struct {
+	*endpoint
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sched.WaitGroup
+	wake    signal // a call or a response has arrived
+	links   []*link
+
+	mu    sync.Mutex
+	queue []*call
+	// sent is the encoding of the batch in flight, or "".
+	sent format.Signed
+}
+
+// link is the client's state for one node, guarded by Client.mu.
+type link struct {
+	send     signal
+	response format.Signed // the latest, until it is checked
+	err      error         // why there is no connection
+}
+
+type call struct {
+	format.Op
+	done   chan struct{}
+	result string
+	err    error
+	// sent means that it is in the batch in flight, and gone that its caller has
+	// returned. Both are guarded by Client.mu.
+	sent, gone bool
+}
+
+// signal wakes one goroutine. Its capacity is 1.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// NewClient returns a client, which connects to all nodes in the background.
+func NewClient(config ClientConfig) (*Client, error) {
+	e, err := newEndpoint(&config.Members, config.Key, config.Network)
+	if err != nil {
+		return nil, err
+	}
+	index := indexOf(e.keys.Clients, config.Key.Public().(ed25519.PublicKey))
+	if index < 0 {
+		return nil, errors.New("bft: the key is not among the clients of the membership: use a client's key file of this cluster")
+	}
+	c := &Client{endpoint: e, wake: newSignal()}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	for i := range e.addresses {
+		l := &link{send: newSignal()}
+		c.links = append(c.links, l)
+		c.running.Go(c.rt, func() { c.connect(machine.NodeID(i+1), l) })
+	}
+	c.running.Go(c.rt, func() { c.run(uint32(index)) })
+	return c, nil
+}
+
+// Do applies a command at most once, and exactly once if it returns nil. The
+// result is one that f+1 nodes have signed, so at least one correct node. Do
+// retries until ctx ends. Every error matches ErrNotApplied or ErrUnknown.
+func (c *Client) Do(ctx context.Context, command string) (string, error) {
+	return c.call(ctx, format.Op{Text: command})
+}
+
+// Query runs a linearizable query, whose result f+1 nodes have signed. The
+// state machine must be a [Querier]. A query is ordered by the log, so it costs
+// as much as a command. Every error matches ErrNotApplied.
+func (c *Client) Query(ctx context.Context, query string) (string, error) {
+	result, err := c.call(ctx, format.Op{Query: true, Text: query})
+	return result, outcome.NotApplied(err)
+}
+
+// Close fails the calls in progress with ErrClosed, and closes the connections.
+func (c *Client) Close() error {
+	c.cancel()
+	c.running.Wait(c.rt)
+	return nil
+}
+
+func (c *Client) call(ctx context.Context, op format.Op) (string, error) {
+	k := &call{Op: op, done: make(chan struct{})}
+	if err := c.enqueue(ctx, k); err != nil {
+		return "", outcome.NotApplied(err)
+	}
+	select {
+	case <-sched.Case(c.rt, k.done):
+		return k.result, k.err
+	case <-sched.Wait(c.rt, ctx.Done()):
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	k.gone = true
+	err := fmt.Errorf("bft: no result from %d nodes: %w", c.keys.Faulty()+1, outcome.ContextErr(ctx))
+	for i, l := range c.links {
+		if l.err != nil {
+			err = fmt.Errorf("%w; node %d: %s", err, i+1, l.err.Error())
+		}
+	}
+	if k.sent {
+		return "", outcome.Unknown(err)
+	}
+	c.queue = slices.DeleteFunc(c.queue, func(other *call) bool { return other == k })
+	return "", outcome.NotApplied(err)
+}
+
+func (c *Client) enqueue(ctx context.Context, k *call) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case len(k.Text) > MaxCommand:
+		return fmt.Errorf("bft: the command or query has %d bytes, expected at most %d", len(k.Text), MaxCommand)
+	case ctx.Err() != nil:
+		return outcome.ContextErr(ctx)
+	case c.ctx.Err() != nil:
+		return ErrClosed
+	case len(c.queue) >= maxCalls:
+		return fmt.Errorf("bft: %d calls are waiting already: make fewer concurrent calls", maxCalls)
+	}
+	if c.queue = append(c.queue, k); len(c.queue) == 1 {
+		c.wake.raise()
+	}
+	return nil
+}
+
+// run sends one batch at a time.
+func (c *Client) run(index uint32) {
+	id, registered := format.ID{Session: c.newSession(index, 0)}, false
+	for c.awaitCalls() {
+		// The first batch of a session is empty. Its generation is a guess, and
+		// if it is rejected as expired, no command's outcome is in doubt.
+		var calls []*call
+		var ops []format.Op
+		if registered {
+			if calls, ops = c.take(); len(calls) == 0 {
+				continue
+			}
+		}
+		id.Seq++
+		switch r, err := c.exchange(id, ops, calls); {
+		case err != nil:
+			finish(calls, outcome.Unknown(err))
+		case r.Current != 0:
+			finish(calls, outcome.Unknown(ErrExpired))
+			id, registered = format.ID{Session: c.newSession(index, r.Current)}, false
+		default:
+			registered = true
+			c.deliver(calls, r.Results)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	finish(c.queue, outcome.NotApplied(ErrClosed))
+	c.queue = nil
+}
+
+func (c *Client) newSession(index uint32, generation uint64) format.Session {
+	var nonce [8]byte
+	c.rt.Read(nonce[:])
+	return format.Session{Client: index, Generation: generation, Nonce: binary.BigEndian.Uint64(nonce[:])}
+}
+
+func finish(calls []*call, err error) {
+	for _, k := range calls {
+		k.err = err
+		close(k.done)
+	}
+}
+
+// awaitCalls waits until calls are queued, and lets goroutines that are ready to
+// call join them. It returns false after Close.
+func (c *Client) awaitCalls() bool {
+	for before := 0; c.ctx.Err() == nil; {
+		c.mu.Lock()
+		queued := len(c.queue)
+		c.mu.Unlock()
+		switch {
+		case queued == 0:
+			select {
+			case <-sched.Case(c.rt, c.wake):
+			case <-sched.Wait(c.rt, c.ctx.Done()):
+			}
+		case queued <= before || queued >= format.MaxOps:
+			return true
+		default:
+			c.rt.Yield()
+		}
+		before = queued
+	}
+	return false
+}
+
+// take removes the calls of the next batch from the queue.
+func (c *Client) take() (calls []*call, ops []format.Op) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	size := 0
+	for _, k := range c.queue[:min(len(c.queue), format.MaxOps)] {
+		if size += len(k.Text); size > MaxCommand {
+			break
+		}
+		k.sent, calls, ops = true, append(calls, k), append(ops, k.Op)
+	}
+	c.queue = slices.Delete(c.queue, 0, len(calls))
+	return calls, ops
+}
+
+// deliver completes the calls that were executed, and queues the others again.
+func (c *Client) deliver(calls []*call, results []format.Result) {
+	results = results[:min(len(results), len(calls))] // only more than f liars could certify too many
+	for i, r := range results {
+		k := calls[i]
+		switch k.result = r.Text; r.Status {
+		case format.TooLarge:
+			k.err = outcome.Unknown(fmt.Errorf("bft: the result has more than %d bytes, and was discarded", MaxResult))
+		case format.NoQuerier:
+			k.err = errors.New("bft: the state machine serves no queries: implement group.Querier")
+		case format.Done:
+		}
+		close(k.done)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	rest := slices.DeleteFunc(calls[len(results):], func(k *call) bool { k.sent = false; return k.gone })
+	c.queue = slices.Insert(c.queue, 0, rest...)
+}
+
+// exchange sends a batch to all nodes until f+1 have signed the same response.
+// It fails after Close, or if no caller waits any more.
+func (c *Client) exchange(id format.ID, ops []format.Op, calls []*call) (format.Response, error) {
+	signed := c.keys.SignBatch(id, ops)
+	c.broadcast(signed)
+	defer c.broadcast("")
+	retry := c.rt.NewTicker(retryInterval)
+	defer retry.Stop()
+	prefix, verified := string(id.AppendTo(nil)), make([]string, len(c.links))
+	for {
+		select {
+		case <-sched.Case(c.rt, c.wake):
+		case <-sched.Case(c.rt, retry.C):
+			if c.abandoned(calls) {
+				return format.Response{}, context.Canceled
+			}
+			c.broadcast(signed)
+		case <-sched.Wait(c.rt, c.ctx.Done()):
+			return format.Response{}, ErrClosed
+		}
+		for i, l := range c.links {
+			c.mu.Lock()
+			signature, body := l.response.Split()
+			l.response = ""
+			c.mu.Unlock()
+			if !strings.HasPrefix(body, prefix) || !c.keys.Verify(machine.NodeID(i+1), format.OfResponse, body, signature) {
+				continue
+			}
+			if verified[i] = body; countOf(verified, body) > c.keys.Faulty() {
+				return format.DecodeResponse(body)
+			}
+		}
+	}
+}
+
+func countOf(all []string, one string) (n int) {
+	for _, s := range all {
+		if s == one {
+			n++
+		}
+	}
+	return n
+}
+
+// abandoned reports whether no caller waits for a batch. The first batch of a
+// session has no calls: the queue waits for it.
+func (c *Client) abandoned(calls []*call) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(calls) == 0 {
+		return len(c.queue) == 0
+	}
+	return !slices.ContainsFunc(calls, func(k *call) bool { return !k.gone })
+}
+
+func (c *Client) broadcast(s format.Signed) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.sent = s; s != "" {
+		for _, l := range c.links {
+			l.send.raise()
+		}
+	}
+}
+
+// connect keeps a connection to a node until Close.
+func (c *Client) connect(id machine.NodeID, l *link) {
+	const least = 20 * time.Millisecond
+	for pause := least; ; pause = min(2*pause, retryInterval) {
+		begun := c.rt.Now()
+		conn, err := c.dial(c.ctx, id)
+		if err == nil {
+			err = fmt.Errorf("the connection ended, as it does if the node has another membership: %w", c.use(l, conn))
+		}
+		c.mu.Lock()
+		l.err = err
+		c.mu.Unlock()
+		if c.rt.Since(begun) > retryInterval {
+			pause = least
+		}
+		select {
+		case <-sched.Case(c.rt, c.rt.After(pause)):
+		case <-sched.Wait(c.rt, c.ctx.Done()):
+			return
+		}
+	}
+}
+
+// use sends batches and receives responses until the connection fails, or until
+// the node has not responded for ioTimeout.
+func (c *Client) use(l *link, conn net.Conn) error {
+	ctx, cancel := context.WithCancel(c.ctx)
+	defer cancel()
+	c.rt.OnDone(ctx, func() { conn.Close() })
+	expecting := false // guarded by c.mu
+	c.running.Go(c.rt, func() {
+		defer cancel()
+		for l.send.raise(); ; {
+			select {
+			case <-sched.Case(c.rt, l.send):
+			case <-sched.Wait(c.rt, ctx.Done()):
+				return
+			}
+			c.mu.Lock()
+			sent := c.sent
+			if sent != "" && !expecting {
+				expecting, _ = true, conn.SetReadDeadline(c.rt.Now().Add(ioTimeout))
+			}
+			c.mu.Unlock()
+			if sent != "" && c.writeFrame(conn, sent) != nil {
+				return
+			}
+		}
+	})
+	for in := bufio.NewReaderSize(conn, 1024); ; c.wake.raise() {
+		response, err := readFrame(in, format.MaxResponse)
+		if err != nil {
+			return err
+		}
+		c.mu.Lock()
+		l.response, l.err = response, nil
+		expecting, _ = false, conn.SetReadDeadline(time.Time{})
+		c.mu.Unlock()
+	}
+}

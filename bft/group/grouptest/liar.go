@@ -1,0 +1,237 @@
+// Package grouptest has a faulty node and the whole-node simulation of package
+// [github.com/tenet-go/tenet/bft/group], for Tenet's own tests.
+package grouptest
+
+import (
+	"crypto/ed25519"
+	"crypto/sha256"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/tenet-go/tenet/bft"
+	"github.com/tenet-go/tenet/bft/group"
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/bft/group/internal/hook"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Key returns the private key of "node" or "client" number i. Anyone can compute
+// it, so it is only for tests.
+func Key(role string, i int) ed25519.PrivateKey {
+	seed := sha256.Sum256(fmt.Append(nil, role, i))
+	return ed25519.NewKeyFromSeed(seed[:])
+}
+
+// Members returns a membership with the keys of [Key], numbered from 1.
+func Members(addresses []string, clients int) (m group.Membership) {
+	for i, address := range addresses {
+		m.Nodes = append(m.Nodes, group.Member{Address: address, Key: Key("node", i+1).Public().(ed25519.PublicKey)})
+	}
+	for i := range clients {
+		m.Clients = append(m.Clients, Key("client", i+1).Public().(ed25519.PublicKey))
+	}
+	return m
+}
+
+// Lies is a set of ways to misbehave.
+type Lies uint8
+
+// The lies.
+const (
+	// Withhold drops messages to one peer at a time, and some to all.
+	Withhold Lies = 1 << iota
+	// Replay repeats earlier messages of any node.
+	Replay
+	// Forge sends votes in others' names, certificates without a quorum, false
+	// progress and corrupt bytes.
+	Forge
+	// Equivocate proposes different blocks to different peers, and signs all
+	// kinds of votes in a view.
+	Equivocate
+	// Censor proposes blocks with replayed, forged and malformed batches in place
+	// of those that wait.
+	Censor
+	// Deceive signs false responses to clients.
+	Deceive
+	// Corrupt serves false snapshots and announces false checkpoints.
+	Corrupt
+
+	AllLies = Corrupt<<1 - 1
+)
+
+// Liar returns a group.Config.Network with which the node lies. It has only its
+// own private key.
+func Liar(network transport.Network, lies Lies) transport.Network {
+	return &liar{Network: network, lies: lies, random: sched.Of(network).Rand()}
+}
+
+type liar struct {
+	transport.Network
+	lies   Lies
+	random *rand.Rand // safe for concurrent use
+	keys   *format.Keys
+}
+
+func (l *liar) Scheduler() *sched.Scheduler { return sched.Of(l.Network) }
+
+func (l *liar) Hooks(keys *format.Keys) (set hook.Set) {
+	if inner, ok := l.Network.(hook.Source); ok {
+		set = inner.Hooks(keys)
+	}
+	l.keys, set.Tell, set.Respond = keys, l.tell, l.respond
+	set.Protocol = func(p machine.Protocol) machine.Protocol { return lyingProtocol{p.(*bft.Protocol), l} }
+	return set
+}
+
+// does reports whether to tell a lie now, which it does one time in n.
+func (l *liar) does(lie Lies, n int) bool { return l.lies&lie != 0 && l.random.IntN(n) == 0 }
+
+func (l *liar) flip(s string) string {
+	b := []byte(s)
+	if len(b) > 0 {
+		b[l.random.IntN(len(b))] ^= 1 << l.random.IntN(8)
+	}
+	return string(b)
+}
+
+func (l *liar) respond(body string) string {
+	if !l.does(Deceive, 1) {
+		return body
+	}
+	r, _ := format.DecodeResponse(body) // the node has encoded it
+	for i := range r.Results {
+		r.Results[i].Text = []string{"", "null", "-1"}[l.random.IntN(3)]
+	}
+	if l.random.IntN(8) == 0 {
+		r.Current++
+	}
+	return r.Encode()
+}
+
+func (l *liar) tell(m *format.Message) {
+	switch c := &m.Certificate; {
+	case m.Kind == format.Chunk && l.does(Corrupt, 2):
+		m.Data = l.flip(m.Data)
+	case m.Kind <= format.Vote && l.does(Corrupt, 2):
+		c.Height += uint64(l.random.IntN(2)) << 40 // scenario Y19
+		c.Hash[0]++
+		own := bft.Signature{Signer: l.id(), Bytes: l.keys.SignSnapshot(c.Snapshot)}
+		c.Signatures = slices.Repeat([]bft.Signature{own}, 1+l.random.IntN(len(c.Signatures)))
+	}
+}
+
+func (l *liar) id() machine.NodeID {
+	return machine.NodeID(1 + slices.IndexFunc(l.keys.Nodes, func(k ed25519.PublicKey) bool { return k.Equal(l.keys.Own.Public()) }))
+}
+
+type lyingProtocol struct {
+	*bft.Protocol
+	liar *liar
+}
+
+func (p lyingProtocol) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
+	return &lyingNode{Node: p.Protocol.Recover(id, storage, out).(*bft.Node), liar: p.liar, self: id, quorum: p.Quorum()}
+}
+
+// lyingNode is a correct core whose messages are changed.
+type lyingNode struct {
+	*bft.Node
+	*liar
+	self     machine.NodeID
+	quorum   int
+	messages []machine.Message // a sample of earlier ones
+	batches  []string          // likewise
+}
+
+func keep[T any](r *rand.Rand, sample []T, item T) []T {
+	if len(sample) < 32 {
+		return append(sample, item)
+	}
+	sample[r.IntN(len(sample))] = item
+	return sample
+}
+
+func (n *lyingNode) Step(in machine.Input, out *machine.Output) {
+	n.Node.Step(in, out)
+	switch in := machine.Value(in).(type) {
+	case machine.Receive:
+		n.messages = keep(n.random, n.messages, in.Message)
+	case machine.Request:
+		if submit, ok := in.Op.(bft.Submit); ok {
+			n.batches = keep(n.random, n.batches, submit.Command)
+		}
+	}
+	sends := slices.Clone(out.Sends)
+	out.Sends = out.Sends[:0]
+	var censored *bft.Proposal // the same for all peers, so that it commits
+	for _, s := range sends {
+		send := func(m machine.Message) { out.Send(s.To, m, s.After) }
+		if p, ok := s.Message.(bft.Proposal); ok && n.does(Equivocate, 3) {
+			other := n.replace(p.Block)
+			send(other)
+			send(n.vote(bft.Finalize, other.Block.Ref()))
+		} else if ok && n.does(Censor, 1) {
+			if censored == nil {
+				censored = new(n.replace(p.Block))
+			}
+			s.Message = *censored
+		}
+		victim := machine.NodeID(n.View()/16%uint64(len(n.keys.Nodes)) + 1)
+		if !n.does(Withhold, 8) && (s.To != victim || !n.does(Withhold, 1)) {
+			send(s.Message)
+		}
+		if v, ok := s.Message.(bft.Vote); ok && n.does(Equivocate, 4) {
+			send(n.vote(bft.Nullify, bft.Ref{View: v.View}))
+			send(n.vote(bft.Finalize, v.Ref))
+		}
+		if len(n.messages) > 0 && n.does(Replay, 4) {
+			send(n.messages[n.random.IntN(len(n.messages))])
+		}
+		if n.does(Forge, 4) {
+			send(n.forge(s.Message))
+		}
+	}
+}
+
+func (n *lyingNode) vote(kind bft.Kind, ref bft.Ref) bft.Vote {
+	s := bft.Statement{Kind: kind, Ref: ref}
+	return bft.Vote{Statement: s, Signature: n.keys.Votes.Sign(s, n.self)}
+}
+
+// replace proposes a block without the commands of b.
+func (n *lyingNode) replace(b bft.Block) bft.Proposal {
+	b.Commands = []string{fmt.Sprint("malformed ", n.random.Uint32())}
+	if len(n.batches) > 0 {
+		old := n.batches[n.random.IntN(len(n.batches))]
+		forged, _ := format.DecodeBatch(format.Signed(old)) // the node has admitted it
+		forged.Seq++
+		b.Commands = append(b.Commands, old, old, string(n.keys.SignBatch(forged.ID, forged.Ops)))
+	}
+	return bft.Proposal{Block: b, Signature: n.vote(bft.Notarize, b.Ref()).Bytes}
+}
+
+func (n *lyingNode) forge(like machine.Message) machine.Message {
+	v := n.vote(bft.Kind(n.random.IntN(3)), bft.Ref{View: n.View(), Digest: bft.Digest{byte(n.random.IntN(2))}})
+	switch n.random.IntN(4) {
+	case 0:
+		v.Signer = machine.NodeID(n.random.IntN(len(n.keys.Nodes) + 2)) // scenario Y18
+		return v
+	case 1:
+		c := bft.Certificate{Statement: v.Statement, Signatures: slices.Repeat([]bft.Signature{v.Signature}, n.quorum)}
+		for i := range n.random.IntN(2) * n.quorum {
+			c.Signatures[i].Signer = machine.NodeID(i + 1)
+		}
+		return c
+	case 2:
+		return bft.Status{Final: n.random.Uint64() >> n.random.IntN(64), Base: n.random.Uint64()}
+	}
+	return garbage(n.flip(string(like.AppendTo(nil))))
+}
+
+type garbage string
+
+func (g garbage) AppendTo(b []byte) []byte { return append(b, g...) }
+func (g garbage) String() string           { return fmt.Sprintf("%d corrupt bytes", len(g)) }

@@ -1,0 +1,84 @@
+package group
+
+import (
+	"crypto/ed25519"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/wire"
+)
+
+// PeerNetwork returns the network that a node with this key gives its host.
+func PeerNetwork(t *testing.T, m Membership, key ed25519.PrivateKey) transport.Network {
+	e, err := newEndpoint(&m, key, nil)
+	require.NoError(t, err)
+	return peerNetwork{e, func(int, net.Conn) {}}
+}
+
+func TestReplayedBatchesChangeNoSession(t *testing.T) {
+	table := make(sessions, 2)
+	id := func(client uint32, generation, nonce, seq uint64) format.ID {
+		return format.ID{Session: format.Session{Client: client, Generation: generation, Nonce: nonce}, Seq: seq}
+	}
+	table.record(id(1, 0, 1, 1), "of another key")
+	for nonce := range uint64(maxSessions) {
+		table.record(id(0, 0, nonce, 2), "first")
+	}
+	table.record(id(0, 0, 0, 5), "second")
+	table.record(id(0, 0, 99, 1), "expires session 1")
+	table = readSessions(wire.NewReader(table.appendTo(nil)), 2)
+	require.Len(t, table[0].live, maxSessions)
+	for _, c := range []struct {
+		id       format.ID
+		verdict  verdict
+		response string
+	}{
+		{id(0, 0, 0, 5), obsolete, "second"},
+		{id(0, 0, 0, 3), obsolete, ""},
+		{id(0, 0, 0, 7), fresh, ""},
+		{id(0, 0, 1, 2), obsolete, format.Response{ID: id(0, 0, 1, 2), Current: 1}.Encode()},
+		{id(0, 1, 7, 1), fresh, ""},
+		{id(0, 2, 7, 1), early, ""},
+		{id(1, 0, 1, 1), obsolete, "of another key"},
+	} {
+		v, response := table.check(c.id)
+		require.Equal(t, c.verdict, v, c.id)
+		require.Equal(t, c.response, response, c.id)
+	}
+}
+
+func TestAClientCannotFillThePoolOfAnother(t *testing.T) {
+	p := pool{entries: map[format.Signed]*pooled{}, used: make([]int, 2)}
+	b := &format.Batch{Signed: "x"}
+	for ; p.wants(b); b.Signed += "x" {
+		p.add(b)
+	}
+	require.Len(t, p.entries, poolBytes/minBatchBytes)
+	require.True(t, p.wants(&format.Batch{ID: format.ID{Session: format.Session{Client: 1}}, Signed: format.Signed(strings.Repeat("y", format.MaxBatch))}))
+	p.remove("x")
+	require.True(t, p.wants(b))
+	require.Empty(t, p.tick())
+	require.Len(t, p.tick(), len(p.entries))
+}
+
+func FuzzDecoders(f *testing.F) {
+	f.Add(format.Message{Kind: format.Chunk, Data: "data"}.AppendTo(nil))
+	f.Add([]byte(format.Response{Results: []format.Result{{Text: "result"}}}.Encode()))
+	f.Add(wire.AppendList(format.ID{}.AppendTo(make([]byte, 64)), []format.Op{{Text: "command"}}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if m, err := format.DecodeMessage(b); err == nil {
+			require.Equal(t, b, m.AppendTo(nil))
+		}
+		if r, err := format.DecodeResponse(string(b)); err == nil {
+			require.Equal(t, string(b), r.Encode())
+		}
+		if batch, err := format.DecodeBatch(format.Signed(b)); err == nil {
+			require.Equal(t, b[64:], wire.AppendList(batch.AppendTo(nil), batch.Ops))
+		}
+	})
+}

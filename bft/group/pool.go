@@ -1,0 +1,62 @@
+package group
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+)
+
+// A client key may have poolBytes of batches in the pool, each of which counts
+// as at least minBatchBytes.
+const poolBytes, minBatchBytes = 1 << 20, 16 << 10
+
+// pool has the verified batches that were submitted to the core, and are not
+// executed yet. The core proposes the oldest first, so the limit for each client
+// key keeps a faulty client from crowding out the others.
+type pool struct {
+	entries map[format.Signed]*pooled
+	used    []int     // by client key
+	order   []*pooled // oldest first, including some that were removed
+}
+
+type pooled struct {
+	signed    format.Signed // "" after its removal
+	client    uint32
+	committed bool
+	ticks     int
+}
+
+// cost exceeds what the core counts for a command.
+func cost(s format.Signed) int { return max(len(s)+64, minBatchBytes) }
+
+// wants reports whether a batch is new, and there is room for it.
+func (p *pool) wants(b *format.Batch) bool {
+	return p.entries[b.Signed] == nil && p.used[b.Client]+cost(b.Signed) <= poolBytes
+}
+
+func (p *pool) add(b *format.Batch) {
+	e := &pooled{signed: b.Signed, client: b.Client}
+	p.entries[b.Signed], p.order = e, append(p.order, e)
+	p.used[b.Client] += cost(b.Signed)
+}
+
+func (p *pool) remove(s format.Signed) {
+	if e := p.entries[s]; e != nil {
+		delete(p.entries, s)
+		p.used[e.client] -= cost(s)
+		e.signed = ""
+	}
+}
+
+// tick returns uncommitted batches that have waited for two ticks since they
+// arrived or were last returned, up to about one block.
+func (p *pool) tick() (overdue []format.Signed) {
+	p.order = slices.DeleteFunc(p.order, func(e *pooled) bool { return e.signed == "" })
+	room := format.MaxBlock
+	for _, e := range p.order {
+		if e.ticks++; e.ticks >= 2 && !e.committed && room > 0 {
+			overdue, e.ticks, room = append(overdue, e.signed), 0, room-len(e.signed)
+		}
+	}
+	return overdue
+}

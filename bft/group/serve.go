@@ -1,0 +1,120 @@
+package group
+
+import (
+	"bufio"
+	"context"
+	"net"
+
+	"github.com/tenet-go/tenet/bft"
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// caller is a client's connection. It waits for one batch at a time. The fields
+// are guarded by Node.mu.
+type caller struct {
+	batch    format.ID
+	response string // the latest, until it is sent
+	send     signal
+}
+
+// serve reads the batches of a client until the connection fails. A client that
+// sends anything but its own signed batches is disconnected.
+func (n *Node) serve(client int, conn net.Conn) {
+	if !n.started.Load() {
+		return // the client connects again
+	}
+	ctx, cancel := context.WithCancel(n.ctx)
+	c := &caller{send: newSignal()}
+	var responding sched.WaitGroup
+	responding.Go(n.rt, func() {
+		defer conn.Close()
+		n.respond(ctx, c, conn)
+	})
+	for in := bufio.NewReaderSize(conn, 1024); ; {
+		signed, err := readFrame(in, format.MaxBatch)
+		if err != nil {
+			break
+		}
+		b, err := format.DecodeBatch(signed)
+		if err != nil || int(b.Client) != client || !n.admit(b, c) {
+			break
+		}
+	}
+	n.mu.Lock()
+	n.forget(c)
+	n.mu.Unlock()
+	cancel()
+	conn.Close()
+	responding.Wait(n.rt)
+}
+
+// respond signs and sends responses, off the goroutine that executes blocks.
+func (n *Node) respond(ctx context.Context, c *caller, conn net.Conn) {
+	for {
+		select {
+		case <-sched.Case(n.rt, c.send):
+		case <-sched.Wait(n.rt, ctx.Done()):
+			return
+		}
+		n.mu.Lock()
+		body := c.response
+		c.response = ""
+		n.mu.Unlock()
+		if body != "" && n.hooks.Respond != nil {
+			body = n.hooks.Respond(body)
+		}
+		if body != "" && n.writeFrame(conn, format.Signed(n.keys.Sign(format.OfResponse, body)+body)) != nil {
+			return
+		}
+	}
+}
+
+// admit adds a batch to the pool, if it is new. c is nil if a peer has forwarded
+// it. admit returns false if the signature is invalid.
+func (n *Node) admit(b *format.Batch, c *caller) bool {
+	wanted := func() bool {
+		v, _ := n.sessions.check(b.ID)
+		return (v == fresh || v == early && c != nil) && n.pool.wants(b)
+	}
+	n.mu.Lock()
+	if c != nil {
+		n.forget(c)
+		c.batch, n.callers[b.Session] = b.ID, c
+		n.answer(b.Session)
+	}
+	verify := wanted()
+	n.mu.Unlock()
+	if !verify {
+		return true
+	}
+	if !n.keys.VerifyBatch(b) {
+		return false
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if wanted() { // still
+		n.pool.add(b)
+		n.group.Request(submitting, bft.Submit{Command: string(b.Signed)})
+	}
+	return true
+}
+
+// answer responds to the caller that waits in a session, if its response is
+// known. The caller holds mu.
+func (n *Node) answer(s format.Session) {
+	if c := n.callers[s]; c != nil {
+		if _, response := n.sessions.check(c.batch); response != "" {
+			c.response = response
+			c.send.raise()
+			n.forget(c)
+		}
+	}
+}
+
+// forget ends the wait of c. The caller holds mu.
+func (n *Node) forget(c *caller) {
+	if n.callers[c.batch.Session] == c {
+		delete(n.callers, c.batch.Session)
+	}
+}
