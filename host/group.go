@@ -55,6 +55,7 @@ type Group struct {
 	begun   time.Time        // when the machine's clock read 0
 	lease   atomic.Pointer[lease]
 	sending atomic.Bool // see SendingSnapshot
+	stretch func(machine.Timer) int
 	closing sync.Once
 	quit    chan struct{} // closed to stop the group
 	stopped chan struct{} // closed when it has stopped

@@ -38,6 +38,7 @@ type loop struct {
 
 func newLoop(g *Group) *loop {
 	l := &loop{Group: g, timers: newTimers(g.rt, g.config.Protocol), fold: fold{rt: g.rt, group: g.config.ID, storage: g.storage}}
+	l.timers.stretch = g.stretch
 	if source, ok := g.host.folder.(tap.Source); ok {
 		l.tap = source.Tap(g.config.ID, g.storage)
 	}

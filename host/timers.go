@@ -14,6 +14,7 @@ import (
 type timers struct {
 	rt      *sched.Scheduler
 	timeout func(machine.Timer) (least, most time.Duration)
+	stretch func(machine.Timer) int // may be nil
 	pending []deadline
 	alarm   sched.Timer
 	rings   time.Time
@@ -32,6 +33,12 @@ func newTimers(rt *sched.Scheduler, p machine.Protocol) *timers {
 	t.alarm.Stop()
 	return t
 }
+
+// StretchTimers multiplies the duration of each timer by what factor returns
+// when the timer is set. A gossip protocol uses it to keep its traffic constant
+// as its peers grow in number. Call it before [Group.Start], and not for a
+// protocol whose safety depends on time. factor must not block.
+func (g *Group) StretchTimers(factor func(machine.Timer) int) { g.stretch = factor }
 
 // defaultTimeout is for protocols that are not machine.Timed.
 func defaultTimeout(machine.Timer) (least, most time.Duration) { return time.Second, 2 * time.Second }
@@ -53,6 +60,10 @@ func (t *timers) change(changes []machine.TimerChange) {
 
 func (t *timers) set(timer machine.Timer, now time.Time) {
 	least, most := t.timeout(timer)
+	if t.stretch != nil {
+		factor := time.Duration(max(t.stretch(timer), 1))
+		least, most = least*factor, most*factor
+	}
 	at := now.Add(least)
 	if most > least {
 		at = at.Add(t.rt.Jitter(most - least + 1))

@@ -25,7 +25,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
@@ -43,13 +42,16 @@ type Config struct {
 	MessageBytes, LogBytes, HoldBytes int
 }
 
+// plannedPeers is the number of peers up to which timers are never stretched.
+const plannedPeers = 8
+
 // Start starts the store on h, recovering any stored state.
 func Start(h *host.Host, c Config) (_ *Store, err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.Nodes == nil {
 		c.Nodes = h.Identity().Nodes
 	}
-	s := &Store{rt: sched.Of(h), id: h.Identity().Node, planned: len(c.Nodes) - 1}
+	s := &Store{rt: sched.Of(h), id: h.Identity().Node, planned: max(len(c.Nodes)-1, plannedPeers)}
 	n := &node{store: s}
 	p, err := causal.NewProtocol(causal.Config{
 		Nodes: c.Nodes, Interval: c.Interval, Patience: c.Patience, MessageBytes: c.MessageBytes, LogBytes: c.LogBytes, HoldBytes: c.HoldBytes,
@@ -59,9 +61,10 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		return nil, err
 	}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
-	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: paced{p, &s.pace}, Codec: causal.Codec{}}); err != nil {
+	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: causal.Codec{}}); err != nil {
 		return nil, err
 	}
+	s.group.StretchTimers(func(machine.Timer) int { return int(s.stretch.Load()) })
 	s.runner = host.NewRunner(s.group, maxPending)
 	if err := s.group.Start(n); err != nil {
 		return nil, err
@@ -82,18 +85,8 @@ func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) e
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)
 	}
 	s.group.SetPeers(peers)
-	s.pace.Set(len(peers)-1, s.planned)
+	s.stretch.Store(int64((len(peers)-2)/s.planned + 1))
 	return nil
-}
-
-// paced stretches all timers once the store has outgrown Config.Nodes.
-type paced struct {
-	*causal.Protocol
-	pace *pace.Pace
-}
-
-func (p paced) Timeout(t machine.Timer) (least, most time.Duration) {
-	return p.pace.Stretch(p.Protocol.Timeout(t))
 }
 
 // Close stops the store. Its data stays on the host.

@@ -10,7 +10,6 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
-	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
@@ -32,9 +31,9 @@ type Store struct {
 	runner *host.Runner
 	// patience is the timeout after which a silent peer is presumed dead.
 	patience time.Duration
-	// The timers are those for planned peers, stretched by pace.
+	// The timers are those for planned peers, and are stretched for more.
 	planned int
-	pace    pace.Pace
+	stretch atomic.Int64
 	// surveys has a chan report for the number of each survey that runs.
 	surveys sync.Map
 

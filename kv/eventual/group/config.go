@@ -11,7 +11,6 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
-	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -127,8 +126,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	slower := new(pace.Pace)
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: paced{protocol, slower}, Codec: eventual.Codec{}})
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: eventual.Codec{}})
 	if err != nil {
 		return nil, err
 	}
@@ -141,7 +139,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
-		peers:    peers{rt: rt, method: method, pace: slower, ticked: rt.Now(), all: map[machine.NodeID]*peer{}},
+		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}},
 		clock:    hybrid,
 		stopped:  make(chan struct{}),
 	}
@@ -150,6 +148,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		s.logger.Warn("the configured nodes differ from the stored ring and are ignored; use Store.Change to add or remove nodes", "ring", r.Nodes, "configured", c.Nodes)
 	}
 	s.follow(data)
+	g.StretchTimers(s.peers.stretchTimer)
 	if err := g.Start(application{s.runner, s}); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector/estimate"
-	"github.com/tenet-go/tenet/internal/pace"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -39,7 +38,6 @@ func (v *view) trusted(nodes []machine.NodeID) (count int) {
 type peers struct {
 	rt     *sched.Scheduler
 	method *estimate.Method
-	pace   *pace.Pace
 	view   atomic.Pointer[view] // changed with mu held
 
 	mu  sync.Mutex
@@ -52,21 +50,26 @@ type peers struct {
 // now reads the estimators' clock, which runs as much slower as the heartbeats.
 func (p *peers) now() time.Duration {
 	now := p.rt.Now()
-	p.elapsed, p.ticked = p.elapsed+now.Sub(p.ticked)/time.Duration(p.pace.Factor()), now
+	p.elapsed, p.ticked = p.elapsed+now.Sub(p.ticked)/time.Duration(p.stretch()), now
 	return p.elapsed
 }
 
-// paced stretches the interval of anti-entropy in a large ring.
-type paced struct {
-	*eventual.Protocol
-	pace *pace.Pace
+// plannedPeers is the number of peers up to which intervals are not stretched.
+const plannedPeers = 8
+
+// stretch returns the factor for the intervals between messages to one peer.
+func (p *peers) stretch() int {
+	if v := p.view.Load(); v != nil {
+		return max(len(v.ring.Nodes)-2, 0)/plannedPeers + 1
+	}
+	return 1
 }
 
-func (p paced) Timeout(t machine.Timer) (least, most time.Duration) {
-	if _, ok := t.(eventual.PeerTimer); ok {
-		return p.pace.Stretch(p.Protocol.Timeout(t))
+func (p *peers) stretchTimer(t machine.Timer) int {
+	if _, compares := t.(eventual.PeerTimer); compares {
+		return p.stretch()
 	}
-	return p.Protocol.Timeout(t)
+	return 1
 }
 
 type peer struct {
@@ -115,7 +118,6 @@ func (s *Store) follow(data *eventual.Storage) {
 			s.peers.watch(n.ID)
 		}
 	}
-	s.peers.pace.Set(len(data.Ring().Nodes)-1, 0)
 	s.connect(data.Ring(), whereabouts{})
 	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement()})
 }
@@ -230,7 +232,7 @@ func (s *Store) beat(n *eventual.Node, tick int) {
 	defer s.peers.mu.Unlock()
 	ids := slices.Sorted(maps.Keys(s.peers.all))
 	// A node outside of the ring may know a smaller one, and expect more heartbeats.
-	r, factor := n.Data().Ring(), s.peers.pace.Factor()
+	r, factor := n.Data().Ring(), s.peers.stretch()
 	for _, id := range ids {
 		if (tick+int(id))%factor != 0 && r.Has(id) {
 			continue
