@@ -74,6 +74,7 @@ const sweepPeriod = 15 * time.Second
 // sweep closes idle connections until the store is closed.
 func (s *Store) sweep() {
 	s.every(s.life, sweepPeriod, func() {
+		s.silent.Clear()
 		t := s.table.Load()
 		for _, sh := range t.Shards() {
 			t.routes[sh.Number].sweep()

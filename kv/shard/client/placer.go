@@ -150,7 +150,9 @@ func (p *placer) nodes(s *survey) (nodes []placement.Node, fresh []heard) {
 		silent, leaves := !s.within(h.at, suspectIntervals), slices.Contains(s.Leaving, m.ID)
 		deadAfter := cmp.Or(s.config.DeadAfter, DefaultDeadAfter)
 		switch {
-		case silent && (leaves || s.now.Sub(h.at) > deadAfter && s.now.Sub(p.since) > deadAfter):
+		case silent && leaves: // as a Dead node, it might keep replicas
+			continue
+		case silent && s.now.Sub(h.at) > deadAfter && s.now.Sub(p.since) > deadAfter:
 			n.Health = placement.Dead
 		case silent:
 			n.Health = placement.Suspect

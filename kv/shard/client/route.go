@@ -138,14 +138,23 @@ func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 
 func encode(c shard.Command) string { return string(c.AppendTo(make([]byte, 0, 256))) }
 
-// holders returns the members that have a replica, the last known leader first.
+// holders returns the members that have a replica, the last known leader first,
+// and those that have been silent last.
 func (r *route) holders() ([]replicated.Member, error) {
 	holders := slices.DeleteFunc(r.store.members(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
 	if len(holders) == 0 {
 		return nil, fmt.Errorf("shard %d is on the nodes %v, none of which is a member", r.Number, r.Nodes)
 	}
 	first := max(0, slices.IndexFunc(holders, func(m replicated.Member) bool { return m.ID == machine.NodeID(r.leader.Load()) }))
-	return slices.Concat(holders[first:], holders[:first]), nil
+	var responsive, silent []replicated.Member
+	for _, m := range slices.Concat(holders[first:], holders[:first]) {
+		if _, is := r.store.silent.Load(m.ID); is {
+			silent = append(silent, m)
+		} else {
+			responsive = append(responsive, m)
+		}
+	}
+	return append(responsive, silent...), nil
 }
 
 func (r *route) acquire() (*replicated.Client, error) {
@@ -212,6 +221,7 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 	if len(request) > rpc.MaxRequest {
 		return shard.Answer{}, fmt.Errorf("the read set has %d bytes, expected at most %d", len(request), rpc.MaxRequest)
 	}
+	_, watches := q.(shard.Changes)
 	for retries := 0; ; retries++ {
 		t := s.table.Load()
 		holders, err := r.holders()
@@ -219,8 +229,11 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 			// A node responds within two intervals. Later rounds allow for large responses.
 			attempt, cancel := s.rt.WithTimeout(ctx, s.interval*5/2<<min(retries, 8))
 			var response []byte
-			response, err = s.calls.Call(attempt, m.Address, request)
+			if response, err = s.calls.Call(attempt, m.Address, request); attempt.Err() != nil && !watches {
+				s.silent.Store(m.ID, true)
+			}
 			if cancel(); err == nil {
+				s.silent.Delete(m.ID)
 				return r.hearRemote(m.ID, response)
 			}
 			if ctx.Err() != nil || r.isClosed() {

@@ -30,6 +30,8 @@ type Store struct {
 	dial    replicated.ClientConfig
 	members func() []replicated.Member
 	calls   *rpc.Client
+	// silent has the IDs of the nodes at which a read timed out since the last sweep.
+	silent sync.Map
 
 	// opened is closed when the shards have their splits or openErr is set.
 	opened  chan struct{}
