@@ -173,7 +173,7 @@ func (p *planner) replace(inNeed func(*shard) bool) func() {
 func (p *planner) relocate(sh *shard) set {
 	p.add(sh.set, sh.weight.times(-1))
 	defer p.add(sh.set, sh.weight)
-	return p.choose(nil, sh.set).padded(sh.set, p.Factor)
+	return p.choose(nil, sh.set).padded(sh.set, p.Factor).padded(p.dead, p.Factor)
 }
 
 func (p *planner) hasDead(sh *shard) bool {

@@ -67,7 +67,7 @@ func (s set) ids() []machine.NodeID {
 // tolerance. A dead node that nothing replaces is worth keeping: it may return.
 func (s set) padded(old set, size int) set {
 	for _, n := range old {
-		if more := append(slices.Clip(s), n); n.Health == Dead && len(more) <= size && more.spare() >= s.spare() {
+		if more := append(slices.Clip(s), n); n.Health == Dead && !slices.Contains(s, n) && len(more) <= size && more.spare() >= s.spare() {
 			s = more
 		}
 	}
@@ -113,6 +113,7 @@ type topology struct {
 	nodes    set   // ascending by ID
 	zones    []set // the Up nodes of each zone, the lightest first
 	suspects set
+	dead     set
 	usable   int // nodes that are Up or Suspect
 	factor   int // at most usable
 }
@@ -139,6 +140,8 @@ func newTopology(s Settings, nodes []Node) *topology {
 		case Suspect:
 			t.suspects = append(t.suspects, n)
 			t.usable++
+		case Dead:
+			t.dead = append(t.dead, n)
 		}
 	}
 	t.factor = min(max(s.Factor, 1), t.usable)
