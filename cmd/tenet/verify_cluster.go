@@ -44,6 +44,9 @@ func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options) *e
 		if o.Deep {
 			s.Runs = max(deepClusterRuns/o.Shorten, 1)
 		}
+		if system == systems.Placement { // its runs have several times as many groups
+			s.Runs = max(s.Runs/2, 1)
+		}
 		begun := time.Now()
 		t := s.Run(ctx)
 		r := evidence.Rung{

@@ -70,6 +70,9 @@ func (a *alarm) set(d time.Duration) {
 		a.user = sim.running.process
 	}
 	a.at, a.order = a.owner.clock.after(sim.now, d), sim.number()
+	if q := sim.Quantum; q > 0 {
+		a.at = (a.at + q - 1) / q * q
+	}
 	heap.Push(&sim.alarms, a)
 }
 

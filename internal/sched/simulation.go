@@ -24,6 +24,10 @@ type Simulation struct {
 	Observed func(*Scheduler, Gauge, int)
 	// Divisor is that of Scheduler.Scale, 0 for none.
 	Divisor int
+	// Quantum, unless it is 0, delays each timer until a multiple of it, and lets
+	// no woken goroutine overtake others. That explores fewer schedules, but needs
+	// far less polling. Such steps do not count toward the limit of a run.
+	Quantum time.Duration
 
 	random    *rand.Rand
 	now       time.Duration
@@ -35,6 +39,7 @@ type Simulation struct {
 	numbers   uint64
 	trace     uint64
 	steps     atomic.Uint64
+	exact     int // the steps without a Quantum
 	ended     bool
 	err       error
 }
@@ -127,7 +132,7 @@ func (sim *Simulation) loop() {
 	for atOnce := 0; !sim.ended; {
 		// Polling in between lets a woken goroutine overtake those that were
 		// runnable before it.
-		if len(sim.runnable) == 0 || sim.random.IntN(8) == 0 {
+		if len(sim.runnable) == 0 || sim.Quantum == 0 && sim.random.IntN(8) == 0 {
 			sim.poll()
 		}
 		if main := sim.processes[0]; len(sim.runnable) == 0 { // any step may have woken it
@@ -135,7 +140,7 @@ func (sim *Simulation) loop() {
 			sim.poll()
 		}
 		switch {
-		case atOnce > maxStepsAtOnce || sim.steps.Load() > maxSteps:
+		case atOnce > maxStepsAtOnce || sim.exact > maxSteps:
 			sim.Fail(ErrLivelock)
 		case len(sim.runnable) > 0:
 			atOnce++
@@ -191,7 +196,9 @@ func (sim *Simulation) step(t *task) {
 		})
 		return
 	}
-	sim.steps.Add(1)
+	if sim.steps.Add(1); sim.Quantum == 0 {
+		sim.exact++
+	}
 	sim.mix(uint64(sim.now))
 	sim.mix(t.id)
 	sim.resume(t)

@@ -102,7 +102,7 @@ func (p *Process) awaitDisk() {
 	if m == nil {
 		return
 	}
-	if m.slowness > 0 {
+	if m.Usage.Syncs++; m.slowness > 0 {
 		m.effects.syncs++
 	}
 	for p.Sleep(p.Jitter(w.syncTime + m.slowness)); w.Elapsed() < m.stalled; {
@@ -153,10 +153,18 @@ type conn struct {
 
 func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }
 
+// keepAliveBytes is the size of a frame of package transport without payload.
+const keepAliveBytes = 12
+
 func (c *conn) Write(b []byte) (int, error) {
 	c.p.world.sim.Record(b)
 	if m := c.p.Machine; m != nil {
 		m.effects.writes++
+		if m.Usage.Sent += len(b); len(b) == keepAliveBytes && [4]byte(b) == [4]byte{} {
+			m.Usage.KeepAlives++
+		} else {
+			m.Usage.Writes++
+		}
 		c.p.Reach(markSending)
 	}
 	return c.Conn.Write(b)

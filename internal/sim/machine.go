@@ -24,6 +24,7 @@ type Machine struct {
 	// LastWrite is the offset of the last write of several sectors, in whichever file.
 	// Writes that begin a file or fill it with zeros do not count.
 	LastWrite int64
+	Usage     Usage
 
 	world *World
 	name  string
@@ -39,6 +40,14 @@ type Machine struct {
 	slowness, stalled time.Duration
 	effects           effects
 	released          sched.Notifier // a hold has ended
+}
+
+// Usage counts what the processes of a machine have done.
+type Usage struct {
+	// Writes counts the writes to connections, each of which carries at least one
+	// message, and KeepAlives the empty frames. Sent is the bytes of both.
+	Writes, KeepAlives, Sent int
+	Syncs                    int
 }
 
 // AddMachine adds the machine of the next node ID, and starts the node soon.

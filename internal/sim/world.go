@@ -213,6 +213,9 @@ func (w *World) ScaleLimits(divisor int, observe func(*sched.Scheduler, sched.Ga
 	w.sim.Divisor, w.sim.Observed = divisor, observe
 }
 
+// Quantize sets sched.Simulation.Quantum, which makes a large cluster cheaper.
+func (w *World) Quantize(quantum time.Duration) { w.sim.Quantum = quantum }
+
 // Healing reports whether the time in which faults begin is over.
 func (w *World) Healing() bool { return w.healing }
 

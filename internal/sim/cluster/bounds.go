@@ -60,7 +60,7 @@ func (c *Cluster) checkIdle(n *Node) error {
 	if size := c.admitted[n.Scheduler]; size > 0 {
 		return fmt.Errorf("%s is idle and has %d %s", n.Name, size, sched.Admitted)
 	}
-	if bound := 40 + 10*len(c.w.Machines) + 16*len(n.Groups); n.Goroutines() > bound {
+	if bound := 40 + 10*len(c.w.Machines) + 16*len(c.groups(n)); n.Goroutines() > bound {
 		return fmt.Errorf("%s is idle and has %d goroutines, expected at most %d", n.Name, n.Goroutines(), bound)
 	}
 	return nil

@@ -74,6 +74,9 @@ type Application struct {
 	Recovered func(index uint64)
 	// ReplaceDead is that of replicated.Config.
 	ReplaceDead time.Duration
+	// Placed, unless it is nil, returns all groups of a node whose application
+	// creates groups and chooses the voters itself. Node.Groups has only the first.
+	Placed func(*Node) []*replicated.Node
 }
 
 // Node is a node that has started.
@@ -172,9 +175,9 @@ func (c *Cluster) Service() sim.Service {
 	return c.withReplacement(sim.Service{
 		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed, Watch: c.watch,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
-			"transfer": c.transfer, "members": c.alone(c.changeMembers), "corruption": c.alone(c.corrupt),
-			"restore": c.alone(c.restore), "recover": c.alone(c.recoverNode), "half-requests": c.sendHalfRequests,
-			"wrong-setting": c.alone(c.misconfigure), "wrong-node": c.alone(c.runWrongNode),
+			"transfer": c.transfer, "members": c.Alone(c.changeMembers), "corruption": c.Alone(c.corrupt),
+			"restore": c.Alone(c.restore), "recover": c.Alone(c.recoverNode), "half-requests": c.sendHalfRequests,
+			"wrong-setting": c.Alone(c.misconfigure), "wrong-node": c.Alone(c.runWrongNode),
 		},
 	})
 }
@@ -329,6 +332,13 @@ func (c *Cluster) leader() (leader machine.NodeID) {
 	return leader
 }
 
+func (c *Cluster) groups(n *Node) []*replicated.Node {
+	if c.app.Placed != nil {
+		return c.app.Placed(n)
+	}
+	return n.Groups
+}
+
 func ready(ctx context.Context, n *Node) (err error) {
 	for _, g := range n.Groups {
 		err = errors.Join(err, g.Ready(ctx))
@@ -352,13 +362,13 @@ func (c *Cluster) check() {
 				if err := ready(ctx, n); err != nil {
 					return err
 				}
-				for _, g := range n.Groups {
+				for i, g := range c.groups(n) {
 					s, err := g.Status()
 					s.Log.Corrupt = false
 					if problems := s.Problems(); err != nil || len(problems) > 0 {
 						return errors.Join(err, fmt.Errorf("node %d reports: %s", m.ID, strings.Join(problems, "; ")))
 					}
-					if !c.expected(g.Members()) {
+					if i < len(n.Groups) && !c.expected(g.Members()) {
 						return fmt.Errorf("node %d has the members %v, expected %v", m.ID, g.Members(), c.members)
 					}
 				}

@@ -21,7 +21,7 @@ func (c *Cluster) withReplacement(s sim.Service) sim.Service {
 	if c.app.ReplaceDead == 0 || !c.consensus() || c.app.Groups > 1 {
 		return s
 	}
-	addSpare, check := c.alone(c.addSpare), s.Check
+	addSpare, check := c.Alone(c.addSpare), s.Check
 	c.w.Go(func() { addSpare(sim.Fault{}, c.w.Machines[0]) })
 	s.Faults["members"], s.Faults["recover"] = addSpare, func(sim.Fault, *sim.Machine) bool { return false }
 	s.Watch = func(p *sim.Process, durable machine.Durable) sim.Watcher {
@@ -95,6 +95,6 @@ func (c *Cluster) checkReplacement() {
 // expected reports whether members are those that the operator has asked for.
 func (c *Cluster) expected(members []replicated.Member) bool {
 	return slices.EqualFunc(members, c.members, func(a, b replicated.Member) bool {
-		return a == b || c.app.ReplaceDead > 0 && a.ID == b.ID && a.Address == b.Address
+		return a == b || (c.app.ReplaceDead > 0 || c.app.Placed != nil) && a.ID == b.ID && a.Address == b.Address
 	})
 }

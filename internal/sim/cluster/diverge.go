@@ -12,7 +12,7 @@ import (
 // set. That node must stop, and no other. The operator then repairs it,
 // and set must delete its database.
 func (c *Cluster) Diverge(set func(m *sim.Machine, wrong bool)) func(sim.Fault, *sim.Machine) bool {
-	return c.alone(func(_ sim.Fault, m *sim.Machine) bool {
+	return c.Alone(func(_ sim.Fault, m *sim.Machine) bool {
 		if !c.repairable() || c.app.ReplaceDead > 0 {
 			return false
 		}

@@ -112,6 +112,33 @@ func (c *Cluster) changeMember(r *rand.Rand, target *sim.Machine) bool {
 	return true
 }
 
+// Grow adds nodes.
+func (c *Cluster) Grow(nodes int) {
+	after := slices.Clone(c.members)
+	for range nodes {
+		after = append(after, c.recruit(replicated.Voter))
+	}
+	c.reach(after, change)
+}
+
+// Destroy ends a node for ever, and after f.For replaces it by a new one. The
+// first group must have three voters, and the caller vouches for the others.
+func (c *Cluster) Destroy(f sim.Fault, m *sim.Machine) bool {
+	n := c.Node(c.leader())
+	if n == nil || len(c.members) < 3 || len(voters(n.Groups[0].Members())) < 3 || len(c.w.Machines) >= maxMachines {
+		return false
+	}
+	m.Retire()
+	m.PowerOff()
+	c.w.Sleep(f.For)
+	after := slices.DeleteFunc(slices.Clone(c.members), func(member replicated.Member) bool { return member.ID == m.ID })
+	if len(after) < c.w.Int("nodes") || f.Seed%2 == 0 {
+		after = append(after, c.recruit(replicated.Voter))
+	}
+	c.reach(after, change)
+	return true
+}
+
 func change(ctx context.Context, e editor, members []replicated.Member) error {
 	return e.Change(ctx, members...)
 }
@@ -143,7 +170,7 @@ func (c *Cluster) reach(after []replicated.Member, do func(context.Context, edit
 		}
 		return c.w.Call(n.Process, 20*time.Second, func(ctx context.Context) error { return c.app.Change(ctx, n, members) })
 	}
-	if c.w.Rand().IntN(5) == 0 {
+	if c.w.Rand().IntN(5) == 0 && !c.w.Healed() {
 		c.w.Logf("operator: change the members to %v: %v", mistyped, attempt(mistyped))
 	}
 	if c.w.Rand().IntN(3) > 0 {

@@ -25,8 +25,8 @@ var (
 	markRecovered = sched.NewMark("operator: a node is recovered")
 )
 
-// alone runs a task unless the operator is busy, once the cluster has formed.
-func (c *Cluster) alone(task func(sim.Fault, *sim.Machine) bool) func(sim.Fault, *sim.Machine) bool {
+// Alone runs a task unless the operator is busy, once the cluster has formed.
+func (c *Cluster) Alone(task func(sim.Fault, *sim.Machine) bool) func(sim.Fault, *sim.Machine) bool {
 	return func(f sim.Fault, m *sim.Machine) bool {
 		if c.busy {
 			return false

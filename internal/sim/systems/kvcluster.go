@@ -38,14 +38,10 @@ var KVCluster = &sim.System{
 				return func(ctx context.Context) error { return cluster.Closed(store.Close(ctx)) }, nil
 			},
 			Change: func(ctx context.Context, n *cluster.Node, after []replicated.Member) error {
-				var members []kvcluster.Member
-				for _, m := range after {
-					members = append(members, kvcluster.Member{ID: m.ID, Address: m.Address})
-				}
 				for _, m := range w.InUse() {
 					leaving[m] = !slices.ContainsFunc(after, func(a replicated.Member) bool { return a.ID == m.ID })
 				}
-				return stores[n].Change(ctx, members...)
+				return stores[n].Change(ctx, storeMembers(after)...)
 			},
 			Serve: func(n *cluster.Node) {
 				n.Work(func(ctx context.Context) error { return r.do(ctx, n) })
@@ -70,6 +66,13 @@ var KVCluster = &sim.System{
 			}
 		})
 	},
+}
+
+func storeMembers(all []replicated.Member) (members []kvcluster.Member) {
+	for _, m := range all {
+		members = append(members, kvcluster.Member{ID: m.ID, Address: m.Address})
+	}
+	return members
 }
 
 // weakKeys are the keys of one consistency.

@@ -16,6 +16,7 @@ func All() []*sim.System {
 		KV,
 		Shard,
 		KVCluster,
+		Placement,
 		Counter,
 		Detector,
 		Register,
