@@ -108,7 +108,12 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 	for _, m := range voters {
 		// An earlier call may have added the learner with a mistyped address.
 		known, ok := replog.Find(before, m.ID)
-		if !ok || known.Kind == replicated.Learner && m.Address != "" && m.Address != known.Address {
+		corrects := m.Address != "" && m.Address != known.Address
+		if ok && corrects && s.shards.Layout().Version > 0 { // the policy may have made it a voter
+			if err := s.shards.Nodes()[0].SetAddress(ctx, m.ID, m.Address); err != nil {
+				return err
+			}
+		} else if !ok || known.Kind == replicated.Learner && corrects {
 			m.Kind = replicated.Learner
 			if err := s.shards.Nodes()[0].Add(ctx, m); err != nil {
 				return err
