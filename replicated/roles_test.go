@@ -2,14 +2,9 @@ package replicated_test
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
 	"flag"
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
 	"testing"
 	"time"
@@ -18,36 +13,10 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/rpc"
+	"github.com/tenet-go/tenet/internal/testca"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
-
-// newCA returns a function that issues a certificate with one role, written as
-// CLUSTER/ROLE, or without a role for "". All certificates share a key.
-func newCA(t *testing.T) func(role string, roles bool) *replicated.TLS {
-	public, key, err := ed25519.GenerateKey(nil)
-	require.NoError(t, err)
-	sign := func(template, parent *x509.Certificate) *x509.Certificate {
-		template.NotAfter = time.Now().AddDate(1, 0, 0)
-		der, err := x509.CreateCertificate(rand.Reader, template, parent, public, key)
-		require.NoError(t, err)
-		cert, err := x509.ParseCertificate(der)
-		require.NoError(t, err)
-		return cert
-	}
-	ca, pool := &x509.Certificate{IsCA: true, BasicConstraintsValid: true}, x509.NewCertPool()
-	ca.Subject.CommonName = "CA"
-	ca = sign(ca, ca)
-	pool.AddCert(ca)
-	return func(role string, roles bool) *replicated.TLS {
-		template := &x509.Certificate{}
-		if role != "" {
-			template.URIs = []*url.URL{{Scheme: "tenet", Host: "cluster", Path: "/" + role}}
-		}
-		own := tls.Certificate{Certificate: [][]byte{sign(template, ca).Raw}, PrivateKey: key}
-		return &replicated.TLS{Roles: roles, Load: func() (tls.Certificate, *x509.CertPool, error) { return own, pool, nil }}
-	}
-}
 
 // actions are all that can be done at a node's port. Each succeeds at node 1 of a
 // cluster of one, in this order.
@@ -109,7 +78,7 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%q with roles %v", test.role, test.roles), func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s sums) {
-				issue, c := newCA(t), s.config(1, 1)
+				issue, c := testca.New(t), s.config(1, 1)
 				c.TLS = issue("sums/node/1", test.roles)
 				n := s.start(c)
 				defer func() { require.NoError(t, n.Close(t.Context())) }()
@@ -133,7 +102,7 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 // The procedure of docs/certificates.md, followed by changes of the members.
 func TestAHandlerChecksTheRoleOfItsCaller(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
-		issue, c := newCA(t), s.config(1, 1)
+		issue, c := testca.New(t), s.config(1, 1)
 		c.TLS = issue("sums/node/1", true)
 		server, err := replicated.Open(c)
 		require.NoError(t, err)
@@ -153,7 +122,7 @@ func TestAHandlerChecksTheRoleOfItsCaller(t *testing.T) {
 
 func TestSwitchARunningClusterToRoles(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
-		issue := newCA(t)
+		issue := testca.New(t)
 		configs, nodes := map[machine.NodeID]replicated.Config{}, map[machine.NodeID]*replicated.Node{}
 		start := func(c replicated.Config, roles bool) {
 			c.TLS = issue(fmt.Sprintf("sums/node/%d", uint32(c.ID)), roles)
