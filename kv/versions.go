@@ -48,20 +48,29 @@ func (s *State) newest(span Span, values bool) iter.Seq[*Pair] {
 // Visible reads a span, ignoring the revisions for which visible returns false.
 // visible must return true for all revisions up to the last compaction.
 func (s *State) Visible(span Span, visible func(revision uint64) bool) []Pair {
-	var pairs []Pair
-	for p := range s.newest(span, true) {
-		for p != nil && !visible(p.ModRevision) {
-			if p.ModRevision <= s.compacted {
-				p = nil
-			} else {
-				p = s.storage.Find(p.Key, p.ModRevision-1, true)
+	return slices.Collect(s.visible(span, visible))
+}
+
+// Visible yields the pairs that [State.Visible] returns, one at a time.
+func (f *Frozen) Visible(span Span, visible func(revision uint64) bool) iter.Seq[Pair] {
+	return f.state.visible(span, visible)
+}
+
+func (s *State) visible(span Span, visible func(revision uint64) bool) iter.Seq[Pair] {
+	return func(yield func(Pair) bool) {
+		for p := range s.newest(span, true) {
+			for p != nil && !visible(p.ModRevision) {
+				if p.ModRevision <= s.compacted {
+					p = nil
+				} else {
+					p = s.storage.Find(p.Key, p.ModRevision-1, true)
+				}
+			}
+			if p != nil && p.Version != 0 && !yield(*p) {
+				return
 			}
 		}
-		if p != nil && p.Version != 0 {
-			pairs = append(pairs, *p)
-		}
 	}
-	return pairs
 }
 
 // MakeRoom compacts old history until the puts in ops fit within Limits.Total,

@@ -31,6 +31,8 @@ type node struct {
 	first   *replica
 	serving *rpc.Server
 	placer  placer
+	// pins has a heldPin for each ID of callPin.
+	pins sync.Map
 	// static ends when there is a directory, or the store is closed.
 	static    context.Context
 	endStatic context.CancelFunc

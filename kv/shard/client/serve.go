@@ -44,6 +44,10 @@ func (n *node) serve(ctx context.Context, request []byte) ([]byte, error) {
 			return nil, err
 		}
 		return n.serveLayout(ctx, next)
+	case callPin:
+		return n.servePin(ctx, r)
+	case callPage:
+		return n.servePage(ctx, r)
 	case callReport:
 		report := readReport(r)
 		if err := errors.Join(r.End(), rpc.RequireNode(ctx)); err != nil {
