@@ -140,7 +140,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 		case o.Kind == rsm.Applied:
 			return o.Result, nil
 		case o.Kind == rsm.Malformed:
-			return "", errors.New("replicated: the application does not support queries: it does not implement Querier")
+			return "", errors.New("replicated: the application does not support queries: it does not implement Querier; connect to a kv/cluster with cluster.Dial")
 		}
 		if err := retry.wait(ctx, c.rt, c.ctx.Done()); err != nil {
 			return "", err

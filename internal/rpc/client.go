@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
 	"time"
 
@@ -22,6 +23,9 @@ var (
 	// ErrBusy means that the server is at its limit of requests in progress. It
 	// comes with ErrNotSent.
 	ErrBusy = errors.New("the server has too many requests in progress")
+	// ErrNotServed means that the node has accepted the connection and closed it,
+	// as it does for a kind that it does not serve. It comes with ErrNotSent.
+	ErrNotServed = errors.New("the node does not serve")
 	// ErrClosed means that the client was closed.
 	ErrClosed = outcome.Closed("rpc: closed")
 )
@@ -218,6 +222,9 @@ func (c *Client) connect(address string) (*stream, error) {
 	}
 	if err != nil {
 		s.end(err)
+		if errors.Is(err, io.EOF) {
+			return nil, fmt.Errorf("%w %q", ErrNotServed, c.config.Kind)
+		}
 		return nil, fmt.Errorf("the node does not serve %q: %w", c.config.Kind, err)
 	}
 	return s, nil

@@ -44,7 +44,7 @@ func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	}
 	a, err := kv.DecodeAnswer(result)
 	if err != nil {
-		return refused(a, outcome.Unknown(err))
+		return refused(a, outcome.Unknown(fmt.Errorf("the cluster runs another application; connect to a kv/cluster with cluster.Dial: %w", err)))
 	}
 	return refused(a, outcome.NotApplied(a.Err()))
 }

@@ -21,8 +21,10 @@
 //
 // A node runs one replicated log per shard (kv/shard/client), a causal store
 // (kv/causal/group) and an eventual store (kv/eventual/group). They all share
-// one data directory and one port. Clients run in the nodes' processes, all
-// data is held in memory, and there are no backups.
+// one data directory and one port. All data is held in memory.
 //
-// See docs/consistency.md.
+// [Dial] connects a client in another process. [Store.Backup] and [Restore]
+// copy a whole store.
+//
+// See docs/consistency.md and docs/operating-store.md.
 package cluster

@@ -36,8 +36,9 @@ type Member struct {
 // Change waits until the nodes that leave are empty, and new nodes get their
 // share of the shards after it has returned.
 //
-// A removed node stops with replicated.ErrRemoved, so drain its clients first.
-// If that node is down or partitioned, Change waits about 5 s for it, and
+// A removed node stops with replicated.ErrRemoved, so drain the clients in its
+// process first. Clients from [Dial] change nodes by themselves.
+// If that node is down or partitioned, Change waits about 7 s for it, and
 // writes that exist only on that node are lost.
 //
 // Call Change on a node that remains a member, and run only one change at a
@@ -56,7 +57,7 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	// This node may have missed an earlier change, or a part of this one.
 	first := s.shards.Nodes()[0]
 	if err := first.Read(ctx, func() {}); err != nil {
-		return fmt.Errorf("cluster: change membership: %w", err)
+		return fmt.Errorf("cluster: change membership: %w; %s", err, lostMajority)
 	}
 	if err := s.change(ctx, first.Members(), members); err != nil {
 		return unfinished{err}
@@ -120,6 +121,7 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 			}
 		}
 	}
+	s.announceLeaving(ctx, before, leave)
 	if err := s.eventual.Change(ctx, ringOf(members)); err != nil {
 		return err
 	}

@@ -46,7 +46,7 @@ func TestMistakesAreRefused(t *testing.T) {
 
 		require.ErrorIs(t, w.at(1).Shards().Nodes()[0].Backup(t.Context(), io.Discard), errors.ErrUnsupported)
 		_, err := replicated.FetchBackup(t.Context(), address(1), replicated.ClientConfig{Network: w.net.Host("tool")}, io.Discard)
-		require.ErrorContains(t, err, "a kv/cluster has no backups")
+		require.ErrorContains(t, err, "one shard of a kv/cluster")
 
 		w.crash(3)
 		_, err = replicated.Start(t.Context(), kvclient.NewService(), w.config(3).Config)

@@ -5,16 +5,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
+	eventualcore "github.com/tenet-go/tenet/kv/eventual"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -59,6 +63,19 @@ type Store struct {
 	eventual *eventual.Store
 	replicas int // of an eventual key
 
+	id           machine.NodeID
+	zone, region string
+	// first is this node of the first shard, whose members are those of the store.
+	first *replicated.Node
+	// generation is a random number of 32 bits in a restored store, and otherwise 0.
+	generation uint64
+
+	// serving serves remote clients while running is set. writing counts their
+	// writes, which leaving refuses. changing is set during their Change.
+	serving                    *rpc.Server
+	running, leaving, changing atomic.Bool
+	writing                    atomic.Int64
+
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
 	background sched.WaitGroup
@@ -67,7 +84,8 @@ type Store struct {
 var _ kv.Mixed = (*Store)(nil)
 
 // Start starts a node and returns once it is running, without waiting for its
-// peers. ctx applies only to startup.
+// peers. ctx applies only to startup. The first start after [Restore] waits until
+// the store has all its keys, so start those nodes concurrently.
 func Start(ctx context.Context, c Config) (*Store, error) {
 	if c.Eventual.ID != 0 {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
@@ -77,21 +95,29 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		node.ReplaceDead = 0 // the placement policy does it
 	}
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
-	node.NoBackup = "a kv/cluster has no backups: a backup would contain only one shard, and no causal or eventual keys"
+	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
 	server, err := replicated.Open(node)
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{})}
+	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
+	s.serving = rpc.Serve(server.Host(), callKind, s.serve)
 	if err := s.start(ctx, &c); err != nil {
 		return nil, errors.Join(err, s.closeBelow())
 	}
+	s.first = s.shards.Nodes()[0]
 	s.background.Go(s.rt, s.followMembers)
 	s.background.Go(s.rt, func() {
 		defer close(s.done)
 		<-sched.Wait(s.rt, s.shards.Done())
 		s.closeWeak() // a removed node has no more writes to hand over
 	})
+	if err := s.completeRestore(ctx, &c.Config); err != nil {
+		_ = s.Close(ctx) // it reports the same cause
+		return nil, err
+	}
+	s.running.Store(true)
+	server.Host().Serve(backupKind, s.serveBackup)
 	return s, nil
 }
 
@@ -101,6 +127,7 @@ func (c *Config) check(id host.Identity) error {
 	if c.TxnTimeout != 0 && c.TxnTimeout < time.Millisecond {
 		wrong = append(wrong, fmt.Errorf("TxnTimeout is %v, expected 0 or at least 1ms", c.TxnTimeout))
 	}
+	wrong = append(wrong, checkUnused(&c.Config))
 	if c.Check != nil {
 		wrong = append(wrong, c.Check(id))
 	}
@@ -118,7 +145,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	h := s.server.Host()
 	if h.Identity().Repaired {
 		// The node would reuse the IDs of its lost writes.
-		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with a node that has a new ID", c.ID)
+		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with an empty node that has a new ID (tenet node add --replace)", c.ID)
 	}
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup}); err != nil {
 		return err
@@ -157,10 +184,14 @@ func (s *Store) Strong() kv.Store { return s.shards.Strong() }
 
 // Weak implements kv.Mixed.
 func (s *Store) Weak(c kv.Consistency) kv.Weak {
-	switch c {
-	case kv.Causal:
+	switch restored := s.generation != 0; {
+	case c == kv.Causal && restored:
+		return restoredWeak{s.causal, s.generation, causal.ErrContext}
+	case c == kv.Causal:
 		return s.causal
-	case kv.Eventual:
+	case c == kv.Eventual && restored:
+		return restoredWeak{s.eventual, s.generation, eventualcore.ErrContext}
+	case c == kv.Eventual:
 		return s.eventual
 	default:
 		return nil
@@ -190,6 +221,7 @@ func (s *Store) Err() error {
 // Close stops the node gracefully, transferring leadership of the shards that
 // it leads. If ctx is done first, it stops immediately. In-flight calls fail.
 func (s *Store) Close(ctx context.Context) error {
+	s.running.Store(false)
 	err := errors.Join(s.shards.Close(ctx), s.closeBelow())
 	s.background.Wait(s.rt)
 	return err
@@ -202,6 +234,7 @@ func (s *Store) Shutdown(ctx context.Context) error { return s.Close(ctx) }
 func (s *Store) closeBelow() error {
 	err := s.server.Close() // first, since it does not wait long for a disk that hangs
 	s.closeWeak()
+	s.serving.Close()
 	return err
 }
 

@@ -72,6 +72,15 @@ func (s *Store) Keys(ctx context.Context, prefix string) (keys []string, err err
 	return keys, nil
 }
 
+// Values returns the values of all keys from a consistent snapshot, in key order
+// and then in the order of Read. The caller must not modify them.
+func (s *Store) Values(ctx context.Context) (values []*causal.Update, err error) {
+	if err := s.look(ctx, func() { values = s.shown.Values() }); err != nil {
+		return nil, fmt.Errorf("causal: all values at node %d: %w", s.id, err)
+	}
+	return values, nil
+}
+
 // Write replaces values of a key and returns once the write is durable on this
 // node. If w.Context was read on another node, Write first waits until the
 // values from that read reach this node.

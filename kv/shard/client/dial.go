@@ -62,22 +62,43 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 	if len(addresses) == 0 {
 		return nil, errors.New("shard: no address to dial")
 	}
-	c.Group = max(c.Group, 1)
-	s := newStore(sched.Of(c.Network), c)
-	l, err := s.firstLayout(ctx, addresses)
-	if err != nil {
+	s, open := newClient(addresses, c)
+	if open(ctx); s.openErr != nil {
 		s.end()
 		s.calls.Close()
-		return nil, fmt.Errorf("shard: dial: %w", err)
+		return nil, fmt.Errorf("shard: dial: %w", s.openErr)
 	}
-	var members atomic.Pointer[[]replicated.Member]
-	members.Store(&l.members)
-	s.timeout, s.interval, s.members = l.timeout, l.interval, func() []replicated.Member { return slices.Clone(*members.Load()) }
-	s.publish(l.directory)
-	close(s.opened)
-	s.loops.Go(s.rt, func() { s.followLayout(slices.Clone(addresses), &members) })
-	s.loops.Go(s.rt, s.sweep)
 	return s, nil
+}
+
+// Connect is like [Dial], but returns immediately. Calls wait until a node has
+// responded, and Layout is empty until then.
+func Connect(addresses []string, c replicated.ClientConfig) *Store {
+	s, open := newClient(addresses, c)
+	s.loops.Go(s.rt, func() { open(s.life) })
+	return s
+}
+
+// newClient returns a client, and a function that fetches its first layout.
+func newClient(addresses []string, c replicated.ClientConfig) (s *Store, open func(context.Context)) {
+	c.Group, addresses = max(c.Group, 1), slices.Clone(addresses)
+	s = newStore(sched.Of(c.Network), c)
+	var members atomic.Pointer[[]replicated.Member]
+	members.Store(new([]replicated.Member))
+	s.members = func() []replicated.Member { return slices.Clone(*members.Load()) }
+	s.publish(new(directory.Directory))
+	return s, func(ctx context.Context) {
+		defer close(s.opened)
+		l, err := s.firstLayout(ctx, addresses)
+		if s.openErr = err; err != nil {
+			return
+		}
+		members.Store(&l.members)
+		s.timeout, s.interval = l.timeout, l.interval
+		s.publish(l.directory)
+		s.spawn(&s.loops, func() { s.followLayout(addresses, &members) })
+		s.spawn(&s.loops, s.sweep)
+	}
 }
 
 func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*layout, error) {
@@ -89,7 +110,7 @@ func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*
 }
 
 func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, error) {
-	var last error
+	last := errors.New("no node has responded")
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
 		refusals := 0
 		for _, address := range addresses {

@@ -1,0 +1,165 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/rpc"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// arguments are those of an operator's call.
+type arguments struct {
+	Members []Member         `json:",omitempty"`
+	Key     []byte           `json:",omitempty"`
+	Nodes   []machine.NodeID `json:",omitempty"`
+}
+
+func (a arguments) encode() []byte {
+	text, _ := json.Marshal(a) // no field can fail
+	return wire.AppendString(nil, string(text))
+}
+
+func readJSON(r *wire.Reader, v any) error {
+	text := r.String("JSON")
+	if err := r.End(); err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), v)
+}
+
+func (s *Store) serveOperator(ctx context.Context, kind byte, r *wire.Reader) ([]byte, error) {
+	var a arguments
+	err := readJSON(r, &a)
+	if kind == callLeaving {
+		err = errors.Join(err, rpc.RequireNode(ctx))
+	} else if kind != callStatus && kind != callMembers {
+		err = errors.Join(err, rpc.RequireAdmin(ctx))
+	}
+	if err != nil {
+		return nil, outcome.NotApplied(err)
+	}
+	var result any
+	switch kind {
+	case callStatus:
+		result = s.Status()
+	case callMembers:
+		soon, cancel := s.rt.WithTimeout(ctx, 5*s.server.Config().ElectionTimeout)
+		defer cancel()
+		if result, err = s.Members(soon); err != nil {
+			err = elsewhere(err)
+		}
+	case callChange:
+		if !slices.ContainsFunc(a.Members, func(m Member) bool { return m.ID == s.id }) {
+			return nil, elsewhere(fmt.Errorf("node %d cannot remove itself, and no node that stays responds", s.id))
+		}
+		if !s.changing.CompareAndSwap(false, true) {
+			return nil, outcome.NotApplied(errors.New("another membership change is in progress"))
+		}
+		defer s.changing.Store(false)
+		err = s.Change(ctx, a.Members...)
+	case callLeaving:
+		err = s.setLeaving(ctx, slices.Contains(a.Nodes, s.id))
+	case callSplit:
+		err = s.shards.Split(ctx, string(a.Key))
+	case callMerge:
+		err = s.shards.Merge(ctx, string(a.Key))
+	case callMove:
+		err = s.shards.Move(ctx, string(a.Key), a.Nodes...)
+	default:
+		err = outcome.NotApplied(fmt.Errorf("unknown call %d: node %d may be running an older version", kind, s.id))
+	}
+	if err != nil {
+		return nil, err
+	}
+	text, err := json.Marshal(result)
+	return wire.AppendString(nil, string(text)), err
+}
+
+// lostMajority is the remedy for a call that cannot reach a majority.
+const lostMajority = "if a majority of the replicas is lost for good, restore a backup"
+
+// Members returns the current members with their zones, as [Store.Change] takes
+// them. It needs a majority of the first shard's voters.
+func (s *Store) Members(ctx context.Context) (members []Member, _ error) {
+	if err := s.first.Read(ctx, func() {}); err != nil {
+		return nil, fmt.Errorf("cluster: list the members: %w; %s", err, lostMajority)
+	}
+	status, err := s.eventual.Status(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("cluster: list the members: %w", err)
+	}
+	for _, m := range s.first.Members() {
+		members = append(members, Member{ID: m.ID, Address: m.Address})
+		if at := slices.IndexFunc(status.Nodes, func(n ring.Node) bool { return n.ID == m.ID }); at >= 0 {
+			members[len(members)-1].Zone = status.Nodes[at].Zone
+		}
+	}
+	return members, nil
+}
+
+// announceLeaving tells the members which nodes must take no more writes from
+// remote clients. It does not wait long for those that are down.
+func (s *Store) announceLeaving(ctx context.Context, members []replicated.Member, leave []machine.NodeID) {
+	ctx, cancel := s.rt.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	c := s.peerClient()
+	defer c.calls.Close()
+	var all sched.WaitGroup
+	for _, m := range members {
+		all.Go(s.rt, func() { _, _ = c.callAt(ctx, m.Address, callLeaving, arguments{Nodes: leave}.encode()) })
+	}
+	all.Wait(s.rt)
+}
+
+// peerClient returns a client for callAt. The caller must close its calls.
+func (s *Store) peerClient() *Client {
+	return &Client{rt: s.rt, calls: newCalls(s.server.Config().Client(1)), generation: s.generation}
+}
+
+func (c *Client) operate(ctx context.Context, kind byte, a arguments) error {
+	_, err := c.call(ctx, kind, a.encode())
+	return err
+}
+
+// Members is like [Store.Members].
+func (c *Client) Members(ctx context.Context) (members []Member, err error) {
+	r, err := c.call(ctx, callMembers, arguments{}.encode())
+	if err == nil {
+		err = readJSON(r, &members)
+	}
+	return members, err
+}
+
+// Change calls [Store.Change] on a node that remains a member. With TLS.Roles,
+// Change, Split, Merge, Move and Backup need an administrator's certificate.
+func (c *Client) Change(ctx context.Context, members ...Member) error {
+	if len(members) == 0 {
+		return fmt.Errorf("cluster: change membership: %w: no member would be left", replicated.ErrMembers)
+	}
+	return c.operate(ctx, callChange, arguments{Members: members})
+}
+
+// Split calls [shard.Store.Split] on a node.
+func (c *Client) Split(ctx context.Context, key string) error {
+	return c.operate(ctx, callSplit, arguments{Key: []byte(key)})
+}
+
+// Merge calls [shard.Store.Merge] on a node.
+func (c *Client) Merge(ctx context.Context, key string) error {
+	return c.operate(ctx, callMerge, arguments{Key: []byte(key)})
+}
+
+// Move calls [shard.Store.Move] on a node.
+func (c *Client) Move(ctx context.Context, key string, nodes ...machine.NodeID) error {
+	return c.operate(ctx, callMove, arguments{Key: []byte(key), Nodes: nodes})
+}

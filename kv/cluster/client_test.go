@@ -1,0 +1,148 @@
+package cluster
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/testca"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/causal"
+	kvclient "github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/discovery"
+	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+var _ discovery.Store = (*Client)(nil)
+
+func (w *world) client(tls *replicated.TLS, nodes ...machine.NodeID) *Client {
+	var addresses []string
+	for _, id := range nodes {
+		addresses = append(addresses, address(id))
+	}
+	c, err := Dial(within(w.t, time.Minute), addresses, replicated.ClientConfig{Network: w.net.Host("client"), TLS: tls})
+	require.NoError(w.t, err)
+	w.t.Cleanup(func() { require.NoError(w.t, c.Close(w.t.Context())) })
+	return c
+}
+
+func siblings(ctx context.Context, t *testing.T, s kv.Mixed, level kv.Consistency, key string) []string {
+	t.Helper()
+	found, err := s.Weak(level).Read(ctx, key)
+	require.NoError(t, err)
+	return found.Values
+}
+
+func TestAClientKeepsItsSessionAcrossNodes(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		ctx, c := kv.WithSession(within(t, time.Hour), new(kv.Session)), w.client(nil, 1)
+		for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+			_, err := kv.In[int](c, "n/", level).Update(ctx, "k", func(int) (int, error) { return int(level) + 1, nil })
+			require.NoError(t, err)
+			all, _, err := kv.In[int](c, "n/", level).All(ctx)
+			require.NoError(t, err)
+			require.Equal(t, int(level)+1, all[0].Value)
+		}
+		keys := c.Weak(kv.Causal)
+		require.ErrorIs(t, keys.Write(ctx, kv.Write{Key: "k", Value: strings.Repeat("x", 9<<20)}), causal.ErrTooLarge)
+		require.ErrorIs(t, c.Split(ctx, "m"), shard.ErrStatic)
+
+		// Only node 1 has the write, and only the client reaches that node.
+		w.net.Isolate(name(1))
+		w.net.Heal("client", name(1))
+		w.net.Heal(name(1), "client")
+		require.NoError(t, keys.Write(ctx, kv.Write{Key: "k", Value: "mine"}))
+		w.crash(1)
+		_, err := keys.Read(kv.WithSession(within(t, 10*time.Second), kv.SessionOf(ctx)), "k")
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.ErrorIs(t, err, replicated.ErrNotApplied)
+		require.Empty(t, siblings(within(t, time.Minute), t, c, kv.Causal, "k"), "without a session, another node responds")
+		w.start(1)
+		require.Equal(t, []string{"mine"}, siblings(ctx, t, c, kv.Causal, "k"), "the client goes back to node 1")
+		require.Equal(t, []string{"mine"}, siblings(ctx, t, w.client(nil, 1), kv.Causal, "k"), "Dial needs no majority")
+
+		// The response to a write is lost.
+		w.net.Cut(name(1), "client")
+		require.ErrorIs(t, keys.Write(ctx, kv.Write{Key: "once", Value: "v"}), replicated.ErrUnknown)
+		w.net.Rejoin(name(1))
+		time.Sleep(10 * time.Second)
+		require.Equal(t, []string{"v"}, siblings(ctx, t, w.at(2), kv.Causal, "once"))
+
+		log, err := replicated.Dial(ctx, []string{address(2)}, replicated.ClientConfig{Network: w.net.Host("client")})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, log.Close()) }()
+		_, err = kv.In[int](kvclient.New(log), "").Put(ctx, "k", 1)
+		require.ErrorContains(t, err, "cluster.Dial")
+	})
+}
+
+func TestANodeWithACorruptDiskIsReplaced(t *testing.T) {
+	for _, change := range []func(*Config){small, func(c *Config) { small(c); placed(c) }} {
+		simulate(t, 2, change, func(t *testing.T, w *world) {
+			ctx, c := within(t, time.Hour), w.client(nil, 3)
+			for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+				_, err := kv.In[int](c, "", level).Put(ctx, "k", 7)
+				require.NoError(t, err)
+			}
+			time.Sleep(2 * time.Second)
+			w.crash(3)
+			require.NoError(t, replicated.Repair(w.config(3).Config))
+			_, err := Start(ctx, w.config(3))
+			require.ErrorContains(t, err, "tenet node add --replace")
+			w.start(4)
+			members, err := c.Members(ctx) // the client leaves the dead node
+			require.NoError(t, err)
+			require.Equal(t, memberList(1, 2, 3), members)
+			require.NoError(t, c.Change(ctx, memberList(1, 2, 4)...))
+			w.crash(1)
+			for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+				e, err := kv.In[int](w.at(4), "", level).Get(ctx, "k")
+				require.NoError(t, err)
+				require.Equal(t, 7, e.Value)
+			}
+		})
+	}
+}
+
+func TestALeavingNodeTakesNoRemoteWrites(t *testing.T) {
+	simulate(t, 3, small, func(t *testing.T, w *world) {
+		ctx, c := within(t, time.Hour), w.client(nil, 3)
+		require.NoError(t, c.View(ctx, func(*kv.Txn) error { return nil }))
+		require.ErrorIs(t, w.at(1).Change(within(t, 3*time.Second), memberList(1, 2, 4)...), replicated.ErrUnknown) // node 4 is down
+		require.NoError(t, c.Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}))
+		require.NotEqual(t, address(3), *c.address.Load())
+		require.NoError(t, w.at(1).Change(ctx, memberList(1, 2, 3)...))
+		require.NoError(t, w.client(nil, 3).Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}))
+		require.False(t, w.at(3).leaving.Load())
+	})
+}
+
+func TestOnlyAdministratorsOperateAStore(t *testing.T) {
+	issue := testca.New(t)
+	simulate(t, 4, func(c *Config) { small(c); placed(c); c.TLS = issue("tenet/node/"+name(c.ID)[4:], true) }, func(t *testing.T, w *world) {
+		ctx, user, admin := within(t, time.Hour), w.client(issue("tenet/client", true), 1), w.client(issue("tenet/admin", true), 1)
+		for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+			_, err := kv.In[int](user, "", level).Put(ctx, "k", 7)
+			require.NoError(t, err)
+		}
+		for _, call := range []func(*Client) error{
+			func(c *Client) error { return c.Split(ctx, "m") },
+			func(c *Client) error { return c.Move(ctx, "m", 1, 2, 3) },
+			func(c *Client) error { return c.Merge(ctx, "m") },
+			func(c *Client) error { return c.Change(ctx, memberList(1, 2, 3)...) },
+			func(c *Client) error { _, err := c.Backup(ctx, io.Discard); return err },
+		} {
+			require.ErrorContains(t, call(user), "admin")
+			require.NoError(t, call(admin))
+		}
+		_, err := Dial(ctx, []string{address(1)}, replicated.ClientConfig{Network: w.net.Host("client"), TLS: issue("", true)})
+		require.ErrorIs(t, err, transport.WrongRole)
+	})
+}
