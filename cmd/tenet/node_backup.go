@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -25,6 +26,7 @@ func newNodeBackup() *cobra.Command {
 		Short: "Back up an application's state from a running node",
 		Long: `Backup writes a checksummed backup that includes every command acknowledged before it began. The
 cluster keeps serving. Any node except a witness works; use a follower to spare the leader.
+The backup of a kv/cluster has the whole store.
 
 With -o, the file gets its final name only when it is complete. On standard output, a failure leaves
 a partial backup, which restore rejects, and the exit code is 2.`,
@@ -32,15 +34,20 @@ a partial backup, which restore rejects, and the exit code is 2.`,
   tenet node backup 10.0.0.1:7001 | ssh elsewhere 'cat > monday.backup'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			var info replicated.BackupInfo
-			fetch := func(w io.Writer) (err error) {
+			var description string
+			fetch := func(w io.Writer) error {
 				ctx := command.Context()
 				if timeout > 0 {
 					var cancel context.CancelFunc
 					ctx, cancel = context.WithTimeout(ctx, timeout)
 					defer cancel()
 				}
-				info, err = replicated.FetchBackup(ctx, args[0], from.client(), w)
+				if _, err := cluster.FetchStatus(ctx, args[0], from.client()); err == nil && from.config.Group <= 1 {
+					description, err = backUpStore(ctx, command, &from, args[0], w)
+					return err
+				}
+				info, err := replicated.FetchBackup(ctx, args[0], from.client(), w)
+				description = describeBackup(info)
 				return err
 			}
 			out := dataOut(command)
@@ -54,7 +61,7 @@ a partial backup, which restore rejects, and the exit code is 2.`,
 				err = fetch(out)
 			}
 			if err == nil {
-				fmt.Fprintln(command.ErrOrStderr(), describeBackup(info))
+				fmt.Fprintln(command.ErrOrStderr(), description)
 			}
 			return err
 		},
@@ -103,6 +110,7 @@ func newNodeRestore() *cobra.Command {
 		Short: "Create a node's data directory from a backup",
 		Long: `Restore the same backup on every node, each with its own --id and the same --peers, and then start
 the nodes. They form a new cluster, and nodes of the old cluster reject them. DIR must be empty.
+The nodes of a kv/cluster load the keys after they have started.
 
 The nodes keep the backup's session limits. To change them, give all nodes the same --max-sessions,
 --max-outstanding or --session-idle, and start them with these values in Config.Limits.`,
@@ -133,6 +141,9 @@ The nodes keep the backup's session limits. To change them, give all nodes the s
 				return err
 			}
 			defer file.Close() //nolint:errcheck // it was only read
+			if isStoreBackup(file) {
+				return restoreStore(command, c, file)
+			}
 			info, err := replicated.CheckBackup(file)
 			if err == nil {
 				_, err = file.Seek(0, io.SeekStart)

@@ -27,6 +27,9 @@ func newNodeInspect() *cobra.Command {
 		Example: `  tenet node inspect data/1`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
+			if err := refuseStore(args[0], "start the node, which checks its log, and use tenet node status"); err != nil {
+				return err
+			}
 			left, err := replicated.Inspect(replicated.Config{Dir: args[0]})
 			if err != nil {
 				return err
@@ -114,6 +117,9 @@ func newNodeRecover() *cobra.Command {
   tenet node recover --dir data/1 --beside data/4`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
+			if err := refuseStore(dir, "after the loss of a majority, restore a backup"); err != nil {
+				return err
+			}
 			out := command.OutOrStdout()
 			left, err := replicated.Inspect(replicated.Config{Dir: dir})
 			if err != nil {
@@ -165,6 +171,9 @@ func newNodeRepair() *cobra.Command {
 			log, err := replicated.LogNamed(name)
 			if err != nil {
 				return fmt.Errorf("--log: %w", err)
+			}
+			if err := refuseStore(dir, "start an empty node with -join and a new ID, and run tenet node add --replace"); err != nil {
+				return err
 			}
 			if !yes {
 				fmt.Fprint(command.OutOrStdout(), repairWarning)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"text/tabwriter"
@@ -9,13 +10,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// memberEdit is what a command does to a cluster.
-type memberEdit func(context.Context, *replicated.Client) error
+// memberEdit is what a command does to a group. In a kv/cluster it does store
+// instead, unless that is nil.
+type memberEdit struct {
+	group func(context.Context, *replicated.Client) error
+	store storeEdit
+}
 
 // onMembers completes a command whose last arguments are addresses of running
 // nodes, and which prints the members at its end. If parse is not nil, it reads
@@ -30,7 +36,7 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 		command.Args = cobra.MinimumNArgs(2)
 	}
 	command.RunE = func(command *cobra.Command, args []string) (err error) {
-		edit := memberEdit(func(context.Context, *replicated.Client) error { return nil })
+		edit := memberEdit{group: func(context.Context, *replicated.Client) error { return nil }}
 		if parse != nil {
 			if edit, err = parse(args[0]); err != nil {
 				return err
@@ -40,13 +46,28 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 		ctx, cancel := context.WithTimeout(command.Context(), timeout)
 		defer cancel()
 		defer sayWaiting(command, timeout)()
+		done := false
+		if edit.store != nil {
+			err = to.onStore(ctx, args, func(ctx context.Context, c *cluster.Client) error {
+				err := edit.store(ctx, c)
+				for _, m := range c.Shards().Layout().Members { // the listed node may be gone
+					args = append(args, m.Address)
+				}
+				return err
+			})
+			if done = err == nil; !done && !errors.Is(err, cluster.ErrNotStore) {
+				return err
+			}
+		}
 		client, err := replicated.Dial(ctx, args, to.client())
 		if err != nil {
 			return err
 		}
 		defer func() { _ = client.Close() }() // it never fails
-		if err := edit(ctx, client); err != nil {
-			return err
+		if !done {
+			if err := edit.group(ctx, client); err != nil {
+				return err
+			}
 		}
 		members, err := client.Members(ctx)
 		if err != nil {
@@ -80,13 +101,13 @@ func sayWaiting(command *cobra.Command, timeout time.Duration) (stop func()) {
 }
 
 // onMember is onMembers for a command whose first argument is a node ID.
-func onMember(command *cobra.Command, do func(*replicated.Client, context.Context, machine.NodeID) error) *cobra.Command {
+func onMember(command *cobra.Command, do func(*replicated.Client, context.Context, machine.NodeID) error, store func(machine.NodeID) storeEdit) *cobra.Command {
 	return onMembers(command, func(text string) (memberEdit, error) {
 		id, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
-			return nil, fmt.Errorf("the first argument is %q, expected a node ID", text)
+			return memberEdit{}, fmt.Errorf("the first argument is %q, expected a node ID", text)
 		}
-		return func(ctx context.Context, c *replicated.Client) error {
+		return memberEdit{store: store(machine.NodeID(id)), group: func(ctx context.Context, c *replicated.Client) error {
 			members, err := c.Members(ctx)
 			if err != nil {
 				return err
@@ -95,7 +116,7 @@ func onMember(command *cobra.Command, do func(*replicated.Client, context.Contex
 				return fmt.Errorf("node %d is not a member: the members are %v", id, members)
 			}
 			return do(c, ctx, machine.NodeID(id))
-		}, nil
+		}}, nil
 	})
 }
 
@@ -109,20 +130,25 @@ func newNodeMembers() *cobra.Command {
 
 func newNodeAdd() *cobra.Command {
 	var learner, witness bool
+	var zone string
+	var replace uint32
 	command := onMembers(&cobra.Command{
 		Use:   "add ID=HOST:PORT ADDRESS...",
 		Short: "Add a node to a running cluster",
 		Long: `Start the new node first, with -join, an empty data directory and a node ID that the cluster has
 never used. ADDRESS is the address of any member. The node is a learner until it has caught up, and
-then a voter. If the command times out, the node may remain a learner: add it again, or remove it.`,
+then a voter. If the command times out, the node may remain a learner: add it again, or remove it.
+
+A kv/cluster also moves its keys, and chooses its voters by itself. With --replace, it removes
+another node in the same change. That node may be down.`,
 		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001`,
 	}, func(text string) (memberEdit, error) {
 		var one replicated.Peers
 		if err := one.Set(text); err != nil {
-			return nil, err
+			return memberEdit{}, err
 		}
 		if len(one) != 1 {
-			return nil, fmt.Errorf("%q has %d nodes, expected one", text, len(one))
+			return memberEdit{}, fmt.Errorf("%q has %d nodes, expected one", text, len(one))
 		}
 		id := one.IDs()[0]
 		m := replicated.Member{ID: id, Address: one[id]}
@@ -131,10 +157,22 @@ then a voter. If the command times out, the node may remain a learner: add it ag
 		} else if witness {
 			m.Kind = replicated.Witness
 		}
-		return func(ctx context.Context, c *replicated.Client) error { return c.Add(ctx, m) }, nil
+		edit := memberEdit{store: changeStore(machine.NodeID(replace), cluster.Member{ID: id, Address: one[id], Zone: zone})}
+		if learner || witness {
+			edit.store = refuseEdit("it has neither witnesses nor learners of your choice")
+		}
+		edit.group = func(ctx context.Context, c *replicated.Client) error {
+			if replace != 0 || zone != "" {
+				return errors.New("--replace and --zone are only for a kv/cluster")
+			}
+			return c.Add(ctx, m)
+		}
+		return edit, nil
 	})
 	command.Flags().BoolVar(&learner, "learner", false, "add a learner, which stores the data but does not vote until it is promoted")
 	command.Flags().BoolVar(&witness, "witness", false, "add a witness, which votes but stores no data (Raft only)")
+	command.Flags().StringVar(&zone, "zone", "", "zone of the new node, for the eventual keys of a kv/cluster")
+	command.Flags().Uint32Var(&replace, "replace", 0, "ID of a node of a kv/cluster to remove in the same change")
 	command.MarkFlagsMutuallyExclusive("learner", "witness")
 	return command
 }
@@ -144,9 +182,10 @@ func newNodeRemove() *cobra.Command {
 		Use:   "remove ID ADDRESS...",
 		Short: "Remove a node from a running cluster",
 		Long: `The node may be the leader, and may be down. If it is running, it stops. Its ID cannot be reused.
-Remove waits while the leader cannot reach a majority of the remaining nodes.`,
+Remove waits while the leader cannot reach a majority of the remaining nodes. A kv/cluster first
+moves the node's keys to the others.`,
 		Example: `  tenet node remove 3 10.0.0.1:7001`,
-	}, (*replicated.Client).Remove)
+	}, (*replicated.Client).Remove, func(id machine.NodeID) storeEdit { return changeStore(id, cluster.Member{}) })
 }
 
 func newNodePromote() *cobra.Command {
@@ -154,7 +193,7 @@ func newNodePromote() *cobra.Command {
 		Use:     "promote ID ADDRESS...",
 		Short:   "Make a learner a voter once it has caught up",
 		Example: `  tenet node promote 4 10.0.0.1:7001`,
-	}, (*replicated.Client).Promote)
+	}, (*replicated.Client).Promote, func(machine.NodeID) storeEdit { return refuseEdit("to finish adding a node, repeat tenet node add") })
 }
 
 func newNodeTransfer() *cobra.Command {
@@ -162,5 +201,5 @@ func newNodeTransfer() *cobra.Command {
 		Use:     "transfer ID ADDRESS...",
 		Short:   "Transfer leadership to a voter",
 		Example: `  tenet node transfer 2 10.0.0.1:7001`,
-	}, (*replicated.Client).Transfer)
+	}, (*replicated.Client).Transfer, func(machine.NodeID) storeEdit { return nil })
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -21,6 +22,8 @@ type nodeStatus struct {
 	Address string             `json:"address"`
 	Status  *replicated.Status `json:"status,omitempty"`
 	Error   string             `json:"error,omitempty"`
+	// Store is set for a node of a kv/cluster.
+	Store *cluster.Status `json:"store,omitempty"`
 }
 
 func newNodeStatus() *cobra.Command {
@@ -30,7 +33,8 @@ func newNodeStatus() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "status ADDRESS...",
 		Short: "Show the status of running nodes",
-		Long: `Status prints one row per node, followed by any problems that need attention.
+		Long: `Status prints one row per node, followed by any problems that need attention. For a kv/cluster,
+it then asks all members, and prints their replicas and the map of the shards.
 The exit code is 2 if a node does not respond, or if the nodes belong to different clusters. Two leaders
 in one cluster are not an error: during an election, the old one may not yet know that it was replaced.`,
 		Example: `  tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
@@ -38,13 +42,26 @@ in one cluster are not an error: during an election, the old one may not yet kno
 		RunE: func(command *cobra.Command, addresses []string) error {
 			ctx, cancel := context.WithTimeout(command.Context(), timeout)
 			defer cancel()
-			answers := askNodes(ctx, addresses, to.client())
+			config, stores := to.client(), make(chan *storeView, 1)
+			go func() { stores <- askStore(ctx, addresses, config) }()
+			answers, store := askNodes(ctx, addresses, config), <-stores
+			for i := range answers {
+				answers[i].Store = store.byAddress[answers[i].Address]
+			}
 			write := writeNodes
 			if asJSON {
 				write = writeNodesJSON
 			}
 			if err := write(command.OutOrStdout(), answers); err != nil {
 				return err
+			}
+			if out := command.OutOrStdout(); store.Status != nil && !asJSON {
+				fmt.Fprintln(out)
+				err := store.writeNodes(out)
+				fmt.Fprintln(out)
+				if err := errors.Join(err, store.writeShards(out)); err != nil {
+					return err
+				}
 			}
 			silent := 0
 			for _, a := range answers {

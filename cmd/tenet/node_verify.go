@@ -20,7 +20,8 @@ func newNodeVerify() *cobra.Command {
 		Use:   "verify ADDRESS...",
 		Short: "Compare the application's state on all members",
 		Long: `Verify makes all voters and learners hash their state at the same log index, and prints the digests.
-The cluster keeps serving. The application must implement rsm.Digester.
+The cluster keeps serving. The application must implement rsm.Digester. In a kv/cluster, verify
+compares the replicas of each shard in turn, unless --group selects one.
 
 A member that differs from a majority of the voters stops. The exit code is 2 if the digests differ,
 or if a member has none. See docs/upgrades.md.`,
@@ -30,6 +31,11 @@ or if a member has none. See docs/upgrades.md.`,
 			ctx, cancel := context.WithTimeout(command.Context(), timeout)
 			defer cancel()
 			defer sayWaiting(command, timeout)()
+			soon, stop := context.WithTimeout(ctx, 5*time.Second)
+			defer stop()
+			if store := askStore(soon, addresses, to.client()); store.Status != nil && !command.Flags().Changed("group") {
+				return store.verify(ctx, command.OutOrStdout(), to.client())
+			}
 			client, err := replicated.Dial(ctx, addresses, to.client())
 			if err != nil {
 				return err

@@ -9,19 +9,20 @@ import (
 	"errors"
 	"flag"
 	"log"
+	"log/slog"
 	"net"
 	"slices"
 	"strconv"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 func main() {
-	node, listen := replicated.Flags(flag.CommandLine), flag.String("http", ":8080", "HTTP `address` to listen on")
+	node, listen := cluster.Flags(flag.CommandLine), flag.String("http", ":8080", "HTTP `address` to listen on")
 	flag.Parse()
-	config := cluster.Config{Config: *node, Splits: []string{"p"}} // orders and stock are in two shards
+	config := node()
+	config.Splits, config.Logger = []string{"p"}, slog.Default() // orders and stock are in two shards
 	config.Eventual.ReadQuorum, config.Eventual.WriteQuorum, config.Eventual.Sloppy = 1, 1, true
 	clients, err := net.Listen("tcp", *listen) // before the first start stores the members
 	if err != nil {

@@ -1,0 +1,206 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// storeEdit is what a command does to a kv/cluster.
+type storeEdit func(context.Context, *cluster.Client) error
+
+// onStore runs an edit. It fails with cluster.ErrNotStore for other clusters.
+func (c *connection) onStore(ctx context.Context, addresses []string, edit storeEdit) error {
+	config := c.client()
+	config.Group = 0
+	client, err := cluster.Dial(ctx, addresses, config)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = client.Close(ctx) }() // it has no replicas, and so never fails
+	return edit(ctx, client)
+}
+
+// changeStore removes a member unless remove is 0, and adds one unless its ID is 0.
+func changeStore(remove machine.NodeID, add cluster.Member) storeEdit {
+	return func(ctx context.Context, c *cluster.Client) error {
+		members, err := c.Members(ctx)
+		if err != nil {
+			return err
+		}
+		has := func(id machine.NodeID) bool {
+			return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id })
+		}
+		if (remove != 0 || add.ID == 0) && !has(remove) && !has(add.ID) { // or it is a repetition
+			return fmt.Errorf("node %d is not a member: the members are %v", remove, members)
+		}
+		if remove == add.ID {
+			return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", remove)
+		}
+		for _, m := range members {
+			if m.ID == add.ID && add.Zone == "" {
+				add.Zone = m.Zone
+			}
+		}
+		if members = slices.DeleteFunc(members, func(m cluster.Member) bool { return m.ID == remove || m.ID == add.ID }); add.ID != 0 {
+			members = append(members, add)
+		}
+		err = c.Change(ctx, members...)
+		if errors.Is(err, replicated.ErrMembers) && add.ID == 0 {
+			return fmt.Errorf("%w; to replace a node, use tenet node add --replace", err)
+		}
+		return err
+	}
+}
+
+func refuseEdit(reason string) storeEdit {
+	return func(context.Context, *cluster.Client) error {
+		return fmt.Errorf("the nodes form a kv/cluster: %s", reason)
+	}
+}
+
+func parseNodeID(text string) (machine.NodeID, error) {
+	id, err := strconv.ParseUint(text, 10, 32)
+	if err != nil || id == 0 {
+		return 0, fmt.Errorf("got %q, expected a node ID", text)
+	}
+	return machine.NodeID(id), nil
+}
+
+// onShard completes a command that changes the map at a key, and prints the result.
+func onShard(command *cobra.Command, do func(*cluster.Client, context.Context, string) error) *cobra.Command {
+	var to connection
+	var timeout time.Duration
+	to.register(command)
+	command.Long += `
+The store must have a replication factor, and its placement policy may later undo the change. KEY is
+taken literally, unless it is a Go string in double quotes, as status prints it.`
+	command.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "time limit; it is safe to repeat a command that timed out")
+	command.Args = cobra.MinimumNArgs(2)
+	command.RunE = func(command *cobra.Command, args []string) error {
+		key, addresses := args[0], args[1:]
+		if unquoted, err := strconv.Unquote(key); err == nil && key[0] == '"' {
+			key = unquoted
+		}
+		ctx, cancel := context.WithTimeout(command.Context(), timeout)
+		defer cancel()
+		defer sayWaiting(command, timeout)()
+		if err := to.onStore(ctx, addresses, func(ctx context.Context, c *cluster.Client) error { return do(c, ctx, key) }); err != nil {
+			return err
+		}
+		ctx, cancel = context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		return askStore(ctx, addresses, to.client()).writeShards(command.OutOrStdout())
+	}
+	return command
+}
+
+func newNodeSplit() *cobra.Command {
+	return onShard(&cobra.Command{
+		Use:     "split KEY ADDRESS...",
+		Short:   "Split a shard of a kv/cluster",
+		Long:    "Split makes a shard begin at KEY.",
+		Example: `  tenet node split orders/ 10.0.0.1:7001`,
+	}, (*cluster.Client).Split)
+}
+
+func newNodeMerge() *cobra.Command {
+	return onShard(&cobra.Command{
+		Use:     "merge KEY ADDRESS...",
+		Short:   "Merge two shards of a kv/cluster",
+		Long:    "Merge joins the shard that begins at KEY, if there is one, with the shard before it.",
+		Example: `  tenet node merge orders/ 10.0.0.1:7001`,
+	}, (*cluster.Client).Merge)
+}
+
+func newNodeMove() *cobra.Command {
+	var to string
+	command := onShard(&cobra.Command{
+		Use:     "move --to IDS KEY ADDRESS...",
+		Short:   "Move a shard of a kv/cluster to other nodes",
+		Long:    "Move puts the shard that owns KEY on the given nodes.",
+		Example: `  tenet node move --to 2,3,4 orders/ 10.0.0.1:7001`,
+	}, func(c *cluster.Client, ctx context.Context, key string) error {
+		var nodes []machine.NodeID
+		for text := range strings.SplitSeq(to, ",") {
+			id, err := parseNodeID(text)
+			if err != nil {
+				return fmt.Errorf("--to: %w", err)
+			}
+			nodes = append(nodes, id)
+		}
+		return c.Move(ctx, key, nodes...)
+	})
+	command.Flags().StringVar(&to, "to", "", "node IDs, as many as the replication factor: 2,3,4")
+	return command
+}
+
+// meter shows how many bytes are written to it.
+type meter struct {
+	line  *statusLine
+	bytes int
+}
+
+func (m *meter) Write(b []byte) (int, error) {
+	m.bytes += len(b)
+	m.line.draw(func() string { return fmt.Sprintf("%.1f MiB", float64(m.bytes)/(1<<20)) })
+	return len(b), nil
+}
+
+func describeKeys(info cluster.BackupInfo) string {
+	return fmt.Sprintf("%d strong, %d causal and %d eventual keys of %s; %d keys with a lease are left out",
+		info.Keys[kv.Strong], info.Keys[kv.Causal], info.Keys[kv.Eventual], info.Time.Format(time.RFC3339), info.Leased)
+}
+
+// backUpStore returns a description of the backup.
+func backUpStore(ctx context.Context, command *cobra.Command, from *connection, address string, w io.Writer) (description string, _ error) {
+	progress := &meter{line: newStatusLine(command)}
+	defer progress.line.end()
+	err := from.onStore(ctx, []string{address}, func(ctx context.Context, c *cluster.Client) error {
+		info, err := c.Backup(ctx, io.MultiWriter(w, progress))
+		description = fmt.Sprintf("backup of store %q: %s", info.Cluster, describeKeys(info))
+		return err
+	})
+	return description, err
+}
+
+// isStoreBackup reports whether a file is the backup of a kv/cluster, of any format.
+func isStoreBackup(file io.ReaderAt) bool {
+	line, _ := bufio.NewReader(io.NewSectionReader(file, 0, 256)).ReadString(',') // the caller reports errors
+	return line != "" && strings.HasPrefix(cluster.BackupFormat, line) && line[len(line)-1] == ','
+}
+
+func restoreStore(command *cobra.Command, c replicated.Config, file *os.File) error {
+	progress := &meter{line: newStatusLine(command)}
+	info, err := cluster.Restore(cluster.Config{Config: c}, io.TeeReader(file, progress))
+	if progress.line.end(); err != nil {
+		return fmt.Errorf("%s: %s", file.Name(), restoreFlags.Replace(err.Error()))
+	}
+	fmt.Fprintf(command.OutOrStdout(), "%s: prepared node %d for %s\nStart all nodes. They serve when node %d has loaded the keys\n",
+		c.Dir, c.ID, describeKeys(info), c.Peers.IDs()[0])
+	return nil
+}
+
+// refuseStore returns an error with a remedy if dir is the data directory of a
+// kv/cluster, which has a subdirectory for the group of the causal keys.
+func refuseStore(dir, remedy string) error {
+	if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf("blobs-%d", 1<<30))); err == nil {
+		return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operating-store.md", dir, remedy)
+	}
+	return nil
+}

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func TestNodeOnAStore(t *testing.T) {
+	dir, peers := t.TempDir(), replicated.Peers{}
+	start := func(id machine.NodeID, name string) *cluster.Store {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		require.NoError(t, err)
+		peers[id] = l.Addr().String()
+		c := cluster.Config{ReplicationFactor: 1, ShardBytes: -1, Config: replicated.Config{
+			ID: id, Dir: filepath.Join(dir, name), Peers: replicated.Peers{1: peers[1], id: peers[id]}, Join: id > 1, SegmentBytes: 1 << 16, Network: given{transport.TCP, l},
+		}}
+		s, err := cluster.Start(t.Context(), c)
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = s.Close(t.Context()) }) // the context has ended
+		return s
+	}
+	s, file := start(1, "old"), filepath.Join(dir, "backup")
+	_, err := kv.In[int](s, "").Put(t.Context(), "x", 7)
+	require.NoError(t, err)
+	require.Regexp(t, `\n\d+ +"m\\xff" +1 `, do(t, "node", "split", `"m\xff"`, peers[1]))
+	require.Contains(t, do(t, "node", "status", peers[1]), "replication factor 1")
+	require.Contains(t, do(t, "node", "status", "--json", peers[1]), `"replication_factor": 1`)
+	require.Contains(t, do(t, "node", "verify", peers[1]), "shard 0: 1 replicas have the digest")
+	do(t, "node", "backup", peers[1], "-o", file)
+	start(2, "joined")
+	require.Contains(t, do(t, "node", "add", "--zone", "b", "2="+peers[2], peers[1]), peers[2])
+	members, err := s.Members(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, "b", members[1].Zone, "the ring of the eventual keys has the node")
+
+	for args, says := range map[string]string{
+		"remove 9 " + peers[1]:                                            "node 9 is not a member",
+		"promote 2 " + peers[1]:                                           "repeat tenet node add",
+		"add --witness 3=a:1 " + peers[1]:                                 "neither witnesses",
+		"move --to 1,x k " + peers[1]:                                     "expected a node ID",
+		"move --to 9 k " + peers[1]:                                       "node 9 is not a member",
+		"repair --yes --log raft --dir " + filepath.Join(dir, "old"):      "tenet node add --replace",
+		"recover --yes --dir " + filepath.Join(dir, "old"):                "restore a backup",
+		"restore --id 1 --peers 1=a:1 " + file + " --dir " + dir + "/old": "expected an empty directory",
+	} {
+		code, _, errs := tenet(t, "", append([]string{"node"}, strings.Fields(args)...)...)
+		require.NotEqual(t, exitHolds, code, args)
+		require.Contains(t, errs, says)
+	}
+
+	require.Contains(t, do(t, "node", "restore", "--id", "1", "--peers", "1="+peers[1], "--dir", filepath.Join(dir, "new"), file), "1 strong, 0 causal")
+	e, err := kv.In[int](start(1, "new"), "").Get(t.Context(), "x")
+	require.NoError(t, err)
+	require.Equal(t, 7, e.Value)
+}
