@@ -145,7 +145,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	h := s.server.Host()
 	if h.Identity().Repaired {
 		// The node would reuse the IDs of its lost writes.
-		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with an empty node that has a new ID (tenet node add --replace)", c.ID)
+		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with a node that has a new ID (tenet node add --replace)", c.ID)
 	}
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup}); err != nil {
 		return err
