@@ -257,7 +257,7 @@ func (n *Node) ReadStale(f func()) error {
 
 // Shutdown stops the node and unlocks its data directory. Clients are served by
 // the other nodes, so it drains nothing, and ignores ctx. It waits for a call of
-// the state machine that is in progress.
+// the state machine or a write of a snapshot that is in progress.
 func (n *Node) Shutdown(context.Context) error {
 	n.cancel()
 	<-sched.Wait(n.rt, n.done)
