@@ -26,7 +26,7 @@ func (s *step) retransmit() {
 // sendStatus reports only durable progress, because the peer stops
 // retransmitting what a Status acknowledges.
 func (s *step) sendStatus(to machine.NodeID, response bool) {
-	s.send(Status{s.state.final().View, s.state.base.View, response}, to)
+	s.send(Status{s.state.Final().View, s.state.base.View, response}, to)
 	s.binding = true
 }
 
@@ -36,7 +36,7 @@ func (s *step) sendStatus(to machine.NodeID, response bool) {
 func (s *step) handleStatus(from machine.NodeID, m Status) {
 	p := s.peer(from)
 	p.final = max(p.final, m.Final)
-	if m.Base > s.state.final().View {
+	if m.Base > s.state.Final().View {
 		s.out.Apply(Behind{from}, 0)
 	}
 	if !m.Response {
@@ -46,7 +46,7 @@ func (s *step) handleStatus(from machine.NodeID, m Status) {
 		return
 	}
 	blocks, bytes := 0, 0
-	for _, e := range s.state.logFrom(min(m.Final, s.state.final().View) + 1) {
+	for _, e := range s.state.logFrom(min(m.Final, s.state.Final().View) + 1) {
 		blocks, bytes = blocks+1, bytes+e.size()
 		if e.finalization != nil {
 			s.send(*e.finalization, from)
@@ -95,7 +95,7 @@ func (s *step) handleBlock(from machine.NodeID, b Block) bool {
 	}
 	s.write(&hashed{b, r.certified.Digest})
 	s.sources = []machine.NodeID{from}
-	if s.state.final().Height > s.delivered && s.state.nextFinalization() == nil {
+	if s.state.Final().Height > s.delivered && s.state.nextFinalization() == nil {
 		s.sendStatus(from, false)
 	}
 	return true

@@ -64,15 +64,19 @@ func Ed25519(cluster string, public map[machine.NodeID]ed25519.PublicKey, privat
 	return k, nil
 }
 
+func (k *ed25519Keys) message(s Statement) []byte {
+	return s.appendTo(k.prefix)
+}
+
 func (k *ed25519Keys) Sign(s Statement, signer machine.NodeID) Signature {
 	key, found := k.private[signer]
 	if !found {
 		panic(fmt.Sprintf("bft: no private key for node %d", signer))
 	}
-	return Signature{signer, string(ed25519.Sign(key, s.appendTo(k.prefix)))}
+	return Signature{signer, string(ed25519.Sign(key, k.message(s)))}
 }
 
 func (k *ed25519Keys) Verify(s Statement, signature Signature) bool {
 	key, found := k.public[signature.Signer]
-	return found && ed25519.Verify(key, s.appendTo(k.prefix), []byte(signature.Bytes))
+	return found && ed25519.Verify(key, k.message(s), []byte(signature.Bytes))
 }

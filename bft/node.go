@@ -1,6 +1,7 @@
 package bft
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -38,10 +39,15 @@ type peer struct {
 func (n *Node) View() uint64 { return n.view }
 
 // Final returns the last committed block.
-func (n *Node) Final() Checkpoint { return n.state.final() }
+func (n *Node) Final() Checkpoint { return n.state.Final() }
 
 // Queued returns the number of submitted commands that are not committed yet.
 func (n *Node) Queued() int { return len(n.queue) }
+
+// Describe returns the state as text, one fact per line.
+func (n *Node) Describe() []string {
+	return append(n.state.Describe(), fmt.Sprintf("view %d", n.view), fmt.Sprintf("queue %q", n.queue))
+}
 
 // Clone implements machine.Machine.
 func (n *Node) Clone() machine.Machine {
@@ -199,6 +205,8 @@ func (s *step) submit(command string) Result {
 	return Accepted
 }
 
+// compact truncates the log, or skips ahead (action Compact in
+// spec/bft/Simplex.tla).
 func (s *step) compact(c Compact) Result {
 	if c.Height > s.state.base.Height {
 		if !s.state.admits(c.Checkpoint) {
@@ -243,7 +251,7 @@ func (n *Node) busy() bool {
 
 // unacknowledged reports whether a peer may lack the last committed block.
 func (n *Node) unacknowledged(id machine.NodeID) bool {
-	return id != n.id && n.peer(id).final < n.state.final().View
+	return id != n.id && n.peer(id).final < n.state.Final().View
 }
 
 func (s *step) setTimers() {
@@ -258,7 +266,7 @@ func (s *step) setTimers() {
 		s.timedView, s.timer = timed, ViewTimer{}
 		if timed != 0 {
 			// Without faults, a view begins before the previous one commits.
-			s.timer.Backoff = uint8(min(max(s.view-s.state.final().View, 2)-2, maxBackoff))
+			s.timer.Backoff = uint8(min(max(s.view-s.state.Final().View, 2)-2, maxBackoff))
 			s.out.SetTimer(s.timer)
 		}
 	}

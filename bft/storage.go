@@ -72,8 +72,8 @@ func (r *round) addVote(v Vote) {
 	}
 }
 
-// final returns the last committed block.
-func (s *Storage) final() Checkpoint { return s.checkpoint(len(s.log)) }
+// Final returns the last committed block.
+func (s *Storage) Final() Checkpoint { return s.checkpoint(len(s.log)) }
 
 // checkpoint returns the position after the first count entries.
 func (s *Storage) checkpoint(count int) Checkpoint {
@@ -115,7 +115,7 @@ func (s *Storage) edit(view uint64) *round {
 // chain returns the uncommitted blocks up to tip, oldest first. It fails if one
 // is missing, or if they do not extend the log.
 func (s *Storage) chain(tip Ref) (blocks []*hashed, ok bool) {
-	for final := s.final().Ref; tip != final; {
+	for final := s.Final().Ref; tip != final; {
 		b := s.round(tip.View).block
 		if !b.is(tip) {
 			return nil, false
@@ -128,7 +128,7 @@ func (s *Storage) chain(tip Ref) (blocks []*hashed, ok bool) {
 
 // Add implements machine.Durable.
 func (s *Storage) Add(record machine.Record) error {
-	final := s.final().View
+	final := s.Final().View
 	switch r := record.(type) {
 	case Vote:
 		if r.View > final && !slices.ContainsFunc(s.round(r.View).votes, r.Conflicts) {
@@ -160,11 +160,11 @@ func (s *Storage) Add(record machine.Record) error {
 		s.proofs = append(slices.Clip(s.proofs), r)
 		return nil
 	}
-	return fmt.Errorf("bft: record %v contradicts the storage, whose log ends with %v", record, s.final())
+	return fmt.Errorf("bft: record %v contradicts the storage, whose log ends with %v", record, s.Final())
 }
 
 func (s *Storage) certify(ref Ref) {
-	if ref.View > s.final().View {
+	if ref.View > s.Final().View {
 		r := s.edit(ref.View)
 		r.certified = cmp.Or(r.certified, ref)
 	}
@@ -173,17 +173,17 @@ func (s *Storage) certify(ref Ref) {
 
 // admits reports whether a checkpoint after base is consistent with the log.
 func (s *Storage) admits(c Checkpoint) bool {
-	if final := s.final(); c.Height > final.Height {
+	if final := s.Final(); c.Height > final.Height {
 		return c.View > final.View
 	}
 	return c == s.checkpoint(int(c.Height-s.base.Height))
 }
 
 // commit moves the finalized blocks whose ancestors are present to the log, and
-// drops the rounds up to them.
+// drops the rounds up to them (action Commit in spec/bft/Simplex.tla).
 func (s *Storage) commit() {
 	for {
-		obsolete, _ := s.search(s.final().View + 1)
+		obsolete, _ := s.search(s.Final().View + 1)
 		s.rounds = slices.Delete(s.rounds, 0, obsolete)
 		finalization := s.nextFinalization()
 		if finalization == nil {
@@ -242,6 +242,15 @@ func (s *Storage) Records() (records []machine.Record) {
 
 // Compacts implements machine.Compaction.
 func (Compact) Compacts() {}
+
+// Describe returns the state as text, one fact per line.
+func (s *Storage) Describe() []string {
+	lines := []string{"log ends with " + s.Final().String()}
+	for _, r := range s.Records() {
+		lines = append(lines, r.String())
+	}
+	return lines
+}
 
 // Clone implements machine.Durable.
 func (s *Storage) Clone() machine.Durable {

@@ -7,17 +7,16 @@ import (
 )
 
 // advance takes one step that the state enables, and reports whether there was
-// one. Its cases are the rules of spec/bft/Simplex.tla.
+// one.
 func (s *step) advance() bool {
-	s.view = max(s.view, s.state.final().View+1)
+	s.view = max(s.view, s.state.Final().View+1)
 	for i := range s.state.rounds {
 		r := &s.state.rounds[i]
 		if r.missing() && r.proposal.is(r.certified) {
 			s.write(r.proposal)
 			return true
 		}
-		if c := r.certs[Notarize]; c != nil && !r.voted(Nullify, s.id) && !r.voted(Finalize, s.id) {
-			s.send(s.sign(Finalize, c.Ref))
+		if s.finalize(r) {
 			return true
 		}
 		if c, ok := s.assemble(r); ok {
@@ -25,17 +24,45 @@ func (s *step) advance() bool {
 			return true
 		}
 	}
-	switch r := s.state.round(s.view); {
-	case r.certs[Notarize] != nil || r.certs[Nullify] != nil:
+	r := s.state.round(s.view)
+	if r.certs[Notarize] != nil || r.certs[Nullify] != nil {
 		s.view++
-	case r.proposal != nil && r.certified == Ref{} && !r.voted(Notarize, s.id) && s.extends(r.proposal.Block):
-		s.write(r.proposal) // a notarized block must survive any crash
-		s.send(s.sign(Notarize, r.proposal.ref()))
-	case s.peer(s.protocol.Leader(s.view)).silent && s.busy() && !r.voted(Nullify, s.id):
-		s.send(s.sign(Nullify, Ref{View: s.view}))
-	default:
+		return true
+	}
+	return s.notarize(r) || s.peer(s.protocol.Leader(s.view)).silent && s.busy() && s.nullify(r)
+}
+
+// notarize votes for the proposal of the current view (action Notarize in
+// spec/bft/Simplex.tla). It stores the block, so that a notarized block
+// survives any crash.
+func (s *step) notarize(r *round) bool {
+	if r.proposal == nil || r.certified != (Ref{}) || r.voted(Notarize, s.id) || !s.extends(r.proposal.Block) {
 		return false
 	}
+	s.write(r.proposal)
+	s.send(s.sign(Notarize, r.proposal.ref()))
+	return true
+}
+
+// nullify votes to skip the current view (action Nullify in
+// spec/bft/Simplex.tla). The node has not signed Finalize in it, because the
+// notarization would have ended the view.
+func (s *step) nullify(r *round) bool {
+	if r.voted(Nullify, s.id) {
+		return false
+	}
+	s.send(s.sign(Nullify, Ref{View: r.view}))
+	return true
+}
+
+// finalize votes to commit a notarized block (action Finalize in
+// spec/bft/Simplex.tla).
+func (s *step) finalize(r *round) bool {
+	c := r.certs[Notarize]
+	if c == nil || r.voted(Nullify, s.id) || r.voted(Finalize, s.id) {
+		return false
+	}
+	s.send(s.sign(Finalize, c.Ref))
 	return true
 }
 
@@ -50,7 +77,7 @@ func (n *Node) extends(b Block) bool {
 			return false
 		}
 	}
-	return b.Parent == n.state.final().Ref || b.Parent == n.state.round(b.Parent.View).certified
+	return b.Parent == n.state.Final().Ref || b.Parent == n.state.round(b.Parent.View).certified
 }
 
 // sign creates and records a vote of this node.
@@ -90,15 +117,15 @@ func (s *step) adopt(c Certificate) {
 	}
 }
 
-// propose proposes a block if this node leads the view and has a reason to. The
-// parent is the highest notarized block: all later views ended without a
-// notarization, so they are nullified.
+// propose proposes a block if this node leads the view and has a reason to
+// (action Propose in spec/bft/Simplex.tla). The parent is the highest notarized
+// block: all later views ended without a notarization, so they are nullified.
 func (s *step) propose() bool {
 	r := s.state.round(s.view)
 	if s.protocol.Leader(s.view) != s.id || r.voted(Notarize, s.id) || r.certified != (Ref{}) {
 		return false
 	}
-	b := Block{View: s.view, Parent: s.state.final().Ref}
+	b := Block{View: s.view, Parent: s.state.Final().Ref}
 	// After a timeout anywhere, even an empty block is needed: its finalization
 	// commits its ancestors, and lets the nodes drop the nullified views.
 	timedOut := false
@@ -146,20 +173,19 @@ func (n *Node) batch(ancestors []*hashed) (commands []string) {
 	return commands
 }
 
-// timeout nullifies the current view. The node has not signed Finalize in it,
-// because a notarization would have ended the view.
 func (s *step) timeout() {
 	s.timedView, s.timer = 0, ViewTimer{}
-	if leader := s.protocol.Leader(s.view); leader != s.id && s.state.round(s.view).proposal == nil {
+	r := s.state.round(s.view)
+	if leader := s.protocol.Leader(s.view); leader != s.id && r.proposal == nil {
 		s.peer(leader).silent = true
 	}
-	s.send(s.sign(Nullify, Ref{View: s.view}))
+	s.nullify(r)
 }
 
 // relevant reports whether a statement is well formed, and within the views
 // that the node keeps.
 func (n *Node) relevant(s Statement) bool {
-	return s.Kind < kinds && (s.Kind == Nullify) == (s.Digest == Digest{}) && s.View > n.state.final().View && s.View <= n.view+Window
+	return s.Kind < kinds && (s.Kind == Nullify) == (s.Digest == Digest{}) && s.View > n.state.Final().View && s.View <= n.view+Window
 }
 
 // verified returns the round's votes, including those in its certificates.
@@ -190,6 +216,7 @@ func (s *step) accuse(v Vote, known []Vote) {
 		proof := Equivocation{known[i], v}
 		s.write(proof)
 		s.out.Apply(proof, 0)
+		s.binding = true
 	}
 }
 
@@ -233,7 +260,7 @@ func (s *step) handleProposal(p Proposal) bool {
 }
 
 func (n *Node) wellFormed(b Block) bool {
-	return b.View > n.state.final().View && b.View > b.Parent.View && b.size() <= n.protocol.config.MaxBlockBytes
+	return b.View > n.state.Final().View && b.View > b.Parent.View && b.size() <= n.protocol.config.MaxBlockBytes
 }
 
 // handleCertificate adopts a valid certificate. A finalization may be beyond

@@ -17,6 +17,7 @@ import (
 
 func FuzzBalanceSchedules(f *testing.F)    { schedules(f, "balance") }
 func FuzzBenOrSchedules(f *testing.F)      { schedules(f, "benor") }
+func FuzzBFTSchedules(f *testing.F)        { schedules(f, "bft") }
 func FuzzScaleSchedules(f *testing.F)      { schedules(f, "scale") }
 func FuzzCounterSchedules(f *testing.F)    { schedules(f, "counter") }
 func FuzzDetectorSchedules(f *testing.F)   { schedules(f, "detector") }
@@ -37,7 +38,7 @@ func schedules(f *testing.F, protocol string) {
 
 // targets are the fuzz targets of schedules, by protocol.
 var targets = map[string]func(*testing.F){
-	"balance": FuzzBalanceSchedules, "benor": FuzzBenOrSchedules, "scale": FuzzScaleSchedules,
+	"balance": FuzzBalanceSchedules, "benor": FuzzBenOrSchedules, "bft": FuzzBFTSchedules, "scale": FuzzScaleSchedules,
 	"counter": FuzzCounterSchedules, "detector": FuzzDetectorSchedules, "lock": FuzzLockSchedules, "multipaxos": FuzzMultiPaxosSchedules, "paxos": FuzzPaxosSchedules,
 	"raft": FuzzRaftSchedules, "twopc": FuzzTwoPhaseCommitSchedules, "kv": FuzzKVSchedules,
 	"recovery": FuzzRecoverySchedules, "eventual": FuzzEventualSchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,

@@ -22,7 +22,7 @@ var (
 	coreParts = []string{"internal/wire", "internal/pending"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users. They are not part of the core.
-	hosted = []string{"benor/group", "counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload"}
+	hosted = []string{"benor/group", "bft/group", "counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload"}
 	// aroundParts are the packages below a part of a protocol, such as kv/causal,
 	// that are not part of the core.
 	aroundParts = []string{"group", "client", "processes"}

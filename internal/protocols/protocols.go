@@ -5,6 +5,7 @@ package protocols
 import (
 	"github.com/tenet-go/tenet/balance/balancetest"
 	"github.com/tenet-go/tenet/benor/benortest"
+	"github.com/tenet-go/tenet/bft/bfttest"
 	"github.com/tenet-go/tenet/counter/countertest"
 	"github.com/tenet-go/tenet/detector/detectortest"
 	"github.com/tenet-go/tenet/explore/evidence"
@@ -41,5 +42,6 @@ func All() []*evidence.Protocol {
 		scaletest.Evidence(),
 		recoverytest.Evidence(),
 		benortest.Evidence(),
+		bfttest.Evidence(),
 	}
 }

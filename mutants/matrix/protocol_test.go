@@ -14,6 +14,6 @@ func TestEverySpecificationCanBeCopied(t *testing.T) {
 	for _, p := range protocols.All() {
 		s, dir := protocolSpecification(p, "", ""), t.TempDir()
 		require.NoError(t, s.Lay("../..", nil, dir), p.Name)
-		require.FileExists(t, filepath.Join(dir, s.Models[0]+".cfg"))
+		require.FileExists(t, filepath.Join(dir, append(s.Models, p.Specification.Liveness...)[0]+".cfg"))
 	}
 }
