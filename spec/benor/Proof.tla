@@ -15,6 +15,7 @@ Excluded(r, v) == \/ Unanimous(r, "confirm", "abstain")
 Locked == \A <<n, s, p, x>> \in votes, r \in Round, v \in Value : r < s /\ x # v => Excluded(r, v)
 
 OneEcho == \A r \in Round : ~(Some(r, "echo", "no") /\ Some(r, "echo", "yes"))
+NotExcluded == \A <<r, v>> \in decisions : ~Excluded(r, v)
 
 THEOREM OneVote /\ Next => OneVote'
 THEOREM Echoed /\ Next => Echoed'
@@ -24,7 +25,8 @@ THEOREM Decided /\ Next => Decided'
 THEOREM Proposed /\ Next => Proposed'
 THEOREM Locked /\ Next => Locked'
 THEOREM OneVote /\ Echoed => OneEcho
-THEOREM OneVote /\ OneEcho /\ Confirmed /\ Decided /\ Locked => Agreement
+THEOREM OneVote /\ OneEcho /\ Confirmed /\ Decided => NotExcluded
+THEOREM Decided /\ Locked /\ NotExcluded => Agreement
 THEOREM Decided /\ Proposed => Validity
 THEOREM OneEcho /\ Abstained => Binding
 
