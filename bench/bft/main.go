@@ -79,7 +79,7 @@ func run(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	defer raft.Close()
+	defer raft.Close() //nolint:errcheck // a failure would have stopped the clients
 	addresses, err := loopback.Addresses(4)
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func run(ctx context.Context, dir string) error {
 		if clients[i], err = group.NewClient(group.ClientConfig{Members: members, Key: grouptest.Key("client", i+1)}); err != nil {
 			return err
 		}
-		defer clients[i].Close()
+		defer clients[i].Close() //nolint:errcheck // it never fails
 	}
 	return compare(ctx, sign, verify, []system{
 		{"Raft", func(ctx context.Context, _ int) (string, error) { return raft.Leader.Do(ctx, command) }, nil},

@@ -69,7 +69,7 @@ type job struct {
 
 func (j *job) release() {
 	if c, ok := j.state.(io.Closer); ok {
-		c.Close()
+		_ = c.Close() // it only releases the view
 	}
 }
 
@@ -106,7 +106,7 @@ func (c *checkpoints) open(config *Config) (err error) {
 	if file == nil {
 		return err
 	}
-	defer file.Close()
+	defer file.Close() //nolint:errcheck // it is only read
 	if err == nil && !c.n.keys.VerifyCertificate(certificate, c.n.keys.Faulty()+1) {
 		err = errCorrupt
 	}
@@ -325,7 +325,7 @@ func (c *checkpoints) read(from machine.NodeID, height, offset uint64) string {
 
 func (p *pin) close() {
 	if p != nil && p.file != nil {
-		p.file.Close()
+		_ = p.file.Close() // it was only read
 	}
 }
 

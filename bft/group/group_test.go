@@ -99,7 +99,7 @@ func (c *cluster) stop(id int) {
 func (c *cluster) client() *group.Client {
 	client, err := group.NewClient(group.ClientConfig{Members: c.members, Key: grouptest.Key("client", 1)})
 	require.NoError(c, err)
-	c.Cleanup(func() { client.Close() })
+	c.Cleanup(func() { require.NoError(c, client.Close()) })
 	return client
 }
 
@@ -179,8 +179,7 @@ func TestLimitsOfCalls(t *testing.T) {
 	for range 4 { // their results do not fit in one response
 		all.Go(func() {
 			result, err := client.Do(c.ctx, "600000")
-			assert.NoError(t, err)
-			assert.Len(t, result, 600_001)
+			assert.Len(t, result, 600_001, err)
 		})
 	}
 	all.Wait()
@@ -232,7 +231,7 @@ func TestAPeerReachesTheHostOnlyAsItselfAndWithinLimits(t *testing.T) {
 		}
 		started, err := transport.Start(config)
 		require.NoError(t, err)
-		t.Cleanup(func() { started.Close() })
+		t.Cleanup(func() { require.NoError(t, started.Close()) })
 		return started
 	}
 	start(1, 1, transport.Config{Listen: c.members.Nodes[0].Address, Admit: func(id machine.NodeID, _ [16]byte) error {

@@ -143,7 +143,7 @@ func (f *snapshotFile) describe(c bft.Checkpoint) format.Snapshot {
 
 func (f *snapshotFile) close() {
 	if f != nil {
-		f.file.Close()
+		_ = f.file.Close() // it is synced, or not used
 	}
 }
 

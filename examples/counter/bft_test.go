@@ -36,7 +36,7 @@ func TestFourNodesWithALiar(t *testing.T) {
 	key := grouptest.Key("client", 1)
 	client, err := group.NewClient(group.ClientConfig{Members: members, Key: key})
 	require.NoError(t, err)
-	defer client.Close()
+	defer func() { require.NoError(t, client.Close()) }()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for sum := 1; sum <= 20 || len(nodes[0].Proofs()) == 0; sum++ {

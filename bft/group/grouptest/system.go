@@ -166,8 +166,8 @@ func (r *run) churn(f sim.Fault, m *sim.Machine) bool {
 		for range 18 {
 			all.Go(p.Scheduler, func() {
 				client := r.newClient(p, 0)
-				defer client.Close()
 				_ = r.operate(ctx, p, client) // it checks the outcome
+				_ = client.Close()
 			})
 		}
 		all.Wait(p.Scheduler)
@@ -275,7 +275,7 @@ func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	side := n.side[n.process.Machine.Address]
 	if n.twin && n.side[address] != side {
 		return nil, errors.New("that node talks to the other twin")
-	} else if n.twins != nil && address == n.twins[0].Address {
+	} else if len(n.twins) > 0 && address == n.twins[0].Address {
 		address = n.twins[side].Address
 	}
 	return n.Network.Dial(ctx, address)
