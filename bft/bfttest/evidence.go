@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/bft"
+	"github.com/tenet-go/tenet/bft/group/grouptest"
+	"github.com/tenet-go/tenet/bft/group/processes"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
@@ -56,10 +58,11 @@ func Evidence() *evidence.Protocol {
 			Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond, Runs: runs(4, 5_000), Quick: runs(10, 0),
 			Timing: bounds.Must(bft.New(bft.Config{Nodes: ids{1}, Keys: idealKeys{}, Timeout: 100 * time.Millisecond})).Timeout,
 		},
-		Planted: planted(),
+		Simulator: grouptest.Evidence,
+		Processes: processes.Evidence,
+		Planted:   planted(),
 		Missing: map[int]string{
 			3: "models with reductions have none; go test runs random schedules (TestRungs, FuzzBFTSchedules)",
-			5: "the core has no runtime of its own",
 		},
 	}
 }

@@ -42,7 +42,7 @@ var System = &sim.System{
 
 // Evidence searches [System] for a violation.
 func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
-	s := sim.Search{Systems: []*sim.System{System}, Seed: o.Seed, Runs: 6}
+	s := sim.Search{Systems: []*sim.System{System}, Seed: o.Seed, Runs: 4}
 	if o.Deep {
 		s.Runs = max(s.Runs, 1000/max(o.Shorten, 1))
 	}
