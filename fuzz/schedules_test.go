@@ -21,6 +21,7 @@ func FuzzBFTSchedules(f *testing.F)        { schedules(f, "bft") }
 func FuzzScaleSchedules(f *testing.F)      { schedules(f, "scale") }
 func FuzzCounterSchedules(f *testing.F)    { schedules(f, "counter") }
 func FuzzDetectorSchedules(f *testing.F)   { schedules(f, "detector") }
+func FuzzHandoffSchedules(f *testing.F)    { schedules(f, "handoff") }
 func FuzzKVSchedules(f *testing.F)         { schedules(f, "kv") }
 func FuzzLockSchedules(f *testing.F)       { schedules(f, "lock") }
 func FuzzMultiPaxosSchedules(f *testing.F) { schedules(f, "multipaxos") }
@@ -38,7 +39,7 @@ func schedules(f *testing.F, protocol string) {
 
 // targets are the fuzz targets of schedules, by protocol.
 var targets = map[string]func(*testing.F){
-	"balance": FuzzBalanceSchedules, "benor": FuzzBenOrSchedules, "bft": FuzzBFTSchedules, "scale": FuzzScaleSchedules,
+	"balance": FuzzBalanceSchedules, "benor": FuzzBenOrSchedules, "bft": FuzzBFTSchedules, "scale": FuzzScaleSchedules, "handoff": FuzzHandoffSchedules,
 	"counter": FuzzCounterSchedules, "detector": FuzzDetectorSchedules, "lock": FuzzLockSchedules, "multipaxos": FuzzMultiPaxosSchedules, "paxos": FuzzPaxosSchedules,
 	"raft": FuzzRaftSchedules, "twopc": FuzzTwoPhaseCommitSchedules, "kv": FuzzKVSchedules,
 	"recovery": FuzzRecoverySchedules, "eventual": FuzzEventualSchedules, "causal": FuzzCausalSchedules, "shard": FuzzShardSchedules, "paxoscommit": FuzzPaxosCommitSchedules,

@@ -2,6 +2,7 @@ package fuzz
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,6 +32,32 @@ func shardCommands() []shard.Command {
 	}
 }
 
+// handoffCommands take a shard that a handoff creates through all its phases.
+func handoffCommands() []shard.Command {
+	const first = shard.MaxShards
+	txn := twopc.Txn{Coordinator: shard.Coordinator(1), Epoch: 1, Number: 2}
+	return []shard.Command{
+		shard.Create{Shard: first, Span: kv.Span{Key: "a", End: "h"}, Revision: 1 << 62, Era: 2, Limits: kv.Limits{Total: 1 << 20, History: 1 << 10}},
+		shard.Load{
+			Leases: []kv.LeaseState{{Lease: 7, TTL: 1, User: "u"}},
+			Pairs:  []kv.Pair{{Key: "b", Value: "1", CreateRevision: 2, ModRevision: 4, Version: 2, Lease: 7}},
+		},
+		shard.Thaw{}, shard.Prepare{Txn: txn, Part: shard.Part{Txn: kv.Txn{Then: []kv.Op{kv.Put("b", "2")}}}}, shard.Freeze{Handoff: first + 1},
+		shard.Resume{Handoff: first + 1}, shard.Tick{}, shard.Freeze{Handoff: first + 2},
+		shard.Deliver{From: 1, Message: twopc.Decision{Txn: txn, Outcome: twopc.Committed}},
+		shard.Retire{}, shard.Changes{Span: kv.Prefix("b")}, shard.Drop{},
+	}
+}
+
+// shardAfter returns a shard that has executed commands.
+func shardAfter(commands []shard.Command) *shard.State {
+	s := shard.NewState()
+	for _, c := range commands {
+		s.Apply(0, string(c.AppendTo(nil)))
+	}
+	return s
+}
+
 func imageOfShard(t testing.TB, s *shard.State) []byte {
 	var b bytes.Buffer
 	_, err := s.Snapshot().WriteTo(&b)
@@ -42,8 +69,8 @@ func imageOfShard(t testing.TB, s *shard.State) []byte {
 // Accepted bytes must be the same as the encoding of what they decode to, and
 // whatever is applied leaves a state that can be restored.
 func FuzzDecodeShard(f *testing.F) {
-	commands, seeding := shardCommands(), shard.NewState()
-	for _, c := range commands {
+	commands, life, seeding := shardCommands(), handoffCommands(), shard.NewState()
+	for _, c := range slices.Concat(commands, life) {
 		f.Add(string(c.AppendTo(nil)))
 		f.Add(seeding.Apply(0, string(c.AppendTo(nil))))
 	}
@@ -54,11 +81,9 @@ func FuzzDecodeShard(f *testing.F) {
 		if a, err := shard.DecodeAnswer(s); err == nil {
 			require.Equal(t, s, string(a.AppendTo(nil)))
 		}
-		used := shard.NewState()
-		for _, c := range commands {
-			used.Apply(0, string(c.AppendTo(nil)))
-		}
-		for _, state := range []*shard.State{shard.NewState(), used} {
+		// The last three are filling, draining and frozen.
+		for _, before := range [][]shard.Command{nil, commands, life[:2], life[:5], life[:9]} {
+			state := shardAfter(before)
 			_, err := shard.DecodeAnswer(state.Apply(0, s))
 			require.NoError(t, err)
 			image := imageOfShard(t, state)
@@ -72,11 +97,12 @@ func FuzzDecodeShard(f *testing.F) {
 // as a snapshot of what was restored, which takes commands and can end its
 // branches.
 func FuzzRestoreShard(f *testing.F) {
-	commands, seeding := shardCommands(), shard.NewState()
-	for _, c := range commands {
-		f.Add(imageOfShard(f, seeding))
-		seeding.Apply(0, string(c.AppendTo(nil)))
+	for _, commands := range [][]shard.Command{shardCommands(), handoffCommands()} {
+		for i := range len(commands) + 1 {
+			f.Add(imageOfShard(f, shardAfter(commands[:i])))
+		}
 	}
+	commands := slices.Concat(shardCommands(), handoffCommands())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		state := shard.NewState()
 		if state.Restore(bytes.NewReader(b)) != nil {

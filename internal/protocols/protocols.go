@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/kv/causal/causaltest"
 	"github.com/tenet-go/tenet/kv/eventual/eventualtest"
+	"github.com/tenet-go/tenet/kv/handoff/handofftest"
 	"github.com/tenet-go/tenet/kv/kvtest"
 	"github.com/tenet-go/tenet/kv/shard/shardtest"
 	"github.com/tenet-go/tenet/lock/locktest"
@@ -36,6 +37,7 @@ func All() []*evidence.Protocol {
 		kvtest.Evidence(),
 		causaltest.Evidence(),
 		shardtest.Evidence(),
+		handofftest.Evidence(),
 		eventualtest.Evidence(),
 		detectortest.Evidence(),
 		balancetest.Evidence(),

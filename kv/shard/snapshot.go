@@ -131,7 +131,7 @@ func (s *State) restore(in io.Reader) error {
 func (s *State) readLife(r *wire.Reader) (number int) {
 	r.Byte("tag")
 	s.phase, number = Phase(r.AtMost("the phase", uint64(Dropped))), readShard(r)
-	s.handoff, s.born = readShard(r), r.AtMost("the first revision", maxCounter)
+	s.handoff, s.born = readShard(r), r.AtMost("the first revision", 2*maxCounter) // Create may be at the limit
 	if s.life == (life{}) {
 		r.Fail("shard %d has not taken part in a handoff", number)
 	}

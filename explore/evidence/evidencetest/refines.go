@@ -55,11 +55,20 @@ func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 	if *models != "" || t.Failed() {
 		return
 	}
-	allowed := append(slices.Clone(actions), "Crash")
+	allowed := slices.Clone(actions)
+	if slices.ContainsFunc(p.Models, crashes) {
+		allowed = append(allowed, "Crash")
+	}
 	require.Subset(t, allowed, slices.Collect(maps.Keys(taken)))
 	if sample.Full() || p.Specification.Large == nil {
 		require.ElementsMatch(t, allowed, slices.Collect(maps.Keys(taken)))
 	}
+}
+
+// crashes reports whether a model has crashes.
+func crashes(m evidence.Model) bool {
+	s, err := m.System()
+	return err != nil || s.Faults.Crashes > 0
 }
 
 // quick reports whether tests use a model by default.

@@ -1,0 +1,234 @@
+package handofftest
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/internal/directory"
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/tla/value"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// bind ties the store to spec/handoff/HandoffRules.tla. A transaction there is
+// the pair of an operation and its home.
+func bind(system *explore.System) *rules.Binding {
+	w, _ := system.Initial()
+	s := storeOf(w.Nodes[0])
+	var founders []int
+	start := &tie{}
+	for k := range s.values {
+		founders = append(founders, owner(s.directory(), k+1))
+		start.do("Write", founders[k], k+1, initial)
+		start.do("Raise", founders[k], 2, 0)
+	}
+	return &rules.Binding{
+		Constants: map[string]string{
+			"Key": fmt.Sprintf("1..%d", len(founders)), "Shard": rules.Value(s.numbers).String(), "Handoff": "Shard",
+			"Tx": fmt.Sprintf(`(1..%d) \X Shard`, len(s.ops)), "Home": `[x \in Tx |-> x[2]]`, "Value": "0..9", "Number": "0..1000",
+			"Founder": specmap.Tuple(founders, value.Number[int]).String(), "Absent": "0", "None": "None",
+		},
+		Start: start.all, Apply: applications, Project: project,
+		Views: map[string]string{
+			"owner": "owner", "locked": "locked", "decided": "decided", "gone": "gone", "open": "code.open",
+			"shards": `{<<s, phase[s], revision[s], era[s], [k \in Key |-> data[s, k]]>> : s \in code.open}`,
+		},
+	}
+}
+
+func txOf(t twopc.Txn) value.Value { return rules.Tuple(t.Number, shard.OfNode(t.Coordinator)) }
+
+func project(node *explore.Node) rules.Fields {
+	s := storeOf(node)
+	var owners, open, gone []int
+	var shards, locked, decided []value.Value
+	for k := range s.values {
+		owners = append(owners, owner(s.directory(), k+1))
+	}
+	for _, n := range s.numbers {
+		r := s.shards[n]
+		if s.directory().Gone(n) {
+			gone = append(gone, n)
+		} else if r.phase != "none" {
+			data := specmap.Tuple(r.pairs, func(p kv.Pair) value.Value { return value.Number(number(p.Value)) })
+			open, shards = append(open, n), append(shards, rules.Tuple(n, r.phase, r.Keys().Revision(), r.Era(), data))
+		}
+		for _, b := range r.Branches() {
+			locked = append(locked, rules.Tuple(txOf(b.Txn), n, number(b.Part.Txn.Then[0].Key)))
+		}
+		for _, d := range r.Decisions() {
+			decided = append(decided, rules.Tuple(txOf(d.Txn), d.Shards[0]))
+		}
+	}
+	return rules.Fields{"owner": specmap.Tuple(owners, value.Number[int]), "open": open, "gone": gone, "shards": shards, "locked": locked, "decided": decided}
+}
+
+// tie collects the rules that a step amounts to. It has a method for each
+// action of the spec, which is named like the handler of the command.
+type tie struct {
+	move
+	before, after *store
+	all           []rules.Application
+}
+
+var handlers = map[machine.Action]func(*tie){
+	"Begin": (*tie).begin, "Copied": (*tie).copied, "Abort": (*tie).abort, "Forget": (*tie).forget,
+	"Create": (*tie).create, "Load": (*tie).load, "Thaw": (*tie).thaw, "Freeze": (*tie).freeze,
+	"Resume": (*tie).resume, "Retire": (*tie).retire, "Drop": (*tie).drop,
+	"Advance": (*tie).advance, "Write": (*tie).write, "Prepare": (*tie).prepare, "Commit": (*tie).commit, "Deliver": (*tie).deliver,
+}
+
+func applications(s *explore.Step) []rules.Application {
+	t := &tie{before: storeOf(s.Before), after: storeOf(s.After)}
+	if t.move, _ = s.Event.Timer.(move); s.Event.Kind == explore.Ask {
+		t.move = s.Event.Request.Op.(move)
+	}
+	if s.Action != explore.Refuse {
+		handlers[t.action](t)
+	}
+	return t.all
+}
+
+func (t *tie) do(rule string, args ...any) { t.all = append(t.all, rules.Do(rule, args...)) }
+
+// begin assigns each key (action Begin in spec/handoff/Handoff.tla).
+func (t *tie) begin() {
+	h := t.after.directory().HandoffOf(t.forDirectory().(directory.Begin).From[0])
+	for _, to := range h.To {
+		for _, key := range t.after.keysOf(to.Span) {
+			t.do("Assign", h.ID(), key, to.Number)
+		}
+	}
+	t.do("Begin", h.ID())
+}
+
+// copied may finish the handoff (action Copied in spec/handoff/Handoff.tla).
+func (t *tie) copied() {
+	c := t.forDirectory().(directory.Copied)
+	if t.do("Copied", c.Handoff, c.Shard); !t.after.directory().Serves(c.Shard) {
+		t.do("Finish", c.Handoff)
+	}
+}
+
+// abort is one rule (action Abort in spec/handoff/Handoff.tla).
+func (t *tie) abort() { t.do("Abort", t.forDirectory().(directory.Abort).Handoff) }
+
+// forget needs a settled shard (action Forget in spec/handoff/Handoff.tla).
+func (t *tie) forget() {
+	t.do("Settle", t.forDirectory().(directory.Forget).Shard)
+	t.do("Forget", t.forDirectory().(directory.Forget).Shard)
+}
+
+// create loads the keys that the source does not have, which get no command of
+// their own (action Create in spec/handoff/Handoff.tla).
+func (t *tie) create() {
+	t.advance()
+	keys, _ := t.after.info(t.to)
+	for _, key := range keys {
+		t.chunk(key, func(p kv.Pair) bool { return p.Key == "" })
+	}
+}
+
+// load is one rule (action Load in spec/handoff/Handoff.tla).
+func (t *tie) load() { t.chunk(t.key, func(kv.Pair) bool { return true }) }
+
+// chunk loads a key of the source's copy, if the source has that key in its range.
+func (t *tie) chunk(key int, wanted func(kv.Pair) bool) {
+	keys, _ := t.after.info(t.from)
+	for _, j := range t.after.jobs {
+		if p := j.view.pairs[key-1]; j.copied == toDirectory(directory.Copied{Handoff: t.id, Shard: t.from}) && slices.Contains(keys, key) && wanted(p) {
+			t.do("Load", t.to, t.id, key, number(p.Value), j.view.Keys().Revision(), j.view.Era())
+		}
+	}
+}
+
+// thaw is one rule (action Thaw in spec/handoff/Handoff.tla).
+func (t *tie) thaw() { t.do("Thaw", t.to) }
+
+// freeze may first undo an earlier one (action Freeze in spec/handoff/Handoff.tla).
+func (t *tie) freeze() {
+	if t.before.shards[t.to].phase != "serving" {
+		t.resume()
+	}
+	r := t.after.shards[t.to]
+	if t.do("Drain", t.to, r.handoff); r.phase == "frozen" {
+		t.do("Freeze", t.to, r.handoff)
+	}
+}
+
+// resume is one rule (action Resume in spec/handoff/Handoff.tla).
+func (t *tie) resume() { t.do("Resume", t.to) }
+
+// retire is one rule (action Retire in spec/handoff/Handoff.tla).
+func (t *tie) retire() { t.do("Retire", t.to) }
+
+// drop is none, since gone shards are not compared (action Drop in
+// spec/handoff/Handoff.tla).
+func (t *tie) drop() {}
+
+// advance raises the counters (action Advance in spec/handoff/Handoff.tla).
+func (t *tie) advance() {
+	t.do("Raise", t.to, t.after.shards[t.to].Keys().Revision(), t.after.shards[t.to].Era())
+}
+
+// write is a rule for each key (action Write in spec/handoff/Handoff.tla).
+func (t *tie) write() {
+	w := t.after.ops[t.id-1]
+	for _, key := range w.keys() {
+		t.do("Write", t.to, key, w.value)
+	}
+	t.advance()
+}
+
+// prepare is one rule (action Prepare in spec/handoff/Handoff.tla).
+func (t *tie) prepare() {
+	t.do("Prepare", rules.Tuple(t.id, t.from), t.to, t.after.ops[t.id-1].high, t.after.ops[t.id-1].value)
+}
+
+// commit includes the home's own part (action Commit in spec/handoff/Handoff.tla).
+func (t *tie) commit() {
+	x, w := rules.Tuple(t.id, t.to), t.after.ops[t.id-1]
+	if t.after.clients[t.id-1].stage != "done" {
+		t.refuse(x)
+		return
+	}
+	t.do("Prepare", x, t.to, w.low, w.value)
+	t.do("Commit", x)
+	t.do("Apply", x, t.to, w.low)
+	t.do("Acknowledge", x, t.to)
+	t.advance()
+}
+
+func (t *tie) refuse(x value.Value) {
+	if t.before.directory().Gone(t.to) {
+		t.do("RefuseForGone", x)
+	} else {
+		t.do("Refuse", x)
+	}
+}
+
+// deliver freezes a draining shard when its last branch ends (action Deliver in
+// spec/handoff/Handoff.tla).
+func (t *tie) deliver() {
+	kind, txn, _ := t.message()
+	x, key, r := txOf(txn), t.after.ops[txn.Number-1].high, t.after.shards[t.to]
+	switch kind {
+	case "inquiry":
+		t.refuse(x)
+	case "ack":
+		t.do("Acknowledge", x, t.after.clients[txn.Number-1].at)
+	case "commit":
+		t.do("Apply", x, t.to, key)
+		t.advance()
+	default:
+		t.do("Drop", x, t.to, key)
+	}
+	if r.phase != t.before.shards[t.to].phase {
+		t.do("Freeze", t.to, r.handoff)
+	}
+}

@@ -1,0 +1,43 @@
+package directory
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// FuzzDirectory takes the bytes of a directory and of a command. Accepted bytes
+// must equal the encoding of what they decode to. A command must not change the
+// directory that it is applied to, and must leave one that decodes.
+func FuzzDirectory(f *testing.F) {
+	const first = shard.MaxShards
+	seeding, to := new(Directory), [][]machine.NodeID{{1, 2}, {2, 4}}
+	for _, c := range []Command{
+		Found{shard.Splits{"h", "p"}, 3}, SetFactor{2}, SetLeaving{[]machine.NodeID{3}},
+		Begin{[]int{0}, shard.Splits{"d"}, to}, Begin{[]int{1, 2}, nil, to[:1]},
+		Copied{first + 2, 2}, Copied{first, 0}, Abort{first + 2}, Forget{0},
+	} {
+		f.Add(string(seeding.AppendTo(nil)), string(c.AppendTo(nil)))
+		var accepted bool
+		seeding, accepted = seeding.Apply(c)
+		require.True(f, accepted, "%#v", c)
+	}
+	f.Fuzz(func(t *testing.T, image, command string) {
+		d, err := Decode(image)
+		if err != nil {
+			d, image = new(Directory), string(new(Directory).AppendTo(nil))
+		}
+		if c, err := DecodeCommand(command); err == nil {
+			require.Equal(t, command, string(c.AppendTo(nil)))
+			if next, accepted := d.Apply(c); accepted {
+				restored, err := Decode(string(next.AppendTo(nil)))
+				require.NoError(t, err)
+				require.Equal(t, next.AppendTo(nil), restored.AppendTo(nil))
+			}
+		}
+		require.Equal(t, image, string(d.AppendTo(nil)))
+	})
+}
