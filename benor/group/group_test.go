@@ -36,10 +36,10 @@ func open(network *transporttest.Net, id machine.NodeID) *host.Host {
 // Two of three nodes decide. The second proposal comes too late.
 func Example() {
 	ctx, network := context.Background(), transporttest.New(1)
+	hosts := []*host.Host{open(network, 1), open(network, 2)}
+	defer func() { _, _ = hosts[0].Close(), hosts[1].Close() }()
 	var nodes []*group.Decision
-	for _, id := range []machine.NodeID{1, 2} {
-		h := open(network, id)
-		defer func() { _ = h.Close() }()
+	for _, h := range hosts {
 		d, err := group.Start(h, group.Config{ID: 1})
 		if err != nil {
 			log.Panic(err)

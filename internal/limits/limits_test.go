@@ -18,7 +18,7 @@ func shows(t *testing.T, page, output string) {
 	t.Helper()
 	text, err := os.ReadFile("../../docs/" + page)
 	require.NoError(t, err)
-	require.True(t, strings.Contains(string(text), "```text\n"+output+"```"), "%s does not show:\n%s", page, output)
+	require.Contains(t, string(text), "```text\n"+output+"```", page)
 }
 
 func TestLimitsPageShowsTheOutput(t *testing.T) {
