@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet"
+	"github.com/tenet-go/tenet/detector"
+	membership "github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
@@ -76,5 +78,19 @@ func TestJoinRegister(t *testing.T) {
 		value, err := second.Read(background)
 		require.NoError(t, err)
 		require.Equal(t, 7, value)
+	})
+}
+
+func TestJoinDetector(t *testing.T) {
+	start := func(ctx context.Context, c tenet.Config, d detector.Config) (*membership.Detector, error) {
+		c.SegmentBytes = 0
+		return tenet.StartDetector(ctx, c, d)
+	}
+	join(t, start, func(t *testing.T, first, _ *membership.Detector, peers tenet.Peers) {
+		for change := range first.Changes(background) {
+			require.Equal(t, "2 is alive in 1.0", change.String())
+			break
+		}
+		require.Equal(t, peers[2], first.Address(2))
 	})
 }
