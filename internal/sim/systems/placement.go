@@ -35,7 +35,11 @@ var Placement = &sim.System{
 		sim.Choice("rearrange", "3s 3s 1s 1h"), // at most, between two manual handoffs
 	),
 	Faults: []string{"transfer", "members", "wrong-setting", "death", "factor", "region"},
-	New:    func(w *sim.World) sim.Service { return newPlacedRun(w).service() },
+	New: func(w *sim.World) sim.Service {
+		r := newPlacedRun(w)
+		r.leased = &leasedKeys{shardRun: r.shardRun}
+		return checking(r.service(), func() { r.leased.check(r.c) })
+	},
 }
 
 type placedRun struct {
@@ -46,6 +50,8 @@ type placedRun struct {
 	factor, lowest int
 	// op is what clients do.
 	op func(context.Context, *cluster.Node) error
+	// leased is nil in runs without leases and watches.
+	leased *leasedKeys
 }
 
 func newPlacedRun(w *sim.World) *placedRun {
@@ -53,7 +59,12 @@ func newPlacedRun(w *sim.World) *placedRun {
 	if r.op = r.do; !w.Bool("static") {
 		r.factor = w.Int("factor")
 	}
-	work := func(n *cluster.Node) { n.Work(func(ctx context.Context) error { return r.op(ctx, n) }) }
+	work := func(n *cluster.Node) {
+		n.Work(func(ctx context.Context) error { return r.op(ctx, n) })
+		if r.leased != nil {
+			r.leased.work(n)
+		}
+	}
 	r.c = cluster.New(w, cluster.Application{
 		Groups: 1, Start: r.start, Serve: work,
 		Placed: func(n *cluster.Node) []*replicated.Node { return r.stores[n].Nodes() },
