@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -181,8 +180,10 @@ func backUpStore(ctx context.Context, command *cobra.Command, from *connection, 
 
 // isStoreBackup reports whether a file is the backup of a kv/cluster, of any format.
 func isStoreBackup(file io.ReaderAt) bool {
-	line, _ := bufio.NewReader(io.NewSectionReader(file, 0, 256)).ReadString(',') // the caller reports errors
-	return line != "" && strings.HasPrefix(cluster.BackupFormat, line) && line[len(line)-1] == ','
+	want, _, _ := strings.Cut(cluster.BackupFormat, ",")
+	got := make([]byte, len(want))
+	_, _ = file.ReadAt(got, 0) // the caller reports errors
+	return string(got) == want
 }
 
 func restoreStore(command *cobra.Command, c replicated.Config, file *os.File) error {

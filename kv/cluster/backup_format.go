@@ -116,19 +116,19 @@ func CheckBackup(backup io.Reader) (BackupInfo, error) {
 // readBackup calls load with the head, and the entries of each intact record.
 func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry) error) (info BackupInfo, _ error) {
 	in, offset := bufio.NewReader(backup), 0
-	bad := func(format string, args ...any) (BackupInfo, error) {
-		return BackupInfo{}, fmt.Errorf("%w: at byte %d: %s", replicated.ErrBackup, offset, fmt.Sprintf(format, args...))
+	bad := func(format string, args ...any) error {
+		return fmt.Errorf("%w: at byte %d: %s", replicated.ErrBackup, offset, fmt.Sprintf(format, args...))
 	}
 	var b bytes.Buffer // which grows only with the bytes that are there
 	read := func(n int) error {
 		_, err := io.CopyN(&b, in, int64(n))
 		if errors.Is(err, io.EOF) {
-			_, err = bad("the data ends early")
+			err = bad("the data ends early")
 		}
 		return err
 	}
 	if err := read(len(BackupFormat)); !strings.HasPrefix(BackupFormat, b.String()) {
-		return bad("it begins with %q, expected %q", b.String(), BackupFormat)
+		return info, bad("it begins with %q, expected %q", b.String(), BackupFormat)
 	} else if err != nil {
 		return info, err
 	}
@@ -141,31 +141,31 @@ func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry
 		}
 		tag, length := b.Bytes()[0], binary.BigEndian.Uint32(b.Bytes()[1:])
 		if length > maxRecord {
-			return bad("a record has %d bytes, expected at most %d", length, maxRecord)
+			return info, bad("a record has %d bytes, expected at most %d", length, maxRecord)
 		}
 		if err := read(int(length) + crc32.Size); err != nil {
 			return info, err
 		}
 		record := b.Bytes()[:5+length]
 		if sum = crc32.Update(sum, castagnoli, record); sum != binary.BigEndian.Uint32(b.Bytes()[len(record):]) {
-			return bad("checksum mismatch")
+			return info, bad("checksum mismatch")
 		}
 		switch body, first := record[5:], offset == len(BackupFormat); {
 		case tag == tagFailure:
 			return info, fmt.Errorf("%w: the node reports: %s", replicated.ErrBackup, body)
 		case first && tag == tagHead, !first && tag == tagEnd:
 			if err := json.Unmarshal(body, &info); err != nil {
-				return bad("%v", err)
+				return info, bad("%v", err)
 			}
 			if first {
 				continue
 			}
 			if _, err := in.ReadByte(); err == nil || counts != info.Keys {
-				return bad("the end does not match the records, or is followed by more data")
+				return info, bad("the end does not match the records, or is followed by more data")
 			}
 			return info, nil
 		case first || tag > byte(kv.Eventual):
-			return bad("unexpected record of kind %d", tag)
+			return info, bad("unexpected record of kind %d", tag)
 		default:
 			var entries []entry
 			r := wire.NewReader(body)
@@ -176,7 +176,7 @@ func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry
 				}
 			}
 			if counts[tag] += uint64(len(entries)); r.End() != nil || len(entries) == 0 {
-				return bad("invalid keys: %v", r.End())
+				return info, bad("invalid keys: %v", r.End())
 			}
 			if err := load(&info, kv.Consistency(tag), entries); err != nil {
 				return info, err

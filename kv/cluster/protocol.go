@@ -64,7 +64,7 @@ func (e remoteError) Error() string { return e.text }
 
 func (e remoteError) Is(target error) bool {
 	for i, cause := range causes {
-		if cause == target { //nolint:errorlint // the causes wrap nothing
+		if cause == target {
 			return e.set>>i&1 != 0
 		}
 	}
