@@ -66,12 +66,26 @@ func (d Dots) latest(node uint64) (count uint64) {
 	return count
 }
 
+// within reports whether o has all writes of d.
+func (d Dots) within(o Dots) bool {
+	outer := o.spans
+	for _, s := range d.spans {
+		for len(outer) > 0 && (outer[0].node < s.node || outer[0].node == s.node && outer[0].last < s.last) {
+			outer = outer[1:]
+		}
+		if len(outer) == 0 || outer[0].node != s.node || outer[0].first > s.first {
+			return false
+		}
+	}
+	return true
+}
+
 // Union returns the writes of both sets.
 func (d Dots) Union(o Dots) Dots {
 	switch {
-	case o.Empty():
+	case o.within(d):
 		return d
-	case d.Empty():
+	case d.within(o):
 		return o
 	}
 	a, b := d.spans, o.spans

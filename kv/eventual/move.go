@@ -42,7 +42,7 @@ func (n *Node) handleDone(from machine.NodeID, m Done) machine.Action {
 	if len(move.Handed) == n.data.view.Replicas {
 		part.drop()
 		*move = Move{}
-		n.burst.records = append(n.burst.records, Dropped{p})
+		n.record(p, Dropped{p})
 	}
 	return ActionHandleDone
 }

@@ -11,8 +11,9 @@ import (
 
 // Node is the state machine of one node. It implements machine.Machine.
 //
-// A node sends nothing until its earlier writes are durable, so no peer learns
-// of a dot that could be reused after a crash.
+// A node sends nothing about a partition until its earlier writes to that
+// partition are durable, so no peer learns of a dot that could be reused after
+// a crash.
 type Node struct {
 	protocol *Protocol
 	id       machine.NodeID
@@ -23,6 +24,11 @@ type Node struct {
 	burst    burst
 	out      *machine.Output // during a step
 
+	// changed has the last batch that changes each partition. next is the batch of
+	// the burst, and durable the last one that is durable.
+	changed       []machine.Seq
+	next, durable machine.Seq
+
 	congested []machine.NodeID // of the last Congestion; it does not change
 }
 
@@ -30,13 +36,21 @@ type Node struct {
 type burst struct {
 	records []machine.Record
 	packets []parcel
-	replies []machine.Reply
+	replies []response
+}
+
+// response is a reply that waits for the next machine.Flush. Unless it is prompt,
+// it then waits until all batches are durable. So does a parcel.
+type response struct {
+	machine.Reply
+	prompt bool
 }
 
 // parcel is a packet that is being filled.
 type parcel struct {
-	to    machine.NodeID
-	bytes int
+	to     machine.NodeID
+	bytes  int
+	prompt bool
 	Packet
 }
 
@@ -47,9 +61,11 @@ const packetBytes = 256 << 10
 // spec/eventual/Eventual.tla).
 func recoverNode(id machine.NodeID, s *Storage, out *machine.Output) *Node {
 	n := &Node{protocol: s.protocol, id: id, data: s.clone(), moves: make([]Move, len(s.parts)), out: out}
+	n.changed, n.next = make([]machine.Seq, len(s.parts)), 1
 	if !s.placed { // so that a restart with other nodes cannot move keys
 		n.data.placed = true
-		out.Persist(n.journal.Next(), Adopted{Ring: s.view.Ring})
+		n.changeAll()
+		n.persistNext(Adopted{Ring: s.view.Ring})
 	}
 	n.setTimers(false)
 	n.out, out.Action = nil, ActionRecover
@@ -162,6 +178,7 @@ func (n *Node) handle(from machine.NodeID, m Message) machine.Action {
 // it (action Persist in spec/eventual/Eventual.tla).
 func (n *Node) persist(seq machine.Seq) machine.Action {
 	n.journal.Acknowledge(seq)
+	n.durable = seq
 	return ActionPersist
 }
 
@@ -172,42 +189,77 @@ func (n *Node) store(u Update) {
 	}
 	n.data.parts[u.Partition].update(&u)
 	n.moves[u.Partition].Handed = nil
-	n.burst.records = append(n.burst.records, u)
+	n.record(u.Partition, u)
 }
 
-func (n *Node) send(to machine.NodeID, m Message) {
+// record adds a record of one partition to the burst.
+func (n *Node) record(p int, r machine.Record) {
+	n.burst.records, n.changed[p] = append(n.burst.records, r), n.next
+}
+
+// changeAll notes that the next batch changes all partitions.
+func (n *Node) changeAll() {
+	for p := range n.changed {
+		n.changed[p] = n.next
+	}
+}
+
+func (n *Node) persistNext(records ...machine.Record) {
+	n.out.Persist(n.journal.Next(), records...)
+	n.next++
+}
+
+// synced reports whether a partition is durable as it is now. Then a read or write
+// need not wait for the records of other partitions.
+func (n *Node) synced(p int) bool { return n.changed[p] <= n.durable }
+
+// send sends a message once all records up to the end of the burst are durable.
+func (n *Node) send(to machine.NodeID, m Message) { n.pack(to, m, false) }
+
+// sendAbout sends a message that depends only on the present state of a partition.
+func (n *Node) sendAbout(p int, to machine.NodeID, m Message) { n.pack(to, m, n.synced(p)) }
+
+func (n *Node) pack(to machine.NodeID, m Message, prompt bool) {
 	packets, epoch := n.burst.packets, n.data.view.epoch
 	i := len(packets) - 1
-	for i >= 0 && packets[i].to != to {
+	for i >= 0 && (packets[i].to != to || packets[i].prompt != prompt) {
 		i--
 	}
 	if i < 0 || packets[i].Epoch != epoch || packets[i].bytes >= packetBytes || n.protocol.config.Unbatched {
-		i, packets = len(packets), append(packets, parcel{to: to, Packet: Packet{Epoch: epoch}})
+		i, packets = len(packets), append(packets, parcel{to: to, prompt: prompt, Packet: Packet{Epoch: epoch}})
 	}
 	packets[i].Messages = append(packets[i].Messages, m)
 	packets[i].bytes += m.size()
 	n.burst.packets = packets
 }
 
-func (n *Node) reply(id machine.RequestID, a Answer) {
-	n.burst.replies = append(n.burst.replies, machine.Reply{ID: id, Result: a})
+func (n *Node) reply(id machine.RequestID, a Answer, prompt bool) {
+	n.burst.replies = append(n.burst.replies, response{machine.Reply{ID: id, Result: a}, prompt})
+}
+
+// after returns the batch that an effect of the burst waits for.
+func (n *Node) after(prompt bool) machine.Seq {
+	if prompt {
+		return 0
+	}
+	return n.journal.Last()
 }
 
 // flush persists the records of a burst as one batch. Its packets and replies
-// are sent once the batch is durable.
+// are sent once the batch is durable, or at once if they are prompt.
 func (n *Node) flush() machine.Action {
 	b := &n.burst
 	if len(b.records)+len(b.packets)+len(b.replies) == 0 {
 		return ""
 	}
 	if len(b.records) > 0 {
-		n.out.Persist(n.journal.Next(), b.records...)
+		n.persistNext(b.records...)
 	}
 	for _, p := range b.packets {
-		n.out.Send(p.to, p.Packet, n.journal.Last())
+		n.out.Send(p.to, p.Packet, n.after(p.prompt))
 	}
 	for _, r := range b.replies {
-		n.out.Reply(r.ID, r.Result, n.journal.Last())
+		n.out.Reply(r.ID, r.Result, n.after(r.prompt))
 	}
 	clear(b.records)
 	clear(b.packets)
@@ -246,12 +298,13 @@ func (n *Node) Holds(partition int) bool {
 // Clone implements machine.Machine.
 func (n *Node) Clone() machine.Machine {
 	c := *n
+	c.changed = slices.Clone(n.changed)
 	c.data, c.moves, c.requests = n.data.clone(), slices.Clone(n.moves), slices.Clone(n.requests)
 	for i, r := range n.requests {
 		copied := *r
 		c.requests[i] = &copied
 	}
-	c.burst = burst{append([]machine.Record(nil), n.burst.records...), append([]parcel(nil), n.burst.packets...), append([]machine.Reply(nil), n.burst.replies...)}
+	c.burst = burst{append([]machine.Record(nil), n.burst.records...), append([]parcel(nil), n.burst.packets...), append([]response(nil), n.burst.replies...)}
 	for i := range c.burst.packets {
 		c.burst.packets[i].Messages = slices.Clone(c.burst.packets[i].Messages)
 	}
@@ -261,15 +314,16 @@ func (n *Node) Clone() machine.Machine {
 // AppendTo implements machine.Machine.
 func (n *Node) AppendTo(b []byte) []byte {
 	b = wire.AppendUintList(wire.AppendList(n.data.AppendTo(n.journal.AppendTo(b)), n.requests), n.congested)
-	for _, m := range n.moves {
+	for p, m := range n.moves {
+		b = wire.AppendUint(b, max(n.changed[p], n.durable)-n.durable)
 		b = wire.AppendUintList(wire.AppendUintList(wire.AppendUintList(b, m.Told), m.Handed), m.Sources)
 	}
 	b = wire.AppendUints(wire.AppendList(b, n.burst.records), uint64(len(n.burst.packets)), uint64(len(n.burst.replies)))
 	for _, p := range n.burst.packets {
-		b = p.AppendTo(wire.AppendUints(b, uint64(p.to)))
+		b = p.AppendTo(wire.AppendBool(wire.AppendUints(b, uint64(p.to)), p.prompt))
 	}
 	for _, r := range n.burst.replies {
-		b = r.Result.AppendTo(wire.AppendUints(b, uint64(r.ID)))
+		b = r.Result.AppendTo(wire.AppendBool(wire.AppendUints(b, uint64(r.ID)), r.prompt))
 	}
 	return b
 }

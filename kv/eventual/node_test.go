@@ -227,3 +227,39 @@ func TestScanVisitsEachKeyWithAValueOnce(t *testing.T) {
 	require.Len(t, slices.Compact(slices.Sorted(slices.Values(keys))), 299)
 	require.NotContains(t, keys, key(7))
 }
+
+func TestARequestWaitsOnlyForTheRecordsOfItsPartition(t *testing.T) {
+	c := newCluster(t, 3, eventual.Config{Partitions: 16})
+	n, written, other := c.nodes[1], key(0), key(1)
+	for i, p := 2, n.Data().Placement(); p.Partition(other) == p.Partition(written); i++ {
+		other = key(i)
+	}
+	// waits returns the batch that the first effect of an input waits for.
+	waits := func(in machine.Input) machine.Seq {
+		var out machine.Output
+		n.Step(in, &out)
+		out.Reset()
+		if n.Step(machine.Flush{}, &out); len(out.Replies) > 0 {
+			return out.Replies[0].After
+		}
+		return out.Sends[0].After
+	}
+	receive := func(m eventual.Message) machine.Input {
+		return machine.Receive{From: 2, Message: eventual.Packet{Epoch: n.Data().Epoch(), Messages: []eventual.Message{m}}}
+	}
+	batch := waits(machine.Request{ID: 1, Op: eventual.Write{Key: written, Value: "v"}})
+	require.NotZero(t, batch)
+	for i, want := range []machine.Seq{batch, 0} {
+		k, id := []string{written, other}[i], machine.RequestID(2+i)
+		require.Equal(t, want, waits(receive(eventual.Get{Key: k})))
+		require.Equal(t, want, waits(receive(eventual.Put{Entry: n.Data().Get(k)})))
+		require.Equal(t, want, waits(machine.Request{ID: id, Op: eventual.Read{Key: k}}))
+		require.Equal(t, want, waits(receive(eventual.Got{Request: id, Entry: n.Data().Get(k)})))
+	}
+	n.Step(machine.Persisted{Seq: batch}, new(machine.Output))
+	require.Zero(t, waits(receive(eventual.Get{Key: written})))
+
+	batch = waits(machine.Request{ID: 4, Op: eventual.Change{Nodes: members(1, 2, 3, 4)}})
+	require.NotZero(t, batch)
+	require.Equal(t, batch, waits(machine.Request{ID: 5, Op: eventual.Read{Key: other}}), "a ring concerns all partitions")
+}

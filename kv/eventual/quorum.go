@@ -38,6 +38,8 @@ type Request struct {
 	Heard, Have []machine.NodeID
 	// waited counts the times that the ResendTimer has passed the request over.
 	waited int
+	// partition is that of the key.
+	partition int
 }
 
 func (r *Request) String() string {
@@ -67,7 +69,7 @@ func (n *Node) write(id machine.RequestID, w Write) machine.Action {
 		n.store(u)
 	}
 	n.moves[p].Told = nil
-	r := &Request{ID: id, Phase: Writing, Entry: e, Asked: n.owners(p)}
+	r := &Request{ID: id, Phase: Writing, Entry: e, Asked: n.owners(p), partition: p}
 	for _, standIn := range n.standIns(p, w.Suspects) {
 		if n.protocol.config.Sloppy {
 			r.Asked = with(r.Asked, standIn)
@@ -92,7 +94,7 @@ func (n *Node) read(id machine.RequestID, op Read) machine.Action {
 		return ""
 	}
 	p := n.data.view.now.Partition(op.Key)
-	r := &Request{ID: id, Phase: Reading, Entry: Entry{Key: op.Key}, Asked: n.owners(p)}
+	r := &Request{ID: id, Phase: Reading, Entry: Entry{Key: op.Key}, Asked: n.owners(p), partition: p}
 	if c := &n.protocol.config; c.Sloppy && n.trusted(p, op.Suspects) < c.ReadQuorum {
 		for _, standIn := range n.standIns(p, op.Suspects) {
 			r.Asked = with(r.Asked, standIn)
@@ -164,7 +166,7 @@ func (n *Node) handlePut(from machine.NodeID, m Put) machine.Action {
 	p := n.data.view.now.Partition(m.Entry.Key)
 	n.merge(p, m.Entry)
 	if n.protocol.config.Sloppy || n.Serves(p) {
-		n.send(from, Ack{m.Request})
+		n.sendAbout(p, from, Ack{m.Request})
 	}
 	return ActionHandlePut
 }
@@ -188,7 +190,7 @@ func (n *Node) handleGet(from machine.NodeID, m Get) machine.Action {
 	if n.Joins(p) {
 		return ""
 	}
-	n.send(from, Got{m.Request, n.data.parts[p].get(m.Key)})
+	n.sendAbout(p, from, Got{m.Request, n.data.parts[p].get(m.Key)})
 	return ActionHandleGet
 }
 
@@ -247,7 +249,7 @@ func (n *Node) askAll(r *Request) {
 	}
 	for _, id := range r.Asked {
 		if id != n.id && !slices.Contains(answered, id) {
-			n.send(id, m)
+			n.sendAbout(r.partition, id, m)
 		}
 	}
 }
@@ -299,5 +301,5 @@ func (n *Node) finish(r *Request, a Answer) {
 	if n.requests = slices.Delete(n.requests, at, at+1); len(n.requests) == 0 {
 		n.out.StopTimer(ResendTimer{})
 	}
-	n.reply(r.ID, a)
+	n.reply(r.ID, a, !a.Failed && n.synced(r.partition))
 }

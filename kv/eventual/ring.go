@@ -89,7 +89,7 @@ func (n *Node) change(id machine.RequestID, op Change) machine.Action {
 			n.send(peer, next.Ring)
 		}
 	}
-	n.reply(id, Answer{})
+	n.reply(id, Answer{}, false)
 	return ActionChange
 }
 
@@ -133,6 +133,7 @@ func (n *Node) adopt(next *view) {
 	n.setTimers(true)
 	n.data.adopt(next, record.Waiting)
 	n.burst.records = append(n.burst.records, record)
+	n.changeAll()
 	n.setTimers(false)
 	clear(n.moves)
 }

@@ -154,7 +154,10 @@ func (t *tree) weigh(r Range) (w weight) {
 
 // entries returns the entries of a range, in the order of their positions.
 func (t *tree) entries(r Range) (all []Entry) {
-	t, _ = t.find(r)
+	t, exactly := t.find(r)
+	if exactly {
+		all = slices.Grow(all, t.keys)
+	}
 	t.walk(0, 0, func(it *item) bool {
 		if r.has(it.at) {
 			all = append(all, it.Entry)
