@@ -21,17 +21,25 @@ type Branch struct {
 }
 
 // Branches returns the branches, sorted by transaction.
-func (s *State) Branches() []Branch { return slices.Clone(s.branches) }
+func (s *State) Branches() (all []Branch) {
+	for _, b := range s.branches {
+		all = append(all, *b)
+	}
+	return all
+}
 
 func (s *State) findBranch(t twopc.Txn) (at int, found bool) {
-	return slices.BinarySearchFunc(s.branches, t, func(b Branch, t twopc.Txn) int { return b.Txn.Compare(t) })
+	return slices.BinarySearchFunc(s.branches, t, func(b *Branch, t twopc.Txn) int { return b.Txn.Compare(t) })
 }
 
 // locked returns a branch that conflicts with a footprint, or nil.
 func (s *State) locked(f Footprint) *Branch {
-	for i := range s.branches {
-		if s.branches[i].locks.conflicts(f) {
-			return &s.branches[i]
+	if !s.locks.mayConflict(f) {
+		return nil
+	}
+	for _, b := range s.branches {
+		if b.locks.conflicts(f) {
+			return b
 		}
 	}
 	return nil
@@ -71,24 +79,27 @@ func (s *State) makeRoom(p *Part) bool {
 // answer to Prepare.
 func (s *State) enlist(b Branch) {
 	at, _ := s.findBranch(b.Txn)
-	s.branches = slices.Insert(s.branches, at, b)
-	step(s.participant, machine.Request{ID: 1, Op: twopc.Enlist{Txn: b.Txn}})
-	step(s.participant, machine.Receive{From: b.Txn.Coordinator, Message: twopc.Prepare{Txn: b.Txn}})
+	s.branches = slices.Insert(s.branches, at, &b)
+	s.locks.count(b.locks, 1)
+	s.step(s.participant, machine.Request{ID: 1, Op: twopc.Enlist{Txn: b.Txn}})
+	s.step(s.participant, machine.Receive{From: b.Txn.Coordinator, Message: twopc.Prepare{Txn: b.Txn}})
 }
 
 // decide gives the participant a decision, and does what it says.
 func (s *State) decide(d twopc.Decision, era uint64) []Request {
-	out := step(s.participant, machine.Receive{From: d.Txn.Coordinator, Message: d})
-	for _, a := range out.Applies {
+	out := s.step(s.participant, machine.Receive{From: d.Txn.Coordinator, Message: d})
+	requests := s.requests(out)
+	if len(out.Applies) > 0 { // the branch ends
 		at, _ := s.findBranch(d.Txn)
-		if _, commits := a.Command.(twopc.CommitBranch); commits {
+		if _, commits := out.Applies[0].Command.(twopc.CommitBranch); commits {
 			s.write(&s.branches[at].Part, era)
 		}
+		s.locks.count(s.branches[at].locks, -1)
 		s.branches = slices.Delete(s.branches, at, at+1)
-		step(s.participant, machine.Request{ID: 1, Op: twopc.Forget{Txn: d.Txn}})
+		s.step(s.participant, machine.Request{ID: 1, Op: twopc.Forget{Txn: d.Txn}})
 	}
 	s.drain()
-	return s.requests(out)
+	return requests
 }
 
 // write applies a part of a transaction that committed in an era. It must not

@@ -62,6 +62,8 @@ func readCommand(r *wire.Reader) Command {
 		return Commit{readPart(r), r.AtMost("the epoch", maxCounter), readVotes(r), r.AtMost("the era", maxCounter)}
 	case tagDeliver:
 		return readDeliver(r)
+	case tagBatch:
+		return readBatch(r)
 	case tagMaintain:
 		return Maintain{readAction(r)}
 	case tagCreate:
@@ -85,7 +87,7 @@ func readCommand(r *wire.Reader) Command {
 	case tagPeek:
 		return readPeek(r)
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagPeek)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagBatch)
 		return nil
 	}
 }

@@ -127,13 +127,27 @@ func (d *Driver) number(index int) int {
 // owner returns the number of the shard that owns a key.
 func (d *Driver) owner(key string) int { return d.number(d.Splits.Of(key)) }
 
+func (d *Driver) findVisit(shard int) (at int, found bool) {
+	return slices.BinarySearchFunc(d.Visits, shard, func(v Visit, shard int) int { return v.Shard - shard })
+}
+
 // visit returns the visit of a shard, to be changed before the next call.
 func (d *Driver) visit(shard int) *Visit {
-	at, found := slices.BinarySearchFunc(d.Visits, shard, func(v Visit, shard int) int { return v.Shard - shard })
-	if d.Visits = slices.Clone(d.Visits); !found {
-		d.Visits = slices.Insert(d.Visits, at, Visit{Shard: shard})
+	at, found := d.findVisit(shard)
+	if found {
+		d.Visits = slices.Clone(d.Visits)
+	} else {
+		d.Visits = slices.Insert(slices.Clip(d.Visits), at, Visit{Shard: shard})
 	}
 	return &d.Visits[at]
+}
+
+// visited is visit for a caller that does not change the result.
+func (d *Driver) visited(shard int) *Visit {
+	if at, found := d.findVisit(shard); found {
+		return &d.Visits[at]
+	}
+	return d.visit(shard)
 }
 
 // ask begins a stage with a command for each visit for which there is one, and
@@ -179,8 +193,7 @@ func (d *Driver) Commit(t *kv.Txn, epoch func(shard int) uint64) {
 		d.tidy() // the last read has checked all before it
 		return
 	}
-	d.divide(t)
-	d.Visits = slices.Clone(d.Visits)
+	d.divide(t) // which copies the visits
 	d.Home = d.Visits[slices.IndexFunc(d.Visits, func(v Visit) bool { return v.Txn != nil })].Shard
 	d.Epoch = max(epoch(d.Home), 1)
 	if !d.ask(Claiming, d.touch) {

@@ -31,6 +31,7 @@ const (
 	tagChanges
 	tagTick
 	tagPeek
+	tagBatch
 )
 
 // AppendTo implements Command.
@@ -90,7 +91,7 @@ func (c Commit) AppendTo(b []byte) []byte {
 
 // AppendTo implements Command.
 func (c Deliver) AppendTo(b []byte) []byte {
-	b = wire.AppendString(wire.AppendUint(append(b, tagDeliver), c.From), string(c.Message.AppendTo(nil)))
+	b = wire.AppendString(wire.AppendUint(append(b, tagDeliver), c.From), string(c.Message.AppendTo(make([]byte, 0, 32))))
 	return binary.AppendUvarint(b, c.Era)
 }
 

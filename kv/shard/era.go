@@ -29,7 +29,7 @@ func (s *State) recall(q Recall) (Answer, ID) {
 		return Answer{Outcome: Stale}, ID{}
 	}
 	for i := range s.branches {
-		if b := &s.branches[i]; b.Era < q.Era && b.locks.Writes.touches(q.Span) {
+		if b := s.branches[i]; b.Era < q.Era && b.locks.Writes.touches(q.Span) {
 			return Answer{Outcome: Blocked}, b.Part.ID
 		}
 	}

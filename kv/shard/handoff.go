@@ -307,6 +307,8 @@ func Gone(r Request) Answer {
 				a.Sends = append(a.Sends, reply(v.Shard, twopc.Decision{Txn: t, Outcome: twopc.Aborted}))
 			}
 		}
+	case Batch:
+		return c.each(func(c Deliver) Answer { return Gone(Request{r.Shard, c}) })
 	case Deliver:
 		a.Outcome = Done
 		switch m := c.Message.(type) {

@@ -83,7 +83,7 @@ func (d *Driver) proceed() {
 	case reads && d.recalls():
 		d.Stage, d.Requests = Reading, []Request{{d.owner(d.Get.Key), Recall{d.Get.Span, d.Era}}}
 	case reads:
-		v := d.visit(d.owner(d.Get.Key))
+		v := d.visited(d.owner(d.Get.Key))
 		d.Stage, d.Requests = Reading, []Request{{v.Shard, Look{v.Seen, d.Get}}}
 	case d.Epoch == 0:
 		d.Stage = Running
@@ -182,7 +182,7 @@ func (d *Driver) voted(asked []Request, answers []Answer) {
 }
 
 func (d *Driver) commit(votes []Vote) {
-	c := Commit{Part: d.part(d.visit(d.Home))}
+	c := Commit{Part: d.part(d.visited(d.Home))}
 	if len(votes) > 0 {
 		c.Epoch, c.Votes, c.Era = d.Epoch, votes, d.Era
 	}
@@ -196,9 +196,10 @@ func (d *Driver) decided(a *Answer) {
 		if len(a.Sends) == 0 {
 			d.Result = a.Keys
 		}
-		d.Visits = slices.Clone(d.Visits)
 		for i := range d.Visits { // a part that commits drops its claim
-			d.Visits[i].Claimed = d.Visits[i].Claimed && !d.Visits[i].takesPart()
+			if v := &d.Visits[i]; v.Claimed && v.takesPart() {
+				d.visit(v.Shard).Claimed = false
+			}
 		}
 		d.spread()
 	case len(a.Sends) > 0:

@@ -82,20 +82,20 @@ func (s *State) commit(c Commit) Answer {
 // count gives the coordinator a transaction and its votes, and reports whether it
 // has committed.
 func (s *State) count(t twopc.Txn, votes []Vote) bool {
-	if !s.coordinator.Adopt(t, new(machine.Output)) {
+	if s.out.Reset(); !s.coordinator.Adopt(t, &s.out) {
 		return false
 	}
 	asked := make(twopc.NodeSet, len(votes))
 	for i, v := range votes {
 		asked[i] = participant(v.Shard)
 	}
-	step(s.coordinator, machine.Request{ID: 1, Op: twopc.Commit{Txn: t, Participants: asked}})
+	s.step(s.coordinator, machine.Request{ID: 1, Op: twopc.Commit{Txn: t, Participants: asked}})
 	for i, v := range votes {
 		vote := twopc.Vote{Txn: t, Choice: twopc.No}
 		if v.Yes {
 			vote.Choice = twopc.Yes
 		}
-		step(s.coordinator, machine.Receive{From: asked[i], Message: vote})
+		s.step(s.coordinator, machine.Receive{From: asked[i], Message: vote})
 	}
 	return s.coordinator.Phase(t) == twopc.Decided
 }
@@ -121,5 +121,5 @@ func (s *State) acknowledge(from int, m twopc.Ack) {
 
 // receive gives the coordinator a message of a shard's participant.
 func (s *State) receive(from int, m machine.Message) []Request {
-	return s.requests(step(s.coordinator, machine.Receive{From: participant(from), Message: m}))
+	return s.requests(s.step(s.coordinator, machine.Receive{From: participant(from), Message: m}))
 }

@@ -7,16 +7,17 @@ import (
 
 // step gives a machine of twopc an input. The input is in the log, so whatever
 // the machine writes is durable at once. Errands take the place of its timers.
-func step(m machine.Machine, in machine.Input) *machine.Output {
-	out := new(machine.Output)
-	m.Step(in, out)
-	persist(m, out)
-	return out
+// The output is valid until the next step.
+func (s *State) step(m machine.Machine, in machine.Input) *machine.Output {
+	s.out.Reset()
+	m.Step(in, &s.out)
+	persist(m, &s.out)
+	return &s.out
 }
 
 func persist(m machine.Machine, out *machine.Output) {
 	if len(out.Records) > 0 {
-		m.Step(machine.Persisted{Seq: out.Seq}, new(machine.Output))
+		m.Step(machine.Persisted{Seq: out.Seq}, out) // it only adds timers
 	}
 }
 
@@ -118,7 +119,9 @@ func (s *State) Errands() (all []Errand) {
 		return nil
 	}
 	fire := func(m machine.Machine, timer machine.Timer) {
-		for _, r := range s.requests(step(m, machine.Fire{Timer: timer})) {
+		var out machine.Output // not s.out, since this is a read
+		m.Step(machine.Fire{Timer: timer}, &out)
+		for _, r := range s.requests(&out) {
 			all = append(all, Errand{Request: r})
 		}
 	}

@@ -24,7 +24,7 @@ func (s *State) CanPin(era uint64) Outcome {
 		return Blocked
 	case s.phase == Dropped || s.stamps.of(s.keys.Compacted()).peak >= era:
 		return Stale
-	case slices.ContainsFunc(s.branches, func(b Branch) bool { return b.Era < era }):
+	case slices.ContainsFunc(s.branches, func(b *Branch) bool { return b.Era < era }):
 		return Blocked
 	}
 	return Done

@@ -58,7 +58,7 @@ func (s *State) appendHead(b []byte) []byte {
 	}
 	b = wire.AppendUint(b, len(s.branches))
 	for i := range s.branches {
-		branch := &s.branches[i]
+		branch := s.branches[i]
 		b = binary.AppendUvarint(branch.Part.appendTo(branch.Txn.AppendTo(b)), branch.Era)
 	}
 	decisions := s.Decisions()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -30,13 +31,18 @@ type State struct {
 	coordinator *twopc.Coordinator
 	participant *twopc.Participant
 	// branches has each branch of the participant, decoded, in the same order.
-	branches []Branch
+	branches []*Branch
+	locks    lockIndex
+	// out is the output of the last step of either machine.
+	out machine.Output
 	// eras has the era of each transaction of the coordinator.
 	eras map[twopc.Txn]uint64
 }
 
 // NewState returns a shard that has not been opened.
-func NewState() *State { return &State{keys: kv.NewState(), eras: map[twopc.Txn]uint64{}} }
+func NewState() *State {
+	return &State{keys: kv.NewState(), eras: map[twopc.Txn]uint64{}, locks: lockIndex{keys: map[string]lockCount{}}}
+}
 
 // Place returns the command that opened the shard, and reports whether there
 // was one.
@@ -58,7 +64,7 @@ func (s *State) Apply(_ uint64, command string) string {
 		a = s.do(c)
 	}
 	a.Era = s.era
-	return string(a.AppendTo(nil))
+	return string(a.AppendTo(make([]byte, 0, 64)))
 }
 
 // Renumber implements replicated.Renumberer, as kv.State does.
@@ -100,6 +106,8 @@ func (s *State) do(c Command) Answer {
 		return a
 	case Deliver:
 		return s.deliver(c)
+	case Batch:
+		return c.each(s.deliver)
 	case Maintain:
 		return s.maintain(c.Action)
 	case Tick:

@@ -136,7 +136,13 @@ func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	return r.hear(result)
 }
 
-func encode(c shard.Command) string { return string(c.AppendTo(make([]byte, 0, 256))) }
+var buffers = sync.Pool{New: func() any { return new([1024]byte) }}
+
+func encode(c shard.Command) string {
+	b := buffers.Get().(*[1024]byte)
+	defer buffers.Put(b)
+	return string(c.AppendTo(b[:0]))
+}
 
 // holders returns the members that have a replica, the last known leader first,
 // and those that have been silent last.

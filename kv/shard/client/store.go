@@ -47,6 +47,8 @@ type Store struct {
 	chores, loops sched.WaitGroup
 	mu            sync.Mutex
 	closing       bool
+	// untidy has the requests that the next chore of each shard will execute.
+	untidy map[int][]shard.Request
 	// lessors has a *lessor for the ID of each lease that has not ended.
 	lessors sync.Map
 
@@ -55,7 +57,7 @@ type Store struct {
 }
 
 func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
-	s := &Store{rt: rt, dial: c, opened: make(chan struct{}), done: make(chan struct{})}
+	s := &Store{rt: rt, dial: c, untidy: map[int][]shard.Request{}, opened: make(chan struct{}), done: make(chan struct{})}
 	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
 	s.life, s.end = context.WithCancel(context.Background())
 	return s

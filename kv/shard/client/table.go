@@ -109,6 +109,10 @@ func (s *Store) send(ctx context.Context, r shard.Request) (shard.Answer, error)
 
 // sendAll executes requests concurrently.
 func (s *Store) sendAll(ctx context.Context, requests []shard.Request) ([]shard.Answer, error) {
+	if len(requests) == 1 {
+		a, err := s.send(ctx, requests[0])
+		return []shard.Answer{a}, err
+	}
 	answers, errs := make([]shard.Answer, len(requests)), make([]error, len(requests))
 	s.together(len(requests), func(i int) { answers[i], errs[i] = s.send(ctx, requests[i]) })
 	return answers, cmp.Or(errs...)

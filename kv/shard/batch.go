@@ -1,0 +1,59 @@
+package shard
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/wire"
+)
+
+// Batch executes several Deliver commands in one log entry, exactly as if each had
+// its own. Its response is Done, and has the Sends of all. Release 20c9781 does not
+// have it.
+type Batch struct{ Commands []Deliver }
+
+// maxBatch is the number of commands from which Batched begins another Batch.
+const maxBatch = 1024
+
+// Batched returns the requests with each run of Deliver commands for one shard
+// joined in a Batch. It sorts its argument by shard.
+func Batched(requests []Request) (joined []Request) {
+	slices.SortStableFunc(requests, func(a, b Request) int { return a.Shard - b.Shard })
+	for len(requests) > 0 {
+		first := requests[0]
+		var b Batch
+		for _, r := range requests[:min(len(requests), maxBatch)] {
+			c, delivers := r.Command.(Deliver)
+			if !delivers || r.Shard != first.Shard {
+				break
+			}
+			b.Commands = append(b.Commands, c)
+		}
+		if len(b.Commands) > 1 {
+			first.Command = b
+		}
+		joined, requests = append(joined, first), requests[max(len(b.Commands), 1):]
+	}
+	return joined
+}
+
+func (b Batch) each(deliver func(Deliver) Answer) Answer {
+	a := Answer{Outcome: Done}
+	for _, c := range b.Commands {
+		a.Sends = append(a.Sends, deliver(c).Sends...)
+	}
+	return a
+}
+
+// AppendTo implements Command.
+func (b Batch) AppendTo(out []byte) []byte { return wire.AppendList(append(out, tagBatch), b.Commands) }
+
+func readBatch(r *wire.Reader) (b Batch) {
+	for range r.CountOf("number of commands", 4) {
+		if tag := r.Byte("kind of command"); tag != tagDeliver {
+			r.Fail("a batch has a command of kind %d, expected %d", tag, tagDeliver)
+			break
+		}
+		b.Commands = append(b.Commands, readDeliver(r))
+	}
+	return b
+}
