@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/bench/internal/drive"
@@ -21,6 +22,7 @@ import (
 // cluster is servers of Tenet in this process. They talk by TCP on loopback, and
 // each has its own folder.
 type cluster struct {
+	factor  int
 	dir     string
 	servers []*replicated.Server
 	network meter
@@ -34,6 +36,8 @@ type setup struct {
 	// unsynced servers do not wait for their disks.
 	unsynced     bool
 	segmentBytes int64
+	// factor is the ReplicationFactor of the shards.
+	factor int
 }
 
 // open starts servers on which nothing runs.
@@ -46,7 +50,7 @@ func (s setup) open(dir string) (*cluster, error) {
 	for i, address := range listen {
 		peers[machine.NodeID(i+1)] = address
 	}
-	c := &cluster{}
+	c := &cluster{factor: s.factor}
 	if c.dir, err = os.MkdirTemp(dir, "cluster"); err != nil {
 		return nil, err
 	}
@@ -81,8 +85,9 @@ func (c *cluster) Close() error {
 
 // shards starts a strong store on each server. The first one leads all shards.
 func (c *cluster) shards(ctx context.Context, splits ...string) (stores []*shard.Store, err error) {
-	for _, server := range c.servers {
-		s, err := shard.Start(ctx, server, shard.Config{Splits: splits})
+	for i, server := range c.servers {
+		placement := shard.Placement{ReplicationFactor: c.factor, Region: fmt.Sprint(i), LeaderRegion: "0", ShardBytes: -1}
+		s, err := shard.Start(ctx, server, shard.Config{Splits: splits, Placement: placement})
 		if err != nil {
 			return nil, err
 		}
@@ -96,9 +101,17 @@ func (c *cluster) shards(ctx context.Context, splits ...string) (stores []*shard
 			return nil
 		})
 	}
+	for slices.ContainsFunc(stores, func(s *shard.Store) bool { return !settled(s.Layout(), c.factor) }) {
+		if err := drive.Sleep(ctx, poll); err != nil {
+			return nil, fmt.Errorf("wait for the shards to be placed: %w", err)
+		}
+	}
 	for i, first := range stores[0].Nodes() {
+		if c.factor > 0 && i <= len(splits) { // a former static shard
+			continue
+		}
 		for leader, _ := first.Leader(); leader != 1; leader, _ = first.Leader() {
-			if leader != 0 {
+			if leader != 0 && c.factor == 0 { // otherwise the placement policy does it
 				_ = stores[leader-1].Nodes()[i].Transfer(ctx, 1) // the next round sees whether it has worked
 			}
 			if err := drive.Sleep(ctx, poll); err != nil {
@@ -107,6 +120,12 @@ func (c *cluster) shards(ctx context.Context, splits ...string) (stores []*shard
 		}
 	}
 	return stores, nil
+}
+
+// settled reports whether each shard has as many replicas as the factor, and no
+// shard is moving.
+func settled(l shard.Layout, factor int) bool {
+	return l.Handoffs == 0 && !slices.ContainsFunc(l.Shards, func(s shard.Shard) bool { return len(s.Nodes) != factor })
 }
 
 // totals is what all servers have done since they started.

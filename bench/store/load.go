@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -25,6 +26,9 @@ type load struct {
 	// finish, if it is not nil, waits for work that the calls have left behind. Its
 	// time counts.
 	finish func(ctx context.Context) error
+	// rate, unless it is 0, is how many calls a second the clients offer together,
+	// at random times. A client that is late catches up.
+	rate float64
 }
 
 // sample is what a turn has measured.
@@ -61,13 +65,26 @@ func (b *bench) measure(ctx context.Context, l load) (_ sample, err error) {
 // run runs one turn. Each client makes at least one call, and calls that
 // have begun are waited for.
 func (l load) run(ctx context.Context, turn time.Duration) (sample, error) {
+	began, used := time.Now(), drive.CPU()
+	latencies, err := l.latencies(ctx, turn)
+	return sampleOf(latencies, time.Since(began), drive.CPU()-used), err
+}
+
+// latencies runs one turn, and returns the latencies of each client.
+func (l load) latencies(ctx context.Context, turn time.Duration) ([][]time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, turn+patience)
 	defer cancel()
-	latencies := make([][]time.Duration, l.clients)
-	began, used := time.Now(), drive.CPU()
+	latencies, began := make([][]time.Duration, l.clients), time.Now()
 	err := drive.Together(ctx, l.clients, func(ctx context.Context, client int) (err error) {
 		var mine []time.Duration
-		for sent := time.Since(began); err == nil && (mine == nil || sent < turn); {
+		for sent, due := time.Since(began), time.Duration(0); err == nil && (mine == nil || sent < turn); {
+			if l.rate > 0 {
+				if due += time.Duration(rand.ExpFloat64() * float64(l.clients) / l.rate * 1e9); due >= turn && mine != nil {
+					break
+				}
+				time.Sleep(min(due, turn) - sent)
+				sent = time.Since(began)
+			}
 			err = l.call(ctx, client)
 			now := time.Since(began)
 			mine, sent = append(mine, now-sent), now
@@ -78,9 +95,11 @@ func (l load) run(ctx context.Context, turn time.Duration) (sample, error) {
 	if err == nil && l.finish != nil {
 		err = l.finish(ctx)
 	}
-	s := sample{took: time.Since(began), cpu: drive.CPU() - used}
+	return latencies, err
+}
+
+func sampleOf(latencies [][]time.Duration, took, cpu time.Duration) sample {
 	all := slices.Concat(latencies...)
 	slices.Sort(all)
-	s.calls, s.median, s.p99 = len(all), all[len(all)/2], all[len(all)*99/100]
-	return s, err
+	return sample{len(all), took, cpu, all[len(all)/2], all[len(all)*99/100]}
 }

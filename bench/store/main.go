@@ -1,6 +1,6 @@
-// Command store measures the ring, the three consistencies and transactions over
-// two shards, and prints tables. With the build tag "peers" it measures etcd and
-// TiKV's client too. See README.md.
+// Command store measures the ring, the three consistencies, transactions over
+// two shards and the placement of shards, and prints tables. With the build tag
+// "peers" it measures etcd and TiKV's client too. See README.md.
 package main
 
 import (
@@ -28,6 +28,8 @@ type bench struct {
 	turn  time.Duration
 	// only is part of the names of the systems that are measured.
 	only string
+	// profile is the file of the CPU profile, or "".
+	profile string
 }
 
 type part struct {
@@ -35,21 +37,25 @@ type part struct {
 	run  func(*bench, context.Context) error
 }
 
-var parts = []part{{"ring", (*bench).ring}, {"keys", (*bench).keys}, {"idle", (*bench).idle}, {"txn", (*bench).transactions}}
+var parts = []part{
+	{"ring", (*bench).ring}, {"keys", (*bench).keys}, {"idle", (*bench).idle}, {"txn", (*bench).transactions},
+	{"reads", (*bench).reads}, {"growth", (*bench).growth}, {"handoff", (*bench).handoffs},
+}
 
 func main() {
+	runIfNode()
 	b := &bench{out: os.Stdout}
 	flag.IntVar(&b.turns, "turns", 3, "of how many turns a figure is the median")
 	flag.DurationVar(&b.turn, "turn", 500*time.Millisecond, "how long a turn takes")
 	flag.StringVar(&b.only, "only", "", "measure only the systems with this `text` in their name, such as \"etcd\" or \"causal 9\"")
-	profile := flag.String("cpuprofile", "", "write a CPU profile to this `file`")
+	flag.StringVar(&b.profile, "cpuprofile", "", "write a CPU profile to this `file`, and those of node processes to file.ID")
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "usage: run.sh [flags] [ring] [keys] [idle] [txn]")
+		fmt.Fprintln(os.Stderr, "usage: run.sh [flags] [ring] [keys] [idle] [txn] [reads] [growth] [handoff]")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := profiled(*profile, func() error { return b.run(ctx, flag.Args()) })
+	err := profiled(b.profile, func() error { return b.run(ctx, flag.Args()) })
 	if stop(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -63,7 +69,7 @@ func (b *bench) run(ctx context.Context, names []string) (err error) {
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(parts, func(p part) bool { return p.name == name }) {
-			return fmt.Errorf("no part is called %q: expected ring, keys, idle or txn, after all flags", name)
+			return fmt.Errorf("no part is called %q: expected ring, keys, idle, txn, reads, growth or handoff, after all flags", name)
 		}
 	}
 	if b.dir, err = os.MkdirTemp("", "bench-store"); err != nil {

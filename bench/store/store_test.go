@@ -8,8 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
+
+func TestMain(m *testing.M) {
+	runIfNode()
+	m.Run()
+}
 
 func brief(out io.Writer) *bench { return &bench{out: out, turns: 1, turn: 50 * time.Millisecond} }
 
@@ -90,6 +96,25 @@ func TestTheAuditFindsHalfATransfer(t *testing.T) {
 		require.NoError(t, l.transfer(t.Context(), 1, 2))
 		require.EqualError(t, l.audit(t.Context()), want)
 	}
+}
+
+func TestProcessesDoTheWork(t *testing.T) {
+	ctx, c := t.Context(), nodeConfig{Factor: 3, Keys: 100, Shards: 1}
+	require.NoError(t, (&bench{dir: t.TempDir()}).withProcesses(ctx, 4, c, func(ps processes) error {
+		require.EventuallyWithT(t, func(t *assert.CollectT) { // a follower may lag
+			keys, err := ps.keys(ctx)
+			require.NoError(t, err)
+			require.ElementsMatch(t, []int{0, 100, 100, 100}, keys)
+		}, patience, poll)
+		s, err := ps.turn(ctx, order{Clients: 2, Rate: 100, Turn: 50 * time.Millisecond})
+		require.NoError(t, err)
+		require.GreaterOrEqual(t, s.calls, 4*2)
+		r, err := ps[0].do(ctx, order{Split: true})
+		require.NoError(t, err)
+		require.Len(t, r.Layout.Shards, 2)
+		require.NotEmpty(t, r.Latencies[0])
+		return nil
+	}))
 }
 
 func TestBadArguments(t *testing.T) {

@@ -45,7 +45,8 @@ var peerBanks [2][]bankKind
 
 func bankKinds() []bankKind {
 	return slices.Concat(
-		[]bankKind{{"Tenet, 2 shards, 3 nodes", setup{nodes: 3}.bank(split)}, {"Tenet, 1 shard, 3 nodes", setup{nodes: 3}.bank()}}, peerBanks[0],
+		[]bankKind{{"Tenet, 2 shards, 3 nodes", setup{nodes: 3}.bank(split)}, {"Tenet, 2 shards, factor 3", setup{nodes: 3, factor: 3}.bank(split)}},
+		[]bankKind{{"Tenet, 1 shard, 3 nodes", setup{nodes: 3}.bank()}}, peerBanks[0],
 		[]bankKind{{"Tenet, 2 shards, 1 node, no sync", setup{nodes: 1, unsynced: true}.bank(split)}}, peerBanks[1])
 }
 
@@ -196,4 +197,33 @@ func (b *bench) transactions(ctx context.Context) error {
 		rows.print(b.out)
 	}
 	return nil
+}
+
+// reads measures one transaction that reads many keys of two shards, alternating
+// between them, and then writes one key.
+func (b *bench) reads(ctx context.Context) error {
+	b.heading(0, "reads in one transaction", "time per read, µs", "CPU per read, µs")
+	return bankKinds()[0].with(ctx, b.dir, func(l *ledger) error {
+		for _, n := range []int{100, 1000, 10_000} {
+			s, err := b.measure(ctx, load{clients: 1, call: func(ctx context.Context, _ int) error { return l.bank.(tenet).readMany(ctx, n) }})
+			if err != nil {
+				return fmt.Errorf("%d reads: %w", n, err)
+			}
+			reads := float64(n * s.calls)
+			fmt.Fprintf(b.out, "| %d | %s | %s |\n", n, short(1e6*s.took.Seconds()/reads), short(1e6*s.cpu.Seconds()/reads))
+		}
+		return nil
+	})
+}
+
+// readMany reads n distinct keys. Those beyond the accounts do not exist.
+func (b tenet) readMany(ctx context.Context, n int) error {
+	return b.store.Txn(ctx, func(t *kv.Txn) error {
+		for i := range n {
+			if _, err := t.Value(ctx, account(i / 2)[i%2]); err != nil && !errors.Is(err, kv.ErrNotFound) {
+				return err
+			}
+		}
+		return t.Put("a/last", "")
+	})
 }
