@@ -51,7 +51,7 @@ func ExampleJoin() {
 	if err != nil {
 		log.Panic(err)
 	}
-	defer d.Close()
+	defer func() { _ = d.Close() }()
 	for change := range d.Changes(context.Background()) {
 		fmt.Println(change, "at", d.Address(change.ID))
 	}

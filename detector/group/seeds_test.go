@@ -111,7 +111,7 @@ func TestSeedsWithAnOldMember(t *testing.T) {
 			ID: 3, Cluster: "detector", Listen: peers[3], Peers: peers, MembersChange: true, Folder: c.disks[3].Folder(), Network: c.network.Host("node3"),
 		})
 		require.NoError(t, err)
-		defer h.Close()
+		defer func() { require.NoError(t, h.Close()) }()
 		protocol, err := detector.New(detector.Config{Members: []machine.NodeID{1, 2}})
 		require.NoError(t, err)
 		g, err := h.Recover(host.GroupConfig{ID: 1, Protocol: protocol, Codec: detector.Codec{}})

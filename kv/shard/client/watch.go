@@ -200,7 +200,7 @@ func (w *watch) deliver(pairs []kv.Pair, whole bool) bool {
 // join returns a cursor for each successor whose sources have all been read.
 func (w *watch) join(p polled) (cursors []cursor) {
 	for i, c := range p.next {
-		parts := append(w.arrived[c.shard], c.Span)
+		parts := slices.Concat(w.arrived[c.shard], []kv.Span{c.Span})
 		slices.SortFunc(parts, func(a, b kv.Span) int { return cmp.Compare(a.Key, b.Key) })
 		c.Span = parts[0]
 		for _, part := range parts[1:] {
