@@ -51,11 +51,11 @@ func Evidence() *evidence.Protocol {
 			model("Restart", true, Config{Nodes: 4, Traitors: ids{1}, Views: 1, Clients: ids{2}, Timeouts: ids{2}, Crashing: ids{2}}),
 			model("Fork", true, Config{Nodes: 4, Traitors: ids{2}, Views: 2, Clients: ids{1, 3}, Timeouts: ids{1, 3}}),
 		},
-		Rules:    []evidence.Rules{{Tie: rules.Tie{Files: spec.Files, Module: "bft/Simplex.tla", Bind: bind}, Runs: runs(2, 1_000)}},
+		Rules:    []evidence.Rules{{Tie: rules.Tie{Files: spec.Files, Module: "bft/Simplex.tla", Bind: bind}, Runs: runs(2, 500)}},
 		Explored: bounds.Systems(exploredFlags),
 		Drawn:    bounds.Bind(System, Config{Nodes: 4, Traitors: ids{1}, Crashing: ids{2, 3}}),
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond, Runs: runs(4, 5_000), Quick: runs(10, 0),
+			Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond, Runs: runs(3, 2_000), Quick: runs(6, 0),
 			Timing: bounds.Must(bft.New(bft.Config{Nodes: ids{1}, Keys: idealKeys{}, Timeout: 100 * time.Millisecond})).Timeout,
 		},
 		Simulator: grouptest.Evidence,

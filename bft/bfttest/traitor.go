@@ -64,14 +64,7 @@ func (g *ghost) Offers() (offers []explore.Offer) {
 		lies = append(lies, g.lies(view, nil)...)
 	}
 	if g.Views == 0 && len(g.Traitors) > 0 {
-		view := uint64(0)
-		if len(g.votes) > 0 {
-			view = g.votes[len(g.votes)-1].View
-		}
-		all := append(g.lies(max(view+random.Uint64N(4), 3)-2, random), bft.Status{Final: math.MaxUint64, Base: math.MaxUint64}, bft.Status{})
-		for range 4 {
-			lies = append(lies, all[random.IntN(len(all))])
-		}
+		lies = g.sample(random)
 	}
 	for _, id := range g.correct {
 		for _, lie := range lies {
@@ -87,6 +80,24 @@ func (g *ghost) Offers() (offers []explore.Offer) {
 		}
 	}
 	return offers
+}
+
+// sample draws three messages about a recent view, and a proposal for the next
+// view that a traitor leads.
+func (g *ghost) sample(random *rand.Rand) (lies []machine.Message) {
+	view := uint64(1)
+	if len(g.votes) > 0 {
+		view = g.votes[len(g.votes)-1].View
+	}
+	all := append(g.lies(max(view+random.Uint64N(4), 3)-2, random), bft.Status{Final: math.MaxUint64, Base: math.MaxUint64}, bft.Status{})
+	for range 3 {
+		lies = append(lies, all[random.IntN(len(all))])
+	}
+	for view += random.Uint64N(2); !g.faulty(g.Leader(view)); {
+		view++
+	}
+	all = g.lies(view, random)
+	return append(lies, all[slices.IndexFunc(all, func(m machine.Message) bool { _, ok := m.(bft.Proposal); return ok })])
 }
 
 // lies returns what the traitors can send in a view: about all blocks, or about
