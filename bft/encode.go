@@ -100,8 +100,18 @@ func (t ViewTimer) AppendTo(b []byte) []byte { return append(b, tagViewTimer, t.
 // AppendTo appends the canonical encoding to b.
 func (RetransmitTimer) AppendTo(b []byte) []byte { return append(b, tagRetransmitTimer) }
 
-// AppendTo implements machine.Durable.
-func (s *Storage) AppendTo(b []byte) []byte { return wire.AppendList(b, s.Records()) }
+// AppendTo implements machine.Durable. The last digest of the log covers all of
+// its blocks.
+func (s *Storage) AppendTo(b []byte) []byte {
+	b = s.Final().appendTo(b)
+	for _, e := range s.log {
+		if e.finalization != nil {
+			b = e.finalization.AppendTo(b)
+		}
+	}
+	rest := Storage{base: s.base, rounds: s.rounds, proofs: s.proofs}
+	return wire.AppendList(append(b, 0), rest.Records())
+}
 
 // AppendTo implements machine.Machine.
 func (n *Node) AppendTo(b []byte) []byte {

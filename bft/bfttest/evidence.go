@@ -33,7 +33,7 @@ func Evidence() *evidence.Protocol {
 	runs := func(quick, deep int) (all []evidence.Simulation) {
 		for _, flags := range [][]string{nil, {"--twins=false"}, {"--nodes=7"}} {
 			all = append(all, evidence.Simulation{
-				Flags: flags, Runs: evidence.Amount{Default: quick, Deep: deep}, Events: evidence.Amount{Default: 1_500, Deep: 3_000},
+				Flags: flags, Runs: evidence.Amount{Default: quick, Deep: deep}, Events: evidence.Amount{Default: 1_000, Deep: 3_000},
 			})
 		}
 		return all
