@@ -26,8 +26,9 @@ type (
 		Splits shard.Splits
 		Factor int
 	}
-	// SetFactor and SetLeaving set the fields of the same names.
-	SetFactor  struct{ Factor int }
+	// SetFactor sets Directory.Factor.
+	SetFactor struct{ Factor int }
+	// SetLeaving sets Directory.Leaving.
 	SetLeaving struct{ Nodes []machine.NodeID }
 	// Begin begins a handoff from adjacent shards, none of which is in another.
 	// Splits divide their keys among the targets, whose nodes are To.
