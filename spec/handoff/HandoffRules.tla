@@ -9,7 +9,9 @@
 (* that is assumed to be correct.  A rule reads the state of its own       *)
 (* machine, and otherwise only facts: sets that never shrink.  That covers *)
 (* stale copies of the directory, old leaders, and commands that are       *)
-(* repeated or arbitrarily late.                                           *)
+(* repeated or arbitrarily late.  The exception is that Prepare and Commit *)
+(* require x \notin committed.  That is an assumption: client sessions     *)
+(* execute each of these commands at most once.                            *)
 (***************************************************************************)
 EXTENDS Integers
 

@@ -33,8 +33,9 @@ var (
 // specification, both our own and one that TLC has written, must say the same
 // of each step.
 //
-// Together, the models must take all of those actions, and no others. If the
-// protocol has Large models, the first half of this needs TENET_FULL.
+// Together, the models must take all of those actions, and no others. Crash
+// counts as one of them if any model allows crashes. If the protocol has Large
+// models, the first half of this needs TENET_FULL.
 func Refines(t *testing.T, p *evidence.Protocol, actions ...machine.Action) {
 	collectLess(t)
 	taken := map[machine.Action]bool{}

@@ -135,7 +135,10 @@ func TestTheStoreSurvivesTheLossOfARegion(t *testing.T) {
 			// check of the history shows that they have lost no write.
 			release, begun := r.powerOff(region), w.Elapsed()
 			r.op = func(ctx context.Context, n *cluster.Node) error {
-				return errors.Join(r.get(ctx, n, allKeys), r.appends(ctx, n, 2))
+				if err := r.get(ctx, n, allKeys); err != nil {
+					return err
+				}
+				return r.appends(ctx, n, 2)
 			}
 			stop = r.drive(survivors, 100*time.Millisecond)
 			w.Sleep(100 * time.Millisecond)

@@ -130,11 +130,14 @@ func Plan(s Settings, nodes []Node, shards []Shard, running []Handoff) ([]Handof
 
 // Voters returns the voters of the directory's group, in ascending order:
 // Factor nodes, but at least three, spread like the replicas of a shard. It
-// keeps as many of the current voters as that allows, and does not replace a
-// voter for being Suspect.
+// keeps as many of the current voters as that allows. A Suspect node is neither
+// promoted nor replaced, and the voters stay if the new ones would have no
+// quorum.
 func Voters(s Settings, nodes []Node, current []machine.NodeID) []machine.NodeID {
 	s.Factor = max(s.Factor, 3)
-	t := newTopology(s, nodes)
+	t := newTopology(s, slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool {
+		return n.Health == Suspect && !slices.Contains(current, n.ID)
+	}))
 	voters := t.lookup(current)
 	usable := slices.DeleteFunc(slices.Clone(voters), func(n *node) bool { return n.Health > Suspect })
 	var fixed set
@@ -142,7 +145,7 @@ func Voters(s Settings, nodes []Node, current []machine.NodeID) []machine.NodeID
 		fixed = usable // the spread is unknown while a voter is silent
 	}
 	next := t.choose(fixed, voters).padded(voters, s.Factor)
-	if len(next) == 0 {
+	if next.spare() < 0 {
 		return voters.ids()
 	}
 	return next.ids()

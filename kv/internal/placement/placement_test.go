@@ -95,6 +95,7 @@ func (m *model) round(t require.TestingT) (active bool) {
 
 func (m *model) check(t require.TestingT, transfers []Transfer) {
 	used, perNode := map[int]bool{}, map[machine.NodeID]int{}
+	usable := len(slices.DeleteFunc(slices.Clone(m.nodes), func(n Node) bool { return n.Health > Suspect }))
 	for _, h := range m.running {
 		involved := slices.Concat(h.To...)
 		require.Contains(t, []int{2, 3}, len(h.From)+len(h.To))
@@ -105,6 +106,7 @@ func (m *model) check(t require.TestingT, transfers []Transfer) {
 		}
 		for _, to := range h.To {
 			require.True(t, m.quorum(to) && m.count(to, Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
+			require.True(t, m.count(to, Up, Suspect) == min(m.Factor, usable) && len(to) <= m.Factor, "the factor of %v", h)
 		}
 		slices.Sort(involved)
 		for _, id := range slices.Compact(involved) {
@@ -277,6 +279,13 @@ func TestChangesMoveOnlyTheirShare(t *testing.T) {
 	})
 }
 
+func nodesOf(health []Health) (nodes []Node) {
+	for i, h := range health {
+		nodes = append(nodes, Node{ID: machine.NodeID(i + 1), Health: h})
+	}
+	return nodes
+}
+
 func TestPlan(t *testing.T) {
 	move := func(from int, to ...ids) []Handoff { return []Handoff{{[]int{from}, to}} }
 	on := func(nodes ...machine.NodeID) Shard { return Shard{Nodes: nodes, Leader: nodes[0]} }
@@ -304,14 +313,10 @@ func TestPlan(t *testing.T) {
 		{"larger ones do not", []Health{Up, Up, Up}, []Shard{sized(10), sized(shardBytes / 4)}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var nodes []Node
-			for i, h := range c.health {
-				nodes = append(nodes, Node{ID: machine.NodeID(i + 1), Health: h})
-			}
 			for i := range c.shards {
 				c.shards[i].Number = i
 			}
-			got, _ := Plan(Settings{Factor: 3, ShardBytes: shardBytes}, nodes, c.shards, nil)
+			got, _ := Plan(Settings{Factor: 3, ShardBytes: shardBytes}, nodesOf(c.health), c.shards, nil)
 			require.Equal(t, c.want, got)
 		})
 	}
@@ -331,6 +336,22 @@ func TestVotersAreSpreadAndStable(t *testing.T) {
 			require.Equal(t, voters, Voters(m.Settings, m.nodes, voters), "with a silent voter")
 		}
 	})
+}
+
+func TestVotersWithSuspects(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		health        []Health
+		current, want ids
+	}{
+		{"silent nodes are not promoted", []Health{Up, Suspect, Suspect}, ids{1}, ids{1}},
+		{"and do not delay others", []Health{Up, Suspect, Up}, ids{1}, ids{1, 3}},
+		{"a leaving voter need not wait for one", []Health{Up, Up, Leaving, Suspect}, ids{1, 2, 3}, ids{1, 2}},
+		{"but stays while the quorum needs it", []Health{Up, Suspect, Leaving}, ids{1, 2, 3}, ids{1, 2, 3}},
+		{"unless it can be replaced", []Health{Up, Suspect, Leaving, Up}, ids{1, 2, 3}, ids{1, 2, 4}},
+	} {
+		require.Equal(t, c.want, Voters(Settings{Factor: 3}, nodesOf(c.health), c.current), c.name)
+	}
 }
 
 // BenchmarkPlan plans for 1,000 nodes in 9 zones and 10,000 random shards.
