@@ -127,7 +127,7 @@ func (b *bench) handoffs(ctx context.Context) error {
 			return err
 		}
 	}
-	b.heading(1, "handoff", "keys", "longest put, ms", "of all rounds, ms")
+	b.heading(1, "handoff", "keys", "longest put, ms", "in the worst round, ms")
 	for i, name := range []string{"move to three other nodes", "split"} {
 		slices.Sort(longest[i])
 		fmt.Fprintf(b.out, "| %s | %d | %d | %d |\n", name, c.Keys, longest[i][b.turns/2].Milliseconds(), longest[i][b.turns-1].Milliseconds())
