@@ -42,8 +42,8 @@ type agreement struct {
 // tally has the group settings of this node and of its peers.
 type tally struct {
 	own map[uint64][]Setting
-	// announced has the last announcement of each peer. legacy are the peers of
-	// release 20c9781, which announce nothing and count as agreeing.
+	// announced has the last announcement of each peer. legacy is true for the
+	// peers of release 20c9781, which announce nothing and count as agreeing.
 	announced map[machine.NodeID]map[uint64]values
 	legacy    map[machine.NodeID]bool
 }
@@ -94,13 +94,19 @@ func (h *Host) compareShared(peer machine.NodeID, shared string) error {
 	a := &h.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if shared == "" {
-		a.legacy[peer] = true
-	} else {
-		delete(a.legacy, peer)
-	}
+	a.legacy[peer] = shared == ""
 	a.notify()
 	return nil
+}
+
+// Upgraded reports whether a peer ran a release after 20c9781 at its last
+// handshake. It is false for a peer that has not connected since Open.
+func (h *Host) Upgraded(peer machine.NodeID) bool {
+	a := &h.agreement
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	legacy, met := a.legacy[peer]
+	return met && !legacy
 }
 
 // Require declares the settings that must be equal on all nodes of a group.

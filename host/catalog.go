@@ -16,7 +16,7 @@ import (
 const catalogFile = "NODE-GROUPS"
 
 // ErrDestroyed means that a group was destroyed on this node, or that
-// CreateGroup has passed its ID. The ID can never be used again.
+// CreateGroup has skipped its ID. The ID can never be used again.
 var ErrDestroyed = errors.New("the group was destroyed")
 
 // catalog is the content of catalogFile. Writing it is the one step that creates
@@ -99,15 +99,17 @@ func (h *Host) changeCatalog(change func(*catalog)) error {
 // with these members before.
 //
 // IDs must ascend: for an ID below the highest one so far, the error matches
-// ErrDestroyed unless the group exists. This keeps the record of destroyed groups
-// small. Releases without CreateGroup refuse the data directory afterwards.
+// ErrDestroyed unless the group exists. The IDs between two created groups count
+// as destroyed, except for groups that already exist, which keeps the record of
+// destroyed groups small. Releases without CreateGroup refuse the data directory
+// afterwards.
 func (h *Host) CreateGroup(group uint64, nodes []machine.NodeID) error {
 	h.rt.Lock(&h.cataloging)
 	defer h.cataloging.Unlock()
 	c := h.catalog.Load()
 	nodes = slices.Sorted(slices.Values(nodes))
 	before, created := c.Created[group]
-	existing, err := groupFolders(h.folder)
+	existing, err := h.storedGroups()
 	switch {
 	case err != nil:
 		return err
@@ -236,8 +238,8 @@ func (h *Host) sweep() {
 	if h.config.Offline || !h.cataloged {
 		return
 	}
-	groups, err := groupFolders(h.folder)
-	for _, group := range slices.Compact(slices.Sorted(slices.Values(append(groups, h.log.Groups()...)))) {
+	groups, err := h.storedGroups()
+	for _, group := range groups {
 		if h.Destroyed(group) {
 			err = errors.Join(err, h.erase(group))
 		}
@@ -245,6 +247,13 @@ func (h *Host) sweep() {
 	if err != nil {
 		h.config.Logger.Warn("the files of destroyed groups could not be removed", "error", err)
 	}
+}
+
+// storedGroups returns the groups that have a directory or records, in ascending
+// order.
+func (h *Host) storedGroups() ([]uint64, error) {
+	groups, err := groupFolders(h.folder)
+	return slices.Compact(slices.Sorted(slices.Values(append(groups, h.log.Groups()...)))), err
 }
 
 // groupFolders returns the groups that have a directory.

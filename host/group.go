@@ -121,6 +121,12 @@ func (g *Group) Start(app Application) error {
 	}
 	h.started(g.config.ID) // before the lock, because it may wait for the disk
 	defer h.resume()       // after the lock
+
+	// A concurrent CreateGroup may have missed this group, and skip its ID.
+	if !h.cataloging.TryLock() {
+		h.rt.Lock(&h.cataloging)
+	}
+	defer h.cataloging.Unlock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.vacant(g.config.ID); err != nil {

@@ -44,8 +44,8 @@ type Host struct {
 	serve  map[string]func(net.Conn)
 
 	catalog atomic.Pointer[catalog]
-	// cataloging is held while a group is created or destroyed. It guards
-	// cataloged, which means that the stored identity has catalogFormat.
+	// cataloging is held while a group is created, started or destroyed. It
+	// guards cataloged, which means that the stored identity has catalogFormat.
 	cataloging sync.Mutex
 	cataloged  bool
 

@@ -55,7 +55,7 @@ func (n *Node) keepNeighbors(v *view) {
 
 // checkGrowth refuses to exceed replog.MostMembers while a member may run release
 // 20c9781, which cannot decode such a membership. Ignores covers later members.
-func (n *Node) checkGrowth(before, after []Member) (err error) {
+func (n *Node) checkGrowth(before, after []Member) error {
 	together := len(before)
 	for _, m := range after {
 		if _, known := replog.Find(before, m.ID); !known {
@@ -65,13 +65,13 @@ func (n *Node) checkGrowth(before, after []Member) (err error) {
 	if len(before) > replog.MostMembers || together <= replog.MostMembers {
 		return nil
 	}
-	n.withComparer(func(c *comparing) {
-		if i := slices.IndexFunc(c.peers, func(p *peer) bool { return p.epoch == 0 }); i >= 0 {
-			err = fmt.Errorf("a group can exceed %d members only if all have announced their version, but node %d has not: start, upgrade or remove it",
-				replog.MostMembers, c.peers[i].id)
+	for _, m := range before {
+		if m.ID != n.config.ID && !n.host.Upgraded(m.ID) {
+			return fmt.Errorf("a group can exceed %d members only if all have announced their version, but node %d has not: start, upgrade or remove it",
+				replog.MostMembers, m.ID)
 		}
-	})
-	return err
+	}
+	return nil
 }
 
 // forClients returns at most replog.MostMembers members, which is all that a

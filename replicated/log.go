@@ -22,7 +22,7 @@ type Log func(LogConfig) (replog.Protocol, error)
 
 // LogConfig holds the parameters of a [Log].
 type LogConfig struct {
-	// Nodes are the cluster's initial members, in ascending order.
+	// Nodes are the group's initial members, in ascending order.
 	Nodes []machine.NodeID
 	// ElectionTimeout is Config.ElectionTimeout.
 	ElectionTimeout time.Duration

@@ -86,6 +86,10 @@ func ForgetSetting(c Config, name string) error {
 // changing anything. Recover also fails if the node's repair is unfinished, or
 // if a node in others belongs to a different cluster.
 //
+// Of the groups of [Server.Create], Recover keeps those that this node has. It
+// fails if a node in others has a further one, unless this node has destroyed or
+// skipped its ID: that group is lost, with a warning to c.Logger.
+//
 // Recover is not atomic. Copy the data directory first. If a crash interrupts
 // Recover, call it again on the copy.
 func Recover(c Config, others ...Config) error {

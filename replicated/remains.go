@@ -1,8 +1,10 @@
 package replicated
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 
@@ -13,7 +15,8 @@ import (
 
 // remains is the data directory of a stopped node.
 type remains struct {
-	host *host.Host
+	host   *host.Host
+	logger *slog.Logger
 	// log is the protocol of the directory, and name its name, if it has one.
 	log  replog.Protocol
 	name string
@@ -29,7 +32,7 @@ func examine(c Config) (*remains, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &remains{host: h}
+	r := &remains{host: h, logger: cmp.Or(c.Logger, slog.New(slog.DiscardHandler))}
 	if c.Log != nil {
 		err = r.read(c.Log)
 	} else {
@@ -138,8 +141,17 @@ func (r *remains) survive(others []*remains) (map[uint64][]machine.Record, error
 	all := map[uint64][]machine.Record{}
 	for _, from := range append([]*remains{r}, others...) {
 		for _, group := range from.host.Recorded() {
-			if all[group] != nil || r.host.Destroyed(group) {
+			_, here := r.host.GroupIdentity(group)
+			switch _, there := from.host.GroupIdentity(group); {
+			case all[group] != nil:
 				continue
+			case r.host.Destroyed(group):
+				r.logger.Warn("another survivor has a group that this node has destroyed or skipped, so it is not recovered",
+					"group", group, "survivor", from.host.Identity().Node)
+				continue
+			case there && !here:
+				return nil, fmt.Errorf("node %d has created group %d, and node %d has not: recover the former, or omit it to continue without that group",
+					from.host.Identity().Node, group, r.host.Identity().Node)
 			}
 			storages := make([]machine.Durable, len(others))
 			for i, o := range others {

@@ -61,9 +61,10 @@ func (n *Node) grow(bytes int64) {
 	})
 }
 
-// Compact takes a snapshot on this node now, unless one is being written. That
-// frees the disk space of a state that has shrunk, without waiting for the log to
-// grow by Config.SnapshotBytes.
+// Compact takes a snapshot on this node now. That frees the disk space of a
+// state that has shrunk, without waiting for the log to grow by
+// Config.SnapshotBytes. It does nothing if a snapshot is being written, or if no
+// entry was applied since the last one.
 func (n *Node) Compact() error {
 	if n.view.Load().witness {
 		return ErrWitness
@@ -71,6 +72,11 @@ func (n *Node) Compact() error {
 		return ErrClosed
 	}
 	defer n.background.Done(n.rt)
+	if log, running := n.logNow(); !running {
+		return ErrClosed
+	} else if min(n.applier.reached(), log.Committed) <= log.Snapshot.Index {
+		return nil // the log would refuse the snapshot
+	}
 	return n.takeNow()
 }
 

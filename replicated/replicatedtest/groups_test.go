@@ -370,3 +370,78 @@ func TestToolsReadCreatedGroups(t *testing.T) {
 		require.ErrorIs(t, err, host.ErrDestroyed)
 	})
 }
+
+func TestRecoverReportsGroupsOfOtherSurvivors(t *testing.T) {
+	farmsOfBothLogs(t, 2, func(t *testing.T, f *farm) {
+		f.create(1, 10, 1)
+		f.create(1, 12, 1)
+		f.add(f.create(2, 11, 2), 1)
+		f.add(f.create(2, 13, 2), 1)
+		f.crash(1)
+		f.crash(2)
+		var logged strings.Builder
+		c := f.config(1)
+		c.Logger = slog.New(slog.NewTextHandler(&logged, nil))
+		require.ErrorContains(t, replicated.Recover(c, f.config(2)), "node 2 has created group 13, and node 1 has not")
+		require.Contains(t, logged.String(), `not recovered" group=11`)
+	})
+}
+
+func TestCompactMayBeRepeated(t *testing.T) {
+	farmsOfBothLogs(t, 1, func(t *testing.T, f *farm) {
+		require.NoError(t, f.create(1, 10, 1, 2).Compact(), "the log is empty")
+		n := f.first[1]
+		f.add(n, 1)
+		require.NoError(t, n.Compact())
+		require.NoError(t, n.Compact())
+		require.NoError(t, f.servers[1].Close())
+		require.ErrorIs(t, n.Compact(), replicated.ErrClosed)
+		left, err := replicated.Inspect(f.config(1))
+		require.NoError(t, err)
+		require.NotZero(t, left.Groups[0].Snapshot)
+	})
+}
+
+// Such a group would run until the next start, which would erase it.
+func TestAGroupCannotStartWhileCreateSkipsIt(t *testing.T) {
+	var before atomic.Pointer[func()] // the next operation on the data directory
+	f := &farm{t: t, log: replicated.Raft, founders: 1, net: transporttest.New(1), disks: map[machine.NodeID]*disktest.Disk{}}
+	f.change = func(c *replicated.Config) {
+		c.Folder = fused{c.Folder, func() {
+			if step := before.Swap(nil); step != nil {
+				(*step)()
+			}
+		}}
+	}
+	s, err := replicated.Open(f.config(1))
+	require.NoError(t, err)
+	defer s.Close()
+	require.NoError(t, s.Host().CreateGroup(10, ids{1}))
+	started := make(chan struct{})
+	start := func() {
+		go func() {
+			defer close(started)
+			_, err = s.Start(t.Context(), 15, newCounter())
+		}()
+		select {
+		case <-started:
+		case <-time.After(100 * time.Millisecond): // it waits for CreateGroup
+		}
+	}
+	before.Store(&start)
+	require.NoError(t, s.Host().CreateGroup(20, ids{1}))
+	<-started
+	require.ErrorIs(t, err, replicated.ErrDestroyed)
+}
+
+func TestCreateKeepsAGroupThatHasOnlyRecords(t *testing.T) {
+	runFarm(t, replicated.Raft, 1, func(t *testing.T, f *farm) {
+		f.add(f.start(1, 15), 1)
+		f.crash(1)
+		require.NoError(t, f.disks[1].Folder().Remove("blobs-15")) // some tools do not copy empty directories
+		f.open(1)
+		f.create(1, 10, 1)
+		f.create(1, 20, 1)
+		f.add(f.start(1, 15), 2)
+	})
+}
