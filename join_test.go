@@ -83,7 +83,9 @@ func TestJoinRegister(t *testing.T) {
 
 func TestJoinDetector(t *testing.T) {
 	start := func(ctx context.Context, c tenet.Config, d detector.Config) (*membership.Detector, error) {
-		c.SegmentBytes = 0
+		if c.SegmentBytes = 0; !c.Join {
+			return membership.Join(membership.Config{ID: c.ID, Address: c.Peers[c.ID], Group: c.Cluster, Folder: c.Folder, Network: c.Network})
+		}
 		return tenet.StartDetector(ctx, c, d)
 	}
 	join(t, start, func(t *testing.T, first, _ *membership.Detector, peers tenet.Peers) {

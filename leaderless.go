@@ -75,7 +75,9 @@ func StartCommit(ctx context.Context, node Config, c commit.Config) (*commit.Nod
 
 // StartDetector starts a member of a failure detection group. The first members
 // are the Peers. With Join, the other nodes in Peers are only seeds, from which
-// this node fetches the member list. An empty Cluster means "detector". ctx
+// this node fetches the member list. Without Join, a member accepts only its
+// Peers, so start the first members of a group that will grow with
+// [membership.Join] and Config.Address. An empty Cluster means "detector". ctx
 // applies only to the start.
 func StartDetector(ctx context.Context, node Config, c detector.Config) (*membership.Detector, error) {
 	if err := errors.Join(ctx.Err(), check("detector", node,

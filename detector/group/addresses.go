@@ -89,7 +89,7 @@ func (r record) newer(than record) bool {
 // receiveAddresses handles a note. It drops a malformed one, like a lost one.
 func (d *Detector) receiveAddresses(from machine.NodeID, message []byte) {
 	var n, response note
-	if len(message) > maxNote || json.Unmarshal(message, &n) != nil || len(n.Wanted) > maxWanted {
+	if !d.open || len(message) > maxNote || json.Unmarshal(message, &n) != nil || len(n.Wanted) > maxWanted {
 		return
 	}
 	d.book.learn(n.Records)

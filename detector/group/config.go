@@ -24,7 +24,8 @@ type Config struct {
 	// it does not exist.
 	Dir string
 	// Address is where other members reach this one, such as "10.0.0.4:7001". ""
-	// means this member's address in Peers.
+	// means this member's address in Peers. A member with Address or Seeds lets
+	// new members join. Any other accepts connections only from its Peers.
 	Address string
 	// Listen is the address to listen on, such as ":7001". "" means Address.
 	Listen string
@@ -72,6 +73,7 @@ func (c *Config) complete() (host.Config, error) {
 	for _, seed := range c.Seeds {
 		wrong = append(wrong, checkAddress("a seed", seed))
 	}
+	open := c.Address != "" || len(c.Seeds) > 0
 	c.Address, c.Group = cmp.Or(c.Address, c.Peers[c.ID]), cmp.Or(c.Group, "detector")
 	peers := map[machine.NodeID]string{}
 	maps.Copy(peers, c.Peers)
@@ -82,7 +84,7 @@ func (c *Config) complete() (host.Config, error) {
 		return host.Config{}, fmt.Errorf("group: configuration: %w", err)
 	}
 	return host.Config{
-		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: cmp.Or(c.Listen, c.Address), Peers: c.Peers, MembersChange: true, AnyPeer: true,
+		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: cmp.Or(c.Listen, c.Address), Peers: c.Peers, MembersChange: true, AnyPeer: open,
 		TLS: c.TLS, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 	}, nil
 }

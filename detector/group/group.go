@@ -25,6 +25,7 @@ type Detector struct {
 	begun    time.Time
 	runner   *host.Runner
 	book     *addressBook
+	open     bool // new members may join
 	// background has the goroutine that maintains book.
 	background sched.WaitGroup
 
@@ -56,8 +57,10 @@ func Join(c Config) (*Detector, error) {
 		return nil, fmt.Errorf("group: %w", err)
 	}
 	book := newAddressBook(h, &c)
-	if c.Detection.Members, err = book.bootstrap(&c); err != nil {
-		return nil, errors.Join(fmt.Errorf("group: %w", h.Retract(err)), h.Close())
+	if configured.AnyPeer {
+		if c.Detection.Members, err = book.bootstrap(&c); err != nil {
+			return nil, errors.Join(fmt.Errorf("group: %w", h.Retract(err)), h.Close())
+		}
 	}
 	protocol, err := detector.New(c.Detection)
 	if err != nil {
@@ -71,7 +74,7 @@ func Join(c Config) (*Detector, error) {
 	rt := sched.Of(h)
 	d := &Detector{
 		rt: rt, host: h, group: g, interval: protocol.Interval(), begun: rt.Now(), runner: host.NewRunner(g, maxLeaving),
-		book: book, members: len(c.Detection.Members),
+		book: book, open: configured.AnyPeer, members: len(c.Detection.Members),
 		lives: map[machine.NodeID]uint32{}, suspect: map[machine.NodeID]time.Duration{}, more: make(chan struct{}, 1),
 	}
 	for _, id := range c.Detection.Members {
@@ -82,8 +85,10 @@ func Join(c Config) (*Detector, error) {
 	if err := g.Start(application{d.runner, d}); err != nil {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
 	}
-	h.Serve(seedKind, d.serveSeed)
-	d.background.Go(rt, d.exchangeAddresses)
+	if d.open {
+		h.Serve(seedKind, d.serveSeed)
+		d.background.Go(rt, d.exchangeAddresses)
+	}
 	return d, nil
 }
 

@@ -29,10 +29,13 @@ type cluster struct {
 	disks   map[machine.NodeID]*disktest.Disk
 	members map[machine.NodeID]*group.Detector
 	config  detector.Config
+	open    bool // the members set Address
 }
 
-func start(t *testing.T, c detector.Config) *cluster {
-	all := &cluster{t, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, c}
+func start(t *testing.T, c detector.Config) *cluster { return startGroup(t, c, false) }
+
+func startGroup(t *testing.T, c detector.Config, open bool) *cluster {
+	all := &cluster{t, transporttest.New(1), map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, c, open}
 	for id := range peers {
 		all.disks[id] = disktest.New(uint64(id))
 		all.join(id)
@@ -41,7 +44,11 @@ func start(t *testing.T, c detector.Config) *cluster {
 }
 
 func (c *cluster) join(id machine.NodeID) {
-	d, err := group.Join(group.Config{ID: id, Peers: peers, Detection: c.config, Folder: c.disks[id].Folder(), Network: c.network.Host(fmt.Sprintf("node%d", id))})
+	config := group.Config{ID: id, Peers: peers, Detection: c.config, Folder: c.disks[id].Folder(), Network: c.network.Host(fmt.Sprintf("node%d", id))}
+	if c.open {
+		config.Address = peers[id]
+	}
+	d, err := group.Join(config)
 	require.NoError(c.t, err)
 	c.members[id] = d
 }

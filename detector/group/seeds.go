@@ -114,7 +114,7 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	defer rt.OnDone(ctx, func() { conn.Close() })()
 	var list memberList
 	if err := json.NewDecoder(io.LimitReader(conn, maxMemberList)).Decode(&list); err != nil {
-		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, or run a release without seeds: %w", seed, err)
+		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, have neither Address nor Seeds, or run a release without seeds: %w", seed, err)
 	}
 	return &list, nil
 }

@@ -56,7 +56,7 @@ func TestMembersJoinBySeeds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				c := start(t, test.config)
+				c := startGroup(t, test.config, true)
 				defer c.close()
 				for id := machine.NodeID(4); id <= test.size; id++ { // the seeds know only some of the others
 					require.NoError(t, c.seeded(id, fmt.Sprint("node", id), "nobody:1", peers[1+id%3]))
@@ -85,7 +85,7 @@ func TestMembersJoinBySeeds(t *testing.T) {
 
 func TestSeedsAreChecked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := start(t, detector.Config{})
+		c := startGroup(t, detector.Config{}, true)
 		defer c.close()
 		require.ErrorContains(t, c.seeded(4, "node4", "node5:1", "node4:1"), "member 4 cannot join: no seed responds")
 		require.NoError(t, c.seeded(5, "node5", "node5:1", "node4:1"), "the first seed starts a group")
@@ -103,7 +103,7 @@ func TestSeedsAreChecked(t *testing.T) {
 // messages about addresses.
 func TestSeedsWithAnOldMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := start(t, detector.Config{})
+		c := startGroup(t, detector.Config{}, true)
 		defer c.close()
 		require.NoError(t, c.members[3].Close())
 		delete(c.members, 3)
@@ -121,5 +121,19 @@ func TestSeedsWithAnOldMember(t *testing.T) {
 		require.ErrorContains(t, c.seeded(4, "node4", "node3:1"), "a release without seeds")
 		require.NoError(t, c.seeded(4, "node4", "node3:1", "node1:1"))
 		c.agree(4)
+	})
+}
+
+func TestAMemberWithOnlyPeersAdmitsNoOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := start(t, detector.Config{})
+		defer c.close()
+		require.ErrorContains(t, c.seeded(4, "node4", "node1:1"), "neither Address nor Seeds")
+		stranger, err := group.Join(group.Config{
+			ID: 5, Peers: map[machine.NodeID]string{1: peers[1], 5: "node5:1"}, Folder: disktest.New(5).Folder(), Network: c.network.Host("node5"),
+		})
+		require.NoError(t, err)
+		c.agree(len(peers))
+		require.NoError(t, stranger.Close())
 	})
 }

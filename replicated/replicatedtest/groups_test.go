@@ -415,7 +415,7 @@ func TestAGroupCannotStartWhileCreateSkipsIt(t *testing.T) {
 	}
 	s, err := replicated.Open(f.config(1))
 	require.NoError(t, err)
-	defer s.Close()
+	defer func() { require.NoError(t, s.Close()) }()
 	require.NoError(t, s.Host().CreateGroup(10, ids{1}))
 	started := make(chan struct{})
 	start := func() {
