@@ -30,6 +30,20 @@ func (s *step) sendStatus(to machine.NodeID, response bool) {
 	s.binding = true
 }
 
+// respond handles a peer's request, unless too many responses to that peer wait
+// for the disk. The host keeps them in memory, and a request of a few bytes may
+// cause many. A correct peer retransmits a request that was dropped.
+func (s *step) respond(to machine.NodeID, handle func() bool) bool {
+	p := s.peer(to)
+	if p.held >= maxHeld || !handle() {
+		return false
+	}
+	if s.journal.Outstanding() > 0 {
+		p.held += len(s.out.Sends) + len(s.out.Applies)
+	}
+	return true
+}
+
 // handleStatus sends the next finalizations that the peer lacks and, if these
 // reach the end of the log, the certificates of the later views. A false Status
 // affects only what its sender receives.

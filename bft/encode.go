@@ -124,7 +124,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 		}
 	}
 	for _, p := range n.peers {
-		b = wire.AppendBool(wire.AppendUint(b, p.final), p.silent)
+		b = wire.AppendBool(wire.AppendUints(b, p.final, uint64(p.held)), p.silent)
 	}
 	b = wire.AppendStrings(wire.AppendUints(b, n.view, n.timedView), n.queue)
 	return wire.AppendBool(n.timer.AppendTo(b), n.retransmitting)

@@ -33,6 +33,9 @@ type peer struct {
 	// silent means that the peer's view timed out without a proposal, and that
 	// nothing has arrived from it since. Its views are nullified at once.
 	silent bool
+	// held counts the responses to the peer that had to wait for the disk, since
+	// a write last completed.
+	held int
 }
 
 // View returns the node's current view.
@@ -100,6 +103,9 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 		}
 	case machine.Persisted:
 		n.journal.Acknowledge(in.Seq)
+		for i := range n.peers {
+			n.peers[i].held = 0
+		}
 		out.Action = "Persisted"
 	}
 	if action != "" {
@@ -124,10 +130,9 @@ func (s *step) receive(from machine.NodeID, message machine.Message) machine.Act
 	case Block:
 		action, handled = "HandleBlock", s.handleBlock(from, m)
 	case Fetch:
-		action, handled = "HandleFetch", s.handleFetch(from, m)
+		action, handled = "HandleFetch", s.respond(from, func() bool { return s.handleFetch(from, m) })
 	case Status:
-		action, handled = "HandleStatus", true
-		s.handleStatus(from, m)
+		action, handled = "HandleStatus", s.respond(from, func() bool { s.handleStatus(from, m); return true })
 	}
 	if action == "" || !handled && !s.peers[i].silent {
 		return ""

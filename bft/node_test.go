@@ -191,6 +191,26 @@ func TestFaultyPeerCannotExhaustMemory(t *testing.T) {
 	require.Len(t, s.applied, 1, "one proof of equivocation")
 }
 
+func TestResponsesThatWaitForTheDiskAreLimited(t *testing.T) {
+	for _, request := range []machine.Message{Status{}, Status{Final: 9, Base: 9, Response: true}, Fetch{first.Ref()}} {
+		s := newSubject(t, 4)
+		flood := func(from machine.NodeID) (effects int) {
+			for range 2 * maxHeld {
+				var out machine.Output
+				s.Step(machine.Receive{From: from, Message: request}, &out)
+				effects += len(out.Sends) + len(out.Applies)
+			}
+			return effects
+		}
+		var write machine.Output
+		s.Step(machine.Receive{From: 1, Message: s.proposal(first)}, &write)
+		require.Equal(t, maxHeld, flood(1), request)
+		require.Equal(t, maxHeld, flood(2), "each peer has its own limit")
+		s.Step(machine.Persisted{Seq: write.Seq}, &machine.Output{})
+		require.Equal(t, 2*maxHeld, flood(1), request)
+	}
+}
+
 func TestTimeoutsBackOffAndSilentLeadersAreSkipped(t *testing.T) {
 	s := newSubject(t, 2)
 	s.request(Submit{"a"})

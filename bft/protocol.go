@@ -19,6 +19,8 @@ const (
 	// One response to a Status covers up to catchUpBlocks committed blocks, or
 	// catchUpSize times Config.MaxBlockBytes.
 	catchUpBlocks, catchUpSize = 64, 4
+	// maxHeld limits the responses to one peer that wait for one write.
+	maxHeld = 1024
 )
 
 // Config describes a cluster. Nodes and MaxBlockBytes must be equal on all
@@ -29,8 +31,9 @@ type Config struct {
 	// Keys signs and verifies votes; see [Ed25519].
 	Keys Keys
 	// Timeout is how long a node waits for a view to end. It should exceed
-	// three message delays and three disk writes. It doubles with each further
-	// view without a commit, up to 1,024 times its value. 0 means 500 ms.
+	// five message delays, two of them to fetch a withheld block, and three disk
+	// writes. It doubles with each further view without a commit, up to 1,024
+	// times its value. 0 means 500 ms.
 	Timeout time.Duration
 	// MaxBlockBytes limits the commands of a block, each of which counts as its
 	// length plus 16. 0 means 1 MiB.
