@@ -32,6 +32,7 @@
 //	to compute how many replicas I need         scale
 //	to check fencing tokens in SQL or HTTP      lock/fence
 //	version vectors, hybrid logical clocks      clock
+//	one yes-or-no decision, without timeouts    benor/group
 //	consistent hashing                          kv/ring
 //	health checks and metrics of a node         replicated/monitor, replicated/otel
 //	run an FSM written for hashicorp/raft       replicated/hashicorp
@@ -52,6 +53,7 @@
 //
 //	I want                                      import
 //	consensus with my own storage and network   raft, multipaxos, paxos
+//	... with nodes that may lie, or by coins    bft, benor
 //	atomic commit as a pure state machine       twopc, twopc/paxoscommit
 //	to model-check plain Go structs             explore/plain
 //	to write a protocol                         machine, quorum

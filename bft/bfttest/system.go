@@ -1,8 +1,9 @@
 // Package bfttest checks package bft against traitors, for Tenet's own tests.
 //
-// A traitor may send whatever it can sign or has seen. It sees each vote as
-// soon as it is durable, and it sends through the client model, whose requests
-// carry its messages. The search therefore covers all of its choices within the
+// A traitor proposes blocks with one of two commands, signs any vote about a
+// known block, and assembles or forges certificates. It sees each vote as soon
+// as it is durable, and it sends through the client model, whose requests carry
+// its messages. A search therefore covers all of these choices within its
 // bounds, and a simulation draws some of them.
 package bfttest
 
