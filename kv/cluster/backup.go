@@ -32,7 +32,8 @@ const (
 //     acknowledged before the call. Keys with a lease are left out.
 //   - The causal keys are a causally consistent snapshot, with every write that a
 //     reachable node had before the call.
-//   - Each eventual key is read from a read quorum at some time during the call.
+//   - Each eventual key is read from a read quorum of its owners at some time during
+//     the call. With Sloppy, or unless R + W > N, it may lack acknowledged writes.
 //
 // Weak keys keep all their siblings. Backup streams the values, but this node
 // holds a list of all weak keys in memory. After an error, w has a partial backup,
@@ -112,14 +113,14 @@ func (s *Store) backUpCausal(ctx context.Context, w *backupWriter) error {
 }
 
 func (s *Store) backUpEventual(ctx context.Context, w *backupWriter) error {
-	keys, err := s.eventual.Keys(ctx, "")
+	keys, err := s.eventual.StrictKeys(ctx, "")
 	if err != nil {
 		return err
 	}
 	for keys := range slices.Chunk(keys, parallelKeys) {
 		found := make([]kv.Siblings, len(keys))
 		err := s.together(len(keys), func(i int) (err error) {
-			found[i], err = s.eventual.Read(ctx, keys[i])
+			found[i], err = s.eventual.StrictRead(ctx, keys[i])
 			return err
 		})
 		for i := 0; err == nil && i < len(keys); i++ {

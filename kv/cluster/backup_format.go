@@ -110,11 +110,12 @@ func (w *backupWriter) describe(tag byte) error {
 // CheckBackup reads a whole backup and verifies its checksums. If the backup is
 // truncated or corrupt, the error matches [replicated.ErrBackup].
 func CheckBackup(backup io.Reader) (BackupInfo, error) {
-	return readBackup(backup, func(*BackupInfo, kv.Consistency, []entry) error { return nil })
+	return readBackup(backup, func(BackupInfo) error { return nil }, func(kv.Consistency, []entry) error { return nil })
 }
 
-// readBackup calls load with the head, and the entries of each intact record.
-func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry) error) (info BackupInfo, _ error) {
+// readBackup calls begin with the head, and load with the entries of each intact
+// record.
+func readBackup(backup io.Reader, begin func(BackupInfo) error, load func(kv.Consistency, []entry) error) (info BackupInfo, _ error) {
 	in, offset := bufio.NewReader(backup), 0
 	bad := func(format string, args ...any) error {
 		return fmt.Errorf("%w: at byte %d: %s", replicated.ErrBackup, offset, fmt.Sprintf(format, args...))
@@ -158,6 +159,9 @@ func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry
 				return info, bad("%v", err)
 			}
 			if first {
+				if err := begin(info); err != nil {
+					return info, err
+				}
 				continue
 			}
 			if _, err := in.ReadByte(); err == nil || counts != info.Keys {
@@ -178,7 +182,7 @@ func readBackup(backup io.Reader, load func(*BackupInfo, kv.Consistency, []entry
 			if counts[tag] += uint64(len(entries)); r.End() != nil || len(entries) == 0 {
 				return info, bad("invalid keys: %v", r.End())
 			}
-			if err := load(&info, kv.Consistency(tag), entries); err != nil {
+			if err := load(kv.Consistency(tag), entries); err != nil {
 				return info, err
 			}
 		}

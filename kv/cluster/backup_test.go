@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
+	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -38,7 +39,7 @@ func (p *pausing) Write(b []byte) (int, error) {
 
 func requireBalanced(t *testing.T, backup io.Reader) {
 	sum := 0
-	info, err := readBackup(backup, func(_ *BackupInfo, _ kv.Consistency, entries []entry) error {
+	info, err := readBackup(backup, func(BackupInfo) error { return nil }, func(_ kv.Consistency, entries []entry) error {
 		for _, e := range entries {
 			n, _ := strconv.Atoi(e.values[0]) // the sum shows a failure
 			sum += n
@@ -169,6 +170,63 @@ func TestRestoreAfterTheLossOfAMajority(t *testing.T) {
 		_, err = c.Weak(kv.Causal).Read(kv.WithSession(ctx, session), "k")
 		require.ErrorIs(t, err, kv.ErrToken)
 		require.ErrorIs(t, c.Weak(kv.Causal).Write(ctx, kv.Write{Key: "k", Context: old.Context}), causal.ErrContext)
+	})
+}
+
+func TestASloppyBackupNeedsTheOwnersOfEachKey(t *testing.T) {
+	simulate(t, 1, func(c *Config) {
+		c.Splits, c.Eventual.Partitions, c.Eventual.Replicas, c.Eventual.Sloppy = nil, 8, 1, true
+	}, func(t *testing.T, w *world) {
+		ctx := within(t, time.Hour)
+		for i := range 20 {
+			_, err := kv.In[int](w.at(1), "", kv.Eventual).Put(ctx, strconv.Itoa(i), i)
+			require.NoError(t, err)
+		}
+		info, err := w.at(1).Backup(ctx, io.Discard)
+		require.NoError(t, err)
+		require.EqualValues(t, 20, info.Keys[kv.Eventual])
+
+		w.crash(3)
+		_, err = w.at(1).Backup(ctx, io.Discard)
+		require.ErrorIs(t, err, eventual.ErrUnavailable)
+		failed := 0
+		for i := range 20 { // as if the node had stopped after the keys were listed
+			if found, err := w.at(1).eventual.StrictRead(ctx, strconv.Itoa(i)); err != nil {
+				failed++
+			} else {
+				require.Len(t, found.Values, 1)
+			}
+		}
+		require.NotZero(t, failed)
+	})
+}
+
+func TestANodeOfTheOldStoreDoesNotCompleteARestore(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		var backup bytes.Buffer
+		_, err := w.at(1).Backup(within(t, time.Minute), &backup)
+		require.NoError(t, err)
+		w.crash(1)
+		w.crash(2)
+		w.disks[2] = disktest.New(2)
+		_, err = Restore(w.config(2), &backup)
+		require.NoError(t, err)
+		s, err := Start(within(t, 10*time.Second), w.config(2))
+		if s != nil {
+			w.nodes[2] = s
+		}
+		require.ErrorContains(t, err, "the restore is not complete")
+	})
+}
+
+func TestOtherKeysDoNotHideThoseOfTheBackup(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).loadStrong(ctx, []entry{{"b", []string{"1"}}, {"c", []string{"1"}}}))
+		require.NoError(t, w.at(1).loadStrong(ctx, []entry{{"a", []string{"1"}}, {"d", []string{"1"}}}))
+		all, _, err := kv.In[int](w.at(1), "").All(ctx)
+		require.NoError(t, err)
+		require.Len(t, all, 4)
 	})
 }
 

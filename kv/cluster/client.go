@@ -55,7 +55,7 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 	}
 	client := &Client{rt: sched.Of(c.Network), config: c, seeds: slices.Clone(addresses), calls: newCalls(c)}
 	client.address.Store(&client.seeds[client.rt.Rand().IntN(len(addresses))])
-	r, err := client.call(ctx, callHello, nil)
+	r, err := client.call(ctx, callHello, wire.AppendString(nil, ""))
 	if err == nil {
 		client.generation = r.Uvarint("generation")
 		err = r.End()

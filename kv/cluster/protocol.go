@@ -22,7 +22,8 @@ const callKind = "kv/cluster"
 // generation, and a body. A response has a bit set of causes, followed by the
 // text of the error or, if the set is empty, by a body.
 const (
-	// callHello responds with the generation.
+	// callHello has the origin that the node must have, or "" for any. It responds
+	// with the generation.
 	callHello byte = iota + 1
 	// These three have the consistency, a session token and a kv.Write. They
 	// respond with a token, a list of values or keys, and a context.

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -161,7 +162,8 @@ func (s *Store) completeRestore(ctx context.Context, c *replicated.Config) error
 	return nil
 }
 
-// awaitGeneration polls the other nodes until one serves.
+// awaitGeneration polls the other nodes until one serves. A node of the old store
+// may still have one of their addresses, and does not count.
 func (s *Store) awaitGeneration(ctx context.Context, peers replicated.Peers) (uint64, error) {
 	c := s.peerClient()
 	defer c.calls.Close()
@@ -169,8 +171,9 @@ func (s *Store) awaitGeneration(ctx context.Context, peers replicated.Peers) (ui
 		c.seeds = append(c.seeds, peers[id])
 	}
 	c.address.Store(&c.seeds[0])
-	s.server.Config().Logger.Info("waiting for the restore to complete", "loader", s.server.Host().Identity().Nodes[0])
-	r, err := c.call(ctx, callHello, nil)
+	id := s.server.Host().Identity()
+	s.server.Config().Logger.Info("waiting for the restore to complete", "loader", id.Nodes[0])
+	r, err := c.call(ctx, callHello, wire.AppendString(nil, id.Origin))
 	if err != nil {
 		return 0, err
 	}
@@ -188,17 +191,14 @@ func (s *Store) load(ctx context.Context, folder disk.Folder) error {
 	if err != nil {
 		return err
 	}
-	in, logger, logged, resized := io.NewSectionReader(f, 0, size), s.server.Config().Logger, time.Time{}, false
-	_, err = readBackup(in, func(head *BackupInfo, level kv.Consistency, entries []entry) error {
+	in, logger, logged := io.NewSectionReader(f, 0, size), s.server.Config().Logger, time.Time{}
+	resize := func(head BackupInfo) error {
+		return s.insist(ctx, func(ctx context.Context) error { return s.shards.Resize(ctx, head.Limits) })
+	}
+	_, err = readBackup(in, resize, func(level kv.Consistency, entries []entry) error {
 		if offset, _ := in.Seek(0, io.SeekCurrent); s.rt.Since(logged) > 5*time.Second {
 			logged = s.rt.Now()
 			logger.Info("restoring a backup", "bytes", offset, "of", size)
-		}
-		if !resized {
-			resized = true
-			if err := s.insist(ctx, func(ctx context.Context) error { return s.shards.Resize(ctx, head.Limits) }); err != nil {
-				return err
-			}
 		}
 		if level == kv.Strong {
 			return s.loadStrong(ctx, entries)
@@ -227,8 +227,10 @@ func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
 		err := s.insist(ctx, func(ctx context.Context) error {
 			return s.Txn(ctx, func(t *kv.Txn) error {
 				pairs, err := t.Read(ctx, kv.Span{Key: entries[0].key, End: entries[n-1].key + "\x00"})
-				for i := 0; err == nil && len(pairs) < n && i < n; i++ {
-					err = t.Put(entries[i].key, entries[i].values[0])
+				for i := 0; err == nil && i < n; i++ {
+					if _, loaded := slices.BinarySearchFunc(pairs, entries[i].key, func(p kv.Pair, key string) int { return strings.Compare(p.Key, key) }); !loaded {
+						err = t.Put(entries[i].key, entries[i].values[0])
+					}
 				}
 				return err
 			})

@@ -44,6 +44,9 @@ func (s *Store) execute(ctx context.Context, r *wire.Reader) ([]byte, error) {
 	}
 	switch {
 	case kind == callHello:
+		if origin := r.String("origin"); origin != "" && origin != s.server.Host().Identity().Origin {
+			return nil, elsewhere(fmt.Errorf("node %d was not restored from this backup: stop it", s.id))
+		}
 		return wire.AppendUint(nil, s.generation), nil
 	case kind != callStatus && generation != s.generation:
 		return nil, outcome.NotApplied(errors.New("the store was restored after this client connected: call Dial again"))

@@ -23,14 +23,24 @@ const listEntries = 1024
 // scans all its keys regardless of the prefix. Every error matches
 // rsm.ErrNotApplied.
 func (s *Store) Keys(ctx context.Context, prefix string) ([]string, error) {
-	keys, err := s.keys(ctx, prefix)
+	return s.listKeys(ctx, prefix, s.config.Sloppy)
+}
+
+// StrictKeys is like Keys, but needs a read quorum of each key's owners even with
+// Config.Sloppy. So it fails where Keys would leave out keys of unreachable nodes.
+func (s *Store) StrictKeys(ctx context.Context, prefix string) ([]string, error) {
+	return s.listKeys(ctx, prefix, false)
+}
+
+func (s *Store) listKeys(ctx context.Context, prefix string, sloppy bool) ([]string, error) {
+	keys, err := s.keys(ctx, prefix, sloppy)
 	if err != nil {
 		return nil, fmt.Errorf("eventual: list the keys of %.64q: %w", prefix, err)
 	}
 	return keys, nil
 }
 
-func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err error) {
+func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []string, err error) {
 	if err := eventual.CheckSize(prefix, ""); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
@@ -53,7 +63,7 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 	if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !s.config.Sloppy {
+	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !sloppy {
 		return nil, fmt.Errorf("%w: %w: %d owners of partition %d responded, but the read quorum is %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
 	}
 	var disputed []string // their siblings are new, or were replaced
@@ -66,7 +76,7 @@ func (s *Store) keys(ctx context.Context, prefix string) (keys []string, err err
 	}
 	slices.Sort(disputed)
 	for _, key := range slices.Compact(disputed) {
-		e, err := s.read(ctx, key)
+		e, err := s.read(ctx, key, sloppy)
 		if err != nil {
 			return nil, err
 		}

@@ -49,7 +49,16 @@ var _ kv.Weak = (*Store)(nil)
 // Read returns the values of a key from a read quorum, and the context that a
 // write needs to replace them. Every error matches rsm.ErrNotApplied.
 func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
-	e, err := s.read(ctx, key)
+	return s.siblings(ctx, key, s.config.Sloppy)
+}
+
+// StrictRead is like Read, but asks only the key's owners even with Config.Sloppy.
+func (s *Store) StrictRead(ctx context.Context, key string) (kv.Siblings, error) {
+	return s.siblings(ctx, key, false)
+}
+
+func (s *Store) siblings(ctx context.Context, key string, sloppy bool) (kv.Siblings, error) {
+	e, err := s.read(ctx, key, sloppy)
 	if err != nil {
 		return kv.Siblings{}, fmt.Errorf("eventual: read %.64q: %w", key, err)
 	}
@@ -61,7 +70,7 @@ func (s *Store) Read(ctx context.Context, key string) (kv.Siblings, error) {
 }
 
 // read tries again whenever the ring or the suspects change.
-func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
+func (s *Store) read(ctx context.Context, key string, sloppy bool) (eventual.Entry, error) {
 	ctx, err := s.runner.Enter(ctx)
 	if err != nil {
 		return eventual.Entry{}, err
@@ -70,7 +79,11 @@ func (s *Store) read(ctx context.Context, key string) (eventual.Entry, error) {
 	deadline := s.rt.Now().Add(s.timeout)
 	for {
 		v := s.peers.view.Load()
-		q, err := s.local(eventual.Read{Key: key, Suspects: v.suspects}, deadline)
+		op := eventual.Read{Key: key, Suspects: v.suspects}
+		if s.config.Sloppy && !sloppy {
+			op.Suspects = nil // so that no other node stands in for an owner
+		}
+		q, err := s.local(op, deadline)
 		if err != nil {
 			return eventual.Entry{}, err
 		}
@@ -127,7 +140,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	}
 	defer s.runner.Leave()
 	if w.Blind {
-		found, err := s.read(ctx, w.Key)
+		found, err := s.read(ctx, w.Key, s.config.Sloppy)
 		if err != nil {
 			return err
 		}
