@@ -113,7 +113,8 @@ the nodes. They form a new cluster, and nodes of the old cluster reject them. DI
 The nodes of a kv/cluster load the keys after they have started.
 
 The nodes keep the backup's session limits. To change them, give all nodes the same --max-sessions,
---max-outstanding or --session-idle, and start them with these values in Config.Limits.`,
+--max-outstanding or --session-idle, and start them with these values in Config.Limits.
+The backup of a kv/cluster has no session limits: pass these flags unless it uses the defaults.`,
 		Example: `  tenet node restore --id 1 --dir data/1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 monday.backup`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {

@@ -16,11 +16,11 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// memberEdit is what a command does to a group. In a kv/cluster it does store
-// instead, unless that is nil.
+// memberEdit is what a command does to a group. In a kv/cluster it makes the
+// change store instead, unless that is nil or --group is given.
 type memberEdit struct {
 	group func(context.Context, *replicated.Client) error
-	store storeEdit
+	store *storeChange
 }
 
 // onMembers completes a command whose last arguments are addresses of running
@@ -47,15 +47,17 @@ func onMembers(command *cobra.Command, parse func(string) (memberEdit, error)) *
 		defer cancel()
 		defer sayWaiting(command, timeout)()
 		done := false
-		if edit.store != nil {
+		if edit.store != nil && !command.Flags().Changed("group") {
 			err = to.onStore(ctx, args, func(ctx context.Context, c *cluster.Client) error {
-				err := edit.store(ctx, c)
+				err := edit.store.run(ctx, c, args, to.client())
 				for _, m := range c.Shards().Layout().Members { // the listed node may be gone
 					args = append(args, m.Address)
 				}
 				return err
 			})
-			if done = err == nil; !done && !errors.Is(err, cluster.ErrNotStore) {
+			if done = err == nil; errors.Is(err, errFirstShard) {
+				fmt.Fprintln(command.ErrOrStderr(), "note:", err)
+			} else if !done && !errors.Is(err, cluster.ErrNotStore) {
 				return err
 			}
 		}
@@ -101,7 +103,7 @@ func sayWaiting(command *cobra.Command, timeout time.Duration) (stop func()) {
 }
 
 // onMember is onMembers for a command whose first argument is a node ID.
-func onMember(command *cobra.Command, do func(*replicated.Client, context.Context, machine.NodeID) error, store func(machine.NodeID) storeEdit) *cobra.Command {
+func onMember(command *cobra.Command, do func(*replicated.Client, context.Context, machine.NodeID) error, store func(machine.NodeID) *storeChange) *cobra.Command {
 	return onMembers(command, func(text string) (memberEdit, error) {
 		id, err := strconv.ParseUint(text, 10, 32)
 		if err != nil {
@@ -139,7 +141,7 @@ func newNodeAdd() *cobra.Command {
 never used. ADDRESS is the address of any member. The node is a learner until it has caught up, and
 then a voter. If the command times out, the node may remain a learner: add it again, or remove it.
 
-A kv/cluster also moves its keys, and chooses its voters by itself. With --replace, it removes
+A kv/cluster also moves its keys, unless --group selects one shard. With --replace, it removes
 another node in the same change. That node may be down.`,
 		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001`,
 	}, func(text string) (memberEdit, error) {
@@ -157,13 +159,12 @@ another node in the same change. That node may be down.`,
 		} else if witness {
 			m.Kind = replicated.Witness
 		}
-		edit := memberEdit{store: changeStore(machine.NodeID(replace), cluster.Member{ID: id, Address: one[id], Zone: zone})}
-		if learner || witness {
-			edit.store = refuseEdit("it has neither witnesses nor learners of your choice")
-		}
+		edit := memberEdit{store: &storeChange{
+			add: cluster.Member{ID: id, Address: one[id], Zone: zone}, remove: machine.NodeID(replace), ofKind: learner || witness,
+		}}
 		edit.group = func(ctx context.Context, c *replicated.Client) error {
 			if replace != 0 || zone != "" {
-				return errors.New("--replace and --zone are only for a kv/cluster")
+				return errors.New("--replace and --zone apply only to a whole kv/cluster")
 			}
 			return c.Add(ctx, m)
 		}
@@ -183,9 +184,9 @@ func newNodeRemove() *cobra.Command {
 		Short: "Remove a node from a running cluster",
 		Long: `The node may be the leader, and may be down. If it is running, it stops. Its ID cannot be reused.
 Remove waits while the leader cannot reach a majority of the remaining nodes. A kv/cluster first
-moves the node's keys to the others.`,
+moves the node's keys to the others, unless --group selects one shard.`,
 		Example: `  tenet node remove 3 10.0.0.1:7001`,
-	}, (*replicated.Client).Remove, func(id machine.NodeID) storeEdit { return changeStore(id, cluster.Member{}) })
+	}, (*replicated.Client).Remove, func(id machine.NodeID) *storeChange { return &storeChange{remove: id} })
 }
 
 func newNodePromote() *cobra.Command {
@@ -193,7 +194,7 @@ func newNodePromote() *cobra.Command {
 		Use:     "promote ID ADDRESS...",
 		Short:   "Make a learner a voter once it has caught up",
 		Example: `  tenet node promote 4 10.0.0.1:7001`,
-	}, (*replicated.Client).Promote, func(machine.NodeID) storeEdit { return refuseEdit("to finish adding a node, repeat tenet node add") })
+	}, (*replicated.Client).Promote, func(machine.NodeID) *storeChange { return &storeChange{ofKind: true} })
 }
 
 func newNodeTransfer() *cobra.Command {
@@ -201,5 +202,5 @@ func newNodeTransfer() *cobra.Command {
 		Use:     "transfer ID ADDRESS...",
 		Short:   "Transfer leadership to a voter",
 		Example: `  tenet node transfer 2 10.0.0.1:7001`,
-	}, (*replicated.Client).Transfer, func(machine.NodeID) storeEdit { return nil })
+	}, (*replicated.Client).Transfer, func(machine.NodeID) *storeChange { return nil })
 }

@@ -16,15 +16,13 @@ import (
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
+	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// storeEdit is what a command does to a kv/cluster.
-type storeEdit func(context.Context, *cluster.Client) error
-
 // onStore runs an edit. It fails with cluster.ErrNotStore for other clusters.
-func (c *connection) onStore(ctx context.Context, addresses []string, edit storeEdit) error {
+func (c *connection) onStore(ctx context.Context, addresses []string, edit func(context.Context, *cluster.Client) error) error {
 	config := c.client()
 	config.Group = 0
 	client, err := cluster.Dial(ctx, addresses, config)
@@ -35,42 +33,102 @@ func (c *connection) onStore(ctx context.Context, addresses []string, edit store
 	return edit(ctx, client)
 }
 
-// changeStore removes a member unless remove is 0, and adds one unless its ID is 0.
-func changeStore(remove machine.NodeID, add cluster.Member) storeEdit {
-	return func(ctx context.Context, c *cluster.Client) error {
-		members, err := c.Members(ctx)
-		if err != nil {
-			return err
-		}
-		has := func(id machine.NodeID) bool {
-			return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id })
-		}
-		if (remove != 0 || add.ID == 0) && !has(remove) && !has(add.ID) { // or it is a repetition
-			return fmt.Errorf("node %d is not a member: the members are %v", remove, members)
-		}
-		if remove == add.ID {
-			return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", remove)
-		}
-		for _, m := range members {
-			if m.ID == add.ID && add.Zone == "" {
-				add.Zone = m.Zone
-			}
-		}
-		if members = slices.DeleteFunc(members, func(m cluster.Member) bool { return m.ID == remove || m.ID == add.ID }); add.ID != 0 {
-			members = append(members, add)
-		}
-		err = c.Change(ctx, members...)
-		if errors.Is(err, replicated.ErrMembers) && add.ID == 0 {
-			return fmt.Errorf("%w; to replace a node, use tenet node add --replace", err)
-		}
-		return err
-	}
+// storeChange is a membership change of a kv/cluster. It removes a node unless
+// remove is 0, and adds one unless its ID is 0.
+type storeChange struct {
+	remove machine.NodeID
+	add    cluster.Member
+	// ofKind is set if the change adds a learner or witness, or promotes a learner.
+	ofKind bool
 }
 
-func refuseEdit(reason string) storeEdit {
-	return func(context.Context, *cluster.Client) error {
-		return fmt.Errorf("the nodes form a kv/cluster: %s", reason)
+// errFirstShard means that the caller must make the change in group 1. That is how
+// a store without a replication factor gets what cluster.Store.Change cannot do.
+var errFirstShard = errors.New("this changes only the first shard of the kv/cluster, and not the owners of its eventual keys; see docs/operating-store.md")
+
+func (s *storeChange) run(ctx context.Context, c *cluster.Client, addresses []string, config replicated.ClientConfig) error {
+	layout, err := fetchLayout(ctx, addresses, config)
+	if err != nil {
+		return err
 	}
+	static := layout.Version == 0
+	switch {
+	case s.ofKind && static:
+		return errFirstShard
+	case s.ofKind:
+		return errors.New("a kv/cluster with a replication factor chooses its voters, and has no witnesses: use or repeat tenet node add without --learner and --witness")
+	case !static:
+		return s.change(ctx, c)
+	}
+	// Change would make voters of the learners and witnesses that stay.
+	oneShard, keeps, removesVoter := len(layout.Shards) == 1, false, false
+	for _, m := range layout.Members {
+		keeps = keeps || m.Kind != replicated.Voter && m.ID != s.remove && m.ID != s.add.ID
+		removesVoter = removesVoter || m.Kind == replicated.Voter && m.ID == s.remove
+	}
+	switch {
+	case keeps && !removesVoter && (oneShard || s.add.ID == 0):
+		return errFirstShard
+	case keeps:
+		return errors.New("a change of the whole kv/cluster would make voters of its learners and witnesses: promote or remove them first, or use --group")
+	}
+	err = s.change(ctx, c)
+	// There are too few nodes for the eventual keys. Two still are a default quorum.
+	if tooFew := errors.Is(err, replicated.ErrMembers) && !errors.Is(err, replicated.ErrUnknown); tooFew && oneShard && s.add.ID == 0 && len(layout.Members) > 2 {
+		return errFirstShard
+	}
+	return err
+}
+
+// fetchLayout returns the map of a store, with the first shard's current members.
+func fetchLayout(ctx context.Context, addresses []string, config replicated.ClientConfig) (shard.Layout, error) {
+	shards, err := shard.Dial(ctx, addresses, config)
+	if err != nil {
+		return shard.Layout{}, err
+	}
+	layout := shards.Layout()
+	_ = shards.Close(ctx) // it has no replicas, and so never fails
+	if layout.Version > 0 {
+		return layout, nil
+	}
+	first, err := replicated.Dial(ctx, addresses, config)
+	if err != nil {
+		return layout, err
+	}
+	defer func() { _ = first.Close() }() // it never fails
+	layout.Members, err = first.Members(ctx)
+	return layout, err
+}
+
+// change changes the whole store.
+func (s *storeChange) change(ctx context.Context, c *cluster.Client) error {
+	members, err := c.Members(ctx)
+	if err != nil {
+		return err
+	}
+	remove, add := s.remove, s.add
+	has := func(id machine.NodeID) bool {
+		return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id })
+	}
+	if (remove != 0 || add.ID == 0) && !has(remove) && !has(add.ID) { // or it is a repetition
+		return fmt.Errorf("node %d is not a member: the members are %v", remove, members)
+	}
+	if remove == add.ID {
+		return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", remove)
+	}
+	for _, m := range members {
+		if m.ID == add.ID && add.Zone == "" {
+			add.Zone = m.Zone
+		}
+	}
+	if members = slices.DeleteFunc(members, func(m cluster.Member) bool { return m.ID == remove || m.ID == add.ID }); add.ID != 0 {
+		members = append(members, add)
+	}
+	err = c.Change(ctx, members...)
+	if errors.Is(err, replicated.ErrMembers) && add.ID == 0 {
+		return fmt.Errorf("%w; to replace a node, use tenet node add --replace", err)
+	}
+	return err
 }
 
 func parseNodeID(text string) (machine.NodeID, error) {

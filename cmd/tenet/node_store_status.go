@@ -64,12 +64,12 @@ func askStore(ctx context.Context, addresses []string, c replicated.ClientConfig
 }
 
 // replicas returns the replicas of a shard that have responded, any leader first.
-func (v *storeView) replicas(shard int) (all []cluster.ReplicaStatus) {
+func (v *storeView) replicas(number int) (all []cluster.ReplicaStatus) {
 	for _, id := range slices.Sorted(maps.Keys(v.byID)) {
 		for _, r := range v.byID[id].Replicas {
-			if r.Shard == shard && r.Leader == id {
+			if r.Shard == number && r.Leader == id {
 				all = slices.Insert(all, 0, r)
-			} else if r.Shard == shard {
+			} else if r.Shard == number {
 				r.Leader = 0 // only a node's word about itself counts
 				all = append(all, r)
 			}
@@ -135,7 +135,7 @@ func (v *storeView) writeShards(w io.Writer) error {
 // verify compares the replicas of each shard, and those of the map.
 func (v *storeView) verify(ctx context.Context, w io.Writer, c replicated.ClientConfig) (all error) {
 	shards := v.Shards
-	if shards[0].Number != 0 {
+	if len(shards) == 0 || shards[0].Number != 0 {
 		shards = append([]cluster.ShardStatus{{Nodes: v.Members.IDs()}}, shards...)
 	}
 	for _, sh := range shards {

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+	"maps"
 	"net"
 	"path/filepath"
 	"strings"
@@ -14,6 +16,39 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
+
+func TestNodeOnAStoreWithOneShard(t *testing.T) {
+	dir, peers, listeners := t.TempDir(), replicated.Peers{}, map[machine.NodeID]net.Listener{}
+	start := func(ids ...machine.NodeID) {
+		for _, id := range ids {
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			require.NoError(t, err)
+			peers[id], listeners[id] = l.Addr().String(), l
+		}
+		for _, id := range ids {
+			c := cluster.Config{Config: replicated.Config{
+				ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: maps.Clone(peers), Join: id > 3, SegmentBytes: 1 << 16, Network: given{transport.TCP, listeners[id]},
+			}}
+			c.Eventual.Partitions = 1
+			s, err := cluster.Start(t.Context(), c)
+			require.NoError(t, err)
+			t.Cleanup(func() { _ = s.Close(t.Context()) }) // the context has ended
+		}
+	}
+	start(1, 2, 3)
+	start(4)
+	start(5)
+	require.Regexp(t, `\n4 +learner`, do(t, "node", "add", "--learner", "4="+peers[4], peers[1]))
+	require.Regexp(t, `\n4 +learner.*\n5 +voter`, do(t, "node", "add", "5="+peers[5], peers[1]))
+	code, _, errs := tenet(t, "", "node", "remove", "5", peers[1])
+	require.NotEqual(t, exitHolds, code)
+	require.Contains(t, errs, "would make voters")
+	require.NotContains(t, do(t, "node", "remove", "--group", "1", "5", peers[1]), peers[5])
+	require.Regexp(t, `\n4 +voter`, do(t, "node", "promote", "4", peers[1]))
+	for _, id := range []machine.NodeID{4, 3} { // then there are fewer nodes than replicas of an eventual key
+		require.NotContains(t, do(t, "node", "remove", fmt.Sprint(id), peers[1]), peers[id])
+	}
+}
 
 func TestNodeOnAStore(t *testing.T) {
 	dir, peers := t.TempDir(), replicated.Peers{}
@@ -46,7 +81,7 @@ func TestNodeOnAStore(t *testing.T) {
 	for args, says := range map[string]string{
 		"remove 9 " + peers[1]:                                            "node 9 is not a member",
 		"promote 2 " + peers[1]:                                           "repeat tenet node add",
-		"add --witness 3=a:1 " + peers[1]:                                 "neither witnesses",
+		"add --witness 3=a:1 " + peers[1]:                                 "no witnesses",
 		"move --to 1,x k " + peers[1]:                                     "expected a node ID",
 		"move --to 9 k " + peers[1]:                                       "node 9 is not a member",
 		"repair --yes --log raft --dir " + filepath.Join(dir, "old"):      "tenet node add --replace",
