@@ -19,10 +19,14 @@ func TestAPoolDropsAServerThatDies(t *testing.T) {
 	simulate(t, 4, placed, func(t *testing.T, w *world) {
 		ctx, pool := within(t, time.Hour), balance.New(nil, balance.RoundRobin)
 		servers := map[machine.NodeID]*discovery.Registration{}
+		defer func() {
+			for _, r := range servers {
+				_ = r.Close(ctx) // one node is dead
+			}
+		}()
 		for id := machine.NodeID(1); id <= 3; id++ {
 			r, err := discovery.Register(ctx, w.at(id), "api/"+name(id), balance.Backend{Address: name(id)}, 5*time.Second)
 			require.NoError(t, err)
-			defer func() { _ = r.Close(ctx) }() // one node is dead
 			servers[id] = r
 		}
 		stop, err := discovery.Feed(ctx, w.at(1), "api/", pool, func(err error) { assert.NoError(t, err) })

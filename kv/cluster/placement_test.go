@@ -101,9 +101,9 @@ func bank(t *testing.T, stores ...*shard.Store) (stop func()) {
 	for k, s := range stores {
 		clients.Go(func() {
 			for i := k; running.Err() == nil && !t.Failed(); i++ {
-				assert.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error { return transfer(txn, 3*i, 7*i+11) }))
+				assert.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error { return transfer(txn, 3*i, 7*i+11) })) //nolint:testifylint // not the test's goroutine
 				if i%8 == 0 {
-					assert.NoError(t, s.View(ctx, audit))
+					assert.NoError(t, s.View(ctx, audit)) //nolint:testifylint // not the test's goroutine
 				}
 				time.Sleep(400 * time.Millisecond)
 			}
@@ -257,7 +257,7 @@ func TestAWatchFollowsItsKeysThroughHandoffs(t *testing.T) {
 			watchers.Go(func() {
 				seen := map[string]uint64{}
 				for change, err := range at.Strong().Watch(ctx, kv.Prefix(""), 0) {
-					if !assert.NoError(t, err) {
+					if !assert.NoError(t, err) { //nolint:testifylint // not the test's goroutine
 						return
 					}
 					for _, p := range change.Pairs {

@@ -277,7 +277,7 @@ func (c *Copy) Commands(target int, span kv.Span, size uint64) iter.Seq[Command]
 			}
 			load.Leases = append(load.Leases, kv.LeaseState{Lease: l.Lease, TTL: l.TTL, User: l.User})
 		}
-		for p := range c.keys.Pairs(kv.Get(span)) { // a state in memory does not fail
+		for p := range c.keys.Pairs(kv.Get(span)) { //nolint:errcheck // a state in memory does not fail
 			if !room(p.Size()) {
 				return
 			}

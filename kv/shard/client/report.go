@@ -98,11 +98,11 @@ func (r *replica) usage(number int, leads bool, elapsed time.Duration) usage {
 // measureOf also returns the number of pairs.
 func measureOf(keys *kv.Frozen) (m measure, count int) {
 	all := kv.Get(kv.Prefix(""))
-	for p := range keys.Pairs(all) { // a state in memory does not fail
+	for p := range keys.Pairs(all) { //nolint:errcheck // a state in memory does not fail
 		m.bytes, count = m.bytes+p.Size(), count+1
 	}
 	before, below := "", uint64(0)
-	for p := range keys.Pairs(all) {
+	for p := range keys.Pairs(all) { //nolint:errcheck // as above
 		if before != "" && 2*below+p.Size() >= m.bytes {
 			n := 0
 			for n < len(before) && before[n] == p.Key[n] {
