@@ -173,6 +173,10 @@ func (m *Map[T]) get(ctx context.Context, key string, age time.Duration) (e Entr
 // All returns all entries in key order, as of the returned revision. To follow
 // later changes, watch from the next revision. Causal and Eventual keys are
 // read one at a time, so they do not form a snapshot.
+//
+// If the prefix spans several shards, the revision is 0 and no watch can continue
+// from it. In a store whose shards split, that can happen to any prefix. Use
+// [Follow] there, or discovery.Follow for typed values.
 func (m *Map[T]) All(ctx context.Context) (entries []Entry[T], revision uint64, err error) {
 	var keys []held
 	if err = m.err; err == nil {
@@ -270,6 +274,9 @@ func (m *Map[T]) Delete(ctx context.Context, key string) (revision uint64, err e
 // A value that cannot be decoded yields an error, and the watch continues. The
 // changes of one revision are yielded one at a time; a watch that resumes at
 // that revision yields all of them again.
+//
+// If the prefix spans several shards, from must be 0. Each entry then has a
+// revision of its own shard, so do not resume from it. See [Map.All].
 func (m *Map[T]) Watch(ctx context.Context, from uint64) iter.Seq2[Entry[T], error] {
 	return func(yield func(Entry[T], error) bool) {
 		if m.err != nil {

@@ -310,3 +310,47 @@ func TestCallsToOtherNodesFailOverBeforeTheirConnectionsTimeOut(t *testing.T) {
 		calls.Wait()
 	})
 }
+
+// A client whose map is older than a retired shard's grace period gets errors.
+func TestANodeWithoutPowerDelaysTheMapOfAClientOnlyBriefly(t *testing.T) {
+	const election = 200 * time.Millisecond
+	simulate(t, 7, func(c *Config) { placed(c); c.ElectionTimeout = election }, func(t *testing.T, w *world) {
+		ctx, s := within(t, time.Hour), w.at(1).Shards()
+		w.start(4)
+		require.NoError(t, w.at(1).Change(ctx, memberList(1, 2, 3, 4)...))
+		require.NoError(t, s.Move(ctx, "a", 1, 2, 3))
+		remote := w.dial()
+		defer func() { require.NoError(t, remote.Close(ctx)) }()
+		w.crash(4)
+		for _, rearrange := range []func(context.Context, string) error{s.Split, s.Merge, s.Split, s.Merge} {
+			require.NoError(t, rearrange(ctx, "m"))
+			version := s.Layout().Version
+			time.Sleep(5 * election) // virtual
+			require.GreaterOrEqual(t, remote.Layout().Version, version)
+		}
+	})
+}
+
+// Callers such as package discovery give up for good after ErrClosed.
+func TestACommitAtAShardThatIsDestroyedDoesNotReportAClosedStore(t *testing.T) {
+	simulate(t, 8, func(c *Config) { placed(c); c.ElectionTimeout = 200 * time.Millisecond }, func(t *testing.T, w *world) {
+		w.settle(1, 2, 3)
+		ctx, remote := within(t, time.Hour), w.dial()
+		defer func() { require.NoError(t, remote.Close(ctx)) }()
+		put := func() error {
+			_, err := remote.Strong().Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put("a", "1")}})
+			return err
+		}
+		require.NoError(t, put())
+		w.net.Isolate("client")
+		result := make(chan error, 1)
+		go func() { result <- put() }()
+		require.NoError(t, w.at(1).Shards().Split(ctx, "m"))
+		w.settle(1, 2, 3)
+		w.net.Rejoin("client")
+		err := <-result
+		require.ErrorIs(t, err, replicated.ErrUnknown)
+		require.NotErrorIs(t, err, replicated.ErrClosed)
+		require.NoError(t, put())
+	})
+}

@@ -136,8 +136,8 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 	}
 }
 
-// followLayout polls the nodes in turn, so that one with a stale directory
-// delays the client only once. The client's directory never goes back (S12).
+// followLayout polls the nodes in turn, so that one that is stale or silent delays
+// the client for only one call. The client's directory never goes back (S12).
 func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicated.Member]) {
 	for turn, failures := s.rt.Rand().IntN(1<<20), 0; s.life.Err() == nil; turn++ {
 		addresses := slices.Clone(seeds)
@@ -145,8 +145,9 @@ func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicate
 			addresses = append(addresses, m.Address)
 		}
 		t := s.table.Load()
-		l, err := s.fetchLayout(s.life, addresses[turn%len(addresses)], t.Version+1)
-		if err != nil {
+		attempt, cancel := s.attempt(s.life, failures/len(addresses))
+		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], t.Version+1)
+		if cancel(); err != nil {
 			failures++
 			_ = s.backOff(s.life, t, failures) // the loop ends if it fails
 			continue

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -41,4 +42,14 @@ func TestAdvanceToAnEarlierEraReturnsTheCurrentOne(t *testing.T) {
 	a, err := (&route{store: &Store{}, replica: r, progress: r.progress}).advance(t.Context(), shard.Advance{Era: 3})
 	require.NoError(t, err)
 	require.Equal(t, shard.Answer{Outcome: shard.Done, Era: 5}, a)
+}
+
+// The placer aborts a handoff whose source reports no leader.
+func TestALeaderThatIsElectedDuringAHandoffReportsItself(t *testing.T) {
+	r := newReplica()
+	r.Apply(1, encode(shard.Open{}))
+	r.Apply(2, encode(shard.Freeze{Handoff: shard.MaxShards}))
+	phase, _ := r.state.Phase()
+	require.Equal(t, shard.Frozen, phase)
+	require.True(t, r.usage(0, true, time.Second).leads)
 }

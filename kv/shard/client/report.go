@@ -83,7 +83,7 @@ func (r *replica) usage(number int, leads bool, elapsed time.Duration) usage {
 	}
 	var keys *kv.Frozen
 	r.mu.Lock()
-	if phase, _ := r.state.Phase(); m.debt == 0 && phase == shard.Serving && m.revision != r.state.Keys().Revision() {
+	if phase, _ := r.state.Phase(); m.debt == 0 && phase != shard.Filling && m.revision != r.state.Keys().Revision() {
 		keys = r.state.Keys().Freeze()
 	}
 	r.mu.Unlock()

@@ -220,6 +220,12 @@ func (r *route) isClosed() bool {
 	return r.closed
 }
 
+// attempt returns the context of a call to one node, which responds within two
+// intervals. Each round in which no node did allows more time, for large responses.
+func (s *Store) attempt(ctx context.Context, rounds int) (context.Context, context.CancelFunc) {
+	return s.rt.WithTimeout(ctx, s.interval*5/2<<min(rounds, 8))
+}
+
 // ask puts a question to the replicas in turn, until one responds.
 func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error) {
 	s := r.store
@@ -232,8 +238,7 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 		t := s.table.Load()
 		holders, err := r.holders()
 		for _, m := range holders {
-			// A node responds within two intervals. Later rounds allow for large responses.
-			attempt, cancel := s.rt.WithTimeout(ctx, s.interval*5/2<<min(retries, 8))
+			attempt, cancel := s.attempt(ctx, retries)
 			var response []byte
 			if response, err = s.calls.Call(attempt, m.Address, request); attempt.Err() != nil && !watches {
 				s.silent.Store(m.ID, true)

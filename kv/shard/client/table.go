@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -100,6 +101,9 @@ func (s *Store) send(ctx context.Context, r shard.Request) (shard.Answer, error)
 		// The shard has gone meanwhile, and with it the only record of the outcome.
 		// Only a Commit can have had an effect that lasts.
 		if _, commits := r.Command.(shard.Commit); commits && !errors.Is(err, replicated.ErrNotApplied) {
+			if s.closed(ctx.Err()) == nil { // err says ErrClosed, but only the route is closed
+				err = fmt.Errorf("%w: shard %d was replaced and destroyed before its response arrived", replicated.ErrUnknown, r.Shard)
+			}
 			return a, err
 		}
 	}

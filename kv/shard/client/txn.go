@@ -25,7 +25,8 @@ func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return
 
 // View is like Txn for a read-only function. It takes no locks and never aborts
 // another transaction. After a conflicting write, f runs a second time on a
-// snapshot. It runs a third time only if that snapshot is compacted.
+// snapshot. It runs again only if that snapshot is compacted, or if a shard that
+// it reads is being split, merged or moved.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, true, f) }
 
 func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error {
