@@ -52,6 +52,9 @@ type placedRun struct {
 	op func(context.Context, *cluster.Node) error
 	// leased is nil in runs without leases and watches.
 	leased *leasedKeys
+	// open starts a node, and change changes the members.
+	open   func(*cluster.Node, replicated.Config) (func(context.Context) error, error)
+	change func(context.Context, *cluster.Node, []replicated.Member) error
 }
 
 func newPlacedRun(w *sim.World) *placedRun {
@@ -65,11 +68,15 @@ func newPlacedRun(w *sim.World) *placedRun {
 			r.leased.work(n)
 		}
 	}
+	r.open, r.change = r.start, func(ctx context.Context, n *cluster.Node, after []replicated.Member) error {
+		return r.nodes[n].Change(ctx, storeMembers(after)...)
+	}
 	r.c = cluster.New(w, cluster.Application{
-		Groups: 1, Start: r.start, Serve: work,
+		Groups: 1, Serve: work,
+		Start:  func(n *cluster.Node, c replicated.Config) (func(context.Context) error, error) { return r.open(n, c) },
 		Placed: func(n *cluster.Node) []*replicated.Node { return r.stores[n].Nodes() },
 		Change: func(ctx context.Context, n *cluster.Node, after []replicated.Member) error {
-			return r.nodes[n].Change(ctx, storeMembers(after)...)
+			return r.change(ctx, n, after)
 		},
 		Remote: func(p *sim.Process, _ []*replicated.Client) {
 			n := &cluster.Node{Process: p}
