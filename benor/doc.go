@@ -3,10 +3,10 @@
 // [github.com/tenet-go/tenet/benor/group].
 //
 // There is no leader and no timeout. Nodes vote in rounds of three phases, and
-// a phase ends when a majority has voted in it. If a round favors neither value,
-// each node flips a coin. Nodes may crash and restart, but must not lie or lose
-// their storage. Once restarts have ended and a majority runs, the nodes decide
-// with probability 1, however messages are delayed.
+// a phase ends when a majority has voted in it. If a round favors neither
+// value, each node flips a coin. Nodes may crash and restart, but must not lie
+// or lose their storage. Once restarts have ended and a majority runs, the
+// nodes decide with probability 1, however messages are delayed.
 //
 // A host must do three things:
 //
