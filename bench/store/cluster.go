@@ -106,16 +106,17 @@ func (c *cluster) shards(ctx context.Context, splits ...string) (stores []*shard
 			return nil, fmt.Errorf("wait for the shards to be placed: %w", err)
 		}
 	}
-	for i, first := range stores[0].Nodes() {
-		if c.factor > 0 && i <= len(splits) { // a former static shard
+	serving := stores[0].Layout().Shards
+	for i, r := range stores[0].Replicas() {
+		if !slices.ContainsFunc(serving, func(s shard.Shard) bool { return s.Number == r.Shard }) { // a former static shard
 			continue
 		}
-		for leader, _ := first.Leader(); leader != 1; leader, _ = first.Leader() {
+		for leader, _ := r.Node.Leader(); leader != 1; leader, _ = r.Node.Leader() {
 			if leader != 0 && c.factor == 0 { // otherwise the placement policy does it
 				_ = stores[leader-1].Nodes()[i].Transfer(ctx, 1) // the next round sees whether it has worked
 			}
 			if err := drive.Sleep(ctx, poll); err != nil {
-				return nil, fmt.Errorf("node 1 does not lead shard %d: %w", i, err)
+				return nil, fmt.Errorf("node 1 does not lead shard %d: %w", r.Shard, err)
 			}
 		}
 	}

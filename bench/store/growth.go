@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,14 +98,27 @@ func (b *bench) puts(ctx context.Context, ps processes, name string, t *table) e
 				return fmt.Errorf("%s: %w", loads[i], err)
 			}
 		}
-		t.add(loads[i], fmt.Sprintf("%s | %d to %d | %s | %v", name, slices.Min(keys), slices.Max(keys), short(1e3*idle.cpu.Seconds()/idle.took.Seconds()), middle(turns)))
+		t.add(loads[i], fmt.Sprintf("%s | %d to %d | %s | %v", name, slices.Min(keys), slices.Max(keys), short(1e3*idle.cpu.Seconds()/idle.took.Seconds()), o.middle(turns)))
 	}
 	return nil
+}
+
+// middle returns the median turn of an order. If the order sets the rate, then the
+// rates differ only by chance, so the CPU time of a call decides.
+func (o *order) middle(turns []sample) sample {
+	if o.Rate == 0 {
+		return middle(turns)
+	}
+	slices.SortFunc(turns, func(a, b sample) int { return cmp.Compare(a.cpu/time.Duration(a.calls), b.cpu/time.Duration(b.calls)) })
+	return turns[len(turns)/2]
 }
 
 // handoffs measures the longest put while a full shard moves to three other
 // nodes, and then while it splits. Each turn has a new cluster.
 func (b *bench) handoffs(ctx context.Context) error {
+	if !b.wants("factor 3, 6 nodes") {
+		return nil
+	}
 	const pairOverhead = 200 // as in kv.Limits
 	c := nodeConfig{Factor: 3, Keys: shard.DefaultShardBytes / (len(keyNames(1)[0]) + len(value) + pairOverhead), Shards: 1}
 	var longest [2][]time.Duration

@@ -117,6 +117,21 @@ func TestProcessesDoTheWork(t *testing.T) {
 	}))
 }
 
+func TestAFixedRateReportsTheMedianCPU(t *testing.T) {
+	turn := func(calls int, cpu time.Duration) sample { return sample{calls: calls, took: time.Second, cpu: cpu} }
+	turns := []sample{turn(99, time.Second), turn(100, 9*time.Second), turn(101, 2*time.Second)}
+	require.Equal(t, 100, (&order{}).middle(turns).calls)
+	require.Equal(t, 101, (&order{Rate: 100}).middle(turns).calls)
+}
+
+func TestOnlySkipsOtherSystems(t *testing.T) {
+	var out strings.Builder
+	b := brief(&out)
+	b.only = "no such system"
+	require.NoError(t, b.run(t.Context(), []string{"reads", "growth", "handoff"}))
+	require.NotRegexp(t, `\| \d`, out.String())
+}
+
 func TestBadArguments(t *testing.T) {
 	require.ErrorContains(t, brief(io.Discard).run(t.Context(), []string{"ring", "rung"}), `no part is called "rung"`)
 	require.ErrorContains(t, (&bench{}).run(t.Context(), nil), "expected at least one turn")

@@ -202,8 +202,12 @@ func (b *bench) transactions(ctx context.Context) error {
 // reads measures one transaction that reads many keys of two shards, alternating
 // between them, and then writes one key.
 func (b *bench) reads(ctx context.Context) error {
+	kind := bankKinds()[0]
+	if !b.wants(kind.name) {
+		return nil
+	}
 	b.heading(0, "reads in one transaction", "time per read, µs", "CPU per read, µs")
-	return bankKinds()[0].with(ctx, b.dir, func(l *ledger) error {
+	return kind.with(ctx, b.dir, func(l *ledger) error {
 		for _, n := range []int{100, 1000, 10_000} {
 			s, err := b.measure(ctx, load{clients: 1, call: func(ctx context.Context, _ int) error { return l.bank.(tenet).readMany(ctx, n) }})
 			if err != nil {

@@ -24,8 +24,8 @@ type Node struct {
 	burst    burst
 	out      *machine.Output // during a step
 
-	// changed has the last batch that changes each partition. next is the batch of
-	// the burst, and durable the last one that is durable.
+	// changed[p] is the last batch with a record of partition p. next is the batch
+	// that the burst will become, and durable is the last acknowledged batch.
 	changed       []machine.Seq
 	next, durable machine.Seq
 
@@ -39,8 +39,9 @@ type burst struct {
 	replies []response
 }
 
-// response is a reply that waits for the next machine.Flush. Unless it is prompt,
-// it then waits until all batches are durable. So does a parcel.
+// response is a reply that waits for the next machine.Flush. A response or parcel
+// is prompt if all that it depends on is durable. Otherwise it also waits for all
+// batches up to that of the Flush.
 type response struct {
 	machine.Reply
 	prompt bool

@@ -7,11 +7,11 @@ import (
 )
 
 // Batch executes several Deliver commands in one log entry, exactly as if each had
-// its own. Its response is Done, and has the Sends of all. Release 20c9781 does not
-// have it.
+// its own. Its response has the Sends of all, and is Done even if one is Malformed.
+// Release 20c9781 does not have it.
 type Batch struct{ Commands []Deliver }
 
-// maxBatch is the number of commands from which Batched begins another Batch.
+// maxBatch is the most commands that Batched puts in one Batch.
 const maxBatch = 1024
 
 // Batched returns the requests with each run of Deliver commands for one shard
