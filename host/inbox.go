@@ -50,15 +50,16 @@ type inbox struct {
 	wake chan struct{}
 }
 
-// inboxBytes bounds the messages queued for a group whose disk is stalled.
-// Further messages are dropped, as a network may do.
-const inboxBytes = 128 << 20
+// inboxBytes and inboxEvents bound the messages queued for a group whose disk is
+// stalled. Further messages are dropped, as a network may do. The count matters
+// for tiny messages, whose events are many times their size.
+const inboxBytes, inboxEvents = 128 << 20, 1 << 18
 
 // put adds an event. It returns false if the group has stopped, or if too much
 // waits for it.
 func (b *inbox) put(e event) bool {
 	b.mu.Lock()
-	taken := !b.closed && (e.size == 0 || b.bytes < b.rt.Scale(inboxBytes))
+	taken := !b.closed && (e.size == 0 || b.bytes < b.rt.Scale(inboxBytes) && len(b.events) < inboxEvents)
 	if taken {
 		b.events = append(b.events, e)
 		b.bytes += e.size
