@@ -27,6 +27,8 @@ const (
 	chunkBytes = 256 << 10
 	// chunkTicks is how many times Config.Timeout a chunk may take.
 	chunkTicks = 8
+	// chunksPerTick is the rate that a source must keep at first.
+	chunksPerTick = 32
 )
 
 // checkpoints takes, certifies, serves and fetches snapshots.
@@ -45,11 +47,13 @@ type checkpoints struct {
 	pending     *snapshotFile // the node's newest snapshot, until it is certified
 	uncertified int           // snapshots in a row
 	source      machine.NodeID
+	slow        int // transfers that were too slow, since the node fell behind
 
 	// The remaining fields are guarded by Node.mu.
 	job    *job
 	stable format.Certificate   // of the stored snapshot
 	votes  []format.Certificate // the latest of each node
+	offers []format.Certificate // what each peer claims to store, unverified
 	// best is the highest valid certificate seen. Nothing else says how far the
 	// cluster is (scenario Y19). due is best as of one to two ticks ago.
 	best, bestAtTick, due format.Certificate
@@ -85,7 +89,7 @@ func (c *checkpoints) init(n *Node) {
 	nodes := len(n.keys.Nodes)
 	*c = checkpoints{
 		n: n, wake: newSignal(), chunks: newSignal(), free: make(chan struct{}, 1),
-		votes: make([]format.Certificate, nodes), pins: make([]*pin, nodes),
+		votes: make([]format.Certificate, nodes), offers: make([]format.Certificate, nodes), pins: make([]*pin, nodes),
 	}
 	c.source = n.id
 	c.nextSource()
@@ -164,7 +168,9 @@ func (c *checkpoints) run() {
 		if err == nil {
 			err = c.certify()
 		}
-		if err == nil && due.Height > reachable {
+		if due.Height <= reachable {
+			c.slow = 0
+		} else if err == nil {
 			err = c.fetch()
 		}
 		if err != nil && n.ctx.Err() == nil {
@@ -278,6 +284,8 @@ func (c *checkpoints) receive(from machine.NodeID, m format.Message) {
 	if m.Kind == format.Chunk && from == c.wantedFrom && m.Height == c.wanted.Height && m.Offset == c.wanted.Offset {
 		c.chunk = m
 		c.chunks.raise()
+	} else if m.Kind == format.Stable {
+		c.offers[from-1] = certificate
 	}
 	n.mu.Unlock()
 	switch {
@@ -346,22 +354,57 @@ func (c *checkpoints) unpin(all bool) {
 	}
 }
 
-// fetch tries to install the best certified snapshot from one peer. If that peer
-// fails, a later call tries the next one.
+// fetch tries to install a snapshot from one peer. The next call uses the next
+// peer even after a success, or a faulty one could keep this node behind.
 func (c *checkpoints) fetch() error {
+	defer c.nextSource()
 	n := c.n
 	n.mu.Lock()
-	certificate := c.best
+	best, offer := c.best, c.offers[c.source-1]
 	n.mu.Unlock()
+	if err := c.transfer(best); err != nil {
+		return err
+	}
+	// A faulty node can complete the certificate of a snapshot that its only
+	// correct signer has discarded. Then no correct node serves best.
+	if offer.Height < best.Height && c.needs(offer) && n.keys.VerifyCertificate(offer, n.keys.Faulty()+1) {
+		return c.transfer(offer)
+	}
+	return nil
+}
+
+// needs reports whether a snapshot is beyond the blocks that the node has.
+func (c *checkpoints) needs(certificate format.Certificate) bool {
+	c.n.mu.Lock()
+	defer c.n.mu.Unlock()
+	return certificate.Height > c.n.backlog.reachable()
+}
+
+// transfer fetches and installs a snapshot. It gives up if the source fails or is
+// too slow, or if the node catches up by blocks. The required rate halves after
+// f+1 slow transfers, so that a slow network is no obstacle.
+func (c *checkpoints) transfer(certificate format.Certificate) error {
+	n := c.n
+	perChunk := chunkTicks * n.timeout
+	if halvings := c.slow / (n.keys.Faulty() + 1); halvings < 8 {
+		perChunk = n.timeout / chunksPerTick << halvings
+	}
 	f, err := c.store.create(n.ctx, "fetched")
 	if err != nil {
 		return err
 	}
 	defer f.close()
-	for reported := n.rt.Now(); f.size < certificate.Size; {
+	deadline := n.rt.Now().Add(chunkTicks * n.timeout)
+	for reported := n.rt.Now(); f.size < certificate.Size; deadline = deadline.Add(perChunk) {
+		if !c.needs(certificate) {
+			return nil
+		} else if n.rt.Now().After(deadline) {
+			c.slow++
+			n.logger.Info("a peer sends a snapshot too slowly: trying the next peer", "from", c.source, "bytes", f.size, "of", certificate.Size)
+			return nil
+		}
 		data := c.request(certificate.Height, f.size)
 		if uint64(len(data)) != min(uint64(n.rt.Buffer(chunkBytes)), certificate.Size-f.size) {
-			c.nextSource()
 			return nil
 		}
 		n.rt.Reach(markChunk)
@@ -377,7 +420,6 @@ func (c *checkpoints) fetch() error {
 	if f.describe(certificate.Checkpoint) != certificate.Snapshot {
 		n.rt.Reach(markRejected)
 		n.logger.Warn("a peer has sent a snapshot with the wrong hash: trying the next peer", "from", c.source, "height", certificate.Height)
-		c.nextSource()
 		return nil
 	}
 	if err := c.publish(f, certificate); err != nil {

@@ -25,7 +25,7 @@ type ClientConfig struct {
 	// Members is the cluster's membership.
 	Members Membership
 	// Key is the private key of one of Members.Clients. Up to 16 clients may use
-	// one key at a time.
+	// one key at a time. They must trust each other.
 	Key ed25519.PrivateKey
 	// Network replaces TCP if it is not nil.
 	Network transport.Network

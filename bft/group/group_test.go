@@ -20,6 +20,8 @@ import (
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/bft/group"
 	"github.com/tenet-go/tenet/bft/group/grouptest"
+	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/bft/group/internal/hook"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/loopback"
 	"github.com/tenet-go/tenet/machine"
@@ -58,7 +60,7 @@ type cluster struct {
 	*testing.T
 	ctx     context.Context
 	members group.Membership
-	lies    grouptest.Lies
+	faulty  transport.Network // of node 4
 	dir     string
 	nodes   [5]*group.Node
 	apps    [5]*tally
@@ -69,7 +71,7 @@ func newCluster(t *testing.T, lies grouptest.Lies, checkpointBlocks uint32, runn
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
-	c := &cluster{T: t, ctx: ctx, members: grouptest.Members(addresses, 1), lies: lies, dir: t.TempDir()}
+	c := &cluster{T: t, ctx: ctx, members: grouptest.Members(addresses, 1), faulty: grouptest.Liar(transport.TCP, lies), dir: t.TempDir()}
 	c.members.CheckpointBlocks = checkpointBlocks
 	for _, id := range running {
 		c.start(id)
@@ -82,7 +84,7 @@ func (c *cluster) start(id int) {
 		Members: c.members, Key: grouptest.Key("node", id), Dir: filepath.Join(c.dir, strconv.Itoa(id)), Timeout: 50 * time.Millisecond, SegmentBytes: 1 << 20,
 	}
 	if id == 4 {
-		config.Network = grouptest.Liar(transport.TCP, c.lies)
+		config.Network = c.faulty
 	}
 	c.apps[id] = &tally{}
 	node, err := group.Start(c.apps[id], config)
@@ -120,6 +122,15 @@ func (c *cluster) awaitCount(id, want int) {
 	c.await("the node catches up", func() (ok bool) { return c.nodes[id].ReadStale(func() { ok = c.apps[id].count == want }) == nil && ok })
 }
 
+// truncate applies commands until nodes 1, 2 and 4 have truncated their logs.
+func (c *cluster) truncate(client *group.Client) (count int) {
+	for c.nodes[1].Status().Truncated == 0 || c.nodes[2].Status().Truncated == 0 || c.nodes[4].Status().Truncated == 0 {
+		count++
+		c.expect(count, client.Do)
+	}
+	return count
+}
+
 func TestScenarioY10_AFaultyLeaderCannotBlockReads(t *testing.T) {
 	c := newCluster(t, grouptest.Censor|grouptest.Withhold|grouptest.Deceive, 0, 1, 2, 3, 4)
 	client := c.client()
@@ -133,11 +144,8 @@ func TestScenarioY10_AFaultyLeaderCannotBlockReads(t *testing.T) {
 // serves false chunks (Y20). It applies each command once (Y17).
 func TestScenarioY17_Y19_Y20_CatchUpTrustsOnlyCertifiedSnapshots(t *testing.T) {
 	c := newCluster(t, grouptest.Corrupt, 8, 1, 2, 4)
-	client, count := c.client(), 0
-	for c.nodes[1].Status().Truncated == 0 || c.nodes[2].Status().Truncated == 0 || c.nodes[4].Status().Truncated == 0 {
-		count++
-		c.expect(count, client.Do)
-	}
+	client := c.client()
+	count := c.truncate(client)
 	c.start(3)
 	c.awaitCount(3, count)
 
@@ -152,6 +160,44 @@ func TestScenarioY17_Y19_Y20_CatchUpTrustsOnlyCertifiedSnapshots(t *testing.T) {
 	c.stop(1)
 	c.expect(count+1, client.Do)
 	c.awaitCount(3, count+1)
+}
+
+// drip is the network of a node that sends each chunk just within its timeout.
+type drip struct {
+	transport.Network
+	mu      sync.Mutex
+	offsets []uint64
+}
+
+func (d *drip) Hooks(*format.Keys) hook.Set {
+	return hook.Set{Tell: func(m *format.Message) {
+		if m.Kind == format.Chunk && m.Data != "" {
+			d.mu.Lock()
+			d.offsets = append(d.offsets, m.Offset)
+			d.mu.Unlock()
+			time.Sleep(300 * time.Millisecond)
+		}
+	}}
+}
+
+func TestAFaultyPeerCannotKeepANodeBehind(t *testing.T) {
+	c, slow := newCluster(t, 0, 8, 1, 2), &drip{Network: transport.TCP}
+	c.faulty = slow
+	c.start(4)
+	count := c.truncate(c.client())
+	c.start(3)
+	c.awaitCount(3, count)
+	slow.mu.Lock()
+	first := slow.offsets[:min(len(slow.offsets), 3)]
+	slow.mu.Unlock()
+	require.NotEqual(t, []uint64{0, 256 << 10, 512 << 10}, first, "node 3 has waited for all chunks of the slow peer")
+
+	c.await("node 3 needs its snapshot", func() bool { return c.nodes[3].Status().Truncated > 0 })
+	c.stop(3)
+	require.NoError(t, os.Remove(filepath.Join(c.dir, "3", "snapshots", "certified")))
+	c.start(3)
+	group.AnnounceDiscarded(c.nodes[3], grouptest.Key("node", 1), grouptest.Key("node", 2))
+	c.awaitCount(3, count)
 }
 
 func TestProofsSurviveARestartAndConvinceOnlyThisCluster(t *testing.T) {

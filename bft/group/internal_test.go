@@ -8,9 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // PeerNetwork returns the network that a node with this key gives its host.
@@ -18,6 +20,24 @@ func PeerNetwork(t *testing.T, m Membership, key ed25519.PrivateKey) transport.N
 	e, err := newEndpoint(&m, key, nil)
 	require.NoError(t, err)
 	return peerNetwork{e, func(int, net.Conn) {}}
+}
+
+// AnnounceDiscarded gives n a valid certificate, signed by the keys of nodes 1
+// and 2, of a snapshot that no node stores.
+func AnnounceDiscarded(n *Node, keys ...ed25519.PrivateKey) {
+	c, signer := format.Certificate{Snapshot: format.Snapshot{Checkpoint: bft.Checkpoint{Height: 1 << 20}, Size: 1}}, *n.keys
+	for i, key := range keys {
+		signer.Own = key
+		c.Signatures = append(c.Signatures, bft.Signature{Signer: machine.NodeID(i + 1), Bytes: signer.SignSnapshot(c.Snapshot)})
+	}
+	n.checkpoints.receive(4, format.Message{Kind: format.Stable, Certificate: c})
+}
+
+func TestABlockThatASnapshotCoversFreesThePool(t *testing.T) {
+	n := &Node{pool: pool{entries: map[format.Signed]*pooled{}, used: make([]int, 1)}, backlog: backlog{executed: 8}}
+	n.pool.add(&format.Batch{Signed: "x"})
+	application{n}.Apply(bft.Commit{Checkpoint: bft.Checkpoint{Height: 8}, Commands: []string{"x"}})
+	require.Zero(t, n.pool.used[0])
 }
 
 func TestReplayedBatchesChangeNoSession(t *testing.T) {

@@ -291,7 +291,9 @@ func (a application) Apply(command machine.Command) {
 	case bft.Commit:
 		a.backlog.add(c)
 		for _, s := range c.Commands {
-			if e := a.pool.entries[format.Signed(s)]; e != nil {
+			if c.Height <= a.backlog.executed { // a snapshot covers it, so it is never executed
+				a.pool.remove(format.Signed(s))
+			} else if e := a.pool.entries[format.Signed(s)]; e != nil {
 				e.committed = true
 			}
 		}
