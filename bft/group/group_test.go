@@ -61,6 +61,7 @@ type cluster struct {
 	ctx     context.Context
 	members group.Membership
 	faulty  transport.Network // of node 4
+	timeout time.Duration
 	dir     string
 	nodes   [5]*group.Node
 	apps    [5]*tally
@@ -72,7 +73,7 @@ func newCluster(t *testing.T, lies grouptest.Lies, checkpointBlocks uint32, runn
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
 	c := &cluster{T: t, ctx: ctx, members: grouptest.Members(addresses, 1), faulty: grouptest.Liar(transport.TCP, lies), dir: t.TempDir()}
-	c.members.CheckpointBlocks = checkpointBlocks
+	c.members.CheckpointBlocks, c.timeout = checkpointBlocks, 50*time.Millisecond
 	for _, id := range running {
 		c.start(id)
 	}
@@ -81,7 +82,7 @@ func newCluster(t *testing.T, lies grouptest.Lies, checkpointBlocks uint32, runn
 
 func (c *cluster) start(id int) {
 	config := group.Config{
-		Members: c.members, Key: grouptest.Key("node", id), Dir: filepath.Join(c.dir, strconv.Itoa(id)), Timeout: 50 * time.Millisecond, SegmentBytes: 1 << 20,
+		Members: c.members, Key: grouptest.Key("node", id), Dir: filepath.Join(c.dir, strconv.Itoa(id)), Timeout: c.timeout, SegmentBytes: 1 << 20,
 	}
 	if id == 4 {
 		config.Network = c.faulty
@@ -219,7 +220,11 @@ func TestProofsSurviveARestartAndConvinceOnlyThisCluster(t *testing.T) {
 }
 
 func TestLimitsOfCalls(t *testing.T) {
-	c := newCluster(t, 0, 0, 1, 2, 3)
+	c := newCluster(t, 0, 0)
+	c.timeout = time.Second // on a slow machine, most views would time out
+	for id := 1; id <= 4; id++ {
+		c.start(id)
+	}
 	client := c.client()
 	var all sync.WaitGroup
 	for range 4 { // their results do not fit in one response

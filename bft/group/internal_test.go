@@ -82,8 +82,18 @@ func TestAClientCannotFillThePoolOfAnother(t *testing.T) {
 	require.True(t, p.wants(&format.Batch{ID: format.ID{Session: format.Session{Client: 1}}, Signed: format.Signed(strings.Repeat("y", format.MaxBatch))}))
 	p.remove("x")
 	require.True(t, p.wants(b))
-	require.Empty(t, p.tick())
-	require.Len(t, p.tick(), len(p.entries))
+}
+
+func TestAWaitingBatchIsForwardedLessAndLessOften(t *testing.T) {
+	p := pool{entries: map[format.Signed]*pooled{}, used: make([]int, 1)}
+	p.add(&format.Batch{Signed: "x"})
+	var forwarded []int
+	for tick := 1; tick <= 200; tick++ {
+		if len(p.tick()) > 0 {
+			forwarded = append(forwarded, tick)
+		}
+	}
+	require.Equal(t, []int{2, 6, 14, 30, 62, 126, 190}, forwarded)
 }
 
 func FuzzDecoders(f *testing.F) {

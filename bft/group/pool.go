@@ -23,7 +23,8 @@ type pooled struct {
 	signed    format.Signed // "" after its removal
 	client    uint32
 	committed bool
-	ticks     int
+	// It is overdue when ticks reaches patience.
+	ticks, patience int
 }
 
 // cost exceeds what the core counts for a command.
@@ -35,7 +36,7 @@ func (p *pool) wants(b *format.Batch) bool {
 }
 
 func (p *pool) add(b *format.Batch) {
-	e := &pooled{signed: b.Signed, client: b.Client}
+	e := &pooled{signed: b.Signed, client: b.Client, patience: 2}
 	p.entries[b.Signed], p.order = e, append(p.order, e)
 	p.used[b.Client] += cost(b.Signed)
 }
@@ -48,14 +49,16 @@ func (p *pool) remove(s format.Signed) {
 	}
 }
 
-// tick returns uncommitted batches that have waited for two ticks since they
-// arrived or were last returned, up to about one block.
+// tick returns uncommitted batches that have waited for two ticks, up to about
+// one block. The wait doubles with each return, up to 64 ticks: at a constant
+// rate, the copies would fill a slow link and delay the votes without end.
 func (p *pool) tick() (overdue []format.Signed) {
 	p.order = slices.DeleteFunc(p.order, func(e *pooled) bool { return e.signed == "" })
 	room := format.MaxBlock
 	for _, e := range p.order {
-		if e.ticks++; e.ticks >= 2 && !e.committed && room > 0 {
+		if e.ticks++; e.ticks >= e.patience && !e.committed && room > 0 {
 			overdue, e.ticks, room = append(overdue, e.signed), 0, room-len(e.signed)
+			e.patience = min(2*e.patience, 64)
 		}
 	}
 	return overdue
