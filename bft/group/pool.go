@@ -23,8 +23,8 @@ type pooled struct {
 	signed    format.Signed // "" after its removal
 	client    uint32
 	committed bool
-	// It is overdue when ticks reaches patience.
-	ticks, patience int
+	// It is overdue when ticks reaches limit.
+	ticks, limit int
 }
 
 // cost exceeds what the core counts for a command.
@@ -36,7 +36,7 @@ func (p *pool) wants(b *format.Batch) bool {
 }
 
 func (p *pool) add(b *format.Batch) {
-	e := &pooled{signed: b.Signed, client: b.Client, patience: 2}
+	e := &pooled{signed: b.Signed, client: b.Client, limit: 2}
 	p.entries[b.Signed], p.order = e, append(p.order, e)
 	p.used[b.Client] += cost(b.Signed)
 }
@@ -56,9 +56,9 @@ func (p *pool) tick() (overdue []format.Signed) {
 	p.order = slices.DeleteFunc(p.order, func(e *pooled) bool { return e.signed == "" })
 	room := format.MaxBlock
 	for _, e := range p.order {
-		if e.ticks++; e.ticks >= e.patience && !e.committed && room > 0 {
+		if e.ticks++; e.ticks >= e.limit && !e.committed && room > 0 {
 			overdue, e.ticks, room = append(overdue, e.signed), 0, room-len(e.signed)
-			e.patience = min(2*e.patience, 64)
+			e.limit = min(2*e.limit, 64)
 		}
 	}
 	return overdue

@@ -108,7 +108,8 @@ func (s *Store) Members(ctx context.Context) (members []Member, _ error) {
 }
 
 // announceLeaving tells the members which nodes must take no more writes from
-// remote clients. It does not wait long for those that are down.
+// remote clients. It does not wait long for those that are down, and ignores
+// failures: a node that misses the call keeps taking such writes.
 func (s *Store) announceLeaving(ctx context.Context, members []replicated.Member, leave []machine.NodeID) {
 	ctx, cancel := s.rt.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -187,7 +187,8 @@ func addLearners(ctx context.Context, n *cluster.Node, after []replicated.Member
 
 func doNothing(context.Context, *cluster.Node) error { return nil }
 
-// TestScaling prints the table of docs/placement.md, and checks that it is flat.
+// TestScaling prints the table of docs/placement.md. It checks each size against
+// fixed, loose bounds, and does not compare the sizes with each other.
 func TestScaling(t *testing.T) {
 	sizes := *scalingNodes
 	if sizes == "" {

@@ -118,7 +118,7 @@ func Evidence() *evidence.Protocol {
 			},
 			Runs: runs(12, 5000), Quick: runs(20, 20), AskEvery: 40 * time.Millisecond,
 		},
-		Planted:   planted(),
+		Planted:   injectedBugs(),
 		Processes: processes.Growth,
 	}
 	for _, m := range models {
@@ -127,8 +127,8 @@ func Evidence() *evidence.Protocol {
 	return p
 }
 
-// planted returns a bug for each property.
-func planted() []evidence.Planted {
+// injectedBugs returns a bug for each property.
+func injectedBugs() []evidence.Planted {
 	bug := func(name, property string, model int, d evidence.Disguise) evidence.Planted {
 		return evidence.Planted{Name: name, Property: property, Sound: bounds.Bind(system, models[model].config), Bug: d}
 	}
