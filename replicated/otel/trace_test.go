@@ -115,7 +115,7 @@ func TestAPutIsTracedToAShardOnAnotherNode(t *testing.T) {
 				Tracer: otel.NewTracer(provider(sdk.NeverSample())), // so that the store's own commands are not recorded
 			}})
 			require.NoError(t, err)
-			defer func() { require.NoError(t, store.Close(t.Context())) }()
+			t.Cleanup(func() { require.NoError(t, store.Close(context.Background())) })
 			stores[id] = store
 		}
 		time.Sleep(20 * time.Second) // virtual: the keys are placed
