@@ -14,7 +14,7 @@ func (s *step) retransmit() {
 	}
 	for i := range s.state.rounds {
 		r := &s.state.rounds[i]
-		r.fetched = false
+		r.fetchIn = max(r.fetchIn, 1) - 1
 		for _, v := range r.votes {
 			if v.Signer == s.id && r.certs[v.Kind] == nil {
 				s.send(v)
@@ -78,11 +78,13 @@ func (s *step) handleStatus(from machine.NodeID, m Status) {
 	}
 }
 
-// fetch requests each missing block once per retransmission period.
+// fetch requests the missing blocks. The wait doubles with each request: at a
+// constant rate, the copies of a block would fill a slow link.
 func (s *step) fetch() {
 	for i := range s.state.rounds {
-		if r := &s.state.rounds[i]; r.missing() && !r.fetched {
-			r.fetched = true
+		if r := &s.state.rounds[i]; r.missing() && r.fetchIn == 0 {
+			r.fetchEvery = min(max(2*r.fetchEvery, 1), maxFetchPeriods)
+			r.fetchIn = r.fetchEvery
 			s.send(Fetch{r.certified}, s.sources...)
 		}
 	}

@@ -1,7 +1,9 @@
 package bft
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -118,7 +120,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	b = n.journal.AppendTo(n.state.AppendTo(wire.AppendUint(b, n.id)))
 	b = wire.AppendUint(b, len(n.state.rounds))
 	for _, r := range n.state.rounds {
-		b = append(r.certified.appendTo(b), wire.Bit(r.fetched), wire.Bit(r.proposal != nil))
+		b = append(r.certified.appendTo(b), r.fetchEvery, r.fetchIn, wire.Bit(r.proposal != nil))
 		if r.proposal != nil {
 			b = r.proposal.ref().appendTo(b)
 		}
@@ -131,18 +133,26 @@ func (n *Node) AppendTo(b []byte) []byte {
 }
 
 // Codec decodes messages and records. It is a machine.Codec.
-type Codec struct{}
+//
+// It rejects blocks, certificates and signatures that exceed the protocol's
+// limits. So a decoded block or proposal holds at most 17/16 of MaxBlockBytes
+// plus a signature, and any other value at most 1 MiB, however short its
+// encoding is. The commands of a block share their memory.
+type Codec struct {
+	// MaxBlockBytes must equal Config.MaxBlockBytes. 0 means 1 MiB.
+	MaxBlockBytes int
+}
 
 // DecodeMessage decodes a message. It does not verify signatures.
-func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
+func (c Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	r := wire.NewReader(b)
-	return wire.Finish[machine.Message](r, "bft: message", read(r, tagVote, tagCertificate, tagProposal, tagBlock, tagFetch, tagStatus))
+	return wire.Finish[machine.Message](r, "bft: message", c.read(r, tagVote, tagCertificate, tagProposal, tagBlock, tagFetch, tagStatus))
 }
 
 // DecodeRecord decodes a record.
-func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
+func (c Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := read(r, tagVote, tagCertificate, tagBlock, tagCompact, tagEquivocation)
+	record := c.read(r, tagVote, tagCertificate, tagBlock, tagCompact, tagEquivocation)
 	if block, ok := record.(Block); ok {
 		record = &hashed{block, block.Ref().Digest}
 	}
@@ -150,7 +160,7 @@ func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 }
 
 // read reads a value that has one of these tags, or fails and returns nil.
-func read(r *wire.Reader, tags ...byte) machine.Data {
+func (c Codec) read(r *wire.Reader, tags ...byte) machine.Data {
 	tag := r.Byte("the type")
 	if !slices.Contains(tags, tag) {
 		r.Fail("unexpected type %d", tag)
@@ -160,16 +170,12 @@ func read(r *wire.Reader, tags ...byte) machine.Data {
 	case tagVote:
 		return Vote{readStatement(r), readSignature(r)}
 	case tagCertificate:
-		c := Certificate{Statement: readStatement(r)}
-		c.Signatures = readList(r, r.CountOf("the signatures", 2), readSignature)
-		return c
+		return Certificate{readStatement(r), readList(r, "the number of signatures", maxNodes, readSignature)}
 	case tagProposal:
-		b, _ := read(r, tagBlock).(Block)
-		return Proposal{b, r.String("the signature")}
+		b, _ := c.read(r, tagBlock).(Block)
+		return Proposal{b, strings.Clone(readSignatureBytes(r))} // a vote must not keep the block in memory
 	case tagBlock:
-		b := Block{View: r.Uvarint("the view"), Parent: readRef(r)}
-		b.Commands = readList(r, r.Count("the commands"), func(r *wire.Reader) string { return r.String("a command") })
-		return b
+		return readBlock(r, cmp.Or(c.MaxBlockBytes, defaultBlockBytes))
 	case tagFetch:
 		return Fetch{readRef(r)}
 	case tagStatus:
@@ -177,18 +183,37 @@ func read(r *wire.Reader, tags ...byte) machine.Data {
 	case tagCompact:
 		return Compact{Checkpoint{r.Uvarint("the height"), readRef(r)}}
 	default:
-		first, _ := read(r, tagVote).(Vote)
-		second, _ := read(r, tagVote).(Vote)
+		first, _ := c.read(r, tagVote).(Vote)
+		second, _ := c.read(r, tagVote).(Vote)
 		return Equivocation{first, second}
 	}
 }
 
-func readList[T any](r *wire.Reader, count int, element func(*wire.Reader) T) []T {
-	list := slices.Grow([]T(nil), count)
+// readList reads at most limit elements. The input's length is no sufficient
+// limit, because an element may be much larger in memory than in its encoding.
+func readList[T any](r *wire.Reader, what string, limit int, element func(*wire.Reader) T) []T {
+	count := r.Count(what)
+	if count > limit {
+		r.Fail("%s is %d, expected at most %d", what, count, limit)
+	}
+	if count == 0 || r.Failed() {
+		return nil
+	}
+	list := make([]T, 0, count)
 	for len(list) < count && !r.Failed() {
 		list = append(list, element(r))
 	}
 	return list
+}
+
+func readBlock(r *wire.Reader, maxBytes int) Block {
+	b := Block{View: r.Uvarint("the view"), Parent: readRef(r)}
+	r.ShareStrings()
+	b.Commands = readList(r, "the number of commands", maxBytes/commandOverhead, func(r *wire.Reader) string { return r.String("a command") })
+	if size := b.size(); size > maxBytes {
+		r.Fail("the commands count as %d bytes, but MaxBlockBytes is %d", size, maxBytes)
+	}
+	return b
 }
 
 func readRef(r *wire.Reader) Ref {
@@ -205,4 +230,12 @@ func readStatement(r *wire.Reader) Statement {
 	return Statement{Kind(r.AtMost("the kind of vote", uint64(Finalize))), readRef(r)}
 }
 
-func readSignature(r *wire.Reader) Signature { return Signature{r.Node(), r.String("the signature")} }
+func readSignature(r *wire.Reader) Signature { return Signature{r.Node(), readSignatureBytes(r)} }
+
+func readSignatureBytes(r *wire.Reader) string {
+	s := r.String("the signature")
+	if len(s) > maxSignatureBytes {
+		r.Fail("the signature has %d bytes, expected at most %d", len(s), maxSignatureBytes)
+	}
+	return s
+}

@@ -13,7 +13,8 @@ import (
 
 // Keys signs and verifies votes. Both methods must be deterministic.
 type Keys interface {
-	// Sign signs a statement as a node that this process runs.
+	// Sign signs a statement as a node that this process runs. A signature has
+	// at most 1,024 bytes.
 	Sign(s Statement, signer machine.NodeID) Signature
 	// Verify reports whether the signature is valid for the statement. It must
 	// accept any input, and reject signers that are not members.

@@ -5,6 +5,8 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"math"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -189,6 +191,53 @@ func TestFaultyPeerCannotExhaustMemory(t *testing.T) {
 		require.LessOrEqual(t, len(r.votes), 3)
 	}
 	require.Len(t, s.applied, 1, "one proof of equivocation")
+}
+
+func TestDecodedMessagesAreLimited(t *testing.T) {
+	const mib = 1 << 20
+	block := func(count, size int) Block {
+		return Block{Commands: slices.Repeat([]string{strings.Repeat("x", size)}, count)}
+	}
+	signature := strings.Repeat("s", maxSignatureBytes)
+	for name, c := range map[string]struct {
+		machine.Message
+		accepted bool
+	}{
+		"a block of empty commands":    {block(mib/16, 0), true},
+		"a proposal of short commands": {Proposal{block(mib/49, 33), signature}, true},
+		"one command":                  {block(1, mib-16), true},
+		"the largest certificate":      {Certificate{Signatures: slices.Repeat([]Signature{{1, signature}}, maxNodes)}, true},
+		"one command too many":         {block(mib/16+1, 0), false},
+		"one byte too many":            {block(1, mib-15), false},
+		"1 MiB of empty commands":      {Proposal{Block: block(mib, 0)}, false},
+		"1 MiB of empty signatures":    {Certificate{Signatures: make([]Signature, mib/2)}, false},
+		"a proposal's long signature":  {Proposal{Signature: signature + "s"}, false},
+		"a vote's long signature":      {Vote{Signature: Signature{1, signature + "s"}}, false},
+	} {
+		b := c.AppendTo(nil)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := Codec{}.DecodeMessage(b)
+		runtime.ReadMemStats(&after)
+		require.Equal(t, c.accepted, err == nil, "%s: %v", name, err)
+		require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(mib*17/16+32<<10), name)
+	}
+	_, err := Codec{MaxBlockBytes: 2 * mib}.DecodeMessage(block(1, mib).AppendTo(nil))
+	require.NoError(t, err)
+}
+
+func TestAMissingBlockIsFetchedLessAndLessOften(t *testing.T) {
+	s, fetch := newSubject(t, 4), machine.Message(Fetch{first.Ref()})
+	require.Contains(t, s.get(s.cert(Notarize, first.Ref())), fetch)
+	var fetched []int
+	for period := 1; period <= 50; period++ {
+		for _, m := range s.sent(machine.Fire{Timer: RetransmitTimer{}}) {
+			if m == fetch {
+				fetched = append(fetched, period)
+			}
+		}
+	}
+	require.Equal(t, []int{1, 3, 7, 15, 31, 47}, fetched)
 }
 
 func TestResponsesThatWaitForTheDiskAreLimited(t *testing.T) {

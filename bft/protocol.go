@@ -21,12 +21,19 @@ const (
 	catchUpBlocks, catchUpSize = 64, 4
 	// maxHeld limits the responses to one peer that wait for one write.
 	maxHeld = 1024
+	// maxFetchPeriods limits the retransmission periods between two requests for
+	// a block.
+	maxFetchPeriods = 16
+	// maxNodes and maxSignatureBytes bound the memory of a certificate.
+	maxNodes, maxSignatureBytes = 1000, 1024
+	defaultBlockBytes           = 1 << 20
 )
 
 // Config describes a cluster. Nodes and MaxBlockBytes must be equal on all
 // nodes, and must never change.
 type Config struct {
-	// Nodes are the members. It takes 3f+1 of them to tolerate f faulty ones.
+	// Nodes are the members, at most 1,000. It takes 3f+1 of them to tolerate f
+	// faulty ones.
 	Nodes []machine.NodeID
 	// Keys signs and verifies votes; see [Ed25519].
 	Keys Keys
@@ -36,7 +43,7 @@ type Config struct {
 	// times its value. 0 means 500 ms.
 	Timeout time.Duration
 	// MaxBlockBytes limits the commands of a block, each of which counts as its
-	// length plus 16. 0 means 1 MiB.
+	// length plus 16. 0 means 1 MiB. The [Codec] needs the same value.
 	MaxBlockBytes int
 	// MaxQueueBytes limits the queued commands likewise. 0 means 16 blocks.
 	MaxQueueBytes int
@@ -51,7 +58,7 @@ type Protocol struct{ config Config }
 func New(c Config) (*Protocol, error) {
 	c.Nodes = slices.Sorted(slices.Values(c.Nodes))
 	c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond)
-	c.MaxBlockBytes = cmp.Or(c.MaxBlockBytes, 1<<20)
+	c.MaxBlockBytes = cmp.Or(c.MaxBlockBytes, defaultBlockBytes)
 	c.MaxQueueBytes = cmp.Or(c.MaxQueueBytes, 16*c.MaxBlockBytes)
 	var wrong []error
 	require := func(ok bool, format string, args ...any) {
@@ -59,7 +66,7 @@ func New(c Config) (*Protocol, error) {
 			wrong = append(wrong, fmt.Errorf(format, args...))
 		}
 	}
-	require(len(c.Nodes) > 0, "there are no nodes")
+	require(len(c.Nodes) > 0 && len(c.Nodes) <= maxNodes, "there are %d nodes, expected 1 to %d", len(c.Nodes), maxNodes)
 	require(len(slices.Compact(slices.Clone(c.Nodes))) == len(c.Nodes), "a node is listed twice in %v", c.Nodes)
 	require(c.Keys != nil, "there are no keys")
 	require(c.Timeout > 0 && c.Timeout <= time.Hour, "Timeout is %v, expected 0 to 1h", c.Timeout)

@@ -49,7 +49,9 @@ type round struct {
 
 	// These fields are volatile.
 	proposal *hashed
-	fetched  bool
+	// A missing block is requested every fetchEvery retransmission periods, next
+	// in fetchIn.
+	fetchEvery, fetchIn uint8
 }
 
 // missing reports whether the node lacks the view's certified block.

@@ -3,6 +3,7 @@ package group
 import (
 	"crypto/ed25519"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,6 +95,20 @@ func TestAWaitingBatchIsForwardedLessAndLessOften(t *testing.T) {
 		}
 	}
 	require.Equal(t, []int{2, 6, 14, 30, 62, 126, 190}, forwarded)
+}
+
+func TestDecodersRejectLongLists(t *testing.T) {
+	for over := range 2 {
+		_, err := format.DecodeBatch(format.Signed(wire.AppendList(format.ID{}.AppendTo(make([]byte, 64)), make([]format.Op, format.MaxOps+over))))
+		require.Equal(t, over == 0, err == nil, err)
+		_, err = format.DecodeResponse(format.Response{Results: make([]format.Result, format.MaxOps+over)}.Encode())
+		require.Equal(t, over == 0, err == nil, err)
+		for count, size := range map[int]int{format.MaxNodes + over: 64, 1: 64 + over} {
+			c := format.Certificate{Signatures: slices.Repeat([]bft.Signature{{Bytes: strings.Repeat("s", size)}}, count)}
+			_, err = format.DecodeMessage(format.Message{Certificate: c}.AppendTo(nil))
+			require.Equal(t, over == 0, err == nil, err)
+		}
+	}
 }
 
 func FuzzDecoders(f *testing.F) {

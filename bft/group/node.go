@@ -106,7 +106,7 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 		n.cancel()
 		return nil, err
 	}
-	if n.group, err = n.host.Recover(host.GroupConfig{Protocol: protocol, Codec: bft.Codec{}}); err == nil {
+	if n.group, err = n.host.Recover(host.GroupConfig{Protocol: protocol, Codec: bft.Codec{MaxBlockBytes: format.MaxBlock}}); err == nil {
 		err = n.checkpoints.open(&c)
 	}
 	if err == nil {
@@ -327,8 +327,10 @@ func (a application) Stepped(m machine.Machine) {
 	}
 }
 
-// burstMessages is divided among the nodes. Messages of two bursts can be in the
-// host's inbox, which drops messages from all peers beyond 128 MiB.
+// burstMessages is divided among the nodes. Beyond its share, a peer adds one
+// message to a burst on each of its two connections. Messages of two bursts can
+// be in memory, and bft.Codec limits each to about a block. The host's inbox
+// drops messages from all peers beyond 128 MiB.
 const burstMessages = 48
 
 // Ignores implements host.Filter. It stops reading from a peer that has used its

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"crypto/ed25519"
 	"fmt"
 
 	"github.com/tenet-go/tenet/bft"
@@ -65,7 +66,11 @@ func ReadCertificate(r *wire.Reader) (c Certificate) {
 		}
 	}
 	for range count(r, "signatures", MaxNodes) {
-		c.Signatures = append(c.Signatures, bft.Signature{Signer: r.Node(), Bytes: r.String("signature")})
+		s := bft.Signature{Signer: r.Node(), Bytes: r.String("signature")}
+		if len(s.Bytes) != ed25519.SignatureSize {
+			r.Fail("a signature has %d bytes, expected %d", len(s.Bytes), ed25519.SignatureSize)
+		}
+		c.Signatures = append(c.Signatures, s)
 	}
 	return c
 }
