@@ -125,7 +125,7 @@ func compare(ctx context.Context, sign, verify time.Duration, systems []system) 
 			slices.SortFunc(samples[i], func(a, b sample) int { return cmp.Compare(a.rate, b.rate) })
 			m, limit := samples[i][*rounds/2], ""
 			if s.batches != nil {
-				perBlock, perBatch := 4*(2*sign+4*verify), 5*sign+6*verify
+				perBlock, perBatch := 4*(2*sign+4*verify), sign+4*verify
 				limit = fmt.Sprintf("%.0f", float64(cores*clients)/(perBlock+time.Duration(s.batches(clients))*perBatch).Seconds())
 			}
 			fmt.Printf("| %d | %s | %.0f | %.2f | %.2f | %.1f | %s |\n",

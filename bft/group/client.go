@@ -39,27 +39,28 @@ const (
 )
 
 // Client executes commands and queries, and trusts no single node. It is safe
-// for concurrent use. Concurrent calls share a batch and its signatures, so a
+// for concurrent use. Concurrent calls share a batch and its signature, so a
 // process should have one Client.
 type Client struct {
 	*endpoint
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sched.WaitGroup
-	wake    signal // a call or a response has arrived
+	wake    signal // a call has arrived, or f+1 equal responses
 	links   []*link
 
 	mu    sync.Mutex
 	queue []*call
-	// sent is the encoding of the batch in flight, or "".
-	sent format.Signed
+	// sent is the encoding of the batch in flight, and prefix that of its ID, with
+	// which its responses begin. Both are "" if there is none.
+	sent, prefix string
 }
 
 // link is the client's state for one node, guarded by Client.mu.
 type link struct {
 	send     signal
-	response format.Signed // the latest, until it is checked
-	err      error         // why there is no connection
+	response string // the latest to the batch in flight
+	err      error  // why there is no connection
 }
 
 type call struct {
@@ -106,13 +107,13 @@ func NewClient(config ClientConfig) (*Client, error) {
 }
 
 // Do applies a command at most once, and exactly once if it returns nil. The
-// result is one that f+1 nodes have signed, so at least one correct node. Do
+// result is one that f+1 nodes have returned, so at least one correct node. Do
 // retries until ctx ends. Every error matches ErrNotApplied or ErrUnknown.
 func (c *Client) Do(ctx context.Context, command string) (string, error) {
 	return c.call(ctx, format.Op{Text: command})
 }
 
-// Query runs a linearizable query, whose result f+1 nodes have signed. The
+// Query runs a linearizable query, whose result f+1 nodes have returned. The
 // state machine must be a [Querier]. A query is ordered by the log, so it costs
 // as much as a command. Every error matches ErrNotApplied.
 func (c *Client) Query(ctx context.Context, query string) (string, error) {
@@ -256,7 +257,7 @@ func (c *Client) take() (calls []*call, ops []format.Op) {
 
 // deliver completes the calls that were executed, and queues the others again.
 func (c *Client) deliver(calls []*call, results []format.Result) {
-	results = results[:min(len(results), len(calls))] // only more than f liars could certify too many
+	results = results[:min(len(results), len(calls))] // only more than f liars could agree on too many
 	for i, r := range results {
 		k := calls[i]
 		switch k.result = r.Text; r.Status {
@@ -274,15 +275,14 @@ func (c *Client) deliver(calls []*call, results []format.Result) {
 	c.queue = slices.Insert(c.queue, 0, rest...)
 }
 
-// exchange sends a batch to all nodes until f+1 have signed the same response.
+// exchange sends a batch to all nodes until f+1 have sent the same response.
 // It fails after Close, or if no caller waits any more.
 func (c *Client) exchange(id format.ID, ops []format.Op, calls []*call) (format.Response, error) {
-	signed := c.keys.SignBatch(id, ops)
-	c.broadcast(signed)
-	defer c.broadcast("")
+	c.setBatch(string(c.keys.SignBatch(id, ops)), string(id.AppendTo(nil)))
+	defer c.setBatch("", "")
+	c.broadcast()
 	retry := c.rt.NewTicker(retryInterval)
 	defer retry.Stop()
-	prefix, verified := string(id.AppendTo(nil)), make([]string, len(c.links))
 	for {
 		select {
 		case <-sched.Case(c.rt, c.wake):
@@ -290,32 +290,32 @@ func (c *Client) exchange(id format.ID, ops []format.Op, calls []*call) (format.
 			if c.abandoned(calls) {
 				return format.Response{}, context.Canceled
 			}
-			c.broadcast(signed)
+			c.broadcast()
 		case <-sched.Wait(c.rt, c.ctx.Done()):
 			return format.Response{}, ErrClosed
 		}
-		for i, l := range c.links {
-			c.mu.Lock()
-			signature, body := l.response.Split()
-			l.response = ""
-			c.mu.Unlock()
-			if !strings.HasPrefix(body, prefix) || !c.keys.Verify(machine.NodeID(i+1), format.OfResponse, body, signature) {
-				continue
-			}
-			if verified[i] = body; countOf(verified, body) > c.keys.Faulty() {
-				return format.DecodeResponse(body)
-			}
+		c.mu.Lock()
+		response := ""
+		if i := slices.IndexFunc(c.links, c.confirmed); i >= 0 {
+			response = c.links[i].response
+		}
+		c.mu.Unlock()
+		if response != "" {
+			return format.DecodeResponse(response)
 		}
 	}
 }
 
-func countOf(all []string, one string) (n int) {
-	for _, s := range all {
-		if s == one {
-			n++
+// confirmed reports whether f+1 nodes have sent the response of l. The caller
+// holds mu.
+func (c *Client) confirmed(l *link) bool {
+	equal := 0
+	for _, other := range c.links {
+		if other.response == l.response {
+			equal++
 		}
 	}
-	return n
+	return l.response != "" && equal > c.keys.Faulty()
 }
 
 // abandoned reports whether no caller waits for a batch. The first batch of a
@@ -329,13 +329,18 @@ func (c *Client) abandoned(calls []*call) bool {
 	return !slices.ContainsFunc(calls, func(k *call) bool { return !k.gone })
 }
 
-func (c *Client) broadcast(s format.Signed) {
+func (c *Client) setBatch(sent, prefix string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.sent = s; s != "" {
-		for _, l := range c.links {
-			l.send.raise()
-		}
+	c.sent, c.prefix = sent, prefix
+	for _, l := range c.links {
+		l.response = ""
+	}
+}
+
+func (c *Client) broadcast() {
+	for _, l := range c.links {
+		l.send.raise()
 	}
 }
 
@@ -388,14 +393,18 @@ func (c *Client) use(l *link, conn net.Conn) error {
 			}
 		}
 	})
-	for in := bufio.NewReaderSize(conn, 1024); ; c.wake.raise() {
+	for in := bufio.NewReaderSize(conn, 1024); ; {
 		response, err := readFrame(in, format.MaxResponse)
 		if err != nil {
 			return err
 		}
 		c.mu.Lock()
-		l.response, l.err = response, nil
-		expecting, _ = false, conn.SetReadDeadline(time.Time{})
+		if c.prefix != "" && strings.HasPrefix(response, c.prefix) {
+			if l.response = response; c.confirmed(l) {
+				c.wake.raise()
+			}
+		}
+		l.err, expecting, _ = nil, false, conn.SetReadDeadline(time.Time{})
 		c.mu.Unlock()
 	}
 }

@@ -15,7 +15,8 @@
 // While at most f nodes are faulty, in any way:
 //
 //   - Commands and queries are linearizable, and each command takes effect at
-//     most once. A client accepts a result only if f+1 nodes have signed it.
+//     most once. A client accepts a result only if f+1 nodes have sent it,
+//     each on a connection that is authenticated by the node's key.
 //   - Only commands that a client of the membership has signed are applied.
 //   - A node installs a snapshot only if f+1 nodes have signed its hash.
 //   - When the correct nodes can communicate, each command completes. Leaders

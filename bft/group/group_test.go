@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -55,7 +56,8 @@ func (a *tally) Restore(r io.Reader) error {
 	return err
 }
 
-// cluster is four nodes on real disks and sockets. Node 4 tells the lies.
+// cluster is four nodes on real disks and sockets. Node 4 tells the lies. Only
+// the timeout of go test limits a wait.
 type cluster struct {
 	*testing.T
 	ctx     context.Context
@@ -70,8 +72,12 @@ type cluster struct {
 func newCluster(t *testing.T, lies grouptest.Lies, checkpointBlocks uint32, running ...int) *cluster {
 	addresses, err := loopback.Addresses(4)
 	require.NoError(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-	t.Cleanup(cancel)
+	ctx := t.Context()
+	if deadline, ok := t.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)*9/10)
+		t.Cleanup(cancel)
+	}
 	c := &cluster{T: t, ctx: ctx, members: grouptest.Members(addresses, 1), faulty: grouptest.Liar(transport.TCP, lies), dir: t.TempDir()}
 	c.members.CheckpointBlocks, c.timeout = checkpointBlocks, 50*time.Millisecond
 	for _, id := range running {
@@ -115,7 +121,10 @@ func (c *cluster) expect(want int, call func(context.Context, string) (string, e
 
 func (c *cluster) await(what string, done func() bool) {
 	c.Helper()
-	require.Eventually(c, done, time.Minute, 5*time.Millisecond, what)
+	for !done() {
+		require.NoError(c, c.ctx.Err(), what)
+		time.Sleep(5 * time.Millisecond)
+	}
 }
 
 func (c *cluster) awaitCount(id, want int) {
@@ -255,6 +264,22 @@ func TestLimitsOfCalls(t *testing.T) {
 	_, err = client.Do(c.ctx, "")
 	require.ErrorIs(t, err, group.ErrClosed)
 	require.ErrorIs(t, err, group.ErrNotApplied)
+}
+
+// Responses are not signed, so only the connection says which node responds.
+func TestAClientRefusesANodeAtTheAddressOfAnother(t *testing.T) {
+	c := newCluster(t, 0, 0, 4)
+	c.members.Nodes = slices.Clone(c.members.Nodes)
+	first, last := &c.members.Nodes[0].Address, &c.members.Nodes[3].Address
+	*first, *last = *last, *first
+	client := c.client()
+	c.await("the client reports the wrong key", func() bool {
+		ctx, cancel := context.WithTimeout(c.ctx, time.Millisecond)
+		defer cancel()
+		_, err := client.Do(ctx, "")
+		require.ErrorIs(t, err, group.ErrNotApplied)
+		return strings.Contains(err.Error(), "node 1 at "+*first+": it has another key")
+	})
 }
 
 type inbox chan string

@@ -97,7 +97,8 @@ type abrupt struct {
 
 func (a abrupt) Close() error { return a.raw.Close() }
 
-// dial connects to a node.
+// dial connects to a node. Responses are not signed, so the comparison of the key
+// is what keeps a faulty node from responding in the name of others.
 func (e *endpoint) dial(ctx context.Context, id machine.NodeID) (net.Conn, error) {
 	address := e.addresses[id-1]
 	ctx, cancel := e.rt.WithTimeout(ctx, ioTimeout)
@@ -125,13 +126,13 @@ func indexOf(keys []ed25519.PublicKey, key ed25519.PublicKey) int {
 
 // writeFrame writes a message on a client's connection: its length in 4 bytes,
 // and its bytes.
-func (e *endpoint) writeFrame(conn net.Conn, s format.Signed) error {
+func (e *endpoint) writeFrame(conn net.Conn, s string) error {
 	_ = conn.SetWriteDeadline(e.rt.Now().Add(ioTimeout)) // if it fails, so does Write
 	_, err := conn.Write(append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(s)), uint32(len(s))), s...))
 	return err
 }
 
-func readFrame(r io.Reader, limit uint32) (format.Signed, error) {
+func readFrame(r io.Reader, limit uint32) (string, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return "", err
@@ -142,5 +143,5 @@ func readFrame(r io.Reader, limit uint32) (format.Signed, error) {
 	}
 	b := make([]byte, size)
 	_, err := io.ReadFull(r, b)
-	return format.Signed(b), err
+	return string(b), err
 }

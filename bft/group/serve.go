@@ -36,7 +36,7 @@ func (n *Node) serve(client int, conn net.Conn) {
 		if err != nil {
 			break
 		}
-		b, err := format.DecodeBatch(signed)
+		b, err := format.DecodeBatch(format.Signed(signed))
 		if err != nil || int(b.Client) != client || !n.admit(b, c) {
 			break
 		}
@@ -49,7 +49,7 @@ func (n *Node) serve(client int, conn net.Conn) {
 	responding.Wait(n.rt)
 }
 
-// respond signs and sends responses, off the goroutine that executes blocks.
+// respond sends responses, off the goroutine that executes blocks.
 func (n *Node) respond(ctx context.Context, c *caller, conn net.Conn) {
 	for {
 		select {
@@ -64,7 +64,7 @@ func (n *Node) respond(ctx context.Context, c *caller, conn net.Conn) {
 		if body != "" && n.hooks.Respond != nil {
 			body = n.hooks.Respond(body)
 		}
-		if body != "" && n.writeFrame(conn, format.Signed(n.keys.Sign(format.OfResponse, body)+body)) != nil {
+		if body != "" && n.writeFrame(conn, body) != nil {
 			return
 		}
 	}

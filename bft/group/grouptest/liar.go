@@ -54,7 +54,8 @@ const (
 	// Censor proposes blocks with replayed, forged and malformed batches in place
 	// of those that wait.
 	Censor
-	// Deceive signs false responses to clients.
+	// Deceive sends false responses to clients. In the simulator, the node also
+	// intercepts some of their connections to other nodes.
 	Deceive
 	// Corrupt serves false snapshots and announces false checkpoints.
 	Corrupt

@@ -176,7 +176,7 @@ func (r *run) churn(f sim.Fault, m *sim.Machine) bool {
 }
 
 func (r *run) newClient(p *sim.Process, key int) *group.Client {
-	client, err := group.NewClient(group.ClientConfig{Members: r.members, Key: r.clients[key], Network: &network{p.Network, r, p, false}})
+	client, err := group.NewClient(group.ClientConfig{Members: r.members, Key: r.clients[key], Network: &network{p.Network, r, p, false, true}})
 	if err != nil {
 		panic(err) // the configuration is valid
 	}
@@ -187,7 +187,7 @@ func (r *run) node(p *sim.Process) error {
 	m, id := p.Machine, min(int(p.Machine.ID), len(r.members.Nodes))
 	c := group.Config{
 		Members: r.members, Key: Key("node", id), Listen: m.Address, Timeout: r.w.Duration("election-timeout") / 2,
-		SegmentBytes: int64(r.w.Int("segment-bytes")), Logger: p.Logger, Folder: p.Folder, Network: &network{p.Network, r, p, slices.Contains(r.twins, m)},
+		SegmentBytes: int64(r.w.Int("segment-bytes")), Logger: p.Logger, Folder: p.Folder, Network: &network{p.Network, r, p, slices.Contains(r.twins, m), false},
 	}
 	n := &node{process: p, app: &ledger{}}
 	if m.ID <= r.correct {
@@ -265,14 +265,17 @@ func (r *run) check() {
 type network struct {
 	transport.Network
 	*run
-	process *sim.Process
-	twin    bool
+	process      *sim.Process
+	twin, client bool
 }
 
 func (n *network) Scheduler() *sched.Scheduler { return n.process.Scheduler }
 
 func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	side := n.side[n.process.Machine.Address]
+	if n.client && n.lies&Deceive != 0 && n.process.Rand().IntN(4) == 0 {
+		address = n.members.Nodes[n.correct].Address // a liar intercepts the connection
+	}
 	if n.twin && n.side[address] != side {
 		return nil, errors.New("that node talks to the other twin")
 	} else if len(n.twins) > 0 && address == n.twins[0].Address {

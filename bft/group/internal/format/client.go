@@ -139,7 +139,8 @@ type Response struct {
 	Results []Result
 }
 
-// Encode returns the bytes that a node signs.
+// Encode returns the bytes that a node sends. They are not signed: the connection
+// authenticates the node, and no one passes a response on.
 func (r Response) Encode() string {
 	return string(wire.AppendList(wire.AppendUint(r.ID.AppendTo(nil), r.Current), r.Results))
 }

@@ -14,7 +14,6 @@ type Domain string
 // The domains.
 const (
 	OfBatch      Domain = "tenet/bft batch"
-	OfResponse   Domain = "tenet/bft response"
 	OfCheckpoint Domain = "tenet/bft checkpoint"
 )
 

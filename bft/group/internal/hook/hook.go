@@ -24,6 +24,6 @@ type Set struct {
 	Protocol func(machine.Protocol) machine.Protocol
 	// Tell changes a message to a peer.
 	Tell func(*format.Message)
-	// Respond changes a response before it is signed.
+	// Respond changes a response before it is sent.
 	Respond func(body string) string
 }
