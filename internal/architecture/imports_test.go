@@ -21,8 +21,8 @@ var (
 	// are as pure as the cores.
 	coreParts = []string{"internal/wire", "internal/pending"}
 	// hosted are the packages that run a protocol's machine on a host, for its
-	// users. They are not part of the core.
-	hosted = []string{"benor/group", "bft/group", "counter/group", "detector/group", "paxos/group", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload"}
+	// users, besides each protocol's package group. They are not part of the core.
+	hosted = []string{"lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload"}
 	// aroundParts are the packages below a part of a protocol, such as kv/causal,
 	// that are not part of the core.
 	aroundParts = []string{"group", "client", "processes"}
@@ -62,7 +62,7 @@ func protocolOf(dir string) (protocol string, core bool) {
 	for _, p := range folders {
 		if under(dir, p) {
 			// Package recovery starts nodes for its users. Its core is below it.
-			return p, dir != "recovery" && !underAny(dir, append(hosted, path.Join(p, p+"test"))...) && !aroundPart(dir)
+			return p, dir != "recovery" && !underAny(dir, append(hosted, path.Join(p, "group"), path.Join(p, p+"test"))...) && !aroundPart(dir)
 		}
 	}
 	return "", false

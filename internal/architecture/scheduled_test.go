@@ -13,12 +13,12 @@ const (
 	scheduled    = "simulated code uses the scheduler"
 )
 
-// simulated are the packages that the deterministic simulator runs.
+// simulated are the packages that the deterministic simulator runs, besides the
+// packages group and grouptest of the protocols.
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
-	"counter/group", "detector/group", "paxos/group", "twopc/paxoscommit/group", "lock/client", "bft/group", "bft/group/grouptest",
-	"kv/client", "kv/causal/group", "kv/eventual/group", "kv/shard/client", "kv/cluster",
-	"benor/group", "internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
+	"lock/client", "kv/client", "kv/shard/client", "kv/cluster",
+	"internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
 }
 
 // unsimulated are their files that the simulator never enters.
@@ -38,7 +38,9 @@ var scheduledRules = []rule{
 	{scheduled, "otherwise a seed does not decide a run of the simulator: see package sched", func(t *tree) []violation {
 		var found []violation
 		for _, f := range t.source() {
-			if contains(simulated, f.dir()) && !contains(unsimulated, f.path) {
+			protocol, _ := protocolOf(f.dir())
+			isGroup := protocol != "" && contains([]string{"group", "grouptest"}, path.Base(f.dir()))
+			if (isGroup || contains(simulated, f.dir())) && !contains(unsimulated, f.path) {
 				found = append(found, escapes(t, f)...)
 			}
 		}
