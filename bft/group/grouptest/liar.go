@@ -112,13 +112,20 @@ func (l *liar) respond(body string) string {
 	return r.Encode()
 }
 
+// The liar announces an invented snapshot far ahead (scenario Y19), and serves
+// it. Only the signatures of its certificate are wrong.
+const invented, inventedHeight = "no node's state", 1 << 40
+
 func (l *liar) tell(m *format.Message) {
 	switch c := &m.Certificate; {
+	case m.Kind == format.Chunk && m.Height == inventedHeight:
+		m.Data = invented
 	case m.Kind == format.Chunk && l.does(Corrupt, 2):
 		m.Data = l.flip(m.Data)
 	case m.Kind <= format.Vote && l.does(Corrupt, 2):
-		c.Height += uint64(l.random.IntN(2)) << 40 // scenario Y19
-		c.Hash[0]++
+		if c.Hash[0]++; l.random.IntN(2) == 0 {
+			c.Height, c.Size, c.Hash = inventedHeight, uint64(len(invented)), sha256.Sum256([]byte(invented))
+		}
 		own := bft.Signature{Signer: l.id(), Bytes: l.keys.SignSnapshot(c.Snapshot)}
 		c.Signatures = slices.Repeat([]bft.Signature{own}, 1+l.random.IntN(len(c.Signatures)))
 	}
