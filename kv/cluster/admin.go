@@ -6,11 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -40,7 +38,7 @@ func readJSON(r *wire.Reader, v any) error {
 func (s *Store) serveOperator(ctx context.Context, kind byte, r *wire.Reader) ([]byte, error) {
 	var a arguments
 	err := readJSON(r, &a)
-	if kind == callLeaving {
+	if kind == callHasLeft {
 		err = errors.Join(err, rpc.RequireNode(ctx))
 	} else if kind != callStatus && kind != callMembers {
 		err = errors.Join(err, rpc.RequireAdmin(ctx))
@@ -67,8 +65,11 @@ func (s *Store) serveOperator(ctx context.Context, kind byte, r *wire.Reader) ([
 		}
 		defer s.changing.Store(false)
 		err = s.Change(ctx, a.Members...)
-	case callLeaving:
-		err = s.setLeaving(ctx, slices.Contains(a.Nodes, s.id))
+	case callHasLeft:
+		if !slices.Contains(a.Nodes, s.id) { // a replacement may have the same address
+			return nil, fmt.Errorf("this is node %d", s.id)
+		}
+		result, err = s.eventual.HasLeft(ctx)
 	case callSplit:
 		err = s.shards.Split(ctx, string(a.Key))
 	case callMerge:
@@ -105,21 +106,6 @@ func (s *Store) Members(ctx context.Context) (members []Member, _ error) {
 		}
 	}
 	return members, nil
-}
-
-// announceLeaving tells the members which nodes must take no more writes from
-// remote clients. It does not wait long for those that are down, and ignores
-// failures: a node that misses the call keeps taking such writes.
-func (s *Store) announceLeaving(ctx context.Context, members []replicated.Member, leave []machine.NodeID) {
-	ctx, cancel := s.rt.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	c := s.peerClient()
-	defer c.calls.Close()
-	var all sched.WaitGroup
-	for _, m := range members {
-		all.Go(s.rt, func() { _, _ = c.callAt(ctx, m.Address, callLeaving, arguments{Nodes: leave}.encode()) })
-	}
-	all.Wait(s.rt)
 }
 
 // peerClient returns a client for callAt. The caller must close its calls.

@@ -111,16 +111,24 @@ func TestANodeWithACorruptDiskIsReplaced(t *testing.T) {
 	}
 }
 
-func TestALeavingNodeTakesNoRemoteWrites(t *testing.T) {
+func TestOnlyMembersOfTheRingTakeRemoteWrites(t *testing.T) {
 	simulate(t, 3, small, func(t *testing.T, w *world) {
-		ctx, c := within(t, time.Hour), w.client(nil, 3)
-		require.NoError(t, c.View(ctx, func(*kv.Txn) error { return nil }))
-		require.ErrorIs(t, w.at(1).Change(within(t, 3*time.Second), memberList(1, 2, 4)...), replicated.ErrUnknown) // node 4 is down
-		require.NoError(t, c.Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}))
-		require.NotEqual(t, address(3), *c.address.Load())
-		require.NoError(t, w.at(1).Change(ctx, memberList(1, 2, 3)...))
-		require.NoError(t, w.client(nil, 3).Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}))
-		require.False(t, w.at(3).leaving.Load())
+		ctx := within(t, time.Hour)
+		takes := func(id machine.NodeID) bool {
+			c := w.client(nil, id)
+			require.NoError(t, c.Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}))
+			return *c.address.Load() == address(id)
+		}
+		w.start(4)
+		require.NoError(t, w.at(1).first.Add(ctx, replicated.Member{ID: 4, Address: address(4)}))
+		require.False(t, takes(4))
+		require.NoError(t, w.at(1).eventual.Change(ctx, ringOf(members(1, 2, 4)))) // a Change that is interrupted
+		w.crash(3)
+		w.start(3)
+		require.False(t, takes(3))
+		require.True(t, takes(4))
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3)...))
+		require.True(t, takes(3))
 	})
 }
 

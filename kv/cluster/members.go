@@ -38,8 +38,9 @@ type Member struct {
 //
 // A removed node stops with replicated.ErrRemoved, so drain the clients in its
 // process first. Clients from [Dial] change nodes by themselves.
-// If that node is down or partitioned, Change waits about 7 s for it, and
-// writes that exist only on that node are lost.
+// If that node is down or partitioned, Change waits about 7 s for it, and then
+// logs a warning. Writes that exist only on that node are lost, including those
+// that it accepts until it learns of its removal, so keep it stopped.
 //
 // Call Change on a node that remains a member, and run only one change at a
 // time. After replicated.ErrUnknown the change may be partly done: retry with
@@ -121,11 +122,10 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 			}
 		}
 	}
-	s.announceLeaving(ctx, before, leave)
 	if err := s.eventual.Change(ctx, ringOf(members)); err != nil {
 		return err
 	}
-	if err := s.causal.HandOver(ctx, leave, stay); err != nil {
+	if err := s.handOver(ctx, leave, stay); err != nil {
 		return err
 	}
 	// The first shard is the last: the causal keys follow its members. A static

@@ -34,7 +34,7 @@ const (
 	callStatus
 	callMembers
 	callChange
-	callLeaving
+	callHasLeft
 	callSplit
 	callMerge
 	callMove

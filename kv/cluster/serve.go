@@ -11,7 +11,6 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/replicated"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // serve implements rpc.Handler.
@@ -82,7 +81,7 @@ func (s *Store) serveWeak(ctx context.Context, kind byte, r *wire.Reader) ([]byt
 	case kind == callKeys:
 		found.Values, err = keys.Keys(ctx, op.Key)
 	default:
-		err = s.writeFor(ctx, keys, op)
+		err = s.writeFor(ctx, level, op)
 	}
 	if errors.Is(err, replicated.ErrNotApplied) && !invalid(err) && ctx.Err() == nil {
 		return nil, elsewhere(err)
@@ -100,24 +99,4 @@ func (s *Store) catchUp(ctx context.Context, session *kv.Session) error {
 	probe.See(session.Seen())
 	_, err := s.Weak(kv.Causal).Read(kv.WithSession(ctx, probe), "")
 	return err
-}
-
-// writeFor executes a remote client's write, unless the other nodes might never
-// get it.
-func (s *Store) writeFor(ctx context.Context, keys kv.Weak, op kv.Write) error {
-	s.writing.Add(1)
-	defer s.writing.Add(-1)
-	if _, member := replog.Find(s.first.Members(), s.id); !member || s.leaving.Load() {
-		return outcome.NotApplied(fmt.Errorf("node %d is not yet a member, or is being removed", s.id))
-	}
-	return keys.Write(ctx, op)
-}
-
-// setLeaving starts or stops to refuse remote writes. If it starts, it waits for
-// those in flight.
-func (s *Store) setLeaving(ctx context.Context, leaving bool) error {
-	for s.leaving.Store(leaving); leaving && s.writing.Load() > 0 && ctx.Err() == nil; {
-		s.rt.Sleep(time.Millisecond)
-	}
-	return ctx.Err()
 }

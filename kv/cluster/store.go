@@ -70,11 +70,10 @@ type Store struct {
 	// generation is a random number of 32 bits in a restored store, and otherwise 0.
 	generation uint64
 
-	// serving serves remote clients while running is set. writing counts their
-	// writes, which leaving refuses. changing is set during their Change.
-	serving                    *rpc.Server
-	running, leaving, changing atomic.Bool
-	writing                    atomic.Int64
+	// serving serves remote clients while running is set. changing is set during
+	// their Change.
+	serving           *rpc.Server
+	running, changing atomic.Bool
 
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}

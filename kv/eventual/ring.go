@@ -70,6 +70,17 @@ func (r Ring) Has(id machine.NodeID) bool {
 	return slices.ContainsFunc(r.Nodes, func(n ring.Node) bool { return n.ID == id })
 }
 
+// HasLeft reports whether the node is outside its ring and has handed off all
+// its data, and whether both are durable.
+func (n *Node) HasLeft() bool {
+	for p := range n.data.parts {
+		if n.Holds(p) || !n.synced(p) {
+			return false
+		}
+	}
+	return !n.data.view.Has(n.id)
+}
+
 // successor returns the ring that follows the node's.
 func (n *Node) successor(nodes []ring.Node) (*view, error) {
 	v := n.data.view

@@ -58,6 +58,21 @@ func (s *Store) status(n *eventual.Node) Status {
 	return status
 }
 
+// InRing reports whether this node is a member of the latest ring that it knows.
+// It does not block.
+func (s *Store) InRing() bool { return s.peers.view.Load().ring.Has(s.id) }
+
+// HasLeft reports whether this node is outside the ring and has handed off all
+// its data. InRing then stays false, even after a restart, unless a Change adds
+// the node again.
+func (s *Store) HasLeft(ctx context.Context) (bool, error) {
+	var left bool
+	if err := s.group.Look(ctx, func(m machine.Machine) { left = m.(*eventual.Node).HasLeft() }); err != nil {
+		return false, fmt.Errorf("eventual: status: %w", err)
+	}
+	return left, nil
+}
+
 // Change replaces the ring's members while the store keeps serving. Start the
 // new nodes first, with the same Config as the others, and call Change on a
 // member of the current ring.

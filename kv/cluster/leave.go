@@ -1,0 +1,87 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// The ring of the eventual keys fences the causal and eventual writes of remote
+// clients. Change replaces the ring first, and each node stores it and learns it
+// from any peer, so the fence survives restarts and lost messages.
+
+// leaveTimeout is how long a leaving node may be silent before it is presumed
+// dead. The causal store waits about as long.
+const leaveTimeout = 7 * time.Second
+
+// writeFor executes a remote client's write, unless the other nodes might never
+// get it.
+func (s *Store) writeFor(ctx context.Context, level kv.Consistency, op kv.Write) error {
+	if _, member := replog.Find(s.first.Members(), s.id); !member || !s.eventual.InRing() {
+		return outcome.NotApplied(fmt.Errorf("node %d is being removed, or has not been added to the whole store", s.id))
+	}
+	if err := s.Weak(level).Write(ctx, op); err != nil || s.eventual.InRing() {
+		return err
+	}
+	// The node has left the ring during the write, so handOver may have missed it.
+	status, err := s.eventual.Status(ctx)
+	if err != nil || level != kv.Causal {
+		return outcome.Unknown(fmt.Errorf("node %d is being removed", s.id))
+	}
+	var stay []machine.NodeID
+	for _, n := range status.Nodes {
+		stay = append(stay, n.ID)
+	}
+	return outcome.Unknown(s.causal.HandOver(ctx, nil, stay))
+}
+
+// handOver waits until the nodes that stay have all causal and eventual writes
+// of those that leave, unless these are presumed dead. The ring has changed.
+func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) error {
+	c := s.peerClient()
+	defer c.calls.Close()
+	return s.together(len(leave)+1, func(i int) error {
+		if i == len(leave) { // also covers nodes of release 20c9781, which serve no calls
+			return s.causal.HandOver(ctx, leave, stay)
+		}
+		if left, err := s.awaitLeft(ctx, c, leave[i]); !left {
+			return err
+		}
+		return s.causal.HandOver(ctx, leave[i:i+1], stay)
+	})
+}
+
+// awaitLeft polls a node until it has stored the fence and handed off its
+// eventual keys. It returns false and nil if the node serves no remote clients,
+// or is presumed dead.
+func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (left bool, _ error) {
+	old := false // of release 20c9781
+	for responded := s.rt.Now(); ; s.rt.Sleep(100 * time.Millisecond) {
+		soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout-s.rt.Since(responded))
+		r, err := c.callAt(soon, s.server.Host().AddressOf(id), callHasLeft, arguments{Nodes: []machine.NodeID{id}}.encode())
+		if soon.Err() == nil {
+			old = errors.Is(err, ErrNotStore)
+		}
+		if cancel(); err == nil {
+			responded, err = s.rt.Now(), readJSON(r, &left)
+		}
+		switch {
+		case left:
+			return true, nil
+		case ctx.Err() != nil:
+			return false, fmt.Errorf("node %d has not handed over its eventual keys: %w", id, outcome.ContextErr(ctx))
+		case s.rt.Since(responded) < leaveTimeout:
+			continue
+		case !old:
+			s.server.Config().Logger.Warn("removing a node that does not respond: causal and eventual writes that only it has are lost, so keep it stopped",
+				"removed", id, "error", err)
+		}
+		return false, nil
+	}
+}
