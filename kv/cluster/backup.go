@@ -67,8 +67,10 @@ func (s *Store) backUpStrong(ctx context.Context, w *backupWriter) error {
 	soon, cancel := s.rt.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	snapshot, err := s.shards.Snapshot(soon)
-	if err != nil {
+	if err != nil && soon.Err() != nil {
 		return fmt.Errorf("%w; a backup needs a majority of every shard", err)
+	} else if err != nil {
+		return err
 	}
 	defer snapshot.Close()
 	w.info.Limits = snapshot.Limits

@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
+	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -170,6 +171,36 @@ func TestRestoreAfterTheLossOfAMajority(t *testing.T) {
 		_, err = c.Weak(kv.Causal).Read(kv.WithSession(ctx, session), "k")
 		require.ErrorIs(t, err, kv.ErrToken)
 		require.ErrorIs(t, c.Weak(kv.Causal).Write(ctx, kv.Write{Key: "k", Context: old.Context}), causal.ErrContext)
+	})
+}
+
+func TestSnapshotsAreLimited(t *testing.T) {
+	simulate(t, 1, func(c *Config) {
+		small(c)
+		placed(c)
+		c.ReplicationFactor, c.Quiet, c.Eventual.Heartbeat = 1, true, time.Second
+	}, func(t *testing.T, w *world) {
+		ctx := within(t, time.Hour)
+		w.settle(1, 2, 3)
+		s := w.at(w.at(1).Shards().Layout().Shards[0].Nodes[0]%3 + 1) // it has no replica
+		for range 4 {
+			var open []*shard.Snapshot
+			for range 8 {
+				snapshot, err := s.Shards().Snapshot(ctx)
+				require.NoError(t, err)
+				open = append(open, snapshot)
+			}
+			_, err := s.Backup(ctx, io.Discard)
+			require.ErrorContains(t, err, "8 snapshots or backups in progress")
+			for _, snapshot := range open {
+				snapshot.Close()
+				snapshot.Close()
+			}
+		}
+		_, err := s.Backup(within(t, 5*time.Second), io.Discard)
+		require.ErrorContains(t, err, "keeps 32 snapshots or backups")
+		_, err = s.Backup(ctx, io.Discard)
+		require.NoError(t, err, "it waits until they expire")
 	})
 }
 

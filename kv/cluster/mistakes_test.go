@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"testing"
@@ -25,6 +26,22 @@ func TestAChangeWithAMistypedAddressCanBeCorrectedOrUndone(t *testing.T) {
 			require.Len(t, w.at(1).Shards().Nodes()[0].Members(), len(then))
 		})
 	}
+}
+
+// The wrong address reaches the node too, as a temporary name would.
+func TestAMistypedAddressCanBeCorrectedAfterThePolicyHasPromotedItsNode(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); placed(c); c.Zone = fmt.Sprint(max(c.ID, 2)) }, func(t *testing.T, w *world) {
+		ctx, first := within(t, time.Hour), w.at(1).Shards().Nodes()[0]
+		w.settle(1, 2, 3)
+		w.start(4)
+		w.net.Name("typo", name(4))
+		require.NoError(t, w.at(1).Change(ctx, append(members(1, 2, 3), Member{ID: 4, Address: "typo:7000"})...))
+		until(t, "node 4, the only one in its zone, votes", func() bool { return first.Members()[3].Kind == replicated.Voter })
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3, 4)...))
+		all, err := w.at(1).Members(ctx)
+		require.NoError(t, err)
+		require.Equal(t, members(1, 2, 3, 4), all)
+	})
 }
 
 func TestMistakesAreRefused(t *testing.T) {

@@ -31,8 +31,10 @@ type node struct {
 	first   *replica
 	serving *rpc.Server
 	placer  placer
-	// pins has a heldPin for each ID of callPin.
-	pins sync.Map
+	// pins has a heldPin for each ID of callPin, and pinned counts them by shard.
+	// snapshots counts the open snapshots.
+	pins              sync.Map
+	pinned, snapshots quota
 	// static ends when there is a directory, or the store is closed.
 	static    context.Context
 	endStatic context.CancelFunc

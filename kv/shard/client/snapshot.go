@@ -8,6 +8,7 @@ import (
 	"io"
 	"iter"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/rpc"
@@ -27,6 +28,10 @@ const (
 	// pinLife is how long a node keeps a part of a snapshot after the last call.
 	pinLife   = time.Minute
 	pageBytes = 1 << 20
+
+	// maxSnapshots limits the open snapshots that a node has taken, and maxPins the
+	// parts of one shard that it keeps for other nodes, even after their Close.
+	maxSnapshots, maxPins = 8, 32
 )
 
 // Digest implements rsm.Digester. Equal states have equal snapshots.
@@ -39,7 +44,7 @@ type Snapshot struct {
 	Limits kv.Limits
 	node   *node
 	parts  []part
-	end    context.CancelFunc
+	end    func()
 }
 
 // part is a span of a snapshot. It is pinned here, or under an ID at an address.
@@ -55,10 +60,17 @@ var errStale = errors.New("handoffs or compactions keep overtaking the snapshot"
 
 // Snapshot takes a snapshot that has all writes that were acknowledged before the
 // call. One replica of each shard keeps the old versions of its keys in memory
-// until up to a minute after Close. Snapshot must be called on a node.
+// until up to a minute after Close.
+//
+// Snapshot must be called on a node, and fails if that node has 8 open snapshots.
+// It waits while each replica of a shard keeps 32 snapshots for other nodes.
 func (s *Store) Snapshot(ctx context.Context) (*Snapshot, error) {
 	if s.node == nil {
 		return nil, errors.New("shard: only a node can take a snapshot, not a client from Dial")
+	}
+	release := s.node.snapshots.take(0, maxSnapshots)
+	if release == nil {
+		return nil, fmt.Errorf("shard: node %d has %d snapshots or backups in progress, which is the limit: retry when one has ended", s.node.id, maxSnapshots)
 	}
 	var parts []part
 	err := s.ready(ctx)
@@ -78,10 +90,11 @@ func (s *Store) Snapshot(ctx context.Context) (*Snapshot, error) {
 		}
 	}
 	if err != nil {
+		release()
 		return nil, fmt.Errorf("shard: take a snapshot: %w", err)
 	}
 	open, end := context.WithCancel(s.life)
-	snapshot := &Snapshot{node: s.node, parts: parts, end: end}
+	snapshot := &Snapshot{node: s.node, parts: parts, end: func() { end(); release() }}
 	for _, p := range parts {
 		snapshot.Limits = kv.Limits{Total: max(snapshot.Limits.Total, p.limits.Total), History: max(snapshot.Limits.History, p.limits.History)}
 		if p.pinned == nil {
@@ -172,6 +185,31 @@ func (n *node) pin(ctx context.Context, number int, era uint64) (*shard.Pinned, 
 	return nil, errStale
 }
 
+// quota counts the uses of numbered resources. The zero value is ready to use.
+type quota struct {
+	mu   sync.Mutex
+	used map[int]int
+}
+
+// take returns nil if a resource is at its limit. release may be called repeatedly.
+func (q *quota) take(number, limit int) (release func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.used[number] >= limit {
+		return nil
+	} else if q.used == nil {
+		q.used = map[int]int{}
+	}
+	q.used[number]++
+	return sync.OnceFunc(func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		if q.used[number]--; q.used[number] == 0 {
+			delete(q.used, number)
+		}
+	})
+}
+
 // heldPin is a part of another node's snapshot.
 type heldPin struct {
 	*shard.Pinned
@@ -189,7 +227,11 @@ func (n *node) servePin(ctx context.Context, r *wire.Reader) ([]byte, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	n.pins.Store(id, heldPin{p, n.rt.AfterFunc(pinLife, func() { n.pins.Delete(id) })})
+	release := n.pinned.take(number, maxPins)
+	if release == nil {
+		return nil, fmt.Errorf("node %d keeps %d snapshots or backups of shard %d, which is the limit: each is released within %v after it has ended", n.id, maxPins, number, pinLife)
+	}
+	n.pins.Store(id, heldPin{p, n.rt.AfterFunc(pinLife, func() { n.pins.Delete(id); release() })})
 	return wire.AppendUints(nil, p.Limits.Total, p.Limits.History), nil
 }
 
