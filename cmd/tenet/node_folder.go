@@ -172,8 +172,8 @@ func newNodeRepair() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("--log: %w", err)
 			}
-			if err := refuseStore(dir, "start an empty node with -join and a new ID, and run tenet node add --replace"); err != nil {
-				return err
+			if isStore(dir) {
+				return refuseRepair(dir)
 			}
 			if !yes {
 				fmt.Fprint(command.OutOrStdout(), repairWarning)

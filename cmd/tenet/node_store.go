@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/host"
+	hostdisk "github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
@@ -255,11 +257,37 @@ func restoreStore(command *cobra.Command, c replicated.Config, file *os.File) er
 	return nil
 }
 
-// refuseStore returns an error with a remedy if dir is the data directory of a
-// kv/cluster, which has a subdirectory for the group of the causal keys.
+// isStore reports whether dir is the data directory of a kv/cluster, which has a
+// subdirectory for the group of the causal keys.
+func isStore(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, fmt.Sprintf("blobs-%d", 1<<30)))
+	return err == nil
+}
+
+// refuseStore returns an error with a remedy if dir belongs to a kv/cluster.
 func refuseStore(dir, remedy string) error {
-	if _, err := os.Stat(filepath.Join(dir, fmt.Sprintf("blobs-%d", 1<<30))); err == nil {
-		return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operating-store.md", dir, remedy)
+	if !isStore(dir) {
+		return nil
 	}
-	return nil
+	return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operating-store.md", dir, remedy)
+}
+
+// refuseRepair returns the steps that replace the node of a kv/cluster in dir.
+func refuseRepair(dir string) error {
+	old, name := "OLD_ID", ""
+	if folder, err := hostdisk.OS(dir); err == nil {
+		if id, err := host.ReadIdentity(folder); err == nil { // it may be corrupt too
+			if old = fmt.Sprint(id.Node); id.Cluster != "tenet" {
+				name = " --cluster " + quote(id.Cluster)
+			}
+		}
+	}
+	dir = filepath.Clean(dir)
+	return fmt.Errorf(`nothing was done: %[1]s belongs to a kv/cluster, where a repaired node would reuse the IDs of its lost writes.
+Leave node %[2]s stopped, and replace it. Your program keeps its other flags, and tenet needs your usual TLS flags:
+  mv %[1]s %[4]s
+  PROGRAM -id NEW_ID -join -dir %[1]s -peers NEW_ID=NEW_ADDRESS,PEER_ID=PEER_ADDRESS
+  tenet node add%[3]s --replace %[2]s NEW_ID=NEW_ADDRESS PEER_ADDRESS
+NEW_ID is an ID that the store has never had. NEW_ADDRESS may be the old address. PEER is any running member.
+All other members must be running; see docs/operating-store.md`, quote(dir), old, name, quote(dir+".damaged"))
 }

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"flag"
 	"fmt"
 	"maps"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -47,6 +50,58 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	require.Regexp(t, `\n4 +voter`, do(t, "node", "promote", "4", peers[1]))
 	for _, id := range []machine.NodeID{4, 3} { // then there are fewer nodes than replicas of an eventual key
 		require.NotContains(t, do(t, "node", "remove", fmt.Sprint(id), peers[1]), peers[id])
+	}
+}
+
+func TestTheStepsThatRepairPrintsReplaceANodeThatIsDown(t *testing.T) {
+	dir, peers, listeners := t.TempDir(), replicated.Peers{}, map[machine.NodeID]net.Listener{}
+	listen := func(id machine.NodeID, address string) {
+		l, err := net.Listen("tcp", address)
+		require.NoError(t, err)
+		peers[id], listeners[id] = l.Addr().String(), l
+	}
+	start := func(args ...string) *cluster.Store {
+		set := flag.NewFlagSet("", flag.ContinueOnError)
+		config := cluster.Flags(set)
+		require.NoError(t, set.Parse(append(args, "-cluster", "shop", "-replication-factor", "3")))
+		c := config()
+		c.Network, c.SegmentBytes, c.ElectionTimeout, c.Eventual.Partitions = given{transport.TCP, listeners[c.ID]}, 1<<16, 200*time.Millisecond, 1
+		s, err := cluster.Start(t.Context(), c)
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = s.Close(t.Context()) }) // the context has ended
+		return s
+	}
+	var s *cluster.Store
+	for id := range machine.NodeID(3) {
+		listen(id+1, "127.0.0.1:0")
+	}
+	for _, id := range []string{"1", "2", "3"} {
+		s = start("-id", id, "-dir", filepath.Join(dir, id), "-peers", peers.String())
+	}
+	levels := []kv.Consistency{kv.Strong, kv.Eventual}
+	for _, level := range levels {
+		_, err := kv.In[int](s, "", level).Put(t.Context(), "x", 7)
+		require.NoError(t, err)
+	}
+	require.NoError(t, s.Shards().Split(t.Context(), "m")) // so that the store is no longer static
+	require.NoError(t, s.Close(t.Context()))
+	listen(4, peers[3])
+
+	code, _, errs := tenet(t, "", "node", "repair", "--log", "raft", "--dir", filepath.Join(dir, "3"))
+	require.NotEqual(t, exitHolds, code)
+	steps := strings.Split(strings.NewReplacer("NEW_ID", "4", "NEW_ADDRESS", peers[4], "PEER_ID", "1", "PEER_ADDRESS", peers[1], "'", "").Replace(errs), "\n")[2:5]
+	arguments := func(step int, program string) []string {
+		words := strings.Fields(steps[step])
+		require.Equal(t, program, words[0])
+		return words[1:]
+	}
+	require.NoError(t, os.Rename(arguments(0, "mv")[0], arguments(0, "mv")[1]))
+	s = start(arguments(1, "PROGRAM")...)
+	require.Regexp(t, `\n1 .*\n2 .*\n4 .*\n$`, do(t, arguments(2, "tenet")...))
+	for _, level := range levels {
+		e, err := kv.In[int](s, "", level).Get(t.Context(), "x")
+		require.NoError(t, err)
+		require.Equal(t, 7, e.Value)
 	}
 }
 
