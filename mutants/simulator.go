@@ -15,7 +15,7 @@ const simulatorBugs = "internal/sim/testdata/bugs"
 // searches are the systems that look for bugs. Each bug belongs to the first one
 // that lists a prefix of its file.
 var searches = []search{
-	{"placement", "kv/shard/handoff.go kv/shard/client/first.go kv/shard/client/node.go", 200},
+	{"placement", "kv/internal/directory/ kv/shard/handoff.go kv/shard/client/first.go kv/shard/client/node.go", 200},
 	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
 	{"paxoscommit", "twopc/", 200}, {"bft", "bft/", 200},
 	{"persistent", "rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go replicated/version.go replicated/comparer.go", 1000},

@@ -162,6 +162,12 @@ func (w *World) arm(f Fault) {
 	w.inject(f, target)
 }
 
+// ArmAt lets a fault hit the next node that reaches a mark.
+func (w *World) ArmAt(mark sched.Mark, f Fault) {
+	f.At, f.On = w.Elapsed(), mark
+	w.arm(f)
+}
+
 // Ambush arms a random fault at each mark with a prefix, until end is called. It is for
 // an operator's task, whose steps are too short and rare for the plan's faults to meet.
 func (w *World) Ambush(prefix string) (end func()) {

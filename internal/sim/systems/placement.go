@@ -33,8 +33,9 @@ var Placement = &sim.System{
 		sim.Choice("shard-bytes", "1024 512 65536"),
 		sim.Choice("dead-after", "5m 2s 2s"),
 		sim.Choice("rearrange", "3s 3s 1s 1h"), // at most, between two manual handoffs
+		sim.Choice("abort", "off on"),
 	),
-	Faults: []string{"transfer", "members", "wrong-setting", "death", "factor", "region"},
+	Faults: []string{"transfer", "members", "wrong-setting", "death", "factor", "region", "all-but-one"},
 	New: func(w *sim.World) sim.Service {
 		r := newPlacedRun(w)
 		r.leased = &leasedKeys{shardRun: r.shardRun}
@@ -124,6 +125,14 @@ func (r *placedRun) service() sim.Service {
 		w.Sleep(f.For)
 		return true
 	}
+	s.Faults["all-but-one"] = func(f sim.Fault, m *sim.Machine) bool {
+		defer r.powerOffIf(func(other *sim.Machine) bool { return other != m })()
+		w.Sleep(f.For)
+		return len(w.InUse()) > 1
+	}
+	if w.Bool("abort") {
+		w.Go(r.abort)
+	}
 	if r.factor == 0 {
 		w.AfterFunc(w.Jitter(5*time.Second), func() { r.setFactor(w.Int("factor")) })
 	}
@@ -152,11 +161,28 @@ func (r *placedRun) setFactor(factor int) bool {
 	return true
 }
 
+// abort starts a handoff. When a source is frozen, all nodes except its leader
+// lose power until a step has timed out. That node's Abort then competes with the
+// next leader's copy. The plan's faults are rarely long enough for that.
+func (r *placedRun) abort() {
+	w := r.w
+	if w.Sleep(time.Second + w.Jitter(4*time.Second)); w.Healing() {
+		return
+	}
+	step := 5*w.Duration("election-timeout") + 2*w.Duration("txn-timeout")
+	w.ArmAt("shard: a source is frozen", sim.Fault{Kind: "all-but-one", For: step + w.Jitter(step/2), Seed: uint64(w.Rand().Uint32())})
+	w.Logf("operator: rearrange: %v", r.rearrange())
+}
+
 // powerOff takes a region down until release is called.
 func (r *placedRun) powerOff(region string) (release func()) {
+	return r.powerOffIf(func(m *sim.Machine) bool { return r.region(m.ID) == region })
+}
+
+func (r *placedRun) powerOffIf(chosen func(*sim.Machine) bool) (release func()) {
 	var held []func()
 	for _, m := range r.w.InUse() {
-		if r.region(m.ID) == region {
+		if chosen(m) {
 			held = append(held, m.Hold())
 			m.PowerOff()
 		}

@@ -13,6 +13,7 @@ import (
 )
 
 var (
+	markFrozen  = sched.NewMark("shard: a source is frozen")
 	markCopied  = sched.NewMark("shard: a source has copied its keys")
 	markAborted = sched.NewMark("shard: a handoff is aborted")
 )
@@ -85,6 +86,7 @@ func (n *node) handOff(number int, r *replica, h *directory.Handoff) directory.C
 		content, err = n.freeze(r, h.ID())
 	}
 	if err == nil {
+		n.rt.Reach(markFrozen)
 		err = n.eachTarget(h, func(to *directory.Shard) error {
 			for c := range content.Commands(to.Number, to.Span, uint64(n.rt.Scale(chunkBytes))) {
 				if err := n.must(to.Number, c); err != nil {
