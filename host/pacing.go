@@ -15,7 +15,8 @@ const spareInterval = time.Millisecond
 // pacing executes what the pacer of a machine.Paced decides.
 type pacing struct {
 	rt    *sched.Scheduler
-	pacer machine.Pacer // nil if the machine has none
+	pacer machine.Pacer   // nil if the machine has none
+	drops machine.Dropper // the pacer, if it is one
 	out   func(machine.NodeID, machine.Message)
 
 	mu     sync.Mutex
@@ -52,6 +53,7 @@ func newPacing(g *Group, m machine.Machine) *pacing {
 	p := &pacing{rt: g.rt, out: func(to machine.NodeID, m machine.Message) { g.host.network.Send(to, machineChannel(g.config.ID), m) }}
 	if m, ok := m.(machine.Paced); ok {
 		p.pacer = m.Pacer()
+		p.drops, _ = p.pacer.(machine.Dropper)
 	}
 	return p
 }
@@ -61,8 +63,11 @@ func (p *pacing) stale(from machine.NodeID, m machine.Message) bool {
 	return p.pacer != nil && p.pacer.Receiving(from, m)
 }
 
-// send sends a message, at once unless it is spare.
+// send sends a message, at once unless it is spare or redundant.
 func (p *pacing) send(to machine.NodeID, m machine.Message) {
+	if p.drops != nil && p.drops.Redundant(to, m) {
+		return
+	}
 	if p.pacer == nil || !p.pacer.Sending(to, m) || !p.hold(to, m) {
 		p.out(to, m)
 	}

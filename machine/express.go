@@ -38,3 +38,11 @@ type Pacer interface {
 	// machine into needless work.
 	Receiving(from NodeID, m Message) (stale bool)
 }
+
+// Dropper is a Pacer that also identifies messages that need not be sent.
+type Dropper interface {
+	// Redundant reports whether a message tells its receiver nothing new unless
+	// an earlier one was lost. It is called before Sending. The machine must
+	// repeat the message in time, and some repetitions must not be redundant.
+	Redundant(to NodeID, m Message) bool
+}

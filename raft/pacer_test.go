@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
 
@@ -24,4 +25,14 @@ func TestAReadNeedsHeartbeatsOnlyToAPromptQuorum(t *testing.T) {
 	s.settle(t)
 	s.must(t, ask(1, 2, raft.Read{}))
 	require.Equal(t, []bool{true, false}, spare(raft.Heartbeat{Round: 2}), "node 2 has missed a round")
+}
+
+func TestOnlyTheFirstRepetitionOfACommittedAcknowledgmentIsRedundant(t *testing.T) {
+	p := led(t, stageOptions{nodes: 3}).node(2).Pacer().(machine.Dropper)
+	thrice := func(r raft.AppendResponse) []bool {
+		return []bool{p.Redundant(1, r), p.Redundant(1, r), p.Redundant(1, r)}
+	}
+	require.Equal(t, []bool{false, true, false}, thrice(raft.AppendResponse{Term: 1, Index: 1}))
+	require.NotContains(t, thrice(raft.AppendResponse{Term: 1, Index: 2}), true, "not committed")
+	require.NotContains(t, thrice(raft.AppendResponse{Term: 1, Index: 1, Rejected: true}), true)
 }
