@@ -1,6 +1,8 @@
 package shard
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/twopc"
@@ -107,7 +109,9 @@ func readLoad(r *wire.Reader) (c Load) {
 	for range r.CountOf("number of leases", 3) {
 		c.Leases = append(c.Leases, kv.LeaseState{Lease: r.Uvarint("lease"), TTL: r.Uvarint("time to live"), User: r.String("user")})
 	}
-	for range r.CountOf("number of pairs", 6) {
+	pairs := r.CountOf("number of pairs", 6)
+	c.Pairs = slices.Grow(c.Pairs, pairs)
+	for range pairs {
 		c.Pairs = append(c.Pairs, kv.Pair{
 			Key: r.String("key"), Value: r.String("value"), CreateRevision: r.Uvarint("create revision"),
 			ModRevision: r.AtMost("the mod revision", maxCounter), Version: r.Uvarint("version"), Lease: r.Uvarint("lease"),

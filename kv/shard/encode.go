@@ -2,6 +2,7 @@ package shard
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
@@ -110,7 +111,11 @@ func (c Load) AppendTo(b []byte) []byte {
 	for _, l := range c.Leases {
 		b = wire.AppendString(wire.AppendUints(b, l.Lease, l.TTL), l.User)
 	}
-	b = wire.AppendUint(b, len(c.Pairs))
+	size := 0
+	for i := range c.Pairs {
+		size += len(c.Pairs[i].Key) + len(c.Pairs[i].Value) + 16
+	}
+	b = wire.AppendUint(slices.Grow(b, size), len(c.Pairs))
 	for i := range c.Pairs {
 		p := &c.Pairs[i]
 		b = wire.AppendUints(wire.AppendString(wire.AppendString(b, p.Key), p.Value), p.CreateRevision, p.ModRevision, p.Version, p.Lease)

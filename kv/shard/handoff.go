@@ -251,8 +251,9 @@ func (s *State) Copy(handoff int) *Copy {
 }
 
 // Commands yields the commands that give a target its part of the content.
-// Execute them in order. A Load holds about size bytes, or one larger pair, and
-// then is shorter than the Commit that wrote the pair.
+// Execute them in order, except that Loads without leases commute. A Load holds
+// about size bytes, or one larger pair, and then is shorter than the Commit that
+// wrote the pair.
 func (c *Copy) Commands(target int, span kv.Span, size uint64) iter.Seq[Command] {
 	return func(yield func(Command) bool) {
 		create := c.create

@@ -18,9 +18,10 @@ import (
 type table struct {
 	*directory.Directory
 	// splits and numbers describe the serving shards to a shard.Driver.
-	splits  shard.Splits
-	numbers []int
-	routes  map[int]*route
+	splits    shard.Splits
+	numbers   []int
+	routes    map[int]*route
+	published time.Time
 	// replaced is closed when there is a newer table.
 	replaced chan struct{}
 }
@@ -28,7 +29,7 @@ type table struct {
 // publish makes a directory the current one. One goroutine calls it.
 func (s *Store) publish(d *directory.Directory) {
 	old := cmp.Or(s.table.Load(), &table{Directory: d, replaced: make(chan struct{})})
-	t := &table{Directory: d, routes: map[int]*route{}, replaced: make(chan struct{})}
+	t := &table{Directory: d, routes: map[int]*route{}, published: s.rt.Now(), replaced: make(chan struct{})}
 	for i, sh := range d.Serving {
 		if t.numbers = append(t.numbers, sh.Number); i > 0 {
 			t.splits = append(t.splits, sh.Span.Key)
@@ -73,9 +74,10 @@ func (s *Store) await(ctx context.Context, t *table, timer <-chan time.Time) err
 }
 
 // backOff waits before a retry, but not beyond the life of a table. A newer
-// table is not required: the shard may be about to thaw or resume.
+// table is not required: the shard may be about to thaw or resume, above
+// all if the table is recent.
 func (s *Store) backOff(ctx context.Context, t *table, retries int) error {
-	pause := min(time.Millisecond<<min(retries, 10), max(s.timeout/32, time.Millisecond))
+	pause := min(time.Millisecond<<min(retries, 10), max(s.timeout/32, time.Millisecond), s.rt.Since(t.published)+4*time.Millisecond)
 	timer := s.rt.NewTimer(pause/2 + s.rt.Jitter(pause))
 	defer timer.Stop()
 	return s.await(ctx, t, timer.C)

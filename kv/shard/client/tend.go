@@ -18,8 +18,9 @@ var (
 	markAborted = sched.NewMark("shard: a handoff is aborted")
 )
 
-// chunkBytes is the size of the commands that carry keys to a target.
-const chunkBytes = 1 << 20
+// chunkBytes is the size of the commands that carry keys to a target, and
+// maxChunks is how many of them are in flight.
+const chunkBytes, maxChunks = 512 << 10, 4
 
 // patience is how long one step of a handoff may take, such as a chunk: long
 // enough for an election, and for helpers to resolve an abandoned transaction.
@@ -87,14 +88,7 @@ func (n *node) handOff(number int, r *replica, h *directory.Handoff) directory.C
 	}
 	if err == nil {
 		n.rt.Reach(markFrozen)
-		err = n.eachTarget(h, func(to *directory.Shard) error {
-			for c := range content.Commands(to.Number, to.Span, uint64(n.rt.Scale(chunkBytes))) {
-				if err := n.must(to.Number, c); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
+		err = n.eachTarget(h, func(to *directory.Shard) error { return n.fill(to, content) })
 	}
 	if err == nil {
 		n.rt.Reach(markCopied)
@@ -105,6 +99,30 @@ func (n *node) handOff(number int, r *replica, h *directory.Handoff) directory.C
 		n.logger.Warn("aborting a handoff", "handoff", h.ID(), "shard", number, "error", err)
 	}
 	return directory.Abort{Handoff: h.ID()}
+}
+
+// fill copies a target's part of the content.
+func (n *node) fill(to *directory.Shard, content *shard.Copy) (err error) {
+	results, inFlight := make(chan error, maxChunks), 0
+	await := func(most int) {
+		for ; inFlight > most; inFlight-- {
+			err = cmp.Or(err, <-sched.Wait(n.rt, results))
+		}
+	}
+	for c := range content.Commands(to.Number, to.Span, uint64(n.rt.Scale(chunkBytes))) {
+		inFlight++
+		n.rt.Go(func() { results <- n.must(to.Number, c) })
+		if load, ok := c.(shard.Load); ok && len(load.Leases) == 0 {
+			await(maxChunks - 1)
+		} else {
+			await(0) // later pairs depend on it
+		}
+		if err != nil {
+			break
+		}
+	}
+	await(0)
+	return err
 }
 
 func (n *node) eachTarget(h *directory.Handoff, f func(*directory.Shard) error) error {
