@@ -168,7 +168,7 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 		from = p.express
 		defer p.openExpress()()
 	}
-	return t.hear(stream{conn, t.rt, silentIntervals * t.config.KeepAlive}, from, func(b []byte) error { return handle(p.id, b) })
+	return t.hear(t.newStream(conn), from, func(b []byte) error { return handle(p.id, b) })
 }
 
 // hear receives frames. Meanwhile it sends keep-alive frames, even while the

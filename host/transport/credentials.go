@@ -10,6 +10,7 @@ import (
 	"os"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/socket"
 	"github.com/tenet-go/tenet/internal/tlsfiles"
 )
 
@@ -119,7 +120,7 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn := tls.Client(raw, &tls.Config{
+	conn := tls.Client(socket.Wrap(raw), &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{now.own},
 		// Package tls cannot verify the chain without the name of the host, so
@@ -142,7 +143,7 @@ func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	secure := tls.Server(raw, &tls.Config{
+	secure := tls.Server(socket.Wrap(raw), &tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		Certificates:           []tls.Certificate{now.own},
 		ClientAuth:             tls.RequireAndVerifyClientCert,

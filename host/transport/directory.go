@@ -37,9 +37,8 @@ func (t *Transport) Keep(ids []machine.NodeID) {
 	defer t.peering.RUnlock()
 	for id, p := range t.peers {
 		if kept := slices.Contains(ids, id); p.kept.Swap(kept) != kept {
-			for _, c := range p.needed {
-				signal(c)
-			}
+			signal(p.needed[forMessages])
+			signal(p.needed[forExpress])
 		}
 	}
 }
@@ -72,7 +71,7 @@ func (t *Transport) recipient(id machine.NodeID, why purpose) *peer {
 	if p == nil && t.lookUp(id) != "" {
 		p = t.add(id)
 	}
-	if p != nil && !p.kept.Load() {
+	if p != nil && (!p.kept.Load() || why == forParts) {
 		p.used[why].Store(true)
 		signal(p.needed[why])
 	}

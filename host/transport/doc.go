@@ -2,12 +2,12 @@
 // protocol authors; it is part of the runtime in package host. It uses TCP,
 // with optional mutual TLS.
 //
-// [Start] listens and dials each peer. Each node opens two connections to each
-// peer: one for messages, which arrive in order, and one for large attachments
-// ([Transport.SendPart]). Each pair of nodes also shares an express connection
-// for heartbeats (machine.Express), so that these never wait behind a snapshot
-// or a large entry. Messages can be lost when a connection breaks or a queue is
-// full, but are not duplicated, and checksums detect corruption.
+// [Start] listens and dials each peer. Each node opens a connection to each
+// peer for messages, which arrive in order, and a second one when it has a large
+// attachment ([Transport.SendPart]). Each pair of nodes also shares an express
+// connection for heartbeats (machine.Express), so that these never wait behind a
+// snapshot or a large entry. Messages can be lost when a connection breaks or a
+// queue is full, but are not duplicated, and checksums detect corruption.
 //
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].

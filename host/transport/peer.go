@@ -23,7 +23,7 @@ type peer struct {
 	id       machine.NodeID
 	address  string                  // of Config.Peers
 	kept     atomic.Bool             // false for a guest
-	needed   [purposes]chan struct{} // by purpose: a guest is to be dialed
+	needed   [purposes]chan struct{} // by purpose: a connection is to be dialed
 	used     [purposes]atomic.Bool   // by purpose: a guest was sent something lately
 	messages *queue
 	parts    *partQueue
@@ -133,7 +133,7 @@ func (p *peer) await(why purpose) bool {
 	if why == forExpress {
 		return p.awaitExpress()
 	}
-	if !p.kept.Load() {
+	if !p.kept.Load() || why == forParts {
 		select {
 		case <-sched.Case(p.t.rt, p.needed[why]):
 		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
@@ -231,7 +231,7 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
 	}
-	return p.use(stream{conn, p.t.rt, silentIntervals * p.t.config.KeepAlive}, from, handle, idle)
+	return p.use(p.t.newStream(conn), from, handle, idle)
 }
 
 // guestIntervals is the number of keep-alive intervals after which an unused

@@ -109,6 +109,7 @@ func TestScenarioH30_ASecondProcessWithTheSameIDIsRefused(t *testing.T) {
 			c.nodes[2].Send(1, 0, text("from the second"))
 			time.Sleep(time.Second)
 		}
+		time.Sleep(2 * mostBackOff) // the next refusal discards the queue
 		require.Empty(t, c.received(1))
 		require.ErrorIs(t, c.nodes[2].Stats()[1].LastError, SecondProcess)
 		require.Equal(t, 1, c.log.count("rejected a connection", "second process"), "once at node 1")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/socket"
 )
 
 // stream is a connection after its handshake. At both ends one goroutine reads
@@ -17,6 +18,10 @@ type stream struct {
 	net.Conn
 	rt      *sched.Scheduler
 	silence time.Duration // after which the other end counts as vanished
+}
+
+func (t *Transport) newStream(conn net.Conn) stream {
+	return stream{socket.Wrap(conn), t.rt, silentIntervals * t.config.KeepAlive}
 }
 
 // Scheduler is for sched.Of.
@@ -54,6 +59,7 @@ func (s stream) Write(b []byte) (int, error) {
 func (t *Transport) send(s stream, from source, broken <-chan struct{}, idle func() bool) error {
 	tick := t.rt.NewTicker(t.config.KeepAlive)
 	defer tick.Stop()
+	var wrote time.Time
 	var wake <-chan struct{}
 	if from != nil {
 		wake = from.wake()
@@ -66,6 +72,7 @@ func (t *Transport) send(s stream, from source, broken <-chan struct{}, idle fun
 				if err != nil {
 					return err
 				}
+				wrote = t.rt.Now()
 				continue
 			}
 		}
@@ -75,6 +82,9 @@ func (t *Transport) send(s stream, from source, broken <-chan struct{}, idle fun
 		case <-sched.Case(t.rt, tick.C):
 			if idle() {
 				return nil
+			}
+			if t.rt.Since(wrote) < t.config.KeepAlive/4 {
+				continue // the silence lasts at most 1.25 intervals
 			}
 			if _, err := s.Write(keepAlive); err != nil {
 				return err

@@ -189,3 +189,37 @@ func TestScenarioH39_CloseWhileSending(t *testing.T) {
 		require.NotEmpty(t, c.received(2))
 	})
 }
+
+func TestAnIdlePeerHasNoConnectionForParts(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.start(1, 2)
+		live := func() int {
+			time.Sleep(time.Minute)
+			p := c.nodes[1].peers[2]
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			return p.live
+		}
+		require.Equal(t, 3, live(), "messages in each direction, and express")
+		c.nodes[1].SendPart(2, 0, text("part"), 1, body("x"))
+		require.Equal(t, []string{"1 on 0: part with 1 bytes, x"}, c.received(2))
+		require.Equal(t, 4, live())
+	})
+}
+
+// A message takes the place of a keep-alive frame, also for a peer with half the
+// interval.
+func TestSparseMessagesKeepAConnectionAlive(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		hasty := c.config(2)
+		hasty.KeepAlive = defaultKeepAlive / 2
+		c.run(hasty)
+		c.start(1)
+		for range 40 {
+			c.send(1, 2, "x")
+			time.Sleep(3*defaultKeepAlive + defaultKeepAlive/37)
+		}
+		require.Zero(t, c.log.count("nothing received"))
+		require.NoError(t, c.nodes[1].Stats()[2].LastError)
+	})
+}
