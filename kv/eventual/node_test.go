@@ -55,6 +55,21 @@ func TestOneDifferenceAmongManyKeysCostsLittle(t *testing.T) {
 	c.restart(2)
 }
 
+func TestABusyNodeSendsAPageOnlyIfManyKeysDiffer(t *testing.T) {
+	const keys, size = 100, 256
+	c := newCluster(t, 2, eventual.Config{WriteQuorum: 1})
+	c.fill(keys, strings.Repeat("v", size))
+	c.ask(1, eventual.Read{Key: "k"}) // which stays pending, since its packet is lost
+	c.deliver(1)
+	require.LessOrEqual(t, len(c.traffic(func() { c.compare(1, 2) })), 7)
+	require.Equal(t, keys, c.stored(2))
+
+	c.put(keyIn(9), "missed", 1)
+	require.Len(t, c.nodes[1].Requests(), 1)
+	require.Less(t, sum(c.traffic(func() { c.compare(1, 2) })), keys*size/4)
+	require.Contains(t, c.has(2, keyIn(9)), "missed")
+}
+
 func TestPacketsAreBounded(t *testing.T) {
 	c := newCluster(t, 2, eventual.Config{WriteQuorum: 1})
 	require.Less(t, slices.Max(c.traffic(func() { c.fill(100, strings.Repeat("v", 10<<10)) })), 270<<10)

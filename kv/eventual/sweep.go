@@ -130,7 +130,7 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 	if sweep.Purpose == Join && !sweep.Promise.Equal(part.covered) {
 		sweep.Purpose = JoinBehind
 	}
-	if w := part.tree.weigh(m.Range); w.keys <= n.protocol.config.PageKeys && w.bytes <= pageBytes || w.keys == 1 || m.Range.Depth == maxDepth {
+	if w := part.tree.weigh(m.Range); w.keys <= n.pageKeys(m) && w.bytes <= pageBytes || w.keys == 1 || m.Range.Depth == maxDepth {
 		n.send(to, Page{sweep, m.Range, part.covered, part.tree.entries(m.Range)})
 		return
 	}
@@ -139,6 +139,18 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 		sums.Children = append(sums.Children, n.sum(sweep, m.Range.Child(i)))
 	}
 	n.send(to, sums)
+}
+
+// pageKeys returns how many keys the response to a Pull may have. While writes are
+// in flight, owners differ in a few keys of most partitions, and one more level of
+// sums saves sending all the others. If one of the first two children of the range
+// has differed, probably many do.
+func (n *Node) pageKeys(m Pull) int {
+	busy := len(n.requests) > 0 || n.durable+1 < n.next
+	if m.Sweep.Purpose == Repair && busy && (m.First == 0 || m.First > 2) {
+		return min(n.protocol.config.PageKeys, Fanout)
+	}
+	return n.protocol.config.PageKeys
 }
 
 // sum returns what a sweep compares of a range. Owners that have the same

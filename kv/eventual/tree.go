@@ -3,6 +3,7 @@ package eventual
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // tree holds the entries of a partition, and is their Merkle tree: a trie over
@@ -56,14 +57,20 @@ func digit(at uint64, depth uint8) uint64 { return at >> (64 - levelBits*(depth+
 
 // get returns the entry of a key, which is void if there is none.
 func (t *tree) get(key string) Entry {
-	wanted := item{position(key), Entry{Key: key}}
+	at := position(key)
 	for depth := uint8(0); t.children != nil; depth++ {
-		t = &t.children[digit(wanted.at, depth)]
+		t = &t.children[digit(at, depth)]
 	}
-	if i, found := slices.BinarySearchFunc(t.items, wanted, item.compare); found {
+	if i, found := t.search(at, key); found {
 		return t.items[i].Entry
 	}
-	return wanted.Entry
+	return Entry{Key: key}
+}
+
+// search returns where a key is in a leaf, or would be.
+func (t *tree) search(at uint64, key string) (i int, found bool) {
+	i = sort.Search(len(t.items), func(i int) bool { return t.items[i].at > at || t.items[i].at == at && t.items[i].Key >= key })
+	return i, i < len(t.items) && t.items[i].at == at && t.items[i].Key == key
 }
 
 // set replaces the entry of a key. A void entry removes it.
@@ -74,7 +81,7 @@ func (t *tree) put(it item, depth uint8) (change weight) {
 		change = t.children[digit(it.at, depth)].put(it, depth+1)
 	} else {
 		change = it.weight()
-		switch i, found := slices.BinarySearchFunc(t.items, it, item.compare); {
+		switch i, found := t.search(it.at, it.Key); {
 		case found && it.void():
 			change = change.minus(t.items[i].weight())
 			t.items = slices.Delete(t.items, i, i+1)
@@ -118,13 +125,20 @@ func (t *tree) strip(covered Dots, depth uint8) {
 			t.weight = t.plus(t.children[i].weight)
 		}
 	}
-	for i, it := range t.items {
-		if !it.Seen.Empty() {
-			t.items[i].Entry = it.beyond(covered)
-			t.weight = t.minus(it.weight()).plus(t.items[i].weight())
+	for i := range t.items {
+		it := &t.items[i]
+		if it.Seen.Empty() {
+			continue
+		}
+		if left := it.Seen.Without(covered); !left.Equal(it.Seen) {
+			before := it.weight()
+			it.Seen = left
+			t.weight = t.minus(before).plus(it.weight())
 		}
 	}
-	t.items = slices.DeleteFunc(t.items, item.void)
+	if t.keys < len(t.items) {
+		t.items = slices.DeleteFunc(t.items, item.void)
+	}
 	t.shape(depth)
 }
 

@@ -76,6 +76,11 @@ func (s *Store) read(ctx context.Context, key string, sloppy bool) (eventual.Ent
 		return eventual.Entry{}, err
 	}
 	defer s.runner.Leave()
+	return s.readEntered(ctx, key, sloppy)
+}
+
+// readEntered is read within a call that the runner counts.
+func (s *Store) readEntered(ctx context.Context, key string, sloppy bool) (eventual.Entry, error) {
 	deadline := s.rt.Now().Add(s.timeout)
 	for {
 		v := s.peers.view.Load()
@@ -140,7 +145,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	}
 	defer s.runner.Leave()
 	if w.Blind {
-		found, err := s.read(ctx, w.Key, s.config.Sloppy)
+		found, err := s.readEntered(ctx, w.Key, s.config.Sloppy)
 		if err != nil {
 			return err
 		}
