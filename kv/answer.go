@@ -130,9 +130,11 @@ func (a Answer) Err() error {
 }
 
 // Encode returns the binary encoding of a.
-func (a Answer) Encode() string {
-	b := appendHead(make([]byte, 0, 64), a)
-	b = binary.AppendUvarint(b, uint64(len(a.Results)))
+func (a Answer) Encode() string { return string(a.AppendTo(make([]byte, 0, 64))) }
+
+// AppendTo appends the result of Encode to b.
+func (a Answer) AppendTo(b []byte) []byte {
+	b = binary.AppendUvarint(appendHead(b, a), uint64(len(a.Results)))
 	for _, r := range a.Results {
 		b = binary.AppendUvarint(b, r.Count)
 		b = binary.AppendUvarint(b, uint64(len(r.Pairs)))
@@ -140,7 +142,7 @@ func (a Answer) Encode() string {
 			b = appendPair(b, &r.Pairs[i])
 		}
 	}
-	return string(b)
+	return b
 }
 
 func appendHead(b []byte, a Answer) []byte {
@@ -181,7 +183,7 @@ func readHead(r *wire.Reader) Answer {
 // DecodeAnswer decodes the output of [Answer.Encode]. It returns an error for
 // malformed input.
 func DecodeAnswer(s string) (Answer, error) {
-	r := wire.InPlace([]byte(s))
+	r := wire.OfString(s)
 	a := readHead(r)
 	for range r.CountOf("number of results", 2) {
 		a.Results = append(a.Results, Result{r.Uvarint("count"), readPairs(r)})

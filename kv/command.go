@@ -147,12 +147,17 @@ func (c Command) Encode() string {
 			size += len(t.Then[i].Key) + len(t.Then[i].Value) + 16
 		}
 	}
-	b := append(make([]byte, 0, size), c.Do.kind())
-	if c.User != "" {
-		b[0] |= withUser
-		b = wire.AppendString(b, c.User)
+	return string(c.AppendTo(make([]byte, 0, size)))
+}
+
+// AppendTo appends the result of Encode to b.
+func (c Command) AppendTo(b []byte) []byte {
+	if c.User == "" {
+		b = append(b, c.Do.kind())
+	} else {
+		b = wire.AppendString(append(b, c.Do.kind()|withUser), c.User)
 	}
-	return string(c.Do.appendTo(binary.AppendUvarint(b, c.Seen)))
+	return c.Do.appendTo(binary.AppendUvarint(b, c.Seen))
 }
 
 // Check returns an error if the command is invalid.
@@ -181,12 +186,10 @@ func (Pass) check() error    { return nil }
 
 // DecodeCommand decodes the output of [Command.Encode]. It returns an error for
 // malformed input or an invalid command.
-func DecodeCommand(s string) (Command, error) { return decodeCommand([]byte(s), new(Txn)) }
+func DecodeCommand(s string) (Command, error) { return decodeCommand(wire.OfString(s), new(Txn)) }
 
-// decodeCommand decodes a command whose strings alias b. It decodes a
-// transaction into t, reusing its memory.
-func decodeCommand(b []byte, t *Txn) (Command, error) {
-	r := wire.InPlace(b)
+// decodeCommand decodes a transaction into t, reusing its memory.
+func decodeCommand(r *wire.Reader, t *Txn) (Command, error) {
 	kind := r.Byte("kind of command")
 	var c Command
 	if kind&withUser != 0 {

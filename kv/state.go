@@ -93,7 +93,11 @@ func (s *State) TouchedKeys() iter.Seq[string] {
 // Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (s *State) Apply(_ uint64, command string) string {
 	s.before, s.touched = s.revision, s.touched[:0]
-	result := s.execute(command)
+	return s.finish(s.execute(command))
+}
+
+// finish saves the effect of a command, and returns its result unless that fails.
+func (s *State) finish(result string) string {
 	if s.save(); s.Err() != nil {
 		s.revision = s.before
 		return Answer{}.Encode()
@@ -102,17 +106,13 @@ func (s *State) Apply(_ uint64, command string) string {
 }
 
 func (s *State) execute(command string) string {
-	c, err := decodeCommand([]byte(command), &s.txn)
+	c, err := decodeCommand(wire.InPlace([]byte(command)), &s.txn)
 	if err != nil {
 		return s.answer(Malformed).Encode()
 	}
 	s.pass(c.Seen)
-	if t, is := c.Do.(*Txn); is {
-		result := s.transact(t, c.User, len(command))
-		clear(t.If) // the command's memory is not needed here
-		clear(t.Then)
-		clear(t.Else)
-		return result
+	if _, is := c.Do.(*Txn); is {
+		return s.transact(c.User, len(command))
 	}
 	return s.answer(s.apply(c.Do, c.User)).Encode()
 }
@@ -160,8 +160,14 @@ func (s *State) readable(revision uint64) Outcome {
 	return Done
 }
 
-// transact executes a transaction from a command of the given size.
-func (s *State) transact(t *Txn, user string, size int) string {
+// transact executes s.txn, which is from a command of the given size.
+func (s *State) transact(user string, size int) string {
+	t := &s.txn
+	defer func() { // the command's memory is not needed here
+		clear(t.If)
+		clear(t.Then)
+		clear(t.Else)
+	}()
 	outcome, ops := s.choose(t)
 	changes, refused := s.prepare(ops, user)
 	if refused != Done {

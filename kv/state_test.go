@@ -132,12 +132,22 @@ func TestStateIsTheReference(t *testing.T) {
 		var then []byte
 		for range rapid.IntRange(1, 40).Draw(t, "commands") {
 			c := drawCommand(t, m)
+			apply := func() Answer { return decoded(t, s.Apply(0, c.Encode())) }
+			if txn, is := c.Do.(*Txn); is && rapid.Bool().Draw(t, "without encoding") {
+				c = Command{Do: txn}
+				apply = func() Answer {
+					before := c.Encode()
+					a := s.Transact(txn)
+					require.Equal(t, before, c.Encode())
+					return a
+				}
+			}
 			if c.Check() != nil {
-				require.Equal(t, Malformed, decoded(t, s.Apply(0, c.Encode())).Outcome)
+				require.Equal(t, Malformed, apply().Outcome)
 				continue
 			}
 			want := m.apply(c)
-			require.Equal(t, want, decoded(t, s.Apply(0, c.Encode())), "%+v", c)
+			require.Equal(t, want, apply(), "%+v", c)
 			if txn, is := c.Do.(*Txn); is && txn.ReadOnly() {
 				require.Equal(t, want, s.Look(txn))
 			}

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"iter"
+	"math"
 	"slices"
 )
 
@@ -9,6 +10,19 @@ import (
 
 // Compacted returns the revision of the last compaction, or 0.
 func (s *State) Compacted() uint64 { return s.compacted }
+
+// Transact returns the response of Apply to Command{Do: t}, and has the same
+// effect, but does not encode the command. It neither modifies nor retains t.
+func (s *State) Transact(t *Txn) Answer {
+	s.before, s.touched = s.revision, s.touched[:0]
+	if t.check() != nil {
+		return s.checked(s.answer(Malformed))
+	}
+	own := &s.txn
+	own.If, own.Then, own.Else = append(own.If[:0], t.If...), append(own.Then[:0], t.Then...), append(own.Else[:0], t.Else...)
+	a, _ := DecodeAnswer(s.finish(s.transact("", math.MaxInt))) // it decodes what Apply returns
+	return a
+}
 
 // ChangedSince reports whether a key of the span may have changed after
 // revision. The result is exact unless revision has been compacted. Compaction
@@ -18,14 +32,19 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 	if revision >= s.revision {
 		return false
 	}
-	found := false
+	if span.End == "" {
+		p := s.storage.Find(span.Key, latest, false)
+		if p == nil || p.Version == 0 && p.ModRevision < s.compacted {
+			return revision < s.compacted
+		}
+		return p.ModRevision > revision
+	}
 	for p := range s.newest(span, false) {
 		if p.ModRevision > revision {
 			return true
 		}
-		found = true
 	}
-	return revision < s.compacted && (span.End != "" || !found)
+	return revision < s.compacted
 }
 
 // newest yields the last version of each key of a span, including the deletions

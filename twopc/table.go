@@ -34,9 +34,16 @@ func (s *table[E]) put(e E) {
 	*s = slices.Insert(*s, at, e)
 }
 
-// drop removes the element of t.
+// drop removes the element of t. It moves the shorter side, since transactions
+// mostly end in their order.
 func (s *table[E]) drop(t Txn) {
-	if at, found := s.place(t); found {
+	switch at, found := s.place(t); {
+	case !found:
+	case at < len(*s)/2:
+		copy((*s)[1:], (*s)[:at])
+		clear((*s)[:1])
+		*s = (*s)[1:]
+	default:
 		*s = slices.Delete(*s, at, at+1)
 	}
 }

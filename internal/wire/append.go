@@ -1,6 +1,9 @@
 package wire
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"slices"
+)
 
 // Integer is a type that is encoded as a uvarint. A negative value is encoded
 // as its conversion to uint64.
@@ -38,6 +41,13 @@ func AppendBool(b []byte, v bool) []byte { return append(b, Bit(v)) }
 // AppendString appends the length of s, then its bytes.
 func AppendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+// PrefixLength inserts the length of b[at:] before it, which gives the result of
+// AppendString without a second buffer.
+func PrefixLength(b []byte, at int) []byte {
+	var length [maxUvarint]byte
+	return slices.Insert(b, at, binary.AppendUvarint(length[:0], uint64(len(b)-at))...)
 }
 
 // AppendStrings appends the length of list, then each string.

@@ -3,6 +3,7 @@ package wire
 import (
 	"errors"
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -25,6 +26,13 @@ func TestAppend(t *testing.T) {
 		b := append(make([]byte, 0, 16), '>')
 		require.Equal(t, ">"+want, string(appendTo(b)))
 		require.Zero(t, testing.AllocsPerRun(3, func() { appendTo(b) }), "%q", want)
+	}
+}
+
+func TestPrefixLength(t *testing.T) {
+	for _, n := range []int{0, 127, 128, 1 << 14} {
+		s := strings.Repeat("x", n)
+		require.Equal(t, AppendString([]byte(">"), s), PrefixLength([]byte(">"+s), 1))
 	}
 }
 

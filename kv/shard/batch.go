@@ -36,19 +36,13 @@ func Batched(requests []Request) (joined []Request) {
 	return joined
 }
 
-func (b Batch) each(deliver func(Deliver) Answer) Answer {
-	a := Answer{Outcome: Done}
-	for _, c := range b.Commands {
-		a.Sends = append(a.Sends, deliver(c).Sends...)
-	}
-	return a
-}
-
 // AppendTo implements Command.
 func (b Batch) AppendTo(out []byte) []byte { return wire.AppendList(append(out, tagBatch), b.Commands) }
 
 func readBatch(r *wire.Reader) (b Batch) {
-	for range r.CountOf("number of commands", 4) {
+	n := r.CountOf("number of commands", 4)
+	b.Commands = slices.Grow(b.Commands, min(n, maxBatch))
+	for range n {
 		if tag := r.Byte("kind of command"); tag != tagDeliver {
 			r.Fail("a batch has a command of kind %d, expected %d", tag, tagDeliver)
 			break

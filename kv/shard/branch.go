@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -81,14 +80,14 @@ func (s *State) enlist(b Branch) {
 	at, _ := s.findBranch(b.Txn)
 	s.branches = slices.Insert(s.branches, at, &b)
 	s.locks.count(b.locks, 1)
-	s.step(s.participant, machine.Request{ID: 1, Op: twopc.Enlist{Txn: b.Txn}})
-	s.step(s.participant, machine.Receive{From: b.Txn.Coordinator, Message: twopc.Prepare{Txn: b.Txn}})
+	s.submit(s.participant, twopc.Enlist{Txn: b.Txn})
+	s.tell(s.participant, b.Txn.Coordinator, twopc.Prepare{Txn: b.Txn})
 }
 
 // decide gives the participant a decision, and does what it says.
-func (s *State) decide(d twopc.Decision, era uint64) []Request {
-	out := s.step(s.participant, machine.Receive{From: d.Txn.Coordinator, Message: d})
-	requests := s.requests(out)
+func (s *State) decide(d twopc.Decision, era uint64) {
+	out := s.tell(s.participant, d.Txn.Coordinator, d)
+	s.sends = s.appendSends(s.sends, out)
 	if len(out.Applies) > 0 { // the branch ends
 		at, _ := s.findBranch(d.Txn)
 		if _, commits := out.Applies[0].Command.(twopc.CommitBranch); commits {
@@ -96,10 +95,9 @@ func (s *State) decide(d twopc.Decision, era uint64) []Request {
 		}
 		s.locks.count(s.branches[at].locks, -1)
 		s.branches = slices.Delete(s.branches, at, at+1)
-		s.step(s.participant, machine.Request{ID: 1, Op: twopc.Forget{Txn: d.Txn}})
+		s.submit(s.participant, twopc.Forget{Txn: d.Txn})
 	}
 	s.drain()
-	return requests
 }
 
 // write applies a part of a transaction that committed in an era. It must not
@@ -108,10 +106,10 @@ func (s *State) decide(d twopc.Decision, era uint64) []Request {
 func (s *State) write(p *Part, era uint64) {
 	s.era = max(s.era, era)
 	s.release(p.ID)
-	if s.change(&p.Txn, era).Outcome == kv.Full {
+	if s.transact(&p.Txn, era).Outcome == kv.Full {
 		limits := s.keys.Limits()
 		s.change(kv.Resize{Limits: kv.Limits{Total: math.MaxUint64, History: limits.History}}, era)
-		s.change(&p.Txn, era)
+		s.transact(&p.Txn, era)
 		s.change(kv.Resize{Limits: limits}, era)
 	}
 }

@@ -13,7 +13,8 @@ import (
 type ID struct {
 	// Time is when the transaction began, on any clock. It affects only priority.
 	Time uint64
-	// Number must be unique among transactions. Choose it at random.
+	// Number must be unique among transactions. Choose it at random, or count
+	// up from a random value.
 	Number uint64
 }
 

@@ -25,7 +25,7 @@ func DecodeRequest(s string) (Request, error) {
 // DecodeAnswer decodes the output of [Answer.AppendTo]. It returns an error for
 // malformed input.
 func DecodeAnswer(s string) (Answer, error) {
-	r := wire.InPlace([]byte(s))
+	r := wire.OfString(s)
 	a := Answer{Outcome: Outcome(r.Byte("outcome")), Era: r.Uvarint("era"), Epoch: r.Uvarint("epoch")}
 	if a.Outcome > Moved {
 		r.Fail("the outcome is %d, expected at most %d", a.Outcome, Moved)

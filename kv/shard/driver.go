@@ -57,13 +57,15 @@ var ErrForeign = errors.New("the shards were opened with other splits")
 // The first attempt is optimistic. In later attempts, a transaction claims the
 // keys that it touches and a view reads a snapshot.
 //
-// The fields are read-only. A driver never modifies a slice in place, so a
-// shallow copy is independent.
+// The fields are read-only. Unless InPlace is set, a driver never modifies a
+// slice in place, so a shallow copy is independent.
 type Driver struct {
 	Splits Splits
 	// Numbers has the number of each shard of Splits. If it is nil, the shards
 	// are numbered from 0. The caller may set it before the first call.
 	Numbers []int
+	// InPlace saves allocations. A caller that never copies the driver may set it.
+	InPlace bool
 	ID      ID
 	// View reports that the transaction is read-only and makes no claims.
 	View bool
@@ -134,10 +136,11 @@ func (d *Driver) findVisit(shard int) (at int, found bool) {
 // visit returns the visit of a shard, to be changed before the next call.
 func (d *Driver) visit(shard int) *Visit {
 	at, found := d.findVisit(shard)
-	if found {
-		d.Visits = slices.Clone(d.Visits)
-	} else {
-		d.Visits = slices.Insert(slices.Clip(d.Visits), at, Visit{Shard: shard})
+	if !d.InPlace || d.Visits == nil {
+		d.Visits = append(make([]Visit, 0, max(len(d.Visits)+1, 2)), d.Visits...)
+	}
+	if !found {
+		d.Visits = slices.Insert(d.Visits, at, Visit{Shard: shard})
 	}
 	return &d.Visits[at]
 }

@@ -92,8 +92,8 @@ func (c Commit) AppendTo(b []byte) []byte {
 
 // AppendTo implements Command.
 func (c Deliver) AppendTo(b []byte) []byte {
-	b = wire.AppendString(wire.AppendUint(append(b, tagDeliver), c.From), string(c.Message.AppendTo(make([]byte, 0, 32))))
-	return binary.AppendUvarint(b, c.Era)
+	b = wire.AppendUint(append(b, tagDeliver), c.From)
+	return binary.AppendUvarint(wire.PrefixLength(c.Message.AppendTo(b), len(b)), c.Era)
 }
 
 // AppendTo implements Command.
@@ -152,7 +152,7 @@ func (r Request) AppendTo(b []byte) []byte { return r.Command.AppendTo(wire.Appe
 // AppendTo appends the encoding to b.
 func (a Answer) AppendTo(b []byte) []byte {
 	b = binary.AppendUvarint(binary.AppendUvarint(append(b, byte(a.Outcome)), a.Era), a.Epoch)
-	return wire.AppendList(wire.AppendString(b, a.Keys.Encode()), a.Sends)
+	return wire.AppendList(wire.PrefixLength(a.Keys.AppendTo(b), len(b)), a.Sends)
 }
 
 func (id ID) appendTo(b []byte) []byte {
@@ -176,7 +176,7 @@ func (p *Part) appendTo(b []byte) []byte {
 }
 
 func appendAction(b []byte, a kv.Action) []byte {
-	return wire.AppendString(b, kv.Command{Do: a}.Encode())
+	return wire.PrefixLength(kv.Command{Do: a}.AppendTo(b), len(b))
 }
 
 func appendSpan(b []byte, s kv.Span) []byte {

@@ -309,7 +309,11 @@ func Gone(r Request) Answer {
 			}
 		}
 	case Batch:
-		return c.each(func(c Deliver) Answer { return Gone(Request{r.Shard, c}) })
+		a := Answer{Outcome: Done}
+		for _, c := range c.Commands {
+			a.Sends = append(a.Sends, Gone(Request{r.Shard, c}).Sends...)
+		}
+		return a
 	case Deliver:
 		a.Outcome = Done
 		switch m := c.Message.(type) {

@@ -50,7 +50,7 @@ func (s *State) commit(c Commit) Answer {
 			return Answer{Outcome: outcome}
 		}
 		s.release(c.Part.ID)
-		return Answer{Outcome: Done, Keys: s.change(&c.Part.Txn, s.era)}
+		return Answer{Outcome: Done, Keys: s.transact(&c.Part.Txn, s.era)}
 	}
 	t := twopc.Txn{Coordinator: s.coordinator.ID(), Epoch: c.Epoch, Number: c.Part.ID.Number}
 	strange := slices.ContainsFunc(c.Votes, func(v Vote) bool { return !s.isPeer(v.Shard) })
@@ -70,13 +70,12 @@ func (s *State) commit(c Commit) Answer {
 	// Each branch gets the response that it would get to an inquiry. The epoch
 	// can stay after an abort, since no other Commit of this attempt is in
 	// flight.
-	a := Answer{Outcome: outcome}
 	for _, v := range c.Votes {
 		if v.Yes {
-			a.Sends = append(a.Sends, s.receive(v.Shard, twopc.Inquiry{Txn: t})...)
+			s.receive(v.Shard, twopc.Inquiry{Txn: t})
 		}
 	}
-	return a
+	return Answer{Outcome: outcome}
 }
 
 // count gives the coordinator a transaction and its votes, and reports whether it
@@ -89,13 +88,13 @@ func (s *State) count(t twopc.Txn, votes []Vote) bool {
 	for i, v := range votes {
 		asked[i] = participant(v.Shard)
 	}
-	s.step(s.coordinator, machine.Request{ID: 1, Op: twopc.Commit{Txn: t, Participants: asked}})
+	s.submit(s.coordinator, twopc.Commit{Txn: t, Participants: asked})
 	for i, v := range votes {
 		vote := twopc.Vote{Txn: t, Choice: twopc.No}
 		if v.Yes {
 			vote.Choice = twopc.Yes
 		}
-		s.step(s.coordinator, machine.Receive{From: asked[i], Message: vote})
+		s.tell(s.coordinator, asked[i], vote)
 	}
 	return s.coordinator.Phase(t) == twopc.Decided
 }
@@ -104,11 +103,11 @@ func (s *State) count(t twopc.Txn, votes []Vote) bool {
 // committed, its Commit may still be in flight, so inquire ends its epoch. That
 // aborts every transaction prepared under the epoch and needs no
 // per-transaction state.
-func (s *State) inquire(from int, m twopc.Inquiry) []Request {
+func (s *State) inquire(from int, m twopc.Inquiry) {
 	if s.coordinator.Phase(m.Txn) == twopc.Absent && m.Txn.Epoch >= s.Epoch() {
 		s.recoverCoordinator(m.Txn.Epoch+1, s.Decisions())
 	}
-	return s.receive(from, m)
+	s.receive(from, m)
 }
 
 // acknowledge notes that a shard has committed its branch.
@@ -120,6 +119,6 @@ func (s *State) acknowledge(from int, m twopc.Ack) {
 }
 
 // receive gives the coordinator a message of a shard's participant.
-func (s *State) receive(from int, m machine.Message) []Request {
-	return s.requests(s.step(s.coordinator, machine.Receive{From: participant(from), Message: m}))
+func (s *State) receive(from int, m machine.Message) {
+	s.sends = s.appendSends(s.sends, s.tell(s.coordinator, participant(from), m))
 }

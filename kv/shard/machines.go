@@ -11,13 +11,26 @@ import (
 func (s *State) step(m machine.Machine, in machine.Input) *machine.Output {
 	s.out.Reset()
 	m.Step(in, &s.out)
-	persist(m, &s.out)
+	s.persist(m, &s.out)
 	return &s.out
 }
 
-func persist(m machine.Machine, out *machine.Output) {
+// submit is step for a request.
+func (s *State) submit(m machine.Machine, op machine.Op) {
+	s.request = machine.Request{ID: 1, Op: op}
+	s.step(m, &s.request)
+}
+
+// tell is step for a message.
+func (s *State) tell(m machine.Machine, from machine.NodeID, message machine.Message) *machine.Output {
+	s.received = machine.Receive{From: from, Message: message}
+	return s.step(m, &s.received)
+}
+
+func (s *State) persist(m machine.Machine, out *machine.Output) {
 	if len(out.Records) > 0 {
-		m.Step(machine.Persisted{Seq: out.Seq}, out) // it only adds timers
+		s.persisted.Seq = out.Seq
+		m.Step(&s.persisted, out) // it only adds timers
 	}
 }
 
@@ -37,7 +50,7 @@ func (s *State) recover(id machine.NodeID, records []machine.Record) machine.Mac
 	}
 	out := new(machine.Output)
 	m := protocol.Recover(id, storage, out)
-	persist(m, out)
+	s.persist(m, out)
 	return m
 }
 
@@ -69,28 +82,30 @@ func (s *State) isPeer(shard int) bool {
 }
 
 // deliver gives a message to the machine that it is for.
-func (s *State) deliver(c Deliver) Answer {
+func (s *State) deliver(c Deliver) Outcome {
 	if !s.isPeer(c.From) {
-		return Answer{Outcome: Malformed}
+		return Malformed
 	}
 	switch m := c.Message.(type) {
 	case twopc.Decision:
 		if m.Txn.Coordinator == Coordinator(c.From) {
-			return Answer{Outcome: Done, Sends: s.decide(m, c.Era)}
+			s.decide(m, c.Era)
+			return Done
 		}
 	case twopc.Inquiry:
 		if m.Txn.Coordinator == s.coordinator.ID() && m.Txn.Epoch < maxCounter {
-			return Answer{Outcome: Done, Sends: s.inquire(c.From, m)}
+			s.inquire(c.From, m)
+			return Done
 		}
 	case twopc.Ack:
 		s.acknowledge(c.From, m)
-		return Answer{Outcome: Done}
+		return Done
 	}
-	return Answer{Outcome: Malformed}
+	return Malformed
 }
 
-// requests returns the messages of a machine as commands to other shards.
-func (s *State) requests(out *machine.Output) (all []Request) {
+// appendSends appends the messages of a machine as commands to other shards.
+func (s *State) appendSends(all []Request, out *machine.Output) []Request {
 	for _, send := range out.Sends {
 		c := Deliver{From: s.number, Message: send.Message}
 		if d, decides := send.Message.(twopc.Decision); decides {
@@ -121,7 +136,7 @@ func (s *State) Errands() (all []Errand) {
 	fire := func(m machine.Machine, timer machine.Timer) {
 		var out machine.Output // not s.out, since this is a read
 		m.Step(machine.Fire{Timer: timer}, &out)
-		for _, r := range s.requests(&out) {
+		for _, r := range s.appendSends(nil, &out) {
 			all = append(all, Errand{Request: r})
 		}
 	}

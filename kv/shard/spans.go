@@ -161,7 +161,7 @@ func (f Footprint) conflicts(other Footprint) bool {
 
 // add adds all that a transaction may read and write, whichever conditions hold.
 func (f *Footprint) add(t *kv.Txn) {
-	reads, writes := appendSpans(nil, nil, t)
+	reads, writes := appendSpans(make([]kv.Span, 0, 4), make([]kv.Span, 0, 4), t)
 	f.Reads, f.Writes = f.Reads.With(reads...), f.Writes.With(writes...)
 }
 

@@ -33,10 +33,17 @@ type State struct {
 	// branches has each branch of the participant, decoded, in the same order.
 	branches []*Branch
 	locks    lockIndex
-	// out is the output of the last step of either machine.
-	out machine.Output
 	// eras has the era of each transaction of the coordinator.
 	eras map[twopc.Txn]uint64
+
+	// The rest is reused memory: the inputs and output of the last step of either
+	// machine, and the Sends and the encoding of the last response.
+	request   machine.Request
+	received  machine.Receive
+	persisted machine.Persisted
+	out       machine.Output
+	sends     []Request
+	buffer    []byte
 }
 
 // NewState returns a shard that has not been opened.
@@ -63,9 +70,16 @@ func (s *State) Apply(_ uint64, command string) string {
 	if c, err := DecodeCommand(command); err == nil {
 		a = s.do(c)
 	}
-	a.Era = s.era
-	return string(a.AppendTo(make([]byte, 0, 64)))
+	a.Era, a.Sends, s.sends = s.era, s.sends, s.sends[:0]
+	b := a.AppendTo(s.buffer[:0])
+	if cap(b) <= maxBuffer {
+		s.buffer = b
+	}
+	return string(b)
 }
+
+// maxBuffer is the size of the largest response buffer that is reused.
+const maxBuffer = 64 << 10
 
 // Renumber implements replicated.Renumberer, as kv.State does.
 func (s *State) Renumber(origin string, now time.Time) {
@@ -73,6 +87,7 @@ func (s *State) Renumber(origin string, now time.Time) {
 	s.stamps.trim(s.keys.Compacted())
 }
 
+// do executes a command. It adds the Sends of the response to s.sends.
 func (s *State) do(c Command) Answer {
 	switch c := c.(type) {
 	case Open:
@@ -105,9 +120,11 @@ func (s *State) do(c Command) Answer {
 		a.Epoch = s.Epoch()
 		return a
 	case Deliver:
-		return s.deliver(c)
+		return Answer{Outcome: s.deliver(c)}
 	case Batch:
-		return c.each(s.deliver)
+		for _, c := range c.Commands {
+			s.deliver(c)
+		}
 	case Maintain:
 		return s.maintain(c.Action)
 	case Tick:
@@ -167,6 +184,12 @@ func (s *State) change(action kv.Action, era uint64) kv.Answer {
 	return s.execute(kv.Command{Do: action}, era)
 }
 
+// transact is change for a transaction.
+func (s *State) transact(t *kv.Txn, era uint64) kv.Answer {
+	before := s.keys.Revision()
+	return s.stamp(s.keys.Transact(t), before, era)
+}
+
 // execute is change for any command. A tick may make several revisions.
 func (s *State) execute(c kv.Command, era uint64) kv.Answer {
 	before := s.keys.Revision()
@@ -174,6 +197,11 @@ func (s *State) execute(c kv.Command, era uint64) kv.Answer {
 	if err != nil {
 		panic("shard: the keys write answers that can be read: " + err.Error())
 	}
+	return s.stamp(a, before, era)
+}
+
+// stamp records the era of the revisions that a command has added after before.
+func (s *State) stamp(a kv.Answer, before, era uint64) kv.Answer {
 	if a.Revision > before {
 		s.stamps.add(before+1, era)
 	}

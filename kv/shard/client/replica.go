@@ -185,13 +185,14 @@ func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, er
 		return r.changes(ctx, q)
 	}
 	r.reads.Add(1)
-	var first *shard.ID
+	var first shard.ID
+	again := false
 	err = r.until(ctx, func(s *shard.State) bool {
 		var by shard.ID
-		if a, by = s.Ask(q); first == nil {
-			first = &by
+		if a, by = s.Ask(q); !again {
+			first, again = by, true
 		}
-		return a.Outcome != shard.Blocked || by != *first
+		return a.Outcome != shard.Blocked || by != first
 	})
 	return a, err
 }

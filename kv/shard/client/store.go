@@ -38,6 +38,9 @@ type Store struct {
 	openErr error
 	// reached is an era that all shards have reached.
 	reached atomic.Uint64
+	// number is that of the last transaction. It counts up from a random value, so
+	// that the shards' sorted tables mostly change at their ends.
+	number atomic.Uint64
 
 	// life is canceled when the store is closed.
 	life context.Context
@@ -58,6 +61,7 @@ type Store struct {
 
 func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
 	s := &Store{rt: rt, dial: c, untidy: map[int][]shard.Request{}, opened: make(chan struct{}), done: make(chan struct{})}
+	s.number.Store(rt.Rand().Uint64())
 	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
 	s.life, s.end = context.WithCancel(context.Background())
 	return s

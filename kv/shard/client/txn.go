@@ -60,7 +60,11 @@ func (t *transaction) Read(ctx context.Context, span kv.Span) (pairs []kv.Pair, 
 		if err != nil {
 			return nil, err
 		}
-		pairs = append(pairs, a.Results[0].Pairs...)
+		if pairs == nil {
+			pairs = a.Results[0].Pairs
+		} else {
+			pairs = append(pairs, a.Results[0].Pairs...)
+		}
 	}
 	return pairs, nil
 }
