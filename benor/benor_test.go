@@ -29,6 +29,9 @@ func TestInvalidInputsAreRefused(t *testing.T) {
 		"an unrequested coin":     machine.Request{Op: Flip{Yes}},
 		"a vote of a stranger":    machine.Receive{From: 4, Message: Vote{1, Decided, Yes}},
 		"a decision to abstain":   machine.Receive{From: 2, Message: Vote{1, Decided, Abstain}},
+		"a report that abstains":  machine.Receive{From: 2, Message: Vote{1, Report, Abstain}},
+		"round 0":                 machine.Receive{From: 2, Message: Vote{0, Report, Yes}},
+		"an unknown phase":        machine.Receive{From: 2, Message: Vote{1, Decided + 1, Yes}},
 		"a round that overflows":  machine.Receive{From: 2, Message: Vote{math.MaxUint64, Confirm, Yes}},
 		"the last possible round": machine.Receive{From: 2, Message: Vote{maxRound, Confirm, Yes}},
 	} {

@@ -168,8 +168,10 @@ func TestQueueAndBlocksAreLimited(t *testing.T) {
 		require.Equal(t, Accepted, s.request(Submit{strings.Repeat(string(c), 34)}))
 	}
 	require.Equal(t, Busy, s.request(Submit{"e"}))
+	require.Empty(t, s.do(machine.Request{ID: 1, Op: Submit{"e"}}).Timers, "pending timers are not restarted")
 	b := s.sent(machine.Flush{})[0].(Proposal).Block
 	require.Equal(t, s.queue[:2], b.Commands)
+	require.Contains(t, newSubject(t, 2).get(s.proposal(b)), s.vote(Notarize, b.Ref(), 2), "the block is exactly full")
 	s.get(s.cert(Notarize, b.Ref()), s.cert(Nullify, Ref{View: 2}), s.cert(Nullify, Ref{View: 3}), s.cert(Nullify, Ref{View: 4}))
 	require.Equal(t, s.queue[2:], s.sent(machine.Flush{})[0].(Proposal).Block.Commands)
 	s.get(s.cert(Finalize, b.Ref()))
@@ -191,6 +193,15 @@ func TestFaultyPeerCannotExhaustMemory(t *testing.T) {
 		require.LessOrEqual(t, len(r.votes), 3)
 	}
 	require.Len(t, s.applied, 1, "one proof of equivocation")
+}
+
+func TestAProofUsesCertificatesAndWaitsForTheDisk(t *testing.T) {
+	s := newSubject(t, 4)
+	s.get(s.cert(Notarize, first.Ref()))
+	proof := Equivocation{s.vote(Notarize, first.Ref(), 2), s.vote(Notarize, rival.Ref(), 2)}
+	out := s.do(machine.Receive{From: 2, Message: proof.Second})
+	require.Equal(t, []machine.Command{proof}, s.applied)
+	require.Equal(t, out.Seq, out.Applies[0].After)
 }
 
 func TestDecodedMessagesAreLimited(t *testing.T) {

@@ -94,8 +94,12 @@ func TestScenarioY17_CatchUpMeetsNormalCommit(t *testing.T) {
 	s := newSubject(t, 4)
 	s.get(s.cert(Finalize, child.Ref()), child, s.proposal(first))
 	s.refuses(first, s.cert(Finalize, first.Ref()), s.cert(Finalize, child.Ref()))
-	require.Equal(t, Accepted, s.request(Compact{Checkpoint{1, first.Ref()}}))
+	for range 2 {
+		require.Equal(t, Accepted, s.request(Compact{Checkpoint{1, first.Ref()}}))
+	}
 	require.Equal(t, []machine.Command{commit(1, first), commit(2, child)}, s.applied)
+	s.restart()
+	require.Equal(t, []machine.Command{Restore{Checkpoint{1, first.Ref()}}, commit(2, child)}, s.applied)
 }
 
 func TestScenarioY18_MalformedCertificates(t *testing.T) {
