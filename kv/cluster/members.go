@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -48,7 +49,16 @@ type Member struct {
 // replicated.ErrMembers means that the membership is invalid and a retry will
 // not help.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
-	if err := s.check(members); err != nil {
+	status, err := s.eventual.Status(ctx)
+	if err != nil {
+		return fmt.Errorf("cluster: change membership: %w", outcome.NotApplied(err))
+	}
+	// The first shard also has the nodes that an interrupted change has added.
+	size := len(status.Nodes)
+	if status.Version == 0 { // Eventual.Nodes may leave some out
+		size = len(s.server.Host().Identity().Nodes)
+	}
+	if err := s.check(members, size); err != nil {
 		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
 	}
 	// A view fails if this node has other splits, and so may not know all shards.
@@ -66,8 +76,9 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	return nil
 }
 
-// check rejects up front a membership that a later step would reject.
-func (s *Store) check(members []Member) error {
+// check rejects up front a membership that a later step would reject. size is
+// the number of nodes in the store.
+func (s *Store) check(members []Member, size int) error {
 	own := s.server.Host().Identity().Node
 	if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == own }) {
 		return fmt.Errorf("node %d would remove itself: call Change on a node that remains a member", own)
@@ -80,7 +91,7 @@ func (s *Store) check(members []Member) error {
 	if len(members) < s.replicas {
 		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.replicas)
 	}
-	if l := s.shards.Layout(); len(members) < min(l.ReplicationFactor, len(l.Members)) {
+	if l := s.shards.Layout(); len(members) < min(l.ReplicationFactor, len(l.Members), size) {
 		return fmt.Errorf("got %d members, expected at least %d, the ReplicationFactor", len(members), l.ReplicationFactor)
 	}
 	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})

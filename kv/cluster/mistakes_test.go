@@ -44,6 +44,20 @@ func TestAMistypedAddressCanBeCorrectedAfterThePolicyHasPromotedItsNode(t *testi
 	})
 }
 
+// The node that the first call has added does not count as one that would be lost.
+func TestAReplacementCanBeRetriedInAStoreWithFewerNodesThanItsFactor(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); placed(c); c.ReplicationFactor = 4 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).Shards().Drain(ctx)) // so that the store is no longer static
+		require.ErrorIs(t, w.at(1).Change(within(t, time.Second), members(1, 2, 4)...), replicated.ErrUnknown)
+		w.start(4)
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 4)...))
+		w.start(5)
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 4, 5)...))
+		require.ErrorContains(t, w.at(1).Change(ctx, members(1, 2, 4)...), "the ReplicationFactor")
+	})
+}
+
 func TestMistakesAreRefused(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		for says, mistake := range map[string]func(*Config){

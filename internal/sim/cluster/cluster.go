@@ -63,6 +63,8 @@ type Application struct {
 	// several groups. It is called at a node that stays. All members are voters,
 	// and never fewer than at the start.
 	Change func(context.Context, *Node, []replicated.Member) error
+	// MinMembers, unless it is nil, is the size below which Change does not shrink.
+	MinMembers func() int
 	// Backup is called before a backup is requested. Its result is called with the
 	// backup's log index when all processes are gone, and the cluster is about to
 	// start from the backup. If it is nil, the operator never restores.

@@ -56,6 +56,13 @@ func (c *Cluster) count(kind replog.Kind) (n int) {
 	return n
 }
 
+func (c *Cluster) minMembers() int {
+	if c.app.MinMembers == nil {
+		return c.w.Int("nodes")
+	}
+	return max(c.w.Int("nodes"), c.app.MinMembers())
+}
+
 // maxMembers and maxMachines bound the cost of a run.
 const maxMembers, maxMachines = 7, 12
 
@@ -80,7 +87,7 @@ func (c *Cluster) changeMember(r *rand.Rand, target *sim.Machine) bool {
 	switch choice := r.IntN(6); {
 	case c.app.Change != nil:
 		remove := len(after) > 1 && (choice > 1 || len(after) == maxMembers)
-		if !remove || choice > 3 || len(after) == c.w.Int("nodes") {
+		if !remove || choice > 3 || len(after) <= c.minMembers() {
 			after = append(after, c.recruit(replicated.Voter))
 		}
 		if remove {
@@ -132,7 +139,7 @@ func (c *Cluster) Destroy(f sim.Fault, m *sim.Machine) bool {
 	m.PowerOff()
 	c.w.Sleep(f.For)
 	after := slices.DeleteFunc(slices.Clone(c.members), func(member replicated.Member) bool { return member.ID == m.ID })
-	if len(after) < c.w.Int("nodes") || f.Seed%2 == 0 {
+	if len(after) < c.minMembers() || f.Seed%2 == 0 {
 		after = append(after, c.recruit(replicated.Voter))
 	}
 	c.reach(after, change)

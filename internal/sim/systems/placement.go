@@ -1,6 +1,7 @@
 package systems
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -73,7 +74,7 @@ func newPlacedRun(w *sim.World) *placedRun {
 		return r.nodes[n].Change(ctx, storeMembers(after)...)
 	}
 	r.c = cluster.New(w, cluster.Application{
-		Groups: 1, Serve: work,
+		Groups: 1, Serve: work, MinMembers: func() int { return cmp.Or(r.factor, w.Int("factor")) },
 		Start:  func(n *cluster.Node, c replicated.Config) (func(context.Context) error, error) { return r.open(n, c) },
 		Placed: func(n *cluster.Node) []*replicated.Node { return r.stores[n].Nodes() },
 		Change: func(ctx context.Context, n *cluster.Node, after []replicated.Member) error {
