@@ -110,9 +110,9 @@ func (p *peer) run(why purpose, from source) {
 		p.t.senders.Go(p.t.rt, func() { p.run(forExpress, p.express) })
 	}
 	backOff := leastBackOff
-	for attempt := 0; p.await(why); attempt++ {
+	for attempt := 0; p.await(why, from); attempt++ {
 		began := p.t.rt.Now()
-		err := p.connect(why, from, p.addressFor(attempt))
+		err := p.connect(why, from, p.addressFor(why, attempt))
 		if p.t.closing.Err() != nil {
 			return
 		}
@@ -127,13 +127,13 @@ func (p *peer) run(why purpose, from source) {
 	}
 }
 
-// await waits until a connection is needed. It returns false if the transport is
-// closed.
-func (p *peer) await(why purpose) bool {
+// await waits until a connection is needed, which it is if the last one left
+// frames in the queue. It returns false if the transport is closed.
+func (p *peer) await(why purpose, from source) bool {
 	if why == forExpress {
 		return p.awaitExpress()
 	}
-	if !p.kept.Load() || why == forParts {
+	if queued, _, _ := from.counts(); queued == 0 && (!p.kept.Load() || why == forParts) {
 		select {
 		case <-sched.Case(p.t.rt, p.needed[why]):
 		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
@@ -146,8 +146,15 @@ func (p *peer) await(why purpose) bool {
 func (p *peer) where() string { return cmp.Or(p.address, p.t.lookUp(p.id)) }
 
 // addressFor returns the address of an attempt to connect. Every other one goes to
-// the fallback of the Directory, if it has one.
-func (p *peer) addressFor(attempt int) string {
+// the fallback of the Directory, if it has one. Parts use the address of the
+// connection for messages, because a failed attempt discards them.
+func (p *peer) addressFor(why purpose, attempt int) string {
+	p.mu.Lock()
+	connected, reached := p.stats.Connected, p.reached
+	p.mu.Unlock()
+	if why == forParts && connected {
+		return reached
+	}
 	if d, ok := p.t.config.Directory.(fallback); ok && p.address == "" && attempt%2 == 1 {
 		return cmp.Or(d.Fallback(p.id), p.where())
 	}

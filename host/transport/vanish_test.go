@@ -207,6 +207,42 @@ func TestAnIdlePeerHasNoConnectionForParts(t *testing.T) {
 	})
 }
 
+func TestQueuedPartsAreSentAfterAConnectionBreaks(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.start(1, 2)
+		c.net.Slow("n1", "n2", 1<<20)
+		for range 3 {
+			c.nodes[1].SendPart(2, 0, text("large"), 1<<20, body(strings.Repeat("x", 1<<20)))
+		}
+		c.nodes[1].SendPart(2, 0, text("last"), 1, body("x"))
+		for range 2 {
+			time.Sleep(time.Second / 2)
+			c.net.Reset("n1", "n2")
+		}
+		time.Sleep(time.Minute)
+		require.Contains(t, c.received(2), "1 on 0: last with 1 bytes, x")
+	})
+}
+
+// moved is a Directory in which only the fallback is right.
+type moved struct{}
+
+func (moved) Address(machine.NodeID) string     { return "n2:1" }
+func (moved) Fallback(id machine.NodeID) string { return host(id) + ":7000" }
+func (moved) Introduce(machine.NodeID, string)  {}
+
+func TestPartsUseTheAddressThatMessagesReach(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		config := c.config(1)
+		config.Peers, config.Directory = nil, moved{}
+		c.run(config).Keep([]machine.NodeID{2})
+		c.start(2)
+		require.True(t, c.nodes[1].Stats()[2].Connected)
+		c.nodes[1].SendPart(2, 0, text("part"), 1, body("x"))
+		require.Equal(t, []string{"1 on 0: part with 1 bytes, x"}, c.received(2))
+	})
+}
+
 // A message takes the place of a keep-alive frame, also for a peer with half the
 // interval.
 func TestSparseMessagesKeepAConnectionAlive(t *testing.T) {
