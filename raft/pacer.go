@@ -7,23 +7,28 @@ func (n *Node) Pacer() machine.Pacer { return &pacer{n: n} }
 
 type pacer struct {
 	n *Node
-	// last is the latest AppendResponse, and repeats counts its repetitions.
-	last    AppendResponse
-	repeats uint64
+	// last is the latest AppendResponse. notice is the response to the latest
+	// request that had only a new commit index, until it has been dropped.
+	last, notice AppendResponse
+	// end is the last index of the latest request with entries.
+	end Index
 }
 
-// Redundant implements machine.Dropper. It reports the first repetition of an
-// acknowledgment of committed entries. That is the response to the message with
-// the new commit index, and a quarter of the messages for a single entry.
+// Redundant implements machine.Dropper. It reports a repeated acknowledgment if
+// the request had only a new commit index. That is a quarter of the messages for
+// a single entry. The leader may be waiting for any other repetition: a transfer
+// begins with one.
 func (p *pacer) Redundant(_ machine.NodeID, m machine.Message) bool {
 	r, ok := m.(AppendResponse)
 	if !ok {
 		return false
 	}
-	if p.repeats++; r != p.last {
-		p.last, p.repeats = r, 0
+	if r == p.last && r == p.notice {
+		p.notice = AppendResponse{}
+		return true
 	}
-	return p.repeats == 1 && !r.Rejected && r.Index <= p.n.commitIndex
+	p.last = r
+	return false
 }
 
 // Sending reports a Heartbeat as spare if other followers that have answered the
@@ -42,4 +47,16 @@ func (p *pacer) Sending(to machine.NodeID, m machine.Message) bool {
 	return p.n.quorum().Holds(func(id machine.NodeID) bool { return id == p.n.id || prompt(id) && (id < to || late) })
 }
 
-func (*pacer) Receiving(machine.NodeID, machine.Message) bool { return false }
+// Receiving reports no message as stale. It records requests for Redundant.
+func (p *pacer) Receiving(_ machine.NodeID, m machine.Message) bool {
+	r, _ := m.(AppendRequest)
+	if decoded, ok := m.(*AppendRequest); ok {
+		r = *decoded
+	}
+	if len(r.Entries) > 0 {
+		p.end = r.PrevIndex + Index(len(r.Entries))
+	} else if r.PrevIndex == p.end && p.n.commitIndex < p.end && p.end <= r.Commit && p.n.log.matches(p.end, r.PrevTerm) {
+		p.notice = AppendResponse{Term: r.Term, Index: r.PrevIndex}
+	}
+	return false
+}
