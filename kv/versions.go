@@ -11,8 +11,9 @@ import (
 // Compacted returns the revision of the last compaction, or 0.
 func (s *State) Compacted() uint64 { return s.compacted }
 
-// Transact returns the response of Apply to Command{Do: t}, and has the same
-// effect, but does not encode the command. It neither modifies nor retains t.
+// Transact is Apply for Command{Do: t}, without encoding the command. If
+// [Command.Check] rejects it, the outcome is Malformed. Transact neither modifies
+// nor retains t.
 func (s *State) Transact(t *Txn) Answer {
 	s.before, s.touched = s.revision, s.touched[:0]
 	if t.check() != nil {

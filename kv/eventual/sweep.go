@@ -143,8 +143,8 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 
 // pageKeys returns how many keys the response to a Pull may have. While writes are
 // in flight, owners differ in a few keys of most partitions, and one more level of
-// sums saves sending all the others. If one of the first two children of the range
-// has differed, probably many do.
+// sums saves sending all the others. But a First of 1 or 2 means that one of the
+// first two children has differed. Then probably many do, and a page is cheaper.
 func (n *Node) pageKeys(m Pull) int {
 	busy := len(n.requests) > 0 || n.durable+1 < n.next
 	if m.Sweep.Purpose == Repair && busy && (m.First == 0 || m.First > 2) {

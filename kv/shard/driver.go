@@ -64,7 +64,8 @@ type Driver struct {
 	// Numbers has the number of each shard of Splits. If it is nil, the shards
 	// are numbered from 0. The caller may set it before the first call.
 	Numbers []int
-	// InPlace saves allocations. A caller that never copies the driver may set it.
+	// InPlace lets the driver modify Visits in place, which saves allocations. A
+	// caller that copies neither the driver nor Visits may set it.
 	InPlace bool
 	ID      ID
 	// View reports that the transaction is read-only and makes no claims.
@@ -196,7 +197,7 @@ func (d *Driver) Commit(t *kv.Txn, epoch func(shard int) uint64) {
 		d.tidy() // the last read has checked all before it
 		return
 	}
-	d.divide(t) // which copies the visits
+	d.divide(t) // after which the visits may be modified
 	d.Home = d.Visits[slices.IndexFunc(d.Visits, func(v Visit) bool { return v.Txn != nil })].Shard
 	d.Epoch = max(epoch(d.Home), 1)
 	if !d.ask(Claiming, d.touch) {

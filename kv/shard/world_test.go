@@ -51,10 +51,13 @@ func (w *world) restart() {
 	}
 }
 
-// begin begins a transaction that is younger than all before it.
+// begin begins a transaction that is younger than all before it. Its driver works
+// in place, like a client's. Package shardtest covers drivers that are copied.
 func (w *world) begin(view bool) *Driver {
 	w.began++
-	return NewDriver(splits, ID{w.began, w.began}, view, 0)
+	d := NewDriver(splits, ID{w.began, w.began}, view, 0)
+	d.InPlace = true
+	return d
 }
 
 // round carries out the requests of a driver, and returns its stage after them.
