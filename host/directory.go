@@ -27,6 +27,8 @@ type directory struct {
 	// An address in Config.Peers overrides one that a group has agreed on,
 	// which overrides one that the node has advertised, which overrides a hint.
 	configured, agreed, told, hints map[machine.NodeID]string
+	// unwritten means that told has changed since the last write began.
+	unwritten bool
 }
 
 func readDirectory(folder disk.Folder, c *Config) (*directory, error) {
@@ -59,20 +61,26 @@ func (d *directory) Introduce(id machine.NodeID, address string) {
 	d.store(map[machine.NodeID]string{id: address})
 }
 
+// store records addresses, and waits for the disk. Concurrent calls share a write.
 func (d *directory) store(addresses map[machine.NodeID]string) {
-	sched.Of(d.folder).Lock(&d.writing)
-	defer d.writing.Unlock()
-	changed := false
 	d.mu.Lock()
 	for id, address := range addresses {
-		changed = changed || d.told[id] != address
+		d.unwritten = d.unwritten || d.told[id] != address
 		d.told[id] = address
 	}
 	d.mu.Unlock()
-	if !changed {
+	sched.Of(d.folder).Lock(&d.writing)
+	defer d.writing.Unlock()
+	var told map[machine.NodeID]string
+	d.mu.Lock()
+	if d.unwritten {
+		told, d.unwritten = maps.Clone(d.told), false
+	}
+	d.mu.Unlock()
+	if told == nil {
 		return
 	}
-	if err := writeJSON(d.folder, addressesFile, d.told); err != nil {
+	if err := writeJSON(d.folder, addressesFile, told); err != nil {
 		d.logger.Warn("cannot store a node's address, so it will be forgotten at the next restart", "error", err)
 	}
 }

@@ -22,13 +22,18 @@ const peersFile = "PEERS"
 // acknowledged data.
 type acquaintances struct {
 	folder disk.Folder
-	mu     sync.Mutex
-	known  map[machine.NodeID]string
+	// writing is held while the file is written. Nothing waits for the disk
+	// with mu held.
+	writing sync.Mutex
+
+	mu sync.Mutex
+	// known is durable, and waiting is for the next write.
+	known, waiting map[machine.NodeID]string
 }
 
 func readAcquaintances(folder disk.Folder) (*acquaintances, error) {
 	known, err := readTable(folder, peersFile)
-	return &acquaintances{folder: folder, known: known}, err
+	return &acquaintances{folder: folder, known: known, waiting: map[machine.NodeID]string{}}, err
 }
 
 // readTable reads a file that has a text for each node. It may be missing.
@@ -44,7 +49,7 @@ func readTable(folder disk.Folder, name string) (map[machine.NodeID]string, erro
 }
 
 func (a *acquaintances) all() map[machine.NodeID]string {
-	sched.Of(a.folder).Lock(&a.mu)
+	a.mu.Lock()
 	defer a.mu.Unlock()
 	return maps.Clone(a.known)
 }
@@ -52,22 +57,52 @@ func (a *acquaintances) all() map[machine.NodeID]string {
 // admit returns why a peer must be refused, or nil. It makes the directory of a
 // new peer durable before it returns.
 func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
-	sched.Of(a.folder).Lock(&a.mu)
-	defer a.mu.Unlock()
 	number := hex.EncodeToString(folder[:])
-	switch before, known := a.known[id]; {
-	case known && before == number:
-		return nil
-	case known:
+	stored, known := a.propose(id, number)
+	if !known {
+		var err error
+		if stored, err = a.store(id, number); err != nil {
+			return fmt.Errorf("cannot store the directory ID of node %d: %w", id, err)
+		}
+	}
+	if stored != number {
 		return fmt.Errorf("node %d has a different data directory than before. A node that has lost its data has also lost its votes, "+
 			"so it must not rejoin under the same node ID. See docs/operating.md for replicated state machines, docs/paxos.md for registers, docs/counter.md for counters, docs/detector.md for failure detectors", id)
 	}
-	a.known[id] = number
-	if err := writeJSON(a.folder, peersFile, a.known); err != nil {
-		delete(a.known, id)
-		return fmt.Errorf("cannot store the directory ID of node %d: %w", id, err)
-	}
 	return nil
+}
+
+// propose returns a peer's stored directory. If there is none, it adds number to
+// the next write.
+func (a *acquaintances) propose(id machine.NodeID, number string) (stored string, known bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if stored, known = a.known[id]; !known {
+		a.waiting[id] = number
+	}
+	return stored, known
+}
+
+// store returns a peer's directory once one is durable. Concurrent calls share a
+// write, because the new leader of a large group meets all its members at once.
+func (a *acquaintances) store(id machine.NodeID, number string) (string, error) {
+	sched.Of(a.folder).Lock(&a.writing)
+	defer a.writing.Unlock()
+	if stored, known := a.propose(id, number); known {
+		return stored, nil
+	}
+	a.mu.Lock()
+	next := a.waiting
+	a.waiting = map[machine.NodeID]string{}
+	maps.Copy(next, a.known)
+	a.mu.Unlock()
+	if err := writeJSON(a.folder, peersFile, next); err != nil {
+		return "", err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.known = next
+	return next[id], nil
 }
 
 // SameCluster returns an error unless both hosts' data directories belong to
