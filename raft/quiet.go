@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // idleTimeouts is how often the quorum timer fires without work before a group
@@ -44,11 +45,15 @@ func (n *Node) handleSleepRequest(from machine.NodeID, m SleepRequest, out *mach
 	out.StopTimer(LeaderTimer)
 }
 
+// maxCalled is the number of members up to which call includes the learners.
+const maxCalled = 8
+
 // call wakes the other members. If the leader is dead, they all notice it within
-// one election timeout.
+// one election timeout. In a large group, only the leader wakes the learners, or
+// each member would connect to all others. In the spec, those calls are lost.
 func (n *Node) call(out *machine.Output) {
 	for _, m := range n.members.all {
-		if m.ID != n.id {
+		if m.ID != n.id && (m.Kind != replog.Learner || len(n.members.all) <= maxCalled) {
 			n.send(m.ID, Call{}, out)
 		}
 	}

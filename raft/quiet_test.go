@@ -81,3 +81,15 @@ func TestAQuietNodeLearnsOfItsRemovalWhenItWakes(t *testing.T) {
 	s.settle(t)
 	require.True(t, s.node(3).Membership().Removed)
 }
+
+func TestALargeGroupCallsOnlyItsVoters(t *testing.T) {
+	s := led(t, stageOptions{nodes: 9, spare: 6, config: func(_ machine.NodeID, c *raft.Config) { c.PreVote, c.CheckQuorum, c.Quiet = true, true, true }})
+	members := replog.Voters(1, 2, 3)
+	for id := machine.NodeID(4); id <= 9; id++ {
+		members = plus(members, id, replog.Learner)
+	}
+	s.change(t, 1, members)
+	require.True(t, s.goesQuiet(t))
+	s.must(t, ask(9, 1, raft.Read{}))
+	require.Len(t, sent[raft.Call](s.mail), 3)
+}
