@@ -47,8 +47,10 @@ type Client struct {
 	session *session
 	// opened is set with session, at the first connection.
 	opened atomic.Bool
-	// lazy means that the client disconnects while it is idle.
-	lazy bool
+	// lazy means that the client pauses the heartbeats while it is idle.
+	// resumed has a value after a request has ended such a pause.
+	lazy    bool
+	resumed chan struct{}
 	// base is a random offset for all sequence numbers. See propose.
 	base uint64
 	// ctx ends with the client, and background counts its goroutines.
@@ -79,14 +81,14 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 }
 
 // NewClient is like [Dial], but the client connects at its first call, which then
-// reports the errors of Dial. The group need not exist yet. After 30 seconds without a
-// call, the client disconnects, and misses membership changes until the next call.
+// reports the errors of Dial. The group need not exist yet. An idle client needs no
+// heartbeats, so it notices a failed node only at its next call.
 func NewClient(addresses []string, c ClientConfig) *Client {
 	c.complete()
 	rt := sched.Of(c.Network)
 	client := &Client{
 		rt: rt, config: c, lazy: true, book: addressBook{addresses: slices.Clone(addresses)},
-		connecting: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
+		connecting: make(chan struct{}, 1), resumed: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	client.connecting <- struct{}{}
@@ -264,7 +266,9 @@ func (c *Client) ask(ctx context.Context, message func(machine.RequestID) machin
 
 func (c *Client) askAt(ctx context.Context, l *link, message func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
 	id, outcome := c.number(), make(chan rsm.Outcome, 1)
-	l.wait(id, outcome)
+	if l.wait(id, outcome) {
+		signal(c.resumed)
+	}
 	m := message(id)
 	if sent, err := l.write(ctx, m); !sent {
 		l.forget(id)
@@ -386,6 +390,7 @@ func (c *Client) connect(ctx context.Context, address string) (*link, error) {
 		return nil, errors.Join(errOtherOrigin, conn.Close())
 	}
 	l.limits = first.limits
+	l.silence = clientSilence
 	l.heard.Store(true)
 	c.hear(l, first)
 	if first.removed {
@@ -431,7 +436,6 @@ func (c *Client) receive(l *link) {
 	defer close(l.lost)
 	defer l.conn.Close()
 	defer c.rt.OnDone(c.ctx, func() { l.conn.Close() })()
-	l.silence = clientSilence
 	for {
 		b, err := l.read()
 		if err != nil {

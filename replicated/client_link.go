@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -26,6 +27,7 @@ type link struct {
 	mu      sync.Mutex
 	waiting map[machine.RequestID]chan rsm.Outcome
 	leaving bool // it closes when no request waits any more
+	paused  bool // the node sends no heartbeats
 
 	// proving has a value while a session is proven, and proven is the session
 	// that the cluster behind this connection is known to have.
@@ -42,10 +44,47 @@ func (l *link) alive() bool {
 	}
 }
 
-func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) {
+// wait registers a request, and reports whether that ends a pause.
+func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) (resumed bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.waiting[id] = outcome
+	if resumed, l.paused = l.paused, false; resumed {
+		l.heard.Store(false)
+		l.extend()
+	}
+	return resumed
+}
+
+// pause stops the node's heartbeats until the next request, unless one is pending.
+func (l *link) pause(ctx context.Context) {
+	l.mu.Lock()
+	begins := !l.paused && len(l.waiting) == 0
+	if l.paused = l.paused || begins; l.paused {
+		l.heard.Store(true)
+		_ = l.conn.SetReadDeadline(time.Time{}) // reading fails too then
+	}
+	l.mu.Unlock()
+	if begins {
+		_, _ = l.write(ctx, pausesHellos) // the reader sees that the connection is gone
+	}
+}
+
+// read returns the next message. A paused link has no timeout between messages.
+func (l *link) read() ([]byte, error) {
+	if l.in.Buffered() == 0 {
+		l.mu.Lock()
+		if l.paused {
+			_ = l.conn.SetReadDeadline(time.Time{}) // reading fails too then
+		} else {
+			l.extend()
+		}
+		l.mu.Unlock()
+		if _, err := l.in.Peek(1); err != nil {
+			return nil, err
+		}
+	}
+	return l.frames.read()
 }
 
 func (l *link) forget(id machine.RequestID) {

@@ -118,19 +118,20 @@ func (c *Client) replace(old, next *link) bool {
 	return current
 }
 
-// idleIntervals is the number of client intervals without a request after which a
-// lazy client disconnects.
-const idleIntervals = 30
-
 // stayInTouch redials a lost connection even while no call needs it, so that an
 // idle client sees membership changes. It also switches away from a node that
 // has had no leader for several seconds, because that node may be partitioned
 // or may have missed its removal. After a missed heartbeat, it switches if
-// another node knows of a new leader.
+// another node knows of a new leader. A lazy client that is idle pauses the
+// heartbeats instead.
 func (c *Client) stayInTouch() {
-	for last, idle := machine.RequestID(0), 0; ; {
+	for last, wait := machine.RequestID(0), clientInterval; ; {
 		select {
-		case <-sched.Case(c.rt, c.rt.After(clientInterval)):
+		case <-sched.Case(c.rt, c.resumed):
+			wait = clientInterval / 4 // the node may have failed long ago
+			continue
+		case <-sched.Case(c.rt, c.rt.After(wait)):
+			wait = clientInterval
 		case <-sched.Wait(c.rt, c.ctx.Done()):
 			return
 		}
@@ -141,18 +142,16 @@ func (c *Client) stayInTouch() {
 			c.book.postpone(l.address)
 		}
 		address := c.book.addresses[0]
-		if idle++; c.last != last {
-			last, idle = c.last, 0
-		}
-		leaves := l != nil && c.lazy && idle >= idleIntervals
-		if leaves {
-			c.link, idle = nil, 0
-		}
+		idle := c.lazy && c.last == last
+		last = c.last
 		c.mu.Unlock()
-		if leaves {
-			l.leave()
+		if l == nil || idle && !l.alive() {
+			continue
 		}
-		if leaves || l == nil || l.alive() && l.leaderless.Load() < patience && !silent {
+		if l.alive() && l.leaderless.Load() < patience && !silent {
+			if idle {
+				l.pause(c.ctx)
+			}
 			continue
 		}
 		next, err := c.connect(c.ctx, address)

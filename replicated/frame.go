@@ -64,11 +64,8 @@ func newFrames(conn net.Conn) *frames {
 
 // read returns the next message, which is valid until the next call.
 func (f *frames) read() ([]byte, error) {
-	if f.mayIdle && f.in.Buffered() == 0 {
-		_ = f.conn.SetReadDeadline(time.Time{}) // reading fails too then
-		if _, err := f.in.Peek(1); err != nil {
-			return nil, err
-		}
+	if err := f.awaitByte(); err != nil {
+		return nil, err
 	}
 	head, err := f.next(4)
 	if err != nil {
@@ -82,6 +79,15 @@ func (f *frames) read() ([]byte, error) {
 		return f.readLarge(int(size))
 	}
 	return f.next(int(size))
+}
+
+// awaitByte waits until the next message begins, if the connection may be idle.
+func (f *frames) awaitByte() (err error) {
+	if f.mayIdle && f.in.Buffered() == 0 {
+		_ = f.conn.SetReadDeadline(time.Time{}) // reading fails too then
+		_, err = f.in.Peek(1)
+	}
+	return err
 }
 
 // next consumes n bytes in the buffer.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -55,7 +56,8 @@ func (n *Node) serve(conn net.Conn) {
 	f.patience, f.silence, f.mayIdle = clientSilence, clientSilence, true
 	f.maxRead, f.memory = maxRequest, n.receiving
 	free, results := make(chan struct{}, maxUnderWay), make(chan struct{}, maxResults)
-	answering.Go(n.rt, func() { n.tellLeader(ctx, f) })
+	var paused atomic.Bool
+	answering.Go(n.rt, func() { n.tellLeader(ctx, f, &paused) })
 	defer n.rt.OnDone(n.running, func() { conn.Close() })()
 	for {
 		b, err := f.read()
@@ -68,6 +70,12 @@ func (n *Node) serve(conn net.Conn) {
 		if err != nil {
 			n.config.Logger.Warn("closing a client connection after an invalid message", "from", conn.RemoteAddr(), "error", err)
 			return
+		}
+		if m == pausesHellos {
+			paused.Store(true)
+			_ = f.awaitByte() // reading fails too then
+			paused.Store(false)
+			continue
 		}
 		sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
 		size := int64(len(b) + requestOverhead)
@@ -117,18 +125,20 @@ func (n *Node) join() bool {
 }
 
 // clientInterval is the heartbeat interval toward clients. A client abandons a
-// node that has been silent for clientSilence.
+// node that has been silent for clientSilence. A client that has paused the
+// heartbeats gets one in pausedIntervals, which fails if the client is gone.
 const (
-	clientInterval = time.Second
-	clientSilence  = 4 * clientInterval
+	clientInterval  = time.Second
+	clientSilence   = 4 * clientInterval
+	pausedIntervals = 60
 )
 
-func (n *Node) tellLeader(ctx context.Context, f *frames) {
+func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	ticker := n.rt.NewTicker(clientInterval)
 	defer ticker.Stop()
 	told := hello{limits: n.config.Limits, origin: n.host.Identity().Origin}
 	var members replog.Membership
-	for due, announced := true, false; ; {
+	for due, announced, ticks := true, false, 0; ; {
 		v := n.view.Load()
 		address := n.host.AddressOf(v.leader)
 		if !v.Equal(members) {
@@ -155,7 +165,8 @@ func (n *Node) tellLeader(ctx context.Context, f *frames) {
 		select {
 		case <-sched.Case(n.rt, v.changed):
 		case <-sched.Case(n.rt, ticker.C):
-			due = true
+			ticks++
+			due = !paused.Load() || ticks%pausedIntervals == 0
 		case <-sched.Wait(n.rt, ctx.Done()):
 			return
 		}

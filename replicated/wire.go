@@ -31,6 +31,10 @@ const (
 // and clients do not, but ignore an answer to a request that they did not make.
 var readsTimeouts = answer{id: 0}
 
+// pausesHellos tells a node that a client needs no heartbeats until its next
+// request. Nodes of release 20c9781 ignore it.
+var pausesHellos = answer{outcome: rsm.Outcome{Seq: 1}}
+
 const (
 	// assumedTimeout is that of a forward without one.
 	assumedTimeout = time.Second

@@ -180,9 +180,18 @@ func TestJoinedNodesCreateAGroup(t *testing.T) {
 		f.add(n, 7)
 		require.Equal(t, replicated.Member{ID: 4, Kind: replicated.Learner, Address: addressOf(4)}, n.Members()[3])
 
-		time.Sleep(40 * time.Second) // virtual
+		time.Sleep(3 * time.Second) // virtual
+		f.net.Isolate("client")
+		time.Sleep(20 * time.Second)
 		for id := range f.servers {
-			require.False(t, f.net.Connected("client", replicatedtest.Host(id)), "an idle client disconnects")
+			host := replicatedtest.Host(id)
+			require.False(t, f.net.Blocked("client", host) || f.net.Blocked(host, "client"), "an idle client causes no traffic")
+		}
+		f.net.Rejoin("client")
+		for id := range f.servers { // it must notice that its node is silent
+			if host := replicatedtest.Host(id); f.net.Connected("client", host) {
+				f.net.Isolate(host)
+			}
 		}
 		f.add(client, 8)
 	})

@@ -71,11 +71,18 @@ func (s *Store) every(ctx context.Context, period time.Duration, f func()) {
 // sweepPeriod is how long the connection to a shard may be idle, at least.
 const sweepPeriod = 15 * time.Second
 
-// sweep closes idle connections until the store is closed.
+// sweep closes idle connections until the store is closed. A new connection costs
+// two log entries for its session. So a connection may be idle for a second for
+// each shard, up to 20 minutes, which bounds the rate of that cost.
 func (s *Store) sweep() {
+	var waited time.Duration
 	s.every(s.life, sweepPeriod, func() {
 		s.silent.Clear()
 		t := s.table.Load()
+		if waited += sweepPeriod; waited < min(time.Duration(len(t.Serving))*time.Second, 20*time.Minute) {
+			return
+		}
+		waited = 0
 		for _, sh := range t.Shards() {
 			t.routes[sh.Number].sweep()
 		}
