@@ -279,6 +279,22 @@ func TestChangesMoveOnlyTheirShare(t *testing.T) {
 	})
 }
 
+func TestAverageIgnoresBursts(t *testing.T) {
+	var a Average
+	after := func(samples int, load float64) float64 {
+		for range samples {
+			a.Add(load)
+		}
+		return a.Sustained()
+	}
+	require.Zero(t, a.Sustained())
+	require.InDelta(t, 10, after(40, 10), 0.01)
+	require.InDelta(t, 10, after(7, 1e6), 0.01)
+	require.InDelta(t, 10, after(30, 10), 0.01)
+	require.InDelta(t, 55, after(15, 100), 0.01)
+	require.InDelta(t, 100, after(15, 100), 0.01)
+}
+
 func nodesOf(health []Health) (nodes []Node) {
 	for i, h := range health {
 		nodes = append(nodes, Node{ID: machine.NodeID(i + 1), Health: h})

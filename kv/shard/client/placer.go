@@ -49,8 +49,11 @@ type heard struct {
 }
 
 // history has the times at which a shard was first seen, was last the source of a
-// handoff, and last had a leader.
-type history struct{ born, busy, led time.Time }
+// handoff, and last had a leader, and its recent load.
+type history struct {
+	born, busy, led time.Time
+	load            placement.Average
+}
 
 // hear records a report, and returns the transfers that its node is to make.
 func (p *placer) hear(now time.Time, r *report) (response []byte) {
@@ -203,7 +206,9 @@ func (p *placer) describe(s *survey, fresh []heard) (shards []placement.Shard, m
 		}
 		if sh.Leader != 0 {
 			h.led = s.now
+			h.load.Add(sh.Load)
 		}
+		sh.Load = h.load.Sustained()
 		if s.HandoffOf(serving.Number) != nil {
 			h.busy = s.now
 		}

@@ -53,3 +53,12 @@ func TestALeaderThatIsElectedDuringAHandoffReportsItself(t *testing.T) {
 	require.Equal(t, shard.Frozen, phase)
 	require.True(t, r.usage(0, true, time.Second).leads)
 }
+
+func TestATargetReportsNoSizeBeforeItServes(t *testing.T) {
+	r := newReplica()
+	for i, c := range []shard.Command{shard.Create{Shard: shard.MaxShards, Span: kv.Prefix("")}, shard.Thaw{}} {
+		require.False(t, r.usage(shard.MaxShards, true, time.Second).leads, "before %T", c)
+		r.Apply(uint64(i+1), encode(c))
+	}
+	require.True(t, r.usage(shard.MaxShards, true, time.Second).leads)
+}

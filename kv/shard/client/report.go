@@ -23,7 +23,8 @@ type report struct {
 type usage struct {
 	number int
 	leads  bool
-	// load is in requests a second. Only the leader counts writes, and measures.
+	// load is in requests a second, since the last report. Only the leader counts
+	// writes, and measures.
 	load uint64
 	measure
 }
@@ -63,7 +64,6 @@ const (
 
 // meter tracks the usage of a replica. Only the reporting goroutine uses it.
 type meter struct {
-	load float64
 	measure
 	// revision is that of the measure, and debt the scanned pairs not yet paid for.
 	revision uint64
@@ -77,13 +77,14 @@ func (r *replica) usage(number int, leads bool, elapsed time.Duration) usage {
 	if m.debt = max(0, m.debt-pairsPerReport); leads {
 		requests += writes
 	}
-	m.load += (float64(requests)/max(elapsed, time.Microsecond).Seconds() - m.load) / 3
+	load := uint64(math.Round(float64(requests) / max(elapsed, time.Microsecond).Seconds()))
 	if !leads {
-		return usage{number: number, load: uint64(m.load)}
+		return usage{number: number, load: load}
 	}
 	var keys *kv.Frozen
 	r.mu.Lock()
-	if phase, _ := r.state.Phase(); m.debt == 0 && phase != shard.Filling && m.revision != r.state.Keys().Revision() {
+	// A shard that has not got all its keys yet would make its nodes look light.
+	if phase, _ := r.state.Phase(); m.debt == 0 && r.opened.Load() && phase != shard.Filling && m.revision != r.state.Keys().Revision() {
 		keys = r.state.Keys().Freeze()
 	}
 	r.mu.Unlock()
@@ -92,7 +93,7 @@ func (r *replica) usage(number int, leads bool, elapsed time.Duration) usage {
 		m.revision = keys.Revision()
 		m.measure, m.debt = measureOf(keys)
 	}
-	return usage{number, m.revision != 0, uint64(m.load), m.measure}
+	return usage{number, m.revision != 0, load, m.measure}
 }
 
 // measureOf also returns the number of pairs.
