@@ -210,6 +210,12 @@ func (c *catalog) longTests() (all []check) {
 		name: "long/kv-pebble", expect: passed, watches: []string{"kv", "kv/kvtest", "kv/server/internal/pebblestore"},
 		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed %d", 400/c.shorten(20), c.seed),
 	})
+	for _, sizes := range []string{"3,10,30", "3,100"} {
+		all = append(all, check{
+			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed,
+			command: "go test -count=1 -v -timeout 0 ./internal/sim/systems -run TestScaling -nodes " + sizes,
+		})
+	}
 	all = append(all, check{name: "long/wal-spec", command: "TENET_FULL=1 go test -count=1 -v ./host/wal -run AllBehaviors -large", expect: passed})
 	return append(all, check{name: "long/multipaxos-leases", command: "TENET_FULL=1 go test -count=1 -v ./multipaxos -run WithLeases -leases", expect: passed})
 }

@@ -192,3 +192,20 @@ func TestAnEscapedGoroutineIsShown(t *testing.T) {
 }
 
 func blockOn(c chan struct{}) { <-c }
+
+func TestIdleLagBoundsTheDelay(t *testing.T) {
+	sim := sched.New(1)
+	sim.IdleLag = time.Second
+	var woken time.Duration
+	require.NoError(t, sim.Run(func(main *sched.Scheduler) {
+		s, c := sim.Process("node", sched.Clock{}), make(chan struct{})
+		s.Go(func() {
+			<-sched.Wait(s, c)
+			woken = sim.Elapsed()
+		})
+		s.AfterFunc(10*time.Second, func() {}) // after which all are polled
+		s.AfterFunc(10*time.Second+time.Millisecond, func() { close(c) })
+		main.Sleep(time.Minute)
+	}))
+	require.Equal(t, 11*time.Second, woken)
+}

@@ -20,6 +20,10 @@ type Scheduler struct {
 	// the process or one of its timers has run since they last were.
 	tasks, waiting []*task
 	stale          bool
+	// polled is when all were last polled, and pollPlanned says that an alarm is
+	// set for the next time. See Simulation.IdleLag.
+	polled      time.Duration
+	pollPlanned bool
 	// resumes is the end of a pause.
 	resumes time.Duration
 	killed  bool

@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
+	"sort"
 	"sync/atomic"
 	"time"
 )
@@ -28,6 +29,10 @@ type Simulation struct {
 	// no woken goroutine overtake others. That explores fewer schedules, but needs
 	// far less polling. Such steps do not count toward the limit of a run.
 	Quantum time.Duration
+	// IdleLag, unless it is 0, is how late a goroutine may wake if it has waited for
+	// three times as long. A node of a large cluster has thousands of those, and
+	// polling them after each step would take most of the time of a run.
+	IdleLag time.Duration
 
 	random    *rand.Rand
 	now       time.Duration
@@ -168,14 +173,32 @@ func (sim *Simulation) poll() {
 			continue
 		}
 		s.stale = false
-		s.waiting = slices.DeleteFunc(s.waiting, func(t *task) bool {
+		from := s.idlers()
+		left := slices.DeleteFunc(s.waiting[from:], func(t *task) bool {
 			ready := t.ready()
 			if ready {
 				sim.runnable = append(sim.runnable, t)
 			}
 			return ready
 		})
+		s.waiting = s.waiting[:from+len(left)]
 	}
+}
+
+// idlers returns how many of the first waiting goroutines a poll may skip, and
+// arranges for a poll of all of them.
+func (s *Scheduler) idlers() int {
+	sim := s.sim
+	due := s.polled + sim.IdleLag - sim.now
+	if due <= 0 || s == sim.processes[0] {
+		s.polled = sim.now
+		return 0
+	}
+	if !s.pollPlanned {
+		s.pollPlanned = true
+		s.newAlarm(due, 0, func() { s.pollPlanned = false })
+	}
+	return sort.Search(len(s.waiting), func(i int) bool { return sim.now-s.waiting[i].since < 3*sim.IdleLag })
 }
 
 // step resumes a goroutine until it waits or returns.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"runtime/debug"
+	"time"
 )
 
 // task is a simulated goroutine.
@@ -18,6 +19,8 @@ type task struct {
 	// asleep says that it waits for wake, and is not polled.
 	asleep bool
 	index  int // in the tasks of its process
+	// since is when its wait began.
+	since time.Duration
 }
 
 // coroutine runs tasks, one after the other. Reuse keeps its grown stack.
@@ -37,7 +40,7 @@ func (s *Scheduler) spawn(body func(), start func() bool) {
 	if s.killed {
 		return
 	}
-	t := &task{id: s.sim.number(), process: s, body: body}
+	t := &task{id: s.sim.number(), process: s, body: body, since: s.sim.now}
 	t.index, s.tasks = len(s.tasks), append(s.tasks, t)
 	if start == nil {
 		s.sim.runnable = append(s.sim.runnable, t)
@@ -128,7 +131,7 @@ func (sim *Simulation) park() {
 	sim.random.Shuffle(len(t.cases), func(i, j int) { t.cases[i], t.cases[j] = t.cases[j], t.cases[i] })
 	switch {
 	case !t.ready():
-		t.process.waiting = append(t.process.waiting, t)
+		t.process.waiting, t.since = append(t.process.waiting, t), sim.now
 	case sim.random.IntN(2) == 0:
 		sim.runnable = append(sim.runnable, t)
 	default:

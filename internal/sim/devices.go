@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"encoding/binary"
 	"io/fs"
 	"net"
 	"syscall"
@@ -153,18 +154,32 @@ type conn struct {
 
 func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }
 
-// keepAliveBytes is the size of a frame of package transport without payload.
-const keepAliveBytes = 12
+// frameHeader is the size of the header of a frame of package transport. It begins
+// with the length of the payload and its complement.
+const frameHeader = 12
+
+// count adds a write to a connection.
+func (u *Usage) count(b []byte) {
+	for u.Sent += len(b); len(b) > 0; {
+		if len(b) < frameHeader || binary.LittleEndian.Uint32(b) != ^binary.LittleEndian.Uint32(b[4:]) {
+			u.Messages++
+			return
+		}
+		length := binary.LittleEndian.Uint32(b)
+		if b = b[frameHeader:]; length == 0 {
+			u.KeepAlives++
+		} else {
+			u.Messages++
+		}
+		b = b[min(length, uint32(len(b))):]
+	}
+}
 
 func (c *conn) Write(b []byte) (int, error) {
 	c.p.world.sim.Record(b)
 	if m := c.p.Machine; m != nil {
 		m.effects.writes++
-		if m.Usage.Sent += len(b); len(b) == keepAliveBytes && [4]byte(b) == [4]byte{} {
-			m.Usage.KeepAlives++
-		} else {
-			m.Usage.Writes++
-		}
+		m.Usage.count(b)
 		c.p.Reach(markSending)
 	}
 	return c.Conn.Write(b)

@@ -44,10 +44,11 @@ type Machine struct {
 
 // Usage counts what the processes of a machine have done.
 type Usage struct {
-	// Writes counts the writes to connections, each of which carries at least one
-	// message, and KeepAlives the empty frames. Sent is the bytes of both.
-	Writes, KeepAlives, Sent int
-	Syncs                    int
+	// Messages counts the frames of package transport that have a payload, and each
+	// write of another protocol as one. KeepAlives counts the empty frames, and Sent
+	// all bytes.
+	Messages, KeepAlives, Sent int
+	Syncs                      int
 }
 
 // AddMachine adds the machine of the next node ID, and starts the node soon.

@@ -216,6 +216,9 @@ func (w *World) ScaleLimits(divisor int, observe func(*sched.Scheduler, sched.Ga
 // Quantize sets sched.Simulation.Quantum, which makes a large cluster cheaper.
 func (w *World) Quantize(quantum time.Duration) { w.sim.Quantum = quantum }
 
+// DelayIdle sets sched.Simulation.IdleLag, for the same purpose.
+func (w *World) DelayIdle(lag time.Duration) { w.sim.IdleLag = lag }
+
 // Healing reports whether the time in which faults begin is over.
 func (w *World) Healing() bool { return w.healing }
 
