@@ -135,11 +135,12 @@ func (n *Node) AppendTo(b []byte) []byte {
 // Codec decodes messages and records. It is a machine.Codec.
 //
 // It rejects blocks, certificates and signatures that exceed the protocol's
-// limits. So a decoded block or proposal holds at most 17/16 of MaxBlockBytes
-// plus a signature, and any other value at most 1 MiB, however short its
+// limits. So a decoded message holds at most 17/16 of MaxBlockBytes plus a
+// signature if it has a block, and otherwise at most 1 MiB, however short its
 // encoding is. The commands of a block share their memory.
 type Codec struct {
-	// MaxBlockBytes must equal Config.MaxBlockBytes. 0 means 1 MiB.
+	// MaxBlockBytes limits the blocks in messages, and must equal
+	// Config.MaxBlockBytes. 0 means 1 MiB.
 	MaxBlockBytes int
 }
 
@@ -149,10 +150,11 @@ func (c Codec) DecodeMessage(b []byte) (machine.Message, error) {
 	return wire.Finish[machine.Message](r, "bft: message", c.read(r, tagVote, tagCertificate, tagProposal, tagBlock, tagFetch, tagStatus))
 }
 
-// DecodeRecord decodes a record.
-func (c Codec) DecodeRecord(b []byte) (machine.Record, error) {
+// DecodeRecord decodes a record. It accepts the blocks of any valid Config, so
+// that a wrong MaxBlockBytes cannot make a node's own log unreadable.
+func (Codec) DecodeRecord(b []byte) (machine.Record, error) {
 	r := wire.NewReader(b)
-	record := c.read(r, tagVote, tagCertificate, tagBlock, tagCompact, tagEquivocation)
+	record := Codec{largestBlockBytes}.read(r, tagVote, tagCertificate, tagBlock, tagCompact, tagEquivocation)
 	if block, ok := record.(Block); ok {
 		record = &hashed{block, block.Ref().Digest}
 	}
@@ -211,7 +213,7 @@ func readBlock(r *wire.Reader, maxBytes int) Block {
 	r.ShareStrings()
 	b.Commands = readList(r, "the number of commands", maxBytes/commandOverhead, func(r *wire.Reader) string { return r.String("a command") })
 	if size := b.size(); size > maxBytes {
-		r.Fail("the commands count as %d bytes, but MaxBlockBytes is %d", size, maxBytes)
+		r.Fail("the commands count as %d bytes, but Codec.MaxBlockBytes is %d", size, maxBytes)
 	}
 	return b
 }

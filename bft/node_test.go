@@ -237,6 +237,16 @@ func TestDecodedMessagesAreLimited(t *testing.T) {
 	require.NoError(t, err)
 }
 
+func TestAStoredBlockIsReadWithAnyLimit(t *testing.T) {
+	stored := Block{View: 1, Commands: []string{strings.Repeat("x", defaultBlockBytes), ""}}.AppendTo(nil)
+	for _, codec := range []Codec{{}, {MaxBlockBytes: 17}} {
+		_, err := codec.DecodeRecord(stored)
+		require.NoError(t, err)
+		_, err = codec.DecodeMessage(stored)
+		require.Error(t, err)
+	}
+}
+
 func TestAMissingBlockIsFetchedLessAndLessOften(t *testing.T) {
 	s, fetch := newSubject(t, 4), machine.Message(Fetch{first.Ref()})
 	require.Contains(t, s.get(s.cert(Notarize, first.Ref())), fetch)

@@ -26,7 +26,8 @@ const (
 	maxFetchPeriods = 16
 	// maxNodes and maxSignatureBytes bound the memory of a certificate.
 	maxNodes, maxSignatureBytes = 1000, 1024
-	defaultBlockBytes           = 1 << 20
+	// The default and the upper limit of Config.MaxBlockBytes.
+	defaultBlockBytes, largestBlockBytes = 1 << 20, 64 << 20
 )
 
 // Config describes a cluster. Nodes and MaxBlockBytes must be equal on all
@@ -70,7 +71,7 @@ func New(c Config) (*Protocol, error) {
 	require(len(slices.Compact(slices.Clone(c.Nodes))) == len(c.Nodes), "a node is listed twice in %v", c.Nodes)
 	require(c.Keys != nil, "there are no keys")
 	require(c.Timeout > 0 && c.Timeout <= time.Hour, "Timeout is %v, expected 0 to 1h", c.Timeout)
-	require(c.MaxBlockBytes > commandOverhead && c.MaxBlockBytes <= 64<<20, "MaxBlockBytes is %d, expected 17 bytes to 64 MiB", c.MaxBlockBytes)
+	require(c.MaxBlockBytes > commandOverhead && c.MaxBlockBytes <= largestBlockBytes, "MaxBlockBytes is %d, expected 17 bytes to 64 MiB", c.MaxBlockBytes)
 	require(c.MaxQueueBytes >= c.MaxBlockBytes, "MaxQueueBytes is %d, expected at least MaxBlockBytes", c.MaxQueueBytes)
 	if len(wrong) > 0 {
 		return nil, fmt.Errorf("bft: configuration: %w", errors.Join(wrong...))

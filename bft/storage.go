@@ -49,8 +49,8 @@ type round struct {
 
 	// These fields are volatile.
 	proposal *hashed
-	// A missing block is requested every fetchEvery retransmission periods, next
-	// in fetchIn.
+	// fetchEvery is the number of retransmission periods between two requests for
+	// the missing block, and fetchIn the number until the next one.
 	fetchEvery, fetchIn uint8
 }
 
