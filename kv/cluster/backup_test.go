@@ -204,6 +204,30 @@ func TestSnapshotsAreLimited(t *testing.T) {
 	})
 }
 
+func TestASnapshotKeepsItsPartsWhileItWaitsForAShard(t *testing.T) {
+	simulate(t, 1, func(c *Config) {
+		small(c)
+		placed(c)
+		c.ReplicationFactor, c.Quiet, c.Eventual.Heartbeat = 1, true, time.Second
+	}, func(t *testing.T, w *world) {
+		ctx, s := within(t, time.Hour), w.at(1).Shards()
+		w.settle(1, 2, 3)
+		require.NoError(t, s.Split(ctx, "m"))
+		require.NoError(t, s.Move(ctx, "a", 2))
+		require.NoError(t, s.Move(ctx, "z", 3))
+		w.net.Isolate(name(3))
+		time.AfterFunc(70*time.Second, func() { w.net.Rejoin(name(3)) })
+		began := time.Now()
+		snapshot, err := s.Snapshot(ctx)
+		require.NoError(t, err)
+		defer snapshot.Close()
+		require.Greater(t, time.Since(began), time.Minute) // virtual
+		for _, err := range snapshot.Pairs(ctx) {
+			require.NoError(t, err)
+		}
+	})
+}
+
 func TestASloppyBackupNeedsTheOwnersOfEachKey(t *testing.T) {
 	simulate(t, 1, func(c *Config) {
 		c.Splits, c.Eventual.Partitions, c.Eventual.Replicas, c.Eventual.Sloppy = nil, 8, 1, true

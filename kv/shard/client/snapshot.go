@@ -73,13 +73,14 @@ func (s *Store) Snapshot(ctx context.Context) (*Snapshot, error) {
 		return nil, fmt.Errorf("shard: node %d has %d snapshots or backups in progress, which is the limit: retry when one has ended", s.node.id, maxSnapshots)
 	}
 	var parts []part
+	var end context.CancelFunc
 	err := s.ready(ctx)
 	for retries := 0; err == nil && parts == nil; retries++ {
 		// Each serving shard has reached the era of all that was acknowledged.
 		t := s.table.Load()
 		var a shard.Answer
 		if a, err = s.send(ctx, shard.Request{Shard: t.numbers[0], Command: shard.Look{}}); err == nil && a.Outcome == shard.Done {
-			parts, err = s.node.pinSpan(ctx, kv.Prefix(""), a.Era+1, 0)
+			parts, end, err = s.node.pinAll(ctx, a.Era+1)
 		}
 		if parts == nil && (err == nil || errors.Is(err, errStale)) {
 			if stop := s.backOff(ctx, t, retries); stop != nil {
@@ -93,22 +94,31 @@ func (s *Store) Snapshot(ctx context.Context) (*Snapshot, error) {
 		release()
 		return nil, fmt.Errorf("shard: take a snapshot: %w", err)
 	}
-	open, end := context.WithCancel(s.life)
 	snapshot := &Snapshot{node: s.node, parts: parts, end: func() { end(); release() }}
 	for _, p := range parts {
 		snapshot.Limits = kv.Limits{Total: max(snapshot.Limits.Total, p.limits.Total), History: max(snapshot.Limits.History, p.limits.History)}
-		if p.pinned == nil {
-			s.spawn(&s.loops, func() {
-				s.every(open, pinLife/4, func() { _, _ = s.node.page(open, p, 0) }) // Pairs reports a loss
-			})
-		}
 	}
 	return snapshot, nil
 }
 
+// pinAll pins all keys until end is called. It renews each remote part from the
+// start, because another shard may make it wait for longer than pinLife.
+func (n *node) pinAll(ctx context.Context, era uint64) (parts []part, end context.CancelFunc, err error) {
+	open, end := context.WithCancel(n.life)
+	renew := func(p part) {
+		n.spawn(&n.loops, func() {
+			n.every(open, pinLife/4, func() { _, _ = n.page(open, p, 0) }) // Pairs reports a loss
+		})
+	}
+	if parts, err = n.pinSpan(ctx, kv.Prefix(""), era, renew, 0); parts == nil {
+		end()
+	}
+	return parts, end, err
+}
+
 // pinSpan pins each shard of a span as soon as it has an era, so that only a
 // handoff that begins and ends in between makes the snapshot stale.
-func (n *node) pinSpan(ctx context.Context, span kv.Span, era uint64, retries int) ([]part, error) {
+func (n *node) pinSpan(ctx context.Context, span kv.Span, era uint64, renew func(part), retries int) ([]part, error) {
 	t := n.table.Load()
 	parts, errs := make([][]part, len(t.Serving)), make([]error, len(t.Serving))
 	n.together(len(parts), func(i int) {
@@ -118,11 +128,14 @@ func (n *node) pinSpan(ctx context.Context, span kv.Span, era uint64, retries in
 		}
 		a, err := n.send(ctx, shard.Request{Shard: t.numbers[i], Command: shard.Advance{Era: era}})
 		if err == nil && a.Outcome == shard.Done {
-			parts[i] = []part{{span: own}}
-			err = n.pinShard(ctx, t.routes[t.numbers[i]], era, &parts[i][0])
+			p := part{span: own}
+			if err = n.pinShard(ctx, t.routes[t.numbers[i]], era, &p); err == nil && p.pinned == nil {
+				renew(p)
+			}
+			parts[i] = []part{p}
 		} else if err == nil {
 			if err = n.backOff(ctx, t, retries); err == nil {
-				parts[i], errs[i] = n.pinSpan(ctx, own, era, retries+1)
+				parts[i], errs[i] = n.pinSpan(ctx, own, era, renew, retries+1)
 			}
 		}
 		if err != nil {
