@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -44,6 +45,19 @@ func (s *Store) writeFor(ctx context.Context, level kv.Consistency, op kv.Write)
 // handOver waits until the nodes that stay have all causal and eventual writes
 // of those that leave, unless these are presumed dead. The ring has changed.
 func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) error {
+	// A node may die after it has reported its causal writes and before it has
+	// sent them. Only a new attempt finds it silent, and stops waiting for them.
+	for limit := 3 * leaveTimeout; ; limit *= 2 {
+		soon, cancel := s.rt.WithTimeout(ctx, limit)
+		err := s.tryHandOver(soon, leave, stay)
+		expired := soon.Err() != nil && ctx.Err() == nil
+		if cancel(); err == nil || !expired {
+			return err
+		}
+	}
+}
+
+func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) error {
 	c := s.peerClient()
 	defer c.calls.Close()
 	return s.together(len(leave)+1, func(i int) error {
@@ -70,6 +84,8 @@ func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (le
 		}
 		if cancel(); err == nil {
 			responded, err = s.rt.Now(), readJSON(r, &left)
+		} else if errors.Is(err, rpc.ErrBusy) { // overloaded, but alive
+			responded = s.rt.Now()
 		}
 		switch {
 		case left:

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -97,5 +98,51 @@ func TestAWriteThatIsInFlightAtTheFenceWaitsForTheOtherNodes(t *testing.T) {
 		w.net.Heal(name(4), name(3))
 		require.ErrorIs(t, <-written, replicated.ErrUnknown)
 		require.Equal(t, []string{"late"}, siblings(ctx, t, w.at(3), kv.Causal, "k"))
+	})
+}
+
+func TestANodeWhoseDiskHangsIsRemoved(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).first.Transfer(ctx, 1))
+		w.disks[3].Stall("*")
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
+	})
+}
+
+func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
+		<-w.at(3).Done()
+		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2)...), replicated.ErrMembers)
+		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2, 3)...), replicated.ErrRemoved)
+	})
+}
+
+// Node 3 reports writes that only it has, and dies before it has sent them all.
+func TestChangeEndsIfALeavingNodeDiesWhileItHandsOver(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).first.Transfer(ctx, 1))
+		w.net.Isolate(name(3))
+		time.Sleep(10 * time.Second) // virtual, until node 3 no longer pushes its writes
+		for i := range 32 {
+			require.NoError(t, w.at(3).causal.Write(ctx, kv.Write{Key: strconv.Itoa(i), Value: strings.Repeat("v", 64<<10)}))
+		}
+		changed := make(chan error, 1)
+		go func() { changed <- w.at(1).Change(ctx, members(1, 2)...) }()
+		time.Sleep(time.Second) // virtual
+		w.net.Delay(name(3), name(1), 100*time.Millisecond, 100*time.Millisecond)
+		w.net.Heal(name(1), name(3))
+		w.net.Heal(name(3), name(1))
+		until(t, "the first writes arrive", func() bool {
+			keys, err := w.at(1).causal.Keys(ctx, "")
+			require.NoError(t, err)
+			return len(keys) > 0
+		})
+		time.Sleep(300 * time.Millisecond) // virtual, for node 3 to report its writes
+		w.crash(3)
+		require.NoError(t, <-changed)
 	})
 }

@@ -42,6 +42,7 @@ type Member struct {
 // If that node is down or partitioned, Change waits about 7 s for it, and then
 // logs a warning. Writes that exist only on that node are lost, including those
 // that it accepts until it learns of its removal, so keep it stopped.
+// The wait is longer if the node fails during the change.
 //
 // Call Change on a node that remains a member, and run only one change at a
 // time. After replicated.ErrUnknown the change may be partly done: retry with
@@ -49,16 +50,7 @@ type Member struct {
 // replicated.ErrMembers means that the membership is invalid and a retry will
 // not help.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
-	status, err := s.eventual.Status(ctx)
-	if err != nil {
-		return fmt.Errorf("cluster: change membership: %w", outcome.NotApplied(err))
-	}
-	// The first shard also has the nodes that an interrupted change has added.
-	size := len(status.Nodes)
-	if status.Version == 0 { // Eventual.Nodes may leave some out
-		size = len(s.server.Host().Identity().Nodes)
-	}
-	if err := s.check(members, size); err != nil {
+	if err := s.check(members); err != nil {
 		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
 	}
 	// A view fails if this node has other splits, and so may not know all shards.
@@ -70,15 +62,17 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := first.Read(ctx, func() {}); err != nil {
 		return fmt.Errorf("cluster: change membership: %w; %s", err, lostMajority)
 	}
+	if err := s.checkFactor(ctx, len(members)); err != nil {
+		return fmt.Errorf("cluster: change membership: %w", err)
+	}
 	if err := s.change(ctx, first.Members(), members); err != nil {
 		return unfinished{err}
 	}
 	return nil
 }
 
-// check rejects up front a membership that a later step would reject. size is
-// the number of nodes in the store.
-func (s *Store) check(members []Member, size int) error {
+// check rejects up front a membership that a later step would reject.
+func (s *Store) check(members []Member) error {
 	own := s.server.Host().Identity().Node
 	if !slices.ContainsFunc(members, func(m Member) bool { return m.ID == own }) {
 		return fmt.Errorf("node %d would remove itself: call Change on a node that remains a member", own)
@@ -91,11 +85,26 @@ func (s *Store) check(members []Member, size int) error {
 	if len(members) < s.replicas {
 		return fmt.Errorf("got %d members, expected at least %d, the number of replicas of an eventual key", len(members), s.replicas)
 	}
-	if l := s.shards.Layout(); len(members) < min(l.ReplicationFactor, len(l.Members), size) {
-		return fmt.Errorf("got %d members, expected at least %d, the ReplicationFactor", len(members), l.ReplicationFactor)
-	}
 	_, err := ring.New(ring.Config{Nodes: ringOf(members), Replicas: s.replicas, Partitions: 1})
 	return err
+}
+
+// checkFactor rejects a change that shrinks the store below its replication
+// factor.
+func (s *Store) checkFactor(ctx context.Context, members int) error {
+	status, err := s.eventual.Status(ctx)
+	if err != nil {
+		return outcome.NotApplied(err)
+	}
+	// Unlike the first shard, the ring never has both a node and its replacement.
+	size := len(status.Nodes)
+	if status.Version == 0 { // Eventual.Nodes may leave some out
+		size = len(s.server.Host().Identity().Nodes)
+	}
+	if l := s.shards.Layout(); members < min(l.ReplicationFactor, len(l.Members), size) {
+		return fmt.Errorf("%w: got %d members, expected at least %d, the ReplicationFactor", replicated.ErrMembers, members, l.ReplicationFactor)
+	}
+	return nil
 }
 
 func ringOf(members []Member) (nodes []ring.Node) {

@@ -58,6 +58,17 @@ func TestAReplacementCanBeRetriedInAStoreWithFewerNodesThanItsFactor(t *testing.
 	})
 }
 
+func TestAnAdditionCanBeUndoneInAStoreWithFewerNodesThanItsFactor(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); placed(c); c.ReplicationFactor = 4 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).Shards().Drain(ctx)) // so that the store is no longer static
+		w.start(4)
+		require.NoError(t, w.at(1).first.Add(ctx, replicated.Member{ID: 4, Address: address(4), Kind: replicated.Learner})) // a Change that is interrupted
+		w.settle(1)
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3)...))
+	})
+}
+
 func TestMistakesAreRefused(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		for says, mistake := range map[string]func(*Config){
