@@ -282,7 +282,9 @@ func refuseRepair(dir string) error {
 			}
 		}
 	}
-	dir = filepath.Clean(dir)
+	if full, err := filepath.Abs(dir); err == nil { // "." cannot be renamed
+		dir = full
+	}
 	return fmt.Errorf(`nothing was done: %[1]s belongs to a kv/cluster, where a repaired node would reuse the IDs of its lost writes.
 Leave node %[2]s stopped, and replace it. Your program keeps its other flags, and tenet needs your usual TLS flags:
   mv %[1]s %[4]s
