@@ -81,8 +81,9 @@ func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, err
 }
 
 // NewClient is like [Dial], but the client connects at its first call, which then
-// reports the errors of Dial. The group need not exist yet. An idle client needs no
-// heartbeats, so it notices a failed node only at its next call.
+// reports the errors of Dial. The group need not exist yet. While the client is
+// idle, it does not detect a failed node or reconnect, so it can miss membership
+// changes until its next call.
 func NewClient(addresses []string, c ClientConfig) *Client {
 	c.complete()
 	rt := sched.Of(c.Network)
@@ -265,6 +266,9 @@ func (c *Client) ask(ctx context.Context, message func(machine.RequestID) machin
 }
 
 func (c *Client) askAt(ctx context.Context, l *link, message func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
+	if err := ctx.Err(); err != nil { // a request that is not sent must not end a pause
+		return rsm.Outcome{Kind: rsm.NotApplied}, err
+	}
 	id, outcome := c.number(), make(chan rsm.Outcome, 1)
 	if l.wait(id, outcome) {
 		signal(c.resumed)

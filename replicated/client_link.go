@@ -65,8 +65,15 @@ func (l *link) pause(ctx context.Context) {
 		_ = l.conn.SetReadDeadline(time.Time{}) // reading fails too then
 	}
 	l.mu.Unlock()
-	if begins {
-		_, _ = l.write(ctx, pausesHellos) // the reader sees that the connection is gone
+	if !begins {
+		return
+	}
+	_, _ = l.write(ctx, pausesHellos) // the reader sees that the connection is gone
+	l.mu.Lock()
+	overtaken := !l.paused
+	l.mu.Unlock()
+	if overtaken { // a request may have been sent first, and any message ends the pause
+		_, _ = l.write(ctx, readsTimeouts)
 	}
 }
 
