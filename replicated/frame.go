@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/socket"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -54,7 +53,6 @@ const (
 var errFrameSize = errors.New("replicated: a message is too large")
 
 func newFrames(conn net.Conn) *frames {
-	conn = socket.Wrap(conn)
 	f := &frames{rt: sched.Of(conn), conn: conn, in: bufio.NewReaderSize(conn, bufferSize), maxRead: maxFrame, writing: make(chan struct{}, 1)}
 	if f.rt == nil { // a simulation has no unbuffered sends
 		f.joining = make(chan machine.Data)

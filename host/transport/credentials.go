@@ -10,7 +10,6 @@ import (
 	"os"
 	"sync"
 
-	"github.com/tenet-go/tenet/internal/socket"
 	"github.com/tenet-go/tenet/internal/tlsfiles"
 )
 
@@ -120,7 +119,7 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	conn := tls.Client(socket.Wrap(raw), &tls.Config{
+	conn := tls.Client(raw, &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{now.own},
 		// Package tls cannot verify the chain without the name of the host, so
@@ -143,7 +142,7 @@ func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	secure := tls.Server(socket.Wrap(raw), &tls.Config{
+	secure := tls.Server(raw, &tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		Certificates:           []tls.Certificate{now.own},
 		ClientAuth:             tls.RequireAndVerifyClientCert,

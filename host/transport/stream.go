@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/socket"
 )
 
 // stream is a connection after its handshake. At both ends one goroutine reads
@@ -21,7 +20,7 @@ type stream struct {
 }
 
 func (t *Transport) newStream(conn net.Conn) stream {
-	return stream{socket.Wrap(conn), t.rt, silentIntervals * t.config.KeepAlive}
+	return stream{conn, t.rt, silentIntervals * t.config.KeepAlive}
 }
 
 // Scheduler is for sched.Of.

@@ -1,7 +1,0 @@
-//go:build !linux || race
-
-package socket
-
-import "net"
-
-func wrap(c *net.TCPConn) net.Conn { return c }
