@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
@@ -54,6 +55,7 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 }
 
 func TestTheStepsThatRepairPrintsReplaceANodeThatIsDown(t *testing.T) {
+	sample.Deep(t) // it waits for the dead node in real time
 	dir, peers, listeners := t.TempDir(), replicated.Peers{}, map[machine.NodeID]net.Listener{}
 	listen := func(id machine.NodeID, address string) {
 		l, err := net.Listen("tcp", address)

@@ -20,8 +20,11 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 	if sample.Full() {
 		runs = 8
 	}
-	for _, system := range All() {
+	for i, system := range All() {
 		t.Run(system.Name, func(t *testing.T) {
+			if !sample.Has(i) {
+				sample.Deep(t)
+			}
 			traces := map[uint64]bool{}
 			for i := range runs {
 				plan := system.Draw(sample.Seed(t) + i)
