@@ -23,7 +23,7 @@ func (p *pacer) Redundant(_ machine.NodeID, m machine.Message) bool {
 	if !ok {
 		return false
 	}
-	if r == p.last && r == p.notice {
+	if r == p.last && p.last == p.notice {
 		p.notice = AppendResponse{}
 		return true
 	}
