@@ -150,6 +150,7 @@ func (n *node) pinSpan(ctx context.Context, span kv.Span, era uint64, renew func
 
 // pinShard tries this node's replica, and then the others.
 func (n *node) pinShard(ctx context.Context, r *route, era uint64, p *part) error {
+	var cause error // of the last attempt that ctx did not cut short
 	for retries := 0; !r.isClosed(); retries++ {
 		t := n.table.Load()
 		holders, err := r.holders()
@@ -172,8 +173,11 @@ func (n *node) pinShard(ctx context.Context, r *route, era uint64, p *part) erro
 		if errors.Is(err, errStale) {
 			break
 		}
+		if cause == nil || ctx.Err() == nil {
+			cause = err
+		}
 		if stop := n.backOff(ctx, t, retries); stop != nil {
-			return errors.Join(stop, err)
+			return errors.Join(stop, cause)
 		}
 	}
 	return errStale
