@@ -140,6 +140,9 @@ func (p *Prober) probe(now time.Duration, out *machine.Output) {
 	p.closeProbe(out)
 	p.heard, p.pace = now, p.strain
 	if target, ok := p.after(p.cursor); ok {
+		if target <= p.cursor { // a round of probes has ended
+			p.repair(now, out)
+		}
 		p.cursor = target
 		p.pending = probe{open: true, target: target, at: now}
 		p.send(target, Ping{At: now, News: p.news(target)}, out)

@@ -230,7 +230,8 @@ func TestCostsDoNotGrow(t *testing.T) {
 			require.Empty(t, g.told)
 			messages, bytes := g.messages, g.bytes
 			g.run(10 * time.Second)
-			require.InDelta(t, 2, float64(g.messages-messages)/float64(n)/10, 0.1)
+			// The table is sent once in n-1 intervals, in parts of 200 members.
+			require.InDelta(t, 2+float64((n+199)/200)/float64(n-1), float64(g.messages-messages)/float64(n)/10, 0.1)
 			require.Less(t, float64(g.bytes-bytes)/float64(n)/10, 100.0)
 			crashed := g.now
 			g.crash(5)

@@ -276,11 +276,27 @@ func (p *Prober) handleMeet(now time.Duration, from machine.NodeID, m Meet, out 
 		return
 	}
 	out.Action = ActionHandleMeet
+	p.sendTable(from, out)
+}
+
+// repair sends one member of a large group the whole table. Otherwise two
+// members that have missed the gossip about each other would never meet. It must
+// be a push, because a member that knows few others takes the group for small.
+func (p *Prober) repair(now time.Duration, out *machine.Output) {
+	if p.small() {
+		return
+	}
+	for _, id := range p.pick(now, 1, func(e *entry) bool { return e.status == Alive && e.id != p.id }) {
+		p.sendTable(id, out)
+	}
+}
+
+func (p *Prober) sendTable(to machine.NodeID, out *machine.Output) {
 	for at := 0; at < len(p.table); at += part {
 		news := make([]News, 0, part)
 		for i := at; i < min(at+part, len(p.table)); i++ {
 			news = p.about(news, i)
 		}
-		p.send(from, Tell{news}, out)
+		p.send(to, Tell{news}, out)
 	}
 }

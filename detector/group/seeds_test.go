@@ -31,7 +31,17 @@ func (c *cluster) seeded(id machine.NodeID, on string, seeds ...string) error {
 // agree checks that each member sees n members, all alive at their addresses.
 func (c *cluster) agree(n int) {
 	c.t.Helper()
-	time.Sleep(15 * time.Second) // virtual
+	// Gossip may miss a member, which then catches up within a few rounds of probes.
+	deadline := time.Now().Add(5 * time.Minute)
+	for _, d := range c.members {
+		for time.Now().Before(deadline) {
+			if members, _ := d.Members(c.t.Context()); len(members) >= n {
+				break
+			}
+			time.Sleep(15 * time.Second)
+		}
+	}
+	time.Sleep(15 * time.Second) // addresses follow
 	for at, d := range c.members {
 		members, err := d.Members(c.t.Context())
 		require.NoError(c.t, err)
