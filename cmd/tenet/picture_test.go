@@ -49,7 +49,9 @@ func TestPicturesDoNotChangeClusterRuns(t *testing.T) {
 	sample.Deep(t)
 	for _, s := range systems.All() {
 		plan := s.Draw(2)
-		plan.Settings["nodes"] = "3"
+		if s.Name != "bft" { // it needs four
+			plan.Settings["nodes"] = "3"
+		}
 		d, drawn := s.Diagram(plan)
 		require.Equal(t, s.Run(plan, nil), drawn, s.Name)
 		require.LessOrEqual(t, len(d.Steps), diagram.MaxSteps, s.Name)

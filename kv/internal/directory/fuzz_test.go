@@ -13,7 +13,6 @@ import (
 // must equal the encoding of what they decode to. A command must not change the
 // directory that it is applied to, and must leave one that decodes.
 func FuzzDirectory(f *testing.F) {
-	const first = shard.MaxShards
 	seeding, to := new(Directory), [][]machine.NodeID{{1, 2}, {2, 4}}
 	for _, c := range []Command{
 		Found{shard.Splits{"h", "p"}, 3}, SetFactor{2}, SetLeaving{[]machine.NodeID{3}},

@@ -1,0 +1,63 @@
+package directory
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+)
+
+const first = shard.MaxShards
+
+func after(t *testing.T, commands ...Command) *Directory {
+	t.Helper()
+	d := new(Directory)
+	for _, c := range commands {
+		var accepted bool
+		d, accepted = d.Apply(c)
+		require.True(t, accepted, "%#v", c)
+	}
+	return d
+}
+
+func TestAMergeCommitsWithItsLastCopy(t *testing.T) {
+	merge := []Command{
+		Found{shard.Splits{"h"}, 1}, Begin{[]int{0, 1}, nil, [][]machine.NodeID{{2}}},
+		Copied{first, 1}, Copied{first, 0}, Forget{1},
+	}
+	d := after(t, merge[:3]...)
+	require.Equal(t, []bool{true, true, false, false}, []bool{d.Serves(0), d.Serves(1), d.Serves(first), d.Gone(first)})
+	d = after(t, merge...)
+	require.Equal(t, []Shard{{first, shard.Splits{}.Span(0), []machine.NodeID{2}, []int{0, 1}}}, d.Serving)
+	require.Equal(t, []bool{false, true, false}, []bool{d.Gone(0), d.Gone(1), d.Gone(first + 1)})
+	require.Equal(t, d.Serving, d.Successors(0))
+}
+
+func TestInvalidAndLateCommandsAreRefused(t *testing.T) {
+	one, two := [][]machine.NodeID{{1}}, [][]machine.NodeID{{1}, {2}}
+	d := after(t, Found{shard.Splits{"h", "p", "w"}, 1}, SetLeaving{[]machine.NodeID{3}},
+		Begin{[]int{3}, nil, one}, Abort{first}, Begin{[]int{3}, nil, one})
+	for name, c := range map[string]Command{
+		"a second founding":           Found{nil, 1},
+		"no replicas":                 SetFactor{0},
+		"unsorted nodes":              SetLeaving{[]machine.NodeID{2, 1}},
+		"no sources":                  Begin{nil, nil, one},
+		"sources with a gap":          Begin{[]int{0, 2}, nil, one},
+		"a source in a handoff":       Begin{[]int{2, 3}, nil, one},
+		"more targets than ranges":    Begin{[]int{0}, nil, two},
+		"a split outside the source":  Begin{[]int{0}, shard.Splits{"k"}, two},
+		"a target without nodes":      Begin{[]int{0}, nil, [][]machine.NodeID{{}}},
+		"a node twice in a target":    Begin{[]int{0}, nil, [][]machine.NodeID{{1, 1}}},
+		"a target on a leaving node":  Begin{[]int{0}, nil, [][]machine.NodeID{{3}}},
+		"a copy for an ended handoff": Copied{first, 3},
+		"a copy by another shard":     Copied{first + 1, 2},
+		"a second abort":              Abort{first},
+		"forgetting a serving shard":  Forget{0},
+	} {
+		next, accepted := d.Apply(c)
+		require.False(t, accepted, name)
+		require.Same(t, d, next, name)
+	}
+}
