@@ -61,3 +61,9 @@ func TestInvalidAndLateCommandsAreRefused(t *testing.T) {
 		require.Same(t, d, next, name)
 	}
 }
+
+func TestSuccessorsAreInKeyOrderEvenIfRetired(t *testing.T) {
+	d := after(t, Found{nil, 1}, Begin{[]int{0}, shard.Splits{"h"}, [][]machine.NodeID{{1}, {2}}}, Copied{first, 0},
+		Begin{[]int{first}, nil, [][]machine.NodeID{{3}}}, Copied{first + 2, first})
+	require.Equal(t, []Shard{d.Retired[1], d.Serving[1]}, d.Successors(0))
+}
