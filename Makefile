@@ -1,4 +1,4 @@
-# Shortcuts. docs/testing.md describes the checks.
+# Shortcuts. docs/internals/testing.md describes the checks.
 
 .PHONY: help build test test-full changed verify verify-deep deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help

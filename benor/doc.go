@@ -16,6 +16,6 @@
 //     once it is durable, and again after each restart.
 //
 // The requests get no replies. The spec is spec/benor/BenOr.tla, and
-// docs/benor.md lists the differences from the paper: M. Ben-Or, "Another
+// docs/internals/benor.md lists the differences from the paper: M. Ben-Or, "Another
 // Advantage of Free Choice", PODC 1983.
 package benor

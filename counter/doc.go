@@ -36,5 +36,5 @@
 // # Limits
 //
 // Reads may be stale; for linearizable reads, use a replicated state machine.
-// There is no access control. See docs/counter.md.
+// There is no access control. See docs/build/counter.md.
 package counter

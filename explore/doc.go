@@ -1,6 +1,6 @@
 // Package explore turns a protocol's state machines into a transition system,
 // for protocol authors. Its subpackages search, simulate and fuzz that system;
-// docs/how-to-verify-your-own-protocol.md has a complete example.
+// docs/check/own-protocol.md has a complete example.
 //
 // A [System] defines the protocol, its nodes and clients, the network, the
 // bounds on faults, and the properties. [System.Initial] returns the first

@@ -22,7 +22,7 @@ func (l *loop) deliver(from machine.NodeID, m machine.Message) {
 		var err error
 		if probe, err = l.auditor.Audit(from, m); err != nil {
 			l.host.fail(fmt.Errorf("%w in group %d: %w. A node has lost acknowledged data, so this node has stopped. "+
-				"Copy all data directories before any restart, and see \"Diverged replicas\" in docs/corruption.md", ErrDiverged, l.config.ID, err))
+				"Copy all data directories before any restart, and see \"Diverged replicas\" in docs/operate/failures.md", ErrDiverged, l.config.ID, err))
 			return
 		}
 	}

@@ -67,7 +67,7 @@ func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 	}
 	if stored != number {
 		return fmt.Errorf("node %d has a different data directory than before. A node that has lost its data has also lost its votes, "+
-			"so it must not rejoin under the same node ID. See docs/operating.md for replicated state machines, docs/paxos.md for registers, docs/counter.md for counters, docs/detector.md for failure detectors", id)
+			"so it must not rejoin under the same node ID. See \"A lost disk\" in docs/operate/failures.md", id)
 	}
 	return nil
 }

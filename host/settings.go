@@ -123,7 +123,7 @@ func writeSettings(folder disk.Folder, s storedSettings) error {
 // directory.
 func compareStored(stored, configured values) error {
 	if err := stored.compare("in the data directory", configured, "in the configuration"); err != nil {
-		return fmt.Errorf(`host: %w: correct the configuration, or see "Settings" in docs/operating.md`, err)
+		return fmt.Errorf(`host: %w: correct the configuration, or see "Settings" in docs/operate/cluster.md`, err)
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // Consistency is a consistency level. Each level has its own key space: the
-// Causal key "a" is unrelated to the Strong key "a". docs/consistency.md
+// Causal key "a" is unrelated to the Strong key "a". docs/build/consistency.md
 // compares the levels.
 type Consistency uint8
 

@@ -23,5 +23,5 @@
 // [State] is the deterministic state machine behind a store. Applications
 // rarely use it directly.
 //
-// See docs/kv.md and docs/consistency.md.
+// See docs/build/kv.md and docs/build/consistency.md.
 package kv

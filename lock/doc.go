@@ -16,5 +16,5 @@
 // advance its time. [Lease] computes how long a client may rely on its session.
 // Mutual exclusion assumes bounded clock drift, but fencing does not.
 //
-// See docs/lock.md, and the specification in spec/lock.
+// See docs/build/lock.md, and the specification in spec/lock.
 package lock

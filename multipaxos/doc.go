@@ -44,6 +44,6 @@
 //
 // Start with node.go, which dispatches inputs to handlers. Phase 1 is in
 // election.go, and phase 2 in proposer.go and acceptor.go. Each handler is
-// named after its action in spec/multipaxos/MultiPaxos.tla. docs/multipaxos.md
+// named after its action in spec/multipaxos/MultiPaxos.tla. docs/internals/multipaxos.md
 // lists the differences from the papers.
 package multipaxos

@@ -35,7 +35,7 @@ type Roster struct {
 
 // Seat is an acceptor: a node together with its storage. A node that has lost its
 // storage has another Life, and so is another acceptor (P10 in
-// docs/scenarios.md).
+// docs/reference/scenarios.md).
 type Seat struct {
 	ID machine.NodeID
 	// Life is the Config.Join with which the storage began.

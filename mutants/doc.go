@@ -12,6 +12,6 @@
 //
 // The source files are not modified: the go command reads the changed files
 // through -overlay. Tests require that each patch still applies and compiles.
-// docs/scenarios.md lists the failures of real systems that the patches
+// docs/reference/scenarios.md lists the failures of real systems that the patches
 // reproduce.
 package mutants

@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-// TestScenariosNameTheirTestsAndPlantedBugs compares docs/scenarios.md with the
+// TestScenariosNameTheirTestsAndPlantedBugs compares docs/reference/scenarios.md with the
 // code. Each test that an entry names must exist, and the entries of a
 // scenario, one for each protocol, must name exactly its injected bugs.
 func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
@@ -29,7 +29,7 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 		}
 	}
 	tests, named := testNames(t), map[string][]string{}
-	page, err := os.ReadFile(filepath.Join(root, "docs", "scenarios.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "scenarios.md"))
 	require.NoError(t, err)
 	// Join the wrapped lines of each list item, and of the items below it.
 	text := regexp.MustCompile(`\n  (- )?\s*`).ReplaceAllString(strings.ReplaceAll(string(page), "\r", ""), " ")

@@ -77,13 +77,13 @@ func (n *Node) enlist() {
 
 // mayConfigure reports whether the leader may append a configuration: the last
 // one is committed, and so is an entry of its own term (R02, R15 in
-// docs/scenarios.md).
+// docs/reference/scenarios.md).
 func (n *Node) mayConfigure() bool {
 	return n.commitIndex >= max(n.members.index, n.lead.start) && n.lead.transfer.id == 0
 }
 
 // advanceChange begins the next phase of a change when it is due. That depends
-// on the log alone, not on who was asked (R14 in docs/scenarios.md).
+// on the log alone, not on who was asked (R14 in docs/reference/scenarios.md).
 func (n *Node) advanceChange() {
 	switch m := n.members; {
 	case m.Phase == Final || !n.mayConfigure():
@@ -166,7 +166,7 @@ func (n *Node) isGone(id machine.NodeID) bool {
 }
 
 // dismiss answers a removed node that looks for a leader or for votes. Its term
-// is not taken (R30 in docs/scenarios.md; action Dismiss in spec/raft/Raft.tla).
+// is not taken (R30 in docs/reference/scenarios.md; action Dismiss in spec/raft/Raft.tla).
 func (n *Node) dismiss(id machine.NodeID, out *machine.Output) {
 	out.Action = ActionDismiss
 	n.send(id, Dismissal{}, out)
@@ -193,7 +193,7 @@ func (n *Node) stand(s Standing, out *machine.Output) {
 }
 
 // loadMembers finds the members in the snapshot and the entries after it, and
-// forgets all others (R15, R16 in docs/scenarios.md).
+// forgets all others (R15, R16 in docs/reference/scenarios.md).
 func (n *Node) loadMembers() {
 	s, m := &n.snapshot, n.config.first
 	if s.MembersIndex > 0 {

@@ -52,7 +52,7 @@ func (f figures) median(row string) float64 {
 func since(t time.Time) float64 { return time.Since(t).Seconds() * 1000 }
 
 // TestSideBySide gives each strategy the same clients, network and crashes, and prints
-// the table of docs/recovery.md. Time is virtual: a message takes 1 to 2 ms, and a disk
+// the table of docs/build/recovery.md. Time is virtual: a message takes 1 to 2 ms, and a disk
 // no time.
 func TestSideBySide(t *testing.T) {
 	all := map[recovery.Strategy]figures{}

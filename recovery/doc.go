@@ -13,6 +13,6 @@
 // With every strategy, acknowledged commands survive the loss of a minority of
 // the nodes, and an isolated primary cannot acknowledge a command. All
 // strategies need a majority of the nodes to make progress, and only Consensus
-// supports membership changes. docs/recovery.md compares the costs of the
+// supports membership changes. docs/build/recovery.md compares the costs of the
 // strategies.
 package recovery

@@ -267,6 +267,6 @@ func Flags(set *flag.FlagSet) *Config {
 			return nil
 		})
 	}
-	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, admin or client (see docs/certificates.md)")
+	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, admin or client (see docs/operate/certificates.md)")
 	return c
 }

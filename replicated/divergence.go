@@ -39,14 +39,14 @@ type DivergedError struct {
 func (e *DivergedError) Error() string {
 	if e.Log {
 		return fmt.Sprintf("replicated: %v: node %d has applied other commands, up to log index %d of group %d, than nodes %v; "+
-			"do not restart or repair any node: see \"Diverged replicas\" in docs/corruption.md", host.ErrDiverged, e.Node, e.Index, e.Group, e.Peers)
+			"do not restart or repair any node: see \"Diverged replicas\" in docs/operate/failures.md", host.ErrDiverged, e.Node, e.Index, e.Group, e.Peers)
 	}
 	what := "result"
 	if e.State {
 		what = "state"
 	}
 	return fmt.Sprintf("replicated: node %d has diverged: its %s at log index %d of group %d differs from that of nodes %v; "+
-		"fix the cause, delete the application's database on this node, and run \"tenet node repair\" (see docs/upgrades.md)",
+		"fix the cause, delete the application's database on this node, and run \"tenet node repair\" (see docs/operate/failures.md)",
 		e.Node, what, e.Index, e.Group, e.Peers)
 }
 
@@ -230,7 +230,7 @@ func (n *Node) logDivergence() {
 		c.logged = problems
 	})
 	for _, problem := range fresh {
-		n.config.Logger.Error("the replicas differ: see docs/upgrades.md", "group", n.number, "problem", problem)
+		n.config.Logger.Error("the replicas differ: see docs/build/upgrades.md", "group", n.number, "problem", problem)
 	}
 }
 

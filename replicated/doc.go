@@ -31,6 +31,6 @@
 // bytes. A node ID is never reused. Byzantine faults are not tolerated, and
 // without [Config.TLS] anyone who can reach the port is trusted.
 //
-// See docs/replicated.md for the developer's guide, and docs/operating.md for
+// See docs/build/replicated.md for the developer's guide, and docs/operate for
 // the operator's guide.
 package replicated

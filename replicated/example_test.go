@@ -109,7 +109,7 @@ func ExampleNode_Add() {
 	// Output: [voter 1 at "node1:7000" voter 2 at "node2:7000"]
 }
 
-// docs/replicated.md shows this test.
+// docs/build/replicated.md shows this test.
 func TestAdderSurvivesLeaderCrash(t *testing.T) {
 	config := replicatedtest.Config{App: func() rsm.StateMachine { return new(adder) }}
 	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {

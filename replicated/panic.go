@@ -24,7 +24,7 @@ type PanicError struct {
 
 func (e *PanicError) Error() string {
 	return fmt.Sprintf("replicated: Apply panicked at log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
-		"see \"A panic in Apply\" in docs/replicated.md\n%s", e.Index, e.Group, e.Value, e.Stack)
+		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", e.Index, e.Group, e.Value, e.Stack)
 }
 
 // panicked reports a panic that was just recovered. The applier's lock is held.

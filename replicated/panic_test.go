@@ -44,7 +44,7 @@ func TestPanicInApplyIsLoggedWithoutALogger(t *testing.T) {
 	require.Contains(t, logged.String(), "Apply panicked at log index")
 }
 
-// The test follows "A panic in Apply" in docs/replicated.md.
+// The test follows "A panic in Apply" in docs/build/replicated.md.
 func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk, network := disktest.New(1), transporttest.New(1)

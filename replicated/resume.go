@@ -78,7 +78,7 @@ func (n *Node) resume() error {
 		a.replica.Reset(owner)
 		return nil
 	case errors.Is(err, ErrDatabase):
-		return fmt.Errorf("replicated: %w; correct the paths, or delete the database and repair the node; see docs/state-on-disk.md", err)
+		return fmt.Errorf("replicated: %w; correct the paths, or delete the database and repair the node; see docs/operate/failures.md", err)
 	case err != nil:
 		return fmt.Errorf("replicated: %w", err)
 	case applied == 0:

@@ -99,7 +99,7 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 	}
 }
 
-// The procedure of docs/certificates.md, followed by changes of the members.
+// The procedure of docs/operate/certificates.md, followed by changes of the members.
 func TestAHandlerChecksTheRoleOfItsCaller(t *testing.T) {
 	inBubble(t, func(t *testing.T, s sums) {
 		issue, c := testca.New(t), s.config(1, 1)

@@ -51,7 +51,7 @@ func (v Verification) err() error {
 	}
 	switch {
 	case differ:
-		return fmt.Errorf("replicated: %w at log index %d (%s): see docs/upgrades.md", ErrDiverged, v.Index, strings.Join(all, "; "))
+		return fmt.Errorf("replicated: %w at log index %d (%s): see docs/build/upgrades.md", ErrDiverged, v.Index, strings.Join(all, "; "))
 	case missing:
 		return fmt.Errorf("replicated: not all members have hashed their state at log index %d (%s)", v.Index, strings.Join(all, "; "))
 	}

@@ -160,7 +160,7 @@ func (n *Node) sleepFor(d time.Duration) bool {
 func (n *Node) reportLost(followers []replog.Follower, reported map[machine.NodeID]bool) {
 	for _, f := range followers {
 		if f.Lost && !reported[f.ID] {
-			n.config.Logger.Error("a node has lost acknowledged data: stop it, and see \"An old copy of a data directory\" in docs/operating.md", "node", f.ID)
+			n.config.Logger.Error("a node has lost acknowledged data: stop it, and see \"An old copy of a data directory\" in docs/operate/failures.md", "node", f.ID)
 		}
 		reported[f.ID] = f.Lost
 	}

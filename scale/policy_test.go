@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The defaults are those of the HPA's behavior field, and of docs/scale.md.
+// The defaults are those of the HPA's behavior field, and of docs/build/scale.md.
 func TestDefaults(t *testing.T) {
 	require.Equal(t, Policy{
 		Target: 7, Min: 2, Max: 9, Idle: 15 * time.Minute, MaxAge: 90 * time.Second, StartTimeout: 10 * time.Minute,

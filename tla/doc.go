@@ -14,6 +14,6 @@
 //
 // States are compared by 64-bit fingerprints. An unsupported construct causes
 // an error that names the construct. TLC is the reference implementation, and
-// package [github.com/tenet-go/tenet/tla/tlc] runs it. docs/tla.md lists the
+// package [github.com/tenet-go/tenet/tla/tlc] runs it. docs/check/tla.md lists the
 // supported features and the differences from TLC.
 package tla

@@ -6,7 +6,7 @@
 //	yes, err := d.Propose(ctx, true) // the same result on every node
 //
 // The result is a value that some node proposed, and need not be that of the
-// majority. A majority of the nodes must run. See docs/benor.md.
+// majority. A majority of the nodes must run. See docs/internals/benor.md.
 package group
 
 import (

@@ -57,7 +57,7 @@ Without --model, the model is inferred from the input. FILE may be the directory
 Maelstrom run. Several files are merged by time.
 
 --model also takes a TLA+ module that defines Init and an action for each operation, such as
-Withdraw(amount, result) for withdraw. docs/conformance.md describes the convention.
+Withdraw(amount, result) for withdraw. docs/check/conformance.md describes the convention.
 
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
 "Certified" means that an independent checker verified the verdict.

@@ -18,7 +18,7 @@ func newLimits() *cobra.Command {
 		Use: "limits", Args: cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Show the CAP and FLP impossibility results on running code",
-		Long: `Limits runs the demonstrations of docs/limits.md. All of them are deterministic.
+		Long: `Limits runs the demonstrations of docs/start/limits.md. All of them are deterministic.
 
 Exit codes: 0 the run has ended, 2 usage error or a failed run, 3 interrupted.`,
 	}

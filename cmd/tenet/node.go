@@ -17,8 +17,8 @@ func newNode() *cobra.Command {
 		Short: "Operate the nodes of a replicated state machine",
 		Long: `These commands operate clusters built on package replicated. The commands restore, inspect, repair,
 recover and forget work on the data directory of a stopped node. The others connect to running nodes
-at their peer addresses. See docs/operating.md for the procedures. On a kv/cluster, they
-operate the whole store: see docs/operating-store.md.`,
+at their peer addresses. See docs/operate for the procedures. On a kv/cluster, they
+operate the whole store: see docs/operate/cluster.md.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())

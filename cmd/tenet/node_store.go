@@ -46,7 +46,7 @@ type storeChange struct {
 
 // errFirstShard means that the caller must make the change in group 1. That is how
 // a store without a replication factor gets what cluster.Store.Change cannot do.
-var errFirstShard = errors.New("this changes only the first shard of the kv/cluster, and not the owners of its eventual keys; see docs/operating-store.md")
+var errFirstShard = errors.New("this changes only the first shard of the kv/cluster, and not the owners of its eventual keys; see docs/operate/membership.md")
 
 func (s *storeChange) run(ctx context.Context, c *cluster.Client, addresses []string, config replicated.ClientConfig) error {
 	layout, err := fetchLayout(ctx, addresses, config)
@@ -269,7 +269,7 @@ func refuseStore(dir, remedy string) error {
 	if !isStore(dir) {
 		return nil
 	}
-	return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operating-store.md", dir, remedy)
+	return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operate/failures.md", dir, remedy)
 }
 
 // refuseRepair returns the steps that replace the node of a kv/cluster in dir.
@@ -291,5 +291,5 @@ Leave node %[2]s stopped, and replace it. Your program keeps its other flags, an
   PROGRAM -id NEW_ID -join -dir %[1]s -peers NEW_ID=NEW_ADDRESS,PEER_ID=PEER_ADDRESS
   tenet node add%[3]s --replace %[2]s NEW_ID=NEW_ADDRESS PEER_ADDRESS
 NEW_ID is an ID that the store has never had. NEW_ADDRESS may be the old address. PEER is any running member.
-All other members must be running; see docs/operating-store.md`, quote(dir), old, name, quote(dir+".damaged"))
+All other members must be running; see docs/operate/failures.md`, quote(dir), old, name, quote(dir+".damaged"))
 }

@@ -24,7 +24,7 @@ The cluster keeps serving. The application must implement rsm.Digester. In a kv/
 compares the replicas of each shard in turn, unless --group selects one.
 
 A member that differs from a majority of the voters stops. The exit code is 2 if the digests differ,
-or if a member has none. See docs/upgrades.md.`,
+or if a member has none. See docs/build/upgrades.md.`,
 		Example: `  tenet node verify 10.0.0.1:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {

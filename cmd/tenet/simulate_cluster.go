@@ -44,7 +44,7 @@ func newSimulateCluster() *cobra.Command {
 		Short: "Whole nodes with their clients, on simulated disks and networks",
 		Long: `Cluster runs the code of real nodes, from the write-ahead log to the clients, in a
 deterministic simulation. The seed determines the settings, the faults and the order
-of goroutines. A violation is shrunk and saved. See docs/simulation.md.
+of goroutines. A violation is shrunk and saved. See docs/check/simulation.md.
 
 With --faults, runs continue until that many faults have had an effect, or until an
 explicit --runs limit is reached. With only --timeout, runs continue for that time.

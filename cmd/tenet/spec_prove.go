@@ -42,7 +42,7 @@ action preserves it. The proof covers all constant values that satisfy the ASSUM
 the configuration are used only for a preliminary test on reachable states, in which every action
 must be taken.
 
-Types come from the ASSUMEs and from invariants such as TypeOK. docs/proofs.md is the guide.
+Types come from the ASSUMEs and from invariants such as TypeOK. docs/check/proofs.md is the guide.
 
 The default solver is $SMT_SOLVER, z3 or cvc5. Without a solver, or with --solver go, the prover in
 Go checks the certificates in MODEL.cert and searches for missing certificates. That prover prints

@@ -13,11 +13,11 @@ import (
 	"github.com/tenet-go/tenet/tla/smt"
 )
 
-// guideModel writes the spec of docs/proofs.md to a directory, with more
+// guideModel writes the spec of docs/check/proofs.md to a directory, with more
 // invariants and each old text replaced by a new one, and returns its model.
 func guideModel(t *testing.T, lemmas string, oldNew ...string) string {
 	t.Helper()
-	guide, err := os.ReadFile("../../docs/proofs.md")
+	guide, err := os.ReadFile("../../docs/check/proofs.md")
 	require.NoError(t, err)
 	base := filepath.Join(t.TempDir(), "Election.")
 	for ext, more := range map[string]string{"tla": "", "cfg": lemmas} {

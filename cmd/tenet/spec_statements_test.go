@@ -100,7 +100,7 @@ func needTLC(t *testing.T) {
 }
 
 // TestSpecCheckStatementsAreTLCs checks the same configurations with TLC. TLC
-// needs Java, and Maven to fetch it, or TLA2TOOLS_JAR: see docs/tla.md.
+// needs Java, and Maven to fetch it, or TLA2TOOLS_JAR: see docs/check/tla.md.
 func TestSpecCheckStatementsAreTLCs(t *testing.T) {
 	needTLC(t)
 	startTLCFaster(t)

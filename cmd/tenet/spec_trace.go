@@ -48,11 +48,11 @@ JSON object per line, with the state after each event. "-" reads standard input.
 An omitted variable may have any value. An event without an action matches any step, including a
 stuttering step. If the first event has no action, it describes the initial state. Values are JSON,
 or TLA+ as TLC prints it: write {"#tla": "..."} for one value, or "tla" in place of "state" for the
-whole state. docs/tla.md lists all forms.
+whole state. docs/check/tla.md lists all forms.
 
 The Go package tla/record writes a recording instead: one file for each process, with vector clocks.
 Pass its files or their directory. A recording matches if some order of its events that the clocks
-allow is a behavior of the specification. docs/conformance.md describes recordings.
+allow is a behavior of the specification. docs/check/conformance.md describes recordings.
 
 Exit codes: 0 the trace matches, 1 it does not, 2 usage error or invalid trace file, 16 interrupted
 or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot be loaded.`,

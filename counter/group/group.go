@@ -9,7 +9,7 @@
 //	err = h.Close()
 //
 // Reads are local and may be stale. If a node loses its disk, updates that had
-// not reached another node are lost. See docs/counter.md.
+// not reached another node are lost. See docs/build/counter.md.
 package group
 
 import (

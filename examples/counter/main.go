@@ -1,6 +1,6 @@
 // Command counter is an example for applications: a replicated counter with an
 // HTTP API, which tolerates the loss of any minority of its nodes.
-// docs/replicated.md shows how to run three nodes.
+// docs/build/replicated.md shows how to run three nodes.
 package main
 
 import (

@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-const page = "../../docs/how-to-verify-your-own-protocol.md"
+const page = "../../docs/check/own-protocol.md"
 
 // blocks returns the fenced blocks of a language in the page, without their fences.
 func blocks(text, language string) []string {

@@ -1,6 +1,6 @@
 // Package ownprotocol is a complete example of a verified protocol, for
 // protocol authors: a register that a primary replicates to its backups. See
-// docs/how-to-verify-your-own-protocol.md.
+// docs/check/own-protocol.md.
 package ownprotocol
 
 import (

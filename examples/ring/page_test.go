@@ -34,7 +34,7 @@ func (n *careless) Receive(c *plain.Context, _ plain.ID, message any) {
 }
 
 func TestThePageShowsThisCodeAndItsFailures(t *testing.T) {
-	page, source := read(t, "../../docs/how-to-verify-your-own-protocol.md"), read(t, "ring_test.go")
+	page, source := read(t, "../../docs/check/own-protocol.md"), read(t, "ring_test.go")
 	require.LessOrEqual(t, strings.Count(source, "\n"), 40)
 	broken := plain.System(3, plain.Always(safe.Name, func(n []careless) bool {
 		return leaders([]node{node(n[0]), node(n[1]), node(n[2])}) <= 1

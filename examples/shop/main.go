@@ -1,5 +1,5 @@
 // Command shop is an example for applications: it keeps strong stock, eventual
-// carts and causal comments in one store. docs/consistency.md shows how to run
+// carts and causal comments in one store. docs/build/consistency.md shows how to run
 // three nodes.
 package main
 

@@ -11,7 +11,7 @@ import (
 
 // Reductions is a set of state space reductions. Each preserves the verdicts on
 // the contract and on Always and Reachable properties, under the conditions of
-// [explore.Reducible]. docs/commands.md has the arguments.
+// [explore.Reducible]. docs/internals/reductions.md has the arguments.
 type Reductions uint8
 
 const (

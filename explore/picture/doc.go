@@ -1,6 +1,6 @@
 // Package picture draws runs of an explore.System as self-contained HTML pages,
 // and serves an interactive explorer, for protocol authors. See
-// docs/pictures.md.
+// docs/check/pictures.md.
 //
 // A page has a lane for each node, an arrow for each message, and the state
 // after each step:

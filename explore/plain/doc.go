@@ -1,5 +1,5 @@
 // Package plain model-checks a protocol that is written with plain Go structs,
-// for protocol authors. docs/how-to-verify-your-own-protocol.md begins with a
+// for protocol authors. docs/check/own-protocol.md begins with a
 // complete example.
 //
 // A node is a struct with the methods of [Node], and a message is any Go value.

@@ -43,7 +43,7 @@ type TLS struct {
 	//
 	// A node does not start unless its own certificate names it. A client checks
 	// that it has reached a node. Each end decides for itself, so a cluster can
-	// switch one node at a time. See docs/certificates.md.
+	// switch one node at a time. See docs/operate/certificates.md.
 	Roles bool
 
 	mu   sync.Mutex

@@ -59,7 +59,7 @@ func checkRole(cert *x509.Certificate, cluster, needed string) *RefusedError {
 	if has == nil {
 		has = []string{"no role"}
 	}
-	return refuse(WrongRole, "the certificate %.64q has %.300s, expected the URI %v: see docs/certificates.md",
+	return refuse(WrongRole, "the certificate %.64q has %.300s, expected the URI %v: see docs/operate/certificates.md",
 		cert.Subject.CommonName, strings.Join(has, " and "), &url.URL{Scheme: roleScheme, Host: roleHost, Path: prefix + needed})
 }
 

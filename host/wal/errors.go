@@ -21,7 +21,7 @@ type DamageError struct {
 
 func (e *DamageError) Error() string {
 	return fmt.Sprintf("wal: %s is corrupt at byte %d: %s. Durable data has changed or is missing. "+
-		"Do not delete the file: the node would forget its votes. See docs/corruption.md", e.File, e.Offset, e.Found)
+		"Do not delete the file: the node would forget its votes. See docs/operate/failures.md", e.File, e.Offset, e.Found)
 }
 
 // VersionError reports a segment with an unsupported format version.

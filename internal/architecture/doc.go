@@ -1,4 +1,4 @@
-// Package architecture checks the rules of docs/architecture.md that the
+// Package architecture checks the rules of docs/internals/architecture.md that the
 // compiler cannot check, for Tenet's own tests.
 //
 //   - tree_test.go: the source of the module as the rules see it;

@@ -7,7 +7,7 @@
 //	go run ./internal/deep -only '^tlc/raft/'
 //
 // It exits with 1 if a check fails, and with 2 for a usage error. The manual is
-// docs/testing.md.
+// docs/internals/testing.md.
 package main
 
 import (

@@ -110,7 +110,7 @@ var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +contex
 // execute runs one check, and returns its output and its processor time.
 func (r *runner) execute(ctx context.Context, c *check) (output tail, cpu time.Duration, err error) {
 	if missing := c.missing(ctx); missing != nil {
-		return nil, 0, fmt.Errorf("%w %v: see docs/testing.md", errMissing, missing)
+		return nil, 0, fmt.Errorf("%w %v: see docs/internals/testing.md", errMissing, missing)
 	}
 	limit := r.limit(c)
 	ctx, cancel := context.WithTimeout(ctx, limit)

@@ -10,5 +10,5 @@
 //     must succeed, or end its line with "# exits with N".
 //   - The first sentence of each importable package names its audience.
 //   - No line outside a code block is wider than 160 columns, and the words that
-//     docs/glossary.md replaces do not occur.
+//     docs/start/glossary.md replaces do not occur.
 package docs

@@ -53,7 +53,7 @@ func TestWording(t *testing.T) {
 			if utf8.RuneCountInString(line) > 160 {
 				faults = append(faults, "wider than 160 columns: "+line)
 			}
-			if word := houseWords.FindString(inlineCode.ReplaceAllString(line, "")); word != "" && p.path != "docs/glossary.md" {
+			if word := houseWords.FindString(inlineCode.ReplaceAllString(line, "")); word != "" && p.path != "docs/start/glossary.md" {
 				faults = append(faults, "use the field's term for \""+word+"\": "+line)
 			}
 		}

@@ -30,7 +30,7 @@ func TestLimitsPageShowsTheOutput(t *testing.T) {
 	_, err = BenOr(t.Context(), &benor, 1)
 	require.NoError(t, err)
 	for _, output := range []string{partition.String(), paxos.String(), benor.String()} {
-		shows(t, "limits.md", output)
+		shows(t, "start/limits.md", output)
 	}
 }
 
@@ -96,6 +96,6 @@ func TestBenOrPageShowsTheRounds(t *testing.T) {
 		series.Seed, series.Limit, series.Progress = 1, 1000, func(int, int) {}
 		table, err := Rounds(t.Context(), series)
 		require.NoError(t, err)
-		shows(t, "benor.md", table)
+		shows(t, "internals/benor.md", table)
 	}
 }

@@ -1,5 +1,5 @@
-// Package limits runs the demonstrations of docs/limits.md, and the adversarial
-// scheduler of docs/benor.md.
+// Package limits runs the demonstrations of docs/start/limits.md, and the adversarial
+// scheduler of docs/internals/benor.md.
 package limits
 
 import (

@@ -1,7 +1,7 @@
 // Package sim runs a whole cluster and its clients deterministically, for
 // Tenet's own tests. The real host, write-ahead log and transport run on
 // simulated disks and a simulated network, under the scheduler of package
-// sched. See docs/simulation.md.
+// sched. See docs/check/simulation.md.
 //
 //	seed → System.Draw → Plan → Run → Result → Shrink → Plan, saved as JSON
 //

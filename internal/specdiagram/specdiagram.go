@@ -1,6 +1,6 @@
 // Package specdiagram draws the counterexamples of TLA+ specs. A spec does not
 // declare its nodes and messages, so they are inferred from the values in the
-// trace, by the rules in docs/pictures.md.
+// trace, by the rules in docs/check/pictures.md.
 package specdiagram
 
 import (

@@ -32,5 +32,5 @@
 // Every node holds all keys in memory. A write affects one key. Nodes trust
 // each other, so a malicious peer can change any value.
 //
-// See docs/causal.md. Each handler names its action in spec/causal/Causal.tla.
+// See docs/internals/causal.md. Each handler names its action in spec/causal/Causal.tla.
 package causal

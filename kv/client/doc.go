@@ -21,5 +21,5 @@
 // in order. A write that fails with replicated.ErrUnknown may still take
 // effect. Every node holds all keys in memory.
 //
-// See docs/kv.md.
+// See docs/build/kv.md.
 package client

@@ -26,5 +26,5 @@
 // [Dial] connects a client in another process. [Store.Backup] and [Restore]
 // copy a whole store.
 //
-// See docs/consistency.md and docs/operating-store.md.
+// See docs/build/consistency.md and docs/operate/cluster.md.
 package cluster

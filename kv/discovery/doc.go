@@ -16,5 +16,5 @@
 // server that has died stays registered until its lease expires. Combine
 // discovery with the pool's health checks.
 //
-// See docs/discovery.md.
+// See docs/build/kv.md.
 package discovery

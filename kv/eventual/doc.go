@@ -31,5 +31,5 @@
 // All data is held in memory. A node that has lost its storage must rejoin with
 // a new node ID.
 //
-// See docs/eventual.md, and the specification in spec/eventual/Eventual.tla.
+// See docs/internals/eventual.md, and the specification in spec/eventual/Eventual.tla.
 package eventual

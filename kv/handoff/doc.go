@@ -4,5 +4,5 @@
 // It has no code. The commands of the shards are in
 // [github.com/tenet-go/tenet/kv/shard], the directory and the choice of a
 // shard's next step in kv/internal/directory, and the checks of both in
-// [github.com/tenet-go/tenet/kv/handoff/handofftest]. See docs/handoff.md.
+// [github.com/tenet-go/tenet/kv/handoff/handofftest]. See docs/internals/handoff.md.
 package handoff

@@ -26,5 +26,5 @@
 // A ring does not move data or track which nodes are up. Nodes have no weights.
 // The load bound counts partitions, not bytes or requests.
 //
-// See docs/ring.md.
+// See docs/internals/eventual.md.
 package ring

@@ -260,7 +260,7 @@ func TestANodeMovesOnlyItsShare(t *testing.T) {
 	})
 }
 
-// TestWhatTheBoundCosts prints the table of docs/ring.md (with -v), and keeps
+// TestWhatTheBoundCosts prints the table of docs/internals/eventual.md (with -v), and keeps
 // the cost from growing. Of each size, 20 rings with other IDs get one more node.
 func TestWhatTheBoundCosts(t *testing.T) {
 	const rings = 20

@@ -15,5 +15,5 @@
 // Without [Permissions] or etcd's Auth, every client has full access. The
 // server is a separate module, so that the library does not depend on gRPC.
 //
-// See docs/kv-server.md.
+// See docs/etcd/server.md.
 package server

@@ -70,7 +70,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("kv server: %w", err)
 	} else if err != nil {
-		return fmt.Errorf("kv server: %w; see docs/kv-storage.md#crashes-and-disk-failures", err)
+		return fmt.Errorf("kv server: %w; see docs/etcd/storage.md#crashes-and-disk-failures", err)
 	}
 	table, err := meta.Decode(db.Metadata())
 	if err == nil {

@@ -34,5 +34,5 @@
 // before it releases its locks, and a driver advances all shards to an era
 // before it exposes any result from that era.
 //
-// See docs/shard.md.
+// See docs/build/shard.md.
 package shard

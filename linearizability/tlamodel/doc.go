@@ -23,5 +23,5 @@
 // history, failed operations and other keys, since no other reduction is sound
 // for every object. Certificates trust the TLA+ evaluator.
 //
-// docs/conformance.md describes the conversion of values, and the limits.
+// docs/check/conformance.md describes the conversion of values, and the limits.
 package tlamodel

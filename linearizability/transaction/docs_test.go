@@ -15,13 +15,13 @@ import (
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 )
 
-// documented matches the examples in docs/anomalies.md: blocks whose first line
+// documented matches the examples in docs/check/anomalies.md: blocks whose first line
 // is the name of an anomaly, with or without "one after the other".
 var documented = regexp.MustCompile("(?s)```([A-Za-z0-9-]+)( one after the other)?\n(p0: .*?)```")
 
 // TestDocumentedAnomaliesAreFound checks the examples of the documentation.
 func TestDocumentedAnomaliesAreFound(t *testing.T) {
-	text, err := os.ReadFile("../../docs/anomalies.md")
+	text, err := os.ReadFile("../../docs/check/anomalies.md")
 	require.NoError(t, err)
 	blocks := documented.FindAllStringSubmatch(string(text), -1)
 	require.GreaterOrEqual(t, len(blocks), 20)

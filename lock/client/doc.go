@@ -24,5 +24,5 @@
 // the resource must check the fencing token with [lock.Guard] or package
 // lock/fence.
 //
-// See docs/lock.md.
+// See docs/build/lock.md.
 package client

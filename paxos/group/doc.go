@@ -15,6 +15,6 @@
 //
 // Every request sends and stores the whole value. Concurrent updates on
 // different nodes preempt each other, and a node can starve under constant
-// contention. docs/paxos.md has the details. The protocol is in package
+// contention. docs/internals/paxos.md has the details. The protocol is in package
 // paxos/register.
 package group

@@ -8,7 +8,7 @@
 // reads are served. The chain is that of van Renesse and Schneider ("Chain
 // Replication for Supporting High Throughput and Availability", 2004), with the
 // reads of Terrace and Freedman ("Object Storage on CRAQ", 2009).
-// docs/recovery.md has the differences from the papers.
+// docs/build/recovery.md has the differences from the papers.
 //
 // Handlers are named after their actions in spec/recovery/Recovery.tla. The
 // monitor is not in the spec. It affects a node only through ChangeView and

@@ -4,7 +4,7 @@
 // and [Restore] move an existing cluster's data.
 //
 // The nodes do not speak hashicorp/raft's protocol, so the whole cluster moves
-// at once. docs/hashicorp.md has the steps, and lists what differs.
+// at once. docs/build/hashicorp.md has the steps, and lists what differs.
 package hashicorp
 
 import (

@@ -198,7 +198,7 @@ func TestOverloadDegradesGracefully(t *testing.T) {
 	}
 }
 
-// TestGoodput prints the table of docs/replicated.md.
+// TestGoodput prints the table of docs/build/replicated.md.
 func TestGoodput(t *testing.T) {
 	sample.Deep(t)
 	const capacity, seconds = 500, 10

@@ -19,7 +19,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// stock is the application of docs/simulation.md.
+// stock is the application of docs/check/simulation.md.
 type stock struct{ Items, Sold int }
 
 func (s *stock) Apply(_ uint64, command string) string {

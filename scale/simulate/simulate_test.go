@@ -110,7 +110,7 @@ func TestPicturesAreWellFormed(t *testing.T) {
 	}
 }
 
-var report = flag.Bool("report", false, "print the table of docs/scale.md")
+var report = flag.Bool("report", false, "print the table of docs/build/scale.md")
 
 // TestFewerMinutesAtNoMoreCost replays each public trace with a decision each
 // minute, or with -report each 15 seconds as tenet scale simulate does.

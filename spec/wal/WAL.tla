@@ -1,5 +1,5 @@
 -------------------------------- MODULE WAL --------------------------------
-(* One segment of the write-ahead log (host/wal, docs/corruption.md) under *)
+(* One segment of the write-ahead log (see docs/internals/wal.md) under    *)
 (* crashes, failed syncs, power loss and corruption.                       *)
 EXTENDS Naturals, Sequences, TLC
 

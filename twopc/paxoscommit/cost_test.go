@@ -102,9 +102,9 @@ func cost(p machine.Protocol, n machine.NodeID, participants ...machine.NodeID) 
 	return fmt.Sprintf("| %d | %d | %d + %d | %d + %d |", m.messages, m.syncs, m.told/hop, m.told%hop, m.applied/hop, m.applied%hop)
 }
 
-// TestCost counts the table of docs/paxoscommit.md.
+// TestCost counts the table of docs/internals/twopc.md.
 func TestCost(t *testing.T) {
-	page, err := os.ReadFile("../../docs/paxoscommit.md")
+	page, err := os.ReadFile("../../docs/internals/twopc.md")
 	require.NoError(t, err)
 	row := func(name, cells string) {
 		t.Log("| " + name + " " + cells)

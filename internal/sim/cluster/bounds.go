@@ -67,7 +67,7 @@ func (c *Cluster) checkIdle(n *Node) error {
 }
 
 // CheckLogSize returns an error if a node's log is larger than "Size" in
-// docs/corruption.md allows, given the size of the largest command.
+// docs/internals/wal.md allows, given the size of the largest command.
 func (c *Cluster) CheckLogSize(n *Node, largest int) error {
 	const trailing, overhead = 10_000, 64
 	kept, segments := 0, 0

@@ -103,7 +103,7 @@ func (s *hosted[T]) someNodes(f sim.Fault, m *sim.Machine, least int) (ids []mac
 // node gets the intact directory back, since these services have no repair.
 // That is no old copy: no group has run in between.
 func (s *hosted[T]) corrupt(f sim.Fault, m *sim.Machine) bool {
-	if len(s.w.Machines) == 1 { // may truncate its log: see docs/corruption.md
+	if len(s.w.Machines) == 1 { // may truncate its log: see docs/operate/failures.md
 		return false
 	}
 	r := f.Rand()

@@ -69,7 +69,7 @@ func majority(ids []machine.NodeID) quorum.System {
 func (r *registerRun) operate(ctx context.Context, p *sim.Process, g *group.Register[int]) error {
 	// The register is not fair: under heavy contention a node may starve. So
 	// service in bounded time is demanded only among three calls. See
-	// docs/paxos.md.
+	// docs/internals/paxos.md.
 	if r.w.Healed() && r.calls >= 3 {
 		return errors.New("three other calls are in progress")
 	}

@@ -214,7 +214,7 @@ func addLearners(ctx context.Context, n *cluster.Node, after []replicated.Member
 
 func doNothing(context.Context, *cluster.Node) error { return nil }
 
-// TestScaling prints the tables of docs/placement.md. It checks each size against
+// TestScaling prints the tables of docs/operate/placement.md. It checks each size against
 // the ceilings that are derived there, and against the first size.
 func TestScaling(t *testing.T) {
 	t.Log("nodes | shards | keys | idle: messages, keep-alives | busy: messages, keep-alives, kB, syncs | added node: gained, copied")

@@ -14,5 +14,5 @@
 // accepting writes.
 //
 // All data is held in memory. For typed access, use package kv/cluster. See
-// docs/eventual.md.
+// docs/internals/eventual.md.
 package group

@@ -1,6 +1,6 @@
 // Package directory is the map of a sharded store: which shard holds which keys,
 // on which nodes. It is a pure state machine on the log of the first shard, and
-// the commit point of every handoff. See docs/placement.md.
+// the commit point of every handoff. See docs/internals/handoff.md.
 package directory
 
 import (

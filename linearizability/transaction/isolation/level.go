@@ -4,7 +4,7 @@ package isolation
 type Base uint8
 
 // The levels that are decided, weaker ones first if one implies the other.
-// docs/checking-histories.md lists them with their sources.
+// docs/check/checking-histories.md lists them with their sources.
 const (
 	// ReadUncommitted, PL-1: versions of all keys are in one order (Adya: no G0).
 	ReadUncommitted Base = iota

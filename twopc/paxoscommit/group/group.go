@@ -14,7 +14,7 @@
 // twopc.ErrCommitted.
 //
 // Isolation is up to the [Manager]. The acceptors are fixed, and a node that
-// has lost its data cannot rejoin. docs/paxoscommit.md has the details.
+// has lost its data cannot rejoin. docs/internals/twopc.md has the details.
 package group
 
 import (
