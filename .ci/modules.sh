@@ -1,4 +1,4 @@
-# Shared by .ci/api, .ci/cross, .ci/install and .ci/tidy, which source it.
+# Shared by the scripts in .ci, which source it.
 # It changes to the root of the checkout and creates the temporary directory
 # $work, which is removed on exit.
 # shellcheck shell=bash disable=SC2034
@@ -8,6 +8,8 @@ root=$PWD
 module=github.com/tenet-go/tenet
 # Directories of the published modules other than the root module.
 nested=(balance/grpcbalance examples/conformance examples/ledger kv/server replicated/hashicorp replicated/otel)
+# The released commits, oldest first.
+releases=(5532a5b 20c9781 d16ed477)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -34,4 +36,43 @@ use_local_git() {
   export "GIT_CONFIG_KEY_$n=url.file://$work/origin.insteadOf" "GIT_CONFIG_VALUE_$n=https://$module"
   export GIT_CONFIG_COUNT=$((n + 1)) GIT_ALLOW_PROTOCOL=file
   export GOPRIVATE=$module GONOPROXY=$module GONOSUMDB=$module GOWORK=off
+}
+
+# typecheck DIR PATTERN... type-checks packages, without their tests, as the go
+# command finds them from DIR, and prints their number. The build cache is keyed
+# by directory, so compiling another copy of Tenet would take minutes.
+typecheck() {
+  [ -x "$work/typecheck" ] ||
+    GOWORK=off go build -C "$root" -o "$work/typecheck" ./internal/typecheck || return
+  CGO_ENABLED=0 go list -C "$1" -deps -json=ImportPath,Dir,GoFiles,ImportMap,DepOnly "${@:2}" |
+    "$work/typecheck" "$(go env GOARCH)"
+}
+
+# unpack COMMIT DIR writes the tree of a commit to the absolute path DIR, with
+# a go.work of its published modules.
+unpack() (
+  git cat-file -e "$1^{commit}" 2>/dev/null || fail "this clone lacks commit $1: check the name, or run git fetch --unshallow"
+  mkdir "$2"
+  git archive "$1" | tar -x -C "$2"
+  # These checksums cover the replacements below.
+  cp replicated/hashicorp/go.sum "$2/go.work.sum"
+  cd "$2"
+  export GOWORK=$2/go.work
+  if [ ! -f go.work ]; then
+    go work init .
+    for dir in "${nested[@]}"; do
+      [ ! -f "$dir/go.mod" ] || go work use "$dir"
+    done
+  fi
+  # d16ed477 requires hashicorp/raft v1.8.0, which is not an approved version.
+  # v1.7.3 needs the older go-metrics.
+  go work edit \
+    -replace github.com/hashicorp/raft@v1.8.0=github.com/hashicorp/raft@v1.7.3 \
+    -replace github.com/hashicorp/go-metrics@v0.7.0=github.com/hashicorp/go-metrics@v0.5.4
+)
+
+# workspace_pin DIR prints the version of the root module that DIR/go.work
+# replaces, if any.
+workspace_pin() {
+  awk -v module="$module" '{ sub(/^replace /, "") } $1 == module { print $2 }' "$1/go.work"
 }
