@@ -1,6 +1,6 @@
 # Shortcuts. docs/internals/testing.md describes the checks.
 
-.PHONY: help build test test-full changed verify verify-deep deep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
+.PHONY: help build test test-full changed verify verify-deep deep sweep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help
 
 DEEP = go run ./internal/deep
@@ -29,8 +29,11 @@ verify-deep: ## the same with large bounds: hours, and 10 GB of temporary files
 deep: ## run the deep tier with its long runs shortened: hours
 	$(DEEP)
 
+sweep: ## run stale deep checks for 20 minutes, and record their results
+	.ci/run sweep
+
 tlc: ## compare the Go engine with TLC on every model: needs Java
-	$(DEEP) -only '^tlc/'
+	$(DEEP) -only '^(tlc|engine)/'
 
 race: ## run the tests of concurrent code under the race detector
 	.ci/run race

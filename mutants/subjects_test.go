@@ -14,8 +14,9 @@ import (
 	"github.com/tenet-go/tenet/mutants/syntax"
 )
 
-// root is the module's root, relative to this package.
-const root = ".."
+// root is the module's root, relative to this package. The deep tier recognizes
+// it as a path by its slash.
+const root = "../"
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // checking types makes much garbage

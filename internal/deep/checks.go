@@ -2,17 +2,19 @@ package main
 
 import (
 	"fmt"
-	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/protocols/models"
 	"github.com/tenet-go/tenet/internal/sim/systems"
-	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
@@ -20,30 +22,30 @@ import (
 type check struct {
 	// name is the kind of the check, a slash, and its subject.
 	name string
-	// command is a line of bash for the root of the checkout.
+	// command is a line of bash for the root of the checkout. It gets its seed
+	// as $TENET_SEED.
 	command string
 	// expect is a regular expression that the output must match, so that a
 	// command that checks nothing fails.
 	expect string
 	// needs are programs, the constants below, and environment variables as $NAME.
 	needs []string
-	// watches are the directories in which a change makes CI run the check. A
-	// directory includes its testdata, or with /... everything below it.
-	watches []string
+	// inputs are what the command runs or reads, without their dependencies.
+	inputs []input
+	// parameters is anything else that the result depends on.
+	parameters string
+	// interpret, if set, replaces the verdict by exit code and expect.
+	interpret func(c *check, output []byte, err error) (outcome, string)
+	// cutoff, if set, is the time after which the command is interrupted.
+	cutoff time.Duration
+	// once means that the result depends on nothing but the inputs. While it is
+	// current, only -only runs the check again.
+	once bool
 }
-
-const (
-	// needsTLC stands for Java and the jar of TLC.
-	needsTLC = "tlc"
-	// These are Debian's packages, whose programs have other names.
-	needsPostgres = "postgresql"
-	needsMariaDB  = "mariadb-server"
-)
 
 // catalog makes the checks of a checkout.
 type catalog struct {
 	*tree
-	seed uint64
 	// full selects the full length of the long runs.
 	full bool
 }
@@ -51,17 +53,17 @@ type catalog struct {
 // checks returns all checks. Those that share compiled code are adjacent, so
 // that a slice compiles little.
 func (c *catalog) checks() ([]check, error) {
-	spec, err := fs.Sub(c.files, "spec")
+	all, err := models.Read(os.DirFS(filepath.Join(c.root, "spec")))
 	if err != nil {
 		return nil, err
 	}
-	all, err := models.Read(spec)
+	injected, err := c.mutants()
 	if err != nil {
 		return nil, err
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
-		tlcModels(all), c.outsideTests(), c.mutants(), c.fuzzTargets(), otherSystems(), c.benchmarks(),
+		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), c.otherSystems(), c.benchmarks(),
 	), nil
 }
 
@@ -80,10 +82,11 @@ const passed = `(?m)^--- PASS`
 // fullTests runs what the quick tier skips or samples.
 func (c *catalog) fullTests() (all []check) {
 	for _, dir := range c.sampled {
-		all = append(all, check{
-			name: "full/" + dir, command: "TENET_FULL=1 go test -count=1 -v ./" + dir,
-			expect: passed, watches: []string{dir},
-		})
+		one := goTest("full/"+dir, "./"+dir)
+		if dir == "internal/docs" || dir == "internal/limits" { // their deep tests read pages
+			one.inputs = append(one.inputs, markdown)
+		}
+		all = append(all, one)
 	}
 	return all
 }
@@ -96,13 +99,16 @@ func (c *catalog) races() (all []check) {
 		if slices.Contains(c.sampled, dir) || slices.Contains(c.racedDeep, dir) {
 			all = append(all, check{
 				name: "race/" + dir, command: "TENET_FULL=1 go test -race -short -count=1 -timeout 0 -v ./" + dir,
-				expect: passed, watches: []string{dir},
+				expect: passed, inputs: []input{tests(dir)},
 			})
 		}
 	}
 	for _, dir := range c.modules {
 		if !isBenchmark(dir) {
-			all = append(all, check{name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -v ./...", expect: passed})
+			all = append(all, check{
+				name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -timeout 0 -v ./...",
+				expect: passed, inputs: c.testsBelow(dir),
+			})
 		}
 	}
 	return all
@@ -112,17 +118,34 @@ func verify(name, flags string) string {
 	return fmt.Sprintf("tenet verify --deep --only '^%s$'%s", name, flags)
 }
 
+// testPackage is where a protocol defines its checks. It stands for the command
+// tenet in their inputs, because the command imports all protocols.
+func testPackage(p *evidence.Protocol) string { return path.Join(p.Folder(), p.Name+"test") }
+
+var allProtocols = sync.OnceValue(protocols.All)
+
+// specsOf returns what a package uses if it imports package spec, which embeds
+// all specs. A protocol's test package uses only its own.
+func specsOf(dir string) []input {
+	for _, p := range allProtocols() {
+		if testPackage(p) == dir {
+			return []input{files("spec/spec.go"), files("spec/" + p.Specification.Folder), files("spec/" + p.Specification.Library)}
+		}
+	}
+	return []input{files("spec")}
+}
+
 // held is the summary of tenet verify if no selected check was left out.
 const held = "the selected checks hold"
 
 // largeModels checks specification, code and refinement of the models that
 // tenet verify leaves out by default.
 func largeModels() (all []check) {
-	for _, p := range protocols.All() {
-		quick := p.Checks(evidence.Options{})
+	for _, p := range allProtocols() {
+		quick, inputs := p.Checks(evidence.Options{}), []input{code(testPackage(p))}
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
 			if !slices.Contains(quick, name) {
-				all = append(all, check{name: "model/" + name, command: verify(name, ""), expect: held})
+				all = append(all, check{name: "model/" + name, command: verify(name, ""), expect: held, inputs: inputs})
 			}
 		}
 		for _, m := range p.Models {
@@ -131,7 +154,7 @@ func largeModels() (all []check) {
 				command += " --reduce"
 			}
 			if m.Huge || m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify does not search these
-				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS"})
+				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS", inputs: inputs})
 			}
 		}
 	}
@@ -147,6 +170,7 @@ func largeRaft() (all []check) {
 			name:    "large/raft/" + name,
 			command: fmt.Sprintf("go test -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
 			expect:  "--- PASS: TestLarge/",
+			inputs:  []input{tests("raft/rafttest")},
 		})
 	}
 	return all
@@ -158,10 +182,10 @@ func (c *catalog) verifyRuns() (all []check) {
 		kind    string
 		divisor int
 	}{{"rules", 40}, {"schedules", 100}, {"simulation", 40}, {"processes", 120}} {
-		for _, p := range protocols.All() {
+		for _, p := range allProtocols() {
 			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
-				flags := fmt.Sprintf(" --seed %d --shorten %d", c.seed, c.shorten(run.divisor))
-				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held})
+				flags := fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(run.divisor))
+				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held, inputs: []input{code(testPackage(p))}})
 			}
 		}
 	}
@@ -171,8 +195,8 @@ func (c *catalog) verifyRuns() (all []check) {
 // clusterRuns simulate whole nodes with each service.
 func (c *catalog) clusterRuns() (all []check) {
 	for _, s := range systems.All() {
-		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed %d --shorten %d", c.seed, c.shorten(20))
-		all = append(all, check{name: name, command: verify(name, flags), expect: held})
+		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(20))
+		all = append(all, check{name: name, command: verify(name, flags), expect: held, inputs: []input{code("internal/sim/systems")}})
 	}
 	return all
 }
@@ -181,119 +205,84 @@ func (c *catalog) clusterRuns() (all []check) {
 func (c *catalog) longTests() (all []check) {
 	for _, t := range []struct {
 		name, dir, tests string
-		flags            string // with the length and the seed as arguments
+		flags            string // with the length as its argument
 		length, divisor  int
 	}{
-		{"histories", "linearizability", "Differential", "-histories %d -seed %d", 200_000, 40},
-		{"transactions", "linearizability/transaction", "Differential", "-histories %d -seed %d", 20_000, 20},
-		{"causal-histories", "linearizability/transaction/causal", "Differential", "-histories %d -seed %d", 100_000, 25},
-		{"counter", "counter", "Once|Join|Negative", "-rapid.checks %d -rapid.seed %d", 100_000, 10},
-		{"raft", "raft/rafttest", "TestWalk$", "-walk.events 8000 -walk.runs %d -walk.seed %d", 2_500, 50},
-		{"multipaxos", "multipaxos", "TestSimulations", "-walk.runs %d -walk.seed %d", 400, 10},
-		{"replicated", "replicated/replicatedtest", "TestFaults$|ChangesUnderFaults", "-runs %d -seed %d", 300, 25},
-		{"lock", "lock/client", "TestFaults", "-runs %d -seed %d", 80, 5},
-		{"kv", "kv/client", "TestHistoriesAreThoseOfEtcd", "-runs %d -seed %d", 80, 5},
-		{"cluster", "kv/cluster", "UnderFaults", "-runs %d -seed %d", 200, 20},
-		{"recovery", "recovery", "SideBySide|AChainOfFiveUnderFaults", "-trials %[1]d -cpu 1", 11, 3},
+		{"histories", "linearizability", "Differential", "-histories %d -seed $TENET_SEED", 200_000, 40},
+		{"transactions", "linearizability/transaction", "Differential", "-histories %d -seed $TENET_SEED", 20_000, 20},
+		{"causal-histories", "linearizability/transaction/causal", "Differential", "-histories %d -seed $TENET_SEED", 100_000, 25},
+		{"counter", "counter", "Once|Join|Negative", "-rapid.checks %d -rapid.seed $TENET_SEED", 100_000, 10},
+		{"raft", "raft/rafttest", "TestWalk$", "-walk.events 8000 -walk.runs %d -walk.seed $TENET_SEED", 2_500, 50},
+		{"multipaxos", "multipaxos", "TestSimulations", "-walk.runs %d -walk.seed $TENET_SEED", 400, 10},
+		{"replicated", "replicated/replicatedtest", "TestFaults$|ChangesUnderFaults", "-runs %d -seed $TENET_SEED", 300, 25},
+		{"lock", "lock/client", "TestFaults", "-runs %d -seed $TENET_SEED", 80, 5},
+		{"kv", "kv/client", "TestHistoriesAreThoseOfEtcd", "-runs %d -seed $TENET_SEED", 80, 5},
+		{"cluster", "kv/cluster", "UnderFaults", "-runs %d -seed $TENET_SEED", 200, 20},
+		{"recovery", "recovery", "SideBySide|AChainOfFiveUnderFaults", "-trials %d -cpu 1", 11, 3},
 	} {
-		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor), c.seed)
+		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor))
 		all = append(all, check{
-			name: "long/" + t.name, expect: passed,
+			name: "long/" + t.name, expect: passed, inputs: []input{tests(t.dir)},
 			command: fmt.Sprintf("TENET_FULL=1 go test -count=1 -v ./%s -run '%s' %s -timeout 0", t.dir, t.tests, flags),
 		})
 	}
 	all = append(all, check{
-		name: "long/reductions", expect: passed,
-		command: fmt.Sprintf("TENET_SEED=%d go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.seed, c.shorten(20)),
+		name: "long/reductions", expect: passed, inputs: []input{tests("mutants")},
+		command: fmt.Sprintf("go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
 	})
 	all = append(all, check{
-		name: "long/kv-pebble", expect: passed, watches: []string{"kv", "kv/kvtest", "kv/server/internal/pebblestore"},
-		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed %d", 400/c.shorten(20), c.seed),
+		name: "long/kv-pebble", expect: passed, inputs: []input{tests("kv/server/internal/pebblestore")},
+		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed $TENET_SEED", 400/c.shorten(20)),
 	})
 	for _, sizes := range []string{"3,10,30", "3,100"} {
 		all = append(all, check{
-			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed,
+			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/sim/systems")},
 			command: "go test -count=1 -v -timeout 0 ./internal/sim/systems -run TestScaling -nodes " + sizes,
 		})
 	}
-	all = append(all, check{name: "long/wal-spec", command: "TENET_FULL=1 go test -count=1 -v ./host/wal -run AllBehaviors -large", expect: passed})
-	return append(all, check{name: "long/multipaxos-leases", command: "TENET_FULL=1 go test -count=1 -v ./multipaxos -run WithLeases -leases", expect: passed})
+	return append(all,
+		goTest("long/wal-spec", "./host/wal -run AllBehaviors -large"),
+		goTest("long/multipaxos-leases", "./multipaxos -run WithLeases -leases"))
 }
 
-// tlcModels checks each model with TLC and the Go engine. They must agree with
-// each other, and with the counts in the README.
-func tlcModels(listed []models.Model) (all []check) {
-	for _, m := range listed {
-		command := "tenet spec check --quiet --temporal --engine both spec/" + m.Name + ".cfg"
-		if m.Generated <= 60_000 { // Java's optimizing compiler would cost more time than it saves
-			command = "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 " + command + " --workers 1"
+// goTest returns a check that runs go test. Its inputs are the packages among
+// the arguments.
+func goTest(name, args string, needs ...string) check {
+	one := check{name: name, command: "TENET_FULL=1 go test -count=1 -v -timeout 0 " + args, expect: passed, needs: needs}
+	for arg := range strings.FieldsSeq(args) {
+		if strings.HasPrefix(arg, "./") {
+			one.inputs = append(one.inputs, tests(path.Clean(arg)))
 		}
-		all = append(all, check{
-			name: "tlc/" + m.Name, command: command, needs: []string{needsTLC},
-			expect:  fmt.Sprintf(`tlc: %s distinct states, %s generated`, grouped(m.Distinct), grouped(m.Generated)),
-			watches: []string{"spec/" + path.Dir(m.Name), "spec/abstract"},
-		})
 	}
-	return all
+	return one
 }
-
-// grouped returns a pattern of n, with or without thousands separators.
-func grouped(n int64) string { return strings.Join(strings.Split(fmt.Sprint(n), ""), ",?") }
 
 // outsideTests are tests that need other software or data than Go.
-func (c *catalog) outsideTests() (all []check) {
-	tlc, engine := []string{needsTLC}, []string{"tla/..."}
-	corpora := []string{"$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"}
-	for _, t := range []struct {
-		name, args     string
-		needs, watches []string
-	}{
-		{"tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed' -tlc", tlc, []string{"cmd/tenet"}},
-		{"tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", tlc, engine},
-		{"tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", tlc, engine},
-		{"tlc/generated", fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed %d", c.shorten(20), c.seed), tlc, engine},
-		{"tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", tlc, []string{"raft/...", "spec/raft"}},
-		{"tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", tlc, []string{"twopc/...", "spec/twopc"}},
-		{"tlc/mutants", "./spec -run TestMutantsAreCaught -deep", tlc, nil},
-		{"proof/paxos", "./spec/paxos/proof", []string{"z3"}, []string{"spec/paxos/...", "tla/smt"}},
-		{"proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", []string{"z3", "cvc5"}, []string{"tla/smt"}},
-		{"proof/cvc5", "./spec -run TestSecondOpinion -deep", []string{"cvc5"}, nil},
-		{"proof/weakened", "./spec -run TestGuardsAreNeeded -deep", nil, nil},
-		{"browser/pictures", "./explore/picture -run TestBrowser -browser", []string{"chromium"}, []string{"explore/picture", "internal/diagram", "internal/pageshell"}},
-		{"corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", corpora, engine},
-		{"corpus/examples", "./tla -run TestExamples", corpora[:1], engine},
-	} {
-		all = append(all, check{
-			name: t.name, command: "TENET_FULL=1 go test -count=1 -v -timeout 0 " + t.args,
-			expect: passed, needs: t.needs, watches: t.watches,
-		})
+func (c *catalog) outsideTests() []check {
+	return []check{
+		goTest("tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed' -tlc", needsTLC),
+		goTest("tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", needsTLC),
+		goTest("tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", needsTLC),
+		goTest("tlc/generated", fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed $TENET_SEED", c.shorten(20)), needsTLC),
+		goTest("tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", needsTLC),
+		goTest("tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", needsTLC),
+		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
+		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
+		goTest("proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", "z3", "cvc5"),
+		goTest("proof/cvc5", "./spec -run TestSecondOpinion -deep", "cvc5"),
+		goTest("proof/weakened", "./spec -run TestGuardsAreNeeded -deep"),
+		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
+		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
+		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
 	}
-	return all
-}
-
-// mutants injects all bugs that are kept as patches, and a sample of the
-// mutants of the syntax tree. The sample is chosen by name, so that a change
-// to one function does not replace all of it.
-func (c *catalog) mutants() (all []check) {
-	for _, s := range mutants.Subjects() {
-		all = append(all, check{name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first"})
-		if len(s.Packages) == 0 {
-			continue
-		}
-		command := "tenet mutants " + s.Name + " --group syntax --first"
-		if !c.full {
-			command += " --sample 15 --by-name"
-		}
-		all = append(all, check{name: "syntax/" + s.Name, command: command})
-	}
-	return all
 }
 
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
 // failing input under testdata, and the output says how to rerun it.
 func (c *catalog) fuzzTargets() (all []check) {
 	for _, t := range c.targets {
-		one, seconds := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with"}, 120/c.shorten(30)
+		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}, interpret: fuzzVerdict}
+		seconds := 120 / c.shorten(30)
 		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
 			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
@@ -305,9 +294,15 @@ func (c *catalog) fuzzTargets() (all []check) {
 }
 
 // otherSystems compiles what the section cross of .ci/run type-checks.
-func otherSystems() (all []check) {
+func (c *catalog) otherSystems() (all []check) {
+	inputs := []input{files(".ci/cross")}
+	for _, dir := range c.packages {
+		if !isBenchmark(dir) {
+			inputs = append(inputs, code(dir))
+		}
+	}
 	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
-		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`})
+		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: inputs})
 	}
 	return all
 }
@@ -318,36 +313,34 @@ func (c *catalog) benchmarks() (all []check) {
 	const ok = `(?m)^ok `
 	for _, name := range c.benches {
 		dir := "bench/" + name
-		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, watches: []string{dir + "/..."}}
+		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: c.testsBelow(dir)}
 		if slices.Contains(c.modules, dir) {
 			one.command = ".ci/run module " + dir
-		} else { // the shared go.mod and harness
-			one.watches = append(one.watches, "bench", "bench/internal/...")
 		}
 		switch dir {
 		case "bench/balance":
 			one.needs = []string{"haproxy"}
 		case "bench/fence":
-			one.needs, one.watches = []string{needsPostgres, needsMariaDB}, append(one.watches, "lock/fence")
+			one.needs = []string{needsPostgres, needsMariaDB}
 		}
 		all = append(all, one)
 	}
-	server := []string{"kv", "kv/client", "kv/server/..."}
-	snapshots := []string{"kv/server/internal/etcdsnapshot"}
+	server := []input{tests("bench/kv"), code("kv/server/cmd/tenet-kv"), files("bench/scratch.sh")}
+	top := append(c.testsBelow("bench/internal"), tests("bench"), tests("bench/stateright"), code("cmd/tenet"))
 	return append(all,
 		// The top package, and the directories that have no tests.
-		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, watches: []string{"bench", "bench/internal/...", "bench/stateright"}},
-		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", watches: []string{"bench"}},
-		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, watches: []string{"bench", "bench/store"}},
-		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", watches: server},
-		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, watches: server},
-		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, watches: server},
-		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, watches: server},
-		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, watches: snapshots},
-		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, watches: server},
-		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, watches: server},
+		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, inputs: top},
+		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
+		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, inputs: []input{tests("bench/store")}},
+		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},
+		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, inputs: server},
+		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, inputs: server},
+		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, inputs: server},
+		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, inputs: server},
+		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, inputs: server},
+		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, inputs: server},
 		check{
-			name: "peers/etcd-raft-faults", expect: passed, watches: []string{"raft"},
+			name: "peers/etcd-raft-faults", expect: passed, inputs: c.testsBelow("bench/raft"),
 			command: fmt.Sprintf("go test -C bench/raft -count=1 -v -timeout 0 -run Faults . -args -runs %d", 1000/c.shorten(10)),
 		})
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,20 +16,51 @@ import (
 	"github.com/tenet-go/tenet/internal/protocols"
 )
 
-var checkout = os.DirFS("../..")
+const root = "../.."
 
-// ours returns the checks of this checkout, and their times.
-func ours(t *testing.T, full bool) ([]check, times) {
+var checkout = os.DirFS(root)
+
+// ourTree reads this checkout without git, which the quick tier does not need.
+var ourTree = sync.OnceValues(func() (*tree, error) {
+	var names []string
+	err := fs.WalkDir(checkout, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && (name == ".git" || name == ".tools") {
+			return fs.SkipDir
+		}
+		names = append(names, name)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return readTree(root, names)
+})
+
+var ourTier = sync.OnceValues(func() (*tier, error) {
+	t, err := ourTree()
+	if err != nil {
+		return nil, err
+	}
+	known, err := parseResults(string(t.content[resultsFile]))
+	if err != nil {
+		return nil, err
+	}
+	checks, err := (&catalog{tree: t}).checks()
+	return newTier(t, checks, known), err
+})
+
+// ours returns the deep tier of this checkout.
+func ours(t *testing.T) *tier {
 	t.Helper()
-	tr, err := readTree(checkout)
+	d, err := ourTier()
 	require.NoError(t, err)
-	all, err := (&catalog{tree: tr, seed: 1, full: full}).checks()
-	require.NoError(t, err)
-	text, err := fs.ReadFile(checkout, timesFile)
-	require.NoError(t, err)
-	known, err := parseTimes(string(text))
-	require.NoError(t, err)
-	return all, known
+	return d
+}
+
+func named(t *testing.T, checks []check, name string) *check {
+	t.Helper()
+	require.Contains(t, names(checks), name)
+	return &checks[slices.Index(names(checks), name)]
 }
 
 func names(checks []check) (all []string) {
@@ -39,32 +71,32 @@ func names(checks []check) (all []string) {
 }
 
 func TestChecksAreWellFormed(t *testing.T) {
-	all, known := ours(t, false)
+	d := ours(t)
 	seen := map[string]bool{}
-	for _, c := range all {
+	for _, c := range d.checks {
 		require.False(t, seen[c.name], "two checks are called %s", c.name)
 		seen[c.name] = true
 		require.Regexp(t, `^[a-z]+/\S+$`, c.name)
 		require.NotContains(t, c.command, "%!", c.name)
 		_, err := regexp.Compile(c.expect)
 		require.NoError(t, err, c.name)
-		for _, watch := range c.watches {
-			_, err := fs.Stat(checkout, strings.TrimSuffix(watch, "/..."))
-			require.NoError(t, err, c.name)
+		require.NotEmpty(t, c.inputs, c.name)
+		for _, in := range c.inputs {
+			if in != markdown {
+				_, err := fs.Stat(checkout, in.path)
+				require.NoError(t, err, c.name)
+			}
 		}
 	}
-	for name := range known {
-		require.True(t, seen[name], "there is no check %s: remove it from %s", name, timesFile)
-	}
-	full, _ := ours(t, true)
-	require.Equal(t, names(all), names(full))
+	full, err := (&catalog{tree: d.tree, full: true}).checks()
+	require.NoError(t, err)
+	require.Equal(t, names(d.checks), names(full))
 }
 
 // Whatever tenet verify --deep does, and each model of a specification, belongs
 // to the quick tier or to a check.
 func TestNothingIsInNoTier(t *testing.T) {
-	all, _ := ours(t, false)
-	listed := names(all)
+	listed := names(ours(t).checks)
 	for _, p := range protocols.All() {
 		quick := p.Checks(evidence.Options{})
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
@@ -91,15 +123,8 @@ func TestNothingIsInNoTier(t *testing.T) {
 	for _, config := range configs {
 		if !strings.HasSuffix(config, "Proof.cfg") {
 			require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
+			require.Contains(t, listed, "engine/"+path.Base(path.Dir(config)))
 		}
 	}
 	require.Subset(t, listed, []string{"fuzz/fuzz/FuzzRaftSchedules", "fuzz/kv/server/FuzzParsePermissions", "race/kv/server", "race/tla/value", "peers/bench/host"})
-}
-
-func TestTheCountsOfTLCAreExact(t *testing.T) {
-	all, _ := ours(t, false)
-	expect := all[slices.Index(names(all), "tlc/raft/MCWindow")].expect
-	require.Regexp(t, expect, "  tlc: 12,226 distinct states, 128,585 generated, depth 40")
-	require.NotRegexp(t, expect, "  tlc: 112,226 distinct states, 128,585 generated, depth 40")
-	require.NotRegexp(t, expect, "  go:  12,226 distinct states, 128,585 generated, depth 40")
 }

@@ -2,104 +2,120 @@ package main
 
 import (
 	"cmp"
-	"fmt"
-	"path"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 )
 
-// Times are in seconds on 2 cores.
-const (
-	// sliceTime bounds a slice. A longer check is in no slice.
-	sliceTime = 450
-	// changedTime bounds the checks that a change adds to a CI run.
-	changedTime = 120
-	// unknownTime is assumed of a check that has not been timed.
-	unknownTime = 30
-)
+// sliceTime bounds a slice, in seconds. A longer check is in no slice.
+const sliceTime = 450
 
-// timesFile has a line for each check: its name and its time.
-const timesFile = "internal/deep/times.txt"
-
-// times says how long the checks take in their short form.
-type times map[string]int
-
-func parseTimes(text string) (times, error) {
-	t := times{}
-	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		name, number, _ := strings.Cut(line, " ")
-		seconds, err := strconv.Atoi(number)
-		if err != nil || seconds < 1 {
-			return nil, fmt.Errorf("%s:%d: %q is not a name and a positive number of seconds", timesFile, i+1, line)
-		}
-		t[name] = seconds
-	}
-	return t, nil
+// keep returns the checks that satisfy a condition.
+func keep(checks []check, wanted func(*check) bool) []check {
+	return slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !wanted(&c) })
 }
 
-// format returns the file with the times of these checks.
-func (t times) format(checks []check) string {
-	var b strings.Builder
-	b.WriteString("# Approximate seconds on 2 cores, by which the deep tier is cut into slices.\n# Update: go run ./internal/deep -only REGEXP -record\n")
-	for i := range checks {
-		if seconds, known := t[checks[i].name]; known {
-			fmt.Fprintln(&b, checks[i].name, seconds)
-		}
-	}
-	return b.String()
+// sweep returns the checks that are due: those without a result first, then the
+// oldest results. Among equals, the shortest comes first.
+func (d *tier) sweep(checks []check) []check {
+	due := keep(checks, func(c *check) bool { return d.state(c).due() })
+	slices.SortStableFunc(due, func(a, b check) int {
+		return cmp.Or(
+			cmp.Compare(d.state(&a), d.state(&b)),
+			d.results[a.name].time.Compare(d.results[b.name].time),
+			cmp.Compare(d.seconds(&a), d.seconds(&b)),
+		)
+	})
+	return due
 }
 
-func (t times) of(c *check) int { return cmp.Or(t[c.name], unknownTime) }
+// affected returns the checks that depend on one of the files, those closest to
+// a file first. At each distance the kinds take turns, shortest first, so that
+// a budget is not spent on one kind.
+func (d *tier) affected(checks []check, changed []string) []check {
+	distance := d.distances(checks, changed)
+	all := keep(checks, func(c *check) bool {
+		_, depends := distance[c.name]
+		return depends
+	})
+	slices.SortStableFunc(all, func(a, b check) int { return cmp.Compare(d.seconds(&a), d.seconds(&b)) })
 
-// sliced reports whether CI can run the check: it fits a slice, and needs no
-// data from outside.
-func (t times) sliced(c *check) bool {
-	return t.of(c) <= sliceTime && !slices.ContainsFunc(c.needs, isVariable)
-}
-
-func isVariable(need string) bool { return strings.HasPrefix(need, "$") }
-
-// slices cuts the list into runs of adjacent checks of at most sliceTime.
-func (t times) slices(checks []check) (all [][]check) {
-	sum := 0
-	for i := range checks {
-		c := &checks[i]
-		if !t.sliced(c) {
-			continue
-		}
-		if sum += t.of(c); sum > sliceTime || all == nil {
-			all, sum = append(all, nil), t.of(c)
-		}
-		all[len(all)-1] = append(all[len(all)-1], *c)
+	type queue struct {
+		kind     string
+		distance int
 	}
+	turn, taken := map[string]int{}, map[queue]int{}
+	for i := range all {
+		name := all[i].name
+		kind, _, _ := strings.Cut(name, "/")
+		q := queue{kind, distance[name]}
+		turn[name] = taken[q]
+		taken[q]++
+	}
+	slices.SortStableFunc(all, func(a, b check) int {
+		return cmp.Or(cmp.Compare(distance[a.name], distance[b.name]), cmp.Compare(turn[a.name], turn[b.name]))
+	})
 	return all
 }
 
-// changed returns the checks that watch one of the files: the shortest ones, up
-// to changedTime, and the others.
-func (t times) changed(checks []check, files []string) (due, left []check) {
-	left = slices.DeleteFunc(slices.Clone(checks), func(c check) bool {
-		return !t.sliced(&c) || !slices.ContainsFunc(files, c.watched)
-	})
-	slices.SortStableFunc(left, func(a, b check) int { return t.of(&a) - t.of(&b) })
-	n, sum := 0, 0
-	for ; n < len(left) && sum+t.of(&left[n]) <= changedTime; n++ {
-		sum += t.of(&left[n])
+// distances returns, for each check that depends on one of the files, the
+// distance of the nearest.
+func (d *tier) distances(checks []check, changed []string) map[string]int {
+	touched := map[input]bool{}
+	for _, file := range changed {
+		for _, in := range inputsOf(file) {
+			touched[in] = true
+		}
 	}
-	return left[:n], left[n:]
+	nearest := map[string]int{}
+	for i := range checks {
+		var found []int
+		for in, distance := range d.closure(&checks[i]) {
+			if in == everything { // such a check is not close to any file
+				distance = math.MaxInt
+			}
+			if touched[in] {
+				found = append(found, distance)
+			}
+		}
+		if found != nil {
+			nearest[checks[i].name] = slices.Min(found)
+		}
+	}
+	return nearest
 }
 
-// watched reports whether a change of the file concerns the check.
-func (c *check) watched(file string) bool {
-	dir, _, _ := strings.Cut(path.Dir(file), "/testdata")
-	return slices.ContainsFunc(c.watches, func(watch string) bool {
-		top, below := strings.CutSuffix(watch, "/...")
-		return dir == top || below && strings.HasPrefix(dir, top+"/")
-	})
+// within goes through the checks, and returns each that fits into what is left
+// of the budget.
+func (all results) within(checks []check, budget time.Duration) (fitting []check) {
+	for i := range checks {
+		if cost := all.duration(&checks[i]); cost <= budget {
+			fitting = append(fitting, checks[i])
+			budget -= cost
+		}
+	}
+	return fitting
+}
+
+func (all results) duration(c *check) time.Duration {
+	return time.Duration(all.seconds(c)) * time.Second
+}
+
+// slices cuts the list into runs of adjacent checks of at most sliceTime.
+func (all results) slices(checks []check) (cut [][]check) {
+	sum := 0
+	for i := range checks {
+		c := &checks[i]
+		if all.seconds(c) > sliceTime || c.needsData() {
+			continue
+		}
+		if sum += all.seconds(c); sum > sliceTime || cut == nil {
+			cut, sum = append(cut, nil), all.seconds(c)
+		}
+		cut[len(cut)-1] = append(cut[len(cut)-1], *c)
+	}
+	return cut
 }
 
 // shard returns every nth check, from the kth on. k counts from 0.

@@ -1,11 +1,15 @@
 package main
 
 import (
+	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
@@ -15,10 +19,10 @@ func TestSlicesHoldEachCheckThatFitsOnce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var all []check
 		var fit []string
-		known := times{}
+		known := results{}
 		for i, seconds := range rapid.SliceOf(rapid.IntRange(1, sliceTime+100)).Draw(t, "seconds") {
 			all = append(all, check{name: fmt.Sprint(i)})
-			if known[fmt.Sprint(i)] = seconds; seconds <= sliceTime {
+			if known[fmt.Sprint(i)] = (result{seconds: seconds}); seconds <= sliceTime {
 				fit = append(fit, fmt.Sprint(i))
 			}
 		}
@@ -27,68 +31,114 @@ func TestSlicesHoldEachCheckThatFitsOnce(t *testing.T) {
 		for n, slice := range cut {
 			sum := 0
 			for i := range slice {
-				sum += known.of(&slice[i])
+				sum += known.seconds(&slice[i])
 			}
 			require.LessOrEqual(t, sum, sliceTime)
 			if n+1 < len(cut) {
-				require.Greater(t, sum+known.of(&cut[n+1][0]), sliceTime, "the slice is not full")
+				require.Greater(t, sum+known.seconds(&cut[n+1][0]), sliceTime, "the slice is not full")
 			}
 		}
 	})
 }
 
+// smallTier has a check in each state.
+func smallTier() *tier {
+	app, lib := []input{code("app")}, []input{code("lib")}
+	d := newTier(smallTree(nil), []check{
+		{name: "a/current", inputs: lib},
+		{name: "a/partial", inputs: lib},
+		{name: "a/recent", inputs: app},
+		{name: "b/old", inputs: lib},
+		{name: "b/unrecorded", inputs: []input{everything}},
+		{name: "c/failed"},
+		{name: "c/new", inputs: lib, needs: []string{"$NO_SUCH_DATA"}},
+	}, nil)
+	d.results = results{
+		"a/current":    {outcome: pass, seconds: 10, inputs: d.hashes["a/current"]},
+		"a/partial":    {outcome: partial, seconds: 20, inputs: d.hashes["a/partial"]},
+		"a/recent":     {outcome: pass, seconds: 1, inputs: "other", time: time.Unix(2, 0)},
+		"b/old":        {outcome: partial, seconds: 100, inputs: "other", time: time.Unix(1, 0)},
+		"b/unrecorded": {outcome: unrecorded, seconds: sliceTime},
+		"c/failed":     {outcome: fail, seconds: sliceTime + 1, inputs: "other", seed: 7, length: fullLength},
+	}
+	return d
+}
+
+func parseOptions(args ...string) (*options, error) {
+	o, flags := &options{}, flag.NewFlagSet("deep", flag.ContinueOnError)
+	o.register(flags)
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	return o, o.complete(flags)
+}
+
 func TestChoose(t *testing.T) {
-	all := []check{
-		{name: "a", watches: []string{"raft"}},
-		{name: "b", watches: []string{"raft/..."}},
-		{name: "c", watches: []string{"raft/..."}},
-		{name: "hours", watches: []string{"raft"}},
-		{name: "outside", watches: []string{"raft"}, needs: []string{"$DATA"}},
-		{name: "d"},
-	}
-	known := times{"a": changedTime, "b": 10, "c": 20, "hours": sliceTime + 1, "d": sliceTime}
-	changed := func(file string) string {
-		list := filepath.Join(t.TempDir(), "changes")
-		require.NoError(t, os.WriteFile(list, []byte("README.md\n"+file+"\n"), 0o600))
-		return list
-	}
-	for _, c := range []struct {
-		options
-		want      []string
-		note, err string
-	}{
-		{options: options{slice: -1}, want: names(all)},
-		{options: options{slice: 0}, want: []string{"a", "b", "c"}},
-		{options: options{slice: 7, seed: 5}, want: []string{"d"}, note: "go run ./internal/deep -slice 1 -seed 5\n"},
-		{options: options{slice: 1, changed: changed("raft/testdata/x/y")}, want: []string{"b", "c", "d"}, note: "2 checks of changed files run too. 1 more"},
-		{options: options{slice: 0, changed: changed("raft/log.go")}, want: []string{"a", "b", "c"}},
-		{options: options{slice: -1, changed: changed("raft/quorum/joint.go")}, want: []string{"b", "c"}, note: "0 more"},
-		{options: options{slice: -1, changed: changed("rafts/log.go")}},
-		{options: options{slice: -1, only: "^.$", shard: "1/2"}, want: []string{"b", "d"}},
-		{options: options{slice: -1, only: "e{2}"}, err: "matches no check"},
-		{options: options{slice: -1, only: "("}, err: "-only: error parsing"},
-		{options: options{slice: -3}, err: "expected 0 or more"},
-		{options: options{slice: -1, shard: "6/7"}, err: "has no check"},
-		{options: options{slice: -1, shard: "2/2"}, err: "expected K/N"},
-		{options: options{slice: -1, shard: "0/2x"}, err: "expected K/N"},
-		{options: options{slice: -1, changed: "missing"}, err: "-changed: open missing"},
+	d := smallTier()
+	for _, c := range []struct{ flags, changed, want, err string }{
+		{want: strings.Join(names(d.checks), " ")},
+		{flags: "-slice 0", want: "a/current a/partial a/recent b/old"},
+		{flags: "-slice 7", want: "b/unrecorded"},
+		{flags: "-stale", want: "c/new c/failed b/unrecorded b/old a/recent"},
+		{changed: "lib/lib.go", want: "a/current b/old a/partial a/recent b/unrecorded"},
+		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "b/old a/recent b/unrecorded"},
+		{changed: "lib/lib_test.go\nlibs/lib.go", want: "b/unrecorded"},
+		{changed: "lib/README.md\n" + resultsFile},
+		{changed: "\n"},
+		{flags: "-only ^[ab] -shard 1/2", want: "a/partial b/old"},
+		{flags: "-only e{2}", err: "matches no check"},
+		{flags: "-only (", err: "-only: error parsing"},
+		{flags: "-slice -3", err: "expected 0 or more"},
+		{flags: "-shard 7/8", err: "has no check"},
+		{flags: "-shard 2/2", err: "expected K/N"},
+		{flags: "-shard 0/2x", err: "expected K/N"},
+		{flags: "-changed missing", err: "-changed: open missing"},
+		{flags: "-changed main.go", err: "is not a list of paths"},
+		{changed: "/lib/lib.go", err: "is absolute"},
+		{flags: "-budget -1s", err: "expected a positive duration"},
+		{flags: "-budget 1s -full", err: "leave one out"},
+		{flags: "raft", err: "unexpected argument"},
 	} {
-		chosen, note, err := c.choose(all, known)
+		args := strings.Fields(c.flags)
+		if c.changed != "" {
+			list := filepath.Join(t.TempDir(), "changes")
+			require.NoError(t, os.WriteFile(list, []byte(c.changed), 0o600))
+			args = append(args, "-changed", list)
+		}
+		var chosen []check
+		o, err := parseOptions(args...)
+		if err == nil {
+			chosen, err = o.choose(io.Discard, d, d.checks)
+		}
 		if c.err != "" {
 			require.ErrorContains(t, err, c.err)
 			continue
 		}
 		require.NoError(t, err)
-		require.Equal(t, c.want, names(chosen), "%+v", c.options)
-		require.Contains(t, note, c.note)
+		require.Equal(t, c.want, strings.Join(names(chosen), " "), "%+v", c)
 	}
 }
 
-func TestTimes(t *testing.T) {
-	known := times{"a": 3, "gone": 4}
-	again, err := parseTimes(known.format([]check{{name: "a"}, {name: "new"}}))
-	require.NoError(t, err)
-	require.Equal(t, times{"a": 3}, again)
-	_, err = parseTimes("a 1\nb soon\n")
-	require.ErrorContains(t, err, `times.txt:2: "b soon" is not a name and a positive number`)
+func TestOnlyASweepRecordsByDefault(t *testing.T) {
+	for flags, want := range map[string]bool{"": false, "-record": true, "-stale": true, "-stale -record=false": false} {
+		o, err := parseOptions(strings.Fields(flags)...)
+		require.NoError(t, err)
+		require.Equal(t, want, o.record, flags)
+	}
+}
+
+func TestABudgetSkipsWhatDoesNotFit(t *testing.T) {
+	d := smallTier()
+	require.Equal(t, []string{"c/new", "a/recent"}, names(d.within(d.sweep(d.checks), 2*time.Minute)))
+}
+
+func TestStatus(t *testing.T) {
+	d := smallTier()
+	var out strings.Builder
+	require.False(t, d.status(&out, d.checks))
+	require.Contains(t, out.String(), "7 checks: 1 current, 1 partial, 3 stale (2 outdated, 1 unrecorded), 1 failed, 1 new")
+	require.Contains(t, out.String(), "-only '^c/failed$' -seed 7 -full -record")
+	for _, c := range d.checks {
+		require.Equal(t, c.name != "c/failed" && c.name != "c/new", d.status(io.Discard, []check{c}), c.name)
+	}
 }

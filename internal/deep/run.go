@@ -1,17 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"time"
-
-	"github.com/tenet-go/tenet/tla/tlc"
 )
 
 // keptOutput is how many bytes of a check's output are kept: the last ones.
@@ -30,105 +27,77 @@ type runner struct {
 	limit func(*check) time.Duration
 	// strict makes a check fail if something that it needs is missing.
 	strict bool
-	// took has the times of the checks that passed.
-	took times
+	length length
+	seed   func(*check) uint64
+	// fits reports whether the budget still has room for a check.
+	fits func(*check) bool
+	// record receives each result, without its inputs and commit.
+	record func(*check, result) error
 }
 
-// run runs all checks, also after a failure, and reports whether none failed.
-func (r *runner) run(ctx context.Context, checks []check) (ok bool) {
+// run runs all checks that fit, also after a failure, and reports whether none
+// failed. A check that is interrupted or cannot start has no result.
+func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
 	var failed []string
-	passed, skipped := 0, 0
+	count, skipped := map[outcome]int{}, 0
 	for i := range checks {
 		c := &checks[i]
+		if !r.fits(c) {
+			continue
+		}
 		fmt.Fprintf(r.out, "%4d/%d %-58s ", i+1, len(checks), c.name)
-		begin := time.Now()
-		output, cpu, err := r.execute(ctx, c)
-		seconds := int(time.Since(begin).Seconds()) + 1
-		switch {
-		case ctx.Err() != nil:
+		if missing := c.missing(ctx); missing != nil {
+			fmt.Fprintf(r.out, "SKIPPED: it needs %v: see docs/internals/testing.md\n", missing)
+			if r.strict {
+				failed = append(failed, c.name)
+			} else {
+				skipped++
+			}
+			continue
+		}
+		result, output := r.execute(ctx, c)
+		if ctx.Err() != nil {
 			fmt.Fprintln(r.out, "interrupted")
-			return false
-		case err == nil:
-			fmt.Fprintf(r.out, "ok %4d s %5.0f CPU-s\n", seconds, cpu.Seconds())
-			r.took[c.name] = seconds
-			passed++
-		case errors.Is(err, errMissing) && !r.strict:
-			fmt.Fprintf(r.out, "SKIPPED: %v\n", err)
-			skipped++
-		default:
-			fmt.Fprintf(r.out, "FAILED after %d s: %v\n$ %s\n%s\n", seconds, err, c.command, excerpt(output))
+			return false, nil
+		}
+		fmt.Fprintf(r.out, "%-7s %4d s  %s\n", result.outcome, result.seconds, result.note)
+		count[result.outcome]++
+		if result.outcome == fail {
+			fmt.Fprintf(r.out, "$ %s\n%s\nTo repeat it: %s\n", c.command, excerpt(output), repeat(c.name, result.seed, r.length))
 			failed = append(failed, c.name)
+		}
+		if err := r.record(c, result); err != nil {
+			return false, err
 		}
 	}
 	for _, name := range failed {
 		fmt.Fprintln(r.out, "FAILED:", name)
 	}
-	fmt.Fprintf(r.out, "deep: %d passed, %d failed, %d skipped\n", passed, len(failed), skipped)
-	return failed == nil
-}
-
-var errMissing = errors.New("it needs")
-
-// missing returns what the check needs and this machine lacks.
-func (c *check) missing(ctx context.Context) (all []string) {
-	for _, need := range c.needs {
-		has, known := available[need]
-		switch {
-		case known:
-		case isVariable(need):
-			has = os.Getenv(need[1:]) != ""
-		case need == needsTLC:
-			_, err := tlc.Find(ctx)
-			has = err == nil
-		case need == needsPostgres:
-			installed, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
-			has = installed != nil || inPath("initdb")
-		case need == needsMariaDB:
-			has = inPath("mariadb-install-db")
-		default:
-			has = inPath(need)
-		}
-		if available[need] = has; !has {
-			all = append(all, need)
-		}
+	if left := len(checks) - count[pass] - count[partial] - len(failed) - skipped; left+count[partial] > 0 {
+		fmt.Fprintf(r.out, "%d checks were cut off, and %d did not fit into the budget.\n", count[partial], left)
 	}
-	return all
+	fmt.Fprintf(r.out, "deep: %d passed, %d failed, %d skipped\n", count[pass], len(failed), skipped)
+	return failed == nil, nil
 }
 
-func inPath(program string) bool {
-	_, err := exec.LookPath(program)
-	return err == nil
-}
-
-// available remembers what was found, since looking for TLC may run Maven.
-var available = map[string]bool{}
-
-// fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
-// without any failing input: go.dev/issue/75804, fixed in Go 1.27.
-var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +context deadline exceeded\nFAIL\n`)
-
-// execute runs one check, and returns its output and its processor time.
-func (r *runner) execute(ctx context.Context, c *check) (output tail, cpu time.Duration, err error) {
-	if missing := c.missing(ctx); missing != nil {
-		return nil, 0, fmt.Errorf("%w %v: see docs/internals/testing.md", errMissing, missing)
-	}
-	limit := r.limit(c)
+// execute runs one check.
+func (r *runner) execute(ctx context.Context, c *check) (res result, output tail) {
+	res = result{time: time.Now(), seed: r.seed(c), length: r.length}
+	limit := cmp.Or(c.cutoff, r.limit(c))
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	command := exec.CommandContext(ctx, "bash", "-c", c.command)
-	command.Env = append(os.Environ(), r.env...)
+	command.Env = append(os.Environ(), fmt.Sprint("TENET_SEED=", res.seed), fmt.Sprint("RAPID_SEED=", res.seed))
+	command.Env = append(command.Env, r.env...)
 	command.Stdout, command.Stderr, command.WaitDelay = &output, &output, 10*time.Second
 	defer inGroup(command)()
-	err = command.Run()
-	switch {
-	case ctx.Err() != nil:
-		return output, 0, fmt.Errorf("no result within %v", limit)
-	case err != nil && !fuzzDeadline.Match(output):
-		return output, 0, err
-	case !regexp.MustCompile(c.expect).Match(output):
-		return output, 0, fmt.Errorf("the output does not match %q", c.expect)
+	err := command.Run()
+	res.seconds = int(time.Since(res.time).Seconds()) + 1
+	if ctx.Err() != nil {
+		err = fmt.Errorf("%w after %v", errTimeout, limit)
 	}
-	return output, command.ProcessState.UserTime() + command.ProcessState.SystemTime(), nil
+	res.outcome, res.note = c.verdict(output, err)
+	return res, output
 }
 
 // tail keeps at least the last keptOutput bytes, and at most twice as many.

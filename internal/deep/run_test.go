@@ -5,7 +5,9 @@ package main
 import (
 	"bytes"
 	"context"
+	"os"
 	"os/exec"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -13,51 +15,122 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func newRunner(t *testing.T, limit time.Duration) (*runner, *bytes.Buffer) {
+// newRunner returns a runner for smallTier, its output, and what it records.
+func newRunner(t *testing.T, o options) (*runner, *bytes.Buffer, results) {
 	t.Helper()
-	if _, err := exec.LookPath("bash"); err != nil {
+	if !inPath("bash") {
 		t.Skip("the deep tier needs bash: install it")
 	}
 	var out bytes.Buffer
-	return &runner{out: &out, env: []string{"SEEN=yes"}, limit: func(*check) time.Duration { return limit }, took: times{}}, &out
+	r, recorded := o.runner(&out, smallTier(), t.TempDir()), results{}
+	r.record = func(c *check, r result) error {
+		recorded[c.name] = r
+		return nil
+	}
+	return r, &out, recorded
+}
+
+func run(t *testing.T, r *runner, checks ...check) bool {
+	t.Helper()
+	ok, err := r.run(t.Context(), checks)
+	require.NoError(t, err)
+	return ok
 }
 
 func TestOutcomes(t *testing.T) {
 	const fuzzed = `printf 'fuzz: elapsed\n--- FAIL: FuzzX (4.1s)\n    %s\nFAIL\n' `
+	const survived = `echo '{"mutants": [{}], "problems": ["survives"]}'; exit `
 	for _, c := range []struct {
 		check
 		strict, ok bool
+		recorded   outcome
 		out        string
 	}{
-		{check: check{command: "echo $SEEN", expect: "yes"}, ok: true, out: "2 passed, 0 failed, 0 skipped"},
-		{check: check{command: "echo '--- PASS: A'; echo why; exit 3"}, out: "exit status 3\n$ echo '--- PASS: A'; echo why; exit 3\nwhy\n"},
-		{check: check{command: "echo no tests to run", expect: passed}, out: "the output does not match"},
+		{check: check{command: "echo $TENET_SEED $RAPID_SEED", expect: "^5 5"}, ok: true, recorded: pass, out: "2 passed, 0 failed, 0 skipped"},
+		{check: check{command: "echo '--- PASS: A'; echo why; exit 3"}, recorded: fail, out: "exit status 3\n$ echo '--- PASS: A'; echo why; exit 3\nwhy\n"},
+		{check: check{command: "echo no tests to run", expect: passed}, recorded: fail, out: "the output does not match"},
 		{check: check{command: "exit 1", needs: []string{"no-such-program", "$NO_SUCH"}}, ok: true, out: "SKIPPED: it needs [no-such-program $NO_SUCH]"},
 		{check: check{command: "true", needs: []string{"no-such-program"}}, strict: true, out: "1 passed, 1 failed, 0 skipped"},
-		{check: check{command: fuzzed + "'context deadline exceeded'; exit 1"}, ok: true},
-		{check: check{command: fuzzed + "'--- FAIL: FuzzX: context deadline exceeded'; exit 1"}},
+		{check: check{command: fuzzed + "'context deadline exceeded'; exit 1", interpret: fuzzVerdict}, ok: true, recorded: pass},
+		{check: check{command: fuzzed + "'--- FAIL: FuzzX: context deadline exceeded'; exit 1", interpret: fuzzVerdict}, recorded: fail},
+		{check: check{command: survived + "1", interpret: survivorsUpTo(100)}, ok: true, recorded: pass, out: "1 of 1 mutants survive"},
+		{check: check{command: survived + "3", interpret: survivorsUpTo(100)}, recorded: fail},
+		{check: check{command: "sleep 3600", cutoff: 50 * time.Millisecond}, recorded: fail, out: "no result after 50ms"},
 	} {
-		r, out := newRunner(t, time.Hour)
-		r.strict, c.name = c.strict, "first"
-		require.Equal(t, c.ok, r.run(t.Context(), []check{c.check, {name: "second", command: "true"}}), out)
+		r, out, recorded := newRunner(t, options{strict: c.strict, seed: 5})
+		c.name = "first"
+		require.Equal(t, c.ok, run(t, r, c.check, check{name: "second", command: "true"}), out)
 		require.Contains(t, out.String(), c.out)
-		require.Contains(t, r.took, "second", "a failure does not stop the run")
+		require.Equal(t, c.recorded, recorded["first"].outcome, out)
+		require.Equal(t, pass, recorded["second"].outcome, "a failure does not stop the run")
 		require.Equal(t, !c.ok, strings.Contains(out.String(), "FAILED: first"))
 	}
 }
 
 func TestAHangingCheckFails(t *testing.T) {
-	r, out := newRunner(t, 50*time.Millisecond)
-	require.False(t, r.run(t.Context(), []check{{name: "hangs", command: "sleep 3600"}}))
-	require.Contains(t, out.String(), "no result within 50ms")
-	require.Empty(t, r.took)
+	r, out, _ := newRunner(t, options{})
+	r.limit = func(*check) time.Duration { return 50 * time.Millisecond }
+	require.False(t, run(t, r, check{name: "hangs", command: "sleep 3600"}))
+	require.Contains(t, out.String(), "no result after 50ms")
 }
 
-func TestAnInterruptedRunFails(t *testing.T) {
-	r, out := newRunner(t, time.Hour)
+func TestAFailedCheckGetsItsSeedAgain(t *testing.T) {
+	r, out, _ := newRunner(t, options{})
+	require.True(t, run(t, r, check{name: "c/failed", command: "echo $TENET_SEED", expect: "^7\n"}), out)
+}
+
+func TestACheckBeyondTheBudgetDoesNotStart(t *testing.T) {
+	r, out, recorded := newRunner(t, options{budget: sliceTime * time.Second})
+	require.True(t, run(t, r, check{name: "c/failed", command: "false"}, check{name: "a/recent", command: "true"}))
+	require.Contains(t, out.String(), "1 did not fit into the budget")
+	require.Len(t, recorded, 1)
+}
+
+func TestAnInterruptedRunFailsAndRecordsNothing(t *testing.T) {
+	r, out, recorded := newRunner(t, options{})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	require.False(t, r.run(ctx, []check{{name: "first", command: "true"}, {name: "second", command: "true"}}))
+	ok, err := r.run(ctx, []check{{name: "first", command: "true"}, {name: "second", command: "true"}})
+	require.NoError(t, err)
+	require.False(t, ok)
 	require.Contains(t, out.String(), "interrupted")
 	require.NotContains(t, out.String(), "second")
+	require.Empty(t, recorded)
+}
+
+func TestRecording(t *testing.T) {
+	r, out, _ := newRunner(t, options{})
+	if !inPath("git") {
+		t.Skip("the deep tier needs git: install it")
+	}
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.MkdirAll(path.Dir(resultsFile), 0o755))
+	require.NoError(t, os.WriteFile(resultsFile, []byte("gone unrecorded 1\n"), 0o600))
+	const clone = `echo litter >.gitignore && mkdir a && touch a/file b && git init -q && git add . &&
+		git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm first`
+	output, err := exec.CommandContext(t.Context(), "bash", "-c", clone).CombinedOutput()
+	require.NoError(t, err, "%s", output)
+
+	checks := []check{
+		{name: "current", command: "touch a/litter", inputs: []input{files("a")}},
+		{name: "outdated", command: "echo edited >b", inputs: []input{files("b")}},
+		{name: "failed", command: ": >b; false"}, // undoing the edit does not help
+	}
+	read := func() *tier {
+		known, err := readResults(resultsFile)
+		require.NoError(t, err)
+		now, err := readCheckout(t.Context())
+		require.NoError(t, err)
+		return newTier(now, checks, known)
+	}
+	r.record, err = newRecorder(t.Context(), read())
+	require.NoError(t, err)
+	require.False(t, run(t, r, checks...))
+
+	d := read()
+	require.NotContains(t, d.results, "gone")
+	for _, c := range checks {
+		require.Equal(t, c.name, d.state(&c).String(), out)
+		require.Regexp(t, `^[0-9a-f]{8}$`, d.results[c.name].commit)
+	}
 }

@@ -1,19 +1,31 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// tree is what the checks of a checkout are derived from. Paths are relative to
-// its root.
+// tree is a checkout at one moment. The checks and their inputs are derived
+// from it. Paths are relative to its root.
 type tree struct {
-	files fs.FS
+	root string
+	// names are the sorted keys of content.
+	names   []string
+	content map[string][]byte
 	// modules are the directories of the nested modules.
 	modules []string
+	// packages are the directories that have Go files.
+	packages []string
 	// benches are the subdirectories of bench that have tests.
 	benches []string
 	// sampled are the packages whose tests leave something to the deep tier.
@@ -28,47 +40,108 @@ type tree struct {
 type target struct{ dir, name string }
 
 var (
-	fuzzTarget = regexp.MustCompile(`(?m)^func (Fuzz\w*)\(\w+ \*testing\.F\)`)
+	fuzzTarget = regexp.MustCompile(`\nfunc (Fuzz\w*)\(\w+ \*testing\.F\)`)
 	// listed matches a directory in .ci/race-packages.
 	listed = regexp.MustCompile(`(?m)^[a-z]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
-	samples = regexp.MustCompile(`(?m)^\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/faultrun/faultruntest)"$`)
+	samples = regexp.MustCompile(`\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/faultrun/faultruntest)"\r?\n`)
 )
 
-func readTree(files fs.FS) (*tree, error) {
-	t := &tree{files: files}
-	list, err := fs.ReadFile(files, ".ci/race-packages")
+func git(ctx context.Context, args ...string) (string, error) {
+	var complaint strings.Builder
+	command := exec.CommandContext(ctx, "git", args...)
+	command.Stderr = &complaint
+	output, err := command.Output()
+	if err != nil {
+		return "", fmt.Errorf("git %s: %w: the deep tier needs git and a clone\n%s", args[0], err, &complaint)
+	}
+	return string(output), nil
+}
+
+// readCheckout reads the files of the current directory that git does not
+// ignore, so that a clone gets the same hashes.
+func readCheckout(ctx context.Context) (*tree, error) {
+	list, err := git(ctx, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	if err != nil {
 		return nil, err
 	}
-	_, deep, _ := strings.Cut(string(list), "\n# Deep tier")
-	t.raced, t.racedDeep = listed.FindAllString(string(list), -1), listed.FindAllString(deep, -1)
-	return t, fs.WalkDir(files, ".", t.visit)
+	return readTree(".", strings.FieldsFunc(list, func(r rune) bool { return r == 0 }))
 }
 
-func (t *tree) visit(name string, entry fs.DirEntry, err error) error {
-	dir, base := path.Dir(name), path.Base(name)
-	switch {
-	case err != nil:
-		return err
-	case entry.IsDir() && name != "." && (base[0] == '.' || base == "testdata"):
-		return fs.SkipDir
-	case base == "go.mod" && dir != ".":
-		t.modules = append(t.modules, dir)
-	case strings.HasSuffix(base, "_test.go"):
-		source, err := fs.ReadFile(t.files, name)
-		if err != nil {
-			return err
+// readTree reads those of the named files that exist and are regular.
+func readTree(root string, names []string) (*tree, error) {
+	content := map[string][]byte{}
+	for _, name := range names {
+		file := filepath.Join(root, filepath.FromSlash(name))
+		info, err := os.Stat(file)
+		if errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
+			continue
 		}
-		if parts := strings.Split(dir, "/"); len(parts) > 1 && parts[0] == "bench" && !slices.Contains(t.benches, parts[1]) {
-			t.benches = append(t.benches, parts[1])
-		}
-		if samples.Match(source) && !slices.Contains(t.sampled, dir) {
-			t.sampled = append(t.sampled, dir)
-		}
-		for _, found := range fuzzTarget.FindAllSubmatch(source, -1) {
-			t.targets = append(t.targets, target{dir, string(found[1])})
+		if content[name], err = os.ReadFile(file); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return newTree(root, content), nil
+}
+
+func newTree(root string, content map[string][]byte) *tree {
+	t := &tree{root: root, content: content, names: slices.Sorted(maps.Keys(content))}
+	list := string(content[".ci/race-packages"])
+	_, deep, _ := strings.Cut(list, "\n# Deep tier")
+	t.raced, t.racedDeep = listed.FindAllString(list, -1), listed.FindAllString(deep, -1)
+	for _, name := range t.names {
+		t.index(name)
+	}
+	return t
+}
+
+// index adds what a file contributes to the lists.
+func (t *tree) index(name string) {
+	dir := path.Dir(name)
+	if strings.HasPrefix(name, ".") || strings.Contains("/"+name, "/testdata/") {
+		return
+	}
+	if path.Base(name) == "go.mod" && dir != "." {
+		t.modules = append(t.modules, dir)
+	}
+	if path.Ext(name) == ".go" {
+		t.packages = appendNew(t.packages, dir)
+	}
+	if !strings.HasSuffix(name, "_test.go") {
+		return
+	}
+	if parts := strings.Split(dir, "/"); len(parts) > 1 && parts[0] == "bench" {
+		t.benches = appendNew(t.benches, parts[1])
+	}
+	if samples.Match(t.content[name]) {
+		t.sampled = appendNew(t.sampled, dir)
+	}
+	for _, found := range fuzzTarget.FindAllSubmatch(t.content[name], -1) {
+		t.targets = append(t.targets, target{dir, string(found[1])})
+	}
+}
+
+func appendNew(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
+	}
+	return append(list, s)
+}
+
+// moduleOf returns the directory of the module that contains a directory.
+func (t *tree) moduleOf(dir string) string {
+	for dir != path.Dir(dir) && !slices.Contains(t.modules, dir) {
+		dir = path.Dir(dir)
+	}
+	return dir
+}
+
+// testsBelow returns the tests of all packages in and below a directory.
+func (t *tree) testsBelow(top string) (all []input) {
+	for _, dir := range t.packages {
+		if strings.HasPrefix(dir+"/", top+"/") {
+			all = append(all, tests(dir))
+		}
+	}
+	return all
 }

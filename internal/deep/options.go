@@ -1,0 +1,147 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// noSlice is the default of -slice.
+const noSlice = -1
+
+type options struct {
+	list, needs, status, inputs bool
+	stale, full, strict, record bool
+	only, changed, shard        string
+	slice                       int
+	budget                      time.Duration
+	seed                        uint64
+}
+
+func (o *options) register(flags *flag.FlagSet) {
+	flags.BoolVar(&o.status, "status", false, "count the current, stale and failed checks, and run nothing; exit with 1 if one has failed or is new")
+	flags.BoolVar(&o.list, "list", false, "print the selected checks with state, seconds and command, and run nothing")
+	flags.BoolVar(&o.inputs, "inputs", false, "print the files on which the selected checks depend, and run nothing")
+	flags.BoolVar(&o.needs, "needs", false, "print the programs that the selected checks need and that are missing, and run nothing")
+	flags.BoolVar(&o.stale, "stale", false, "select the checks without a current result, and record their results")
+	flags.StringVar(&o.changed, "changed", "", "select the checks that depend on a path listed in this `file`, closest first")
+	flags.IntVar(&o.slice, "slice", noSlice, "select the slice with this `number`, modulo the number of slices")
+	flags.StringVar(&o.only, "only", "", "keep the checks whose names match this `regexp`")
+	flags.StringVar(&o.shard, "shard", "", "keep every Nth check, from the Kth on: `K/N`, with K from 0")
+	flags.DurationVar(&o.budget, "budget", 0, "start only checks that are expected to end within this time, such as 20m (default: no limit)")
+	flags.BoolVar(&o.full, "full", false, "run long checks at full length, and all syntax mutants: more than a day")
+	flags.Uint64Var(&o.seed, "seed", 0, "the seed of random checks (default: a fresh one, or that of a recorded failure)")
+	flags.BoolVar(&o.strict, "strict", false, "fail if a check lacks a program or data, instead of skipping it")
+	flags.BoolVar(&o.record, "record", false, "write the results to "+resultsFile+" (default: only with -stale)")
+}
+
+// complete validates the parsed flags, and sets the defaults that depend on
+// other flags.
+func (o *options) complete(flags *flag.FlagSet) error {
+	switch {
+	case flags.NArg() > 0:
+		return fmt.Errorf("unexpected argument %q: select checks with -only", flags.Arg(0))
+	case o.slice < noSlice:
+		return fmt.Errorf("-slice %d: expected 0 or more", o.slice)
+	case o.budget < 0:
+		return fmt.Errorf("-budget %v: expected a positive duration", o.budget)
+	case o.budget > 0 && o.full:
+		return errors.New("-budget with -full: only the times of the short forms are known, so leave one out")
+	}
+	given := map[string]bool{}
+	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+	if !given["record"] {
+		o.record = o.stale
+	}
+	return nil
+}
+
+func (o *options) length() length {
+	if o.full {
+		return fullLength
+	}
+	return shortLength
+}
+
+// choose narrows the checks down by each flag except -budget, and puts them in
+// the order in which they run. It prints how they were selected.
+func (o *options) choose(notes io.Writer, d *tier, checks []check) (chosen []check, err error) {
+	chosen = checks
+	if o.slice != noSlice {
+		cut := d.slices(checks)
+		chosen = cut[o.slice%len(cut)]
+		fmt.Fprintf(notes, "Slice %d of 0 to %d.\n", o.slice%len(cut), len(cut)-1)
+	}
+	if chosen, err = o.byName(chosen); err != nil {
+		return nil, err
+	}
+	if chosen, err = o.byShard(chosen); err != nil {
+		return nil, err
+	}
+	if o.stale {
+		chosen = d.sweep(chosen)
+	}
+	if o.changed == "" {
+		return chosen, nil
+	}
+	changed, err := readPaths(o.changed)
+	if err != nil {
+		return nil, fmt.Errorf("-changed: %w", err)
+	}
+	chosen = d.affected(keep(chosen, (*check).hasData), changed)
+	fmt.Fprintf(notes, "%d changed files select %d checks.\n", len(changed), len(chosen))
+	return chosen, nil
+}
+
+func (o *options) byName(checks []check) ([]check, error) {
+	pattern, err := regexp.Compile(o.only)
+	if err != nil {
+		return nil, fmt.Errorf("-only: %w", err)
+	}
+	checks = keep(checks, func(c *check) bool { return pattern.MatchString(c.name) })
+	if len(checks) == 0 {
+		return nil, fmt.Errorf("-only %q matches no check of the selection: -list without -only prints their names", o.only)
+	}
+	return checks, nil
+}
+
+func (o *options) byShard(checks []check) ([]check, error) {
+	if o.shard == "" {
+		return checks, nil
+	}
+	var k, n int
+	if _, err := fmt.Sscanf(o.shard+"\n", "%d/%d\n", &k, &n); err != nil || k < 0 || k >= n {
+		return nil, fmt.Errorf("-shard %q: expected K/N with 0 <= K < N", o.shard)
+	}
+	if checks = shard(checks, k, n); checks == nil {
+		return nil, fmt.Errorf("-shard %s has no check: use fewer shards", o.shard)
+	}
+	return checks, nil
+}
+
+// readPaths reads a file that has one path per line.
+func readPaths(file string) (paths []string, err error) {
+	if ext := path.Ext(file); ext == ".go" || ext == ".tla" || ext == ".cfg" || ext == ".md" {
+		return nil, fmt.Errorf("%s is not a list of paths: use <(echo %[1]s)", file)
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	for line := range strings.Lines(string(text)) {
+		line = strings.TrimSpace(line)
+		if path.IsAbs(line) {
+			return nil, fmt.Errorf("%s is absolute: list paths relative to the root of the checkout", line)
+		}
+		if line != "" {
+			paths = append(paths, path.Clean(line))
+		}
+	}
+	return paths, nil
+}

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// newRecorder drops the results of checks that are gone, and returns a function
+// that writes a result to the file. A result counts for the inputs that d has,
+// and only if they are still the same after the run.
+func newRecorder(ctx context.Context, d *tier) (func(*check, result) error, error) {
+	commit, err := describeCommit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = updateResults(resultsFile, func(all results) {
+		maps.DeleteFunc(all, func(name string, _ result) bool { return d.hashes[name] == "" })
+	})
+	if err != nil {
+		return nil, err
+	}
+	return func(c *check, r result) error {
+		now, err := readCheckout(context.WithoutCancel(ctx))
+		if err != nil {
+			return err
+		}
+		r.commit, r.inputs = commit, d.hashes[c.name]
+		if newGraph(now).hash(c) != d.hash(c) {
+			r.inputs = changedInputs
+		}
+		if slices.ContainsFunc(d.checks, c.sameAs) { // it has only one length
+			r.length = shortLength
+		}
+		return updateResults(resultsFile, func(all results) { all.add(c.name, r) })
+	}, nil
+}
+
+func (c *check) sameAs(other check) bool {
+	return c.name == other.name && c.command == other.command && c.cutoff == other.cutoff
+}
+
+// describeCommit returns the start of HEAD's hash, with "+" if a file other
+// than the results has uncommitted changes.
+func describeCommit(ctx context.Context) (string, error) {
+	head, err := git(ctx, "rev-parse", "--short=8", "HEAD")
+	if err != nil {
+		return "", err
+	}
+	head = strings.TrimSpace(head)
+	changes, err := git(ctx, "--no-optional-locks", "status", "--porcelain", "--", ":!"+resultsFile)
+	if changes != "" {
+		head += "+"
+	}
+	return head, err
+}

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+)
+
+var errTimeout = errors.New("no result")
+
+// verdict returns the outcome of a check and its note, given the output and the
+// error of its command.
+func (c *check) verdict(output []byte, err error) (outcome, string) {
+	if c.interpret != nil {
+		return c.interpret(c, output, err)
+	}
+	return plainVerdict(c, output, err)
+}
+
+// plainVerdict passes a command that succeeds with the expected output.
+func plainVerdict(c *check, output []byte, err error) (outcome, string) {
+	switch {
+	case err != nil:
+		return fail, err.Error()
+	case !regexp.MustCompile(c.expect).Match(output):
+		return fail, fmt.Sprintf("the output does not match %q", c.expect)
+	}
+	return pass, ""
+}
+
+// fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
+// without any failing input: go.dev/issue/75804, fixed in Go 1.27.
+var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +context deadline exceeded\nFAIL\n`)
+
+func fuzzVerdict(c *check, output []byte, err error) (outcome, string) {
+	if fuzzDeadline.Match(output) {
+		err = nil
+	}
+	return plainVerdict(c, output, err)
+}
