@@ -3,7 +3,9 @@ package recovery_test
 import (
 	"flag"
 	"fmt"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -21,19 +23,19 @@ var trials = flag.Int("trials", 1, "how many clusters TestSideBySide and TestACh
 const (
 	survived     = "crashes survived, of 5 nodes"
 	lost         = "acknowledged commands lost, over all crashes"
-	messages     = "messages a command, 1 client"
+	messages     = "messages per command, 1 client"
 	ofPrimary    = "of these, sent by the primary"
-	syncs        = "syncs a command, 1 client"
-	messagesBusy = "messages a command, 50 clients"
-	syncsBusy    = "syncs a command, 50 clients"
+	syncs        = "syncs per command, 1 client"
+	messagesBusy = "messages per command, 50 clients"
+	syncsBusy    = "syncs per command, 50 clients"
 	applies      = "nodes that apply a command"
 	latency      = "latency of a command, ms"
 	readLatency  = "latency of a read, ms"
 	detected     = "primary crashes: detected after, ms"
 	takenOver    = "… another node leads after, ms"
-	answered     = "… a command is answered after, ms"
-	returned     = "… from its restart until it counts again, ms"
-	backupLost   = "backup crashes: a command is answered after, ms"
+	answered     = "… a command completes after, ms"
+	returned     = "… from its restart until it counts toward commits, ms"
+	backupLost   = "backup crashes: a command completes after, ms"
 )
 
 var rows = []string{
@@ -83,11 +85,30 @@ func TestSideBySide(t *testing.T) {
 		}
 	}
 	t.Log(table.String())
+	requirePageHasCounts(t, all)
 
 	usual, chain, replay := all[recovery.PrimaryBackup], all[recovery.Chain], all[recovery.Replay]
 	require.Less(t, chain.median(ofPrimary), usual.median(ofPrimary)*0.6)
 	require.Less(t, chain.median(readLatency), usual.median(readLatency)/10)
 	require.InDelta(t, 1, replay.median(applies), 0.01)
+}
+
+// requirePageHasCounts compares the page with the rows that are counted, and that
+// do not depend on how many commands share a batch. The tolerance covers rounding,
+// and the heartbeats that happen to fall into the measurement.
+func requirePageHasCounts(t *testing.T, all map[recovery.Strategy]figures) {
+	page, err := os.ReadFile("../docs/build/recovery.md")
+	require.NoError(t, err)
+	for _, row := range []string{survived, lost, messages, ofPrimary, syncs, applies} {
+		_, rest, found := strings.Cut(string(page), "| "+row+" |")
+		require.True(t, found, "the page has no row %q", row)
+		cells := strings.Split(rest, "|")
+		for i, s := range strategies {
+			stated, err := strconv.ParseFloat(strings.TrimSpace(cells[i]), 64)
+			require.NoError(t, err)
+			require.InDelta(t, all[s].median(row), stated, 0.25, "the page's %q of %v", row, s)
+		}
+	}
 }
 
 func (c cluster) slowLinks() {

@@ -1,6 +1,9 @@
 // Package docs checks the documentation, for Tenet's own tests.
 //
-//   - Relative links and their anchors resolve.
+//   - Relative links and their anchors resolve, and so do the pages and headings
+//     that Go code cites.
+//   - Every page of the manual is in its index.
+//   - The reference of settings and metrics matches the code; -update rewrites it.
 //   - A go block is an excerpt of one Go file of the repository. Whitespace and
 //     comments are ignored, and a line "// ..." skips any code.
 //   - Each tenet command, in an sh block or in inline code, has real subcommands

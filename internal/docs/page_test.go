@@ -44,6 +44,13 @@ func parse(path, text string) page {
 
 var inlineCode = regexp.MustCompile("`[^`]+`")
 
+// read returns the contents of a file, given its path from the root.
+func read(t *testing.T, path string) string {
+	text, err := os.ReadFile(filepath.Join(root, path))
+	require.NoError(t, err)
+	return strings.ReplaceAll(string(text), "\r\n", "\n")
+}
+
 // files returns the contents of the repository's files with this suffix.
 func files(t *testing.T, suffix string) map[string]string {
 	all := map[string]string{}
@@ -54,9 +61,7 @@ func files(t *testing.T, suffix string) map[string]string {
 		case d.IsDir() && path != "." && strings.HasPrefix(d.Name(), "."):
 			return fs.SkipDir
 		case strings.HasSuffix(path, suffix):
-			text, err := os.ReadFile(filepath.Join(root, path))
-			all[path] = strings.ReplaceAll(string(text), "\r\n", "\n")
-			return err
+			all[path] = read(t, path)
 		}
 		return nil
 	}))

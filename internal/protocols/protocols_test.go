@@ -1,6 +1,7 @@
 package protocols
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -21,18 +22,21 @@ import (
 
 const root = "../.."
 
-// A protocol has a page, a specification, a row in the README, and every rung of
+// A protocol has a page, a specification, a row in the manual's index, and every rung of
 // the ladder, or it says why not.
 func TestNothingIsMissing(t *testing.T) {
-	readme, err := os.ReadFile(filepath.Join(root, "README.md"))
+	index, err := os.ReadFile(filepath.Join(root, "docs", "README.md"))
 	require.NoError(t, err)
+	sharedPages := map[string]string{"paxoscommit": "twopc.md#paxos-commit"}
 	for _, p := range All() {
 		t.Run(p.Name, func(t *testing.T) {
-			for _, file := range []string{"docs/" + p.Name + ".md", "spec/" + p.Name + "/README.md", p.Folder() + "/doc.go"} {
+			for _, file := range []string{"spec/" + p.Name + "/README.md", p.Folder() + "/doc.go"} {
 				require.FileExists(t, filepath.Join(root, file))
 			}
-			require.Contains(t, string(readme), "| [`"+p.Folder()+"`]("+p.Folder()+") |", "the README's table of packages has no row for it")
-			require.Contains(t, string(readme), "(docs/"+p.Name+".md)", "the README's table of pages does not have its page")
+			// Package internal/docs checks that these links resolve.
+			page := cmp.Or(sharedPages[p.Name], p.Name+".md")
+			require.Contains(t, string(index), "[`"+p.Folder()+"`](../"+p.Folder()+") |", "docs/README.md does not list its package")
+			require.Contains(t, string(index), "/"+page+")", "docs/README.md does not list its page")
 			require.Empty(t, missing(p))
 		})
 	}

@@ -3,6 +3,7 @@ package ring
 import (
 	"fmt"
 	"math"
+	"os"
 	"slices"
 	"testing"
 
@@ -260,10 +261,12 @@ func TestANodeMovesOnlyItsShare(t *testing.T) {
 	})
 }
 
-// TestWhatTheBoundCosts prints the table of docs/internals/eventual.md (with -v), and keeps
+// TestWhatTheBoundCosts checks the table of docs/internals/eventual.md, and keeps
 // the cost from growing. Of each size, 20 rings with other IDs get one more node.
 func TestWhatTheBoundCosts(t *testing.T) {
 	const rings = 20
+	page, err := os.ReadFile("../../docs/internals/eventual.md")
+	require.NoError(t, err)
 	t.Log("| nodes | partitions | share | fullest node | without the bound | moved by a join: mean | most |")
 	for _, row := range []struct {
 		nodes, partitions int
@@ -289,7 +292,9 @@ func TestWhatTheBoundCosts(t *testing.T) {
 				free = max(free, float64(load)/share)
 			}
 		}
-		t.Logf("| %d | %d | %.1f | %.2f | %.2f | %.2f | %.2f |", row.nodes, row.partitions, share, fullest, free, mean, most)
+		line := fmt.Sprintf("| %d | %d | %.1f | %.2f | %.2f | %.2f | %.2f |", row.nodes, row.partitions, share, fullest, free, mean, most)
+		t.Log(line)
+		require.Contains(t, string(page), line)
 		require.LessOrEqual(t, mean, row.mean)
 		require.LessOrEqual(t, most, row.most)
 	}

@@ -110,7 +110,7 @@ func TestPicturesAreWellFormed(t *testing.T) {
 	}
 }
 
-var report = flag.Bool("report", false, "print the table of docs/build/scale.md")
+var report = flag.Bool("report", false, "print and check the table of docs/build/scale.md")
 
 // TestFewerMinutesAtNoMoreCost replays each public trace with a decision each
 // minute, or with -report each 15 seconds as tenet scale simulate does.
@@ -134,14 +134,14 @@ func TestFewerMinutesAtNoMoreCost(t *testing.T) {
 		ours, err := s.Compare(t.Context(), "same-cost", p)
 		require.NoError(t, err)
 		if *report {
-			printRow(t, name, s, p, hpa, ours)
+			checkRow(t, name, s, p, hpa, ours)
 		}
 		require.LessOrEqual(t, ours.Cost, hpa.Cost, name)
 		require.Less(t, ours.Under, hpa.Under, name)
 	}
 }
 
-func printRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *Result) {
+func checkRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *Result) {
 	tuned, window := hpa, p.Down.Window
 	for _, minutes := range []time.Duration{10, 15, 30, 60, 120} {
 		r, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) Scaler {
@@ -155,8 +155,12 @@ func printRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *
 	plain, err := s.Compare(t.Context(), "predictive", p)
 	require.NoError(t, err)
 	cell := func(r *Result) string { return fmt.Sprintf("%.0f min, %.0f h", r.Under.Minutes(), r.Cost) }
-	fmt.Printf("| %s | %s | %s | **%s** (%.0f%%) | %s (%.0f min) | %d, %d |\n",
+	row := fmt.Sprintf("| %s | %s | %s | **%s** (%.0f%%) | %s (%.0f min) | %d, %d |",
 		name, cell(hpa), cell(plain), cell(ours), 100*ours.Target/s.Capacity, cell(tuned), window.Minutes(), len(hpa.Changes), len(ours.Changes))
+	fmt.Println(row)
+	page, err := os.ReadFile("../../docs/build/scale.md")
+	require.NoError(t, err)
+	require.Contains(t, string(page), row)
 }
 
 func TestLastLoadIsNotHeldAsLongAsAGap(t *testing.T) {
