@@ -7,8 +7,15 @@ import (
 
 // Permutation maps model values to model values, one to one.
 type Permutation struct {
-	of   []Datum  // the new value of each model value, by the number of its name; zero or missing if it does not change
-	doms sync.Map // from an interned *Node to the *moved of functions with that domain
+	of   []Datum // the new value of each model value, by the number of its name; zero or missing if it does not change
+	doms cache   // from an interned *Node to the *moved of functions with that domain; nil in the zero value
+}
+
+// cache is a *sync.Map. With a field of that type, each package that can reach
+// a Permutation would compile the map's generic implementation again.
+type cache interface {
+	Load(key any) (value any, found bool)
+	Store(key, value any)
 }
 
 // to returns the new value of a model value.
@@ -24,7 +31,7 @@ func (p *Permutation) to(d Datum) Datum {
 // newPermutation returns the permutation that replaces each of the given model
 // values m by to(m).
 func newPermutation(models []Datum, to func(Datum) Datum) *Permutation {
-	p := &Permutation{}
+	p := &Permutation{doms: new(sync.Map)}
 	for _, m := range models {
 		if end := to(m); end.n != m.n {
 			number := int(uint32(m.n))
@@ -200,7 +207,8 @@ func permuteFunction(d Datum, p *Permutation) Datum {
 // the answer for interned domains.
 func (p *Permutation) movedDomain(dom *Node) *moved {
 	_, interned := dom.number()
-	if interned {
+	cached := interned && p.doms != nil
+	if cached {
 		if to, found := p.doms.Load(dom); found {
 			return to.(*moved)
 		}
@@ -216,7 +224,7 @@ func (p *Permutation) movedDomain(dom *Node) *moved {
 		to.from[i] = int(place.n)
 		to.still = to.still && to.from[i] == i && same(keys[i], dom.elems[i])
 	}
-	if interned {
+	if cached {
 		p.doms.Store(dom, to)
 	}
 	return to

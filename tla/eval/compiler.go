@@ -8,7 +8,8 @@ import (
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-// compiler turns expressions into code.
+// compiler turns expressions into code. Do not embed it: Go would compile two
+// wrappers of each of its many methods for the embedding type.
 type compiler struct {
 	labels     *Labeler  // set while a Labeler is compiled
 	inFairness bool      // the ENABLED of a WF or SF is being compiled

@@ -47,7 +47,7 @@ func (s *Steps) Growing(variable int) map[string]bool {
 
 // growth looks at the uses of a variable in an action.
 type growth struct {
-	*compiler
+	compiler *compiler
 	variable int
 	action   string
 	mention  map[*semantic.Object]bool // the variable, and the definitions that mention it
@@ -104,7 +104,7 @@ func (g *growth) each(items []syntax.Expr, inside bool) bool {
 }
 
 func (g *growth) apply(e *syntax.Apply, inside bool) bool {
-	use := g.info.Uses[e]
+	use := g.compiler.info.Uses[e]
 	if use.Object != nil && use.Object.Kind == semantic.Builtin {
 		switch use.Object.Name {
 		case `/\`:
@@ -130,10 +130,10 @@ func (g *growth) apply(e *syntax.Apply, inside bool) bool {
 // not clear that the arguments do not mention the variable.
 func (g *growth) entered(use semantic.Use) *semantic.Object {
 	o := use.Object
-	if other := g.overrides[o]; other != nil {
+	if other := g.compiler.overrides[o]; other != nil {
 		o = other
 	}
-	if o == nil || o.Inner != nil || use.Sub != nil || !g.isEntered(o) || g.originals[o] != nil {
+	if o == nil || o.Inner != nil || use.Sub != nil || !g.compiler.isEntered(o) || g.compiler.originals[o] != nil {
 		return nil
 	}
 	for _, a := range use.Args {
@@ -155,7 +155,7 @@ func (g *growth) larger(e syntax.Expr) bool {
 	case *syntax.If:
 		return g.lacks(e.Cond) && g.larger(e.Then) && g.larger(e.Else)
 	case *syntax.Apply:
-		use := g.info.Uses[e]
+		use := g.compiler.info.Uses[e]
 		if use.Object != nil && use.Object.Kind == semantic.Builtin && use.Object.Name == `\cup` {
 			a, b := use.Args[0], use.Args[1]
 			return g.larger(a) && g.lacks(b) || g.lacks(a) && g.larger(b)
@@ -180,7 +180,7 @@ func (g *growth) kept(e syntax.Expr) bool {
 		}
 		return true
 	case *syntax.Apply:
-		if o := g.entered(g.info.Uses[e]); o != nil {
+		if o := g.entered(g.compiler.info.Uses[e]); o != nil {
 			return g.kept(o.Body)
 		}
 	}
@@ -193,7 +193,7 @@ func (g *growth) is(e syntax.Expr) bool {
 	if !ok {
 		return false
 	}
-	v, known := g.variables[g.info.Uses[a].Object]
+	v, known := g.compiler.variables[g.compiler.info.Uses[a].Object]
 	return known && v == g.variable
 }
 
@@ -203,7 +203,7 @@ func (g *growth) isNext(e syntax.Expr) bool {
 	if !ok {
 		return false
 	}
-	use := g.info.Uses[a]
+	use := g.compiler.info.Uses[a]
 	return use.Object != nil && use.Object.Kind == semantic.Builtin && use.Object.Name == "'" && g.is(use.Args[0])
 }
 
@@ -213,7 +213,7 @@ func (g *growth) lacks(n syntax.Node) bool { return !g.some(n, g.mention) }
 
 // some reports whether some of the names in a part of the text are in a set.
 func (g *growth) some(n syntax.Node, set map[*semantic.Object]bool) bool {
-	for _, o := range g.namesIn(n) {
+	for _, o := range g.compiler.namesIn(n) {
 		if set[o] {
 			return true
 		}

@@ -85,7 +85,7 @@ func yielding(generate act) node {
 
 // actionUse compiles one use of an action in the next-state relation.
 type actionUse struct {
-	*compiler
+	compiler   *compiler
 	skip       int         // the number of uses before this one
 	given      int         // the number of arguments that are given
 	parameters int         // of the action
@@ -99,23 +99,23 @@ func (u *actionUse) compile(o *semantic.Object, args []argument, e *syntax.Apply
 	}
 	u.parameters = len(args)
 	var all []node
-	emit := u.program.yieldNext
+	emit := u.compiler.program.yieldNext
 	for i, a := range args[:min(u.given, len(args))] {
 		slot, bound := u.slotOf(a.expr, a.scope)
 		if bound {
 			u.pinned[slot] = i
 		}
-		passed, given := u.argumentCode(a, false).sealed().asValue(), givenArgument(i)
+		passed, given := u.compiler.argumentCode(a, false).sealed().asValue(), givenArgument(i)
 		same := func(f *frame) bool { return datum.Identical(given(f), passed(f)) }
-		if next := emit; !bound && u.unit.mode == stepping {
+		if next := emit; !bound && u.compiler.unit.mode == stepping {
 			// An argument such as Head(queue) has a value only after the guards hold.
 			emit = func(f *frame) bool { return !same(f) || next(f) }
 			continue
 		}
 		all = append(all, &leaf{same, conjunct{prefix: fmt.Sprintf("argument %d = ", i+1), expr: a.expr, scope: a.scope, left: given, right: passed}})
 	}
-	if u.unit.mode == stepping {
-		return and(append(all, yielding(u.generateObject(o, args, e, sc, then{act: emit}))))
+	if u.compiler.unit.mode == stepping {
+		return and(append(all, yielding(u.compiler.generateObject(o, args, e, sc, then{act: emit}))))
 	}
 	return and(append(all, (&formulas{compiler: u.compiler}).definition(o, args, e, sc)))
 }
@@ -130,8 +130,8 @@ func (u *actionUse) slotOf(e syntax.Expr, sc *scope) (int, bool) {
 	if !ok {
 		return 0, false
 	}
-	switch b := sc.lookup(u.info.Uses[name].Object); {
-	case b == nil || u.info.Uses[name].Sub != nil:
+	switch b := sc.lookup(u.compiler.info.Uses[name].Object); {
+	case b == nil || u.compiler.info.Uses[name].Sub != nil:
 	case b.kind == inSlot:
 		return b.slot, true
 	case b.kind == byName && b.expr != nil:

@@ -8,11 +8,11 @@ import (
 // pruning compiles only those branches of the next-state relation that lead to
 // the definition with a name.
 type pruning struct {
-	*compiler
-	name    string
-	divided map[string]bool // the definitions on the way to it
-	seen    []string        // all definitions that can be named, outer ones first
-	use     *actionUse      // if set, only this use of the definition is compiled
+	compiler *compiler
+	name     string
+	divided  map[string]bool // the definitions on the way to it
+	seen     []string        // all definitions that can be named, outer ones first
+	use      *actionUse      // if set, only this use of the definition is compiled
 }
 
 // of compiles the branches that lead to the definition. It follows the rules by
@@ -29,23 +29,23 @@ func (c *pruning) of(e syntax.Expr, sc *scope) node {
 		}
 	case *syntax.Quantifier:
 		if e.Op == `\E` && e.Bounds[0].Set != nil {
-			gens, inner := c.bounds(e.Bounds, sc, false)
+			gens, inner := c.compiler.bounds(e.Bounds, sc, false)
 			if body := c.of(e.Body, inner); body != nil {
 				return newSome(gens, e.Bounds, c.use.pin(gens, e.Bounds, sc, body), nil)
 			}
 		}
 	case *syntax.Let:
-		inner := c.letScope(e, sc)
-		return c.entry(inner, sc, nil, nil, c.of(e.Body, inner))
+		inner := c.compiler.letScope(e, sc)
+		return c.compiler.entry(inner, sc, nil, nil, c.of(e.Body, inner))
 	case *syntax.Apply:
-		use, ok := c.info.Uses[e]
+		use, ok := c.compiler.info.Uses[e]
 		if !ok {
 			return nil
 		}
 		if use.Sub != nil {
-			outer := c.definitionScope(use.Object, sc)
-			inner := c.withArguments(use.Params, arguments(use.Args, sc), outer)
-			return c.entry(inner, outer, nil, nil, c.of(use.Sub, inner))
+			outer := c.compiler.definitionScope(use.Object, sc)
+			inner := c.compiler.withArguments(use.Params, arguments(use.Args, sc), outer)
+			return c.compiler.entry(inner, outer, nil, nil, c.of(use.Sub, inner))
 		}
 		return c.object(use.Object, arguments(use.Args, sc), e, sc)
 	}
@@ -70,8 +70,8 @@ func (c *pruning) object(o *semantic.Object, args []argument, e *syntax.Apply, s
 	if o == nil || sc.lookup(o) != nil {
 		return nil
 	}
-	if other, ok := c.overrides[o]; ok {
-		return c.object(other, args, e, c.root)
+	if other, ok := c.compiler.overrides[o]; ok {
+		return c.object(other, args, e, c.compiler.root)
 	}
 	if o.Kind == semantic.Builtin {
 		if o.Name == `\/` {
@@ -83,7 +83,7 @@ func (c *pruning) object(o *semantic.Object, args []argument, e *syntax.Apply, s
 }
 
 func (c *pruning) definition(o *semantic.Object, args []argument, e *syntax.Apply, sc *scope) node {
-	if !c.isEntered(o) {
+	if !c.compiler.isEntered(o) {
 		return nil
 	}
 	c.seen = append(c.seen, o.Name)
@@ -96,17 +96,17 @@ func (c *pruning) definition(o *semantic.Object, args []argument, e *syntax.Appl
 	if o.Inner != nil {
 		c.divided[o.Name] = true
 		n := len(o.Instance.Params)
-		scope := c.instanceScope(o.Instance, args[:n], sc)
-		if c.heeded(o) {
+		scope := c.compiler.instanceScope(o.Instance, args[:n], sc)
+		if c.compiler.heeded(o) {
 			return c.object(o.Inner, args[n:], e, scope)
 		}
 		return c.definition(o.Inner, args[n:], e, scope)
 	}
-	outer := c.definitionScope(o, sc)
-	inner := c.withArguments(o.Params, args, outer)
+	outer := c.compiler.definitionScope(o, sc)
+	inner := c.compiler.withArguments(o.Params, args, outer)
 	body := c.of(o.Body, inner)
 	if body != nil {
 		c.divided[o.Name] = true
 	}
-	return c.entry(inner, outer, o.Params, inner, body)
+	return c.compiler.entry(inner, outer, o.Params, inner, body)
 }

@@ -17,7 +17,7 @@ func (s *Steps) UnmatchedUse(action string) string {
 		return ""
 	}
 	u := &useSearch{compiler: p.compiler, action: action, local: map[*semantic.Object]bool{}, visited: map[useVisit]bool{}}
-	for _, o := range u.info.LetDefs {
+	for _, o := range p.compiler.info.LetDefs {
 		u.local[o] = true
 	}
 	u.walk(p.nextExpr, p.nextScope.file, true)
@@ -30,7 +30,7 @@ func (s *Steps) UnmatchedUse(action string) string {
 // useSearch visits the uses of an action. In its methods, direct reports
 // whether pruning reaches the expression.
 type useSearch struct {
-	*compiler
+	compiler  *compiler
 	action    string
 	local     map[*semantic.Object]bool // the definitions of LETs
 	visited   map[useVisit]bool
@@ -65,7 +65,7 @@ func (u *useSearch) walk(n syntax.Node, file string, direct bool) {
 }
 
 func (u *useSearch) walkApply(e *syntax.Apply, file string, direct bool) {
-	use := u.info.Uses[e]
+	use := u.compiler.info.Uses[e]
 	o := use.Object
 	if o == nil || o.Kind == semantic.Builtin && o.Name == "ENABLED" {
 		return
@@ -77,7 +77,7 @@ func (u *useSearch) walkApply(e *syntax.Apply, file string, direct bool) {
 		u.walk(use.Sub, definingFile(o, file), direct)
 		return
 	}
-	if other := u.overrides[o]; other != nil {
+	if other := u.compiler.overrides[o]; other != nil {
 		o = other
 	}
 	u.walkObject(o, e, file, direct)
@@ -87,7 +87,7 @@ func (u *useSearch) walkObject(o *semantic.Object, e *syntax.Apply, file string,
 	if o.Kind != semantic.Definition && o.Kind != semantic.Statement {
 		return
 	}
-	direct = direct && !u.local[o] && u.isEntered(o)
+	direct = direct && !u.local[o] && u.compiler.isEntered(o)
 	if o.Name == u.action {
 		u.matched = u.matched || direct
 		if at := e.Place().Start; !direct && u.unmatched == "" {
@@ -103,7 +103,7 @@ func (u *useSearch) walkObject(o *semantic.Object, e *syntax.Apply, file string,
 		u.walk(o.Body, definingFile(o, file), direct)
 	}
 	if inner := o.Inner; inner != nil {
-		if other := u.overrides[inner]; other != nil && u.heeded(o) {
+		if other := u.compiler.overrides[inner]; other != nil && u.compiler.heeded(o) {
 			inner = other
 		}
 		u.walkObject(inner, e, file, direct)

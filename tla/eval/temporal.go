@@ -45,7 +45,7 @@ func (p *Program) Behaviors() (_ *Behaviors, err error) {
 	}
 	for i, q := range p.temporal {
 		if len(p.Symmetry) > 0 { // a cycle of symmetric states need not be a behavior, and the other way round
-			t.unsupported(q.expr, q.scope, "liveness cannot be checked with SYMMETRY: remove it from the configuration")
+			t.compiler.unsupported(q.expr, q.scope, "liveness cannot be checked with SYMMETRY: remove it from the configuration")
 		}
 		t.name = p.Temporal[i].Property
 		t.Properties = append(t.Properties, t.conjunct(q))
@@ -54,14 +54,14 @@ func (p *Program) Behaviors() (_ *Behaviors, err error) {
 }
 
 type temporalCompiler struct {
-	*compiler
+	compiler *compiler
 	Behaviors
 	name string // of what is being compiled
 }
 
 func (t *temporalCompiler) formula(e syntax.Expr, sc *scope) *liveness.Formula {
 	var all []*liveness.Formula
-	for _, q := range t.parts(e, sc) {
+	for _, q := range t.compiler.parts(e, sc) {
 		all = append(all, t.conjunct(q))
 	}
 	return liveness.And(all...)
@@ -77,7 +77,7 @@ func (t *temporalCompiler) formulas(args []argument) (all []*liveness.Formula) {
 func (t *temporalCompiler) conjunct(q part) *liveness.Formula {
 	switch q.kind {
 	case initialPart:
-		return liveness.Atom(t.atom(q.expr, q.scope, func() code { return t.expr(q.expr, q.scope, false) }))
+		return liveness.Atom(t.atom(q.expr, q.scope, func() code { return t.compiler.expr(q.expr, q.scope, false) }))
 	case alwaysPart, stepPart, alwaysTemporalPart:
 		return liveness.Always(t.formula(q.expr, q.scope))
 	case fairnessPart:
@@ -85,7 +85,7 @@ func (t *temporalCompiler) conjunct(q part) *liveness.Formula {
 	}
 	f := t.compound(q.expr, q.scope)
 	if f == nil {
-		t.unsupported(q.expr, q.scope, "the engine cannot check a temporal formula of this form")
+		t.compiler.unsupported(q.expr, q.scope, "the engine cannot check a temporal formula of this form")
 	}
 	return f
 }
@@ -101,11 +101,11 @@ func (t *temporalCompiler) compound(e syntax.Expr, sc *scope) *liveness.Formula 
 		if e.Op != `\E` || e.Bounds[0].Set == nil {
 			break
 		}
-		if bodies, ok := t.bodies(e, sc); ok {
+		if bodies, ok := t.compiler.bodies(e, sc); ok {
 			return liveness.Or(t.formulas(bodies)...)
 		}
 	case *syntax.Apply:
-		use := t.info.Uses[e]
+		use := t.compiler.info.Uses[e]
 		if o := use.Object; o != nil && o.Kind == semantic.Builtin && slices.Contains(connectives, o.Name) {
 			return connect(o.Name, t.formulas(arguments(use.Args, sc)))
 		}
@@ -137,21 +137,21 @@ func ifThenElse(cond, yes, no *liveness.Formula) *liveness.Formula {
 
 func (t *temporalCompiler) fairness(e *syntax.Fairness, sc *scope) liveness.Fairness {
 	step := &syntax.Box{Span: e.Span, Angle: true, Action: e.Action, Subscript: e.Subscript}
-	t.info.Levels[step] = semantic.ActionLevel
+	t.compiler.info.Levels[step] = semantic.ActionLevel
 	f := liveness.Fairness{Strong: e.Strong}
-	t.inFairness = true
-	f.Enabled = t.atom(e, sc, func() code { return t.enabled(argument{expr: step, scope: sc}, e, sc, false) })
-	t.inFairness = false
-	f.Taken = t.atom(step, sc, func() code { return t.expr(step, sc, false) })
+	t.compiler.inFairness = true
+	f.Enabled = t.atom(e, sc, func() code { return t.compiler.enabled(argument{expr: step, scope: sc}, e, sc, false) })
+	t.compiler.inFairness = false
+	f.Taken = t.atom(step, sc, func() code { return t.compiler.expr(step, sc, false) })
 	t.Atoms[f.Taken].Taken = true
 	return f
 }
 
 // atom compiles an atom in a unit of its own, and returns its number.
 func (t *temporalCompiler) atom(e syntax.Expr, sc *scope, compile func() code) int {
-	t.unit = newUnit(judging)
+	t.compiler.unit = newUnit(judging)
 	x := compile()
-	p := &Predicate{Name: t.name, File: sc.file, Span: e.Place(), unit: t.unit, test: t.recalled(x.sealed()).asTest(t.name)}
-	t.Atoms = append(t.Atoms, Atom{Predicate: p, ObservesRun: x.deps.has(onWorld), OfSteps: t.info.Levels[e] == semantic.ActionLevel || x.deps.has(onNext)})
+	p := &Predicate{Name: t.name, File: sc.file, Span: e.Place(), unit: t.compiler.unit, test: t.compiler.recalled(x.sealed()).asTest(t.name)}
+	t.Atoms = append(t.Atoms, Atom{Predicate: p, ObservesRun: x.deps.has(onWorld), OfSteps: t.compiler.info.Levels[e] == semantic.ActionLevel || x.deps.has(onNext)})
 	return len(t.Atoms) - 1
 }

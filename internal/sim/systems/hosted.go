@@ -22,8 +22,8 @@ type hosted[T any] struct {
 }
 
 type hostedNode[T any] struct {
-	*sim.Process
-	api T
+	process *sim.Process
+	api     T
 }
 
 func newHosted[T any](w *sim.World) *hosted[T] {
@@ -68,7 +68,7 @@ func (s *hosted[T]) alone(inject func(sim.Fault, *sim.Machine) bool) func(sim.Fa
 // at calls f in the process of a node, from the main process.
 func (s *hosted[T]) at(m *sim.Machine, f func(context.Context, T) error) error {
 	n := s.nodes[m]
-	err := s.w.Call(n.Process, 10*s.w.Duration("election-timeout"), func(ctx context.Context) error { return f(ctx, n.api) })
+	err := s.w.Call(n.process, 10*s.w.Duration("election-timeout"), func(ctx context.Context) error { return f(ctx, n.api) })
 	if err != nil {
 		return fmt.Errorf("node %d: %w", m.ID, err)
 	}

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/machine"
@@ -30,7 +28,7 @@ func Run(t *testing.T, newLog func(nodes int) (replog.Protocol, error)) {
 	t.Helper()
 	logOf := func(nodes int) replog.Protocol {
 		log, err := newLog(nodes)
-		require.NoError(t, err)
+		noError(t, err)
 		return log
 	}
 	var ofClients []string
@@ -78,21 +76,23 @@ func (w *Workload) Options(runs int) walk.Options {
 // are rare, it makes up to ten times as many runs for them.
 func simulate(t *testing.T, w Workload, runs int, reaches ...string) {
 	t.Helper()
-	require.NoError(t, w.Check())
+	noError(t, w.Check())
 	options, missing := w.Options(runs), slices.Clone(reaches)
 	for range 10 {
 		totals, err := walk.Many(t.Context(), func() *explore.System {
 			s, _ := w.System() // the workload is valid
 			return s
 		}, options)
-		require.NoError(t, err)
+		noError(t, err)
 		if v := totals.Violation; v != nil {
 			for _, step := range v.Run.Transitions[max(0, len(v.Run.Transitions)-20):] {
 				t.Log(step)
 			}
 			t.Fatalf("seed %d: %v", options.Seed+uint64(totals.Runs), v)
 		}
-		require.Positive(t, totals.Faults.Total())
+		if totals.Faults.Total() == 0 {
+			t.Fatal("no fault was injected")
+		}
 		missing = slices.DeleteFunc(missing, func(s string) bool { return !slices.Contains(totals.Unreached(), s) })
 		if len(missing) == 0 {
 			return
@@ -107,19 +107,26 @@ func refusals(t *testing.T, log replog.Protocol) {
 	t.Helper()
 	var out machine.Output
 	node := log.Recover(1, log.Empty(1), &out).(replog.Node)
-	leader, _ := node.Reign()
-	require.Zero(t, leader)
+	if leader, _ := node.Reign(); leader != 0 {
+		t.Fatalf("a new node reports leader %d, expected none", leader)
+	}
 	before := node.AppendTo(nil)
 	ops := []machine.Op{log.Propose("x"), log.ReadIndex(), log.TransferLeadership(2), log.TakeSnapshot(machine.Blob{Index: 1, Size: 1})}
 	if c, ok := log.(replog.Changeable); ok {
 		ops = append(ops, c.Change(replog.Voters(1, 2)))
 	}
 	for _, op := range ops {
-		require.Error(t, node.Check(op), "%v", op)
+		if node.Check(op) == nil {
+			t.Fatalf("Check accepts %v without a leader", op)
+		}
 		out.Reset()
 		node.Step(machine.Request{ID: 1, Op: op}, &out)
-		require.True(t, out.Empty(), "%v leads to %+v", op, out)
-		require.Equal(t, before, node.AppendTo(nil), "%v changes the node", op)
+		if !out.Empty() {
+			t.Fatalf("%v leads to %+v", op, out)
+		}
+		if !slices.Equal(before, node.AppendTo(nil)) {
+			t.Fatalf("%v changes the node", op)
+		}
 	}
 }
 
@@ -130,15 +137,28 @@ func seeded(t *testing.T, log replog.Protocol) {
 	storage := log.Empty(1)
 	for _, r := range log.Seed(snapshot, 5) {
 		decoded, err := log.Codec().DecodeRecord(r.AppendTo(nil))
-		require.NoError(t, err)
-		require.NoError(t, storage.Add(decoded))
+		noError(t, err)
+		noError(t, storage.Add(decoded))
 	}
 	var out machine.Output
 	node := log.Recover(1, storage, &out).(replog.Node)
-	require.Len(t, out.Applies, 1)
-	require.Equal(t, snapshot, out.Applies[0].Command.(replog.Restored).Restored())
+	if len(out.Applies) != 1 || out.Applies[0].Command.(replog.Restored).Restored() != snapshot {
+		t.Fatalf("recovery applies %+v, expected only the snapshot %+v", out.Applies, snapshot)
+	}
 	s := node.State()
-	require.Equal(t, snapshot, s.Snapshot)
-	require.Equal(t, []uint64{7, 7, 5}, []uint64{s.Committed, s.Last, s.LastTerm})
-	require.GreaterOrEqual(t, s.Term, uint64(5))
+	if s.Snapshot != snapshot {
+		t.Fatalf("the node has the snapshot %+v, expected %+v", s.Snapshot, snapshot)
+	}
+	if s.Committed != 7 || s.Last != 7 || s.LastTerm != 5 || s.Term < 5 {
+		t.Fatalf("the state is %+v, expected Committed 7, Last 7, LastTerm 5 and a Term of at least 5", s)
+	}
+}
+
+// noError ends the test if err is not nil. This package does without testify,
+// which every build of the tenet command would otherwise compile.
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }
