@@ -56,7 +56,8 @@ of protocols by checks. Failures are always printed in full. The checks:
 
 The name cluster selects the deterministic simulation of whole nodes. Naming a
 protocol also selects its parts: kv has eventual, causal and shard, and twopc has
-paxoscommit. Progress goes to standard error.
+paxoscommit. Large models run only with --deep, and a few of medium size only with
+--deep or --only. Progress goes to standard error.
 
 Exit codes: 0 all checks that ran hold, 1 violated, 2 usage error, 3 undecided or
 interrupted.`,
@@ -139,8 +140,9 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 	case deep:
 		return nil, fmt.Errorf("--only %q matches only large models: add --deep", f.only)
 	}
+	selectable := evidence.Options{Deep: f.deep, Only: func(string) bool { return true }}
 	return nil, fmt.Errorf("--only %q matches no check: %s has %s",
-		f.only, meant.Name, strings.Join(checksOf(meant, evidence.Options{Deep: f.deep}), ", "))
+		f.only, meant.Name, strings.Join(checksOf(meant, selectable), ", "))
 }
 
 func (f *verifyFlags) run(command *cobra.Command, args []string) error {
@@ -194,8 +196,8 @@ type verification struct {
 }
 
 // start starts to verify the protocols, in order. One protocol often waits for
-// its processes or uses one core, so two run at a time, unless large models need
-// the memory.
+// its processes or uses one core, so three run at a time, unless large models
+// need the memory.
 func start(ctx context.Context, chosen []*evidence.Protocol, o evidence.Options, progress *verifyProgress) []*verification {
 	const maxChecks = 1024 // with more, a protocol waits until its results are read
 	all, turns := make([]*verification, len(chosen)), make(chan *verification, len(chosen))
@@ -217,6 +219,7 @@ func start(ctx context.Context, chosen []*evidence.Protocol, o evidence.Options,
 	}
 	go worker()
 	if !o.Deep {
+		go worker()
 		go worker()
 	}
 	return all

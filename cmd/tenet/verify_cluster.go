@@ -28,7 +28,7 @@ func checksOf(p *evidence.Protocol, o evidence.Options) (names []string) {
 }
 
 // The runs of each system in tenet verify, and with --deep.
-const quickClusterRuns, deepClusterRuns = 4, 2000
+const quickClusterRuns, deepClusterRuns = 2, 2000
 
 // runChecks runs the selected checks.
 func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options) *evidence.Ladder {
@@ -44,7 +44,7 @@ func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options) *e
 		if o.Deep {
 			s.Runs = max(deepClusterRuns/o.Shorten, 1)
 		}
-		if system == systems.Placement { // its runs have several times as many groups
+		if o.Deep && system == systems.Placement { // its runs have several times as many groups
 			s.Runs = max(s.Runs/2, 1)
 		}
 		begun := time.Now()

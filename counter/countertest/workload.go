@@ -30,9 +30,9 @@ func Workload(nodes, clients, retiring int, bounded bool) Config {
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol, for three nodes.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(counter.NewProtocol(counter.Config{Nodes: []machine.NodeID{1, 2, 3}})).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(counter.NewProtocol(counter.Config{Nodes: []machine.NodeID{1, 2, 3}}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 5 * time.Millisecond

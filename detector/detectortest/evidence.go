@@ -90,6 +90,6 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 }
 
 // timing says how long timers run in simulations.
-func timing(t machine.Timer) (least, most time.Duration) {
-	return bounds.Must(detector.New(detector.Config{Interval: simulatedInterval})).Timeout(t)
-}
+func timing(t machine.Timer) (least, most time.Duration) { return timed.Timeout(t) }
+
+var timed = bounds.Must(detector.New(detector.Config{Interval: simulatedInterval}))

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -87,10 +88,21 @@ func (p *Protocol) selected(o *Options, check string) bool {
 	return o.Only == nil || o.Only(p.Name+"/"+check)
 }
 
+// includes reports whether a model belongs to the tier that the options select.
+func (p *Protocol) includes(o *Options, m *Model) bool {
+	switch {
+	case o.Deep:
+		return true
+	case m.Deep:
+		return false
+	}
+	return o.Only != nil || !slices.Contains(p.OnRequest, m.Name)
+}
+
 // searched returns the models within the bounds of the options.
 func (p *Protocol) searched(o *Options) (models []*Model) {
 	for i := range p.Models {
-		if m := &p.Models[i]; (o.Deep || !m.Deep) && (!m.CodeOnly || m.Reduced && !m.Huge || p.Specification.Files == nil) {
+		if m := &p.Models[i]; p.includes(o, m) && (!m.CodeOnly || m.Reduced && !m.Huge || p.Specification.Files == nil) {
 			models = append(models, m)
 		}
 	}

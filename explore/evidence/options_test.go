@@ -2,6 +2,7 @@ package evidence_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -62,4 +63,24 @@ func TestOnlyRunsWhatChecksLists(t *testing.T) {
 func TestAllSchedulesAreRun(t *testing.T) {
 	l := threeModels().Climb(t.Context(), evidence.Options{Deep: true, Shorten: 2, Only: func(name string) bool { return name == "toy/schedules" }})
 	require.Contains(t, l.Rungs[len(l.Rungs)-1].Result, "35 random schedules of 2 models")
+}
+
+func TestModelsOnRequest(t *testing.T) {
+	p := threeModels()
+	p.OnRequest, p.Simulated.Runs = []string{"N"}, nil
+	for _, c := range []struct {
+		options   evidence.Options
+		listed    bool
+		schedules string
+	}{
+		{evidence.Options{}, false, "7 random schedules of M,"},
+		{evidence.Options{Only: func(string) bool { return true }}, true, "7 random schedules of 2 models"},
+		{evidence.Options{Deep: true, Shorten: 10}, true, "7 random schedules of 2 models"},
+	} {
+		require.Equal(t, c.listed, slices.Contains(p.Checks(c.options), "toy/N"))
+		rungs := p.Climb(t.Context(), c.options).Rungs
+		require.Equal(t, c.listed, slices.ContainsFunc(rungs, func(r evidence.Rung) bool { return r.Model == "N" }))
+		at := slices.IndexFunc(rungs, func(r evidence.Rung) bool { return r.Name == "schedules" })
+		require.Contains(t, rungs[at].Result, c.schedules)
+	}
 }

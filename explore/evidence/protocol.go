@@ -35,6 +35,10 @@ type Protocol struct {
 	// Models are the bounded systems in which the code is compared with the
 	// specification.
 	Models []Model
+	// OnRequest names models that take several seconds. Climb skips them unless
+	// Options.Deep or Options.Only is set. Unlike Deep models, they have their
+	// share of the random schedules then.
+	OnRequest []string
 	// Rules are the modules of proved rules against which the code is checked.
 	Rules []Rules
 	// Explored defines the flags that select a system to search, as an

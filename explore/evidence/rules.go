@@ -157,7 +157,7 @@ func (c *climb) rules(ctx context.Context) {
 		t, begin := &c.Rules[i], time.Now()
 		var models []*Model
 		for i := range c.Models {
-			if m := &c.Models[i]; c.Deep && !m.Huge || !m.Deep && !slices.Contains(t.Deep, m.Name) {
+			if m := &c.Models[i]; c.Deep && !m.Huge || !m.Deep && c.includes(&c.Options, m) && !slices.Contains(t.Deep, m.Name) {
 				models = append(models, m)
 			}
 		}

@@ -42,7 +42,7 @@ func (c *climb) draw(ctx context.Context, m *run) {
 	if m.system.Abstraction != nil {
 		m.system.Abstraction = m.system.Abstraction.Remembering()
 	}
-	d := &drawing{model: m, seed: c.Seed, next: len(c.drawn.models), stride: len(slices.DeleteFunc(c.searched(&Options{}), func(m *Model) bool { return !m.isDrawn() })), count: count}
+	d := &drawing{model: m, seed: c.Seed, next: len(c.drawn.models), stride: len(slices.DeleteFunc(c.searched(&c.Options), func(m *Model) bool { return !m.isDrawn() })), count: count}
 	d.progress = func(n int) { c.Say("schedules: %s of %s", digits.Grouped(before+n), digits.Grouped(count)) }
 	if v := d.run(ctx); v != nil {
 		c.drawn.violated = &Rung{Rung: 3, Name: rungNames[3]}

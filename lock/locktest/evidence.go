@@ -25,6 +25,7 @@ func Evidence() *evidence.Protocol {
 			Large: []string{"MCClocks"},
 		},
 		Explored:  bounds.Systems(exploredFlags),
+		OnRequest: []string{"MCWrite"},
 		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
 		Simulated: evidence.Simulated{Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond},
 		Rules:     provedRules(),

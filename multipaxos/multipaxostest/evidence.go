@@ -136,6 +136,6 @@ const electionTimeout = 200 * time.Millisecond
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(Dense(1, 1)).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(Dense(1, 1))

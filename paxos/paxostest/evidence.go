@@ -34,6 +34,7 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Explored:  bounds.Systems(exploredFlags),
+		OnRequest: []string{"MCOnePromise", "MCOvertaking", "MCLostDisk"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
@@ -123,9 +124,9 @@ func Workload(acceptors, proposers, clients int) Config {
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(paxos.New(paxos.Config{Acceptors: bounds.Must(quorum.Majority(1)), Proposers: []machine.NodeID{2}})).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(paxos.New(paxos.Config{Acceptors: bounds.Must(quorum.Majority(1)), Proposers: []machine.NodeID{2}}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 5 * time.Millisecond

@@ -28,6 +28,7 @@ func provedRules() []evidence.Rules {
 	return []evidence.Rules{{
 		Tie:     rules.Tie{Files: spec.Files, Module: "raft/RaftRules.tla", Bind: binder(false)},
 		Runs:    []evidence.Simulation{run("--nodes=5"), run("--nodes=7", "--pre-vote=false", "--check-quorum=false")},
+		Deep:    []string{"shipped", "leader-change"},
 		Outside: outside,
 	}, {
 		Tie:     rules.Tie{Files: spec.Files, Module: "raft/JointRules.tla", Next: "JointNext", Bind: binder(true)},

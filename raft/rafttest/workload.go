@@ -141,9 +141,9 @@ const electionTimeout = 200 * time.Millisecond
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the protocol's own, with an election timeout of 200 ms.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(raft.New(raft.Config{Voters: First(1), ElectionTimeout: electionTimeout})).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(raft.New(raft.Config{Voters: First(1), ElectionTimeout: electionTimeout}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 2 * time.Millisecond

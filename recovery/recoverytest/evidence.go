@@ -25,6 +25,7 @@ func Evidence() *evidence.Protocol {
 			Large: []string{"MCRivals", "MCLease", "MCReplay", "MCLocal"},
 		},
 		Explored:  bounds.Systems(exploredFlags),
+		OnRequest: []string{"MCLease"},
 		Schedules: evidence.Amount{Default: 24, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: timing, AskEvery: time.Millisecond,

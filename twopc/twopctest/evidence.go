@@ -19,6 +19,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:         bounds.Bind(System, Workload(2, 2, 1)),
 		Specification: evidence.Specification{Files: spec.Files, Folder: "twopc", Library: "abstract", Liveness: []string{"MCLiveness"}},
 		Explored:      bounds.Systems(exploredFlags),
+		OnRequest:     []string{"MCOneTransaction", "MCTwoTransactions"},
 		Schedules:     evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,

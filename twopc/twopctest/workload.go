@@ -34,9 +34,9 @@ func Workload(clients, participants, coordinators int) Config {
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations: the defaults of the protocol.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1}})).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1}}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 2 * time.Millisecond

@@ -50,9 +50,9 @@ func Workload(nodes, sessions, operations int) Config {
 
 // Timing returns the shortest and the longest time for which a timer runs in
 // simulations. Nodes have little patience, so that they give up transfers.
-func Timing(timer machine.Timer) (least, most time.Duration) {
-	return bounds.Must(causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1, 2, 3}, Patience: 300 * time.Millisecond})).Timeout(timer)
-}
+func Timing(timer machine.Timer) (least, most time.Duration) { return timed.Timeout(timer) }
+
+var timed = bounds.Must(causal.NewProtocol(causal.Config{Nodes: []machine.NodeID{1, 2, 3}, Patience: 300 * time.Millisecond}))
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = time.Millisecond
