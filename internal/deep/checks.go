@@ -63,7 +63,7 @@ func (c *catalog) checks() ([]check, error) {
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
-		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), c.otherSystems(), c.benchmarks(),
+		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), otherSystems(), c.benchmarks(),
 	), nil
 }
 
@@ -294,15 +294,9 @@ func (c *catalog) fuzzTargets() (all []check) {
 }
 
 // otherSystems compiles what the section cross of .ci/run type-checks.
-func (c *catalog) otherSystems() (all []check) {
-	inputs := []input{files(".ci/cross")}
-	for _, dir := range c.packages {
-		if !isBenchmark(dir) {
-			inputs = append(inputs, code(dir))
-		}
-	}
+func otherSystems() (all []check) {
 	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
-		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: inputs})
+		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: []input{everything}})
 	}
 	return all
 }

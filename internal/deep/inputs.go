@@ -48,7 +48,7 @@ func tlaModule(file string) input { return input{tlaKind, file} }
 var (
 	// markdown is all pages. They belong to no other input.
 	markdown = files("*.md")
-	// everything is the input of tests that read from the root of the checkout.
+	// everything is the input of checks that read the whole checkout.
 	everything = files(".")
 )
 

@@ -30,32 +30,37 @@ func (d *tier) sweep(checks []check) []check {
 	return due
 }
 
-// affected returns the checks that depend on one of the files, those closest to
-// a file first. At each distance the kinds take turns, shortest first, so that
-// a budget is not spent on one kind.
+// remote is the distance of a check that depends on a file only because it
+// depends on everything.
+const remote = math.MaxInt
+
+// affected returns the checks that depend on one of the files. The kinds take
+// turns, so that a budget is not spent on one of them. Within a kind, the checks
+// closest to a file come first, and then the shortest. Remote checks come last.
 func (d *tier) affected(checks []check, changed []string) []check {
 	distance := d.distances(checks, changed)
 	all := keep(checks, func(c *check) bool {
 		_, depends := distance[c.name]
 		return depends
 	})
-	slices.SortStableFunc(all, func(a, b check) int { return cmp.Compare(d.seconds(&a), d.seconds(&b)) })
-
-	type queue struct {
-		kind     string
-		distance int
+	sortBy := func(rank map[string]int) {
+		slices.SortStableFunc(all, func(a, b check) int {
+			return cmp.Or(cmp.Compare(rank[a.name], rank[b.name]), cmp.Compare(d.seconds(&a), d.seconds(&b)))
+		})
 	}
-	turn, taken := map[string]int{}, map[queue]int{}
+	sortBy(distance)
+
+	turn, taken := map[string]int{}, map[string]int{}
 	for i := range all {
 		name := all[i].name
 		kind, _, _ := strings.Cut(name, "/")
-		q := queue{kind, distance[name]}
-		turn[name] = taken[q]
-		taken[q]++
+		turn[name] = taken[kind]
+		taken[kind]++
+		if distance[name] == remote {
+			turn[name] = remote
+		}
 	}
-	slices.SortStableFunc(all, func(a, b check) int {
-		return cmp.Or(cmp.Compare(distance[a.name], distance[b.name]), cmp.Compare(turn[a.name], turn[b.name]))
-	})
+	sortBy(turn)
 	return all
 }
 
@@ -72,8 +77,8 @@ func (d *tier) distances(checks []check, changed []string) map[string]int {
 	for i := range checks {
 		var found []int
 		for in, distance := range d.closure(&checks[i]) {
-			if in == everything { // such a check is not close to any file
-				distance = math.MaxInt
+			if in == everything {
+				distance = remote
 			}
 			if touched[in] {
 				found = append(found, distance)

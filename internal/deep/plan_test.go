@@ -81,7 +81,7 @@ func TestChoose(t *testing.T) {
 		{flags: "-slice 7", want: "b/unrecorded"},
 		{flags: "-stale", want: "c/new c/failed b/unrecorded b/old a/recent"},
 		{changed: "lib/lib.go", want: "a/current b/old a/partial a/recent b/unrecorded"},
-		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "b/old a/recent b/unrecorded"},
+		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "a/recent b/old b/unrecorded"},
 		{changed: "lib/lib_test.go\nlibs/lib.go", want: "b/unrecorded"},
 		{changed: "lib/README.md\n" + resultsFile},
 		{changed: "\n"},
