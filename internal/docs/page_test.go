@@ -24,6 +24,7 @@ type block struct{ info, text string }
 
 func parse(path, text string) page {
 	p, fence := page{path: path}, ""
+	var prose strings.Builder
 	for line := range strings.Lines(text) {
 		trimmed := strings.TrimSpace(line)
 		switch {
@@ -32,13 +33,14 @@ func parse(path, text string) page {
 			fence = strings.TrimSuffix(trimmed, info)
 			p.blocks = append(p.blocks, block{info: info})
 		case fence == "":
-			p.prose += line
+			prose.WriteString(line)
 		case trimmed == fence:
 			fence = ""
 		default:
 			p.blocks[len(p.blocks)-1].text += line
 		}
 	}
+	p.prose = prose.String()
 	return p
 }
 

@@ -26,7 +26,10 @@ func (p page) anchors() (all []string) {
 }
 
 func TestLinks(t *testing.T) {
-	pages := files(t, ".md")
+	anchors := map[string][]string{}
+	for file, text := range files(t, ".md") {
+		anchors[file] = parse(file, text).anchors()
+	}
 	check(t, func(p page) (faults []string) {
 		for _, l := range link.FindAllStringSubmatch(inlineCode.ReplaceAllString(p.prose, ""), -1) {
 			target := p.path
@@ -37,7 +40,7 @@ func TestLinks(t *testing.T) {
 			}
 			if _, err := os.Stat(path.Join(root, target)); err != nil {
 				faults = append(faults, "no such file: "+l[0])
-			} else if l[2] != "" && !slices.Contains(parse(target, pages[target]).anchors(), l[2]) {
+			} else if l[2] != "" && !slices.Contains(anchors[target], l[2]) {
 				faults = append(faults, "no such heading: "+l[0])
 			}
 		}
