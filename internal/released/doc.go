@@ -1,32 +1,40 @@
-// Package released checks compatibility with the released commits 5532a5b and
-// 20c9781, for Tenet's own tests.
+// Package released checks compatibility with the released commits 5532a5b,
+// 20c9781 and d16ed477, for Tenet's own tests.
 //
 // # Fixtures
 //
-// The files in testdata were written by 5532a5b, those in testdata/20c9781 by
-// 20c9781. Every later version must read all of them. If a test fails, fix the
-// code, not the fixture.
+// The files in testdata were written by 5532a5b, and those in testdata/RELEASE
+// by that release. Every later version must read all of them. If a test fails,
+// fix the code, not the fixture.
 //
-// Each zip file has the data directories of three nodes, with one set of writes
-// in the snapshot and another only in the log. The tests start the service on a
-// copy, print its state, write more, restart it, and print the state again. The
-// transcript must equal the text file that 20c9781 produced in the same way.
-// The data directory of tenet-kv is that of the kv service.
+// The zip file of a service has the data directories of a cluster, with one set
+// of writes in the snapshot and another only in the log. The tests start the
+// service on a copy, print its state, write more, restart it, and print the
+// state again. The transcript must equal the text file that the release produced
+// in the same way. The modules kv/server and replicated/hashicorp have fixtures
+// of their own, which their TestReleasedData opens.
 //
-// These bash commands, run in the repository root, write the fixtures:
+// This command writes a release's fixtures in all modules. It compiles the files
+// in testdata/writer with the code of that release:
 //
-//	old=$(mktemp -d) p=internal/released
-//	git archive 20c9781 | tar -x -C $old
-//	cp $p/{services,transcript,testdata/write}_test.go $old/$p
-//	GOWORK=off go test -C $old ./$p -run TestWrite
-//	cp $old/$p/testdata/20c9781/* $p/testdata/20c9781
+//	go test ./internal/released -run TestWriteFixtures -write d16ed477
 //
-// # Rolling upgrade
+// The bytes differ between runs, because IDs, salts and timeouts are random.
 //
-// TestRollingUpgrade builds testdata/node at 20c9781 and from the checkout, and
-// upgrades three processes one at a time under load. It needs git and that
-// commit, which it exports to the directory tenet in os.UserCacheDir. It runs
-// only on request:
+// # Rolling upgrades
+//
+// TestRollingUpgrade builds tenet-kv and testdata/programs at the releases and
+// from the checkout, and upgrades clusters of processes one node at a time under
+// load. It runs only on request:
 //
 //	go test ./internal/released -run TestRollingUpgrade -upgrade -v
+//
+// Both commands need git and the released commits, which they export to the
+// directory tenet in os.UserCacheDir.
+//
+// # Adding a release
+//
+// Add it to releases_test.go, to TestRollingUpgrade and to each
+// TestReleasedData, and give it a file in each testdata/writer. Services that
+// need its API go into a new file, which the older writers leave out.
 package released

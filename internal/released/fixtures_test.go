@@ -1,58 +1,71 @@
 package released
 
 import (
-	"bytes"
-	"os"
-	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	kvclient "github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// compare checks that a fixture gives the transcript that it gave at the
-// released commit.
-func compare(t *testing.T, f fixture, file string, open func(*env) string) {
-	t.Run(f.name, func(t *testing.T) {
-		t.Parallel()
-		want, err := os.ReadFile(filepath.Join(fixtureDir, file))
-		require.NoError(t, err)
-		synctest.Test(t, func(t *testing.T) { require.Equal(t, string(want), open(newEnv(t, f))) })
-	})
+// deepFixtures combine a service and a log that the quick tier covers separately.
+var deepFixtures = []string{"lock-multipaxos", "cluster-multipaxos", "on-disk-multipaxos", "recovery-consensus"}
+
+// forEach runs a test in virtual time, for the fixtures of all releases whose
+// names have the prefix.
+func forEach(t *testing.T, prefix string, test func(*env)) {
+	found := false
+	for _, r := range releases {
+		for _, f := range r.fixtures {
+			if !strings.HasPrefix(f.name, prefix) {
+				continue
+			}
+			found = true
+			t.Run(r.name+"/"+f.name, func(t *testing.T) {
+				if slices.Contains(deepFixtures, f.name) {
+					sample.Deep(t)
+				}
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) { test(newEnv(t, r.name, f)) })
+			})
+		}
+	}
+	require.True(t, found, "no fixture begins with %q", prefix)
 }
 
-// The fixtures of kv/cluster also resume the session token.
+// Each fixture gives the transcript that it gave at its release. Those of
+// kv/cluster also resume the session token.
 func TestDataDirectories(t *testing.T) {
-	for _, f := range fixtures {
-		compare(t, f, f.name+".txt", (*env).open)
-	}
+	forEach(t, "", func(e *env) { require.Equal(e, e.read(e.name+".txt"), e.open()) })
 }
 
 // The backup was taken on Raft, and restores on both logs.
 func TestBackup(t *testing.T) {
-	for _, f := range fixtures[:2] {
-		compare(t, f, "backup.txt", (*env).openBackup)
-	}
+	forEach(t, "kv-", func(e *env) { require.Equal(e, e.read("backup.txt"), e.openBackup()) })
+}
+
+func TestStoreBackup(t *testing.T) {
+	forEach(t, "placed", func(e *env) { require.Equal(e, e.read("store-backup.txt"), e.openStoreBackup()) })
 }
 
 func TestBackupIsRenumbered(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		e := newEnv(t, fixtures[0])
+	forEach(t, "kv-raft", func(e *env) {
 		c := e.config(1)
 		c.Peers = replicated.Peers{1: peers[1]}
-		backup := must(os.ReadFile(filepath.Join(fixtureDir, "kv.backup")))
-		require.NoError(t, replicated.Restore(c, bytes.NewReader(backup)))
+		require.NoError(e, replicated.Restore(c, strings.NewReader(e.read("kv.backup"))))
 		service := kvclient.NewService()
 		n := must(replicated.Start(e.ctx(), service, c))
-		defer func() { require.NoError(t, n.Close(e.ctx())) }()
+		defer func() { require.NoError(e, n.Close(e.ctx())) }()
 		a := must(kvclient.New(service.At(n)).Get(e.ctx(), kv.Get(kv.Span{End: kv.Last}), 0))
-		require.Greater(t, a.Revision, uint64(time.Now().UnixMicro()))
-		require.NotEmpty(t, a.Results[0].Pairs)
-		require.Contains(t, string(must(os.ReadFile(filepath.Join(fixtureDir, "backup.txt")))), showPairs("key", a))
+		require.Greater(e, a.Revision, uint64(time.Now().UnixMicro()))
+		require.NotEmpty(e, a.Results[0].Pairs)
+		require.Contains(e, e.read("backup.txt"), showPairs("key", a))
 	})
 }

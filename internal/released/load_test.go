@@ -3,9 +3,6 @@ package released
 import (
 	"context"
 	"fmt"
-	"io"
-	"net/http"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -13,70 +10,37 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
-	"github.com/tenet-go/tenet/replicated"
 )
-
-// httpLog is a client.Log at an address and path of a node program.
-type httpLog string
-
-func (l httpLog) Do(ctx context.Context, command string) (string, error) {
-	return l.post(ctx, "/do", command)
-}
-
-func (l httpLog) Query(ctx context.Context, query string) (string, error) {
-	return l.post(ctx, "/query", query)
-}
-
-func (l httpLog) post(ctx context.Context, path, body string) (string, error) {
-	response, err := http.DefaultClient.Do(must(http.NewRequestWithContext(ctx, http.MethodPost, "http://"+string(l)+path, strings.NewReader(body))))
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = response.Body.Close() }()
-	result, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: %s", response.Status, result)
-	}
-	return string(result), err
-}
 
 // load is the clients of a rolling upgrade. Each one alternates between reading
 // a key and writing a unique value to it.
 type load struct {
+	registers    []loadRegister
 	recorder     *history.Recorder
 	rounds       []*atomic.Int64 // with a successful read and write, by client
 	acknowledged sync.Map        // values and their revisions
 	stop         func()
 }
 
-var loadKey = kv.Span{Key: "key"}
-
-// startLoad starts a client on remote, whose session spans the whole upgrade,
-// and two in each process: on its node, and on its version's replicated.Client.
-func startLoad(t *testing.T, remote client.Log, addresses replicated.Peers) *load {
-	logs := []client.Log{remote}
-	for _, id := range addresses.IDs() {
-		logs = append(logs, httpLog(addresses[id]+"/local"), httpLog(addresses[id]+"/remote"))
-	}
+// startLoad starts a client on each register.
+func startLoad(t *testing.T, registers []loadRegister) *load {
 	var clients sync.WaitGroup
 	var stopped atomic.Bool
-	l := &load{recorder: history.NewRecorder(), stop: func() {
+	l := &load{registers: registers, recorder: history.NewRecorder(), stop: func() {
 		stopped.Store(true)
 		clients.Wait()
 	}}
 	t.Cleanup(l.stop)
-	for i, log := range logs {
-		store, record, rounds := client.New(log), l.recorder.Client(), new(atomic.Int64)
+	for i, r := range registers {
+		record, rounds := l.recorder.Client(), new(atomic.Int64)
 		l.rounds = append(l.rounds, rounds)
 		clients.Go(func() {
 			for n := 0; !stopped.Load(); n++ {
-				if l.round(t.Context(), store, record, fmt.Sprintf("%d.%d", i, n)) {
+				if l.round(t.Context(), r, record, fmt.Sprintf("%d.%d", i, n)) {
 					rounds.Add(1)
 				}
 				time.Sleep(5 * time.Millisecond)
@@ -88,27 +52,28 @@ func startLoad(t *testing.T, remote client.Log, addresses replicated.Peers) *loa
 
 // round reads first, so that a node that is down causes few writes with an
 // unknown outcome.
-func (l *load) round(ctx context.Context, store *client.Store, record *history.Client, value string) bool {
+func (l *load) round(ctx context.Context, r loadRegister, record *history.Client, value string) bool {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	record.Invoke("read", history.Nil, history.Nil)
-	a, err := store.Get(ctx, kv.Get(loadKey), 0)
+	old, err := r.read(ctx)
 	switch {
 	case err != nil:
 		record.Fail(history.Nil)
 		return false
-	case len(a.Results[0].Pairs) == 0:
+	case old == "":
 		record.OK(history.Nil)
 	default:
-		record.OK(history.String(a.Results[0].Pairs[0].Value))
+		record.OK(history.String(old))
 	}
 	record.Invoke("write", history.Nil, history.String(value))
-	if a, err = store.Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put(loadKey.Key, value)}}); err != nil {
+	revision, err := r.write(ctx, value)
+	if err != nil {
 		record.Info()
 		return false
 	}
 	record.OK(history.String(value))
-	l.acknowledged.Store(value, a.Revision)
+	l.acknowledged.Store(value, revision)
 	return true
 }
 
@@ -128,9 +93,9 @@ func (l *load) progress(ctx context.Context) error {
 	return nil
 }
 
-// check stops the clients. Their history must be linearizable, and each node
-// must have no write twice, and each acknowledged one at its revision.
-func (l *load) check(t *testing.T, addresses replicated.Peers) {
+// check stops the clients. Their history must be linearizable, and each client
+// must find no write twice, and each acknowledged one at its revision.
+func (l *load) check(t *testing.T) {
 	l.stop()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
@@ -139,22 +104,18 @@ func (l *load) check(t *testing.T, addresses replicated.Peers) {
 	require.Equal(t, engine.Valid, verdict.Outcome, "%+v", verdict)
 
 	writes := 0
-	for id, address := range addresses {
-		store := client.New(httpLog(address + "/local"))
-		last := must(store.Get(ctx, kv.Get(loadKey), 0)).Revision
+	for i, r := range l.registers {
+		values, err := r.writes(ctx)
+		require.NoError(t, err)
 		revisions := map[any]uint64{}
-		for change, err := range store.Watch(ctx, loadKey, 2) {
-			require.NoError(t, err)
-			value := change.Pairs[0].Value
-			require.Zero(t, revisions[value], "node %d applied write %s twice", id, value)
-			if revisions[value] = change.Revision; change.Revision >= last {
-				break
-			}
+		for revision, value := range values {
+			require.Zero(t, revisions[value], "client %d finds write %s twice", i, value)
+			revisions[value] = revision
 		}
 		for value, revision := range l.acknowledged.Range {
-			require.Equal(t, revision, revisions[value], "the revision of write %s at node %d", value, id)
+			require.Equal(t, revision, revisions[value], "the revision of write %s for client %d", value, i)
 		}
 		writes = len(revisions)
 	}
-	t.Logf("%d operations are linearizable; all nodes have %d writes, none lost or doubled", len(h.Operations), writes)
+	t.Logf("%d operations are linearizable; all clients find %d writes, none lost or doubled", len(h.Operations), writes)
 }

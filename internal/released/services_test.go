@@ -44,13 +44,14 @@ func (e *env) agree(show func(i int) string) {
 	e.printf("%s", strings.TrimSpace(first))
 }
 
-// replicate starts an application. write calls do for each command, and show
-// returns the state as text.
-func replicate[A rsm.StateMachine](e *env, newApp func() A, write func(p phase, do func(string) string), show func(A) string) service {
+// replicate starts an application. newApp gets the node ID, or 0 for a copy
+// that belongs to no node. write calls do for each command, and show returns the
+// state as text.
+func replicate[A rsm.StateMachine](e *env, newApp func(machine.NodeID) A, write func(p phase, do func(string) string), show func(A) string) service {
 	var nodes []*replicated.Node
 	var apps []A
 	for _, id := range peers.IDs() {
-		app := newApp()
+		app := newApp(id)
 		n := must(replicated.Start(e.ctx(), app, e.config(id)))
 		e.stops = append(e.stops, func() error { return n.Close(e.ctx()) })
 		nodes, apps = append(nodes, n), append(apps, app)
@@ -77,7 +78,7 @@ func replicate[A rsm.StateMachine](e *env, newApp func() A, write func(p phase, 
 				for _, m := range nodes[i].Members() {
 					text += fmt.Sprintln("member", m.ID, m.Kind, m.Address)
 				}
-				return text + retries(e, nodes[i], newApp())
+				return text + retries(e, nodes[i], newApp(0))
 			})
 		},
 	}
@@ -140,7 +141,7 @@ func startKV(e *env) service {
 			require.NoError(e, must(kv.DecodeAnswer(do(command.Encode()))).Err())
 		}
 	}
-	return replicate(e, func() storedKV { return storedKV{kvclient.NewService()} }, write, func(service storedKV) (text string) {
+	return replicate(e, func(machine.NodeID) storedKV { return storedKV{kvclient.NewService()} }, write, func(service storedKV) (text string) {
 		service.View(func(s *kv.State) {
 			tick, _ := s.Time()
 			text = fmt.Sprintln("revision", s.Revision(), "compacted", s.Compacted(), "tick", tick, "limits", s.Limits().Total, s.Limits().History)
@@ -168,7 +169,7 @@ func startLock(e *env) service {
 		require.Equal(e, lock.Done, call(lock.Release{Session: session, Request: 1}).Outcome)
 		require.Equal(e, lock.Done, call(lock.Renew{Session: session}).Outcome)
 	}
-	return replicate(e, func() storedLocks { return storedLocks{lockclient.NewService()} }, write, func(s storedLocks) string {
+	return replicate(e, func(machine.NodeID) storedLocks { return storedLocks{lockclient.NewService()} }, write, func(s storedLocks) string {
 		state := s.State()
 		text := fmt.Sprintln("tick", state.Tick, "last number", state.Last)
 		for _, session := range state.Sessions {
@@ -196,6 +197,13 @@ func startCluster(e *env) service {
 		e.stops = append(e.stops, func() error { return s.Close(e.ctx()) })
 		stores, nodes = append(stores, s), append(nodes, s.Shards().Nodes()...)
 	}
+	s := storeService(e, stores)
+	s.nodes = nodes
+	return s
+}
+
+// storeService uses the keys of all consistency levels in one session.
+func storeService(e *env, stores []*cluster.Store) service {
 	var session kv.Session
 	require.NoError(e, session.Resume(e.token))
 	ctx := func() context.Context { return kv.WithSession(e.ctx(), &session) }
@@ -205,7 +213,6 @@ func startCluster(e *env) service {
 		}))
 	}
 	return service{
-		nodes: nodes,
 		write: func(p phase) {
 			s, name := stores[p-1], p.String()
 			put(s, name)

@@ -1,7 +1,7 @@
 package released
 
-// This file and services_test.go also run at the released commit, when the
-// fixtures are written. They must use only the API of that commit.
+// This file and services_test.go also run at each release, when its fixtures
+// are written. They must use only the API of commit 20c9781.
 
 import (
 	"archive/zip"
@@ -19,15 +19,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-const fixtureDir = "testdata/20c9781"
-
-// A fixture is an archive with the data directories of three nodes.
+// A fixture is an archive with the data directories of a cluster.
 type fixture struct {
 	name  string
 	start func(*env) service
@@ -37,6 +36,7 @@ type fixture struct {
 	compacted bool
 }
 
+// fixtures are written by every release since 20c9781.
 var fixtures = []fixture{
 	{"kv-raft", startKV, replicated.Raft, true},
 	{"kv-multipaxos", startKV, replicated.MultiPaxos, true},
@@ -71,6 +71,9 @@ type service struct {
 	write func(phase)
 	pad   func() // makes the logs grow
 	dump  func() // prints the state
+	// check, unless it is nil, asserts what is special about the fixture. It is
+	// called before the first election.
+	check func()
 }
 
 // env runs services on real data directories and a simulated network. It must
@@ -78,11 +81,14 @@ type service struct {
 type env struct {
 	*testing.T
 	fixture
+	release                     string // the commit that wrote the fixture
 	dir                         string
 	snapshotBytes, segmentBytes int64
 	writing                     phase // of the fixture, 0 when it is read
+	restarted                   bool  // after the writes of the phase afterOpen
 
 	network   *transporttest.Net
+	disks     map[machine.NodeID]disk.Folder // replace data directories
 	stops     []func() error
 	out       strings.Builder
 	token     string   // of a kv.Session
@@ -91,9 +97,14 @@ type env struct {
 
 var peers = replicated.Peers{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"}
 
-func newEnv(t *testing.T, f fixture) *env {
-	return &env{T: t, fixture: f, dir: t.TempDir(), segmentBytes: 64 << 10, network: transporttest.New(1)}
+func newEnv(t *testing.T, release string, f fixture) *env {
+	return &env{T: t, fixture: f, release: release, dir: t.TempDir(), segmentBytes: 64 << 10, network: transporttest.New(1)}
 }
+
+// path returns the path of one of the release's files.
+func (e *env) path(name string) string { return filepath.Join("testdata", e.release, name) }
+
+func (e *env) read(name string) string { return string(must(os.ReadFile(e.path(name)))) }
 
 func (e *env) printf(format string, args ...any) { fmt.Fprintf(&e.out, format+"\n", args...) }
 
@@ -109,7 +120,7 @@ func (e *env) config(id machine.NodeID) replicated.Config {
 	name := fmt.Sprint("node", id)
 	return replicated.Config{
 		ID: id, Dir: filepath.Join(e.dir, name), Peers: peers, Log: e.log, Network: e.network.Host(name),
-		SnapshotBytes: e.snapshotBytes, SegmentBytes: e.segmentBytes,
+		SnapshotBytes: e.snapshotBytes, SegmentBytes: e.segmentBytes, Folder: e.disks[id],
 	}
 }
 
@@ -146,16 +157,24 @@ func (e *env) run(f func(service)) {
 // settle lets all nodes catch up.
 func settle() { time.Sleep(5 * time.Second) }
 
-// open unpacks the fixture, and checks that it has snapshots and log tails.
-// It returns the transcript.
-func (e *env) open() string {
-	archive, err := zip.OpenReader(filepath.Join(fixtureDir, e.name+".zip"))
+func (e *env) unpack(file string) {
+	archive, err := zip.OpenReader(file)
 	require.NoError(e, err)
 	require.NoError(e, os.CopyFS(e.dir, archive))
 	require.NoError(e, archive.Close())
+}
+
+// open unpacks the fixture, and checks that it has snapshots and log tails.
+// It returns the transcript.
+func (e *env) open() string {
+	e.unpack(e.path(e.name + ".zip"))
+	e.token = strings.TrimSpace(e.read("session.token"))
 	for _, id := range peers.IDs() {
 		segments := e.segments(id)
 		require.NotEmpty(e, segments)
+		if e.name == "paxoscommit" && id == 3 {
+			continue // it stopped after the first write
+		}
 		require.Equal(e, e.compacted, filepath.Base(segments[0]) != "00000001.wal", "the log of node %d is compacted", id)
 	}
 	return e.transcript(func(s replicated.Status) {
@@ -170,7 +189,7 @@ func (e *env) segments(id machine.NodeID) []string {
 
 // openBackup restores the backup, and returns the transcript.
 func (e *env) openBackup() string {
-	backup := string(must(os.ReadFile(filepath.Join(fixtureDir, "kv.backup"))))
+	backup := e.read("kv.backup")
 	info := must(replicated.CheckBackup(strings.NewReader(backup)))
 	e.printf("backup of %s, group %d, index %d, term %d, origin %s", info.Cluster, info.Group, info.Index, info.Term, info.Origin)
 	for _, id := range peers.IDs() {
@@ -183,10 +202,12 @@ func (e *env) openBackup() string {
 // again. It calls check for each replicated log before the first election.
 func (e *env) transcript(check func(replicated.Status)) string {
 	time.Sleep(10 * time.Minute) // virtual clocks start at the same time in each run
-	e.token = strings.TrimSpace(string(must(os.ReadFile(filepath.Join(fixtureDir, "session.token")))))
 	e.run(func(s service) {
 		for _, n := range s.nodes {
 			check(must(n.Status()))
+		}
+		if s.check != nil {
+			s.check()
 		}
 		settle()
 		e.printf("# opened")
@@ -195,6 +216,7 @@ func (e *env) transcript(check func(replicated.Status)) string {
 		s.write(afterOpen)
 		settle()
 	})
+	e.restarted = true
 	e.run(func(s service) {
 		settle()
 		e.printf("# restarted")

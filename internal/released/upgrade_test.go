@@ -1,270 +1,257 @@
 package released
 
 import (
-	"archive/zip"
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-var upgrade = flag.Bool("upgrade", false, "run TestRollingUpgrade, which needs git and builds the released commit")
-
-const (
-	release = "20c9781858779bb43e62259d94118f27bdbd3abb"
-	// timeout bounds each wait. Only a failing test waits that long.
-	timeout = 2 * time.Minute
-)
+var upgrade = flag.Bool("upgrade", false, "run TestRollingUpgrade, which needs git and builds the releases")
 
 func TestRollingUpgrade(t *testing.T) {
 	if !*upgrade {
 		t.Skip("run it with: go test ./internal/released -run TestRollingUpgrade -upgrade -v")
 	}
-	root := must(filepath.Abs("../.."))
-	old, current := build(t, "old", export(t, root)), build(t, "new", root)
-	for _, log := range []string{"raft", "multipaxos"} {
-		t.Run(log, func(t *testing.T) {
-			c := startProcesses(t, log, old)
-			c.rotateLeadership()
-			// A restarted node receives a snapshot from one of the other two. So
-			// node 1 gets an old node's, and node 3, still old, a new node's.
-			c.replace(1, current, graceful)
-			c.replace(2, current, kill)
-			c.replace(3, old, kill)
-			c.replace(3, current, graceful)
-			c.load.check(t, c.http)
+	type scenario struct {
+		from release
+		run  func(t *testing.T, old, current program)
+	}
+	for _, c := range []struct {
+		name, module string
+		sources      []string
+		scenarios    []scenario
+	}{
+		{"kv", ".", sources("kv.go"), []scenario{{release20c9781, upgradeKV}, {releaseD16ed477, upgradeKV}}},
+		{"tenet-kv", "kv/server", []string{"./cmd/tenet-kv"}, []scenario{{release20c9781, migrateServer}, {releaseD16ed477, upgradeServer}}},
+		{"placed", ".", sources("store.go"), []scenario{{releaseD16ed477, upgradePlaced}}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			current := checkout.compile(t, c.module, "build", c.sources...)
+			for _, s := range c.scenarios {
+				t.Run(s.from.name, func(t *testing.T) {
+					s.run(t, s.from.export(t).compile(t, c.module, "build", c.sources...), current)
+				})
+			}
 		})
 	}
 }
 
-// export returns a directory with the files of the released commit. Its path is
-// stable, so that the build cache applies.
-func export(t *testing.T, root string) string {
-	git := exec.Command("git", "-C", root, "archive", "--format=zip", "-0", release)
-	git.Stderr = t.Output()
-	archive, err := git.Output()
-	require.NoError(t, err, "cannot export commit %s: install git and use a full clone (git fetch --unshallow)", release)
-	dir := filepath.Join(must(os.UserCacheDir()), "tenet", release)
-	files := must(zip.NewReader(bytes.NewReader(archive), int64(len(archive))))
-	if _, err := os.Stat(dir); err != nil {
-		require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o755))
-		unfinished := must(os.MkdirTemp(filepath.Dir(dir), "export"))
-		require.NoError(t, os.CopyFS(unfinished, files))
-		if err := os.Rename(unfinished, dir); err != nil { // a concurrent run was first
-			require.NoError(t, os.RemoveAll(unfinished))
-		}
+// sources returns the files of a program in testdata/programs.
+func sources(main string) []string {
+	dir := must(filepath.Abs("testdata/programs"))
+	return []string{filepath.Join(dir, main), filepath.Join(dir, "serve.go")}
+}
+
+// replaceWithSnapshots upgrades three nodes. Each restarts when it lags too far
+// to catch up from the log, and receives a snapshot from one of the other two.
+// So node 1 gets an old node's, and node 3, still old, a new node's. own is the
+// number of snapshots that a node loads from its own disk.
+func (c *processes) replaceWithSnapshots(old, current program, own int) {
+	c.rotateLeadership()
+	for _, step := range []struct {
+		id   machine.NodeID
+		stop func(*process) error
+		with program
+	}{{1, graceful, current}, {2, kill, current}, {3, kill, old}, {3, graceful, current}} {
+		c.stop(step.id, step.stop)
+		c.pad(18) // logs keep 16 MiB of entries before a snapshot
+		c.start(step.id, step.with)
+		c.awaitSnapshots(step.id, own+1)
+		c.rotateLeadership()
 	}
-	for _, f := range files.File {
-		if !f.FileInfo().IsDir() {
-			cached, err := os.ReadFile(filepath.Join(dir, f.Name))
-			require.True(t, err == nil && bytes.Equal(cached, must(fs.ReadFile(files, f.Name))), "%s differs from the released file: remove %s", f.Name, dir)
-		}
+}
+
+// replaceEach upgrades the nodes, and kills every second one to stop it. It
+// calls upgraded after each.
+func (c *processes) replaceEach(current program, upgraded func(machine.NodeID)) {
+	c.rotateLeadership()
+	for i, id := range c.peers.IDs() {
+		c.stop(id, []func(*process) error{graceful, kill}[i%2])
+		c.start(id, current)
+		c.rotateLeadership()
+		upgraded(id)
 	}
-	return dir
 }
 
-// A version is the node program, built against a source tree.
-type version struct{ name, tree, program string }
-
-func build(t *testing.T, name, tree string) version {
-	v := version{name, tree, filepath.Join(t.TempDir(), "node.exe")}
-	cmd := exec.Command("go", "build", "-trimpath=false", "-buildvcs=false", "-o", v.program, must(filepath.Abs("testdata/node/main.go")))
-	cmd.Dir = tree
-	cmd.Env = append(cmd.Environ(), "GOWORK=off")
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "build the %s node: %s", name, out)
-	return v
-}
-
-type process struct {
-	version
-	cmd   *exec.Cmd
-	stdin io.Closer
-}
-
-func graceful(p *process) error { return errors.Join(p.stdin.Close(), p.cmd.Wait()) }
-
-func kill(p *process) error {
-	err := p.cmd.Process.Kill()
-	_ = p.cmd.Wait() // reports the signal
-	return err
-}
-
-// processes is a cluster of three node programs under load.
-type processes struct {
-	*testing.T
-	log, dir    string
-	peers, http replicated.Peers
-	running     map[machine.NodeID]*process
-	client      *replicated.Client
-	load        *load
-}
-
-func startProcesses(t *testing.T, log string, v version) *processes {
-	a := must(loopback.Addresses(6))
-	c := &processes{
-		T: t, log: log, dir: t.TempDir(), running: map[machine.NodeID]*process{},
-		peers: replicated.Peers{1: a[0], 2: a[1], 3: a[2]}, http: replicated.Peers{1: a[3], 2: a[4], 3: a[5]},
-	}
-	t.Cleanup(func() {
-		for id, p := range c.running {
-			_ = kill(p) // it may have exited
-			if t.Failed() {
-				t.Logf("output of node %d:\n%s", id, must(os.ReadFile(c.path(id)+".log")))
+// upgradeKV has a client whose session spans the whole upgrade, and two in each
+// process: on its node, and on its version's replicated.Client.
+func upgradeKV(t *testing.T, old, current program) {
+	for _, log := range []string{"raft", "multipaxos"} {
+		t.Run(log, func(t *testing.T) {
+			c := newProcesses(t, 3)
+			c.args = func(id machine.NodeID) []string { return []string{"--log", log, "--http", c.endpoints[id]} }
+			c.startAll(old)
+			registers := []loadRegister{kvRegister{client.New(c.client)}}
+			for _, e := range c.localAndRemote() {
+				registers = append(registers, kvRegister{client.New(e)})
 			}
-		}
-	})
-	for _, id := range c.peers.IDs() {
-		c.start(id, v)
+			c.load = startLoad(t, registers)
+			c.pad(2)
+			c.replaceWithSnapshots(old, current, 1)
+			c.load.check(t)
+		})
 	}
-	c.await("a connection", func(ctx context.Context) (err error) {
-		c.client, err = replicated.Dial(ctx, a[:3], replicated.ClientConfig{})
-		return err
-	})
-	t.Cleanup(func() { _ = c.client.Close() })
-	c.load = startLoad(t, c.client, c.http)
-	c.pad(2)
+}
+
+func (c *processes) localAndRemote() (all []endpoint) {
+	for _, id := range c.peers.IDs() {
+		all = append(all, endpoint(c.endpoints[id]+"/local"), endpoint(c.endpoints[id]+"/remote"))
+	}
+	return all
+}
+
+// servers is a cluster of tenet-kv, with a process that has an etcd client for
+// each server.
+type servers struct {
+	*processes
+	clients []endpoint
+}
+
+func startServers(t *testing.T, old program) servers {
+	etcd := program{"etcd's client", checkout.goCommand(t, "kv/server", "build", sources("etcd.go")...)}
+	c := servers{processes: newProcesses(t, 3)}
+	c.args = func(machine.NodeID) []string { return []string{"serve", "--endpoints", c.endpoints.String()} }
+	c.startAll(old)
+	address := must(loopback.Addresses(1))[0]
+	startProcess(t, etcd, "--http", address, c.endpoints[1], c.endpoints[2], c.endpoints[3])
+	var registers []loadRegister
+	for _, id := range c.peers.IDs() {
+		e := endpoint(address + "/" + c.endpoints[id])
+		c.clients, registers = append(c.clients, e), append(registers, e)
+	}
+	c.load = startLoad(t, registers)
 	return c
 }
 
-func (c *processes) path(id machine.NodeID) string { return filepath.Join(c.dir, fmt.Sprint(id)) }
+// enableAuth makes all clients use one token from then on.
+func (c servers) enableAuth() {
+	c.await("Auth", func(ctx context.Context) error {
+		_, err := c.clients[0].post(ctx, "/enable-auth", "")
+		return err
+	})
+}
 
-// await retries f until it succeeds.
-func (c *processes) await(what string, f func(context.Context) error) {
-	c.Helper()
-	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
-		ctx, cancel := context.WithTimeout(c.Context(), timeout/6)
-		err := f(ctx)
-		cancel()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.Fatalf("timed out waiting for %s: %v", what, err)
-		}
+// check also requires that each server refuses what the user may not do.
+func (c servers) check() {
+	c.load.check(c.T)
+	for _, e := range c.clients {
+		_, err := e.post(c.Context(), "/read-other-key", "")
+		require.ErrorContains(c, err, "permission denied")
 	}
 }
 
-// nodeInfo has the source file from which a process's replicated.Start was
-// compiled, and the number of snapshots that the process has restored.
-type nodeInfo struct {
-	Source   string
-	Restored int
+// upgradeServer upgrades servers on Pebble, with Auth enabled.
+func upgradeServer(t *testing.T, old, current program) {
+	c := startServers(t, old)
+	c.enableAuth()
+	c.replaceWithSnapshots(old, current, 0)
+	c.check()
 }
 
-func (c *processes) info(ctx context.Context, id machine.NodeID) (info nodeInfo, err error) {
-	text, err := httpLog(c.http[id]).post(ctx, "/info", "")
-	if err == nil {
-		err = json.Unmarshal([]byte(text), &info)
+// migrateServer upgrades servers that have neither Pebble nor Auth. Each loads
+// its snapshot into a new database. Auth is enabled afterwards.
+func migrateServer(t *testing.T, old, current program) {
+	c := startServers(t, old)
+	c.await("writes for the snapshots", c.load.progress)
+	c.pad(1)
+	c.replaceEach(current, func(id machine.NodeID) { c.awaitSnapshots(id, 1) })
+	c.enableAuth()
+	c.rotateLeadership()
+	c.check()
+}
+
+// upgradePlaced upgrades four nodes that have each shard on three. Each process
+// has a client on its node, and one on its version's cluster.Client.
+func upgradePlaced(t *testing.T, old, current program) {
+	c := newProcesses(t, 4)
+	c.args = func(id machine.NodeID) []string {
+		return []string{"--replication-factor", "3", "--http", c.endpoints[id]}
 	}
-	return info, err
-}
-
-func (c *processes) status(id machine.NodeID) (s replicated.Status) {
-	c.await("a status", func(ctx context.Context) (err error) {
-		if s, err = replicated.FetchStatus(ctx, c.peers[id], replicated.ClientConfig{}); err == nil && s.Paused {
-			err = errors.New("the node is paused")
-		}
+	c.startAll(old)
+	var admin *cluster.Client
+	c.await("a connection to the store", func(ctx context.Context) (err error) {
+		admin, err = cluster.Dial(ctx, c.addresses(), replicated.ClientConfig{})
 		return err
 	})
-	return s
+	t.Cleanup(func() { _ = admin.Close(t.Context()) })
+	var registers []loadRegister
+	for _, e := range c.localAndRemote() {
+		registers = append(registers, e)
+	}
+	c.load = startLoad(t, registers)
+	var weakKeys []string
+	exercise := func() {
+		c.handOff(admin)
+		weakKeys = c.spreadWeakKeys(weakKeys)
+	}
+	exercise()
+	c.replaceEach(current, func(machine.NodeID) { exercise() })
+	c.load.check(t)
 }
 
-func (c *processes) start(id machine.NodeID, v version) {
-	output := must(os.OpenFile(c.path(id)+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644))
-	cmd := exec.Command(v.program, "-id", fmt.Sprint(id), "-dir", c.path(id), "-peers", c.peers.String(), "-log", c.log, "-http", c.http[id])
-	cmd.Stderr = output
-	stdin := must(cmd.StdinPipe())
-	require.NoError(c, errors.Join(cmd.Start(), output.Close()))
-	c.running[id] = &process{v, cmd, stdin}
-	var info nodeInfo
-	c.await(fmt.Sprint("the start of node ", id), func(ctx context.Context) (err error) {
-		info, err = c.info(ctx, id)
-		return err
+// handOff splits, moves and merges the shard of the load's key "z". Each step
+// must give that key a new shard.
+func (c *processes) handOff(admin *cluster.Client) {
+	owner := func() (last cluster.ShardStatus) {
+		c.await("the map", func(ctx context.Context) error {
+			s, err := cluster.FetchStatus(ctx, c.peers[1], replicated.ClientConfig{})
+			if err != nil {
+				return err
+			}
+			if last = s.Shards[len(s.Shards)-1]; len(last.Nodes) != 3 {
+				return fmt.Errorf("shard %d is on the nodes %v, expected three", last.Number, last.Nodes)
+			}
+			return nil
+		})
+		return last
+	}
+	step := func(what string, do func(context.Context, cluster.ShardStatus) error) {
+		before := owner()
+		c.await(what, func(ctx context.Context) error { return do(ctx, before) })
+		c.await("the result of "+what, func(context.Context) error {
+			if owner().Number == before.Number {
+				return fmt.Errorf("shard %d still has the key", before.Number)
+			}
+			return nil
+		})
+	}
+	step("a split", func(ctx context.Context, _ cluster.ShardStatus) error { return admin.Split(ctx, "y") })
+	step("a move", func(ctx context.Context, s cluster.ShardStatus) error {
+		return admin.Move(ctx, "z", slices.DeleteFunc(c.peers.IDs(), func(id machine.NodeID) bool { return id == s.Nodes[0] })...)
 	})
-	source := filepath.Join(v.tree, "replicated", filepath.Base(info.Source))
-	require.True(c, os.SameFile(must(os.Stat(source)), must(os.Stat(info.Source))), "the %s node was compiled from %s, expected %s", v.name, info.Source, source)
+	step("a merge", func(ctx context.Context, _ cluster.ShardStatus) error { return admin.Merge(ctx, "y") })
+	c.await("operations after the handoffs", c.load.progress)
 }
 
-// pad appends entries of 1 MiB that change nothing, and then more of them until
-// the snapshots of all running nodes cover the first n.
-func (c *processes) pad(n int) {
-	padding := strings.Repeat("\xff", 1<<20)
-	appendOne := func() {
-		c.await("a large entry", func(ctx context.Context) error {
-			_, err := c.client.Do(ctx, padding)
+// spreadWeakKeys writes a causal and an eventual key through each client, waits
+// until all clients read these and the earlier keys, and returns them all.
+func (c *processes) spreadWeakKeys(keys []string) []string {
+	call := func(e endpoint, path, key string) {
+		c.await(fmt.Sprint(e, path, " of ", key), func(ctx context.Context) error {
+			_, err := e.post(ctx, path, key)
 			return err
 		})
 	}
-	for range n {
-		appendOne()
+	for _, e := range c.localAndRemote() {
+		key := fmt.Sprint("key", len(keys))
+		call(e, "/put-weak", key)
+		keys = append(keys, key)
 	}
-	var end uint64
-	for id := range c.running {
-		end = max(end, c.status(id).Committed)
-	}
-	for id := range c.running {
-		c.await(fmt.Sprint("a snapshot at node ", id), func(context.Context) error {
-			if s := c.status(id); s.Snapshot < end {
-				appendOne()
-				return fmt.Errorf("it covers %d of %d entries", s.Snapshot, end)
-			}
-			return nil
-		})
-	}
-}
-
-// replace stops a node while it leads, and starts another version on its data
-// directory when it lags too far to catch up from the log.
-func (c *processes) replace(id machine.NodeID, v version, stop func(*process) error) {
-	c.await("a leadership transfer", func(ctx context.Context) error { return c.client.Transfer(ctx, id) })
-	require.NoError(c, stop(c.running[id]))
-	delete(c.running, id)
-	c.pad(18) // logs keep 16 MiB of entries before a snapshot
-	c.start(id, v)
-	c.await(fmt.Sprint("a snapshot transfer to node ", id), func(ctx context.Context) error {
-		info, err := c.info(ctx, id)
-		if err == nil && info.Restored < 2 {
-			err = fmt.Errorf("it restored %d snapshots, expected its own and the leader's", info.Restored)
+	for _, e := range c.localAndRemote() {
+		for _, key := range keys {
+			call(e, "/check-weak", key)
 		}
-		return err
-	})
-	c.rotateLeadership()
-}
-
-// rotateLeadership lets each node lead for a term in which every client
-// completes writes and reads.
-func (c *processes) rotateLeadership() {
-	for _, id := range c.peers.IDs() {
-		c.await(fmt.Sprint("operations while node ", id, " leads"), func(ctx context.Context) error {
-			if err := c.client.Transfer(ctx, id); err != nil {
-				return err
-			}
-			before := c.status(id)
-			if err := c.load.progress(ctx); err != nil {
-				return err
-			}
-			if after := c.status(id); before.Leader != id || after.Leader != id || after.Term != before.Term {
-				return fmt.Errorf("leadership changed: %v, then %v", before, after)
-			}
-			return nil
-		})
 	}
-	c.Logf("%s %s %s: all clients succeeded under each leader", c.running[1].name, c.running[2].name, c.running[3].name)
+	return keys
 }

@@ -1,38 +1,64 @@
 package released
 
-// This file writes the fixtures. It runs only in an export of the released
-// commit: see doc.go.
+// The files of this directory write the fixtures. TestWriteFixtures compiles
+// them with the code of a release. This one must use only the API of 20c9781.
 
 import (
 	"archive/zip"
 	"bytes"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"testing"
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 )
 
-func TestWrite(t *testing.T) {
-	require.NoError(t, os.Mkdir(fixtureDir, 0o755))
-	each := func(all []fixture, f func(*env)) {
-		for _, fixture := range all {
-			t.Run(fixture.name, func(t *testing.T) {
-				synctest.Test(t, func(t *testing.T) { f(newEnv(t, fixture)) })
-			})
-		}
+func each(t *testing.T, all []fixture, f func(*env)) {
+	for _, fixture := range all {
+		t.Run(fixture.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { f(newEnv(t, thisRelease, fixture)) })
+		})
 	}
-	each(fixtures, write)
-	each(fixtures, func(e *env) { e.save(e.name+".txt", e.open()) })
-	each(fixtures[:1], func(e *env) { e.save("backup.txt", e.openBackup()) })
+}
+
+// writeCommon writes the fixtures that all releases have.
+func writeCommon(t *testing.T) {
+	each(t, fixtures, func(e *env) {
+		write(e, func(s service) {
+			switch e.name {
+			case "kv-raft":
+				var backup bytes.Buffer
+				require.NoError(e, s.nodes[0].Backup(e.ctx(), &backup))
+				e.save("kv.backup", backup.String())
+			case "cluster-raft":
+				e.save("session.token", e.token+"\n")
+			}
+		})
+		e.saveDirectories()
+	})
+	each(t, fixtures, (*env).saveTranscript)
+	each(t, fixtures[:1], func(e *env) { e.save("backup.txt", e.openBackup()) })
 }
 
 func (e *env) save(name, content string) {
-	require.NoError(e, os.WriteFile(filepath.Join(fixtureDir, name), []byte(content), 0o644))
+	require.NoError(e, os.WriteFile(e.path(name), []byte(content), 0o644))
 }
 
-func write(e *env) {
+func (e *env) saveTranscript() { e.save(e.name+".txt", e.open()) }
+
+func (e *env) saveDirectories() { e.saveArchive(e.name+".zip", os.DirFS(e.dir)) }
+
+func (e *env) saveArchive(name string, files fs.FS) {
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	require.NoError(e, w.AddFS(files))
+	require.NoError(e, w.Close())
+	e.save(name, archive.String())
+}
+
+// write fills the data directories, and calls last before the nodes stop.
+func write(e *env, last func(service)) {
 	pad := func(s service) {
 		for range 60 {
 			s.pad()
@@ -74,19 +100,6 @@ func write(e *env) {
 		s.write(inTail)
 		settle()
 		require.Equal(e, before, segments(), "no summary covers the tail")
-		switch e.name {
-		case "kv-raft":
-			var backup bytes.Buffer
-			require.NoError(e, s.nodes[0].Backup(e.ctx(), &backup))
-			e.save("kv.backup", backup.String())
-		case "cluster-raft":
-			e.save("session.token", e.token+"\n")
-		}
+		last(s)
 	})
-
-	var archive bytes.Buffer
-	w := zip.NewWriter(&archive)
-	require.NoError(e, w.AddFS(os.DirFS(e.dir)))
-	require.NoError(e, w.Close())
-	e.save(e.name+".zip", archive.String())
 }

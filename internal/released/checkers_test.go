@@ -1,0 +1,71 @@
+package released
+
+import (
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/sim"
+	"github.com/tenet-go/tenet/internal/sim/systems"
+	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/smt"
+)
+
+// forEachArchive runs a test on the files of each release's archive of that name.
+func forEachArchive(t *testing.T, name string, test func(t *testing.T, dir string)) {
+	files := must(filepath.Glob(filepath.Join("testdata", "*", name)))
+	require.NotEmpty(t, files)
+	for _, file := range files {
+		release := filepath.Base(filepath.Dir(file))
+		t.Run(release, func(t *testing.T) {
+			e := newEnv(t, release, fixture{})
+			e.unpack(file)
+			test(t, e.dir)
+		})
+	}
+}
+
+// A saved certificate proves the saved spec without a new search.
+func TestProofCertificates(t *testing.T) {
+	forEachArchive(t, "proof.zip", func(t *testing.T, dir string) {
+		files := os.DirFS(dir)
+		model, err := tla.Load(files, "Proof.cfg")
+		require.NoError(t, err)
+		certificates, err := smt.ParseCertificates(string(must(fs.ReadFile(files, "Proof.cert"))))
+		require.NoError(t, err)
+		result, err := smt.Prove(t.Context(), model, smt.Options{Certificates: certificates, NoTest: true})
+		require.NoError(t, err)
+		require.True(t, result.Proved)
+		require.Len(t, result.Certified(), len(certificates))
+		for _, o := range result.Obligations {
+			require.False(t, o.Searched, "the certificate of %q was rejected", o.Name)
+		}
+	})
+}
+
+// A saved plan keeps its settings and faults, and runs. Only the code that saved
+// it repeats the run step by step.
+func TestSimulatorPlans(t *testing.T) {
+	forEachArchive(t, "plans.zip", func(t *testing.T, dir string) {
+		files := must(filepath.Glob(filepath.Join(dir, "*.json")))
+		require.NotEmpty(t, files)
+		for _, file := range files {
+			system, plan, err := sim.Load(file, systems.All()...)
+			require.NoError(t, err)
+			require.JSONEq(t, string(must(os.ReadFile(file))), string(must(json.Marshal(plan))))
+			t.Run(system.Name, func(t *testing.T) {
+				if system != systems.BenOr {
+					sample.Deep(t)
+				}
+				result := system.Run(plan, nil)
+				require.Nil(t, result.Violation)
+				require.Positive(t, result.Injected())
+			})
+		}
+	})
+}

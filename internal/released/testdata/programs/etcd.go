@@ -1,0 +1,125 @@
+package main
+
+// This program has an etcd client for each address among its arguments. It is
+// built in the module kv/server, because the root module has no gRPC.
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/metadata"
+)
+
+const key = "key"
+
+// token is never renewed, so all versions must accept the first one.
+var token atomic.Value
+
+func main() {
+	flag.Parse()
+	reconnect := grpc.WithConnectParams(grpc.ConnectParams{
+		Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1, MaxDelay: time.Second},
+		MinConnectTimeout: 20 * time.Second,
+	})
+	for _, address := range flag.Args() {
+		conn, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, DialOptions: []grpc.DialOption{reconnect}})
+		exitOn(err)
+		c, path := client{conn}, "/"+address
+		handle(path+"/read", c.reader(key))
+		handle(path+"/read-other-key", c.reader("other"))
+		handle(path+"/write", c.write)
+		handle(path+"/writes", c.writes)
+		handle(path+"/enable-auth", c.enableAuth)
+	}
+	go serve()
+	<-lifetime().Done()
+}
+
+type client struct{ *clientv3.Client }
+
+func withToken(ctx context.Context) context.Context {
+	if t, ok := token.Load().(string); ok {
+		return metadata.AppendToOutgoingContext(ctx, rpctypes.TokenFieldNameGRPC, t)
+	}
+	return ctx
+}
+
+func (c client) reader(key string) func(context.Context, string) (string, error) {
+	return func(ctx context.Context, _ string) (string, error) {
+		r, err := c.Get(withToken(ctx), key)
+		if err != nil || len(r.Kvs) == 0 {
+			return "", err
+		}
+		return string(r.Kvs[0].Value), nil
+	}
+}
+
+func (c client) write(ctx context.Context, value string) (string, error) {
+	r, err := c.Put(withToken(ctx), key, value)
+	if err != nil {
+		return "", err
+	}
+	return fmt.Sprint(r.Header.Revision), nil
+}
+
+func (c client) writes(ctx context.Context, _ string) (string, error) {
+	ctx = withToken(ctx)
+	last, err := c.Get(ctx, key)
+	if err != nil {
+		return "", err
+	}
+	values := map[int64]string{}
+	for r := range c.Watch(ctx, key, clientv3.WithRev(1)) {
+		if r.Err() != nil {
+			return "", r.Err()
+		}
+		for _, e := range r.Events {
+			values[e.Kv.ModRevision] = string(e.Kv.Value)
+		}
+		if values[last.Header.Revision] != "" {
+			break
+		}
+	}
+	text, err := json.Marshal(values)
+	return string(text), err
+}
+
+// enableAuth logs in as a user that may access only the key. It can be repeated
+// after an error, so the login alone decides whether it has succeeded.
+func (c client) enableAuth(ctx context.Context, _ string) (string, error) {
+	setupErr := c.setUpAuth(ctx)
+	login, err := c.Authenticate(ctx, "ann", "secret")
+	if err != nil {
+		return "", errors.Join(setupErr, err)
+	}
+	token.Store(login.Token)
+	return "", nil
+}
+
+func (c client) setUpAuth(ctx context.Context) error {
+	for _, name := range []string{"root", "ann"} {
+		if _, err := c.UserAdd(ctx, name, "secret"); err != nil && !errors.Is(err, rpctypes.ErrUserAlreadyExist) {
+			return err
+		}
+		if _, err := c.RoleAdd(ctx, name); err != nil && !errors.Is(err, rpctypes.ErrRoleAlreadyExist) {
+			return err
+		}
+		if _, err := c.UserGrantRole(ctx, name, name); err != nil {
+			return err
+		}
+	}
+	if _, err := c.RoleGrantPermission(ctx, "ann", key, "", clientv3.PermissionType(clientv3.PermReadWrite)); err != nil {
+		return err
+	}
+	_, err := c.AuthEnable(ctx)
+	return err
+}
