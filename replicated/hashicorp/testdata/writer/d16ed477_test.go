@@ -1,0 +1,44 @@
+package hashicorp_test
+
+// TestWriteFixtures in internal/released compiles this file and released_test.go
+// with the code of the release.
+
+import (
+	"archive/zip"
+	"bytes"
+	"os"
+	"testing"
+	"testing/synctest"
+
+	"github.com/hashicorp/raft"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated/hashicorp"
+)
+
+func TestWrite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		config, logs := fixtureConfig(dir), raft.NewInmemStore()
+		require.NoError(t, logs.StoreLogs([]*raft.Log{
+			{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(raft.Configuration{Servers: config.Servers})},
+			{Index: 2, Term: importedTerm, Type: raft.LogCommand, Data: []byte("imported")},
+		}))
+		var backup, archive bytes.Buffer
+		_, err := hashicorp.Import(&backup, &printer{}, hashicorp.Stores{ID: config.LocalID, Logs: logs, Snapshots: raft.NewInmemSnapshotStore()})
+		require.NoError(t, err)
+		require.NoError(t, hashicorp.Restore(config, &backup))
+
+		runFixture(t, dir, func(f fixture) {
+			f.write("snapshot")
+			require.NoError(t, f.Node().Compact())
+			synctest.Wait()
+			f.write("tail")
+			require.NoError(t, os.WriteFile("testdata/d16ed477/server.txt", []byte(f.state()), 0o644))
+		})
+		w := zip.NewWriter(&archive)
+		require.NoError(t, w.AddFS(os.DirFS(dir)))
+		require.NoError(t, w.Close())
+		require.NoError(t, os.WriteFile("testdata/d16ed477/server.zip", archive.Bytes(), 0o644))
+	})
+}
