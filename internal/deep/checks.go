@@ -118,9 +118,13 @@ func verify(name, flags string) string {
 	return fmt.Sprintf("tenet verify --deep --only '^%s$'%s", name, flags)
 }
 
-// testPackage is where a protocol defines its checks. It stands for the command
-// tenet in their inputs, because the command imports all protocols.
+// testPackage is where a protocol defines its checks.
 func testPackage(p *evidence.Protocol) string { return path.Join(p.Folder(), p.Name+"test") }
+
+// protocolInputs stand for the command tenet, which imports all protocols.
+func protocolInputs(p *evidence.Protocol) []input {
+	return []input{code(testPackage(p)), files("cmd/tenet/verify.go"), files("cmd/tenet/explore.go")}
+}
 
 var allProtocols = sync.OnceValue(protocols.All)
 
@@ -142,7 +146,7 @@ const held = "the selected checks hold"
 // tenet verify leaves out by default.
 func largeModels() (all []check) {
 	for _, p := range allProtocols() {
-		quick, inputs := p.Checks(evidence.Options{}), []input{code(testPackage(p))}
+		quick, inputs := p.Checks(evidence.Options{}), protocolInputs(p)
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
 			if !slices.Contains(quick, name) {
 				all = append(all, check{name: "model/" + name, command: verify(name, ""), expect: held, inputs: inputs})
@@ -185,18 +189,32 @@ func (c *catalog) verifyRuns() (all []check) {
 		for _, p := range allProtocols() {
 			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
 				flags := fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(run.divisor))
-				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held, inputs: []input{code(testPackage(p))}})
+				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held, inputs: protocolInputs(p)})
 			}
 		}
 	}
 	return all
 }
 
+// services has the package that each simulated system is about. The simulator
+// imports them all, so this only tells which system is closest to a change.
+var services = map[string]string{
+	"replicated": "replicated", "persistent": "replicated", "lock": "lock/client", "kv": "kv/client",
+	"shard": "kv/shard/client", "kv-cluster": "kv/cluster", "placement": "kv/cluster",
+	"counter": "counter/group", "detector": "detector/group", "register": "paxos/group",
+	"causal": "kv/causal/group", "eventual": "kv/eventual/group",
+	"paxoscommit": "twopc/paxoscommit/group", "benor": "benor/group", "bft": "bft/group",
+}
+
 // clusterRuns simulate whole nodes with each service.
 func (c *catalog) clusterRuns() (all []check) {
 	for _, s := range systems.All() {
 		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(20))
-		all = append(all, check{name: name, command: verify(name, flags), expect: held, inputs: []input{code("internal/sim/systems")}})
+		inputs := []input{code("internal/sim/systems"), files("cmd/tenet/verify.go"), files("cmd/tenet/verify_cluster.go")}
+		if service, known := services[s.Name]; known {
+			inputs = append(inputs, code(service))
+		}
+		all = append(all, check{name: name, command: verify(name, flags), expect: held, inputs: inputs})
 	}
 	return all
 }
@@ -305,9 +323,10 @@ func otherSystems() (all []check) {
 // and runs etcd's clients against the server.
 func (c *catalog) benchmarks() (all []check) {
 	const ok = `(?m)^ok `
+	lint := []input{files(".ci/run"), files(".golangci.yml")}
 	for _, name := range c.benches {
 		dir := "bench/" + name
-		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: c.testsBelow(dir)}
+		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: append(c.testsBelow(dir), lint...)}
 		if slices.Contains(c.modules, dir) {
 			one.command = ".ci/run module " + dir
 		}
@@ -323,7 +342,7 @@ func (c *catalog) benchmarks() (all []check) {
 	top := append(c.testsBelow("bench/internal"), tests("bench"), tests("bench/stateright"), code("cmd/tenet"))
 	return append(all,
 		// The top package, and the directories that have no tests.
-		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, inputs: top},
+		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, inputs: append(top, lint...)},
 		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
 		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, inputs: []input{tests("bench/store")}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},

@@ -29,7 +29,11 @@ func main() {
 	o.register(flag.CommandLine)
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // as it is under nohup
+		signals = append(signals, syscall.SIGHUP)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	ok, err := o.main(ctx, os.Stdout, os.Stderr)
 	stop()
 	switch {
@@ -42,7 +46,7 @@ func main() {
 }
 
 func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err error) {
-	if err := o.complete(flag.CommandLine); err != nil {
+	if err := o.validate(flag.CommandLine); err != nil {
 		return false, err
 	}
 	d, err := readTier(ctx)
@@ -63,6 +67,9 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 	if o.budget > 0 {
 		planned = d.within(chosen, o.budget)
 		fmt.Fprintf(notes, "%d of %d checks are expected to fit into %v.\n", len(planned), len(chosen), o.budget)
+		if long := keep(chosen, func(c *check) bool { return d.duration(c) > o.budget }); len(long) > 0 {
+			fmt.Fprintf(notes, "%d need a larger budget, such as %s with %v.\n", len(long), long[0].name, d.duration(&long[0]))
+		}
 	}
 	switch {
 	case o.status:
@@ -73,7 +80,7 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 		listInputs(out, d, planned)
 	case o.needs:
 		listMissing(ctx, out, planned)
-	case o.changed != "": // the same change runs the same checks on a faster machine
+	case o.changed != "": // a fast machine runs no more than -list and -needs announce
 		return o.run(ctx, out, d, planned)
 	default:
 		return o.run(ctx, out, d, chosen)
@@ -117,12 +124,16 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 	defer func() { err = errors.Join(err, os.RemoveAll(bin)) }()
 	r := o.runner(out, d, bin)
 	if o.record {
-		if r.record, err = newRecorder(ctx, d); err != nil {
+		if r.record, err = newRecorder(ctx, out, d); err != nil {
 			return false, err
 		}
 	}
 	if o.only == "" {
-		checks = keep(checks, func(c *check) bool { return !c.once || d.state(c) != isCurrent })
+		others := keep(checks, func(c *check) bool { return !c.once || d.due(c, o.length()) })
+		if n := len(checks) - len(others); n > 0 {
+			fmt.Fprintf(out, "TLC has already run on this version of %d models: -only runs them again.\n", n)
+		}
+		checks = others
 	}
 	if len(checks) > 0 {
 		output, err := exec.CommandContext(ctx, "go", "build", "-o", bin, "./cmd/tenet").CombinedOutput()

@@ -69,7 +69,7 @@ func engineModels(listed []models.Model) (all []check) {
 				name:    "engine/" + dir,
 				command: "go test -count=1 -v -timeout 0 ./spec -run '^TestModelsHold$/^" + dir + "$' -deep",
 				expect:  "--- PASS: TestModelsHold/" + dir + "/",
-				inputs:  []input{code("tla"), files("spec/check_test.go")},
+				inputs:  []input{code("tla"), files("spec/spec.go"), files("spec/check_test.go")},
 			})
 		}
 		one := &all[len(all)-1]

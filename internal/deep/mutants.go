@@ -34,7 +34,7 @@ func (c *catalog) mutants() (all []check, err error) {
 		if !c.full {
 			command, ceiling = command+" --sample 15 --by-name", 0
 		}
-		all = append(all, check{name: "syntax/" + s.Name, command: command, inputs: inputs, interpret: survivorsUpTo(ceiling)})
+		all = append(all, check{name: "syntax/" + s.Name, command: command, inputs: inputs, parameters: fmt.Sprint(survivorCeiling), interpret: survivorsUpTo(ceiling)})
 	}
 	return all, nil
 }
@@ -42,7 +42,7 @@ func (c *catalog) mutants() (all []check, err error) {
 // subjectInputs returns a subject's bugs, what they change, and the tests that
 // look for them.
 func (c *catalog) subjectInputs(s *matrix.Subject) ([]input, error) {
-	all := []input{code("mutants/matrix"), files("mutants")}
+	all := []input{code("mutants/matrix"), files("mutants"), files("cmd/tenet/mutants.go")}
 	patches := slices.Concat(s.Code, s.Specification)
 	if s.Bugs != "" {
 		saved, err := matrix.ReadPatches(c.root, s.Bugs)

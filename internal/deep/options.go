@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -29,7 +30,7 @@ func (o *options) register(flags *flag.FlagSet) {
 	flags.BoolVar(&o.list, "list", false, "print the selected checks with state, seconds and command, and run nothing")
 	flags.BoolVar(&o.inputs, "inputs", false, "print the files on which the selected checks depend, and run nothing")
 	flags.BoolVar(&o.needs, "needs", false, "print the programs that the selected checks need and that are missing, and run nothing")
-	flags.BoolVar(&o.stale, "stale", false, "select the checks without a current result, and record their results")
+	flags.BoolVar(&o.stale, "stale", false, "select the checks without a current result")
 	flags.StringVar(&o.changed, "changed", "", "select the checks that depend on a path listed in this `file`, closest first")
 	flags.IntVar(&o.slice, "slice", noSlice, "select the slice with this `number`, modulo the number of slices")
 	flags.StringVar(&o.only, "only", "", "keep the checks whose names match this `regexp`")
@@ -38,12 +39,11 @@ func (o *options) register(flags *flag.FlagSet) {
 	flags.BoolVar(&o.full, "full", false, "run long checks at full length, and all syntax mutants: more than a day")
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed of random checks (default: a fresh one, or that of a recorded failure)")
 	flags.BoolVar(&o.strict, "strict", false, "fail if a check lacks a program or data, instead of skipping it")
-	flags.BoolVar(&o.record, "record", false, "write the results to "+resultsFile+" (default: only with -stale)")
+	flags.BoolVar(&o.record, "record", true, "write the results to "+resultsFile)
 }
 
-// complete validates the parsed flags, and sets the defaults that depend on
-// other flags.
-func (o *options) complete(flags *flag.FlagSet) error {
+func (o *options) validate(flags *flag.FlagSet) error {
+	modes := slices.DeleteFunc([]bool{o.status, o.list, o.inputs, o.needs}, func(set bool) bool { return !set })
 	switch {
 	case flags.NArg() > 0:
 		return fmt.Errorf("unexpected argument %q: select checks with -only", flags.Arg(0))
@@ -53,11 +53,10 @@ func (o *options) complete(flags *flag.FlagSet) error {
 		return fmt.Errorf("-budget %v: expected a positive duration", o.budget)
 	case o.budget > 0 && o.full:
 		return errors.New("-budget with -full: only the times of the short forms are known, so leave one out")
-	}
-	given := map[string]bool{}
-	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	if !given["record"] {
-		o.record = o.stale
+	case len(modes) > 1:
+		return errors.New("-status, -list, -inputs and -needs exclude each other: give one")
+	case len(modes) == 0 && o.record && os.Getenv("FUZZTIME") != "":
+		return errors.New("FUZZTIME changes the length of checks: unset it, or give -record=false")
 	}
 	return nil
 }
@@ -85,7 +84,7 @@ func (o *options) choose(notes io.Writer, d *tier, checks []check) (chosen []che
 		return nil, err
 	}
 	if o.stale {
-		chosen = d.sweep(chosen)
+		chosen = d.sweep(chosen, o.length())
 	}
 	if o.changed == "" {
 		return chosen, nil

@@ -18,8 +18,8 @@ func keep(checks []check, wanted func(*check) bool) []check {
 
 // sweep returns the checks that are due: those without a result first, then the
 // oldest results. Among equals, the shortest comes first.
-func (d *tier) sweep(checks []check) []check {
-	due := keep(checks, func(c *check) bool { return d.state(c).due() })
+func (d *tier) sweep(checks []check, l length) []check {
+	due := keep(checks, func(c *check) bool { return d.due(c, l) })
 	slices.SortStableFunc(due, func(a, b check) int {
 		return cmp.Or(
 			cmp.Compare(d.state(&a), d.state(&b)),

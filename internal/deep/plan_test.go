@@ -70,16 +70,19 @@ func parseOptions(args ...string) (*options, error) {
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	return o, o.complete(flags)
+	return o, o.validate(flags)
 }
 
 func TestChoose(t *testing.T) {
+	t.Setenv("FUZZTIME", "")
 	d := smallTier()
 	for _, c := range []struct{ flags, changed, want, err string }{
 		{want: strings.Join(names(d.checks), " ")},
 		{flags: "-slice 0", want: "a/current a/partial a/recent b/old"},
 		{flags: "-slice 7", want: "b/unrecorded"},
-		{flags: "-stale", want: "c/new c/failed b/unrecorded b/old a/recent"},
+		{flags: "-stale", want: "c/new b/unrecorded b/old a/recent"},
+		{flags: "-stale -full", want: "c/new c/failed b/unrecorded b/old a/recent a/partial"},
+		{flags: "-list -status", err: "give one"},
 		{changed: "lib/lib.go", want: "a/current b/old a/partial a/recent b/unrecorded"},
 		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "a/recent b/old b/unrecorded"},
 		{changed: "lib/lib_test.go\nlibs/lib.go", want: "b/unrecorded"},
@@ -119,17 +122,25 @@ func TestChoose(t *testing.T) {
 	}
 }
 
-func TestOnlyASweepRecordsByDefault(t *testing.T) {
-	for flags, want := range map[string]bool{"": false, "-record": true, "-stale": true, "-stale -record=false": false} {
-		o, err := parseOptions(strings.Fields(flags)...)
-		require.NoError(t, err)
-		require.Equal(t, want, o.record, flags)
+func TestASweepRetriesAFailureOnlyAfterAChange(t *testing.T) {
+	d := smallTier()
+	for inputs, want := range map[string]bool{d.hashes["c/failed"]: false, "other": true} {
+		d.results["c/failed"] = result{outcome: fail, inputs: inputs, length: shortLength}
+		require.Equal(t, want, d.due(named(t, d.checks, "c/failed"), shortLength))
 	}
+}
+
+func TestAnotherFuzzTimeIsNotRecorded(t *testing.T) {
+	t.Setenv("FUZZTIME", "1s")
+	_, err := parseOptions("-full")
+	require.ErrorContains(t, err, "FUZZTIME")
+	_, err = parseOptions("-record=false")
+	require.NoError(t, err)
 }
 
 func TestABudgetSkipsWhatDoesNotFit(t *testing.T) {
 	d := smallTier()
-	require.Equal(t, []string{"c/new", "a/recent"}, names(d.within(d.sweep(d.checks), 2*time.Minute)))
+	require.Equal(t, []string{"c/new", "a/recent"}, names(d.within(d.sweep(d.checks, shortLength), 2*time.Minute)))
 }
 
 func TestStatus(t *testing.T) {
@@ -137,7 +148,7 @@ func TestStatus(t *testing.T) {
 	var out strings.Builder
 	require.False(t, d.status(&out, d.checks))
 	require.Contains(t, out.String(), "7 checks: 1 current, 1 partial, 3 stale (2 outdated, 1 unrecorded), 1 failed, 1 new")
-	require.Contains(t, out.String(), "-only '^c/failed$' -seed 7 -full -record")
+	require.Contains(t, out.String(), "-only '^c/failed$' -seed 7 -full")
 	for _, c := range d.checks {
 		require.Equal(t, c.name != "c/failed" && c.name != "c/new", d.status(io.Discard, []check{c}), c.name)
 	}

@@ -2,7 +2,8 @@ package main
 
 import (
 	"context"
-	"maps"
+	"fmt"
+	"io"
 	"slices"
 	"strings"
 )
@@ -10,13 +11,18 @@ import (
 // newRecorder drops the results of checks that are gone, and returns a function
 // that writes a result to the file. A result counts for the inputs that d has,
 // and only if they are still the same after the run.
-func newRecorder(ctx context.Context, d *tier) (func(*check, result) error, error) {
+func newRecorder(ctx context.Context, out io.Writer, d *tier) (func(*check, result) error, error) {
 	commit, err := describeCommit(ctx)
 	if err != nil {
 		return nil, err
 	}
 	err = updateResults(resultsFile, func(all results) {
-		maps.DeleteFunc(all, func(name string, _ result) bool { return d.hashes[name] == "" })
+		for name, r := range all {
+			if _, exists := d.hashes[name]; !exists {
+				fmt.Fprintf(out, "There is no check %s: its result (%s, seed %d) is dropped.\n", name, r.outcome, r.seed)
+				delete(all, name)
+			}
+		}
 	})
 	if err != nil {
 		return nil, err
@@ -30,10 +36,15 @@ func newRecorder(ctx context.Context, d *tier) (func(*check, result) error, erro
 		if newGraph(now).hash(c) != d.hash(c) {
 			r.inputs = changedInputs
 		}
-		if slices.ContainsFunc(d.checks, c.sameAs) { // it has only one length
+		if slices.ContainsFunc(d.checks, c.sameAs) && d.state(c) != isFailed { // it has only one length
 			r.length = shortLength
 		}
-		return updateResults(resultsFile, func(all results) { all.add(c.name, r) })
+		return updateResults(resultsFile, func(all results) {
+			if !all.add(c.name, r) {
+				old := all[c.name]
+				fmt.Fprintf(out, "Not recorded: the earlier result (%s, seed %d, %s) says more.\n", old.outcome, old.seed, old.length)
+			}
+		})
 	}, nil
 }
 

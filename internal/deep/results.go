@@ -40,6 +40,9 @@ const (
 	fullLength  length = "full"
 )
 
+// covers reports whether l is at least as long as other.
+func (l length) covers(other length) bool { return l == fullLength || other != fullLength }
+
 // changedInputs stands for the hash if the inputs changed during the run.
 const changedInputs = "changed"
 
@@ -77,6 +80,9 @@ func parseResults(text string) (results, error) {
 		fields := strings.Fields(line)
 		if len(fields) == 0 || fields[0] == "#" {
 			continue
+		}
+		if fields[0] == "<<<<<<<" {
+			return nil, fmt.Errorf("%s:%d: a merge conflict: for each check, keep the failure or else the later line", resultsFile, i+1)
 		}
 		r, err := parseResult(fields[1:])
 		if _, twice := all[fields[0]]; twice {
@@ -142,29 +148,38 @@ func updateResults(file string, change func(results)) error {
 		return err
 	}
 	change(all)
-	if err := os.WriteFile(file+".tmp", []byte(all.format()), 0o644); err != nil {
+	temporary := fmt.Sprintf("%s.%d.tmp", file, os.Getpid())
+	if err := os.WriteFile(temporary, []byte(all.format()), 0o644); err != nil {
 		return err
 	}
-	return os.Rename(file+".tmp", file)
+	return os.Rename(temporary, file)
 }
 
-// add stores a result, unless the stored one says more. Only a run with the
-// same seed and length replaces a failure, and a search that was cut off does
-// not replace a complete one.
-func (all results) add(name string, r result) {
+// add stores a result and reports true, unless the stored one says more. Only a
+// run with the same seed and at least the same length replaces a failure. A
+// search that was cut off replaces no longer search of the same model.
+func (all results) add(name string, r result) bool {
 	old := all[name]
 	switch {
-	case old.outcome == fail && (r.seed != old.seed || r.length != old.length):
-		return
-	case r.outcome == partial && r.inputs == old.inputs && old.outcome != partial:
-		return
+	case old.outcome == fail && (r.seed != old.seed || !r.length.covers(old.length)):
+		return false
+	case r.outcome == partial && r.inputs == old.inputs && (old.outcome != partial || !r.length.covers(old.length)):
+		return false
 	case r.outcome == fail, r.length == fullLength:
 		r.seconds = cmp.Or(old.seconds, r.seconds)
 	}
 	all[name] = r
+	return true
 }
 
 // unknownTime is the number of seconds assumed of a check without a result.
 const unknownTime = 30
 
-func (all results) seconds(c *check) int { return cmp.Or(all[c.name].seconds, unknownTime) }
+// seconds returns how long a check is expected to take.
+func (all results) seconds(c *check) int {
+	seconds := cmp.Or(all[c.name].seconds, unknownTime)
+	if c.cutoff > 0 {
+		return min(seconds, int(c.cutoff.Seconds()))
+	}
+	return seconds
+}

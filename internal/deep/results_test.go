@@ -19,7 +19,8 @@ func TestResultsSurviveTheFile(t *testing.T) {
 
 func TestMalformedResults(t *testing.T) {
 	for line, want := range map[string]string{
-		"=======":                    "too few columns",
+		"<<<<<<< HEAD":               "a merge conflict",
+		"b":                          "too few columns",
 		"a unrecorded 2":             "a second result of a",
 		"b ok 1":                     `unknown outcome "ok"`,
 		"b pass soon":                `"soon" is not a positive number`,
@@ -43,7 +44,9 @@ func TestWhichResultStays(t *testing.T) {
 	}{
 		"the same seed passes":     {failure, result{outcome: pass, seconds: 2, seed: 1, length: shortLength}, pass, 2},
 		"another seed passes":      {failure, result{outcome: pass, seconds: 2, seed: 2, length: shortLength}, fail, 9},
-		"another length passes":    {failure, result{outcome: pass, seconds: 2, seed: 1, length: fullLength}, fail, 9},
+		"a longer run passes":      {failure, result{outcome: pass, seconds: 2, seed: 1, length: fullLength}, pass, 9},
+		"a shorter run passes":     {result{outcome: fail, seconds: 9, length: fullLength}, result{outcome: pass, seconds: 2}, fail, 9},
+		"cut off earlier":          {result{outcome: partial, seconds: 9, length: fullLength}, result{outcome: partial, seconds: 2}, partial, 9},
 		"an early failure":         {success, result{outcome: fail, seconds: 2}, fail, 9},
 		"a full run":               {success, result{outcome: pass, seconds: 900, length: fullLength}, pass, 9},
 		"cut off on a slow system": {success, result{outcome: partial, seconds: 360, inputs: "h"}, pass, 9},

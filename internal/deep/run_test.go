@@ -123,7 +123,7 @@ func TestRecording(t *testing.T) {
 		require.NoError(t, err)
 		return newTier(now, checks, known)
 	}
-	r.record, err = newRecorder(t.Context(), read())
+	r.record, err = newRecorder(t.Context(), out, read())
 	require.NoError(t, err)
 	require.False(t, run(t, r, checks...))
 

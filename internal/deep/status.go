@@ -24,9 +24,6 @@ func (s state) String() string {
 	return [...]string{"new", "failed", "unrecorded", "outdated", "partial", "current"}[s]
 }
 
-// due reports whether another short run could tell something new.
-func (s state) due() bool { return s != isCurrent && s != isPartial }
-
 // tier joins the checks of a checkout to their results.
 type tier struct {
 	*graph
@@ -60,6 +57,20 @@ func (d *tier) state(c *check) state {
 	return isCurrent
 }
 
+// due reports whether a run of this length could tell something new. A failure
+// is due only after a change, so that a sweep does not erase it by luck.
+func (d *tier) due(c *check, l length) bool {
+	switch r := d.results[c.name]; d.state(c) {
+	case isCurrent:
+		return false
+	case isPartial:
+		return !r.length.covers(l)
+	case isFailed:
+		return r.inputs != d.hashes[c.name] && l.covers(r.length)
+	}
+	return true
+}
+
 // status prints how many of the checks are in each state. It reports whether
 // none has failed and none is new.
 func (d *tier) status(out io.Writer, checks []check) (ok bool) {
@@ -68,14 +79,14 @@ func (d *tier) status(out io.Writer, checks []check) (ok bool) {
 		c := &checks[i]
 		s := d.state(c)
 		count[s]++
-		if s.due() {
+		if d.due(c, shortLength) {
 			seconds += d.seconds(c)
 		}
 		switch r := d.results[c.name]; s {
 		case isNew:
-			fmt.Fprintf(out, "%s has no result: run %s -record\n", c.name, repeat(c.name, 1, shortLength))
+			fmt.Fprintf(out, "%s has no result: run %s\n", c.name, repeat(c.name, 1, shortLength))
 		case isFailed:
-			fmt.Fprintf(out, "%s failed at %s (%s): fix it, and run %s -record\n", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
+			fmt.Fprintf(out, "%s failed at %s (%s): fix it, and run %s\n", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
 		}
 	}
 	fmt.Fprintf(out, "%d checks: %d current, %d partial, %d stale (%d outdated, %d unrecorded), %d failed, %d new; about %d minutes are due\n",

@@ -45,7 +45,7 @@ func TestListedCountsAreThoseThatTLCFound(t *testing.T) {
 	require.NoError(t, err)
 	for _, m := range listed {
 		if r := d.results["tlc/"+m.Name]; r.outcome == pass {
-			require.Equal(t, tlcCounts(m), r.note, "if the model has changed, run %s -record", repeat("tlc/"+m.Name, 1, shortLength))
+			require.Equal(t, tlcCounts(m), r.note, "if the model has changed, run %s", repeat("tlc/"+m.Name, 1, shortLength))
 		}
 	}
 }
