@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,40 +12,22 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // indexRow is a recorded history with a known verdict.
-type indexRow struct{ file, format, model, notes, verdict string }
-
-// readIndex returns the rows of INDEX.tsv and the folder of its files.
-func readIndex(t *testing.T) (string, []indexRow) {
-	t.Helper()
-	folder := os.Getenv("TENET_HISTORIES")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "shared", "histories")
-	}
-	text, err := os.ReadFile(filepath.Join(folder, "INDEX.tsv"))
-	if err != nil {
-		t.Skipf("no recorded histories: set TENET_HISTORIES to a folder with INDEX.tsv (%v)", err)
-	}
-	var rows []indexRow
-	for _, line := range strings.Split(strings.TrimSpace(string(text)), "\n")[1:] {
-		c := strings.Split(line, "\t")
-		rows = append(rows, indexRow{c[0], c[1], c[2], c[3], c[4]})
-	}
-	return folder, rows
-}
+type indexRow histories.File
 
 // flags returns the arguments for the row's model and notes.
 func (r indexRow) flags() []string {
-	flags := []string{"--model", strings.Fields(r.model)[0]}
+	flags := []string{"--model", strings.Fields(r.Model)[0]}
 	for note, arguments := range map[string][]string{
 		"negative balances allowed": {"--negative-balances"},
 		"group size 3":              {"--group-size", "3"},
 		"a :fail cas means the value was observed to differ": {"--failed-cas", "observed"},
 	} {
-		if strings.Contains(r.notes, note) {
+		if strings.Contains(r.Notes, note) {
 			flags = append(flags, arguments...)
 		}
 	}
@@ -62,12 +42,12 @@ func TestIndex(t *testing.T) {
 	if testing.Short() {
 		t.Skip("left out with -short: it takes half a minute, and minutes under the race detector; run without -short")
 	}
-	folder, rows := readIndex(t)
 	type tally struct{ files, valid, invalid, certified int }
 	tallies := map[string]*tally{}
 	var order []string
-	for _, row := range rows {
-		switch strings.Fields(row.model)[0] {
+	for _, file := range histories.Files(t, "") {
+		row := indexRow(file)
+		switch strings.Fields(row.Model)[0] {
 		case "transactions", "list-append":
 			continue
 		case "comments": // these rows have no verdict
@@ -75,20 +55,20 @@ func TestIndex(t *testing.T) {
 		}
 		var out, errs bytes.Buffer
 		args := append([]string{"history", "check", "--json", "--page", "none"}, row.flags()...)
-		code := run(append(args, filepath.Join(folder, row.file)), nil, &out, &errs)
-		require.Empty(t, errs.String(), row.file)
+		code := run(append(args, row.Path), nil, &out, &errs)
+		require.Empty(t, errs.String(), row.Name)
 		var r struct {
 			Verdict, Format, Consistency, Engine, Why string
 			Certified                                 bool
 		}
-		require.NoError(t, json.Unmarshal(out.Bytes(), &r), row.file)
-		require.Equal(t, strings.Fields(row.verdict)[0], r.Verdict, "%s: %s", row.file, r.Why)
-		require.Equal(t, row.format, r.Format, row.file)
-		require.Equal(t, map[string]int{"valid": exitHolds, "invalid": exitViolated}[r.Verdict], code, row.file)
+		require.NoError(t, json.Unmarshal(out.Bytes(), &r), row.Name)
+		require.Equal(t, strings.Fields(row.Verdict)[0], r.Verdict, "%s: %s", row.Name, r.Why)
+		require.Equal(t, row.Format, r.Format, row.Name)
+		require.Equal(t, map[string]int{"valid": exitHolds, "invalid": exitViolated}[r.Verdict], code, row.Name)
 		if r.Consistency != "" {
-			require.True(t, r.Certified, "%s: %s", row.file, r.Why)
+			require.True(t, r.Certified, "%s: %s", row.Name, r.Why)
 		}
-		key := row.format + "\t" + row.model + "\t" + r.Engine
+		key := row.Format + "\t" + row.Model + "\t" + r.Engine
 		if tallies[key] == nil {
 			tallies[key] = &tally{}
 			order = append(order, key)
@@ -113,7 +93,8 @@ func TestIndex(t *testing.T) {
 		fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\n", key, n.files, n.valid, n.invalid, n.certified)
 	}
 	require.NoError(t, w.Flush())
-	t.Logf("%d histories have the verdict of INDEX.tsv, none is undecided\n%s", checked, table.String())
+	require.Equal(t, 335, checked)
+	t.Logf("%d histories have the verdict of the index, none is undecided\n%s", checked, table.String())
 }
 
 // transactionVerdict is the report of the command line on a history of
@@ -124,18 +105,18 @@ type transactionVerdict struct {
 	Anomalies            []struct{ Anomaly string }
 }
 
-func (r indexRow) check(t *testing.T, folder, consistency string) transactionVerdict {
+func (r indexRow) check(t *testing.T, consistency string) transactionVerdict {
 	t.Helper()
 	var out, errs bytes.Buffer
-	args := []string{"history", "check", "--json", "--page", "none", "--model", r.model, "--consistency", consistency, filepath.Join(folder, r.file)}
+	args := []string{"history", "check", "--json", "--page", "none", "--model", r.Model, "--consistency", consistency, r.Path}
 	code := run(args, nil, &out, &errs)
-	require.Empty(t, errs.String(), r.file)
+	require.Empty(t, errs.String(), r.Name)
 	var v transactionVerdict
-	require.NoError(t, json.Unmarshal(out.Bytes(), &v), r.file)
-	require.Contains(t, []string{"valid", "invalid"}, v.Verdict, "%s, %s: %s", r.file, consistency, v.Why)
-	require.Equal(t, map[string]int{"valid": exitHolds, "invalid": exitViolated}[v.Verdict], code, r.file)
-	require.Equal(t, r.format, v.Format, r.file)
-	require.True(t, v.Certified, "%s, %s: %s", r.file, consistency, v.Why)
+	require.NoError(t, json.Unmarshal(out.Bytes(), &v), r.Name)
+	require.Contains(t, []string{"valid", "invalid"}, v.Verdict, "%s, %s: %s", r.Name, consistency, v.Why)
+	require.Equal(t, map[string]int{"valid": exitHolds, "invalid": exitViolated}[v.Verdict], code, r.Name)
+	require.Equal(t, r.Format, v.Format, r.Name)
+	require.True(t, v.Certified, "%s, %s: %s", r.Name, consistency, v.Why)
 	return v
 }
 
@@ -144,9 +125,9 @@ func (r indexRow) check(t *testing.T, folder, consistency string) transactionVer
 func (r indexRow) anomalies() (there, missing []string) {
 	for _, name := range []string{"G0", "G1a", "G1b", "G1c", "G-single", "G-nonadjacent", "G2-item"} {
 		switch {
-		case strings.Contains(r.verdict, "no "+name):
+		case strings.Contains(r.Verdict, "no "+name):
 			missing = append(missing, name)
-		case strings.Contains(r.verdict, name):
+		case strings.Contains(r.Verdict, name):
 			there = append(there, name)
 		}
 	}
@@ -157,37 +138,38 @@ func (r indexRow) anomalies() (there, missing []string) {
 // command line. It compares the verdicts for each level that the row mentions,
 // and the anomalies that it names.
 func TestIndexTransactions(t *testing.T) {
-	folder, rows := readIndex(t)
-	histories, verdicts := 0, 0
-	for _, row := range rows {
-		switch row.model {
+	checked, verdicts := 0, 0
+	for _, file := range histories.Files(t, "") {
+		row := indexRow(file)
+		switch row.Model {
 		case "transactions":
 			levels := []string{"none", "read-committed", "read-atomic", "causal"}
-			strongest := slices.Index(levels, row.verdict)
-			require.GreaterOrEqual(t, strongest, 0, row.file)
+			strongest := slices.Index(levels, row.Verdict)
+			require.GreaterOrEqual(t, strongest, 0, row.Name)
 			for i, level := range levels[1:] {
 				want := map[bool]string{true: "valid", false: "invalid"}[i < strongest]
-				require.Equal(t, want, row.check(t, folder, level).Verdict, "%s: %s", row.file, level)
+				require.Equal(t, want, row.check(t, level).Verdict, "%s: %s", row.Name, level)
 				verdicts++
 			}
 		case "list-append":
-			v := row.check(t, folder, cmp.Or(row.notes, "strict-serializable"))
-			require.Equal(t, strings.Fields(row.verdict)[0], v.Verdict, row.file)
+			v := row.check(t, cmp.Or(row.Notes, "strict-serializable"))
+			require.Equal(t, strings.Fields(row.Verdict)[0], v.Verdict, row.Name)
 			var found []string
 			for _, a := range v.Anomalies {
 				found = append(found, a.Anomaly)
 			}
 			there, missing := row.anomalies()
-			require.Subset(t, found, there, row.file)
+			require.Subset(t, found, there, row.Name)
 			for _, name := range missing {
-				require.NotContains(t, found, name, row.file)
+				require.NotContains(t, found, name, row.Name)
 			}
 			verdicts++
 		default:
 			continue
 		}
-		histories++
+		checked++
 	}
-	t.Logf("%d verdicts on %d histories of transactions are those of INDEX.tsv, all certified", verdicts, histories)
-	require.NotZero(t, histories)
+	t.Logf("%d verdicts on %d histories of transactions are those of the index, all certified", verdicts, checked)
+	require.Equal(t, 27, checked)
+	require.Equal(t, 71, verdicts)
 }

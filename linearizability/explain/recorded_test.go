@@ -1,12 +1,11 @@
 package explain
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
@@ -17,13 +16,6 @@ import (
 // TestRecordedHistories explains recorded violations of real systems, with the
 // brute force alone.
 func TestRecordedHistories(t *testing.T) {
-	dir := os.Getenv("TENET_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "histories")
-	}
-	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("no recorded histories: set TENET_HISTORIES to their folder (%v)", err)
-	}
 	empty := model.Options{Init: history.String(""), HasInit: true}
 	for _, c := range []struct {
 		file, model string
@@ -41,7 +33,7 @@ func TestRecordedHistories(t *testing.T) {
 		t.Run(c.file, func(t *testing.T) {
 			m, err := model.New(c.model, c.options)
 			require.NoError(t, err)
-			h, _, err := format.Open(background, filepath.Join(dir, filepath.FromSlash(c.file)), format.Options{})
+			h, _, err := format.Open(background, histories.Path(t, c.file), format.Options{})
 			require.NoError(t, err)
 			if inferrer, ok := m.(model.Inferrer); ok {
 				m, _ = inferrer.InferInit(h)

@@ -2,12 +2,12 @@ package follow
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
@@ -47,18 +47,9 @@ func TestInfersTheInitialState(t *testing.T) {
 
 // TestRecordedHistories compares with Check on Jepsen's recordings of etcd.
 func TestRecordedHistories(t *testing.T) {
-	root := os.Getenv("TENET_HISTORIES")
-	if root == "" {
-		root = "../../../shared/histories"
-	}
-	files, err := filepath.Glob(filepath.Join(root, "porcupine", "jepsen", "etcd_0*.log"))
-	require.NoError(t, err)
-	if len(files) == 0 {
-		t.Skipf("no histories in %s: set TENET_HISTORIES", root)
-	}
 	verdicts := map[engine.Outcome]int{}
-	for _, path := range files[:min(40, len(files))] {
-		ctx := t.Context()
+	for _, recorded := range histories.Files(t, "porcupine/jepsen/")[:40] {
+		ctx, path := t.Context(), recorded.Path
 		h, _, err := format.Open(ctx, path, format.Options{})
 		require.NoError(t, err)
 		m := newModel(t, "cas-register", model.Options{})

@@ -3,46 +3,16 @@ package format_test
 import (
 	"bytes"
 	"context"
-	"encoding/csv"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
-
-// corpus returns the folder of recorded histories, or skips the test.
-func corpus(t testing.TB) string {
-	dir := os.Getenv("TENET_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "histories")
-	}
-	if _, err := os.Stat(filepath.Join(dir, "INDEX.tsv")); err != nil {
-		t.Skipf("no recorded histories: INDEX.tsv is not in $TENET_HISTORIES (%s)", dir)
-	}
-	return dir
-}
-
-type recorded struct{ path, format, model string }
-
-func index(t testing.TB) []recorded {
-	dir := corpus(t)
-	f, err := os.Open(filepath.Join(dir, "INDEX.tsv"))
-	require.NoError(t, err)
-	defer f.Close() //nolint:errcheck // it was only read
-	r := csv.NewReader(f)
-	r.Comma, r.LazyQuotes = '\t', true
-	rows, err := r.ReadAll()
-	require.NoError(t, err)
-	var files []recorded
-	for _, row := range rows[1:] {
-		files = append(files, recorded{filepath.Join(dir, row[0]), row[1], row[2]})
-	}
-	return files
-}
 
 // invocations counts operations without using the readers, by the text of an
 // invocation in the format.
@@ -60,31 +30,31 @@ var irregular = map[string]string{}
 
 func TestRecordedHistoriesAreRead(t *testing.T) {
 	counts := map[string]int{}
-	for _, file := range index(t) {
-		text, err := os.ReadFile(file.path)
+	for _, file := range histories.Files(t, "") {
+		text, err := os.ReadFile(file.Path)
 		require.NoError(t, err)
-		detected, err := format.Detect(text, file.path)
-		require.NoError(t, err, file.path)
-		require.Equal(t, file.format, string(detected), file.path)
-		h, info, err := format.Open(context.Background(), file.path, format.Options{})
-		if why := irregular[filepath.Base(file.path)]; why != "" {
-			require.ErrorContains(t, err, why, file.path)
+		detected, err := format.Detect(text, file.Path)
+		require.NoError(t, err, file.Path)
+		require.Equal(t, file.Format, string(detected), file.Path)
+		h, info, err := format.Open(context.Background(), file.Path, format.Options{})
+		if why := irregular[filepath.Base(file.Path)]; why != "" {
+			require.ErrorContains(t, err, why, file.Path)
 			continue
 		}
-		require.NoError(t, err, file.path)
+		require.NoError(t, err, file.Path)
 		require.Equal(t, detected, info.Format)
-		require.Equal(t, int64(len(text)), info.Bytes, file.path)
+		require.Equal(t, int64(len(text)), info.Bytes, file.Path)
 		if detected == format.AwditText {
-			require.Len(t, h.Operations, awditTransactions(text), file.path)
+			require.Len(t, h.Operations, awditTransactions(text), file.Path)
 		} else {
-			require.Equal(t, invocations(text), len(h.Operations)+ignoredInvocations(text), file.path)
+			require.Equal(t, invocations(text), len(h.Operations)+ignoredInvocations(text), file.Path)
 		}
-		require.NotEmpty(t, h.Operations, file.path)
+		require.NotEmpty(t, h.Operations, file.Path)
 		if detected == format.ViolinLog || detected == format.KVLog {
-			require.Contains(t, file.model, info.Model, file.path)
-			require.NotEmpty(t, info.Model, file.path)
+			require.Contains(t, file.Model, info.Model, file.Path)
+			require.NotEmpty(t, info.Model, file.Path)
 		}
-		counts[file.format]++
+		counts[file.Format]++
 	}
 	require.Equal(t, map[string]int{"awdit-text": 22, "jepsen-edn": 91, "jepsen-json": 5, "jepsen-log": 70, "kv-log": 6, "violin-log": 169}, counts)
 }
@@ -124,8 +94,8 @@ func outcome(h *history.History) []history.Operation {
 
 func TestRecordedHistoriesSurviveWriting(t *testing.T) {
 	written := 0
-	for _, file := range index(t) {
-		h, info, err := format.Open(context.Background(), file.path, format.Options{})
+	for _, file := range histories.Files(t, "") {
+		h, info, err := format.Open(context.Background(), file.Path, format.Options{})
 		if err != nil {
 			continue // tested above
 		}
@@ -134,7 +104,7 @@ func TestRecordedHistoriesSurviveWriting(t *testing.T) {
 			continue
 		}
 		written++
-		require.Equal(t, outcome(h), outcome(again), file.path)
+		require.Equal(t, outcome(h), outcome(again), file.Path)
 	}
 	require.Greater(t, written, 250)
 }

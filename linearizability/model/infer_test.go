@@ -2,12 +2,11 @@ package model_test
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -127,13 +126,6 @@ func TestInferInitOfRegisters(t *testing.T) {
 
 // The histories whose verdict depends on the initial value.
 func TestInferInitOfRecordedHistories(t *testing.T) {
-	dir := os.Getenv("TENET_HISTORIES")
-	if dir == "" {
-		dir = "../../../shared/histories"
-	}
-	if _, err := os.Stat(dir); err != nil {
-		t.Skip("recorded histories are missing: set TENET_HISTORIES to their directory")
-	}
 	for _, test := range []struct {
 		file, model string
 		want        bool
@@ -142,7 +134,7 @@ func TestInferInitOfRecordedHistories(t *testing.T) {
 		{"cas-register/bad/immediate-failure.edn", "cas-register", false},
 		{"cas-register/bad/rethink-fail-minimal.edn", "cas-register", false},
 	} {
-		h, _, err := format.Open(context.Background(), filepath.Join(dir, "knossos", test.file), format.Options{})
+		h, _, err := format.Open(context.Background(), histories.Path(t, "knossos/"+test.file), format.Options{})
 		require.NoError(t, err)
 		inferrer, isInferrer := newModel(t, test.model).(model.Inferrer)
 		require.True(t, isInferrer)

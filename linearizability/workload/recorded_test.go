@@ -1,14 +1,12 @@
 package workload
 
 import (
-	"encoding/csv"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/format"
 )
 
@@ -21,30 +19,16 @@ var optionsOfNotes = map[string]Options{
 }
 
 func TestRecordedHistories(t *testing.T) {
-	dir := os.Getenv("TENET_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "histories")
-	}
-	f, err := os.Open(filepath.Join(dir, "INDEX.tsv"))
-	if os.IsNotExist(err) {
-		t.Skipf("no recorded histories: INDEX.tsv is not in $TENET_HISTORIES (%s)", dir)
-	}
-	require.NoError(t, err)
-	defer f.Close() //nolint:errcheck // it was only read
-	table := csv.NewReader(f)
-	table.Comma, table.LazyQuotes = '\t', true
-	rows, err := table.ReadAll()
-	require.NoError(t, err)
 	verdicts := map[string]int{}
-	for _, row := range rows {
-		file, model, notes, verdict := row[0], row[2], row[3], row[4]
+	for _, file := range histories.Files(t, "") {
+		model, notes, verdict := file.Model, file.Notes, file.Verdict
 		if !slices.Contains(Names(), model) {
 			continue
 		}
-		t.Run(file, func(t *testing.T) {
+		t.Run(file.Name, func(t *testing.T) {
 			options, known := optionsOfNotes[notes]
 			require.True(t, known, "notes: %q", notes)
-			h, _, err := format.Open(t.Context(), filepath.Join(dir, file), format.Options{})
+			h, _, err := format.Open(t.Context(), file.Path, format.Options{})
 			require.NoError(t, err)
 			c := mustNew(t, model)
 			v, err := c.Run(h, options)

@@ -3,7 +3,6 @@ package edn_test
 import (
 	"bytes"
 	"fmt"
-	"io/fs"
 	"math/big"
 	"os"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 	oracle "olympos.io/encoding/edn"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -71,17 +71,11 @@ func fromOracle(x any) history.Value {
 }
 
 func TestOracleOnRecordedHistories(t *testing.T) {
-	dir := os.Getenv("TENET_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "..", "shared", "histories")
-	}
-	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("no recorded histories: $TENET_HISTORIES (%s) does not exist", dir)
-	}
 	forms := 0
-	require.NoError(t, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || filepath.Ext(path) != ".edn" {
-			return err
+	for _, file := range histories.Files(t, "") {
+		path := file.Path
+		if filepath.Ext(path) != ".edn" {
+			continue
 		}
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
@@ -94,15 +88,15 @@ func TestOracleOnRecordedHistories(t *testing.T) {
 			got, err := d.Decode()
 			if err != nil || wantErr != nil {
 				if err == nil && strings.Contains(string(text), "#object") {
-					return nil
+					break
 				}
 				require.Equal(t, err == nil, wantErr == nil, "%s: %v / %v", path, err, wantErr)
-				return nil
+				break
 			}
 			require.Equal(t, fromOracle(want), got, path)
 			forms++
 		}
-	}))
+	}
 	require.Greater(t, forms, 5_000)
 }
 

@@ -2,13 +2,13 @@ package dependency
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	public "github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -17,15 +17,7 @@ import (
 
 // recorded reads a recorded history of lists.
 func recorded(t testing.TB, file string) checked {
-	folder := os.Getenv("TENET_HISTORIES")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "..", "shared", "histories")
-	}
-	path := filepath.Join(folder, file)
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("no recorded histories: set TENET_HISTORIES to their folder (%v)", err)
-	}
-	source, _, err := format.Open(context.Background(), path, format.Options{})
+	source, _, err := format.Open(context.Background(), public.Path(t, file), format.Options{})
 	require.NoError(t, err)
 	h, err := txn.Decode(source, txn.Options{Model: txn.Lists})
 	require.NoError(t, err)

@@ -1,15 +1,12 @@
 package saturate
 
 import (
-	"cmp"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	public "github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -19,21 +16,12 @@ import (
 // TestHistoriesOfAWDIT decides the histories of AWDIT's own tests. The level
 // that the index calls read committed is monotonic atomic view here.
 func TestHistoriesOfAWDIT(t *testing.T) {
-	folder := cmp.Or(os.Getenv("TENET_HISTORIES"), "../../../../shared/histories")
-	index, err := os.ReadFile(filepath.Join(folder, "INDEX.tsv"))
-	if err != nil {
-		t.Skipf("no recorded histories: set TENET_HISTORIES to a folder that has INDEX.tsv (%v)", err)
-	}
 	verdicts := []string{"none", "read-committed", "read-atomic", "causal"}
-	rows := 0
-	for line := range strings.Lines(string(index)) {
-		row := strings.Split(line, "\t")
-		if row[1] != "awdit-text" {
-			continue
-		}
-		rows++
-		t.Run(row[0], func(t *testing.T) {
-			source, _, err := format.Open(t.Context(), filepath.Join(folder, row[0]), format.Options{Format: format.AwditText})
+	files := public.Files(t, "awdit/")
+	require.Len(t, files, 22)
+	for _, file := range files {
+		t.Run(file.Name, func(t *testing.T) {
+			source, _, err := format.Open(t.Context(), file.Path, format.Options{Format: format.AwditText})
 			require.NoError(t, err)
 			h, err := txn.Decode(source, txn.Options{Model: txn.Registers})
 			require.NoError(t, err)
@@ -47,8 +35,7 @@ func TestHistoriesOfAWDIT(t *testing.T) {
 					strongest = i + 1
 				}
 			}
-			require.Equal(t, slices.Index(verdicts, row[4]), strongest)
+			require.Equal(t, slices.Index(verdicts, file.Verdict), strongest)
 		})
 	}
-	require.Equal(t, 22, rows)
 }
