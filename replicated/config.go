@@ -55,7 +55,8 @@ type Config struct {
 	TLS *TLS
 	// ElectionTimeout is how long the leader may be silent before another node
 	// starts an election. It must be well above the latency of a message plus a
-	// disk write. The default is 1 s, and the range is 100 µs to 2 years.
+	// disk write. The default is 1 s. It is clamped to between 100 µs and 2
+	// years.
 	ElectionTimeout time.Duration
 	// Leases lets the leader serve reads without a quorum round trip. Reads are
 	// then correct only if clock rates differ by less than 10 %, and no clock
@@ -90,7 +91,7 @@ type Config struct {
 	SegmentBytes int64
 	// Limits bounds the client sessions that deduplicate commands. The zero
 	// value selects DefaultLimits. Limits.Idle is in milliseconds, and
-	// Limits.Outstanding must be at most 2^47 in a new cluster. A node rejects
+	// Dial and Lead need a Limits.Outstanding of at most 2^47. A node rejects
 	// a data directory or peer with other limits; only Restore can change them.
 	Limits rsm.Limits
 	// Application is the application's name. A node rejects a data directory or
@@ -141,6 +142,7 @@ func (c *Config) complete() error {
 	if c.CommitDelay < 0 {
 		wrong = append(wrong, fmt.Errorf("CommitDelay is %v, expected 0 or more", c.CommitDelay))
 	}
+	c.ElectionTimeout = durations.Clamp(c.Logger, "ElectionTimeout", c.ElectionTimeout)
 	if err := durations.Check("ElectionTimeout", c.ElectionTimeout); err != nil {
 		wrong = append(wrong, err)
 	}

@@ -16,8 +16,7 @@ const (
 	shortIdle = 100
 )
 
-// checkNewLimits validates limits that are not stored yet. Those of an existing
-// cluster may have any value.
+// checkNewLimits validates the limits that replace those of a backup.
 func checkNewLimits(l rsm.Limits) error {
 	if l.Outstanding > maxOutstanding {
 		return fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(maxOutstanding))
@@ -49,11 +48,13 @@ func (c *Config) checkFirstStart(id host.Identity) error {
 	if c.Limits.Idle < shortIdle { // which tests may want
 		c.Logger.Warn("Limits.Idle is so short that sessions may expire during a command", "milliseconds", c.Limits.Idle)
 	}
-	err := checkNewLimits(c.Limits)
-	if c.Check != nil {
-		err = errors.Join(err, c.Check(id))
+	if c.Limits.Outstanding > maxOutstanding {
+		c.Logger.Warn("Limits.Outstanding is above 2^47, so remote clients and Lead will be refused", "outstanding", c.Limits.Outstanding)
 	}
-	return err
+	if c.Check != nil {
+		return c.Check(id)
+	}
+	return nil
 }
 
 // of returns c as the configuration of a node that runs only app.

@@ -27,11 +27,10 @@ func (n *named) ApplicationName() string { return n.name }
 
 func TestTheCorrectedFirstStartHasTheCorrectedMembers(t *testing.T) {
 	for want, mistake := range map[string]func(*replicated.Config){
-		"missing port":           func(c *replicated.Config) { c.Peers[1] = "host1" },
-		"ElectionTimeout is 1µs": func(c *replicated.Config) { c.ElectionTimeout = 1000 },
-		"ElectionTimeout is 25":  func(c *replicated.Config) { c.ElectionTimeout = math.MaxInt64 },
-		"Limits.Outstanding":     func(c *replicated.Config) { c.Limits = rsm.Limits{Sessions: 1, Outstanding: math.MaxInt64, Idle: 1000} },
-		"app is nil":             nil,
+		"missing port":            func(c *replicated.Config) { c.Peers[1] = "host1" },
+		"ElectionTimeout is -1µs": func(c *replicated.Config) { c.ElectionTimeout = -1000 },
+		"Outstanding":             func(c *replicated.Config) { c.Limits = rsm.Limits{Sessions: 1, Idle: 1000} },
+		"app is nil":              nil,
 	} {
 		inBubble(t, func(t *testing.T, s sums) {
 			c, app := s.config(1, 1), rsm.StateMachine(nil)

@@ -33,8 +33,8 @@ type Config struct {
 	// Bounded keeps the counter from going below zero. See
 	// [counter.Counter.Rights].
 	Bounded bool
-	// Interval is the gossip interval, from 100 µs to 2 years; 0 means 100 ms.
-	// See [counter.Config].
+	// Interval is the gossip interval, clamped to between 100 µs and 2 years; 0
+	// means 100 ms. See [counter.Config].
 	Interval time.Duration
 	// Changed, if not nil, is called with each new value. It must not block.
 	Changed func(value int64)
@@ -57,12 +57,10 @@ const maxPending = 1024
 // other nodes of the host's cluster.
 func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	defer func() { err = h.Retract(err) }()
+	c.Interval = durations.Clamp(h.Logger(), "the counter's Interval", c.Interval)
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
 	if err != nil {
 		return nil, err
-	}
-	if err := durations.Check("Interval", c.Interval); err != nil {
-		return nil, fmt.Errorf("counter: configuration: %w", err)
 	}
 	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: newCodec(c.Bounded)})
 	if err != nil {

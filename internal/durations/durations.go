@@ -4,6 +4,7 @@ package durations
 
 import (
 	"fmt"
+	"log/slog"
 	"time"
 )
 
@@ -21,4 +22,18 @@ func Check(name string, d time.Duration) error {
 		return fmt.Errorf("%s is %v, expected 0 or %v to 2 years", name, d, Min)
 	}
 	return nil
+}
+
+// Clamp returns the duration from Min to Max that is closest to d, and logs a
+// warning if that is not d. It leaves 0 and negative values to the caller. The
+// logger may be nil.
+func Clamp(logger *slog.Logger, name string, d time.Duration) time.Duration {
+	if d <= 0 {
+		return d
+	}
+	used := min(max(d, Min), Max)
+	if used != d && logger != nil {
+		logger.Warn("a duration is out of range: check its unit", "setting", name, "configured", d, "used", used)
+	}
+	return used
 }

@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	"errors"
+	"log/slog"
+	"math"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -43,11 +45,11 @@ var three = replicated.Peers{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 func TestAFirstStartThatAServiceRefusesCanBeCorrected(t *testing.T) {
 	ctx := context.Background()
 	for says, start := range map[string]func(*replicated.Server) error{
-		"Interval is 100ns": func(s *replicated.Server) error {
-			return failure(counter.Start(s.Host(), counter.Config{Interval: 100}))
+		"-100ns": func(s *replicated.Server) error {
+			return failure(counter.Start(s.Host(), counter.Config{Interval: -100}))
 		},
-		"RetryInterval is 200ns": func(s *replicated.Server) error {
-			return failure(register.Open[int](s.Host(), register.Config{RetryInterval: 200}))
+		"-200ns": func(s *replicated.Server) error {
+			return failure(register.Open[int](s.Host(), register.Config{RetryInterval: -200}))
 		},
 		"cceptor": func(s *replicated.Server) error {
 			return failure(commit.Start(s.Host(), commit.Config{Acceptors: three.IDs()}))
@@ -74,6 +76,42 @@ func TestAFirstStartThatAServiceRefusesCanBeCorrected(t *testing.T) {
 				require.NoError(t, err)
 				require.NoError(t, s.Close())
 				require.Equal(t, three.IDs(), s.Host().Identity().Nodes)
+			})
+		})
+	}
+}
+
+// Release 20c9781 has accepted these settings.
+func TestExtremeSettingsGetAWarning(t *testing.T) {
+	for name, c := range map[string]struct {
+		election, counter, register, eventual, heartbeat time.Duration
+		limits                                           rsm.Limits
+	}{
+		"short ElectionTimeout":   {election: 1000},
+		"long ElectionTimeout":    {election: 100 * 365 * 24 * time.Hour},
+		"short Interval":          {counter: 100},
+		"long Interval":           {eventual: math.MaxInt64},
+		"short RetryInterval":     {register: 200},
+		"short Heartbeat":         {heartbeat: 50 * time.Microsecond},
+		"huge Limits.Outstanding": {limits: rsm.Limits{Sessions: 9, Outstanding: math.MaxInt64, Idle: 1000}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var log strings.Builder
+				config := alone()
+				config.ElectionTimeout, config.Limits = c.election, c.limits
+				config.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				s, err := replicated.Open(config)
+				require.NoError(t, err)
+				n, err := s.Start(t.Context(), 1, lock.NewService())
+				require.NoError(t, err)
+				require.NoError(t, failure(counter.Start(s.Host(), counter.Config{ID: 2, Interval: c.counter})))
+				require.NoError(t, failure(register.Open[int](s.Host(), register.Config{Group: 3, RetryInterval: c.register})))
+				require.NoError(t, failure(eventual.Start(s.Host(), eventual.Config{ID: 4, Interval: c.eventual, Heartbeat: c.heartbeat})))
+				require.NoError(t, failure(n.Do(t.Context(), "5")))
+				require.NoError(t, s.Close())
+				synctest.Wait()
+				require.Contains(t, log.String(), strings.Fields(name)[1])
 			})
 		})
 	}

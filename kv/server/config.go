@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net"
 	"time"
 
@@ -132,8 +133,8 @@ func (c *Config) complete() error {
 	if c.MaxOps < 0 || c.MaxOps > kv.MaxOps {
 		wrong = append(wrong, fmt.Errorf("the maximum number of operations per transaction is %d, expected 0 to %d", c.MaxOps, kv.MaxOps))
 	}
-	if c.Progress != 0 && c.Progress < time.Millisecond {
-		wrong = append(wrong, fmt.Errorf("the watch progress interval is %v, expected 0 or at least 1ms", c.Progress))
+	if c.Progress < 0 {
+		wrong = append(wrong, fmt.Errorf("the watch progress interval is %v, expected 0 or more", c.Progress))
 	}
 	if c.TokenTTL < 0 {
 		wrong = append(wrong, fmt.Errorf("the token TTL is %v, expected 0 or more", c.TokenTTL))
@@ -158,7 +159,19 @@ func (c *Config) complete() error {
 	c.ClientMemory = cmp.Or(c.ClientMemory, DefaultClientMemory)
 	c.Node.ElectionTimeout = cmp.Or(c.Node.ElectionTimeout, time.Second)
 	c.Node.Logger = cmp.Or(c.Node.Logger, slog.New(slog.DiscardHandler))
+	c.clamp("Progress", &c.Progress, time.Millisecond, math.MaxInt64)
+	// The server derives timers from the election timeout, so it needs the value
+	// that package replicated will use.
+	c.clamp("ElectionTimeout", &c.Node.ElectionTimeout, 100*time.Microsecond, 2*365*24*time.Hour)
 	return nil
+}
+
+// clamp moves a positive duration into its range, with a warning.
+func (c *Config) clamp(name string, d *time.Duration, low, high time.Duration) {
+	if used := min(max(*d, low), high); *d > 0 && used != *d {
+		c.Node.Logger.Warn("a duration is out of range: check its unit", "setting", name, "configured", *d, "used", used)
+		*d = used
+	}
 }
 
 func defaultName(id machine.NodeID) string { return fmt.Sprint("node", uint64(id)) }

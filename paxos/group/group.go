@@ -55,18 +55,18 @@ type Config struct {
 	// after a Move: the current nodes are stored in the register. On a node that
 	// is added later, leave Nodes at its zero value.
 	Nodes quorum.System
-	// RetryInterval is the base timeout of a ballot, as in paxos.Config: 100 µs
-	// to 2 years, or 0 for 200 ms.
+	// RetryInterval is the base timeout of a ballot, as in paxos.Config. It is
+	// clamped to between 100 µs and 2 years; 0 means 200 ms.
 	RetryInterval time.Duration
 	// MaxValue limits the JSON encoding of a value that this node writes, in
-	// bytes. The default and maximum is 32 MiB. If the stored value already
+	// bytes. The default and maximum is 63 MiB. If the stored value already
 	// exceeds the limit, the node can still read it, and can replace it with a
 	// value of at most the same size. Nodes may use different limits.
 	MaxValue int
 }
 
 // maxValue leaves room in a message, which has at most 64 MiB.
-const maxValue = 32 << 20
+const maxValue = 63 << 20
 
 // Register is one node of a replicated register. It is safe for concurrent use.
 // Requests on the same node run one at a time.
@@ -91,10 +91,8 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	if c.MaxValue < 0 || c.MaxValue > maxValue {
 		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxValue)
 	}
+	c.RetryInterval = durations.Clamp(h.Logger(), "RetryInterval", c.RetryInterval)
 	machines, err := register.New(c.Nodes, c.RetryInterval)
-	if err == nil {
-		err = durations.Check("RetryInterval", c.RetryInterval)
-	}
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)
 	}
@@ -256,7 +254,7 @@ func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, e
 		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
 	}
 	if len(encoded) > max(r.limit, len(before)) {
-		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue (up to 32 MiB)", ErrTooLarge, len(encoded), r.limit))
+		return "", outcome.NotApplied(fmt.Errorf("group: %w: its encoding has %d bytes, expected at most %d: store less, or raise Config.MaxValue (up to 63 MiB)", ErrTooLarge, len(encoded), r.limit))
 	}
 	return string(encoded), nil
 }

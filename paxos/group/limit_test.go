@@ -22,7 +22,7 @@ func TestValueLimit(t *testing.T) {
 		defer c.close()
 		nodes, err := quorum.Majority(1, 2, 3)
 		require.NoError(t, err)
-		for _, limit := range []int{-1, 32<<20 + 1} {
+		for _, limit := range []int{-1, 63<<20 + 1} {
 			_, err := group.Open[string](c.hosts[1], group.Config{Group: 1, Nodes: nodes, MaxValue: limit})
 			require.ErrorContains(t, err, "MaxValue is")
 		}
@@ -67,7 +67,7 @@ func TestTheLargestValue(t *testing.T) {
 		require.NoError(t, other.Join(t.Context()))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		value := strings.Repeat("x", 32<<20-len(`""`))
+		value := strings.Repeat("x", 63<<20-len(`""`))
 		require.ErrorIs(t, r.Update(ctx, func(string) (string, error) { return value + "x", nil }), group.ErrTooLarge)
 		require.NoError(t, r.Update(ctx, func(string) (string, error) { return value, nil }))
 		got, err := other.Read(ctx)

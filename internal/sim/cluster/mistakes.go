@@ -34,9 +34,9 @@ var contradictions = []mistake{
 // invalid are the mistakes that a first start must refuse.
 var invalid = []mistake{
 	{"an address without a port", func(c *replicated.Config) { c.Peers[c.ID] = "node" }},
-	{"a huge Limits.Outstanding", func(c *replicated.Config) { c.Limits.Outstanding = 1 << 50 }},
+	{"a Limits.Outstanding of 0", func(c *replicated.Config) { c.Limits.Sessions, c.Limits.Outstanding = 1, 0 }},
 	{"a tiny SegmentBytes", func(c *replicated.Config) { c.SegmentBytes = 1 }},
-	{"a tiny ElectionTimeout", func(c *replicated.Config) { c.ElectionTimeout = 1 }},
+	{"a negative ElectionTimeout", func(c *replicated.Config) { c.ElectionTimeout = -1 }},
 }
 
 // expectRefusal starts a node that is held down with a mistake. The other checks

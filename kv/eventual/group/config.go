@@ -19,7 +19,7 @@ import (
 
 // Config configures one store on a host. It must be the same on all nodes. With
 // the zero Config, each key has 3 replicas and both quorums are 2. Interval and
-// Heartbeat must be 0 or between 100 µs and 2 years. In a ring of more than 9
+// Heartbeat are clamped to between 100 µs and 2 years. In a ring of more than 9
 // nodes, they and the times of Suspicion are multiplied by the number of peers
 // divided by 8, rounded up, so that the idle traffic of a node stays constant.
 type Config struct {
@@ -64,12 +64,15 @@ const clockSkew = time.Minute
 // Check returns the configuration error that [Start] would report on a host
 // with this identity. Use it as host.Config.Check.
 func (c Config) Check(identity host.Identity) error {
-	_, _, err := c.complete(identity)
+	_, _, err := c.complete(identity, nil)
 	return err
 }
 
-// complete validates c, and fills in Nodes, Heartbeat and Suspicion.
-func (c *Config) complete(identity host.Identity) (*eventual.Protocol, *estimate.Method, error) {
+// complete validates c, and fills in Nodes, Heartbeat and Suspicion. Warnings
+// go to the logger, which may be nil.
+func (c *Config) complete(identity host.Identity, logger *slog.Logger) (*eventual.Protocol, *estimate.Method, error) {
+	c.Interval = durations.Clamp(logger, "the eventual store's Interval", c.Interval)
+	c.Heartbeat = durations.Clamp(logger, "Heartbeat", c.Heartbeat)
 	if c.Nodes == nil {
 		for _, id := range identity.Nodes {
 			c.Nodes = append(c.Nodes, ring.Node{ID: id})
@@ -118,7 +121,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		// take for replaced.
 		return nil, fmt.Errorf("eventual: node %d was repaired and may have lost writes: replace it with a node that has a new ID", identity.Node)
 	}
-	protocol, method, err := c.complete(identity)
+	protocol, method, err := c.complete(identity, cmp.Or(c.Logger, h.Logger()))
 	if err != nil {
 		return nil, err
 	}

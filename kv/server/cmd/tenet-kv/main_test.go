@@ -105,8 +105,8 @@ func TestBadSettingsStartNoServer(t *testing.T) {
 		"--max-txn-ops=-1":            "expected 0 to 65536",
 		"--http=127.0.0.1":            "--http: ",
 		"--listen=127.0.0.1":          "missing port",
-		"--election-timeout=1ns":      "ElectionTimeout is 1ns",
-		"--watch-progress=1ns":        "at least 1ms",
+		"--election-timeout=-1ns":     "ElectionTimeout is -1ns",
+		"--watch-progress=-1ns":       "expected 0 or more",
 	} {
 		dir := t.TempDir()
 		code, out := output(t.Context(), "serve", "--dir", dir, "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", flag)
@@ -114,4 +114,13 @@ func TestBadSettingsStartNoServer(t *testing.T) {
 		require.Contains(t, out, want)
 		require.Equal(t, 2, code)
 	}
+}
+
+// Release 20c9781 has accepted these values.
+func TestShortIntervalsAreRaised(t *testing.T) {
+	served := background(t, "serve", "--dir", t.TempDir(), "--in-memory", "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0",
+		"--watch-progress=1us", "--election-timeout=50us")
+	_, address, _ := strings.Cut(served(), " at ")
+	code, out := output(t.Context(), "put", "a", "1", "--timeout=1m", "--endpoints", address)
+	require.Zero(t, code, out)
 }
