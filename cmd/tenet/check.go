@@ -41,7 +41,7 @@ type checkFlags struct {
 	engines     []string
 	page        string
 
-	// isAlternative is true while hint tries other flags.
+	// isAlternative is true while other flags than the user's are tried.
 	isAlternative bool
 }
 
@@ -109,11 +109,10 @@ func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
 	f.input.packed = true
-	r, info, err := f.load(ctx, command, paths)
-	if err != nil {
+	r, v, err := f.loadAndCheck(ctx, command, paths, (*checkFlags).check)
+	if r == nil {
 		return f.interrupted(ctx, command, strings.Join(paths, " "), err)
 	}
-	v, err := f.check(ctx, command, r, info)
 	var late limitError
 	switch {
 	case errors.As(err, &late):
@@ -144,6 +143,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 	if f.kind(r.Model) != kindTransactions {
 		h.Unpack()
 	}
+	f.skipMaintenance(r)
 	return r, info, nil
 }
 
@@ -165,10 +165,10 @@ func (f *checkFlags) check(ctx context.Context, command *cobra.Command, r *repor
 	if f.severalLevels() && f.kind(r.Model) != kindWorkload {
 		return f.checkLevels(ctx, command, r, info)
 	}
-	if err := f.flagsApply(command, r.Model, info); err != nil {
+	if err := f.flagsApply(command, r.Model); err != nil {
 		return nil, err
 	}
-	return f.decide(ctx, command, r, info)
+	return f.decideSoundly(ctx, command, r, info)
 }
 
 // decide checks a history for one consistency. On a violation it tries other

@@ -25,6 +25,10 @@ type followFlags struct {
 	on     bool
 	idle   time.Duration
 	window int
+
+	// doubt is a reason why the check is stricter than the user may want. If it is
+	// not nil, it is reported instead of a violation.
+	doubt error
 }
 
 func (f *followFlags) register(command *cobra.Command) {
@@ -41,10 +45,17 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 	switch {
 	case len(paths) > 1:
 		return errors.New("--follow reads one file")
+	case f.consistency == linearizability.Sequential.String():
+		return errors.New("--consistency sequential does not apply to --follow, which checks linearizability only")
 	case f.consistency != "" && f.consistency != linearizability.Linearizable.String():
-		return fmt.Errorf("--consistency %s does not apply to --follow, which checks linearizability only", f.consistency)
-	case path == "-" && f.follow.idle != 0:
-		return errors.New("--idle does not apply to standard input, which ends when it is closed")
+		warn(command, "--consistency %s has no effect with --follow, which checks linearizability", f.consistency)
+		if f.allowsStaleReads() {
+			f.follow.doubt = fmt.Errorf("the history is not linearizable, but may satisfy --consistency %s: check it without --follow", f.consistency)
+		}
+		f.consistency = ""
+	}
+	if path == "-" && f.follow.idle != 0 {
+		warn(command, "--idle has no effect on standard input, which ends when it is closed")
 	}
 	options, err := f.options()
 	if err != nil {
@@ -77,6 +88,9 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 		r.Why = "no violation so far; " + causeOf(cause).Error()
 		r.Verdict = engine.Undecided.String()
 	}
+	if r.Verdict == engine.Invalid.String() && f.follow.doubt != nil {
+		return f.follow.doubt
+	}
 	if r.Verdict == engine.Invalid.String() && r.verdict != nil && r.Objects == 1 { // the report has the whole history
 		r.Note = f.hint(ctx, command, r, format.Info{}, nil)
 	}
@@ -98,7 +112,7 @@ func (f *checkFlags) followedModel(command *cobra.Command, r *report, info forma
 	if kind := f.kind(r.Model); kind != kindFollow {
 		return fmt.Errorf("--follow does not apply to --model %s (%s): it checks the linearizability of objects", r.Model, kind)
 	}
-	return f.flagsApply(command, r.Model, info)
+	return f.flagsApply(command, r.Model)
 }
 
 func openGrowing(ctx context.Context, command *cobra.Command, path string, idle time.Duration) (io.ReadCloser, error) {
@@ -142,7 +156,14 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	events.mu.Lock()
 	defer events.mu.Unlock()
 	r.Notes = append(append(r.Notes, notesOf(reader.Notes())...), events.use.report.Notes...)
-	if err == nil && events.use.complete() != nil {
+	f.doubt = cmp.Or(events.doubt, f.doubt)
+	if err != nil {
+		return checker, cmp.Or(events.doubt, err)
+	}
+	if events.doubt != nil && checker.Status().Outcome != engine.Invalid {
+		warn(command, "%v", events.doubt)
+	}
+	if events.use.complete() != nil {
 		err = errNoValues(r)
 	}
 	return checker, err
@@ -158,6 +179,7 @@ type followed struct {
 	use    valueUse
 	open   map[int64]history.Operation
 	owners map[string]int64 // the process of each named client of a mutex
+	doubt  error            // the first reason for followFlags.doubt in the input
 }
 
 func (f *followed) Read() (history.Event, error) {
@@ -166,17 +188,22 @@ func (f *followed) Read() (history.Event, error) {
 		return e, err
 	}
 	name := f.use.report.File
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if _, mayOwn := f.owners[e.Client]; e.Client != "" && !mayOwn && isMaintenance(f.use.model.Name(), e.F) {
+		f.use.report.note(skippedNote, e.F)
+		e.External = true
+		return e, nil
+	}
 	if f.independent {
 		if err := e.Independent(name); err != nil {
 			return e, err
 		}
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
 	if e.Type == history.EventInvoke {
 		op := history.Operation{F: e.F, Key: e.Key, Input: e.Value, CallLine: int32(e.Line)}
-		if !f.independent && f.use.model.Shape() == model.Register && e.Value.Len() > 1 && history.NamesKeys(&history.History{Operations: []history.Operation{op}}) {
-			return e, &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("%s of %.60s names a key: use --independent", e.F, e.Value)}
+		if f.doubt == nil && !f.independent && f.use.model.Shape() == model.Register && e.Value.Len() > 1 && history.NamesKeys(&history.History{Operations: []history.Operation{op}}) {
+			f.doubt = &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("%s of %.60s names a key: use --independent", e.F, e.Value)}
 		}
 		if e.Client != "" && strings.HasSuffix(f.use.model.Name(), "mutex") {
 			if first, known := f.owners[e.Client]; known && first != e.Process {
@@ -194,8 +221,8 @@ func (f *followed) Read() (history.Event, error) {
 	}
 	if !e.HasProcess { // the invocation is not known
 		f.use.anyValue = f.use.anyValue || !op.Input.IsNil() || !e.Value.IsNil()
-		if strings.HasSuffix(f.use.model.Name(), "mutex") {
-			return e, &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: a mutex needs the client to identify its owner"}
+		if f.doubt == nil && strings.HasSuffix(f.use.model.Name(), "mutex") {
+			f.doubt = &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: a mutex needs the client to identify its owner"}
 		}
 		return e, nil
 	}

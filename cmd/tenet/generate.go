@@ -116,7 +116,7 @@ func (f *generateFlags) run(command *cobra.Command) error {
 	}
 	for _, name := range []string{"writes-per-key", "min-ops", "max-ops"} {
 		if command.Flags().Changed(name) && (isObject || f.shape.Single && name != "writes-per-key") {
-			return fmt.Errorf("--%s does not apply to --model %s: it is for transactions", name, f.model)
+			warn(command, "--%s has no effect with --model %s: it is for transactions", name, f.model)
 		}
 	}
 	rng := rand.New(rand.NewPCG(f.seed, uint64(f.shape.Transactions)))

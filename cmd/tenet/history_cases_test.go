@@ -11,13 +11,19 @@ import (
 )
 
 // TestHistoryCases runs the commands of testdata/histories/cases.txt, whose
-// first lines describe its format.
+// first lines describe its format, and those of accepted.txt.
 func TestHistoryCases(t *testing.T) {
+	t.Run("cases", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "cases.txt"), 100) })
+	t.Run("accepted", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "accepted.txt"), 50) })
+}
+
+// runHistoryCases runs the commands of a file, and returns their number.
+func runHistoryCases(t *testing.T, name string) int {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
 	require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "histories"))))
 	t.Chdir(dir)
-	text, err := os.ReadFile("cases.txt")
+	text, err := os.ReadFile(name)
 	require.NoError(t, err)
 	var command, output, file string
 	files, commands := map[string]string{}, 0
@@ -45,5 +51,5 @@ func TestHistoryCases(t *testing.T) {
 			require.False(t, strings.ContainsAny(output, "\x1b\u009b\u202e"), "%s\n%q", command, output)
 		}
 	}
-	require.Greater(t, commands, 100)
+	return commands
 }

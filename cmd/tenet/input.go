@@ -24,7 +24,8 @@ type inputFlags struct {
 	fields      []string
 	order       string
 	timeFormat  string
-	packed      bool // transactions may come packed
+	packed      bool        // transactions may come packed
+	stdin       *rewindable // set when standard input is first read
 }
 
 func (f *inputFlags) register(command *cobra.Command) {
@@ -75,7 +76,7 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []s
 	}
 	bar := newBar(command, "reading", sizeOf(paths[0]))
 	options.Progress, options.Packed = bar.at, f.packed && !f.independent
-	h, info, err := openHistory(ctx, command, paths, options)
+	h, info, err := f.open(ctx, command, paths, options)
 	bar.end()
 	if err != nil {
 		return nil, info, err
@@ -86,13 +87,20 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []s
 	return h, info, err
 }
 
-// openHistory reads the history in files or, if the only path is -, in the
+// open reads the history in files or, if the only path is -, in the
 // command's standard input.
-func openHistory(ctx context.Context, command *cobra.Command, paths []string, o format.Options) (*history.History, format.Info, error) {
-	if len(paths) == 1 && paths[0] == "-" {
-		return format.Read(ctx, command.InOrStdin(), "stdin", o)
+func (f *inputFlags) open(ctx context.Context, command *cobra.Command, paths []string, o format.Options) (*history.History, format.Info, error) {
+	if len(paths) > 1 || paths[0] != "-" {
+		return format.OpenAll(ctx, paths, o)
 	}
-	return format.OpenAll(ctx, paths, o)
+	if f.stdin == nil {
+		f.stdin = &rewindable{source: command.InOrStdin()}
+	}
+	in, err := f.stdin.fromStart()
+	if err != nil {
+		return nil, format.Info{}, err
+	}
+	return format.Read(ctx, in, "stdin", o)
 }
 
 func sizeOf(path string) int64 {

@@ -111,14 +111,14 @@ func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Comma
 	for _, l := range m.Levels(!r.history.Untimed) {
 		there = append(there, m.LevelName(l))
 	}
-	if err := f.flagsApply(command, r.Model, info); err != nil {
+	if err := f.flagsApply(command, r.Model); err != nil {
 		return nil, err
 	}
 	if f.onlyLevel {
-		return nil, fmt.Errorf("--only-level needs one level for --consistency, got %s", f.consistency)
+		f.warn(command, "--only-level has no effect with several levels (--consistency %s)", f.consistency)
 	}
 	one := *f
-	one.consistency = ""
+	one.consistency, one.onlyLevel = "", false
 	v, err := one.checkTransactions(ctx, command, r, info)
 	if err != nil {
 		return nil, err
@@ -189,8 +189,8 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 	// The flags must apply to the first level, and to every causal one.
 	for i, name := range f.asked(there) {
 		one := *f
-		if one.consistency = name; i == 0 || one.kind(r.Model) == kindCausal || info.Anonymous {
-			if err := one.flagsApply(command, r.Model, info); err != nil {
+		if one.consistency = name; i == 0 || one.kind(r.Model) == kindCausal {
+			if err := one.flagsApply(command, r.Model); err != nil {
 				return nil, err
 			}
 		}
@@ -199,7 +199,7 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 	for _, name := range f.asked(there) {
 		one, of := *f, *r
 		one.consistency, of.Note = name, ""
-		v, err := one.decide(ctx, command, &of, info)
+		v, err := one.decideSoundly(ctx, command, &of, info)
 		if err != nil {
 			return nil, err
 		}

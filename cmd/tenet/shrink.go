@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -59,17 +60,14 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 	}
 	ctx, stop := limit(command.Context(), options)
 	defer stop()
-	r, info, err := f.load(ctx, command, paths)
-	if err != nil {
+	r, _, err := f.loadAndCheck(ctx, command, paths, (*checkFlags).checkShrinkable)
+	switch {
+	case r == nil:
 		return nil, err
-	}
-	h, path := r.history, r.File
-	if f.kind(r.Model) == kindTransactions {
-		return nil, fmt.Errorf("shrink does not apply to --model %s: tenet history check lists the transactions of each anomaly", r.Model)
-	}
-	if _, err := f.check(ctx, command, r, info); err != nil {
+	case err != nil:
 		return nil, f.withSuggestion(r, err)
 	}
+	h, path := r.history, r.File
 	printNotes(command, strings.Join(append(r.Notes, r.Note), "\n"))
 	switch {
 	case r.Verdict == "valid":
@@ -87,6 +85,14 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 	}
 	failed := r.verdict.Failed
 	return explain.Extract(model.OfKey(r.verdict.Model, failed.Key), h, failed.Index, *failed.Witness)
+}
+
+// checkShrinkable is like check, but refuses histories of transactions.
+func (f *checkFlags) checkShrinkable(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
+	if f.kind(r.Model) == kindTransactions {
+		return nil, fmt.Errorf("shrink does not apply to --model %s: tenet history check lists the transactions of each anomaly", r.Model)
+	}
+	return f.check(ctx, command, r, info)
 }
 
 func certainty(r *report) string {

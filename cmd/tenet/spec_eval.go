@@ -52,7 +52,7 @@ Exit codes: 0 success, 75 evaluation error, 150 invalid TLA+, 255 unsupported, 2
 
 func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
 	if len(f.directories) > 0 && f.module == "" && f.config == "" {
-		return errors.New("--library needs --module or --cfg")
+		warn(command, "--library has no effect without --module or --cfg")
 	}
 	m, err := f.load()
 	if err != nil {

@@ -25,7 +25,6 @@ func TestSpecEval(t *testing.T) {
 		{[]string{`Foo`}, 150, "the expression:1:1: unknown name Foo\n\tFoo\n\t^\n"},
 		{[]string{"--", "-5 % 3"}, 0, "1\n"},
 		{[]string{"-5 % 3"}, exitUsage, `put "--" before`},
-		{[]string{"--library", "testdata", "1"}, exitUsage, "needs --module or --cfg"},
 		{[]string{"Low", "--module", "testdata/spec/Failing.tla"}, 75, "testdata/spec/Failing.tla:3:8: the second argument of + should be an integer, but it is TRUE\n\tLow == 1 + TRUE\n\t       ^\n"},
 		{[]string{`x + 1`, "--cfg", "testdata/spec/holds.cfg", "--module", "Counter"}, 150, "found an expression of state level, expected one of constant level"},
 		{[]string{`1`, "--module", "testdata/spec/Counter.tla"}, 151, "the module has constants: pass a configuration"},

@@ -26,3 +26,8 @@ func dataOut(command *cobra.Command) io.Writer {
 	}
 	return terminal.Raw(command.OutOrStdout())
 }
+
+// warn prints a warning to standard error.
+func warn(command *cobra.Command, format string, args ...any) {
+	command.PrintErrf("tenet: warning: "+format+"\n", args...)
+}

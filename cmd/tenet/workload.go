@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
@@ -34,8 +36,7 @@ func (f *workloadFlags) register(command *cobra.Command) {
 // runWorkload runs a workload check.
 func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	h := r.history
-	if len(h.Operations) > 0 && !slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return !op.Input.IsNil() || !op.Output.IsNil() }) &&
-		slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.Status == history.OK }) {
+	if lacksValues(h) {
 		return errNoValues(r)
 	}
 	check, err := workload.New(r.Model)
@@ -49,6 +50,9 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	start := time.Now()
 	v, err := await(ctx, func() (workload.Verdict, error) { return check.Run(h, o) })
 	if err != nil {
+		return err
+	}
+	if err := f.violationStands(r.Model, v); err != nil {
 		return err
 	}
 	r.Seconds = time.Since(start).Seconds()
@@ -68,4 +72,55 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 		r.Stats[s.Name] = s.Count
 	}
 	return nil
+}
+
+// lacksValues reports whether no operation has a value, although one has
+// succeeded that needs a value. A read may find nothing.
+func lacksValues(h *history.History) bool {
+	hasValue := func(op history.Operation) bool { return !op.Input.IsNil() || !op.Output.IsNil() }
+	needsValue := func(op history.Operation) bool {
+		return op.Status == history.OK && !slices.Contains([]string{"read", "dequeue", "drain"}, op.F)
+	}
+	return !slices.ContainsFunc(h.Operations, hasValue) && slices.ContainsFunc(h.Operations, needsValue)
+}
+
+// workloadFlagsApply returns an error if the flags ask a question that a
+// workload check does not answer.
+func (f *checkFlags) workloadFlagsApply(name string) error {
+	if first, _, _ := strings.Cut(f.consistency, "+"); f.severalLevels() || slices.Contains(causal.Names(), first) {
+		return fmt.Errorf("--consistency %s does not apply to --model %s: a workload check has no levels", f.consistency, name)
+	}
+	init, _ := edn.Decode([]byte(f.model.init)) // anything but a value says nothing
+	startsEmpty := true
+	switch name {
+	case "adya-g2", "bank", "echo", "long-fork", "unique-ids": // they assume no initial value
+	case "jepsen-counter", "g-counter", "pn-counter":
+		n, _ := init.Int()
+		startsEmpty = n == 0
+	default:
+		startsEmpty = init.Len() == 0
+	}
+	if !startsEmpty {
+		return fmt.Errorf("--init %s does not apply to --model %s, which starts empty: add the initial value as an operation", f.model.init, name)
+	}
+	return nil
+}
+
+// violationStands returns an error if a flag that the check has ignored might
+// excuse all of its findings.
+func (f *checkFlags) violationStands(name string, v workload.Verdict) error {
+	only := func(kinds ...string) bool {
+		other := func(found workload.Finding) bool { return !slices.Contains(kinds, found.Kind) }
+		return len(v.Findings) > 0 && !slices.ContainsFunc(v.Findings, other)
+	}
+	flag := ""
+	switch {
+	case f.workload.allowStale && only("too-low", "missing"):
+		flag = "--allow-stale"
+	case f.allowsStaleReads() && only("too-low", "missing", "stale"):
+		flag = "--consistency " + f.consistency
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s does not apply to --model %s, and might allow the stale reads that the check has found: omit the flag, or use another model", flag, name)
 }

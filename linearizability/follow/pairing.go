@@ -1,6 +1,8 @@
 package follow
 
 import (
+	"cmp"
+
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
@@ -33,6 +35,8 @@ type pairing struct {
 	operations int64 // invoked so far
 	fewest     int   // the least number of operations before a builder is replaced
 	limit      int   // the number of operations at which the builder is replaced
+	// invokedKey is the first key of an invocation, and firstKey that of any event.
+	invokedKey, firstKey history.Value
 }
 
 // completed is the time of return that marks an operation of the builder as
@@ -56,10 +60,11 @@ func (p *pairing) add(e history.Event) (*operation, error) {
 	if err := p.builder.Add(told); err != nil {
 		return nil, err
 	}
-	p.hasProcess = e.HasProcess
+	p.hasProcess, p.firstKey = e.HasProcess, cmp.Or(p.firstKey, e.Key)
 	position := p.position
 	p.position++
 	if e.Type == history.EventInvoke {
+		p.invokedKey = cmp.Or(p.invokedKey, e.Key)
 		return p.invoke(e, position), nil
 	}
 	return p.complete(e, position), nil
@@ -116,9 +121,9 @@ func (p *pairing) replace() {
 	}
 	open := make(map[int64]*operation, len(p.open))
 	// A completed operation changes no rule, but tells the builder whether
-	// events have processes.
-	tell(history.Event{Type: history.EventInvoke, F: "none"})
-	tell(history.Event{Type: history.EventOK, Time: completed})
+	// events have processes, and where they have keys.
+	tell(history.Event{Type: history.EventInvoke, F: "none", Key: p.invokedKey})
+	tell(history.Event{Type: history.EventOK, Time: completed, Key: p.firstKey})
 	for place := range old {
 		op := &old[place]
 		isOpen := op.ReturnTime != completed

@@ -24,10 +24,11 @@ type audit struct {
 	clients *clients
 	shared  bool // clients belongs to the caller, who adds the legend
 
-	seen    opfield.Field // in any event
-	ignored ignoredFields
+	seen     opfield.Field // in any event
+	ignored  ignoredFields
+	misnamed misnamedFields
 	// readValue and readExtra record whether a successful read had a value field,
-	// and whether one had an unknown field.
+	// and whether one had an unknown field that may be its result.
 	readValue, readExtra bool
 
 	skipped   int // lines of a log
@@ -110,33 +111,6 @@ func (a *audit) next(e *history.Event, err error) error {
 	return nil
 }
 
-// checkFields returns an error if an event lacks a field, and has an unknown one
-// whose name is common for the missing field.
-func (a *audit) checkFields(e *history.Event) error {
-	if a.fields == nil {
-		return nil
-	}
-	a.seen |= a.fields.Seen
-	if e.Type == history.EventOK && !a.readValue && slices.Contains(readers, e.F) {
-		a.readValue = a.fields.Seen&opfield.Value != 0
-		a.readExtra = a.readExtra || len(a.fields.Extra) > 0
-	}
-	for _, key := range a.fields.Extra {
-		r := a.ignored.add(key)
-		if r == noRole || (a.fields.Seen|a.fields.Replaced)&roles[r].field != 0 {
-			continue
-		}
-		if e.Type == history.EventInvoke || e.Type == history.EventOK && r == roleValue {
-			name, _ := key.Text()
-			return fail(a.name, e.Line, fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use --field %s=%s, or --field %[3]s=- to ignore it",
-				jepsenNames[r], name, roles[r].name, name))
-		}
-	}
-	return nil
-}
-
-var jepsenNames = map[role]string{roleClient: "process", roleOp: "f", roleKey: "key", roleValue: "value", roleTime: "time", roleIndex: "index"}
-
 // Jepsen's threads take the time before they log an event, so times go back a
 // little. A step back counts as such jitter if it is at most maxJitter and at
 // most 1/jitterShare of the time that the history spans. The second limit does
@@ -185,10 +159,22 @@ func (a *audit) checkTime(e *history.Event) error {
 func (a *audit) checkJitter(spanKnown bool) error {
 	s, span := a.worst, a.latest.time-a.first.time
 	if s.by > int64(maxJitter) || spanKnown && s.by > span/jitterShare && (!s.indexed || span < int64(time.Millisecond)) {
-		return fail(a.name, s.line, fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
-			"use --order time if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after))
+		return a.errStepBack(s)
 	}
 	return nil
+}
+
+func (a *audit) errStepBack(s stepBack) error {
+	const byFile = "--order file"
+	byTime := "--order time"
+	if name := a.misnamed.names[roleTime]; name != "" {
+		byTime += " " + fieldFlag(roleTime, name)
+	}
+	return &history.Error{
+		Name: a.name, Line: s.line, Readings: [2]string{byFile, byTime},
+		Msg: fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
+			"use %s if these are joined logs with one clock, or %s to ignore the times", time.Duration(s.by), s.after, byTime, byFile),
+	}
 }
 
 func (a *audit) atEnd() error {
@@ -206,6 +192,7 @@ func (a *audit) atEnd() error {
 func (a *audit) notes() string {
 	var info Info
 	info.note(a.ignored.note())
+	a.misnamed.warn(&info)
 	if a.skipped > 0 {
 		info.note(fmt.Sprintf("skipped %s without an operation", display.Plural(a.skipped, "log line")))
 	}

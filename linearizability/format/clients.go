@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/maintenance"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -32,6 +33,9 @@ func (c *clients) resolve(e *history.Event, invoked bool) {
 	writes := !invoked && (slices.Contains(writers, e.F) || opfield.IsTransaction(e.Value))
 	if _, known := c.process[e.Client]; e.Client == "" || e.Type == history.EventInfo && !known && !writes {
 		return
+	}
+	if _, known := c.process[e.Client]; invoked && !known && e.Type != history.EventInvoke && maintenance.Is(e.F) {
+		return // the report of a monitor, which has invoked nothing
 	}
 	e.Process, e.HasProcess, e.External = c.named(e.Client), true, false
 	if e.Type == history.EventInfo { // the operation may still be running, so the process ends

@@ -52,7 +52,7 @@ func isFile(path string) bool {
 // Maelstrom, a report of etcd's robustness tests, or the output of DBCop.
 func openDirectory(ctx context.Context, path string, opts *Options) (*history.History, Info, error) {
 	for _, name := range runFiles {
-		if file := filepath.Join(path, name); isFile(file) {
+		if file := filepath.Join(path, name); isFile(file) && opts.Format != Dbcop {
 			h, info, err := Open(ctx, file, *opts)
 			info.note("read " + name + " of the run directory")
 			return h, info, err

@@ -13,6 +13,9 @@ type Error struct {
 	Name string // of the file; may be empty
 	Line int    // from 1; 0 if unknown
 	Msg  string // what is wrong, and what was expected
+	// Readings is set if the input is ambiguous. It has the flags of tenet history
+	// that select each reading, first the one that takes the file literally.
+	Readings [2]string
 }
 
 // Error returns "name:line: message", with unprintable characters escaped.
@@ -67,6 +70,10 @@ type Builder struct {
 	hasIndex   bool // of the last event that had an index:
 	index      int64
 	indexLine  int
+	// keyed is true if an invocation had a key. If none has, completions may name
+	// one, onlyKey, since the history still is that of a single object.
+	keyed   bool
+	onlyKey Value
 }
 
 // blockSize is the number of operations in a block, a power of two. A block
@@ -156,6 +163,10 @@ func (b *Builder) invoke(e Event, position int64) error {
 		Call: position, Return: Never, CallTime: e.Time, ReturnTime: NoTime,
 		CallLine: int32(e.Line), Status: Info, Final: e.Final,
 	}
+	b.keyed = b.keyed || e.Key != Nil
+	if b.keyed && b.onlyKey != Nil {
+		return b.errorf(e.Line, "an earlier operation has its key %s only in the completion: expected it in the invocation, as here", b.onlyKey)
+	}
 	next := int32(b.count)
 	if !e.HasProcess {
 		op.Process = int64(next)
@@ -184,7 +195,10 @@ func (b *Builder) complete(e Event, position int64) error {
 	if e.F != "" && e.F != op.F {
 		return b.errorf(e.Line, "process %d completes %s, but invoked %s in line %d", e.Process, e.F, op.F, op.CallLine)
 	}
-	if e.Key != Nil && e.Key != op.Key {
+	if !b.keyed && b.onlyKey == Nil {
+		b.onlyKey = e.Key
+	}
+	if e.Key != Nil && e.Key != op.Key && e.Key != b.onlyKey {
 		return b.errorf(e.Line, "process %d completes %s of key %s, but invoked key %s in line %d", e.Process, op.F, e.Key, op.Key, op.CallLine)
 	}
 	op.ReturnTime, op.ReturnLine, op.Final = e.Time, int32(e.Line), op.Final || e.Final

@@ -10,15 +10,20 @@ import "fmt"
 //
 // A pair cannot be distinguished from a two-element argument, such as that of a
 // compare-and-set, so the caller must know that the values have keys; see
-// [NamesKeys]. An operation without a key in its value, or with a Key already,
-// is an error of type *Error, and h is then unchanged.
+// [NamesKeys]. It is an error of type *Error if an operation has no key in its
+// value, or if operations that differ in their Key would get the same one. h is
+// then unchanged.
 func Independent(h *History) error {
+	replaced := map[Value]Value{} // the Key that each key in a value replaces
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		if !op.Key.IsNil() {
-			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: hasKey(op.F, op.Key)}
-		}
 		key, _, ok := keyed(op.Input)
+		if !op.Key.IsNil() {
+			if other, seen := replaced[key]; !ok || seen && other != op.Key {
+				return &Error{Name: h.Name, Line: int(op.CallLine), Msg: hasKey(op.F, op.Key)}
+			}
+			replaced[key] = op.Key
+		}
 		if !ok {
 			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: unkeyed(op.F, op.Input)}
 		}
@@ -97,7 +102,7 @@ func keyed(v Value) (key, rest Value, ok bool) {
 func (e *Event) Independent(name string) error {
 	key, value, ok := keyed(e.Value)
 	switch {
-	case !e.Key.IsNil():
+	case !e.Key.IsNil() && e.Key != key && (ok || e.Type == EventInvoke):
 		return &Error{Name: name, Line: e.Line, Msg: hasKey(e.F, e.Key)}
 	case ok:
 		e.Key, e.Value = key, value

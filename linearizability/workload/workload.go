@@ -128,11 +128,15 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if h.Untimed && !c.untimed {
 		return Verdict{}, &history.Error{Name: h.Name, Msg: fmt.Sprintf("the history has no real-time order, which the check %s needs: expected invocations and completions", c.name)}
 	}
-	keys, parts, err := c.split(h)
+	skipped, doubtful, err := c.unknownOperations(h)
 	if err != nil {
 		return Verdict{}, err
 	}
+	keys, parts := c.split(h)
 	var total Verdict
+	if len(skipped) > 0 {
+		total.Notes = []string{fmt.Sprintf("warning: skipped the operations %.40q, which this check does not know", skipped)}
+	}
 	total.Outcome = engine.Valid
 	succeeded := false
 	for i, key := range keys {
@@ -145,6 +149,9 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 			r.note("no read succeeded, so the history cannot show a violation")
 		}
 	}
+	if len(total.Findings) > 0 && doubtful != nil {
+		return Verdict{}, c.errUnknown(h, doubtful)
+	}
 	if len(total.Findings) > 0 {
 		total.Outcome, total.Why = engine.Invalid, ""
 	}
@@ -155,18 +162,15 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 }
 
 // split returns the operations of each key, in the order in which the keys
-// appear. An operation with an unknown function is an error.
-func (c *check) split(h *history.History) ([]history.Value, [][]int32, error) {
+// appear. It omits operations with an unknown function.
+func (c *check) split(h *history.History) ([]history.Value, [][]int32) {
 	var keys []history.Value
 	var parts [][]int32
 	index := map[history.Value]int{}
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		if c.functions != nil && !slices.Contains(c.functions, op.F) {
-			return nil, nil, &history.Error{
-				Name: h.Name, Line: int(op.CallLine),
-				Msg: fmt.Sprintf("workload %s: unknown function %q: expected %s", c.name, op.F, strings.Join(c.functions, ", ")),
-			}
+		if !c.knows(op.F) {
+			continue
 		}
 		at, seen := index[op.Key]
 		if !seen {
@@ -179,5 +183,5 @@ func (c *check) split(h *history.History) ([]history.Value, [][]int32, error) {
 	if len(keys) == 0 {
 		keys, parts = []history.Value{history.Nil}, [][]int32{nil} // so that an empty history gets its verdict too
 	}
-	return keys, parts, nil
+	return keys, parts
 }

@@ -114,15 +114,23 @@ func TestChecksTakeAnyValues(t *testing.T) {
 		})
 		for _, name := range Names() {
 			c, h := mustNew(t, name), &history.History{}
+			matters := false // an unknown operation has a value, and has not failed
 			for _, op := range all.Operations {
 				if known := c.(*check).functions; known == nil || slices.Contains(known, op.F) {
 					h.Operations = append(h.Operations, op)
+				} else if op.Status != history.Fail && (!op.Input.IsNil() || !op.Output.IsNil()) {
+					matters = true
 				}
 			}
 			if len(h.Operations) < len(all.Operations) {
-				_, err := c.Run(all, Options{})
-				require.ErrorContains(t, err, "unknown function", name)
-				reached[name+" error"] = true
+				v, err := c.Run(all, Options{})
+				switch {
+				case matters || len(h.Operations) == 0:
+					require.ErrorContains(t, err, "unknown function", name)
+					reached[name+" error"] = true
+				case err == nil:
+					require.Contains(t, v.Notes[0], "warning: skipped", name)
+				}
 			}
 			v, err := c.Run(h, Options{})
 			if err != nil {

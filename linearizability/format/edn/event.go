@@ -101,6 +101,7 @@ func (d *Decoder) event(e *history.Event) error {
 	}
 	d.w.Pos++
 	d.extra, d.nameless = d.extra[:0], false
+	d.fields.ExtraValues = d.fields.ExtraValues[:0]
 	seen := opfield.Other
 	for {
 		c, err := d.next()
@@ -199,6 +200,8 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 	}
 	wrong := ""
 	switch field {
+	case opfield.Other:
+		d.fields.ExtraValues = append(d.fields.ExtraValues, v)
 	case opfield.Value:
 		e.Value = v
 	case opfield.Final:

@@ -105,6 +105,7 @@ func (d *Decoder) event(e *history.Event) error {
 	}
 	d.w.Pos++
 	d.extra = d.extra[:0]
+	d.fields.ExtraValues = d.fields.ExtraValues[:0]
 	seen := opfield.Other
 	for first := true; ; first = false {
 		key, more, err := d.key(first)
@@ -170,6 +171,8 @@ func (d *Decoder) setField(e *history.Event, field opfield.Field) error {
 	switch field {
 	case opfield.Type:
 		wrong = `expected "invoke", "ok", "fail" or "info", not the ` + v.Kind().String() + " " + opfield.Short(v)
+	case opfield.Other:
+		d.fields.ExtraValues = append(d.fields.ExtraValues, v)
 	case opfield.Value:
 		e.Value = v
 	case opfield.Final:

@@ -21,6 +21,8 @@ type Fields struct {
 	// Seen is the set of fields of the last event, and Extra has its other keys.
 	Seen  Field
 	Extra []history.Value
+	// ExtraValues has the values of those keys.
+	ExtraValues []history.Value
 }
 
 // Of returns the field with the given name.

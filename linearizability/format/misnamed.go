@@ -1,0 +1,143 @@
+package format
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// A field is misnamed if its event lacks one of Jepsen's fields, and its name is
+// common for that field, as timestamp is for time. It is ignored with a warning
+// unless it could change a verdict.
+type misnamedFields struct {
+	names [noRole]string // of the ignored fields
+	key   history.Value  // the value of the first misnamed key
+	time  history.Value  // the value of the latest misnamed time
+	clock opfield.Clock
+}
+
+var (
+	jepsenNames = map[role]string{roleClient: "process", roleOp: "f", roleKey: "key", roleValue: "value", roleTime: "time", roleIndex: "index"}
+	// resultless are the functions whose completion only acknowledges them.
+	resultless = strings.Fields("write w put set store append add enqueue enq push delete del transfer acquire release lock unlock")
+	// metadata are fields that never hold the result of a read.
+	metadata = strings.Fields("node host server endpoint error latency duration id")
+)
+
+// checkFields returns an error if an event has a misnamed field that could
+// change a verdict.
+func (a *audit) checkFields(e *history.Event) error {
+	if a.fields == nil {
+		return nil
+	}
+	a.seen |= a.fields.Seen
+	awaitsResult := e.Type == history.EventOK && !a.readValue && slices.Contains(readers, e.F)
+	if awaitsResult {
+		a.readValue = a.fields.Seen&opfield.Value != 0
+	}
+	for i, key := range a.fields.Extra {
+		r, v := a.ignored.add(key), a.fields.ExtraValues[i]
+		name, _ := key.Text()
+		if awaitsResult && !v.IsNil() && (r == roleValue || r == noRole && !slices.Contains(metadata, canonical(name))) {
+			a.readExtra = true
+		}
+		if r == noRole || v.IsNil() || (a.fields.Seen|a.fields.Replaced)&roles[r].field != 0 {
+			continue
+		}
+		if err := a.checkMisnamed(e, r, name, v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkMisnamed inspects one misnamed field, whose probable role is r.
+func (a *audit) checkMisnamed(e *history.Event, r role, name string, v history.Value) error {
+	invokes, matters := e.Type == history.EventInvoke, true
+	switch {
+	case r == roleTime:
+		return a.checkMisnamedTime(e, name, v)
+	case r == roleValue && e.Type == history.EventOK:
+		matters = !slices.Contains(resultless, e.F) || v == history.Bool(false)
+	case !invokes:
+		return nil
+	case r == roleValue:
+		matters = !slices.Contains(readers, e.F)
+	case r == roleOp:
+		matters = e.F == "" // a transaction needs no name
+	case r == roleKey:
+		if a.misnamed.key.IsNil() {
+			a.misnamed.key = v
+		}
+		matters = v != a.misnamed.key || a.seen&opfield.Key != 0
+	}
+	if matters {
+		return a.errMisnamed(e.Line, r, name)
+	}
+	a.misnamed.names[r] = name
+	return nil
+}
+
+// checkMisnamedTime returns an error if a misnamed time contradicts the order of
+// the file. It follows the first such field that an invocation has.
+func (a *audit) checkMisnamedTime(e *history.Event, name string, v history.Value) error {
+	m := &a.misnamed
+	if m.names[roleTime] == "" && e.Type == history.EventInvoke {
+		m.names[roleTime], m.clock.Layout = name, a.fields.Clock.Layout
+	}
+	switch {
+	case name != m.names[roleTime] || e.Type == history.EventInfo || a.order == OrderFile:
+		return nil
+	case a.order == OrderTime:
+		return a.errMisnamed(e.Line, roleTime, name)
+	}
+	previous := m.time
+	m.time = v
+	if nanos, wrong := m.clock.Time(v); wrong == "" {
+		timed := *e
+		timed.Time = nanos
+		return a.checkTime(&timed)
+	}
+	if seemsEarlier(v, previous) {
+		return a.errMisnamed(e.Line, roleTime, name)
+	}
+	return nil
+}
+
+// seemsEarlier compares two times of unknown unit or layout.
+func seemsEarlier(v, than history.Value) bool {
+	if text, isText := v.Text(); isText {
+		other, _ := than.Text()
+		return len(text) == len(other) && text < other
+	}
+	number := func(v history.Value) float64 {
+		if n, isInt := v.Int(); isInt {
+			return float64(n)
+		}
+		x, _ := v.Float()
+		return x
+	}
+	return number(v) < number(than)
+}
+
+func (a *audit) errMisnamed(line int, r role, name string) error {
+	ignore, use := fieldFlag(r, "-"), fieldFlag(r, name)
+	return &history.Error{
+		Name: a.name, Line: line, Readings: [2]string{ignore, use},
+		Msg: fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use %s, or %s to ignore it", jepsenNames[r], name, use, ignore),
+	}
+}
+
+func fieldFlag(r role, name string) string { return "--field " + roles[r].name + "=" + name }
+
+// warn adds a warning for each misnamed field.
+func (m *misnamedFields) warn(info *Info) {
+	for r := range noRole {
+		if name := m.names[r]; name != "" {
+			info.note(fmt.Sprintf("warning: the field %q is not read as %q; %s does that", name, jepsenNames[r], fieldFlag(r, name)))
+		}
+	}
+}
