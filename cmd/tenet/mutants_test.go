@@ -63,8 +63,8 @@ func TestASampleByNameSurvivesAChange(t *testing.T) {
 		all = append(all, matrix.Mutant{Name: strconv.Itoa(i)})
 	}
 	f := &mutantsFlags{sample: 10, byName: true}
-	before := f.choose(all, regexp.MustCompile(""))
-	after := f.choose(append([]matrix.Mutant{{Name: "added"}}, all...), regexp.MustCompile(""))
+	before := f.choose(all, regexp.MustCompile(""), nil)
+	after := f.choose(append([]matrix.Mutant{{Name: "added"}}, all...), regexp.MustCompile(""), nil)
 	require.Len(t, before, 10)
 	require.Subset(t, after, before[:9])
 

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"net"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -18,13 +19,18 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// releases are the directories in testdata that record a release. To add one,
-// copy the last one, add lines for new commands to commands.txt, and run the
+// releases are the directories in testdata that record a release, oldest first.
+// To add one, copy the last commands.txt, add lines for new commands, and run the
 // tests named TestRecorded... with -record at the commit of the release.
-var releases = []string{"20c9781"}
+var releases = []string{"20c9781", "d16ed477"}
 
 var record = flag.String("record", "", "rewrite the files of this `release` in testdata")
 
@@ -39,11 +45,12 @@ func releasedLines(t *testing.T, name string) []string {
 // TestReleasedFlagsAreThere checks that every command and flag of commit
 // 5532a5b still exists.
 func TestReleasedFlagsAreThere(t *testing.T) {
+	root := newRoot()
 	for _, line := range releasedLines(t, "released-flags.txt") {
-		require.Empty(t, lacks(newRoot(), strings.Fields(line)[1:]), line)
+		require.Empty(t, lacks(root, strings.Fields(line)[1:]), line)
 	}
-	require.Equal(t, "--nonsense", lacks(newRoot(), []string{"verify", "--nonsense"}))
-	require.Equal(t, "nonsense", lacks(newRoot(), []string{"spec", "nonsense"}))
+	require.Equal(t, "--nonsense", lacks(root, []string{"verify", "--nonsense"}))
+	require.Equal(t, "nonsense", lacks(root, []string{"spec", "nonsense"}))
 }
 
 // lacks returns the first word that a command does not know, or "".
@@ -136,46 +143,99 @@ func TestRecordedFlags(t *testing.T) {
 
 // TestRecordedCommands runs the lines of commands.txt, whose columns are the
 // exit code, the arguments and the JSON fields of the output. The code must be
-// the same, and no field may be missing.
+// the same, and no field may be missing. The last release has the lines of all
+// others, in the same order, so each line runs once.
+func TestRecordedCommands(t *testing.T) {
+	last, s := releases[len(releases)-1], newScript(t)
+	var results []commandResult
+	var today []string
+	for _, line := range releasedLines(t, filepath.Join(last, "commands.txt")) {
+		r := s.run(t, strings.Split(line, "\t")[1])
+		results = append(results, r)
+		today = append(today, strings.TrimSpace(fmt.Sprintf("%d\t%s\t%s", r.code, r.line, strings.Join(fieldsOf(r.out), " "))))
+	}
+	recordedLines(t, last, "commands.txt", today)
+	for _, release := range releases {
+		rest := results
+		for _, line := range releasedLines(t, filepath.Join(release, "commands.txt")) {
+			columns := append(strings.Split(line, "\t"), "")
+			at := slices.IndexFunc(rest, func(r commandResult) bool { return r.line == columns[1] })
+			require.NotEqual(t, -1, at, "%s lacks a line of %s: %s", last, release, columns[1])
+			if r := rest[at]; !r.skipped {
+				require.Equal(t, columns[0], strconv.Itoa(r.code), "%s of %s:\n%s%s", r.line, release, r.out, r.errs)
+				require.Subset(t, fieldsOf(r.out), strings.Fields(columns[2]), "%s of %s", r.line, release)
+			}
+			rest = rest[at+1:]
+		}
+	}
+}
+
+// script runs recorded command lines.
 //
 // Until the line "stop", a node runs at $NODE with the data directory $TMP/node.
 // A line "GET PATH" is a request to its monitor.Handler, with the HTTP status
-// as the code.
-func TestRecordedCommands(t *testing.T) {
-	for _, release := range releases {
-		dir := t.TempDir()
-		t.Setenv("TMPDIR", dir)
-		node, address := startNode(t, filepath.Join(dir, "node"))
-		_, err := node.Do(t.Context(), "1")
-		require.NoError(t, err)
-		var today []string
-		for _, line := range releasedLines(t, filepath.Join(release, "commands.txt")) {
-			columns := append(strings.Split(line, "\t"), "")
-			args := strings.Fields(columns[1])
-			for i := range args {
-				args[i] = strings.NewReplacer("$TMP", dir, "$NODE", address).Replace(args[i])
-			}
-			var code int
-			var out, errs string
-			switch args[0] {
-			case "stop":
-				require.NoError(t, node.Close(t.Context()))
-			case "GET":
-				response := httptest.NewRecorder()
-				monitor.Handler(node).ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), args[0], args[1], nil))
-				code, out = response.Code, response.Body.String()
-			default:
-				code, out, errs = tenet(t, "", args...)
-			}
-			fields := fieldsOf(out)
-			today = append(today, strings.TrimSpace(fmt.Sprintf("%d\t%s\t%s", code, columns[1], strings.Join(fields, " "))))
-			if *record != release {
-				require.Equal(t, columns[0], strconv.Itoa(code), "%s:\n%s%s", columns[1], out, errs)
-				require.Subset(t, fields, strings.Fields(columns[2]), columns[1])
-			}
-		}
-		recordedLines(t, release, "commands.txt", today)
+// as the code. The line "store" starts a kv/cluster of one node at $STORE. A
+// line that begins with "deep" runs only in the deep tier.
+type script struct {
+	node      *replicated.Node
+	variables map[string]string
+}
+
+type commandResult struct {
+	line, out, errs string
+	code            int
+	skipped         bool
+}
+
+func newScript(t *testing.T) *script {
+	dir := t.TempDir()
+	t.Setenv("TMPDIR", dir)
+	node, address := startNode(t, filepath.Join(dir, "node"))
+	_, err := node.Do(t.Context(), "1")
+	require.NoError(t, err)
+	return &script{node, map[string]string{"TMP": dir, "NODE": address}}
+}
+
+func (s *script) run(t *testing.T, line string) commandResult {
+	words, isDeep := strings.CutPrefix(line, "deep ")
+	r := commandResult{line: line, skipped: isDeep && !sample.Full() && *record == ""}
+	if r.skipped {
+		return r
 	}
+	args := strings.Fields(words)
+	for i := range args {
+		args[i] = os.Expand(args[i], func(name string) string { return s.variables[name] })
+	}
+	switch args[0] {
+	case "stop":
+		require.NoError(t, s.node.Close(t.Context()))
+	case "store":
+		s.startStore(t)
+	case "GET":
+		response := httptest.NewRecorder()
+		monitor.Handler(s.node).ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), args[0], args[1], nil))
+		r.code, r.out = response.Code, response.Body.String()
+	default:
+		r.code, r.out, r.errs = tenet(t, "", args...)
+	}
+	if *record != "" && r.errs != "" {
+		t.Logf("%s: %s", line, r.errs) // to notice a mistyped line
+	}
+	return r
+}
+
+func (s *script) startStore(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	s.variables["STORE"] = l.Addr().String()
+	store, err := cluster.Start(t.Context(), cluster.Config{ReplicationFactor: 1, ShardBytes: -1, Config: replicated.Config{
+		ID: 1, Dir: filepath.Join(s.variables["TMP"], "store"), Peers: replicated.Peers{1: l.Addr().String()},
+		SegmentBytes: 1 << 16, Network: given{transport.TCP, l},
+	}})
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = store.Close(t.Context()) }) // the context has ended
+	_, err = kv.In[int](store, "").Put(t.Context(), "x", 7)
+	require.NoError(t, err)
 }
 
 // fieldsOf returns the paths of the fields in JSON, or the names of metrics.
@@ -186,6 +246,9 @@ func fieldsOf(out string) []string {
 		switch value := value.(type) {
 		case map[string]any:
 			for name, field := range value {
+				if strings.Contains(name, " ") || strings.HasSuffix(path, ".faults") {
+					continue // a label or a drawn fault, and not a field
+				}
 				found[path+"."+name] = true
 				visit(path+"."+name, field)
 			}
