@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
@@ -188,6 +189,7 @@ func TestTimeoutHolds(t *testing.T) {
 }
 
 func TestMemoryLimitHolds(t *testing.T) {
+	sample.Deep(t)
 	m := newModel(t, "counter", model.Options{})
 	for _, e := range []string{"frontier", "porcupine"} {
 		v := check(t, m, hard(), linearizability.Options{Memory: 64 << 20, Engines: []string{e}})
@@ -209,7 +211,7 @@ func TestCancellation(t *testing.T) {
 func TestEveryEngineDecidesSomething(t *testing.T) {
 	used := map[string]bool{}
 	for _, name := range model.Names() {
-		for seed := range uint64(40) {
+		for seed := range sample.Of(uint64(40)) {
 			h, err := generate.Small(rand.New(rand.NewPCG(seed, 3)), name)
 			require.NoError(t, err)
 			m := newModel(t, name, smallOptions(name))

@@ -26,7 +26,7 @@ func TestDifferentialSequential(t *testing.T) {
 				t.Parallel()
 				m := s.model(t)
 				rng := rand.New(rand.NewPCG(*seed, uint64(i)))
-				for k := range *histories / 4 {
+				for k := range max(*histories/4, 125) { // fewer do not reach all three outcomes
 					h := s.small(rng)
 					if k%3 == 0 {
 						h = s.keyed(rng)

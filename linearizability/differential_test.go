@@ -25,7 +25,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(2000), "random histories for each model in the differential tests")
+	histories = flag.Int("histories", sample.Few(2000), "random histories for each model in the differential tests")
 	seed      = flag.Uint64("seed", 1, "seed of the differential tests")
 )
 

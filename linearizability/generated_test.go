@@ -21,7 +21,7 @@ func TestHistoriesWithoutAnomaliesAreValid(t *testing.T) {
 			t.Parallel()
 			m, err := model.New(name, model.Options{})
 			require.NoError(t, err)
-			for seed := range sample.Of(uint64(120)) {
+			for seed := range sample.Few(uint64(120)) {
 				o := generate.Options{Operations: 80 + int(seed%3)*60, Clients: 20}
 				h, err := generate.Random(rand.New(rand.NewPCG(seed, 11)), name, o)
 				require.NoError(t, err)

@@ -67,8 +67,8 @@ func TestDetectorPlotRefuses(t *testing.T) {
 		{"--node-column peer -", "1,a\n2,a\n", `--node-column "peer"`},
 		{"--decimal ,", "", "need a FILE"},
 		{"nowhere.csv", "", "nowhere.csv"},
-		{"--acceptable-pause=-1s", "", "Pause is -1s"},
-		{"--acceptable-pause 1s,2s,3s,4s,5s", "", "expected at most 4"},
+		{"--duration 10m --acceptable-pause=-1s", "", "Pause is -1s"},
+		{"--duration 10m --acceptable-pause 1s,2s,3s,4s,5s", "", "expected at most 4"},
 		{"--duration 1s", "", "the duration is 1s"},
 	} {
 		_, err := runDetector(t, test.input, append([]string{"plot"}, strings.Fields(test.args)...)...)

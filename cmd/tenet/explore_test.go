@@ -14,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
@@ -23,6 +24,9 @@ func TestCalibration(t *testing.T) {
 	for n, want := range map[int][3]int{
 		3: {1_146, 288, 11}, 5: {58_146, 8_832, 17}, 7: {2_744_706, 296_448, 23},
 	} {
+		if n == 7 && !sample.Full() {
+			continue
+		}
 		code, out, errs := tenet(t, "", "explore", "textbook-2pc", "--resource-managers", fmt.Sprint(n), "--json")
 		require.Zero(t, code, errs)
 		var r exploreReport
@@ -34,6 +38,7 @@ func TestCalibration(t *testing.T) {
 }
 
 func TestEachReductionCanBeTurnedOff(t *testing.T) {
+	sample.Deep(t)
 	search := func(flags ...string) (r exploreReport) {
 		code, out, errs := tenet(t, "", append([]string{"explore", "raft", "--campaigning=1,2", "--commands=0", "--json", "--reduce"}, flags...)...)
 		require.Zero(t, code, errs)

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestGenerate(t *testing.T) {
@@ -64,6 +66,7 @@ func TestGenerateRefuses(t *testing.T) {
 // TestGeneratedHistoriesHold checks that generated histories can be read, and
 // that they have the consistency that was asked for.
 func TestGeneratedHistoriesHold(t *testing.T) {
+	sample.Deep(t)
 	file := filepath.Join(t.TempDir(), "history")
 	holds := func(model string, generate, check []string) {
 		code, _, errs := tenet(t, "", append([]string{"history", "generate", "--model", model, "-n", "60", "-o", file}, generate...)...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -38,6 +39,7 @@ func TestCheckOneCluster(t *testing.T) {
 }
 
 func TestTwoClustersAndStoredSettings(t *testing.T) {
+	sample.Deep(t)
 	var addresses []string
 	for range 2 {
 		n, address := startNode(t, t.TempDir())

@@ -22,6 +22,7 @@ import (
 )
 
 func TestNodeOnAStoreWithOneShard(t *testing.T) {
+	sample.Deep(t)
 	dir, peers, listeners := t.TempDir(), replicated.Peers{}, map[machine.NodeID]net.Listener{}
 	start := func(ids ...machine.NodeID) {
 		for _, id := range ids {
@@ -108,6 +109,7 @@ func TestTheStepsThatRepairPrintsReplaceANodeThatIsDown(t *testing.T) {
 }
 
 func TestNodeOnAStore(t *testing.T) {
+	sample.Deep(t)
 	dir, peers := t.TempDir(), replicated.Peers{}
 	start := func(id machine.NodeID, name string) *cluster.Store {
 		l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -68,6 +69,7 @@ func TestNodeVerify(t *testing.T) {
 }
 
 func TestNode(t *testing.T) {
+	sample.Deep(t)
 	folder := t.TempDir()
 	old, restored, file := filepath.Join(folder, "old"), filepath.Join(folder, "restored"), filepath.Join(folder, "backup")
 	n, address := startNode(t, old)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
@@ -75,6 +76,9 @@ func TestExploreRaft(t *testing.T) {
 	require.Equal(t, "1 node, terms to 3, 2 commands, 1 read, 2 crashes of any node, unreliable network", r.Bounds)
 	require.Positive(t, r.Actions[raft.ActionPropose])
 
+	if !sample.Full() {
+		return
+	}
 	// The same bounds, given by flags, have the same worlds.
 	code, out, errs = tenet(t, "", "explore", "raft", "--json", "--nodes", "1", "--max-term", "3", "--campaigning", "", "--commands", "2", "--reads", "1", "--crashes", "2")
 	require.Zero(t, code, errs)
@@ -85,6 +89,7 @@ func TestExploreRaft(t *testing.T) {
 }
 
 func TestSimulateRaft(t *testing.T) {
+	sample.Deep(t)
 	args := []string{"simulate", "raft", "--seed", "3", "--runs", "4", "--events", "500"}
 	code, out, errs := tenet(t, "", args...)
 	require.Zero(t, code, errs)

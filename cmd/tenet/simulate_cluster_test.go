@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/systems"
 )
@@ -50,6 +51,7 @@ func TestSimulateCluster(t *testing.T) {
 }
 
 func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
+	sample.Deep(t)
 	for args, want := range map[string]string{
 		"--faults 1000000 --timeout 30ms": `UNDECIDED: --timeout 30ms expired after [\d,]+ of 1,000,000 faults`,
 		"--runs 1000000 --timeout 30ms":   `UNDECIDED: --timeout 30ms expired after \d+ of 1,000,000 runs`,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
@@ -231,6 +232,7 @@ func TestSpecCheckByTwoEngines(t *testing.T) {
 // The models of this repository can be checked from their folders, and find
 // their abstract modules.
 func TestSpecCheckFindsAbstractModules(t *testing.T) {
+	sample.Deep(t)
 	code, out, errs := tenet(t, "", "spec", "check", "-q", "../../spec/twopc/MCOneParticipant.cfg")
 	require.Zero(t, code, "%s%s", out, errs)
 	require.Contains(t, out, "4,436 distinct states, 15,843 generated, depth 23")

@@ -34,6 +34,15 @@ func Of[N ~int | ~int64 | ~uint64](n N) N {
 	return (n + 3) / 4
 }
 
+// Few is like [Of] for tests with thousands of cases: it returns all of n, or a
+// twelfth, rounded up.
+func Few[N ~int | ~int64 | ~uint64](n N) N {
+	if Full() {
+		return n
+	}
+	return (n + 11) / 12
+}
+
 // Has reports whether a test tries the case with this index, of a list whose cases
 // are not random: all, or every fourth.
 func Has(index int) bool { return Full() || index%4 == 0 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/container"
@@ -24,7 +25,7 @@ func TestConfirmedWitnessNeedsNoEngine(t *testing.T) {
 		return engine.Undecided
 	}
 	found := 0
-	for seed := range uint64(8) {
+	for seed := range sample.Of(uint64(8)) {
 		h, err := generate.Random(rand.New(rand.NewPCG(seed, 0)), "queue", generate.Options{Operations: largePrefix + 1000, Clients: 20, Corrupt: 1})
 		require.NoError(t, err)
 		p, err := engine.NewProblem(m, h)
@@ -47,5 +48,5 @@ func TestConfirmedWitnessNeedsNoEngine(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, certificate.Certified, verdict)
 	}
-	require.GreaterOrEqual(t, found, 3)
+	require.GreaterOrEqual(t, found, sample.Of(3))
 }

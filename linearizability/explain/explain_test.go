@@ -26,7 +26,7 @@ func TestPartsAreCertified(t *testing.T) {
 			m := newModel(t, name)
 			r := rand.New(rand.NewPCG(1, 2))
 			wrong, smaller := 0, 0
-			for range sample.Of(1500) {
+			for range sample.Few(1500) {
 				h := randomHistory(r, name, 4+r.IntN(12))
 				p := newProblem(t, m, h)
 				if bruteForce(background, p) != engine.Invalid {
@@ -45,7 +45,7 @@ func TestPartsAreCertified(t *testing.T) {
 					smaller++
 				}
 			}
-			require.Greater(t, wrong, sample.Of(100))
+			require.Greater(t, wrong, sample.Few(100))
 			require.Greater(t, smaller, wrong/2)
 		})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
@@ -21,7 +22,7 @@ func TestExtractStandsAlone(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, name)
 			wrong, smaller := 0, 0
-			for seed := range uint64(400) {
+			for seed := range sample.Of(uint64(400)) {
 				o := generate.Options{Operations: 10 + int(seed%10), Clients: 3, Corrupt: 2, WholeReads: 1}
 				h, err := generate.Random(rand.New(rand.NewPCG(seed, 7)), name, o)
 				require.NoError(t, err)
@@ -44,7 +45,7 @@ func TestExtractStandsAlone(t *testing.T) {
 					requireKnown(t, h, alone, e.Part.Cut)
 				}
 			}
-			require.Greater(t, wrong, 40)
+			require.Greater(t, wrong, sample.Of(40))
 			require.Greater(t, smaller, wrong/2)
 		})
 	}

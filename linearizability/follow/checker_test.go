@@ -96,7 +96,7 @@ func TestAgainstBruteForce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			verdicts := map[engine.Outcome]int{}
 			complete := 0
-			for seed := range sample.Of(uint64(2000)) {
+			for seed := range sample.Few(uint64(2000)) {
 				rng := rand.New(rand.NewPCG(seed, 11))
 				m := newModel(t, name, model.Options{ObserveFailedCAS: name == "cas-register" && seed%2 == 0})
 				h, err := generate.Small(rng, name)
@@ -121,8 +121,8 @@ func TestAgainstBruteForce(t *testing.T) {
 					complete++ // the operations shown are a violation
 				}
 			}
-			require.Greater(t, min(verdicts[engine.Valid], verdicts[engine.Invalid]), sample.Of(500))
-			require.Greater(t, complete, sample.Of(200))
+			require.Greater(t, min(verdicts[engine.Valid], verdicts[engine.Invalid]), sample.Few(500))
+			require.Greater(t, complete, sample.Few(200))
 		})
 	}
 }
@@ -131,7 +131,7 @@ func TestAgainstBruteForce(t *testing.T) {
 func TestKeys(t *testing.T) {
 	m := newModel(t, "register", model.Options{})
 	several := 0
-	for seed := range uint64(1000) {
+	for seed := range sample.Of(uint64(1000)) {
 		rng := rand.New(rand.NewPCG(seed, 12))
 		h, err := generate.Random(rng, "register", generate.Options{
 			Operations: 24, Clients: 4, Keys: 3, Values: 3, InfoRate: 0.1, Corrupt: 3,
@@ -163,7 +163,7 @@ func TestKeys(t *testing.T) {
 			several++
 		}
 	}
-	require.Greater(t, several, 100)
+	require.Greater(t, several, sample.Of(100))
 }
 
 // TestWindow checks that giving up operations may hide violations, but never
@@ -171,7 +171,7 @@ func TestKeys(t *testing.T) {
 func TestWindow(t *testing.T) {
 	m := newModel(t, "cas-register", model.Options{})
 	late, hidden := 0, 0
-	for seed := range uint64(4000) {
+	for seed := range sample.Of(uint64(4000)) {
 		rng := rand.New(rand.NewPCG(seed, 13))
 		h, err := generate.Random(rng, "cas-register", generate.Options{
 			Operations: 16, Clients: 4, Values: 3, InfoRate: 0.1, Corrupt: int(seed % 3),
@@ -202,7 +202,7 @@ func TestWindow(t *testing.T) {
 			late++
 		}
 	}
-	require.Greater(t, late, 1000)
+	require.Greater(t, late, sample.Of(1000))
 	require.Positive(t, hidden)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -28,7 +29,7 @@ func TestRandomIsLinearizable(t *testing.T) {
 	for _, name := range model.Names() {
 		t.Run(name, func(t *testing.T) {
 			m := newModel(t, name)
-			for seed := range uint64(150) {
+			for seed := range sample.Of(uint64(150)) {
 				rng := seeded(seed)
 				o := generate.Options{
 					Operations: 4 + rng.IntN(14), Clients: 1 + rng.IntN(4), Values: rng.IntN(4),
@@ -83,7 +84,7 @@ func TestSmallIsBalanced(t *testing.T) {
 	for _, name := range model.Names() {
 		t.Run(name, func(t *testing.T) {
 			m := newModel(t, name)
-			const n = 1000
+			n := sample.Of(1000)
 			violations, pending, repeated := 0, 0, 0
 			for seed := range uint64(n) {
 				h, err := generate.Small(seeded(seed), name)

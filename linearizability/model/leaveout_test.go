@@ -25,7 +25,7 @@ func TestLeaveOutIsSound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			smaller, stillInvalid := 0, 0
-			for seed := range sample.Of(uint64(6000)) {
+			for seed := range sample.Few(uint64(6000)) {
 				rng := rand.New(rand.NewPCG(seed, 4))
 				h, err := generate.Small(rng, name)
 				require.NoError(t, err)
@@ -55,8 +55,8 @@ func TestLeaveOutIsSound(t *testing.T) {
 					stillInvalid++
 				}
 			}
-			require.Greater(t, smaller, sample.Of(300))
-			require.Greater(t, stillInvalid, sample.Of(20))
+			require.Greater(t, smaller, sample.Few(300))
+			require.Greater(t, stillInvalid, sample.Few(20))
 		})
 	}
 }

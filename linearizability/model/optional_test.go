@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -21,7 +22,7 @@ func TestPartitionerIsExact(t *testing.T) {
 			parts, isPartitioner := m.(model.Partitioner)
 			require.True(t, isPartitioner)
 			count := map[bool]int{}
-			for seed := range uint64(4000) {
+			for seed := range sample.Of(uint64(4000)) {
 				h, err := generate.Small(rand.New(rand.NewPCG(seed, 2)), name)
 				require.NoError(t, err)
 				whole := newProblem(t, m, h)
@@ -44,8 +45,8 @@ func TestPartitionerIsExact(t *testing.T) {
 				require.Equal(t, whole.linearizable(), all, "seed %d", seed)
 				count[all]++
 			}
-			require.Greater(t, count[true], 100)
-			require.Greater(t, count[false], 100)
+			require.Greater(t, count[true], sample.Of(100))
+			require.Greater(t, count[false], sample.Of(100))
 		})
 	}
 }
@@ -74,7 +75,7 @@ func TestValueRemoverIsSound(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			removed, stillInvalid := 0, 0
-			for seed := range uint64(4000) {
+			for seed := range sample.Of(uint64(4000)) {
 				h, err := generate.Small(rand.New(rand.NewPCG(seed, 3)), name)
 				require.NoError(t, err)
 				whole := newProblem(t, m, h)
@@ -99,8 +100,8 @@ func TestValueRemoverIsSound(t *testing.T) {
 					}
 				}
 			}
-			require.Greater(t, removed, 100)
-			require.Greater(t, stillInvalid, 10)
+			require.Greater(t, removed, sample.Of(100))
+			require.Greater(t, stillInvalid, sample.Of(10))
 		})
 	}
 }

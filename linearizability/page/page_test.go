@@ -130,6 +130,7 @@ func TestWriteSaysWhatTheWindowIs(t *testing.T) {
 }
 
 func TestWriteLongHistoryStaysSmall(t *testing.T) {
+	sample.Deep(t)
 	h, order := long(100_000, 20)
 	invalid := Page{Verdict: "invalid", History: h, Witness: []int32{10, 20_000, 70_000}, Earliest: 70_000}
 	for _, p := range []Page{

@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(500), "random histories of each model in the differential tests")
+	histories = flag.Int("histories", sample.Few(500), "random histories of each model in the differential tests")
 	seed      = flag.Uint64("seed", 1, "seed of the differential tests")
 )
 

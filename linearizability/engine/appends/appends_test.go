@@ -23,7 +23,7 @@ func TestAgreesWithTheSearch(t *testing.T) {
 	m, err := model.New("kv", model.Options{HasInit: true})
 	require.NoError(t, err)
 	counts := map[engine.Outcome]int{}
-	for seed := range sample.Of(uint64(4000)) {
+	for seed := range sample.Few(uint64(4000)) {
 		h, err := generate.Random(rand.New(rand.NewPCG(seed, 5)), "kv", generate.Options{
 			Operations: 8 + int(seed%60), Clients: 2 + int(seed%10), InfoRate: float64(seed%4/3) * 0.05, Corrupt: int(seed % 3),
 		})
@@ -47,9 +47,9 @@ func TestAgreesWithTheSearch(t *testing.T) {
 		}
 	}
 	t.Log(counts)
-	require.Greater(t, counts[engine.Valid], sample.Of(1000))
-	require.Greater(t, counts[engine.Invalid], sample.Of(500))
-	require.Less(t, counts[engine.Undecided], sample.Of(1500))
+	require.Greater(t, counts[engine.Valid], sample.Few(1000))
+	require.Greater(t, counts[engine.Invalid], sample.Few(500))
+	require.Less(t, counts[engine.Undecided], sample.Few(1500))
 }
 
 func indices(p *engine.Problem, ops []int32) []int32 {

@@ -69,7 +69,7 @@ func TestDifferential(t *testing.T) {
 			t.Parallel()
 			m := newModel(t, s.model)
 			rng := rand.New(rand.NewPCG(1, 2))
-			seen, count := map[string]int{}, sample.Of(s.count)
+			seen, count := map[string]int{}, sample.Few(s.count)
 			for k := range count {
 				h := s.random(rng)
 				if k%2 == 0 {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -20,7 +21,7 @@ func TestLarge(t *testing.T) {
 			m := newModel(t, s.model)
 			rng := rand.New(rand.NewPCG(5, 6))
 			seen := map[string]int{}
-			for k := range 200 {
+			for k := range sample.Of(200) {
 				unknown := []float64{0, 0.01}[k%2]
 				var h *history.History
 				if s.most > 8 {
@@ -35,9 +36,9 @@ func TestLarge(t *testing.T) {
 				seen[compare(t, s.engine, m, h).Outcome.String()]++
 			}
 			t.Log(seen)
-			require.Greater(t, seen["valid"], 50)
-			require.Greater(t, seen["invalid"], 40)
-			require.Less(t, seen["unknown"], 80) // sets whose removes tell nothing
+			require.Greater(t, seen["valid"], sample.Of(50))
+			require.Greater(t, seen["invalid"], sample.Of(40))
+			require.Less(t, seen["unknown"], sample.Of(80)) // sets whose removes tell nothing
 		})
 	}
 }
@@ -46,6 +47,7 @@ func TestLarge(t *testing.T) {
 // values are inside at once, or every operation is concurrent to half of the
 // others.
 func TestShapes(t *testing.T) {
+	sample.Deep(t)
 	const values = 10_000
 	ok := func(f string, input, output history.Value, call, ret int64) history.Operation {
 		return history.Operation{F: f, Input: input, Output: output, Call: call, Return: ret, Status: history.OK}

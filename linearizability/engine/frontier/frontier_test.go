@@ -70,7 +70,7 @@ func TestNarrowSweepsAgree(t *testing.T) {
 	narrow := tuning{widths: []int{1, 2, 3}, lookbacks: []int{0, 4, 12}, every: 4}
 	for _, name := range []string{"register", "cas-register", "queue", "counter", "set"} {
 		counts := map[engine.Outcome]int{}
-		for seed := range sample.Of(uint64(1500)) {
+		for seed := range sample.Few(uint64(1500)) {
 			o := generate.Options{Operations: 12 + int(seed%8), Clients: 2 + int(seed%5), Values: 1 + int(seed%4), InfoRate: float64(seed%3) * 0.1, Corrupt: int(seed % 2)}
 			p := random(t, seed, name, o, model.Options{ObserveFailedCAS: name == "cas-register" && seed%3 == 0})
 			want := bruteForce(t, p)
@@ -86,8 +86,8 @@ func TestNarrowSweepsAgree(t *testing.T) {
 				}
 			}
 		}
-		require.Greater(t, counts[engine.Valid], sample.Of(100), name)
-		require.Greater(t, counts[engine.Invalid], sample.Of(100), name)
+		require.Greater(t, counts[engine.Valid], sample.Few(100), name)
+		require.Greater(t, counts[engine.Invalid], sample.Few(100), name)
 	}
 }
 

@@ -18,7 +18,7 @@ func seeds(n uint64) uint64 {
 	if testing.Short() {
 		return n / 10
 	}
-	return sample.Of(n)
+	return sample.Few(n)
 }
 
 // TestAgreesWithTheSearch compares the engines for special models with the

@@ -54,7 +54,7 @@ func TestStreamAgainstEngine(t *testing.T) {
 			m, err := model.New(name, options(name))
 			require.NoError(t, err)
 			valid := 0
-			for seed := range sample.Of(uint64(2000)) {
+			for seed := range sample.Few(uint64(2000)) {
 				rng := rand.New(rand.NewPCG(seed, 7))
 				h, err := generate.Small(rng, name)
 				require.NoError(t, err)
@@ -72,8 +72,8 @@ func TestStreamAgainstEngine(t *testing.T) {
 					require.NotEmpty(t, death.States)
 				}
 			}
-			require.Greater(t, valid, sample.Of(500))
-			require.Less(t, valid, sample.Of(1500))
+			require.Greater(t, valid, sample.Few(500))
+			require.Less(t, valid, sample.Few(1500))
 		})
 	}
 }
@@ -88,7 +88,7 @@ func options(name string) model.Options {
 // TestStreamOfRegisters has more operations of unknown outcome and more clients.
 func TestStreamOfRegisters(t *testing.T) {
 	outcomes := map[bool]int{}
-	for seed := range sample.Of(uint64(6000)) {
+	for seed := range sample.Few(uint64(6000)) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		p := random(t, seed, "cas-register", generate.Options{
 			Operations: 10 + rng.IntN(30), Clients: 1 + rng.IntN(8), Values: 1 + rng.IntN(4), InfoRate: 0.3 * rng.Float64(),
@@ -106,7 +106,7 @@ func TestStreamOfRegisters(t *testing.T) {
 		}
 		outcomes[death != nil]++
 	}
-	require.Greater(t, min(outcomes[true], outcomes[false]), sample.Of(1000))
+	require.Greater(t, min(outcomes[true], outcomes[false]), sample.Few(1000))
 }
 
 // TestStreamWithFewConfigurations checks that losing configurations never gives
@@ -114,7 +114,7 @@ func TestStreamOfRegisters(t *testing.T) {
 // for another one.
 func TestStreamWithFewConfigurations(t *testing.T) {
 	inexact, missing, uncertain := 0, 0, 0
-	for seed := range sample.Of(uint64(6000)) {
+	for seed := range sample.Few(uint64(6000)) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		p := random(t, seed, "cas-register", generate.Options{
 			Operations: 10 + rng.IntN(40), Clients: 2 + rng.IntN(8), Values: 1 + rng.IntN(4), InfoRate: 0.4 * rng.Float64(),
@@ -138,9 +138,9 @@ func TestStreamWithFewConfigurations(t *testing.T) {
 			missing++
 		}
 	}
-	require.Greater(t, inexact, sample.Of(300))
-	require.Greater(t, missing, sample.Of(30))
-	require.Greater(t, uncertain, sample.Of(30))
+	require.Greater(t, inexact, sample.Few(300))
+	require.Greater(t, missing, sample.Few(30))
+	require.Greater(t, uncertain, sample.Few(30))
 }
 
 // TestStreamLeavesRegisters appends to a key of a kv store after plain writes.

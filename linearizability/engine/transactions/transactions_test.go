@@ -22,7 +22,7 @@ import (
 func TestAgreesWithTheSearch(t *testing.T) {
 	m, err := model.New("multi-register", model.Options{HasInit: true})
 	require.NoError(t, err)
-	counts, seeds := map[engine.Outcome]int{}, sample.Of(4000)
+	counts, seeds := map[engine.Outcome]int{}, sample.Few(4000)
 	for seed := range uint64(seeds) {
 		h, err := generate.Random(rand.New(rand.NewPCG(seed, 5)), "multi-register", generate.Options{
 			Operations: 8 + int(seed%60), Clients: 2 + int(seed%10), InfoRate: float64(seed%4/3) * 0.05, Corrupt: int(seed % 3),

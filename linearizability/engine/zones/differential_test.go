@@ -28,7 +28,7 @@ func newRegister(t testing.TB) model.Model {
 // TestDifferential compares the engine with brute force on small random
 // histories, and verifies all its orders and witnesses.
 func TestDifferential(t *testing.T) {
-	count := sample.Of(100_000)
+	count := sample.Few(100_000)
 	m := newRegister(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	seen := map[string]int{}

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 1000, "random histories in the differential tests")
+	histories = flag.Int("histories", sample.Of(1000), "random histories in the differential tests")
 	seed      = flag.Uint64("seed", 1, "seed of the random histories")
 )
 

@@ -31,7 +31,7 @@ func cloned(h *txn.History) *txn.History {
 func TestCertificateIsSound(t *testing.T) {
 	rng := rand.New(rand.NewPCG(*seed, 11))
 	holds, violated := map[causal.Model]int{}, map[isolation.Anomaly]int{}
-	for i := range *histories / 3 {
+	for i := range max(*histories/3, 333) { // fewer do not show every anomaly
 		h := varied(t, rng)
 		if i%2 == 0 {
 			s := small(rng, 5+rng.IntN(8))

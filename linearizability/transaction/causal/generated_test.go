@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/generate"
@@ -34,7 +35,7 @@ var shows = map[string][]causal.Model{
 // TestPlantedAnomaliesAreFoundByName finds each anomaly of single operations
 // that package generate plants, and no anomaly if none was planted.
 func TestPlantedAnomaliesAreFoundByName(t *testing.T) {
-	options := generate.Options{Single: true, Transactions: 3000, FailRate: 0.02, InfoRate: 0.02, Level: isolation.StrictSerializable}
+	options := generate.Options{Single: true, Transactions: sample.Of(3000), FailRate: 0.02, InfoRate: 0.02, Level: isolation.StrictSerializable}
 	for _, m := range causal.Models() {
 		require.Equal(t, engine.Valid, check(t, generated(t, options), m).Outcome, m)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 )
@@ -38,6 +39,7 @@ func TestLattice(t *testing.T) {
 // which the first does not imply the second, among histories that are similar
 // to the litmus tests.
 func TestImpliesNothingElse(t *testing.T) {
+	sample.Deep(t)
 	rng := rand.New(rand.NewPCG(*seed, 7))
 	missing := map[[2]causal.Model]bool{}
 	for _, m := range causal.Models() {

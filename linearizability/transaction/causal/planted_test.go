@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
@@ -16,7 +17,7 @@ import (
 // TestSimulated checks that the model of a store holds, and all models that it
 // implies.
 func TestSimulated(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range sample.Of(uint64(40)) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		z := size{100 + rng.IntN(900), 1 + rng.IntN(20), 1 + rng.IntN(20), rng.IntN(8)}
 		for _, store := range []causal.Model{causal.CCv, causal.CM, causal.PRAM} {
@@ -40,7 +41,7 @@ func TestPlanted(t *testing.T) {
 			if pattern == "" {
 				continue
 			}
-			h := simulate(rng, simulated(m), size{2000, 10, 20, 20})
+			h := simulate(rng, simulated(m), size{sample.Of(2000), 10, 20, 20})
 			plant(rng, h, parse(t, l.history))
 			result := check(t, h, m)
 			require.Equal(t, engine.Invalid, result.Outcome, "%s: %s", l.name, m)

@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(300), "random histories of each model")
+	histories = flag.Int("histories", sample.Few(300), "random histories of each model")
 	seed      = flag.Uint64("seed", 1, "seed of random histories")
 )
 

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(2000), "random histories that are compared with the oracle, of each model")
+	histories = flag.Int("histories", sample.Few(2000), "random histories that are compared with the oracle, of each model")
 	seed      = flag.Uint64("seed", 1, "seed of the random histories")
 )
 

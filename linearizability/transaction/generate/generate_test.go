@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(150), "small histories of each level and model")
+	histories = flag.Int("histories", sample.Few(150), "small histories of each level and model")
 	seed      = flag.Uint64("seed", 1, "seed of the small histories")
 )
 

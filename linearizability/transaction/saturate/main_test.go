@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(1500), "random histories for each model in the comparison with the oracle")
+	histories = flag.Int("histories", sample.Few(1500), "random histories for each model in the comparison with the oracle")
 	seed      = flag.Uint64("seed", 1, "seed of the random histories")
 )
 

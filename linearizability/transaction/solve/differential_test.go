@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 1000, "random histories for each model in the differential test")
+	histories = flag.Int("histories", sample.Of(1000), "random histories for each model in the differential test")
 	seed      = flag.Uint64("seed", 1, "seed of the differential test")
 )
 

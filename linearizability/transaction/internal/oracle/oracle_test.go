@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", sample.Of(2000), "random histories of each model")
+	histories = flag.Int("histories", sample.Few(2000), "random histories of each model")
 	seed      = flag.Uint64("seed", 1, "seed of random histories")
 )
 
