@@ -43,7 +43,7 @@ func startLoad(t *testing.T, registers []loadRegister) *load {
 				if l.round(t.Context(), r, record, fmt.Sprintf("%d.%d", i, n)) {
 					rounds.Add(1)
 				}
-				time.Sleep(5 * time.Millisecond)
+				time.Sleep(20 * time.Millisecond)
 			}
 		})
 	}

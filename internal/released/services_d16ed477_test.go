@@ -208,7 +208,8 @@ func checkPlaced(e *env, stores []*cluster.Store) {
 // transcript without what a restore replaces: revisions and session tokens.
 func (e *env) openStoreBackup() string {
 	backup := e.read("store.backup")
-	info := must(cluster.CheckBackup(strings.NewReader(backup)))
+	info, err := cluster.CheckBackup(strings.NewReader(backup))
+	require.NoError(e, err)
 	e.printf("backup of %s, application %s, origin %s, time %v", info.Cluster, info.Application, info.Origin, info.Time.UTC())
 	e.printf("limits %d %d, keys %v, leased %d", info.Limits.Total, info.Limits.History, info.Keys, info.Leased)
 	for _, id := range peers.IDs() {

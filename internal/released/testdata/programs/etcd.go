@@ -21,7 +21,7 @@ import (
 
 const key = "key"
 
-// token is never renewed, so all versions must accept the first one.
+// token is shared, so each version must accept a token of the other.
 var token atomic.Value
 
 func main() {
@@ -102,7 +102,18 @@ func (c client) enableAuth(ctx context.Context, _ string) (string, error) {
 		return "", errors.Join(setupErr, err)
 	}
 	token.Store(login.Token)
+	go c.renewToken()
 	return "", nil
+}
+
+// renewToken matters only on a slow machine: a restarted server rejects a token
+// that is 5 minutes old.
+func (c client) renewToken() {
+	for range time.Tick(2 * time.Minute) {
+		if login, err := c.Authenticate(context.Background(), "ann", "secret"); err == nil {
+			token.Store(login.Token)
+		}
+	}
 }
 
 func (c client) setUpAuth(ctx context.Context) error {
