@@ -25,14 +25,16 @@ jobs:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
-      - name: Download the TLA+ corpora
+      - name: Download the TLA+ corpora and the public histories
         working-directory: ${{ runner.temp }}
         run: |
           git clone --depth 1 https://github.com/tlaplus/Examples
           git clone --depth 1 https://github.com/tlaplus/tlaplus
+          "$GITHUB_WORKSPACE/internal/histories/download.sh" histories
       - run: .ci/run nightly
         env:
           SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
+          TENET_HISTORIES: ${{ runner.temp }}/histories
           TENET_TLA_EXAMPLES: ${{ runner.temp }}/Examples
           TENET_SANY_CORPUS: ${{ runner.temp }}/tlaplus/tlatools/org.lamport.tlatools/test/tla2sany/corpus
       - name: Keep the inputs that failed a fuzz target

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path"
@@ -8,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
@@ -63,7 +63,7 @@ func (c *catalog) checks() ([]check, error) {
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
-		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), otherSystems(), c.benchmarks(),
+		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), otherSystems(), installation(), c.benchmarks(),
 	), nil
 }
 
@@ -126,12 +126,12 @@ func protocolInputs(p *evidence.Protocol) []input {
 	return []input{code(testPackage(p)), files("cmd/tenet/verify.go"), files("cmd/tenet/explore.go")}
 }
 
-var allProtocols = sync.OnceValue(protocols.All)
+var allProtocols = protocols.All()
 
 // specsOf returns what a package uses if it imports package spec, which embeds
 // all specs. A protocol's test package uses only its own.
 func specsOf(dir string) []input {
-	for _, p := range allProtocols() {
+	for _, p := range allProtocols {
 		if testPackage(p) == dir {
 			return []input{files("spec/spec.go"), files("spec/" + p.Specification.Folder), files("spec/" + p.Specification.Library)}
 		}
@@ -145,7 +145,7 @@ const held = "the selected checks hold"
 // largeModels checks specification, code and refinement of the models that
 // tenet verify leaves out by default.
 func largeModels() (all []check) {
-	for _, p := range allProtocols() {
+	for _, p := range allProtocols {
 		quick, inputs := p.Checks(evidence.Options{}), protocolInputs(p)
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
 			if !slices.Contains(quick, name) {
@@ -186,7 +186,7 @@ func (c *catalog) verifyRuns() (all []check) {
 		kind    string
 		divisor int
 	}{{"rules", 40}, {"schedules", 100}, {"simulation", 40}, {"processes", 120}} {
-		for _, p := range allProtocols() {
+		for _, p := range allProtocols {
 			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
 				flags := fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(run.divisor))
 				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held, inputs: protocolInputs(p)})
@@ -290,9 +290,22 @@ func (c *catalog) outsideTests() []check {
 		goTest("proof/cvc5", "./spec -run TestSecondOpinion -deep", "cvc5"),
 		goTest("proof/weakened", "./spec -run TestGuardsAreNeeded -deep"),
 		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
+		goTest("corpus/histories", c.readersOfHistories()+" -run 'TestIndex|Recorded|AWDIT'", "$TENET_HISTORIES"),
 		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
 		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
 	}
+}
+
+// readersOfHistories returns, as arguments, the packages whose tests read the
+// public histories.
+func (c *catalog) readersOfHistories() string {
+	var dirs []string
+	for _, name := range c.names {
+		if strings.HasSuffix(name, "_test.go") && bytes.Contains(c.content[name], []byte(modulePath+`/internal/histories"`)) {
+			dirs = appendNew(dirs, "./"+path.Dir(name))
+		}
+	}
+	return strings.Join(dirs, " ")
 }
 
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
@@ -317,6 +330,11 @@ func otherSystems() (all []check) {
 		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: []input{everything}})
 	}
 	return all
+}
+
+// installation compiles what the section install of .ci/run resolves.
+func installation() []check {
+	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: []input{everything}}}
 }
 
 // benchmarks lints and tests each benchmark that compares Tenet with its peers,

@@ -73,7 +73,7 @@ func testedPackages(s *matrix.Subject) (dirs []string) {
 		}
 	}
 	// A protocol's scenarios and the simulator's searches wrap their GoTest.
-	for _, p := range allProtocols() {
+	for _, p := range allProtocols {
 		if p.Name == s.Name {
 			dirs = append(dirs, p.Folder())
 		}
