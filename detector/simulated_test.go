@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/detector/estimate"
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -225,6 +226,9 @@ func (g *group) deaths() (all []told) {
 func TestCostsDoNotGrow(t *testing.T) {
 	for n, within := range map[int]time.Duration{10: 5 * time.Second, 100: 8 * time.Second, 1000: 12 * time.Second} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
+			if n > 100 {
+				sample.Deep(t)
+			}
 			g := newGroup(t, n, detector.Config{})
 			g.run(10 * time.Second)
 			require.Empty(t, g.told)

@@ -41,6 +41,7 @@ func planted(t *testing.T) (all []matrix.Patch) {
 }
 
 func TestMutantsApply(t *testing.T) {
+	sample.Deep(t)
 	for _, m := range planted(t) {
 		folder := t.TempDir()
 		write(t, &m, folder)

@@ -21,6 +21,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:    bounds.Bind(System, Workload(3, 9, 1, true)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "counter", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCBounded"},
 		},
 		Explored:  bounds.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},

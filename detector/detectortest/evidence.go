@@ -23,13 +23,16 @@ func Evidence() *evidence.Protocol {
 		}
 	}
 	p := &evidence.Protocol{
-		Name:          "detector",
-		Title:         "failure detection: probes with suspicion (SWIM, Lifeguard), and heartbeats",
-		Codec:         detector.Codec{},
-		Drawn:         bounds.Bind(System, Config{Nodes: 3, Leaving: only(3), Crashes: 2, Apart: 3, Until: 8, Network: explore.Once}),
-		Specification: evidence.Specification{Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      bounds.Systems(exploredFlags),
-		Schedules:     evidence.Amount{Default: 300, Deep: 50_000},
+		Name:  "detector",
+		Title: "failure detection: probes with suspicion (SWIM, Lifeguard), and heartbeats",
+		Codec: detector.Codec{},
+		Drawn: bounds.Bind(System, Config{Nodes: 3, Leaving: only(3), Crashes: 2, Apart: 3, Until: 8, Network: explore.Once}),
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCCrash"},
+		},
+		Explored:  bounds.Systems(exploredFlags),
+		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: timing,
 			Runs:  []evidence.Simulation{runs(20, 1000), runs(10, 1000, "--method=phi")},

@@ -214,12 +214,23 @@ type typeChecker struct {
 // exportData opens what the compiler has recorded about a package of the
 // standard library. That is faster than type-checking its source.
 func exportData(importPath string) (io.ReadCloser, error) {
-	file, err := exec.Command("go", "list", "-export", "-f", "{{.Export}}", importPath).Output()
-	if err != nil {
-		return nil, fmt.Errorf("go list -export %s: %w", importPath, err)
+	if exportFiles[importPath] == "" {
+		// Most of the packages that will be needed are dependencies of these
+		// two, so few calls suffice.
+		listed, err := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}", importPath, "net/http", "log/slog").Output()
+		if err != nil {
+			return nil, fmt.Errorf("go list -export %s: %w", importPath, err)
+		}
+		for line := range strings.Lines(string(listed)) {
+			name, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+			exportFiles[name] = file
+		}
 	}
-	return os.Open(strings.TrimSpace(string(file)))
+	return os.Open(exportFiles[importPath])
 }
+
+// exportFiles caches the output of go list, by import path.
+var exportFiles = map[string]string{}
 
 // Import implements types.Importer.
 func (c *typeChecker) Import(importPath string) (*types.Package, error) {

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -87,6 +88,7 @@ func TestAViolationIsFoundShrunkSavedAndReplayed(t *testing.T) {
 }
 
 func TestASearchKeepsGoingUpToItsFaults(t *testing.T) {
+	sample.Deep(t)
 	found := 0
 	search := Search{Systems: []*System{unsynced()}, Runs: math.MaxInt, Faults: 3000, Violated: func(Plan, *Violation) { found++ }}
 	totals := search.Run(t.Context())

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv/shard/workload"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/machine"
@@ -25,6 +26,9 @@ var (
 // TestTransactionsUnderFaults checks the histories of all workloads for strict
 // serializability. After the faults, every workload must be served at every node.
 func TestTransactionsUnderFaults(t *testing.T) {
+	if *runs == 1 { // -runs has not asked for more
+		sample.Deep(t)
+	}
 	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
 		done, unknown := 0, 0
 		for seed := *first; seed < *first+*runs; seed++ {

@@ -15,14 +15,17 @@ import (
 func Evidence() *evidence.Protocol {
 	events := evidence.Amount{Default: 300, Deep: 300}
 	p := &evidence.Protocol{
-		Name:          "kv",
-		Title:         "a key-value store with transactions, revisions, watches and leases",
-		Packages:      []string{"kv", "kv/client"},
-		Codec:         Codec{},
-		Drawn:         bounds.Bind(System, Workload(2, 12)),
-		Specification: evidence.Specification{Files: spec.Files, Folder: "kv", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      workloads(2, 2, nil),
-		Schedules:     evidence.Amount{Default: 40, Deep: 20_000},
+		Name:     "kv",
+		Title:    "a key-value store with transactions, revisions, watches and leases",
+		Packages: []string{"kv", "kv/client"},
+		Codec:    Codec{},
+		Drawn:    bounds.Bind(System, Workload(2, 12)),
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "kv", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCSnapshots", "MCReplicas"},
+		},
+		Explored:  workloads(2, 2, nil),
+		Schedules: evidence.Amount{Default: 40, Deep: 20_000},
 		Simulated: evidence.Simulated{
 			Systems: workloads(3, 60, slices.Sorted(maps.Keys(situations))),
 			Runs:    []evidence.Simulation{{Runs: evidence.Amount{Default: 30, Deep: 20_000}, Events: events}},

@@ -29,7 +29,7 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
 				"MCPipeline", "MCGap", "MCRivals", "MCSnapshot", "MCTransfer", "MCLease", "MCReject", "MCSingle", "MCReplace",
-				"MCHighest", "MCStop",
+				"MCHighest", "MCStop", "MCRemove", "MCRead", "MCStepDown", "MCCrash",
 			},
 		},
 		Explored:  bounds.Systems(exploredFlags),
@@ -37,7 +37,7 @@ func Evidence() *evidence.Protocol {
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: 2 * time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },
-			Runs:       []evidence.Simulation{simulation(40, 2_500), simulation(40, 2_500, "--nodes=5", "--phase2=2"), simulation(6, 1_000, "--joining=3")},
+			Runs:       []evidence.Simulation{simulation(20, 2_500), simulation(12, 2_500, "--nodes=5", "--phase2=2"), simulation(6, 1_000, "--joining=3")},
 			Quick:      []evidence.Simulation{simulation(5, 0, "--nodes=1"), simulation(30, 0), simulation(10, 0, "--nodes=5", "--phase2=2"), simulation(2, 0, "--joining=3")},
 		},
 		Rules:     provedRules(),

@@ -9,10 +9,12 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // The counts of rules do not show membership changes, so this test counts them.
 func TestCodeFollowsRules(t *testing.T) {
+	sample.Deep(t) // tenet verify checks the rules too
 	var changes atomic.Int64
 	p := Evidence()
 	p.Rules[0].Bind = func(s *explore.System) *rules.Binding {

@@ -136,6 +136,7 @@ func TestTheSourceMustPass(t *testing.T) {
 }
 
 func TestAnEndedContextEndsTheRun(t *testing.T) {
+	sample.Deep(t)
 	root := module(t)
 	mutants, err := Patched(root, Scenario, patches[:1])
 	require.NoError(t, err)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 var update = flag.Bool("update", false, "write the golden file anew")
@@ -95,6 +97,7 @@ func TestNothingForPeopleIsChanged(t *testing.T) {
 // TestTheInstrumentedPackageBehavesAsThePlantedMutant runs a program that
 // prints something different with every mutant.
 func TestTheInstrumentedPackageBehavesAsThePlantedMutant(t *testing.T) {
+	sample.Deep(t)
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module planted\n\ngo 1.26\n"), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), []byte(program), 0o600))

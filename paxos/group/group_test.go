@@ -167,7 +167,8 @@ func TestRequestsEndWithTheHost(t *testing.T) {
 // TestLinearizableUnderFaults lets clients at all nodes append to a list and read it,
 // while nodes crash and links are cut. What they saw must be linearizable.
 func TestLinearizableUnderFaults(t *testing.T) {
-	for seed := range sample.Of(uint64(3)) {
+	sample.Deep(t) // tenet verify checks the register under faults too
+	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { underFaults(t, seed) })
 		})

@@ -34,7 +34,7 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Explored:  bounds.Systems(exploredFlags),
-		OnRequest: []string{"MCOnePromise", "MCOvertaking", "MCLostDisk"},
+		OnRequest: []string{"MCOnePromise", "MCOvertaking", "MCLostDisk", "MCRegisterOneVote", "MCRegisterTwoMoves"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,

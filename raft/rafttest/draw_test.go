@@ -64,7 +64,7 @@ func TestMachinesKeepTheContract(t *testing.T) {
 }
 
 func TestRandomSchedules(t *testing.T) {
-	sample.Rapid(t)
+	sample.Deep(t) // tenet verify runs random schedules too
 	for name, c := range drawn {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

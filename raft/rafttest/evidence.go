@@ -28,7 +28,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Rules:     provedRules(),
 		Explored:  bounds.Systems(exploredFlags),
-		OnRequest: []string{"MCWindow", "MCLease"},
+		OnRequest: []string{"MCWindow", "MCTransfer", "MCSingle", "MCLease"},
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,

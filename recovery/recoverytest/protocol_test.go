@@ -15,7 +15,10 @@ func TestCodeRefinesSpec(t *testing.T) {
 		"Read", "HandleQuery", "HandleConfirm", "Tick", "Recover")
 }
 
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, recoverytest.Evidence()) }
+func TestCodeFollowsRules(t *testing.T) {
+	sample.Deep(t) // tenet verify checks the rules too
+	evidencetest.Rules(t, recoverytest.Evidence())
+}
 
 func TestRungs(t *testing.T) {
 	sample.Deep(t)

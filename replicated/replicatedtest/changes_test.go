@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -26,6 +27,9 @@ func (c *counter) Query(string) string { return strconv.Itoa(c.value) }
 // first nodes must see no error, each increment once, and no stale read. Odd seeds
 // have leases.
 func TestChangesUnderFaults(t *testing.T) {
+	if *runs == 1 { // -runs has not asked for more
+		sample.Deep(t)
+	}
 	for _, l := range logs {
 		for i := range max(*runs/6, 1) {
 			seed := *seed + uint64(i)

@@ -6,13 +6,15 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestSeenIsASet(t *testing.T) {
 	var s seen
 	dice := rand.New(rand.NewPCG(1, 2))
 	known := map[uint64]bool{}
-	for range 20_000 {
+	for range sample.Of(20_000) {
 		fp := dice.Uint64() >> dice.IntN(64) // many small fingerprints, which are all in the first shard
 		if fresh := !known[fp] && (fp > 1 || !known[1-fp]); s.add(fp) != fresh {
 			require.Failf(t, "wrong answer", "%x is new: %v", fp, fresh)

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 const (
@@ -37,7 +39,10 @@ var beyond = map[string]bool{
 // TestModels checks that the engine has the same verdicts and counts as TLC.
 func TestModels(t *testing.T) {
 	for _, file := range []string{rulesFile, modelsFile} {
-		for _, m := range readModels(t, file) {
+		for i, m := range readModels(t, file) {
+			if file == modelsFile && !sample.Has(i) {
+				continue
+			}
 			got, err := Check(context.Background(), m.Model)
 			if err != nil {
 				t.Errorf("%s: %v\n%s%s", m.Name, err, m.Module(), m.Config)

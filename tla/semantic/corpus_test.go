@@ -46,10 +46,8 @@ func loadFile(file string, folders ...string) (*semantic.Spec, error) {
 
 // TestOwnSpecs loads all modules of this repository.
 func TestOwnSpecs(t *testing.T) {
-	for i, file := range modulesBelow(t, "../../spec") {
-		if !sample.Has(i) {
-			continue
-		}
+	sample.Deep(t) // tenet verify loads most of them too
+	for _, file := range modulesBelow(t, "../../spec") {
 		_, err := loadFile(file, "../../spec/abstract", "../../spec/twopc")
 		require.NoError(t, err, file)
 	}

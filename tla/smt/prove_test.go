@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/smt"
@@ -78,6 +79,7 @@ func eachSolver(t *testing.T, test func(*testing.T, *smt.Solver)) {
 	t.Run("go", func(t *testing.T) { test(t, nil) })
 	for _, name := range []string{"z3", "cvc5"} {
 		t.Run(name, func(t *testing.T) {
+			sample.Deep(t)
 			s, err := smt.NewSolver(name)
 			if err != nil {
 				t.Skip(err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/smt"
 )
@@ -72,6 +73,7 @@ func induction(t *testing.T, module string) *smt.Induction {
 // TestOperators checks that each operator means in the theory what it means in
 // TLA+.
 func TestOperators(t *testing.T) {
+	sample.Deep(t)
 	in := induction(t, operators)
 	in.Possible = []string{"Count", "Order", "Sets", "Equality", "Filter", "Rule", "Domains", "Equivalent", "Updated", "Condition", "Local"}
 	th, err := in.Theory()

@@ -24,7 +24,7 @@ func Evidence() *evidence.Protocol {
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Runs: []evidence.Simulation{{
-				Runs: evidence.Amount{Default: 40, Deep: 10_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000},
+				Runs: evidence.Amount{Default: 16, Deep: 10_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000},
 				CheckEvery: evidence.Amount{Default: 5, Deep: 5},
 			}},
 			Quick: []evidence.Simulation{

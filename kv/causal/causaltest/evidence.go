@@ -23,6 +23,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:    bounds.Bind(System, drawn()),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "causal", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessDead"},
+			Large: []string{"MCSilent", "MCDelete"},
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 50_000},
 		Simulated: evidence.Simulated{

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -23,6 +24,7 @@ import (
 // TestTransfersUnderCrashes moves money between shards while nodes crash. No run
 // of a function may see another sum, and each transfer counts itself.
 func TestTransfersUnderCrashes(t *testing.T) {
+	sample.Deep(t) // tenet verify simulates this service under faults too
 	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
 		t.Run(name, func(t *testing.T) { run(t, log, transfers) })
 	}

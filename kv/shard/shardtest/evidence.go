@@ -15,14 +15,17 @@ import (
 // shards. Programs that run its real processes must begin with processtest.Main.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "shard",
-		Within:        "kv",
-		Title:         "strictly serializable transactions across shards, with clients that may crash",
-		Packages:      []string{"kv/shard", "kv/shard/client"},
-		Codec:         Codec{},
-		Drawn:         bounds.Bind(System, deadly(3, skew[0], skew[1], view)),
-		Specification: evidence.Specification{Files: spec.Files, Folder: "shard", Library: "abstract", Liveness: []string{"MCLiveness", "MCFreed"}},
-		Schedules:     evidence.Amount{Default: 100, Deep: 20_000},
+		Name:     "shard",
+		Within:   "kv",
+		Title:    "strictly serializable transactions across shards, with clients that may crash",
+		Packages: []string{"kv/shard", "kv/shard/client"},
+		Codec:    Codec{},
+		Drawn:    bounds.Bind(System, deadly(3, skew[0], skew[1], view)),
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "shard", Library: "abstract", Liveness: []string{"MCLiveness", "MCFreed"},
+			Large: []string{"MCEras", "MCSkew"},
+		},
+		Schedules: evidence.Amount{Default: 100, Deep: 20_000},
 		Simulated: evidence.Simulated{
 			Systems:  bounds.Systems(simulatedFlags),
 			Timing:   func(machine.Timer) (least, most time.Duration) { return 50 * time.Millisecond, 500 * time.Millisecond },

@@ -5,7 +5,7 @@
 // prove" does not require. The tests run a solver, and check that it finds a
 // counterexample when a rule is wrong:
 //
-//	go test ./spec/paxos/proof -v
+//	TENET_FULL=1 go test ./spec/paxos/proof -v
 package proof
 
 import (

@@ -75,6 +75,7 @@ func solver(t *testing.T) *smt.Solver {
 // TestProofs lets the solver prove that the rules are safe. Each query has a
 // subtest of its own.
 func TestProofs(t *testing.T) {
+	sample.Deep(t)
 	for _, s := range subjects {
 		t.Run(s.proof, func(t *testing.T) {
 			th := s.theory(t)
@@ -91,6 +92,7 @@ func TestProofs(t *testing.T) {
 // TestWrongRules checks that the solver finds a counterexample if the rules have
 // a mistake.
 func TestWrongRules(t *testing.T) {
+	sample.Deep(t)
 	for _, c := range []struct {
 		name        string
 		of          subject
@@ -126,6 +128,7 @@ func TestWrongRules(t *testing.T) {
 // TestImpossibleRule checks that the solver says so if an action can never
 // happen: then it proves what is asked of this action, which says nothing.
 func TestImpossibleRule(t *testing.T) {
+	sample.Deep(t)
 	th := paxos.theory(t, `/\ b > promised[a]`, `/\ b > promised[a] /\ b < promised[a]`)
 	answers, err := solver(t).Ask(t.Context(), th, th.Queries...)
 	require.NoError(t, err)
@@ -192,6 +195,7 @@ func TestTranslation(t *testing.T) {
 
 // TestWrongTranslation checks that TestTranslation would find a difference.
 func TestWrongTranslation(t *testing.T) {
+	sample.Deep(t)
 	model := ballots.model(t)
 	for _, c := range []struct{ formula, rule, wrong string }{
 		{"Phase1b", `b > promised[a]`, `b >= promised[a]`},

@@ -23,7 +23,7 @@ func Evidence() *evidence.Protocol {
 		Codec: paxoscommit.Codec{},
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "paxoscommit", Library: "abstract", Liveness: []string{"MCLiveness", "MCLivenessForgetting"},
-			Large: []string{"MCCrash"},
+			Large: []string{"MCCrash", "MCLeaderDies", "MCBranches", "MCMajorities"},
 		},
 		Drawn: func() (*explore.System, error) {
 			c := Workload(2, 2, 1)

@@ -65,4 +65,7 @@ func TestWrongConfigurations(t *testing.T) {
 	}
 }
 
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
+func TestCodeFollowsRules(t *testing.T) {
+	sample.Deep(t) // tenet verify checks the rules too
+	evidencetest.Rules(t, Evidence())
+}
