@@ -23,26 +23,24 @@ func TestRollingUpgrade(t *testing.T) {
 	if !*upgrade {
 		t.Skip("run it with: go test ./internal/released -run TestRollingUpgrade -upgrade -v")
 	}
-	type scenario struct {
-		from release
-		run  func(t *testing.T, old, current program)
-	}
 	for _, c := range []struct {
-		name, module string
-		sources      []string
-		scenarios    []scenario
+		name    string
+		from    release
+		module  string
+		sources []string
+		run     func(t *testing.T, old, current program)
 	}{
-		{"kv", ".", sources("kv.go"), []scenario{{release20c9781, upgradeKV}, {releaseD16ed477, upgradeKV}}},
-		{"tenet-kv", "kv/server", []string{"./cmd/tenet-kv"}, []scenario{{release20c9781, migrateServer}, {releaseD16ed477, upgradeServer}}},
-		{"placed", ".", sources("store.go"), []scenario{{releaseD16ed477, upgradePlaced}}},
+		{"kv", release20c9781, ".", sources("kv.go"), upgradeKV},
+		{"kv", releaseD16ed477, ".", sources("kv.go"), upgradeKV},
+		{"tenet-kv", release20c9781, "kv/server", []string{"./cmd/tenet-kv"}, migrateServer},
+		{"tenet-kv", releaseD16ed477, "kv/server", []string{"./cmd/tenet-kv"}, upgradeServer},
+		{"placed", releaseD16ed477, ".", sources("store.go"), upgradePlaced},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		t.Run(c.name+"/"+c.from.name, func(t *testing.T) {
+			old := c.from.export(t).compile(t, c.module, "build", c.sources...)
 			current := checkout.compile(t, c.module, "build", c.sources...)
-			for _, s := range c.scenarios {
-				t.Run(s.from.name, func(t *testing.T) {
-					s.run(t, s.from.export(t).compile(t, c.module, "build", c.sources...), current)
-				})
-			}
+			t.Parallel() // after the builds, which would otherwise repeat each other's work
+			c.run(t, old, current)
 		})
 	}
 }
