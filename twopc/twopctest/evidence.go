@@ -13,14 +13,17 @@ import (
 // Evidence describes the models and checks of two-phase commit.
 func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
-		Name:          "twopc",
-		Title:         "two-phase commit: presumed abort, cooperative termination, read-only votes",
-		Codec:         twopc.Codec{},
-		Drawn:         bounds.Bind(System, Workload(2, 2, 1)),
-		Specification: evidence.Specification{Files: spec.Files, Folder: "twopc", Library: "abstract", Liveness: []string{"MCLiveness"}},
-		Explored:      bounds.Systems(exploredFlags),
-		OnRequest:     []string{"MCOneTransaction", "MCTwoTransactions"},
-		Schedules:     evidence.Amount{Default: 300, Deep: 100_000},
+		Name:  "twopc",
+		Title: "two-phase commit: presumed abort, cooperative termination, read-only votes",
+		Codec: twopc.Codec{},
+		Drawn: bounds.Bind(System, Workload(2, 2, 1)),
+		Specification: evidence.Specification{
+			Files: spec.Files, Folder: "twopc", Library: "abstract", Liveness: []string{"MCLiveness"},
+			Large: []string{"MCTwoClients", "MCOneCrash"},
+		},
+		Explored:  bounds.Systems(exploredFlags),
+		OnRequest: []string{"MCOneTransaction", "MCTwoTransactions"},
+		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
 			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Runs: []evidence.Simulation{{

@@ -25,4 +25,7 @@ func BenchmarkRefinement(b *testing.B) {
 	evidencetest.Speed(b, Evidence(), "MCOneTransaction", "MCTwoTransactions")
 }
 
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
+func TestCodeFollowsRules(t *testing.T) {
+	sample.Deep(t) // tenet verify checks the rules too
+	evidencetest.Rules(t, Evidence())
+}
