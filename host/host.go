@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net"
 	"slices"
@@ -208,9 +207,6 @@ func (h *Host) Peers() map[machine.NodeID]transport.PeerStats { return h.network
 
 // Log returns the statistics of the write-ahead log.
 func (h *Host) Log() wal.Stats { return h.log.Stats() }
-
-// Logger returns the host's logger, for the services on it. It is never nil.
-func (h *Host) Logger() *slog.Logger { return h.config.Logger }
 
 // Serve registers f as the handler for client connections of the given kind. f
 // runs in a new goroutine for each connection, and owns the connection. A nil f

@@ -16,6 +16,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/tenet-go/tenet/counter"
@@ -57,7 +58,7 @@ const maxPending = 1024
 // other nodes of the host's cluster.
 func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	defer func() { err = h.Retract(err) }()
-	c.Interval = durations.Clamp(h.Logger(), "the counter's Interval", c.Interval)
+	c.Interval = durations.Clamp(slog.Default(), "the counter's Interval", c.Interval)
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
 	if err != nil {
 		return nil, err

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"log"
 	"log/slog"
 	"math"
 	"strings"
@@ -97,10 +98,12 @@ func TestExtremeSettingsGetAWarning(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				var log strings.Builder
+				var warnings strings.Builder
+				defer log.SetOutput(log.Writer())
+				log.SetOutput(&warnings) // the output of slog.Default
 				config := alone()
 				config.ElectionTimeout, config.Limits = c.election, c.limits
-				config.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				config.Logger = slog.Default()
 				s, err := replicated.Open(config)
 				require.NoError(t, err)
 				n, err := s.Start(t.Context(), 1, lock.NewService())
@@ -111,7 +114,7 @@ func TestExtremeSettingsGetAWarning(t *testing.T) {
 				require.NoError(t, failure(n.Do(t.Context(), "5")))
 				require.NoError(t, s.Close())
 				synctest.Wait()
-				require.Contains(t, log.String(), strings.Fields(name)[1])
+				require.Regexp(t, "WARN .*"+strings.Fields(name)[1], warnings.String())
 			})
 		})
 	}

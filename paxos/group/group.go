@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -91,7 +92,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	if c.MaxValue < 0 || c.MaxValue > maxValue {
 		return nil, fmt.Errorf("group: MaxValue is %d, expected 0 to %d", c.MaxValue, maxValue)
 	}
-	c.RetryInterval = durations.Clamp(h.Logger(), "RetryInterval", c.RetryInterval)
+	c.RetryInterval = durations.Clamp(slog.Default(), "RetryInterval", c.RetryInterval)
 	machines, err := register.New(c.Nodes, c.RetryInterval)
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)

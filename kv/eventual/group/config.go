@@ -121,7 +121,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		// take for replaced.
 		return nil, fmt.Errorf("eventual: node %d was repaired and may have lost writes: replace it with a node that has a new ID", identity.Node)
 	}
-	protocol, method, err := c.complete(identity, cmp.Or(c.Logger, h.Logger()))
+	protocol, method, err := c.complete(identity, cmp.Or(c.Logger, slog.Default()))
 	if err != nil {
 		return nil, err
 	}
