@@ -190,7 +190,7 @@ func (f *followed) Read() (history.Event, error) {
 	name := f.use.report.File
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if _, mayOwn := f.owners[e.Client]; e.Client != "" && !mayOwn && isMaintenance(f.use.model.Name(), e.F) {
+	if _, mayOwn := f.owners[e.Client]; e.Client != "" && !mayOwn && isMaintenance(f.use.model.Name(), e.F, e.Value) {
 		f.use.report.note(skippedNote, e.F)
 		e.External = true
 		return e, nil

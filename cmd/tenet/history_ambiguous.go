@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,13 +28,14 @@ func (f *checkFlags) loadAndCheck(ctx context.Context, command *cobra.Command, p
 		return r, v, err
 	}
 	readings, ok := f.input.readings(err, paths)
-	if !ok {
+	// If values are misnamed, each reading may lose some, and both may be wrong.
+	if !ok || readings[0].flags == "--field value=-" {
 		return nil, nil, err
 	}
 	literal, other := *f, *f
 	literal.input, other.input, other.isAlternative = readings[0].input, readings[1].input, true
-	_, want, otherErr := other.loadAndCheck(ctx, command, paths, check)
-	if otherErr != nil {
+	second, want, otherErr := other.loadAndCheck(ctx, command, paths, check)
+	if otherErr != nil || readings[0].flags == "--field key=-" && lacksKey(second.history) {
 		return nil, nil, err
 	}
 	r, v, literalErr := literal.loadAndCheck(ctx, command, paths, check)
@@ -42,6 +44,12 @@ func (f *checkFlags) loadAndCheck(ctx context.Context, command *cobra.Command, p
 	}
 	f.warn(command, "the input is ambiguous, and was read with %s; %s gives the same verdict", readings[0].flags, readings[1].flags)
 	return r, v, nil
+}
+
+// lacksKey reports whether an operation has no key, as happens if keys are in
+// fields of two names.
+func lacksKey(h *history.History) bool {
+	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.Key.IsNil() })
 }
 
 // verdicts returns the verdict of a report, or those of a table of levels.
@@ -61,14 +69,23 @@ type reading struct {
 	input inputFlags
 }
 
+// remedies matches the end of package format's errors about ambiguous input: the
+// flags that use the doubtful field, and those that ignore it.
+var remedies = regexp.MustCompile(`; use (--.+?)(?: if [^,]+)?, or (--.+) to ignore (?:it|the times)$`)
+
 // readings returns the literal reading and the other one, if err is about
 // ambiguous input that can be read again.
 func (f *inputFlags) readings(err error, paths []string) (both [2]reading, ok bool) {
 	flaw, isFlaw := errors.AsType[*history.Error](err)
-	if !isFlaw || flaw.Readings[0] == "" || len(paths) > 1 || !f.canReadAgain(paths[0]) {
+	if !isFlaw || len(paths) > 1 || !f.canReadAgain(paths[0]) {
 		return both, false
 	}
-	for i, flags := range flaw.Readings {
+	match := remedies.FindStringSubmatch(flaw.Msg)
+	if match == nil {
+		return both, false
+	}
+	use, ignore := match[1], match[2]
+	for i, flags := range []string{ignore, use} {
 		var more inputFlags
 		parser := &cobra.Command{}
 		more.register(parser)

@@ -158,7 +158,7 @@ func (f *checkFlags) skipMaintenance(r *report) {
 	h, kind := r.history, f.kind(r.Model)
 	maintains := func(op history.Operation) bool {
 		isTransaction := kind == kindTransactions && op.Input.Kind() == history.KindList // whatever its name
-		return !isTransaction && isMaintenance(r.Model, op.F)
+		return !isTransaction && isMaintenance(r.Model, op.F, op.Input)
 	}
 	first := slices.IndexFunc(h.Operations, maintains)
 	if first < 0 || kind == kindWorkload || h.Packed != nil {
@@ -180,8 +180,8 @@ const skippedNote = "warning: skipped operations such as %.40q, which neither re
 
 // isMaintenance reports whether a model can skip a function. The model of etcd
 // knows its maintenance calls, and a TLA+ module may use any name.
-func isMaintenance(model, function string) bool {
-	return model != "etcd" && !isModule(model) && maintenance.Is(function)
+func isMaintenance(model, function string, value history.Value) bool {
+	return model != "etcd" && !isModule(model) && maintenance.Is(function, !value.IsNil())
 }
 
 // valuesUsed compares the values of a history with those that the model of an

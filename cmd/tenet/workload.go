@@ -52,7 +52,7 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
-	if err := f.violationStands(r.Model, v); err != nil {
+	if err := f.verdictStands(r, v); err != nil {
 		return err
 	}
 	r.Seconds = time.Since(start).Seconds()
@@ -93,10 +93,11 @@ func (f *checkFlags) workloadFlagsApply(name string) error {
 	init, _ := edn.Decode([]byte(f.model.init)) // anything but a value says nothing
 	startsEmpty := true
 	switch name {
-	case "adya-g2", "bank", "echo", "long-fork", "unique-ids": // they assume no initial value
+	case "adya-g2", "bank", "echo", "long-fork", "unique-ids": // they need not start empty
 	case "jepsen-counter", "g-counter", "pn-counter":
 		n, _ := init.Int()
-		startsEmpty = n == 0
+		x, _ := init.Float()
+		startsEmpty = n == 0 && x == 0 && init.Len() == 0
 	default:
 		startsEmpty = init.Len() == 0
 	}
@@ -106,21 +107,28 @@ func (f *checkFlags) workloadFlagsApply(name string) error {
 	return nil
 }
 
-// violationStands returns an error if a flag that the check has ignored might
-// excuse all of its findings.
-func (f *checkFlags) violationStands(name string, v workload.Verdict) error {
+// verdictStands returns an error if a flag that the check has ignored might
+// change its verdict.
+func (f *checkFlags) verdictStands(r *report, v workload.Verdict) error {
 	only := func(kinds ...string) bool {
 		other := func(found workload.Finding) bool { return !slices.Contains(kinds, found.Kind) }
 		return len(v.Findings) > 0 && !slices.ContainsFunc(v.Findings, other)
 	}
-	flag := ""
+	// These findings rely on the real-time order.
+	timed := []string{"too-low", "too-high", "missing", "stale", "lost"}
+	if r.Model == "jepsen-queue" {
+		timed = append(timed, "unexpected")
+	}
+	var flag string
 	switch {
 	case f.workload.allowStale && only("too-low", "missing"):
 		flag = "--allow-stale"
-	case f.allowsStaleReads() && only("too-low", "missing", "stale"):
+	case f.allowsStaleReads() && only(timed...):
 		flag = "--consistency " + f.consistency
+	case f.model.nilReads == "unknown" && len(v.Findings) > 0 && readsNil(r.history):
+		flag = "--nil-reads unknown"
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s does not apply to --model %s, and might allow the stale reads that the check has found: omit the flag, or use another model", flag, name)
+	return fmt.Errorf("%s does not apply to --model %s, and might change the verdict on this history: omit the flag, or use another model", flag, r.Model)
 }

@@ -164,17 +164,14 @@ func (a *audit) checkJitter(spanKnown bool) error {
 	return nil
 }
 
+// errStepBack names two remedies, which tenet history finds in the text and tries.
 func (a *audit) errStepBack(s stepBack) error {
-	const byFile = "--order file"
 	byTime := "--order time"
 	if name := a.misnamed.names[roleTime]; name != "" {
 		byTime += " " + fieldFlag(roleTime, name)
 	}
-	return &history.Error{
-		Name: a.name, Line: s.line, Readings: [2]string{byFile, byTime},
-		Msg: fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
-			"use %s if these are joined logs with one clock, or %s to ignore the times", time.Duration(s.by), s.after, byTime, byFile),
-	}
+	return fail(a.name, s.line, fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
+		"use %s if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after, byTime))
 }
 
 func (a *audit) atEnd() error {

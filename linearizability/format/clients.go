@@ -34,7 +34,7 @@ func (c *clients) resolve(e *history.Event, invoked bool) {
 	if _, known := c.process[e.Client]; e.Client == "" || e.Type == history.EventInfo && !known && !writes {
 		return
 	}
-	if _, known := c.process[e.Client]; invoked && !known && e.Type != history.EventInvoke && maintenance.Is(e.F) {
+	if _, known := c.process[e.Client]; invoked && !known && e.Type != history.EventInvoke && maintenance.Is(e.F, !e.Value.IsNil()) {
 		return // the report of a monitor, which has invoked nothing
 	}
 	e.Process, e.HasProcess, e.External = c.named(e.Client), true, false

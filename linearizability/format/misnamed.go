@@ -21,10 +21,10 @@ type misnamedFields struct {
 
 var (
 	jepsenNames = map[role]string{roleClient: "process", roleOp: "f", roleKey: "key", roleValue: "value", roleTime: "time", roleIndex: "index"}
-	// resultless are the functions whose completion only acknowledges them.
-	resultless = strings.Fields("write w put set store append add enqueue enq push delete del transfer acquire release lock unlock")
+	// updates are the functions whose completion needs no value.
+	updates = strings.Fields("write w put set store append add enqueue enq push delete del transfer acquire release lock unlock")
 	// metadata are fields that never hold the result of a read.
-	metadata = strings.Fields("node host server endpoint error latency duration id")
+	metadata = strings.Fields("node host server endpoint latency duration")
 )
 
 // checkFields returns an error if an event has a misnamed field that could
@@ -41,7 +41,7 @@ func (a *audit) checkFields(e *history.Event) error {
 	for i, key := range a.fields.Extra {
 		r, v := a.ignored.add(key), a.fields.ExtraValues[i]
 		name, _ := key.Text()
-		if awaitsResult && !v.IsNil() && (r == roleValue || r == noRole && !slices.Contains(metadata, canonical(name))) {
+		if awaitsResult && !v.IsNil() && a.mayBeResult(r, name) {
 			a.readExtra = true
 		}
 		if r == noRole || v.IsNil() || (a.fields.Seen|a.fields.Replaced)&roles[r].field != 0 {
@@ -54,6 +54,39 @@ func (a *audit) checkFields(e *history.Event) error {
 	return nil
 }
 
+// mayBeResult reports whether an unknown field of a completed read, with the
+// probable role r, may hold its result.
+func (a *audit) mayBeResult(r role, name string) bool {
+	switch r {
+	case noRole:
+		return !slices.Contains(metadata, canonical(name))
+	case roleValue:
+		return true
+	case roleKey, roleTime:
+		return a.misnamed.names[r] != name // unless invocations have it too
+	default:
+		return false
+	}
+}
+
+// acknowledges reports whether the result of a function only confirms its
+// success, in every model.
+func acknowledges(function string, result history.Value) bool {
+	if !slices.Contains(updates, function) {
+		return false
+	}
+	if done, isBool := result.Bool(); isBool {
+		mayReportChange := function == "add" || function == "delete" || function == "del"
+		return done && !mayReportChange
+	}
+	if n, isInt := result.Int(); isInt { // such as a revision or a length
+		mayBeToken := function == "acquire" || function == "lock"
+		return n >= 0 && !mayBeToken
+	}
+	text, _ := result.Text()
+	return slices.Contains([]string{"ok", "success", "done", "ack"}, canonical(text))
+}
+
 // checkMisnamed inspects one misnamed field, whose probable role is r.
 func (a *audit) checkMisnamed(e *history.Event, r role, name string, v history.Value) error {
 	invokes, matters := e.Type == history.EventInvoke, true
@@ -61,11 +94,12 @@ func (a *audit) checkMisnamed(e *history.Event, r role, name string, v history.V
 	case r == roleTime:
 		return a.checkMisnamedTime(e, name, v)
 	case r == roleValue && e.Type == history.EventOK:
-		matters = !slices.Contains(resultless, e.F) || v == history.Bool(false)
+		matters = !acknowledges(e.F, v)
 	case !invokes:
 		return nil
 	case r == roleValue:
-		matters = !slices.Contains(readers, e.F)
+		isEmptyList := v.Kind() == history.KindList && v.Len() == 0
+		matters = !slices.Contains(readers, e.F) || !isEmptyList // the argument of a read may be its key
 	case r == roleOp:
 		matters = e.F == "" // a transaction needs no name
 	case r == roleKey:
@@ -101,17 +135,18 @@ func (a *audit) checkMisnamedTime(e *history.Event, name string, v history.Value
 		timed.Time = nanos
 		return a.checkTime(&timed)
 	}
-	if seemsEarlier(v, previous) {
+	if !previous.IsNil() && mayBeEarlier(v, previous) {
 		return a.errMisnamed(e.Line, roleTime, name)
 	}
 	return nil
 }
 
-// seemsEarlier compares two times of unknown unit or layout.
-func seemsEarlier(v, than history.Value) bool {
+// mayBeEarlier compares two times of unknown unit or layout. Texts of different
+// lengths have no known order.
+func mayBeEarlier(v, than history.Value) bool {
 	if text, isText := v.Text(); isText {
 		other, _ := than.Text()
-		return len(text) == len(other) && text < other
+		return len(text) != len(other) || text < other
 	}
 	number := func(v history.Value) float64 {
 		if n, isInt := v.Int(); isInt {
@@ -123,12 +158,10 @@ func seemsEarlier(v, than history.Value) bool {
 	return number(v) < number(than)
 }
 
+// errMisnamed names two remedies, which tenet history finds in the text and tries.
 func (a *audit) errMisnamed(line int, r role, name string) error {
-	ignore, use := fieldFlag(r, "-"), fieldFlag(r, name)
-	return &history.Error{
-		Name: a.name, Line: line, Readings: [2]string{ignore, use},
-		Msg: fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use %s, or %s to ignore it", jepsenNames[r], name, use, ignore),
-	}
+	return fail(a.name, line, fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use %s, or %s to ignore it",
+		jepsenNames[r], name, fieldFlag(r, name), fieldFlag(r, "-")))
 }
 
 func fieldFlag(r role, name string) string { return "--field " + roles[r].name + "=" + name }

@@ -13,9 +13,6 @@ type Error struct {
 	Name string // of the file; may be empty
 	Line int    // from 1; 0 if unknown
 	Msg  string // what is wrong, and what was expected
-	// Readings is set if the input is ambiguous. It has the flags of tenet history
-	// that select each reading, first the one that takes the file literally.
-	Readings [2]string
 }
 
 // Error returns "name:line: message", with unprintable characters escaped.

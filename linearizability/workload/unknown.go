@@ -31,7 +31,7 @@ func (c *check) unknownOperations(h *history.History) (functions []string, doubt
 			continue
 		case !anyKnown:
 			return nil, nil, c.errUnknown(h, op)
-		case op.Status == history.Fail || maintenance.Is(op.F):
+		case op.Status == history.Fail || maintenance.Is(op.F, !op.Input.IsNil()):
 		case strings.Contains(op.F, "read") || strings.Contains(op.F, "get"): // nil may be its result
 			return nil, nil, c.errUnknown(h, op)
 		case op.Input.IsNil() && op.Output.IsNil() && !strings.HasSuffix(c.name, "counter"):
