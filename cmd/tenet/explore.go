@@ -119,6 +119,7 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		warnOfFlags(command, p.Flags, chosen())
 		if f.serve {
 			return picture.Serve(command.Context(), system, f.listen, command.OutOrStdout())
 		} else if f.listen != "" {

@@ -160,7 +160,6 @@ func TestExploreSaysWhatIsWrong(t *testing.T) {
 		{[]string{"explore", "twopc", "--scopes", "1,x"}, `invalid argument "1,x" for "--scopes" flag: "x" is not a node`},
 		{[]string{"explore", "twopc", "--scopes", "1,7"}, "--scopes: unknown node 7, expected one of [1 2]"},
 		{[]string{"explore", "twopc", "--network", "pigeons"}, "expected unreliable, once or ordered"},
-		{[]string{"explore", "twopc", "--crashes", "-1"}, "--crashes -1: expected 0 or more"},
 		{[]string{"explore", "twopc", "--crashing", "7"}, "--crashing: unknown node 7, expected one of [0 1 2]"},
 		{[]string{"explore", "twopc", "--model", "MC"}, `--model "MC": expected one of MC`},
 		{[]string{"explore", "twopc", "--model", "MCOneTransaction", "--crashes", "3"}, "--model sets its own bounds"},

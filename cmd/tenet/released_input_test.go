@@ -51,3 +51,9 @@ func TestReleasedInputGetsAWarning(t *testing.T) {
 		require.Contains(t, errs, "warning: ", args)
 	}
 }
+
+func TestNegativeCrashesMeanNone(t *testing.T) {
+	code, out, errs := tenet(t, "", "explore", "twopc", "--crashes", "-1")
+	require.Equal(t, exitHolds, code, out+errs)
+	require.Contains(t, errs, "--crashes is negative, so no node crashes")
+}
