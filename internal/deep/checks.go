@@ -286,7 +286,7 @@ func (c *catalog) outsideTests() []check {
 		goTest("tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", needsTLC),
 		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
 		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
-		goTest("proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest)$'", "z3", "cvc5"),
+		goTest("proof/solver", "./tla/smt -run 'Test(Solver|Prove|CounterexampleIsSmallest|ScriptsAreWellFormed)$'", "z3", "cvc5"),
 		goTest("proof/cvc5", "./spec -run TestSecondOpinion -deep", "cvc5"),
 		goTest("proof/weakened", "./spec -run TestGuardsAreNeeded -deep"),
 		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
