@@ -132,8 +132,8 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 // Query runs a linearizable query: the result reflects every command
 // acknowledged before the call. The application must implement [Querier].
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
-	if len(question) > MaxCommand {
-		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d", len(question), MaxCommand)
+	if len(question) > maxQuery {
+		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d", len(question), maxQuery)
 	}
 	for retry := (backoff{}); ; {
 		o, err := c.ask(ctx, func(id machine.RequestID) machine.Data { return query{id, question} })

@@ -45,9 +45,11 @@ const (
 	pieceSize = 1 << 16
 	// bufferSize is the size of a connection's read buffer.
 	bufferSize = 8 << 10
-	// maxFrame bounds a response, and maxRequest a command with its headers.
+	// maxFrame bounds a response, and maxRequest a request with its headers: the
+	// largest that an otherwise idle node has room to serve.
 	maxFrame   = 1 << 28
-	maxRequest = MaxCommand + 2*sessionOverhead
+	maxRequest = maxServing - requestOverhead
+	maxQuery   = maxRequest - sessionOverhead
 )
 
 var errFrameSize = errors.New("replicated: a message is too large")

@@ -184,3 +184,21 @@ func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
 		require.InDelta(t, maxResults, app.queries.Load(), 5, "a few fit into the buffers")
 	})
 }
+
+// Release 20c9781 served queries of any size that fits into a frame.
+func TestAQueryMayBeLargerThanACommand(t *testing.T) {
+	sample.Deep(t)
+	withTalker(t, func(t *testing.T, _ *Node, network *transporttest.Net, _ func() net.Conn) {
+		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, c.Close()) }()
+		tooLarge := strings.Repeat("q", maxQuery+1)
+		for _, size := range []int{MaxCommand + 1, maxQuery} {
+			result, err := c.Query(t.Context(), tooLarge[:size])
+			require.NoError(t, err)
+			require.Equal(t, talker{}.Query(""), result)
+		}
+		_, err = c.Query(t.Context(), tooLarge)
+		require.ErrorContains(t, err, "expected at most")
+	})
+}

@@ -27,7 +27,7 @@ func (c *counter) Query(string) string { return strconv.Itoa(c.value) }
 // first nodes must see no error, each increment once, and no stale read. Odd seeds
 // have leases.
 func TestChangesUnderFaults(t *testing.T) {
-	if *runs == 1 { // -runs has not asked for more
+	if *runs == 1 && *seed == 1 { // no flag asks for other runs
 		sample.Deep(t)
 	}
 	for _, l := range logs {
