@@ -47,7 +47,7 @@ func withSolver(t *testing.T, name string) *smt.Solver {
 }
 
 func TestCertificatesAreCurrent(t *testing.T) {
-	sample.Deep(t) // tenet verify checks the proofs too
+	sample.Deep(t)
 	eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
 		r, err := smt.Prove(t.Context(), m, o)
 		require.NoError(t, err)

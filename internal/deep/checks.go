@@ -290,22 +290,24 @@ func (c *catalog) outsideTests() []check {
 		goTest("proof/cvc5", "./spec -run TestSecondOpinion -deep", "cvc5"),
 		goTest("proof/weakened", "./spec -run TestGuardsAreNeeded -deep"),
 		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
-		goTest("corpus/histories", c.readersOfHistories()+" -run 'TestIndex|Recorded|AWDIT'", "$TENET_HISTORIES"),
+		c.publicHistories(),
 		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
 		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
 	}
 }
 
-// readersOfHistories returns, as arguments, the packages whose tests read the
-// public histories.
-func (c *catalog) readersOfHistories() string {
+// publicHistories runs the tests that read the public histories.
+func (c *catalog) publicHistories() check {
 	var dirs []string
 	for _, name := range c.names {
 		if strings.HasSuffix(name, "_test.go") && bytes.Contains(c.content[name], []byte(modulePath+`/internal/histories"`)) {
 			dirs = appendNew(dirs, "./"+path.Dir(name))
 		}
 	}
-	return strings.Join(dirs, " ")
+	one := goTest("corpus/histories", strings.Join(dirs, " ")+" -run 'TestIndex|Recorded|AWDIT' -skip RecordedCommands", "$TENET_HISTORIES")
+	// Each package ends with its time, and not with "[no tests to run]".
+	one.expect = fmt.Sprintf(`(?ms)(^ok +\t\S+\t[\d.]+s$.*){%d}`, len(dirs))
+	return one
 }
 
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a

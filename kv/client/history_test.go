@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
@@ -26,7 +25,7 @@ import (
 )
 
 var (
-	runs = flag.Int("runs", sample.Of(2), "how many clusters TestHistoriesAreThoseOfEtcd runs")
+	runs = flag.Int("runs", 2, "how many clusters TestHistoriesAreThoseOfEtcd runs")
 	seed = flag.Uint64("seed", 1, "the seed of the first")
 )
 

@@ -26,7 +26,7 @@ var (
 // TestTransactionsUnderFaults checks the histories of all workloads for strict
 // serializability. After the faults, every workload must be served at every node.
 func TestTransactionsUnderFaults(t *testing.T) {
-	if *runs == 1 { // -runs has not asked for more
+	if *runs == 1 && *first == 1 { // no flag asks for other runs
 		sample.Deep(t)
 	}
 	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {

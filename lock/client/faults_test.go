@@ -12,14 +12,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
 
 var (
-	runs = flag.Int("runs", sample.Of(2), "how many clusters TestFaults runs")
+	runs = flag.Int("runs", 2, "how many clusters TestFaults runs")
 	seed = flag.Uint64("seed", 1, "the seed of the first; even ones run on Multi-Paxos")
 )
 

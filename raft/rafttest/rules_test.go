@@ -13,7 +13,6 @@ import (
 
 // TestCodeFollowsRules makes one short run for each module of rules.
 func TestCodeFollowsRules(t *testing.T) {
-	sample.Deep(t) // tenet verify checks the rules too
 	if sample.Full() {
 		t.Skip("TestRungs/rules makes all runs")
 	}
