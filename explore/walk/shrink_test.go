@@ -7,9 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestBugsAreFoundAndShrunk(t *testing.T) {
+	sample.Deep(t)
 	const durable = "what is done is durable everywhere"
 	const reaches = "what node 1 has all have"
 	for name, c := range map[string]struct {

@@ -55,6 +55,7 @@ func TestWhatACheckDependsOn(t *testing.T) {
 }
 
 func TestWhatAChangeSelects(t *testing.T) {
+	sample.Deep(t)
 	d := ours(t)
 	for _, c := range []struct{ file, selects, leaves string }{
 		{"host/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories"},
@@ -79,6 +80,7 @@ func TestWhatAChangeSelects(t *testing.T) {
 }
 
 func TestInputsIncludeWhatGoCompiles(t *testing.T) {
+	sample.Deep(t)
 	const format = `{{range .GoFiles}}{{$.ImportPath}}/{{.}};{{end}}{{range .EmbedFiles}}{{$.ImportPath}}/{{.}};{{end}}`
 	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", format, "./cmd/tenet")
 	list.Dir = root

@@ -59,12 +59,9 @@ func install(t *testing.T, packages ...string) {
 }
 
 func TestTenetCommands(t *testing.T) {
+	sample.Deep(t)
 	files(t, ".go") // so that go test's cache notices changes of the programs
-	programs := []string{"./cmd/tenet"}
-	if sample.Full() { // it needs etcd's modules
-		programs = append(programs, "./kv/server/cmd/tenet-kv")
-	}
-	install(t, programs...)
+	install(t, "./cmd/tenet", "./kv/server/cmd/tenet-kv")
 	t.Run("exist", func(t *testing.T) {
 		check(t, unknownCommands, "`tenet verify --no-such-flag`", "```sh\ntenet spec nothing\n```", "`tenet nothing`")
 	})
@@ -81,7 +78,7 @@ var unknown = regexp.MustCompile(`unknown (shorthand )?(flag|command)`)
 
 func unknownCommands(p page) (faults []string) {
 	for _, args := range p.commands("tenet") {
-		if args[0] == "kv" && !sample.Full() || args[0] == "help" {
+		if args[0] == "help" {
 			continue
 		}
 		if len(args) > 1 && strings.HasPrefix(args[len(args)-1], "-") {
@@ -177,4 +174,32 @@ func TestGoTestCommands(t *testing.T) {
 		}
 		return faults
 	}, "`go test ./nowhere`", "```sh\ngo test ./raft -run NoSuchTest\n```", "`go test ./fuzz -fuzz=FuzzNothing`")
+}
+
+var (
+	deepTest = regexp.MustCompile(`\nfunc (Test\w*)\(t \*testing\.T\) \{\n(?:\tt\.Parallel\(\)\n)?\tsample\.Deep\(`)
+	// namedRun matches the environment, package and pattern of a go test command.
+	namedRun = regexp.MustCompile(`((?:\w+=\S+ )*)go test \./([\w/]+) (?:-\S+ )*-run '?([\w|^$]+)`)
+)
+
+// A command that names a deep test without TENET_FULL would skip it, and print ok.
+func TestGoTestCommandsSkipNothing(t *testing.T) {
+	deep := map[string][]string{} // by directory
+	for file, text := range files(t, "_test.go") {
+		for _, m := range deepTest.FindAllStringSubmatch(text, -1) {
+			deep[path.Dir(file)] = append(deep[path.Dir(file)], m[1])
+		}
+	}
+	check(t, func(p page) (faults []string) {
+		texts := []string{p.prose}
+		for _, b := range p.blocks {
+			texts = append(texts, b.text)
+		}
+		for _, m := range namedRun.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
+			if !strings.Contains(m[1], sample.Variable) && slices.ContainsFunc(deep[m[2]], regexp.MustCompile(m[3]).MatchString) {
+				faults = append(faults, "add TENET_FULL=1 to "+m[0])
+			}
+		}
+		return faults
+	}, "`go test ./internal/docs -run TenetCommands`")
 }

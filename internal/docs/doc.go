@@ -14,4 +14,7 @@
 //   - The first sentence of each importable package names its audience.
 //   - No line outside a code block is wider than 160 columns, and the words that
 //     docs/start/glossary.md replaces do not occur.
+//
+// The tenet commands and the "sh run" blocks are checked only with TENET_FULL=1,
+// as in .ci/run manual.
 package docs

@@ -39,9 +39,6 @@ var fixturesSinceD16ed477 = []fixture{
 	{"benor", startBenOr, nil, false},
 }
 
-// lastWrite is the last command that was acknowledged before the crash.
-var lastWrite = kv.Command{Do: &kv.Txn{Then: []kv.Op{kv.Put("last", "acknowledged")}}}
-
 // startCrashed starts kv after a power loss of all nodes.
 func startCrashed(e *env) service {
 	s := startKV(e)
@@ -50,7 +47,7 @@ func startCrashed(e *env) service {
 		require.NotEmpty(e, torn.Log.Recovery, "node 3 finds a torn write")
 		require.False(e, torn.Log.Corrupt)
 		for _, n := range s.nodes[:2] {
-			require.Equal(e, torn.Last+2, must(n.Status()).Last, "the others have the torn entry and lastWrite")
+			require.Equal(e, torn.Last+2, must(n.Status()).Last, "the others have the torn entry and the last write")
 		}
 	}
 	return s

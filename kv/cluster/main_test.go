@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -18,7 +19,10 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // simulations make much garbage
+	goleak.VerifyTestMain(m)
+}
 
 // world is a cluster on simulated disks and networks, in virtual time. Its first
 // nodes are 1, 2 and 3, with three shards.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -24,6 +25,7 @@ func members(ids ...machine.NodeID) (all []Member) {
 
 // The causal keys take many round trips, more than the change of a shard.
 func TestCausalKeysMoveBeforeTheirNodesLeave(t *testing.T) {
+	sample.Deep(t)
 	simulate(t, 1, func(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }, func(t *testing.T, w *world) {
 		const keys = 100
 		for i := range keys {

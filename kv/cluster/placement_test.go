@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
@@ -174,6 +175,7 @@ func everything(t *testing.T, s *Store) []kv.Pair {
 }
 
 func TestAStaticStoreLowersItsFactorAndKeepsItsRevisions(t *testing.T) {
+	sample.Deep(t)
 	simulate(t, 2, nil, func(t *testing.T, w *world) {
 		ctx, all := within(t, time.Hour), []machine.NodeID{1, 2, 3, 4, 5}
 		w.start(4)

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"runtime/debug"
 	"testing"
 	"time"
 
@@ -14,7 +15,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // simulations make much garbage
+	goleak.VerifyTestMain(m)
+}
 
 // cluster runs a lock service of three nodes in virtual time.
 func cluster(t *testing.T, f func(*testing.T, *replicatedtest.Cluster)) {

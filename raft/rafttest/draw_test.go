@@ -59,6 +59,7 @@ var drawn = map[string]rafttest.Config{
 // TestRungs/machinetest fixed ones. Neither runs in parallel with other
 // tests, because machinetest counts the allocations of decoders.
 func TestMachinesKeepTheContract(t *testing.T) {
+	sample.Deep(t)
 	sample.Rapid(t)
 	machinetest.Run(t, system(t, drawn["members that change"]), raft.Codec{})
 }

@@ -74,6 +74,7 @@ func TestRollingReplacement(t *testing.T) {
 }
 
 func TestInterruption(t *testing.T) {
+	sample.Deep(t)
 	needSignals(t)
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -17,6 +18,7 @@ import (
 // and had just begun to catch up, under a later leader; only the other one has all
 // that was acknowledged.
 func TestWhatTwoOfFiveNodesHaveIsRecovered(t *testing.T) {
+	sample.Deep(t)
 	const commands = 100
 	for _, l := range logs {
 		t.Run(l.name, func(t *testing.T) {

@@ -74,6 +74,7 @@ func action(guard string, choose func(updates []string) string) string {
 
 // TestFragmentsMeanTheSame compares the translation of each fragment with the engine.
 func TestFragmentsMeanTheSame(t *testing.T) {
+	sample.Deep(t)
 	module, names := fragmentsHead+"Init == "+anyState+"\n", []string(nil)
 	for i, c := range conditions {
 		names = append(names, fmt.Sprint("A", i))

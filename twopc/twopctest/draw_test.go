@@ -49,6 +49,7 @@ func TestMachinesKeepTheContract(t *testing.T) {
 }
 
 func TestRandomSchedules(t *testing.T) {
+	sample.Deep(t)
 	for name, s := range drawn(t) {
 		t.Run(name, func(t *testing.T) { rapidtest.Check(t, s, rapidtest.Options{Steps: 128}) })
 	}

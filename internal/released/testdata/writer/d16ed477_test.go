@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/internal/sim/systems"
+	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -89,7 +90,7 @@ func writeCrashed(e *env) {
 	e.Fatal("no crash has torn a write")
 }
 
-// crash cuts the power of all nodes as soon as lastWrite is acknowledged, while
+// crash cuts the power of all nodes as soon as a write is acknowledged, while
 // node 3 writes an earlier entry. It sets e.dir to a directory with the result.
 func crash(e *env, seed uint64) {
 	disks := map[machine.NodeID]*disktest.Disk{}
@@ -106,6 +107,7 @@ func crash(e *env, seed uint64) {
 	stalled := disks[3].Stall("*.wal")
 	must(s.nodes[0].Do(e.ctx(), strings.Repeat("padding", 1000))) // many sectors
 	<-stalled
+	lastWrite := kv.Command{Do: &kv.Txn{Then: []kv.Op{kv.Put("last", "acknowledged")}}}
 	must(s.nodes[0].Do(e.ctx(), lastWrite.Encode()))
 	for _, d := range disks {
 		d.Crash()
