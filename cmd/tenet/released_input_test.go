@@ -53,7 +53,7 @@ func TestReleasedInputGetsAWarning(t *testing.T) {
 }
 
 func TestNegativeCrashesMeanNone(t *testing.T) {
-	code, out, errs := tenet(t, "", "explore", "twopc", "--crashes", "-1")
+	code, out, errs := tenet(t, "", "explore", "paxos", "--crashes", "-1")
 	require.Equal(t, exitHolds, code, out+errs)
 	require.Contains(t, errs, "--crashes is negative, so no node crashes")
 }

@@ -52,6 +52,16 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	if err != nil {
 		return err
 	}
+	if sum, known := initialTotal(f.model.init); known && r.Model == "bank" && o.Total == nil {
+		o.Total = &sum
+		other, err := await(ctx, func() (workload.Verdict, error) { return check.Run(h, o) })
+		if err != nil {
+			return err
+		}
+		if other.Outcome != v.Outcome {
+			return fmt.Errorf("--init does not apply to --model bank, and its balances change the verdict: use --total %d", sum)
+		}
+	}
 	if err := f.verdictStands(r, v); err != nil {
 		return err
 	}
@@ -72,6 +82,27 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 		r.Stats[s.Name] = s.Count
 	}
 	return nil
+}
+
+// initialTotal returns the sum of the balances in the value of --init, if that is
+// a map or a list of integers.
+func initialTotal(text string) (sum int64, known bool) {
+	init, _ := edn.Decode([]byte(text)) // anything but a value has no balances
+	balances := init.Elems()
+	if init.Kind() == history.KindMap {
+		balances = nil
+		for _, entry := range init.Entries() {
+			balances = append(balances, entry.Value)
+		}
+	}
+	for _, balance := range balances {
+		n, isInt := balance.Int()
+		if !isInt {
+			return 0, false
+		}
+		sum += n
+	}
+	return sum, len(balances) > 0
 }
 
 // lacksValues reports whether no operation has a value, although one has

@@ -103,7 +103,7 @@ func TestErrorsNameTheFlag(t *testing.T) {
 					if err != nil {
 						assert.Regexp(t, `(^--| -)[a-z]`, errors.Unwrap(err).Error(), name)
 					}
-					meansNone := f.Name == "crashes" && bad == "-1" // as in release 20c9781
+					meansNone := f.Name == "crashes" && bad == "-1" // as for Paxos in release 20c9781
 					assert.True(t, err != nil || meansNone || !strings.HasPrefix(bad, "-"), "%s is accepted", name)
 				}
 			})

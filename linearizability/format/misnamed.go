@@ -2,6 +2,7 @@ package format
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -13,10 +14,11 @@ import (
 // common for that field, as timestamp is for time. It is ignored with a warning
 // unless it could change a verdict.
 type misnamedFields struct {
-	names [noRole]string // of the ignored fields
-	key   history.Value  // the value of the first misnamed key
-	time  history.Value  // the value of the latest misnamed time
-	clock opfield.Clock
+	names  [noRole]string // of the ignored fields
+	key    history.Value  // the value of the first misnamed key
+	time   history.Value  // the value of the latest misnamed time
+	result string         // the field from which true was read as a result
+	clock  opfield.Clock
 }
 
 var (
@@ -70,14 +72,17 @@ func (a *audit) mayBeResult(r role, name string) bool {
 }
 
 // acknowledges reports whether the result of a function only confirms its
-// success, in every model.
+// success.
 func acknowledges(function string, result history.Value) bool {
+	if function == "cas" {
+		swapped, _ := result.Bool()
+		return swapped
+	}
 	if !slices.Contains(updates, function) {
 		return false
 	}
 	if done, isBool := result.Bool(); isBool {
-		mayReportChange := function == "add" || function == "delete" || function == "del"
-		return done && !mayReportChange
+		return done
 	}
 	if n, isInt := result.Int(); isInt { // such as a revision or a length
 		mayBeToken := function == "acquire" || function == "lock"
@@ -87,12 +92,23 @@ func acknowledges(function string, result history.Value) bool {
 	return slices.Contains([]string{"ok", "success", "done", "ack"}, canonical(text))
 }
 
-// checkMisnamed inspects one misnamed field, whose probable role is r.
+// reportsChange reports whether a result may mean that a set has changed. Only
+// the model can tell that from an acknowledgment.
+func reportsChange(function string, result history.Value) bool {
+	changed, _ := result.Bool()
+	return changed && slices.Contains([]string{"add", "put", "delete", "del"}, function)
+}
+
+// checkMisnamed inspects one misnamed field, whose probable role is r. A result
+// that the model must see becomes the value of the event.
 func (a *audit) checkMisnamed(e *history.Event, r role, name string, v history.Value) error {
 	invokes, matters := e.Type == history.EventInvoke, true
 	switch {
 	case r == roleTime:
 		return a.checkMisnamedTime(e, name, v)
+	case r == roleValue && e.Type == history.EventOK && reportsChange(e.F, v):
+		e.Value, a.misnamed.result = v, name
+		return nil
 	case r == roleValue && e.Type == history.EventOK:
 		matters = !acknowledges(e.F, v)
 	case !invokes:
@@ -141,11 +157,14 @@ func (a *audit) checkMisnamedTime(e *history.Event, name string, v history.Value
 	return nil
 }
 
-// mayBeEarlier compares two times of unknown unit or layout. Texts of different
-// lengths have no known order.
+// mayBeEarlier compares two times of unknown unit or layout. Texts that differ in
+// both length and form have no known order.
 func mayBeEarlier(v, than history.Value) bool {
 	if text, isText := v.Text(); isText {
 		other, _ := than.Text()
+		if digitRun.ReplaceAllString(text, "0") == digitRun.ReplaceAllString(other, "0") {
+			return padded(text) < padded(other)
+		}
 		return len(text) != len(other) || text < other
 	}
 	number := func(v history.Value) float64 {
@@ -158,6 +177,20 @@ func mayBeEarlier(v, than history.Value) bool {
 	return number(v) < number(than)
 }
 
+var digitRun = regexp.MustCompile(`\d+`)
+
+// padded gives all numbers in a time the same width, so that times of one form
+// sort as texts. The digits after a single dot are a fraction.
+func padded(text string) string {
+	zeros := func(number string) string { return strings.Repeat("0", max(20-len(number), 0)) }
+	if whole, rest, _ := strings.Cut(text, "."); strings.Count(text, ".") == 1 {
+		unit := strings.TrimLeft(rest, "0123456789")
+		fraction := strings.TrimSuffix(rest, unit)
+		text = whole + "." + fraction + zeros(fraction) + unit
+	}
+	return digitRun.ReplaceAllStringFunc(text, func(number string) string { return zeros(number) + number })
+}
+
 // errMisnamed names two remedies, which tenet history finds in the text and tries.
 func (a *audit) errMisnamed(line int, r role, name string) error {
 	return fail(a.name, line, fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use %s, or %s to ignore it",
@@ -168,6 +201,9 @@ func fieldFlag(r role, name string) string { return "--field " + roles[r].name +
 
 // warn adds a warning for each misnamed field.
 func (m *misnamedFields) warn(info *Info) {
+	if m.result != "" {
+		info.note(fmt.Sprintf("warning: true in the field %q is read as the result of an update", m.result))
+	}
 	for r := range noRole {
 		if name := m.names[r]; name != "" {
 			info.note(fmt.Sprintf("warning: the field %q is not read as %q; %s does that", name, jepsenNames[r], fieldFlag(r, name)))

@@ -6,7 +6,7 @@ import "fmt"
 // that the operations act on independent objects. A value is a pair [key
 // value], as jepsen.independent writes it; [key old new] for [key [old new]];
 // or a map {:key key, :value value} or {:key key, :old old, :new new}. A
-// completion may repeat the key or have the value nil.
+// completion may repeat the key or have the value nil or true.
 //
 // A pair cannot be distinguished from a two-element argument, such as that of a
 // compare-and-set, so the caller must know that the values have keys; see
@@ -27,7 +27,8 @@ func Independent(h *History) error {
 		if !ok {
 			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: unkeyed(op.F, op.Input)}
 		}
-		if again, _, ok := keyed(op.Output); op.Status == OK && op.Output != Nil && (!ok || again != key) {
+		needsKey := op.Status == OK && op.Output != Nil && op.Output != Bool(true)
+		if again, _, ok := keyed(op.Output); needsKey && (!ok || again != key) {
 			return &Error{Name: h.Name, Line: int(op.ReturnLine), Msg: fmt.Sprintf("%s returned %s: expected a pair with the key %s of its invocation", op.F, op.Output, key)}
 		}
 	}
@@ -63,7 +64,8 @@ func NamesKeys(h *History) bool {
 		}
 		cas = cas || (op.F == "cas" || op.F == "compare-and-set") && op.Input.Kind() == KindList && op.Input.Len() == 3
 		read = read || (op.F == "read" || op.F == "get") && op.Input.Kind() == KindList && rest.IsNil()
-		if again, _, ok := keyed(op.Output); op.Status == OK && op.Output != Nil && (!ok || again != key) {
+		needsKey := op.Status == OK && op.Output != Nil && op.Output != Bool(true)
+		if again, _, ok := keyed(op.Output); needsKey && (!ok || again != key) {
 			repeated = false
 		}
 	}
