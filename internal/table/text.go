@@ -82,12 +82,13 @@ func (u *utf16Reader) Read(p []byte) (int, error) {
 
 func (u *utf16Reader) next() rune {
 	if _, u.err = io.ReadFull(u.in, u.unit[:]); errors.Is(u.err, io.ErrUnexpectedEOF) {
-		u.err = errTruncated
+		u.err = ErrTruncated
 	}
 	return rune(u.order.Uint16(u.unit[:]))
 }
 
-var errTruncated = errors.New("the UTF-16 text ends in the middle of a character")
+// ErrTruncated is the error of a reader from [Decode] for incomplete UTF-16.
+var ErrTruncated = errors.New("the UTF-16 text ends in the middle of a character")
 
 // Lines reads lines that end in LF, CRLF or CR, from UTF-8 or UTF-16 text.
 type Lines struct {
@@ -123,7 +124,7 @@ func (l *Lines) Next() (string, error) {
 			return "", io.EOF
 		case errors.Is(err, bufio.ErrTooLong):
 			return "", Errorf(l.Number+1, "longer than %d MiB: expected one record per line", MaxLine>>20)
-		case errors.Is(err, errTruncated):
+		case errors.Is(err, ErrTruncated):
 			return "", &Error{max(l.Number, 1), err}
 		default:
 			return "", err

@@ -18,6 +18,8 @@ func fuzz(f *testing.F, in, out format.Format, seeds ...string) {
 	for _, seed := range seeds {
 		f.Add([]byte(seed))
 	}
+	f.Add([]byte("\x00#\x0000")) // truncated UTF-16, in both byte orders
+	f.Add([]byte("0\x000\x000"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		opts := format.Options{Format: in, MaxForm: 1 << 16, MaxDepth: 100}
 		h, _, err := format.Read(context.Background(), bytes.NewReader(text), "file", opts)

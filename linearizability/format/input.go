@@ -148,5 +148,8 @@ func readError(name string, err error) error {
 	if errors.As(err, &flaw) {
 		return err
 	}
+	if errors.Is(err, table.ErrTruncated) {
+		return fail(name, 0, table.ErrTruncated.Error()+": expected a complete file")
+	}
 	return fmt.Errorf("%s: reading: %w", name, err)
 }
