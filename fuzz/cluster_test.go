@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sim"
-	"github.com/tenet-go/tenet/internal/sim/systems"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/machine"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-const simulatorBugs = "internal/sim/testdata/bugs"
+const simulatorBugs = "internal/harness/testdata/bugs"
 
 // searches are the systems that look for bugs. Each bug belongs to the first one
 // that lists a prefix of its file.
@@ -55,7 +55,7 @@ func searchFor(file string) search {
 func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
 	test := func(seed uint64, runs int) matrix.GoTest {
 		args := []string{"-system=" + s.system, fmt.Sprint("-first=", seed), fmt.Sprint("-runs=", runs)}
-		return matrix.GoTest{Package: "internal/sim/systems", Tests: "^TestSearch$", Args: args}
+		return matrix.GoTest{Package: "internal/harness/systems", Tests: "^TestSearch$", Args: args}
 	}
 	w.Limit = max(w.Limit, time.Duration(s.runs)*5*time.Second) // a timeout counts as caught
 	switch {

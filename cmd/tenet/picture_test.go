@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/internal/sim/systems"
 )
 
 func TestPictures(t *testing.T) {

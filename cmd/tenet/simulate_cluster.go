@@ -20,9 +20,9 @@ import (
 
 	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/sim"
-	"github.com/tenet-go/tenet/internal/sim/systems"
 	"github.com/tenet-go/tenet/internal/spelling"
 )
 

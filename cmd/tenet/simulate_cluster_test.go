@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/internal/sim"
-	"github.com/tenet-go/tenet/internal/sim/systems"
 )
 
 func TestSimulateCluster(t *testing.T) {

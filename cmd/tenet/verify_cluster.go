@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/sim"
-	"github.com/tenet-go/tenet/internal/sim/systems"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 )
 
 // wholeNodes is the row of tenet verify for the simulation of whole nodes.

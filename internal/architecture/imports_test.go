@@ -40,14 +40,14 @@ func protocolNames() (names []string) {
 // thirdParty says which folders may import which modules outside their tests. A
 // folder stands for itself alone, unless it ends in /... .
 var thirdParty = map[string][]string{
-	"linearizability":                {"github.com/anishathalye/porcupine"},
-	"linearizability/engine/wgl":     {"github.com/anishathalye/porcupine"},
-	"explore/rapidtest":              {"pgregory.net/rapid"},
-	"explore/evidence/evidencetest":  {"github.com/stretchr/testify"},
-	"rsm/replog/logtest":             {"github.com/stretchr/testify"},
-	"internal/faultrun/faultruntest": {"github.com/stretchr/testify", "go.uber.org/goleak"},
-	"machine/machinetest":            {"github.com/stretchr/testify", "pgregory.net/rapid"},
-	"cmd/tenet/...":                  {"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"},
+	"linearizability":                        {"github.com/anishathalye/porcupine"},
+	"linearizability/engine/wgl":             {"github.com/anishathalye/porcupine"},
+	"explore/rapidtest":                      {"pgregory.net/rapid"},
+	"explore/evidence/evidencetest":          {"github.com/stretchr/testify"},
+	"rsm/replog/logtest":                     {"github.com/stretchr/testify"},
+	"internal/harness/faultrun/faultruntest": {"github.com/stretchr/testify", "go.uber.org/goleak"},
+	"machine/machinetest":                    {"github.com/stretchr/testify", "pgregory.net/rapid"},
+	"cmd/tenet/...":                          {"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"},
 }
 
 // protocolOf returns the protocol to which a folder belongs, and whether the

@@ -18,7 +18,7 @@ const (
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
 	"lock/client", "kv/client", "kv/shard/client", "kv/cluster",
-	"internal/tick", "internal/rpc", "internal/sim/cluster", "internal/sim/ledger", "internal/sim/systems",
+	"internal/tick", "internal/rpc", "internal/harness/sim/cluster", "internal/harness/services/ledger", "internal/harness/systems",
 }
 
 // unsimulated are their files that the simulator never enters.

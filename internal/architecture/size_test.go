@@ -102,7 +102,7 @@ func raced(t *tree) []violation {
 // token.NoPos.
 func concurrency(f *file) token.Pos {
 	for _, i := range f.imports() {
-		if i.path == "sync" || i.path == "sync/atomic" || i.path == schedPackage && !under(f.dir(), "internal/sim") {
+		if i.path == "sync" || i.path == "sync/atomic" || i.path == schedPackage && !under(f.dir(), "internal/harness/sim") {
 			return i.at
 		}
 	}

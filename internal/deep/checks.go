@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/protocols/models"
-	"github.com/tenet-go/tenet/internal/sim/systems"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
@@ -210,7 +210,7 @@ var services = map[string]string{
 func (c *catalog) clusterRuns() (all []check) {
 	for _, s := range systems.All() {
 		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(20))
-		inputs := []input{code("internal/sim/systems"), files("cmd/tenet/verify.go"), files("cmd/tenet/verify_cluster.go")}
+		inputs := []input{code("internal/harness/systems"), files("cmd/tenet/verify.go"), files("cmd/tenet/verify_cluster.go")}
 		if service, known := services[s.Name]; known {
 			inputs = append(inputs, code(service))
 		}
@@ -254,8 +254,8 @@ func (c *catalog) longTests() (all []check) {
 	})
 	for _, sizes := range []string{"3,10,30", "3,100"} {
 		all = append(all, check{
-			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/sim/systems")},
-			command: "go test -count=1 -v -timeout 0 ./internal/sim/systems -run TestScaling -nodes " + sizes,
+			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/harness/systems")},
+			command: "go test -count=1 -v -timeout 0 ./internal/harness/systems -run TestScaling -nodes " + sizes,
 		})
 	}
 	return append(all,

@@ -79,7 +79,7 @@ func testedPackages(s *matrix.Subject) (dirs []string) {
 		}
 	}
 	if s.Name == "simulator" {
-		dirs = append(dirs, "internal/sim/systems")
+		dirs = append(dirs, "internal/harness/systems")
 	}
 	return dirs
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/sim"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/digits"
-	"github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/harness/lists"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/harness/lists"
 )
 
 func TestMain(m *testing.M) {

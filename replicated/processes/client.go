@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
-	workloads "github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	workloads "github.com/tenet-go/tenet/internal/harness/lists"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/replicated"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	workloads "github.com/tenet-go/tenet/internal/lists"
+	workloads "github.com/tenet-go/tenet/internal/harness/lists"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/replicated"
 )

@@ -14,9 +14,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
+	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/internal/sim"
-	"github.com/tenet-go/tenet/internal/sim/ledger"
 	"github.com/tenet-go/tenet/rsm"
 )
 

@@ -20,7 +20,7 @@ import (
 	"github.com/tenet-go/tenet/balance"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 )
 
 // Evidence runs a pool of servers as real processes under faults.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/balance"
-	"github.com/tenet-go/tenet/internal/faultrun"
-	"github.com/tenet-go/tenet/internal/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/internal/sample"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/bft/group"
-	"github.com/tenet-go/tenet/internal/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim"
 )
 
 // ledger is the simulated state machine. Its state counts and hashes all commands,

@@ -21,8 +21,8 @@ import (
 	"github.com/tenet-go/tenet/bft/group/grouptest"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
-	"github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/lists"
 	"github.com/tenet-go/tenet/machine"
 )
 

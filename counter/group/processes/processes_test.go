@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )

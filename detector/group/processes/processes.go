@@ -23,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
-	"github.com/tenet-go/tenet/internal/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )

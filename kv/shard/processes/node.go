@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/kv/shard/workload"
 	"github.com/tenet-go/tenet/replicated"

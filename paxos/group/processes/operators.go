@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/lists"
+	"github.com/tenet-go/tenet/internal/harness/lists"
 )
 
 // operators move the registers concurrently, without coordination.

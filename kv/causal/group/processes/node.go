@@ -8,7 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal/group"
 	"github.com/tenet-go/tenet/rsm"

@@ -1,0 +1,147 @@
+// Package contract checks the ten promises of docs/reference/contract.md against
+// any service, for Tenet's own tests. It knows no service by name, except in the
+// list of known failures.
+//
+// A scenario is something that happens to deployments, with its details drawn from
+// the seed. It makes demands of the service meanwhile. The service's own clients
+// and checker run throughout.
+package contract
+
+import (
+	"cmp"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// The bounds of the promises. The manual states them.
+const (
+	// callTimeout is the deadline of a probe, and deadlineSlack how late it may return.
+	callTimeout, deadlineSlack = 2 * time.Second, time.Second
+	// failoverBound is how long after a fault calls must succeed, and a node that
+	// cannot serve must say so.
+	failoverBound = 30 * time.Second
+	// taskBound is how long an operator's task or the return of redundancy may take.
+	taskBound = 2 * time.Minute
+	// shutdownBound is the deadline of Shutdown, as in tenet.Wait.
+	shutdownBound = 10 * time.Second
+	// replaceDead is Config.ReplaceDead where replacement is switched on.
+	replaceDead = 10 * time.Second
+)
+
+// Platform is a driver that can run scenarios.
+type Platform interface {
+	// Main returns the thread that calls Run.
+	Main() service.Thread
+	Net() *transporttest.Net
+	// Spawn returns a new process on a host of the network.
+	Spawn(host string) *Program
+	Elapsed() time.Duration
+	Logf(format string, args ...any)
+	// Stop ends the run at the caller's next wait.
+	Stop()
+}
+
+// Program is a process of a Platform.
+type Program struct {
+	service.Thread
+	Network transport.Network
+	Logger  *slog.Logger
+	Mount   func(*disktest.Disk) disk.Folder
+	// Kill ends it, and closes its sockets.
+	Kill func()
+	// Usage returns its goroutines and the bytes that it has sent. It is nil if the
+	// platform cannot count them.
+	Usage func() (goroutines, sent int)
+}
+
+// Outcome is what a run has shown.
+type Outcome struct {
+	// Failure is the first that is not known, or nil.
+	Failure *Failure
+	// Known has the known failures that the run has met.
+	Known []*KnownFailure
+	// Demands counts the checks of each promise, and Faults the faults by kind.
+	Demands map[service.Promise]int
+	Faults  map[string]int
+	// Operations counts the calls of clients, and Succeeded those without an error.
+	Operations, Succeeded int
+
+	over bool
+}
+
+// Failure is a broken promise.
+type Failure struct {
+	Promise           service.Promise
+	Property, Message string
+}
+
+func (f *Failure) Error() string { return string(f.Promise) + ": " + f.Property + ": " + f.Message }
+
+type scenario struct {
+	name string
+	// promise is broken if the service's checker fails in the scenario.
+	promise service.Promise
+	run     func(*trial)
+}
+
+var scenarios = []scenario{
+	{"turmoil", service.Consistent, (*trial).turmoil},
+	{"lasting-faults", service.Consistent, (*trial).lastingFaults},
+	{"wrong-disk", service.OneCluster, (*trial).wrongDisk},
+	{"scale-up", service.OneCluster, (*trial).scaleUp},
+	{"deaths", service.SelfHealing, (*trial).deaths},
+	{"dead-holder", service.Consistent, (*trial).deadHolder},
+	{"shutdown", service.Graceful, (*trial).rollingShutdown},
+	{"overload", service.Overload, (*trial).overload},
+	{"churn", service.Consistent, (*trial).churn},
+	{"large-data", service.Consistent, (*trial).largeData},
+	{"operators", service.Operable, (*trial).operators},
+	{"addresses", service.Operable, (*trial).newAddresses},
+	{"restore", service.Operable, (*trial).restore},
+	{"repairs", service.Operable, (*trial).repairs},
+}
+
+// Scenarios returns the names of the scenarios. One that a service has no
+// operation for ends at once, without a demand.
+func Scenarios() (names []string) {
+	for _, s := range scenarios {
+		names = append(names, s.name)
+	}
+	return names
+}
+
+// Settings are those of a scenario, besides those of its service.
+var Settings = []service.Setting{
+	service.Choice("tuning", "default drawn"),
+	{Name: "age", Values: []string{"0s"}, OnRequest: []string{"10m", "1h", "6h"}}, // the least length of the scenario churn
+}
+
+// largestSegment replaces the default size of a log segment, the one default that no
+// scenario has: each node would fill 128 MiB of memory with zeros.
+const largestSegment = "262144"
+
+// Run runs a scenario in the platform's main thread. It fills in o as it goes, since
+// it does not return after Platform.Stop.
+func Run(p Platform, d *service.Description, name string, settings service.Settings, o *Outcome) {
+	o.Demands, o.Faults = map[service.Promise]int{}, map[string]int{}
+	settings = maps.Clone(settings)
+	for _, s := range d.AllSettings() {
+		if s.Tuning && settings.Setting("tuning") == "default" {
+			settings[s.Name] = ""
+		}
+	}
+	settings["segment-bytes"] = cmp.Or(settings["segment-bytes"], largestSegment)
+	s := scenarios[slices.Index(Scenarios(), name)]
+	t := newTrial(p, d, s, settings, o, "")
+	if s.run(t); len(t.nodes) > 0 {
+		t.finish()
+	}
+}

@@ -1,0 +1,103 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// probe calls a probe once.
+func (t *trial) probe(c *service.Client, p service.Probe) error {
+	t.outcome.Demands[service.OnTime]++
+	err := t.call(c, callTimeout, deadlineSlack, p.Call)
+	if t.count(err); err != nil {
+		return fmt.Errorf("%s fails: %w", p.Name, err)
+	}
+	return nil
+}
+
+// probeAll calls each probe once, and returns the first error.
+func (t *trial) probeAll(c *service.Client) error {
+	for _, p := range t.work.Probes() {
+		if err := t.probe(c, p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// streak is how many probes in a row must succeed.
+const streak = 3
+
+// demandService demands that each probe succeeds at each client where it is possible.
+func (t *trial) demandService(promise service.Promise) {
+	t.demandRunning(promise)
+	clients := slices.DeleteFunc(t.processes(), func(p *process) bool {
+		if p.client.ID == 0 {
+			return false
+		}
+		n := t.nodes[p.client.ID-1]
+		return !slices.Contains(t.members, n) || !n.healthy() && n.fault != isolated
+	})
+	t.Together(len(clients), func(i int) {
+		c := clients[i].client
+		for _, p := range t.work.Probes() {
+			if !t.possible(c, p) {
+				continue
+			}
+			t.demand(promise, "calls succeed", t.run.Within(failoverBound, func() error {
+				for range streak {
+					if err := t.probe(c, p); err != nil && t.possible(c, p) {
+						return fmt.Errorf("for %v at %s, %w", failoverBound, c.Name, err)
+					}
+				}
+				return nil
+			}))
+		}
+	})
+}
+
+// demandRunning demands that each healthy member has started.
+func (t *trial) demandRunning(promise service.Promise) {
+	for _, n := range t.healthy() {
+		t.demandStart(promise, n)
+	}
+}
+
+func (t *trial) demandStart(promise service.Promise, n *node) {
+	err := t.run.Within(failoverBound, func() error {
+		if n.client() == nil {
+			return errors.Join(fmt.Errorf("%v does not run", n), n.err)
+		}
+		return nil
+	})
+	if err != nil {
+		t.demand(promise, "nodes start", err)
+	}
+}
+
+// demandHealth demands that each member is ready, and reports no problem.
+func (t *trial) demandHealth() {
+	for _, n := range t.members {
+		if err := t.run.Within(service.RecoveryBound, func() error { return t.health(n) }); err != nil {
+			t.demand(service.Honest, "a healthy node says so", fmt.Errorf("%v: %w", n, err))
+		}
+	}
+}
+
+// demandHonesty demands that each member with a fault serves, or says that it cannot.
+func (t *trial) demandHonesty() {
+	for _, n := range without(t.members, t.healthy()...) {
+		if n.process == nil {
+			continue
+		}
+		t.demand(service.Honest, "ready means able to serve", t.run.Within(failoverBound, func() error {
+			if err := t.probeAll(n.client()); err != nil && t.health(n) == nil {
+				return fmt.Errorf("%v %s, is ready and reports no problem for %v, but %w", n, n.fault, failoverBound, err)
+			}
+			return nil
+		}))
+	}
+}

@@ -1,0 +1,92 @@
+package contract
+
+import (
+	"bytes"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// drive is the speed of a node's disks. The node's own goroutines read it.
+type drive struct {
+	hung atomic.Bool
+	// delay is added to each sync, in nanoseconds.
+	delay atomic.Int64
+	// written counts the bytes that are not zero, so neither padding nor preallocation.
+	written atomic.Int64
+}
+
+type folder struct {
+	disk.Folder
+	p          *process
+	drive      *drive
+	bottleneck *bottleneck
+}
+
+func (t *trial) mount(p *process, n *node, d *disktest.Disk) disk.Folder {
+	return folder{p.Mount(d), p, &n.drive, &t.bottleneck}
+}
+
+func (f folder) Scheduler() *sched.Scheduler           { return f.p.Scheduler }
+func (f folder) Create(name string) (disk.File, error) { return f.file(f.Folder.Create(name)) }
+func (f folder) Open(name string) (disk.File, error)   { return f.file(f.Folder.Open(name)) }
+
+func (f folder) file(opened disk.File, err error) (disk.File, error) {
+	if err != nil {
+		return nil, err
+	}
+	return &file{File: opened, in: f}, nil
+}
+
+func (f folder) Sub(name string) (_ disk.Folder, err error) {
+	if f.Folder, err = f.Folder.Sub(name); err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f folder) Sync() error { return f.sync(f.Folder.Sync, 0) }
+
+// sync delays the return of a sync, so that it covers nothing that is written meanwhile.
+func (f folder) sync(sync func() error, dirty int64) error {
+	for f.drive.hung.Load() && !f.p.Killed() {
+		f.p.Scheduler.Sleep(500 * time.Millisecond)
+	}
+	err := sync()
+	if delay := f.drive.delay.Load() + dirty*f.bottleneck.perByte.Load(); delay > 0 {
+		f.p.Scheduler.Sleep(time.Duration(delay))
+	}
+	return err
+}
+
+type file struct {
+	disk.File
+	in    folder
+	dirty atomic.Int64
+}
+
+func (f *file) WriteAt(b []byte, offset int64) (int, error) {
+	size := int64(len(b) - bytes.Count(b, []byte{0}))
+	f.dirty.Add(size)
+	f.in.drive.written.Add(size)
+	return f.File.WriteAt(b, offset)
+}
+
+func (f *file) Sync() error { return f.in.sync(f.File.Sync, f.dirty.Swap(0)) }
+
+// copyOf returns a snapshot of a disk, as a volume manager takes it.
+func (t *trial) copyOf(d *disktest.Disk) *disktest.Disk {
+	copied := t.newDisk()
+	image, err := corrupt.Read(d.Folder())
+	if err == nil {
+		err = image.Write(copied.Folder())
+	}
+	if err != nil {
+		panic(err) // the node is down, and its disk has no fault
+	}
+	return copied
+}

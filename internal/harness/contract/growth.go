@@ -1,0 +1,161 @@
+package contract
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// measure is a resource of a node or the cluster. It may grow by a factor and a margin.
+type measure struct {
+	what           string
+	amount         int
+	factor, margin int
+}
+
+func (t *trial) demandBounded(before, after []measure) {
+	for _, was := range before {
+		for _, now := range after {
+			if now.what != was.what {
+				continue
+			}
+			var err error
+			if now.amount > was.amount*was.factor+was.margin {
+				err = fmt.Errorf("%s: %d, and earlier %d", now.what, now.amount, was.amount)
+			}
+			t.demand(service.Bounded, "costs follow live data and live members", err)
+		}
+	}
+}
+
+// churnRounds is the least number of rounds between two measurements.
+const churnRounds = 12
+
+// churn replaces members and clients again and again, around one node that stays. The
+// cluster ends with as many as it began with, so that node must need no more.
+func (t *trial) churn() {
+	t.begin()
+	veteran := t.members[0]
+	round := func() {
+		n := pick(t, without(t.members, veteran)...)
+		if t.changeable() {
+			t.change(service.Operable, append(without(t.members, n), t.recruit()))
+		} else {
+			t.restart(n)
+		}
+		t.demandRunning(service.Available)
+		t.reconnect()
+		t.burst()
+		t.Sleep(t.Jitter(time.Second + t.run.Duration("age")/50))
+	}
+	round()
+	before := t.footprint(veteran, 5*time.Second)
+	for i := 0; i < churnRounds || t.Elapsed() < t.run.Duration("age"); i++ {
+		round()
+	}
+	t.demandBounded(before, t.footprint(veteran, time.Minute))
+}
+
+// footprint measures a node after the cluster has been idle for a while.
+func (t *trial) footprint(n *node, idle time.Duration) []measure {
+	t.demandService(service.Available)
+	t.pause()
+	defer func() { t.paused = false }()
+	t.Sleep(idle)
+	var all []measure
+	if t.run.Setting("segment-bytes") == largestSegment { // small segments are many, until the log is compacted
+		all = append(all, measure{"files", countFiles(n.disk.Folder()), 1, churnRounds - 1})
+	}
+	if n.process.Usage == nil {
+		return all
+	}
+	goroutines, _ := n.process.Usage()
+	sent := t.sent()
+	t.Sleep(5 * time.Second)
+	all = append(all, measure{"goroutines", goroutines, 1, churnRounds - 1}, measure{"bytes sent in 5 idle seconds", t.sent() - sent, 3, 4 << 10})
+	return append(all, t.costs(n.client())...)
+}
+
+// countFiles ignores errors: the node may remove a directory meanwhile.
+func countFiles(dir disk.Folder) int {
+	names, _ := dir.Names()
+	subs, _ := dir.Subs()
+	count := len(names)
+	for _, name := range subs {
+		if sub, err := dir.Sub(name); err == nil {
+			count += 1 + countFiles(sub)
+		}
+	}
+	return count
+}
+
+// sent returns the bytes that the running processes have sent.
+func (t *trial) sent() (sum int) {
+	for _, p := range t.processes() {
+		if p.Usage != nil {
+			_, sent := p.Usage()
+			sum += sent
+		}
+	}
+	return sum
+}
+
+// costs returns the bytes that each probe sends, at the least. The clients are paused.
+func (t *trial) costs(c *service.Client) (all []measure) {
+	for _, p := range t.work.Probes() {
+		least := math.MaxInt
+		for range streak {
+			sent := t.sent()
+			_ = t.probe(c, p) // a failure has its cost too
+			least = min(least, t.sent()-sent)
+		}
+		if t.sent() > 0 { // the platform counts
+			all = append(all, measure{"bytes sent for " + p.Name, least, 5, 32 << 10})
+		}
+	}
+	return all
+}
+
+// fill stores data, if the service can.
+func (t *trial) fill(bytes, size int) {
+	if t.work.Fill != nil {
+		t.insist(service.Available, "store data", func(ctx context.Context, c *service.Client) error { return t.work.Fill(ctx, c, bytes, size) })
+	}
+}
+
+// largeData stores many values or a large one over slow links, where a copy takes 2
+// to 15 s. What the service has accepted, it must be able to rearrange and to move.
+func (t *trial) largeData() {
+	if t.work.Fill == nil {
+		return
+	}
+	const bytes = 1 << 20
+	t.begin()
+	t.bandwidth = bytes / pick(t, 2, 6, 15)
+	t.wire()
+	size := pick(t, 8<<10, bytes)
+	t.tell("large-data", "%d bytes are stored in values of %d, at %d bytes a second", bytes, size, t.bandwidth)
+	t.fill(bytes, size)
+	c := t.anyClient()
+	costs := func() []measure {
+		t.demandService(service.Available)
+		t.pause()
+		defer func() { t.paused = false }()
+		return t.costs(c)
+	}
+	before := costs()
+	for range 3 {
+		t.administer()
+	}
+	t.Sleep(failoverBound)
+	t.demandBounded(before, costs())
+	if t.changeable() {
+		t.change(service.Operable, append(without(t.members, t.victim()), t.recruit()))
+	}
+	t.demandService(service.Available)
+	t.bandwidth = 0
+}

@@ -1,0 +1,106 @@
+package contract
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// wrongDisk restarts a node on a disk or with settings that are not its own. All
+// that it had is on the other nodes too.
+func (t *trial) wrongDisk() {
+	t.begin()
+	n := t.victim()
+	if !t.tolerated(n) {
+		return
+	}
+	disk, database, what := t.newDisk(), t.newDisk(), "an empty disk"
+	var mistake func(*service.Process)
+	switch choice := t.Rand().IntN(6); {
+	case choice < 2:
+		t.halt(n)
+		disk, database, what = t.copyOf(n.disk), t.copyOf(n.database), "an old disk"
+		t.start(n)
+		t.demandService(service.Available)
+		t.Sleep(t.Jitter(5 * time.Second))
+	case choice == 2:
+		stranger := t.foreignCluster().nodes[n.id-1]
+		disk, database, what = stranger.disk, stranger.database, "the disk of another cluster"
+	case choice == 3:
+		disk, database, what = n.disk, n.database, "other settings"
+		mistake = pick(t, append(slices.Clone(t.d.Mistakes), func(p *service.Process) { p.Config.Cluster = "other" })...)
+	}
+	t.demandService(service.Available)
+	t.settle()
+	t.paused = true
+	t.halt(n)
+	t.tell("wrong-disk", "%v restarts with %s", n, what)
+	n.disk, n.database, n.mistake, n.fault, n.excused = disk, database, mistake, suspect, true
+	t.start(n)
+	t.paused = false
+	t.observeSuspects(n)
+	switch {
+	case mistake != nil:
+		t.kill(n)
+		n.mistake, n.fault = nil, down
+	case n.fault == suspect && t.changeable():
+		t.kill(n)
+		t.change(service.Operable, append(without(t.members, n), t.recruit()))
+	}
+}
+
+// foreignCluster runs another cluster with the same name and node IDs, and stops it.
+func (t *trial) foreignCluster() *trial {
+	other := newTrial(t.Platform, t.d, t.scenario, maps.Clone(t.run.Settings), t.outcome, "other-")
+	other.begin()
+	other.demandService(service.Available)
+	for _, p := range other.outside {
+		p.kill()
+	}
+	for _, n := range other.nodes {
+		other.kill(n)
+	}
+	return other
+}
+
+// scaleUp starts more nodes from the template of the first, which lists all nodes and
+// does not set Join. The old nodes then restart with that template too.
+func (t *trial) scaleUp() {
+	t.begin()
+	t.demandService(service.Available)
+	var added []*node
+	for range pick(t, 1, len(t.members)+1) {
+		added = append(added, t.addNode())
+	}
+	t.tell("scale-up", "%d nodes start beside %d, with all of them as peers", len(added), len(t.members))
+	for _, n := range added {
+		n.peers, n.fault, n.excused = peersOf(t.nodes), suspect, true
+		t.start(n)
+	}
+	if t.Sleep(t.Jitter(5 * time.Second)); t.d.Membership != service.Fixed { // which refuses other peers
+		t.reconfigure(t.members, t.nodes)
+	}
+	t.observeSuspects(added...)
+	for _, n := range without(added, t.members...) {
+		t.kill(n)
+	}
+}
+
+// observeSuspects lets clients use nodes that may not belong to the cluster. One that
+// serves is then held to all that a member promises. The others must do no harm.
+func (t *trial) observeSuspects(suspects ...*node) {
+	t.Sleep(5*time.Second + t.Jitter(5*time.Second))
+	t.demandService(service.OneCluster)
+	t.demandHonesty()
+	t.restart(t.victim())
+	t.demandService(service.OneCluster)
+	t.Together(len(suspects), func(i int) {
+		if n := suspects[i]; t.probeAll(n.client()) == nil {
+			t.story = append(t.story, n.String()+" serves")
+			n.fault, t.members = noFault, append(without(t.members, n), n)
+		}
+	})
+	t.settle()
+}

@@ -1,0 +1,126 @@
+package contract
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// bottleneck limits the capacity of all nodes, which is otherwise infinite: computing
+// takes no virtual time.
+type bottleneck struct {
+	// perStep is the time of Process.Compute, and perByte that of syncing a byte,
+	// in nanoseconds.
+	perStep, perByte atomic.Int64
+	computes         atomic.Bool // the service has an application
+}
+
+func (b *bottleneck) compute(s *sched.Scheduler) {
+	b.computes.Store(true)
+	if d := b.perStep.Load(); d > 0 {
+		s.Sleep(time.Duration(d))
+	}
+}
+
+const (
+	// callCost is about how long the bottleneck takes for one call.
+	callCost = 20 * time.Millisecond
+	// Goodput is counted for window, after warmUp.
+	warmUp, window = 4 * time.Second, 3 * time.Second
+	// callers is how many calls are in progress under the sustainable load.
+	callers = 8
+)
+
+// overload slows the application down, or the disk if there is none. It measures the
+// load that one client can sustain, and offers ten times that.
+func (t *trial) overload() {
+	t.begin()
+	t.demandService(service.Available)
+	t.pause()
+	c, load := t.anyClient(), t.work.Probes()[0]
+	if t.bottleneck.computes.Load() {
+		t.bottleneck.perStep.Store(int64(callCost))
+		t.tell("overload", "the application is the bottleneck")
+	} else if size := t.bytesPerCall(c, load); size > 0 {
+		t.bottleneck.perByte.Store(int64(callCost) / size)
+		t.tell("overload", "the disk is the bottleneck")
+	}
+	sustained := t.sustain(c, load)
+	goodput := t.offer(c, load, window/time.Duration(10*max(sustained, 1)))
+	t.Logf("goodput: %d sustained, %d under overload", sustained, goodput)
+	var err error
+	if sustained == 0 || 10*goodput < 8*sustained {
+		err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at ten times that", c.Name, sustained, window, goodput)
+	}
+	t.demand(service.Overload, "goodput stays above 80 %", err)
+	t.Sleep(2 * time.Second)
+	t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
+	t.bottleneck.perStep.Store(0)
+	t.bottleneck.perByte.Store(0)
+}
+
+// bytesPerCall returns what the busiest disk writes for each of some concurrent calls.
+func (t *trial) bytesPerCall(c *service.Client, load service.Probe) (most int64) {
+	for _, n := range t.members {
+		n.drive.written.Store(0)
+	}
+	t.Together(callers, func(int) { _ = t.probe(c, load) }) // sustain sees failures
+	for _, n := range t.members {
+		most = max(most, n.drive.written.Load()/callers)
+	}
+	return most
+}
+
+// attempt makes one call in the client's thread, and reports whether it has succeeded
+// within the window that begins at from.
+func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duration) bool {
+	ctx, cancel := c.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	err := load.Call(ctx, c)
+	t.count(err)
+	return err == nil && t.Elapsed() >= from && t.Elapsed() < from+window
+}
+
+// sustain returns the goodput of callers that each wait for their last call.
+func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int) {
+	from := t.Elapsed() + time.Second
+	_ = t.call(c, window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
+		c.Together(callers, func(int) {
+			for t.Elapsed() < from+window {
+				next := t.Elapsed() + callers*callCost
+				if t.attempt(c, load, from) {
+					goodput++
+				}
+				c.Sleep(next - t.Elapsed())
+			}
+		})
+		return nil
+	})
+	return goodput
+}
+
+// offer returns the goodput of a call after each gap, when the last has returned.
+func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int) {
+	from := t.Elapsed() + warmUp
+	_ = t.call(c, warmUp+window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
+		open := 0
+		for ; t.Elapsed() < from+window; c.Sleep(gap) {
+			open++
+			c.Go(func() {
+				if t.attempt(c, load, from) {
+					goodput++
+				}
+				open--
+			})
+		}
+		for open > 0 {
+			c.Sleep(callCost)
+		}
+		return nil
+	})
+	return goodput
+}

@@ -1,0 +1,213 @@
+package faultrun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Describe registers the program of a service under a unique name, and returns its
+// check. It is for the initializer of a package variable. The settings are the
+// service's defaults, with small log segments and busy clients, and then changes.
+func Describe(name string, d *service.Description, changes service.Settings) Config {
+	settings := d.Defaults()
+	maps.Copy(settings, service.Settings{"segment-bytes": "65536", "think": "10ms"})
+	maps.Copy(settings, changes)
+	return Config{
+		Program: processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) { return startNode(d, settings, s) }),
+		Nodes:   settings.Int("nodes"), Ready: healthRequest, Time: 5 * time.Second, DeepTime: time.Hour,
+		New: func() Workload { return &driver{d: d, settings: settings} },
+	}
+}
+
+const healthRequest = "health?"
+
+// node is the processtest.Node of a description.
+type node struct {
+	service.Node
+	d *service.Description
+}
+
+func startNode(d *service.Description, settings service.Settings, s *processtest.Settings) (processtest.Node, error) {
+	events, err := os.OpenFile(filepath.Join(s.Dir, eventFile), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return nil, err
+	}
+	p := &service.Process{Settings: maps.Clone(settings), Config: d.Config(settings), Compute: func() {}}
+	p.Config.ID, p.Config.Listen, p.Config.Peers = s.ID, s.Listen, s.Peers
+	p.Config.Folder, p.Config.Network, p.Config.Logger = s.Folder, s.Network, s.Logger
+	p.Report = func(event any) { appendEvent(events, d.EncodeEvent(s.ID, event)) }
+	n, err := d.Start(p)
+	return node{n, d}, err
+}
+
+func (n node) Close(ctx context.Context) error { return n.Shutdown(ctx) }
+
+func (n node) Ask(ctx context.Context, request string) (string, error) {
+	if request == healthRequest {
+		return "", n.Health(ctx)
+	}
+	return n.d.Serve(ctx, n.Node, request), nil
+}
+
+// driver is the service.Driver, and the Workload of a description.
+type driver struct {
+	d        *service.Description
+	settings service.Settings
+	cluster  *Cluster
+	run      *service.Run
+	work     *service.Workload
+	events   eventReader
+	// clients has those of the nodes, in order, and then any outside.
+	clients []*service.Client
+	calm    bool
+}
+
+func (r *driver) Elapsed() time.Duration                   { return r.cluster.Elapsed() }
+func (r *driver) Logf(format string, args ...any)          { r.cluster.Note(format, args...) }
+func (r *driver) Serving() []machine.NodeID                { return r.Members() }
+func (r *driver) Client(id machine.NodeID) *service.Client { return r.clients[id-1] }
+func (r *driver) Calm() bool                               { return r.calm }
+
+func (r *driver) Fail(_ service.Promise, property, message string) {
+	r.cluster.Violate("%s: %s", property, message)
+}
+
+func (r *driver) Members() (ids []machine.NodeID) {
+	for _, m := range r.cluster.Members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+func (r *driver) Report() (string, evidence.Figures) {
+	if r.work == nil {
+		return "", nil
+	}
+	return r.work.Summary()
+}
+
+func (r *driver) Run(ctx context.Context, c *Cluster) (err error) {
+	if r.events.file, err = os.Create(filepath.Join(c.Dir, eventFile)); err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	main := service.Thread{Turns: service.NewTurns(c.Random(100).Uint64()), Ended: ctx.Done()}
+	r.cluster, r.run = c, &service.Run{Thread: main, Settings: r.settings, Driver: r, Patience: c.Config.Timeout}
+	for _, m := range c.Members {
+		r.clients = append(r.clients, &service.Client{Thread: main, Name: fmt.Sprint("node", m.ID), ID: m.ID, Stopping: ctx, Send: r.sender(m)})
+	}
+	c.Start(ctx)
+	var remote service.Remote
+	main.Go(func() {
+		defer stop()
+		if r.work = r.d.New(r.run); r.d.Dial != nil {
+			r.run.Eventually(func() (err error) {
+				main.Block(func() { err = r.dial(ctx, &remote) })
+				return err
+			})
+			r.clients = append(r.clients, &service.Client{Thread: main, Name: "client", Stopping: ctx, Local: remote})
+		}
+		r.exercise(ctx)
+	})
+	if main.Turns.Wait(); remote != nil {
+		_ = remote.Close() // the nodes may be down
+	}
+	return r.events.file.Close()
+}
+
+func (r *driver) dial(ctx context.Context, remote *service.Remote) error {
+	p := &service.Process{Settings: r.settings, Compute: func() {}}
+	p.Config = replicated.Config{Peers: replicated.Peers{}, Network: transport.TCP, Logger: slog.New(slog.DiscardHandler)}
+	p.Report = func(event any) { r.run.Resume(func() { r.work.Observe(0, event) }) }
+	for _, m := range r.cluster.Members {
+		p.Config.Peers[m.ID] = m.Address()
+	}
+	ctx, cancel := context.WithTimeout(ctx, processtest.AnswerTime)
+	defer cancel()
+	connected, err := r.d.Dial(ctx, p)
+	if err == nil {
+		*remote = connected
+	}
+	return err
+}
+
+// sender returns the Client.Send of a node.
+func (r *driver) sender(m *processtest.Member) func(context.Context, string, any, any) error {
+	return func(ctx context.Context, op string, in, out any) error {
+		return r.d.Send(op, in, out, func(request string) (string, error) {
+			response, err := m.Ask(ctx, request)
+			switch {
+			case err == nil:
+				return response, nil
+			case errors.Is(err, processtest.ErrNoEffect):
+				return "", outcome.NotApplied(errors.Join(service.ErrNoResponse, err))
+			}
+			return "", outcome.Unknown(errors.Join(service.ErrNoResponse, err))
+		})
+	}
+}
+
+// observe passes the new events of the nodes to the workload.
+func (r *driver) observe() {
+	for _, text := range r.events.next() {
+		r.work.Observe(r.d.DecodeEvent(text))
+	}
+}
+
+// exercise runs rounds of faults. After each, every client must be served.
+func (r *driver) exercise(ctx context.Context) {
+	if r.work.Observe != nil {
+		r.run.Turns.Before = r.observe
+	}
+	for _, c := range r.clients {
+		if r.work.Attend != nil {
+			c.Go(func() { r.work.Attend(c) })
+		}
+	}
+	decks := r.cluster.AllDecks()
+	_ = r.cluster.Split(ctx, time.Minute, func(d time.Duration) error { // a round has no error
+		r.calm = false
+		r.run.Go(func() {
+			r.run.Block(func() { r.cluster.Suffer(ctx, d, decks) })
+			r.calm = true
+		})
+		r.run.Together(len(r.clients)*r.settings.Int("clients"), func(i int) { r.operate(r.clients[i%len(r.clients)]) })
+		for _, c := range r.clients {
+			if err := r.run.Within(processtest.HealTime, func() error { return r.run.In(c, processtest.AnswerTime, r.work.Probes()[0].Call) }); err != nil {
+				r.run.Failf(service.Liveness, "%v after %s, at %s: %v", processtest.HealTime, Healed, c.Name, err)
+			}
+		}
+		r.work.Check()
+		return nil
+	})
+	if r.work.Finish != nil && ctx.Err() == nil {
+		r.work.Finish()
+	}
+}
+
+// operate is one client during a round. It slows down in a long run, since the time
+// of most checkers grows faster than their history.
+func (r *driver) operate(c *service.Client) {
+	for !r.calm {
+		think := r.settings.Duration("think") * (1 + r.Elapsed()/time.Minute)
+		if r.run.In(c, processtest.AnswerTime, r.work.Operate) != nil {
+			think = max(think, 20*time.Millisecond) // the node may be down
+		}
+		c.Sleep(c.Jitter(think))
+	}
+}

@@ -1,0 +1,86 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Process is the environment of a node, a tool, or a program outside the cluster.
+type Process struct {
+	// Scheduler is nil outside the simulator.
+	*sched.Scheduler
+	Settings Settings
+	// Config has no ID and no Folder outside the cluster.
+	Config replicated.Config
+	// Database is where an application keeps its own files. It can be lost alone.
+	Database disk.Folder
+	// Report passes an event to Workload.Observe, even if the process is killed
+	// right afterwards. Events arrive in order, and before any later response.
+	Report func(event any)
+	// Compute takes the time of one step of the application, such as Apply. That is
+	// none, unless a driver makes the application the bottleneck.
+	Compute func()
+}
+
+// Node is a running node.
+type Node interface {
+	// Shutdown, Done and Err are those of tenet.Service.
+	Shutdown(context.Context) error
+	Done() <-chan struct{}
+	Err() error
+	// Health returns nil if the node tells an operator that it is ready and has no
+	// problem. It uses only the public API.
+	Health(context.Context) error
+}
+
+// Remote is a connection from outside the cluster.
+type Remote interface{ Close() error }
+
+// Addresses returns those of Config.Peers, in a random order.
+func (p *Process) Addresses() []string {
+	all := slices.Sorted(maps.Values(p.Config.Peers))
+	p.Rand().Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
+}
+
+// HostConfig returns the configuration of a host that stops with its only group.
+func (p *Process) HostConfig() host.Config {
+	c := p.Config
+	return host.Config{
+		ID: c.ID, Cluster: cmp.Or(c.Cluster, "tenet"), Listen: cmp.Or(c.Listen, c.Peers[c.ID]), Peers: c.Peers, Join: c.Join,
+		SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network, Dedicated: true,
+	}
+}
+
+// Problems returns the problems that a node reports as an error, or nil for none.
+func Problems(problems []string) error {
+	if len(problems) == 0 {
+		return nil
+	}
+	return errors.New(strings.Join(problems, "; "))
+}
+
+// LogHealth is Node.Health for the groups of a service on package replicated.
+// Corruption that a node has survived is reported until its restart, and does not count.
+func LogHealth(ctx context.Context, groups ...*replicated.Node) error {
+	for _, g := range groups {
+		if err := g.Ready(ctx); err != nil {
+			return err
+		}
+		status, err := g.Status()
+		status.Log.Corrupt = false
+		if err := cmp.Or(err, Problems(status.Problems())); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,146 @@
+package ledger
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// The properties that a ledger checks.
+const (
+	linearizable  = "linearizability"
+	exactlyOnce   = "exactly once"
+	notApplied    = "\"not applied\" is true"
+	equalReplicas = "replicas are equal"
+	deterministic = "Apply is deterministic"
+	canonical     = "equal states have equal snapshots"
+	complete      = "snapshots are complete"
+	invariant     = "the application's invariant"
+	contract      = "the contract of the API"
+)
+
+// ledger is the one order of the commands of a group. The first replica to apply
+// a command adds it, and all others are compared with that. This order is also the
+// witness of linearizability, so checking takes linear time.
+type ledger struct {
+	w   *sim.World
+	app *App
+	// reference applies each command once, and is never restored.
+	reference rsm.StateMachine
+	entries   []entry // the first is the initial state
+	// positions has the entry of each command that was applied, and refused the
+	// errors of those that were reported as not applied.
+	positions map[int]int
+	refused   map[int]error
+	versioned map[int]bool // the commands of DoVersion
+	// floor is the last position that a completed operation has seen.
+	floor int
+	// restores counts how often the cluster has started from a backup.
+	// Commands up to the ID inherited may be applied before Renumber.
+	restores  int32
+	inherited int
+	terms     terms
+}
+
+type entry struct {
+	index           uint64
+	id              int
+	command, result string
+	state           uint64        // a hash
+	at              time.Duration // when it was first applied
+}
+
+func newLedger(w *sim.World, app *App) *ledger {
+	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}, versioned: map[int]bool{}}
+	l.terms.of = map[int]*term{}
+	l.entries = []entry{{state: app.hash(l.reference)}}
+	return l
+}
+
+// entryAt returns the entry at a position, where a replica is about to apply e.
+func (l *ledger) entryAt(position int, e entry, who string) entry {
+	if position < len(l.entries) {
+		known := l.entries[position]
+		if known.id != e.id || known.index != e.index {
+			l.w.Failf(equalReplicas, "as its command number %d, %s applies %v, but another replica has applied %v", position, who, e, known)
+		}
+		return known
+	}
+	if before := l.positions[e.id]; before != 0 {
+		l.w.Failf(exactlyOnce, "%s applies %v, which was applied before at log index %d", who, e, l.entries[before].index)
+	}
+	if err := l.refused[e.id]; err != nil {
+		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
+	}
+	l.checkTerm(e)
+	e.result = Apply(l.reference, e.index, e.command)
+	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
+	l.entries, l.positions[e.id] = append(l.entries, e), position
+	if l.app.Invariant != nil {
+		if err := l.app.Invariant(l.reference); err != nil {
+			l.w.Failf(invariant, "after %v: %v", e, err)
+		}
+	}
+	return e
+}
+
+func (e entry) String() string {
+	return fmt.Sprintf("command %d (%.60q) at log index %d", e.id, e.command, e.index)
+}
+
+// replay returns a new instance that has applied the entries up to a position, and
+// whether it has agreed with the reference all the way.
+func (l *ledger) replay(position int) (app rsm.StateMachine, agrees bool) {
+	app, agrees = l.app.New(), true
+	for _, e := range l.entries[1 : position+1] {
+		agrees = Apply(app, e.index, e.command) == e.result && agrees
+	}
+	return app, agrees && l.app.hash(app) == l.entries[position].state
+}
+
+// replays is how often a diagnosis repeats what may depend on the order of a map.
+const replays = 20
+
+// diagnose reports why a replica differs from the reference after the same commands.
+func (l *ledger) diagnose(r *replica, difference string) {
+	reproducible, stable, first := true, true, l.app.hash(r.app)
+	for range replays {
+		_, agrees := l.replay(r.position)
+		reproducible, stable = reproducible && agrees, stable && l.app.hash(r.app) == first
+	}
+	switch {
+	case !stable:
+		l.w.Failf(canonical, "two snapshots of the same state have different bytes, so replicas cannot be compared: "+
+			"write maps in the order of their keys, or set State")
+	case reproducible && r.restoredAt >= 0:
+		l.w.Failf(complete, "%s. It was restored from a snapshot taken after %d commands, and instances that never were agree with each other. "+
+			"So Snapshot leaves out a part of the state or returns a view that later commands change, or Restore does not replace the whole state",
+			difference, r.restoredAt)
+	default:
+		l.w.Failf(deterministic, "%s, although both have applied the same commands. So Apply depends on something else, "+
+			"such as a clock, a random number, the order of a map or a global variable", difference)
+	}
+}
+
+// rollBack drops the entries after a backup. floor is that of when it was requested.
+func (l *ledger) rollBack(index uint64, floor int) {
+	l.entries = slices.DeleteFunc(l.entries, func(e entry) bool { return e.index > index })
+	if l.floor = len(l.entries) - 1; l.floor < floor {
+		l.w.Failf(linearizable, "a backup has %d commands, but %d were acknowledged before it was requested", l.floor, floor)
+	}
+	l.reference, _ = l.replay(l.floor)
+	l.restores++
+}
+
+// recover keeps the entries up to index. Any other of the commands up to lastID may
+// still be in the log of the recovered node.
+func (l *ledger) recover(index uint64, lastID int) {
+	l.rollBack(index, 0)
+	maps.DeleteFunc(l.positions, func(id, position int) bool { return position > l.floor || l.entries[position].id != id })
+	clear(l.refused)
+	l.inherited = lastID
+}

@@ -1,0 +1,167 @@
+// Package servicetest runs the description of a service from go test, for Tenet's
+// own tests. These flags turn TestSimulated and TestInProcess into searches:
+//
+//	go test ./internal/harness/services/counter -run Simulated -v -args -runs=20 -scenario=deaths -set=tuning=default
+//	go test ./internal/harness/services/counter -run Simulated -v -args -first=7 -runs=1 -scenario=deaths -log
+package servicetest
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/inprocess"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+var (
+	firstFlag    = flag.Uint64("first", 1, "the first seed of a search")
+	runsFlag     = flag.Int("runs", 0, "search this many seeds of each scenario")
+	scenarioFlag = flag.String("scenario", "", "only these scenarios, separated by commas")
+	setFlag      = flag.String("set", "", "fixed settings, such as tuning=default,nodes=5")
+	logFlag      = flag.Bool("log", false, "print the log of each run")
+)
+
+// runner makes one run, and returns the known failures that it has met.
+type runner func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) ([]*contract.KnownFailure, error)
+
+// Simulated runs each scenario in the simulator, and demands that each known failure
+// of the service is still found. It runs in the deep tier.
+func Simulated(t *testing.T, s *sim.System) {
+	t.Helper()
+	if *runsFlag == 0 {
+		sample.Deep(t)
+	}
+	run := func(_ *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) (met []*contract.KnownFailure, _ error) {
+		fixed["scenario"] = scenario
+		_, plan := (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Draw(seed)
+		r := s.Run(plan, log)
+		if v := r.Violation; v != nil {
+			return nil, &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}
+		}
+		return slices.DeleteFunc(slices.Clone(contract.Known), func(k *contract.KnownFailure) bool { return r.Known[k] == 0 }), nil
+	}
+	search(t, append(contract.Scenarios(), sim.PlannedFaults), run)
+	findKnown(t, s.Name, run)
+}
+
+// InProcess runs the scenario turmoil with real goroutines. A service that the
+// simulator cannot run needs OnlyInProcess instead.
+func InProcess(t *testing.T, d *service.Description) {
+	t.Helper()
+	search(t, []string{"turmoil"}, inProcess(d))
+}
+
+// OnlyInProcess is InProcess, and in the deep tier it does what Simulated does.
+func OnlyInProcess(t *testing.T, d *service.Description) {
+	t.Helper()
+	if !sample.Full() && *runsFlag == 0 {
+		InProcess(t, d)
+		return
+	}
+	search(t, contract.Scenarios(), inProcess(d))
+	findKnown(t, d.Name, inProcess(d))
+}
+
+func inProcess(d *service.Description) runner {
+	return func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) ([]*contract.KnownFailure, error) {
+		var kept strings.Builder // since the seed may not repeat the run
+		if log == nil {
+			log = &kept
+		}
+		o := inprocess.Run(t, d, scenario, seed, fixed, log)
+		if o.Failure == nil {
+			return o.Known, nil
+		}
+		if *runsFlag == 0 {
+			t.Log(kept.String())
+		}
+		return nil, o.Failure
+	}
+}
+
+// search runs each scenario from some seeds, and reports each failure.
+func search(t *testing.T, scenarios []string, run runner) {
+	t.Helper()
+	first, runs := *firstFlag, *runsFlag
+	if runs == 0 {
+		if first, runs = sample.Seed(t), 1; sample.Full() {
+			runs = 2
+		}
+	}
+	if *scenarioFlag != "" {
+		scenarios = strings.Split(*scenarioFlag, ",")
+	}
+	var log io.Writer
+	if *logFlag {
+		log = os.Stdout
+	}
+	for _, scenario := range scenarios {
+		t.Run(scenario, func(t *testing.T) {
+			for seed := first; seed < first+uint64(runs); seed++ {
+				met, err := run(t, scenario, seed, fixedSettings(), log)
+				if err != nil {
+					t.Errorf("seed %d: %v", seed, err)
+				}
+				for _, k := range slices.Compact(met) {
+					t.Logf("seed %d: known failure: %s", seed, k.Summary)
+				}
+			}
+		})
+	}
+}
+
+func fixedSettings() service.Settings {
+	fixed := service.Settings{}
+	for pair := range strings.SplitSeq(*setFlag, ",") {
+		if name, value, ok := strings.Cut(pair, "="); ok {
+			fixed[name] = value
+		}
+	}
+	return fixed
+}
+
+// knownSeeds is how many seeds may be needed to find a known failure.
+const knownSeeds = 300
+
+// findKnown fails for each known failure of a service that no seed shows.
+func findKnown(t *testing.T, name string, run runner) {
+	t.Helper()
+	if *runsFlag > 0 {
+		return
+	}
+	// The failures of one scenario share its runs.
+	tried, found := map[string]uint64{}, map[*contract.KnownFailure]string{}
+	for _, k := range contract.Known {
+		if !k.Of(name) {
+			continue
+		}
+		t.Run("known/"+k.Summary, func(t *testing.T) {
+			scenario := strings.Fields(k.Scenarios)[0]
+			for found[k] == "" && tried[scenario] < knownSeeds {
+				tried[scenario]++
+				where := fmt.Sprintf("seed %d of %s", tried[scenario], scenario)
+				met, err := run(t, scenario, tried[scenario], service.Settings{}, nil)
+				if err != nil {
+					t.Errorf("%s: %v", where, err)
+				}
+				for _, k := range met {
+					if found[k] == "" {
+						found[k] = where
+					}
+				}
+			}
+			if found[k] == "" {
+				t.Fatalf("%d seeds of %s do not show it: if it is fixed, remove it from contract.Known", knownSeeds, scenario)
+			}
+			t.Log("found by", found[k])
+		})
+	}
+}

@@ -1,0 +1,375 @@
+// Package cluster simulates the nodes of package replicated, for Tenet's own
+// tests. It runs any application, and an operator who reconfigures, repairs and
+// restores the nodes.
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Settings are those of a system that uses this package.
+var Settings = append(slices.Clone(service.LogSettings),
+	sim.Choice("remote-clients", "0 1 1 2"),
+	sim.Choice("limits-divisor", "1 1 1024 4096"),
+	sim.Choice("first-start", "right right right right invalid other-limits"),
+)
+
+// Faults are the keys of the faults in Cluster.Service.
+var Faults = []string{"transfer", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests"}
+
+// Marks returns the prefixes of the marks of a cluster, with those of its application.
+func Marks(own ...string) []string { return append(own, "replicated", "operator") }
+
+// Application is what runs on the cluster.
+type Application struct {
+	// Groups is how many instances share each node, at least 1. With more, the
+	// operator neither changes members nor restores.
+	Groups int
+	// New returns the state machine of a group, counted from 0, for a node's start.
+	New func(p *sim.Process, group int) rsm.StateMachine
+	// Start replaces New for a service that opens its server itself. It sets the
+	// node's Groups, and returns what closes the groups and the server.
+	Start func(*Node, replicated.Config) (stop func(context.Context) error, _ error)
+	// Configure, unless it is nil, completes a node's configuration.
+	Configure func(*replicated.Config)
+	// Serve starts the clients in a node's process, with Work.
+	Serve func(*Node)
+	// Remote starts those in a process outside, which has a client for each group.
+	// If it is nil, there is no such process.
+	Remote func(*sim.Process, []*replicated.Client)
+	// Outside connects a process outside to the members, and starts its clients. It
+	// is called until it succeeds. If it is nil, there is no such process.
+	Outside func(*sim.Process, replicated.Peers) error
+	// Read, unless it is nil, starts a read at a leader whose voters have just
+	// changed. Clients seldom meet that moment. It must not wait.
+	Read func(*Node)
+	// Change, unless it is nil, is how the operator changes the members, also of
+	// several groups. It is called at a node that stays. All members are voters,
+	// and never fewer than at the start.
+	Change func(context.Context, *Node, []replicated.Member) error
+	// MinMembers, unless it is nil, is the size below which Change does not shrink.
+	MinMembers func() int
+	// Backup is called before a backup is requested. Its result is called with the
+	// backup's log index when all processes are gone, and the cluster is about to
+	// start from the backup. If it is nil, the operator never restores.
+	Backup func() (restored func(index uint64))
+	// Recovered is called when all processes are gone, and one node is about to
+	// start after replicated.Recover. It must keep the entries up to index, and may
+	// apply any other command that was sent. If it is nil, the operator never
+	// recovers.
+	Recovered func(index uint64)
+	// ReplaceDead is that of replicated.Config.
+	ReplaceDead time.Duration
+	// Placed, unless it is nil, returns all groups of a node whose application
+	// creates groups and chooses the voters itself. Node.Groups has only the first.
+	Placed func(*Node) []*replicated.Node
+}
+
+// Node is a node that has started.
+type Node struct {
+	*sim.Process
+	Groups []*replicated.Node
+	Apps   []rsm.StateMachine
+	// Local is what the description has started.
+	Local service.Node
+}
+
+// Cluster is the cluster of one run.
+type Cluster struct {
+	w   *sim.World
+	app Application
+	// members are those after the operator's last change.
+	members []replicated.Member
+	// starts has what each node is started with, and nodes its latest incarnation.
+	starts map[machine.NodeID]*start
+	nodes  map[machine.NodeID]*Node
+	// outside are the processes of remote clients, and console that of the operator.
+	outside []*sim.Process
+	console *sim.Process
+	busy    bool // the operator does one task at a time
+	formed  bool // each member has been ready
+	// receiving has the nodes that have stored a part of a snapshot, and not the last.
+	receiving map[machine.NodeID]bool
+	// results and admitted have the last values of these gauges, by process.
+	results, admitted map[*sched.Scheduler]int
+}
+
+type start struct {
+	peers replicated.Peers
+	join  bool
+	// mistake, unless it is nil, changes the configuration.
+	mistake func(*replicated.Config)
+	// started ends the excuse of a node that joins.
+	started func()
+	// leaving says that the node is being removed, and err is that of its last run.
+	leaving bool
+	err     error
+}
+
+// New returns a cluster on the machines of w.
+func New(w *sim.World, app Application) *Cluster {
+	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
+	c.receiving = map[machine.NodeID]bool{}
+	c.watchBounds()
+	c.found(w.Machines)
+	c.spoilFirstStart(w.Machines[w.Rand().IntN(len(w.Machines))])
+	return c
+}
+
+// found makes machines the first nodes of a cluster, and starts remote clients.
+func (c *Cluster) found(machines []*sim.Machine) {
+	c.members, c.outside, c.formed = nil, nil, false
+	for _, m := range machines {
+		c.members = append(c.members, replicated.Member{ID: m.ID, Kind: replicated.Voter, Address: m.Address})
+	}
+	for _, m := range machines {
+		c.starts[m.ID] = &start{peers: c.peers()}
+	}
+	for i := 0; (c.app.Remote != nil || c.app.Outside != nil) && i < c.w.Int("remote-clients"); i++ {
+		c.outside = append(c.outside, nil)
+		c.startRemote(i)
+	}
+}
+
+// startRemote starts a process outside. A client that was partitioned while all
+// members were replaced cannot find the new ones, so the operator restarts it some
+// time after the last of its first members has gone.
+func (c *Cluster) startRemote(i int) {
+	p, first := c.w.Outside(fmt.Sprint("client", i+1)), c.Replicas()
+	c.outside[i] = p
+	p.Go(func() { c.remote(p) })
+	c.w.Go(func() {
+		c.w.Sleep(10 * time.Second) // at the end of a run, all machines are retired
+		for !p.Killed() && slices.ContainsFunc(first, func(id machine.NodeID) bool { return !c.w.Machines[id-1].Retired() }) {
+			c.w.Sleep(10 * time.Second)
+		}
+		if !p.Killed() {
+			p.Kill()
+			c.startRemote(i)
+		}
+	})
+}
+
+func (c *Cluster) peers() replicated.Peers {
+	peers := replicated.Peers{}
+	for _, m := range c.members {
+		peers[m.ID] = m.Address
+	}
+	return peers
+}
+
+// Service returns the service, to which the application may add faults and checks.
+func (c *Cluster) Service() sim.Service {
+	return c.withReplacement(sim.Service{
+		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed, Watch: c.watch,
+		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
+			"transfer": c.transfer, "members": c.Alone(c.changeMembers), "corruption": c.Alone(c.corrupt),
+			"restore": c.Alone(c.restore), "recover": c.Alone(c.recoverNode), "half-requests": c.sendHalfRequests,
+			"wrong-setting": c.Alone(c.misconfigure), "wrong-node": c.Alone(c.runWrongNode),
+		},
+	})
+}
+
+// consensus reports whether the log can change members and be repaired.
+func (c *Cluster) consensus() bool { return c.w.Consensus() }
+
+func (c *Cluster) config(p *sim.Process) replicated.Config {
+	s, config := c.starts[p.Machine.ID], c.w.LogConfig()
+	config.ID, config.Peers, config.Join, config.Application = p.Machine.ID, maps.Clone(s.peers), s.join, "simulated"
+	config.Logger, config.Folder, config.Network, config.ReplaceDead = p.Logger, p.Folder, p.Network, c.app.ReplaceDead
+	return config
+}
+
+// run is the main function of a node.
+func (c *Cluster) run(p *sim.Process) error {
+	s := c.starts[p.Machine.ID]
+	s.err = nil
+	config := c.config(p)
+	if c.app.Configure != nil {
+		c.app.Configure(&config)
+	}
+	if s.mistake != nil {
+		s.mistake(&config)
+	}
+	s.err = c.serve(p, config)
+	if s.leaving && errors.Is(s.err, replicated.ErrRemoved) {
+		return nil
+	}
+	return s.err
+}
+
+func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
+	stop, n, err := c.open(p, config)
+	if err != nil {
+		return err
+	}
+	c.nodes[p.Machine.ID] = n
+	c.app.Serve(n)
+	select {
+	case <-sched.Case(p.Scheduler, n.Groups[0].Done()):
+		err = n.Groups[0].Err()
+	case <-sched.Wait(p.Scheduler, p.Stopping.Done()):
+	}
+	ctx, cancel := p.WithTimeout(context.Background(), 3*config.ElectionTimeout)
+	defer cancel()
+	return errors.Join(err, stop(ctx))
+}
+
+func (c *Cluster) open(p *sim.Process, config replicated.Config) (stop func(context.Context) error, _ *Node, err error) {
+	n := &Node{Process: p}
+	if c.app.Start != nil {
+		stop, err = c.app.Start(n, config)
+		return stop, n, err
+	}
+	server, err := replicated.Open(config)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i := range c.app.Groups {
+		app := c.app.New(p, i)
+		g, err := server.Start(context.Background(), uint64(i+1), app)
+		if err != nil {
+			return nil, nil, errors.Join(err, server.Close())
+		}
+		n.Groups, n.Apps = append(n.Groups, g), append(n.Apps, app)
+	}
+	return func(ctx context.Context) (err error) {
+		for _, g := range n.Groups {
+			err = errors.Join(err, Closed(g.Close(ctx)))
+		}
+		return errors.Join(err, server.Close())
+	}, n, nil
+}
+
+// Closed returns the error of a Close, or nil if it was only not graceful.
+func Closed(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil
+	}
+	return err
+}
+
+// remote is the main function of a process outside. It knows only the members of
+// the moment when it connects.
+func (c *Cluster) remote(p *sim.Process) {
+	if c.app.Outside != nil {
+		for c.app.Outside(p, c.peers()) != nil {
+			p.Sleep(100 * time.Millisecond)
+		}
+		return
+	}
+	var clients []*replicated.Client
+	for len(clients) < c.app.Groups {
+		ctx, cancel := p.WithTimeout(context.Background(), 10*time.Second)
+		if client, err := c.dial(ctx, p, len(clients)); err == nil {
+			clients = append(clients, client)
+		}
+		cancel()
+	}
+	c.app.Remote(p, clients)
+}
+
+func (c *Cluster) dial(ctx context.Context, p *sim.Process, group int) (*replicated.Client, error) {
+	addresses := slices.Sorted(maps.Values(c.peers()))
+	p.Rand().Shuffle(len(addresses), func(i, j int) { addresses[i], addresses[j] = addresses[j], addresses[i] })
+	return replicated.Dial(ctx, addresses, replicated.ClientConfig{Group: uint64(group + 1), Network: p.Network})
+}
+
+// Node returns a node that runs, or nil.
+func (c *Cluster) Node(id machine.NodeID) *Node {
+	if n := c.nodes[id]; n != nil && !n.Killed() {
+		return n
+	}
+	return nil
+}
+
+// Replicas returns the IDs of the members that have data.
+func (c *Cluster) Replicas() (ids []machine.NodeID) {
+	for _, m := range c.members {
+		if m.Kind != replicated.Witness {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// At calls f in the process of a node, from the main process.
+func (c *Cluster) At(id machine.NodeID, f func(context.Context, *Node) error) error {
+	n := c.Node(id)
+	if n == nil {
+		return errors.Join(fmt.Errorf("node %d does not run", id), c.starts[id].err)
+	}
+	return c.w.Call(n.Process, 5*c.w.Duration("election-timeout"), func(ctx context.Context) error { return f(ctx, n) })
+}
+
+// leader returns the leader of the first group in the highest term.
+func (c *Cluster) leader() (leader machine.NodeID) {
+	highest := uint64(0)
+	for _, m := range c.w.InUse() {
+		if n := c.Node(m.ID); n != nil {
+			if id, term := n.Groups[0].Leader(); id != 0 && term > highest {
+				leader, highest = id, term
+			}
+		}
+	}
+	return leader
+}
+
+func (c *Cluster) groups(n *Node) []*replicated.Node {
+	if c.app.Placed != nil {
+		return c.app.Placed(n)
+	}
+	return n.Groups
+}
+
+func ready(ctx context.Context, n *Node) (err error) {
+	for _, g := range n.Groups {
+		err = errors.Join(err, g.Ready(ctx))
+	}
+	return err
+}
+
+// check demands that each member is ready, knows the members, reports no problem
+// except for corruption that it has survived, and has released its resources.
+func (c *Cluster) check() {
+	c.checkOutage()
+	// An idle node takes no snapshot that would hide whether it verifies the last one.
+	if r := c.w.Rand(); c.scaled() && c.consensus() && r.IntN(4) == 0 {
+		if replaced := c.corruptSnapshot(r, c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]); replaced != nil {
+			c.w.Eventually(replaced)
+		}
+	}
+	for _, m := range c.members {
+		c.w.Eventually(func() error {
+			return c.At(m.ID, func(ctx context.Context, n *Node) error {
+				if err := ready(ctx, n); err != nil {
+					return err
+				}
+				for i, g := range c.groups(n) {
+					s, err := g.Status()
+					s.Log.Corrupt = false
+					if problems := s.Problems(); err != nil || len(problems) > 0 {
+						return errors.Join(err, fmt.Errorf("node %d reports: %s", m.ID, strings.Join(problems, "; ")))
+					}
+					if i < len(n.Groups) && !c.expected(g.Members()) {
+						return fmt.Errorf("node %d has the members %v, expected %v", m.ID, g.Members(), c.members)
+					}
+				}
+				return c.checkIdle(n)
+			})
+		})
+	}
+}

@@ -1,0 +1,265 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// System is a service as the simulator sees it.
+type System struct {
+	Name string
+	// Description, unless it is nil, adds its settings and the scenarios of the contract.
+	Description *service.Description
+	// Settings add to the common ones, or replace those with the same name.
+	Settings []Setting
+	// Faults are the keys of Service.Faults.
+	Faults []string
+	// Marks are the prefixes of the marks that it can reach, besides disk and host.
+	Marks []string
+	// New returns the service of one run. It is called in the main process.
+	New func(*World) Service
+}
+
+// Find returns the system with a name.
+func Find(systems []*System, name string) (*System, error) {
+	var names []string
+	for _, s := range systems {
+		if s.Name == name {
+			return s, nil
+		}
+		names = append(names, s.Name)
+	}
+	return nil, fmt.Errorf("unknown system %q, expected one of: %s", name, strings.Join(names, " "))
+}
+
+// Setting is a choice that the seed makes.
+type Setting = service.Setting
+
+// Choice returns a setting whose values are separated by spaces.
+func Choice(name, values string) Setting { return service.Choice(name, values) }
+
+var planSettings = []Setting{Choice("density", strings.Repeat("sparse ", 15)+"dense")}
+
+// AllSettings returns the common settings, the system's own and its description's.
+func (s *System) AllSettings() []Setting {
+	if s.Description == nil {
+		return service.Merge(service.CommonSettings, planSettings, s.Settings)
+	}
+	return service.Merge(service.CommonSettings, planSettings, s.Settings, s.Description.Settings, scenarioSettings)
+}
+
+// AllFaults returns the kinds of faults that the system is given, sorted.
+func (s *System) AllFaults() []string {
+	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Keys(commonFaults)), s.Faults)))
+}
+
+// AllMarks returns the marks that the system can reach, sorted.
+func (s *System) AllMarks() []sched.Mark {
+	return slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool {
+		prefix, _, _ := strings.Cut(string(m), ":")
+		return prefix != "disk" && prefix != "host" && !slices.Contains(s.Marks, prefix)
+	})
+}
+
+// Plan decides a run completely. It can be written as JSON.
+type Plan struct {
+	System string `json:"system"`
+	// Seed is for the choices within the run: scheduling, latencies, operations.
+	Seed     uint64            `json:"seed"`
+	Settings map[string]string `json:"settings"`
+	// Duration is how long faults begin.
+	Duration time.Duration `json:"duration_nanoseconds"`
+	Faults   []Fault       `json:"faults"`
+}
+
+// Fault is one fault of a plan.
+type Fault struct {
+	Kind string        `json:"kind"`
+	At   time.Duration `json:"at_nanoseconds"`
+	For  time.Duration `json:"for_nanoseconds"`
+	// Node counts through the machines in use, from 1. 0 is the leader, or the
+	// node that has reached On.
+	Node machine.NodeID `json:"node"`
+	// On delays the fault until a node reaches this mark, unless it is "".
+	On sched.Mark `json:"on,omitempty"`
+	// Within, unless it is 0, drops the fault if On is not reached so soon after At.
+	Within time.Duration `json:"within_nanoseconds,omitempty"`
+	// Seed is for the details, such as the sides of a partition.
+	Seed uint64 `json:"seed"`
+}
+
+func (f Fault) String() string {
+	text := fmt.Sprintf("%s at %v for %v", f.Kind, f.At.Round(time.Millisecond), f.For.Round(time.Millisecond))
+	if f.On != "" {
+		text += fmt.Sprintf(", on %q", f.On)
+	}
+	return text
+}
+
+// Rand returns the source of the fault's details.
+func (f Fault) Rand() *rand.Rand { return rand.New(rand.NewPCG(f.Seed, 0)) }
+
+// Describe lists the settings that are not the plainest, and the faults, one a line.
+func (s *System) Describe(p Plan) string {
+	text := "settings:"
+	for _, setting := range s.AllSettings() {
+		if value, set := p.Settings[setting.Name]; set && value != setting.Values[0] {
+			text += fmt.Sprintf(" %s=%s", setting.Name, value)
+		}
+	}
+	if text == "settings:" {
+		text += " the defaults"
+	}
+	lines := []string{text}
+	for _, f := range p.Faults {
+		lines = append(lines, f.String())
+	}
+	return strings.Join(lines, "\nfault: ")
+}
+
+// Limits of a plan.
+const (
+	maxDuration = time.Hour
+	maxFaults   = 20_000
+)
+
+// Draw returns the plan of a seed. Each plan has only some kinds of faults, at
+// rates of their own (Groce et al., "Swarm Testing", 2012).
+func (s *System) Draw(seed uint64) Plan { return s.draw(seed, nil) }
+
+// draw is Draw with some settings fixed.
+func (s *System) draw(seed uint64, fixed map[string]string) Plan {
+	r := rand.New(rand.NewPCG(seed, 1))
+	p := Plan{System: s.Name, Seed: seed, Settings: map[string]string{}, Duration: between(r, 5*time.Second, 30*time.Second)}
+	for _, setting := range s.AllSettings() {
+		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
+	}
+	// The cost of a second grows with the square of the nodes.
+	nodes, _ := strconv.Atoi(p.Settings["nodes"])
+	p.Duration = p.Duration * 3 / time.Duration(max(nodes, 3))
+	marks, share := s.AllMarks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
+	s.drawScenario(r, &p, fixed)
+	if maps.Copy(p.Settings, fixed); p.Scenario() != PlannedFaults {
+		s.keepTuning(&p, fixed)
+		return p
+	}
+	if p.Settings["density"] == "dense" {
+		share = 0.05
+		s.densify(r, &p, fixed)
+	} else if r.IntN(2) == 0 {
+		share = 0.05
+		p.Faults = s.storm(r, p.Duration)
+	}
+	for _, kind := range s.AllFaults() {
+		if r.Float64() >= share {
+			continue
+		}
+		gap := int64(between(r, time.Second, 2*p.Duration))
+		for at := time.Duration(r.Int64N(gap)); at < p.Duration; at += time.Duration(r.Int64N(gap)) {
+			f := Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), Seed: uint64(r.Uint32())}
+			if r.IntN(2) == 0 {
+				f.Node = machine.NodeID(1 + r.IntN(420)) // a multiple of 1 to 7
+			}
+			p.Faults = append(p.Faults, f)
+		}
+		for range r.IntN(8) {
+			at, on := time.Duration(r.Int64N(int64(p.Duration))), marks[r.IntN(len(marks))]
+			p.Faults = append(p.Faults, Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), On: on, Seed: uint64(r.Uint32())})
+		}
+	}
+	slices.SortStableFunc(p.Faults, byStart)
+	return p
+}
+
+func byStart(a, b Fault) int { return cmp.Compare(a.At, b.At) }
+
+// storm returns many short faults of two or three kinds. Each kind keeps to one mark,
+// or to none, so that a narrow window is hit again and again.
+func (s *System) storm(r *rand.Rand, d time.Duration) (faults []Fault) {
+	kinds, marks := s.AllFaults(), s.AllMarks()
+	hard := []string{"power", "power", "kill", "blackout", "isolate", "isolate", "partition", "one-way", "reset"}
+	for i := range 2 + r.IntN(2) {
+		like := Fault{Kind: kinds[r.IntN(len(kinds))]}
+		if i == 0 || r.IntN(4) == 0 {
+			like.Kind = hard[r.IntN(len(hard))]
+		}
+		gap := between(r, 200*time.Millisecond, 4*time.Second)
+		longest := gap * time.Duration(1+r.IntN(4)) / 3
+		on := marks[r.IntN(len(marks))]
+		for at := time.Duration(r.Int64N(int64(gap))); at < d; at += time.Duration(r.Int64N(int64(gap))) {
+			f := like
+			f.At, f.For, f.Seed = at, between(r, longest/8, longest), uint64(r.Uint32())
+			if choice := r.IntN(4); choice < 2 {
+				f.On = on
+			} else if choice == 2 {
+				f.Node = machine.NodeID(1 + r.IntN(420))
+			}
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
+// between returns a duration from least to most, with each order of magnitude
+// about equally likely. It uses integers, which are the same on all processors.
+func between(r *rand.Rand, least, most time.Duration) time.Duration {
+	doublings := 0
+	for least<<doublings < most {
+		doublings++
+	}
+	low := least << r.IntN(max(doublings, 1))
+	return low + time.Duration(r.Int64N(int64(min(2*low, most)-low)+1))
+}
+
+// Check returns an error unless the system can run the plan.
+func (s *System) Check(p Plan) error {
+	if p.System != s.Name {
+		return fmt.Errorf("the plan is for the system %q, expected %q", p.System, s.Name)
+	}
+	var names []string
+	for _, setting := range s.AllSettings() {
+		names = append(names, setting.Name)
+		values := slices.Concat(setting.Values, setting.OnRequest)
+		if value, set := p.Settings[setting.Name]; set && !slices.Contains(values, value) {
+			return fmt.Errorf("the setting %s is %q, expected one of: %s", setting.Name, value,
+				strings.Join(slices.Compact(values), " "))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Settings)) {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("unknown setting %q, expected one of: %s", name, strings.Join(names, " "))
+		}
+	}
+	if p.Duration < 0 || p.Duration > maxDuration || len(p.Faults) > maxFaults {
+		return fmt.Errorf("the plan has %d faults in %v, expected at most %d in 0 to %v", len(p.Faults), p.Duration, maxFaults, maxDuration)
+	}
+	kinds := s.AllFaults()
+	for _, f := range p.Faults {
+		switch {
+		case !slices.Contains(kinds, f.Kind):
+			return fmt.Errorf("unknown fault %q, expected one of: %s", f.Kind, strings.Join(kinds, " "))
+		case f.At < 0 || f.At > p.Duration || f.For < 0 || f.For > maxDuration:
+			return fmt.Errorf("fault %v: expected a start within the plan's %v, and a length of 0 to %v", f, p.Duration, maxDuration)
+		case f.On != "" && !slices.Contains(s.AllMarks(), f.On):
+			return fmt.Errorf("fault %v: unknown mark: the plan is from another version", f)
+		}
+	}
+	return nil
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}

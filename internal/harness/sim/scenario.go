@@ -1,0 +1,92 @@
+package sim
+
+import (
+	"errors"
+	"maps"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// PlannedFaults is the scenario that injects the faults of a plan. The others are
+// those of package contract, which draw their own.
+const PlannedFaults = "faults"
+
+// scenarioSettings are those of a system that has a description.
+var scenarioSettings = append([]Setting{{Name: "scenario", Values: []string{PlannedFaults}, OnRequest: contract.Scenarios()}}, contract.Settings...)
+
+// Scenario returns the name of the plan's scenario.
+func (p Plan) Scenario() string {
+	if name := p.Settings["scenario"]; name != "" {
+		return name
+	}
+	return PlannedFaults
+}
+
+// drawScenario gives every third plan a scenario of the contract, unless a fixed
+// setting is one that only planned faults obey.
+func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
+	if s.Description == nil || r.IntN(3) > 0 {
+		return
+	}
+	obeyed := service.Merge(s.Description.AllSettings(), contract.Settings)
+	for name := range maps.Keys(fixed) {
+		if name == "nodes" || !slices.ContainsFunc(obeyed, func(o Setting) bool { return o.Name == name }) {
+			return
+		}
+	}
+	names := contract.Scenarios()
+	p.Settings["scenario"] = names[r.IntN(len(names))]
+}
+
+// keepTuning makes a scenario obey the fixed settings that override defaults.
+func (s *System) keepTuning(p *Plan, fixed map[string]string) {
+	if fixed["tuning"] == "" && slices.ContainsFunc(s.AllSettings(), func(o Setting) bool { return o.Tuning && fixed[o.Name] != "" }) {
+		p.Settings["tuning"] = "drawn"
+	}
+}
+
+// errScenarioOver ends a scenario after a failure, which its outcome has.
+var errScenarioOver = errors.New("the scenario is over")
+
+// platform is the contract.Platform.
+type platform struct{ *World }
+
+func (w platform) Main() service.Thread    { return service.Thread{Scheduler: w.Scheduler} }
+func (w platform) Net() *transporttest.Net { return w.net }
+func (w platform) Stop()                   { w.sim.Fail(errScenarioOver) }
+
+func (w platform) Spawn(host string) *contract.Program {
+	if !slices.Contains(w.hosts, host) {
+		w.hosts = append(w.hosts, host)
+	}
+	p := w.newProcess(host, nil)
+	p.Machine = &Machine{world: w.World, name: host}
+	return &contract.Program{
+		Thread: p.Thread(), Network: p.Network, Logger: p.Logger, Mount: p.Mount, Kill: p.Kill,
+		Usage: func() (int, int) { return p.Goroutines(), p.Machine.Usage.Sent },
+	}
+}
+
+// addOutcome adds what a scenario has shown.
+func (r *Result) addOutcome(o *contract.Outcome) {
+	r.Operations, r.Succeeded, r.Faults, r.Demands = o.Operations, o.Succeeded, o.Faults, o.Demands
+	for _, k := range o.Known {
+		r.Known[k] = 1
+	}
+	if f := o.Failure; f != nil {
+		r.Violation = &Violation{Property: f.Property, Message: f.Message, At: r.Elapsed, Promise: f.Promise}
+	}
+}
+
+// recognize turns a violation that is a known failure into that.
+func (r *Result) recognize(p Plan) {
+	if v := r.Violation; v != nil {
+		if k := contract.Recognize(p.System, p.Scenario(), &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}); k != nil {
+			r.Known[k], r.Violation = 1, nil
+		}
+	}
+}

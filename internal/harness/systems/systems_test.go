@@ -1,0 +1,53 @@
+package systems
+
+import (
+	"io"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// The second run writes a log, which must not change it either.
+func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
+	runs := uint64(1)
+	if sample.Full() {
+		runs = 8
+	}
+	for i, system := range All() {
+		t.Run(system.Name, func(t *testing.T) {
+			if !sample.Has(i) {
+				sample.Deep(t)
+			}
+			traces := map[uint64]bool{}
+			for i := range runs {
+				plan := system.Draw(sample.Seed(t) + i)
+				first := system.Run(plan, nil)
+				require.Nil(t, first.Violation, "seed %d", plan.Seed)
+				require.Equal(t, first, system.Run(plan, io.Discard), "seed %d", plan.Seed)
+				require.Positive(t, first.Succeeded)
+				traces[first.Trace] = true
+			}
+			require.Len(t, traces, int(runs))
+		})
+	}
+}
+
+// BenchmarkLightLoad reports how much faster than real time three Raft nodes
+// run, with about 10 operations a second and no faults. Run it with -cpu 1.
+func BenchmarkLightLoad(b *testing.B) {
+	plan, virtual := sim.Plan{System: Replicated.Name, Duration: time.Minute}, time.Duration(0)
+	for b.Loop() {
+		plan.Seed++
+		r := Replicated.Run(plan, nil)
+		require.Nil(b, r.Violation)
+		virtual += r.Elapsed
+	}
+	b.ReportMetric(virtual.Seconds()/b.Elapsed().Seconds(), "x-real-time")
+}
