@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/balance"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -24,8 +25,10 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 	life, cancel := context.WithCancel(context.Background())
 	fed, stopped := make(chan struct{}), make(chan struct{})
 	var last error
-	go func(fed chan struct{}) {
+	rt := sched.Of(store)
+	rt.Go(func() {
 		defer close(stopped)
+		first := true
 		for backends, err := range followPrefix(life, store, prefix, decodeBackend) {
 			if err != nil {
 				if last = err; life.Err() == nil {
@@ -37,22 +40,22 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 			for _, name := range slices.Sorted(maps.Keys(backends)) {
 				list = append(list, backends[name])
 			}
-			if pool.Update(list); fed != nil {
+			if pool.Update(list); first {
 				close(fed)
-				fed = nil
+				first = false
 			}
 		}
-	}(fed)
+	})
 	stop = func() {
 		cancel()
-		<-stopped
+		<-sched.Wait(rt, stopped)
 	}
 	select {
-	case <-fed:
+	case <-sched.Case(rt, fed):
 		return stop, nil
-	case <-stopped:
+	case <-sched.Case(rt, stopped):
 		err = last
-	case <-ctx.Done():
+	case <-sched.Wait(rt, ctx.Done()):
 		err = ctx.Err()
 	}
 	stop()

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"math/rand/v2"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -89,7 +89,7 @@ func follow(ctx context.Context, store kv.Source, span kv.Span, update func(pair
 		fail(err)
 		return
 	}
-	for again := true; again; again = pause(ctx) {
+	for again := true; again; again = pause(ctx, sched.Of(store)) {
 		whole := true
 		for change, err := range kv.Follow(ctx, store, span) {
 			switch {
@@ -113,10 +113,10 @@ func closed(err error) bool { return errors.Is(err, outcome.Closed("closed")) }
 const retryDelay = 200 * time.Millisecond
 
 // pause waits before a retry, and reports whether ctx is still active.
-func pause(ctx context.Context) bool {
+func pause(ctx context.Context, rt *sched.Scheduler) bool {
 	select {
-	case <-time.After(retryDelay/2 + rand.N(retryDelay)):
-	case <-ctx.Done():
+	case <-sched.Case(rt, rt.After(retryDelay/2+rt.Jitter(retryDelay))):
+	case <-sched.Wait(rt, ctx.Done()):
 	}
 	return ctx.Err() == nil
 }

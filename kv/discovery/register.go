@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 )
@@ -22,6 +23,7 @@ type Store interface {
 // Registration keeps a key in the store while its process runs. It is safe for
 // concurrent use.
 type Registration struct {
+	rt         *sched.Scheduler
 	store      Store
 	key, value string
 	ttl        time.Duration
@@ -48,8 +50,8 @@ func Register[T any](ctx context.Context, store Store, key string, value T, ttl 
 		return nil, fmt.Errorf("discovery: register %.100q: %w", key, err)
 	}
 	life, stop := context.WithCancel(context.Background())
-	r := &Registration{store: store, key: key, value: text, ttl: ttl, stop: stop, stopped: make(chan struct{})}
-	detach := context.AfterFunc(ctx, stop)
+	r := &Registration{rt: sched.Of(store), store: store, key: key, value: text, ttl: ttl, stop: stop, stopped: make(chan struct{})}
+	detach := r.rt.OnDone(ctx, stop)
 	if err = r.register(life); !detach() {
 		err = ctx.Err()
 	}
@@ -57,7 +59,7 @@ func Register[T any](ctx context.Context, store Store, key string, value T, ttl 
 		stop()
 		return nil, fmt.Errorf("discovery: register %.100q: %w", key, err)
 	}
-	go r.keep(life)
+	r.rt.Go(func() { r.keep(life) })
 	return r, nil
 }
 
@@ -93,9 +95,9 @@ func (verbatim) Decode(s string) (string, error) { return s, nil }
 func (r *Registration) keep(life context.Context) {
 	defer close(r.stopped)
 	for {
-		<-r.lease.Context().Done()
+		<-sched.Wait(r.rt, r.lease.Context().Done())
 		for err := context.Cause(r.lease.Context()); err != nil; err = r.register(life) {
-			if r.report(err); closed(err) || !pause(life) {
+			if r.report(err); closed(err) || !pause(life, r.rt) {
 				return
 			}
 		}
@@ -128,7 +130,7 @@ func (r *Registration) Err() error {
 // when its lease expires.
 func (r *Registration) Close(ctx context.Context) error {
 	r.stop()
-	<-r.stopped
+	<-sched.Wait(r.rt, r.stopped)
 	if err := r.lease.Revoke(ctx); err != nil && !errors.Is(err, kv.ErrNoLease) {
 		return fmt.Errorf("discovery: deregister %.100q: %w", r.key, err)
 	}
