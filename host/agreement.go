@@ -272,8 +272,12 @@ func (h *Host) logDifference(group uint64, peer machine.NodeID) {
 	}
 }
 
-// Problems lists the configuration errors that the running host has detected.
+// Problems lists the configuration errors that the running host has detected, and
+// a disk that has stalled.
 func (h *Host) Problems() (problems []string) {
+	if h.Log().Writing > h.config.StallTimeout {
+		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: check the disk, or replace the node", h.config.StallTimeout))
+	}
 	a := &h.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()

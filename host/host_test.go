@@ -138,6 +138,10 @@ func TestScenarioH38_CloseDoesNotWaitForADiskThatHangs(t *testing.T) {
 		hangs := d.Stall("log/*.wal")
 		require.True(t, g.Request(1, register.Put{Value: 1}))
 		<-hangs
+		require.Empty(t, h.Problems())
+		time.Sleep(3 * time.Second) // virtual, and more than StallTimeout
+		require.Len(t, h.Problems(), 1)
+		require.Contains(t, h.Problems()[0], "check the disk")
 		begin := time.Now()
 		require.ErrorContains(t, h.Close(), "the disk has been stalled")
 		require.Less(t, time.Since(begin), 5*time.Second)
