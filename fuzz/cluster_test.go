@@ -19,7 +19,7 @@ func FuzzCluster(f *testing.F) {
 		all := systems.All()
 		system := all[int(which)%len(all)]
 		plan, kinds, marks := system.Draw(seed), system.AllFaults(), system.AllMarks()
-		plan.Duration, plan.Faults = 256*unit, nil
+		plan.Duration, plan.Faults, plan.Settings["scenario"] = 256*unit, nil, sim.PlannedFaults
 		for b := range slices.Chunk(faults[:5*min(len(faults)/5, most)], 5) {
 			f := sim.Fault{
 				Kind: kinds[int(b[0])%len(kinds)], At: time.Duration(b[1]) * unit, For: time.Duration(b[2]) * unit,

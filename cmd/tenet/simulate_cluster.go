@@ -55,6 +55,7 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
   tenet simulate cluster --runs 1000 --set nodes=5,log=multipaxos
   tenet simulate cluster --runs 1000 --system all
   tenet simulate cluster --system all --set density=dense --faults 1000000 --keep-going plans
+  tenet simulate cluster --runs 20 --system lock --set scenario=lasting-faults,tuning=default
   tenet simulate cluster --replay violation.json`,
 		RunE: func(command *cobra.Command, _ []string) error { return f.run(command) },
 	}
@@ -255,6 +256,8 @@ type clusterReport struct {
 	Unreached  []sched.Mark             `json:"unreached"`
 	Violation  *clusterViolation        `json:"violation,omitempty"`
 	Violations []*clusterViolation      `json:"violations,omitempty"` // with --keep-going
+	// Known counts the runs that have met each known failure, by its summary.
+	Known map[string]int `json:"known_failures,omitempty"`
 
 	totals *sim.Totals
 }
@@ -290,7 +293,10 @@ type clusterViolation struct {
 func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterReport {
 	r := &clusterReport{
 		System: system, Outcome: "holds", Seed: s.Seed, clusterTotals: newClusterTotals(t), Systems: map[string]clusterTotals{},
-		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t,
+		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t, Known: map[string]int{},
+	}
+	for k, runs := range t.Known {
+		r.Known[k.Summary] += runs
 	}
 	for name, own := range t.Systems {
 		r.Systems[name] = newClusterTotals(own)
@@ -307,6 +313,9 @@ func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterRepor
 func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error {
 		headline := map[string]string{"holds": "HOLDS: no run shows a violation", "violated": "VIOLATION", "undecided": "UNDECIDED: " + r.Limit}[r.Outcome]
+		if r.Outcome == "holds" && len(r.Known) > 0 {
+			headline += ", apart from known failures"
+		}
 		fmt.Fprintf(w, "%s: %s\n  seeds %d to %d, trace %s\n  %s\n", r.System, headline, r.Seed, r.Seed+uint64(max(r.Runs, 1)-1), r.TraceHash, summarizeRuns(r.totals))
 		fmt.Fprintf(w, "  %s operations succeeded during faults, %s restarts, %s elections\n", digits.Grouped(r.AmidFaults), digits.Grouped(r.Restarts), digits.Grouped(r.Elections))
 		for _, name := range slices.Sorted(maps.Keys(r.Systems)) {
@@ -316,6 +325,9 @@ func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Faults)) {
 			fmt.Fprintf(w, "  %11s %s\n", digits.Grouped(r.Faults[kind]), kind)
+		}
+		for _, summary := range slices.Sorted(maps.Keys(r.Known)) {
+			fmt.Fprintf(w, "  known failure, in %d of the runs: %s\n", r.Known[summary], summary)
 		}
 		for _, v := range r.Violations {
 			fmt.Fprintf(w, "\n%s, seed %d: %v\nreplay: %s\n", v.Plan.System, v.Plan.Seed, v.Violation, cmp.Or(v.Replay, "the plan is not saved"))

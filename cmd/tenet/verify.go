@@ -54,9 +54,12 @@ of protocols by checks. Failures are always printed in full. The checks:
   processes   real processes under faults
   bugs        each injected bug is found by the expected property
 
-The name cluster selects the deterministic simulation of whole nodes. Naming a
-protocol also selects its parts: kv has eventual, causal and shard, and twopc has
-paxoscommit. Large models run only with --deep, and a few of medium size only with
+The name cluster selects the deterministic simulation of whole nodes. On its own, it
+also runs each scenario of the service contract, which takes a few minutes, and prints
+a table of services by promises, with the known failures. Those fail no check.
+
+Naming a protocol also selects its parts: kv has eventual, causal and shard, and twopc
+has paxoscommit. Large models run only with --deep, and a few of medium size only with
 --deep or --only. Progress goes to standard error.
 
 Exit codes: 0 all checks that ran hold, 1 violated, 2 usage error, 3 undecided or
@@ -174,6 +177,11 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 		}
 	}
 	progress.line.end()
+	for _, l := range ladders {
+		if l.Protocol == wholeNodes.Name {
+			writeContract(table.out, l, len(chosen) == 1 || f.deep)
+		}
+	}
 	table.summary(ladders, len(chosen), f.details, time.Since(progress.line.start))
 	if _, err := held.WriteTo(out); err != nil {
 		return err
@@ -212,7 +220,7 @@ func start(ctx context.Context, chosen []*evidence.Protocol, o evidence.Options,
 				own := o
 				own.Progress = func(what string) { progress.show(v.protocol, what) }
 				own.Report = func(r evidence.Rung) { v.checks <- r }
-				v.result = runChecks(ctx, v.protocol, own)
+				v.result = runChecks(ctx, v.protocol, own, len(chosen) == 1)
 			}
 			close(v.checks)
 		}

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 )
@@ -27,40 +31,85 @@ func checksOf(p *evidence.Protocol, o evidence.Options) (names []string) {
 	return names
 }
 
-// The runs of each system in tenet verify, and with --deep.
-const quickClusterRuns, deepClusterRuns = 2, 2000
+// The runs of each system under planned faults in tenet verify and with --deep, and
+// those of each scenario with --deep, at default and again at drawn settings.
+const quickClusterRuns, deepClusterRuns, deepScenarioRuns = 2, 2000, 20
 
-// runChecks runs the selected checks.
-func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options) *evidence.Ladder {
+// runChecks runs the selected checks. alone says that no other protocol is selected.
+func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options, alone bool) *evidence.Ladder {
 	if p != wholeNodes {
 		return p.Climb(ctx, o)
 	}
 	l := &evidence.Ladder{Protocol: p.Name, Summary: p.Title, Outcome: evidence.Holds, Partial: o.Only != nil}
 	for _, system := range systems.All() {
-		if !slices.Contains(checksOf(p, o), p.Name+"/"+system.Name) {
-			continue
+		if slices.Contains(checksOf(p, o), p.Name+"/"+system.Name) {
+			r := verifySystem(ctx, system, o, runsOf(system, o, alone))
+			o.Report(r)
+			l.Rungs, l.Outcome, l.Seconds = append(l.Rungs, r), l.Outcome.Worse(r.Outcome), l.Seconds+r.Seconds
 		}
-		s := sim.Search{Systems: []*sim.System{system}, Seed: o.Seed, Runs: quickClusterRuns, Progress: func(t *sim.Totals) { o.Progress(summarizeRuns(t)) }}
-		if o.Deep {
-			s.Runs = max(deepClusterRuns/o.Shorten, 1)
-		}
-		if o.Deep && system == systems.Placement { // its runs have several times as many groups
-			s.Runs = max(s.Runs/2, 1)
-		}
-		begun := time.Now()
-		t := s.Run(ctx)
-		r := evidence.Rung{
-			Rung: 4, Name: system.Name, Outcome: evidence.Holds, Result: summarizeRuns(t), Seconds: time.Since(begun).Seconds(),
-			Figures: evidence.Figures{"runs": t.Runs, "faults": t.Injected(), "operations": t.Operations},
-		}
-		if t.Violation != nil {
-			r.Outcome = evidence.Violated
-			r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d", t.Violation, system.Name, t.Plan.Seed)
-		} else if t.Runs < s.Runs {
-			r.Outcome = evidence.Undecided
-		}
-		o.Report(r)
-		l.Rungs, l.Outcome, l.Seconds = append(l.Rungs, r), l.Outcome.Worse(r.Outcome), l.Seconds+r.Seconds
 	}
 	return l
+}
+
+// runsOf returns the fixed settings of each run of a system.
+func runsOf(system *sim.System, o evidence.Options, alone bool) (runs []map[string]string) {
+	planned, tunings := quickClusterRuns, []string(nil)
+	switch {
+	case o.Deep:
+		planned, tunings = max(deepClusterRuns/o.Shorten, 1), slices.Repeat([]string{"default", "drawn"}, max(deepScenarioRuns/o.Shorten, 1))
+	case alone:
+		tunings = []string{"default"}
+	}
+	if o.Deep && system.Name == "placement" { // its runs have several times as many groups
+		planned = max(planned/2, 1)
+	}
+	for range planned {
+		runs = append(runs, map[string]string{"scenario": sim.PlannedFaults})
+	}
+	for _, tuning := range tunings {
+		for _, scenario := range contract.Scenarios() {
+			runs = append(runs, map[string]string{"scenario": scenario, "tuning": tuning})
+		}
+	}
+	return runs
+}
+
+func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, runs []map[string]string) evidence.Rung {
+	s := sim.Search{Systems: []*sim.System{system}, Seed: o.Seed, Runs: len(runs), Each: runs, Progress: func(t *sim.Totals) { o.Progress(summarizeRuns(t)) }}
+	begun := time.Now()
+	t := s.Run(ctx)
+	r := evidence.Rung{
+		Rung: 4, Name: system.Name, Outcome: evidence.Holds, Result: summarizeRuns(t), Seconds: time.Since(begun).Seconds(),
+		Figures: evidence.Figures{"runs": t.Runs, "faults": t.Injected(), "operations": t.Operations},
+	}
+	row := contract.NewRow(system.Description, t.Demands)
+	if r.Figures["promises"] = row; t.Violation != nil {
+		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated
+		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set scenario=%s,tuning=%s",
+			t.Violation, system.Name, t.Plan.Seed, t.Plan.Scenario(), t.Plan.Settings["tuning"])
+	} else if t.Runs < s.Runs {
+		r.Outcome = evidence.Undecided
+	}
+	return r
+}
+
+// writeContract prints the table of services by promises, or only that there are
+// known failures.
+func writeContract(w io.Writer, l *evidence.Ladder, table bool) {
+	if !table {
+		if len(contract.Known) > 0 {
+			fmt.Fprintf(w, "\nThe services have %d known failures, which fail no check: tenet verify cluster lists them.\n", len(contract.Known))
+		}
+		return
+	}
+	var t contract.Table
+	for _, r := range l.Rungs {
+		if system, err := sim.Find(systems.All(), r.Name); err == nil {
+			t.Add(system.Description, r.Figures["promises"].(contract.Row))
+		}
+	}
+	if !l.Partial {
+		t.AddNested()
+	}
+	fmt.Fprintf(w, "\n%v", &t)
 }

@@ -61,8 +61,10 @@ var (
 const (
 	// maxStepsAtOnce is how many steps may take no virtual time.
 	maxStepsAtOnce = 1_000_000
-	// maxSteps ends a storm of messages. A run of package sim has about 50,000.
-	maxSteps = 20_000_000
+	// maxSteps in each stormPeriod end a storm of messages. Half a minute of package
+	// sim has about 50,000.
+	maxSteps    = 20_000_000
+	stormPeriod = 15 * time.Minute
 )
 
 // New returns a simulation whose choices all come from the seed.
@@ -145,7 +147,7 @@ func (sim *Simulation) loop() {
 			sim.poll()
 		}
 		switch {
-		case atOnce > maxStepsAtOnce || sim.exact > maxSteps:
+		case atOnce > maxStepsAtOnce || sim.exact/maxSteps > int(sim.now/stormPeriod):
 			sim.Fail(ErrLivelock)
 		case len(sim.runnable) > 0:
 			atOnce++

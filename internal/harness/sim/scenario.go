@@ -29,7 +29,7 @@ func (p Plan) Scenario() string {
 // drawScenario gives every third plan a scenario of the contract, unless a fixed
 // setting is one that only planned faults obey.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
-	if s.Description == nil || r.IntN(3) > 0 {
+	if s.Description == nil || r.IntN(3) > 0 || fixed["scenario"] != "" {
 		return
 	}
 	obeyed := service.Merge(s.Description.AllSettings(), contract.Settings)

@@ -21,6 +21,8 @@ type Search struct {
 	Runs    int
 	// Settings override those that the seeds draw.
 	Settings map[string]string
+	// Each, unless it is nil, replaces Settings with those of each run.
+	Each []map[string]string
 	// Workers is how many runs are made at a time, 0 for one on each processor.
 	// The totals do not depend on it.
 	Workers int
@@ -47,6 +49,9 @@ type Totals struct {
 // Draw returns the system and the plan of a seed.
 func (s *Search) Draw(seed uint64) (*System, Plan) {
 	system := s.system(seed)
+	if s.Each != nil {
+		return system, system.draw(seed, s.Each[seed-s.Seed])
+	}
 	return system, system.draw(seed, s.Settings)
 }
 

@@ -2,6 +2,7 @@ package systems
 
 import (
 	"flag"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -10,9 +11,10 @@ import (
 )
 
 var (
-	searchSystem = flag.String("system", "replicated", "the system of TestSearch")
-	searchFirst  = flag.Uint64("first", 1, "the first seed of TestSearch")
-	searchRuns   = flag.Int("runs", 0, "how many seeds TestSearch tries")
+	searchSystem   = flag.String("system", "replicated", "the systems of TestSearch, separated by commas")
+	searchScenario = flag.String("scenario", "", "the scenario of TestSearch, if the seeds are not to draw it")
+	searchFirst    = flag.Uint64("first", 1, "the first seed of TestSearch")
+	searchRuns     = flag.Int("runs", 0, "how many seeds TestSearch tries")
 )
 
 // TestSearch is the search of tenet simulate cluster, as a check for tenet mutants.
@@ -20,9 +22,17 @@ func TestSearch(t *testing.T) {
 	if *searchRuns == 0 {
 		t.Skip("tenet mutants simulator runs it; to run it alone, add -args -runs=100")
 	}
-	system, err := sim.Find(All(), *searchSystem)
-	require.NoError(t, err)
-	totals := (&sim.Search{Systems: []*sim.System{system}, Seed: *searchFirst, Runs: *searchRuns}).Run(t.Context())
+	search := &sim.Search{Seed: *searchFirst, Runs: *searchRuns}
+	for name := range strings.SplitSeq(*searchSystem, ",") {
+		system, err := sim.Find(All(), name)
+		require.NoError(t, err)
+		search.Systems = append(search.Systems, system)
+	}
+	if *searchScenario != "" {
+		search.Settings = map[string]string{"scenario": *searchScenario}
+	}
+	require.NoError(t, search.Check())
+	totals := search.Run(t.Context())
 	if totals.Violation != nil {
 		t.Fatalf("seed %d: %v", totals.Plan.Seed, totals.Violation)
 	}

@@ -1,0 +1,77 @@
+package contract_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func run(d *service.Description, scenario string, seed uint64) *sim.Result {
+	s := &sim.System{Name: d.Name, Description: d, Settings: service.LogSettings}
+	return s.Run(sim.Plan{System: d.Name, Seed: seed, Settings: map[string]string{"scenario": scenario}}, nil)
+}
+
+func TestEachPromiseFailsOnAnInjectedBug(t *testing.T) {
+	scenarios := map[service.Promise]string{
+		service.Consistent: "turmoil", service.OneCluster: "scale-up", service.Available: "lasting-faults",
+		service.SelfHealing: "deaths", service.Honest: "lasting-faults", service.OnTime: "lasting-faults",
+		service.Graceful: "shutdown", service.Overload: "overload", service.Bounded: "churn", service.Operable: "operators",
+	}
+	for _, promise := range service.Promises {
+		t.Run(string(promise), func(t *testing.T) {
+			faulty, right := tally(promise), tally("")
+			if promise == service.Bounded { // restarts cost less than new members
+				faulty.Membership, right.Membership = service.Fixed, service.Fixed
+			}
+			for seed := range uint64(20) {
+				v := run(faulty, scenarios[promise], seed).Violation
+				if v != nil && v.Promise == promise && run(right, scenarios[promise], seed).Violation == nil {
+					t.Logf("seed %d: %v", seed, v)
+					return
+				}
+			}
+			t.Fatal("no seed fails with the bug and passes without it")
+		})
+	}
+}
+
+func TestAKnownFailureExcusesOnlyItself(t *testing.T) {
+	defer func(was []*contract.KnownFailure) { contract.Known = was }(contract.Known)
+	known := contract.KnownFailure{Services: "tally", Scenarios: "turmoil", Promise: service.Consistent, Pattern: `counts \d+ after`, Summary: "It forgets."}
+	contract.Known = []*contract.KnownFailure{&known}
+	d := tally(service.Consistent)
+	r := run(d, "turmoil", 1)
+	require.Nil(t, r.Violation)
+	require.Equal(t, 1, r.Known[&known])
+
+	var table contract.Table
+	table.Add(d, contract.NewRow(d, map[service.Promise]int{service.Consistent: 1, service.Available: 1}))
+	require.Regexp(t, `tally +fails +- +ok +-`, table.String())
+	require.Contains(t, table.String(), "known failure: consistent (tally): It forgets.")
+
+	for _, other := range []*string{&known.Services, &known.Scenarios, &known.Pattern} {
+		was := *other
+		*other = "other"
+		require.NotNil(t, run(d, "turmoil", 1).Violation)
+		*other = was
+	}
+}
+
+func TestKnownFailuresAreWellFormed(t *testing.T) {
+	for _, k := range contract.Known {
+		require.Contains(t, service.Promises, k.Promise, k.Summary)
+		require.NotEmpty(t, k.Scenarios, k.Summary)
+		require.Subset(t, slices.Concat(contract.Scenarios(), []string{sim.PlannedFaults}), strings.Fields(k.Scenarios), k.Summary)
+		require.NotRegexp(t, regexp.MustCompile(k.Pattern), string(k.Promise)+": any property: any message", k.Summary)
+	}
+}
