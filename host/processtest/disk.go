@@ -36,6 +36,7 @@ type content struct {
 
 	mu      sync.Mutex
 	pending []write
+	synced  int // how many writes have left pending
 }
 
 // write is a write that was not synced.
@@ -179,19 +180,25 @@ func (c *content) WriteAt(b []byte, at int64) (int, error) {
 	return len(b), nil
 }
 
-// Sync writes what is pending, in order, and syncs it.
+// Sync writes what was pending at the call, in order. Whatever the real file has
+// survives the process, so the real sync only takes the time, and comes first.
 func (c *content) Sync() error {
 	c.mu.Lock()
-	for i, w := range c.pending {
-		if _, err := c.File.WriteAt(w.bytes, w.at); err != nil {
-			c.pending = c.pending[i:]
-			c.mu.Unlock()
+	covered := c.synced + len(c.pending)
+	c.mu.Unlock()
+	if err := c.File.Sync(); err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for ; c.synced < covered; c.synced++ {
+		if _, err := c.File.WriteAt(c.pending[0].bytes, c.pending[0].at); err != nil {
 			return err
 		}
+		c.pending[0] = write{} // frees its bytes
+		c.pending = c.pending[1:]
 	}
-	c.pending = nil
-	c.mu.Unlock()
-	return c.File.Sync()
+	return nil
 }
 
 func (c *content) Size() (int64, error) {

@@ -88,3 +88,32 @@ func TestFullDisk(t *testing.T) {
 	_, err = f.WriteAt([]byte{1}, 0)
 	require.NoError(t, err)
 }
+
+// slowFile calls a function instead of syncing.
+type slowFile struct {
+	disk.File
+	meanwhile func()
+}
+
+func (f slowFile) Sync() error {
+	f.meanwhile()
+	return nil
+}
+
+func TestASyncCoversWhatPrecedesIt(t *testing.T) {
+	v, _ := openVolatile(t, t.TempDir(), unlimited)
+	f, err := v.Create("a")
+	require.NoError(t, err)
+	c := v.files["a"]
+	defer func() { _ = c.File.Close() }()
+	c.File = slowFile{c.File, func() {
+		require.Empty(t, contentOf(t, v.Folder, "a"), "the sync has not returned")
+		_, err := f.WriteAt([]byte("during"), 1)
+		require.NoError(t, err)
+	}}
+	_, err = f.WriteAt([]byte("before"), 1) // within a sector, so never written early
+	require.NoError(t, err)
+	require.NoError(t, f.Sync())
+	require.Equal(t, "\x00before", string(contentOf(t, v.Folder, "a")))
+	require.Equal(t, "\x00during", string(contentOf(t, v, "a")))
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"path"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -113,7 +114,7 @@ func (d *Disk) fail(on operation, pattern string) {
 
 // Stall blocks syncs of files and directories whose name or path matches
 // pattern, until Resume, Crash or Kill. The channel is closed when a sync
-// blocks.
+// blocks. A blocked sync does not cover what is written meanwhile.
 func (d *Disk) Stall(pattern string) (hangs <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -134,15 +135,11 @@ func (d *Disk) Resume() {
 func (d *Disk) Damage(name string, offset int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	at := d.root
-	for dir, rest := path.Split(name); ; dir, rest = path.Split(rest) {
-		if dir == "" {
-			name = rest
-			break
-		}
-		at = at.subs[path.Clean(dir)]
+	at, parts := d.root, strings.Split(path.Clean(name), "/")
+	for _, dir := range parts[:len(parts)-1] {
+		at = at.subs[dir]
 	}
-	at.names[name].damage(offset)
+	at.names[path.Base(name)].damage(offset)
 }
 
 // failing returns the error of an operation that is to fail. Each fault happens
@@ -155,6 +152,13 @@ func (d *Disk) failing(on operation, name string) error {
 		}
 	}
 	return nil
+}
+
+// unlocked releases the disk's lock during wait.
+func (d *Disk) unlocked(wait func()) {
+	d.mu.Unlock()
+	defer d.mu.Lock()
+	wait()
 }
 
 // hang waits while the disk hangs for syncs of name.

@@ -2,6 +2,8 @@ package disktest_test
 
 import (
 	"bytes"
+	"maps"
+	"slices"
 	"syscall"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
 )
 
 const sector = 512
@@ -101,4 +104,95 @@ func TestLimit(t *testing.T) {
 	write(t, f, 'a', 0, 8192)
 	require.NoError(t, d.Folder().Remove("f"))
 	write(t, create(t, d, "g"), 'a', 0, 8192)
+}
+
+// during runs a sync, and calls meanwhile when it has begun.
+func during(d *disktest.Disk, sync func() error, meanwhile func()) error {
+	hangs, result := d.Stall("*"), make(chan error)
+	go func() { result <- sync() }()
+	<-hangs
+	meanwhile()
+	d.Resume()
+	return <-result
+}
+
+// TestASyncCoversWhatPrecedesIt changes a value from a to b, calls a sync, and
+// changes the value to c. It collects the values that a power loss leaves.
+func TestASyncCoversWhatPrecedesIt(t *testing.T) {
+	type value struct {
+		advance func()
+		sync    func() error
+		read    func() string
+	}
+	kinds := map[string]func(*disktest.Disk, disk.File) value{
+		"content": func(d *disktest.Disk, f disk.File) value {
+			advance := func() { write(t, f, content(t, d, "a")[0]+1, 0, 1) }
+			return value{advance, f.Sync, func() string { return string(content(t, d, "a")) }}
+		},
+		"size": func(d *disktest.Disk, f disk.File) value {
+			size := func() int { return len(content(t, d, "a")) }
+			return value{func() { write(t, f, 'x', size(), 1) }, f.Sync, func() string { return "abc"[size()-1 : size()] }}
+		},
+		"name": func(d *disktest.Disk, _ disk.File) value {
+			name := func() string {
+				names, err := d.Folder().Names()
+				require.NoError(t, err)
+				return names[len(names)-1]
+			}
+			advance := func() { require.NoError(t, d.Folder().Rename(name(), string(name()[0]+1))) }
+			return value{advance, d.Folder().Sync, name}
+		},
+	}
+	for _, c := range []struct {
+		name      string
+		meanwhile func(*disktest.Disk, value)
+		err       error
+		want      []string
+	}{
+		{"it returns", func(*disktest.Disk, value) {}, nil, []string{"b", "c"}},
+		{"the process is killed", func(d *disktest.Disk, _ value) { d.Kill() }, disktest.ErrDead, []string{"a", "b", "c"}},
+		{"a later sync returns first", func(d *disktest.Disk, v value) {
+			d.Stall("nothing") // does not wake the first sync
+			require.NoError(t, v.sync())
+		}, nil, []string{"c"}},
+	} {
+		for kind, open := range kinds {
+			seen := map[string]bool{}
+			for seed := range uint64(100) {
+				d := disktest.New(seed)
+				f := create(t, d, "a")
+				write(t, f, 'a', 0, 1)
+				require.NoError(t, f.Sync())
+				require.NoError(t, d.Folder().Sync())
+				v := open(d, f)
+				v.advance()
+				err := during(d, v.sync, func() {
+					v.advance()
+					c.meanwhile(d, v)
+				})
+				require.ErrorIs(t, err, c.err)
+				d.Crash()
+				seen[v.read()] = true
+			}
+			require.Equal(t, c.want, slices.Sorted(maps.Keys(seen)), "%s: %s", kind, c.name)
+		}
+	}
+}
+
+func TestDamageInANestedDirectoryOutlastsASync(t *testing.T) {
+	d := disktest.New(1)
+	outer, err := d.Folder().Sub("outer")
+	require.NoError(t, err)
+	inner, err := outer.Sub("inner")
+	require.NoError(t, err)
+	f, err := inner.Create("f")
+	require.NoError(t, err)
+	require.NoError(t, inner.Sync())
+	write(t, f, 'a', 0, 2)
+	d.Damage("outer/inner/f", 1)
+	require.NoError(t, f.Sync())
+	d.Crash()
+	image, err := corrupt.Read(d.Folder())
+	require.NoError(t, err)
+	require.Regexp(t, "^a[^a]$", string(image["outer/inner/f"]))
 }

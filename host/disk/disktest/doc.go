@@ -1,6 +1,7 @@
 // Package disktest is an in-memory disk.Folder with fault injection, for
 // protocol authors' tests.
 //
+//   - A sync makes durable what was written before the call, when it returns.
 //   - [Disk.Crash] simulates a power loss. Any subset of the unsynced sectors
 //     survives, and so does any subset of the unsynced creations, renames and
 //     removals.

@@ -2,6 +2,7 @@ package disktest
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"io/fs"
 	"maps"
@@ -29,20 +30,31 @@ type content struct {
 // sectors is a set of the sectors of a page.
 type sectors uint8
 
+// batch is what was written to a file between the calls of two syncs.
+type batch struct {
+	content // only the pages that were written
+	dirty   map[int64]sectors
+}
+
+func newBatch(size int64) *batch {
+	return &batch{content{size, map[int64]*page{}}, map[int64]sectors{}}
+}
+
 // inode is a file on the disk.
 type inode struct {
 	path         string // its latest
 	now, durable content
-	// dirty are the sectors that the next sync writes, and lost those that were
-	// dirty when a sync failed.
-	dirty, lost map[int64]sectors
-	random      *rand.Rand
+	// syncing are the batches of the syncs that have not returned, oldest first.
+	syncing []*batch
+	// next is the batch of the next sync.
+	next   *batch
+	random *rand.Rand
 }
 
 func newInode(seed, number uint64) *inode {
 	return &inode{
 		now: content{pages: map[int64]*page{}}, durable: content{pages: map[int64]*page{}},
-		dirty: map[int64]sectors{}, lost: map[int64]sectors{}, random: rand.New(rand.NewPCG(seed, ^number)),
+		next: newBatch(0), random: rand.New(rand.NewPCG(seed, ^number)),
 	}
 }
 
@@ -55,8 +67,8 @@ func (n *inode) write(b []byte, offset int64) {
 	}
 	// The operating system may write at any time, even bytes that are
 	// overwritten later.
-	if again := n.dirty[number] & touched; again != 0 && n.random.IntN(4) == 0 {
-		n.keep(number, again)
+	if again := n.next.dirty[number] & touched; again != 0 && n.random.IntN(4) == 0 {
+		n.keep(n.next, number, again)
 	}
 	old := n.now.pages[number]
 	if old == nil {
@@ -72,68 +84,81 @@ func (n *inode) write(b []byte, offset int64) {
 		copy(n.now.pages[number][start:], b)
 	}
 	n.now.size = max(n.now.size, offset+int64(len(b)))
-	n.dirty[number] |= touched
-	n.lost[number] &^= touched
+	n.next.size, n.next.pages[number] = n.now.size, n.now.pages[number]
+	n.next.dirty[number] |= touched
 }
 
-// keep makes sectors of a page durable.
-func (n *inode) keep(number int64, which sectors) {
-	now := n.now.pages[number]
-	if which|n.dirty[number] == which && n.lost[number] == 0 {
-		n.durable.pages[number] = now
-		return
-	}
-	old := n.durable.pages[number]
-	if old == nil {
-		old = &zeros
-	}
-	merged := *old
+// keep makes sectors of a page of a batch durable.
+func (n *inode) keep(b *batch, number int64, which sectors) {
+	written, old := b.pages[number], cmp.Or(n.durable.pages[number], &zeros)
+	merged := written // shared, unless another sector differs
 	for s := range pageBytes / sectorBytes {
-		if which&(1<<s) != 0 {
-			copy(merged[s*sectorBytes:(s+1)*sectorBytes], now[s*sectorBytes:])
+		from, to := s*sectorBytes, (s+1)*sectorBytes
+		if which&(1<<s) != 0 || bytes.Equal(old[from:to], written[from:to]) {
+			continue
 		}
+		if merged == written {
+			merged = (*page)(bytes.Clone(written[:]))
+		}
+		copy(merged[from:to], old[from:to])
 	}
-	n.durable.pages[number] = &merged
+	n.durable.pages[number] = merged
 }
 
-func (n *inode) sync() {
-	for number, which := range n.dirty {
-		n.keep(number, which)
+func (n *inode) keepAll(b *batch) {
+	for number, which := range b.dirty {
+		n.keep(b, number, which)
 	}
-	clear(n.dirty)
-	n.durable.size = n.now.size
+	n.durable.size = b.size
 }
 
-// keepSome makes some dirty sectors durable.
-func (n *inode) keepSome(kept func() bool) {
-	for _, number := range slices.Sorted(maps.Keys(n.dirty)) {
+// keepSome makes some sectors of a batch durable.
+func (n *inode) keepSome(b *batch, kept func() bool) {
+	for _, number := range slices.Sorted(maps.Keys(b.dirty)) {
 		var some sectors
 		for s := range pageBytes / sectorBytes {
-			if n.dirty[number]&(1<<s) != 0 && kept() {
+			if b.dirty[number]&(1<<s) != 0 && kept() {
 				some |= 1 << s
 			}
 		}
-		n.keep(number, some)
+		n.keep(b, number, some)
 	}
 	if kept() {
-		n.durable.size = n.now.size
+		n.durable.size = b.size
 	}
 }
 
-func (n *inode) failSync() {
-	n.keepSome(func() bool { return n.random.IntN(2) == 0 })
-	for number, which := range n.dirty {
-		n.lost[number] |= which
-	}
-	clear(n.dirty)
+// beginSync closes the current batch, and returns it.
+func (n *inode) beginSync() *batch {
+	b := n.next
+	n.syncing, n.next = append(n.syncing, b), newBatch(b.size)
+	return b
 }
+
+// endSync writes a batch and all earlier ones, unless a later sync has done so.
+// What a failed sync leaves out is never written.
+func (n *inode) endSync(last *batch, failed bool) {
+	covered := slices.Index(n.syncing, last) + 1
+	for _, b := range n.syncing[:covered] {
+		if failed {
+			n.keepSome(b, func() bool { return n.random.IntN(2) == 0 })
+		} else {
+			n.keepAll(b)
+		}
+	}
+	n.syncing = slices.Delete(n.syncing, 0, covered)
+}
+
+// unsynced returns all batches, oldest first.
+func (n *inode) unsynced() []*batch { return append(slices.Clip(n.syncing), n.next) }
 
 func (n *inode) crash(kept func() bool) {
-	n.keepSome(kept)
-	clear(n.dirty)
-	clear(n.lost)
+	for _, b := range n.unsynced() {
+		n.keepSome(b, kept)
+	}
 	n.durable.cut()
 	n.now = content{n.durable.size, maps.Clone(n.durable.pages)}
+	n.syncing, n.next = nil, newBatch(n.now.size)
 }
 
 // cut sets the bytes beyond the end to zero.
@@ -150,7 +175,11 @@ func (c content) cut() {
 }
 
 func (n *inode) damage(offset int64) {
-	for _, c := range []content{n.now, n.durable} {
+	versions := []content{n.now, n.durable}
+	for _, b := range n.unsynced() {
+		versions = append(versions, b.content)
+	}
+	for _, c := range versions {
 		changed := zeros
 		if p := c.pages[offset/pageBytes]; p != nil {
 			changed = *p
@@ -250,20 +279,25 @@ func (f *file) Size() (int64, error) {
 	return f.inode.now.size, nil
 }
 
-func (f *file) Sync() error {
+func (f *file) Sync() error { return f.SyncDuring(func() {}) }
+
+// SyncDuring is a Sync that lasts until wait returns. The simulator calls it.
+func (f *file) SyncDuring(wait func()) error {
 	if err := f.enter("sync"); err != nil {
 		return err
 	}
 	defer f.disk.mu.Unlock()
+	written := f.inode.beginSync()
+	f.disk.unlocked(wait)
 	f.disk.hang(f.inode.path, f.life)
 	if f.disk.life != f.life {
 		return f.wrong("sync", ErrDead)
 	}
-	if err := f.disk.failing(syncing, f.inode.path); err != nil {
-		f.inode.failSync()
+	err := f.disk.failing(syncing, f.inode.path)
+	f.inode.endSync(written, err != nil)
+	if err != nil {
 		return f.wrong("sync", err)
 	}
-	f.inode.sync()
 	return nil
 }
 

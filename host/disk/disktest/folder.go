@@ -14,7 +14,8 @@ type directory struct {
 	path           string
 	names, durable map[string]*inode
 	subs           map[string]*directory
-	changes        []change // of names, since the last sync
+	changes        []change // of names, not yet durable
+	synced         int      // how many changes syncs have made durable
 	locked         bool
 }
 
@@ -182,12 +183,17 @@ func (f *folder) Subs() ([]string, error) {
 	return slices.Sorted(maps.Keys(f.subs)), nil
 }
 
-func (f *folder) Sync() error {
+func (f *folder) Sync() error { return f.SyncDuring(func() {}) }
+
+// SyncDuring is a Sync that lasts until wait returns. The simulator calls it.
+func (f *folder) SyncDuring(wait func()) error {
 	leave, err := f.enter("sync", "")
 	if err != nil {
 		return err
 	}
 	defer leave()
+	covered := f.synced + len(f.changes)
+	f.disk.unlocked(wait)
 	f.disk.hang(f.path, f.life)
 	if f.disk.life != f.life {
 		return f.wrong("sync", "", ErrDead)
@@ -195,10 +201,11 @@ func (f *folder) Sync() error {
 	if err := f.disk.failing(syncing, f.path); err != nil {
 		return f.wrong("sync", "", err)
 	}
-	for _, c := range f.changes {
-		c.apply(f.durable)
+	for ; f.synced < covered; f.synced++ {
+		f.changes[0].apply(f.durable)
+		f.changes[0] = change{} // frees a removed file
+		f.changes = f.changes[1:]
 	}
-	f.changes = nil
 	return nil
 }
 

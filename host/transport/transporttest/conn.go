@@ -31,8 +31,9 @@ type pipe struct {
 	unread   int // bytes of segments
 	held     int // bytes that were read while the way back was cut: the writer does not know
 	broken   bool
-	lost     bool // one end had a power failure
+	lost     bool // one end has vanished
 	unheard  bool // the reading end is closed
+	aborted  bool // the segments end with a reset instead of io.EOF
 	changed  sched.Notifier
 }
 
@@ -42,6 +43,20 @@ func (p *pipe) reset() {
 	p.broken = true
 	p.segments, p.unread = nil, 0
 	p.changed.Notify()
+}
+
+// readable reports whether bytes have arrived that were not read.
+func (p *pipe) readable(n *Net) bool {
+	return p.unread > 0 && !p.segments[0].at.After(n.rt.Now()) && !n.link(p.way).cut
+}
+
+// abort discards any number of the last segments, and lets the rest end with a reset.
+func (p *pipe) abort(n *Net) {
+	kept := n.random.IntN(len(p.segments) + 1)
+	for _, s := range p.segments[kept:] {
+		p.unread -= len(s.bytes)
+	}
+	p.segments, p.aborted = p.segments[:kept], true
 }
 
 // acknowledge tells the writer what was read, if the way back is open.
@@ -85,7 +100,8 @@ type conn struct {
 	local, remote address
 	closed        bool
 	ended         bool // no more is written
-	crashed       bool // this end's host had a power failure
+	crashed       bool // this end has vanished
+	unaware       bool // writes succeed until this end can know that the other is gone
 	// deadlines
 	read, write time.Time
 }
@@ -122,7 +138,7 @@ func (c *conn) Read(b []byte) (int, error) {
 		if len(c.in.segments) > 0 && !c.in.lost && !n.link(c.in.way).cut {
 			at := c.in.segments[0].at
 			if !at.After(c.net.rt.Now()) {
-				return c.in.take(n, b)
+				return c.take(b)
 			}
 			if until.IsZero() || at.Before(until) {
 				until = at
@@ -133,8 +149,12 @@ func (c *conn) Read(b []byte) (int, error) {
 }
 
 // take reads bytes that have arrived, sometimes fewer than fit into b.
-func (p *pipe) take(n *Net, b []byte) (int, error) {
+func (c *conn) take(b []byte) (int, error) {
+	n, p := c.net, c.in
 	if len(p.segments[0].bytes) == 0 {
+		if p.aborted {
+			return 0, failed("read", c.local, c.remote, ErrReset)
+		}
 		return 0, io.EOF
 	}
 	if len(b) > 1 && n.random.IntN(8) == 0 {
@@ -175,12 +195,12 @@ func (c *conn) Write(b []byte) (int, error) {
 		if len(b) == written {
 			return written, nil
 		}
-		if c.refused() {
+		room := window - c.out.unread - c.out.held
+		if c.refused() && (!c.unaware || c.notified() || room <= 0) {
 			c.out.reset()
 			c.in.reset()
 			continue
 		}
-		room := window - c.out.unread - c.out.held
 		if room <= 0 {
 			c.out.changed.Wait(n.rt, &n.mu, c.write)
 			continue
@@ -200,6 +220,21 @@ func (c *conn) refused() bool {
 		gone = !c.net.hosts[c.out.to].down
 	}
 	return gone && !c.net.link(c.out.way).cut
+}
+
+// notified reports whether all that the other end has sent can have arrived.
+func (c *conn) notified() bool {
+	last := len(c.in.segments) - 1
+	inFlight := last >= 0 && c.in.segments[last].at.After(c.net.rt.Now())
+	return !inFlight && !c.net.link(c.in.way).cut
+}
+
+// vanish breaks this end without notice to the other.
+func (c *conn) vanish() {
+	c.crashed = true
+	c.in.lost, c.out.lost = true, true
+	c.in.changed.Notify()
+	c.out.changed.Notify()
 }
 
 // CloseWrite ends this direction. The other end reads the remaining bytes and
@@ -226,6 +261,9 @@ func (c *conn) Close() error {
 	defer c.net.mu.Unlock()
 	if c.closed {
 		return failed("close", c.local, c.remote, net.ErrClosed)
+	}
+	if !c.ended && c.in.readable(c.net) && c.net.unlucky() {
+		c.out.abort(c.net) // RFC 2525, section 2.17
 	}
 	c.end()
 	c.closed = true

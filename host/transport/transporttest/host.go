@@ -143,8 +143,8 @@ func (n *Net) join(from, to *Host, port, asked string) (net.Conn, error) {
 	}
 	local := address(net.JoinHostPort(from.name, from.freePort()))
 	there, back := newPipe(way{from.name, to.name}), newPipe(way{to.name, from.name})
-	near := &conn{net: n, in: back, out: there, local: local, remote: l.address}
-	far := &conn{net: n, in: there, out: back, local: l.address, remote: local}
+	near := &conn{net: n, in: back, out: there, local: local, remote: l.address, unaware: n.unlucky()}
+	far := &conn{net: n, in: there, out: back, local: l.address, remote: local, unaware: n.unlucky()}
 	n.conns = append(n.conns, near, far)
 	l.waiting = append(l.waiting, far)
 	l.changed.Notify()

@@ -46,7 +46,15 @@ func New(seed uint64) *Net {
 
 // Simulate makes the network use the main process of Tenet's deterministic
 // simulator instead of the Go runtime. It is called before any other method.
+//
+// Connections then also end in these ways, at random:
+//   - Closing with unread data discards written data, and resets the connection.
+//   - Writes to an end that is closed succeed until the close has arrived.
+//   - [Net.Reset] leaves a connection half-open: one end notices when it writes.
 func (n *Net) Simulate(main *sched.Scheduler) { n.rt = main }
+
+// unlucky decides whether one of the cases that Simulate lists happens.
+func (n *Net) unlucky() bool { return n.rt != nil && n.random.IntN(2) == 0 }
 
 // Host returns the host of that name, which is made at the first call.
 func (n *Net) Host(name string) *Host {
@@ -161,8 +169,12 @@ func (n *Net) link(w way) *link {
 func (n *Net) Reset(a, b string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	halfOpen := a != b && n.unlucky()
 	for _, c := range n.conns {
-		if c.between(a, b) {
+		switch {
+		case halfOpen && c.out.way == way{a, b}:
+			c.vanish()
+		case !halfOpen && c.between(a, b):
 			c.out.reset()
 			c.in.reset()
 		}
@@ -182,10 +194,7 @@ func (n *Net) Crash(name string) {
 	h.down = true
 	for _, c := range n.conns {
 		if c.out.from == name {
-			c.crashed = true
-			c.in.lost, c.out.lost = true, true
-			c.in.changed.Notify()
-			c.out.changed.Notify()
+			c.vanish()
 		}
 	}
 	for _, port := range slices.Sorted(maps.Keys(h.listeners)) {

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"io/fs"
 	"net"
+	"path"
 	"syscall"
 	"time"
 
@@ -31,19 +32,21 @@ type folder struct {
 func (f folder) Scheduler() *sched.Scheduler { return f.p.Scheduler }
 
 func (f folder) Create(name string) (disk.File, error) {
+	f.p.awaitCache()
 	if m := f.p.Machine; m != nil && m.noFiles {
 		return nil, f.p.fromDisk(&fs.PathError{Op: "create", Path: name, Err: syscall.ENOSPC})
 	}
-	return f.file(f.Folder.Create(name))
+	return f.file(f.Folder.Create, name)
 }
 
-func (f folder) Open(name string) (disk.File, error) { return f.file(f.Folder.Open(name)) }
+func (f folder) Open(name string) (disk.File, error) { return f.file(f.Folder.Open, name) }
 
-func (f folder) file(opened disk.File, err error) (disk.File, error) {
+func (f folder) file(open func(string) (disk.File, error), name string) (disk.File, error) {
+	opened, err := open(name)
 	if err != nil {
 		return nil, err
 	}
-	return file{opened, f.p}, nil
+	return file{opened, f.p, path.Ext(name) == ".writing"}, nil
 }
 
 func (f folder) Sub(name string) (disk.Folder, error) {
@@ -56,25 +59,30 @@ func (f folder) Sub(name string) (disk.Folder, error) {
 
 func (f folder) Rename(from, to string) error {
 	f.p.Reach(markRenamed)
+	f.p.awaitCache()
 	return f.Folder.Rename(from, to)
 }
 
 func (f folder) Remove(name string) error {
 	f.p.Reach(markRemoved)
+	f.p.awaitCache()
 	return f.Folder.Remove(name)
 }
 
-func (f folder) Sync() error {
-	f.p.awaitDisk()
-	return f.p.fromDisk(f.Folder.Sync())
-}
+func (f folder) Sync() error { return f.p.sync(f.Folder.(syncer)) }
 
 type file struct {
 	disk.File
 	p *Process
+	// Writes to a new blob never wait, because an application may write its snapshot
+	// under a mutex that the scheduler does not know.
+	newBlob bool
 }
 
 func (f file) WriteAt(b []byte, offset int64) (int, error) {
+	if !f.newBlob {
+		f.p.awaitCache()
+	}
 	f.p.world.sim.Record(b)
 	if m := f.p.Machine; m != nil && offset > 0 && len(b) > 512 && b[0] != 0 {
 		m.LastWrite = offset
@@ -83,9 +91,34 @@ func (f file) WriteAt(b []byte, offset int64) (int, error) {
 	return n, f.p.fromDisk(err)
 }
 
-func (f file) Sync() error {
-	f.p.awaitDisk()
-	return f.p.fromDisk(f.File.Sync())
+func (f file) Sync() error { return f.p.sync(f.File.(syncer)) }
+
+// syncer is a file or a directory of package disktest.
+type syncer interface{ SyncDuring(wait func()) error }
+
+// sync takes time. Then it makes durable what was written before the call.
+func (p *Process) sync(s syncer) error {
+	return p.fromDisk(s.SyncDuring(func() {
+		p.Reach(markSyncing)
+		if m := p.Machine; m != nil {
+			m.Usage.Syncs++
+			p.awaitDisk()
+		}
+	}))
+}
+
+// awaitCache precedes a change in the page cache. Other goroutines may run and
+// faults may hit meanwhile. Some changes wait for a disk that is slow or stalled.
+func (p *Process) awaitCache() {
+	m := p.Machine
+	if m == nil {
+		return
+	}
+	if congested := m.slowness > 0 || p.world.Elapsed() < m.stalled; congested && p.Rand().IntN(4) == 0 {
+		p.awaitDisk()
+		return
+	}
+	p.Yield()
 }
 
 // fromDisk counts the errors that faults cause.
@@ -96,14 +129,10 @@ func (p *Process) fromDisk(err error) error {
 	return err
 }
 
-// awaitDisk takes the time of a sync.
+// awaitDisk takes the time of one access to the machine's disk.
 func (p *Process) awaitDisk() {
-	p.Reach(markSyncing)
 	w, m := p.world, p.Machine
-	if m == nil {
-		return
-	}
-	if m.Usage.Syncs++; m.slowness > 0 {
+	if m.slowness > 0 {
 		m.effects.syncs++
 	}
 	for p.Sleep(p.Jitter(w.syncTime + m.slowness)); w.Elapsed() < m.stalled; {
