@@ -182,7 +182,7 @@ func (s *Simulation[A]) system() *sim.System {
 	if s.State != nil {
 		app.State = func(a rsm.StateMachine) string { return s.State(a.(A)) }
 	}
-	return ledger.System("application", app)
+	return ledger.SystemOf("application", app)
 }
 
 // shownEvents is how many of the last events a failure shows without -v.

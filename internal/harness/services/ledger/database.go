@@ -71,6 +71,18 @@ func readDatabase(dir disk.Folder) (c content, err error) {
 	return c, err
 }
 
+// deleteDatabase deletes the database of a node that is down, if it has one.
+func deleteDatabase(parent disk.Folder, group int) error {
+	dir, err := parent.Sub(databaseDir(group))
+	if err != nil {
+		return err
+	}
+	if err := dir.Remove(databaseFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return dir.Sync()
+}
+
 // openDatabase copies the content into a new file, because the old one may show
 // data that a failed sync has dropped.
 func openDatabase(parent disk.Folder, group int) (*database, error) {

@@ -3,8 +3,9 @@ package ledger
 import (
 	"context"
 	"errors"
+	"time"
 
-	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -15,14 +16,16 @@ const (
 	noGaps = "leadership events have no gaps"
 )
 
+var leadSetting = service.Choice("lead", "off off on")
+
 var markTerm = sched.NewMark("application: a leader's function starts")
 
 // term is one call of the function that is passed to Lead.
 type term struct {
 	// Indexes are comparable only between two restores.
-	restores int32
+	restores int
 	index    uint64
-	node     *cluster.Node
+	client   *service.Client
 	running  bool
 }
 
@@ -42,84 +45,129 @@ func (l *ledger) checkTerm(e entry) {
 }
 
 // lead starts a node's calls of Lead and Leadership.
-func (r *run) lead(n *cluster.Node) {
-	for group := 0; r.w.Bool("lead") && group < len(n.Groups); group++ {
-		l, g, last := r.ledgers[group], n.Groups[group], &term{}
-		n.Go(func() { r.watchLeadership(n, g) })
-		n.Go(func() {
-			_ = g.Lead(context.Background(), func(ctx context.Context, t *replicated.Term) error { // checkLead fails if it ends early
-				if last.running {
-					r.w.Failf(contract, "%s runs the function of Lead twice at once", n.Name)
-				}
-				own := &term{l.restores, t.Index(), n, true}
-				defer func() { own.running = false }()
-				if last = own; l.terms.latest == nil || l.terms.latest.restores != own.restores || l.terms.latest.index < own.index {
-					l.terms.latest = own
-				}
-				n.Reach(markTerm)
-				r.doInTerm(ctx, group, own, t)
-				<-sched.Wait(n.Scheduler, ctx.Done())
-				n.Sleep(n.Jitter(r.w.Duration("election-timeout"))) // a function may be slow to return
-				return nil
+func (w *full) lead(c *service.Client) {
+	if c.ID == 0 || !w.Bool("lead") {
+		return
+	}
+	for group, g := range nodeOf(c).groups {
+		c.Go(func() { w.watchLeadership(c, g) })
+		c.Go(func() {
+			last := &term{}
+			c.Block(func() {
+				_ = g.Lead(context.Background(), func(ctx context.Context, t *replicated.Term) error { // checkLead fails if it ends early
+					inThread(c, func() {
+						if last.running {
+							w.Failf(api, "%s runs the function of Lead twice at once", c.Name)
+						}
+						last = &term{w.ledgers[group].restores, t.Index(), c, true}
+						w.runTerm(ctx, group, last, t)
+					})
+					return nil
+				})
 			})
 		})
 	}
 }
 
-// doInTerm sends bursts of commands, so that a deposed leader's log can be longer
-// than that of its successor. The calls do not end with the term's context.
-func (r *run) doInTerm(ctx context.Context, group int, own *term, t *replicated.Term) {
-	n, election := own.node, r.w.Duration("election-timeout")
-	do := func(ctx context.Context, command string) (string, error) {
-		r.ledgers[group].terms.of[r.commands] = own
-		return t.Do(ctx, command)
+// inThread runs workload code that waits, from a callback of the service. It has a
+// goroutine of its own, which may end with the process.
+func inThread(c *service.Client, f func()) {
+	done := make(chan struct{})
+	c.Go(func() {
+		f()
+		close(done)
+	})
+	select {
+	case <-sched.Case(c.Scheduler, done):
+	case <-sched.Wait(c.Scheduler, c.Ended):
 	}
-	for n.Sleep(n.Jitter(election)); ctx.Err() == nil && !r.w.Healing(); n.Sleep(n.Jitter(election)) {
-		for range 1 << n.Rand().IntN(6) {
-			n.Go(func() {
-				ctx, cancel := n.WithTimeout(context.Background(), n.Jitter(5*election))
-				defer cancel()
-				if err := r.send(ctx, n.Process, group, 0, do); errors.Is(err, context.Canceled) && ctx.Err() == nil {
-					r.w.Failf(contract, "Term.Do reports a cancellation, expected ErrNotLeader: %v", err)
-				}
-			})
+}
+
+// runTerm sends bursts of commands, so that a deposed leader's log can be longer
+// than that of its successor. The calls do not end with the term's context.
+func (w *full) runTerm(ctx context.Context, group int, own *term, t *replicated.Term) {
+	c, l := own.client, w.ledgers[group]
+	if l.terms.latest == nil || l.terms.latest.restores != own.restores || l.terms.latest.index < own.index {
+		l.terms.latest = own
+	}
+	if now := leadership(c, nodeOf(c).groups[group]); now.Term < t.Number() {
+		w.Failf(api, "%s runs the function of Lead for term %d, but knows only %+v", c.Name, t.Number(), now)
+	}
+	c.Scheduler.Reach(markTerm)
+	for c.Linger(ctx, w.Election()); ctx.Err() == nil; c.Linger(ctx, w.Election()*(1+w.Elapsed()/(30*time.Second))) {
+		for left := 1 << c.Rand().IntN(6); left > 0 && !w.Calm(); left-- {
+			c.Go(func() { w.doInTerm(group, own, t) })
 		}
 	}
+	c.Sleep(c.Jitter(w.Election())) // a function may be slow to return
+	own.running = false
+}
+
+func (w *full) doInTerm(group int, own *term, t *replicated.Term) {
+	c, cmd := own.client, w.newCommand(group, 0)
+	ctx, cancel := c.WithTimeout(context.Background(), c.Jitter(5*w.Election()))
+	defer cancel()
+	w.ledgers[group].terms.of[cmd.ID] = own
+	version := w.drawVersion(cmd)
+	err := w.sendBy(c, cmd, func(text string) (string, error) {
+		if version > 0 {
+			return t.DoVersion(ctx, version, text)
+		}
+		return t.Do(ctx, text)
+	})
+	w.chase(group, err)
+	if errors.Is(err, context.Canceled) && ctx.Err() == nil {
+		w.Failf(api, "Term.Do reports a cancellation, expected ErrNotLeader: %v", err)
+	}
+}
+
+func leadership(c *service.Client, g *replicated.Node) (now replicated.Leadership) {
+	c.Block(func() { now.Leader, now.Term = g.Leader() })
+	return now
 }
 
 // watchLeadership is a slow consumer. Whatever Leader returns while it is busy
 // must still come as an event.
-func (r *run) watchLeadership(n *cluster.Node, g *replicated.Node) {
+func (w *full) watchLeadership(c *service.Client, g *replicated.Node) {
 	var owed []replicated.Leadership
-	for event, err := range g.Leadership(context.Background()) {
+	consume := func(event replicated.Leadership) {
 		switch {
-		case err != nil:
-			return
 		case len(owed) > 0 && owed[0] == event:
 			owed = owed[1:]
 		case len(owed) > 0 && owed[0].Term < event.Term:
-			r.w.Failf(noGaps, "%s has known %+v, but its next event is %+v", n.Name, owed[0], event)
+			w.Failf(noGaps, "%s has known %+v, but its next event is %+v", c.Name, owed[0], event)
 		}
-		for left := n.Rand().IntN(16); left > 0 && !r.w.Healing(); left-- {
-			var now replicated.Leadership
-			n.Sleep(r.w.Duration("election-timeout") / 4)
-			if now.Leader, now.Term = g.Leader(); len(owed) == 0 && now != event || len(owed) > 0 && now != owed[len(owed)-1] {
+		for left := c.Rand().IntN(16); left > 0 && !w.Calm() && c.Stopping.Err() == nil; left-- {
+			c.Sleep(w.Election() / 4)
+			if now := leadership(c, g); len(owed) == 0 && now != event || len(owed) > 0 && now != owed[len(owed)-1] {
 				owed = append(owed, now)
 			}
 		}
 	}
+	c.Block(func() {
+		for event, err := range g.Leadership(context.Background()) {
+			if err == nil {
+				inThread(c, func() { consume(event) })
+			}
+		}
+	})
 }
 
 // checkLead demands that each group's leader runs its function.
-func (r *run) checkLead() {
-	for group := 0; r.w.Bool("lead") && group < len(r.ledgers); group++ {
-		r.w.Await("the leader runs the function of Lead", func() bool {
-			t := r.ledgers[group].terms.latest
-			if t == nil || !t.running || t.node.Killed() {
-				return false
+func (w *full) checkLead() {
+	for group := 0; w.Bool("lead") && group < len(w.ledgers); group++ {
+		w.Eventually(func() error {
+			idle := errors.New("the leader does not run the function of Lead")
+			t := w.ledgers[group].terms.latest
+			if t == nil || !t.running || t.client.Killed() {
+				return idle
 			}
-			leader, _ := t.node.Groups[group].Leader()
-			return leader == t.node.Machine.ID
+			return w.In(t.client, w.Election(), func(_ context.Context, c *service.Client) error {
+				if leadership(c, nodeOf(c).groups[group]).Leader != c.ID {
+					return idle
+				}
+				return nil
+			})
 		})
 	}
 }

@@ -6,28 +6,28 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // The properties that a ledger checks.
 const (
-	linearizable  = "linearizability"
+	linearizable  = service.Linearizability
 	exactlyOnce   = "exactly once"
-	notApplied    = "\"not applied\" is true"
+	notApplied    = service.NotAppliedIsTrue
 	equalReplicas = "replicas are equal"
 	deterministic = "Apply is deterministic"
 	canonical     = "equal states have equal snapshots"
 	complete      = "snapshots are complete"
 	invariant     = "the application's invariant"
-	contract      = "the contract of the API"
+	api           = service.APIContract
 )
 
 // ledger is the one order of the commands of a group. The first replica to apply
 // a command adds it, and all others are compared with that. This order is also the
 // witness of linearizability, so checking takes linear time.
 type ledger struct {
-	w   *sim.World
+	w   *service.Run
 	app *App
 	// reference applies each command once, and is never restored.
 	reference rsm.StateMachine
@@ -41,9 +41,11 @@ type ledger struct {
 	floor int
 	// restores counts how often the cluster has started from a backup.
 	// Commands up to the ID inherited may be applied before Renumber.
-	restores  int32
+	restores  int
 	inherited int
-	terms     terms
+	// origins has the value of restores when each header.Origin was first seen.
+	origins map[uint32]int
+	terms   terms
 }
 
 type entry struct {
@@ -54,9 +56,9 @@ type entry struct {
 	at              time.Duration // when it was first applied
 }
 
-func newLedger(w *sim.World, app *App) *ledger {
+func newLedger(w *service.Run, app *App) *ledger {
 	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}, versioned: map[int]bool{}}
-	l.terms.of = map[int]*term{}
+	l.origins, l.terms.of = map[uint32]int{0: 0}, map[int]*term{}
 	l.entries = []entry{{state: app.hash(l.reference)}}
 	return l
 }
@@ -79,7 +81,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 	l.checkTerm(e)
 	e.result = Apply(l.reference, e.index, e.command)
 	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
-	l.entries, l.positions[e.id] = append(l.entries, e), position
+	l.entries, l.positions[e.id] = append(l.entries, e), len(l.entries)
 	if l.app.Invariant != nil {
 		if err := l.app.Invariant(l.reference); err != nil {
 			l.w.Failf(invariant, "after %v: %v", e, err)
@@ -106,20 +108,21 @@ func (l *ledger) replay(position int) (app rsm.StateMachine, agrees bool) {
 const replays = 20
 
 // diagnose reports why a replica differs from the reference after the same commands.
-func (l *ledger) diagnose(r *replica, difference string) {
-	reproducible, stable, first := true, true, l.app.hash(r.app)
+func (l *ledger) diagnose(r state, difference string) {
+	app, _ := l.replay(r.position())
+	reproducible, stable, first := true, true, l.app.hash(app)
 	for range replays {
-		_, agrees := l.replay(r.position)
-		reproducible, stable = reproducible && agrees, stable && l.app.hash(r.app) == first
+		_, agrees := l.replay(r.position())
+		reproducible, stable = reproducible && agrees, stable && l.app.hash(app) == first
 	}
 	switch {
 	case !stable:
 		l.w.Failf(canonical, "two snapshots of the same state have different bytes, so replicas cannot be compared: "+
 			"write maps in the order of their keys, or set State")
-	case reproducible && r.restoredAt >= 0:
+	case reproducible && r.RestoredAt >= 0:
 		l.w.Failf(complete, "%s. It was restored from a snapshot taken after %d commands, and instances that never were agree with each other. "+
 			"So Snapshot leaves out a part of the state or returns a view that later commands change, or Restore does not replace the whole state",
-			difference, r.restoredAt)
+			difference, r.RestoredAt)
 	default:
 		l.w.Failf(deterministic, "%s, although both have applied the same commands. So Apply depends on something else, "+
 			"such as a clock, a random number, the order of a map or a global variable", difference)

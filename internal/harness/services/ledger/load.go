@@ -15,9 +15,9 @@ const degrades = "overload degrades gently"
 
 // load ends a run with the load of the setting "load", and reports whether there was
 // one. It comes after all faults, since the promises about load hold only then.
-func (r *run) load() bool {
+func (r *planned) load() bool {
 	w, kind, ids := r.w, r.w.Setting("load"), r.cluster.Replicas()
-	if _, err := replicated.LogNamed(w.Setting("log")); err != nil || kind == "none" {
+	if !w.Consensus() || kind == "none" {
 		return false
 	}
 	w.Rand().Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
@@ -54,7 +54,7 @@ func (r *run) load() bool {
 
 // overload makes Apply the bottleneck, and offers its capacity and ten times that.
 // The first seconds do not count: the initial window may exceed the deadline.
-func (r *run) overload(caller *cluster.Node, ids []machine.NodeID) {
+func (r *planned) overload(caller *cluster.Node, ids []machine.NodeID) {
 	cost := 20*time.Millisecond + r.w.Jitter(30*time.Millisecond)
 	for _, id := range ids {
 		r.healthOf(id).cost = cost
@@ -66,13 +66,13 @@ func (r *run) overload(caller *cluster.Node, ids []machine.NodeID) {
 }
 
 // slowFollower lets one replica fall behind, and then tries to make it the leader.
-func (r *run) slowFollower(caller, slow *cluster.Node) {
+func (r *planned) slowFollower(caller, slow *cluster.Node) {
 	w, id, election := r.w, slow.Machine.ID, r.w.Duration("election-timeout")
 	r.healthOf(id).cost = 100*time.Millisecond + w.Jitter(200*time.Millisecond)
 	r.offer(caller, 20*time.Millisecond, 3*time.Second)
 	w.Sleep(5 * election)
 	_ = r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
-		entries, next := r.ledgers[0].entries, replicaOf(n.Apps[0]).position+1
+		entries, next := r.ledgers[0].entries, int(replicaAt(n).Position)+1
 		// With scaled limits it refuses entries, so those that it has may be new to it.
 		late := next < len(entries)-1 && w.Elapsed()-entries[next].at > 5*election && w.Int("limits-divisor") == 1
 		if s, _ := n.Groups[0].Status(); late && !s.Slow {
@@ -84,20 +84,24 @@ func (r *run) slowFollower(caller, slow *cluster.Node) {
 }
 
 // command sends one command, from the main process.
-func (r *run) command(n *cluster.Node, padding int, timeout time.Duration) error {
-	return r.w.Call(n.Process, timeout, func(ctx context.Context) error { return r.send(ctx, n.Process, 0, padding, n.Groups[0].Do) })
+func (r *planned) command(n *cluster.Node, padding int, timeout time.Duration) error {
+	return r.w.Call(n.Process, timeout, func(ctx context.Context) error { return r.sendAt(ctx, n, padding) })
+}
+
+func (r *planned) sendAt(ctx context.Context, n *cluster.Node, padding int) error {
+	return r.send(ctx, n.Client(n.Local), r.newCommand(0, padding))
 }
 
 // offer begins a call after each gap for d, with a deadline of 1 s. It returns how
 // many have succeeded in the last 2 s of that time.
-func (r *run) offer(n *cluster.Node, gap, d time.Duration) (succeeded int) {
+func (r *planned) offer(n *cluster.Node, gap, d time.Duration) (succeeded int) {
 	_ = r.w.Call(n.Process, time.Minute, func(context.Context) error { // no fault can kill it
 		var calls sched.WaitGroup
 		for begun := n.Now(); n.Since(begun) < d; {
 			calls.Go(n.Scheduler, func() {
 				ctx, cancel := n.WithTimeout(context.Background(), time.Second)
 				defer cancel()
-				if r.send(ctx, n.Process, 0, 0, n.Groups[0].Do) == nil && n.Since(begun) >= d-2*time.Second && n.Since(begun) < d {
+				if r.sendAt(ctx, n, 0) == nil && n.Since(begun) >= d-2*time.Second && n.Since(begun) < d {
 					succeeded++
 				}
 			})
@@ -111,9 +115,9 @@ func (r *run) offer(n *cluster.Node, gap, d time.Duration) (succeeded int) {
 
 // checkSnapshotsGoOn demands a new snapshot at each replica, where few commands
 // call for one.
-func (r *run) checkSnapshotsGoOn() {
+func (r *planned) checkSnapshotsGoOn() {
 	w := r.w
-	if _, err := replicated.LogNamed(w.Setting("log")); err != nil || w.Int("snapshot-bytes") > 256 {
+	if !w.Consensus() || w.Int("snapshot-bytes") > 256 {
 		return
 	}
 	entries := r.ledgers[0].entries
@@ -126,7 +130,7 @@ func (r *run) checkSnapshotsGoOn() {
 					return err
 				}
 				// The log must grow by the size of the last snapshot.
-				_ = r.send(ctx, n.Process, 0, min(int(s.SnapshotBytes), w.Scale(replicated.MaxCommand)), n.Groups[0].Do)
+				_ = r.sendAt(ctx, n, min(int(s.SnapshotBytes), w.Scale(replicated.MaxCommand)))
 				return fmt.Errorf("%s has applied the log up to %d, and takes no snapshot after that of %d", n.Name, s.Applied, s.Snapshot)
 			})
 		})

@@ -2,16 +2,19 @@ package ledger
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
-	"strconv"
-	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -20,23 +23,42 @@ var (
 	markRestore  = sched.NewMark("application: a snapshot replaces a running state")
 )
 
-// replica wraps the application at one node, and compares it with the ledger.
+// Replica is the state machine of a node. Its snapshots must be closed.
+type Replica interface {
+	rsm.StateMachine
+	replicated.Querier
+}
+
+// NewReplica returns the state machine of a node that the workload of New calls.
+func NewReplica(p *service.Process) Replica { return newReplica(p, &checksums, 0, &health{}) }
+
+// replica wraps the application at one node, and reports what it does.
 type replica struct {
-	l       *ledger
-	p       *sim.Process
+	p       *service.Process
+	kind    *App
 	app     rsm.StateMachine
+	group   int
 	version uint64
 	*health
 
-	// position counts the commands that were applied, and renumbered is the
-	// ledger's restores at the last Renumber. Both are part of a snapshot.
-	position   int
-	renumbered int32
-	restoredAt int // the position of the last Restore, or -1
-	views      int // snapshots that are not closed
+	header
+	restoredAt int          // the position of the last Restore, or -1
+	views      atomic.Int32 // snapshots that are not closed
 }
 
-// health is the state of the faults that hit Apply on one machine.
+// header is what a replica adds to the state of the application.
+type header struct {
+	// Position counts the commands that were applied, and Kept the bytes that they
+	// have added to the state.
+	Position, Kept int64
+	// Run is that of the first command, and Origin a hash of that of the last Renumber.
+	Run, Origin   uint32
+	Miscalculated bool
+}
+
+func (h header) position() int { return int(h.Position) }
+
+// health is the state of the planned faults that hit Apply on one machine.
 type health struct {
 	// Apply takes cost, and up to slowness more.
 	cost, slowness time.Duration
@@ -45,80 +67,101 @@ type health struct {
 	// that did. victim is the process of the last one.
 	panics   bool
 	panicked []uint64
-	victim   *sim.Process
+	victim   *sched.Scheduler
 	// fails makes the next ApplyBatch return an error.
 	fails bool
-	// wrong adds wrongSuffix to all results.
-	wrong    bool
-	upgraded bool
+	// wrong adds wrongSuffix to all results. miscalculates adds it to the next one,
+	// and marks the state.
+	wrong, miscalculates bool
+	// outdated starts the node with version 0 of the application.
+	outdated bool
 }
 
-// wrap puts a command's ID and padding before it. Its result gets the same padding.
-func wrap(id, padding int, command string) string {
-	return strconv.Itoa(id) + " " + strings.Repeat(" ", padding) + "|" + command
+func newReplica(p *service.Process, kind *App, group int, h *health) *replica {
+	r := &replica{p: p, kind: kind, app: kind.New(), group: group, version: 1, health: h, restoredAt: -1}
+	if h.outdated {
+		r.version = 0
+	}
+	return r
+}
+
+func (r *replica) failf(property, format string, args ...any) {
+	r.p.Report(violation{property, fmt.Sprintf(format, args...)})
+}
+
+// dawdle takes up to most in the simulator. Under testing/synctest, time would stand
+// still while another goroutine waits for a lock of the caller.
+func (r *replica) dawdle(most time.Duration) {
+	if r.p.Scheduler != nil {
+		r.p.Sleep(r.p.Jitter(most))
+	}
+}
+
+// state describes the replica, with a hash of the application's state if whole is set.
+func (r *replica) state(whole bool) state {
+	s := state{Group: r.group, Head: r.header, RestoredAt: r.restoredAt, Whole: whole}
+	if whole {
+		s.Hash = r.kind.hash(r.app)
+	}
+	return s
+}
+
+func (r *replica) Apply(index uint64, encoded string) string {
+	r.p.Compute()
+	if r.applied++; r.cost+r.slowness > 0 {
+		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
+	}
+	if r.panics {
+		r.panics, r.panicked, r.victim = false, append(r.panicked, index), r.p.Scheduler
+		panic("an injected fault")
+	}
+	if isTyped(encoded) {
+		return applyTyped(encoded, func(inner string) string { return r.apply(index, inner) })
+	}
+	return r.apply(index, encoded)
 }
 
 // compareEvery is after how many commands a replica's whole state is compared.
 const compareEvery = 16
 
-func (r *replica) Apply(index uint64, wrapped string) string {
-	if r.applied++; r.cost+r.slowness > 0 {
-		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
-	}
-	if r.panics {
-		r.panics, r.panicked, r.victim = false, append(r.panicked, index), r.p
-		panic("an injected fault")
-	}
-	head, command, _ := strings.Cut(wrapped, "|")
-	digits, padding, _ := strings.Cut(head, " ")
-	id, err := strconv.Atoi(digits)
-	if err != nil {
-		r.l.w.Failf(equalReplicas, "%s applies %.60q, which no client has sent", r.p.Name, wrapped)
+func (r *replica) apply(index uint64, encoded string) string {
+	c, err := decodeCommand(encoded)
+	if r.Run = cmp.Or(r.Run, c.Run); err != nil || c.Run != r.Run {
+		r.failf(equalReplicas, "applies %.60q, which no client of its cluster has sent", encoded)
 		return ""
 	}
-	if id > r.l.inherited {
-		r.checkRenumbered()
+	if r.Position++; c.Keep {
+		r.Kept += int64(c.Padding)
 	}
-	r.checkVersion(id)
-	r.position++
-	want := r.l.entryAt(r.position, entry{index: index, id: id, command: command}, r.p.Name)
-	result := Apply(r.app, index, command)
-	if result != want.result {
-		r.l.diagnose(r, fmt.Sprintf("%v returns %.60q at %s, but %.60q at another instance", want, result, r.p.Name, want.result))
-	} else if r.position%compareEvery == 0 {
-		r.compare()
-	}
-	if r.wrong {
+	result := Apply(r.app, index, c.Text)
+	r.p.Report(applied{r.state(r.Position%compareEvery == 0), index, r.version, c, result})
+	if r.wrong || r.miscalculates {
 		result += wrongSuffix
 	}
-	return padding + result
-}
-
-// wrongSuffix marks the results of a node that has diverged. Clients ignore it.
-const wrongSuffix = "\x00diverged"
-
-func (r *replica) compare() {
-	if r.l.app.hash(r.app) != r.l.entries[r.position].state {
-		r.l.diagnose(r, fmt.Sprintf("after %d commands, %s has another state than another instance", r.position, r.p.Name))
+	if r.miscalculates {
+		r.miscalculates, r.Miscalculated = false, true
 	}
+	return c.response(result)
 }
 
-// Query returns the position.
-func (r *replica) Query(string) string {
-	r.checkRenumbered()
-	return strconv.Itoa(r.position)
+// wholeState is the query whose response has a hash of the state.
+const wholeState = "whole state"
+
+// Query returns the state as JSON.
+func (r *replica) Query(query string) string { return r.respond(r.state(query == wholeState)) }
+
+func (r *replica) respond(s state) string {
+	s.Views = int(r.views.Load())
+	text, _ := json.Marshal(s) // it has only numbers
+	return string(text)
 }
 
-func (r *replica) Renumber(string, time.Time) { r.renumbered = r.l.restores }
+func (r *replica) Renumber(origin string, _ time.Time) { r.Origin = crc32.ChecksumIEEE([]byte(origin)) }
+func (r *replica) ApplicationVersion() uint64          { return r.version }
+func (r *replica) Digest() io.WriterTo                 { return r.Snapshot() }
 
-func (r *replica) checkRenumbered() {
-	if r.renumbered != r.l.restores {
-		r.l.w.Failf(contract, "%s of a restored cluster serves a call before Renumber", r.p.Name)
-	}
-}
-
-// view is a snapshot. It yields before it is written, so that commands are applied
-// in between.
+// view is a snapshot: the header, the bytes that were kept, and the application's
+// own. It yields before it is written, so that commands are applied in between.
 type view struct {
 	r      *replica
 	head   header
@@ -126,53 +169,41 @@ type view struct {
 	closed bool
 }
 
-type header struct {
-	Position   int64
-	Renumbered int32
-}
-
 func (r *replica) Snapshot() io.WriterTo {
 	r.p.Reach(markSnapshot)
-	r.views++
-	return &view{r: r, head: header{int64(r.position), r.renumbered}, app: r.app.Snapshot()}
+	r.views.Add(1)
+	return &view{r: r, head: r.header, app: r.app.Snapshot()}
 }
 
-// encode returns a snapshot at once.
-func (r *replica) encode() string {
-	v := view{r: r, head: header{int64(r.position), r.renumbered}, app: r.app.Snapshot()}
-	defer func() { _ = release(v.app) }() // the content is complete
-	return v.encode().String()
+// ballast returns the bytes that were kept. Their period is no power of two.
+func ballast(size int64) []byte {
+	const pattern = "0123456789a"
+	return bytes.Repeat([]byte(pattern), int(size)/len(pattern)+1)[:size]
 }
 
 func (v *view) WriteTo(w io.Writer) (int64, error) {
-	v.r.p.Sleep(v.r.p.Jitter(v.r.l.w.Duration("think") / 4))
+	v.r.dawdle(v.r.p.Settings.Duration("think") / 4)
 	// The application may hold a lock while it writes, so it must not wait for w.
-	return v.encode().WriteTo(w)
+	return v.encode(ballast(v.head.Kept)).WriteTo(w)
 }
 
-func (v *view) encode() *bytes.Buffer {
+func (v *view) encode(kept []byte) *bytes.Buffer {
 	var b bytes.Buffer
 	_ = binary.Write(&b, binary.BigEndian, v.head) // a header has a fixed size
+	b.Write(kept)
 	if _, err := v.app.WriteTo(&b); err != nil {
-		v.r.l.w.Failf(complete, "a snapshot cannot be written to memory: %v", err)
+		v.r.failf(complete, "has a snapshot that cannot be written to memory: %v", err)
 	}
 	return &b
 }
 
 func (v *view) Close() error {
 	if v.closed {
-		v.r.l.w.Failf(contract, "%s closes a snapshot twice", v.r.p.Name)
+		v.r.failf(api, "closes a snapshot twice")
 	}
 	v.closed = true
-	v.r.views--
+	v.r.views.Add(-1)
 	return release(v.app)
-}
-
-func release(snapshot io.WriterTo) error {
-	if c, ok := snapshot.(io.Closer); ok {
-		return c.Close()
-	}
-	return nil
 }
 
 // watched remembers whether a reader has failed.
@@ -188,7 +219,7 @@ func (w *watched) Read(b []byte) (int, error) {
 }
 
 func (r *replica) Restore(snapshot io.Reader) error {
-	if r.position > 0 {
+	if r.Position > 0 {
 		r.p.Reach(markRestore)
 	}
 	in := &watched{Reader: snapshot}
@@ -196,21 +227,25 @@ func (r *replica) Restore(snapshot io.Reader) error {
 	if err := binary.Read(in, binary.BigEndian, &head); err != nil {
 		return err
 	}
+	kept, _ := io.ReadAll(io.LimitReader(in, head.Kept)) // in remembers an error
 	err := r.app.Restore(in)
 	if _, rest := io.Copy(io.Discard, in); in.failed { // the file is corrupt
 		return errors.Join(err, rest, errors.New("the snapshot cannot be read"))
 	}
-	switch {
-	case err != nil:
-		r.l.w.Failf(complete, "Restore fails on what Snapshot has written: %v", err)
-	case head.Position < 0 || head.Position >= int64(len(r.l.entries)):
-		r.l.w.Failf(equalReplicas, "%s restores a snapshot of %d commands, but only %d were applied", r.p.Name, head.Position, len(r.l.entries)-1)
-	default:
-		r.position, r.renumbered, r.restoredAt = int(head.Position), head.Renumbered, int(head.Position)
-		r.compare()
-		if r.l.app.Invariant != nil && r.l.app.Invariant(r.app) != nil {
-			r.l.diagnose(r, fmt.Sprintf("at %s, the invariant fails with %q, but it holds at another instance", r.p.Name, r.l.app.Invariant(r.app)))
+	if err != nil {
+		r.failf(complete, "reports that Restore fails on what Snapshot has written: %v", err)
+		return err
+	}
+	if int64(len(kept)) != head.Kept || !bytes.Equal(kept, ballast(head.Kept)) {
+		r.failf(equalReplicas, "restores other bytes than the %d that a snapshot has written", head.Kept)
+	}
+	r.header, r.restoredAt = head, head.position()
+	event := restored{State: r.state(true)}
+	if r.kind.Invariant != nil {
+		if err := r.kind.Invariant(r.app); err != nil {
+			event.Broken = fmt.Sprintf("the invariant fails with %q", err)
 		}
 	}
-	return err
+	r.p.Report(event)
+	return nil
 }

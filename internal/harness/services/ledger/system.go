@@ -1,302 +1,130 @@
-// Package ledger simulates any state machine on package replicated, for Tenet's
-// own tests. It checks linearizability, exactly-once execution, that "not
-// applied" is true, that replicas are equal, and the application's determinism,
-// snapshots and invariant.
 package ledger
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"hash/fnv"
-	"io"
-	"math/rand/v2"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
-	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated"
-	"github.com/tenet-go/tenet/rsm"
 )
 
-// App is an application with its workload. See replicatedtest.Simulation.
-type App struct {
-	New       func() rsm.StateMachine
-	Command   func(*rand.Rand) string
-	Invariant func(rsm.StateMachine) error
-	State     func(rsm.StateMachine) string
+// The descriptions in the simulator.
+var (
+	System           = variant{app: &checksums}.described(Description)
+	PersistentSystem = variant{app: &checksums, onDisk: true}.described(PersistentDescription)
+)
+
+// SystemOf returns the system that runs a user's application. It has only the faults
+// of its plans, which can be shrunk.
+func SystemOf(name string, app App) *sim.System {
+	s := variant{app: &app}.system(name)
+	s.Settings = slices.DeleteFunc(s.Settings, func(s sim.Setting) bool { return s.Name == "operator" })
+	return s
 }
 
-// hash returns a hash of the state.
-func (a *App) hash(app rsm.StateMachine) uint64 {
-	h := fnv.New64a()
-	if a.State != nil {
-		_, _ = io.WriteString(h, a.State(app))
-		return h.Sum64()
-	}
-	snapshot := app.Snapshot()
-	if snapshot == nil {
-		panic("the application's Snapshot returns nil, expected an io.WriterTo")
-	}
-	_, err := snapshot.WriteTo(h)
-	if err := errors.Join(err, release(snapshot)); err != nil {
-		panic(fmt.Sprintf("the result of the application's Snapshot cannot be written to memory: %v", err))
-	}
-	return h.Sum64()
+func (v variant) described(d *service.Description) *sim.System {
+	s := v.system(d.Name)
+	s.Description = d
+	return s
 }
 
-// Apply applies one command to an application of any kind, and commits it.
-func Apply(app rsm.StateMachine, index uint64, command string) string {
-	batcher, ok := app.(rsm.Batcher)
-	if !ok {
-		return app.Apply(index, command)
-	}
-	batch := []rsm.Call{{Index: index, Command: command}}
-	err := batcher.ApplyBatch(batch)
-	if p, ok := app.(rsm.Persistent); ok && err == nil {
-		err = p.Commit(nil)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("the application fails on the command %.60q: %v", command, err))
-	}
-	return batch[0].Result
-}
-
-// System returns the system that runs an application.
-func System(name string, app App) *sim.System {
-	return &sim.System{
+func (v variant) system(name string) *sim.System {
+	s := &sim.System{
 		Name:  name,
 		Marks: cluster.Marks("application"),
 		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3"),
-			sim.Choice("lead", "off off on"), sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
+			leadSetting, sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
 			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link")),
 		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
-		New:    func(w *sim.World) sim.Service { return newRun(w, &app, false) },
+		New:    v.plan,
 	}
+	if v.onDisk {
+		s.Marks = append(s.Marks, "database")
+		s.Settings = append(s.Settings, sim.Choice("miscalculation", "off off on"))
+		s.Faults = append(s.Faults, "apply-error", "upgrade", "diverge")
+	}
+	return s
 }
 
-// run is the state of one run.
-type run struct {
-	w        *sim.World
-	cluster  *cluster.Cluster
-	ledgers  []*ledger // by group
-	healths  map[machine.NodeID]*health
-	onDisk   bool // see OnDisk
-	commands int
-	largest  int // command, in bytes
-	large    int // faults in progress
-	// cancels end calls when another one in their process returns, as in an errgroup.
-	cancels map[*sim.Process][]context.CancelFunc
+// planned is a run under planned faults. It reaches into the nodes, to inject the
+// faults of the application.
+type planned struct {
+	*full
+	w       *sim.World
+	cluster *cluster.Cluster
+	healths map[machine.NodeID]*health
+	large   int // faults in progress
 }
 
-func newRun(w *sim.World, app *App, onDisk bool) sim.Service {
-	r := &run{w: w, onDisk: onDisk, healths: map[machine.NodeID]*health{}, cancels: map[*sim.Process][]context.CancelFunc{}}
-	for range w.Int("groups") {
-		r.ledgers = append(r.ledgers, newLedger(w, app))
-	}
-	r.cluster = cluster.New(w, cluster.Application{
-		Groups: len(r.ledgers), Serve: r.serve, Remote: r.remote, Read: func(n *cluster.Node) { r.chaseAt(n, 0) },
-		New: func(p *sim.Process, group int) rsm.StateMachine {
-			return r.store(&replica{l: r.ledgers[group], p: p, app: app.New(), health: r.healthOf(p.Machine.ID), restoredAt: -1, version: r.versionOf(p.Machine)}, group)
-		},
+func (v variant) plan(w *sim.World) sim.Service {
+	r := &planned{w: w, healths: map[machine.NodeID]*health{}}
+	v.groups, v.health = w.Int("groups"), r.healthOf
+	described := w.Describe(&service.Description{Start: v.start, Dial: v.dial, New: func(run *service.Run) *service.Workload {
+		r.full = v.newFull(run)
+		r.padding = r.drawPadding
+		return r.hooks()
+	}})
+	described.Database = func(p *sim.Process) disk.Folder { return p.Folder }
+	first := r.ledgers[0]
+	r.cluster = cluster.Of(described, cluster.Application{
+		Groups: v.groups, ReplaceDead: w.Duration("replace-dead"), DeleteDatabase: r.deleteDatabases,
+		Read: func(n *cluster.Node) { r.chaseAt(n.Client(n.Local), 0) },
 		Backup: func() func(uint64) {
-			floor := r.ledgers[0].floor
-			return func(index uint64) { r.ledgers[0].rollBack(index, floor) }
+			floor := first.floor
+			return func(index uint64) { first.rollBack(index, floor) }
 		},
-		Recovered: func(index uint64) { r.ledgers[0].recover(max(index, r.inDatabase()), r.commands) },
-		Configure: func(c *replicated.Config) {
-			if onDisk {
-				c.CommitDelay = w.Duration("commit-delay")
-			}
-		},
-		ReplaceDead: w.Duration("replace-dead"),
+		Recovered: func(index uint64) { first.recover(max(index, r.inDatabase()), r.commands) },
 	})
 	s := r.cluster.Service()
 	checkCluster := s.Check
 	s.Check = func() {
 		checkCluster()
-		r.checkLead()
-		r.checkSnapshotsGoOn()
-		r.check()
-		if onDisk {
-			w.Eventually(func() error {
-				return r.cluster.At(r.cluster.Replicas()[0], func(ctx context.Context, n *cluster.Node) error { return r.verify(ctx, n, 0) })
-			})
-		}
-		if r.load() {
-			r.check()
-		}
+		r.checkEnd()
 	}
-	s.Faults["panic"], s.Faults["apply-error"] = r.panicInApply, r.failInApply
-	s.Faults["upgrade"] = r.upgrade
-	s.Faults["diverge"] = r.cluster.Diverge(r.diverge)
-	s.Faults["slow-apply"] = func(f sim.Fault, m *sim.Machine) bool {
-		more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&r.healthOf(m.ID).applied)
-		r.healthOf(m.ID).slowness += more
-		w.Sleep(f.For)
-		r.healthOf(m.ID).slowness -= more
-		return hit()
-	}
-	s.Faults["large-commands"] = func(f sim.Fault, _ *sim.Machine) bool {
-		before := r.commands
-		r.large++
-		w.Sleep(f.For)
-		r.large--
-		return r.commands > before
-	}
+	s.Faults["panic"], s.Faults["apply-error"], s.Faults["slow-apply"] = r.panicInApply, r.failInApply, r.slowApply
+	s.Faults["upgrade"], s.Faults["diverge"], s.Faults["large-commands"] = r.upgrade, r.cluster.Diverge(r.diverge), r.largeCommands
 	return s
 }
 
-func (r *run) healthOf(id machine.NodeID) *health {
-	if r.healths[id] == nil {
-		r.healths[id] = &health{}
+func replicaAt(n *cluster.Node) *replica { return n.Local.(*node).replicas[0] }
+
+func (r *planned) checkEnd() {
+	r.checkLead()
+	r.checkSnapshotsGoOn()
+	r.checkReplicas()
+	r.checkLogSizes()
+	if r.load() {
+		r.checkReplicas()
+		r.checkLogSizes()
 	}
-	return r.healths[id]
+	r.finish()
+	r.checkMiscalculation()
 }
 
-// panicInApply lets one call of Apply panic. The node must stop, and name the index.
-func (r *run) panicInApply(f sim.Fault, m *sim.Machine) bool {
-	h, n := r.healthOf(m.ID), r.cluster.Node(m.ID)
-	if n == nil || h.panics {
-		return false
+func (r *planned) checkLogSizes() {
+	for _, id := range r.Members() {
+		r.Eventually(func() error {
+			return r.cluster.At(id, func(_ context.Context, n *cluster.Node) error { return r.cluster.CheckLogSize(n, r.largest) })
+		})
 	}
-	defer m.Excuse()()
-	before := len(h.panicked)
-	h.panics = true
-	for end := r.w.Elapsed() + f.For; h.panics && r.w.Elapsed() < end; {
-		r.w.Sleep(10 * time.Millisecond)
-	}
-	h.panics = false
-	for len(h.panicked) > before && !h.victim.Killed() {
-		r.w.Sleep(10 * time.Millisecond)
-	}
-	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.ContainsFunc(h.panicked, func(index uint64) bool {
-		return index == e.Index || r.onDisk && index > e.Index // the first of a batch
-	}) {
-		r.w.Failf(contract, "Apply panics at the log indexes %v, but %s reports %d", h.panicked, n.Name, e.Index)
-	}
-	return len(h.panicked) > before
 }
 
-// serve starts the clients that call a node directly.
-func (r *run) serve(n *cluster.Node) {
-	r.lead(n)
-	n.Work(func(ctx context.Context) error {
-		group := n.Rand().IntN(len(r.ledgers))
-		if n.Rand().IntN(2) == 0 {
-			return r.do(ctx, n.Process, group, r.doOf(n.Process, group, n.Groups[group]))
-		}
-		err := r.readAt(ctx, n, group)
-		if errors.Is(err, replicated.ErrWitness) {
-			return r.do(ctx, n.Process, group, n.Groups[group].Do)
-		}
-		return err
-	})
-}
-
-func (r *run) readAt(ctx context.Context, n *cluster.Node, group int) error {
-	return r.read(n.Process, group, func() (position string, err error) {
-		err = n.Groups[group].Read(ctx, func() { position = n.Apps[group].(replicated.Querier).Query("") })
-		return position, err
-	})
-}
-
-func (r *run) remote(p *sim.Process, clients []*replicated.Client) {
-	p.Work(func(ctx context.Context) error {
-		group := p.Rand().IntN(len(r.ledgers))
-		if p.Rand().IntN(2) == 0 {
-			return r.do(ctx, p, group, r.doOf(p, group, clients[group]))
-		}
-		return r.read(p, group, func() (string, error) { return clients[group].Query(ctx, "") })
-	})
-}
-
-// do sends a new command, and checks the response.
-func (r *run) do(ctx context.Context, p *sim.Process, group int, do func(context.Context, string) (string, error)) error {
-	padding, limit := 0, p.Scale(replicated.MaxCommand)
-	if scaled := limit < replicated.MaxCommand; scaled && (r.large > 0 || r.w.Bool("large") && !r.w.Healing()) {
-		padding = p.Rand().IntN(limit)
-	} else if r.large > 0 && p.Rand().IntN(4) == 0 {
-		padding = p.Rand().IntN(1 << (10 + p.Rand().IntN(10)))
+// inDatabase returns the log index of the last command in the database of the
+// only node, which is about to be recovered. It makes that command durable.
+func (r *planned) inDatabase() uint64 {
+	m := r.w.InUse()[0]
+	image, _ := corrupt.Read(m.Disk.Folder()) // no fault hits reads
+	if !r.onDisk || image[databaseDir(0)+"/"+databaseFile] == nil {
+		return 0
 	}
-	if !r.w.Healing() && p.Rand().IntN(4) == 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithCancel(ctx)
-		r.cancels[p] = append(r.cancels[p], cancel)
+	r.cluster.Copy(m)
+	dir, _ := m.Disk.Folder().Sub(databaseDir(0))
+	if c, _ := readDatabase(dir); c.state != halfRestored {
+		return r.ledgers[0].entries[c.head().Position].index
 	}
-	err := r.send(ctx, p, group, padding, do)
-	for _, cancel := range r.cancels[p] {
-		cancel()
-	}
-	delete(r.cancels, p)
-	return err
-}
-
-func (r *run) send(ctx context.Context, p *sim.Process, group, padding int, do func(context.Context, string) (string, error)) error {
-	r.commands++
-	command := wrap(r.commands, padding, r.ledgers[group].app.Command(p.Rand()))
-	r.largest = max(r.largest, len(command))
-	l, id := r.ledgers[group], r.commands
-	r.w.Logf("%s: command %d begins: %.60q", p.Name, id, command[strings.IndexByte(command, '|')+1:])
-	result, err := do(ctx, command)
-	result, position := strings.TrimSuffix(result[min(padding, len(result)):], wrongSuffix), l.positions[id]
-	r.w.Logf("%s: command %d ends: %v", p.Name, id, cmp.Or[any](err, "applied"))
-	switch no, unknown := errors.Is(err, replicated.ErrNotApplied), errors.Is(err, replicated.ErrUnknown); {
-	case err == nil && position == 0:
-		r.w.Failf(exactlyOnce, "command %d succeeds at %s, but no replica has applied it", id, p.Name)
-	case err == nil && result != l.entries[position].result:
-		r.w.Failf(linearizable, "%v returns %.60q to %s, but its result was %.60q", l.entries[position], result, p.Name, l.entries[position].result)
-	case err == nil:
-		l.floor = max(l.floor, position)
-		r.chase(group)
-	case no == unknown:
-		r.w.Failf(contract, "an error of Do must be either ErrNotApplied or ErrUnknown: %v", err)
-	case errors.Is(err, replicated.ErrClosed) && !errors.Is(err, host.ErrClosed):
-		r.w.Failf(contract, "the ErrClosed of one package must be that of all: %v", err)
-	case no && position != 0:
-		r.w.Failf(notApplied, "%v was applied, but %s is told: %v", l.entries[position], p.Name, err)
-	case no:
-		l.refused[id] = err
-	}
-	return err
-}
-
-// read checks that a read sees all that had completed when it began.
-func (r *run) read(p *sim.Process, group int, query func() (position string, _ error)) error {
-	l := r.ledgers[group]
-	floor, begun := l.floor, r.w.Elapsed()
-	text, err := query()
-	if err != nil {
-		return err
-	}
-	position, err := strconv.Atoi(text)
-	if err != nil || position < floor {
-		r.w.Failf(linearizable, "a stale read at %s: it has seen %s commands, but operations that had seen %d completed before it began at %v", p.Name, text, floor, begun)
-	}
-	l.floor = max(l.floor, position)
-	return nil
-}
-
-// check demands that each replica reaches the end of the ledger, with the
-// reference's state, and has released its snapshots.
-func (r *run) check() {
-	for _, id := range r.cluster.Replicas() {
-		for group, l := range r.ledgers {
-			r.w.Eventually(func() error {
-				return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
-					err, replica := r.readAt(ctx, n, group), replicaOf(n.Apps[group])
-					if replica.compare(); err == nil && (replica.position != len(l.entries)-1 || replica.views != 0) {
-						err = fmt.Errorf("%s has applied %d of %d commands, and has %d open snapshots", n.Name, replica.position, len(l.entries)-1, replica.views)
-					}
-					return errors.Join(err, r.cluster.CheckLogSize(n, r.largest))
-				})
-			})
-		}
-	}
+	return 0
 }

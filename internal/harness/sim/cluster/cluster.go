@@ -71,6 +71,8 @@ type Application struct {
 	// apply any other command that was sent. If it is nil, the operator never
 	// recovers.
 	Recovered func(index uint64)
+	// DeleteDatabase, unless it is nil, deletes that of a node that is down.
+	DeleteDatabase func(*sim.Machine)
 	// ReplaceDead is that of replicated.Config.
 	ReplaceDead time.Duration
 	// Placed, unless it is nil, returns all groups of a node whose application

@@ -13,7 +13,7 @@ import (
 // and set must delete its database.
 func (c *Cluster) Diverge(set func(m *sim.Machine, wrong bool)) func(sim.Fault, *sim.Machine) bool {
 	return c.Alone(func(_ sim.Fault, m *sim.Machine) bool {
-		if !c.repairable() || c.app.ReplaceDead > 0 {
+		if !c.Repairable() || c.app.ReplaceDead > 0 {
 			return false
 		}
 		defer m.Excuse()()

@@ -41,15 +41,15 @@ func (c *Cluster) Alone(task func(sim.Fault, *sim.Machine) bool) func(sim.Fault,
 	}
 }
 
-// repairable reports whether the nodes other than any one are a majority with data.
-func (c *Cluster) repairable() bool {
+// Repairable reports whether the nodes other than any one are a majority with data.
+func (c *Cluster) Repairable() bool {
 	return c.consensus() && c.count(replicated.Voter) >= 3 && c.count(replicated.Witness) == 0
 }
 
 // corrupt corrupts the data directory of one node, and repairs the node if it
 // refuses to start.
 func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
-	if !c.repairable() {
+	if !c.Repairable() {
 		return false
 	}
 	r := f.Rand()

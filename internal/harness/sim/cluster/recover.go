@@ -21,7 +21,7 @@ func (c *Cluster) recoverNode(f sim.Fault, m *sim.Machine) bool {
 	}
 	had := c.inspect(m).Groups[0]
 	keep := max(had.Snapshot, min(had.Last, 1)) // later entries may not be committed
-	repaired := r.IntN(2) == 0 && c.repairable()
+	repaired := r.IntN(2) == 0 && c.Repairable()
 	if repaired {
 		c.repair(m)
 		c.w.Sleep(f.For / 10)

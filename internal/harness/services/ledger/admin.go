@@ -1,0 +1,178 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// administer tries a task that changes no members.
+func (w *full) administer(ctx context.Context, c *service.Client) error {
+	switch choice := w.Rand().IntN(4); {
+	case choice == 0:
+		return w.verify(ctx, c, 0)
+	case choice == 1 && c.ID != 0:
+		return call(c, nodeOf(c).groups[0].Compact)
+	}
+	to := pick(w.Rand(), w.Members())
+	return w.edit(c, "Transfer", func(e caller) error { return e.Transfer(ctx, to) })
+}
+
+// edit calls a method whose errors are those of Node.Change.
+func (w *full) edit(c *service.Client, method string, f func(caller) error) error {
+	err := call(c, func() error { return f(callerOf(c, 0)) })
+	if w.Consensus() && !errors.Is(err, replicated.ErrMembers) {
+		w.NotApplied(method, err)
+	}
+	return err
+}
+
+func (w *full) change(ctx context.Context, c *service.Client, peers replicated.Peers) error {
+	var voters []replicated.Member
+	for _, id := range peers.IDs() {
+		voters = append(voters, replicated.Member{ID: id, Kind: replicated.Voter, Address: peers[id]})
+	}
+	return w.edit(c, "Change", func(e caller) error { return e.Change(ctx, voters...) })
+}
+
+func members(c *service.Client) (all []replicated.Member) {
+	c.Block(func() { all = nodeOf(c).groups[0].Members() })
+	return all
+}
+
+func voters(c *service.Client) []replicated.Member {
+	return slices.DeleteFunc(members(c), func(m replicated.Member) bool { return m.Kind != replicated.Voter })
+}
+
+func memberIDs(_ context.Context, c *service.Client) (ids []machine.NodeID, _ error) {
+	for _, m := range members(c) {
+		ids = append(ids, m.ID)
+	}
+	return ids, nil
+}
+
+func spare(ctx context.Context, c *service.Client, spares []machine.NodeID) error {
+	for _, id := range spares {
+		if err := call(c, func() error { return callerOf(c, 0).Demote(ctx, id) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// redundant demands three voters that serve.
+func (w *full) redundant(ctx context.Context, c *service.Client) error {
+	if err := w.read(ctx, c, 0); err != nil {
+		return err
+	}
+	s, err := status(c, 0)
+	now := voters(c)
+	if s.Changing || len(now) != 3 || slices.ContainsFunc(now, func(m replicated.Member) bool { return !slices.Contains(w.Serving(), m.ID) }) {
+		return fmt.Errorf("the voters are %v, and the nodes %v serve", now, w.Serving())
+	}
+	return err
+}
+
+// finish checks the administration of a cluster without faults, where each call has
+// only one right outcome.
+func (w *full) finish() {
+	id := pick(w.Rand(), w.Members())
+	w.insist(id, w.checkStatus)
+	if !w.Consensus() {
+		return
+	}
+	w.insist(id, func(ctx context.Context, c *service.Client) error { return w.verify(ctx, c, 0) })
+	w.insist(id, w.checkCompact)
+	w.insist(id, w.checkEdits)
+	w.checkReplicas()
+}
+
+// checkStatus compares the status that a tool fetches with what is known otherwise.
+func (w *full) checkStatus(ctx context.Context, c *service.Client) (err error) {
+	if err := cmp.Or(w.read(ctx, c, 0), w.checkReady(ctx, c, 0)); err != nil {
+		return err
+	}
+	n, entries := nodeOf(c), w.ledgers[0].entries
+	var s replicated.Status
+	if c.Block(func() { s, err = replicated.FetchStatus(ctx, n.config.Peers[c.ID], n.config.Client(1)) }); err != nil {
+		return err
+	}
+	switch now := leadership(c, n.groups[0]); {
+	case s.ID != c.ID || s.Version != n.replicas[0].version:
+		return fmt.Errorf("the status is that of another node: %+v", s)
+	case s.Leader != now.Leader || s.Term != now.Term || (s.Role == "leader") != (s.Leader == c.ID):
+		return fmt.Errorf("the status contradicts %+v: %+v", now, s)
+	case !slices.IsSorted([]uint64{max(s.Snapshot, entries[len(entries)-1].index), s.Applied, s.Committed, s.Last}):
+		return fmt.Errorf("the status has wrong indexes after %v: %+v", entries[len(entries)-1], s)
+	case len(s.Members) != len(members(c)):
+		return fmt.Errorf("the status has the members %v, expected %v", s.Members, members(c))
+	}
+	return nil
+}
+
+func (w *full) checkCompact(_ context.Context, c *service.Client) error {
+	if err := call(c, nodeOf(c).groups[0].Compact); err != nil {
+		return err
+	}
+	s, err := status(c, 0)
+	if l := w.ledgers[0]; err == nil && s.Snapshot < l.entries[l.floor].index {
+		return fmt.Errorf("after Compact, the snapshot of index %d lacks %v", s.Snapshot, l.entries[l.floor])
+	}
+	return err
+}
+
+// checkEdits edits one voter, at a node or through a client. The leader must know each
+// change as soon as it is reported as done.
+func (w *full) checkEdits(ctx context.Context, c *service.Client) error {
+	n, all := nodeOf(c), voters(c)
+	client := replicated.NewClient([]string{n.config.Peers[c.ID]}, n.config.Client(1))
+	defer c.Block(func() { _ = client.Close() }) // no call is in progress
+	e, voter := pick(w.Rand(), []caller{n.groups[0], client}), pick(w.Rand(), all)
+	learner := replicated.Member{ID: voter.ID, Kind: replicated.Learner, Address: voter.Address}
+	const stranger = 1000
+	type step struct {
+		name    string
+		do      func() error
+		refusal error
+		want    replicated.Member
+	}
+	steps := []step{
+		{"Promote of a stranger", func() error { return e.Promote(ctx, stranger) }, replicated.ErrMembers, voter},
+		{"Change to no voter", func() error { return e.Change(ctx, learner) }, replicated.ErrMembers, voter},
+		{"Remove of a stranger", func() error { return e.Remove(ctx, stranger) }, nil, voter},
+		{"SetAddress", func() error { return n.groups[0].SetAddress(ctx, voter.ID, voter.Address) }, nil, voter},
+	}
+	if len(all) >= 3 && n.config.ReplaceDead == 0 {
+		steps = append(steps,
+			step{"Demote", func() error { return e.Demote(ctx, voter.ID) }, nil, learner},
+			step{"Transfer to a learner", func() error { return e.Transfer(ctx, voter.ID) }, replicated.ErrMembers, learner},
+			step{"Promote", func() error { return e.Promote(ctx, voter.ID) }, nil, voter})
+	}
+	steps = append(steps, step{"Transfer", func() error { return e.Transfer(ctx, voter.ID) }, nil, voter})
+	for _, s := range steps {
+		err := call(c, s.do)
+		if err != nil && !errors.Is(err, replicated.ErrMembers) {
+			return fmt.Errorf("%s: %w", s.name, err)
+		}
+		if !errors.Is(err, s.refusal) {
+			w.Fail(service.Operable, api, fmt.Sprintf("%s returns %v, expected %v", s.name, err, s.refusal))
+		}
+		var now []replicated.Member
+		if c.Block(func() { now, err = client.Members(ctx) }); err != nil {
+			return err
+		}
+		if !slices.Contains(now, s.want) {
+			w.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("after %s, the members are %v, expected %v among them", s.name, now, s.want))
+		}
+	}
+	if now := leadership(c, nodeOf(w.Client(voter.ID)).groups[0]); now.Leader != voter.ID {
+		w.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("after a Transfer to node %d, that node knows %+v", voter.ID, now))
+	}
+	return nil
+}

@@ -1,0 +1,83 @@
+package ledger
+
+import (
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"hash/fnv"
+	"io"
+	"math/rand/v2"
+	"strings"
+
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// App is an application with its workload. See replicatedtest.Simulation.
+type App struct {
+	New       func() rsm.StateMachine
+	Command   func(*rand.Rand) string
+	Invariant func(rsm.StateMachine) error
+	State     func(rsm.StateMachine) string
+}
+
+// hash returns a hash of the state.
+func (a *App) hash(app rsm.StateMachine) uint64 {
+	h := fnv.New64a()
+	if a.State != nil {
+		_, _ = io.WriteString(h, a.State(app))
+		return h.Sum64()
+	}
+	snapshot := app.Snapshot()
+	if snapshot == nil {
+		panic("the application's Snapshot returns nil, expected an io.WriterTo")
+	}
+	_, err := snapshot.WriteTo(h)
+	if err := errors.Join(err, release(snapshot)); err != nil {
+		panic(fmt.Sprintf("the result of the application's Snapshot cannot be written to memory: %v", err))
+	}
+	return h.Sum64()
+}
+
+// Apply applies one command to an application of any kind, and commits it.
+func Apply(app rsm.StateMachine, index uint64, command string) string {
+	batcher, ok := app.(rsm.Batcher)
+	if !ok {
+		return app.Apply(index, command)
+	}
+	batch := []rsm.Call{{Index: index, Command: command}}
+	err := batcher.ApplyBatch(batch)
+	if p, ok := app.(rsm.Persistent); ok && err == nil {
+		err = p.Commit(nil)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("the application fails on the command %.60q: %v", command, err))
+	}
+	return batch[0].Result
+}
+
+func release(snapshot io.WriterTo) error {
+	if c, ok := snapshot.(io.Closer); ok {
+		return c.Close()
+	}
+	return nil
+}
+
+var checksums = App{
+	New:     func() rsm.StateMachine { return new(checksum) },
+	Command: func(r *rand.Rand) string { return fmt.Sprint(r.IntN(1000)) },
+}
+
+// checksum is an application whose every result depends on all earlier commands.
+type checksum struct{ sum uint32 }
+
+func (c *checksum) Apply(_ uint64, command string) string {
+	c.sum = crc32.Update(c.sum, crc32.IEEETable, []byte(command))
+	return fmt.Sprint(c.sum)
+}
+
+func (c *checksum) Snapshot() io.WriterTo { return strings.NewReader(fmt.Sprint(c.sum)) }
+
+func (c *checksum) Restore(r io.Reader) error {
+	_, err := fmt.Fscan(r, &c.sum)
+	return err
+}

@@ -1,0 +1,74 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// command is a command of the application, with what the checker adds.
+type command struct {
+	Group, ID int
+	// Run tells the commands of this run from those in the log of another cluster.
+	Run uint32
+	// Padding is how many bytes are added to the command. They come back with the
+	// result, or with Keep they become part of the state.
+	Padding int
+	Keep    bool
+	Text    string
+}
+
+func (c command) encode() string {
+	return fmt.Sprint(c.ID, c.Run, c.Keep, "|") + strings.Repeat(" ", c.Padding) + "|" + c.Text
+}
+
+func decodeCommand(encoded string) (c command, err error) {
+	head, rest, _ := strings.Cut(encoded, "|")
+	padding, text, _ := strings.Cut(rest, "|")
+	c.Padding, c.Text = strings.Count(padding, " "), text
+	_, err = fmt.Sscan(head, &c.ID, &c.Run, &c.Keep)
+	return c, err
+}
+
+// response returns what the caller gets for the application's result.
+func (c command) response(result string) string {
+	if c.Keep {
+		return result
+	}
+	return strings.Repeat(" ", c.Padding) + result
+}
+
+// wrongSuffix marks the results of a node that has diverged. Clients ignore it.
+const wrongSuffix = "\x00diverged"
+
+// typed carries some of the commands. If such a command has an odd ID, the
+// application returns its result in an error that matches errOdd.
+var (
+	typed  = replicated.Typed[[]byte, []byte]{Errors: []error{errOdd}}
+	errOdd = errors.New("odd")
+)
+
+func isTyped(encoded string) bool { return strings.HasPrefix(encoded, `"`) }
+
+func applyTyped(encoded string, apply func(string) string) string {
+	return typed.Apply(encoded, func(inner []byte) ([]byte, error) {
+		result := apply(string(inner))
+		if c, _ := decodeCommand(string(inner)); c.ID%2 == 1 { // apply has reported any error
+			return nil, fmt.Errorf("%w%s", errOdd, result)
+		}
+		return []byte(result), nil
+	})
+}
+
+func doTyped(ctx context.Context, to replicated.Doer, version uint64, encoded string) (string, error) {
+	t := typed
+	t.Version = func([]byte) uint64 { return version }
+	result, err := t.Do(ctx, to, []byte(encoded))
+	if errors.Is(err, errOdd) {
+		return strings.TrimPrefix(err.Error(), errOdd.Error()), nil
+	}
+	return string(result), err
+}

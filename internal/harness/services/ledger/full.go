@@ -1,0 +1,206 @@
+package ledger
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"sort"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// full adds the rest of package replicated to a Workload.
+type full struct {
+	*Workload
+	onDisk bool
+	// cancels end calls when another one of their client returns, as in an errgroup.
+	cancels map[*service.Client][]context.CancelFunc
+}
+
+// caller is what a replicated.Node and a replicated.Client have in common.
+type caller interface {
+	replicated.Doer
+	Verify(context.Context) (replicated.Verification, error)
+	Change(context.Context, ...replicated.Member) error
+	Add(context.Context, replicated.Member) error
+	Remove(context.Context, machine.NodeID) error
+	Promote(context.Context, machine.NodeID) error
+	Demote(context.Context, machine.NodeID) error
+	Transfer(context.Context, machine.NodeID) error
+}
+
+func callerOf(c *service.Client, group int) caller { return c.Local.(Endpoint).Group(group).(caller) }
+
+// call calls the service from a client's thread.
+func call(c *service.Client, f func() error) (err error) {
+	c.Block(func() { err = f() })
+	return err
+}
+
+func (v variant) newFull(r *service.Run) *full {
+	return &full{Workload: newWorkload(r, v.app, v.groups), onDisk: v.onDisk, cancels: map[*service.Client][]context.CancelFunc{}}
+}
+
+func (w *full) hooks() *service.Workload {
+	h := w.Hooks()
+	h.Operate, h.Attend, h.Finish = w.operate, w.lead, w.finish
+	h.Administer, h.Change, h.Members, h.Spare, h.Redundant = w.administer, w.change, memberIDs, spare, w.redundant
+	h.Backup = func(ctx context.Context, c *service.Client) (*service.Backup, error) { return w.backUp(ctx, c, 0) }
+	h.Leader = func(c *service.Client) machine.NodeID { return leadership(c, nodeOf(c).groups[0]).Leader }
+	h.Check = func() {
+		w.checkLead()
+		w.checkReplicas()
+	}
+	return h
+}
+
+func (w *full) operate(ctx context.Context, c *service.Client) error {
+	group := w.Rand().IntN(len(w.ledgers))
+	if w.oneIn(2) {
+		if err := w.read(ctx, c, group); c.ID == 0 || !errors.Is(err, replicated.ErrWitness) {
+			return err
+		}
+	}
+	if !w.Calm() && w.oneIn(4) {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		w.cancels[c] = append(w.cancels[c], cancel)
+	}
+	err := w.do(ctx, c, w.newCommand(group, w.padding()))
+	for _, cancel := range w.cancels[c] {
+		cancel()
+	}
+	delete(w.cancels, c)
+	w.chase(group, err)
+	return err
+}
+
+// do sends a command by any method.
+func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
+	to, version := callerOf(c, cmd.Group), w.drawVersion(cmd)
+	switch {
+	case cmd.Padding+len(cmd.Text) < 16 && w.oneIn(4): // its encoding makes it larger
+		return w.sendBy(c, cmd, func(encoded string) (string, error) { return doTyped(ctx, to, version, encoded) })
+	case version > 0:
+		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })
+	}
+	return w.send(ctx, c, cmd)
+}
+
+// drawVersion decides which version of the application a command needs.
+func (w *full) drawVersion(cmd command) uint64 {
+	if !w.onDisk || w.Calm() || !w.oneIn(8) {
+		return 0
+	}
+	w.ledgers[cmd.Group].versioned[cmd.ID] = true
+	return 1
+}
+
+// chase reads at a random replica at the moment when a command has succeeded, which
+// is when a stale read is most likely.
+func (w *full) chase(group int, err error) {
+	if c := w.Client(pick(w.Rand(), w.Members())); err == nil && c != nil && !w.Calm() && w.oneIn(2) {
+		w.chaseAt(c, group)
+	}
+}
+
+// chaseAt starts any call that observes the state. The end of the run shows that
+// these calls succeed.
+func (w *full) chaseAt(c *service.Client, group int) {
+	c.Go(func() {
+		ctx, cancel := c.WithTimeout(c.Stopping, 3*w.Election())
+		defer cancel()
+		switch choice := w.Rand().IntN(32); {
+		case choice < 4:
+			_, _ = w.backUp(ctx, c, group)
+		case choice < 8:
+			_ = w.checkReady(ctx, c, group)
+		case choice == 8 && w.onDisk:
+			_ = w.verify(ctx, c, group)
+		case choice == 9:
+			_ = call(c, nodeOf(c).groups[group].Compact)
+		default:
+			_ = w.read(ctx, c, group)
+		}
+	})
+}
+
+// backUp checks that a backup has all that had completed when it was requested, and
+// the state of its log index.
+func (w *full) backUp(ctx context.Context, c *service.Client, group int) (*service.Backup, error) {
+	l := w.ledgers[group]
+	floor, last := l.floor, l.entries[l.floor]
+	var backup bytes.Buffer
+	if err := w.fetchBackup(ctx, c, group, &backup); err != nil {
+		return nil, err
+	}
+	content := func() io.Reader { return bytes.NewReader(backup.Bytes()) }
+	info, err := replicated.CheckBackup(content())
+	if err != nil || info.Index < last.index {
+		w.Failf(linearizable, "a backup at %s has the log up to index %d (error: %v), but %v had completed before", c.Name, info.Index, err, last)
+	}
+	var head header
+	_, err = replicated.ReadBackup(content(), func(r io.Reader) error { return binary.Read(r, binary.BigEndian, &head) })
+	if want := sort.Search(len(l.entries), func(i int) bool { return l.entries[i].index > info.Index }) - 1; err != nil || head.position() != want {
+		w.Failf(linearizable, "a backup at %s up to log index %d has %d commands (error: %v), expected %d", c.Name, info.Index, head.Position, err, want)
+	}
+	return &service.Backup{
+		Rewind:  func() { l.rollBack(info.Index, floor) },
+		Prepare: func(p *service.Process) error { return replicated.Restore(p.Config, content()) },
+	}, nil
+}
+
+func (w *full) fetchBackup(ctx context.Context, c *service.Client, group int, to io.Writer) (err error) {
+	r, outside := c.Local.(*remote)
+	if !outside {
+		return call(c, func() error { return nodeOf(c).groups[group].Backup(ctx, to) })
+	}
+	address := r.config.Peers[pick(w.Rand(), r.config.Peers.IDs())]
+	c.Block(func() { _, err = replicated.FetchBackup(ctx, address, r.config.Client(uint64(group+1)), to) })
+	return err
+}
+
+// verify compares the states, which are always equal. The fault "diverge"
+// changes only results.
+func (w *full) verify(ctx context.Context, c *service.Client, group int) (err error) {
+	var v replicated.Verification
+	c.Block(func() { v, err = callerOf(c, group).Verify(ctx) })
+	first := ""
+	for _, m := range v.Members {
+		if first = cmp.Or(first, m.Digest); m.Digest != "" && m.Digest != first {
+			w.Failf(equalReplicas, "Verify at %s reports different states: %v", c.Name, err)
+		}
+		if m.Digest == "" && err == nil {
+			w.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("Verify succeeds at %s without a digest of each member: %+v", c.Name, v))
+		}
+	}
+	return err
+}
+
+const reportsAreTrue = "reports are true"
+
+func status(c *service.Client, group int) (s replicated.Status, err error) {
+	c.Block(func() { s, err = nodeOf(c).groups[group].Status() })
+	return s, err
+}
+
+// checkReady checks that a node that is ready has applied all that had completed.
+// A cold standby need not.
+func (w *full) checkReady(ctx context.Context, c *service.Client, group int) error {
+	l := w.ledgers[group]
+	last := l.entries[l.floor]
+	if err := call(c, func() error { return nodeOf(c).groups[group].Ready(ctx) }); err != nil {
+		return err
+	}
+	s, err := status(c, group)
+	if err == nil && s.Applied < last.index && w.Setting("log") != "replay" {
+		w.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("%s is ready as %q, but %v had completed before", c.Name, s, last))
+	}
+	return err
+}
