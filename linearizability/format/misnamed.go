@@ -179,14 +179,15 @@ func mayBeEarlier(v, than history.Value) bool {
 
 var digitRun = regexp.MustCompile(`\d+`)
 
+// fraction divides a time around the digits after its seconds, or after its only dot.
+var fraction = regexp.MustCompile(`^(.*:\d+[.,]|[^.]*\.)(\d+)([^.]*|\s.*)$`)
+
 // padded gives all numbers in a time the same width, so that times of one form
-// sort as texts. The digits after a single dot are a fraction.
+// sort as texts.
 func padded(text string) string {
 	zeros := func(number string) string { return strings.Repeat("0", max(20-len(number), 0)) }
-	if whole, rest, _ := strings.Cut(text, "."); strings.Count(text, ".") == 1 {
-		unit := strings.TrimLeft(rest, "0123456789")
-		fraction := strings.TrimSuffix(rest, unit)
-		text = whole + "." + fraction + zeros(fraction) + unit
+	if m := fraction.FindStringSubmatch(text); m != nil {
+		text = m[1] + m[2] + zeros(m[2]) + m[3]
 	}
 	return digitRun.ReplaceAllStringFunc(text, func(number string) string { return zeros(number) + number })
 }

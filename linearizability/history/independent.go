@@ -27,8 +27,7 @@ func Independent(h *History) error {
 		if !ok {
 			return &Error{Name: h.Name, Line: int(op.CallLine), Msg: unkeyed(op.F, op.Input)}
 		}
-		needsKey := op.Status == OK && op.Output != Nil && op.Output != Bool(true)
-		if again, _, ok := keyed(op.Output); needsKey && (!ok || again != key) {
+		if again, _, ok := keyed(op.Output); needsKey(op) && (!ok || again != key) {
 			return &Error{Name: h.Name, Line: int(op.ReturnLine), Msg: fmt.Sprintf("%s returned %s: expected a pair with the key %s of its invocation", op.F, op.Output, key)}
 		}
 	}
@@ -40,6 +39,11 @@ func Independent(h *History) error {
 		}
 	}
 	return nil
+}
+
+// needsKey reports whether a result must repeat the key. An update may return just true.
+func needsKey(op *Operation) bool {
+	return op.Status == OK && op.Output != Nil && (op.Output != Bool(true) || op.F == "read" || op.F == "get")
 }
 
 func hasKey(f string, key Value) string {
@@ -64,8 +68,7 @@ func NamesKeys(h *History) bool {
 		}
 		cas = cas || (op.F == "cas" || op.F == "compare-and-set") && op.Input.Kind() == KindList && op.Input.Len() == 3
 		read = read || (op.F == "read" || op.F == "get") && op.Input.Kind() == KindList && rest.IsNil()
-		needsKey := op.Status == OK && op.Output != Nil && op.Output != Bool(true)
-		if again, _, ok := keyed(op.Output); needsKey && (!ok || again != key) {
+		if again, _, ok := keyed(op.Output); needsKey(op) && (!ok || again != key) {
 			repeated = false
 		}
 	}
