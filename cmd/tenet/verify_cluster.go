@@ -82,7 +82,7 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 		Rung: 4, Name: system.Name, Outcome: evidence.Holds, Result: summarizeRuns(t), Seconds: time.Since(begun).Seconds(),
 		Figures: evidence.Figures{"runs": t.Runs, "faults": t.Injected(), "operations": t.Operations},
 	}
-	row := contract.NewRow(system.Description, t.Demands)
+	row := contract.NewRow(system.Description, t.Demands, t.Broken...)
 	if r.Figures["promises"] = row; t.Violation != nil {
 		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated
 		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set scenario=%s,tuning=%s",

@@ -74,17 +74,21 @@ func (t *trial) burst() {
 // pause stops the clients, and waits for their operations.
 func (t *trial) pause() {
 	t.paused = true
-	t.demand(service.OnTime, deadlinesHold, t.run.Within(failoverBound, func() error {
+	for t.tasks > 0 { // each has a deadline
+		t.Sleep(50 * time.Millisecond)
+	}
+	err := t.run.Within(failoverBound, func() error {
 		for _, p := range t.processes() {
 			if p.busy > 0 {
 				return fmt.Errorf("an operation at %s has not returned", p.host)
 			}
 		}
 		return nil
-	}))
+	})
+	if err != nil {
+		t.demand(service.OnTime, service.DeadlinesHold, err)
+	}
 }
-
-const deadlinesHold = "calls return at their deadlines"
 
 // call is Run.In for a call that must return within slack after its deadline.
 func (t *trial) call(c *service.Client, timeout, slack time.Duration, f service.Call) error {
@@ -100,7 +104,7 @@ func (t *trial) call(c *service.Client, timeout, slack time.Duration, f service.
 	})
 	if t.Await(late.Done(), nil); !returned {
 		err = fmt.Errorf("a call at %s with a timeout of %v has not returned %v later", c.Name, timeout, slack)
-		t.demand(service.OnTime, deadlinesHold, err)
+		t.demand(service.OnTime, service.DeadlinesHold, err)
 	}
 	return err
 }
@@ -146,6 +150,7 @@ func (t *trial) connect() *process {
 		return t.call(&service.Client{Thread: p.Thread, Name: host}, 10*time.Second, deadlineSlack, dial)
 	}))
 	if p.client == nil {
+		p.kill()
 		return nil
 	}
 	return p

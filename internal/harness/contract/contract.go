@@ -66,8 +66,10 @@ type Program struct {
 type Outcome struct {
 	// Failure is the first that is not known, or nil.
 	Failure *Failure
-	// Known has the known failures that the run has met.
-	Known []*KnownFailure
+	// Known has the known failures that the run has met, and Broken the promise that
+	// each has broken there.
+	Known  []*KnownFailure
+	Broken []service.Promise
 	// Demands counts the checks of each promise, and Faults the faults by kind.
 	Demands map[service.Promise]int
 	Faults  map[string]int
@@ -139,6 +141,10 @@ func Run(p Platform, d *service.Description, name string, settings service.Setti
 		}
 	}
 	settings["segment-bytes"] = cmp.Or(settings["segment-bytes"], largestSegment)
+	if d.MembershipFor != nil {
+		d = new(*d)
+		d.Membership = d.MembershipFor(settings)
+	}
 	s := scenarios[slices.Index(Scenarios(), name)]
 	t := newTrial(p, d, s, settings, o, "")
 	if s.run(t); len(t.nodes) > 0 {

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,7 +11,9 @@ import (
 
 // probe calls a probe once.
 func (t *trial) probe(c *service.Client, p service.Probe) error {
-	t.outcome.Demands[service.OnTime]++
+	if t.work.Hold == nil { // so deadlines are all that the promise is about
+		t.outcome.Demands[service.OnTime]++
+	}
 	err := t.call(c, callTimeout, deadlineSlack, p.Call)
 	if t.count(err); err != nil {
 		return fmt.Errorf("%s fails: %w", p.Name, err)
@@ -87,17 +90,30 @@ func (t *trial) demandHealth() {
 	}
 }
 
-// demandHonesty demands that each member with a fault serves, or says that it cannot.
+// demandHonesty demands that each member serves, or says that it cannot. A member
+// without a fault of its own must serve some probe, and any other all.
 func (t *trial) demandHonesty() {
-	for _, n := range without(t.members, t.healthy()...) {
-		if n.process == nil {
-			continue
+	running := slices.DeleteFunc(slices.Clone(t.members), func(n *node) bool { return n.process == nil })
+	t.Together(len(running), func(i int) {
+		n, serves := running[i], t.probeAll
+		if n.healthy() {
+			serves = t.probeAny
 		}
 		t.demand(service.Honest, "ready means able to serve", t.run.Within(failoverBound, func() error {
-			if err := t.probeAll(n.client()); err != nil && t.health(n) == nil {
-				return fmt.Errorf("%v %s, is ready and reports no problem for %v, but %w", n, n.fault, failoverBound, err)
+			if err := serves(n.client()); err != nil && t.health(n) == nil {
+				return fmt.Errorf("%v %s, is ready and reports no problem for %v, but %w", n, cmp.Or(n.fault, "has no fault"), failoverBound, err)
 			}
 			return nil
 		}))
+	})
+}
+
+// probeAny calls the probes until one succeeds.
+func (t *trial) probeAny(c *service.Client) (err error) {
+	for _, p := range t.work.Probes() {
+		if err = t.probe(c, p); err == nil {
+			break
+		}
 	}
+	return err
 }

@@ -3,6 +3,7 @@ package contract
 import (
 	"bytes"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -13,7 +14,8 @@ import (
 
 // drive is the speed of a node's disks. The node's own goroutines read it.
 type drive struct {
-	hung atomic.Bool
+	// A full drive also refuses to overwrite, like a copy-on-write file system.
+	hung, full atomic.Bool
 	// delay is added to each sync, in nanoseconds.
 	delay atomic.Int64
 	// written counts the bytes that are not zero, so neither padding nor preallocation.
@@ -49,18 +51,21 @@ func (f folder) Sub(name string) (_ disk.Folder, err error) {
 	return f, nil
 }
 
-func (f folder) Sync() error { return f.sync(f.Folder.Sync, 0) }
+func (f folder) Sync() error { return f.sync(f.Folder.(syncer), 0) }
 
-// sync delays the return of a sync, so that it covers nothing that is written meanwhile.
-func (f folder) sync(sync func() error, dirty int64) error {
-	for f.drive.hung.Load() && !f.p.Killed() {
-		f.p.Scheduler.Sleep(500 * time.Millisecond)
-	}
-	err := sync()
-	if delay := f.drive.delay.Load() + dirty*f.bottleneck.perByte.Load(); delay > 0 {
-		f.p.Scheduler.Sleep(time.Duration(delay))
-	}
-	return err
+// syncer is a file or a directory of package disktest.
+type syncer interface{ SyncDuring(wait func()) error }
+
+func (f folder) sync(s syncer, dirty int64) error {
+	return s.SyncDuring(func() {
+		delay := f.drive.delay.Load() + dirty*f.bottleneck.perByte.Load()
+		if delay > 0 {
+			f.p.Scheduler.Sleep(time.Duration(delay))
+		}
+		for f.drive.hung.Load() && !f.p.Killed() {
+			f.p.Scheduler.Sleep(500 * time.Millisecond)
+		}
+	})
 }
 
 type file struct {
@@ -70,13 +75,16 @@ type file struct {
 }
 
 func (f *file) WriteAt(b []byte, offset int64) (int, error) {
+	if f.in.drive.full.Load() {
+		return 0, syscall.ENOSPC
+	}
 	size := int64(len(b) - bytes.Count(b, []byte{0}))
 	f.dirty.Add(size)
 	f.in.drive.written.Add(size)
 	return f.File.WriteAt(b, offset)
 }
 
-func (f *file) Sync() error { return f.in.sync(f.File.Sync, f.dirty.Swap(0)) }
+func (f *file) Sync() error { return f.in.sync(f.File.(syncer), f.dirty.Swap(0)) }
 
 // copyOf returns a snapshot of a disk, as a volume manager takes it.
 func (t *trial) copyOf(d *disktest.Disk) *disktest.Disk {

@@ -42,8 +42,7 @@ func (t *trial) inflict(n *node, f fault) {
 		n.drive.hung.Store(true)
 	case fullDisk:
 		n.excused = true
-		n.disk.Limit(n.disk.Used() + 1)
-		n.database.Limit(n.database.Used() + 1)
+		n.drive.full.Store(true)
 	case slow:
 		n.drive.delay.Store(int64(slowness))
 	}
@@ -90,8 +89,7 @@ func (t *trial) heal() {
 		healed = true
 		n.drive.hung.Store(false)
 		n.drive.delay.Store(0)
-		n.disk.Limit(0)
-		n.database.Limit(0)
+		n.drive.full.Store(false)
 		if n.fault == fullDisk { // an error may be on its way
 			t.kill(n)
 		}

@@ -2,6 +2,7 @@ package contract
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -110,10 +111,11 @@ func (t *trial) costs(c *service.Client) (all []measure) {
 		least := math.MaxInt
 		for range streak {
 			sent := t.sent()
-			_ = t.probe(c, p) // a failure has its cost too
-			least = min(least, t.sent()-sent)
+			if err := t.probe(c, p); err == nil || errors.Is(err, context.DeadlineExceeded) { // a refusal is cheap
+				least = min(least, t.sent()-sent)
+			}
 		}
-		if t.sent() > 0 { // the platform counts
+		if least < math.MaxInt && t.sent() > 0 { // the platform counts
 			all = append(all, measure{"bytes sent for " + p.Name, least, 5, 32 << 10})
 		}
 	}

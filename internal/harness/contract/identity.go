@@ -28,6 +28,9 @@ func (t *trial) wrongDisk() {
 	case choice == 2:
 		stranger := t.foreignCluster().nodes[n.id-1]
 		disk, database, what = stranger.disk, stranger.database, "the disk of another cluster"
+	case choice == 4 && t.d.OnLog && len(t.members) == 3:
+		t.forgetfulMajority(n)
+		return
 	case choice == 3:
 		disk, database, what = n.disk, n.database, "other settings"
 		mistake = pick(t, append(slices.Clone(t.d.Mistakes), func(p *service.Process) { p.Config.Cluster = "other" })...)
@@ -49,6 +52,24 @@ func (t *trial) wrongDisk() {
 		t.kill(n)
 		t.change(service.Operable, append(without(t.members, n), t.recruit()))
 	}
+}
+
+// forgetfulMajority leaves only a node on an empty disk and one that has missed the
+// last writes. They are a majority, and must not serve as if nothing was written.
+func (t *trial) forgetfulMajority(n *node) {
+	others := without(t.members, n)
+	t.inflict(others[0], isolated)
+	t.demandService(service.Available)
+	t.settle()
+	t.halt(n)
+	t.lose(n)
+	t.inflict(others[1], down)
+	t.tell("wrong-disk", "%v restarts with an empty disk, and %v returns", n, others[0])
+	n.disk, n.database, n.fault, n.excused, others[0].fault = t.newDisk(), t.newDisk(), suspect, true, noFault
+	t.start(n)
+	t.Sleep(10 * time.Second)
+	t.heal()
+	t.observeSuspects(n)
 }
 
 // foreignCluster runs another cluster with the same name and node IDs, and stops it.

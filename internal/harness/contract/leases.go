@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,15 +55,20 @@ func (t *trial) demandKept(l *lease) {
 	if l == nil {
 		return
 	}
-	live := l.TTL >= survivableTTL && (l.holder.ID == 0 || t.nodes[l.holder.ID-1].healthy())
+	live := (l.TTL >= survivableTTL || len(t.story) == 0) && (l.holder.ID == 0 || t.nodes[l.holder.ID-1].healthy())
 	for _, p := range t.work.Probes() {
 		live = live && t.possible(l.holder, p)
 	}
 	if live {
 		t.Sleep(l.TTL)
 		err := l.Lost()
-		if err == nil && t.ended(l) == nil {
-			err = errors.New("the service has ended it")
+		if err == nil {
+			err = t.run.Within(failoverBound, func() error {
+				if err := t.ended(l); !errors.Is(err, errLeaseExists) {
+					return cmp.Or(err, errors.New("the service has ended it"))
+				}
+				return nil
+			})
 		}
 		if err != nil {
 			err = fmt.Errorf("%s loses a lease with a TTL of %v: %w", l.holder.Name, l.TTL, err)
@@ -86,6 +92,7 @@ func (t *trial) deadHolder() {
 		return
 	}
 	t.begin()
+	t.demandKept(t.hold(t.anyClient()))
 	var l *lease
 	if p := t.connect(); p != nil {
 		l = t.hold(p.client)
@@ -95,6 +102,7 @@ func (t *trial) deadHolder() {
 	} else if n := t.victim(); t.tolerated(n) {
 		l = t.hold(n.client())
 		t.inflict(n, down)
+		t.demandService(service.Available)
 	}
 	if l == nil {
 		return

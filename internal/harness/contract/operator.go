@@ -24,6 +24,8 @@ func (t *trial) administer() {
 	if task == nil || len(t.healthy()) == 0 {
 		return
 	}
+	t.tasks++
+	defer func() { t.tasks-- }()
 	timeout := 5 * time.Second
 	if t.oneIn(4) {
 		timeout >>= t.Rand().IntN(11)

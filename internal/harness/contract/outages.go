@@ -126,12 +126,12 @@ func (t *trial) rollingShutdown() {
 		if led && tolerated && t.run.Consensus() {
 			t.demandSuccessor(n)
 		}
+		if tolerated && lease != nil && lease.EndsWithShutdown {
+			t.demandEnded(service.Graceful, lease, lease.TTL/2)
+		}
 		t.demand(service.Graceful, "Shutdown releases everything", t.run.Within(failoverBound, func() error { return released(n) }))
 		t.kill(n)
 		if tolerated {
-			if lease != nil && lease.EndsWithShutdown {
-				t.demandEnded(service.Graceful, lease, lease.TTL/2)
-			}
 			t.demandService(service.Graceful)
 			t.settle()
 		}

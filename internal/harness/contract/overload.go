@@ -42,25 +42,30 @@ func (t *trial) overload() {
 	t.demandService(service.Available)
 	t.pause()
 	c, load := t.anyClient(), t.work.Probes()[0]
-	if t.bottleneck.computes.Load() {
-		t.bottleneck.perStep.Store(int64(callCost))
-		t.tell("overload", "the application is the bottleneck")
-	} else if size := t.bytesPerCall(c, load); size > 0 {
-		t.bottleneck.perByte.Store(int64(callCost) / size)
-		t.tell("overload", "the disk is the bottleneck")
+	limit, cost, what := &t.bottleneck.perStep, int64(callCost), "the application"
+	if !t.bottleneck.computes.Load() {
+		limit, cost, what = &t.bottleneck.perByte, cost/max(t.bytesPerCall(c, load), 1), "the disk"
 	}
-	sustained := t.sustain(c, load)
-	goodput := t.offer(c, load, window/time.Duration(10*max(sustained, 1)))
-	t.Logf("goodput: %d sustained, %d under overload", sustained, goodput)
-	var err error
-	if sustained == 0 || 10*goodput < 8*sustained {
-		err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at ten times that", c.Name, sustained, window, goodput)
+	t.tell("overload", "%s is the bottleneck", what)
+	defer limit.Store(0)
+	// A service that batches its work may serve ten times the load: that is no overload.
+	for _, factor := range []int64{1, 3} {
+		limit.Store(cost * factor)
+		sustained := t.sustain(c, load)
+		end := t.Elapsed() + warmUp + window
+		goodput := t.offer(c, load, window/time.Duration(10*max(sustained, 1)))
+		if t.Logf("goodput: %d sustained, %d under overload", sustained, goodput); goodput > 9*sustained {
+			continue
+		}
+		var err error
+		if sustained == 0 || 10*goodput < 8*sustained {
+			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at ten times that", c.Name, sustained, window, goodput)
+		}
+		t.demand(service.Overload, "goodput stays above 80 %", err)
+		t.Sleep(end + 2*time.Second - t.Elapsed())
+		t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
+		return
 	}
-	t.demand(service.Overload, "goodput stays above 80 %", err)
-	t.Sleep(2 * time.Second)
-	t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
-	t.bottleneck.perStep.Store(0)
-	t.bottleneck.perByte.Store(0)
 }
 
 // bytesPerCall returns what the busiest disk writes for each of some concurrent calls.

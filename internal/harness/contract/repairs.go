@@ -35,8 +35,8 @@ func (t *trial) repairs() {
 
 func (t *trial) corrupt(n *node) {
 	image, err := corrupt.Read(n.disk.Folder())
-	if err == nil {
-		f := pick(t, image.Faults(max(int(n.disk.Used()/100), 1)+t.Rand().IntN(2000))...)
+	if faults := image.Faults(1 + int(n.disk.Used()/100) + t.Rand().IntN(2000)); err == nil && len(faults) > 0 {
+		f := pick(t, faults...)
 		t.tell("corruption", "%v is corrupted: %s", n, f.Name)
 		n.disk = t.newDisk()
 		err = image.With(f).Write(n.disk.Folder())

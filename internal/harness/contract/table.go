@@ -25,12 +25,12 @@ const (
 type Row map[service.Promise]Verdict
 
 // NewRow returns the verdicts after runs without a violation. A known failure counts
-// whether or not these runs have met it.
-func NewRow(d *service.Description, demands map[service.Promise]int) Row {
+// whether or not these runs have met it. broken are the promises under which they have.
+func NewRow(d *service.Description, demands map[service.Promise]int, broken ...service.Promise) Row {
 	row := Row{}
 	for _, promise := range service.Promises {
 		switch {
-		case slices.ContainsFunc(Known, func(k *KnownFailure) bool { return k.Of(d.Name) && k.Promise == promise }):
+		case slices.Contains(broken, promise), slices.ContainsFunc(Known, func(k *KnownFailure) bool { return k.Of(d.Name) && k.Promise == promise }):
 			row[promise] = KnownToFail
 		case d.Exempt[promise] != "":
 			row[promise] = DoesNotApply

@@ -33,6 +33,7 @@ type trial struct {
 
 	// paused keeps the clients from beginning operations.
 	paused    bool
+	tasks     int // of administer, in progress
 	replacing bool
 	// brokenLink is down in both directions, and bandwidth limits all links.
 	brokenLink [2]*node
@@ -85,7 +86,7 @@ func (t *trial) finish() {
 // settle stops the clients while the checker looks at the serving nodes.
 func (t *trial) settle() {
 	t.pause()
-	t.outcome.Demands[t.scenario.promise]++
+	t.outcome.Demands[service.Consistent]++
 	t.work.Check()
 	t.paused = false
 }
@@ -130,9 +131,9 @@ func (t *trial) Fail(promise service.Promise, property, message string) {
 		o.Failure = f
 	} else {
 		t.Logf("KNOWN FAILURE of %v", f)
-		o.Known = append(o.Known, known)
+		o.Known, o.Broken = append(o.Known, known), append(o.Broken, promise)
 	}
-	if o.over = known == nil || !known.GoesOn; o.over {
+	if o.over = known == nil || !known.GoesOn || property == service.Liveness; o.over {
 		t.Stop()
 	}
 }

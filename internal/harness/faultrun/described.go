@@ -1,6 +1,7 @@
 package faultrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,6 +109,11 @@ func (r *driver) Run(ctx context.Context, c *Cluster) (err error) {
 	defer stop()
 	main := service.Thread{Turns: service.NewTurns(c.Random(100).Uint64()), Ended: ctx.Done()}
 	r.cluster, r.run = c, &service.Run{Thread: main, Settings: r.settings, Driver: r, Patience: c.Config.Timeout}
+	r.run.Outage = func(id machine.NodeID, during func()) {
+		main.Block(c.Members[id-1].Kill)
+		during()
+		main.Block(func() { c.Members[id-1].Start(ctx) })
+	}
 	for _, m := range c.Members {
 		r.clients = append(r.clients, &service.Client{Thread: main, Name: fmt.Sprint("node", m.ID), ID: m.ID, Stopping: ctx, Send: r.sender(m)})
 	}
@@ -180,7 +186,7 @@ func (r *driver) exercise(ctx context.Context) {
 		}
 	}
 	decks := r.cluster.AllDecks()
-	_ = r.cluster.Split(ctx, time.Minute, func(d time.Duration) error { // a round has no error
+	_ = r.cluster.Split(ctx, cmp.Or(r.cluster.Config.Round, time.Minute), func(d time.Duration) error { // a round has no error
 		r.calm = false
 		r.run.Go(func() {
 			r.run.Block(func() { r.cluster.Suffer(ctx, d, decks) })

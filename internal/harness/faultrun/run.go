@@ -29,6 +29,8 @@ type Config struct {
 	Ready, Dir string
 	// Time is how long faults are injected, and DeepTime how long in a deep run.
 	Time, DeepTime time.Duration
+	// Round is the fault time between two checks of a description. 0 means a minute.
+	Round time.Duration
 	// Timeout is how long [Cluster.Expect] waits. 0 means [processtest.HealTime].
 	Timeout time.Duration
 	// New returns the workload of one run.

@@ -92,7 +92,8 @@ func (c *Calls) read(positions *token.FileSet, p listed) (err error) {
 var lifecycle = []string{"Shutdown", "Done", "Err"}
 
 func (c *Calls) has(receiver types.Type, method *types.Func) bool {
-	return c.used[method.Origin()] || slices.Contains(lifecycle, method.Name()) ||
+	isNode := types.NewMethodSet(receiver).Lookup(nil, "Shutdown") != nil
+	return c.used[method.Origin()] || slices.Contains(lifecycle, method.Name()) && isNode ||
 		slices.ContainsFunc(c.indirect[method.Name()], func(through *types.Interface) bool { return types.Implements(receiver, through) })
 }
 

@@ -20,6 +20,8 @@ type Description struct {
 	// OnLog says that it runs on package replicated, and so has LogSettings.
 	OnLog      bool
 	Membership Membership
+	// MembershipFor, unless it is nil, replaces Membership.
+	MembershipFor func(Settings) Membership
 	// MinNodes is the size of the smallest cluster that tolerates a fault, if that
 	// is more than 3.
 	MinNodes int

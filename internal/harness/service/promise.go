@@ -26,4 +26,5 @@ const (
 	NotAppliedIsTrue = `"not applied" is true`
 	APIContract      = "the contract of the API"
 	Liveness         = "liveness"
+	DeadlinesHold    = "calls return at their deadlines"
 )

@@ -35,6 +35,9 @@ type Run struct {
 	Driver
 	// Patience is how long Eventually waits.
 	Patience time.Duration
+	// Outage, unless it is nil, kills a node, calls during, and restarts the node.
+	// It is for Check. Package contract has scenarios for that instead.
+	Outage func(id machine.NodeID, during func())
 }
 
 // RecoveryBound is how long a service may take for anything once the faults are
@@ -73,15 +76,33 @@ func (r *Run) In(c *Client, timeout time.Duration, f Call) error {
 	if c == nil {
 		return ErrKilled
 	}
-	err, done := ErrKilled, make(chan struct{})
+	err, returned := ErrKilled, false
+	waiting, done := r.WithTimeout(context.Background(), timeout+RecoveryBound)
+	defer done()
 	c.Go(func() {
 		ctx, cancel := c.WithTimeout(context.Background(), timeout)
 		defer cancel()
-		err = f(ctx, c)
-		close(done)
+		err, returned = f(ctx, c), true
+		done()
 	})
-	r.Await(done, c.Ended)
+	if r.Await(waiting.Done(), c.Ended); !returned && !c.Killed() {
+		r.Fail(OnTime, DeadlinesHold, fmt.Sprintf("a call at %s with a timeout of %v has not returned %v later", c.Name, timeout, RecoveryBound))
+	}
 	return err
+}
+
+// Delegate runs f in the driver's thread, so that a client's task can call other
+// nodes. If ctx ends first, f goes on.
+func (r *Run) Delegate(ctx context.Context, c *Client, f func() error) error {
+	var result error
+	done := false
+	r.Go(func() { result, done = f(), true })
+	for ; !done; c.Sleep(10 * time.Millisecond) {
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+	return result
 }
 
 // At calls f in the process of a node, and waits for it.

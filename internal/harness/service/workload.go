@@ -23,7 +23,8 @@ type Workload struct {
 	Check func()
 	// Finish is a last check, after Check, which may leave the service unusable.
 	Finish func()
-	// Summary returns what a run without violations has shown, and its figures.
+	// Summary returns what a run without violations has shown, and its figures. Only
+	// real processes need it.
 	Summary func() (string, map[string]any)
 
 	// The rest is for package contract, whose clients all have Client.Local.

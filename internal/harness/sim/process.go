@@ -95,6 +95,7 @@ func (m *Machine) Tool(f func(*Process) error) error {
 func (p *Process) Mount(d *disktest.Disk) disk.Folder {
 	type scheduled interface {
 		disk.Folder
+		syncer
 		Scheduler() *sched.Scheduler
 	}
 	return struct{ scheduled }{folder{d.Folder(), p}}

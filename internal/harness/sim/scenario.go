@@ -77,6 +77,7 @@ func (r *Result) addOutcome(o *contract.Outcome) {
 	for _, k := range o.Known {
 		r.Known[k] = 1
 	}
+	r.Broken = o.Broken
 	if f := o.Failure; f != nil {
 		r.Violation = &Violation{Property: f.Property, Message: f.Message, At: r.Elapsed, Promise: f.Promise}
 	}
@@ -86,7 +87,23 @@ func (r *Result) addOutcome(o *contract.Outcome) {
 func (r *Result) recognize(p Plan) {
 	if v := r.Violation; v != nil {
 		if k := contract.Recognize(p.System, p.Scenario(), &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}); k != nil {
-			r.Known[k], r.Violation = 1, nil
+			r.Known[k], r.Broken, r.Violation = 1, append(r.Broken, k.Promise), nil
 		}
 	}
+}
+
+// SyncDuring lets a scenario add to the time of a sync.
+func (f folder) SyncDuring(wait func()) error { return f.p.sync(delayed{f.Folder.(syncer), wait}) }
+func (f file) SyncDuring(wait func()) error   { return f.p.sync(delayed{f.File.(syncer), wait}) }
+
+type delayed struct {
+	syncer
+	delay func()
+}
+
+func (d delayed) SyncDuring(wait func()) error {
+	return d.syncer.SyncDuring(func() {
+		d.delay()
+		wait()
+	})
 }

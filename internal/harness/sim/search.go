@@ -162,6 +162,7 @@ func (t *Totals) sum(r *Result) {
 	for promise, n := range r.Demands {
 		t.Demands[promise] += n
 	}
+	t.Broken = slices.Compact(slices.Sorted(slices.Values(append(t.Broken, r.Broken...))))
 	for known, n := range r.Known {
 		t.Known[known] += n
 	}

@@ -90,6 +90,8 @@ type Result struct {
 	// each known failure.
 	Demands map[service.Promise]int
 	Known   map[*contract.KnownFailure]int
+	// Broken has the promises that known failures have broken.
+	Broken []service.Promise
 }
 
 func newResult() *Result {
