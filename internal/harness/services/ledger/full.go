@@ -135,10 +135,13 @@ func (w *full) chaseAt(c *service.Client, group int) {
 // the state of its log index.
 func (w *full) backUp(ctx context.Context, c *service.Client, group int) (*service.Backup, error) {
 	l := w.ledgers[group]
-	floor, last := l.floor, l.entries[l.floor]
+	floor, last, restores := l.floor, l.entries[l.floor], l.restores
 	var backup bytes.Buffer
 	if err := w.fetchBackup(ctx, c, group, &backup); err != nil {
 		return nil, err
+	}
+	if l.restores != restores {
+		return nil, errors.New("the cluster was lost during the backup")
 	}
 	content := func() io.Reader { return bytes.NewReader(backup.Bytes()) }
 	info, err := replicated.CheckBackup(content())
@@ -146,7 +149,10 @@ func (w *full) backUp(ctx context.Context, c *service.Client, group int) (*servi
 		w.Failf(linearizable, "a backup at %s has the log up to index %d (error: %v), but %v had completed before", c.Name, info.Index, err, last)
 	}
 	var head header
-	_, err = replicated.ReadBackup(content(), func(r io.Reader) error { return binary.Read(r, binary.BigEndian, &head) })
+	_, err = replicated.ReadBackup(content(), func(r io.Reader) error {
+		snapshot, err := io.ReadAll(r)
+		return cmp.Or(err, binary.Read(bytes.NewReader(snapshot), binary.BigEndian, &head))
+	})
 	if want := sort.Search(len(l.entries), func(i int) bool { return l.entries[i].index > info.Index }) - 1; err != nil || head.position() != want {
 		w.Failf(linearizable, "a backup at %s up to log index %d has %d commands (error: %v), expected %d", c.Name, info.Index, head.Position, err, want)
 	}
