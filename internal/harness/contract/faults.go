@@ -155,6 +155,9 @@ func (t *trial) possible(c *service.Client, p service.Probe) bool {
 				continue
 			}
 			if own != nil && !t.linked(own, n) {
+				if p.Leaderless {
+					continue
+				}
 				return false
 			}
 			if !slices.ContainsFunc(usable, func(other *node) bool { return !t.linked(n, other) }) {

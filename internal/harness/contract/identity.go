@@ -100,7 +100,7 @@ func (t *trial) scaleUp() {
 		n.peers, n.fault, n.excused = peersOf(t.nodes), suspect, true
 		t.start(n)
 	}
-	if t.Sleep(t.Jitter(5 * time.Second)); t.d.Membership != service.Fixed { // which refuses other peers
+	if t.Sleep(t.Jitter(5 * time.Second)); t.changeable() { // any other refuses other peers
 		t.reconfigure(t.members, t.nodes)
 	}
 	t.observeSuspects(added...)

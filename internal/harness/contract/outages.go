@@ -138,6 +138,9 @@ func (t *trial) rollingShutdown() {
 		t.heal()
 		t.demandHealth()
 		t.demandService(service.Available)
+		if t.run.Settings["leases"] == "on" { // a node that has restarted waits out any lease that it may have granted
+			t.Sleep(2 * t.run.Election())
+		}
 	}
 }
 

@@ -121,6 +121,9 @@ func (t *trial) Fail(promise service.Promise, property, message string) {
 	if promise == service.Consistent && len(t.story) > 0 {
 		promise = t.scenario.promise
 	}
+	if !t.run.Consensus() {
+		message += "\nlog: " + t.run.Setting("log")
+	}
 	if len(t.story) > 0 {
 		message += "\nafter: " + strings.Join(t.story[max(len(t.story)-storyLength, 0):], "; ")
 	}

@@ -201,6 +201,10 @@ func (r *driver) exercise(ctx context.Context) {
 		r.work.Check()
 		return nil
 	})
+	if r.cluster.Config.Blackout && ctx.Err() == nil {
+		r.run.Block(func() { processtest.PowerFailure.Do(ctx, r.cluster.Cluster, r.cluster.Random(99)) })
+		r.work.Check()
+	}
 	if r.work.Finish != nil && ctx.Err() == nil {
 		r.work.Finish()
 	}

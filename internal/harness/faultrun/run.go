@@ -31,6 +31,8 @@ type Config struct {
 	Time, DeepTime time.Duration
 	// Round is the fault time between two checks of a description. 0 means a minute.
 	Round time.Duration
+	// Blackout ends the run of a description with a power failure, and another check.
+	Blackout bool
 	// Timeout is how long [Cluster.Expect] waits. 0 means [processtest.HealTime].
 	Timeout time.Duration
 	// New returns the workload of one run.

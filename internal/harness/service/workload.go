@@ -69,6 +69,8 @@ type Probe struct {
 	// Needs returns the quorums that a client's call needs at present. It runs in
 	// the driver's thread. If it is nil, the call needs a majority of the members.
 	Needs func(*Client) []Quorum
+	// Leaderless says that the client need not reach all healthy nodes of a quorum.
+	Leaderless bool
 }
 
 // Quorum is any Count of Nodes.
