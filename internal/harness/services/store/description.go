@@ -1,0 +1,91 @@
+// Package store describes the sharded stores to the drivers, for Tenet's own
+// tests: package kv/shard/client, and package kv/cluster without and with a
+// replication factor. They share one workload, whose parts have keys of their own:
+//
+//	0/...               fill.go: bulk data, and pages of it
+//	a0, b1...           lists.go: transactions, which must be strictly serializable
+//	a0 leased...        leases.go: leases and registrations
+//	a0 probe            register.go: small puts and gets
+//	a/, b/, c/...       anomalies.go: the workloads of kv/shard/workload
+//	a~ to b!            conditional.go: all options of a conditional transaction
+//	causal, eventual    weak.go
+//
+// Range reads and watches cover all strong keys except for the bulk data.
+package store
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	kvcluster "github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// variant says which store runs.
+type variant struct {
+	// mixed is package kv/cluster, which adds causal and eventual keys.
+	mixed bool
+	// factor is the replication factor, or 0 for a static store.
+	factor int
+}
+
+// The descriptions of the three services.
+var (
+	ShardDescription     = describeShard()
+	ClusterDescription   = variant{mixed: true}.describe("kv-cluster", staticSettings)
+	PlacementDescription = variant{mixed: true, factor: 3}.describe("placement", placementSettings)
+)
+
+var staticSettings = []service.Setting{
+	service.Choice("nodes", "3 3 3 3 3 3 1 2 4 5"), // more are slow, with a group for each shard
+	service.Choice("shards", "2 3"),
+	service.Choice("keys", "1 2 2"), // lists in each shard
+	service.Tuning("txn-timeout", "2s 500ms"),
+	service.Choice("pause", "2ms 20ms 300ms"), // at most, between the steps of a function
+	service.Choice("dawdle", "0s 1s 4s"),      // at most, between two changes that a watcher reads
+	service.Choice("anomalies", "off off off on"),
+}
+
+var placementSettings = service.Merge(staticSettings, []service.Setting{
+	service.Tuning("log", "raft raft multipaxos"),
+	service.Choice("nodes", "3 3 4 4 4 5 1 2"),
+	service.Choice("shards", "1 2"),
+	service.Choice("keys", "2 2 3"),
+	service.Tuning("quiet", "off on on"), // heartbeats take most of the time of a run
+	service.Choice("regions", "1 1 3"),
+	service.Tuning("shard-bytes", "1024 512 65536"),
+	service.Tuning("tight", "off on on"),                                    // memory limits that bulk data fits only after splits
+	{Name: "anomalies", Values: []string{"off"}, OnRequest: []string{"on"}}, // their keys would make many shards
+})
+
+func (v variant) describe(name string, settings []service.Setting) *service.Description {
+	return &service.Description{
+		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
+		Start: v.start, Dial: v.dial, Mistakes: []func(*service.Process){otherSplits},
+		New:    func(r *service.Run) *service.Workload { return newWorkload(r, v).hooks() },
+		Errors: []error{errDeclined}, Events: []any{attempt{}, abandoned{}},
+		API: []any{(*kvcluster.Store)(nil), (*kvcluster.Client)(nil)},
+	}
+}
+
+// describeShard adds a repair. A node of kv/cluster must not start after one.
+func describeShard() *service.Description {
+	d := variant{}.describe("shard", staticSettings)
+	d.Repair = func(p *service.Process) error { return replicated.Repair(p.Config) }
+	d.API = []any{(*client.Store)(nil), (*client.Snapshot)(nil)}
+	d.Uncalled = map[string]string{"Store.Drain": "it is a step of a membership change, which the service placement makes through kv/cluster"}
+	return d
+}
+
+func splitsOf(s service.Settings) []string { return []string{"b", "c"}[:s.Int("shards")-1] }
+
+func otherSplits(p *service.Process) {
+	p.Settings["shards"] = strconv.Itoa(p.Settings.Int("shards")%3 + 1)
+}
+
+func regionOf(s service.Settings, id machine.NodeID) string {
+	return fmt.Sprint("region", int(id-1)%s.Int("regions"))
+}

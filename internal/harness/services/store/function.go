@@ -1,0 +1,87 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// function is a transaction function that reads lists and appends to them.
+type function struct {
+	// Call is the event of its call.
+	Call  int64
+	Steps []step
+	// View runs it as a view, and Decline makes it fail after its last step.
+	View, Decline bool
+}
+
+type step struct {
+	Key string
+	// Span is what is read. It has Key.
+	Span kv.Span
+	// Element is appended, unless it is 0.
+	Element int64
+	Pause   time.Duration
+}
+
+// attempt is the event that a function has run once. Its reads must be of one
+// state even if that run fails.
+type attempt struct {
+	Call  int64
+	Pairs []kv.Pair
+}
+
+var errDeclined = errors.New("the function declines")
+
+// transact returns what the last run has read.
+var transact = service.NewOp("store.Txn", func(ctx context.Context, h *handle, f function) (pairs []kv.Pair, err error) {
+	run := h.api.Txn
+	if f.View {
+		run = h.api.View
+	}
+	err = run(ctx, func(t *kv.Txn) (err error) {
+		if pairs, err = f.run(ctx, h.process, t); len(pairs) > 0 {
+			h.process.Report(attempt{f.Call, pairs})
+		}
+		return err
+	})
+	return pairs, err
+})
+
+func (f function) run(ctx context.Context, p *service.Process, t *kv.Txn) (pairs []kv.Pair, _ error) {
+	for _, s := range f.Steps {
+		found, err := t.Read(ctx, s.Span)
+		if err != nil {
+			return pairs, err
+		}
+		list := find(found, s.Key)
+		if pairs = append(pairs, list); s.Element != 0 {
+			if err := t.Put(s.Key, fmt.Sprint(list.Value, " ", s.Element)); err != nil {
+				return pairs, err
+			}
+		}
+		if s.Pause > 0 {
+			p.Sleep(s.Pause)
+		}
+	}
+	if f.Decline {
+		return pairs, errDeclined
+	}
+	return pairs, nil
+}
+
+// WithRepeatedTransactions returns d with an injected bug: its nodes run each
+// transaction function again after it has committed.
+func WithRepeatedTransactions(d *service.Description) *service.Description {
+	return transact.Intercept(d, func(_ machine.NodeID, f function, run func(function) ([]kv.Pair, error)) ([]kv.Pair, error) {
+		if pairs, err := run(f); err != nil {
+			return pairs, err
+		}
+		return run(f)
+	})
+}

@@ -1,0 +1,299 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// weakKeys are the keys of one weak consistency. Each has one writer, with a session
+// of its own. The services causal and eventual check concurrent writers.
+type weakKeys struct {
+	*service.Run
+	level kv.Consistency
+	keys  []*weakKey
+	named int // how many names are used up
+	// leaving is that of the workload, and lost has the nodes whose data is gone.
+	leaving map[machine.NodeID]bool
+	lost    []machine.NodeID
+	// ring is that of ringNodes.
+	ring      *ring.Ring
+	ringNodes []machine.NodeID
+}
+
+type weakKey struct {
+	name   string
+	writer machine.NodeID // or 0 outside the cluster
+	// states has the sorted values at first, and after each write that was not refused.
+	states [][]string
+	// acknowledged is the index of the state that the writer knows of, and spread of
+	// the one that all nodes had in a check.
+	acknowledged, spread int
+	// transient says that the writer's node was joining or leaving.
+	transient bool
+	token     string // of the writer's session
+}
+
+type weakRequest struct {
+	Level kv.Consistency
+	Token string
+	Write kv.Write
+}
+
+type weakResponse struct {
+	Token string
+	Found kv.Siblings
+}
+
+// newWeakOp returns an operation that runs in the session of its request.
+func newWeakOp(name string, run func(context.Context, kv.Weak, kv.Write) (kv.Siblings, error)) service.Op[weakRequest, weakResponse] {
+	return service.NewOp(name, func(ctx context.Context, h *handle, r weakRequest) (weakResponse, error) {
+		session := resume(r.Token)
+		found, err := run(kv.WithSession(ctx, session), h.api.Weak(r.Level), r.Write)
+		return weakResponse{session.Token(), found}, err
+	})
+}
+
+func resume(token string) *kv.Session {
+	session := new(kv.Session)
+	if err := session.Resume(token); err != nil {
+		panic(err) // it is from Session.Token
+	}
+	return session
+}
+
+var (
+	weakRead = newWeakOp("store.Weak.Read", func(ctx context.Context, keys kv.Weak, w kv.Write) (kv.Siblings, error) {
+		return keys.Read(ctx, w.Key)
+	})
+	weakWrite = newWeakOp("store.Weak.Write", func(ctx context.Context, keys kv.Weak, w kv.Write) (kv.Siblings, error) {
+		return kv.Siblings{}, keys.Write(ctx, w)
+	})
+	weakList = newWeakOp("store.Weak.Keys", func(ctx context.Context, keys kv.Weak, w kv.Write) (kv.Siblings, error) {
+		names, err := keys.Keys(ctx, w.Key)
+		return kv.Siblings{Values: names}, err
+	})
+)
+
+// newName returns an unused name. Both consistencies use the same ones.
+func (k *weakKeys) newName() string {
+	k.named++
+	return "key" + strconv.Itoa(k.named)
+}
+
+// operate reads a recent key, or creates one and may change it.
+func (k *weakKeys) operate(ctx context.Context, c *service.Client) error {
+	if len(k.keys) > 0 && k.Rand().IntN(2) == 0 {
+		_, err := k.read(ctx, c, pick(k.Run, k.keys[max(len(k.keys)-8, 0):]...))
+		return err
+	}
+	key, found, err := k.create(ctx, c, k.newName())
+	if err != nil || len(found.Values) == 0 {
+		return err
+	}
+	value := pick(k.Run, "", "short", strings.Repeat("long", 100))
+	switch k.Rand().IntN(8) {
+	case 0:
+		return k.write(ctx, c, key, kv.Write{Value: value}, k.level.String(), value)
+	case 1:
+		return k.write(ctx, c, key, kv.Write{Value: value, Context: found.Context}, value)
+	case 2:
+		return k.write(ctx, c, key, kv.Write{Value: value, Blind: true}, value)
+	case 3:
+		return k.write(ctx, c, key, kv.Write{Delete: true, Context: found.Context})
+	}
+	return nil
+}
+
+// create writes a new key, and reads it.
+func (k *weakKeys) create(ctx context.Context, c *service.Client, name string) (key *weakKey, found kv.Siblings, err error) {
+	key = &weakKey{name: name, writer: c.ID, states: [][]string{nil}}
+	k.keys = append(k.keys, key)
+	if err = k.write(ctx, c, key, kv.Write{Value: k.level.String()}, k.level.String()); err == nil {
+		found, err = k.read(ctx, c, key)
+	}
+	return key, found, err
+}
+
+// write makes a write that leaves these values.
+func (k *weakKeys) write(ctx context.Context, c *service.Client, key *weakKey, write kv.Write, values ...string) error {
+	slices.Sort(values)
+	write.Key, key.states = key.name, append(key.states, values)
+	r, err := weakWrite.Call(ctx, c, weakRequest{k.level, key.token, write})
+	k.Logf("%s: write %d of the %v %s: %v", c.Name, len(key.states)-1, k.level, key.name, err)
+	if k.NotApplied("Write", err) {
+		key.states = key.states[:len(key.states)-1]
+	}
+	if err != nil {
+		return err
+	}
+	key.acknowledged, key.token = len(key.states)-1, r.Token
+	key.transient = c.ID != 0 && (k.leaving[c.ID] || !slices.Contains(k.Members(), c.ID))
+	return nil
+}
+
+// read reads a key in its writer's session. It must see the acknowledged writes:
+// eventual keys have majority quorums.
+func (k *weakKeys) read(ctx context.Context, c *service.Client, key *weakKey) (kv.Siblings, error) {
+	least := key.acknowledged
+	r, err := weakRead.Call(ctx, c, weakRequest{k.level, key.token, kv.Write{Key: key.name}})
+	if err != nil {
+		return r.Found, err
+	}
+	if wrong := k.explain(key, r.Found.Values, least); wrong != nil {
+		k.Failf("a read sees an acknowledged write", "at %s, %v", c.Name, wrong)
+	}
+	return r.Found, nil
+}
+
+// kept returns the index of the oldest state that a key may have: a write that
+// only one node has is lost with that node's data.
+func (k *weakKeys) kept(key *weakKey) int {
+	if k.level == kv.Eventual && k.Int("nodes") == 1 && len(k.lost) > 0 { // there is one replica
+		return 0
+	}
+	if k.level == kv.Causal && slices.ContainsFunc(k.lost, key.mayBeFrom) {
+		return key.spread
+	}
+	return key.acknowledged
+}
+
+// mayBeFrom reports whether a node may have accepted a causal key.
+func (key *weakKey) mayBeFrom(id machine.NodeID) bool {
+	if key.writer != 0 {
+		return key.writer == id
+	}
+	for node := range resume(key.token).Seen().All() {
+		if uint32(node) == uint32(id) { // a restored store uses the upper half
+			return true
+		}
+	}
+	return false
+}
+
+// explain returns an error unless values are a state of a key, from least on.
+func (k *weakKeys) explain(key *weakKey, values []string, least int) error {
+	values = slices.Sorted(slices.Values(values))
+	allowed := key.states[min(least, k.kept(key)):]
+	if slices.ContainsFunc(allowed, func(state []string) bool { return slices.Equal(state, values) }) {
+		return nil
+	}
+	return fmt.Errorf("the %v %s, written %s, has %.12q, expected one of %.12q", k.level, key.name, k.origin(key), values, allowed)
+}
+
+func (k *weakKeys) origin(key *weakKey) string {
+	switch {
+	case key.writer == 0:
+		return "from outside"
+	case key.transient:
+		return fmt.Sprintf("in node %d while it was joining or leaving", key.writer)
+	case !slices.Contains(k.Serving(), key.writer):
+		return fmt.Sprintf("in node %d, which is gone", key.writer)
+	}
+	return fmt.Sprint("in node ", key.writer)
+}
+
+// check demands all acknowledged writes at each node, and none that was refused.
+// Those of nodes that were joining or leaving come last, and so hide no others.
+func (k *weakKeys) check() {
+	var steady, transient []*weakKey
+	for _, key := range k.keys {
+		if key.transient {
+			transient = append(transient, key)
+		} else {
+			steady = append(steady, key)
+		}
+	}
+	k.converge(steady, k.Patience)
+	k.converge(transient, k.Patience/6)
+}
+
+func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {
+	if len(keys) == 0 {
+		return
+	}
+	err := k.Within(bound, func() error {
+		return k.Everywhere(func(ctx context.Context, c *service.Client) error { return k.compare(ctx, c, keys) })
+	})
+	if err != nil {
+		k.Failf("acknowledged writes reach all nodes", "after %v: %v", bound, err)
+	}
+	for _, key := range keys {
+		if err != nil { // a known failure is reported once
+			key.acknowledged = key.spread
+		}
+		key.spread = k.kept(key)
+	}
+}
+
+// compare lists the keys at a node. It reads a sample, and each key that is
+// listed or missing against expectation.
+func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakKey) error {
+	const sample = 12
+	list, err := weakList.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: pick(k.Run, "", "key")}})
+	if err != nil {
+		return err
+	}
+	for _, key := range keys {
+		_, listed := slices.BinarySearch(list.Found.Values, key.name)
+		plausible := slices.ContainsFunc(key.states[k.kept(key):], func(state []string) bool { return listed == (len(state) > 0) })
+		if plausible && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual || key.spread == key.acknowledged) {
+			continue
+		}
+		r, err := weakRead.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: key.name}})
+		if err := cmp.Or(err, k.explain(key, r.Found.Values, key.acknowledged)); err != nil {
+			return err
+		}
+		if !plausible {
+			return fmt.Errorf("the list of %v keys is wrong about %s, which has %.12q", k.level, key.name, r.Found.Values)
+		}
+	}
+	return nil
+}
+
+// probe creates a key. An eventual one is in partition 0.
+func (k *weakKeys) probe() service.Probe {
+	return service.Probe{Name: fmt.Sprintf("a write and a read of a key that is %v", k.level), Needs: k.needs, Call: func(ctx context.Context, c *service.Client) error {
+		name := k.newName()
+		for r := k.currentRing(); k.level == kv.Eventual && r.Partition(name) != 0; {
+			name = k.newName()
+		}
+		_, _, err := k.create(ctx, c, name)
+		return err
+	}}
+}
+
+func (k *weakKeys) needs(c *service.Client) []service.Quorum {
+	switch {
+	case k.level == kv.Eventual:
+		return []service.Quorum{service.Majority(k.currentRing().Owners(0))}
+	case c.ID == 0:
+		return []service.Quorum{{Nodes: k.Members(), Count: 1}}
+	}
+	return service.OwnNode(c)
+}
+
+func (k *weakKeys) currentRing() *ring.Ring {
+	if slices.Equal(k.ringNodes, k.Members()) {
+		return k.ring
+	}
+	var config ring.Config
+	for _, id := range k.Members() {
+		config.Nodes = append(config.Nodes, ring.Node{ID: id})
+	}
+	r, err := ring.New(config)
+	if err != nil {
+		panic(err) // there are members
+	}
+	k.ring, k.ringNodes = r, k.Members()
+	return r
+}

@@ -1,0 +1,202 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// busyKeys are all strong keys except for the bulk data.
+var busyKeys = kv.Span{Key: "a", End: kv.Prefix("").End}
+
+type query struct {
+	Get kv.Op
+	Age time.Duration
+}
+
+var (
+	get = service.NewOp("store.Get", func(ctx context.Context, h *handle, q query) (kv.Answer, error) {
+		return h.api.Get(ctx, q.Get, q.Age)
+	})
+	conditional = service.NewOp("store.Strong.Txn", func(ctx context.Context, h *handle, t kv.Txn) (kv.Answer, error) {
+		return h.api.Strong().Txn(ctx, t)
+	})
+	resize = service.NewOp("store.Resize", func(ctx context.Context, h *handle, l kv.Limits) (service.None, error) {
+		return service.None{}, h.shards.Resize(ctx, l)
+	})
+)
+
+// read returns the pairs of a span.
+func read(ctx context.Context, c *service.Client, span kv.Span) ([]kv.Pair, error) {
+	a, err := get.Call(ctx, c, query{Get: kv.Get(span)})
+	if err != nil {
+		return nil, err
+	}
+	return a.Results[0].Pairs, nil
+}
+
+// find returns the pair of a key, which has version 0 if it is missing.
+func find(pairs []kv.Pair, key string) kv.Pair {
+	if at := slices.IndexFunc(pairs, func(p kv.Pair) bool { return p.Key == key }); at >= 0 {
+		return pairs[at]
+	}
+	return kv.Pair{Key: key}
+}
+
+// purge deletes keys that are no longer used, so that long runs stay small.
+func purge(r *service.Run, span kv.Span) {
+	r.Eventually(func() error {
+		return r.At(pick(r, r.Serving()...), func(ctx context.Context, c *service.Client) error {
+			_, err := conditional.Call(ctx, c, kv.Txn{Then: []kv.Op{kv.Delete(span)}})
+			return err
+		})
+	})
+}
+
+func pick[T any](r *service.Run, from ...T) T { return from[r.Rand().IntN(len(from))] }
+
+// tally counts the transactions of the histories that were checked.
+type tally struct{ done, unknown int }
+
+type workload struct {
+	*service.Run
+	variant
+	lists     *lists
+	anomalies *anomalies
+	scratch   scratch
+	registers [2]*register
+	weak      []*weakKeys
+	mirrors   []*mirror
+	bulk      bulk
+	restores  int
+	// total is the memory limit of a shard.
+	total uint64
+	// newest is the latest map that a member has had.
+	newest client.Layout
+	// leaving has the nodes whose removal was requested.
+	leaving map[machine.NodeID]bool
+}
+
+func newWorkload(r *service.Run, v variant) *workload {
+	w := &workload{Run: r, variant: v, lists: newLists(r), anomalies: &anomalies{Run: r}, total: kv.DefaultLimits.Total, leaving: map[machine.NodeID]bool{}}
+	w.resetRegisters()
+	if v.mixed {
+		w.weak = []*weakKeys{{Run: r, level: kv.Causal, leaving: w.leaving}, {Run: r, level: kv.Eventual, leaving: w.leaving}}
+	}
+	return w
+}
+
+func (w *workload) hooks() *service.Workload {
+	hooks := &service.Workload{
+		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
+		Probes: w.probes, Lost: w.lose, Leader: leader, Hold: w.hold, Fill: w.fill,
+		Administer: w.administer, Change: w.change, Members: w.members,
+	}
+	if w.mixed {
+		hooks.Backup = w.backup
+	}
+	if w.factor > 0 {
+		hooks.Redundant = w.redundant
+	}
+	return hooks
+}
+
+// operate uses the lists, and at the same time another part. It returns the error
+// of the lists, which need the most nodes.
+func (w *workload) operate(ctx context.Context, c *service.Client) error {
+	return beside(ctx, c, w.lists.operate, w.operateOther)
+}
+
+// beside makes two calls concurrently, and returns the error of the first.
+func beside(ctx context.Context, c *service.Client, calls ...service.Call) error {
+	errs := make([]error, len(calls))
+	c.Together(len(calls), func(i int) { errs[i] = calls[i](ctx, c) })
+	return errs[0]
+}
+
+func (w *workload) operateOther(ctx context.Context, c *service.Client) error {
+	switch choice := w.Rand().IntN(32); {
+	case choice == 0: // so that snapshots are compacted
+		_, err := resize.Call(ctx, c, kv.Limits{Total: w.total, History: 1 << (8 + w.Rand().IntN(12))})
+		w.NotApplied("Resize", err)
+		return err
+	case choice < 3:
+		return w.copyAmidCommits(ctx, c)
+	case choice < 6:
+		return w.tryConditional(ctx, c)
+	case choice < 9:
+		return pick(w.Run, w.registers[:]...).operate(ctx, c)
+	case choice < 22 && w.Bool("anomalies"):
+		return w.anomalies.operate(ctx, c)
+	case w.mixed:
+		return pick(w.Run, w.weak...).operate(ctx, c)
+	}
+	return nil
+}
+
+func (w *workload) attend(c *service.Client) {
+	if c.Local != nil { // neither a watch nor a lease can cross the boundary of a process
+		c.Go(func() { w.keepLeasing(c) })
+		w.keepFollowing(c)
+	}
+}
+
+func (w *workload) observe(_ machine.NodeID, event any) {
+	switch e := event.(type) {
+	case attempt:
+		w.lists.record("a function", e.Call, w.lists.reads(e.Pairs)).end(history.OK)
+	case abandoned:
+		w.lose(e.Node)
+	}
+}
+
+func (w *workload) lose(id machine.NodeID) {
+	for _, k := range w.weak {
+		k.lost = append(k.lost, id)
+	}
+}
+
+func (w *workload) check() {
+	w.lists.check()
+	w.anomalies.check()
+	w.Eventually(w.quiescent)
+	w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), w.readBulk) })
+	for _, k := range w.weak {
+		k.check()
+	}
+}
+
+// finish demands that no lock is left, and checks what the nodes say about themselves.
+func (w *workload) finish() {
+	w.Eventually(func() error { return w.Everywhere(w.lists.appendToAll) })
+	if w.Client(w.Serving()[0]).Local == nil {
+		return
+	}
+	if w.factor > 0 {
+		w.Eventually(w.settled)
+	}
+	if w.mixed {
+		w.Eventually(func() error { return w.Everywhere(w.checkStatus) })
+		w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), w.lastBackup) })
+	}
+	w.lists.checkHistory()
+}
+
+func (w *workload) summary() (string, map[string]any) {
+	lists := w.lists.count()
+	done, unknown := lists.done+w.anomalies.done, lists.unknown+w.anomalies.unknown
+	kinds := "append"
+	if w.Bool("anomalies") {
+		kinds = "bank, write skew, long fork, append"
+	}
+	return fmt.Sprintf("%s transactions (%s) on %d shards of %d nodes are strictly serializable (%d more with unknown outcome); all nodes recovered",
+		digits.Grouped(done), kinds, w.Int("shards"), len(w.Members()), unknown), map[string]any{"transactions": done, "unknown": unknown}
+}
