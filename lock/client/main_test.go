@@ -10,7 +10,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -23,12 +22,7 @@ func TestMain(m *testing.M) {
 // cluster runs a lock service of three nodes in virtual time.
 func cluster(t *testing.T, f func(*testing.T, *replicatedtest.Cluster)) {
 	t.Helper()
-	clusterOn(t, replicated.Raft, f)
-}
-
-func clusterOn(t *testing.T, log replicated.Log, f func(*testing.T, *replicatedtest.Cluster)) {
-	t.Helper()
-	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return NewService() }, Change: func(c *replicated.Config) { c.Log = log }}, f)
+	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return NewService() }}, f)
 }
 
 // at returns a client in the process of a node.

@@ -30,9 +30,9 @@ func Evidence() *evidence.Protocol {
 		Simulated: evidence.Simulated{Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond},
 		Rules:     provedRules(),
 		Planted:   planted(),
-		Processes: processes{time: 3 * time.Second, name: oneLock}.evidence,
+		Processes: processes.Evidence,
 		Missing: map[int]string{
-			4: "see the cluster check, and go test ./lock/client -run Faults",
+			4: "see the cluster check",
 		},
 	}
 	for _, m := range Models {

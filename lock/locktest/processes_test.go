@@ -6,31 +6,37 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/lock"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 var faultTime = flag.Duration("faults", 100*time.Millisecond, "how long TestProcesses has faults")
 
-func TestMain(m *testing.M) {
-	processtest.Main()
-	goleak.VerifyTestMain(m)
+func TestMain(m *testing.M) { faultruntest.Main(m) }
+
+func TestProcesses(t *testing.T) {
+	c := processes
+	c.Time = *faultTime
+	require.Contains(t, faultruntest.Run(t.Context(), t, c, evidence.Options{Seed: 1}).Result, "one at a time")
 }
 
-// TestProcesses also shows that the check can fail: nodes that take a lock each do
-// not exclude each other. That run ends with the violation.
-func TestProcesses(t *testing.T) {
-	for want, p := range map[string]processes{
-		"one at a time":       {*faultTime, t.TempDir(), oneLock},
-		"somebody has had it": {2 * time.Minute, t.TempDir(), (*processtest.Member).Address},
-	} {
-		r := p.evidence(t.Context(), evidence.Options{Seed: 1})
-		if r.Outcome == evidence.NotRun {
-			t.Skip(r.Result)
-		}
-		t.Log(r.Result)
-		require.Contains(t, r.Result, want)
+// separate has nodes that are each a cluster of their own. They report no commands
+// and have no client outside, so only their own grants can show the bug.
+var separate = func() string {
+	d := *lock.Description
+	d.Dial = nil
+	d.Start = func(p *service.Process) (service.Node, error) {
+		p.Config.Peers = replicated.Peers{p.Config.ID: p.Config.Peers[p.Config.ID]}
+		p.Report = func(any) {}
+		return lock.Description.Start(p)
 	}
+	return describeProcesses("each node grants locks alone", &d).Program
+}()
+
+func TestProcessesFindAnInjectedBug(t *testing.T) {
+	faultruntest.Finds(t, processes, 1, faultruntest.Bug{Program: separate, Time: 2 * time.Minute, Violation: "the token"})
 }

@@ -1,0 +1,115 @@
+package lock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/lock"
+	"github.com/tenet-go/tenet/lock/client"
+)
+
+// somewhere repeats a call at random nodes until it succeeds.
+func (w *workload) somewhere(f service.Call) {
+	w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), f) })
+}
+
+// check demands that the contested locks become free, and that those of Fill stay.
+// Each node holds another lock meanwhile. Otherwise its session would expire, and
+// take along a request that the client has forgotten.
+func (w *workload) check() {
+	var anchors []*request
+	w.Eventually(func() error {
+		return w.Everywhere(func(ctx context.Context, c *service.Client) error {
+			q, err := w.takeFree(ctx, c, 0, sharedClient)
+			if err == nil {
+				anchors = append(anchors, q)
+			}
+			return err
+		})
+	})
+	w.somewhere(w.free)
+	for _, q := range anchors {
+		_ = w.In(q.by, w.ttl, func(ctx context.Context, _ *service.Client) error { return w.release(ctx, q) }) // the client retries by itself
+	}
+	w.somewhere(w.drill)
+	for _, q := range w.archived {
+		w.somewhere(func(ctx context.Context, c *service.Client) error {
+			found, err := w.who(ctx, c, q.Name)
+			if err == nil && !slices.ContainsFunc(found.Holders, q.is) {
+				w.Failf("a lock lasts for its TTL", "%v was granted for days, but Who returns: %.200v", q, found)
+			}
+			return err
+		})
+	}
+}
+
+func (w *workload) free(ctx context.Context, c *service.Client) error {
+	if w.resource.open > 0 {
+		return fmt.Errorf("%d calls of Guard.DoContext have not returned", w.resource.open)
+	}
+	for _, name := range []string{readWrite, semaphore} {
+		found, err := w.who(ctx, c, name)
+		if err != nil {
+			return err
+		}
+		if len(found.Holders) > 0 || found.Waiting > 0 {
+			return fmt.Errorf("all have unlocked %q, but Who returns: %.200v", name, found)
+		}
+	}
+	return nil
+}
+
+// finish checks what depends on time, which is exact only if it is virtual.
+func (w *workload) finish() {
+	if c := w.Client(w.Serving()[0]); c != nil && c.Local == nil {
+		return
+	}
+	if w.checkTakeover(); len(w.archived) > 0 {
+		return
+	}
+	if err := w.Within(w.ttl, w.idle); err != nil {
+		w.Fail(service.Bounded, "an idle service writes nothing", err.Error())
+	}
+}
+
+// checkTakeover lets a holder vanish. It must notice that by itself. One TryLock, with
+// no call before it that could advance the time, must get its lock.
+func (w *workload) checkTakeover() {
+	var name string
+	var gone grant
+	w.somewhere(func(ctx context.Context, c *service.Client) (err error) {
+		name = w.unique(0)
+		gone, err = vanish.Call(ctx, c, name)
+		return err
+	})
+	bound := (w.ttl+2*lock.Tick)*3/2 + 2*w.Election() // a tick also takes a commit
+	notice := w.ttl * 11 / 10                         // clocks drift, and timers lag
+	if w.Sleep(notice); !errors.Is(context.Cause(gone.ctx), client.ErrLost) {
+		w.Fail(service.OnTime, "a lease ends in time", fmt.Sprintf("%v after a holder has lost contact, the cause of its context is: %v", notice, context.Cause(gone.ctx)))
+	}
+	w.Sleep(bound - notice)
+	if err := w.At(pick(w.Run, w.Serving()...), func(ctx context.Context, c *service.Client) error {
+		q, err := w.acquire(ctx, c, client.Request{Name: name, Try: true}, sharedClient)
+		if err != nil {
+			return err
+		}
+		if q.Token <= gone.Token {
+			w.Failf(tokensGrow, "%v gets the token %d, after a dead holder had %d", q, q.Token, gone.Token)
+		}
+		return w.release(ctx, q)
+	}); err != nil {
+		w.Fail(service.OnTime, "a dead holder's lock is taken over", fmt.Sprintf("%v after the holder has lost contact: %v", bound, err))
+	}
+}
+
+// idle returns nil if the log does not grow for longer than a renewal's interval.
+func (w *workload) idle() error {
+	before := len(w.log)
+	if w.Sleep(w.ttl * 2 / 5); len(w.log) > before {
+		return fmt.Errorf("all locks were released, but the log %q grows by %d commands", w.Setting("log"), len(w.log)-before)
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+// Package lock describes package lock/client to the drivers, for Tenet's own
+// tests. It checks mutual exclusion, that locks are granted in order and with
+// growing fencing tokens, and that they end neither early nor late.
+package lock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/lock"
+	"github.com/tenet-go/tenet/lock/client"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Description is the lock service, with clients inside and outside the nodes.
+var Description = &service.Description{
+	Name: "lock",
+	Settings: []service.Setting{
+		service.Tuning("ttl", "2s 2s 4s 10s"),
+		service.Tuning("drift-margin", "0 0 0 20"), // the least Config.Drift, in percent
+	},
+	OnLog: true, Membership: service.Agreed, Start: start, Dial: dial,
+	Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
+	Mistakes: []func(*service.Process){
+		func(p *service.Process) { p.Config.Application = "other" },
+		func(p *service.Process) {
+			p.Config.Limits = replicated.DefaultLimits
+			p.Config.Limits.Sessions++
+		},
+	},
+	New:    func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
+	Errors: []error{client.ErrBusy, client.ErrClosed, client.ErrExpired, client.ErrLost, client.ErrReleased},
+	Events: []any{applied{}},
+	API:    []any{(*client.Locks)(nil), (*client.Held)(nil), (*lock.Guard)(nil)},
+	Uncalled: map[string]string{
+		"Guard.Do": "it is DoContext without the context through which a simulation passes its scheduler",
+	},
+}
+
+// System is the lock service in the simulator.
+var System = &sim.System{
+	Name: Description.Name, Description: Description,
+	Marks: cluster.Marks("lock"), Settings: cluster.Settings, Faults: cluster.Faults, New: simulate,
+}
+
+func simulate(world *sim.World) sim.Service {
+	var w *workload
+	d := *Description
+	d.New = func(r *service.Run) *service.Workload {
+		w = newWorkload(r)
+		return w.hooks()
+	}
+	s := cluster.Of(world.Describe(&d), cluster.Application{Groups: 1, Backup: func() func(uint64) { return w.rewind }}).Service()
+	checkNodes := s.Check
+	s.Check = func() {
+		w.check() // while the sessions of the last operations are open
+		checkNodes()
+		w.finish()
+	}
+	return s
+}
+
+type node struct {
+	*replicated.Node
+	*program
+}
+
+func start(p *service.Process) (service.Node, error) {
+	table := observedTable{client.NewService(), p}
+	n, err := replicated.Start(context.Background(), table, p.Config)
+	if err != nil {
+		return nil, err
+	}
+	return node{n, newProgram(p, table.At(n))}, nil
+}
+
+func (n node) Groups() []*replicated.Node       { return []*replicated.Node{n.Node} }
+func (n node) Health(ctx context.Context) error { return service.LogHealth(ctx, n.Node) }
+
+func (n node) Shutdown(ctx context.Context) error {
+	_ = n.closeClients(ctx) // it needs a quorum: the contract checks that the locks are free if there is one
+	return n.Node.Shutdown(ctx)
+}
+
+// remote is a program outside the cluster.
+type remote struct {
+	*replicated.Client
+	*program
+}
+
+func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
+	conn, err := replicated.Dial(ctx, p.Addresses(), replicated.ClientConfig{Network: p.Config.Network})
+	if err != nil {
+		return nil, err
+	}
+	return remote{conn, newProgram(p, conn)}, nil
+}
+
+func (r remote) Close() error { return errors.Join(r.closeClients(canceled()), r.Client.Close()) }
+
+// canceled returns a context with which Unlock and Close try for 2 s.
+func canceled() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}
+
+// applied is the event that a replica has applied a command.
+type applied struct {
+	Index           uint64
+	Command, Result string
+	// State is a checksum of the sessions and the contested locks afterwards.
+	State uint32
+}
+
+// observedTable reports each command that it applies.
+type observedTable struct {
+	*client.Service
+	process *service.Process
+}
+
+func (t observedTable) Apply(index uint64, command string) string {
+	t.process.Compute()
+	result := t.Service.Apply(index, command)
+	state := fmt.Append(nil, t.State(), t.Queue(readWrite), t.Queue(semaphore))
+	t.process.Report(applied{index, command, result, crc32.ChecksumIEEE(state)})
+	return result
+}
+
+// decode returns zero values for what is malformed, which the client then reports.
+func (e applied) decode() (lock.Command, lock.Answer) {
+	command, _ := lock.DecodeCommand(e.Command)
+	answer, _ := lock.DecodeAnswer(e.Result)
+	return command, answer
+}
+
+func (e applied) String() string {
+	command, answer := e.decode()
+	return fmt.Sprintf("a %T at index %d, with the result %+v and the state %x", command.Op, e.Index, answer, e.State)
+}

@@ -1,0 +1,257 @@
+package lock
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/lock"
+	"github.com/tenet-go/tenet/lock/client"
+)
+
+// program is the application in a node or outside. It keeps the locks that it is
+// granted until the workload releases them.
+type program struct {
+	process *service.Process
+	log     client.Log
+	// archive is never closed, and its locks outlast the run.
+	shared, archive *client.Locks
+
+	mu sync.Mutex
+	// clients are those to close at the end.
+	clients []*client.Locks
+	// holdings has the locks by request ID.
+	holdings map[int]holding
+}
+
+type holding struct {
+	*client.Held
+	locks *client.Locks
+}
+
+// application is a node or a remote.
+type application interface{ self() *program }
+
+func (p *program) self() *program { return p }
+
+func newProgram(process *service.Process, log client.Log) *program {
+	p := &program{process: process, log: log, holdings: map[int]holding{}}
+	p.shared, p.archive = p.open(), p.newClient(log, 48*time.Hour)
+	return p
+}
+
+// drift returns Config.Drift. One clock may be fast while another is slow.
+func drift(s service.Settings) float64 {
+	return float64(max(2*s.Int("drift"), s.Int("drift-margin"))) / 100
+}
+
+func (p *program) newClient(log client.Log, ttl time.Duration) *client.Locks {
+	locks, err := client.New(log, client.Config{TTL: ttl, Drift: drift(p.process.Settings)})
+	if err != nil {
+		panic(err) // the settings are valid
+	}
+	return locks
+}
+
+func (p *program) open() *client.Locks {
+	locks := p.newClient(p.log, p.process.Settings.Duration("ttl"))
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.clients = append(p.clients, locks)
+	return locks
+}
+
+func (p *program) close(ctx context.Context, locks *client.Locks) error {
+	p.mu.Lock()
+	p.clients = slices.DeleteFunc(p.clients, func(l *client.Locks) bool { return l == locks })
+	p.mu.Unlock()
+	return locks.Close(ctx)
+}
+
+// closeClients closes them at the same time, since each may take 2 s.
+func (p *program) closeClients(ctx context.Context) error {
+	p.mu.Lock()
+	clients := slices.Clone(p.clients)
+	p.mu.Unlock()
+	errs := make([]error, len(clients))
+	var all sched.WaitGroup
+	for i, locks := range clients {
+		all.Go(p.process.Scheduler, func() { errs[i] = p.close(ctx, locks) })
+	}
+	all.Wait(p.process.Scheduler)
+	return errors.Join(errs...)
+}
+
+// owner says which client of a program makes a request.
+type owner int
+
+const (
+	sharedClient owner = iota
+	ownClient          // a new one, whose Close releases the lock
+	archiveClient
+)
+
+// order is the input of acquire.
+type order struct {
+	client.Request
+	ID    int
+	Owner owner
+	// AtMost, unless it is 0, is when the program releases the lock by itself. The
+	// messages between the workload and a real process can be lost.
+	AtMost time.Duration
+}
+
+// grant is the output of acquire.
+type grant struct {
+	Token, ContextToken lock.Token
+	Permit              int
+	// ctx is that of the lock, or nil in a real process.
+	ctx context.Context
+}
+
+// call makes a request through the most specific method.
+func call(ctx context.Context, locks *client.Locks, q client.Request) (*client.Held, error) {
+	switch q {
+	case client.Request{Name: q.Name}:
+		return locks.Lock(ctx, q.Name)
+	case client.Request{Name: q.Name, Try: true}:
+		return locks.TryLock(ctx, q.Name)
+	case client.Request{Name: q.Name, Limit: lock.Unlimited}:
+		return locks.RLock(ctx, q.Name)
+	case client.Request{Name: q.Name, Limit: q.Limit}:
+		return locks.Acquire(ctx, q.Name, int(q.Limit))
+	case client.Request{Name: q.Name, Note: q.Note}:
+		return locks.Lead(ctx, q.Name, q.Note)
+	}
+	return locks.Request(ctx, q)
+}
+
+func (p *program) acquire(ctx context.Context, o order) (grant, error) {
+	locks := p.shared
+	switch o.Owner {
+	case ownClient:
+		locks = p.open()
+	case archiveClient:
+		locks = p.archive
+	}
+	held, err := call(ctx, locks, o.Request)
+	if err != nil {
+		if o.Owner == ownClient {
+			_ = p.close(ctx, locks) // or else its session expires
+		}
+		return grant{}, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.holdings[o.ID] = holding{held, locks}
+	if o.AtMost > 0 {
+		p.process.AfterFunc(o.AtMost, func() { p.expire(o.ID) })
+	}
+	carried, _ := lock.TokenFrom(held.Context()) // the workload compares it
+	return grant{held.Token(), carried, held.Permit(), held.Context()}, nil
+}
+
+// expire releases a lock, if the program still has it.
+func (p *program) expire(id int) {
+	_, _ = p.release(canceled(), id) // the client retries by itself
+}
+
+// ending is the output of release.
+type ending struct {
+	// Valid says that the lock's context has not ended, and Usable that Unlock can be
+	// repeated, or that a closed client takes requests.
+	Valid, Usable bool
+}
+
+func (p *program) release(ctx context.Context, id int) (ending, error) {
+	p.mu.Lock()
+	h, ok := p.holdings[id]
+	delete(p.holdings, id)
+	p.mu.Unlock()
+	if !ok {
+		return ending{}, client.ErrLost // with an earlier process
+	}
+	if h.locks == p.shared {
+		err := h.Unlock(ctx)
+		return ending{Valid: h.Context().Err() == nil, Usable: !ended(h.Unlock(ctx))}, err
+	}
+	if h.Context().Err() != nil { // Close does not report that
+		return ending{}, errors.Join(context.Cause(h.Context()), p.close(ctx, h.locks))
+	}
+	err := p.close(ctx, h.locks)
+	_, refusal := h.locks.TryLock(ctx, readWrite)
+	return ending{Valid: h.Context().Err() == nil, Usable: !errors.Is(refusal, client.ErrClosed)}, err
+}
+
+// ended reports whether err says why a lock is no longer held.
+func ended(err error) bool {
+	return errors.Is(err, client.ErrLost) || errors.Is(err, client.ErrExpired) || errors.Is(err, client.ErrReleased)
+}
+
+func (p *program) confirm(_ context.Context, id int) (service.None, error) {
+	p.mu.Lock()
+	h, ok := p.holdings[id]
+	p.mu.Unlock()
+	if !ok {
+		return service.None{}, client.ErrLost
+	}
+	if h.Context().Err() != nil {
+		return service.None{}, context.Cause(h.Context())
+	}
+	return service.None{}, nil
+}
+
+func (p *program) who(ctx context.Context, name string) (lock.Holding, error) {
+	return p.shared.Who(ctx, name)
+}
+
+// severable is a connection to the service that can break for good.
+type severable struct {
+	client.Log
+	severed atomic.Bool
+}
+
+func (s *severable) Scheduler() *sched.Scheduler { return sched.Of(s.Log) }
+
+func (s *severable) Do(ctx context.Context, command string) (string, error) {
+	if s.severed.Load() {
+		return "", outcome.NotApplied(errors.New("the connection is severed"))
+	}
+	return s.Log.Do(ctx, command)
+}
+
+// vanish takes a lock, keeps it for a time, and then loses contact with the service.
+// It returns a context that is derived from the lock's, so only a timer can end it.
+func (p *program) vanish(ctx context.Context, name string) (grant, error) {
+	log := &severable{Log: p.log}
+	defer log.severed.Store(true)
+	held, err := p.newClient(log, p.process.Settings.Duration("ttl")).TryLock(ctx, name)
+	if err != nil {
+		return grant{}, err
+	}
+	derived, cancel := context.WithCancel(held.Context())
+	p.process.OnDone(derived, cancel)
+	p.process.Sleep(p.process.Jitter(2 * time.Second))
+	return grant{Token: held.Token(), ctx: derived}, nil
+}
+
+func newOp[In, Out any](name string, run func(*program, context.Context, In) (Out, error)) service.Op[In, Out] {
+	return service.NewOp("lock."+name, func(ctx context.Context, a application, in In) (Out, error) {
+		return run(a.self(), ctx, in)
+	})
+}
+
+var (
+	acquire = newOp("acquire", (*program).acquire)
+	release = newOp("release", (*program).release)
+	// confirm fails unless the context of a lock has not ended.
+	confirm = newOp("confirm", (*program).confirm)
+	who     = newOp("who", (*program).who)
+	vanish  = newOp("vanish", (*program).vanish)
+)
