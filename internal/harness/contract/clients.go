@@ -131,7 +131,7 @@ func (t *trial) connect() *process {
 	t.outside = append(t.outside, p)
 	t.wire()
 	e := t.environment(p, nil)
-	if t.oneIn(2) {
+	if t.oneIn(2) && !t.d.DialsAll {
 		e.Config.Peers = peersOf([]*node{t.someone()})
 	}
 	dial := func(ctx context.Context, _ *service.Client) (err error) {

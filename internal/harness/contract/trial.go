@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -44,11 +45,11 @@ type trial struct {
 func newTrial(p Platform, d *service.Description, s scenario, settings service.Settings, o *Outcome, prefix string) *trial {
 	t := &trial{Platform: p, Thread: p.Main(), d: d, scenario: s, outcome: o, prefix: prefix, paused: true}
 	// Smaller clusters tolerate no fault, and larger ones only cost more.
-	size := min(max(settings.Int("nodes"), 3, d.MinNodes), 5)
+	size := min(max(settings.Int("nodes"), 3), 5)
 	if s.promise == service.SelfHealing {
 		size = 5
 	}
-	settings["nodes"] = strconv.Itoa(size)
+	settings["nodes"] = strconv.Itoa(cmp.Or(d.MinNodes, size))
 	t.run = &service.Run{Thread: t.Thread, Settings: settings, Driver: t, Patience: service.RecoveryBound}
 	t.work = d.New(t.run)
 	return t

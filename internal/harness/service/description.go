@@ -22,8 +22,8 @@ type Description struct {
 	Membership Membership
 	// MembershipFor, unless it is nil, replaces Membership.
 	MembershipFor func(Settings) Membership
-	// MinNodes is the size of the smallest cluster that tolerates a fault, if that
-	// is more than 3.
+	// MinNodes, unless it is 0, is the size of the smallest cluster that tolerates a
+	// fault. Scenarios then use that size, and otherwise 3 to 5 nodes.
 	MinNodes int
 
 	// Start starts a node.
@@ -31,6 +31,8 @@ type Description struct {
 	// Dial, unless it is nil, connects a program outside the cluster to the
 	// addresses in Config.Peers.
 	Dial func(context.Context, *Process) (Remote, error)
+	// DialsAll says that Dial needs the addresses of all members.
+	DialsAll bool
 	// Repair, unless it is nil, is the manual's remedy for a node that refuses its
 	// data directory. The node is down.
 	Repair func(*Process) error
