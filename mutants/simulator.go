@@ -4,22 +4,20 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/harness/bugsearch"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
 const simulatorBugs = "internal/harness/testdata/bugs"
 
-// searches are the systems that look for bugs. Each bug belongs to the first one
-// that lists a prefix of its file.
+// searches are the systems that look for bugs. Each bug belongs to the most
+// relevant system that runs its file.
 var searches = []search{
-	{"placement", "kv/internal/directory/ kv/shard/handoff.go kv/shard/client/first.go kv/shard/client/node.go", 200},
-	{"lock", "lock/", 600}, {"shard", "kv/shard/", 600}, {"kv-cluster", "kv/cluster/", 100}, {"kv", "kv/", 200},
-	{"paxoscommit", "twopc/", 200}, {"bft", "bft/", 200},
-	{"persistent", "rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go replicated/version.go replicated/comparer.go", 1000},
-	{"replicated", "", 3000},
+	{"placement", 200}, {"lock", 600}, {"shard", 600}, {"kv-cluster", 100}, {"kv", 200},
+	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"replicated", 3000},
+	{"counter", 200}, {"detector", 200}, {"register", 200}, {"causal", 200}, {"eventual", 200}, {"benor", 200},
 }
 
 // simulator returns faults that the running system once had, and the bugs of a
@@ -37,37 +35,28 @@ func simulator() *matrix.Subject {
 // search is the check "tenet simulate cluster --system system --runs runs".
 type search struct {
 	system string
-	// files are prefixes, separated by spaces.
-	files string
-	runs  int
-}
-
-func searchFor(file string) search {
-	i := 0
-	for !slices.ContainsFunc(strings.Split(searches[i].files, " "), func(prefix string) bool { return strings.HasPrefix(file, prefix) }) {
-		i++
-	}
-	return searches[i]
+	runs   int
 }
 
 // Run implements matrix.Check. The unchanged code does not run all seeds, only
 // the first one and each that has found a bug.
 func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
 	test := func(seed uint64, runs int) matrix.GoTest {
-		args := []string{"-system=" + s.system, fmt.Sprint("-first=", seed), fmt.Sprint("-runs=", runs)}
-		return matrix.GoTest{Package: "internal/harness/systems", Tests: "^TestSearch$", Args: args}
+		return bugsearch.Test([]string{s.system}, seed, runs)
 	}
 	w.Limit = max(w.Limit, time.Duration(s.runs)*5*time.Second) // a timeout counts as caught
 	switch {
 	case w.Mutant == nil || w.Mutant.Patched == "":
 		return test(1, 1).Run(ctx, w)
-	case searchFor(w.Mutant.Patched) != s:
+	case slices.Index(bugsearch.Systems(w.Mutant.Patched), s.system) != 0:
 		return matrix.Result{Outcome: matrix.NotMeant}, nil
 	}
 	result, err := test(1, s.runs).Run(ctx, w)
-	if n, _ := fmt.Sscanf(result.Why, "seed %d:", &result.Seed); n == 0 || err != nil {
+	seed, _, violated := bugsearch.Violation(result)
+	if !violated || err != nil {
 		return result, err
 	}
+	result.Seed = seed
 	unchanged := *w
 	unchanged.Mutant = nil
 	control, err := test(result.Seed, 1).Run(ctx, &unchanged)

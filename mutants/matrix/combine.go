@@ -100,6 +100,9 @@ func call(f *ast.FuncDecl, between func(from, to token.Pos) string) string {
 	if strings.Contains(body, "recover()") { // it works only in the deferred function itself
 		return ""
 	}
+	if hidesType(f) {
+		return ""
+	}
 	var parameters, arguments []string
 	for _, field := range f.Type.Params.List {
 		for _, name := range field.Names {
@@ -107,9 +110,6 @@ func call(f *ast.FuncDecl, between func(from, to token.Pos) string) string {
 				continue
 			}
 			kind := between(field.Type.Pos(), field.Type.End())
-			if name.Name == strings.TrimLeft(kind, "*[].") { // in the body it hides its type
-				return ""
-			}
 			parameters, arguments = append(parameters, name.Name+" "+kind), append(arguments, name.Name)
 			if _, variadic := field.Type.(*ast.Ellipsis); variadic {
 				arguments[len(arguments)-1] += "..."
@@ -121,6 +121,27 @@ func call(f *ast.FuncDecl, between func(from, to token.Pos) string) string {
 		return literal + "; return"
 	}
 	return "return " + literal
+}
+
+// hidesType reports whether a name in the signature hides one of its types or
+// packages, as in f(host *host.Host). The body then cannot repeat the signature.
+func hidesType(f *ast.FuncDecl) bool {
+	var names []*ast.Ident
+	used := map[string]bool{}
+	for _, list := range []*ast.FieldList{f.Recv, f.Type.Params, f.Type.Results} {
+		if list == nil {
+			continue
+		}
+		for _, field := range list.List {
+			names = append(names, field.Names...)
+			for node := range ast.Preorder(field.Type) {
+				if name, ok := node.(*ast.Ident); ok {
+					used[name.Name] = true
+				}
+			}
+		}
+	}
+	return slices.ContainsFunc(names, func(name *ast.Ident) bool { return used[name.Name] })
 }
 
 // add adds the bodies in which patched differs, under the name id. It reports

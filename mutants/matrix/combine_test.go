@@ -76,6 +76,19 @@ func TestOnlyChangesOfBodiesAreCombined(t *testing.T) {
 	require.NotEqual(t, combined[0].Env, combined[2].Env)
 }
 
+func TestASignatureThatHidesATypeIsNotCombined(t *testing.T) {
+	for signature, want := range map[string]bool{
+		"f(h *host.Host)":       true,
+		"f(host *host.Host)":    false,
+		"f(entry []entry)":      false,
+		"f(log int) (l log)":    false,
+		"(time T) f() time.Day": false,
+	} {
+		head := "package p; func " + signature
+		require.Equal(t, want, parse([]byte(head+"{ a() }")).add(parse([]byte(head+"{ b() }")), "patch"), signature)
+	}
+}
+
 func TestCombinedMutantsHaveTheirOwnOutcomes(t *testing.T) {
 	sample.Deep(t)
 	root, mutants := sumsModule(t)

@@ -1,0 +1,71 @@
+// Package bugsearch says which simulated systems look for an injected bug, for
+// tenet mutants simulator and for the command hunt.
+package bugsearch
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/mutants/matrix"
+)
+
+// byPath assigns a file to the first row that has a prefix of its path. A system
+// that is listed twice gets twice as many seeds.
+var byPath = []struct{ prefixes, systems string }{
+	{"kv/server/ replicated/hashicorp/", ""}, // modules of their own
+
+	{"kv/cluster/ kv/shard/pin.go kv/shard/client/snapshot.go", "kv-cluster"},
+	{"kv/discovery/", "kv-cluster kv"},
+	{"kv/internal/ kv/shard/handoff.go kv/shard/client/manage.go kv/shard/client/placer.go", "placement placement kv-cluster"},
+	{"kv/shard/client/first.go kv/shard/client/node.go kv/shard/client/watch.go", "placement kv-cluster shard"},
+	{"kv/shard/", "shard placement kv-cluster"},
+	{"kv/causal/", "causal"},
+	{"kv/eventual/ kv/ring/ internal/hashing/", "eventual"},
+	{"kv/ internal/kvsnapshot/", "kv kv kv kv-cluster"},
+	{"lock/", "lock"},
+	{"internal/tick/ internal/renumber/", "lock kv"},
+	{"internal/rpc/", "kv-cluster eventual"},
+	{"clock/", "causal eventual"},
+	{"counter/", "counter"},
+	{"detector/estimate/", "detector replicated"},
+	{"detector/", "detector"},
+	{"paxos/register/ paxos/group/", "register"},
+	{"paxos/", "register paxoscommit replicated"},
+	{"twopc/paxoscommit/", "paxoscommit"},
+	{"twopc/", "paxoscommit shard"},
+	{"benor/", "benor"},
+	{"bft/", "bft"},
+
+	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
+	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
+	{"host/catalog.go replicated/groups.go replicated/server.go", "placement replicated"},
+	{"host/", "replicated replicated replicated persistent counter register"},
+	{"", "replicated replicated replicated persistent"},
+}
+
+// Systems returns the systems that run a file, the most relevant one first. The
+// path is from the module's root, with slashes.
+func Systems(file string) []string {
+	for _, row := range byPath {
+		for prefix := range strings.SplitSeq(row.prefixes, " ") {
+			if strings.HasPrefix(file, prefix) {
+				return strings.Fields(row.systems)
+			}
+		}
+	}
+	return nil
+}
+
+// Test returns the check that runs consecutive seeds, with no setting fixed. A seed
+// belongs to the system at its remainder.
+func Test(systems []string, first uint64, runs int) matrix.GoTest {
+	args := []string{"-system=" + strings.Join(systems, ","), fmt.Sprint("-first=", first), fmt.Sprint("-runs=", runs)}
+	return matrix.GoTest{Package: "internal/harness/systems", Tests: "^TestSearch$", Args: args, Env: []string{"GOGC=400"}}
+}
+
+// Violation reads the result of a Test. It reports false if that names no seed.
+func Violation(r matrix.Result) (seed uint64, violation string, ok bool) {
+	_, err := fmt.Sscanf(r.Why, "seed %d:", &seed)
+	_, violation, _ = strings.Cut(r.Why, ": ")
+	return seed, violation, err == nil
+}
