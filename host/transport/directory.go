@@ -33,13 +33,17 @@ func (t *Transport) Keep(ids []machine.NodeID) {
 	for _, id := range ids {
 		t.add(id)
 	}
+	var changed []machine.NodeID
 	t.peering.RLock()
-	defer t.peering.RUnlock()
 	for id, p := range t.peers {
 		if kept := slices.Contains(ids, id); p.kept.Swap(kept) != kept {
-			signal(p.needed[forMessages])
-			signal(p.needed[forExpress])
+			changed = append(changed, id)
 		}
+	}
+	t.peering.RUnlock()
+	slices.Sort(changed) // so that a simulation repeats
+	for _, id := range changed {
+		t.peer(id).need(forMessages)
 	}
 }
 
@@ -56,10 +60,7 @@ func (t *Transport) add(id machine.NodeID) *peer {
 	t.peering.Lock()
 	defer t.peering.Unlock()
 	if t.peers[id] == nil && id != t.config.Self && !t.sealed {
-		p := newPeer(t, id, t.config.Peers[id])
-		t.peers[id] = p
-		t.senders.Go(t.rt, func() { p.run(forMessages, p.messages) })
-		t.senders.Go(t.rt, func() { p.run(forParts, p.parts) })
+		t.peers[id] = newPeer(t, id, t.config.Peers[id])
 	}
 	return t.peers[id]
 }
@@ -73,7 +74,7 @@ func (t *Transport) recipient(id machine.NodeID, why purpose) *peer {
 	}
 	if p != nil && (!p.kept.Load() || why == forParts) {
 		p.used[why].Store(true)
-		signal(p.needed[why])
+		p.need(why)
 	}
 	return p
 }

@@ -3,7 +3,6 @@ package transport
 import (
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -70,20 +69,10 @@ func (p *peer) openExpress() (end func()) {
 	}
 }
 
-// awaitExpress waits until there is a connection for messages to a peer that
-// accepts express connections. It returns false if the transport is closed.
-func (p *peer) awaitExpress() bool {
-	for p.t.closing.Err() == nil {
-		p.mu.Lock()
-		wanted := p.stats.Connected && p.stats.Version >= expressVersion
-		p.mu.Unlock()
-		if wanted {
-			return true
-		}
-		select {
-		case <-sched.Case(p.t.rt, p.needed[forExpress]):
-		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
-		}
-	}
-	return false
+// acceptsExpress reports whether there is a connection for messages to a peer
+// that accepts express connections.
+func (p *peer) acceptsExpress() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.stats.Connected && p.stats.Version >= expressVersion
 }

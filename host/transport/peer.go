@@ -25,6 +25,7 @@ type peer struct {
 	kept     atomic.Bool             // false for a guest
 	needed   [purposes]chan struct{} // by purpose: a connection is to be dialed
 	used     [purposes]atomic.Bool   // by purpose: a guest was sent something lately
+	senders  [purposes]sender
 	messages *queue
 	parts    *partQueue
 	alive    [purposes]chan struct{} // by purpose: the peer has connected to us
@@ -71,6 +72,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 		reported: map[string]bool{},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
+	p.senders[forMessages].from, p.senders[forParts].from, p.senders[forExpress].from = p.messages, p.parts, p.express
 	for why := range purposes {
 		p.alive[why], p.needed[why], p.turns[why] = make(chan struct{}, 1), make(chan struct{}, 1), newTurn(t.rt)
 	}
@@ -103,45 +105,6 @@ const (
 	mostBackOff  = 2 * time.Second
 )
 
-// run keeps a connection to the peer, and sends the frames of from.
-func (p *peer) run(why purpose, from source) {
-	defer from.discard()
-	if why == forMessages && p.t.config.Self < p.id {
-		p.t.senders.Go(p.t.rt, func() { p.run(forExpress, p.express) })
-	}
-	backOff := leastBackOff
-	for attempt := 0; p.await(why, from); attempt++ {
-		began := p.t.rt.Now()
-		err := p.connect(why, from, p.addressFor(why, attempt))
-		if p.t.closing.Err() != nil {
-			return
-		}
-		p.failed(why, err)
-		if p.t.rt.Since(began) > mostBackOff {
-			backOff = leastBackOff
-		}
-		if !p.pause(why, backOff) {
-			return
-		}
-		backOff = min(2*backOff, mostBackOff)
-	}
-}
-
-// await waits until a connection is needed, which it is if the last one left
-// frames in the queue. It returns false if the transport is closed.
-func (p *peer) await(why purpose, from source) bool {
-	if why == forExpress {
-		return p.awaitExpress()
-	}
-	if queued, _, _ := from.counts(); queued == 0 && (!p.kept.Load() || why == forParts) {
-		select {
-		case <-sched.Case(p.t.rt, p.needed[why]):
-		case <-sched.Wait(p.t.rt, p.t.closing.Done()):
-		}
-	}
-	return p.t.closing.Err() == nil
-}
-
 // where returns the peer's address, or "".
 func (p *peer) where() string { return cmp.Or(p.address, p.t.lookUp(p.id)) }
 
@@ -161,9 +124,9 @@ func (p *peer) addressFor(why purpose, attempt int) string {
 	return p.where()
 }
 
-// pause waits for about d, or less if the peer shows that it is alive. It
-// returns false if the transport is closed.
-func (p *peer) pause(why purpose, d time.Duration) bool {
+// pause waits for about d, or less if the peer shows that it is alive or the
+// transport is closed.
+func (p *peer) pause(why purpose, d time.Duration) {
 	p.mu.Lock()
 	d = d/2 + time.Duration(p.random.Int64N(int64(d)))
 	p.mu.Unlock()
@@ -174,15 +137,13 @@ func (p *peer) pause(why purpose, d time.Duration) bool {
 	select {
 	case <-sched.Case(p.t.rt, least.C):
 	case <-sched.Wait(p.t.rt, p.t.closing.Done()):
-		return false
+		return
 	}
 	select {
 	case <-sched.Case(p.t.rt, p.alive[why]):
 	case <-sched.Case(p.t.rt, most.C):
 	case <-sched.Wait(p.t.rt, p.t.closing.Done()):
-		return false
 	}
-	return true
 }
 
 // connect makes a connection, and uses it until it breaks.
@@ -232,7 +193,7 @@ func (p *peer) connect(why purpose, from source, address string) error {
 				p.t.config.Changed(p.id)
 			}
 		}()
-		signal(p.needed[forExpress])
+		p.need(forExpress)
 	}
 	if why == forExpress {
 		defer p.openExpress()()

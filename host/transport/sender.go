@@ -1,0 +1,81 @@
+package transport
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+// sender dials the connections of one purpose to a peer. It has a goroutine
+// only while a connection is needed, so a departed node costs none.
+type sender struct {
+	from    source
+	running atomic.Bool
+	// The goroutine that has set running owns these.
+	attempts int
+	backOff  time.Duration
+}
+
+// need requests a connection. The caller must not hold Transport.peering.
+func (p *peer) need(why purpose) {
+	t, s := p.t, &p.senders[why]
+	if why == forExpress && t.config.Self > p.id { // the peer dials it
+		return
+	}
+	signal(p.needed[why])
+	if s.running.Swap(true) {
+		return
+	}
+	t.peering.RLock()
+	defer t.peering.RUnlock()
+	if !t.sealed {
+		t.senders.Go(t.rt, func() { p.run(why) })
+	}
+}
+
+// run keeps a connection to the peer for as long as one is needed.
+func (p *peer) run(why purpose) {
+	s := &p.senders[why]
+	for p.t.closing.Err() == nil {
+		if p.takeNeed(why) {
+			p.attempt(why)
+			continue
+		}
+		s.running.Store(false)
+		// A request that came just before the store has started no goroutine.
+		if len(p.needed[why]) == 0 || s.running.Swap(true) {
+			return
+		}
+	}
+	s.from.discard()
+}
+
+// takeNeed consumes a request for a connection, and reports whether to dial.
+// Frames that the last connection has left in the queue also need one.
+func (p *peer) takeNeed(why purpose) bool {
+	requested := false
+	select {
+	case <-p.needed[why]:
+		requested = true
+	default:
+	}
+	if why == forExpress {
+		return p.acceptsExpress()
+	}
+	queued, _, _ := p.senders[why].from.counts()
+	return requested || queued > 0 || why == forMessages && p.kept.Load()
+}
+
+// attempt makes a connection, uses it until it ends, and backs off.
+func (p *peer) attempt(why purpose) {
+	s, began := &p.senders[why], p.t.rt.Now()
+	err := p.connect(why, s.from, p.addressFor(why, s.attempts))
+	if p.t.closing.Err() != nil {
+		return
+	}
+	p.failed(why, err)
+	if s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
+		s.backOff = leastBackOff
+	}
+	p.pause(why, s.backOff)
+	s.attempts, s.backOff = s.attempts+1, min(2*s.backOff, mostBackOff)
+}
