@@ -7,7 +7,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"sync/atomic"
 
+	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/counter/group"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
@@ -19,15 +22,29 @@ import (
 var Description = &service.Description{
 	Name: "counter", Settings: []service.Setting{service.Choice("counter", "growing signed bounded")},
 	Membership: service.Configured, Start: start, New: newWorkload,
-	API: []any{(*group.Counter)(nil)},
+	Mistakes: []func(*service.Process){func(p *service.Process) {
+		if bounded(p.Settings) {
+			p.Settings["counter"] = "signed"
+		} else {
+			p.Settings["counter"] = "bounded"
+		}
+	}},
+	Errors: []error{counter.ErrRights, counter.ErrRetired, counter.ErrOverflow},
+	API:    []any{(*group.Counter)(nil)},
 }
 
 // System is the counter in the simulator.
 var System = hosted.System(Description)
 
+func bounded(s service.Settings) bool { return s.Setting("counter") == "bounded" }
+
 type node struct {
 	*group.Counter
 	host *host.Host
+	// announced is the last argument of Config.Changed, and repeated says that one
+	// was no change.
+	announced atomic.Int64
+	repeated  atomic.Bool
 }
 
 func start(p *service.Process) (service.Node, error) {
@@ -37,15 +54,32 @@ func start(p *service.Process) (service.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := group.Start(h, group.Config{Bounded: p.Settings.Setting("counter") == "bounded", Interval: p.Settings.Duration("election-timeout") / 5})
+	n := &node{host: h}
+	n.Counter, err = group.Start(h, group.Config{Bounded: bounded(p.Settings), Interval: p.Settings.Duration("election-timeout") / 5, Changed: n.changed})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
-	return node{c, h}, nil
+	return n, nil
 }
 
-func (n node) Health(context.Context) error {
+func (n *node) changed(value int64) {
+	if n.announced.Swap(value) == value {
+		n.repeated.Store(true)
+	}
+}
+
+func (n *node) Health(context.Context) error {
 	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
+}
+
+// Shutdown also checks that the stopped counter refuses calls.
+func (n *node) Shutdown(ctx context.Context) error {
+	err := n.Counter.Shutdown(ctx)
+	if late := n.Add(context.Background(), 1); !errors.Is(late, host.ErrClosed) || !errors.Is(late, machine.ErrNotApplied) || n.Err() == nil {
+		return fmt.Errorf("after Shutdown, Add returns %w and Err returns %w", late, n.Err())
+	}
+	n.Close() // as a deferred call does
+	return err
 }
 
 type gift struct {
@@ -53,13 +87,28 @@ type gift struct {
 	Amount int64
 }
 
+// state is all that a node tells. It is no snapshot.
+type state struct {
+	Value, Rights, Announced int64
+	Retired, Repeated        bool
+}
+
+// Add adds to the counter.
+var Add = service.NewOp("counter.Add", func(ctx context.Context, n *node, amount int64) (service.None, error) {
+	return service.None{}, n.Add(ctx, amount)
+})
+
 var (
-	add = service.NewOp("counter.Add", func(ctx context.Context, n node, amount int64) (service.None, error) {
-		return service.None{}, n.Add(ctx, amount)
-	})
-	give = service.NewOp("counter.Give", func(ctx context.Context, n node, g gift) (service.None, error) {
+	give = service.NewOp("counter.Give", func(ctx context.Context, n *node, g gift) (service.None, error) {
 		return service.None{}, n.Give(ctx, g.To, g.Amount)
 	})
-	value  = service.NewOp("counter.Value", func(ctx context.Context, n node, _ service.None) (int64, error) { return n.Value(ctx) })
-	rights = service.NewOp("counter.Rights", func(ctx context.Context, n node, _ service.None) (int64, error) { return n.Rights(ctx) })
+	retire = service.NewOp("counter.Retire", func(ctx context.Context, n *node, heir machine.NodeID) (service.None, error) {
+		return service.None{}, n.Retire(ctx, heir)
+	})
+	look = service.NewOp("counter.Value", func(ctx context.Context, n *node, _ service.None) (state, error) {
+		value, valueErr := n.Value(ctx)
+		rights, rightsErr := n.Rights(ctx)
+		retired, retiredErr := n.Retired(ctx)
+		return state{value, rights, n.announced.Load(), retired, n.repeated.Load()}, cmp.Or(valueErr, rightsErr, retiredErr)
+	})
 )

@@ -1,0 +1,154 @@
+package weak
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/eventual/group"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// EventualDescription is package kv/eventual/group. It checks convergence without a
+// lost write, also while the ring changes. With majorities, a read must also reflect
+// all that was acknowledged or read before it began.
+var EventualDescription = &service.Description{
+	Name: "eventual",
+	Settings: []service.Setting{
+		service.Tuning("quorums", "majority majority majority sloppy one sloppy-one"), service.Tuning("replicas", "3 3 3 1 2 5"), service.Tuning("partitions", "8 1 32"),
+	},
+	Membership: service.Agreed, Start: startEventual, New: newEventualWorkload,
+	Mistakes: []func(*service.Process){
+		func(p *service.Process) { p.Settings["partitions"] = "7" },
+		func(p *service.Process) {
+			if eventualConfig(p.Settings).Sloppy {
+				p.Settings["quorums"] = "majority"
+			} else {
+				p.Settings["quorums"] = "sloppy-one"
+			}
+		},
+	},
+	API: []any{(*group.Store)(nil)},
+}
+
+// EventualSystem is the eventual store in the simulator.
+var EventualSystem = &sim.System{
+	Name: EventualDescription.Name, Description: EventualDescription, Faults: []string{"corruption", "members"},
+	New: func(w *sim.World) sim.Service {
+		described := w.Describe(EventualDescription)
+		s := hosted.Service(described)
+		s.Faults["members"] = hosted.Alone(func(f sim.Fault, m *sim.Machine) bool { return resizeRing(described, f, m) })
+		return s
+	},
+}
+
+// resizeRing shrinks the ring and grows it again. The nodes outside keep their clients.
+func resizeRing(s *sim.Described, f sim.Fault, m *sim.Machine) bool {
+	w := s.World
+	replicas := place(w.Settings, s.Run.Members()).Replicas()
+	for _, least := range []int{replicas, len(w.Machines)} {
+		nodes := hosted.SomeNodes(w, f, m, least)
+		w.Retry(fmt.Sprint("change the ring to ", nodes), func() error {
+			return s.Run.At(m.ID, func(ctx context.Context, c *service.Client) error {
+				_, err := changeRing.Call(ctx, c, nodes)
+				return err
+			})
+		})
+		w.Sleep(f.For / 2)
+	}
+	return len(w.Machines) > replicas
+}
+
+func eventualConfig(s service.Settings) group.Config {
+	election, quorums := s.Duration("election-timeout"), s.Setting("quorums")
+	c := group.Config{
+		Replicas: min(s.Int("replicas"), s.Int("nodes")), Partitions: s.Int("partitions"), Sloppy: strings.HasPrefix(quorums, "sloppy"),
+		Interval: election, Heartbeat: election / 3, Timeout: 2 * election,
+	}
+	if scenario := s["scenario"]; scenario == "deaths" || scenario == "operators" { // which end with 3 members
+		c.Replicas = min(c.Replicas, 3)
+	}
+	if strings.HasSuffix(quorums, "one") {
+		c.ReadQuorum, c.WriteQuorum = 1, 1
+	}
+	return c
+}
+
+// place returns the ring of some nodes.
+func place(s service.Settings, nodes []machine.NodeID) *ring.Ring {
+	c := eventualConfig(s)
+	r, err := ring.New(ring.Config{Nodes: ringNodes(nodes), Replicas: min(c.Replicas, len(nodes)), Partitions: c.Partitions})
+	if err != nil {
+		panic(err) // the settings are valid
+	}
+	return r
+}
+
+func ringNodes(ids []machine.NodeID) (nodes []ring.Node) {
+	for _, id := range ids {
+		nodes = append(nodes, ring.Node{ID: id})
+	}
+	return nodes
+}
+
+type eventualNode struct {
+	*group.Store
+	host *host.Host
+}
+
+func startEventual(p *service.Process) (service.Node, error) {
+	c := eventualConfig(p.Settings)
+	c.Logger = p.Config.Logger
+	return onHost(p, func(h *host.Host) (service.Node, error) {
+		store, err := group.Start(h, c)
+		return eventualNode{store, h}, err
+	})
+}
+
+func (n eventualNode) Health(ctx context.Context) error {
+	status, err := n.Status(ctx)
+	if len(status.Suspects) > 0 || status.Joining > 0 {
+		err = fmt.Errorf("the status is %+v", status)
+	}
+	return cmp.Or(err, n.Err(), service.Problems(n.host.Problems()))
+}
+
+func (n eventualNode) Shutdown(ctx context.Context) error {
+	defer n.Close()
+	err := n.Store.Shutdown(ctx)
+	return cmp.Or(refusesCalls(n.Store, n.Err()), err)
+}
+
+// State is what a node of the eventual store reports about itself.
+type State struct {
+	group.Status
+	InRing, HasLeft bool
+}
+
+// Status returns the state of a node of the eventual store.
+var Status = service.NewOp("eventual.Status", func(ctx context.Context, n eventualNode, _ service.None) (State, error) {
+	status, statusErr := n.Status(ctx)
+	left, leftErr := n.HasLeft(ctx)
+	return State{status, n.InRing(), left}, cmp.Or(statusErr, leftErr)
+})
+
+var (
+	strictRead = newOp("eventual.StrictRead", func(ctx context.Context, n eventualNode, q kv.Write, r *Response) (err error) {
+		r.Siblings, err = n.StrictRead(ctx, q.Key)
+		return err
+	})
+	strictKeys = newOp("eventual.StrictKeys", func(ctx context.Context, n eventualNode, q kv.Write, r *Response) (err error) {
+		r.Keys, err = n.StrictKeys(ctx, q.Key)
+		return err
+	})
+	changeRing = service.NewOp("eventual.Change", func(ctx context.Context, n eventualNode, nodes []machine.NodeID) (service.None, error) {
+		return service.None{}, n.Change(ctx, ringNodes(nodes))
+	})
+)
