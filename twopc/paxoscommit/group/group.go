@@ -67,7 +67,13 @@ type Node struct {
 
 	requests chan note     // wait for the manager
 	wake     chan struct{} // has a value if there may be commands
-	done     chan struct{} // closed when the manager is no longer called
+	done     chan struct{} // closed when serve has returned
+
+	// stopping guards the manager, core and open once done is closed. Until then
+	// core belongs to the group, and the others to serve.
+	stopping sync.Mutex
+	core     *paxoscommit.Node
+	open     map[twopc.Txn]bool // the manager has had Enlist, but no Commit or Abort
 
 	mu        sync.Mutex
 	commands  []machine.Data           // wait for the manager
@@ -110,6 +116,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, manager: c.Manager,
 		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
+		open: map[twopc.Txn]bool{},
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
@@ -122,7 +129,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	}
 	g.SetPeers(peers)
 	// The commands of the recovery come before any look at the machine.
-	if err := g.Look(context.Background(), func(machine.Machine) {}); err != nil {
+	if err := g.Look(context.Background(), func(m machine.Machine) { n.core = m.(*paxoscommit.Node) }); err != nil {
 		return nil, err
 	}
 	if err := n.obey(); err != nil {
@@ -155,13 +162,24 @@ func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 	if err == nil {
 		var result machine.Result
 		if result, err = c.Wait(ctx); err == nil {
-			return result.(twopc.Ended).Err()
+			return errorOf(op, result.(twopc.Ended))
 		}
 	}
 	if refused, is := errors.AsType[host.RefusedError](err); is {
 		return refused.Reason
 	}
 	return fmt.Errorf("paxoscommit: %v: %w; resolve it at any node", op, outcome.Unknown(ownErr(ctx, err)))
+}
+
+// errorOf returns the error for the response to op. That of Ended.Err is about a
+// Commit, and its advice does not hold for a Resolve.
+func errorOf(op machine.Op, ended twopc.Ended) error {
+	err := ended.Err()
+	_, resolves := op.(paxoscommit.Resolve)
+	if e, is := errors.AsType[*twopc.Error](err); is && resolves && ended.Outcome == twopc.OutcomeUnknown {
+		e.Doing, e.Why = op, "this node no longer knows how the transaction has ended; read what it would have changed"
+	}
+	return err
 }
 
 // deciderOf returns the call that waits for the outcome of t. If there is none,
@@ -206,6 +224,9 @@ func (n *Node) Kept(ctx context.Context) (int, error) {
 func (n *Node) Close() {
 	n.group.Close()
 	<-sched.Wait(n.rt, n.done)
+	n.rt.Lock(&n.stopping)
+	defer n.stopping.Unlock()
+	clear(n.open) // so that a later Shutdown leaves the manager alone
 }
 
 // ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted.

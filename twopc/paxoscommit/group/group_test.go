@@ -224,6 +224,35 @@ func TestLocksAreRestoredBeforeStartReturns(t *testing.T) {
 	})
 }
 
+func TestShutdownAbortsOnlyBranchesThatHaveNotVoted(t *testing.T) {
+	run(t, false, func(c *cluster) {
+		unvoted := c.begin(2)
+		c.doubt()
+		require.NoError(c, c.at[2].Shutdown(c.Context()))
+		require.NoError(c, c.at[2].Shutdown(c.Context()))
+		c.requireCalls(2, "enlist a", "enlist a", "abort", "forget")
+		require.NotContains(c, c.at[2].locks, unvoted.ID())
+		require.NoError(c, c.at[2].host.Close())
+		c.start(2)
+		require.ErrorIs(c, unvoted.Commit(c.Context()), twopc.ErrAborted)
+		c.requireIdle(time.Minute)
+		c.requireCalls(2, "restore a", "commit a", "forget")
+	})
+}
+
+func TestResolveDoesNotCallAForgottenCommitAborted(t *testing.T) {
+	run(t, false, func(c *cluster) {
+		txn := c.begin(2)
+		require.NoError(c, txn.Commit(c.Context()))
+		c.requireIdle(3 * time.Second)
+		c.crash(1)
+		c.start(1)
+		err := c.at[1].Resolve(c.Context(), txn.ID())
+		requireKind(c, err, twopc.ErrUnknown, "read what it would have changed")
+		require.NotContains(c, err.Error(), "aborted")
+	})
+}
+
 func TestWithoutAMajorityNothingIsDecided(t *testing.T) {
 	run(t, false, func(c *cluster) {
 		txn := c.begin(1)

@@ -22,7 +22,8 @@ type Manager interface {
 	// gets no further calls for that transaction.
 	Enlist(t twopc.Txn, work string) (answer string, err error)
 	// Restore reacquires the locks of a prepared branch, after a restart and
-	// before any Enlist. Branches that are not restored are aborted.
+	// before any Enlist. Branches that are not restored are aborted. After a
+	// crash they get no call of Abort, so the manager must release them itself.
 	Restore(t twopc.Txn, work string) error
 	// Commit applies the work durably and releases the locks. After a restart
 	// it may be called without Restore, and for a branch that is already
@@ -71,10 +72,12 @@ func (n *Node) obey() error {
 		case twopc.RestoreBranch:
 			err = n.manager.Restore(c.Txn, c.Work)
 		case twopc.CommitBranch:
+			delete(n.open, c.Txn)
 			if err = n.manager.Commit(c.Txn, c.Work); err == nil {
 				n.runner.Post(twopc.Forget{Txn: c.Txn})
 			}
 		case twopc.AbortBranch:
+			delete(n.open, c.Txn)
 			if err = n.manager.Abort(c.Txn); err == nil {
 				n.runner.Post(twopc.Forget(c))
 			}
@@ -112,6 +115,7 @@ func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
 	if answer, err = n.manager.Enlist(t, work); err != nil {
 		return "", err
 	}
+	n.open[t] = true
 	if _, err := n.runner.Do(context.Background(), host.Request{Op: twopc.Enlist{Txn: t, Work: work}}); err != nil {
 		return "", outcome.Cause(err) // the node has stopped: hear and Txn.Enlist leave no other reason
 	}
