@@ -28,13 +28,14 @@ func Describe(name string, d *service.Description, changes service.Settings) Con
 	maps.Copy(settings, service.Settings{"segment-bytes": "65536", "think": "10ms"})
 	maps.Copy(settings, changes)
 	return Config{
-		Program: processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) { return startNode(d, settings, s) }),
-		Nodes:   settings.Int("nodes"), Ready: healthRequest, Time: 5 * time.Second, DeepTime: time.Hour,
+		Program: processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) { return StartNode(d, settings, s) }),
+		Nodes:   settings.Int("nodes"), Ready: HealthRequest, Time: 5 * time.Second, DeepTime: time.Hour,
 		New: func() Workload { return &driver{d: d, settings: settings} },
 	}
 }
 
-const healthRequest = "health?"
+// HealthRequest is the request that a node of StartNode serves once it is healthy.
+const HealthRequest = "health?"
 
 // node is the processtest.Node of a description.
 type node struct {
@@ -42,7 +43,8 @@ type node struct {
 	d *service.Description
 }
 
-func startNode(d *service.Description, settings service.Settings, s *processtest.Settings) (processtest.Node, error) {
+// StartNode starts the node of a process.
+func StartNode(d *service.Description, settings service.Settings, s *processtest.Settings) (processtest.Node, error) {
 	events, err := os.OpenFile(filepath.Join(s.Dir, eventFile), os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return nil, err
@@ -58,7 +60,7 @@ func startNode(d *service.Description, settings service.Settings, s *processtest
 func (n node) Close(ctx context.Context) error { return n.Shutdown(ctx) }
 
 func (n node) Ask(ctx context.Context, request string) (string, error) {
-	if request == healthRequest {
+	if request == HealthRequest {
 		return "", n.Health(ctx)
 	}
 	return n.d.Serve(ctx, n.Node, request), nil
@@ -74,6 +76,7 @@ type driver struct {
 	events   eventReader
 	// clients has those of the nodes, in order, and then any outside.
 	clients []*service.Client
+	remotes []service.Remote
 	calm    bool
 }
 
@@ -101,7 +104,35 @@ func (r *driver) Report() (string, evidence.Figures) {
 	return r.work.Summary()
 }
 
-func (r *driver) Run(ctx context.Context, c *Cluster) (err error) {
+func (r *driver) Run(ctx context.Context, c *Cluster) error {
+	return r.drive(ctx, c, func(ctx context.Context) {
+		if r.run.Block(func() { c.Start(ctx) }); r.d.Dial != nil {
+			r.connect(ctx)
+		}
+		r.exercise(ctx)
+	})
+}
+
+// Stage is what a script of Drive works with.
+type Stage struct {
+	*service.Run
+	Workload *service.Workload
+	// Connect adds a client outside the cluster.
+	Connect func(context.Context) *service.Client
+	// Round runs all clients under faults for a time, and then checks the service.
+	Round func(context.Context, time.Duration, []*processtest.Deck)
+}
+
+// Drive replaces Describe for a check that starts the nodes and chooses the faults
+// itself. script runs in the driver's thread. Attend and Finish are not called.
+func Drive(ctx context.Context, c *processtest.Cluster, d *service.Description, settings service.Settings, script func(context.Context, Stage)) error {
+	r := &driver{d: d, settings: settings}
+	return r.drive(ctx, &Cluster{Cluster: c, Config: Config{Timeout: processtest.HealTime}}, func(ctx context.Context) {
+		script(ctx, Stage{r.run, r.work, r.connect, r.round})
+	})
+}
+
+func (r *driver) drive(ctx context.Context, c *Cluster, script func(context.Context)) (err error) {
 	if r.events.file, err = os.Create(filepath.Join(c.Dir, eventFile)); err != nil {
 		return err
 	}
@@ -117,26 +148,31 @@ func (r *driver) Run(ctx context.Context, c *Cluster) (err error) {
 	for _, m := range c.Members {
 		r.clients = append(r.clients, &service.Client{Thread: main, Name: fmt.Sprint("node", m.ID), ID: m.ID, Stopping: ctx, Send: r.sender(m)})
 	}
-	c.Start(ctx)
-	var remote service.Remote
 	main.Go(func() {
 		defer stop()
-		if r.work = r.d.New(r.run); r.d.Dial != nil {
-			r.run.Eventually(func() (err error) {
-				main.Block(func() { err = r.dial(ctx, &remote) })
-				return err
-			})
-			r.clients = append(r.clients, &service.Client{Thread: main, Name: "client", Stopping: ctx, Local: remote})
+		if r.work = r.d.New(r.run); r.work.Observe != nil {
+			main.Turns.Before = r.observe
 		}
-		r.exercise(ctx)
+		script(ctx)
 	})
-	if main.Turns.Wait(); remote != nil {
+	main.Turns.Wait()
+	for _, remote := range r.remotes {
 		_ = remote.Close() // the nodes may be down
 	}
 	return r.events.file.Close()
 }
 
-func (r *driver) dial(ctx context.Context, remote *service.Remote) error {
+func (r *driver) connect(ctx context.Context) *service.Client {
+	r.run.Eventually(func() (err error) {
+		r.run.Block(func() { err = r.dial(ctx) })
+		return err
+	})
+	c := &service.Client{Thread: r.run.Thread, Name: fmt.Sprint("client", len(r.remotes)), Stopping: ctx, Local: r.remotes[len(r.remotes)-1]}
+	r.clients = append(r.clients, c)
+	return c
+}
+
+func (r *driver) dial(ctx context.Context) error {
 	p := &service.Process{Settings: r.settings, Compute: func() {}}
 	p.Config = replicated.Config{Peers: replicated.Peers{}, Network: transport.TCP, Logger: slog.New(slog.DiscardHandler)}
 	p.Report = func(event any) { r.run.Resume(func() { r.work.Observe(0, event) }) }
@@ -147,7 +183,7 @@ func (r *driver) dial(ctx context.Context, remote *service.Remote) error {
 	defer cancel()
 	connected, err := r.d.Dial(ctx, p)
 	if err == nil {
-		*remote = connected
+		r.remotes = append(r.remotes, connected)
 	}
 	return err
 }
@@ -177,9 +213,6 @@ func (r *driver) observe() {
 
 // exercise runs rounds of faults. After each, every client must be served.
 func (r *driver) exercise(ctx context.Context) {
-	if r.work.Observe != nil {
-		r.run.Turns.Before = r.observe
-	}
 	for _, c := range r.clients {
 		if r.work.Attend != nil {
 			c.Go(func() { r.work.Attend(c) })
@@ -187,18 +220,7 @@ func (r *driver) exercise(ctx context.Context) {
 	}
 	decks := r.cluster.AllDecks()
 	_ = r.cluster.Split(ctx, cmp.Or(r.cluster.Config.Round, time.Minute), func(d time.Duration) error { // a round has no error
-		r.calm = false
-		r.run.Go(func() {
-			r.run.Block(func() { r.cluster.Suffer(ctx, d, decks) })
-			r.calm = true
-		})
-		r.run.Together(len(r.clients)*r.settings.Int("clients"), func(i int) { r.operate(r.clients[i%len(r.clients)]) })
-		for _, c := range r.clients {
-			if err := r.run.Within(processtest.HealTime, func() error { return r.run.In(c, processtest.AnswerTime, r.work.Probes()[0].Call) }); err != nil {
-				r.run.Failf(service.Liveness, "%v after %s, at %s: %v", processtest.HealTime, Healed, c.Name, err)
-			}
-		}
-		r.work.Check()
+		r.round(ctx, d, decks)
 		return nil
 	})
 	if r.cluster.Config.Blackout && ctx.Err() == nil {
@@ -208,6 +230,21 @@ func (r *driver) exercise(ctx context.Context) {
 	if r.work.Finish != nil && ctx.Err() == nil {
 		r.work.Finish()
 	}
+}
+
+func (r *driver) round(ctx context.Context, d time.Duration, decks []*processtest.Deck) {
+	r.calm = false
+	r.run.Go(func() {
+		r.run.Block(func() { r.cluster.Suffer(ctx, d, decks) })
+		r.calm = true
+	})
+	r.run.Together(len(r.clients)*r.settings.Int("clients"), func(i int) { r.operate(r.clients[i%len(r.clients)]) })
+	for _, c := range r.clients {
+		if err := r.run.Within(processtest.HealTime, func() error { return r.run.In(c, processtest.AnswerTime, r.work.Probes()[0].Call) }); err != nil {
+			r.run.Failf(service.Liveness, "%v after %s, at %s: %v", processtest.HealTime, Healed, c.Name, err)
+		}
+	}
+	r.work.Check()
 }
 
 // operate is one client during a round. It slows down in a long run, since the time
