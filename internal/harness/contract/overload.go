@@ -42,7 +42,7 @@ func (t *trial) overload() {
 	t.demandService(service.Available)
 	t.pause()
 	c, load := t.anyClient(), t.work.Probes()[0]
-	limit, cost, what := &t.bottleneck.perStep, int64(callCost), "the application"
+	limit, cost, what := &t.bottleneck.perStep, int64(callCost)*int64(max(load.Weight, 1)), "the application"
 	if !t.bottleneck.computes.Load() {
 		limit, cost, what = &t.bottleneck.perByte, cost/max(t.bytesPerCall(c, load), 1), "the disk"
 	}
@@ -94,7 +94,7 @@ func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duratio
 func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int) {
 	from := t.Elapsed() + time.Second
 	_ = t.call(c, window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
-		c.Together(callers, func(int) {
+		c.Together(callers/max(load.Weight, 1), func(int) {
 			for t.Elapsed() < from+window {
 				next := t.Elapsed() + callers*callCost
 				if t.attempt(c, load, from) {

@@ -71,6 +71,9 @@ type Probe struct {
 	Needs func(*Client) []Quorum
 	// Leaderless says that the client need not reach all healthy nodes of a quorum.
 	Leaderless bool
+	// Weight, unless it is 0, divides the rate of an overload, for a call that is costly
+	// to simulate. It is at most 8.
+	Weight int
 }
 
 // Quorum is any Count of Nodes.
