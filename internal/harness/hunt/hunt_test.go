@@ -44,7 +44,7 @@ func TestWhatCountsAsFound(t *testing.T) {
 		{"a step that hangs", failures{1: "seed 1: determinism: " + sched.ErrEscaped.Error()}, nil, matrix.Passed, 0.5, "no verdict"},
 		{
 			"a seed that fails anyway", failures{5: "seed 5: stale", 6: "seed 6: lost"}, failures{5: "seed 5: stale"},
-			matrix.Caught, 3, "even, seed 6: lost; the unchanged code fails odd, seed 5",
+			matrix.Caught, 3, "even, seed 6: lost; the unchanged code fails odd, seed 5 (stale)",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -8,6 +8,9 @@
 // the bug. A bug is found if a seed violates a property with it, and passes
 // without it. A timeout or a crash of the simulator does not count.
 //
+// A bug also shifts the schedule of a run. So if the unchanged code fails any
+// seeds, a find may be such a failure: check that its message fits the bug.
+//
 // The exit code is 1 if a patch does not apply or compile, whatever the rate.
 package main
 

@@ -85,7 +85,8 @@ func (s search) find(systems []string, buggy, unchanged simulator) (matrix.Resul
 		run := fmt.Sprintf("%s, seed %d", systems[seed%uint64(len(systems))], seed)
 		switch {
 		case control.Outcome != matrix.Passed:
-			failAnyway, next = append(failAnyway, run), seed+1
+			_, violation, _ = bugsearch.Violation(control)
+			failAnyway, next = append(failAnyway, fmt.Sprintf("%s (%.60s)", run, violation)), seed+1
 		case spent > s.budget.Seconds():
 			return end(matrix.Passed, fmt.Sprintf("over budget: %s: %.200s", run, violation)), nil
 		default:
