@@ -31,7 +31,7 @@ func Evidence() *evidence.Protocol {
 			Runs:    []evidence.Simulation{{Runs: evidence.Amount{Default: 30, Deep: 20_000}, Events: events}},
 			Quick:   []evidence.Simulation{{Runs: evidence.Amount{Default: 20}, Events: events}},
 		},
-		Processes: processes(program).Evidence,
+		Processes: processes.Evidence,
 		Planted:   planted(),
 	}
 	for _, m := range Models {

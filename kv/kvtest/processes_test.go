@@ -2,71 +2,79 @@ package kvtest
 
 import (
 	"context"
-	"strings"
+	"iter"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/harness/lists"
+	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	kvservice "github.com/tenet-go/tenet/internal/harness/services/kv"
+	"github.com/tenet-go/tenet/kv"
 )
 
-func TestMain(m *testing.M) {
-	processtest.Main()
-	goleak.VerifyTestMain(m)
-}
+func TestMain(m *testing.M) { faultruntest.Main(m) }
 
-// misheard is a node that carries out other requests than the one it is asked.
-type misheard struct {
-	processtest.Node
-	instead func(request string) []string
-}
-
-func (m misheard) Ask(ctx context.Context, request string) (answer string, err error) {
-	for _, other := range m.instead(request) {
-		answer, err = m.Node.Ask(ctx, other)
+// inject registers a program whose nodes have a faulty store.
+func inject(name string, wrap func(kvservice.Store) kvservice.Store) string {
+	d := *kvservice.Description
+	d.Start = func(p *service.Process) (service.Node, error) {
+		started, err := kvservice.Description.Start(p)
+		if err != nil {
+			return nil, err
+		}
+		n := started.(kvservice.Node)
+		n.Store = wrap(n.Store)
+		return n, nil
 	}
-	return answer, err
+	return describe(name, &d).Program
 }
 
-func plant(name string, instead func(request string) []string) string {
-	return processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) {
-		n, err := start(s)
-		return misheard{n, instead}, err
-	})
+type repeating struct{ kvservice.Store }
+
+func (s repeating) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
+	if a, err := s.Store.Txn(ctx, t); err != nil {
+		return a, err
+	}
+	return s.Store.Txn(ctx, t)
 }
 
-// Programs with a bug.
-var (
-	twice = plant("a compare-and-set is applied twice", func(request string) []string { return []string{request, request} })
-	skips = plant("a watch skips a revision", func(request string) []string {
-		return []string{strings.Replace(request, lists.Request(askWatch, 1, 3), lists.Request(askWatch, 1, 4), 1)}
-	})
-)
+type skipping struct{ kvservice.Store }
+
+func (s skipping) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
+	if from != 0 {
+		from++
+	}
+	return s.Store.Watch(ctx, span, from)
+}
+
+// Each run ends with its violation.
+var processBugs = []faultruntest.Bug{
+	{
+		Program: inject("a transaction is applied twice", func(s kvservice.Store) kvservice.Store { return repeating{s} }),
+		Time:    time.Minute, Violation: "are applied",
+	},
+	{
+		Program: inject("a watch skips a revision", func(s kvservice.Store) kvservice.Store { return skipping{s} }),
+		Time:    time.Minute, Violation: "watches have no gaps",
+	},
+}
 
 // TestProcesses has hardly any faults: tenet verify kv has them.
 func TestProcesses(t *testing.T) {
-	for _, c := range []struct {
-		program, result string
-		outcome         evidence.Outcome
-	}{
-		{program, "watched without a gap", evidence.Holds},
-		{twice, "is not linearizable", evidence.Violated},
-		{skips, "after revision 2 the watcher was told", evidence.Violated},
-	} {
-		t.Run(c.program, func(t *testing.T) {
-			t.Parallel()
-			w := processes(c.program)
-			w.Time, w.Dir = 100*time.Millisecond, t.TempDir()
-			r := w.Evidence(t.Context(), evidence.Options{Seed: 1})
-			if r.Outcome == evidence.NotRun {
-				t.Skip(r.Result)
-			}
-			require.Equal(t, c.outcome, r.Outcome, r.Result)
-			require.Contains(t, r.Result, c.result)
-		})
-	}
+	t.Parallel()
+	c := processes
+	c.Time = 100 * time.Millisecond
+	r := faultruntest.Run(t.Context(), t, c, evidence.Options{Seed: 1})
+	require.Equal(t, evidence.Holds, r.Outcome, r.Details)
+	require.Contains(t, r.Result, "watched without a gap")
+}
+
+func TestProcessesUnderFaults(t *testing.T) { faultruntest.Holds(t, processes, processes.Time) }
+
+func TestProcessesWithBugs(t *testing.T) {
+	t.Parallel()
+	faultruntest.Finds(t, processes, 1, processBugs...)
 }

@@ -72,7 +72,13 @@ type Server struct {
 
 // Start starts a server and returns once it accepts connections, without
 // waiting for a leader. ctx applies only to startup.
-func Start(ctx context.Context, c Config) (_ *Server, err error) {
+func Start(ctx context.Context, c Config) (*Server, error) {
+	return startWith(ctx, c, (*Server).startNode)
+}
+
+// startWith is Start with the function that opens the store and starts the node.
+// Tests pass one that puts Pebble on a simulated file system.
+func startWith(ctx context.Context, c Config, startNode func(*Server, context.Context) error) (_ *Server, err error) {
 	if err := c.complete(); err != nil {
 		return nil, err
 	}
@@ -93,12 +99,12 @@ func Start(ctx context.Context, c Config) (_ *Server, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("kv server: listen for clients: %w", err)
 	}
-	s := &Server{config: c, ready: make(chan struct{})}
+	s := &Server{config: c, meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
-	if err := s.startNode(ctx); err != nil {
+	if err := startNode(s, ctx); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))

@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/kv/server/internal/pebblestore"
@@ -57,7 +58,6 @@ func (c *Config) onDisk() bool {
 // startNode opens the store and starts the node.
 func (s *Server) startNode(ctx context.Context) (err error) {
 	c := &s.config
-	s.meta = meta.NewReplica()
 	if !c.onDisk() {
 		s.service = client.NewService()
 		s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node)
@@ -72,11 +72,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	} else if err != nil {
 		return fmt.Errorf("kv server: %w; see docs/etcd/storage.md#crashes-and-disk-failures", err)
 	}
-	table, err := meta.Decode(db.Metadata())
-	if err == nil {
-		s.meta.Set(table)
-		s.service = client.NewServiceOf(state)
-		s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), c.Node.Logger}
+	if err = s.useStore(db, state); err == nil {
 		s.node, err = replicated.Start(ctx, s.disk, c.Node)
 	}
 	if err == nil {
@@ -90,6 +86,18 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		_ = os.Remove(c.Node.Dir) // fails unless it is empty
 	}
 	return err
+}
+
+// useStore makes an open database the server's store.
+func (s *Server) useStore(db *pebblestore.DB, state *kv.State) error {
+	table, err := meta.Decode(db.Metadata())
+	if err != nil {
+		return err
+	}
+	s.meta.Set(table)
+	s.service = client.NewServiceOf(state)
+	s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), s.config.Node.Logger}
+	return nil
 }
 
 // stopOnFailure stops the server and its node if the store fails. The node by

@@ -1,0 +1,165 @@
+// Package kv describes the key-value store to the drivers, for Tenet's own tests:
+// package kv/client, with the typed API and kv/discovery. The tests of kv/server
+// run the same workload.
+//
+// Each replica reports the commands that it applies, and the checker executes them
+// in a model of its own. That log is the witness of linearizability:
+//
+//   - All replicas apply the same commands, with the model's results and states.
+//   - A call is applied at most once, before it returns, or never if it was refused.
+//   - A read has a state that is not older than any response before the read.
+//   - Watches and followers get the model's revisions, and in the end all of them.
+package kv
+
+import (
+	"context"
+	"time"
+
+	"github.com/tenet-go/tenet/balance"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/discovery"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Description is the key-value store.
+var Description = &service.Description{
+	Name: "kv", OnLog: true, Membership: service.Agreed,
+	Start: start, Dial: dial, Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
+	Mistakes: []func(*service.Process){func(p *service.Process) {
+		p.Config.Limits = replicated.DefaultLimits
+		p.Config.Limits.Sessions++
+	}},
+	New:    func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
+	Errors: append([]error{kv.ErrTwice}, refusals[kv.Compacted:]...),
+	Events: []any{applying{}, applied{}, renumbering{}},
+	API:    []any{(*client.Store)(nil), (*client.Lease)(nil), (*kv.Map[balance.Backend])(nil), (*discovery.Registration)(nil)},
+	Uncalled: map[string]string{
+		"Map.In":      "this store runs no transaction functions",
+		"Map.Merging": "strong keys have no concurrent values",
+	},
+}
+
+// System is the key-value store in the simulator.
+var System = &sim.System{Name: "kv", Description: Description, Marks: cluster.Marks(), Settings: cluster.Settings, Faults: cluster.Faults, New: simulate}
+
+func simulate(world *sim.World) sim.Service {
+	var w *workload
+	d := *Description
+	d.New = func(r *service.Run) *service.Workload {
+		w = newWorkload(r)
+		return w.hooks()
+	}
+	described := world.Describe(&d)
+	s := cluster.Of(described, cluster.Application{Groups: 1, Backup: w.beforeBackup}).Service()
+	checkCluster := s.Check
+	s.Check = func() {
+		checkCluster()
+		described.Check()
+	}
+	return s
+}
+
+// Store is how a client calls the service. A *client.Store is one.
+type Store interface {
+	kv.Store
+	client.Lessor
+	Lease(ctx context.Context, ttl time.Duration) (*client.Lease, error)
+}
+
+// Node is what Description.Start returns.
+type Node struct {
+	service.Node
+	Store
+	Service *client.Service
+	Log     *replicated.Node
+}
+
+// Groups implements cluster.Grouped.
+func (n Node) Groups() []*replicated.Node { return []*replicated.Node{n.Log} }
+
+// Scheduler is for package discovery.
+func (n Node) Scheduler() *sched.Scheduler { return n.Log.Scheduler() }
+
+func start(p *service.Process) (service.Node, error) {
+	s := client.NewService()
+	n, err := replicated.Start(context.Background(), reporter{s, p}, p.Config)
+	if err != nil {
+		return nil, err
+	}
+	return Node{Node: running{n}, Store: client.New(s.At(n)), Service: s, Log: n}, nil
+}
+
+type running struct{ *replicated.Node }
+
+func (n running) Health(ctx context.Context) error { return service.LogHealth(ctx, n.Node) }
+
+type remote struct {
+	Store
+	conn    *replicated.Client
+	network transport.Network
+}
+
+func (r remote) Close() error                { return r.conn.Close() }
+func (r remote) Scheduler() *sched.Scheduler { return r.conn.Scheduler() }
+
+func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
+	conn, err := replicated.Dial(ctx, p.Addresses(), replicated.ClientConfig{Network: p.Config.Network})
+	if err != nil {
+		return nil, err
+	}
+	return remote{client.New(conn), conn, p.Config.Network}, nil
+}
+
+// The events. A change is reported before it is made, since a client in the same
+// process can see it at once.
+type (
+	applying struct {
+		Index   uint64
+		Command string
+	}
+	applied struct {
+		Index  uint64
+		Result string
+	}
+	renumbering struct {
+		Origin string
+		Now    time.Time
+	}
+)
+
+// ReportCommand reports that a replica is about to apply a command.
+func ReportCommand(p *service.Process, index uint64, command string) {
+	p.Report(applying{index, command})
+}
+
+// ReportResult reports the result of such a command.
+func ReportResult(p *service.Process, index uint64, result string) { p.Report(applied{index, result}) }
+
+// ReportRenumber reports that a replica is about to call Renumber.
+func ReportRenumber(p *service.Process, origin string, now time.Time) {
+	p.Report(renumbering{origin, now})
+}
+
+type reporter struct {
+	*client.Service
+	p *service.Process
+}
+
+func (r reporter) Apply(index uint64, command string) string {
+	r.p.Compute()
+	ReportCommand(r.p, index, command)
+	result := r.Service.Apply(index, command)
+	ReportResult(r.p, index, result)
+	return result
+}
+
+func (r reporter) Renumber(origin string, now time.Time) {
+	ReportRenumber(r.p, origin, now)
+	r.Service.Renumber(origin, now)
+}

@@ -1,0 +1,175 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/kv"
+)
+
+type workload struct {
+	*service.Run
+	// etcd says that the clients in nodes use etcd's API.
+	etcd bool
+
+	// log has all steps of the model, and byIndex the commands since the last
+	// restore. No read may see a position before lost, which a restore sets.
+	log          []*entry
+	byIndex      map[uint64]*entry
+	lost         int
+	acknowledged []acknowledgment
+	// revisions has all that there ever were, and compacted is the highest compaction.
+	revisions []*revision
+	compacted uint64
+
+	requests map[string]*request // by encoded command
+	// leases has, by lease ID, a function that returns nil while the holder relies on it.
+	leases      map[uint64]func() error
+	subscribers []*subscriber
+	// registrations has the client of each that useRegistration keeps.
+	registrations []*service.Client
+
+	serial, operations, unknown, watched int
+}
+
+func newWorkload(r *service.Run) *workload {
+	first := &revision{number: 1}
+	return &workload{
+		Run: r, log: []*entry{{model: model{tick: 1, limits: kv.DefaultLimits, history: []*revision{first}}}}, revisions: []*revision{first},
+		byIndex: map[uint64]*entry{}, requests: map[string]*request{}, leases: map[uint64]func() error{},
+	}
+}
+
+// ThroughEtcd is Description.New for nodes whose Store uses etcd's API. Its
+// responses have no tick and no compacted revision, and a refusal is only an error.
+func ThroughEtcd(r *service.Run) *service.Workload {
+	w := newWorkload(r)
+	w.etcd = true
+	return w.hooks()
+}
+
+func (w *workload) hooks() *service.Workload {
+	return &service.Workload{
+		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
+		Probes: w.probes, Hold: w.hold, Fill: w.fill,
+		Leader: leader, Administer: w.administer, Change: change, Members: members, Backup: w.backup, Spare: spare, Redundant: w.redundant,
+	}
+}
+
+// readAge is the staleness that some reads allow.
+const readAge = time.Second
+
+func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
+	switch choice := w.Rand().IntN(32); {
+	case choice < 8:
+		_, err = w.at(c).Get(ctx, w.drawGet(), pick(w, 0, 0, readAge))
+	case choice < 12:
+		_, err = w.at(c).Do(ctx, w.drawAction())
+	case choice < 16:
+		err = w.useMap(ctx, c)
+	case choice == 16 && c.ID != 0:
+		err = w.compareReplica(ctx, c)
+	case choice == 17 && c.Local != nil:
+		err = w.useLease(ctx, c)
+	case choice == 18 && c.Local != nil:
+		err = w.useRegistration(ctx, c)
+	default:
+		err = w.transact(ctx, c)
+	}
+	return unserved(err)
+}
+
+// transact executes a random transaction. The invalid ones that it draws first
+// must be refused.
+func (w *workload) transact(ctx context.Context, c *service.Client) error {
+	t := w.drawTxn(2)
+	for ; writesTwice(&t); t = w.drawTxn(2) {
+		_, err := do.Call(ctx, c, kv.Command{Do: &t})
+		if !errors.Is(err, service.ErrNoResponse) && (!errors.Is(err, kv.ErrTwice) || !w.NotApplied("Txn", err)) {
+			w.Failf(service.APIContract, "%s writes a key twice, but returns: %v", showAction(&t), err)
+		}
+	}
+	_, err := w.at(c).Txn(ctx, t)
+	return unserved(err)
+}
+
+func (w *workload) write(ctx context.Context, c *service.Client, ops ...kv.Op) error {
+	_, err := w.at(c).Txn(ctx, kv.Txn{Then: ops})
+	return err
+}
+
+func (w *workload) probes() []service.Probe {
+	return []service.Probe{
+		{Name: "Txn", Needs: w.needs, Call: func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, kv.Put(probed, w.unique())) }},
+		{Name: "Get", Needs: w.needs, Call: func(ctx context.Context, c *service.Client) error {
+			_, err := w.at(c).Get(ctx, kv.Op{Kind: kv.KindGet, Span: everything, Limit: 3, Without: kv.WithoutValues}, 0)
+			return err
+		}},
+	}
+}
+
+func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int) error {
+	for i := range bytes / size {
+		key := fmt.Sprint(filled, i)
+		if w.now().latest().pair(key).Version != 0 {
+			continue // from an earlier attempt
+		}
+		if err := w.write(ctx, c, kv.Put(key, key+strings.Repeat(".", size))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *workload) check() {
+	w.Eventually(w.leasesHaveEnded)
+	w.Eventually(func() error { return w.Everywhere(w.compareReplica) })
+	w.Eventually(func() error {
+		err := w.subscribersAreCurrent()
+		if err != nil && w.Setting("log") == "replay" { // a standby applies commands only for a read
+			return errors.Join(err, w.Everywhere(w.compareReplica))
+		}
+		return err
+	})
+}
+
+// finish tries what would disturb the other calls: a full store, or a revision
+// with very many changes.
+func (w *workload) finish() {
+	insist := func(f service.Call) { w.Eventually(func() error { return w.At(pick(w, w.Serving()...), f) }) }
+	switch w.Rand().IntN(8) {
+	case 0, 1:
+		limits := kv.Limits{Total: w.Rand().Uint64N(w.now().usage().Total + 1000), History: kv.DefaultLimits.History}
+		insist(func(ctx context.Context, c *service.Client) error {
+			_, err := w.at(c).Do(ctx, kv.Resize{Limits: limits})
+			return err
+		})
+		for range 12 {
+			insist(w.transact)
+		}
+	case 2:
+		var puts []kv.Op
+		for i := range 1100 {
+			puts = append(puts, kv.Put(fmt.Sprint("1/", i), ""))
+		}
+		for _, key := range keys {
+			puts = append(puts, kv.Put(key, w.unique()))
+		}
+		insist(func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, puts...) })
+		insist(func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, kv.Delete(everything)) })
+	default:
+		return
+	}
+	w.check()
+}
+
+func (w *workload) summary() (string, map[string]any) {
+	return fmt.Sprintf("%s operations on %d nodes are linearizable (%d with unknown outcome); %s revisions watched without a gap; all nodes recovered",
+			digits.Grouped(w.operations), len(w.Members()), w.unknown, digits.Grouped(w.watched)),
+		map[string]any{"operations": w.operations, "unknown": w.unknown}
+}

@@ -1,0 +1,141 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	kvservice "github.com/tenet-go/tenet/internal/harness/services/kv"
+	"github.com/tenet-go/tenet/internal/harness/servicetest"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
+	"github.com/tenet-go/tenet/kv/server/internal/pebblestore"
+	"github.com/tenet-go/tenet/kv/server/remote"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// TestInProcess runs the workload of the key-value store on servers with Pebble.
+// The clients in a server's process use etcd's API, and those outside the peer port.
+func TestInProcess(t *testing.T) {
+	all, d := &volumes{}, *kvservice.Description
+	d.Name, d.API, d.Uncalled = "kv-server", nil, nil
+	d.Settings = []service.Setting{
+		service.Tuning("log", "raft multipaxos"),
+		service.Tuning("commit-delay", "0s 20ms 200ms"),
+		// With the production sizes, a run would never fill a write buffer.
+		service.Choice("memtable", "16384 16384 65536"),
+		service.Choice("recent", "0 2048 65536"),
+	}
+	d.New = func(r *service.Run) *service.Workload {
+		if r.Elapsed() == 0 { // not a second cluster of the same run
+			all = &volumes{}
+		}
+		return kvservice.ThroughEtcd(r)
+	}
+	d.Start = func(p *service.Process) (service.Node, error) { return startDescribed(p, all) }
+	d.Repair = func(p *service.Process) error { return errors.Join(erase(p.Database), replicated.Repair(p.Config)) }
+	servicetest.OnlyInProcess(t, &d)
+}
+
+func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
+	v, err := all.mount(p.Database)
+	if err != nil {
+		return nil, err
+	}
+	listener, err := p.Config.Network.Listen(":2379")
+	if err != nil {
+		return nil, err
+	}
+	address := listener.Addr().String()
+	config := Config{Node: p.Config, Listener: listener, Endpoints: replicated.Peers{p.Config.ID: address}, MaxOps: kv.MaxOps}
+	config.Node.CommitDelay = p.Settings.Duration("commit-delay")
+	config.GRPC = []grpc.ServerOption{grpc.NumStreamWorkers(4)} // for cheap restarts
+	s, err := startWith(context.Background(), config, func(s *Server, ctx context.Context) error { return startOnVolume(ctx, s, p, v) })
+	if err != nil {
+		listener.Close()
+		return nil, err
+	}
+	conn := must(clientv3.New(clientv3.Config{
+		Endpoints: []string{address}, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(p.Config.Network.Dial)},
+	}))
+	return kvservice.Node{Node: described{s, conn}, Store: etcdStore{remote.New(conn), conn, s.store}, Service: s.service, Log: s.node}, nil
+}
+
+func startOnVolume(ctx context.Context, s *Server, p *service.Process, v *volume) error {
+	db, state, err := pebblestore.Open(pebblestore.Options{
+		Dir: storeDir, FS: errorfs.Wrap(v.live, errorfs.InjectorFunc(v.beforeOperation)), Logger: p.Config.Logger,
+		Cache: 1 << 20, MemTable: int64(p.Settings.Int("memtable")), Recent: p.Settings.Int("recent"),
+	})
+	if err != nil {
+		return err
+	}
+	if err = s.useStore(db, state); err == nil {
+		s.node, err = replicated.Start(ctx, reporting{s.disk, p, v}, s.config.Node)
+	}
+	if err != nil {
+		return errors.Join(err, db.Close())
+	}
+	return nil
+}
+
+// described is the service.Node.
+type described struct {
+	*Server
+	conn *clientv3.Client
+}
+
+func (n described) Shutdown(ctx context.Context) error {
+	err := n.Server.Shutdown(ctx)
+	_ = n.conn.Close() // it always reports that it was canceled
+	return err
+}
+
+func (n described) Health(ctx context.Context) error {
+	response := httptest.NewRecorder()
+	n.http.Handler.ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, "/readyz?exclude=non_learner", http.NoBody))
+	if response.Code != http.StatusOK {
+		return errors.New(response.Body.String())
+	}
+	return service.LogHealth(ctx, n.node)
+}
+
+// reporting reports the commands of the store, but not those of the metadata table.
+type reporting struct {
+	*onDisk
+	p      *service.Process
+	volume *volume
+}
+
+func (a reporting) ApplyBatch(batch []rsm.Call) error {
+	for _, c := range batch {
+		if !meta.IsSwap(c.Command) {
+			kvservice.ReportCommand(a.p, c.Index, c.Command)
+		}
+	}
+	if err := a.onDisk.ApplyBatch(batch); err != nil {
+		return err
+	}
+	for _, c := range batch {
+		if !meta.IsSwap(c.Command) {
+			kvservice.ReportResult(a.p, c.Index, c.Result)
+		}
+	}
+	return nil
+}
+
+func (a reporting) Renumber(origin string, now time.Time) {
+	kvservice.ReportRenumber(a.p, origin, now)
+	a.onDisk.Renumber(origin, now)
+}
+
+func (a reporting) Sync() error { return errors.Join(a.onDisk.Sync(), a.volume.catchUp()) }
