@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/counter"
@@ -47,8 +48,13 @@ var ErrUnknown = machine.ErrUnknown
 
 // Counter is one node of a counter. It is safe for concurrent use.
 type Counter struct {
-	group  *host.Group
-	runner *host.Runner
+	group    *host.Group
+	runner   *host.Runner
+	host     *host.Host
+	receipts *receipts
+	// stopping rejects requests during Shutdown, and callers counts those in flight.
+	stopping atomic.Bool
+	callers  atomic.Int64
 }
 
 // maxPending is how many requests may wait for the disk at the same time.
@@ -63,7 +69,8 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err != nil {
 		return nil, err
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: newCodec(c.Bounded)})
+	r := &receipts{self: counter.Replica{Node: h.Identity().Node}}
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: newCodec(c.Bounded, r)})
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +78,7 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{g, app.Runner}, nil
+	return &Counter{group: g, runner: app.Runner, host: h, receipts: r}, nil
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on
@@ -95,7 +102,7 @@ func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 }
 
 func (c *Counter) ask(ctx context.Context, op machine.Op) error {
-	_, err := c.runner.Do(ctx, host.Request{Op: op})
+	err := c.submit(ctx, op)
 	switch {
 	case err == nil || errors.As(err, new(host.RefusedError)): // names op already
 		return err
@@ -103,6 +110,16 @@ func (c *Counter) ask(ctx context.Context, op machine.Op) error {
 		err = outcome.NotApplied(fmt.Errorf("the counter is closed: %w", c.group.Err()))
 	}
 	return fmt.Errorf("counter: %v: %w", op, err)
+}
+
+func (c *Counter) submit(ctx context.Context, op machine.Op) error {
+	c.callers.Add(1) // first, so that Shutdown sees the call or the call sees Shutdown
+	defer c.callers.Add(-1)
+	if c.stopping.Load() {
+		return outcome.NotApplied(host.ErrClosed)
+	}
+	_, err := c.runner.Do(ctx, host.Request{Op: op})
+	return err
 }
 
 // Value returns the sum of all updates known to this node, without contacting

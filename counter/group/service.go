@@ -3,8 +3,13 @@ package group
 import "context"
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
-// those in flight. If ctx ends first, it stops the node at once.
-func (c *Counter) Shutdown(ctx context.Context) error { return c.runner.Shutdown(ctx) }
+// those in flight. While a peer is connected, it also waits up to 5 s for a peer
+// to merge this node's updates. If ctx ends first, it stops the node at once.
+func (c *Counter) Shutdown(ctx context.Context) error {
+	c.stopping.Store(true)
+	c.handOver(ctx)
+	return c.runner.Shutdown(ctx)
+}
 
 // Done returns a channel that is closed when the node has stopped.
 func (c *Counter) Done() <-chan struct{} { return c.group.Stopped() }
