@@ -93,6 +93,7 @@ func (d *Detector) receiveAddresses(from machine.NodeID, message []byte) {
 		return
 	}
 	d.book.learn(n.Records)
+	d.publishAddressed()
 	for _, theirs := range n.Wanted {
 		if r := d.book.record(theirs.ID); r.newer(theirs) {
 			response.Records = append(response.Records, r)
@@ -131,6 +132,7 @@ func (d *Detector) exchangeAddresses() {
 			}
 		}
 		d.book.learn(n.Records)
+		d.publishAddressed() // a handshake has an address too
 		if !announced {
 			for _, id := range alive {
 				d.group.Tell(id, note{Records: n.Records})

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
@@ -23,13 +24,38 @@ func (a application) Tell(from machine.NodeID, message []byte) { a.receiveAddres
 // note keeps a change for Changes, and measures it.
 func (d *Detector) note(c detector.Change) {
 	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.unaddressed = slices.DeleteFunc(d.unaddressed, func(old detector.Change) bool { return old.ID == c.ID })
+	if d.open && c.Status == detector.Alive && d.Address(c.ID) == "" {
+		d.unaddressed = append(d.unaddressed, c)
+	} else {
+		d.publish(c)
+	}
+	d.measure(c, d.rt.Since(d.begun))
+}
+
+// publishAddressed publishes the changes whose addresses have arrived.
+func (d *Detector) publishAddressed() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var waiting []detector.Change
+	for _, c := range d.unaddressed {
+		if d.Address(c.ID) == "" {
+			waiting = append(waiting, c)
+		} else {
+			d.publish(c)
+		}
+	}
+	d.unaddressed = waiting
+}
+
+// publish passes a change to Changes. The caller holds mu.
+func (d *Detector) publish(c detector.Change) {
 	d.changes = append(d.changes, c)
 	if len(d.changes) > 2*d.members+16 {
 		d.changes = latest(d.changes)
 		d.members = max(d.members, len(d.changes))
 	}
-	d.measure(c, d.rt.Since(d.begun))
-	d.mu.Unlock()
 	select {
 	case d.more <- struct{}{}:
 	default:

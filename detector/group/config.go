@@ -32,7 +32,7 @@ type Config struct {
 	// Seeds are the addresses of running members. This member fetches the
 	// member list from one of them, and all members learn of it. The first start
 	// fails if no seed responds, unless Address is the first seed: that member
-	// starts a new group.
+	// starts a new group. The seeds are asked again while a member is dead.
 	Seeds []string
 	// Peers maps the IDs of members that are known in advance to their addresses.
 	// These addresses override those that the members advertise.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,7 +27,7 @@ type Detector struct {
 	runner   *host.Runner
 	book     *addressBook
 	open     bool // new members may join
-	// background has the goroutine that maintains book.
+	// background has the goroutines that maintain book.
 	background sched.WaitGroup
 
 	mu      sync.Mutex
@@ -35,6 +36,8 @@ type Detector struct {
 	meter   quality.Meter[machine.NodeID]
 	lives   map[machine.NodeID]uint32 // which the meter watches
 	suspect map[machine.NodeID]time.Duration
+	// unaddressed has the changes to alive that wait for their members' addresses.
+	unaddressed []detector.Change
 	// more has a value if changes came since the last look.
 	more chan struct{}
 }
@@ -89,6 +92,10 @@ func Join(c Config) (*Detector, error) {
 		h.Serve(seedKind, d.serveSeed)
 		d.background.Go(rt, d.exchangeAddresses)
 	}
+	if len(c.Seeds) > 0 {
+		c.Seeds = slices.Clone(c.Seeds)
+		d.background.Go(rt, func() { d.reseed(&c) })
+	}
 	return d, nil
 }
 
@@ -107,7 +114,8 @@ func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 
 // Changes yields the pending changes, and then waits for more until ctx is done
 // or the member is closed. Each change is yielded once. If many changes are
-// pending, only the latest for each member is kept.
+// pending, only the latest for each member is kept. In a group that members can
+// join, a change to alive waits until [Detector.Address] has the address.
 //
 // If other members declared this member dead, Changes yields two changes about
 // this member: dead, and then alive in a later incarnation.

@@ -118,3 +118,33 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	}
 	return &list, nil
 }
+
+// reseedIntervals is the number of intervals between two requests of reseed.
+const reseedIntervals = 5
+
+// reseed fetches addresses from a random seed while a member is dead, until this
+// member stops. Members that have all moved at once have no other way to meet.
+func (d *Detector) reseed(c *Config) {
+	running, stop := context.WithCancel(context.Background())
+	defer stop()
+	d.background.Go(d.rt, func() {
+		<-sched.Wait(d.rt, d.group.Stopped())
+		stop()
+	})
+	for {
+		select {
+		case <-sched.Case(d.rt, d.rt.After(reseedIntervals*d.interval)):
+		case <-sched.Wait(d.rt, running.Done()):
+			return
+		}
+		members, _ := d.Members(running) // none if the member has stopped
+		if !slices.ContainsFunc(members, func(m detector.Member) bool { return m.Status == detector.Dead }) {
+			continue
+		}
+		ctx, cancel := d.rt.WithTimeout(running, seedTimeout)
+		list, err := askSeed(ctx, d.rt, c, c.Seeds[d.rt.Rand().IntN(len(c.Seeds))])
+		if cancel(); err == nil {
+			d.book.learn(list.Running)
+		}
+	}
+}

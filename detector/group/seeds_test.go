@@ -1,6 +1,7 @@
 package group_test
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -145,5 +146,43 @@ func TestAMemberWithOnlyPeersAdmitsNoOthers(t *testing.T) {
 		require.NoError(t, err)
 		c.agree(len(peers))
 		require.NoError(t, stranger.Close())
+	})
+}
+
+func TestSeedsAreAskedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := start(t, detector.Config{})
+		c.close()
+		clear(c.members)
+		defer c.close()
+		for id := machine.NodeID(4); id <= 5; id++ {
+			require.NoError(t, c.seeded(id, fmt.Sprint("node", id), "node4:1"))
+		}
+		c.agree(2)
+		c.close()
+		for id := machine.NodeID(4); id <= 5; id++ {
+			require.NoError(t, c.seeded(id, fmt.Sprint("moved", id), "service:1"))
+		}
+		time.Sleep(20 * time.Second)
+		c.network.Name("service", "moved4")
+		c.agree(2)
+	})
+}
+
+func TestAChangeToAliveHasAnAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startGroup(t, detector.Config{}, true)
+		defer c.close()
+		c.network.Cut("node4", "node3") // so member 3 learns of it by gossip
+		require.NoError(t, c.seeded(4, "node4", "node1:1"))
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for change := range c.members[3].Changes(ctx) {
+			if change.ID == 4 && change.Status == detector.Alive {
+				require.Equal(t, "node4:1", c.members[3].Address(4))
+				return
+			}
+		}
+		t.Fatal("member 4 is not reported")
 	})
 }
