@@ -6,8 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/counter"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -18,38 +20,39 @@ func TestEveryIncrementCountsOnce(t *testing.T) {
 	require.Contains(t, faultruntest.Holds(t, config, 3*time.Second).Result, "same value")
 }
 
-// rewrite registers a program whose nodes, from node first on, execute another
-// request in place of each increment.
-func rewrite(name string, first machine.NodeID, instead string) string {
-	return faultruntest.Inject(name, start, func(id machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
-		if id >= first && request != value {
-			request = instead
+// multiply registers a program whose nodes, from node first on, multiply each increment.
+func multiply(name string, first machine.NodeID, factor int64) string {
+	return faultrun.Describe(name, counter.Add.Intercept(counter.Description, func(id machine.NodeID, n int64, add func(int64) (service.None, error)) (service.None, error) {
+		if id >= first {
+			n *= factor
 		}
-		return ask(request)
-	})
+		return add(n)
+	}), nil).Program
 }
 
-// isolated swaps the addresses of a node's two peers, so every handshake fails.
-var isolated = processtest.Register("nodes reach no peer", func(s *processtest.Settings) (processtest.Node, error) {
-	a, b := s.ID%3+1, (s.ID+1)%3+1
-	s.Peers[a], s.Peers[b] = s.Peers[b], s.Peers[a]
-	return start(s)
-})
+// isolate swaps the addresses of a node's two peers, so every handshake fails.
+func isolate() string {
+	d := *counter.Description
+	d.Start = func(p *service.Process) (service.Node, error) {
+		peers, a, b := p.Config.Peers, p.Config.ID%3+1, (p.Config.ID+1)%3+1
+		peers[a], peers[b] = peers[b], peers[a]
+		return counter.Description.Start(p)
+	}
+	return faultrun.Describe("nodes reach no peer", &d, nil).Program
+}
 
-// Most of these runs are too short for faults, so that no outcome is unknown.
+// Most of these runs are too short for faults, so that no outcome is unknown. A read
+// may find a wrong value before the last check does.
 var bugs = []faultruntest.Bug{
-	{Program: rewrite("all nodes drop increments", 1, value), Time: time.Hour, Violation: "has the value 0, although it has acknowledged"},
-	{Program: rewrite("node 3 drops increments", 3, value), Time: time.Millisecond, Timeout: time.Second, Violation: "1s after all faults healed"},
-	{Program: rewrite("node 3 adds too much", 3, "1000000000"), Time: time.Millisecond, Violation: "more than the"},
-	{Program: isolated, Time: time.Millisecond, Timeout: time.Second, Violation: "1s after all faults healed"},
+	{Program: multiply("all nodes drop increments", 1, 0), Time: time.Hour, Violation: "has the value 0, expected"},
+	{Program: multiply("node 3 drops increments", 3, 0), Time: time.Millisecond, Timeout: time.Second, Violation: "the value"},
+	{Program: multiply("node 3 adds too much", 3, 1000), Time: time.Millisecond, Timeout: time.Second, Violation: "the value"},
+	{Program: isolate(), Time: time.Millisecond, Timeout: time.Second, Violation: "is not the sum of all acknowledged calls"},
 }
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
-	// With this seed, the client of node 3 first reads the value after 46
-	// increments. So even on a slow machine it does not end the run before the
-	// nodes are compared.
-	faultruntest.Finds(t, config, 516, bugs...)
+	faultruntest.Finds(t, config, sample.Seed(t), bugs...)
 }
 
 func TestInterruption(t *testing.T) { faultruntest.Interrupt(t, config) }

@@ -1,16 +1,15 @@
 package processes
 
 import (
-	"encoding/json"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/detector"
-	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	described "github.com/tenet-go/tenet/internal/harness/services/detector"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -18,23 +17,19 @@ import (
 func TestMain(m *testing.M) { faultruntest.Main(m) }
 
 func TestCrashesAndRestartsAreDetected(t *testing.T) {
-	require.Equal(t, 2, faultruntest.Holds(t, config, 0).Figures["crashes"])
+	require.Equal(t, 2, faultruntest.Holds(t, config, time.Second).Figures["crashes"])
 }
 
 // alter registers a program whose members misreport their member lists.
 func alter(name string, change func(*detector.Member)) string {
-	return faultruntest.Inject(name, start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
-		response, err := ask(request)
-		var members []detector.Member
-		if err != nil || json.Unmarshal([]byte(response), &members) != nil {
-			return "", err
+	bug := func(_ machine.NodeID, q service.None, look func(service.None) (described.View, error)) (described.View, error) {
+		v, err := look(q)
+		for i := range v.Members {
+			change(&v.Members[i])
 		}
-		for i := range members {
-			change(&members[i])
-		}
-		b, err := json.Marshal(members)
-		return string(b), err
-	})
+		return v, err
+	}
+	return describe(name, described.Look.Intercept(described.Description, bug)).Program
 }
 
 // Programs with a bug.
@@ -52,14 +47,10 @@ var (
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
-	within := func(death, restart time.Duration) faultrun.Config {
-		c := config
-		c.New = func() faultrun.Workload { return &run{death: death, restart: restart} }
-		return c
-	}
-	faultruntest.Finds(t, within(time.Second, processtest.HealTime), sample.Seed(t), faultruntest.Bug{Program: neverReports, Violation: "was killed: member"})
-	faultruntest.Finds(t, within(processtest.HealTime, time.Second), sample.Seed(t),
-		faultruntest.Bug{Program: staysDead, Violation: "restarted (dead in"}, faultruntest.Bug{Program: livesOnce, Violation: "restarted (dead in"})
+	faultruntest.Finds(t, config, sample.Seed(t),
+		faultruntest.Bug{Program: neverReports, Time: time.Millisecond, Timeout: 10 * time.Second, Violation: "to be alive"},
+		faultruntest.Bug{Program: staysDead, Time: time.Millisecond, Timeout: 10 * time.Second, Violation: "is dead in 2."},
+		faultruntest.Bug{Program: livesOnce, Time: time.Millisecond, Violation: "each start is a new incarnation"})
 }
 
 func TestInterruption(t *testing.T) { faultruntest.Interrupt(t, config) }

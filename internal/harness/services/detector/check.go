@@ -101,6 +101,11 @@ func (w *workload) settle(nodes []machine.NodeID) {
 	w.Eventually(func() error {
 		lives := map[machine.NodeID]uint32{}
 		return w.inspect(nodes, func(o *observer, v View) error {
+			for _, id := range nodes {
+				if _, known := v.Addresses[id]; !known {
+					return fmt.Errorf("member %d is unknown, with the detection %q and the discovery %q", id, w.Setting("detection"), w.Setting("discovery"))
+				}
+			}
 			if !slices.Equal(v.running(), nodes) {
 				return fmt.Errorf("the members are %v, expected %v to be alive", v.Members, nodes)
 			}

@@ -46,6 +46,7 @@ var Description = &service.Description{
 		}
 	}},
 	Events: []any{starting{}, changed{}, leaving{}},
+	Exempt: map[service.Promise]string{service.Overload: "its only call reads the member's own memory"},
 	API:    []any{(*group.Detector)(nil)},
 }
 

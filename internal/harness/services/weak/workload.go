@@ -186,15 +186,17 @@ const (
 	probePrefix = "probe/"
 	// probeKeys is enough keys that an overload stays below the limit of siblings.
 	probeKeys = 8
+	// probeBytes is enough that a batch of writes costs more than a single one.
+	probeBytes = 1000
 )
 
 // probes returns those that write and read some keys.
 func (w *workload) probes(keys []string, needs func(*service.Client) []service.Quorum) []service.Probe {
 	return []service.Probe{
-		{Name: "Write", Needs: needs, Call: func(ctx context.Context, c *service.Client) error {
-			return w.write(ctx, w.plain(c), &write{Write: kv.Write{Key: pick(c, keys...), Blind: true}}, 0)
+		{Name: "Write", Needs: needs, Leaderless: true, Call: func(ctx context.Context, c *service.Client) error {
+			return w.write(ctx, w.plain(c), &write{Write: kv.Write{Key: pick(c, keys...), Blind: true}}, probeBytes)
 		}},
-		{Name: "Read", Needs: needs, Call: func(ctx context.Context, c *service.Client) error {
+		{Name: "Read", Needs: needs, Leaderless: true, Call: func(ctx context.Context, c *service.Client) error {
 			_, _, err := w.read(ctx, w.plain(c), Read, pick(c, keys...))
 			return err
 		}},
@@ -202,7 +204,7 @@ func (w *workload) probes(keys []string, needs func(*service.Client) []service.Q
 }
 
 func (w *workload) listProbe(name string, list op, needs func(*service.Client) []service.Quorum) service.Probe {
-	return service.Probe{Name: name, Needs: needs, Call: func(ctx context.Context, c *service.Client) error {
+	return service.Probe{Name: name, Needs: needs, Leaderless: true, Call: func(ctx context.Context, c *service.Client) error {
 		return w.list(ctx, w.plain(c), list, probePrefix)
 	}}
 }

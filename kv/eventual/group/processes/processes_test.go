@@ -1,13 +1,14 @@
 package processes
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/weak"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -15,46 +16,37 @@ import (
 func TestMain(m *testing.M) { faultruntest.Main(m) }
 
 func TestNothingIsLostOrComesBack(t *testing.T) {
-	require.GreaterOrEqual(t, faultruntest.Holds(t, config, 2*time.Second).Figures["writes"], nodeCount)
+	require.GreaterOrEqual(t, faultruntest.Holds(t, config, 2*time.Second).Figures["writes"], config.Nodes)
+}
+
+// rewrite registers a program whose nodes change each write of the key b.
+func rewrite(name string, change func(*weak.Request)) string {
+	bug := func(_ machine.NodeID, q weak.Request, write func(weak.Request) (weak.Response, error)) (weak.Response, error) {
+		if q.Key == "b" {
+			change(&q)
+		}
+		return write(q)
+	}
+	return describe(name, weak.Write.Intercept(weak.EventualDescription, bug)).Program
+}
+
+func hoard(_ machine.NodeID, q service.None, status func(service.None) (weak.State, error)) (weak.State, error) {
+	s, err := status(q)
+	s.Entries = 100
+	return s, err
 }
 
 // Programs with a bug.
 var (
-	forgets = faultruntest.Inject("writes are acknowledged and dropped", start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
-		if strings.HasPrefix(request, "write") {
-			return "", nil
-		}
-		return ask(request)
-	})
-	keeps = faultruntest.Inject("writes replace nothing", start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
-		if strings.HasPrefix(request, "write") {
-			request = request[:strings.LastIndex(request, ",")+1]
-		}
-		return ask(request)
-	})
-	hoards = faultruntest.Inject("tombstones stay", start, func(_ machine.NodeID, request string, ask func(string) (string, error)) (string, error) {
-		if request == entriesRequest {
-			return "100", nil
-		}
-		return ask(request)
-	})
+	forgets = rewrite("writes are acknowledged and dropped", func(q *weak.Request) { q.Delete = true })
+	keeps   = rewrite("writes replace nothing", func(q *weak.Request) { q.Context = "" })
+	hoards  = describe("tombstones stay", weak.Status.Intercept(weak.EventualDescription, hoard)).Program
 )
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
 	faultruntest.Finds(t, config, 1,
-		faultruntest.Bug{Program: forgets, Time: time.Hour, Violation: "has lost"},
-		faultruntest.Bug{Program: keeps, Time: time.Hour, Violation: "again, which an acknowledged write has replaced"},
-		faultruntest.Bug{Program: hoards, Time: time.Millisecond, Timeout: time.Second, Violation: "the nodes have 400 entries, expected 3 for each"})
-}
-
-func TestTheLedgerKnowsWhatWasNotWritten(t *testing.T) {
-	var l ledger
-	w := l.begin("a", nil, true)
-	require.NoError(t, l.check("a", l.now(), []string{w.value}))
-	require.NoError(t, l.check("a", l.now(), nil))
-	require.ErrorContains(t, l.check("b", l.now(), []string{w.value}), "was not written")
-	require.ErrorContains(t, l.check("a", l.now(), []string{"other"}), "was not written")
-	l.end(w, false, true)
-	require.ErrorContains(t, l.check("a", l.now(), []string{w.value}), "was not written")
+		faultruntest.Bug{Program: forgets, Time: time.Hour, Violation: ", and lack"},
+		faultruntest.Bug{Program: keeps, Time: time.Hour, Violation: "a read reflects its past"},
+		faultruntest.Bug{Program: hoards, Time: time.Millisecond, Timeout: time.Second, Violation: "it has 100 entries"})
 }
