@@ -17,6 +17,7 @@ func (t *trial) wrongDisk() {
 		return
 	}
 	disk, database, what := t.newDisk(), t.newDisk(), "an empty disk"
+	foreign := false
 	var mistake func(*service.Process)
 	switch choice := t.Rand().IntN(6); {
 	case choice < 2:
@@ -27,6 +28,7 @@ func (t *trial) wrongDisk() {
 		t.Sleep(t.Jitter(5 * time.Second))
 	case choice == 2:
 		stranger := t.foreignCluster().nodes[n.id-1]
+		foreign = true
 		disk, database, what = stranger.disk, stranger.database, "the disk of another cluster"
 	case choice == 4 && t.d.OnLog && len(t.members) == 3:
 		t.forgetfulMajority(n)
@@ -41,6 +43,7 @@ func (t *trial) wrongDisk() {
 	t.halt(n)
 	t.tell("wrong-disk", "%v restarts with %s", n, what)
 	n.disk, n.database, n.mistake, n.fault, n.excused = disk, database, mistake, suspect, true
+	n.foreign = foreign && t.d.OnLog
 	t.start(n)
 	t.paused = false
 	t.observeSuspects(n)

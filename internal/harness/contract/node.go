@@ -25,6 +25,8 @@ type node struct {
 	mistake        func(*service.Process)
 
 	fault fault
+	// foreign says that it may replay the log of another cluster, so its events do not count.
+	foreign bool
 	// excused allows it to stop with an error, and err is why it last has.
 	excused bool
 	err     error
@@ -78,7 +80,7 @@ func (t *trial) environment(p *process, n *node) *service.Process {
 	e.Compute = func() { t.bottleneck.compute(p.Scheduler) }
 	e.Report = func(event any) {
 		p.Resume(func() {
-			if !p.Killed() {
+			if !p.Killed() && (n == nil || !n.foreign) {
 				t.work.Observe(e.Config.ID, event)
 			}
 		})
