@@ -126,6 +126,7 @@ func New(w *sim.World, app Application) *Cluster {
 	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
 	c.receiving = map[machine.NodeID]bool{}
 	c.watchBounds()
+	w.Go(c.keepBusy)
 	c.found(w.Machines)
 	c.spoilFirstStart(w.Machines[w.Rand().IntN(len(w.Machines))])
 	return c

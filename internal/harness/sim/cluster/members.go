@@ -115,6 +115,7 @@ func (c *Cluster) changeMember(r *rand.Rand, target *sim.Machine) bool {
 		}
 		after = slices.DeleteFunc(after, func(m replicated.Member) bool { return m.ID == 0 })
 	}
+	defer c.corruptMeanwhile(c.expendableDuring(after))()
 	c.reach(after, do)
 	return true
 }

@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -52,15 +53,45 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 	if !c.Repairable() {
 		return false
 	}
-	r := f.Rand()
+	defer c.corruptMeanwhile(c.expendableBeside(m))()
+	c.corruptAndRepair(f, m)
+	return true
+}
+
+func (c *Cluster) corruptAndRepair(f sim.Fault, m *sim.Machine) {
 	defer m.Excuse()()
+	c.damage(f, m, c.acknowledged(m))
+	c.w.Retry(fmt.Sprintf("bring node %d back", m.ID), func() error {
+		if err := c.starts[m.ID].err; err != nil && !sim.DiskError(err) {
+			c.remedy(m, err)
+			c.interruptRepair(m)
+		}
+		return c.At(m.ID, ready)
+	})
+}
+
+// remedy does what the error of a node says.
+func (c *Cluster) remedy(m *sim.Machine, refusal error) {
+	defer m.Hold()()
+	c.repair(m)
+	if c.restless() { // the node falls behind
+		c.w.Sleep(c.w.Jitter(3 * time.Second))
+	}
+	if errors.Is(refusal, replicated.ErrDatabase) && c.app.DeleteDatabase != nil {
+		c.app.DeleteDatabase(m)
+	}
+}
+
+// damage corrupts a file of a node, which then restarts. Its log is known to
+// have the entries up to acknowledged.
+func (c *Cluster) damage(f sim.Fault, m *sim.Machine, acknowledged uint64) {
+	r := f.Rand()
 	switch choice := r.IntN(4); {
 	case choice == 0 && c.corruptSnapshot(r, m) != nil:
 		c.w.Sleep(f.For)
 		m.Kill()
 	case choice == 1 && c.scaled() && c.corruptTransfer(r, m, f.For):
 	default:
-		acknowledged := c.acknowledged(m)
 		release := m.Hold() // checking the copies takes time
 		[]func(){m.Kill, m.PowerOff, m.Stop}[r.IntN(3)]()
 		m.Kill()
@@ -88,15 +119,7 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 		m.Disk = c.diskWith(image.With(fault))
 		release()
 	}
-	s := c.starts[m.ID]
-	s.err = nil
-	c.w.Retry(fmt.Sprintf("bring node %d back", m.ID), func() error {
-		if s.err != nil && !sim.DiskError(s.err) {
-			c.repair(m)
-		}
-		return c.At(m.ID, ready)
-	})
-	return true
+	c.starts[m.ID].err = nil
 }
 
 // drawCorruption draws a kind first, since some have far more faults than others.
