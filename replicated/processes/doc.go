@@ -8,8 +8,9 @@
 //
 // The checks are:
 //
-//   - The client history is linearizable: no acknowledged append is lost or
+//   - The client history is linearizable: no acknowledged command is lost or
 //     duplicated, and no read is stale.
+//   - All replicas apply the same commands, and reach the same state.
 //   - No node exits unexpectedly, unless its disk is full.
 //   - A node restarts from the data directory that it left.
 //   - After all faults heal, all nodes and clients are served.

@@ -1,14 +1,12 @@
 package processes
 
 import (
-	"context"
-	"errors"
 	"maps"
-	"strings"
-	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -19,12 +17,20 @@ const (
 	nodeCount = 3
 	// clusterName is the name of the cluster, for its nodes and clients.
 	clusterName = "tenet verify"
-	// electionTimeout is short, so that there are several leaders in a run.
-	electionTimeout = 500 * time.Millisecond
-	// The log is compacted often, so that nodes that were down need snapshots.
-	snapshotBytes = 64 << 10
-	segmentBytes  = 256 << 10
 )
+
+// settings have a short election timeout, so that there are several leaders in a run.
+// The log is compacted often, so that nodes that were down need snapshots.
+func settings() service.Settings {
+	s := ledger.Description.Defaults()
+	maps.Copy(s, service.Settings{"election-timeout": "500ms", "snapshot-bytes": "65536", "segment-bytes": "262144", "think": "4ms"})
+	return s
+}
+
+// dropLater leaves only the first nodes. See Replace.
+func dropLater(peers replicated.Peers) {
+	maps.DeleteFunc(peers, func(id machine.NodeID, _ string) bool { return id > nodeCount })
+}
 
 // Log names a program whose nodes run one replicated log. See [On].
 type Log string
@@ -39,44 +45,18 @@ var (
 // initialization, with a unique name.
 func On(name string, log replicated.Log) Log {
 	return Log(processtest.Register("replicated on "+name, func(s *processtest.Settings) (processtest.Node, error) {
-		app := newLists()
-		joins := s.ID > nodeCount // see Replace
-		if !joins {
-			maps.DeleteFunc(s.Peers, func(id machine.NodeID, _ string) bool { return id > nodeCount })
+		d := *ledger.Description
+		d.Start = func(p *service.Process) (service.Node, error) {
+			p.Config.Cluster, p.Config.Log, p.Config.TLS = clusterName, log, certificatesIn(s.Dir)
+			if p.Config.Join = s.ID > nodeCount; !p.Config.Join {
+				dropLater(p.Config.Peers)
+			}
+			return ledger.Description.Start(p)
 		}
-		n, err := replicated.Start(context.Background(), app, replicated.Config{
-			ID: s.ID, Listen: s.Listen, Peers: s.Peers, Join: joins, Cluster: clusterName, Log: log, TLS: certificatesIn(s.Dir),
-			ElectionTimeout: electionTimeout, SnapshotBytes: snapshotBytes, SegmentBytes: segmentBytes,
-			Logger: s.Logger, Folder: s.Folder, Network: s.Network,
-		})
-		return &node{n, app}, err
+		return faultrun.StartNode(&d, settings(), s)
 	}))
 }
 
 // Main runs a node and never returns if [Run] started this process. Otherwise
 // it does nothing. Call it before anything else.
 func Main() { processtest.Main() }
-
-// node is a node in its process.
-type node struct {
-	*replicated.Node
-	app *lists
-}
-
-// question is the request that reads a list. All others are commands.
-func question(list string) string { return questionMark + list }
-
-const questionMark = "query "
-
-// Ask implements processtest.Node.
-func (n *node) Ask(ctx context.Context, request string) (answer string, err error) {
-	if list, asks := strings.CutPrefix(request, questionMark); asks {
-		err = n.Read(ctx, func() { answer = n.app.Query(list) })
-		return answer, err
-	}
-	answer, err = n.Do(ctx, request)
-	if errors.Is(err, replicated.ErrNotApplied) {
-		err = faultrun.NoEffect(err)
-	}
-	return answer, err
-}

@@ -1,13 +1,13 @@
 package processes
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -22,48 +22,39 @@ const operationsBetween = 200
 // faults, and uses only the options Log, Seed and Dir.
 func Replace(ctx context.Context, o Options) (*Report, error) {
 	r := &run{Options: o, report: &Report{Seed: o.Seed}}
-	seen, err := processtest.Run(ctx, processtest.Options{Program: string(cmp.Or(o.Log, Raft)), Nodes: 2 * nodeCount, Seed: o.Seed, Dir: o.Dir}, r.replace)
-	r.report.Violation, r.report.Evidence = seen.Violation, seen.Evidence
-	return r.report, err
+	return r.report, r.perform(ctx, processtest.Options{Nodes: 2 * nodeCount}, r.replace)
 }
 
-func (r *run) replace(ctx context.Context, c *processtest.Cluster) (err error) {
-	r.cluster = c
-	if r.tls, err = newCredentials(c.Dir); err != nil {
-		return err
-	}
-	for _, m := range c.Members[:nodeCount] {
-		m.Start(ctx)
-	}
-	defer r.hangUp()
-	if err := r.dial(ctx); err != nil {
-		return err
-	}
-	w := &workload{
-		timeout: processtest.HealTime, recorder: history.NewRecorder(), last: &r.last,
-		failed: func(err error) { c.Violate("a client has seen an error: %v", err) },
-	}
-	clients := r.clients(w)[:remoteClients]
-	asking, stop := context.WithCancel(ctx)
-	var working sync.WaitGroup
-	for _, client := range clients {
-		working.Go(func() { client.run(asking) })
-	}
-	for i := 0; i < nodeCount && ctx.Err() == nil; i++ {
-		if err := r.replaceOne(ctx, w, c.Members[i], c.Members[nodeCount+i]); err != nil && ctx.Err() == nil {
-			c.Violate("node %d was not replaced: %v", i+1, err)
+// replace is the script of Replace.
+func (r *run) replace(ctx context.Context, s faultrun.Stage) error {
+	clients, replaced := r.begin(ctx, s), false
+	var done atomic.Int64
+	s.Go(func() {
+		operator := clients[0].Local.(ledger.Endpoint).Group(0).(*replicated.Client)
+		for i := range nodeCount {
+			var err error
+			if s.Block(func() { err = replaceOne(ctx, operator, &done, r.cluster.Members[i], r.cluster.Members[nodeCount+i]) }); err != nil {
+				r.cluster.Violate("node %d was not replaced: %v", i+1, err)
+				return
+			}
 		}
-	}
-	stop()
-	working.Wait()
-	r.recover(ctx, w, clients)
-	return r.check(ctx, w.recorder.History())
+		replaced = true
+	})
+	s.Together(len(clients), func(i int) {
+		for ; !replaced; s.Sleep(s.Jitter(s.Duration("think"))) {
+			if err := s.In(clients[i], processtest.HealTime, s.Workload.Operate); err != nil {
+				r.cluster.Violate("a client has seen an error: %v", err)
+			}
+			done.Add(1)
+		}
+	})
+	return nil
 }
 
-func (r *run) replaceOne(ctx context.Context, w *workload, old, next *processtest.Member) error {
+// replaceOne replaces a node. done counts the operations of the clients.
+func replaceOne(ctx context.Context, operator *replicated.Client, done *atomic.Int64, old, next *processtest.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*processtest.HealTime)
 	defer cancel()
-	operator := r.remotes[0]
 	next.Start(ctx)
 	for _, step := range []func() error{
 		func() error { return operator.Transfer(ctx, old.ID) },
@@ -73,9 +64,9 @@ func (r *run) replaceOne(ctx context.Context, w *workload, old, next *processtes
 		if err := step(); err != nil {
 			return err
 		}
-		goal := w.done.Load() + operationsBetween
+		goal := done.Load() + operationsBetween
 		if err := processtest.Await(ctx, processtest.HealTime, func(context.Context) error {
-			if w.done.Load() < goal {
+			if done.Load() < goal {
 				return errors.New("the clients are not served")
 			}
 			return nil

@@ -3,13 +3,15 @@ package processes
 import (
 	"cmp"
 	"context"
-	"sync/atomic"
+	"errors"
 	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
-	workloads "github.com/tenet-go/tenet/internal/harness/lists"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
+	"github.com/tenet-go/tenet/internal/harness/lists"
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 // ErrUnsupported means that this system has no signals for pausing processes.
@@ -63,9 +65,9 @@ type run struct {
 	report  *Report
 	cluster *processtest.Cluster
 	tls     *credentials
-	decks   []*processtest.Deck
-	remotes []remote
-	last    atomic.Int64 // element
+	work    *ledger.Workload
+	// recorder has the calls that are not checked yet, or is nil.
+	recorder *history.Recorder
 }
 
 // Run runs a cluster under faults. It returns an error if it cannot run the
@@ -74,134 +76,92 @@ type run struct {
 func Run(ctx context.Context, o Options) (*Report, error) {
 	o.Time, o.Round = cmp.Or(o.Time, 15*time.Second), cmp.Or(o.Round, time.Minute)
 	r := &run{Options: o, report: &Report{Seed: o.Seed}}
-	seen, err := processtest.Run(ctx, processtest.Options{Program: string(cmp.Or(o.Log, Raft)), Nodes: nodeCount, Ready: question("0"), Seed: o.Seed, Dir: o.Dir}, r.in)
-	r.report.Faults, r.report.Violation, r.report.Evidence = seen.Faults, seen.Violation, seen.Evidence
-	return r.report, err
+	return r.report, r.perform(ctx, processtest.Options{Nodes: nodeCount, Ready: faultrun.HealthRequest}, r.rounds)
 }
 
-// in runs all rounds on a cluster, until the first violation.
-func (r *run) in(ctx context.Context, c *processtest.Cluster) (err error) {
-	r.cluster = c
-	if r.tls, err = newCredentials(c.Dir); err != nil {
-		return err
+// perform runs a script on a new cluster, and fills in the report.
+func (r *run) perform(ctx context.Context, o processtest.Options, script func(context.Context, faultrun.Stage) error) error {
+	o.Program, o.Seed, o.Dir = string(cmp.Or(r.Log, Raft)), r.Seed, r.Dir
+	seen, err := processtest.Run(ctx, o, func(ctx context.Context, c *processtest.Cluster) (err error) {
+		r.cluster = c
+		if r.tls, err = newCredentials(c.Dir); err != nil {
+			return err
+		}
+		var scriptErr error
+		err = faultrun.Drive(ctx, c, r.describe(), settings(), func(ctx context.Context, s faultrun.Stage) { scriptErr = script(ctx, s) })
+		return errors.Join(err, scriptErr, r.checkHistory(ctx))
+	})
+	r.report.Faults, r.report.Violation, r.report.Evidence = seen.Faults, seen.Violation, seen.Evidence
+	return err
+}
+
+// describe returns the service with the calls that cross the boundary of a process,
+// and with clients that have certificates.
+func (r *run) describe() *service.Description {
+	d := *ledger.Description
+	d.New = func(run *service.Run) *service.Workload {
+		r.work = ledger.New(run)
+		return r.work.Hooks()
 	}
-	r.decks = c.Decks(
+	d.Dial = func(ctx context.Context, p *service.Process) (service.Remote, error) {
+		dropLater(p.Config.Peers)
+		p.Config.Cluster, p.Config.TLS = clusterName, r.tls.TLS
+		return ledger.Description.Dial(ctx, p)
+	}
+	return &d
+}
+
+// begin starts the first nodes, and returns the clients outside.
+func (r *run) begin(ctx context.Context, s faultrun.Stage) (clients []*service.Client) {
+	r.recorder = r.work.Record()
+	for _, m := range r.cluster.Members[:nodeCount] {
+		s.Block(func() { m.Start(ctx) })
+	}
+	for range remoteClients {
+		clients = append(clients, s.Connect(ctx))
+	}
+	return clients
+}
+
+// rounds is the script of Run.
+func (r *run) rounds(ctx context.Context, s faultrun.Stage) error {
+	decks := r.cluster.Decks(
 		[]processtest.Fault{processtest.Kill, processtest.PowerFailure, processtest.Pause, processtest.FullDisk, processtest.RollingRestart},
 		[]processtest.Fault{processtest.OneWayPartition, processtest.Partition, processtest.SlowLink, {Name: "new certificates", Do: r.tls.replace}},
 	)
-	c.Start(ctx)
-	defer r.hangUp()
-	if err := r.dial(ctx); err != nil {
-		return err
-	}
-	for left := r.Time; left > 0 && ctx.Err() == nil && r.report.Undecided == ""; left -= r.Round {
-		if err := r.round(ctx, min(left, r.Round)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *run) dial(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, processtest.HealTime)
-	defer cancel()
-	var addresses []string
-	for _, m := range r.cluster.Members[:nodeCount] {
-		addresses = append(addresses, m.Address())
-	}
-	for range remoteClients {
-		c, err := replicated.Dial(ctx, addresses, replicated.ClientConfig{Cluster: clusterName, TLS: r.tls.TLS})
-		if err != nil {
-			if ctx.Err() != nil {
-				r.cluster.Violate("a client found no node within %v: %v", processtest.HealTime, err)
-			}
-			return err
-		}
-		r.remotes = append(r.remotes, remote{c})
-	}
-	return nil
-}
-
-func (r *run) hangUp() {
-	for _, c := range r.remotes {
-		_ = c.Close()
-	}
-}
-
-// round injects faults for d, heals them, and checks the client history.
-func (r *run) round(ctx context.Context, d time.Duration) error {
-	w := &workload{timeout: operationTime, recorder: history.NewRecorder(), last: &r.last, first: listOf(r.last.Load()) + 1}
-	r.last.Store(w.first*listLength - 1)
-	all := r.clients(w)
-	r.cluster.Note("a round begins")
-	working := []func(context.Context){func(ctx context.Context) { r.showProgress(ctx, w) }}
-	for _, c := range all {
-		working = append(working, c.run)
+	r.begin(ctx, s)
+	if r.Progress != nil {
+		s.Go(func() { r.showProgress(s) })
 	}
 	if r.sabotage != nil {
-		working = append(working, func(context.Context) { r.sabotage(r.cluster) })
+		s.Go(func() { r.sabotage(r.cluster) })
 	}
-	r.cluster.Suffer(ctx, d, r.decks, working...)
-	if ctx.Err() == nil {
-		r.recover(ctx, w, all)
-	}
-	return r.check(ctx, w.recorder.History())
-}
-
-func (r *run) clients(w *workload) []*client {
-	var callers []caller
-	for _, c := range r.remotes {
-		callers = append(callers, c)
-	}
-	for _, m := range r.cluster.Members {
-		callers = append(callers, local{m})
-	}
-	all := make([]*client, len(callers))
-	for i, c := range callers {
-		all[i] = &client{workload: w, caller: c, record: w.recorder.Client(), random: r.cluster.Random(uint64(100 + i))}
-	}
-	return all
-}
-
-func (r *run) showProgress(ctx context.Context, w *workload) {
-	if r.Progress == nil {
-		return
-	}
-	before := int64(r.report.Operations)
-	for ctx.Err() == nil {
-		r.Progress(r.cluster.Elapsed(), before+w.done.Load())
-		processtest.Sleep(ctx, 200*time.Millisecond)
-	}
-}
-
-// recover waits until each client is served again. The first client reads all
-// lists, so that lost elements are noticed, and then drops them.
-func (r *run) recover(ctx context.Context, w *workload, all []*client) {
-	begin := time.Now()
-	for i, c := range all {
-		tries := []func(context.Context) error{c.append}
-		if i == 0 {
-			for list := w.first; list <= listOf(w.last.Load()); list++ {
-				tries = append(tries, func(ctx context.Context) error { return c.read(ctx, list) })
-			}
-			tries = append(tries, func(ctx context.Context) error { return c.caller.do(ctx, dropBefore(w.first)) })
-		}
-		for _, try := range tries {
-			if err := processtest.Await(ctx, processtest.HealTime-time.Since(begin), try); err != nil {
-				r.cluster.Violate("%v after all faults healed: client %d of %d is not served: %v", processtest.HealTime, i+1, len(all), err)
-			}
-			if ctx.Err() != nil {
-				return
-			}
+	for left := r.Time; left > 0 && r.report.Undecided == ""; left -= r.Round {
+		r.cluster.Note("a round begins")
+		r.recorder = r.work.Record()
+		s.Round(ctx, min(left, r.Round), decks)
+		if err := r.checkHistory(ctx); err != nil || ctx.Err() != nil {
+			return err
 		}
 	}
-	r.cluster.Note("all clients are served, after %v", time.Since(begin).Round(time.Millisecond))
+	return nil
 }
 
-// check counts a history and checks that it is linearizable.
-func (r *run) check(ctx context.Context, h *history.History) (err error) {
-	r.report.Operations += len(h.Operations)
-	r.report.Unknown += workloads.Unknown(h)
-	r.report.Undecided, err = workloads.Check(ctx, r.cluster, h)
+func (r *run) showProgress(s faultrun.Stage) {
+	for ; !s.Killed(); s.Sleep(200 * time.Millisecond) {
+		operations, _ := r.work.Counts()
+		s.Block(func() { r.Progress(r.cluster.Elapsed(), int64(operations)) })
+	}
+}
+
+// checkHistory checks the recorded calls again, with the checker of any history. It
+// saves them after a violation.
+func (r *run) checkHistory(ctx context.Context) (err error) {
+	if r.recorder == nil {
+		return nil
+	}
+	r.report.Operations, r.report.Unknown = r.work.Counts()
+	r.report.Undecided, err = lists.Check(ctx, r.cluster, r.recorder.History())
+	r.recorder = nil
 	return err
 }

@@ -149,7 +149,7 @@ func (r *planned) checkMiscalculation() {
 		return !h.miscalculates
 	})
 	story := "no node has restarted"
-	if w.Sleep(w.Jitter(2 * w.Election())); r.oneIn(2) {
+	if w.Sleep(w.Jitter(w.Election() >> w.Rand().IntN(4))); !r.oneIn(3) {
 		other := w.Machines[pick(r.Rand(), ids)-1]
 		pick(r.Rand(), []func(){other.Kill, other.PowerOff, other.Stop})()
 		story = fmt.Sprintf("node %d has restarted soon afterwards", other.ID)

@@ -99,6 +99,11 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 	if err := n.open(); err != nil {
 		return nil, err
 	}
+	for i, app := range n.apps {
+		if db, ok := app.(interface{ checkStart(*replicated.Node) }); ok {
+			db.checkStart(n.groups[i])
+		}
+	}
 	return n, nil
 }
 

@@ -10,7 +10,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -27,6 +29,8 @@ type persistent struct {
 	db *database // nil until the first call of Record
 	// committed is the state in the database, or nil if that is half restored.
 	committed atomic.Pointer[state]
+	// interrupted says that it was half restored at the start, and still is.
+	interrupted atomic.Bool
 	// open says that commands have been applied since.
 	open atomic.Bool
 	// calls counts the calls in progress that must not overlap.
@@ -43,7 +47,7 @@ func (p *persistent) enter(call string) (leave func()) {
 		p.failf(api, "calls %s beside another method", call)
 	}
 	if p.committed.Load() == nil && call != "Restore" {
-		p.failf(complete, "calls %s although a crash has interrupted a Restore", call)
+		p.failf(complete, "calls %s although a crash has interrupted a Restore%s", call, p.afterRepair())
 	}
 	return func() { p.calls.Add(-1) }
 }
@@ -59,8 +63,12 @@ func (p *persistent) Record(key uint32) (string, error) {
 
 // load opens the database, and continues from its state.
 func (p *persistent) load() (err error) {
-	if p.db, err = openDatabase(p.p.Database, p.group); err != nil || p.db.state == halfRestored {
+	if p.db, err = openDatabase(p.p.Database, p.group); err != nil {
 		return err
+	}
+	if p.db.state == halfRestored {
+		p.interrupted.Store(true)
+		return nil
 	}
 	if p.db.state != "" {
 		p.header = p.db.head()
@@ -68,6 +76,25 @@ func (p *persistent) load() (err error) {
 	}
 	p.committed.Store(new(p.state(true)))
 	return err
+}
+
+// checkStart checks that a node does not resume from half of a Restore. Clients would
+// notice only if the leader then sent entries, and no other snapshot.
+func (p *persistent) checkStart(g *replicated.Node) {
+	if !p.interrupted.Load() {
+		return
+	}
+	if s, _ := g.Status(); s.Applied > 0 && p.interrupted.Load() { // Applied is also set with an error
+		p.failf(complete, "resumes at log index %d although a crash has interrupted a Restore%s", s.Applied, p.afterRepair())
+	}
+}
+
+// afterRepair tells a failure of a repaired node from that of any other.
+func (p *persistent) afterRepair() string {
+	if id, err := host.ReadIdentity(p.p.Config.Folder); err == nil && id.Repaired {
+		return ", and the node was repaired"
+	}
+	return ""
 }
 
 // store commits the state. Of the bytes that were kept, it has only their number.
@@ -78,6 +105,7 @@ func (p *persistent) store(records []rsm.Record) error {
 	}
 	p.committed.Store(new(p.state(true)))
 	p.open.Store(false)
+	p.interrupted.Store(false)
 	return nil
 }
 
@@ -118,7 +146,7 @@ func (p *persistent) Sync() error {
 func (p *persistent) Query(string) string {
 	s := p.committed.Load()
 	if s == nil {
-		p.failf(api, "serves a read from an unfinished Restore")
+		p.failf(api, "serves a read from an unfinished Restore%s", p.afterRepair())
 		return ""
 	}
 	if p.open.Load() {

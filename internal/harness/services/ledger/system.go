@@ -21,14 +21,12 @@ var (
 // SystemOf returns the system that runs a user's application. It has only the faults
 // of its plans, which can be shrunk.
 func SystemOf(name string, app App) *sim.System {
-	s := variant{app: &app}.system(name)
-	s.Settings = slices.DeleteFunc(s.Settings, func(s sim.Setting) bool { return s.Name == "operator" })
-	return s
+	return variant{app: &app}.system(name)
 }
 
 func (v variant) described(d *service.Description) *sim.System {
 	s := v.system(d.Name)
-	s.Description = d
+	s.Description, s.Settings = d, append(s.Settings, cluster.Operator)
 	return s
 }
 
@@ -44,7 +42,7 @@ func (v variant) system(name string) *sim.System {
 	}
 	if v.onDisk {
 		s.Marks = append(s.Marks, "database")
-		s.Settings = append(s.Settings, sim.Choice("miscalculation", "off off on"))
+		s.Settings = append(s.Settings, sim.Choice("miscalculation", "off on"))
 		s.Faults = append(s.Faults, "apply-error", "upgrade", "diverge")
 	}
 	return s

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -56,6 +57,9 @@ type Workload struct {
 	padding                  func() int
 	commands, reads, unknown int
 	largest                  int // command, in bytes
+	// recorder, unless it is nil, has the calls after the command unrecorded.
+	recorder   *history.Recorder
+	unrecorded int
 }
 
 // New returns the workload of nodes that run NewReplica.
@@ -110,7 +114,9 @@ func (w *Workload) newCommand(group, padding int) command {
 // send sends a command, and checks the response.
 func (w *Workload) send(ctx context.Context, c *service.Client, cmd command) error {
 	w.begin(c, cmd)
+	record := w.recordCommand(cmd.ID)
 	response, err := doOp.Call(ctx, c, cmd)
+	record(err)
 	w.end(c, cmd, response, err)
 	return err
 }
@@ -124,13 +130,20 @@ func (w *Workload) sendBy(c *service.Client, cmd command, do func(encoded string
 	return err
 }
 
+// trace logs a call, unless a history has it.
+func (w *Workload) trace(format string, args ...any) {
+	if w.recorder == nil {
+		w.Logf(format, args...)
+	}
+}
+
 func (w *Workload) begin(c *service.Client, cmd command) {
 	w.largest = max(w.largest, len(cmd.encode()))
-	w.Logf("%s: command %d begins: %.60q", c.Name, cmd.ID, cmd.Text)
+	w.trace("%s: command %d begins: %.60q", c.Name, cmd.ID, cmd.Text)
 }
 
 func (w *Workload) end(c *service.Client, cmd command, response string, err error) {
-	w.Logf("%s: command %d ends: %v", c.Name, cmd.ID, cmp.Or[any](err, "applied"))
+	w.trace("%s: command %d ends: %v", c.Name, cmd.ID, cmp.Or[any](err, "applied"))
 	l := w.ledgers[cmd.Group]
 	switch position, no := l.positions[cmd.ID], w.NotApplied("Do", err); {
 	case err == nil && position == 0:
@@ -160,6 +173,7 @@ func (w *Workload) query(ctx context.Context, c *service.Client, q question) (s 
 	l := w.ledgers[q.Group]
 	floor, begun := l.floor, w.Elapsed()
 	w.reads++
+	record := w.recordRead()
 	response, err := queryOp.Call(ctx, c, q)
 	switch {
 	case err != nil:
@@ -171,6 +185,7 @@ func (w *Workload) query(ctx context.Context, c *service.Client, q question) (s 
 		l.checkRenumbered(c.Name, s)
 		l.floor = max(l.floor, s.position())
 	}
+	record(s, err)
 	return s, err
 }
 
@@ -206,8 +221,11 @@ func (w *Workload) insist(id machine.NodeID, f service.Call) {
 	w.Eventually(func() error { return w.At(id, f) })
 }
 
+// Counts returns the number of all calls, and of those whose outcome is unknown.
+func (w *Workload) Counts() (operations, unknown int) { return w.commands + w.reads, w.unknown }
+
 func (w *Workload) summary() (string, map[string]any) {
-	operations := w.commands + w.reads
+	operations, _ := w.Counts()
 	return fmt.Sprintf("%s operations on %d nodes are linearizable (%d with unknown outcome)", digits.Grouped(operations), len(w.Members()), w.unknown),
 		map[string]any{"operations": operations, "unknown": w.unknown}
 }
