@@ -13,6 +13,7 @@ package kv
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/balance"
@@ -38,7 +39,10 @@ var Description = &service.Description{
 	New:    func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
 	Errors: append([]error{kv.ErrTwice}, refusals[kv.Compacted:]...),
 	Events: []any{applying{}, applied{}, renumbering{}},
-	API:    []any{(*client.Store)(nil), (*client.Lease)(nil), (*kv.Map[balance.Backend])(nil), (*discovery.Registration)(nil)},
+	API: []any{
+		(*client.Store)(nil), (*client.Lease)(nil), (*discovery.Registration)(nil),
+		(*kv.Map[balance.Backend])(nil), (*kv.Ref[balance.Backend])(nil),
+	},
 	Uncalled: map[string]string{
 		"Map.In":      "this store runs no transaction functions",
 		"Map.Merging": "strong keys have no concurrent values",
@@ -46,7 +50,10 @@ var Description = &service.Description{
 }
 
 // System is the key-value store in the simulator.
-var System = &sim.System{Name: "kv", Description: Description, Marks: cluster.Marks(), Settings: cluster.Settings, Faults: cluster.Faults, New: simulate}
+var System = &sim.System{
+	Name: "kv", Description: Description, Marks: cluster.Marks(), Faults: cluster.Faults, New: simulate,
+	Settings: append(slices.Clone(cluster.Settings), cluster.Operator),
+}
 
 func simulate(world *sim.World) sim.Service {
 	var w *workload

@@ -44,7 +44,7 @@ func (w *workload) useMap(ctx context.Context, c *service.Client) error {
 	if w.oneIn(16) {
 		return w.write(ctx, c, kv.Put(backends+t.name, "not JSON"))
 	}
-	return pick(w, t.put, t.put, t.replace, t.replace, t.update, t.update, t.delete, t.get, t.list, t.watch)(ctx)
+	return pick(w, t.put, t.put, t.replace, t.replace, t.update, t.update, t.delete, t.get, t.list, t.watch, t.writeByRef)(ctx)
 }
 
 func (t *typedCall) expect(what string, got, want any) {
@@ -111,13 +111,40 @@ func (t *typedCall) delete(ctx context.Context) error {
 	return nil
 }
 
+// ref returns a reference to the key that has been through its text form.
+func (t *typedCall) ref() (r kv.Ref[balance.Backend]) {
+	text, err := t.all.Ref(t.name).MarshalText()
+	t.expect("the error of a reference's text form", errors.Join(err, r.UnmarshalText(text)), nil)
+	t.expect("the key of the reference", r.Key(), backends+t.name)
+	t.expect("its string", r.String(), r.Key())
+	return r
+}
+
+func (t *typedCall) writeByRef(ctx context.Context) (err error) {
+	var result balance.Backend
+	switch t.w.Rand().IntN(3) {
+	case 0:
+		result, err = t.value, t.ref().Put(ctx, t.checked, t.value)
+	case 1:
+		result, err = t.ref().Update(ctx, t.checked, func(balance.Backend) (balance.Backend, error) { return t.value, nil })
+	default:
+		t.value, err = balance.Backend{}, t.ref().Delete(ctx, t.checked)
+	}
+	if err == nil {
+		stored, _ := entryOf(t.after.pair(backends + t.name))
+		t.expect("the value after a write by reference", stored.Value, t.value)
+		t.expect("the result of that write", result, t.value)
+	}
+	return err
+}
+
 func (t *typedCall) get(ctx context.Context) (err error) {
 	var got typedEntry
 	var age time.Duration
 	byRef := t.w.oneIn(3)
 	switch {
 	case byRef:
-		got.Value, err = t.all.Ref(t.name).Get(ctx, t.checked)
+		got.Value, err = t.ref().Get(ctx, t.checked)
 	case t.w.oneIn(2):
 		got, err = t.all.Get(ctx, t.name)
 	default:

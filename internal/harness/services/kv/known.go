@@ -1,0 +1,36 @@
+package kv
+
+import (
+	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+func init() {
+	contract.Known = append(contract.Known, []*contract.KnownFailure{
+		{
+			Services: "kv kv-server", Scenarios: "scale-up", Promise: service.OneCluster,
+			Summary: "Empty nodes that outnumber the members, and list them as peers, found a second cluster.",
+			Pattern: `(at node([4-9]|1\d), the read|node([4-9]|1\d) has the state|node ([4-9]|1\d) applies|two clusters have the same name).*after: [4-6] nodes start beside`,
+		},
+		{
+			Services: "kv kv-server", Scenarios: "deaths", Promise: service.SelfHealing, GoesOn: true,
+			Summary: "ReplaceDead does not replace a voter whose disk hangs.",
+			Pattern: `redundancy returns: the voters are .*has a hung disk`,
+		},
+		{
+			Services: "kv kv-server", Scenarios: "lasting-faults deaths", Promise: service.Available, GoesOn: true,
+			Summary: "A remote client stays with a node whose disk hangs.",
+			Pattern: `(calls succeed: for 30s at client\d+, [^\n]*deadline exceeded|client\d+ loses a lease).*has a hung disk`,
+		},
+		{
+			Services: "kv", Scenarios: "large-data", Promise: service.Available,
+			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
+			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576`,
+		},
+		{
+			Services: "kv kv-server", Scenarios: "large-data", Promise: service.Available,
+			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
+			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576`,
+		},
+	}...)
+}
