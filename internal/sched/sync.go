@@ -3,6 +3,7 @@ package sched
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -12,20 +13,36 @@ func (s *Scheduler) Lock(m interface {
 	TryLock() bool
 },
 ) {
-	if s == nil {
+	switch {
+	case s != nil:
+		s.sim.await(m.TryLock)
+	case PollLocks.Load():
+		pollLock(m.TryLock)
+	default:
 		m.Lock()
-		return
 	}
-	s.sim.await(m.TryLock)
 }
 
 // RLock is Lock for a reader.
 func (s *Scheduler) RLock(m *sync.RWMutex) {
-	if s == nil {
+	switch {
+	case s != nil:
+		s.sim.await(m.TryRLock)
+	case PollLocks.Load():
+		pollLock(m.TryRLock)
+	default:
 		m.RLock()
-		return
 	}
-	s.sim.await(m.TryRLock)
+}
+
+// PollLocks makes Lock and RLock sleep instead of block. It is for tests under
+// testing/synctest, where time stands still while a goroutine waits for a mutex.
+var PollLocks atomic.Bool
+
+func pollLock(try func() bool) {
+	for d := time.Microsecond; !try(); d = min(2*d, 10*time.Millisecond) {
+		time.Sleep(d)
+	}
 }
 
 // Once is a sync.Once whose function may wait.
