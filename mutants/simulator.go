@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/bugsearch"
@@ -28,7 +29,7 @@ func simulator() *matrix.Subject {
 		for _, s := range searches {
 			rungs = append(rungs, matrix.Rung{Name: s.system, Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}, OneBuild: true})
 		}
-		return rungs
+		return append(rungs, matrix.Rung{Name: "kv-server", Groups: []string{matrix.Scenario}, Checks: []matrix.Check{serverSearch{}}, OneBuild: true})
 	}}
 }
 
@@ -64,4 +65,20 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 		err = fmt.Errorf("the unchanged code fails too: %s", control.Why)
 	}
 	return result, err
+}
+
+// serverSearch runs kv/server in process, since the simulator cannot run Pebble.
+type serverSearch struct{}
+
+// Run implements matrix.Check.
+func (serverSearch) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
+	runs := 1
+	if w.Mutant != nil && w.Mutant.Patched != "" {
+		if !strings.HasPrefix(w.Mutant.Patched, "kv/server/") {
+			return matrix.Result{Outcome: matrix.NotMeant}, nil
+		}
+		runs = 80
+	}
+	w.Limit = max(w.Limit, time.Duration(runs)*15*time.Second) // a timeout counts as caught
+	return matrix.GoTest{Package: "kv/server", Tests: "^TestInProcess$", Args: []string{"-scenario=turmoil", fmt.Sprint("-runs=", runs)}}.Run(ctx, w)
 }
