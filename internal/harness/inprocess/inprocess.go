@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Run runs a scenario of package contract. The seed draws the settings that are not
@@ -33,6 +34,7 @@ func Run(t *testing.T, d *service.Description, scenario string, seed uint64, fix
 	maps.Copy(settings, fixed)
 	settings["drift"], settings["lag"] = "0", "0s"
 	outcome := &contract.Outcome{}
+	sched.PollLocks.Store(true)
 	synctest.Test(t, func(*testing.T) {
 		p := &platform{turns: service.NewTurns(seed), net: transporttest.New(seed), begun: time.Now(), log: log}
 		p.running, p.stop = context.WithCancel(context.Background())
