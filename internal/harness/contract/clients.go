@@ -167,6 +167,11 @@ func (t *trial) disconnect(p *process) {
 		})
 	case 1:
 		t.Net().Crash(p.host)
+		t.After(10*time.Second, func() { // it boots, and resets what its peers still send
+			booted := t.Spawn(p.host)
+			_, _ = booted.Network.Listen(":1") // a host is up once it listens
+			booted.Kill()
+		})
 	}
 	p.kill()
 }

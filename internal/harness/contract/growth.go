@@ -58,7 +58,7 @@ func (t *trial) churn() {
 	for i := 0; i < churnRounds || t.Elapsed() < t.run.Duration("age"); i++ {
 		round()
 	}
-	t.demandBounded(before, t.footprint(veteran, time.Minute))
+	t.demandBounded(before, t.footprint(veteran, 75*time.Second))
 }
 
 // footprint measures a node after the cluster has been idle for a while.

@@ -178,6 +178,9 @@ func (t *trial) interrupt(nodes []*node) {
 // some time later, or the operator gives all nodes the new addresses.
 func (t *trial) newAddresses() {
 	t.begin()
+	if t.changeable() && t.oneIn(2) { // which may store the addresses
+		t.change(service.Operable, append(slices.Clone(t.members), t.recruit()))
+	}
 	t.administer()
 	moved, byName := pick(t, t.members, []*node{t.victim()}), t.oneIn(2)
 	t.burst()

@@ -51,6 +51,7 @@ func (t *trial) lastingFaults() {
 	lease := t.hold(t.anyClient())
 	for range 1 + t.Rand().IntN(2) {
 		t.inflictAny()
+		t.paused = t.oneIn(3) // then all calls have short deadlines
 		t.demandService(service.Available)
 		t.demandHonesty()
 		t.demandKept(lease)
@@ -59,6 +60,7 @@ func (t *trial) lastingFaults() {
 		t.administer()
 		t.Sleep(t.Jitter(10 * time.Second))
 		t.demandService(service.Available)
+		t.paused = false
 	}
 }
 
