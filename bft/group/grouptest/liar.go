@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 
 	"github.com/tenet-go/tenet/bft"
@@ -46,7 +47,8 @@ const (
 	// Replay repeats earlier messages of any node.
 	Replay
 	// Forge sends votes in others' names, certificates without a quorum, false
-	// progress and corrupt bytes.
+	// progress and corrupt bytes. It also alters any field of any message to a
+	// peer, and mostly signs the result.
 	Forge
 	// Equivocate proposes different blocks to different peers, and signs all
 	// kinds of votes in a view.
@@ -54,8 +56,7 @@ const (
 	// Censor proposes blocks with replayed, forged and malformed batches in place
 	// of those that wait.
 	Censor
-	// Deceive sends false responses to clients. In the simulator, the node also
-	// intercepts some of their connections to other nodes.
+	// Deceive sends false responses to clients, in which any field may be altered.
 	Deceive
 	// Corrupt serves false snapshots and announces false checkpoints.
 	Corrupt
@@ -66,14 +67,16 @@ const (
 // Liar returns a group.Config.Network with which the node lies. It has only its
 // own private key.
 func Liar(network transport.Network, lies Lies) transport.Network {
-	return &liar{Network: network, lies: lies, random: sched.Of(network).Rand()}
+	random := sched.Of(network).Rand()
+	return &liar{Network: network, lies: lies, random: random, alterer: newAlterer(random)}
 }
 
 type liar struct {
 	transport.Network
-	lies   Lies
-	random *rand.Rand // safe for concurrent use
-	keys   *format.Keys
+	lies    Lies
+	random  *rand.Rand // safe for concurrent use
+	keys    *format.Keys
+	alterer *alterer
 }
 
 func (l *liar) Scheduler() *sched.Scheduler { return sched.Of(l.Network) }
@@ -90,19 +93,14 @@ func (l *liar) Hooks(keys *format.Keys) (set hook.Set) {
 // does reports whether to tell a lie now, which it does one time in n.
 func (l *liar) does(lie Lies, n int) bool { return l.lies&lie != 0 && l.random.IntN(n) == 0 }
 
-func (l *liar) flip(s string) string {
-	b := []byte(s)
-	if len(b) > 0 {
-		b[l.random.IntN(len(b))] ^= 1 << l.random.IntN(8)
-	}
-	return string(b)
-}
-
 func (l *liar) respond(body string) string {
 	if !l.does(Deceive, 1) {
 		return body
 	}
 	r, _ := format.DecodeResponse(body) // the node has encoded it
+	if l.random.IntN(3) == 0 {
+		return alter(l.alterer, r).Encode()
+	}
 	for i := range r.Results {
 		r.Results[i].Text = []string{"", "null", "-1"}[l.random.IntN(3)]
 	}
@@ -120,8 +118,18 @@ func (l *liar) tell(m *format.Message) {
 	switch c := &m.Certificate; {
 	case m.Kind == format.Chunk && m.Height == inventedHeight:
 		m.Data = invented
+	case m.Kind == format.Forward && l.does(Forge, 3):
+		m.Data = l.alterBatch(m.Data)
+	case l.does(Forge, 4):
+		*m = alter(l.alterer, *m)
+		for i, s := range c.Signatures {
+			if s.Signer == l.id() && l.signs() {
+				c.Signatures = slices.Clone(c.Signatures) // the alterer may keep them
+				c.Signatures[i].Bytes = l.keys.SignSnapshot(c.Snapshot)
+			}
+		}
 	case m.Kind == format.Chunk && l.does(Corrupt, 2):
-		m.Data = l.flip(m.Data)
+		m.Data = flip(l.random, m.Data)
 	case m.Kind <= format.Vote && l.does(Corrupt, 2):
 		if c.Hash[0]++; l.random.IntN(2) == 0 {
 			c.Height, c.Size, c.Hash = inventedHeight, uint64(len(invented)), sha256.Sum256([]byte(invented))
@@ -129,6 +137,19 @@ func (l *liar) tell(m *format.Message) {
 		own := bft.Signature{Signer: l.id(), Bytes: l.keys.SignSnapshot(c.Snapshot)}
 		c.Signatures = slices.Repeat([]bft.Signature{own}, 1+l.random.IntN(len(c.Signatures)))
 	}
+}
+
+// signs reports whether to sign an altered message. Otherwise its signature stays as
+// it is, which is stale or altered itself.
+func (l *liar) signs() bool { return l.random.IntN(4) > 0 }
+
+// alterBatch returns an altered batch under the client's signature.
+func (l *liar) alterBatch(signed string) string {
+	original, _ := format.DecodeBatch(format.Signed(signed)) // the node has admitted it
+	b := alter(l.alterer, *original)
+	signature, _ := b.Signed.Split()
+	_, body := l.keys.SignBatch(b.ID, b.Ops).Split()
+	return signature + body
 }
 
 func (l *liar) id() machine.NodeID {
@@ -164,9 +185,14 @@ func keep[T any](r *rand.Rand, sample []T, item T) []T {
 
 func (n *lyingNode) Step(in machine.Input, out *machine.Output) {
 	n.Node.Step(in, out)
+	answersStatus := false
 	switch in := machine.Value(in).(type) {
 	case machine.Receive:
+		_, answersStatus = in.Message.(bft.Status)
 		n.messages = keep(n.random, n.messages, in.Message)
+		if n.does(Forge, 4) {
+			n.alterer.learn(in.Message)
+		}
 	case machine.Request:
 		if submit, ok := in.Op.(bft.Submit); ok {
 			n.batches = keep(n.random, n.batches, submit.Command)
@@ -174,8 +200,11 @@ func (n *lyingNode) Step(in machine.Input, out *machine.Output) {
 	}
 	sends := slices.Clone(out.Sends)
 	out.Sends = out.Sends[:0]
+	if len(sends) > 0 && n.does(Forge, 4) {
+		n.alterBroadcast(sends)
+	}
 	var censored *bft.Proposal // the same for all peers, so that it commits
-	for _, s := range sends {
+	for i, s := range sends {
 		send := func(m machine.Message) { out.Send(s.To, m, s.After) }
 		if p, ok := s.Message.(bft.Proposal); ok && n.does(Equivocate, 3) {
 			other := n.replace(p.Block)
@@ -195,13 +224,47 @@ func (n *lyingNode) Step(in machine.Input, out *machine.Output) {
 			send(n.vote(bft.Nullify, bft.Ref{View: v.View}))
 			send(n.vote(bft.Finalize, v.Ref))
 		}
+		if answersStatus && i > 0 { // two liars would multiply each other's requests without end
+			continue
+		}
 		if len(n.messages) > 0 && n.does(Replay, 4) {
 			send(n.messages[n.random.IntN(len(n.messages))])
 		}
 		if n.does(Forge, 4) {
 			send(n.forge(s.Message))
 		}
+		if n.does(Forge, 8) {
+			send(n.alter(s.Message))
+		}
 	}
+}
+
+// alterBroadcast alters one message alike for all its receivers, so that it can win
+// a quorum.
+func (n *lyingNode) alterBroadcast(sends []machine.Send) {
+	original := oneOf(n.random, sends...).Message
+	altered := n.alter(original)
+	for i, s := range sends {
+		if reflect.DeepEqual(s.Message, original) {
+			sends[i].Message = altered
+		}
+	}
+}
+
+func (n *lyingNode) alter(original machine.Message) machine.Message {
+	altered := alter(n.alterer, original)
+	if !n.signs() {
+		return altered
+	}
+	switch m := altered.(type) {
+	case bft.Vote:
+		m.Bytes = n.vote(m.Kind, m.Ref).Bytes
+		return m
+	case bft.Proposal:
+		m.Signature = n.vote(bft.Notarize, m.Block.Ref()).Bytes
+		return m
+	}
+	return altered
 }
 
 func (n *lyingNode) vote(kind bft.Kind, ref bft.Ref) bft.Vote {
@@ -216,7 +279,7 @@ func (n *lyingNode) replace(b bft.Block) bft.Proposal {
 		old := n.batches[n.random.IntN(len(n.batches))]
 		forged, _ := format.DecodeBatch(format.Signed(old)) // the node has admitted it
 		forged.Seq++
-		b.Commands = append(b.Commands, old, old, string(n.keys.SignBatch(forged.ID, forged.Ops)))
+		b.Commands = append(b.Commands, old, old, string(n.keys.SignBatch(forged.ID, forged.Ops)), n.alterBatch(old))
 	}
 	return bft.Proposal{Block: b, Signature: n.vote(bft.Notarize, b.Ref()).Bytes}
 }
@@ -236,7 +299,7 @@ func (n *lyingNode) forge(like machine.Message) machine.Message {
 	case 2:
 		return bft.Status{Final: n.random.Uint64() >> n.random.IntN(64), Base: n.random.Uint64()}
 	}
-	return garbage(n.flip(string(like.AppendTo(nil))))
+	return garbage(flip(n.random, string(like.AppendTo(nil))))
 }
 
 type garbage string
