@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
@@ -45,7 +46,7 @@ var Description = &service.Description{
 // System is the lock service in the simulator.
 var System = &sim.System{
 	Name: Description.Name, Description: Description,
-	Marks: cluster.Marks("lock"), Settings: cluster.Settings, Faults: cluster.Faults, New: simulate,
+	Marks: cluster.Marks("lock"), Settings: append(slices.Clone(cluster.Settings), cluster.Operator), Faults: cluster.Faults, New: simulate,
 }
 
 func simulate(world *sim.World) sim.Service {
