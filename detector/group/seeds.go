@@ -119,10 +119,11 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	return &list, nil
 }
 
-// reseedIntervals is the number of intervals between two requests of reseed.
-const reseedIntervals = 5
+// reseedIntervals is the number of intervals between two requests that a seed
+// gets from the whole group. Each member waits that long for every live member.
+const reseedIntervals = 2
 
-// reseed fetches addresses from a random seed while a member is dead, until this
+// reseed fetches addresses from the seeds while a member is dead, until this
 // member stops. Members that have all moved at once have no other way to meet.
 func (d *Detector) reseed(c *Config) {
 	running, stop := context.WithCancel(context.Background())
@@ -131,20 +132,35 @@ func (d *Detector) reseed(c *Config) {
 		<-sched.Wait(d.rt, d.group.Stopped())
 		stop()
 	})
-	for {
+	for alive := 1; ; {
 		select {
-		case <-sched.Case(d.rt, d.rt.After(reseedIntervals*d.interval)):
+		case <-sched.Case(d.rt, d.rt.After(time.Duration(alive)*reseedIntervals*d.interval)):
 		case <-sched.Wait(d.rt, running.Done()):
 			return
 		}
 		members, _ := d.Members(running) // none if the member has stopped
-		if !slices.ContainsFunc(members, func(m detector.Member) bool { return m.Status == detector.Dead }) {
-			continue
+		count := map[detector.Status]int{}
+		for _, m := range members {
+			count[m.Status]++
 		}
-		ctx, cancel := d.rt.WithTimeout(running, seedTimeout)
-		list, err := askSeed(ctx, d.rt, c, c.Seeds[d.rt.Rand().IntN(len(c.Seeds))])
-		if cancel(); err == nil {
-			d.book.learn(list.Running)
+		alive = max(count[detector.Alive], 1)
+		if count[detector.Dead] > 0 {
+			d.learnFromSeeds(running, c)
 		}
 	}
+}
+
+// learnFromSeeds asks every seed, since each may know other members.
+func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
+	ctx, cancel := d.rt.WithTimeout(ctx, seedTimeout)
+	defer cancel()
+	var asking sched.WaitGroup
+	for _, seed := range c.Seeds {
+		asking.Go(d.rt, func() {
+			if list, err := askSeed(ctx, d.rt, c, seed); err == nil {
+				d.book.learn(list.Running)
+			}
+		})
+	}
+	asking.Wait(d.rt)
 }
