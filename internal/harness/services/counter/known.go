@@ -22,5 +22,10 @@ func init() {
 			Summary: "A node that has detected an old copy of its disk refuses calls, but reports no problem.",
 			Pattern: `reports no problem .* two replicas with one identity.*restarts with an old disk`,
 		},
+		{
+			Services: "counter", Scenarios: "overload", Promise: service.Overload, GoesOn: true,
+			Summary: "The counter and the weak stores have no admission control: under overload, their writes time out.",
+			Pattern: `goodput stays above|service is normal 2 s later`,
+		},
 	}...)
 }

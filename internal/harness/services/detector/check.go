@@ -101,10 +101,8 @@ func (w *workload) settle(nodes []machine.NodeID) {
 	w.Eventually(func() error {
 		lives := map[machine.NodeID]uint32{}
 		return w.inspect(nodes, func(o *observer, v View) error {
-			for _, id := range nodes {
-				if _, known := v.Addresses[id]; !known {
-					return fmt.Errorf("member %d is unknown, with the detection %q and the discovery %q", id, w.Setting("detection"), w.Setting("discovery"))
-				}
+			if err := w.knows(v, nodes); err != nil {
+				return err
 			}
 			if !slices.Equal(v.running(), nodes) {
 				return fmt.Errorf("the members are %v, expected %v to be alive", v.Members, nodes)
@@ -123,6 +121,16 @@ func (w *workload) settle(nodes []machine.NodeID) {
 			return w.matchesChanges(o, v)
 		})
 	})
+}
+
+// knows returns an error unless a view has an entry for each node.
+func (w *workload) knows(v View, nodes []machine.NodeID) error {
+	for _, id := range nodes {
+		if _, known := v.Addresses[id]; !known {
+			return fmt.Errorf("member %d is unknown, with the detection %q and the discovery %q", id, w.Setting("detection"), w.Setting("discovery"))
+		}
+	}
+	return nil
 }
 
 // matchesChanges returns an error unless the changes have ended, and add up to the view.

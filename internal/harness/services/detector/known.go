@@ -10,17 +10,17 @@ func init() {
 		{
 			Services: "detector", Scenarios: "wrong-disk", Promise: service.OneCluster,
 			Summary: "A node that all its peers reject keeps serving on its own.",
-			Pattern: `(each start is a new incarnation|to be alive|is unknown).*restarts with (an empty disk|the disk of another cluster)`,
+			Pattern: `(each start is a new incarnation|to be alive|is unknown).*restarts with (an empty disk|the disk of another cluster|other settings)`,
 		},
 		{
-			Services: "detector", Scenarios: "wrong-disk", Promise: service.OneCluster, GoesOn: true,
+			Services: "detector", Scenarios: "wrong-disk", Promise: service.OneCluster,
 			Summary: "A member on an old copy of its disk repeats an incarnation, so the others can miss its restart.",
-			Pattern: `each start is a new incarnation.*restarts with an old disk`,
+			Pattern: `(each start is a new incarnation|is left in .* to be alive).*restarts with an old disk`,
 		},
 		{
 			Services: "detector", Scenarios: "addresses faults turmoil lasting-faults wrong-disk scale-up deaths dead-holder shutdown overload churn operators", Promise: service.Consistent,
-			Summary: "With heartbeats, two members that have joined by seeds can stay unknown to each other for good.",
-			Pattern: `is unknown, with the detection "(fixed|chen|phi)" and the discovery "(seeds|open)"`,
+			Summary: "Two members that join by seeds can stay unknown to each other for good, with heartbeats or if their seed dies.",
+			Pattern: `is unknown, with the detection "(fixed|chen|phi)" and the discovery "(seeds|open)"|is unknown, .* "seeds".*after: .*node 1 is dead`,
 		},
 	}...)
 }

@@ -54,7 +54,7 @@ func newWorkload(r *service.Run) *service.Workload {
 		},
 		Members: func(ctx context.Context, c *service.Client) ([]machine.NodeID, error) {
 			v, err := w.look(ctx, c)
-			return v.running(), err
+			return v.running(), cmp.Or(err, w.knows(v, w.Members()))
 		},
 	}
 }

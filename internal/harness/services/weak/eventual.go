@@ -3,6 +3,7 @@ package weak
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math/big"
@@ -26,7 +27,18 @@ type eventualWorkload struct {
 	deaths int
 }
 
+// labeled names the quorums in each failure, since some known failures need weak ones.
+type labeled struct {
+	service.Driver
+	quorums string
+}
+
+func (l labeled) Fail(promise service.Promise, property, message string) {
+	l.Driver.Fail(promise, property, message+" (quorums: "+l.quorums+")")
+}
+
 func newEventualWorkload(r *service.Run) *service.Workload {
+	r.Driver = labeled{r.Driver, cmp.Or(r.Setting("quorums"), "majority")}
 	w := &eventualWorkload{config: eventualConfig(r.Settings)}
 	w.workload = workload{Run: r, plain: w.caller, maxKey: eventual.MaxKey, maxValue: eventual.MaxValue, nodes: map[machine.NodeID]*usage{}}
 	probes := append(w.probes(w.chooseProbeKeys(), w.keyNeeds), w.listProbe("StrictKeys", strictKeys, w.listNeeds))
@@ -122,15 +134,22 @@ func (w *eventualWorkload) change(ctx context.Context, c *service.Client, member
 }
 
 func (w *eventualWorkload) check() {
-	w.Eventually(func() error {
+	err := w.Within(w.Patience, func() error {
 		live, err := w.converged(w.Serving())
 		if err != nil {
 			return err
 		}
 		return w.Everywhere(func(ctx context.Context, c *service.Client) error { return w.tidy(ctx, c, live) })
 	})
+	if errors.Is(err, errSurplus) {
+		w.Fail(service.Bounded, "tombstones are removed", err.Error())
+	} else if err != nil {
+		w.Failf(service.Liveness, "after %v without a new fault: %v", w.Patience, err)
+	}
 	w.settle()
 }
+
+var errSurplus = errors.New("too many entries")
 
 // tidy compares the state of a node with the truth. If all members serve, it has the
 // live keys that it owns, and neither hints nor tombstones.
@@ -153,8 +172,11 @@ func (w *eventualWorkload) tidy(ctx context.Context, c *service.Client, live []s
 			owned++
 		}
 	}
-	if s.Entries != owned || s.Joining > 0 || s.Holding > 0 {
+	if s.Entries < owned || s.Joining > 0 || s.Holding > 0 {
 		return fmt.Errorf("it has %d entries, joins %d partitions and holds %d, but owns %d keys with a value", s.Entries, s.Joining, s.Holding, owned)
+	}
+	if s.Entries > owned {
+		return fmt.Errorf("%w: it has %d entries, but owns %d keys with a value", errSurplus, s.Entries, owned)
 	}
 	return nil
 }
