@@ -1,0 +1,112 @@
+package hashicorp
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// apiRequest is what only the leader can do. One field is set besides Deadline.
+type apiRequest struct {
+	Deadline  time.Time
+	Command   string
+	Voters    []raft.Server
+	Returning raft.Server
+}
+
+type apiResponse struct {
+	Result, Error string
+	NotApplied    bool
+}
+
+// apiAddress returns where the server at an address takes requests.
+func apiAddress(address raft.ServerAddress) string {
+	host, _, _ := net.SplitHostPort(string(address)) // a mistake shows when it is dialed
+	return net.JoinHostPort(host, "8000")
+}
+
+// forward passes a request to the leader, until it may have had an effect.
+func (s *server) forward(ctx context.Context, q apiRequest) (string, error) {
+	for {
+		result, err := s.execute(ctx, q)
+		if leader := s.raft.Leader(); errors.Is(err, raft.ErrNotLeader) && leader != "" {
+			result, err = s.send(ctx, leader, q)
+		}
+		if !errors.Is(err, machine.ErrNotApplied) || s.Err() != nil {
+			return result, err
+		}
+		select {
+		case <-time.After(100 * time.Millisecond):
+		case <-ctx.Done():
+			return "", err
+		}
+	}
+}
+
+func (s *server) execute(ctx context.Context, q apiRequest) (string, error) {
+	switch {
+	case q.Command != "":
+		return s.apply(ctx, []byte(q.Command))
+	case s.raft.State() != raft.Leader:
+		return "", outcome.NotApplied(raft.ErrNotLeader)
+	case q.Voters != nil:
+		return "", s.change(ctx, q.Voters)
+	}
+	return "", s.readmit(ctx, q.Returning)
+}
+
+// send makes a request on a connection of its own.
+func (s *server) send(ctx context.Context, to raft.ServerAddress, q apiRequest) (string, error) {
+	dialing, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	conn, err := s.process.Config.Network.Dial(dialing, apiAddress(to))
+	if err != nil {
+		return "", outcome.NotApplied(err)
+	}
+	defer conn.Close()
+	q.Deadline, _ = ctx.Deadline()
+	var r apiResponse
+	switch err := cmp.Or(conn.SetDeadline(q.Deadline), json.NewEncoder(conn).Encode(q), json.NewDecoder(conn).Decode(&r)); {
+	case err != nil:
+		return "", outcome.Unknown(err)
+	case r.NotApplied:
+		return "", outcome.NotApplied(errors.New(r.Error))
+	case r.Error != "":
+		return "", outcome.Unknown(errors.New(r.Error))
+	}
+	return r.Result, nil
+}
+
+func (s *server) serve() {
+	for {
+		conn, err := s.listener.Accept()
+		if err != nil {
+			return
+		}
+		go s.respond(conn)
+	}
+}
+
+func (s *server) respond(conn net.Conn) {
+	defer conn.Close()
+	var q apiRequest
+	if conn.SetDeadline(time.Now().Add(time.Minute)) != nil || json.NewDecoder(conn).Decode(&q) != nil {
+		return
+	}
+	ctx, cancel := context.WithDeadline(context.Background(), q.Deadline)
+	defer cancel()
+	result, err := s.execute(ctx, q)
+	r := apiResponse{Result: result, NotApplied: errors.Is(err, machine.ErrNotApplied)}
+	if err != nil {
+		r.Error = err.Error()
+	}
+	_ = json.NewEncoder(conn).Encode(r) // or else the outcome is unknown
+}
