@@ -4,27 +4,36 @@ package systems
 
 import (
 	"github.com/tenet-go/tenet/bft/group/grouptest"
+	"github.com/tenet-go/tenet/internal/harness/services/benor"
 	"github.com/tenet-go/tenet/internal/harness/services/counter"
+	"github.com/tenet-go/tenet/internal/harness/services/detector"
+	"github.com/tenet-go/tenet/internal/harness/services/kv"
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
+	"github.com/tenet-go/tenet/internal/harness/services/lock"
+	"github.com/tenet-go/tenet/internal/harness/services/paxoscommit"
+	"github.com/tenet-go/tenet/internal/harness/services/register"
+	"github.com/tenet-go/tenet/internal/harness/services/store"
+	"github.com/tenet-go/tenet/internal/harness/services/weak"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 )
 
-// All returns all systems.
+// All returns all systems. Saved inputs of FuzzCluster refer to their order.
 func All() []*sim.System {
 	return []*sim.System{
-		Replicated,
-		Persistent,
-		Lock,
-		KV,
-		Shard,
-		KVCluster,
-		Placement,
+		ledger.System,
+		ledger.PersistentSystem,
+		lock.System,
+		kv.System,
+		store.ShardSystem,
+		store.ClusterSystem,
+		store.PlacementSystem,
 		counter.System,
-		Detector,
-		Register,
-		Causal,
-		Eventual,
-		PaxosCommit,
-		BenOr,
+		detector.System,
+		register.System,
+		weak.CausalSystem,
+		weak.EventualSystem,
+		paxoscommit.System,
+		benor.System,
 		grouptest.System,
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sample"
 )
@@ -31,10 +32,12 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 				first := system.Run(plan, nil)
 				require.Nil(t, first.Violation, "seed %d", plan.Seed)
 				require.Equal(t, first, system.Run(plan, io.Discard), "seed %d", plan.Seed)
-				require.Positive(t, first.Succeeded)
-				traces[first.Trace] = true
+				if plan.Scenario() == sim.PlannedFaults { // another may not apply to the service
+					require.Positive(t, first.Succeeded)
+					require.False(t, traces[first.Trace], "two seeds have one trace")
+					traces[first.Trace] = true
+				}
 			}
-			require.Len(t, traces, int(runs))
 		})
 	}
 }
@@ -42,10 +45,10 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 // BenchmarkLightLoad reports how much faster than real time three Raft nodes
 // run, with about 10 operations a second and no faults. Run it with -cpu 1.
 func BenchmarkLightLoad(b *testing.B) {
-	plan, virtual := sim.Plan{System: Replicated.Name, Duration: time.Minute}, time.Duration(0)
+	plan, virtual := sim.Plan{System: ledger.System.Name, Duration: time.Minute}, time.Duration(0)
 	for b.Loop() {
 		plan.Seed++
-		r := Replicated.Run(plan, nil)
+		r := ledger.System.Run(plan, nil)
 		require.Nil(b, r.Violation)
 		virtual += r.Elapsed
 	}
