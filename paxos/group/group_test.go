@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -16,11 +15,6 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
-	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
-	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 	"github.com/tenet-go/tenet/quorum"
@@ -162,105 +156,4 @@ func TestRequestsEndWithTheHost(t *testing.T) {
 		delete(c.hosts, 1)
 		c.close()
 	})
-}
-
-// TestLinearizableUnderFaults lets clients at all nodes append to a list and read it,
-// while nodes crash and links are cut. What they saw must be linearizable.
-func TestLinearizableUnderFaults(t *testing.T) {
-	sample.Deep(t) // tenet verify checks the register under faults too
-	for seed := range uint64(3) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { underFaults(t, seed) })
-		})
-	}
-}
-
-func underFaults(t *testing.T, seed uint64) {
-	c := newCluster(t)
-	recorder := history.NewRecorder()
-	var last atomic.Int64
-	random := rand.New(rand.NewPCG(seed, 0))
-	for id := range peers {
-		require.NoError(t, register[[]int64](c, id).Join(t.Context()))
-		require.NoError(t, c.hosts[id].Close())
-		c.open(id)
-	}
-	done := 0
-	for range 6 { // in each round one node crashes, or is cut off
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-		victim := machine.NodeID(random.IntN(3) + 1)
-		name := fmt.Sprintf("node%d", victim)
-		var all sync.WaitGroup
-		counts := make(chan int, 3)
-		for id := range peers {
-			r, client := register[[]int64](c, id), recorder.Client()
-			all.Go(func() { counts <- work(ctx, r, client, &last) })
-		}
-		time.Sleep(time.Second)
-		crash := random.IntN(2) == 0
-		if crash {
-			c.network.Crash(name)
-			c.disks[victim].Crash()
-			_ = c.hosts[victim].Close() // what is left of the process: its disk is gone
-		} else {
-			c.network.Isolate(name)
-		}
-		all.Wait()
-		cancel()
-		for range peers {
-			done += <-counts
-		}
-		c.network.Rejoin(name)
-		for id, h := range c.hosts {
-			if !crash || id != victim {
-				require.NoError(t, h.Close())
-			}
-			c.open(id)
-		}
-	}
-	c.close()
-	require.Greater(t, done, 100)
-
-	m, err := model.New("list", model.Options{})
-	require.NoError(t, err)
-	verdict, err := linearizability.Check(t.Context(), m, recorder.History(), linearizability.Options{})
-	require.NoError(t, err)
-	require.Equal(t, engine.Valid, verdict.Outcome, "%v", verdict.Explanation)
-	t.Logf("%d operations", done)
-}
-
-// work appends and reads until the context ends, and returns how many operations were
-// answered.
-func work(ctx context.Context, r *group.Register[[]int64], client *history.Client, last *atomic.Int64) (done int) {
-	for i := 0; ctx.Err() == nil; i++ {
-		limited, cancel := context.WithTimeout(ctx, time.Second)
-		if i%3 == 0 {
-			client.Invoke("read", history.Nil, history.Nil)
-			if list, err := r.Read(limited); err == nil {
-				values := make([]history.Value, len(list))
-				for i, e := range list {
-					values[i] = history.Int(e)
-				}
-				client.OK(history.List(values...))
-				done++
-			} else {
-				client.Fail(history.Nil)
-			}
-		} else {
-			element := last.Add(1)
-			client.Invoke("append", history.Nil, history.Int(element))
-			switch err := r.Update(limited, func(list []int64) ([]int64, error) { return append(list, element), nil }); {
-			case err == nil:
-				client.OK(history.Nil)
-				done++
-			case errors.Is(err, group.ErrUnknown):
-				client.Info()
-			default:
-				client.Fail(history.Nil)
-			}
-		}
-		cancel()
-		time.Sleep(20 * time.Millisecond)
-	}
-	return done
 }

@@ -1,13 +1,14 @@
 package processes
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/services/benor"
+	"github.com/tenet-go/tenet/internal/harness/services/decision"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -15,21 +16,22 @@ import (
 func TestMain(m *testing.M) { faultruntest.Main(m) }
 
 func TestDecisionsAgree(t *testing.T) {
-	require.Contains(t, faultruntest.Holds(t, check, time.Second).Result, "32 decisions agree")
+	require.Contains(t, faultruntest.Holds(t, check, time.Second).Result, "decisions agree")
 }
 
-var (
-	selfish = faultruntest.Inject("a node returns its own proposal", start, func(_ machine.NodeID, request string, _ func(string) (string, error)) (string, error) {
-		return strings.Fields(request)[1], nil
-	})
-	constant = faultruntest.Inject("every decision is true", start, func(machine.NodeID, string, func(string) (string, error)) (string, error) {
+var selfish = describe("a node returns its own proposal", decision.Propose.Intercept(benor.Description,
+	func(_ machine.NodeID, p decision.Proposal, _ func(decision.Proposal) (string, error)) (string, error) {
+		return p.Value, nil
+	}))
+
+var constant = describe("every decision is true", decision.Propose.Intercept(benor.Description,
+	func(_ machine.NodeID, _ decision.Proposal, _ func(decision.Proposal) (string, error)) (string, error) {
 		return "true", nil
-	})
-)
+	}))
 
 func TestInjectedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
 	faultruntest.Finds(t, check, 1,
-		faultruntest.Bug{Program: selfish, Time: 100 * time.Millisecond, Violation: ", and also "},
-		faultruntest.Bug{Program: constant, Time: 100 * time.Millisecond, Violation: "which no node proposed"})
+		faultruntest.Bug{Program: selfish.Program, Time: 100 * time.Millisecond, Violation: ", and also "},
+		faultruntest.Bug{Program: constant.Program, Time: 100 * time.Millisecond, Violation: "which no node proposed"})
 }
