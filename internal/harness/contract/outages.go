@@ -97,6 +97,9 @@ func (t *trial) deaths() {
 			t.inflict(n, dead)
 		}
 	}
+	if t.d.Membership == service.Fixed { // it cannot regain redundancy, but must not wait for the dead
+		t.demandService(service.SelfHealing)
+	}
 	t.demandBackup(service.SelfHealing)
 	if t.changeable() {
 		t.change(service.SelfHealing, t.healthy())
