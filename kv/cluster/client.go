@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/kv/client"
+	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -30,9 +31,10 @@ var ErrNotStore = errors.New("the node is not part of a kv/cluster that serves r
 //
 // Calls on strong keys go to the nodes of their shards. Calls on causal and
 // eventual keys go to one node, until that node cannot serve one: then the client
-// tries the others until ctx is done. A write is repeated only if it is known to
-// have had no effect. Without a [kv.Session], causal reads may go back in time
-// when the client changes nodes.
+// tries the others until ctx is done. After a timeout, the next call begins at
+// another node. A write is repeated only if it is known to have had no effect.
+// Without a [kv.Session], causal reads may go back in time when the client
+// changes nodes.
 type Client struct {
 	rt         *sched.Scheduler
 	config     replicated.ClientConfig
@@ -93,7 +95,7 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 	for pause, addresses := time.Duration(0), []string{first}; ; pause = min(4*pause+10*time.Millisecond, time.Second) {
 		refusals, foreign := 0, error(nil)
 		for _, address := range addresses {
-			r, err := c.callAt(ctx, address, kind, body)
+			r, err := c.tryAt(ctx, address, kind, body)
 			if kind == callHello && errors.Is(err, ErrNotStore) { // unless the node has just stopped
 				if r, err = c.callAt(ctx, address, kind, body); errors.Is(err, ErrNotStore) {
 					foreign = err
@@ -101,7 +103,7 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 			}
 			switch {
 			case err == nil:
-				if address != first {
+				if address != *c.address.Load() {
 					c.address.Store(&address)
 				}
 				return r, nil
@@ -129,6 +131,19 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 		}
 		addresses = c.addresses(addresses[0])
 	}
+}
+
+// tryAt is callAt, and makes later calls begin at the next node after a timeout.
+// Otherwise a node that cannot serve would use up the time of every call.
+func (c *Client) tryAt(ctx context.Context, address string, kind byte, body []byte) (*wire.Reader, error) {
+	hadTime := ctx.Err() == nil
+	r, err := c.callAt(ctx, address, kind, body)
+	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, eventual.ErrUnavailable)
+	if hadTime && timedOut && kind != callChange { // only its node knows that a change is in progress
+		all := c.addresses(address)
+		c.address.Store(&all[1%len(all)])
+	}
+	return r, err
 }
 
 // withCause adds the error of ctx, if there is one that err lacks.

@@ -40,6 +40,20 @@ func siblings(ctx context.Context, t *testing.T, s kv.Mixed, level kv.Consistenc
 	return found.Values
 }
 
+func TestAClientLeavesANodeThatTimesOut(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		c := w.client(nil, 1)
+		_, err := kv.In[int](c, "").Put(within(t, time.Minute), "k", 1) // now it knows the members
+		require.NoError(t, err)
+		w.net.Isolate(name(1))
+		w.net.Heal("client", name(1))
+		w.net.Heal(name(1), "client")
+		keys, write := c.Weak(kv.Eventual), kv.Write{Key: "k", Value: "v"}
+		require.ErrorIs(t, keys.Write(within(t, time.Second), write), context.DeadlineExceeded)
+		require.NoError(t, keys.Write(within(t, time.Second), write))
+	})
+}
+
 func TestAClientKeepsItsSessionAcrossNodes(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		ctx, c := kv.WithSession(within(t, time.Hour), new(kv.Session)), w.client(nil, 1)
