@@ -41,7 +41,14 @@ type arranger interface {
 }
 
 // rearrange tries one split, merge or move.
-func (w *workload) rearrange(ctx context.Context, c *service.Client) (err error) {
+func (w *workload) rearrange(ctx context.Context, c *service.Client) error {
+	if w.Duration("dawdle") > 0 && w.stalled < w.Elapsed() {
+		return w.behindWatchers(ctx, c, w.handOff)
+	}
+	return w.handOff(ctx, c)
+}
+
+func (w *workload) handOff(ctx context.Context, c *service.Client) (err error) {
 	h := handleOf(c)
 	var a arranger = h.shards
 	if c.ID == 0 {

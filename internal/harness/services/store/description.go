@@ -30,13 +30,24 @@ type variant struct {
 	mixed bool
 	// factor is the replication factor, or 0 for a static store.
 	factor int
+	// minShardBytes raises the setting shard-bytes. A scenario lasts for minutes,
+	// which would be slow with dozens of groups.
+	minShardBytes int
+}
+
+// shardBytes is for a placed store. It returns 0 for the default.
+func (v variant) shardBytes(s service.Settings) int {
+	if s.Int("shard-bytes") == 0 {
+		return 0
+	}
+	return max(s.Int("shard-bytes"), v.minShardBytes)
 }
 
 // The descriptions of the three services.
 var (
 	ShardDescription     = describeShard()
 	ClusterDescription   = variant{mixed: true}.describe("kv-cluster", staticSettings)
-	PlacementDescription = variant{mixed: true, factor: 3}.describe("placement", placementSettings)
+	PlacementDescription = variant{mixed: true, factor: 3, minShardBytes: 8 << 10}.describe("placement", placementSettings)
 )
 
 var staticSettings = []service.Setting{
@@ -44,8 +55,9 @@ var staticSettings = []service.Setting{
 	service.Choice("shards", "2 3"),
 	service.Choice("keys", "1 2 2"), // lists in each shard
 	service.Tuning("txn-timeout", "2s 500ms"),
-	service.Choice("pause", "2ms 20ms 300ms"), // at most, between the steps of a function
-	service.Choice("dawdle", "0s 1s 4s"),      // at most, between two changes that a watcher reads
+	service.Choice("pause", "2ms 20ms 300ms"),                             // at most, between the steps of a function
+	service.Choice("dawdle", "0s 500ms 1s 1s 4s"),                         // at most, between two changes that a watcher reads
+	service.Choice("pace", "0s 50ms 200ms 200ms 200ms 200ms 200ms 200ms"), // see workload.operate
 	service.Choice("anomalies", "off off off on"),
 }
 
@@ -56,7 +68,7 @@ var placementSettings = service.Merge(staticSettings, []service.Setting{
 	service.Choice("keys", "2 2 3"),
 	service.Tuning("quiet", "off on on"), // heartbeats take most of the time of a run
 	service.Choice("regions", "1 1 3"),
-	service.Tuning("shard-bytes", "1024 512 65536"),
+	service.Tuning("shard-bytes", "1024 512 65536 2048 4096 65536"),
 	service.Tuning("tight", "off on on"),                                    // memory limits that bulk data fits only after splits
 	{Name: "anomalies", Values: []string{"off"}, OnRequest: []string{"on"}}, // their keys would make many shards
 })

@@ -23,14 +23,14 @@ func bulkKey(i int) string { return fmt.Sprintf("0/%06d", i) }
 func (b *bulk) value(i int) string { return strings.Repeat(bulkKey(i), b.size/len(bulkKey(i))) }
 
 // maxBulkShards bounds the cost of a run with small shards, which gets larger values.
-const maxBulkShards = 6
+const maxBulkShards = 4
 
 // fill continues where its last call has failed.
 func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int) error {
-	if w.factor > 0 && w.Int("shard-bytes") > 0 {
+	if w.factor > 0 && w.shardBytes(w.Settings) > 0 {
 		size = max(size, bytes/maxBulkShards)
 		if w.Bool("tight") {
-			w.total = uint64(3*max(size, w.Int("shard-bytes")) + 8<<10)
+			w.total = uint64(2*max(size, w.shardBytes(w.Settings)) + 8<<10)
 			if _, err := resize.Call(ctx, c, kv.Limits{Total: w.total, History: w.total / 4}); err != nil {
 				return err
 			}

@@ -103,7 +103,7 @@ func (w *workload) settled() error {
 			return fmt.Errorf("shard %d is on the nodes %v, expected %d of %v", sh.Number, sh.Nodes, w.factor, live)
 		}
 	}
-	sizes, largest := map[int]uint64{}, uint64(cmp.Or(w.Int("shard-bytes"), client.DefaultShardBytes))
+	sizes, largest := map[int]uint64{}, uint64(cmp.Or(w.shardBytes(w.Settings), client.DefaultShardBytes))
 	for _, id := range live {
 		shards := handleOf(w.Client(id)).shards
 		var have []int

@@ -60,7 +60,9 @@ func (w *workload) lease(ctx context.Context, c *service.Client) (err error) {
 		pairs, err := read(ctx, c, busyKeys)
 		return len(slices.DeleteFunc(pairs, func(p kv.Pair) bool { return p.Lease != lease.ID() })), err
 	}
-	c.Linger(lease.Context(), 6*time.Second)
+	for left := w.Rand().IntN(12); left > 0 && !w.Calm(); left-- {
+		c.Linger(lease.Context(), time.Second)
+	}
 	found, err := count()
 	if err != nil || w.restores != restores { // a backup has no leases
 		return err

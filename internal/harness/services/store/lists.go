@@ -105,7 +105,9 @@ func (l *lists) saw(by string, call int64, span kv.Span, pairs []kv.Pair) {
 			found = append(found, find(pairs, key))
 		}
 	}
-	l.record(by, call, l.reads(found)).end(history.OK)
+	if len(found) > 0 {
+		l.record(by, call, l.reads(found)).end(history.OK)
+	}
 }
 
 func (l *lists) status(err error) history.Status {

@@ -58,7 +58,7 @@ func (v variant) config(p *service.Process) kvcluster.Config {
 	s := p.Settings
 	c := kvcluster.Config{Config: p.Config, Splits: splitsOf(s), TxnTimeout: s.Duration("txn-timeout"), ReplicationFactor: v.factor}
 	if v.factor > 0 {
-		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, c.ID), regionOf(s, 1), int64(s.Int("shard-bytes"))
+		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, c.ID), regionOf(s, 1), int64(v.shardBytes(s))
 	}
 	return c
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,8 +20,9 @@ func (w *workload) probes() []service.Probe {
 		w.strongProbe("a strong get", kv.Span{Key: z.key}, z.get),
 		w.strongProbe("a strong page", bulkKeys, w.readPage),
 	}
+	all[0].Weight = 2
 	if w.factor > 0 { // otherwise all shards need the same nodes
-		all = append(all, w.strongProbe("a strong range", busyKeys, w.lists.readAll), service.Probe{
+		all = append(all, w.strongProbe("a strong get in each shard", busyKeys, w.getEverywhere), service.Probe{
 			Name: "Members", Needs: func(*service.Client) []service.Quorum {
 				return []service.Quorum{service.Majority(votersOf(w.layout()))}
 			},
@@ -34,6 +36,14 @@ func (w *workload) probes() []service.Probe {
 		all = append(all, k.probe())
 	}
 	return all
+}
+
+// getEverywhere reads a key of each shard, concurrently.
+func (w *workload) getEverywhere(ctx context.Context, c *service.Client) error {
+	shards := shardsOver(w.layout(), busyKeys)
+	errs := make([]error, len(shards))
+	c.Together(len(shards), func(i int) { errs[i] = w.lists.read(ctx, c, kv.Span{Key: max(shards[i].Span.Key, busyKeys.Key)}) })
+	return cmp.Or(errs...)
 }
 
 // strongProbe returns a probe that needs the shards of a span.

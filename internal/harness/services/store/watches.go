@@ -38,11 +38,32 @@ func (w *workload) follow(m *mirror) {
 		}
 		c.Resume(func() {
 			w.update(m, change)
-			if most := w.Duration("dawdle"); most > 0 && !w.Calm() && w.Rand().IntN(8) == 0 {
-				c.Linger(c.Stopping, most)
-			}
+			w.dawdle(c)
 		})
 	}
+}
+
+// dawdle is the time that a watcher takes for one change.
+func (w *workload) dawdle(c *service.Client) {
+	switch most := w.Duration("dawdle"); {
+	case most == 0 || w.Calm():
+	case w.stalled > w.Elapsed():
+		c.Sleep(w.stalled - w.Elapsed())
+	case w.Rand().IntN(32) == 0:
+		c.Linger(c.Stopping, most)
+	}
+}
+
+// behindWatchers runs a task between writes, while all watchers fall behind.
+func (w *workload) behindWatchers(ctx context.Context, c *service.Client, task service.Call) error {
+	w.stalled = w.Elapsed() + w.Duration("dawdle")
+	key := pick(w.Run, w.lists.keys...)
+	write := func() { _ = w.lists.appendTo(ctx, c, key) } // the history has its outcome
+	write()
+	write()
+	err := task(ctx, c)
+	write()
+	return err
 }
 
 // update checks that each version of each key comes once, and in order.

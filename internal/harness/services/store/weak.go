@@ -203,17 +203,22 @@ func (k *weakKeys) origin(key *weakKey) string {
 }
 
 // check demands all acknowledged writes at each node, and none that was refused.
-// Those of nodes that were joining or leaving come last, and so hide no others.
+// Those of nodes that are gone, joining or leaving come last, and so hide no others.
+// They get less time, since the nodes have caught up by then.
 func (k *weakKeys) check() {
-	var steady, transient []*weakKey
+	var steady, orphaned, transient []*weakKey
 	for _, key := range k.keys {
-		if key.transient {
+		switch {
+		case key.transient:
 			transient = append(transient, key)
-		} else {
+		case key.writer != 0 && !slices.Contains(k.Serving(), key.writer):
+			orphaned = append(orphaned, key)
+		default:
 			steady = append(steady, key)
 		}
 	}
 	k.converge(steady, k.Patience)
+	k.converge(orphaned, k.Patience/6)
 	k.converge(transient, k.Patience/6)
 }
 
@@ -262,7 +267,7 @@ func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakK
 
 // probe creates a key. An eventual one is in partition 0.
 func (k *weakKeys) probe() service.Probe {
-	return service.Probe{Name: fmt.Sprintf("a write and a read of a key that is %v", k.level), Needs: k.needs, Call: func(ctx context.Context, c *service.Client) error {
+	return service.Probe{Name: fmt.Sprintf("a weak call (%v)", k.level), Needs: k.needs, Leaderless: true, Call: func(ctx context.Context, c *service.Client) error {
 		name := k.newName()
 		for r := k.currentRing(); k.level == kv.Eventual && r.Partition(name) != 0; {
 			name = k.newName()

@@ -77,6 +77,10 @@ type workload struct {
 	mirrors   []*mirror
 	bulk      bulk
 	restores  int
+	// rested is the earliest time of the next full operation.
+	rested time.Duration
+	// stalled is the time until which watchers read no further.
+	stalled time.Duration
 	// total is the memory limit of a shard.
 	total uint64
 	// newest is the latest map that a member has had.
@@ -111,7 +115,18 @@ func (w *workload) hooks() *service.Workload {
 
 // operate uses the lists, and at the same time another part. It returns the error
 // of the lists, which need the most nodes.
+//
+// That is about five transactions. To keep runs cheap, all clients together begin
+// one such operation per pace, which grows with the age of the run, or a burst of
+// them after a rest. Their other operations are single reads.
 func (w *workload) operate(ctx context.Context, c *service.Client) error {
+	const burst = 16
+	now := w.Elapsed()
+	if now < w.rested {
+		return pick(w.Run, w.registers[:]...).get(ctx, c)
+	}
+	pace := w.Duration("pace") * (1 + now/(20*time.Second))
+	w.rested = max(w.rested, now-burst*pace) + pace
 	return beside(ctx, c, w.lists.operate, w.operateOther)
 }
 
@@ -177,13 +192,10 @@ func (w *workload) check() {
 // finish demands that no lock is left, and checks what the nodes say about themselves.
 func (w *workload) finish() {
 	w.Eventually(func() error { return w.Everywhere(w.lists.appendToAll) })
-	if w.Client(w.Serving()[0]).Local == nil {
-		return
-	}
 	if w.factor > 0 {
 		w.Eventually(w.settled)
 	}
-	if w.mixed {
+	if w.mixed && w.Client(w.Serving()[0]).Local != nil {
 		w.Eventually(func() error { return w.Everywhere(w.checkStatus) })
 		w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), w.lastBackup) })
 	}
