@@ -90,6 +90,9 @@ func (w *full) finish() {
 	w.insist(id, func(ctx context.Context, c *service.Client) error { return w.verify(ctx, c, 0) })
 	w.insist(id, w.checkCompact)
 	w.insist(id, w.checkEdits)
+	if err := w.At(id, w.checkGroups); err != nil {
+		w.Fail(service.Operable, "groups are created and destroyed", err.Error())
+	}
 	w.checkReplicas()
 }
 

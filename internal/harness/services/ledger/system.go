@@ -106,7 +106,15 @@ func (r *planned) checkEnd() {
 func (r *planned) checkLogSizes() {
 	for _, id := range r.Members() {
 		r.Eventually(func() error {
-			return r.cluster.At(id, func(_ context.Context, n *cluster.Node) error { return r.cluster.CheckLogSize(n, r.largest) })
+			return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
+				err := r.cluster.CheckLogSize(n, r.largest)
+				// A log grows while it is kept for a follower, or while the database syncs.
+				// After such a peak, only further commands cause the next rewrite.
+				if err != nil && r.onDisk {
+					_ = r.sendAt(ctx, n, r.largest/2) // err is reported
+				}
+				return err
+			})
 		})
 	}
 }

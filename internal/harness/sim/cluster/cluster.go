@@ -351,7 +351,9 @@ func (c *Cluster) check() {
 	c.checkOutage()
 	// An idle node takes no snapshot that would hide whether it verifies the last one.
 	if r := c.w.Rand(); c.scaled() && c.consensus() && r.IntN(4) == 0 {
-		if replaced := c.corruptSnapshot(r, c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]); replaced != nil {
+		id := c.members[r.IntN(len(c.members))].ID
+		c.awaitReady(id) // a new spare may not have restored its snapshot yet
+		if replaced := c.corruptSnapshot(r, c.w.Machines[id-1]); replaced != nil {
 			c.w.Eventually(replaced)
 		}
 	}

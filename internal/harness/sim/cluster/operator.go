@@ -60,7 +60,9 @@ func (c *Cluster) corrupt(f sim.Fault, m *sim.Machine) bool {
 
 func (c *Cluster) corruptAndRepair(f sim.Fault, m *sim.Machine) {
 	defer m.Excuse()()
-	c.damage(f, m, c.acknowledged(m))
+	if !c.interruptCatchUp(m) {
+		c.damage(f, m, c.acknowledged(m))
+	}
 	c.w.Retry(fmt.Sprintf("bring node %d back", m.ID), func() error {
 		if err := c.starts[m.ID].err; err != nil && !sim.DiskError(err) {
 			c.remedy(m, err)
@@ -74,9 +76,6 @@ func (c *Cluster) corruptAndRepair(f sim.Fault, m *sim.Machine) {
 func (c *Cluster) remedy(m *sim.Machine, refusal error) {
 	defer m.Hold()()
 	c.repair(m)
-	if c.restless() { // the node falls behind
-		c.w.Sleep(c.w.Jitter(3 * time.Second))
-	}
 	if errors.Is(refusal, replicated.ErrDatabase) && c.app.DeleteDatabase != nil {
 		c.app.DeleteDatabase(m)
 	}
@@ -167,17 +166,22 @@ func (c *Cluster) lastIn(image corrupt.Image) (last uint64) {
 
 const refusedLog = math.MaxUint64
 
-// corruptTransfer lets a node fall behind. If it then receives a snapshot in several
-// parts, it is killed between two of them, and those that it has are corrupted.
-func (c *Cluster) corruptTransfer(r *rand.Rand, m *sim.Machine, behind time.Duration) bool {
+// fallBehind keeps a node down for a time, and then waits a little for a stage of its return.
+func (c *Cluster) fallBehind(m *sim.Machine, behind time.Duration, reached func() bool) {
 	release := m.Hold()
 	m.Kill()
 	c.w.Sleep(behind)
 	release()
 	delete(c.receiving, m.ID)
-	for end := c.w.Elapsed() + 3*time.Second; !c.receiving[m.ID] && c.w.Elapsed() < end; {
+	for end := c.w.Elapsed() + 3*time.Second; !reached() && c.w.Elapsed() < end; {
 		c.w.Sleep(c.w.Duration("latency") + time.Millisecond)
 	}
+}
+
+// corruptTransfer lets a node fall behind. If it then receives a snapshot in several
+// parts, it is killed between two of them, and those that it has are corrupted.
+func (c *Cluster) corruptTransfer(r *rand.Rand, m *sim.Machine, behind time.Duration) bool {
+	c.fallBehind(m, behind, func() bool { return c.receiving[m.ID] })
 	m.Kill()
 	image := must(corrupt.Read(m.Disk.Folder()))
 	faults := slices.DeleteFunc(image.Faults(1000), func(f corrupt.Fault) bool { return !strings.Contains(f.Name, ".part") })

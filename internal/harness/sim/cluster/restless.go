@@ -14,7 +14,7 @@ import (
 // "corruption". Few plans have those, and they come one at a time. With the value
 // restless, they follow each other throughout the run, and a second one often hits
 // before the first is over.
-var Operator = sim.Choice("operator", "planned planned planned restless")
+var Operator = sim.Choice("operator", "planned planned planned planned restless")
 
 func (c *Cluster) restless() bool { return c.w.Settings["operator"] == "restless" && !c.w.Healing() }
 
@@ -33,6 +33,24 @@ func (c *Cluster) keepBusy() {
 func (c *Cluster) secondFault() sim.Fault {
 	c.w.Sleep(c.w.Jitter(2 * time.Second >> c.w.Rand().IntN(6)))
 	return sim.Fault{For: c.w.Jitter(c.w.Election()), Seed: uint64(c.w.Rand().Uint32())}
+}
+
+// interruptCatchUp may let a node fall behind. If it then receives a snapshot, it loses
+// its log while it installs that, and is repaired.
+func (c *Cluster) interruptCatchUp(m *sim.Machine) (interrupted bool) {
+	if !c.restless() || !c.scaled() || c.w.Rand().IntN(3) == 0 {
+		return false
+	}
+	c.fallBehind(m, time.Second+c.w.Jitter(3*time.Second), func() bool {
+		partly, some := c.receiving[m.ID]
+		interrupted = some && !partly
+		return interrupted
+	})
+	if interrupted {
+		c.w.Sleep(c.w.Jitter(50*time.Millisecond + 10*c.w.Duration("sync")))
+		c.repair(m)
+	}
+	return interrupted
 }
 
 // interruptRepair may corrupt a node again that has just been repaired, or repeat the
