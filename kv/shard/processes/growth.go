@@ -3,6 +3,7 @@ package processes
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -17,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/kv/shard/workload"
+	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -38,8 +40,9 @@ var growthConfig = faultrun.Config{
 
 // growth is the faultrun.Workload.
 type growth struct {
-	run
 	c *faultrun.Cluster
+	// done and unknown count the transactions.
+	done, unknown int
 	// ordered counts the rounds of a split, a move and a merge, and created the
 	// shards that handoffs have created.
 	ordered, created int
@@ -223,4 +226,37 @@ func judge(all []holdings) (stored []int, _ error) {
 		return nil, fmt.Errorf("the nodes store %d keys, expected %d times %d", total, factor, all[0].Total)
 	}
 	return stored, nil
+}
+
+// client runs transactions at one node.
+type client struct {
+	*workload.Client
+	node *processtest.Member
+}
+
+func (c client) try(context.Context) error {
+	return faultrun.At(c.node, c.Try(func(request string) (string, error) { return c.node.Ask(context.Background(), request) }))
+}
+
+func (g *growth) check(ctx context.Context, c *faultrun.Cluster, all *workload.Run) error {
+	verdicts, err := all.Check(context.WithoutCancel(ctx)) // an interrupted run is checked too
+	for i := range verdicts {
+		err = errors.Join(err, g.report(c, &verdicts[i]))
+	}
+	return err
+}
+
+// report counts a history, and saves it unless it is strictly serializable.
+func (g *growth) report(c *faultrun.Cluster, v *workload.Verdict) error {
+	g.done, g.unknown = g.done+v.Done, g.unknown+v.Unknown
+	if v.Outcome == engine.Valid {
+		return nil
+	}
+	path, err := faultrun.SaveHistory(c.Cluster, v.Workload+".edn", v.History)
+	if v.Outcome == engine.Undecided {
+		c.Undecided(fmt.Sprintf("cannot decide whether %s is strictly serializable: %s", path, v.Why))
+	} else {
+		c.Violate("the client history %s.edn is not strictly serializable:\n%s", v.Workload, v.Why)
+	}
+	return err
 }

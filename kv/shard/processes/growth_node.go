@@ -3,19 +3,26 @@ package processes
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/host/processtest"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/kv/shard/workload"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 const (
-	factor = 3
+	// nodeCount is the number of founders.
+	nodeCount = 3
+	factor    = 3
 	// orderMark begins a request that is an order.
 	orderMark = "!"
 )
@@ -45,12 +52,22 @@ var growing = processtest.Register("growing shards", func(s *processtest.Setting
 		maps.DeleteFunc(c.Peers, func(id machine.NodeID, _ string) bool { return id > nodeCount })
 	}
 	store, err := cluster.Start(context.Background(), c)
-	return &operated{node: node{store, store}, id: s.ID}, err
+	return &operated{Store: store, id: s.ID}, err
 })
 
-// operated is a node that also takes orders.
+func configOf(s *processtest.Settings) cluster.Config {
+	return cluster.Config{
+		Config: replicated.Config{
+			ID: s.ID, Cluster: "tenet verify", Listen: s.Listen, Peers: s.Peers, Folder: s.Folder, Network: s.Network, Logger: s.Logger,
+			ElectionTimeout: 200 * time.Millisecond, SnapshotBytes: 16 << 10, SegmentBytes: 64 << 10, // so that nodes start from snapshots
+		},
+		Splits: workload.Splits(), TxnTimeout: 400 * time.Millisecond,
+	}
+}
+
+// operated is a node that serves the workloads and takes orders.
 type operated struct {
-	node
+	*cluster.Store
 	id       machine.NodeID
 	changing sync.Mutex
 }
@@ -59,7 +76,7 @@ type operated struct {
 func (n *operated) Ask(ctx context.Context, request string) (string, error) {
 	text, orders := strings.CutPrefix(request, orderMark)
 	if !orders {
-		return n.node.Ask(ctx, request)
+		return n.serve(ctx, request)
 	}
 	var o order
 	if err := json.Unmarshal([]byte(text), &o); err != nil {
@@ -103,4 +120,12 @@ func (n *operated) execute(ctx context.Context, o *order, h *holdings) error {
 		return err
 	}
 	return nil
+}
+
+func (n *operated) serve(ctx context.Context, request string) (string, error) {
+	answer, err := workload.Serve(ctx, n.Store, request)
+	if err != nil && !errors.Is(err, replicated.ErrUnknown) {
+		err = faultrun.NoEffect(err)
+	}
+	return answer, err
 }

@@ -59,11 +59,11 @@ func (w *workload) handOff(ctx context.Context, c *service.Client) (err error) {
 		key = bulkKey(w.Rand().IntN(w.bulk.stored))
 	}
 	var needed bool
-	switch kind := w.Rand().IntN(3); {
-	case kind == 0 || kind == 1 && len(l.Shards) < 2:
+	switch kind := w.Rand().IntN(4); {
+	case kind == 0 || kind < 3 && len(l.Shards) < 2:
 		needed = ownerOf(l, key).Span.Key != key
 		c.Block(func() { err = a.Split(ctx, key) })
-	case kind == 1:
+	case kind < 3:
 		key, needed = pick(w.Run, l.Shards[1:]...).Span.Key, true
 		c.Block(func() { err = a.Merge(ctx, key) })
 	default:

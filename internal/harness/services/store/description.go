@@ -56,7 +56,7 @@ var staticSettings = []service.Setting{
 	service.Choice("keys", "1 2 2"), // lists in each shard
 	service.Tuning("txn-timeout", "2s 500ms"),
 	service.Choice("pause", "2ms 20ms 300ms"),                             // at most, between the steps of a function
-	service.Choice("dawdle", "0s 500ms 1s 1s 4s"),                         // at most, between two changes that a watcher reads
+	service.Choice("dawdle", "0s 1s 1s 4s"),                               // at most, between two changes that a watcher reads
 	service.Choice("pace", "0s 50ms 200ms 200ms 200ms 200ms 200ms 200ms"), // see workload.operate
 	service.Choice("anomalies", "off off off on"),
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -25,6 +26,7 @@ var PlacementSystem = &sim.System{
 		sim.Choice("dead-after", "5m 2s 2s"),
 		sim.Choice("rearrange", "3s 3s 1s 1h"), // at most, between two manual handoffs
 		sim.Choice("abort", "off on"),
+		sim.Choice("handoffs", "0 12 12"), // after the faults
 	}),
 	Faults: []string{"transfer", "members", "wrong-setting", "death", "factor", "region", "all-but-one"},
 	New:    func(w *sim.World) sim.Service { return newPlacedRun(w).service() },
@@ -96,6 +98,7 @@ func (r *placedRun) service() sim.Service {
 	})
 	check := s.Check
 	s.Check = func() {
+		r.exercise()
 		w.Eventually(r.settled)
 		check()
 		r.described.Check()
@@ -151,6 +154,20 @@ func (r *placedRun) powerOffIf(chosen func(*sim.Machine) bool) (release func()) 
 // when it removes the node, which tells the workload.
 func (r *placedRun) destroy(f sim.Fault, m *sim.Machine) bool {
 	return r.lowest >= 3 && r.c.Destroy(f, m)
+}
+
+// exercise rearranges the shards after the faults, amid which few handoffs finish.
+// The final checks find what an error here has left behind.
+func (r *placedRun) exercise() {
+	for range r.w.Int("handoffs") {
+		if r.w.Rand().IntN(3) > 0 {
+			r.w.Logf("operator: rearrange: %v", r.rearrange())
+			continue
+		}
+		r.w.Logf("operator: rearrange amid calls: %v", r.work.At(pick(r.work.Run, r.c.Replicas()...), func(ctx context.Context, c *service.Client) error {
+			return beside(ctx, c, r.work.handOff, r.work.operate, r.work.operate)
+		}))
+	}
 }
 
 // rearrange tries one split, merge or move.

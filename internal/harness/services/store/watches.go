@@ -45,11 +45,10 @@ func (w *workload) follow(m *mirror) {
 
 // dawdle is the time that a watcher takes for one change.
 func (w *workload) dawdle(c *service.Client) {
-	switch most := w.Duration("dawdle"); {
-	case most == 0 || w.Calm():
-	case w.stalled > w.Elapsed():
-		c.Sleep(w.stalled - w.Elapsed())
-	case w.Rand().IntN(32) == 0:
+	for w.stalled > w.Elapsed() {
+		c.Sleep(20 * time.Millisecond)
+	}
+	if most := w.Duration("dawdle"); most > 0 && !w.Calm() && w.Rand().IntN(32) == 0 {
 		c.Linger(c.Stopping, most)
 	}
 }
@@ -58,11 +57,16 @@ func (w *workload) dawdle(c *service.Client) {
 func (w *workload) behindWatchers(ctx context.Context, c *service.Client, task service.Call) error {
 	w.stalled = w.Elapsed() + w.Duration("dawdle")
 	key := pick(w.Run, w.lists.keys...)
-	write := func() { _ = w.lists.appendTo(ctx, c, key) } // the history has its outcome
+	write := func() {
+		ctx, cancel := c.WithTimeout(ctx, w.Election()/2)
+		defer cancel()
+		_ = w.lists.appendTo(ctx, c, key) // the history has its outcome
+	}
 	write()
 	write()
 	err := task(ctx, c)
 	write()
+	w.stalled = 0
 	return err
 }
 
