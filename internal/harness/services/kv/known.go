@@ -32,5 +32,20 @@ func init() {
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
 			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576`,
 		},
+		{
+			Services: "kv", Scenarios: "wrong-disk", Promise: service.OneCluster,
+			Summary: "With a recovery strategy, a node that restarts on an old disk serves stale reads or stops the cluster.",
+			Pattern: `(calls succeed|, the read|has the state|followers see|watches have no gaps).*log: (primary-backup|chain|replay).*restarts with an old disk`,
+		},
+		{
+			Services: "kv-server", Scenarios: "repairs", Promise: service.Operable,
+			Summary: "The only repair for a lost database discards the node's votes, so losing a majority of the databases stops the cluster.",
+			Pattern: `a repair finishes: [^\n]*deadline exceeded.*loses its database; (node \d+ (is repaired|loses power|is corrupted: [^;]*); )*node \d+ loses its database`,
+		},
+		{
+			Services: "kv-server", Scenarios: "overload", Promise: service.Overload, GoesOn: true,
+			Summary: "If the disk of the log is the bottleneck, goodput can collapse under overload.",
+			Pattern: `(goodput stays above|service is normal 2 s later).*the disk is the bottleneck`,
+		},
 	}...)
 }

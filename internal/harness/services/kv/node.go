@@ -13,6 +13,7 @@ package kv
 
 import (
 	"context"
+	"io"
 	"slices"
 	"time"
 
@@ -169,4 +170,17 @@ func (r reporter) Apply(index uint64, command string) string {
 func (r reporter) Renumber(origin string, now time.Time) {
 	ReportRenumber(r.p, origin, now)
 	r.Service.Renumber(origin, now)
+}
+
+// Snapshot delays the writing, so that commands are applied meanwhile.
+func (r reporter) Snapshot() io.WriterTo { return slowSnapshot{r.Service.Snapshot(), r.p} }
+
+type slowSnapshot struct {
+	io.WriterTo
+	p *service.Process
+}
+
+func (s slowSnapshot) WriteTo(w io.Writer) (int64, error) {
+	s.p.Sleep(s.p.Jitter(100 * time.Millisecond >> s.p.Rand().IntN(6)))
+	return s.WriterTo.WriteTo(w)
 }

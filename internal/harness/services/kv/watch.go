@@ -66,7 +66,7 @@ type watcher struct {
 func (k *watcher) choose() {
 	w := k.w
 	k.span = pick(w, usualKeys, usualKeys, kv.Span{Key: pick(w, keys...)}, kv.Span{Key: "b", End: "d"})
-	k.next = pick(w, 0, pick(w, w.revisions...).number, w.drawRevision(), w.now().latest().number+3)
+	k.next = pick(w, 0, 1, pick(w, w.revisions...).number, w.drawRevision(), w.now().latest().number+3)
 }
 
 // from returns all revisions from a number on.
