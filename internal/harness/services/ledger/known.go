@@ -13,7 +13,7 @@ func init() {
 			Pattern: `(a stale read at|but another replica has applied|had completed before|two clusters have the same name).*after: [4-6] nodes start beside`,
 		},
 		{
-			Services: "replicated persistent", Scenarios: "deaths", Promise: service.SelfHealing, GoesOn: true,
+			Services: "replicated persistent", Scenarios: "deaths", Promise: service.SelfHealing,
 			Summary: "ReplaceDead does not replace a voter whose disk hangs.",
 			Pattern: `redundancy returns: the voters are .*has a hung disk`,
 		},
@@ -31,6 +31,16 @@ func init() {
 			Services: "replicated", Scenarios: "large-data", Promise: service.Available,
 			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
 			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576`,
+		},
+		{
+			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Available,
+			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
+			Pattern: `(cannot store data|calls succeed)[^\n]*deadline exceeded.*stored in values of 1048576`,
+		},
+		{
+			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Operable,
+			Summary: "Over a slow link, the catch-up of a new node with large commands starts over again and again.",
+			Pattern: `cannot change the members[^\n]*waits for nodes to catch up.*stored in values of 1048576`,
 		},
 		{
 			Services: "persistent", Scenarios: "repairs", Promise: service.Operable,

@@ -110,7 +110,7 @@ func (r *planned) checkLogSizes() {
 				err := r.cluster.CheckLogSize(n, r.largest)
 				// A log grows while it is kept for a follower, or while the database syncs.
 				// After such a peak, only further commands cause the next rewrite.
-				if err != nil && r.onDisk {
+				for i := 0; i < 16 && err != nil && r.onDisk; i++ {
 					_ = r.sendAt(ctx, n, r.largest/2) // err is reported
 				}
 				return err
