@@ -239,9 +239,10 @@ func (r *driver) round(ctx context.Context, d time.Duration, decks []*processtes
 		r.calm = true
 	})
 	r.run.Together(len(r.clients)*r.settings.Int("clients"), func(i int) { r.operate(r.clients[i%len(r.clients)]) })
+	bound := max(r.run.Patience, 10*time.Second) // a node may just have started
 	for _, c := range r.clients {
-		if err := r.run.Within(processtest.HealTime, func() error { return r.run.In(c, processtest.AnswerTime, r.work.Probes()[0].Call) }); err != nil {
-			r.run.Failf(service.Liveness, "%v after %s, at %s: %v", processtest.HealTime, Healed, c.Name, err)
+		if err := r.run.Within(bound, func() error { return r.run.In(c, processtest.AnswerTime, r.work.Probes()[0].Call) }); err != nil {
+			r.run.Failf(service.Liveness, "%v after %s, at %s: %v", bound, Healed, c.Name, err)
 		}
 	}
 	r.work.Check()
