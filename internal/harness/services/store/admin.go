@@ -82,7 +82,9 @@ func (w *workload) handOff(ctx context.Context, c *service.Client) (err error) {
 
 func (w *workload) change(ctx context.Context, c *service.Client, peers replicated.Peers) (err error) {
 	for _, id := range w.Members() {
-		w.leaving[id] = w.leaving[id] || peers[id] == ""
+		if peers[id] == "" && !w.leaving[id] {
+			w.beginRemoval(id)
+		}
 	}
 	h := handleOf(c)
 	change := h.changeGroups
@@ -91,6 +93,13 @@ func (w *workload) change(ctx context.Context, c *service.Client, peers replicat
 	}
 	c.Block(func() { err = change(ctx, peers) })
 	return err
+}
+
+func (w *workload) beginRemoval(id machine.NodeID) {
+	w.leaving[id] = true
+	if c := w.Client(id); c != nil && w.mixed && len(w.leaving) <= 2 { // the first two, to bound the cost
+		c.Go(func() { w.weak[0].writeWhileLeaving(c) })
+	}
 }
 
 // changeGroups changes each group of a static store, the first one last.

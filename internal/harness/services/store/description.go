@@ -18,6 +18,7 @@ import (
 	"strconv"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/kv"
 	kvcluster "github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
@@ -78,7 +79,7 @@ func (v variant) describe(name string, settings []service.Setting) *service.Desc
 		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
 		Start: v.start, Dial: v.dial, Mistakes: []func(*service.Process){otherSplits},
 		New:    func(r *service.Run) *service.Workload { return newWorkload(r, v).hooks() },
-		Errors: []error{errDeclined}, Events: []any{attempt{}, abandoned{}},
+		Errors: []error{errDeclined, errOwnWrite}, Events: []any{attempt{}, abandoned{}},
 		API: []any{(*kvcluster.Store)(nil), (*kvcluster.Client)(nil)},
 	}
 }
@@ -87,8 +88,12 @@ func (v variant) describe(name string, settings []service.Setting) *service.Desc
 func describeShard() *service.Description {
 	d := variant{}.describe("shard", staticSettings)
 	d.Repair = func(p *service.Process) error { return replicated.Repair(p.Config) }
-	d.API = []any{(*client.Store)(nil), (*client.Snapshot)(nil)}
-	d.Uncalled = map[string]string{"Store.Drain": "it is a step of a membership change, which the service placement makes through kv/cluster"}
+	d.API = []any{(*client.Store)(nil), (*client.Snapshot)(nil), (*kv.Txn)(nil)}
+	d.Uncalled = map[string]string{
+		"Store.Drain":  "it is a step of a membership change, which the service placement makes through kv/cluster",
+		"Txn.End":      "it is for store implementations, and each transaction calls it",
+		"Txn.ReadOnly": "it involves no node, and each conditional transaction across shards calls it",
+	}
 	return d
 }
 

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +27,9 @@ type step struct {
 	Span kv.Span
 	// Element is appended, unless it is 0.
 	Element int64
-	Pause   time.Duration
+	// Verify deletes the list first, and reads each write back.
+	Verify bool
+	Pause  time.Duration
 }
 
 // attempt is the event that a function has run once. Its reads must be of one
@@ -36,7 +39,10 @@ type attempt struct {
 	Pairs []kv.Pair
 }
 
-var errDeclined = errors.New("the function declines")
+var (
+	errDeclined = errors.New("the function declines")
+	errOwnWrite = errors.New("a transaction does not read its own write")
+)
 
 // transact returns what the last run has read.
 var transact = service.NewOp("store.Txn", func(ctx context.Context, h *handle, f function) (pairs []kv.Pair, err error) {
@@ -61,7 +67,7 @@ func (f function) run(ctx context.Context, p *service.Process, t *kv.Txn) (pairs
 		}
 		list := find(found, s.Key)
 		if pairs = append(pairs, list); s.Element != 0 {
-			if err := t.Put(s.Key, fmt.Sprint(list.Value, " ", s.Element)); err != nil {
+			if err := s.write(ctx, t, fmt.Sprint(list.Value, " ", s.Element)); err != nil {
 				return pairs, err
 			}
 		}
@@ -73,6 +79,26 @@ func (f function) run(ctx context.Context, p *service.Process, t *kv.Txn) (pairs
 		return pairs, errDeclined
 	}
 	return pairs, nil
+}
+
+func (s step) write(ctx context.Context, t *kv.Txn, list string) error {
+	if !s.Verify {
+		return t.Put(s.Key, list)
+	}
+	if err := t.Delete(s.Key); err != nil {
+		return err
+	}
+	if _, err := t.Value(ctx, s.Key); !errors.Is(err, kv.ErrNotFound) {
+		return cmp.Or(err, errOwnWrite)
+	}
+	if err := t.Put(s.Key, list); err != nil {
+		return err
+	}
+	a, err := t.Get(ctx, kv.Get(s.Span), 0)
+	if err == nil && find(a.Results[0].Pairs, s.Key).Value != list {
+		return errOwnWrite
+	}
+	return err
 }
 
 // WithRepeatedTransactions returns d with an injected bug: its nodes run each

@@ -13,7 +13,7 @@ func init() {
 			Pattern: `^one cluster: (linearizability|strict serializability|watches have no gaps|a read sees|a backup has|[^\n]*two clusters have the same name).*after: [4-6] nodes start beside`,
 		},
 		{
-			Services: "kv-cluster placement", Scenarios: "wrong-disk scale-up", Promise: service.OneCluster,
+			Services: "kv-cluster placement", Scenarios: "scale-up wrong-disk", Promise: service.OneCluster,
 			Summary: "A node that all its peers reject keeps serving on its own.",
 			Pattern: `the causal key\d+, written .*(restarts with (an empty disk|the disk of another cluster)|nodes start beside)`,
 		},
@@ -21,6 +21,11 @@ func init() {
 			Services: "kv-cluster placement", Scenarios: "wrong-disk", Promise: service.OneCluster,
 			Summary: "A node on an old copy of its disk serves stale data, and can lose the writes that it takes.",
 			Pattern: `the (causal|eventual) key\d+, written .*restarts with an old disk`,
+		},
+		{
+			Services: "kv-cluster placement", Scenarios: "wrong-disk", Promise: service.Honest, GoesOn: true,
+			Summary: "A node that has detected an old copy of its disk refuses calls, but reports no problem.",
+			Pattern: `reports no problem .* runs on an old copy.*restarts with an old disk`,
 		},
 		{
 			Services: "shard kv-cluster placement", Scenarios: "wrong-disk", Promise: service.Honest, GoesOn: true,
@@ -45,7 +50,7 @@ func init() {
 		{
 			Services: "kv-cluster placement", Scenarios: "operators", Promise: service.Operable,
 			Summary: "Two changes of the ring at once leave two rings of one version, and no later change succeeds.",
-			Pattern: `has a different ring.*two operators remove`,
+			Pattern: `(has a different ring|is still receiving partitions).*two operators remove`,
 		},
 		{
 			Services: "kv-cluster placement", Scenarios: "operators", Promise: service.Operable,
@@ -101,6 +106,11 @@ func init() {
 			Services: "placement shard kv-cluster", Scenarios: "addresses", Promise: service.Operable,
 			Summary: "After all nodes get new addresses, calls to a shard on other nodes still go to the old ones.",
 			Pattern: `calls succeed: for 30s at (client\d+, a strong|[^\n]*a shard is remote).*the nodes \[\d[^]]+\] get new addresses`,
+		},
+		{
+			Services: "kv-cluster placement", Scenarios: "operators faults churn deaths large-data wrong-disk", Promise: service.Operable, GoesOn: true,
+			Summary: "A node that is being removed acknowledges causal writes of its own process, and the last ones are lost.",
+			Pattern: `acknowledged writes reach all nodes: [^\n]*the causal key\d+, written in node \d+ while it was joining or leaving`,
 		},
 	}...)
 }

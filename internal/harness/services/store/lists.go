@@ -114,6 +114,8 @@ func (l *lists) status(err error) history.Status {
 	switch {
 	case err == nil:
 		return history.OK
+	case errors.Is(err, errOwnWrite):
+		l.Failf(service.APIContract, "%v", err)
 	case errors.Is(err, errDeclined) || l.NotApplied("a transaction", err):
 		return history.Fail
 	}
@@ -153,7 +155,7 @@ func (l *lists) draw(keys []string, writes int) (f function) {
 			s.Span = busyKeys
 		}
 		if writes>>i&1 != 0 {
-			s.Element = l.event()
+			s.Element, s.Verify = l.event(), l.Rand().IntN(4) == 0
 		}
 		if l.Rand().IntN(2) == 0 {
 			s.Pause = l.Jitter(l.Duration("pause"))

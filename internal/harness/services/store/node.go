@@ -17,9 +17,14 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// api is what all stores and their clients have.
+// api is how the workload uses a store.
 type api interface {
 	kv.Mixed
+	transactor
+}
+
+// transactor is what all stores and their clients have.
+type transactor interface {
 	Txn(context.Context, func(*kv.Txn) error) error
 	View(context.Context, func(*kv.Txn) error) error
 	Lease(context.Context, time.Duration) (*kvclient.Lease, error)

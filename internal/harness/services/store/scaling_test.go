@@ -229,6 +229,6 @@ func TestScaling(t *testing.T) {
 		first = cmp.Or(first, s)
 		assert.Less(t, s.busy.frames(), 1.3*first.busy.frames(), "messages and keep-alives")
 		assert.Less(t, s.busy.kilobytes.mean, 1.3*first.busy.kilobytes.mean, "bytes")
-		assert.Less(t, s.busy.syncs.mean, 1.1*first.busy.syncs.mean, "syncs")
+		assert.Less(t, s.busy.syncs.mean, 1.1*3*puts, "syncs") // three clients share more or fewer by chance
 	}
 }

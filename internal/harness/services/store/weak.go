@@ -124,6 +124,15 @@ func (k *weakKeys) create(ctx context.Context, c *service.Client, name string) (
 	return key, found, err
 }
 
+// writeWhileLeaving creates keys in quick succession, for longer than a removal takes.
+func (k *weakKeys) writeWhileLeaving(c *service.Client) {
+	ctx, cancel := c.WithTimeout(c.Stopping, 20*time.Second)
+	defer cancel()
+	for ; ctx.Err() == nil && !k.Calm(); c.Linger(ctx, 100*time.Millisecond) {
+		_, _, _ = k.create(ctx, c, k.newName()) // the key has its outcome
+	}
+}
+
 // write makes a write that leaves these values.
 func (k *weakKeys) write(ctx context.Context, c *service.Client, key *weakKey, write kv.Write, values ...string) error {
 	slices.Sort(values)
@@ -207,8 +216,11 @@ func (k *weakKeys) origin(key *weakKey) string {
 // They get less time, since the nodes have caught up by then.
 func (k *weakKeys) check() {
 	var steady, orphaned, transient []*weakKey
+	// A member that runs and does not serve may be unable to pass its causal writes on.
+	stranded := slices.DeleteFunc(k.Members(), func(id machine.NodeID) bool { return k.Client(id) == nil || slices.Contains(k.Serving(), id) })
 	for _, key := range k.keys {
 		switch {
+		case k.level == kv.Causal && slices.ContainsFunc(stranded, key.mayBeFrom):
 		case key.transient:
 			transient = append(transient, key)
 		case key.writer != 0 && !slices.Contains(k.Serving(), key.writer):

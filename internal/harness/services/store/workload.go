@@ -73,7 +73,7 @@ type workload struct {
 	anomalies *anomalies
 	scratch   scratch
 	registers [2]*register
-	weak      []*weakKeys
+	weak      []*weakKeys // the causal and the eventual keys, or none
 	mirrors   []*mirror
 	bulk      bulk
 	restores  int
