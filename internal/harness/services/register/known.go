@@ -8,6 +8,11 @@ import (
 func init() {
 	contract.Known = append(contract.Known, []*contract.KnownFailure{
 		{
+			Services: "register", Scenarios: "wrong-disk", Promise: service.OneCluster,
+			Summary: "A node on an old or foreign disk serves that disk's register if it needs no other node to do so.",
+			Pattern: `(linearizability: [^\n]*register 1|no client has deleted register 2).*restarts with (an old disk|the disk of another cluster)`,
+		},
+		{
 			Services: "register", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A register accepts a value that takes longer to send than its ballots last, and then serves no call.",
 			Pattern: `(cannot store data|calls succeed)[^\n]*deadline exceeded.*stored in values of 1048576`,

@@ -61,7 +61,8 @@ const absentNode = 63
 // roam moves the register to random nodes and quorums. A few moves must be refused:
 // they lack the caller, or have a node that does not exist.
 func (m *model) roam(ctx context.Context, c *service.Client) error {
-	ids := slices.DeleteFunc(m.Members(), func(id machine.NodeID) bool { return id == c.ID || c.Rand().IntN(3) == 0 })
+	dropped := c.Rand().Float64()
+	ids := slices.DeleteFunc(m.Members(), func(id machine.NodeID) bool { return id == c.ID || c.Rand().Float64() < dropped })
 	if len(ids) == 0 || c.Rand().IntN(16) > 0 {
 		ids = append(ids, c.ID)
 	}

@@ -37,7 +37,7 @@ func newWorkload(r *service.Run) *service.Workload {
 	}
 	return &service.Workload{
 		Operate: w.contended(w.operate), Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
-		Probes: w.probes, Fill: w.fill, Administer: w.administer, Change: w.change, Members: w.models[steady].members,
+		Probes: w.probes, Fill: w.fill, Administer: w.administer, Change: w.change, Members: w.members,
 	}
 }
 
@@ -145,7 +145,17 @@ func (w *workload) change(ctx context.Context, c *service.Client, members replic
 	for _, id := range ids {
 		w.invited[id] = true
 	}
-	return w.models[steady].move(ctx, c, must(quorum.Majority(ids...)), members)
+	return w.contended(func(ctx context.Context, c *service.Client) error {
+		return w.models[steady].move(ctx, c, must(quorum.Majority(ids...)), members)
+	})(ctx, c)
+}
+
+func (w *workload) members(ctx context.Context, c *service.Client) (ids []machine.NodeID, err error) {
+	err = w.contended(func(ctx context.Context, c *service.Client) (err error) {
+		ids, err = w.models[steady].members(ctx, c)
+		return err
+	})(ctx, c)
+	return ids, err
 }
 
 // complete reports whether all founders, and no other nodes, serve.
