@@ -68,7 +68,7 @@ const (
 // own private key.
 func Liar(network transport.Network, lies Lies) transport.Network {
 	random := sched.Of(network).Rand()
-	return &liar{Network: network, lies: lies, random: random, alterer: newAlterer(random)}
+	return &liar{Network: network, lies: lies, random: random, alterer: newAlterer(random), restraint: oneOf(random, 4, 16, 64)}
 }
 
 type liar struct {
@@ -77,6 +77,9 @@ type liar struct {
 	random  *rand.Rand // safe for concurrent use
 	keys    *format.Keys
 	alterer *alterer
+	// One in restraint messages is replaced by an altered one. A liar that does so
+	// seldom helps two correct nodes to leave the third behind.
+	restraint int
 }
 
 func (l *liar) Scheduler() *sched.Scheduler { return sched.Of(l.Network) }
@@ -120,7 +123,7 @@ func (l *liar) tell(m *format.Message) {
 		m.Data = invented
 	case m.Kind == format.Forward && l.does(Forge, 3):
 		m.Data = l.alterBatch(m.Data)
-	case l.does(Forge, 4):
+	case l.does(Forge, l.restraint):
 		*m = alter(l.alterer, *m)
 		for i, s := range c.Signatures {
 			if s.Signer == l.id() && l.signs() {
@@ -200,7 +203,7 @@ func (n *lyingNode) Step(in machine.Input, out *machine.Output) {
 	}
 	sends := slices.Clone(out.Sends)
 	out.Sends = out.Sends[:0]
-	if len(sends) > 0 && n.does(Forge, 4) {
+	if len(sends) > 0 && n.does(Forge, n.restraint) {
 		n.alterBroadcast(sends)
 	}
 	var censored *bft.Proposal // the same for all peers, so that it commits

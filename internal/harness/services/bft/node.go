@@ -51,7 +51,6 @@ func (h Hooks) describe() *service.Description {
 		New:    func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
 		Errors: []error{group.ErrClosed, group.ErrExpired},
 		Events: []any{applied{}, restored{}},
-		Exempt: map[service.Promise]string{service.SelfHealing: "the membership is fixed: there is no operation that replaces a node"},
 		API:    []any{(*group.Node)(nil), (*group.Client)(nil)},
 	}
 }

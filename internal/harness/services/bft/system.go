@@ -13,13 +13,14 @@ import (
 	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // NewSystem returns the service in the simulator, with its description.
 func NewSystem(h Hooks) *sim.System {
-	return &sim.System{Name: "bft", Description: h.describe(), Faults: []string{"sides", "sessions"}, Marks: []string{"bft"}, New: h.simulate}
+	return &sim.System{Name: "bft", Description: h.describe(), Faults: []string{"sides", "sessions", "straggler"}, Marks: []string{"bft"}, New: h.simulate}
 }
 
 // hasTwins reports whether the last node runs twice, as it can only under planned faults.
@@ -55,7 +56,7 @@ func (h Hooks) simulate(w *sim.World) sim.Service {
 	}
 	return sim.Service{
 		Node: s.run, Check: s.Check, Backed: s.sends,
-		Faults: map[string]func(sim.Fault, *sim.Machine) bool{"sides": s.changeSides, "sessions": s.churn},
+		Faults: map[string]func(sim.Fault, *sim.Machine) bool{"sides": s.changeSides, "sessions": s.churn, "straggler": hosted.Alone(s.leaveBehind)},
 	}
 }
 
@@ -124,6 +125,27 @@ func (s *simulation) churn(f sim.Fault, m *sim.Machine) bool {
 		})
 		return nil
 	}) == nil
+}
+
+// leaveBehind keeps a correct node down while the others pass a checkpoint and truncate
+// their logs, so that it needs a snapshot. It is often the one that asks a liar first.
+func (s *simulation) leaveBehind(f sim.Fault, m *sim.Machine) bool {
+	w := s.World
+	if m.ID > s.work.correct || f.Rand().IntN(2) == 0 {
+		m = w.Machines[s.work.correct-1]
+	}
+	defer m.Hold()()
+	m.Kill()
+	_ = s.Run.In(s.Run.Client(m.ID%s.work.correct+1), 8*w.Election(), func(ctx context.Context, c *service.Client) error { // other faults may prevent it
+		for range w.Int("checkpoint-blocks") + 1 {
+			if err := s.work.random(ctx, c, 0); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	w.Sleep(2 * w.Election())
+	return true
 }
 
 // sends checks each message that leaves a node (scenario Y06).
