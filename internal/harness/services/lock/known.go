@@ -13,7 +13,7 @@ func init() {
 			Pattern: `(replicas agree|but Who returns|mutual exclusion|fencing tokens grow|granted in order|two clusters have the same name).*after: [4-6] nodes start beside`,
 		},
 		{
-			Services: "lock", Scenarios: "deaths", Promise: service.SelfHealing, GoesOn: true,
+			Services: "lock", Scenarios: "deaths", Promise: service.SelfHealing,
 			Summary: "ReplaceDead does not replace a voter whose disk hangs.",
 			Pattern: `redundancy returns: \d voters serve.*has a hung disk`,
 		},

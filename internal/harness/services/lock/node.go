@@ -24,6 +24,7 @@ var Description = &service.Description{
 	Settings: []service.Setting{
 		service.Tuning("ttl", "2s 2s 4s 10s"),
 		service.Tuning("drift-margin", "0 0 0 20"), // the least Config.Drift, in percent
+		service.Choice("wrong-clock", "off on"),
 	},
 	OnLog: true, Membership: service.Agreed, Start: start, Dial: dial,
 	Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },

@@ -211,6 +211,12 @@ func (p *program) who(ctx context.Context, name string) (lock.Holding, error) {
 	return p.shared.Who(ctx, name)
 }
 
+// skew sends a command that changes no lock, as from a client whose wall clock is ahead.
+func (p *program) skew(ctx context.Context, ahead time.Duration) (string, error) {
+	stamp := lock.Stamp{Wall: uint64(p.process.Now().Add(ahead).UnixMicro())}
+	return p.log.Do(ctx, lock.Command{Stamp: stamp, Op: lock.Renew{}}.Encode())
+}
+
 // severable is a connection to the service that can break for good.
 type severable struct {
 	client.Log
@@ -253,5 +259,6 @@ var (
 	// confirm fails unless the context of a lock has not ended.
 	confirm = newOp("confirm", (*program).confirm)
 	who     = newOp("who", (*program).who)
+	skew    = newOp("skew", (*program).skew)
 	vanish  = newOp("vanish", (*program).vanish)
 )

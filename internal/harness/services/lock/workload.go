@@ -80,6 +80,9 @@ func (w *workload) operate(ctx context.Context, c *service.Client) error {
 		return err
 	case kind == 4:
 		return w.drill(ctx, c)
+	case kind == 5 && w.Bool("wrong-clock"): // ever further ahead, so that a backup lags behind
+		_, err := skew.Call(ctx, c, min(100*w.Elapsed(), 10*time.Hour))
+		return err
 	}
 	return w.compete(ctx, c)
 }
