@@ -152,7 +152,7 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 	// store may get its directory at any time.
 	for i, n := range slices.Backward(s.shards.Nodes()) {
 		if err := s.shards.Drain(ctx, leave...); err == nil {
-			return s.remove(ctx, leave)
+			return s.finishPlaced(ctx, members, leave)
 		} else if !errors.Is(err, shard.ErrStatic) {
 			return err
 		}
@@ -163,9 +163,17 @@ func (s *Store) change(ctx context.Context, before []replicated.Member, members 
 	return nil
 }
 
-// remove removes drained nodes.
-func (s *Store) remove(ctx context.Context, nodes []machine.NodeID) error {
-	for _, id := range nodes {
+// finishPlaced removes the drained nodes. It also corrects the addresses of voters,
+// in case the store was still static when the change began.
+func (s *Store) finishPlaced(ctx context.Context, members []Member, drained []machine.NodeID) error {
+	for _, m := range members {
+		if known, ok := replog.Find(s.first.Members(), m.ID); ok && m.Address != "" && m.Address != known.Address {
+			if err := s.first.SetAddress(ctx, m.ID, m.Address); err != nil {
+				return err
+			}
+		}
+	}
+	for _, id := range drained {
 		if err := s.shards.Nodes()[0].Remove(ctx, id); err != nil {
 			return err
 		}

@@ -123,3 +123,22 @@ func TestANodeWithOtherSplitsRefusesAChange(t *testing.T) {
 		require.ErrorIs(t, err, replicated.ErrNotApplied)
 	})
 }
+
+func TestChangeCorrectsAnAddressWhileTheStoreGetsItsMap(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		ctx := within(t, time.Hour)
+		require.NoError(t, w.at(2).first.Transfer(ctx, 2)) // only a leader founds the map unasked
+		w.crash(1)
+		w.change = func(c *Config) {
+			small(c)
+			c.ReplicationFactor = 3
+		}
+		w.start(1)
+		want := members(1, 2, 3)
+		want[2].Address = "elsewhere:7000"
+		require.NoError(t, w.at(1).Change(ctx, want...))
+		got, err := w.at(1).Members(ctx)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+	})
+}
