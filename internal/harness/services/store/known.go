@@ -18,14 +18,9 @@ func init() {
 			Pattern: `the causal key\d+, written .*(restarts with (an empty disk|the disk of another cluster)|nodes start beside)`,
 		},
 		{
-			Services: "kv-cluster placement", Scenarios: "wrong-disk", Promise: service.OneCluster,
-			Summary: "A node on an old copy of its disk serves stale data, and can lose the writes that it takes.",
-			Pattern: `the (causal|eventual) key\d+, written .*restarts with an old disk`,
-		},
-		{
-			Services: "kv-cluster placement", Scenarios: "wrong-disk", Promise: service.Honest, GoesOn: true,
-			Summary: "A node that has detected an old copy of its disk refuses calls, but reports no problem.",
-			Pattern: `reports no problem .* runs on an old copy.*restarts with an old disk`,
+			Services: "kv-cluster placement", Scenarios: "wrong-disk", Promise: service.OneCluster, GoesOn: true,
+			Summary: "A node on an old copy of its disk serves weak keys until it detects that, and then refuses calls without reporting a problem.",
+			Pattern: `(the (causal|eventual) key\d+, written |reports no problem [^\n]* runs on an old copy).*restarts with an old disk`,
 		},
 		{
 			Services: "shard kv-cluster placement", Scenarios: "wrong-disk", Promise: service.Honest, GoesOn: true,
@@ -108,7 +103,7 @@ func init() {
 			Pattern: `calls succeed: for 30s at (client\d+, a strong|[^\n]*a shard is remote).*the nodes \[\d[^]]+\] get new addresses`,
 		},
 		{
-			Services: "kv-cluster placement", Scenarios: "operators faults churn deaths large-data wrong-disk", Promise: service.Operable, GoesOn: true,
+			Services: "kv-cluster placement", Scenarios: "faults operators churn deaths large-data wrong-disk", Promise: service.Operable, GoesOn: true,
 			Summary: "A node that is being removed acknowledges causal writes of its own process, and the last ones are lost.",
 			Pattern: `acknowledged writes reach all nodes: [^\n]*the causal key\d+, written in node \d+ while it was joining or leaving`,
 		},

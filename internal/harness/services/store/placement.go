@@ -27,6 +27,7 @@ var PlacementSystem = &sim.System{
 		sim.Choice("rearrange", "3s 3s 1s 1h"), // at most, between two manual handoffs
 		sim.Choice("abort", "off on"),
 		sim.Choice("handoffs", "0 12 12"), // after the faults
+		reshuffle,
 	}),
 	Faults: []string{"transfer", "members", "wrong-setting", "death", "factor", "region", "all-but-one"},
 	New:    func(w *sim.World) sim.Service { return newPlacedRun(w).service() },
@@ -85,6 +86,7 @@ func (r *placedRun) service() sim.Service {
 		w.Sleep(f.For)
 		return len(w.InUse()) > 1
 	}
+	planReshuffle(w)
 	if w.Bool("abort") {
 		w.Go(r.abort)
 	}
