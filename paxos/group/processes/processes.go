@@ -28,7 +28,7 @@ import (
 var registers, decisions = describeRegisters(), describeSynod("synod", synod.Description)
 
 func describeRegisters() faultrun.Config {
-	c := faultrun.Describe("register", register.Description, service.Settings{"nodes": "4", "clients": "2", "election-timeout": "100ms"})
+	c := faultrun.Describe("register", register.Description, service.Settings{"nodes": "4", "movers": "on", "election-timeout": "100ms"})
 	c.Time = 4 * time.Second
 	return c
 }

@@ -20,7 +20,11 @@ import (
 
 // Description is the register.
 var Description = &service.Description{
-	Name: "register", Settings: []service.Setting{service.Tuning("max-value", "0 2048")},
+	Name: "register",
+	Settings: []service.Setting{
+		service.Tuning("max-value", "0 2048"),
+		{Name: "movers", Values: []string{"off"}, OnRequest: []string{"on"}}, // each node keeps moving the roaming register
+	},
 	Membership: service.Agreed, Start: start, New: newWorkload,
 	Errors: []error{
 		group.ErrConflict, group.ErrNotJoined, group.ErrJoined, group.ErrElsewhere, group.ErrDeleted, group.ErrTooLarge, errDeclined,

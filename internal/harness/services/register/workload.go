@@ -46,11 +46,18 @@ func (w *workload) observe(_ machine.NodeID, event any) {
 	w.models[a.Role].attempted(a)
 }
 
-// attend joins the registers, once the node is invited.
+// attend joins the registers, once the node is invited, and then may be a mover.
 func (w *workload) attend(c *service.Client) {
 	for _, m := range w.models {
 		for c.Stopping.Err() == nil && (!w.invited[c.ID] || m.join(c.Stopping, c) != nil) {
 			c.Linger(c.Stopping, 200*time.Millisecond)
+		}
+	}
+	for w.Bool("movers") && c.Stopping.Err() == nil {
+		if c.Linger(c.Stopping, 40*time.Millisecond); !w.Calm() {
+			ctx, cancel := c.WithTimeout(c.Stopping, 2*w.Election())
+			_ = w.administer(ctx, c) // the model has checked the result
+			cancel()
 		}
 	}
 }
