@@ -17,8 +17,8 @@ const (
 // packages group and grouptest of the protocols.
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
-	"lock/client", "kv/client", "kv/shard/client", "kv/cluster",
-	"internal/tick", "internal/rpc", "internal/harness/sim/cluster", "internal/harness/services/ledger", "internal/harness/systems",
+	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery",
+	"internal/tick", "internal/rpc", "internal/harness/sim/cluster", "internal/harness/sim/hosted", "internal/harness/contract",
 }
 
 // unsimulated are their files that the simulator never enters.
@@ -40,7 +40,7 @@ var scheduledRules = []rule{
 		for _, f := range t.source() {
 			protocol, _ := protocolOf(f.dir())
 			isGroup := protocol != "" && contains([]string{"group", "grouptest"}, path.Base(f.dir()))
-			if (isGroup || contains(simulated, f.dir())) && !contains(unsimulated, f.path) {
+			if (isGroup || under(f.dir(), "internal/harness/services") || contains(simulated, f.dir())) && !contains(unsimulated, f.path) {
 				found = append(found, escapes(t, f)...)
 			}
 		}

@@ -233,9 +233,9 @@ func (c *catalog) longTests() (all []check) {
 		{"raft", "raft/rafttest", "TestWalk$", "-walk.events 8000 -walk.runs %d -walk.seed $TENET_SEED", 2_500, 50},
 		{"multipaxos", "multipaxos", "TestSimulations", "-walk.runs %d -walk.seed $TENET_SEED", 400, 10},
 		{"replicated", "replicated/replicatedtest", "TestFaults$|ChangesUnderFaults", "-runs %d -seed $TENET_SEED", 300, 25},
-		{"lock", "lock/client", "TestFaults", "-runs %d -seed $TENET_SEED", 80, 5},
-		{"kv", "kv/client", "TestHistoriesAreThoseOfEtcd", "-runs %d -seed $TENET_SEED", 80, 5},
-		{"cluster", "kv/cluster", "UnderFaults", "-runs %d -seed $TENET_SEED", 200, 20},
+		{"lock", "internal/harness/services/lock", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
+		{"kv", "internal/harness/services/kv", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
+		{"cluster", "internal/harness/services/store", "InProcess", "-runs %d -first $TENET_SEED", 200, 40},
 		{"recovery", "recovery", "SideBySide|AChainOfFiveUnderFaults", "-trials %d -cpu 1", 11, 3},
 	} {
 		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor))
@@ -254,8 +254,8 @@ func (c *catalog) longTests() (all []check) {
 	})
 	for _, sizes := range []string{"3,10,30", "3,100"} {
 		all = append(all, check{
-			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/harness/systems")},
-			command: "go test -count=1 -v -timeout 0 ./internal/harness/systems -run TestScaling -nodes " + sizes,
+			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/harness/services/store")},
+			command: "go test -count=1 -v -timeout 0 ./internal/harness/services/store -run TestScaling -nodes " + sizes,
 		})
 	}
 	return append(all,

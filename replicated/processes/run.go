@@ -8,7 +8,6 @@ import (
 
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/harness/faultrun"
-	"github.com/tenet-go/tenet/internal/harness/lists"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -161,7 +160,7 @@ func (r *run) checkHistory(ctx context.Context) (err error) {
 		return nil
 	}
 	r.report.Operations, r.report.Unknown = r.work.Counts()
-	r.report.Undecided, err = lists.Check(ctx, r.cluster, r.recorder.History())
+	r.report.Undecided, err = checkList(ctx, r.cluster, r.recorder.History())
 	r.recorder = nil
 	return err
 }

@@ -80,13 +80,6 @@ func (c Config) Evidence(ctx context.Context, o evidence.Options) evidence.Rung 
 	return rung
 }
 
-// Exercise starts the nodes and runs the clients under all kinds of faults.
-// After each minute and at the end, it stops both and calls check.
-func (c *Cluster) Exercise(ctx context.Context, check func(), clients ...func(context.Context)) {
-	c.Start(ctx)
-	c.Rounds(ctx, c.Config.Time, c.progress, check, clients...)
-}
-
 // Split divides the fault time into rounds of at most period, and calls round
 // with the length of each. It stops early after an error or an undecided check.
 func (c *Cluster) Split(ctx context.Context, period time.Duration, round func(time.Duration) error) (err error) {
@@ -163,3 +156,6 @@ func SaveHistory(c *processtest.Cluster, name string, h *history.History) (strin
 	}
 	return file.Name(), errors.Join(format.Write(file, format.JepsenEDN, h), file.Close())
 }
+
+// NoEffect marks err as the error of a request that had no effect.
+func NoEffect(err error) error { return fmt.Errorf("%w: %w", processtest.ErrNoEffect, err) }

@@ -39,6 +39,9 @@ func Simulated(t *testing.T, s *sim.System) {
 	if *runsFlag == 0 {
 		sample.Deep(t)
 	}
+	if testing.Short() {
+		t.Skip("the simulator has no parallel goroutines for the race detector: run it without -short")
+	}
 	run := func(_ *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) (met []*contract.KnownFailure, _ error) {
 		fixed["scenario"] = scenario
 		_, plan := (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Draw(seed)

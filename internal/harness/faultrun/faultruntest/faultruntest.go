@@ -15,7 +15,6 @@ import (
 	"github.com/tenet-go/tenet/host/processtest"
 	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // Main is the TestMain of a package whose test binary also runs as a node.
@@ -88,26 +87,4 @@ func Interrupt(t *testing.T, c faultrun.Config) {
 	left, err := os.ReadDir(c.Dir)
 	require.NoError(t, err)
 	require.Empty(t, left)
-}
-
-// Interceptor serves a request in place of node id. It may call ask, which
-// reaches the real node.
-type Interceptor func(id machine.NodeID, request string, ask func(string) (string, error)) (string, error)
-
-// Inject registers a program that is start with all requests intercepted.
-func Inject(name string, start processtest.Program, intercept Interceptor) string {
-	return processtest.Register(name, func(s *processtest.Settings) (processtest.Node, error) {
-		n, err := start(s)
-		return intercepted{n, s.ID, intercept}, err
-	})
-}
-
-type intercepted struct {
-	processtest.Node
-	id        machine.NodeID
-	intercept Interceptor
-}
-
-func (n intercepted) Ask(ctx context.Context, request string) (string, error) {
-	return n.intercept(n.id, request, func(request string) (string, error) { return n.Node.Ask(ctx, request) })
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 // Settings are those of a system that uses this package.
@@ -38,21 +37,8 @@ type Application struct {
 	// Groups is how many instances share each node, at least 1. With more, the
 	// operator neither changes members nor restores.
 	Groups int
-	// New returns the state machine of a group, counted from 0, for a node's start.
-	New func(p *sim.Process, group int) rsm.StateMachine
-	// Start replaces New for a service that opens its server itself. It sets the
-	// node's Groups, and returns what closes the groups and the server.
-	Start func(*Node, replicated.Config) (stop func(context.Context) error, _ error)
 	// Configure, unless it is nil, completes a node's configuration.
 	Configure func(*replicated.Config)
-	// Serve starts the clients in a node's process, with Work.
-	Serve func(*Node)
-	// Remote starts those in a process outside, which has a client for each group.
-	// If it is nil, there is no such process.
-	Remote func(*sim.Process, []*replicated.Client)
-	// Outside connects a process outside to the members, and starts its clients. It
-	// is called until it succeeds. If it is nil, there is no such process.
-	Outside func(*sim.Process, replicated.Peers) error
 	// Read, unless it is nil, starts a read at a leader whose voters have just
 	// changed. Clients seldom meet that moment. It must not wait.
 	Read func(*Node)
@@ -80,19 +66,26 @@ type Application struct {
 	Placed func(*Node) []*replicated.Node
 }
 
+// Grouped is the service.Node of a service on package replicated.
+type Grouped interface {
+	service.Node
+	// Groups returns Node.Groups.
+	Groups() []*replicated.Node
+}
+
 // Node is a node that has started.
 type Node struct {
 	*sim.Process
 	Groups []*replicated.Node
-	Apps   []rsm.StateMachine
 	// Local is what the description has started.
 	Local service.Node
 }
 
 // Cluster is the cluster of one run.
 type Cluster struct {
-	w   *sim.World
-	app Application
+	w         *sim.World
+	described *sim.Described
+	app       Application
 	// members are those after the operator's last change.
 	members []replicated.Member
 	// starts has what each node is started with, and nodes its latest incarnation.
@@ -121,10 +114,12 @@ type start struct {
 	err     error
 }
 
-// New returns a cluster on the machines of w.
-func New(w *sim.World, app Application) *Cluster {
-	c := &Cluster{w: w, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
+// Of returns a cluster that runs a described service, whose nodes are Grouped.
+func Of(s *sim.Described, app Application) *Cluster {
+	w := s.World
+	c := &Cluster{w: w, described: s, app: app, starts: map[machine.NodeID]*start{}, nodes: map[machine.NodeID]*Node{}, console: w.Outside("operator")}
 	c.receiving = map[machine.NodeID]bool{}
+	s.Members = c.Replicas
 	c.watchBounds()
 	w.Go(c.keepBusy)
 	c.found(w.Machines)
@@ -141,7 +136,7 @@ func (c *Cluster) found(machines []*sim.Machine) {
 	for _, m := range machines {
 		c.starts[m.ID] = &start{peers: c.peers()}
 	}
-	for i := 0; (c.app.Remote != nil || c.app.Outside != nil) && i < c.w.Int("remote-clients"); i++ {
+	for i := 0; c.described.Description.Dial != nil && i < c.w.Int("remote-clients"); i++ {
 		c.outside = append(c.outside, nil)
 		c.startRemote(i)
 	}
@@ -215,12 +210,12 @@ func (c *Cluster) run(p *sim.Process) error {
 }
 
 func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
-	stop, n, err := c.open(p, config)
+	n, err := c.open(p, config)
 	if err != nil {
 		return err
 	}
 	c.nodes[p.Machine.ID] = n
-	c.app.Serve(n)
+	c.described.Employ(p, n.Local)
 	select {
 	case <-sched.Case(p.Scheduler, n.Groups[0].Done()):
 		err = n.Groups[0].Err()
@@ -228,33 +223,15 @@ func (c *Cluster) serve(p *sim.Process, config replicated.Config) error {
 	}
 	ctx, cancel := p.WithTimeout(context.Background(), 3*config.ElectionTimeout)
 	defer cancel()
-	return errors.Join(err, stop(ctx))
+	return errors.Join(err, Closed(n.Local.Shutdown(ctx)))
 }
 
-func (c *Cluster) open(p *sim.Process, config replicated.Config) (stop func(context.Context) error, _ *Node, err error) {
-	n := &Node{Process: p}
-	if c.app.Start != nil {
-		stop, err = c.app.Start(n, config)
-		return stop, n, err
-	}
-	server, err := replicated.Open(config)
+func (c *Cluster) open(p *sim.Process, config replicated.Config) (*Node, error) {
+	local, err := c.described.Description.Start(c.described.Environment(p, config))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	for i := range c.app.Groups {
-		app := c.app.New(p, i)
-		g, err := server.Start(context.Background(), uint64(i+1), app)
-		if err != nil {
-			return nil, nil, errors.Join(err, server.Close())
-		}
-		n.Groups, n.Apps = append(n.Groups, g), append(n.Apps, app)
-	}
-	return func(ctx context.Context) (err error) {
-		for _, g := range n.Groups {
-			err = errors.Join(err, Closed(g.Close(ctx)))
-		}
-		return errors.Join(err, server.Close())
-	}, n, nil
+	return &Node{Process: p, Groups: local.(Grouped).Groups(), Local: local}, nil
 }
 
 // Closed returns the error of a Close, or nil if it was only not graceful.
@@ -268,21 +245,14 @@ func Closed(err error) error {
 // remote is the main function of a process outside. It knows only the members of
 // the moment when it connects.
 func (c *Cluster) remote(p *sim.Process) {
-	if c.app.Outside != nil {
-		for c.app.Outside(p, c.peers()) != nil {
-			p.Sleep(100 * time.Millisecond)
-		}
-		return
-	}
-	var clients []*replicated.Client
-	for len(clients) < c.app.Groups {
+	for s := c.described; ; p.Sleep(100 * time.Millisecond) {
 		ctx, cancel := p.WithTimeout(context.Background(), 10*time.Second)
-		if client, err := c.dial(ctx, p, len(clients)); err == nil {
-			clients = append(clients, client)
+		remote, err := s.Description.Dial(ctx, s.Environment(p, replicated.Config{Peers: c.peers(), Network: p.Network, Logger: p.Logger}))
+		if cancel(); err == nil {
+			s.Employ(p, remote)
+			return
 		}
-		cancel()
 	}
-	c.app.Remote(p, clients)
 }
 
 func (c *Cluster) dial(ctx context.Context, p *sim.Process, group int) (*replicated.Client, error) {

@@ -48,7 +48,7 @@ func (c *Cluster) expectRefusal(m *sim.Machine, wrong mistake) (tried bool) {
 			config.Peers = replicated.Peers{m.ID: m.Address}
 		}
 		wrong.make(&config)
-		_, _, err := c.open(p, config)
+		_, err := c.open(p, config)
 		return err
 	})
 	c.w.Logf("operator: start node %d with %s: %v", m.ID, wrong.name, err)
