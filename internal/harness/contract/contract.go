@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"log/slog"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -92,23 +93,25 @@ type scenario struct {
 	// promise is broken if the service's checker fails in the scenario.
 	promise service.Promise
 	run     func(*trial)
+	// weight is its share of a random search. It is low if runs are costly and alike.
+	weight int
 }
 
 var scenarios = []scenario{
-	{"turmoil", service.Consistent, (*trial).turmoil},
-	{"lasting-faults", service.Consistent, (*trial).lastingFaults},
-	{"wrong-disk", service.OneCluster, (*trial).wrongDisk},
-	{"scale-up", service.OneCluster, (*trial).scaleUp},
-	{"deaths", service.SelfHealing, (*trial).deaths},
-	{"dead-holder", service.Consistent, (*trial).deadHolder},
-	{"shutdown", service.Graceful, (*trial).rollingShutdown},
-	{"overload", service.Overload, (*trial).overload},
-	{"churn", service.Consistent, (*trial).churn},
-	{"large-data", service.Consistent, (*trial).largeData},
-	{"operators", service.Operable, (*trial).operators},
-	{"addresses", service.Operable, (*trial).newAddresses},
-	{"restore", service.Operable, (*trial).restore},
-	{"repairs", service.Operable, (*trial).repairs},
+	{"turmoil", service.Consistent, (*trial).turmoil, 6},
+	{"lasting-faults", service.Consistent, (*trial).lastingFaults, 6},
+	{"wrong-disk", service.OneCluster, (*trial).wrongDisk, 2},
+	{"scale-up", service.OneCluster, (*trial).scaleUp, 1},
+	{"deaths", service.SelfHealing, (*trial).deaths, 2},
+	{"dead-holder", service.Consistent, (*trial).deadHolder, 3},
+	{"shutdown", service.Graceful, (*trial).rollingShutdown, 3},
+	{"overload", service.Overload, (*trial).overload, 1},
+	{"churn", service.Consistent, (*trial).churn, 1},
+	{"large-data", service.Consistent, (*trial).largeData, 1},
+	{"operators", service.Operable, (*trial).operators, 3},
+	{"addresses", service.Operable, (*trial).newAddresses, 2},
+	{"restore", service.Operable, (*trial).restore, 3},
+	{"repairs", service.Operable, (*trial).repairs, 3},
 }
 
 // Scenarios returns the names of the scenarios. One that a service has no
@@ -118,6 +121,15 @@ func Scenarios() (names []string) {
 		names = append(names, s.name)
 	}
 	return names
+}
+
+// DrawScenario returns the name of a random scenario.
+func DrawScenario(r *rand.Rand) string {
+	var lots []string
+	for _, s := range scenarios {
+		lots = append(lots, slices.Repeat([]string{s.name}, s.weight)...)
+	}
+	return lots[r.IntN(len(lots))]
 }
 
 // Settings are those of a scenario, besides those of its service.

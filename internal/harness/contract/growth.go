@@ -129,7 +129,7 @@ func (t *trial) fill(bytes, size int) {
 	}
 }
 
-// largeData stores many values or a large one over slow links, where a copy takes 2
+// largeData stores many values or a large one over links on which a copy takes up
 // to 15 s. What the service has accepted, it must be able to rearrange and to move.
 func (t *trial) largeData() {
 	if t.work.Fill == nil {
@@ -137,7 +137,7 @@ func (t *trial) largeData() {
 	}
 	const bytes = 1 << 20
 	t.begin()
-	t.bandwidth = bytes / pick(t, 2, 6, 15)
+	t.bandwidth = pick(t, bytes/2, bytes/6, bytes/15, 16*bytes)
 	t.wire()
 	size := pick(t, 8<<10, bytes)
 	t.tell("large-data", "%d bytes are stored in values of %d, at %d bytes a second", bytes, size, t.bandwidth)

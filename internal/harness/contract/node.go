@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -35,6 +36,10 @@ type node struct {
 }
 
 func (n *node) String() string { return fmt.Sprint("node ", n.id) }
+
+func (n *node) namedIn(text string) bool {
+	return regexp.MustCompile(fmt.Sprintf(`node ?%d\b`, n.id)).MatchString(text)
+}
 
 func (n *node) healthy() bool { return n.fault == noFault || n.fault == slow }
 

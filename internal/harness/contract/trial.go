@@ -122,6 +122,9 @@ func (t *trial) Fail(promise service.Promise, property, message string) {
 	if promise == service.Consistent && len(t.story) > 0 {
 		promise = t.scenario.promise
 	}
+	if slices.ContainsFunc(t.members, func(n *node) bool { return n.fault == hungDisk && n.namedIn(message) }) {
+		message += "\nhung: the message names a node with a hung disk"
+	}
 	if !t.run.Consensus() {
 		message += "\nlog: " + t.run.Setting("log")
 	}

@@ -38,8 +38,7 @@ func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
 			return
 		}
 	}
-	names := contract.Scenarios()
-	p.Settings["scenario"] = names[r.IntN(len(names))]
+	p.Settings["scenario"] = contract.DrawScenario(r)
 }
 
 // keepTuning makes a scenario obey the fixed settings that override defaults.
