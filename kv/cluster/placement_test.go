@@ -356,3 +356,24 @@ func TestACommitAtAShardThatIsDestroyedDoesNotReportAClosedStore(t *testing.T) {
 		require.NoError(t, put())
 	})
 }
+
+func TestFailingTransfersDoNotBlockAShard(t *testing.T) {
+	simulate(t, 1, func(c *Config) {
+		c.Splits, c.ReplicationFactor, c.Region, c.LeaderRegion = nil, 3, name(c.ID), name(1)
+	}, func(t *testing.T, w *world) {
+		require.NoError(t, w.at(2).Shards().Move(within(t, time.Minute), "k", 1, 2, 3))
+		for _, n := range w.at(2).Shards().Nodes() {
+			require.NoError(t, n.Transfer(within(t, time.Minute), 2))
+		}
+		w.disks[1].Stall("*") // the preferred leader still sends its reports
+		failed := 0
+		for i := range 40 {
+			ctx := within(t, 500*time.Millisecond)
+			if _, err := kv.In[int](w.at(2), "").Put(ctx, "k", i); err != nil {
+				failed++
+			}
+			<-ctx.Done() // in virtual time
+		}
+		require.Less(t, failed, 20, "most puts succeed")
+	})
+}

@@ -65,12 +65,19 @@ func (p *placer) hear(now time.Time, r *report) (response []byte) {
 	p.heard[r.node] = heard{r, now}
 	p.transfers = slices.DeleteFunc(p.transfers, func(t placement.Transfer) bool {
 		leads := slices.ContainsFunc(r.shards, func(u usage) bool { return u.leads && u.number == t.Shard })
-		if leads {
+		if leads && p.hasReplica(t.To, t.Shard) {
 			response = wire.AppendUint(wire.AppendUint(response, t.Shard), t.To)
 		}
 		return leads
 	})
 	return response
+}
+
+// hasReplica reports whether a node's last report has a shard. A shard takes no
+// writes during a transfer, and one to a node without the replica only times out.
+func (p *placer) hasReplica(id machine.NodeID, number int) bool {
+	h, known := p.heard[id]
+	return known && slices.ContainsFunc(h.shards, func(u usage) bool { return u.number == number })
 }
 
 // survey is the input of one plan.

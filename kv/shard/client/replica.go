@@ -45,6 +45,8 @@ type replica struct {
 	// redirected has a value after a change.
 	directory  atomic.Pointer[directory.Directory]
 	redirected chan struct{}
+	// transferring is set while node.transfer runs.
+	transferring atomic.Bool
 }
 
 func newReplica() *replica {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
@@ -137,12 +138,23 @@ func (n *node) report(elapsed time.Duration) {
 	}
 	for in := wire.NewReader(response); in.More() && !in.Failed(); {
 		r, to := n.replicaOf(int(in.AtMost("the shard", shard.MaxNumber))), in.Node()
-		if r != nil && !in.Failed() {
-			n.spawn(&n.loops, func() {
-				ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
-				defer cancel()
-				_ = r.node.Transfer(ctx, to) // the placer asks again if it is still needed
-			})
+		if r != nil && !in.Failed() && r.transferring.CompareAndSwap(false, true) {
+			n.spawn(&n.loops, func() { n.transfer(r, to) })
 		}
+	}
+}
+
+// transfer tries one leadership transfer, during which the shard takes no writes.
+// The placer asks again in each interval, so the shard rests after a failure.
+func (n *node) transfer(r *replica, to machine.NodeID) {
+	defer r.transferring.Store(false)
+	ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+	defer cancel()
+	if r.node.Transfer(ctx, to) == nil {
+		return
+	}
+	select {
+	case <-sched.Case(n.rt, n.rt.After(settleIntervals*n.interval)):
+	case <-sched.Wait(n.rt, n.life.Done()):
 	}
 }
