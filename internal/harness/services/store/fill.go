@@ -40,7 +40,7 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 	for b.size = size; b.stored < bytes/size; b.stored++ {
 		b.sent = b.stored + 1
 		if _, err := conditional.Call(ctx, c, kv.Txn{Then: []kv.Op{kv.Put(bulkKey(b.stored), b.value(b.stored))}}); err != nil {
-			return err
+			return fmt.Errorf("%w (a value has %d bytes)", err, size)
 		}
 	}
 	return nil

@@ -75,7 +75,7 @@ func init() {
 		{
 			Services: "placement", Scenarios: "large-data", Promise: service.Operable,
 			Summary: "A step of a handoff has a fixed timeout, so large data cannot move over a slow link, and the retries block its shard.",
-			Pattern: `(cannot change the members [^\n]*shard: drain|cannot store data [^\n]*the store is full|calls succeed: [^\n]*a handoff is in progress).*bytes a second`,
+			Pattern: `(cannot change the members [^\n]*shard: drain|cannot store data [^\n]*the store is full|calls succeed: [^\n]*a handoff is in progress).*, at [1-9]\d{4,5} bytes a second`,
 		},
 		{
 			Services: "placement", Scenarios: "restore", Promise: service.Operable,
@@ -90,7 +90,7 @@ func init() {
 		{
 			Services: "shard kv-cluster placement", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
-			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576`,
+			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out|no response)(.*stored in values of 1048576|[^\n]*a value has 262144 bytes.*), at [1-9]\d{4,5} bytes a second`,
 		},
 		{
 			Services: "shard kv-cluster placement", Scenarios: "overload", Promise: service.Overload, GoesOn: true,
@@ -100,7 +100,7 @@ func init() {
 		{
 			Services: "placement shard kv-cluster", Scenarios: "addresses", Promise: service.Operable,
 			Summary: "After all nodes get new addresses, calls to a shard on other nodes still go to the old ones.",
-			Pattern: `calls succeed: for 30s at (client\d+, a strong|[^\n]*a shard is remote).*the nodes \[\d[^]]+\] get new addresses`,
+			Pattern: `calls succeed: for 30s at (client\d+, a strong|[^\n]*(a shard is remote|not all shards could be reached)).*the nodes \[\d[^]]+\] get new addresses`,
 		},
 		{
 			Services: "kv-cluster placement", Scenarios: "faults operators churn deaths large-data wrong-disk", Promise: service.Operable, GoesOn: true,

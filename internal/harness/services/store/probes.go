@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
@@ -22,20 +23,36 @@ func (w *workload) probes() []service.Probe {
 	}
 	all[0].Weight = 2
 	if w.factor > 0 { // otherwise all shards need the same nodes
-		all = append(all, w.strongProbe("a strong get in each shard", busyKeys, w.getEverywhere), service.Probe{
-			Name: "Members", Needs: func(*service.Client) []service.Quorum {
-				return []service.Quorum{service.Majority(votersOf(w.layout()))}
-			},
-			Call: func(ctx context.Context, c *service.Client) error {
-				_, err := w.members(ctx, c)
-				return err
-			},
-		})
+		all = append(all, w.placedProbes()...)
 	}
 	for _, k := range w.weak {
 		all = append(all, k.probe())
 	}
 	return all
+}
+
+func (w *workload) placedProbes() []service.Probe {
+	voters := func(*service.Client) []service.Quorum {
+		return []service.Quorum{service.Majority(votersOf(w.layout()))}
+	}
+	return []service.Probe{
+		w.strongProbe("a strong get in each shard", busyKeys, w.getEverywhere),
+		{Name: "Layout", Needs: voters, Leaderless: true, Call: w.awaitLayout}, // any voter has the map
+		{Name: "Members", Needs: voters, Call: func(ctx context.Context, c *service.Client) error {
+			_, err := w.members(ctx, c)
+			return err
+		}},
+	}
+}
+
+// awaitLayout waits until a client has the present map, without which it cannot find new shards.
+func (w *workload) awaitLayout(ctx context.Context, c *service.Client) error {
+	for want := w.layout().Version; handleOf(c).shards.Layout().Version < want; c.Linger(ctx, 200*time.Millisecond) {
+		if ctx.Err() != nil {
+			return fmt.Errorf("its map is stale, expected version %d", want)
+		}
+	}
+	return nil
 }
 
 // getEverywhere reads a key of each shard, concurrently.
@@ -103,6 +120,9 @@ func (w *workload) circumstances(c *service.Client, span kv.Span) []string {
 	}
 	if handleOf(c).shards.Layout().Version < l.Version {
 		all = append(all, "its map is stale")
+	}
+	if w.bulk.sent > 0 {
+		all = append(all, fmt.Sprintf("a value has %d bytes", w.bulk.size))
 	}
 	if l.Handoffs > 0 {
 		all = append(all, "a handoff is in progress")
