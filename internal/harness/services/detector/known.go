@@ -18,7 +18,7 @@ func init() {
 			Pattern: `(each start is a new incarnation|is left in .* to be alive).*restarts with an old disk`,
 		},
 		{
-			Services: "detector", Scenarios: "addresses faults turmoil lasting-faults wrong-disk scale-up deaths dead-holder shutdown overload churn operators", Promise: service.Consistent,
+			Services: "detector", Scenarios: "faults addresses turmoil lasting-faults wrong-disk scale-up deaths dead-holder shutdown overload churn operators", Promise: service.Consistent,
 			Summary: "Two members that join by seeds can stay unknown to each other for good, with heartbeats or if their seed dies.",
 			Pattern: `is unknown, with the detection "(fixed|chen|phi)" and the discovery "(seeds|open)"|is unknown, .* "seeds".*after: .*node 1 is dead`,
 		},

@@ -38,8 +38,12 @@ func (l labeled) Fail(promise service.Promise, property, message string) {
 }
 
 func newEventualWorkload(r *service.Run) *service.Workload {
-	r.Driver = labeled{r.Driver, cmp.Or(r.Setting("quorums"), "majority")}
 	w := &eventualWorkload{config: eventualConfig(r.Settings)}
+	quorums := cmp.Or(r.Setting("quorums"), "majority")
+	if w.config.Replicas == 1 {
+		quorums = "one replica, " + quorums
+	}
+	r.Driver = labeled{r.Driver, quorums}
 	w.workload = workload{Run: r, plain: w.caller, maxKey: eventual.MaxKey, maxValue: eventual.MaxValue, nodes: map[machine.NodeID]*usage{}}
 	probes := append(w.probes(w.chooseProbeKeys(), w.keyNeeds), w.listProbe("StrictKeys", strictKeys, w.listNeeds))
 	return &service.Workload{

@@ -44,8 +44,8 @@ func init() {
 		},
 		{
 			Services: "eventual", Scenarios: "operators", Promise: service.Operable,
-			Summary: "Two changes of the ring at once leave two rings of one version, and no later change succeeds.",
-			Pattern: `has a different ring.*two operators remove`,
+			Summary: "Overlapping changes of the ring leave two rings of one version for good, or one reports success and is overridden.",
+			Pattern: `has a different ring.*two operators remove|a change that is reported is done.*is interrupted; node \d+ is dead`,
 		},
 		{
 			Services: "eventual", Scenarios: "deaths wrong-disk operators", Promise: service.Bounded, GoesOn: true,
