@@ -1,6 +1,7 @@
 package contract
 
 import (
+	_ "embed"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,5 +38,41 @@ func Recognize(name, scenario string, f *Failure) *KnownFailure {
 	return nil
 }
 
-// Known is the list of known failures.
-var Known []*KnownFailure
+//go:embed failures.txt
+var list string
+
+// Known is the list of known failures. A fault that shows differently in several
+// services has several entries with one summary.
+var Known = parse(list)
+
+func parse(text string) (all []*KnownFailure) {
+	var next KnownFailure
+	for line := range strings.Lines(text) {
+		switch content := strings.TrimSpace(line); {
+		case content == "" || line[0] == '#':
+		case strings.HasPrefix(line, "        "):
+			next.Pattern = content
+			all = append(all, new(next))
+		case line[0] == ' ':
+			content, next.GoesOn = strings.CutSuffix(content, ", goes on")
+			next.Services, next.Scenarios, _ = strings.Cut(content, " in ")
+		default:
+			promise, summary, _ := strings.Cut(content, ": ")
+			next = KnownFailure{Promise: service.Promise(promise), Summary: summary}
+		}
+	}
+	return all
+}
+
+// KnownFaults returns one entry for each summary, with all its services and no pattern.
+func KnownFaults() (faults []*KnownFailure) {
+	for _, k := range Known {
+		i := slices.IndexFunc(faults, func(f *KnownFailure) bool { return f.Summary == k.Summary })
+		if i < 0 {
+			i, faults = len(faults), append(faults, &KnownFailure{Promise: k.Promise, Summary: k.Summary})
+		}
+		names := slices.Sorted(strings.FieldsSeq(faults[i].Services + " " + k.Services))
+		faults[i].Services = strings.Join(slices.Compact(names), " ")
+	}
+	return faults
+}

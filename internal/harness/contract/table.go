@@ -101,7 +101,7 @@ func (t *Table) exemptions() (lines []string) {
 
 func (t *Table) knownFailures() (lines []string) {
 	for _, promise := range service.Promises {
-		for _, k := range Known {
+		for _, k := range KnownFaults() {
 			if k.Promise == promise && slices.ContainsFunc(t.services, func(d *service.Description) bool { return k.Of(d.Name) }) {
 				lines = append(lines, fmt.Sprintf("known failure: %s (%s): %s", promise, strings.ReplaceAll(k.Services, " ", ", "), k.Summary))
 			}
