@@ -82,6 +82,9 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 		Rung: 4, Name: system.Name, Outcome: evidence.Holds, Result: summarizeRuns(t), Seconds: time.Since(begun).Seconds(),
 		Figures: evidence.Figures{"runs": t.Runs, "faults": t.Injected(), "operations": t.Operations},
 	}
+	if len(t.Known) > 0 {
+		r.Result += fmt.Sprintf("; known failures met: %d", len(t.Known))
+	}
 	row := contract.NewRow(system.Description, t.Demands, t.Broken...)
 	if r.Figures["promises"] = row; t.Violation != nil {
 		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated

@@ -97,7 +97,7 @@ func (t *trial) deaths() {
 			t.inflict(n, dead)
 		}
 	}
-	if t.d.Membership == service.Fixed { // it cannot regain redundancy, but must not wait for the dead
+	if !t.replacing { // it need not regain redundancy, but must not wait for the dead
 		t.demandService(service.SelfHealing)
 	}
 	t.demandBackup(service.SelfHealing)
