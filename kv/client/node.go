@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"math"
 	"sync"
 	"time"
 
@@ -79,13 +78,6 @@ func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answe
 		l.mu.Unlock()
 	}
 	return a, err
-}
-
-// confirm makes a linearizable read, unless one has succeeded before. Until then,
-// the local state may be that of another cluster's data directory.
-func (l *local) confirm(ctx context.Context) error {
-	_, err := l.get(ctx, kv.Op{Kind: kv.KindGet, Span: kv.Span{Key: kv.Last}, Without: kv.WithoutPairs}, math.MaxInt64)
-	return err
 }
 
 // changes waits until this node has changes to deliver.

@@ -19,8 +19,7 @@ const (
 
 // Watch implements [kv.Store]. A watcher reads from the store's history at its
 // own pace, and the store queues no changes for the watcher. A slow watcher
-// therefore blocks no one, and a watch survives leader changes. In a node's
-// process, the first watch waits for a linearizable read if there has been none.
+// therefore blocks no one, and a watch survives leader changes.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {
@@ -43,9 +42,6 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 	}
 	next := s.poll
 	if s.near != nil {
-		if err := s.near.confirm(ctx); err != nil {
-			return err
-		}
 		next = s.near.changes
 	}
 	for {
