@@ -13,9 +13,9 @@ func init() {
 			Pattern: `(at node([4-9]|1\d), the read|node([4-9]|1\d) has the state|node ([4-9]|1\d) applies|two clusters have the same name).*after: [4-6] nodes start beside`,
 		},
 		{
-			Services: "kv kv-server", Scenarios: "deaths", Promise: service.SelfHealing, GoesOn: true,
+			Services: "kv kv-server", Scenarios: "deaths", Promise: service.SelfHealing,
 			Summary: "ReplaceDead does not replace a voter whose disk hangs.",
-			Pattern: `redundancy returns: the voters are .*has a hung disk`,
+			Pattern: `redundancy returns: [^\n]*is a voter, and does not serve\nhung: `,
 		},
 		{
 			Services: "kv kv-server", Scenarios: "lasting-faults deaths", Promise: service.Available, GoesOn: true,
@@ -25,17 +25,22 @@ func init() {
 		{
 			Services: "kv", Scenarios: "large-data", Promise: service.Available,
 			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
-			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576`,
+			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "kv kv-server", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
-			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576`,
+			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "kv", Scenarios: "wrong-disk", Promise: service.OneCluster,
 			Summary: "With a recovery strategy, a node that restarts on an old disk serves stale reads or stops the cluster.",
 			Pattern: `(calls succeed|, the read|has the state|followers see|watches have no gaps).*log: (primary-backup|chain|replay).*restarts with an old disk`,
+		},
+		{
+			Services: "kv", Scenarios: "wrong-disk", Promise: service.OneCluster,
+			Summary: "On the disk of another cluster, a node's local watches deliver the changes of that cluster.",
+			Pattern: `watches have no gaps: the watch of [^\n]* at node\d+ from .*restarts with the disk of another cluster$`,
 		},
 		{
 			Services: "kv-server", Scenarios: "repairs", Promise: service.Operable,

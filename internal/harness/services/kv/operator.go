@@ -63,7 +63,12 @@ func spare(ctx context.Context, c *service.Client, spares []machine.NodeID) (err
 
 func (w *workload) redundant(_ context.Context, c *service.Client) error {
 	ids := votersAt(c)
-	if len(ids) < voters || slices.ContainsFunc(ids, func(id machine.NodeID) bool { return !slices.Contains(w.Serving(), id) }) {
+	for _, id := range ids {
+		if !slices.Contains(w.Serving(), id) {
+			return fmt.Errorf("node %d is a voter, and does not serve", id)
+		}
+	}
+	if len(ids) < voters {
 		return fmt.Errorf("the voters are %v, and the serving nodes %v", ids, w.Serving())
 	}
 	return nil

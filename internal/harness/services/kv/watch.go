@@ -38,6 +38,32 @@ func (w *workload) subscribersAreCurrent() error {
 	return nil
 }
 
+// watchesDeliver writes a key, and demands that a watch from that revision delivers it
+// at each serving node. The other watchers may all wait for keys that no one writes.
+func (w *workload) watchesDeliver() error {
+	var written kv.Answer
+	if err := w.At(pick(w, w.Serving()...), func(ctx context.Context, c *service.Client) (err error) {
+		written, err = w.at(c).Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put(probed, w.unique())}})
+		return err
+	}); err != nil {
+		return err
+	}
+	return w.Everywhere(func(ctx context.Context, c *service.Client) error {
+		k := &watcher{checked: w.at(c), span: kv.Span{Key: probed}, next: written.Revision}
+		if w.Setting("log") == "replay" { // a standby applies commands only for a read
+			if err := w.compareReplica(ctx, c); err != nil {
+				return err
+			}
+		}
+		n, err := firstChange.Call(ctx, c, kv.Changes{Span: k.span, From: k.next})
+		if err != nil {
+			return fmt.Errorf("a watch does not deliver revision %d: %w", k.next, err)
+		}
+		k.receive(n.Change)
+		return nil
+	})
+}
+
 func (w *workload) attend(c *service.Client) {
 	if c.ID != 0 && c.Local != nil { // before writes hide what a restart has got wrong
 		c.Go(func() { _ = w.compareReplica(c.Stopping, c) }) // the node may stop first
@@ -101,16 +127,21 @@ func (k *watcher) watch() {
 			return
 		}
 		k.next = cmp.Or(k.next, max(change.Revision, known+1))
-		if want := k.expected(); change.Revision != want.Revision || !slices.Equal(change.Pairs, want.Pairs) {
-			w.Failf("watches have no gaps", "the watch of %q at %s from revision %d gets %s, expected %s", k.span, k.c.Name, k.next, show(change), show(want))
-		}
-		k.next = change.Revision + 1
-		w.watched++
+		k.receive(change)
 		if w.dawdle(k.c); !w.Calm() && w.oneIn(32) {
 			return
 		}
 	}
 	w.Failf(service.APIContract, "a watch at %s ends without an error", k.c.Name)
+}
+
+// receive checks the next change.
+func (k *watcher) receive(change kv.Change) {
+	if want := k.expected(); change.Revision != want.Revision || !slices.Equal(change.Pairs, want.Pairs) {
+		k.w.Failf("watches have no gaps", "the watch of %q at %s from revision %d gets %s, expected %s", k.span, k.c.Name, k.next, show(change), show(want))
+	}
+	k.next = change.Revision + 1
+	k.w.watched++
 }
 
 // dawdle makes a reader slow at times.

@@ -127,6 +127,11 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 }
 
 func (w *workload) check() {
+	w.checkState()
+	w.Eventually(w.watchesDeliver)
+}
+
+func (w *workload) checkState() {
 	w.Eventually(w.leasesHaveEnded)
 	w.Eventually(func() error { return w.Everywhere(w.compareReplica) })
 	w.Eventually(func() error {
@@ -152,6 +157,8 @@ func (w *workload) finish() {
 		for range 12 {
 			insist(w.transact)
 		}
+		w.checkState() // the store may have no room for the write of checkWatches
+		return
 	case 2:
 		var puts []kv.Op
 		for i := range 1100 {

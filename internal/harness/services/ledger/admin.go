@@ -73,7 +73,12 @@ func (w *full) redundant(ctx context.Context, c *service.Client) error {
 	}
 	s, err := status(c, 0)
 	now := voters(c)
-	if s.Changing || len(now) != 3 || slices.ContainsFunc(now, func(m replicated.Member) bool { return !slices.Contains(w.Serving(), m.ID) }) {
+	for _, m := range now {
+		if !slices.Contains(w.Serving(), m.ID) {
+			return fmt.Errorf("node %d is a voter, and does not serve", m.ID)
+		}
+	}
+	if s.Changing || len(now) != 3 {
 		return fmt.Errorf("the voters are %v, and the nodes %v serve", now, w.Serving())
 	}
 	return err

@@ -85,7 +85,7 @@ func (w *full) operate(ctx context.Context, c *service.Client) error {
 func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
 	to, version := callerOf(c, cmd.Group), w.drawVersion(cmd)
 	switch {
-	case cmd.Padding+len(cmd.Text) < 16 && w.oneIn(4): // its encoding makes it larger
+	case w.ledgers[0].app == &checksums && cmd.Padding < 16 && w.oneIn(4): // its encoding makes commands and results larger
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return doTyped(ctx, to, version, encoded) })
 	case version > 0:
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })

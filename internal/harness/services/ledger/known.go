@@ -15,7 +15,7 @@ func init() {
 		{
 			Services: "replicated persistent", Scenarios: "deaths", Promise: service.SelfHealing,
 			Summary: "ReplaceDead does not replace a voter whose disk hangs.",
-			Pattern: `redundancy returns: the voters are .*has a hung disk`,
+			Pattern: `redundancy returns: [^\n]*is a voter, and does not serve\nhung: `,
 		},
 		{
 			Services: "replicated persistent", Scenarios: "lasting-faults deaths", Promise: service.Available, GoesOn: true,
@@ -24,23 +24,23 @@ func init() {
 		},
 		{
 			Services: "replicated", Scenarios: "wrong-disk", Promise: service.OneCluster,
-			Summary: "With a recovery strategy, a primary that restarts on an old disk stops the cluster.",
-			Pattern: `calls succeed: .*log: (primary-backup|chain|replay).*restarts with an old disk`,
+			Summary: "With a recovery strategy, a node that restarts on an old disk serves stale reads or stops the cluster.",
+			Pattern: `(calls succeed: |a stale read at|had completed before).*log: (primary-backup|chain|replay).*restarts with an old disk`,
 		},
 		{
 			Services: "replicated", Scenarios: "large-data", Promise: service.Available,
 			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
-			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576`,
+			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
-			Pattern: `(cannot store data|calls succeed)[^\n]*deadline exceeded.*stored in values of 1048576`,
+			Pattern: `(cannot store data|calls succeed)[^\n]*deadline exceeded.*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Operable,
 			Summary: "Over a slow link, the catch-up of a new node with large commands starts over again and again.",
-			Pattern: `cannot change the members[^\n]*waits for nodes to catch up.*stored in values of 1048576`,
+			Pattern: `cannot change the members[^\n]*waits for nodes to catch up.*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "persistent", Scenarios: "repairs", Promise: service.Operable,
@@ -56,6 +56,11 @@ func init() {
 			Services: "persistent", Scenarios: "faults repairs", Promise: service.Consistent,
 			Summary: "After a repair, a node trusts a database whose Restore was interrupted.",
 			Pattern: `(has interrupted a|from an unfinished) Restore, and the node was repaired`,
+		},
+		{
+			Services: "persistent", Scenarios: "faults", Promise: service.Bounded,
+			Summary: "After a peak, the log of a node with a database stays above its bound until more commands arrive.",
+			Pattern: `the log is bounded: .*only further commands have shortened it`,
 		},
 	}...)
 }

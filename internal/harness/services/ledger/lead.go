@@ -39,7 +39,11 @@ type terms struct {
 // function starts at a replica that has applied all earlier entries, so no command
 // of an earlier term may be new after that. This also orders the commands by term.
 func (l *ledger) checkTerm(e entry) {
-	if t, latest := l.terms.of[e.id], l.terms.latest; t != nil && t.restores == latest.restores && t.index < latest.index {
+	t, latest := l.terms.of[e.id], l.terms.latest
+	if t == nil || t.restores != latest.restores || t.index >= latest.index {
+		return
+	}
+	if t.restores == l.restores || e.index > latest.index { // after Recover, the survivor applies old entries again
 		l.w.Failf(fenced, "%v belongs to the term that began at index %d, but is applied after the function of the term at index %d has started", e, t.index, latest.index)
 	}
 }

@@ -33,7 +33,7 @@ func (r *planned) load() bool {
 		// At 10 Mbit/s for an election timeout of 1 s, a command takes up to 2.5 of these.
 		rate := int(1_250_000 * time.Second / election)
 		w.LimitBandwidth(rate)
-		if size := w.Rand().IntN(3 << 20); r.command(caller, size, 30*election) != nil {
+		if size := 3<<20 - w.Rand().IntN(3<<20>>w.Rand().IntN(3)); r.command(caller, size, 30*election) != nil {
 			w.Failf(degrades, "a command of %d bytes does not cross links of %d bytes a second in %v", size, rate, 30*election)
 		}
 		w.LimitBandwidth(0)

@@ -155,15 +155,16 @@ func (p *persistent) Query(string) string {
 	return p.respond(*s)
 }
 
-func (p *persistent) Snapshot() io.WriterTo {
-	defer p.enter("Snapshot")()
-	if p.open.Load() {
-		p.failf(api, "calls Snapshot within a transaction")
-	}
-	return p.replica.Snapshot()
-}
+func (p *persistent) Snapshot() io.WriterTo { return p.takeView("Snapshot", p.replica.Snapshot) }
+func (p *persistent) Digest() io.WriterTo   { return p.takeView("Digest", p.replica.Digest) }
 
-func (p *persistent) Digest() io.WriterTo { return p.Snapshot() }
+func (p *persistent) takeView(call string, take func() io.WriterTo) io.WriterTo {
+	defer p.enter(call)()
+	if p.open.Load() {
+		p.failf(api, "calls %s within a transaction", call)
+	}
+	return take()
+}
 
 // Restore is not atomic: it first destroys the state, and perhaps some of the records.
 func (p *persistent) Restore(in io.Reader) error {

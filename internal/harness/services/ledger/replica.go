@@ -158,7 +158,12 @@ func (r *replica) respond(s state) string {
 
 func (r *replica) Renumber(origin string, _ time.Time) { r.Origin = crc32.ChecksumIEEE([]byte(origin)) }
 func (r *replica) ApplicationVersion() uint64          { return r.version }
-func (r *replica) Digest() io.WriterTo                 { return r.Snapshot() }
+
+// Digest has the hash of the state, since the application's snapshots need not be canonical.
+func (r *replica) Digest() io.WriterTo {
+	r.views.Add(1)
+	return &view{r: r, head: r.header, app: bytes.NewBufferString(fmt.Sprint(r.kind.hash(r.app)))}
+}
 
 // view is a snapshot: the header, the bytes that were kept, and the application's
 // own. It yields before it is written, so that commands are applied in between.

@@ -36,7 +36,7 @@ func (v variant) system(name string) *sim.System {
 		Marks: cluster.Marks("application"),
 		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3"),
 			leadSetting, sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
-			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link")),
+			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link slow-link")),
 		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
 		New:    v.plan,
 	}
@@ -70,7 +70,8 @@ func (v variant) plan(w *sim.World) sim.Service {
 	first := r.ledgers[0]
 	r.cluster = cluster.Of(described, cluster.Application{
 		Groups: v.groups, ReplaceDead: w.Duration("replace-dead"), DeleteDatabase: r.deleteDatabases,
-		Read: func(n *cluster.Node) { r.chaseAt(n.Client(n.Local), 0) },
+		Read:  func(n *cluster.Node) { r.chaseAt(n.Client(n.Local), 0) },
+		Write: r.sendAt,
 		Backup: func() func(uint64) {
 			floor := first.floor
 			return func(index uint64) { first.rollBack(index, floor) }
@@ -100,22 +101,27 @@ func (r *planned) checkEnd() {
 		r.checkLogSizes()
 	}
 	r.finish()
+	r.cluster.Drill()
+	r.checkReplicas()
 	r.checkMiscalculation()
 }
 
 func (r *planned) checkLogSizes() {
 	for _, id := range r.Members() {
-		r.Eventually(func() error {
-			return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
-				err := r.cluster.CheckLogSize(n, r.largest)
-				// A log grows while it is kept for a follower, or while the database syncs.
-				// After such a peak, only further commands cause the next rewrite.
-				for i := 0; i < 16 && err != nil && r.onDisk; i++ {
-					_ = r.sendAt(ctx, n, r.largest/2) // err is reported
-				}
-				return err
-			})
-		})
+		checkAfter := func(commands int) func() error {
+			return func() error {
+				return r.cluster.At(id, func(ctx context.Context, n *cluster.Node) error {
+					for range commands {
+						_ = r.sendAt(ctx, n, r.largest/2) // only the size matters
+					}
+					return r.cluster.CheckLogSize(n, r.largest)
+				})
+			}
+		}
+		if err := r.Within(sim.RecoveryBound, checkAfter(0)); err != nil {
+			r.Eventually(checkAfter(16)) // tells a late rewrite from none
+			r.Fail(service.Bounded, "the log is bounded", err.Error()+"; only further commands have shortened it")
+		}
 	}
 }
 

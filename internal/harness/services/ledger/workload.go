@@ -200,19 +200,23 @@ func (w *Workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 	return nil
 }
 
-// checkReplicas demands that each replica reaches the end of the ledger, with the
-// reference's state, and has released its snapshots.
 func (w *Workload) checkReplicas() {
 	for _, id := range w.Serving() {
-		for group, l := range w.ledgers {
-			w.insist(id, func(ctx context.Context, c *service.Client) error {
-				s, err := w.query(ctx, c, question{group, wholeState})
-				if err == nil && (s.position() != len(l.entries)-1 || s.Views != 0) {
-					return fmt.Errorf("it has applied %d of %d commands, and has %d open snapshots", s.position(), len(l.entries)-1, s.Views)
-				}
-				return err
-			})
-		}
+		w.CheckReplica(id)
+	}
+}
+
+// CheckReplica demands that a node reaches the end of the ledger, with the
+// reference's state, and has released its snapshots.
+func (w *Workload) CheckReplica(id machine.NodeID) {
+	for group, l := range w.ledgers {
+		w.insist(id, func(ctx context.Context, c *service.Client) error {
+			s, err := w.query(ctx, c, question{group, wholeState})
+			if err == nil && (s.position() != len(l.entries)-1 || s.Views != 0) {
+				return fmt.Errorf("it has applied %d of %d commands, and has %d open snapshots", s.position(), len(l.entries)-1, s.Views)
+			}
+			return err
+		})
 	}
 }
 

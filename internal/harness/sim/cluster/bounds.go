@@ -26,6 +26,9 @@ var bounds = map[sched.Gauge]int{
 
 const maxResults = 64 * mib
 
+// trailing is how many entries a log keeps before its snapshot.
+const trailing = 10_000
+
 func (c *Cluster) scaled() bool { return c.w.Int("limits-divisor") > 1 }
 
 // watchBounds scales the limits down, and checks each change of a queue.
@@ -69,7 +72,7 @@ func (c *Cluster) checkIdle(n *Node) error {
 // CheckLogSize returns an error if a node's log is larger than "Size" in
 // docs/internals/wal.md allows, given the size of the largest command.
 func (c *Cluster) CheckLogSize(n *Node, largest int) error {
-	const trailing, overhead = 10_000, 64
+	const overhead = 64
 	kept, segments := 0, 0
 	for _, g := range n.Groups {
 		s, err := g.Status()

@@ -42,6 +42,8 @@ type Application struct {
 	// Read, unless it is nil, starts a read at a leader whose voters have just
 	// changed. Clients seldom meet that moment. It must not wait.
 	Read func(*Node)
+	// Write sends a command with so many extra bytes to the first group, for Drill.
+	Write func(ctx context.Context, n *Node, padding int) error
 	// Change, unless it is nil, is how the operator changes the members, also of
 	// several groups. It is called at a node that stays. All members are voters,
 	// and never fewer than at the start.
@@ -234,8 +236,16 @@ func (c *Cluster) open(p *sim.Process, config replicated.Config) (*Node, error) 
 	return &Node{Process: p, Groups: local.(Grouped).Groups(), Local: local}, nil
 }
 
-// Closed returns the error of a Close, or nil if it was only not graceful.
+// Closed returns the error of a Close, without the parts that say that it was not graceful.
 func Closed(err error) error {
+	// An error with a text of its own is one failure, even if it has several causes.
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && err.Error() == fmt.Sprint(errors.Join(joined.Unwrap()...)) {
+		var rest []error
+		for _, part := range joined.Unwrap() {
+			rest = append(rest, Closed(part))
+		}
+		return errors.Join(rest...)
+	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil
 	}

@@ -125,7 +125,7 @@ func (c *Cluster) runWrongNode(f sim.Fault, m *sim.Machine) bool {
 	switch choice := f.Rand().IntN(3); {
 	case choice == 0 && c.consensus():
 		wrong = mistake{"other Leases", func(config *replicated.Config) { config.Leases = !config.Leases }}
-	case choice == 1:
+	case choice == 1 && c.w.Int("nodes") > 1: // or else it would be that whole cluster
 		wrong.name, m.Disk = "the data directory of another cluster", c.foreign(m)
 	default:
 		m.ReplaceDisk()

@@ -42,8 +42,7 @@ func (c *Cluster) interruptCatchUp(m *sim.Machine) (interrupted bool) {
 		return false
 	}
 	c.fallBehind(m, time.Second+c.w.Jitter(3*time.Second), func() bool {
-		partly, some := c.receiving[m.ID]
-		interrupted = some && !partly
+		interrupted = c.hasSnapshot(m)
 		return interrupted
 	})
 	if interrupted {

@@ -30,6 +30,10 @@ type rules struct {
 	// reads has the leader's heartbeat round at the arrival of each read.
 	reads    map[request]uint64
 	refusals map[[2]uint64][]time.Duration // by session and sequence number
+	// With views, any node serves reads. arrivals numbers them, and confirmed has the
+	// latest one that each node has confirmed.
+	arrivals  map[machine.RequestID]uint64
+	confirmed map[machine.NodeID]uint64
 }
 
 type request struct {
@@ -46,7 +50,9 @@ type position struct {
 }
 
 func (c *Cluster) watch(p *sim.Process, durable machine.Durable) sim.Watcher {
-	return (&rules{c: c, p: p, durable: durable, refusals: map[[2]uint64][]time.Duration{}}).step
+	r := &rules{c: c, p: p, durable: durable, refusals: map[[2]uint64][]time.Duration{}}
+	r.arrivals, r.confirmed = map[machine.RequestID]uint64{}, map[machine.NodeID]uint64{}
+	return r.step
 }
 
 func (r *rules) positionOf(m machine.Machine) position {
@@ -86,6 +92,12 @@ func (r *rules) step(in machine.Input, m machine.Machine, out *machine.Output) {
 	if n, ok := m.(*raft.Node); ok && len(out.Records) > 0 {
 		r.checkConfiguration(n)
 	}
+	if n, ok := m.(*multipaxos.Node); ok {
+		r.checkRoster(n)
+	}
+	if r.c.w.Setting("log") != "chain" { // which has leases
+		r.checkViewReads(out)
+	}
 	switch n, views := m.(*vr.Node); {
 	case !now.leads:
 		return
@@ -117,6 +129,9 @@ func (r *rules) note(in machine.Input, out *machine.Output) {
 		from, what = in.From, in.Message
 	case machine.Request:
 		id, what = in.ID, in.Op
+		if !r.c.consensus() && out.Action == "Read" {
+			r.arrivals[id] = uint64(len(r.arrivals) + 1)
+		}
 	}
 	raise := func(responses map[machine.NodeID]uint64, term, value uint64, counts bool) {
 		if counts && term == r.last.term {
@@ -151,6 +166,8 @@ func (r *rules) note(in machine.Input, out *machine.Output) {
 		r.c.receiving[r.p.Machine.ID] = m.Part().Offset+m.Part().Length < m.Part().Blob.Size
 	case raft.Read, multipaxos.Read:
 		read(id)
+	case vr.Confirm:
+		r.confirmed[from] = max(r.confirmed[from], r.arrivals[m.ID])
 	case raft.ReadRequest:
 		read(m.ID)
 	case multipaxos.ReadRequest:
@@ -186,6 +203,22 @@ func (r *rules) checkRead(read request) {
 	if round, waited := r.reads[read]; waited {
 		delete(r.reads, read)
 		r.demand("confirms a read", r.rounds, round+1, true)
+	}
+}
+
+// checkViewReads checks that a majority has confirmed the view since each read arrived.
+func (r *rules) checkViewReads(out *machine.Output) {
+	for _, reply := range out.Replies {
+		if result, ok := reply.Result.(vr.Result); ok && result.Outcome == replog.Done && r.arrivals[reply.ID] > 0 {
+			r.demand("confirms a read", r.confirmed, r.arrivals[reply.ID], true)
+		}
+	}
+}
+
+// checkRoster checks that a node would pass its snapshot on with the members that it has stored.
+func (r *rules) checkRoster(n *multipaxos.Node) {
+	if s, ok := r.durable.(*multipaxos.Storage); ok && s.Snapshot() == n.Snapshot() && s.SnapshotRoster() != n.SnapshotRoster() {
+		r.c.w.Failf("the configuration is that of the log", "%s has the roster %q for its snapshot, but has stored %q", r.p.Name, n.SnapshotRoster(), s.SnapshotRoster())
 	}
 }
 

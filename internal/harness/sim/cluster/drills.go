@@ -1,0 +1,86 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Drill takes a random node of a healthy, idle cluster through procedures whose
+// preconditions planned faults seldom meet. No later command hides their outcome.
+func (c *Cluster) Drill() {
+	if !c.Repairable() || c.app.ReplaceDead > 0 {
+		return
+	}
+	r := c.w.Rand()
+	m := c.w.Machines[c.members[r.IntN(len(c.members))].ID-1]
+	others := slices.DeleteFunc(c.Replicas(), func(id machine.NodeID) bool { return id == m.ID })
+	if c.scaled() { // or else the log keeps too many entries
+		c.drillCatchUp(m, others)
+	}
+	switch f := (sim.Fault{For: c.w.Election(), Seed: r.Uint64()}); r.IntN(4) {
+	case 0:
+		c.drillRecover(m, c.w.Machines[others[0]-1])
+	case 1:
+		c.runWrongNode(f, m)
+	case 2:
+		c.write(m.ID, r.IntN(min(c.w.Scale(replicated.MaxCommand)/2, 48<<10)))
+		c.corruptAndRepair(f, m)
+	}
+	c.awaitReady(c.Replicas()...)
+}
+
+func (c *Cluster) write(at machine.NodeID, padding int) {
+	c.w.Eventually(func() error {
+		return c.At(at, func(ctx context.Context, n *Node) error { return c.app.Write(ctx, n, padding) })
+	})
+}
+
+// drillCatchUp lets a node return when the others have compacted their logs. It may
+// lose power while it installs their snapshot.
+func (c *Cluster) drillCatchUp(m *sim.Machine, others []machine.NodeID) {
+	w := c.w
+	w.Logf("drill: node %d needs a snapshot", m.ID)
+	release := m.Hold()
+	m.Kill()
+	for range w.Scale(trailing) + 2 {
+		c.write(others[0], 0)
+	}
+	c.awaitReady(others...)
+	for _, id := range others {
+		w.Eventually(func() error { return c.At(id, func(_ context.Context, n *Node) error { return n.Groups[0].Compact() }) })
+	}
+	release()
+	if w.Rand().IntN(3) > 0 {
+		c.fallBehind(m, 0, func() bool { return c.hasSnapshot(m) })
+		w.Sleep(w.Jitter(8 * w.Duration("sync")))
+		m.PowerOff()
+	}
+	c.awaitReady(m.ID)
+}
+
+// hasSnapshot reports whether the last part of a snapshot has arrived since fallBehind.
+func (c *Cluster) hasSnapshot(m *sim.Machine) bool {
+	partly, some := c.receiving[m.ID]
+	return some && !partly
+}
+
+// drillRecover demands that Recover refuses an operator's mistakes, on a copy of a disk.
+func (c *Cluster) drillRecover(m, other *sim.Machine) {
+	defer m.Hold()()
+	m.Kill()
+	own := m.Disk
+	defer func() { m.Disk = own }()
+	c.Copy(m)
+	if c.runRecover(m, []*disktest.Disk{c.foreign(other)}) {
+		c.w.Failf(refused, "Recover has accepted the data directory of another cluster")
+	}
+	c.repair(m)
+	if c.runRecover(m, nil) {
+		c.w.Failf(refused, "Recover has accepted a node whose repair has not finished")
+	}
+}
