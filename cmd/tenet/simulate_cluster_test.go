@@ -27,8 +27,8 @@ func TestSimulateCluster(t *testing.T) {
 		require.Len(t, report.TraceHash, 16)
 		return report.TraceHash
 	}
-	plan, name := systems.Replicated.Draw(2), filepath.Join(t.TempDir(), "plan.json")
-	plan.Settings["nodes"] = "1"
+	_, plan := (&sim.Search{Systems: systems.All()[:1], Settings: map[string]string{"nodes": "1"}}).Draw(2)
+	name := filepath.Join(t.TempDir(), "plan.json")
 	require.NoError(t, plan.Save(name))
 	first := hash("--seed", "2", "--set", "nodes=1")
 	require.Equal(t, first, hash("--replay", name, "--log"))
@@ -63,4 +63,11 @@ func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
 	timed := &clusterFlags{search: sim.Search{Runs: math.MaxInt}, timeout: time.Second}
 	require.Empty(t, timed.shortfall(t.Context(), &sim.Totals{Runs: 1}), "the time is the only target")
 	require.Contains(t, timed.shortfall(t.Context(), &sim.Totals{}), "before the first run")
+}
+
+func TestVerifyPrintsTheContract(t *testing.T) {
+	code, out, errs := tenet(t, "", "verify", "cluster", "--only", "detector")
+	require.Equal(t, exitHolds, code, out+errs)
+	require.Regexp(t, `service +consistent +one cluster .* operable\ndetector( +(ok|fails|n/a)){10}\n`, out)
+	require.Contains(t, out, "does not apply: overload (detector): ")
 }

@@ -59,7 +59,7 @@ func TestSimulatorPlans(t *testing.T) {
 			require.NoError(t, err)
 			require.JSONEq(t, string(must(os.ReadFile(file))), string(must(json.Marshal(plan))))
 			t.Run(system.Name, func(t *testing.T) {
-				if system != systems.BenOr {
+				if system.Name != "benor" {
 					sample.Deep(t)
 				}
 				result := system.Run(plan, nil)
