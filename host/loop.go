@@ -42,6 +42,7 @@ func newLoop(g *Group) *loop {
 	if source, ok := g.host.folder.(tap.Source); ok {
 		l.tap = source.Tap(g.config.ID, g.storage)
 	}
+	g.trackResources()
 	_, l.clocked = g.config.Protocol.(machine.Clocked)
 	l.machine = g.config.Protocol.Recover(g.host.config.ID, g.storage, &l.out)
 	l.pacing = newPacing(g, l.machine)

@@ -45,11 +45,13 @@ type Runner struct {
 // while the disk stalls.
 func NewRunner(g *Group, limit int) *Runner {
 	rt := sched.Of(g.host)
-	return &Runner{
+	r := &Runner{
 		rt: rt, group: g, slots: make(chan struct{}, max(limit, 1)),
 		drain: drain{idle: make(chan struct{}, 1)},
 		last:  machine.RequestID(rt.Rand().Uint64() >> 1), pending: map[machine.RequestID]*Call{},
 	}
+	r.trackResources()
+	return r
 }
 
 // Request describes a request. It needs either Op or Send.

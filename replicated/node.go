@@ -152,6 +152,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	}
 	running, stop := context.WithCancel(context.Background())
 	n.running, n.receiving = running, newBudget(rt, running.Done())
+	n.trackResources()
 	n.background.Go(rt, n.apply)
 	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
 	n.electFirst(created)

@@ -76,6 +76,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	for why := range purposes {
 		p.alive[why], p.needed[why], p.turns[why] = make(chan struct{}, 1), make(chan struct{}, 1), newTurn(t.rt)
 	}
+	p.trackResources()
 	return p
 }
 

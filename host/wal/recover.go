@@ -32,6 +32,7 @@ func Open(folder disk.Folder, o Options) (*Log, error) {
 		return nil, err
 	}
 	l.pool.short = l.runShort
+	l.trackResources()
 	l.rt.Go(l.pool.run)
 	l.rt.Go(l.run)
 	return l, nil

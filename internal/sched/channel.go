@@ -94,6 +94,7 @@ func Slot(s *Scheduler, semaphore chan<- struct{}) chan<- struct{} {
 	if s == nil {
 		return semaphore
 	}
+	s.trackSemaphore(semaphore)
 	proxy, t := make(chan struct{}, 1), s.sim.running
 	proxy <- struct{}{}
 	t.cases = append(t.cases, operation{try: func() bool {
@@ -112,6 +113,7 @@ func Acquire(s *Scheduler, semaphore chan<- struct{}) {
 		semaphore <- struct{}{}
 		return
 	}
+	s.trackSemaphore(semaphore)
 	s.sim.await(func() bool { return trySend(semaphore) })
 }
 

@@ -27,6 +27,10 @@ type Scheduler struct {
 	// resumes is the end of a pause.
 	resumes time.Duration
 	killed  bool
+
+	resources []Resource
+	// semaphores has those that are among the resources, or are not meant to be.
+	semaphores map[chan<- struct{}]bool
 }
 
 // Of returns the scheduler of the first value that has one, or nil.

@@ -100,6 +100,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
+	s.rt.TrackFlag("turns to change the nodes of the store", s.done, s.changing.Load)
 	s.serving = rpc.Serve(server.Host(), callKind, s.serve)
 	if err := s.start(ctx, &c); err != nil {
 		return nil, errors.Join(err, s.closeBelow())

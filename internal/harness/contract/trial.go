@@ -78,8 +78,16 @@ func (t *trial) finish() {
 		t.demandHealth()
 	}
 	t.settle()
-	if t.work.Finish != nil && len(t.healthy()) == len(t.members) {
-		t.paused = true
+	if len(t.healthy()) < len(t.members) {
+		return
+	}
+	if t.paused = true; len(t.outcome.Known) == 0 {
+		if t.work.Leader != nil && t.run.Consensus() && (t.d.Config(t.run.Settings).Quiet || t.oneIn(8)) {
+			t.isolateIdleLeader()
+		}
+		t.demandNoLeaks()
+	}
+	if t.work.Finish != nil {
 		t.work.Finish()
 	}
 }

@@ -30,6 +30,7 @@ func (w *World) Describe(d *service.Description) *Described {
 	s := &Described{World: w, Description: d, clients: map[machine.NodeID]*service.Client{}}
 	s.Run = &service.Run{Thread: service.Thread{Scheduler: w.Scheduler}, Settings: w.Settings, Driver: driver{s}, Patience: RecoveryBound}
 	s.Workload = d.New(s.Run)
+	w.described = s
 	return s
 }
 
@@ -64,6 +65,7 @@ func (p *Process) Client(local any) *service.Client {
 // Employ starts the clients of a Node or a Remote.
 func (s *Described) Employ(p *Process, local any) {
 	c := p.Client(local)
+	p.employed = true
 	if c.ID != 0 {
 		s.clients[c.ID] = c
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"net"
 	"path"
+	"slices"
 	"syscall"
 	"time"
 
@@ -46,7 +47,13 @@ func (f folder) file(open func(string) (disk.File, error), name string) (disk.Fi
 	if err != nil {
 		return nil, err
 	}
-	return file{opened, f.p, path.Ext(name) == ".writing"}, nil
+	own := &file{File: opened, p: f.p, name: name}
+	if path.Ext(name) == newBlob {
+		own.fuse = f.p.newFuse("snapshots", 4)
+		f.p.temporary = append(f.p.temporary, temporaryFile{f.Folder, name})
+	}
+	f.p.files = append(f.p.files, own)
+	return own, nil
 }
 
 func (f folder) Sub(name string) (disk.Folder, error) {
@@ -73,14 +80,18 @@ func (f folder) Sync() error { return f.p.sync(f.Folder.(syncer)) }
 
 type file struct {
 	disk.File
-	p *Process
-	// Writes to a new blob never wait, because an application may write its snapshot
-	// under a mutex that the scheduler does not know.
-	newBlob bool
+	p    *Process
+	name string
+	fuse fuse
 }
 
-func (f file) WriteAt(b []byte, offset int64) (int, error) {
-	if !f.newBlob {
+func (f *file) WriteAt(b []byte, offset int64) (int, error) {
+	if f.fuse.blows(f.p.world) {
+		return 0, &fs.PathError{Op: "write", Path: f.name, Err: syscall.ENOSPC}
+	}
+	// Writes to a new blob never wait, because an application may write its snapshot
+	// under a mutex that the scheduler does not know.
+	if path.Ext(f.name) != newBlob {
 		f.p.awaitCache()
 	}
 	f.p.world.sim.Record(b)
@@ -91,7 +102,17 @@ func (f file) WriteAt(b []byte, offset int64) (int, error) {
 	return n, f.p.fromDisk(err)
 }
 
-func (f file) Sync() error { return f.p.sync(f.File.(syncer)) }
+func (f *file) Sync() error {
+	if f.fuse.blows(f.p.world) {
+		return &fs.PathError{Op: "sync", Path: f.name, Err: syscall.ENOSPC}
+	}
+	return f.p.sync(f.File.(syncer))
+}
+
+func (f *file) Close() error {
+	f.p.files = slices.DeleteFunc(f.p.files, func(open *file) bool { return open == f })
+	return f.File.Close()
+}
 
 // syncer is a file or a directory of package disktest.
 type syncer interface{ SyncDuring(wait func()) error }
@@ -173,12 +194,13 @@ func (p *Process) conn(c net.Conn, err error) (net.Conn, error) {
 		return nil, err
 	}
 	p.sockets = append(p.sockets, c)
-	return &conn{c, p}, nil
+	return &conn{c, p, p.newFuse("connections", 16)}, nil
 }
 
 type conn struct {
 	net.Conn
-	p *Process
+	p    *Process
+	fuse fuse
 }
 
 func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }
@@ -205,6 +227,11 @@ func (u *Usage) count(b []byte) {
 }
 
 func (c *conn) Write(b []byte) (int, error) {
+	if c.fuse.blows(c.p.world) {
+		n, _ := c.Conn.Write(b[:c.p.Rand().IntN(max(len(b), 1))]) // it fails anyway
+		_ = c.Close()
+		return n, &net.OpError{Op: "write", Net: "tcp", Err: syscall.ECONNRESET}
+	}
 	c.p.world.sim.Record(b)
 	if m := c.p.Machine; m != nil {
 		m.effects.writes++

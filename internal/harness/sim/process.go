@@ -32,6 +32,11 @@ type Process struct {
 	ended chan struct{}
 	// sockets are its connections and listeners, which its end closes.
 	sockets []io.Closer
+	// files are those that it has open.
+	files     []*file
+	temporary []temporaryFile
+	// employed says that it has started, and runs the clients of a description.
+	employed bool
 	// diskFailed allows a DiskError at its end.
 	diskFailed bool
 	// checked says that the end of the run waits for its goroutines.
@@ -46,6 +51,7 @@ func (w *World) newProcess(name string, m *Machine) *Process {
 	p := &Process{Scheduler: w.sim.Process(name, clock), Name: name, Machine: m, world: w, ended: make(chan struct{})}
 	p.Stopping, p.stop = context.WithCancel(context.Background())
 	p.Network = network{w.net.Host(name), p}
+	p.trackFiles()
 	if m != nil {
 		p.Folder = folder{m.Disk.Folder(), p}
 	}

@@ -16,7 +16,7 @@ import (
 const PlannedFaults = "faults"
 
 // scenarioSettings are those of a system that has a description.
-var scenarioSettings = append([]Setting{{Name: "scenario", Values: []string{PlannedFaults}, OnRequest: contract.Scenarios()}}, contract.Settings...)
+var scenarioSettings = append([]Setting{{Name: "scenario", Values: []string{PlannedFaults}, OnRequest: contract.Scenarios()}, flakySetting}, contract.Settings...)
 
 // Scenario returns the name of the plan's scenario.
 func (p Plan) Scenario() string {
@@ -93,7 +93,7 @@ func (r *Result) recognize(p Plan) {
 
 // SyncDuring lets a scenario add to the time of a sync.
 func (f folder) SyncDuring(wait func()) error { return f.p.sync(delayed{f.Folder.(syncer), wait}) }
-func (f file) SyncDuring(wait func()) error   { return f.p.sync(delayed{f.File.(syncer), wait}) }
+func (f *file) SyncDuring(wait func()) error  { return f.p.sync(delayed{f.File.(syncer), wait}) }
 
 type delayed struct {
 	syncer

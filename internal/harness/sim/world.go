@@ -55,6 +55,7 @@ type World struct {
 	// startTime is the most that the start of a process takes.
 	startTime time.Duration
 	retried   string
+	described *Described // nil unless the system has called Describe
 
 	net     *transporttest.Net
 	hosts   []string
@@ -201,6 +202,9 @@ func (w *World) run(s *System) {
 	})
 	w.Logf("all faults are over")
 	w.awaitService()
+	if s.Description != nil && w.described != nil {
+		w.described.checkLeaks() // before Check, which may restart nodes
+	}
 	if w.service.Check != nil {
 		w.service.Check()
 	}

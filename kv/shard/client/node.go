@@ -64,6 +64,7 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 	n := &node{Store: s, config: c, server: server, id: settings.ID, logger: settings.Logger, local: map[int]*replica{}}
 	s.node, s.timeout, s.interval = n, cmp.Or(c.Timeout, 2*time.Second), settings.ElectionTimeout
 	n.static, n.endStatic = context.WithCancel(s.life)
+	s.rt.Track("open snapshots of the store", s.life.Done(), func() int { return n.snapshots.used[0] })
 	if err := n.reopen(ctx); err != nil {
 		over, cancel := context.WithCancel(ctx)
 		cancel()
