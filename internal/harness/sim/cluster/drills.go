@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 // Drill takes a random node of a healthy, idle cluster through procedures whose
@@ -21,6 +21,8 @@ func (c *Cluster) Drill() {
 	others := slices.DeleteFunc(c.Replicas(), func(id machine.NodeID) bool { return id == m.ID })
 	if c.scaled() { // or else the log keeps too many entries
 		c.drillCatchUp(m, others)
+	} else {
+		c.drillLastWrite(m)
 	}
 	switch f := (sim.Fault{For: c.w.Election(), Seed: r.Uint64()}); r.IntN(4) {
 	case 0:
@@ -28,7 +30,6 @@ func (c *Cluster) Drill() {
 	case 1:
 		c.runWrongNode(f, m)
 	case 2:
-		c.write(m.ID, r.IntN(min(c.w.Scale(replicated.MaxCommand)/2, 48<<10)))
 		c.corruptAndRepair(f, m)
 	}
 	c.awaitReady(c.Replicas()...)
@@ -67,6 +68,18 @@ func (c *Cluster) drillCatchUp(m *sim.Machine, others []machine.NodeID) {
 func (c *Cluster) hasSnapshot(m *sim.Machine) bool {
 	partly, some := c.receiving[m.ID]
 	return some && !partly
+}
+
+// drillLastWrite kills a node after a command of any size, and corrupts the end of
+// copies of its log.
+func (c *Cluster) drillLastWrite(m *sim.Machine) {
+	c.write(m.ID, c.w.Rand().IntN(32<<10))
+	release := m.Hold()
+	m.Kill()
+	image := must(corrupt.Read(m.Disk.Folder()))
+	c.checkCopies(m, image, lastSectors(m, image.Faults(2000)), 0)
+	release()
+	c.awaitReady(m.ID)
 }
 
 // drillRecover demands that Recover refuses an operator's mistakes, on a copy of a disk.

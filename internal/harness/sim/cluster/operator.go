@@ -96,29 +96,39 @@ func (c *Cluster) damage(f sim.Fault, m *sim.Machine, acknowledged uint64) {
 		m.Kill()
 		image := must(corrupt.Read(m.Disk.Folder()))
 		faults := image.Faults(1 + r.IntN(2000))
-		if last := c.lastIn(image); m.Synced(1) && last != refusedLog {
-			acknowledged = max(acknowledged, last)
-		}
 		// Copies cost little, so they get the deletions, the loss of the sector that was
 		// written last, and some other faults. Of a long log, only the newest segments do.
-		sector := fmt.Sprint(" at ", m.LastWrite&^511)
-		sectors := slices.DeleteFunc(ofKind(faults, "zero a sector"), func(f corrupt.Fault) bool { return !strings.HasSuffix(f.Name, sector) })
-		tried := slices.Concat(newest(ofKind(faults, "delete"), 64), newest(sectors, 4))
+		tried := slices.Concat(newest(ofKind(faults, "delete"), 64), lastSectors(m, faults))
 		for range 12 {
 			tried = append(tried, drawCorruption(r, faults))
 		}
-		for i := 0; i < len(tried) && acknowledged > 0; i++ {
-			// A loss would otherwise show only if this node formed a majority with a lagging one.
-			if last := c.lastIn(image.With(tried[i])); last < acknowledged {
-				c.w.Failf("corruption is never silent", "node %d has acknowledged log index %d, but its log opens with %d entries after: %s", m.ID, acknowledged, last, tried[i].Name)
-			}
-		}
+		c.checkCopies(m, image, tried, acknowledged)
 		fault := drawCorruption(r, faults)
 		c.w.Logf("corruption at node %d: %s", m.ID, fault.Name)
 		m.Disk = c.diskWith(image.With(fault))
 		release()
 	}
 	c.starts[m.ID].err = nil
+}
+
+// lastSectors returns the faults that may zero the sector that a node wrote last.
+func lastSectors(m *sim.Machine, faults []corrupt.Fault) []corrupt.Fault {
+	sector := fmt.Sprint(" at ", m.LastWrite&^511)
+	sectors := slices.DeleteFunc(ofKind(faults, "zero a sector"), func(f corrupt.Fault) bool { return !strings.HasSuffix(f.Name, sector) })
+	return newest(sectors, 4)
+}
+
+// checkCopies tries each fault on a copy of the image of a node that is down.
+func (c *Cluster) checkCopies(m *sim.Machine, image corrupt.Image, tried []corrupt.Fault, acknowledged uint64) {
+	if last := c.lastIn(image); m.Synced(1) && last != refusedLog {
+		acknowledged = max(acknowledged, last)
+	}
+	for i := 0; i < len(tried) && acknowledged > 0; i++ {
+		// A loss would otherwise show only if this node formed a majority with a lagging one.
+		if last := c.lastIn(image.With(tried[i])); last < acknowledged {
+			c.w.Failf("corruption is never silent", "node %d has acknowledged log index %d, but its log opens with %d entries after: %s", m.ID, acknowledged, last, tried[i].Name)
+		}
+	}
 }
 
 // drawCorruption draws a kind first, since some have far more faults than others.
