@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/rsm"
@@ -72,6 +73,9 @@ func (c Config) of(app rsm.StateMachine) Config {
 func (n *Node) describe(s *Status) {
 	id := n.identity()
 	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, n.host.Problems()
+	if s.Paused { // which reports the stalled disk already
+		s.Warnings = slices.DeleteFunc(s.Warnings, func(w string) bool { return strings.HasPrefix(w, "a write has waited for the disk") })
+	}
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	if problem := n.snapshots.problem.Load(); problem != nil {
 		s.Warnings = append(s.Warnings, *problem)

@@ -181,14 +181,25 @@ func (c *content) WriteAt(b []byte, at int64) (int, error) {
 }
 
 // Sync writes what was pending at the call, in order. Whatever the real file has
-// survives the process, so the real sync only takes the time, and comes first.
-func (c *content) Sync() error {
+// survives the process, so the real sync only takes the time. It comes first or last
+// at random: a kill during a sync may lose the writes, or keep them unacknowledged.
+func (c *content) Sync() error { return c.sync(rand.N(2) == 0) }
+
+func (c *content) sync(writesFirst bool) error {
 	c.mu.Lock()
 	covered := c.synced + len(c.pending)
 	c.mu.Unlock()
+	if writesFirst {
+		return errors.Join(c.flush(covered), c.File.Sync())
+	}
 	if err := c.File.Sync(); err != nil {
 		return err
 	}
+	return c.flush(covered)
+}
+
+// flush moves pending writes to the real file, until covered have left in all.
+func (c *content) flush(covered int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for ; c.synced < covered; c.synced++ {

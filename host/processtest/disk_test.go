@@ -101,19 +101,21 @@ func (f slowFile) Sync() error {
 }
 
 func TestASyncCoversWhatPrecedesIt(t *testing.T) {
-	v, _ := openVolatile(t, t.TempDir(), unlimited)
-	f, err := v.Create("a")
-	require.NoError(t, err)
-	c := v.files["a"]
-	defer func() { _ = c.File.Close() }()
-	c.File = slowFile{c.File, func() {
-		require.Empty(t, contentOf(t, v.Folder, "a"), "the sync has not returned")
-		_, err := f.WriteAt([]byte("during"), 1)
+	for writesFirst, meanwhile := range map[bool]string{false: "", true: "\x00before"} {
+		v, _ := openVolatile(t, t.TempDir(), unlimited)
+		f, err := v.Create("a")
 		require.NoError(t, err)
-	}}
-	_, err = f.WriteAt([]byte("before"), 1) // within a sector, so never written early
-	require.NoError(t, err)
-	require.NoError(t, f.Sync())
-	require.Equal(t, "\x00before", string(contentOf(t, v.Folder, "a")))
-	require.Equal(t, "\x00during", string(contentOf(t, v, "a")))
+		c := v.files["a"]
+		t.Cleanup(func() { _ = c.File.Close() })
+		c.File = slowFile{c.File, func() {
+			require.Equal(t, meanwhile, string(contentOf(t, v.Folder, "a")), "the sync has not returned")
+			_, err := f.WriteAt([]byte("during"), 1)
+			require.NoError(t, err)
+		}}
+		_, err = f.WriteAt([]byte("before"), 1) // within a sector, so never written early
+		require.NoError(t, err)
+		require.NoError(t, c.sync(writesFirst))
+		require.Equal(t, "\x00before", string(contentOf(t, v.Folder, "a")))
+		require.Equal(t, "\x00during", string(contentOf(t, v, "a")))
+	}
 }

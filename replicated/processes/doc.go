@@ -9,7 +9,9 @@
 // The checks are:
 //
 //   - The client history is linearizable: no acknowledged command is lost or
-//     duplicated, and no read is stale.
+//     duplicated, and no read is stale. A read returns how many commands its replica
+//     has applied. The lists in history.edn are rebuilt from that number and the
+//     order that the replicas report.
 //   - All replicas apply the same commands, and reach the same state.
 //   - No node exits unexpectedly, unless its disk is full.
 //   - A node restarts from the data directory that it left.

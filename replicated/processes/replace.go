@@ -48,6 +48,9 @@ func (r *run) replace(ctx context.Context, s faultrun.Stage) error {
 			done.Add(1)
 		}
 	})
+	for _, m := range r.cluster.Members[nodeCount:] {
+		r.work.CheckReplica(m.ID)
+	}
 	return nil
 }
 

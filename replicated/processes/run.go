@@ -58,6 +58,9 @@ type Report struct {
 // one more client.
 const remoteClients = 3
 
+// stateBytes is the size of a snapshot, so that faults can hit its writing and transfer.
+const stateBytes = 300 << 10
+
 // run is a run in progress.
 type run struct {
 	Options
@@ -110,7 +113,7 @@ func (r *run) describe() *service.Description {
 	return &d
 }
 
-// begin starts the first nodes, and returns the clients outside.
+// begin starts the first nodes, fills their state, and returns the clients outside.
 func (r *run) begin(ctx context.Context, s faultrun.Stage) (clients []*service.Client) {
 	r.recorder = r.work.Record()
 	for _, m := range r.cluster.Members[:nodeCount] {
@@ -119,6 +122,11 @@ func (r *run) begin(ctx context.Context, s faultrun.Stage) (clients []*service.C
 	for range remoteClients {
 		clients = append(clients, s.Connect(ctx))
 	}
+	s.Eventually(func() error {
+		return s.In(clients[0], processtest.HealTime, func(ctx context.Context, c *service.Client) error {
+			return s.Workload.Fill(ctx, c, stateBytes, stateBytes/6)
+		})
+	})
 	return clients
 }
 
@@ -153,8 +161,9 @@ func (r *run) showProgress(s faultrun.Stage) {
 	}
 }
 
-// checkHistory checks the recorded calls again, with the checker of any history. It
-// saves them after a violation.
+// checkHistory checks the recorded calls again, with the checker of any history. The
+// results of reads are rebuilt from the ledger, so this check is not independent of it.
+// It saves the calls after a violation.
 func (r *run) checkHistory(ctx context.Context) (err error) {
 	if r.recorder == nil {
 		return nil
