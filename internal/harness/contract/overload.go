@@ -58,7 +58,7 @@ func (t *trial) overload() {
 			continue
 		}
 		var err error
-		if sustained == 0 || 10*goodput < 8*sustained {
+		if goodput == 0 || sustained == 0 || 10*goodput < 8*(sustained-callers/2) { // calls end in batches, on either side of the window's edge
 			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at ten times that", c.Name, sustained, window, goodput)
 		}
 		t.demand(service.Overload, "goodput stays above 80 %", err)

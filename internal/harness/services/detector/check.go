@@ -105,7 +105,8 @@ func (w *workload) settle(nodes []machine.NodeID) {
 				return err
 			}
 			if !slices.Equal(v.running(), nodes) {
-				return fmt.Errorf("the members are %v, expected %v to be alive", v.Members, nodes)
+				return fmt.Errorf("the members are %v, expected %v to be alive, with the detection %q and the discovery %q",
+					v.Members, nodes, w.Setting("detection"), w.Setting("discovery"))
 			}
 			for _, id := range nodes {
 				m := v.member(id)
