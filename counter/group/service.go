@@ -5,6 +5,7 @@ import "context"
 // Shutdown stops the node gracefully: it rejects new requests and waits for
 // those in flight. While a peer is connected, it also waits up to 5 s for a peer
 // to merge this node's updates. If ctx ends first, it stops the node at once.
+// A result of nil does not mean that a peer has the updates on its disk.
 func (c *Counter) Shutdown(ctx context.Context) error {
 	c.stopping.Store(true)
 	c.handOver(ctx)

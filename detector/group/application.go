@@ -21,13 +21,22 @@ func (a application) Apply(c machine.Command) { a.note(c.(detector.Change)) }
 // Tell implements host.Application.
 func (a application) Tell(from machine.NodeID, message []byte) { a.receiveAddresses(from, message) }
 
+// withheld is a change to alive that waits for its member's address.
+type withheld struct {
+	detector.Change
+	since time.Time
+}
+
+// addressWait bounds that wait: members of release 20c9781 pass on no addresses.
+const addressWait = 30 * time.Second
+
 // note keeps a change for Changes, and measures it.
 func (d *Detector) note(c detector.Change) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.unaddressed = slices.DeleteFunc(d.unaddressed, func(old detector.Change) bool { return old.ID == c.ID })
+	d.unaddressed = slices.DeleteFunc(d.unaddressed, func(old withheld) bool { return old.ID == c.ID })
 	if d.open && c.Status == detector.Alive && d.Address(c.ID) == "" {
-		d.unaddressed = append(d.unaddressed, c)
+		d.unaddressed = append(d.unaddressed, withheld{c, d.rt.Now()})
 	} else {
 		d.publish(c)
 	}
@@ -38,12 +47,12 @@ func (d *Detector) note(c detector.Change) {
 func (d *Detector) publishAddressed() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	var waiting []detector.Change
+	var waiting []withheld
 	for _, c := range d.unaddressed {
-		if d.Address(c.ID) == "" {
+		if d.Address(c.ID) == "" && d.rt.Since(c.since) < addressWait {
 			waiting = append(waiting, c)
 		} else {
-			d.publish(c)
+			d.publish(c.Change)
 		}
 	}
 	d.unaddressed = waiting

@@ -37,7 +37,7 @@ type Detector struct {
 	lives   map[machine.NodeID]uint32 // which the meter watches
 	suspect map[machine.NodeID]time.Duration
 	// unaddressed has the changes to alive that wait for their members' addresses.
-	unaddressed []detector.Change
+	unaddressed []withheld
 	// more has a value if changes came since the last look.
 	more chan struct{}
 }
@@ -115,7 +115,8 @@ func (d *Detector) Members(ctx context.Context) ([]detector.Member, error) {
 // Changes yields the pending changes, and then waits for more until ctx is done
 // or the member is closed. Each change is yielded once. If many changes are
 // pending, only the latest for each member is kept. In a group that members can
-// join, a change to alive waits until [Detector.Address] has the address.
+// join, a change to alive waits up to 30 s until [Detector.Address] has the
+// address, and a later change of that member replaces it.
 //
 // If other members declared this member dead, Changes yields two changes about
 // this member: dead, and then alive in a later incarnation.

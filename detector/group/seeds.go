@@ -156,6 +156,9 @@ func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
 	defer cancel()
 	var asking sched.WaitGroup
 	for _, seed := range c.Seeds {
+		if seed == c.Address {
+			continue
+		}
 		asking.Go(d.rt, func() {
 			if list, err := askSeed(ctx, d.rt, c, seed); err == nil {
 				d.book.learn(list.Running)

@@ -31,10 +31,10 @@ var ErrNotStore = errors.New("the node is not part of a kv/cluster that serves r
 //
 // Calls on strong keys go to the nodes of their shards. Calls on causal and
 // eventual keys go to one node, until that node cannot serve one: then the client
-// tries the others until ctx is done. After a timeout, the next call begins at
-// another node. A write is repeated only if it is known to have had no effect.
-// Without a [kv.Session], causal reads may go back in time when the client
-// changes nodes.
+// tries the others until ctx is done. After a call has timed out in 500 ms or
+// more, the next begins at another node. A write is repeated only if it is known to
+// have had no effect. Without a [kv.Session], causal reads may go back in time when
+// the client changes nodes.
 type Client struct {
 	rt         *sched.Scheduler
 	config     replicated.ClientConfig
@@ -103,7 +103,7 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 			}
 			switch {
 			case err == nil:
-				if address != *c.address.Load() {
+				if address != first {
 					c.address.Store(&address)
 				}
 				return r, nil
@@ -133,15 +133,19 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 	}
 }
 
-// tryAt is callAt, and makes later calls begin at the next node after a timeout.
-// Otherwise a node that cannot serve would use up the time of every call.
+// suspiciousWait is how long a call must have waited for its timeout to count
+// against the node. Changing nodes can make causal reads go back in time.
+const suspiciousWait = 500 * time.Millisecond
+
+// tryAt is callAt, and makes later calls begin at the next node if a call on keys
+// times out. Otherwise a node that cannot serve would use up the time of every call.
 func (c *Client) tryAt(ctx context.Context, address string, kind byte, body []byte) (*wire.Reader, error) {
-	hadTime := ctx.Err() == nil
+	begun, current := c.rt.Now(), c.address.Load()
 	r, err := c.callAt(ctx, address, kind, body)
-	timedOut := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, eventual.ErrUnavailable)
-	if hadTime && timedOut && kind != callChange { // only its node knows that a change is in progress
+	timedOut := errors.Is(err, context.DeadlineExceeded) && c.rt.Since(begun) >= suspiciousWait || errors.Is(err, eventual.ErrUnavailable)
+	if onKeys := kind == callRead || kind == callKeys || kind == callWrite; onKeys && timedOut {
 		all := c.addresses(address)
-		c.address.Store(&all[1%len(all)])
+		c.address.CompareAndSwap(current, &all[1%len(all)]) // unless another call has chosen a node meanwhile
 	}
 	return r, err
 }

@@ -22,6 +22,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -71,7 +72,9 @@ type Node struct {
 
 	// stopping guards the manager, core and open once done is closed. Until then
 	// core belongs to the group, and the others to serve.
-	stopping sync.Mutex
+	stopping sched.Once
+	graceful atomic.Bool // Shutdown was called
+	abortErr error
 	core     *paxoscommit.Node
 	open     map[twopc.Txn]bool // the manager has had Enlist, but no Commit or Abort
 
@@ -224,9 +227,11 @@ func (n *Node) Kept(ctx context.Context) (int, error) {
 func (n *Node) Close() {
 	n.group.Close()
 	<-sched.Wait(n.rt, n.done)
-	n.rt.Lock(&n.stopping)
-	defer n.stopping.Unlock()
-	clear(n.open) // so that a later Shutdown leaves the manager alone
+	n.stopping.Do(n.rt, func() {
+		if n.graceful.Load() { // also if another goroutine's Close overtakes Shutdown
+			n.abortErr = n.abortUnvoted()
+		}
+	})
 }
 
 // ownErr returns err, unless it is the cause of ctx and a twopc.ErrCommitted.

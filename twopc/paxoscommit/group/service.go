@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -15,37 +14,37 @@ import (
 // those in flight. If ctx ends first, it stops the node at once. In both cases
 // it then calls Manager.Abort for each branch that has not voted, and returns
 // when no call to the manager is running. A branch that has voted ends after the
-// next start.
+// next start. If such an Abort fails, Shutdown returns its error, and the next
+// start may not repeat it.
 //
 // A transaction on which Commit has not been called yet is aborted. A later
 // Commit nevertheless returns twopc.ErrUnknown, because the node cannot look up
 // the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
-	defer n.Close()
+	n.graceful.Store(true)
 	err := n.runner.Shutdown(ctx)
-	<-sched.Wait(n.rt, n.done)
-	return errors.Join(err, n.abortUnvoted())
+	n.Close()
+	return errors.Join(err, n.abortErr)
 }
 
 // abortUnvoted aborts the open branches that cannot commit, since the next start
 // may not know them. The group has stopped, so none of them can vote any more.
 func (n *Node) abortUnvoted() error {
-	n.rt.Lock(&n.stopping)
-	defer n.stopping.Unlock()
+	var errs []error
 	for _, t := range slices.SortedFunc(maps.Keys(n.open), twopc.Txn.Compare) {
 		state := n.core.State(t)
 		if state == twopc.BranchPrepared || state == twopc.BranchCommitted {
 			continue
 		}
-		delete(n.open, t)
 		if err := n.manager.Abort(t); err != nil {
-			return fmt.Errorf("paxoscommit: the manager of node %d cannot abort %v: %w", n.id, t, err)
+			errs = append(errs, fmt.Errorf("paxoscommit: the manager of node %d cannot abort %v: %w", n.id, t, err))
+			continue
 		}
 		if state != twopc.BranchAborted { // whose record makes the next start repeat Abort
 			n.manager.Forget(t)
 		}
 	}
-	return nil
+	return errors.Join(errs...)
 }
 
 // Done returns a channel that is closed when the node has stopped.

@@ -94,10 +94,11 @@ func (w *workload) inspect(ctx context.Context, c *service.Client) (inspection, 
 		}
 	}
 	for _, p := range i.Proofs {
-		if slices.Contains(w.accused[c.ID], p.Node) {
+		if !slices.Contains(w.accused[c.ID], p.Node) {
+			w.accused[c.ID] = append(w.accused[c.ID], p.Node)
+		} else if !w.Calm() { // signatures are costly, so the next look is at the end
 			continue
 		}
-		w.accused[c.ID] = append(w.accused[c.ID], p.Node)
 		if verified, err := w.public.VerifyProof(p.Data); err != nil || verified.Node != p.Node || verified.View != p.View || p.Node <= w.correct {
 			w.Failf("only faulty nodes are accused", "%s has a proof against node %d, whose verification returns: %v", c.Name, p.Node, err)
 		}
