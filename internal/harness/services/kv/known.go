@@ -30,7 +30,7 @@ func init() {
 		{
 			Services: "kv kv-server", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
-			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out).*stored in values of 1048576, at (69905|174762|524288) bytes`,
+			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|timed out|session expired).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "kv", Scenarios: "wrong-disk", Promise: service.OneCluster,

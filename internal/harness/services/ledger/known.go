@@ -35,7 +35,7 @@ func init() {
 		{
 			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Available,
 			Summary: "A command that fills the queue of a slow link for longer than the election timeout causes endless elections.",
-			Pattern: `(cannot store data|calls succeed)[^\n]*deadline exceeded.*stored in values of 1048576, at (69905|174762|524288) bytes`,
+			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|session expired).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Operable,

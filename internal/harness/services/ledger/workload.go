@@ -57,6 +57,7 @@ type Workload struct {
 	padding                  func() int
 	commands, reads, unknown int
 	largest                  int // command, in bytes
+	filled                   int // by a Fill that has failed, which the next one continues
 	// recorder, unless it is nil, has the calls after the command unrecorded.
 	recorder   *history.Recorder
 	unrecorded int
@@ -190,13 +191,14 @@ func (w *Workload) query(ctx context.Context, c *service.Client, q question) (s 
 }
 
 func (w *Workload) fill(ctx context.Context, c *service.Client, bytes, size int) error {
-	for ; bytes > 0; bytes -= size {
+	for ; w.filled < bytes; w.filled += size {
 		cmd := w.newCommand(0, size)
 		cmd.Keep = true
 		if err := w.send(ctx, c, cmd); err != nil {
 			return err
 		}
 	}
+	w.filled = 0
 	return nil
 }
 
