@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/bugsearch"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
@@ -79,6 +80,16 @@ func (serverSearch) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result
 		}
 		runs = 80
 	}
-	w.Limit = max(w.Limit, time.Duration(runs)*15*time.Second) // a timeout counts as caught
-	return matrix.GoTest{Package: "kv/server", Tests: "^TestInProcess$", Args: []string{"-scenario=turmoil", fmt.Sprint("-runs=", runs)}}.Run(ctx, w)
+	w.Limit = max(w.Limit, time.Duration(runs)*15*time.Second)
+	result, err := matrix.GoTest{Package: "kv/server", Tests: "^TestInProcess$", Args: []string{"-scenario=turmoil", fmt.Sprint("-runs=", runs)}}.Run(ctx, w)
+	if err != nil || result.Outcome != matrix.Caught && result.Outcome != matrix.TimedOut {
+		return result, err
+	}
+	// A seed does not repeat such a run, so the unchanged code cannot serve as a control.
+	seed, violation, _ := bugsearch.Violation(result)
+	if !strings.HasPrefix(violation, string(service.Consistent)+": ") || strings.Contains(violation, ": "+service.Liveness+": ") {
+		return result, fmt.Errorf("kv/server fails without a violation of consistency: %s", result.Why)
+	}
+	result.Seed = seed
+	return result, nil
 }

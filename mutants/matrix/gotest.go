@@ -116,6 +116,7 @@ func judge(output []byte, err error, overdue bool) (Outcome, string, error) {
 var telling = []*regexp.Regexp{
 	regexp.MustCompile(`(?m)^panic: .*$`),
 	regexp.MustCompile(`(?m)^.*is violated after.*$`),
+	regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: (seed \d+: consistent: .*)$`),
 	regexp.MustCompile(`(?m)^\s*Error:\s*(\S.*)$`),
 	regexp.MustCompile(`(?m)^\s+\S+_test\.go:\d+: (.*)$`),
 	regexp.MustCompile(`(?m)^\s*--- FAIL: .*$`),
