@@ -44,7 +44,7 @@ var (
 	// listed matches a directory in .ci/race-packages.
 	listed = regexp.MustCompile(`(?m)^[a-z]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
-	samples = regexp.MustCompile(`\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/harness/faultrun/faultruntest)"\r?\n`)
+	samples = regexp.MustCompile(`\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/harness/faultrun/faultruntest|internal/harness/servicetest)"\r?\n`)
 )
 
 func git(ctx context.Context, args ...string) (string, error) {
