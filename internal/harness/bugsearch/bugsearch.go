@@ -39,7 +39,8 @@ var byPath = []struct{ prefixes, systems string }{
 	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
 	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
 	{"host/catalog.go replicated/groups.go replicated/server.go", "placement replicated"},
-	{"host/", "replicated replicated replicated persistent counter register"},
+	{"host/runner.go host/service.go", "eventual counter register paxoscommit causal"},
+	{"host/", "replicated replicated replicated persistent counter register eventual replicated placement"},
 	{"", "replicated replicated replicated persistent"},
 }
 

@@ -1,7 +1,6 @@
 package contract_test
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -72,6 +71,6 @@ func TestKnownFailuresAreWellFormed(t *testing.T) {
 		require.Contains(t, service.Promises, k.Promise, k.Summary)
 		require.NotEmpty(t, k.Scenarios, k.Summary)
 		require.Subset(t, slices.Concat(contract.Scenarios(), []string{sim.PlannedFaults}), strings.Fields(k.Scenarios), k.Summary)
-		require.NotRegexp(t, regexp.MustCompile(k.Pattern), string(k.Promise)+": any property: any message", k.Summary)
+		require.NotRegexp(t, k.Pattern, string(k.Promise)+": any property: any message", k.Summary)
 	}
 }

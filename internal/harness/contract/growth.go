@@ -124,9 +124,17 @@ func (t *trial) costs(c *service.Client) (all []measure) {
 
 // fill stores data, if the service can.
 func (t *trial) fill(bytes, size int) {
-	if t.work.Fill != nil {
-		t.insist(service.Available, "store data", func(ctx context.Context, c *service.Client) error { return t.work.Fill(ctx, c, bytes, size) })
+	if t.work.Fill == nil {
+		return
 	}
+	store := func(ctx context.Context, c *service.Client) error { return t.work.Fill(ctx, c, bytes, size) }
+	t.demand(service.Available, "tasks finish", t.run.Within(taskBound, func() error {
+		// One attempt may take all the time: in a chain, the data crosses each link in turn.
+		if err := t.call(t.someone().client(), taskBound, failoverBound, store); err != nil {
+			return fmt.Errorf("cannot store data for %v: %w", taskBound, err)
+		}
+		return nil
+	}))
 }
 
 // largeData stores many values or a large one over links on which a copy takes up

@@ -12,8 +12,8 @@ import (
 // KnownFailure is a fault of Tenet that the checks find, and that is not fixed yet.
 // It fails no run. A test fails if it can no longer be found.
 type KnownFailure struct {
-	// Services and Scenarios are where it shows, separated by spaces. Each service
-	// shows it in the first scenario.
+	// Services and Scenarios are where it shows, separated by spaces. That test
+	// searches the first scenario of the first service.
 	Services, Scenarios string
 	Promise             service.Promise
 	// Summary says what a user would see.

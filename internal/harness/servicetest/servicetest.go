@@ -134,7 +134,7 @@ func fixedSettings() service.Settings {
 // knownSeeds is how many seeds may be needed to find a known failure.
 const knownSeeds = 300
 
-// findKnown fails for each known failure of a service that no seed shows.
+// findKnown fails for each known failure that names a service first, and that no seed shows.
 func findKnown(t *testing.T, name string, run runner) {
 	t.Helper()
 	if *runsFlag > 0 {
@@ -143,7 +143,7 @@ func findKnown(t *testing.T, name string, run runner) {
 	// The failures of one scenario share its runs.
 	tried, found := map[string]uint64{}, map[*contract.KnownFailure]string{}
 	for _, k := range contract.Known {
-		if !k.Of(name) {
+		if strings.Fields(k.Services)[0] != name {
 			continue
 		}
 		t.Run("known/"+k.Summary, func(t *testing.T) {

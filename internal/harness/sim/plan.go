@@ -153,12 +153,13 @@ func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 		s.keepTuning(&p, fixed)
 		return p
 	}
-	if p.Settings["density"] == "dense" {
+	switch {
+	case p.Settings["density"] == "dense":
 		share = 0.05
 		s.densify(r, &p, fixed)
-	} else if p.Settings["operator"] == "restless" { // see cluster.Operator, whose tasks a storm would starve
+	case p.Settings["operator"] == "restless": // see cluster.Operator, whose tasks a storm would starve
 		share, p.Duration = 0.05, 2*p.Duration
-	} else if r.IntN(2) == 0 {
+	case r.IntN(2) == 0:
 		share = 0.05
 		p.Faults = s.storm(r, p.Duration)
 	}

@@ -57,7 +57,10 @@ func (h Hooks) describe() *service.Description {
 
 // ClusterSetting is a number that decides the keys of a cluster, and the lies of a
 // picky liar. The workload draws it, unless it is FixedCluster, as real processes need.
-const ClusterSetting, FixedCluster = "cluster", "0"
+const (
+	ClusterSetting = "cluster"
+	FixedCluster   = "0"
+)
 
 const clientKeys = 2
 

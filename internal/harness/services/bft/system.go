@@ -181,7 +181,7 @@ func (n routed) Scheduler() *sched.Scheduler { return n.process.Scheduler }
 func (n routed) side() int { return n.s.side[n.process.Machine.Address] }
 
 func (n routed) Dial(ctx context.Context, address string) (net.Conn, error) {
-	if n.s.twins != nil && address == n.s.twins[0].Address {
+	if len(n.s.twins) > 0 && address == n.s.twins[0].Address {
 		address = n.s.twins[n.side()].Address
 	}
 	return n.Network.Dial(ctx, address)

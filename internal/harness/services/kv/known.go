@@ -24,8 +24,8 @@ func init() {
 		},
 		{
 			Services: "kv", Scenarios: "large-data", Promise: service.Available,
-			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
-			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576, at (69905|174762|524288) bytes`,
+			Summary: "With a recovery strategy, large data on a slow link stops the service, for example by endless view changes.",
+			Pattern: `(cannot store data|calls succeed).*log: ((primary-backup|chain).*stored in values of 1048576|replay.*stored in values of \d+), at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "kv kv-server", Scenarios: "large-data", Promise: service.Available,

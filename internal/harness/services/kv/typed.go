@@ -44,7 +44,7 @@ func (w *workload) useMap(ctx context.Context, c *service.Client) error {
 	if w.oneIn(16) {
 		return w.write(ctx, c, kv.Put(backends+t.name, "not JSON"))
 	}
-	return pick(w, t.put, t.put, t.replace, t.replace, t.update, t.update, t.delete, t.get, t.list, t.watch, t.writeByRef)(ctx)
+	return pick(w, t.put, t.put, t.replace, t.replace, t.update, t.update, t.delete, t.get, t.list, t.watch, t.writeByRef)(ctx) //nolint:gocritic // a repeated choice is more likely
 }
 
 func (t *typedCall) expect(what string, got, want any) {

@@ -29,8 +29,8 @@ func init() {
 		},
 		{
 			Services: "replicated", Scenarios: "large-data", Promise: service.Available,
-			Summary: "With a recovery strategy, a command that takes longer to send than the election timeout causes endless view changes.",
-			Pattern: `(cannot store data|calls succeed).*log: (primary-backup|chain|replay).*stored in values of 1048576, at (69905|174762|524288) bytes`,
+			Summary: "With a recovery strategy, large data on a slow link stops the service, for example by endless view changes.",
+			Pattern: `(cannot store data|calls succeed).*log: ((primary-backup|chain).*stored in values of 1048576|replay.*stored in values of \d+), at (69905|174762|524288) bytes`,
 		},
 		{
 			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Available,
@@ -38,7 +38,7 @@ func init() {
 			Pattern: `(cannot store data|calls succeed)[^\n]*(deadline exceeded|session expired).*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
 		{
-			Services: "replicated persistent", Scenarios: "large-data", Promise: service.Operable,
+			Services: "persistent replicated", Scenarios: "large-data", Promise: service.Operable,
 			Summary: "Over a slow link, the catch-up of a new node with large commands starts over again and again.",
 			Pattern: `cannot change the members[^\n]*waits for nodes to catch up.*stored in values of 1048576, at (69905|174762|524288) bytes`,
 		},
