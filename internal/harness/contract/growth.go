@@ -67,10 +67,7 @@ func (t *trial) footprint(n *node, idle time.Duration) []measure {
 	t.pause()
 	defer func() { t.paused = false }()
 	t.Sleep(idle)
-	var all []measure
-	if t.run.Setting("segment-bytes") == largestSegment { // small segments are many, until the log is compacted
-		all = append(all, measure{"files", countFiles(n.disk.Folder()), 1, churnRounds - 1})
-	}
+	all := []measure{{"files", countFiles(n.disk.Folder()), 1, churnRounds - 1}}
 	if n.process.Usage == nil {
 		return all
 	}
@@ -81,13 +78,14 @@ func (t *trial) footprint(n *node, idle time.Duration) []measure {
 	return append(all, t.costs(n.client())...)
 }
 
-// countFiles ignores errors: the node may remove a directory meanwhile.
+// countFiles leaves out the log, whose small segments are many until it is compacted.
+// It ignores errors: the node may remove a directory meanwhile.
 func countFiles(dir disk.Folder) int {
 	names, _ := dir.Names()
 	subs, _ := dir.Subs()
 	count := len(names)
 	for _, name := range subs {
-		if sub, err := dir.Sub(name); err == nil {
+		if sub, err := dir.Sub(name); err == nil && name != "log" {
 			count += 1 + countFiles(sub)
 		}
 	}

@@ -46,10 +46,10 @@ func contentOf(s *kv.State) content {
 			c.Attached = append(c.Attached, attachment{l.Lease, key})
 		}
 	}
-	for p := range s.Pairs(kv.Get(everything)) {
+	for p := range s.Pairs(kv.Get(everything)) { //nolint:errcheck // an error comes with an empty pair, which fails the comparison
 		c.Pairs = append(c.Pairs, p)
 	}
-	for p := range s.Pairs(kv.Op{Kind: kv.KindGet, Span: everything, Revision: max(c.Compacted, 1)}) {
+	for p := range s.Pairs(kv.Op{Kind: kv.KindGet, Span: everything, Revision: max(c.Compacted, 1)}) { //nolint:errcheck // an error comes with an empty pair, which fails the comparison
 		c.Oldest = append(c.Oldest, p)
 	}
 	for from := c.Compacted; from <= c.Revision; {

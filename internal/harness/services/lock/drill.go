@@ -97,7 +97,7 @@ func (d *drill) withdraw(ctx context.Context) error {
 	}
 	for pause := 10 * time.Millisecond; ctx.Err() == nil; pause = min(2*pause, lock.Tick) {
 		found, err := d.who(ctx, d.client, d.name)
-		if err = errors.Join(err, d.intact(ctx)); err != nil {
+		if err := errors.Join(err, d.intact(ctx)); err != nil {
 			return err
 		}
 		if len(found.Holders) != len(d.holders) || found.Waiting > 1 {

@@ -17,11 +17,11 @@ func leader(c *service.Client) (id machine.NodeID) {
 }
 
 func (w *workload) transfer(ctx context.Context, c *service.Client) (err error) {
-	type transferer interface {
+	type leadership interface {
 		Transfer(context.Context, machine.NodeID) error
 	}
 	to := pick(w.Run, w.Members()...)
-	c.Block(func() { err = c.Local.(transferer).Transfer(ctx, to) })
+	c.Block(func() { err = c.Local.(leadership).Transfer(ctx, to) })
 	return err
 }
 

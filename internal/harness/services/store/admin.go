@@ -89,7 +89,7 @@ func (w *workload) change(ctx context.Context, c *service.Client, peers replicat
 	h := handleOf(c)
 	change := h.changeGroups
 	if w.mixed {
-		change = pick(w.Run, h.changeStore, h.changeStore, h.changeRemotely)
+		change = pick(w.Run, h.changeStore, h.changeStore, h.changeRemotely) //nolint:gocritic // a repeated choice is more likely
 	}
 	c.Block(func() { err = change(ctx, peers) })
 	return err

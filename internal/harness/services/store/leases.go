@@ -31,7 +31,7 @@ func (w *workload) keepLeasing(c *service.Client) {
 			continue
 		}
 		ctx, cancel := c.WithTimeout(c.Stopping, 15*time.Second)
-		w.Logf("%s: a lease ends: %v", c.Name, pick(w.Run, w.lease, w.lease, w.lease, w.visit)(ctx, c))
+		w.Logf("%s: a lease ends: %v", c.Name, pick(w.Run, w.lease, w.lease, w.lease, w.visit)(ctx, c)) //nolint:gocritic // a repeated choice is more likely
 		cancel()
 	}
 }

@@ -167,7 +167,7 @@ func (r *placedRun) exercise() {
 			continue
 		}
 		r.w.Logf("operator: rearrange amid calls: %v", r.work.At(pick(r.work.Run, r.c.Replicas()...), func(ctx context.Context, c *service.Client) error {
-			return beside(ctx, c, r.work.handOff, r.work.operate, r.work.operate)
+			return beside(ctx, c, r.work.handOff, r.work.operate, r.work.operate) //nolint:gocritic // a repeated choice is more likely
 		}))
 	}
 }

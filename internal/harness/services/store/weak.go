@@ -238,8 +238,9 @@ func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {
 	if len(keys) == 0 {
 		return
 	}
+	wrong := map[*weakKey]bool{}
 	err := k.Within(bound, func() error {
-		return k.Everywhere(func(ctx context.Context, c *service.Client) error { return k.compare(ctx, c, keys) })
+		return k.Everywhere(func(ctx context.Context, c *service.Client) error { return k.compare(ctx, c, keys, wrong) })
 	})
 	if err != nil {
 		k.Failf("acknowledged writes reach all nodes", "after %v: %v", bound, err)
@@ -253,8 +254,8 @@ func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {
 }
 
 // compare lists the keys at a node. It reads a sample, and each key that is
-// listed or missing against expectation.
-func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakKey) error {
+// listed or missing against expectation, or was wrong in an earlier attempt.
+func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakKey, wrong map[*weakKey]bool) error {
 	const sample = 12
 	list, err := weakList.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: pick(k.Run, "", "key")}})
 	if err != nil {
@@ -263,11 +264,12 @@ func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakK
 	for _, key := range keys {
 		_, listed := slices.BinarySearch(list.Found.Values, key.name)
 		plausible := slices.ContainsFunc(key.states[k.kept(key):], func(state []string) bool { return listed == (len(state) > 0) })
-		if plausible && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual || key.spread == key.acknowledged) {
+		if plausible && !wrong[key] && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual || key.spread == key.acknowledged) {
 			continue
 		}
 		r, err := weakRead.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: key.name}})
 		if err := cmp.Or(err, k.explain(key, r.Found.Values, key.acknowledged)); err != nil {
+			wrong[key] = true
 			return err
 		}
 		if !plausible {
