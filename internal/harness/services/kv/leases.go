@@ -74,6 +74,7 @@ type registration struct {
 
 func (w *workload) register(ctx context.Context, c *service.Client, ttl time.Duration) (r registration, err error) {
 	r = registration{w: w, key: registered + w.unique()}
+	defer func() { r.abandon(c) }() // the process may be killed during the call
 	c.Block(func() {
 		r.Registration, err = discovery.Register(ctx, c.Local.(Store), r.key, balance.Backend{Address: r.key}, ttl)
 	})
@@ -102,7 +103,7 @@ func (r registration) close(ctx context.Context, c *service.Client) (err error) 
 // abandon ends the goroutines of a registration in a killed process, which only the
 // simulator does by itself.
 func (r registration) abandon(c *service.Client) {
-	if c.Turns != nil && c.Killed() {
+	if c.Turns != nil && c.Killed() && r.Registration != nil {
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		c.Block(func() { _ = r.Close(ctx) }) // the process has no network
