@@ -61,20 +61,29 @@ func (t *trial) churn() {
 	t.demandBounded(before, t.footprint(veteran, 75*time.Second))
 }
 
-// footprint measures a node after the cluster has been idle for a while.
+// What a replica of one more shard costs.
+const shardFiles, shardGoroutines = 2, 9
+
+// footprint measures a node after the cluster has been idle for a while, as if the
+// service had one shard.
 func (t *trial) footprint(n *node, idle time.Duration) []measure {
 	t.demandService(service.Available)
 	t.pause()
 	defer func() { t.paused = false }()
 	t.Sleep(idle)
-	all := []measure{{"files", countFiles(n.disk.Folder()), 1, churnRounds - 1}}
+	shards := 1
+	if t.work.Shards != nil {
+		shards = max(t.work.Shards(), 1)
+	}
+	all := []measure{{"files", countFiles(n.disk.Folder()) - shardFiles*(shards-1), 1, churnRounds - 1}}
 	if n.process.Usage == nil {
 		return all
 	}
 	goroutines, _ := n.process.Usage()
 	sent := t.sent()
 	t.Sleep(5 * time.Second)
-	all = append(all, measure{"goroutines", goroutines, 1, churnRounds - 1}, measure{"bytes sent in 5 idle seconds", t.sent() - sent, 3, 4 << 10})
+	all = append(all, measure{"goroutines", goroutines - shardGoroutines*(shards-1), 1, churnRounds - 1})
+	all = append(all, measure{"bytes sent in 5 idle seconds", (t.sent() - sent) / shards, 3, 4 << 10})
 	return append(all, t.costs(n.client())...)
 }
 

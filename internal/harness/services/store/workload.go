@@ -109,6 +109,7 @@ func (w *workload) hooks() *service.Workload {
 	}
 	if w.factor > 0 {
 		hooks.Redundant = w.redundant
+		hooks.Shards = func() int { return len(w.layout().Shards) }
 	}
 	return hooks
 }
