@@ -90,7 +90,7 @@ func (t *trial) heal() {
 		n.drive.hung.Store(false)
 		n.drive.delay.Store(0)
 		n.drive.full.Store(false)
-		if n.fault == fullDisk { // an error may be on its way
+		if n.fault == fullDisk { // it may be about to stop with an error
 			t.kill(n)
 		}
 		if n.fault, n.excused = noFault, false; n.process == nil {

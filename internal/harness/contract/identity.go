@@ -113,7 +113,7 @@ func (t *trial) scaleUp() {
 }
 
 // observeSuspects lets clients use nodes that may not belong to the cluster. One that
-// serves is then held to all that a member promises. The others must do no harm.
+// serves must then keep all promises of a member. The others must do no harm.
 func (t *trial) observeSuspects(suspects ...*node) {
 	t.Sleep(5*time.Second + t.Jitter(5*time.Second))
 	t.demandService(service.OneCluster)
