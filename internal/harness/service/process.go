@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
@@ -29,6 +30,16 @@ type Process struct {
 	// Compute takes the time of one step of the application, such as Apply. That is
 	// none, unless a driver makes the application the bottleneck.
 	Compute func()
+	// StartTimeout, unless it is 0, is when the program gives up on its start.
+	StartTimeout time.Duration
+}
+
+// Starting returns the context for the start of a node.
+func (p *Process) Starting() (context.Context, context.CancelFunc) {
+	if p.StartTimeout == 0 {
+		return context.WithCancel(context.Background())
+	}
+	return p.WithTimeout(context.Background(), p.StartTimeout)
 }
 
 // Node is a running node.

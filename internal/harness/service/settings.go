@@ -139,6 +139,9 @@ func (s Settings) LogConfig() replicated.Config {
 	}
 	if s.Int("sessions") > 0 {
 		config.Limits = rsm.Limits{Sessions: uint64(s.Int("sessions")), Outstanding: uint64(s.Int("outstanding")), Idle: replicated.DefaultLimits.Idle}
+		if s["session-idle"] != "" { // which only some services declare
+			config.Limits.Idle = uint64(s.Duration("session-idle").Milliseconds())
+		}
 	}
 	return config
 }

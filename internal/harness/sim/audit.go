@@ -30,7 +30,8 @@ type audit struct {
 	watcher Watcher
 }
 
-// Watcher checks a step of a machine. The output is valid only during the call.
+// Watcher checks a step of a machine. The input may be a machine.At. Input and output
+// are valid only during the call.
 type Watcher func(machine.Input, machine.Machine, *machine.Output)
 
 type batch struct {
@@ -46,7 +47,7 @@ func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	}
 	a := &audit{p: f.p, group: group, durable: recovered.Clone()}
 	if w.audits[key] = a; w.service.Watch != nil {
-		a.watcher = w.service.Watch(f.p, a.durable)
+		a.watcher = w.service.Watch(f.p, group, a.durable)
 	}
 	return a
 }
@@ -60,7 +61,6 @@ func (m *Machine) Synced(group uint64) bool {
 func (a *audit) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
 	a.drawStep(in, m, out)
 	if a.watcher != nil {
-		_, in = machine.Reading(in)
 		a.watcher(in, m, out)
 	}
 }

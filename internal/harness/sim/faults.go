@@ -266,6 +266,9 @@ func (w *World) isolate(m *Machine) (heal func()) {
 	return w.cut(func(from, to string) bool { return from == m.name || to == m.name })
 }
 
+// Cut cuts the chosen links between hosts, at least one, until heal is called.
+func (w *World) Cut(chosen func(from, to string) bool) (heal func()) { return w.cut(chosen) }
+
 // cut cuts the chosen links. Cuts may overlap.
 func (w *World) cut(chosen func(from, to string) bool) (heal func()) {
 	var ways [][2]string

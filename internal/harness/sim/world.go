@@ -31,7 +31,7 @@ type Service struct {
 	// Backed reports whether a node may send a message, given its durable storage.
 	Backed func(durable machine.Durable, to machine.NodeID, m machine.Message) bool
 	// Watch returns the watcher of a group that starts. durable stays up to date.
-	Watch func(p *Process, durable machine.Durable) Watcher
+	Watch func(p *Process, group uint64, durable machine.Durable) Watcher
 	// Check checks the final state, in the main process. The faults are over,
 	// all nodes run, and no client's operation is in progress.
 	Check func()

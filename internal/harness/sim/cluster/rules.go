@@ -49,7 +49,7 @@ type position struct {
 	voters [2][]replog.Member
 }
 
-func (c *Cluster) watch(p *sim.Process, durable machine.Durable) sim.Watcher {
+func (c *Cluster) watch(p *sim.Process, _ uint64, durable machine.Durable) sim.Watcher {
 	r := &rules{c: c, p: p, durable: durable, refusals: map[[2]uint64][]time.Duration{}}
 	r.arrivals, r.confirmed = map[machine.RequestID]uint64{}, map[machine.NodeID]uint64{}
 	return r.step
@@ -73,7 +73,7 @@ func (r *rules) step(in machine.Input, m machine.Machine, out *machine.Output) {
 	if _, ok := m.(replog.Node); !ok {
 		return
 	}
-	if out.Empty() {
+	if _, in = machine.Reading(in); out.Empty() {
 		r.checkRetries(in)
 		return
 	}
