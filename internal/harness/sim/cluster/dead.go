@@ -24,8 +24,8 @@ func (c *Cluster) withReplacement(s sim.Service) sim.Service {
 	addSpare, check := c.Alone(c.addSpare), s.Check
 	c.w.Go(func() { addSpare(sim.Fault{}, c.w.Machines[0]) })
 	s.Faults["members"], s.Faults["recover"] = addSpare, func(sim.Fault, *sim.Machine) bool { return false }
-	s.Watch = func(p *sim.Process, durable machine.Durable) sim.Watcher {
-		step := c.watch(p, durable)
+	s.Watch = func(p *sim.Process, group uint64, durable machine.Durable) sim.Watcher {
+		step := c.watch(p, group, durable)
 		return func(in machine.Input, m machine.Machine, out *machine.Output) {
 			step(in, m, out)
 			if n, ok := m.(replog.ChangeableNode); ok && len(out.Records) > 0 {
