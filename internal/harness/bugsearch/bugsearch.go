@@ -14,11 +14,13 @@ import (
 var byPath = []struct{ prefixes, systems string }{
 	{"kv/server/ replicated/hashicorp/", ""}, // modules of their own
 
-	{"kv/cluster/ kv/shard/pin.go kv/shard/client/snapshot.go", "kv-cluster"},
+	{"kv/shard/pin.go kv/shard/client/snapshot.go kv/cluster/members.go kv/cluster/admin.go kv/cluster/status.go", "kv-cluster placement"},
+	{"kv/cluster/", "kv-cluster"},
 	{"kv/discovery/", "kv-cluster kv"},
-	{"kv/internal/ kv/shard/handoff.go kv/shard/client/manage.go kv/shard/client/placer.go", "placement placement kv-cluster"},
-	{"kv/shard/client/first.go kv/shard/client/node.go kv/shard/client/watch.go", "placement kv-cluster shard"},
-	{"kv/shard/", "shard placement kv-cluster"},
+	{"kv/internal/ kv/shard/handoff.go kv/shard/client/manage.go kv/shard/client/placer.go kv/shard/client/tend.go", "placement"},
+	{"kv/shard/client/report.go kv/shard/client/layout.go kv/shard/client/first.go", "placement"},
+	{"kv/shard/client/node.go kv/shard/client/watch.go", "placement shard"},
+	{"kv/shard/", "shard placement"},
 	{"kv/causal/", "causal"},
 	{"kv/eventual/ kv/ring/ internal/hashing/", "eventual"},
 	{"kv/ internal/kvsnapshot/", "kv kv kv kv-cluster"},

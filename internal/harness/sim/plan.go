@@ -26,6 +26,9 @@ type System struct {
 	Faults []string
 	// Marks are the prefixes of the marks that it can reach, besides disk and host.
 	Marks []string
+	// Favored are scenarios that are the only way into much of its code. They share a
+	// quarter of the seeds.
+	Favored []string
 	// New returns the service of one run. It is called in the main process.
 	New func(*World) Service
 }

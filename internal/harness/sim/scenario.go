@@ -29,7 +29,7 @@ func (p Plan) Scenario() string {
 // drawScenario gives every third plan a scenario of the contract, unless a fixed
 // setting is one that only planned faults obey.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
-	if s.Description == nil || r.IntN(3) > 0 || fixed["scenario"] != "" {
+	if s.Description == nil || fixed["scenario"] != "" {
 		return
 	}
 	obeyed := service.Merge(s.Description.AllSettings(), contract.Settings)
@@ -38,7 +38,12 @@ func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
 			return
 		}
 	}
-	p.Settings["scenario"] = contract.DrawScenario(r)
+	switch {
+	case len(s.Favored) > 0 && r.IntN(4) == 0:
+		p.Settings["scenario"] = s.Favored[r.IntN(len(s.Favored))]
+	case r.IntN(3) == 0:
+		p.Settings["scenario"] = contract.DrawScenario(r)
+	}
 }
 
 // keepTuning makes a scenario obey the fixed settings that override defaults.
