@@ -38,8 +38,8 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		m.slowness += more
 		return all([]func(){m.failDisk(), func() { m.slowness -= more }})
 	},
-	"stalled-disk": func(w *World, f Fault, m *Machine) func() {
-		m.stalled = max(m.stalled, w.Elapsed()+f.For)
+	"stalled-disk": func(_ *World, f Fault, m *Machine) func() {
+		m.StallDisk(f.For)
 		return m.failDisk() // Close reports a disk that hangs
 	},
 	"full-disk": func(_ *World, f Fault, m *Machine) func() {

@@ -100,6 +100,9 @@ func (m *Machine) Excuse() (end func()) {
 	return func() { m.excuses-- }
 }
 
+// StallDisk lets no sync end within d.
+func (m *Machine) StallDisk(d time.Duration) { m.stalled = max(m.stalled, m.world.Elapsed()+d) }
+
 // failDisk allows the current process to stop with a DiskError, and so those that
 // start until end is called.
 func (m *Machine) failDisk() (end func()) {
