@@ -47,6 +47,14 @@ func TestInProcess(t *testing.T) {
 	servicetest.OnlyInProcess(t, &d)
 }
 
+func TestEveryMethodIsCalled(t *testing.T) {
+	servicetest.CallsEveryMethod(t, &service.Description{API: []any{(*Server)(nil)}, Uncalled: map[string]string{
+		"Server.Close": "Shutdown is another name for it",
+		"Server.Wait":  "it only waits for Done or a signal, and calls Close",
+		"Server.Ready": "the contract calls /readyz, as an operator would",
+	}}, "contract_test.go")
+}
+
 func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
 	v, err := all.mount(p.Database)
 	if err != nil {
@@ -66,9 +74,9 @@ func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
 		return nil, err
 	}
 	conn := must(clientv3.New(clientv3.Config{
-		Endpoints: []string{address}, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(p.Config.Network.Dial)},
+		Endpoints: []string{s.Addr().String()}, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(p.Config.Network.Dial)},
 	}))
-	return kvservice.Node{Node: described{s, conn}, Store: etcdStore{remote.New(conn), conn, s.store}, Service: s.service, Log: s.node}, nil
+	return kvservice.Node{Node: described{s, conn}, Store: etcdStore{remote.New(conn), conn, s.store}, Service: s.service, Log: s.Node()}, nil
 }
 
 func startOnVolume(ctx context.Context, s *Server, p *service.Process, v *volume) error {

@@ -22,6 +22,10 @@ import (
 
 func TestInProcess(t *testing.T) { servicetest.OnlyInProcess(t, description) }
 
+func TestEveryMethodIsCalled(t *testing.T) {
+	servicetest.CallsEveryMethod(t, description, "contract_test.go", "server_test.go")
+}
+
 // description runs the workload of package replicated on servers with names.
 var description = &service.Description{
 	Name: "hashicorp",

@@ -132,6 +132,16 @@ func DrawScenario(r *rand.Rand) string {
 	return lots[r.IntN(len(lots))]
 }
 
+// Size returns the number of nodes, as near to the wanted one as a scenario allows.
+// Smaller clusters tolerate no fault, and larger ones only cost more.
+func Size(d *service.Description, scenario string, wanted int) int {
+	least := 3
+	if scenario == "deaths" { // of two nodes
+		least = 5
+	}
+	return cmp.Or(d.MinNodes, min(max(wanted, least), 5))
+}
+
 // Settings are those of a scenario, besides those of its service.
 var Settings = []service.Setting{
 	service.Choice("tuning", "default drawn"),

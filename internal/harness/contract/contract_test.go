@@ -44,6 +44,25 @@ func TestEachPromiseFailsOnAnInjectedBug(t *testing.T) {
 	}
 }
 
+func TestMemoryThatGrowsWithTheHistoryIsFound(t *testing.T) {
+	require.Nil(t, run(tally(""), "addresses", 1).Violation)
+	require.ErrorContains(t, run(tally(leaksMemory), "addresses", 1).Violation, "tallyNode.calls has")
+}
+
+func TestAScenarioRefusesWhatItWouldIgnore(t *testing.T) {
+	s := &sim.System{Name: "tally", Description: tally("")}
+	for want, fixed := range map[string]map[string]string{
+		"density applies only to planned faults": {"scenario": "turmoil", "density": "dense"},
+		"set nodes=3":                            {"scenario": "turmoil", "nodes": "1"},
+		"set nodes=5":                            {"scenario": "deaths", "nodes": "3"},
+		"add scenario=churn":                     {"age": "1h"},
+	} {
+		require.ErrorContains(t, (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Check(), want)
+	}
+	plan := sim.Plan{System: s.Name, Settings: map[string]string{"scenario": "turmoil"}, Faults: []sim.Fault{{Kind: "kill"}}}
+	require.ErrorContains(t, s.Check(plan), "draws its own faults")
+}
+
 func TestAKnownFailureExcusesOnlyItself(t *testing.T) {
 	defer func(was []*contract.KnownFailure) { contract.Known = was }(contract.Known)
 	known := contract.KnownFailure{Services: "tally", Scenarios: "turmoil", Promise: service.Consistent, Pattern: `counts \d+ after`, Summary: "It forgets."}

@@ -24,6 +24,7 @@ type node struct {
 	peers          replicated.Peers
 	join           bool
 	mistake        func(*service.Process)
+	startTimeout   time.Duration
 
 	fault fault
 	// foreign says that it may replay the log of another cluster, so its events do not count.
@@ -95,6 +96,7 @@ func (t *trial) environment(p *process, n *node) *service.Process {
 	}
 	e.Config.ID, e.Config.Peers, e.Config.Join = n.id, maps.Clone(n.peers), n.join
 	e.Config.Folder, e.Database = t.mount(p, n, n.disk), t.mount(p, n, n.database)
+	e.StartTimeout = n.startTimeout
 	if t.replacing {
 		e.Config.ReplaceDead = replaceDead
 	}
@@ -206,6 +208,22 @@ func (t *trial) shutDown(n *node) error {
 		c.Block(func() { err = c.Local.(service.Node).Shutdown(ctx) })
 		return err
 	})
+}
+
+// falseStart starts a node that is down, and soon takes it down again: it crashes, or
+// its program gives up on the start.
+func (t *trial) falseStart(n *node) {
+	defer func(was bool) { n.excused, n.startTimeout = was, 0 }(n.excused)
+	lifetime := t.moment(4 * t.run.Election())
+	if t.oneIn(2) {
+		n.excused, n.startTimeout = true, lifetime
+		lifetime += restartDelay / 2
+	}
+	t.Logf("the next start of %v is interrupted", n)
+	t.outcome.Faults["false-start"]++
+	t.start(n)
+	t.Sleep(lifetime)
+	t.halt(n)
 }
 
 // halt takes a node down in any way.

@@ -128,7 +128,9 @@ func (t *trial) operators() {
 	t.begin()
 	t.fill(64<<10, 4<<10)
 	old := t.members
-	switch choice := t.Rand().IntN(3); {
+	switch choice := t.Rand().IntN(4); {
+	case choice == 3:
+		t.shrink()
 	case t.d.Membership != service.Agreed:
 		t.change(service.Operable, append(without(old, t.victim()), t.recruit()))
 	case choice == 0:
@@ -150,6 +152,15 @@ func (t *trial) operators() {
 	}
 	t.change(service.Operable, t.members) // a repetition
 	t.demandService(service.Operable)
+}
+
+// shrink adds two nodes in one change, and removes two in the next, amid calls.
+func (t *trial) shrink() {
+	t.change(service.Operable, append(slices.Clone(t.members), t.recruit(), t.recruit()))
+	t.demandService(service.Available)
+	staying := without(t.members, t.victim())
+	t.burst()
+	t.change(service.Operable, without(staying, pick(t, staying...)))
 }
 
 // collide removes two nodes at once, by two operators at different nodes.

@@ -39,7 +39,9 @@ func (t *trial) turmoil() {
 func (t *trial) restart(n *node) {
 	t.burst()
 	t.tell("restart", "%v restarts", n)
-	t.halt(n)
+	if t.halt(n); !t.replacing && t.oneIn(3) {
+		t.falseStart(n)
+	}
 	t.start(n)
 }
 
@@ -115,12 +117,18 @@ func (t *trial) demandRedundancy() {
 	}))
 }
 
-// rollingShutdown shuts nodes down amid calls. The others must have all that a node
-// has acknowledged, and its duties, without its return.
+// rollingShutdown shuts nodes down amid calls, also while another is down. The others
+// must have all that a node has acknowledged, and its duties, without its return.
 func (t *trial) rollingShutdown() {
 	t.begin()
 	for range 3 {
 		n := t.victim()
+		if other := pick(t, without(t.members, n)...); t.oneIn(2) && t.tolerated(n, other) {
+			t.settle() // so that it takes no write with it
+			t.inflict(other, down)
+			t.Sleep(t.Jitter(3 * t.run.Election()))
+			t.demandService(service.Available)
+		}
 		tolerated, lease := t.tolerated(n), t.hold(n.client())
 		t.burst()
 		_ = t.probe(n.client(), t.work.Probes()[0]) // a last write, which may fail amid the burst

@@ -21,7 +21,8 @@ func (t *trial) demandBackup(promise service.Promise) (backup *service.Backup) {
 }
 
 // restore takes a backup amid calls and tasks, loses all nodes, and restores the
-// backup on new ones with the same configuration. The programs outside live on.
+// backup on new ones with the same configuration. Their first starts are interrupted.
+// The programs outside live on.
 func (t *trial) restore() {
 	if t.work.Backup == nil {
 		return
@@ -47,14 +48,16 @@ func (t *trial) restore() {
 	}
 	backup.Rewind()
 	for _, n := range t.members {
-		if backup.Prepare != nil {
-			t.demand(service.Operable, "a backup can be restored", t.tool(n, backup.Prepare))
+		t.demand(service.Operable, "a backup can be restored", t.tool(n, backup.Prepare))
+	}
+	interruptions := t.Rand().IntN(4)
+	t.Together(len(t.members), func(i int) {
+		for range t.Rand().IntN(interruptions + 1) {
+			t.falseStart(t.members[i])
 		}
-		t.start(n)
-	}
-	if t.demandRunning(service.Operable); backup.Load != nil {
-		t.demand(service.Operable, "a backup can be restored", t.call(t.someone().client(), taskBound, failoverBound, backup.Load))
-	}
+		t.start(t.members[i])
+	})
+	t.demandRunning(service.Operable)
 	t.demandHealth()
 	for _, p := range t.outside {
 		t.demandAnswer(p.client)

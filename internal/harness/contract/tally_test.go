@@ -59,7 +59,12 @@ type tallyNode struct {
 	*replicated.Node
 	p   *service.Process
 	bug service.Promise
+	// calls grows with the bug leaksMemory.
+	calls []int
 }
+
+// leaksMemory is a second bug that breaks service.Bounded.
+const leaksMemory service.Promise = "memory"
 
 func (n *tallyNode) Health(ctx context.Context) error {
 	if n.bug == service.Honest {
@@ -85,6 +90,8 @@ var next = service.NewOp("tally.next", func(ctx context.Context, n *tallyNode, _
 		ctx = context.WithoutCancel(ctx)
 	case service.Overload: // work goes on after its caller has gone
 		n.p.Go(func() { _, _ = n.Do(context.Background(), "next") })
+	case leaksMemory:
+		n.calls = append(n.calls, 1)
 	case service.Bounded:
 		n.p.Go(func() { <-sched.Wait(n.p.Scheduler, n.Done()) })
 	}

@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -44,12 +43,7 @@ type trial struct {
 
 func newTrial(p Platform, d *service.Description, s scenario, settings service.Settings, o *Outcome, prefix string) *trial {
 	t := &trial{Platform: p, Thread: p.Main(), d: d, scenario: s, outcome: o, prefix: prefix, paused: true}
-	// Smaller clusters tolerate no fault, and larger ones only cost more.
-	size := min(max(settings.Int("nodes"), 3), 5)
-	if s.promise == service.SelfHealing {
-		size = 5
-	}
-	settings["nodes"] = strconv.Itoa(cmp.Or(d.MinNodes, size))
+	settings["nodes"] = strconv.Itoa(Size(d, s.name, settings.Int("nodes")))
 	t.run = &service.Run{Thread: t.Thread, Settings: settings, Driver: t, Patience: service.RecoveryBound}
 	t.work = d.New(t.run)
 	return t
@@ -60,10 +54,13 @@ func (t *trial) begin() {
 	for range t.run.Int("nodes") {
 		t.members = append(t.members, t.addNode())
 	}
-	for _, n := range t.members {
-		n.peers = peersOf(t.members)
+	t.Together(len(t.members), func(i int) {
+		n := t.members[i]
+		if n.peers = peersOf(t.members); t.oneIn(8) {
+			t.falseStart(n)
+		}
 		t.start(n)
-	}
+	})
 	t.demandHealth()
 	t.connect()
 	t.paused = false
@@ -85,7 +82,9 @@ func (t *trial) finish() {
 		if t.work.Leader != nil && t.run.Consensus() && (t.d.Config(t.run.Settings).Quiet || t.oneIn(8)) {
 			t.isolateIdleLeader()
 		}
-		t.demandNoLeaks()
+		if t.demandNoLeaks(); t.scenario.promise != service.OneCluster { // after which a member may be one in name only
+			t.demandNoResidue()
+		}
 	}
 	if t.work.Finish != nil {
 		t.work.Finish()
@@ -181,6 +180,12 @@ func (t *trial) victim() *node {
 }
 
 func (t *trial) oneIn(n int) bool { return t.Rand().IntN(n) == 0 }
+
+// moment returns a duration up to most, with each of four orders of magnitude equally likely.
+func (t *trial) moment(most time.Duration) time.Duration {
+	most >>= t.Rand().IntN(13)
+	return most - t.Jitter(most/2)
+}
 
 func pick[T any](t *trial, from ...T) T { return from[t.Rand().IntN(len(from))] }
 

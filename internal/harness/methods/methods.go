@@ -34,37 +34,44 @@ type listed struct {
 // Calls has the methods that the harness refers to.
 type Calls struct {
 	types.Importer
-	used map[*types.Func]bool
+	used map[string]bool // by full name
 	// indirect has the interfaces through which each name of a method is called.
 	indirect map[string][]*types.Interface
 }
 
 // Load reads the package in the working directory, and the harness that it imports.
-func Load() (*Calls, error) {
-	command := exec.Command("go", "list", "-export", "-deps", "-json=ImportPath,Dir,Export,GoFiles", ".")
+// If its own test files have the description, tests names them.
+func Load(tests ...string) (*Calls, error) {
+	command := exec.Command("go", "list", "-export", "-deps", fmt.Sprint("-test=", len(tests) > 0), "-json=ImportPath,Dir,Export,GoFiles", ".")
 	command.Stderr = os.Stderr
 	out, err := command.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
 	positions, exports := token.NewFileSet(), map[string]string{}
-	c := &Calls{used: map[*types.Func]bool{}, indirect: map[string][]*types.Interface{}}
+	c := &Calls{used: map[string]bool{}, indirect: map[string][]*types.Interface{}}
 	c.Importer = importer.ForCompiler(positions, "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
 	for in := json.NewDecoder(bytes.NewReader(out)); in.More(); {
 		var p listed
 		if err := in.Decode(&p); err != nil {
 			return nil, err
 		}
-		if exports[p.ImportPath] = p.Export; strings.HasPrefix(p.ImportPath, harness) {
-			if err := c.read(positions, p); err != nil {
-				return nil, err
-			}
+		exports[p.ImportPath] = p.Export
+		if strings.HasPrefix(p.ImportPath, harness) {
+			err = c.read(positions, p, p.GoFiles)
+		} else if len(tests) > 0 && slices.Contains(p.GoFiles, tests[0]) {
+			p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ")
+			err = c.read(positions, p, tests)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
 	return c, nil
 }
 
-func (c *Calls) read(positions *token.FileSet, p listed) (err error) {
+// read adds the calls in some files of a package.
+func (c *Calls) read(positions *token.FileSet, p listed, callers []string) (err error) {
 	files := make([]*ast.File, len(p.GoFiles))
 	for i, name := range p.GoFiles {
 		if files[i], err = parser.ParseFile(positions, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution); err != nil {
@@ -75,12 +82,12 @@ func (c *Calls) read(positions *token.FileSet, p listed) (err error) {
 	if _, err := (&types.Config{Importer: c}).Check(p.ImportPath, positions, files, info); err != nil {
 		return err
 	}
-	for _, s := range info.Selections {
+	for call, s := range info.Selections {
 		method, ok := s.Obj().(*types.Func)
-		if !ok {
+		if !ok || !slices.Contains(callers, filepath.Base(positions.File(call.Pos()).Name())) {
 			continue
 		}
-		c.used[method.Origin()] = true
+		c.used[method.Origin().FullName()] = true
 		if through, ok := method.Signature().Recv().Type().Underlying().(*types.Interface); ok {
 			c.indirect[method.Name()] = append(c.indirect[method.Name()], through)
 		}
@@ -93,7 +100,7 @@ var lifecycle = []string{"Shutdown", "Done", "Err"}
 
 func (c *Calls) has(receiver types.Type, method *types.Func) bool {
 	isNode := types.NewMethodSet(receiver).Lookup(nil, "Shutdown") != nil
-	return c.used[method.Origin()] || slices.Contains(lifecycle, method.Name()) && isNode ||
+	return c.used[method.Origin().FullName()] || slices.Contains(lifecycle, method.Name()) && isNode ||
 		slices.ContainsFunc(c.indirect[method.Name()], func(through *types.Interface) bool { return types.Implements(receiver, through) })
 }
 

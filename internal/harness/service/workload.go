@@ -104,7 +104,7 @@ type Lease struct {
 	EndsWithShutdown bool
 }
 
-// Backup is a backup that was taken. One of Prepare and Load is set.
+// Backup is a backup that was taken.
 type Backup struct {
 	// Rewind is called when all nodes are gone for good, and the checker is to expect
 	// the backup's state. Clients outside may live on.
@@ -112,6 +112,4 @@ type Backup struct {
 	// Prepare writes the data directory of a new node before its first start. It
 	// is not workload code.
 	Prepare func(*Process) error
-	// Load restores it into a new, running cluster.
-	Load Call
 }

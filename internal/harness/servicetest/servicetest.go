@@ -14,8 +14,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/inprocess"
+	"github.com/tenet-go/tenet/internal/harness/methods"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -71,6 +74,17 @@ func OnlyInProcess(t *testing.T, d *service.Description) {
 	}
 	search(t, contract.Scenarios(), inProcess(d))
 	findKnown(t, d.Name, inProcess(d))
+}
+
+// CallsEveryMethod checks a description that the given test files of its service have.
+// Package systems checks all others.
+func CallsEveryMethod(t *testing.T, d *service.Description, files ...string) {
+	t.Helper()
+	calls, err := methods.Load(files...)
+	require.NoError(t, err)
+	gaps, err := calls.Gaps(d)
+	require.NoError(t, err)
+	require.Empty(t, gaps)
 }
 
 func inProcess(d *service.Description) runner {

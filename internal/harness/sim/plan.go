@@ -249,6 +249,9 @@ func (s *System) Check(p Plan) error {
 	if p.Duration < 0 || p.Duration > maxDuration || len(p.Faults) > maxFaults {
 		return fmt.Errorf("the plan has %d faults in %v, expected at most %d in 0 to %v", len(p.Faults), p.Duration, maxFaults, maxDuration)
 	}
+	if p.Scenario() != PlannedFaults && len(p.Faults) > 0 {
+		return fmt.Errorf("the scenario %s draws its own faults: remove those of the plan, or set the scenario to %s", p.Scenario(), PlannedFaults)
+	}
 	kinds := s.AllFaults()
 	for _, f := range p.Faults {
 		switch {

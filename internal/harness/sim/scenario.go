@@ -2,9 +2,11 @@ package sim
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
@@ -29,14 +31,8 @@ func (p Plan) Scenario() string {
 // drawScenario gives every third plan a scenario of the contract, unless a fixed
 // setting is one that only planned faults obey.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
-	if s.Description == nil || fixed["scenario"] != "" {
+	if s.Description == nil || fixed["scenario"] != "" || fixed["nodes"] != "" || s.onlyPlanned(fixed) != "" {
 		return
-	}
-	obeyed := service.Merge(s.Description.AllSettings(), contract.Settings)
-	for name := range maps.Keys(fixed) {
-		if name == "nodes" || !slices.ContainsFunc(obeyed, func(o Setting) bool { return o.Name == name }) {
-			return
-		}
 	}
 	switch {
 	case len(s.Favored) > 0 && r.IntN(4) == 0:
@@ -44,6 +40,37 @@ func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
 	case r.IntN(3) == 0:
 		p.Settings["scenario"] = contract.DrawScenario(r)
 	}
+}
+
+// onlyPlanned returns the name of a setting that no scenario obeys, or "".
+func (s *System) onlyPlanned(fixed map[string]string) string {
+	obeyed := service.Merge(s.Description.AllSettings(), contract.Settings)
+	for _, name := range slices.Sorted(maps.Keys(fixed)) {
+		if name != "scenario" && !slices.ContainsFunc(obeyed, func(o Setting) bool { return o.Name == name }) {
+			return name
+		}
+	}
+	return ""
+}
+
+// checkObeyed returns an error if a fixed scenario would ignore another fixed setting.
+func (s *System) checkObeyed(fixed map[string]string) error {
+	scenario := Plan{Settings: fixed}.Scenario()
+	if age := fixed["age"]; age != "" && age != "0s" && scenario != "churn" {
+		return errors.New("the setting age applies only to the scenario churn: add scenario=churn")
+	}
+	if scenario == PlannedFaults {
+		return nil
+	}
+	if name := s.onlyPlanned(fixed); name != "" {
+		return fmt.Errorf("the setting %s applies only to planned faults: remove it, or set scenario=%s", name, PlannedFaults)
+	}
+	if nodes, err := strconv.Atoi(fixed["nodes"]); err == nil {
+		if size := contract.Size(s.Description, scenario, nodes); size != nodes {
+			return fmt.Errorf("the scenario %s cannot run with nodes=%d: set nodes=%d, or scenario=%s", scenario, nodes, size, PlannedFaults)
+		}
+	}
+	return nil
 }
 
 // keepTuning makes a scenario obey the fixed settings that override defaults.

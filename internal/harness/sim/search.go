@@ -60,7 +60,11 @@ func (s *Search) system(seed uint64) *System { return s.Systems[seed%uint64(len(
 // Check returns an error unless each system accepts Settings.
 func (s *Search) Check() error {
 	for _, system := range s.Systems {
-		if err := system.Check(Plan{System: system.Name, Settings: s.Settings}); err != nil {
+		err := system.Check(Plan{System: system.Name, Settings: s.Settings})
+		if err == nil {
+			err = system.checkObeyed(s.Settings)
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", system.Name, err)
 		}
 	}

@@ -1,0 +1,66 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+)
+
+// windows are the fields that keep recent history on purpose, up to a limit of their own.
+var windows = []string{
+	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
+	"multipaxos.Roster.Members", "replicated.leaders.recent", "replicated.resultHashes.sums", "twopc/paxoscommit.Horizon.Open",
+}
+
+// residueMargin is how many elements a field may have beyond twice those after a
+// restart. A leader has some for each of its peers.
+const residueMargin = 8
+
+// residue returns an error for each field that has far more elements than in a fresh node.
+func (c census) residue(fresh census) (all []error) {
+	for _, field := range slices.Sorted(maps.Keys(c)) {
+		if c[field] > 2*fresh[field]+residueMargin && !slices.Contains(windows, field) {
+			all = append(all, fmt.Errorf("%s has %d elements, and %d after a restart", field, c[field], fresh[field]))
+		}
+	}
+	return all
+}
+
+// demandNoResidue demands that an idle node holds not much more than after a restart,
+// which leaves it its live data and no history. One restarted node shows whether another
+// is suspect. That one gets time to clean up, and is then compared with itself.
+func (t *trial) demandNoResidue() {
+	if t.Scheduler == nil || t.work.Shards != nil { // a census needs a node that stands still, and whose data does not move
+		return
+	}
+	first := t.someone()
+	typical := t.censusAfterRestart(first)
+	for _, n := range without(t.members, first) {
+		var aged census
+		err := t.run.Within(service.RecoveryBound, func() error {
+			aged = takeCensus(n.client().Local)
+			return errors.Join(aged.residue(typical)...)
+		})
+		if t.outcome.Demands[service.Bounded]++; err == nil {
+			continue
+		}
+		for _, err := range aged.residue(t.censusAfterRestart(n)) {
+			t.demand(service.Bounded, "memory follows live data", fmt.Errorf("%v has been idle for %v, but %w", n, service.RecoveryBound, err))
+		}
+		return
+	}
+}
+
+func (t *trial) censusAfterRestart(n *node) census {
+	t.Logf("%v restarts, for a census", n)
+	t.halt(n)
+	t.start(n)
+	t.demandService(service.Available)
+	t.demandHealth()
+	t.settle()
+	t.paused = true
+	return takeCensus(n.client().Local)
+}
