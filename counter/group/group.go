@@ -13,6 +13,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,6 +41,8 @@ type Config struct {
 	Interval time.Duration
 	// Changed, if not nil, is called with each new value. It must not block.
 	Changed func(value int64)
+	// Logger receives warnings for operators; nil means slog.Default().
+	Logger *slog.Logger
 }
 
 // ErrUnknown means that the node stopped or the context was done before the
@@ -52,6 +55,7 @@ type Counter struct {
 	runner   *host.Runner
 	host     *host.Host
 	receipts *receipts
+	logger   *slog.Logger
 	// stopping rejects requests during Shutdown, and callers counts those in flight.
 	stopping atomic.Bool
 	callers  atomic.Int64
@@ -64,7 +68,8 @@ const maxPending = 1024
 // other nodes of the host's cluster.
 func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	defer func() { err = h.Retract(err) }()
-	c.Interval = durations.Clamp(slog.Default(), "the counter's Interval", c.Interval)
+	logger := cmp.Or(c.Logger, slog.Default())
+	c.Interval = durations.Clamp(logger, "the counter's Interval", c.Interval)
 	protocol, err := counter.NewProtocol(counter.Config{Nodes: h.Identity().Nodes, Bounded: c.Bounded, Interval: c.Interval})
 	if err != nil {
 		return nil, err
@@ -78,7 +83,7 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{group: g, runner: app.Runner, host: h, receipts: r}, nil
+	return &Counter{group: g, runner: app.Runner, host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on

@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
@@ -30,20 +31,23 @@ func (r *receipts) record(d counter.Digest) {
 	}
 }
 
-// handOver waits until a peer has pulled all updates of this node.
-func (c *Counter) handOver(ctx context.Context) {
+// handOver waits until a peer has pulled all updates of this node, or returns why none has.
+func (c *Counter) handOver(ctx context.Context) error {
 	rt := sched.Of(c.host)
 	ctx, cancel := rt.WithTimeout(ctx, handOverTimeout)
 	defer cancel()
-	for c.connected() {
+	for {
 		idle := c.callers.Load() == 0
 		if merged, err := look(ctx, c.group, c.merged); err != nil || idle && merged {
-			return
+			return err
+		}
+		if !c.connected() {
+			return errors.New("no peer is connected")
 		}
 		select {
 		case <-sched.Case(rt, rt.After(handOverPause)):
 		case <-sched.Wait(rt, ctx.Done()):
-			return
+			return ctx.Err()
 		}
 	}
 }

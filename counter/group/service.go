@@ -5,10 +5,15 @@ import "context"
 // Shutdown stops the node gracefully: it rejects new requests and waits for
 // those in flight. While a peer is connected, it also waits up to 5 s for a peer
 // to merge this node's updates. If ctx ends first, it stops the node at once.
-// A result of nil does not mean that a peer has the updates on its disk.
+// If no peer confirms the updates, it logs a warning. A result of nil does not
+// mean that a peer has them.
 func (c *Counter) Shutdown(ctx context.Context) error {
 	c.stopping.Store(true)
-	c.handOver(ctx)
+	if len(c.host.Identity().Nodes) > 1 && c.group.Err() == nil {
+		if err := c.handOver(ctx); err != nil {
+			c.logger.Warn("no peer has confirmed this node's last counter updates: restart the node to pass them on", "error", err)
+		}
+	}
 	return c.runner.Shutdown(ctx)
 }
 
