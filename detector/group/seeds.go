@@ -123,6 +123,9 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 // gets from the whole group. Each member waits that long for every live member.
 const reseedIntervals = 2
 
+// maxReseedBackoff is how many times longer that wait grows while no member changes.
+const maxReseedBackoff = 8
+
 // reseed fetches addresses from the seeds while a member is dead, until this
 // member stops. Members that have all moved at once have no other way to meet.
 func (d *Detector) reseed(c *Config) {
@@ -132,6 +135,8 @@ func (d *Detector) reseed(c *Config) {
 		<-sched.Wait(d.rt, d.group.Stopped())
 		stop()
 	})
+	var last []detector.Member
+	var backoff, skipped int // in waits
 	for alive := 1; ; {
 		select {
 		case <-sched.Case(d.rt, d.rt.After(time.Duration(alive)*reseedIntervals*d.interval)):
@@ -144,7 +149,11 @@ func (d *Detector) reseed(c *Config) {
 			count[m.Status]++
 		}
 		alive = max(count[detector.Alive], 1)
-		if count[detector.Dead] > 0 {
+		if !slices.Equal(members, last) {
+			last, backoff = members, 1
+		}
+		if skipped++; count[detector.Dead] > 0 && skipped >= backoff {
+			backoff, skipped = min(2*backoff, maxReseedBackoff), 0
 			d.learnFromSeeds(running, c)
 		}
 	}

@@ -3,6 +3,7 @@ package group_test
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -184,5 +185,28 @@ func TestAChangeToAliveHasAnAddress(t *testing.T) {
 			}
 		}
 		t.Fatal("member 4 is not reported")
+	})
+}
+
+func TestRequestsToSeedsBackOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := startGroup(t, detector.Config{}, true)
+		defer c.close()
+		seed, err := c.network.Host("seed").Listen("seed:1")
+		require.NoError(t, err)
+		defer seed.Close()
+		var requests atomic.Int32
+		go func() {
+			for conn, err := seed.Accept(); err == nil; conn, err = seed.Accept() {
+				requests.Add(1)
+				conn.Close()
+			}
+		}()
+		require.NoError(t, c.seeded(4, "node4", peers[1], "seed:1"))
+		require.NoError(t, c.members[3].Close())
+		time.Sleep(2 * time.Minute)
+		requests.Store(0)
+		time.Sleep(4 * time.Minute)
+		require.InDelta(t, 5, requests.Load(), 1, "3 live members, 2 s for each, and a backoff of 8")
 	})
 }
