@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/bft/group/internal/hook"
 	"github.com/tenet-go/tenet/host/transport"
+	harness "github.com/tenet-go/tenet/internal/harness/services/bft"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -34,7 +35,7 @@ func (n prepared) Hooks(keys *format.Keys) hook.Set {
 		return hook.Set{}
 	}
 	// Each end states its key truthfully, which TLS would enforce.
-	return hook.Set{Handshake: func(conn net.Conn, _ bool) (net.Conn, ed25519.PublicKey, error) {
+	return hook.Set{Tell: n.tell, Handshake: func(conn net.Conn, _ bool) (net.Conn, ed25519.PublicKey, error) {
 		key := make([]byte, ed25519.PublicKeySize)
 		_, err := conn.Write(keys.Own[ed25519.SeedSize:])
 		if err == nil {
@@ -42,6 +43,13 @@ func (n prepared) Hooks(keys *format.Keys) hook.Set {
 		}
 		return conn, key, err
 	}}
+}
+
+// tell shows the simulator the snapshots that a node signs.
+func (n prepared) tell(m *format.Message) {
+	if observer, is := n.Network.(harness.SnapshotObserver); is && m.Kind == format.Vote {
+		observer.SignsSnapshot(m.Certificate.Height, m.Certificate.Hash)
+	}
 }
 
 // signed has recent valid signatures. It changes no result, so all runs share it.

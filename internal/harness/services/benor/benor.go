@@ -10,6 +10,8 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/decision"
+	"github.com/tenet-go/tenet/internal/harness/services/steps"
+	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -21,7 +23,14 @@ var Description = &service.Description{
 }
 
 // System is Ben-Or's protocol in the simulator.
-var System = hosted.System(Description)
+var System = &sim.System{
+	Name: Description.Name, Description: Description, Faults: []string{"corruption"},
+	New: func(w *sim.World) sim.Service {
+		s := hosted.Service(w.Describe(Description))
+		s.Watch = steps.Watch(w, func(n *steps.Node) steps.Rules { return newRules(n, w.Int("nodes")) })
+		return s
+	},
+}
 
 var protocol = decision.Protocol{
 	Noun: "decisions", Values: []string{"false", "true"}, Open: open,

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -40,12 +41,15 @@ type simulation struct {
 	side        map[string]int
 	twinConns   []net.Conn
 	// votes are those that were sent in the name of correct nodes, by signer and view.
-	votes  map[[2]uint64][]bft.Vote
-	churns int
+	votes map[[2]uint64][]bft.Vote
+	// signed has those that correct nodes have written, and snapshots the hash at each height.
+	signed    map[bft.Vote]bool
+	snapshots map[uint64]bft.Digest
+	churns    int
 }
 
 func (h Hooks) simulate(w *sim.World) sim.Service {
-	s := &simulation{hooks: h, side: map[string]int{}, votes: map[[2]uint64][]bft.Vote{}}
+	s := &simulation{hooks: h, side: map[string]int{}, votes: map[[2]uint64][]bft.Vote{}, signed: map[bft.Vote]bool{}, snapshots: map[uint64]bft.Digest{}}
 	d := h.describe()
 	d.New = func(r *service.Run) *service.Workload {
 		s.work = newWorkload(r)
@@ -55,7 +59,7 @@ func (h Hooks) simulate(w *sim.World) sim.Service {
 		s.addTwin()
 	}
 	return sim.Service{
-		Node: s.run, Check: s.Check, Backed: s.sends,
+		Node: s.run, Check: s.Check, Backed: s.sends, Watch: steps.Watch(w, s.watch),
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{"sides": s.changeSides, "sessions": s.churn, "straggler": hosted.Alone(s.leaveBehind)},
 	}
 }

@@ -8,20 +8,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/counter/group"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/harness/service"
-	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // Description is the counter.
 var Description = &service.Description{
 	Name: "counter", Settings: []service.Setting{service.Choice("counter", "growing signed bounded")},
-	Membership: service.Configured, Start: start, New: newWorkload,
+	Membership: service.Configured, Start: start,
+	New: func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
 	Mistakes: []func(*service.Process){func(p *service.Process) {
 		if bounded(p.Settings) {
 			p.Settings["counter"] = "signed"
@@ -33,9 +36,6 @@ var Description = &service.Description{
 	API:    []any{(*group.Counter)(nil)},
 }
 
-// System is the counter in the simulator.
-var System = hosted.System(Description)
-
 func bounded(s service.Settings) bool { return s.Setting("counter") == "bounded" }
 
 type node struct {
@@ -45,6 +45,8 @@ type node struct {
 	// was no change.
 	announced atomic.Int64
 	repeated  atomic.Bool
+	// warning is nil unless Shutdown has logged a failed handover.
+	warning atomic.Pointer[warning]
 }
 
 func start(p *service.Process) (service.Node, error) {
@@ -55,7 +57,10 @@ func start(p *service.Process) (service.Node, error) {
 		return nil, err
 	}
 	n := &node{host: h}
-	n.Counter, err = group.Start(h, group.Config{Bounded: bounded(p.Settings), Interval: p.Settings.Duration("election-timeout") / 5, Changed: n.changed})
+	n.Counter, err = group.Start(h, group.Config{
+		Bounded: bounded(p.Settings), Interval: p.Settings.Duration("election-timeout") / 5, Changed: n.changed,
+		Logger: slog.New(slog.NewTextHandler(n, nil)),
+	})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
@@ -72,14 +77,44 @@ func (n *node) Health(context.Context) error {
 	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
 }
 
-// Shutdown also checks that the stopped counter refuses calls.
+// handOverTimeout is how long Shutdown waits for a peer that is connected.
+const handOverTimeout = 5 * time.Second
+
+// warning is the moment at which a handover has failed.
+type warning struct {
+	at     time.Time
+	peers  map[machine.NodeID]transport.PeerStats
+	failed bool // the host
+}
+
+// Write receives the counter's log.
+func (n *node) Write(line []byte) (int, error) {
+	n.warning.Store(&warning{n.host.Scheduler().Now(), n.host.Peers(), n.host.Err() != nil})
+	return len(line), nil
+}
+
+// check returns an error if a Shutdown that began at a time had no cause to give up.
+func (w *warning) check(ctx context.Context, begun time.Time) error {
+	if deadline, _ := ctx.Deadline(); w == nil || w.failed || !w.at.Before(deadline) || w.at.Sub(begun) >= handOverTimeout {
+		return nil
+	}
+	for _, peer := range w.peers {
+		if peer.Connected && peer.Since.Before(begun) {
+			return fmt.Errorf("its Shutdown gives up the handover after %v, although a peer is connected", w.at.Sub(begun))
+		}
+	}
+	return nil
+}
+
+// Shutdown also checks the handover, and that the stopped counter refuses calls.
 func (n *node) Shutdown(ctx context.Context) error {
+	begun := n.host.Scheduler().Now()
 	err := n.Counter.Shutdown(ctx)
 	if late := n.Add(context.Background(), 1); !errors.Is(late, host.ErrClosed) || !errors.Is(late, machine.ErrNotApplied) || n.Err() == nil {
 		return fmt.Errorf("after Shutdown, Add returns %w and Err returns %w", late, n.Err())
 	}
 	n.Close() // as a deferred call does
-	return err
+	return cmp.Or(n.warning.Load().check(ctx, begun), err)
 }
 
 type gift struct {

@@ -24,8 +24,11 @@ type workload struct {
 	heirs map[machine.NodeID]machine.NodeID
 }
 
-func newWorkload(r *service.Run) *service.Workload {
-	w := &workload{Run: r, bounded: bounded(r.Settings), heirs: map[machine.NodeID]machine.NodeID{}}
+func newWorkload(r *service.Run) *workload {
+	return &workload{Run: r, bounded: bounded(r.Settings), heirs: map[machine.NodeID]machine.NodeID{}}
+}
+
+func (w *workload) hooks() *service.Workload {
 	return &service.Workload{Operate: w.operate, Check: w.check, Finish: w.finish, Summary: w.summary, Probes: w.probes, Lost: w.lose, Change: w.change}
 }
 
@@ -127,13 +130,23 @@ func (w *workload) change(ctx context.Context, c *service.Client, members replic
 			if _, err := retire.Call(ctx, other, w.heirs[other.ID]); err != nil && !errors.Is(err, counter.ErrRetired) {
 				return err
 			}
-			got, err := look.Call(ctx, other, service.None{})
-			if err == nil && !got.Retired {
-				return errors.New("its heir has not taken over")
-			}
-			return err
+			return takenOver(ctx, other)
 		})
 	})
+}
+
+// takenOver returns nil once the heir of a client's node has its share.
+func takenOver(ctx context.Context, c *service.Client) error {
+	got, err := look.Call(ctx, c, service.None{})
+	if err == nil && !got.Retired {
+		return errors.New("its heir has not taken over")
+	}
+	return err
+}
+
+// active returns the serving nodes that were not told to retire.
+func (w *workload) active() []machine.NodeID {
+	return slices.DeleteFunc(w.Serving(), func(id machine.NodeID) bool { return w.heirs[id] != 0 })
 }
 
 func (w *workload) check() {
@@ -160,6 +173,8 @@ func (w *workload) converged(values sums, rights map[machine.NodeID]sums) error 
 			return err
 		case !values.has(got.Value):
 			return fmt.Errorf("the value %d is not the sum of all acknowledged calls and some unknown ones, which is %v", got.Value, values)
+		case w.heirs[c.ID] != 0:
+			return takenOver(ctx, c)
 		case w.bounded && !rights[c.ID].has(got.Rights):
 			return fmt.Errorf("%d rights are not the sum of all acknowledged calls and some unknown ones, which is %v", got.Rights, rights[c.ID])
 		case got.Announced != got.Value:
@@ -187,7 +202,7 @@ func (w *workload) rightsAreAbsent() bool {
 
 // finish takes a node to its limits.
 func (w *workload) finish() {
-	nodes := w.Serving()
+	nodes := w.active()
 	id := nodes[w.Rand().IntN(len(nodes))]
 	if w.bounded {
 		w.Eventually(func() error { return w.At(id, w.spendRights) })

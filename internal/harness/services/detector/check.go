@@ -22,8 +22,8 @@ func (w *workload) check() {
 	}
 	victim := nodes[w.Rand().IntN(len(nodes))]
 	others := slices.DeleteFunc(slices.Clone(nodes), func(id machine.NodeID) bool { return id == victim })
-	// Only virtual time is exact enough for bounds.
-	timed := w.Scheduler != nil && len(others) > 0
+	// Only virtual time is exact enough for bounds, and random gossip has none.
+	timed := w.Scheduler != nil && len(others) > 0 && len(nodes) <= smallGroup
 	for range 2 { // no change is reported about a member's first life
 		if timed {
 			w.Sleep(calmIntervals * w.Election())
@@ -46,24 +46,22 @@ const (
 	calmIntervals = 15
 	// quietIntervals is how long a settled member reports no change.
 	quietIntervals = 5
-	// suspicionIntervals is the default of Config.Suspicion in a small group.
-	suspicionIntervals = 2
 )
 
 // timeDetection checks how long the others take to declare a node dead that has
 // just crashed.
 func (w *workload) timeDetection(victim machine.NodeID, others []machine.NodeID) {
-	interval, begun := w.Election(), w.Elapsed()
+	interval, suspicion, begun := w.Election(), suspicionTime(w.Settings, len(others)+1), w.Elapsed()
 	bound := w.Patience // the adaptive methods remember the faults
 	switch {
 	case w.probing: // a round of probes, and the one that fails
-		bound = time.Duration(len(others)+1+suspicionIntervals+1) * interval
+		bound = time.Duration(len(others)+2)*interval + suspicion
 	case w.Setting("detection") == "fixed":
-		bound = (3 + suspicionIntervals + 1) * interval
+		bound = (3+1)*interval + suspicion
 	}
 	err := w.Within(bound, func() error { return w.detected(victim, others) })
 	took := w.Elapsed() - begun
-	if err == nil && took < suspicionIntervals*interval {
+	if err == nil && took < suspicion {
 		err = errors.New("it had too little time to refute the suspicion")
 	}
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/detector/quality"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/machine"
@@ -27,6 +28,8 @@ var Description = &service.Description{
 	Name: "detector",
 	Settings: []service.Setting{
 		service.Tuning("detection", "probes probes probes fixed chen phi"),
+		service.Tuning("suspicion", "0 0 3"), service.Tuning("tolerance", "0 0 1 3"),
+		service.Choice("nodes", "3 3 3 3 3 3 3 1 2 4 4 4 5 5 5 6 7 9 9"),
 		// The first members have only Peers, or Peers and an Address, or only Seeds.
 		service.Choice("discovery", "peers open seeds seeds"),
 		service.Choice("slow-reader", "off off off on"),
@@ -52,7 +55,8 @@ var Description = &service.Description{
 
 // System is the failure detector in the simulator.
 var System = &sim.System{
-	Name: Description.Name, Description: Description, Faults: []string{"corruption"},
+	Name: Description.Name, Description: Description, Faults: []string{"corruption"}, Marks: []string{"detector"},
+	Settings: []service.Setting{service.Choice("pauses", "off off on")},
 	New: func(w *sim.World) sim.Service {
 		s := w.Describe(Description)
 		s.Run.Outage = func(id machine.NodeID, during func()) {
@@ -61,8 +65,21 @@ var System = &sim.System{
 			m.PowerOff()
 			during()
 		}
-		return hosted.Service(s)
+		if w.Bool("pauses") {
+			w.Go(func() { pauseMembers(w) })
+		}
+		planned := hosted.Service(s)
+		planned.Watch = steps.Watch(w, func(n *steps.Node) steps.Rules { return newRules(w.Settings, n) })
+		return planned
 	},
+}
+
+// pauseMembers pauses members until the faults are over, also amid their suspicions.
+func pauseMembers(w *sim.World) {
+	for ; !w.Healing(); w.Sleep(w.Jitter(10 * w.Election())) {
+		w.ArmAt(markTick, sim.Fault{Kind: "pause", For: w.Jitter(10 * w.Election())})
+		w.ArmAt(markSuspect, sim.Fault{Kind: "pause", For: w.Jitter(4 * w.Election())})
+	}
 }
 
 // The events of a node.
@@ -93,7 +110,10 @@ func configure(p *service.Process) group.Config {
 	h := p.HostConfig()
 	c := group.Config{
 		ID: h.ID, Listen: h.Listen, Group: h.Cluster, Logger: h.Logger, Folder: h.Folder, Network: h.Network,
-		Detection: detector.Config{Interval: p.Settings.Duration("election-timeout"), Heartbeats: heartbeats(p.Settings)},
+		Detection: detector.Config{
+			Interval: p.Settings.Duration("election-timeout"), Heartbeats: heartbeats(p.Settings),
+			Suspicion: p.Settings.Int("suspicion"), Tolerance: p.Settings.Int("tolerance"),
+		},
 	}
 	switch discovery := p.Settings.Setting("discovery"); {
 	case discovery == "peers":

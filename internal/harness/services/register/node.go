@@ -177,6 +177,9 @@ var (
 	deletion = service.NewOp("register.Delete", func(ctx context.Context, n *node, r role) (service.None, error) {
 		return service.None{}, n.registers[r].Delete(ctx)
 	})
+	shutDown = service.NewOp("register.Shutdown", func(ctx context.Context, n *node, r role) (service.None, error) {
+		return service.None{}, n.registers[r].Shutdown(ctx)
+	})
 	removed = service.NewOp("register.Removed", func(ctx context.Context, n *node, r role) (service.None, error) {
 		return service.None{}, n.registers[r].Removed(ctx)
 	})

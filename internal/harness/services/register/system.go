@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/machine"
@@ -24,6 +25,7 @@ var System = &sim.System{
 			moveSteady(s, m, s.Run.Members())
 			return true
 		})
+		planned.Watch = steps.Watch(w, newRules)
 		return planned
 	},
 }

@@ -25,6 +25,8 @@ type workload struct {
 	invited map[machine.NodeID]bool
 	// active has the time at which each node's client last began or ended a call.
 	active map[machine.NodeID]time.Duration
+	// abandoned says that only the steady register is still in use.
+	abandoned bool
 }
 
 func newWorkload(r *service.Run) *service.Workload {
@@ -79,7 +81,7 @@ func (w *workload) contended(call service.Call) service.Call {
 
 // original reports whether the members are the founders. Only the steady register
 // follows a change, so the others are of use only until then.
-func (w *workload) original() bool { return slices.Equal(w.Members(), w.founders) }
+func (w *workload) original() bool { return !w.abandoned && slices.Equal(w.Members(), w.founders) }
 
 // operate uses the steady register, and often another one at the same time.
 func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
@@ -170,6 +172,12 @@ func (w *workload) complete() bool { return w.original() && slices.Equal(w.Servi
 
 // check reads and updates the registers at each node.
 func (w *workload) check() {
+	if w.Bool("movers") && len(w.models[steady].chain) == 1 {
+		w.Failf(service.Liveness, "no update has taken effect during the run, so its history shows nothing")
+	}
+	if w.abandoned = !w.original(); w.abandoned {
+		w.Eventually(func() error { return w.Everywhere(abandon) })
+	}
 	w.Eventually(w.models[steady].serves)
 	if m := w.models[roaming]; w.complete() {
 		w.Eventually(func() error {
@@ -179,6 +187,14 @@ func (w *workload) check() {
 			return m.serves()
 		})
 	}
+}
+
+// abandon stops the registers that have not followed a change of the members. They may
+// have lost their quorums, and would then retry their last requests for good.
+func abandon(ctx context.Context, c *service.Client) error {
+	_, roamingErr := shutDown.Call(ctx, c, roaming)
+	_, doomedErr := shutDown.Call(ctx, c, doomed)
+	return cmp.Or(roamingErr, doomedErr)
 }
 
 func (m *model) serves() error {

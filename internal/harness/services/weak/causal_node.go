@@ -6,7 +6,6 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
-	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal/group"
 	"github.com/tenet-go/tenet/machine"
@@ -18,14 +17,11 @@ import (
 var CausalDescription = &service.Description{
 	Name: "causal",
 	Settings: []service.Setting{
-		service.Tuning("message-bytes", "0 64 256"), service.Tuning("log-bytes", "0 128 2048"), service.Tuning("hold-bytes", "0 0 512"),
+		service.Tuning("message-bytes", "0 64 256"), service.Tuning("log-bytes", "0 128 2048"), service.Tuning("hold-bytes", "0 0 512 10000"),
 	},
 	Membership: service.Agreed, Start: startCausal, New: newCausalWorkload,
 	API: []any{(*group.Store)(nil)},
 }
-
-// CausalSystem is the causal store in the simulator.
-var CausalSystem = hosted.System(CausalDescription)
 
 type causalNode struct {
 	*group.Store

@@ -12,14 +12,13 @@ import (
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv/eventual"
-	"github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
 type eventualWorkload struct {
 	workload
-	config group.Config
+	layout
 	// shared is the past of all operations if quorums overlap.
 	shared big.Int
 	// probed is the partition of the probes' keys.
@@ -38,7 +37,7 @@ func (l labeled) Fail(promise service.Promise, property, message string) {
 }
 
 func newEventualWorkload(r *service.Run) *service.Workload {
-	w := &eventualWorkload{config: eventualConfig(r.Settings)}
+	w := &eventualWorkload{layout: layoutOf(r.Settings)}
 	quorums := cmp.Or(r.Setting("quorums"), "majority")
 	if w.config.Replicas == 1 {
 		quorums = "one replica, " + quorums
@@ -63,14 +62,6 @@ func (s State) members() (ids []machine.NodeID) {
 	slices.Sort(ids)
 	return ids
 }
-
-// overlap reports whether each read quorum meets each write quorum.
-func (w *eventualWorkload) overlap() bool { return !w.config.Sloppy && w.config.WriteQuorum == 0 }
-
-func (w *eventualWorkload) replicas() int { return cmp.Or(w.config.Replicas, min(3, w.Int("nodes"))) }
-
-// quorum returns the size of both quorums.
-func (w *eventualWorkload) quorum() int { return cmp.Or(w.config.WriteQuorum, w.replicas()/2+1) }
 
 func (w *eventualWorkload) caller(c *service.Client) *caller {
 	if w.overlap() {
@@ -97,10 +88,10 @@ func (w *eventualWorkload) chooseProbeKeys() (keys []string) {
 
 func (w *eventualWorkload) keyNeeds(c *service.Client) []service.Quorum {
 	switch {
-	case w.config.Sloppy && w.quorum() == 1:
+	case w.config.Sloppy && w.quorum == 1:
 		return service.OwnNode(c)
 	case w.config.Sloppy:
-		return []service.Quorum{{Nodes: w.Members(), Count: w.quorum()}}
+		return []service.Quorum{{Nodes: w.Members(), Count: w.quorum}}
 	}
 	return w.listNeeds(c)[w.probed:][:1]
 }
@@ -109,7 +100,7 @@ func (w *eventualWorkload) keyNeeds(c *service.Client) []service.Quorum {
 func (w *eventualWorkload) listNeeds(*service.Client) (needs []service.Quorum) {
 	r := place(w.Settings, w.Members())
 	for p := range r.Partitions() {
-		needs = append(needs, service.Quorum{Nodes: r.Owners(p), Count: w.quorum()})
+		needs = append(needs, service.Quorum{Nodes: r.Owners(p), Count: w.quorum})
 	}
 	return needs
 }
@@ -117,7 +108,7 @@ func (w *eventualWorkload) listNeeds(*service.Client) (needs []service.Quorum) {
 // lose excuses the unsettled writes once a whole write quorum may be gone. The
 // contract never takes a majority of a key's owners.
 func (w *eventualWorkload) lose(machine.NodeID) {
-	if w.deaths++; w.overlap() || w.deaths < w.quorum() {
+	if w.deaths++; w.overlap() || w.deaths < w.quorum {
 		return
 	}
 	for _, old := range w.writes {

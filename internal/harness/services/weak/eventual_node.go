@@ -8,8 +8,6 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
-	"github.com/tenet-go/tenet/internal/harness/sim"
-	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -23,6 +21,7 @@ var EventualDescription = &service.Description{
 	Name: "eventual",
 	Settings: []service.Setting{
 		service.Tuning("quorums", "majority majority majority sloppy one sloppy-one"), service.Tuning("replicas", "3 3 3 1 2 5"), service.Tuning("partitions", "8 1 32"),
+		service.Choice("nodes", "3 3 3 3 1 2 4 4 4 4 4 5 5 5 6 7"), // often more than the replicas
 	},
 	Membership: service.Agreed, Start: startEventual, New: newEventualWorkload,
 	Mistakes: []func(*service.Process){
@@ -36,34 +35,6 @@ var EventualDescription = &service.Description{
 		},
 	},
 	API: []any{(*group.Store)(nil)},
-}
-
-// EventualSystem is the eventual store in the simulator.
-var EventualSystem = &sim.System{
-	Name: EventualDescription.Name, Description: EventualDescription, Faults: []string{"corruption", "members"},
-	New: func(w *sim.World) sim.Service {
-		described := w.Describe(EventualDescription)
-		s := hosted.Service(described)
-		s.Faults["members"] = hosted.Alone(func(f sim.Fault, m *sim.Machine) bool { return resizeRing(described, f, m) })
-		return s
-	},
-}
-
-// resizeRing shrinks the ring and grows it again. The nodes outside keep their clients.
-func resizeRing(s *sim.Described, f sim.Fault, m *sim.Machine) bool {
-	w := s.World
-	replicas := place(w.Settings, s.Run.Members()).Replicas()
-	for _, least := range []int{replicas, len(w.Machines)} {
-		nodes := hosted.SomeNodes(w, f, m, least)
-		w.Retry(fmt.Sprint("change the ring to ", nodes), func() error {
-			return s.Run.At(m.ID, func(ctx context.Context, c *service.Client) error {
-				_, err := changeRing.Call(ctx, c, nodes)
-				return err
-			})
-		})
-		w.Sleep(f.For / 2)
-	}
-	return len(w.Machines) > replicas
 }
 
 func eventualConfig(s service.Settings) group.Config {
@@ -80,6 +51,22 @@ func eventualConfig(s service.Settings) group.Config {
 	}
 	return c
 }
+
+// layout is a configuration with its defaults.
+type layout struct {
+	config group.Config
+	// quorum is the size of both quorums.
+	replicas, quorum int
+}
+
+func layoutOf(s service.Settings) layout {
+	c := eventualConfig(s)
+	replicas := cmp.Or(c.Replicas, min(3, s.Int("nodes")))
+	return layout{c, replicas, cmp.Or(c.WriteQuorum, replicas/2+1)}
+}
+
+// overlap reports whether each read quorum meets each write quorum.
+func (l layout) overlap() bool { return !l.config.Sloppy && l.config.WriteQuorum == 0 }
 
 // place returns the ring of some nodes.
 func place(s service.Settings, nodes []machine.NodeID) *ring.Ring {

@@ -91,17 +91,27 @@ func (l *ledger) required() *big.Int {
 	return set
 }
 
+// refusedAmong returns an error if a value is that of a write that was reported as not applied.
+func (l *ledger) refusedAmong(key string, values []string) error {
+	for _, w := range l.byKey[key] {
+		if w.refused != nil && !w.Delete && slices.Contains(values, w.Value) {
+			return fmt.Errorf("key %s has the value %v, whose write has returned: %w", key, w, w.refused)
+		}
+	}
+	return nil
+}
+
 // identify returns the writes of the values of a key, and adds their pasts to past.
 func (l *ledger) identify(key string, values []string, past *big.Int) (found []*write, _ error) {
+	if err := l.refusedAmong(key, values); err != nil {
+		return nil, err
+	}
 	for _, value := range values {
 		i := slices.IndexFunc(l.byKey[key], func(w *write) bool { return w.Value == value && !w.Delete })
 		if i < 0 || slices.Contains(found, l.byKey[key][i]) {
 			return nil, fmt.Errorf("key %s has the values %.12q, but %.12q was not written to it, or only once", key, values, value)
 		}
 		w := l.byKey[key][i]
-		if w.refused != nil {
-			return nil, fmt.Errorf("key %s has the value %v, whose write has returned: %w", key, w, w.refused)
-		}
 		found = append(found, w)
 		past.Or(past, w.past)
 		l.confirm(w)
@@ -144,17 +154,17 @@ func (l *ledger) successor(old *write, past *big.Int) *write {
 // is accounted for. What a blind write has replaced took effect before it, and so
 // cannot account for later writes.
 func (l *ledger) missing(key string, found []*write, past *big.Int) *write {
-	accounted, below := make([]bool, len(l.writes)), 0
+	accounted, below := map[*write]bool{}, 0
 	for _, w := range slices.Backward(l.byKey[key]) {
-		if accounted[w.number] || w.Delete && w.refused == nil || slices.Contains(found, w) {
-			accounted[w.number], below = true, max(below, w.until)
+		if accounted[w] || w.Delete && w.refused == nil || slices.Contains(found, w) {
+			accounted[w], below = true, max(below, w.until)
 			for _, old := range w.read {
-				accounted[old.number] = true
+				accounted[old] = true
 			}
 		}
 	}
 	for _, w := range l.byKey[key] {
-		if w.in(past) && !accounted[w.number] && w.number >= below {
+		if w.in(past) && !accounted[w] && w.number >= below {
 			return w
 		}
 	}
@@ -165,7 +175,7 @@ func (l *ledger) missing(key string, found []*write, past *big.Int) *write {
 func (l *ledger) explainKeys(prefix string, keys []string, past *big.Int) error {
 	for i, key := range keys {
 		if !strings.HasPrefix(key, prefix) || i > 0 && key <= keys[i-1] || !l.mayExist(key, past) {
-			return fmt.Errorf("the keys under %q are %v, but %s is out of place or has no value", prefix, keys, key)
+			return fmt.Errorf("the keys under %q include %s, which is out of place or has no value", prefix, key)
 		}
 	}
 	for _, key := range l.keys {
@@ -173,7 +183,7 @@ func (l *ledger) explainKeys(prefix string, keys []string, past *big.Int) error 
 			continue
 		}
 		if w := l.missing(key, nil, past); w != nil {
-			return fmt.Errorf("the keys under %q are %v, and lack %s, whose value %v was not deleted", prefix, keys, key, w)
+			return fmt.Errorf("the keys under %q lack %s, whose value %v was not deleted", prefix, key, w)
 		}
 	}
 	return nil

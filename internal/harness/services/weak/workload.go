@@ -28,6 +28,7 @@ type workload struct {
 	// filled counts the values that fill has stored, reads the successful reads, and
 	// conflicts those with siblings.
 	filled, reads, conflicts int
+	bulks                    int // calls of bulk
 }
 
 // usage is what clients do at a node.
@@ -60,7 +61,7 @@ const blindlyDeleted = "d"
 
 var (
 	sharedKeys = []string{"a", "a/a", "b", "c", blindlyDeleted}
-	prefixes   = []string{"", "", "a", "a/", "b", "z"}
+	prefixes   = []string{"", "", "a", "a/", "b", bulkPrefix + "05", "z"}
 )
 
 func pick[T any](c *service.Client, from ...T) T { return from[c.Rand().IntN(len(from))] }
@@ -100,6 +101,9 @@ func (w *workload) drain(members replicated.Peers) (err error) {
 // operate lists keys, or reads one, or replaces or deletes what it reads, or writes
 // without reading.
 func (w *workload) operate(ctx context.Context, c *caller, read, list op) error {
+	if bulkKeys(w.Settings) > 0 && w.bulks < bulkCalls && c.Rand().IntN(16) == 0 {
+		w.bulk(ctx, c.Client)
+	}
 	next := &write{Write: kv.Write{Key: pick(c.Client, sharedKeys...)}}
 	switch kind := c.Rand().IntN(20); kind {
 	case 0, 1:
@@ -221,9 +225,13 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 
 // converged returns the existing keys if the nodes have the same values in the same
 // order, and those reflect all required writes.
-func (w *workload) converged(nodes []machine.NodeID) (live []string, _ error) {
+func (w *workload) converged(nodes []machine.NodeID) ([]string, error) {
 	required := w.required()
+	exists := map[string]bool{}
 	for _, key := range w.keys {
+		if !sampled(key) {
+			continue
+		}
 		values, err := w.unanimous(nodes, Read, key, func(r Response) []string { return r.Values })
 		if err == nil {
 			_, err = w.explain(key, values, required)
@@ -231,15 +239,18 @@ func (w *workload) converged(nodes []machine.NodeID) (live []string, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(values) > 0 {
-			live = append(live, key)
+		exists[key] = len(values) > 0
+	}
+	live, err := w.unanimous(nodes, listKeys, "", func(r Response) []string { return r.Keys })
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range w.keys {
+		if sampled(key) && exists[key] != slices.Contains(live, key) {
+			return nil, fmt.Errorf("key %s has a value: %t, but Keys says otherwise", key, exists[key])
 		}
 	}
-	keys, err := w.unanimous(nodes, listKeys, "", func(r Response) []string { return r.Keys })
-	if err == nil && !slices.Equal(keys, live) {
-		err = fmt.Errorf("the keys are %v, but those with values are %v", keys, live)
-	}
-	return live, err
+	return live, w.explainKeys("", live, required)
 }
 
 // unanimous returns a part of the response to a new session, if it is equal at all nodes.
@@ -247,6 +258,9 @@ func (w *workload) unanimous(nodes []machine.NodeID, o op, key string, part func
 	for i, id := range nodes {
 		if err := w.At(id, func(ctx context.Context, c *service.Client) error {
 			r, err := o.Call(ctx, c, Request{kv.Write{Key: key}, emptyToken})
+			if err := w.refusedAmong(key, r.Values); err != nil { // a retry must not hide it
+				w.Failf(reflectsPast, "%s: %v", c.Name, err)
+			}
 			if i == 0 {
 				first = part(r)
 			}
