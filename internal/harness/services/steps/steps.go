@@ -34,8 +34,8 @@ type deferred struct {
 }
 
 // Watch returns a sim.Service.Watch that calls start for each machine that starts.
-func Watch(w *sim.World, start func(*Node) Rules) func(*sim.Process, machine.Durable) sim.Watcher {
-	return func(p *sim.Process, durable machine.Durable) sim.Watcher {
+func Watch(w *sim.World, start func(*Node) Rules) func(*sim.Process, uint64, machine.Durable) sim.Watcher {
+	return func(p *sim.Process, _ uint64, durable machine.Durable) sim.Watcher {
 		n := &Node{ID: p.Machine.ID, Process: p, Durable: durable, Timers: map[machine.Timer]bool{}}
 		rules := start(n)
 		return func(in machine.Input, m machine.Machine, out *machine.Output) {
