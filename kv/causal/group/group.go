@@ -18,8 +18,10 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"time"
@@ -37,6 +39,8 @@ type Config struct {
 	// Nodes lists the nodes of the store; nil means the nodes in the host's
 	// Identity. The list need not include this node.
 	Nodes []machine.NodeID
+	// Logger receives warnings for operators; nil means slog.Default().
+	Logger *slog.Logger
 	// The remaining fields are documented in [causal.Config].
 	Interval, Patience                time.Duration
 	MessageBytes, LogBytes, HoldBytes int
@@ -52,6 +56,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		c.Nodes = h.Identity().Nodes
 	}
 	s := &Store{rt: sched.Of(h), id: h.Identity().Node, planned: max(len(c.Nodes)-1, plannedPeers)}
+	s.host, s.logger, s.receipts.self = h, cmp.Or(c.Logger, slog.Default()).With("group", c.ID), uint64(s.id)
 	n := &node{store: s}
 	p, err := causal.NewProtocol(causal.Config{
 		Nodes: c.Nodes, Interval: c.Interval, Patience: c.Patience, MessageBytes: c.MessageBytes, LogBytes: c.LogBytes, HoldBytes: c.HoldBytes,
@@ -61,7 +66,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		return nil, err
 	}
 	_, s.patience = p.Timeout(causal.Timer{Action: causal.ActionGiveUp})
-	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: causal.Codec{}}); err != nil {
+	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: &s.receipts}); err != nil {
 		return nil, err
 	}
 	s.group.StretchTimers(func(machine.Timer) int { return int(s.stretch.Load()) })

@@ -6,7 +6,19 @@ import "context"
 // in flight. If ctx ends first, it stops the node at once. A call that is still
 // waiting for the writes that its session or Write.Context depends on fails
 // with ErrNotApplied.
-func (s *Store) Shutdown(ctx context.Context) error { return s.runner.Shutdown(ctx) }
+//
+// While a peer is connected, Shutdown also waits up to 5 s for a peer to confirm
+// this node's writes. If none does, it logs a warning, and returns no error for
+// that. Before removing a node for good, call [Store.HandOver].
+func (s *Store) Shutdown(ctx context.Context) error {
+	s.stopping.Store(true)
+	if len(s.host.Peers()) > 0 && s.group.Err() == nil {
+		if err := s.awaitReceipt(ctx); err != nil {
+			s.logger.Warn("no peer has confirmed this node's last causal writes: restart the node to pass them on", "error", err)
+		}
+	}
+	return s.runner.Shutdown(ctx)
+}
 
 // Done returns a channel that is closed when the node has stopped.
 func (s *Store) Done() <-chan struct{} { return s.group.Stopped() }

@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,6 +30,8 @@ type Store struct {
 	id     machine.NodeID
 	group  *host.Group
 	runner *host.Runner
+	host   *host.Host
+	logger *slog.Logger
 	// patience is the timeout after which a silent peer is presumed dead.
 	patience time.Duration
 	// The timers are those for planned peers, and are stretched for more.
@@ -36,6 +39,10 @@ type Store struct {
 	stretch atomic.Int64
 	// surveys has a chan report for the number of each survey that runs.
 	surveys sync.Map
+	// stopping rejects writes during Shutdown, and writers counts those in flight.
+	stopping atomic.Bool
+	writers  atomic.Int64
+	receipts receipts
 
 	// mu guards shown and lost. The group's goroutine holds it while it changes them.
 	mu    sync.RWMutex
@@ -105,6 +112,11 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	op.Session.Merge(op.Context)
 	if err := s.await(ctx, op.Session, func() {}); err != nil {
 		return err
+	}
+	s.writers.Add(1) // first, so that Shutdown sees the write or the write sees Shutdown
+	defer s.writers.Add(-1)
+	if s.stopping.Load() {
+		return outcome.NotApplied(host.ErrClosed)
 	}
 	result, err := s.runner.Do(ctx, host.Request{Op: op})
 	if err == nil && session != nil {

@@ -8,15 +8,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync/atomic"
-	"time"
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/counter/group"
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/handover"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -45,8 +43,7 @@ type node struct {
 	// was no change.
 	announced atomic.Int64
 	repeated  atomic.Bool
-	// warning is nil unless Shutdown has logged a failed handover.
-	warning atomic.Pointer[warning]
+	log       handover.Log
 }
 
 func start(p *service.Process) (service.Node, error) {
@@ -56,10 +53,10 @@ func start(p *service.Process) (service.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &node{host: h}
+	n := &node{host: h, log: handover.Log{Host: h}}
 	n.Counter, err = group.Start(h, group.Config{
 		Bounded: bounded(p.Settings), Interval: p.Settings.Duration("election-timeout") / 5, Changed: n.changed,
-		Logger: slog.New(slog.NewTextHandler(n, nil)),
+		Logger: n.log.Logger(),
 	})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
@@ -77,44 +74,14 @@ func (n *node) Health(context.Context) error {
 	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
 }
 
-// handOverTimeout is how long Shutdown waits for a peer that is connected.
-const handOverTimeout = 5 * time.Second
-
-// warning is the moment at which a handover has failed.
-type warning struct {
-	at     time.Time
-	peers  map[machine.NodeID]transport.PeerStats
-	failed bool // the host
-}
-
-// Write receives the counter's log.
-func (n *node) Write(line []byte) (int, error) {
-	n.warning.Store(&warning{n.host.Scheduler().Now(), n.host.Peers(), n.host.Err() != nil})
-	return len(line), nil
-}
-
-// check returns an error if a Shutdown that began at a time had no cause to give up.
-func (w *warning) check(ctx context.Context, begun time.Time) error {
-	if deadline, _ := ctx.Deadline(); w == nil || w.failed || !w.at.Before(deadline) || w.at.Sub(begun) >= handOverTimeout {
-		return nil
-	}
-	for _, peer := range w.peers {
-		if peer.Connected && peer.Since.Before(begun) {
-			return fmt.Errorf("its Shutdown gives up the handover after %v, although a peer is connected", w.at.Sub(begun))
-		}
-	}
-	return nil
-}
-
 // Shutdown also checks the handover, and that the stopped counter refuses calls.
 func (n *node) Shutdown(ctx context.Context) error {
-	begun := n.host.Scheduler().Now()
-	err := n.Counter.Shutdown(ctx)
+	err := n.log.Check(ctx, n.Counter.Shutdown)
 	if late := n.Add(context.Background(), 1); !errors.Is(late, host.ErrClosed) || !errors.Is(late, machine.ErrNotApplied) || n.Err() == nil {
 		return fmt.Errorf("after Shutdown, Add returns %w and Err returns %w", late, n.Err())
 	}
 	n.Close() // as a deferred call does
-	return cmp.Or(n.warning.Load().check(ctx, begun), err)
+	return err
 }
 
 type gift struct {

@@ -49,7 +49,7 @@ func simulate(w *sim.World) sim.Service {
 // checkHandover checks that a Shutdown has left the node's updates with a peer, or has warned.
 func (s *simulation) checkHandover(id machine.NodeID) {
 	c := s.Run.Client(id)
-	if c != nil && len(s.World.Machines) > 1 && c.Local.(*node).warning.Load() == nil && s.merged[id] < s.owed[id] {
+	if c != nil && len(s.World.Machines) > 1 && !c.Local.(*node).log.Warned() && s.merged[id] < s.owed[id] {
 		s.Run.Fail(service.Graceful, "Shutdown hands over or warns", fmt.Sprintf("node %d has stopped at version %d, and its peers have only %d", id, s.owed[id], s.merged[id]))
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/handover"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal/group"
 	"github.com/tenet-go/tenet/machine"
@@ -26,16 +27,18 @@ var CausalDescription = &service.Description{
 type causalNode struct {
 	*group.Store
 	host *host.Host
+	log  *handover.Log
 }
 
 func startCausal(p *service.Process) (service.Node, error) {
 	s, election := p.Settings, p.Settings.Duration("election-timeout")
 	return onHost(p, func(h *host.Host) (service.Node, error) {
+		log := &handover.Log{Host: h}
 		store, err := group.Start(h, group.Config{
-			Interval: election / 5, Patience: 2 * election,
+			Interval: election / 5, Patience: 2 * election, Logger: log.Logger(),
 			MessageBytes: s.Int("message-bytes"), LogBytes: s.Int("log-bytes"), HoldBytes: s.Int("hold-bytes"),
 		})
-		return causalNode{store, h}, err
+		return causalNode{store, h, log}, err
 	})
 }
 
@@ -45,7 +48,7 @@ func (n causalNode) Health(context.Context) error {
 
 func (n causalNode) Shutdown(ctx context.Context) error {
 	defer n.Close()
-	err := n.Store.Shutdown(ctx)
+	err := n.log.Check(ctx, n.Store.Shutdown)
 	return cmp.Or(refusesCalls(n.Store, n.Err()), err)
 }
 
