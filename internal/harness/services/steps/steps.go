@@ -42,6 +42,7 @@ func Watch(w *sim.World, start func(*Node) Rules) func(*sim.Process, uint64, mac
 			if p.Killed() {
 				return
 			}
+			_, in = machine.Reading(in)
 			in = machine.Value(in)
 			n.record(in, out)
 			if err := errors.Join(rules(in, m, out), n.release()); err != nil {
