@@ -14,9 +14,12 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/logrules"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Settings are those of a system that uses this package.
@@ -98,6 +101,8 @@ type Cluster struct {
 	console *sim.Process
 	busy    bool // the operator does one task at a time
 	formed  bool // each member has been ready
+	// rules has those of each group since the cluster was founded.
+	rules map[uint64]*logrules.Group
 	// receiving has the nodes that have stored a part of a snapshot, and not the last.
 	receiving map[machine.NodeID]bool
 	// results and admitted have the last values of these gauges, by process.
@@ -109,6 +114,9 @@ type start struct {
 	join  bool
 	// mistake, unless it is nil, changes the configuration.
 	mistake func(*replicated.Config)
+	// process is the last one that has run the node, and leases its Config.Leases.
+	process *sim.Process
+	leases  bool
 	// started ends the excuse of a node that joins.
 	started func()
 	// leaving says that the node is being removed, and err is that of its last run.
@@ -132,6 +140,7 @@ func Of(s *sim.Described, app Application) *Cluster {
 // found makes machines the first nodes of a cluster, and starts remote clients.
 func (c *Cluster) found(machines []*sim.Machine) {
 	c.members, c.outside, c.formed = nil, nil, false
+	c.rules = map[uint64]*logrules.Group{}
 	for _, m := range machines {
 		c.members = append(c.members, replicated.Member{ID: m.ID, Kind: replicated.Voter, Address: m.Address})
 	}
@@ -190,7 +199,17 @@ func (c *Cluster) config(p *sim.Process) replicated.Config {
 	s, config := c.starts[p.Machine.ID], c.w.LogConfig()
 	config.ID, config.Peers, config.Join, config.Application = p.Machine.ID, maps.Clone(s.peers), s.join, "simulated"
 	config.Logger, config.Folder, config.Network, config.ReplaceDead = p.Logger, p.Folder, p.Network, c.app.ReplaceDead
+	if !c.consensus() && c.scaled() && c.app.Write != nil {
+		config.Log = c.smallViews
+	}
 	return config
+}
+
+// smallViews is a recovery strategy whose state transfers take several messages.
+// Package recovery does not scale that limit.
+func (c *Cluster) smallViews(config replicated.LogConfig) (replog.Protocol, error) {
+	strategy := map[string]vr.Strategy{"primary-backup": vr.PrimaryBackup, "chain": vr.Chain, "replay": vr.Replay}[c.w.Setting("log")]
+	return vr.New(vr.Config{Strategy: strategy, Nodes: config.Nodes, Timeout: config.ElectionTimeout, MessageBytes: c.w.Scale(4 * mib)})
 }
 
 // run is the main function of a node.
@@ -204,6 +223,7 @@ func (c *Cluster) run(p *sim.Process) error {
 	if s.mistake != nil {
 		s.mistake(&config)
 	}
+	s.process, s.leases = p, config.Leases
 	s.err = c.serve(p, config)
 	if s.leaving && errors.Is(s.err, replicated.ErrRemoved) {
 		return nil

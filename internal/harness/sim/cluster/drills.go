@@ -13,6 +13,7 @@ import (
 // Drill takes a random node of a healthy, idle cluster through procedures whose
 // preconditions planned faults seldom meet. No later command hides their outcome.
 func (c *Cluster) Drill() {
+	c.drillElections()
 	if !c.Repairable() || c.app.ReplaceDead > 0 {
 		return
 	}
