@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -13,18 +14,27 @@ import (
 // drillElections leads an idle cluster into the elections that the rules of the logs
 // are about. Few runs have a recovery strategy, so each of those gets more of them.
 func (c *Cluster) drillElections() {
-	if c.count(replicated.Voter) < 3 || c.count(replicated.Witness) > 0 || c.app.ReplaceDead > 0 {
+	witnesses := c.count(replicated.Witness)
+	if c.count(replicated.Voter)+witnesses < 3 || c.app.ReplaceDead > 0 && c.consensus() {
 		return
 	}
-	r, drills := c.w.Rand(), 6
+	if witnesses > 0 { // the cluster may have to wait for a deposed leader
+		c.drillPartition()
+		return
+	}
+	r, drills := c.w.Rand(), 10
 	if c.consensus() {
-		drills = r.IntN(3)
+		drills = 3
 	}
 	if r.IntN(4) == 0 {
 		c.drillPartition()
 	}
 	for range drills {
-		[]func(){c.drillRivals, c.drillTransfer}[r.IntN(2)]()
+		if r.IntN(5) < 2 {
+			c.drillRivals()
+		} else {
+			c.drillTransfer()
+		}
 	}
 	c.awaitCalm()
 }
@@ -49,6 +59,11 @@ func (c *Cluster) voterBeside(ids ...machine.NodeID) machine.NodeID {
 	return others[c.w.Rand().IntN(len(others))].ID
 }
 
+// roundTrips returns a random time of up to two commits.
+func (c *Cluster) roundTrips() time.Duration {
+	return c.w.Jitter(4 * (c.w.Duration("latency") + c.w.Duration("sync")))
+}
+
 func hostOf(id machine.NodeID) string { return fmt.Sprint("node", id) }
 
 func (c *Cluster) isolate(id machine.NodeID) (heal func()) {
@@ -71,7 +86,7 @@ func (c *Cluster) attempt(calls *sched.WaitGroup, at machine.NodeID, count int, 
 }
 
 func (c *Cluster) smallWrite(ctx context.Context, n *Node) error {
-	return c.app.Write(ctx, n, c.w.Rand().IntN(200))
+	return c.app.Write(ctx, n, c.w.Rand().IntN(600))
 }
 
 func transferTo(id machine.NodeID) func(context.Context, *Node) error {
@@ -121,6 +136,8 @@ func (c *Cluster) drillRivals() {
 	rejoin()
 	w.Sleep(w.Election() + w.Jitter(w.Election()))
 	w.Machines[next-1].StallDisk(w.Election() / 2) // so that the other votes come first
+	c.attempt(&calls, next, 2, c.smallWrite)
+	w.Sleep(c.roundTrips())
 	c.attempt(&calls, next, 1, transferTo(c.voterBeside(old, next)))
 	calls.Wait(w.Scheduler)
 	heal()
@@ -132,21 +149,22 @@ func (c *Cluster) drillTransfer() {
 	var calls sched.WaitGroup
 	w, leader := c.w, c.awaitCalm()
 	target := c.voterBeside(leader)
-	third, heal := c.voterBeside(leader, target), func() {}
+	third, writes, heal := c.voterBeside(leader, target), 4, func() {}
 	w.Logf("drill: node %d hands over to node %d", leader, target)
 	c.write(leader, 0)
-	switch w.Rand().IntN(5) {
-	case 0:
-		restarted := c.voterBeside(leader)
-		w.Machines[restarted-1].Kill()
-		c.awaitReady(restarted)
-	case 1:
+	switch choice := w.Rand().IntN(6); {
+	case choice == 0, choice == 1 && c.consensus(): // the target knows the leader's lease only from its disk
+		w.Sleep(c.roundTrips())
+		w.Machines[target-1].Kill()
+		w.Await("a node restarts", func() bool { return c.Node(target) != nil })
+		writes = 0
+	case choice == 2:
 		heal = c.separate(leader, c.voterBeside(leader))
 	default:
 		w.Machines[third-1].StallDisk(w.Election()/2 + w.Jitter(w.Election()))
 	}
-	c.attempt(&calls, leader, 4, c.smallWrite)
-	w.Sleep(w.Jitter(4 * (w.Duration("latency") + w.Duration("sync"))))
+	c.attempt(&calls, leader, writes, c.smallWrite)
+	w.Sleep(c.roundTrips())
 	c.attempt(&calls, leader, 1, transferTo(target))
 	for i := range 8 {
 		w.Sleep(w.Jitter(w.Election() >> (7 - i)))

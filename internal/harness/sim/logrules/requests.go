@@ -57,6 +57,9 @@ func (n *Node) noteOwed(id machine.RequestID, m replog.Node, action machine.Acti
 	switch m := m.(type) {
 	case *raft.Node:
 		o.index, _ = m.Last()
+		if action == raft.ActionChangeMembers { // in Multi-Paxos, a change outlasts its ballot
+			n.owed = append(n.owed, o)
+		}
 	case *multipaxos.Node:
 		o.index = m.Last()
 	}
