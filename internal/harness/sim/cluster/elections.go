@@ -161,7 +161,9 @@ func (c *Cluster) drillTransfer() {
 	case choice == 2:
 		heal = c.separate(leader, c.voterBeside(leader))
 	default:
-		w.Machines[third-1].StallDisk(w.Election()/2 + w.Jitter(w.Election()))
+		stall := w.Election()/2 + w.Jitter(w.Election())
+		w.Machines[third-1].StallDisk(stall)
+		calls.Go(w.Scheduler, func() { w.Sleep(stall) })
 	}
 	c.attempt(&calls, leader, writes, c.smallWrite)
 	w.Sleep(c.roundTrips())

@@ -84,7 +84,11 @@ func (n *Node) noteMessage(from machine.NodeID, m machine.Message, before positi
 	case multipaxos.Promise:
 		raise(n.votes, m.Ballot.Round, 1, !m.More && seated(m.Life))
 	case multipaxos.Accepted:
-		raise(n.acks, m.Ballot.Round, m.Last, m.After == 0 && seated(m.Life))
+		if !seated(m.Life) { // as after the loss of its storage
+			delete(n.follows, from)
+			return
+		}
+		raise(n.acks, m.Ballot.Round, m.Last, m.After == 0)
 		if m.After > 0 && m.Ballot.Round == n.last.term {
 			n.ranges[from] = append(n.ranges[from], m)
 		}
