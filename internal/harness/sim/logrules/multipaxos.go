@@ -46,6 +46,9 @@ func (n *Node) checkPaxos(in machine.Input, m *multipaxos.Node, before position,
 	n.checkQuorumTimeout(m, before, out)
 	received, _ := in.(machine.Receive)
 	n.checkPhase1(received.Message, m, before)
+	if t, ok := received.Message.(multipaxos.TakeOver); ok { // a sole voter sends no Prepare
+		n.release(t.Ballot)
+	}
 	r := &n.paxos
 	for _, s := range out.Sends {
 		switch sent := s.Message.(type) {
