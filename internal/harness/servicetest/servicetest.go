@@ -14,8 +14,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/inprocess"
 	"github.com/tenet-go/tenet/internal/harness/methods"
@@ -81,10 +79,16 @@ func OnlyInProcess(t *testing.T, d *service.Description) {
 func CallsEveryMethod(t *testing.T, d *service.Description, files ...string) {
 	t.Helper()
 	calls, err := methods.Load(files...)
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	gaps, err := calls.Gaps(d)
-	require.NoError(t, err)
-	require.Empty(t, gaps)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, gap := range gaps {
+		t.Error(gap)
+	}
 }
 
 func inProcess(d *service.Description) runner {
