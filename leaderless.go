@@ -1,6 +1,7 @@
 package tenet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,12 +28,14 @@ func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.
 	}
 	config := hostConfig("counter", c.ID, node)
 	config.MembersChange = true
+	c.Logger = cmp.Or(c.Logger, node.Logger)
 	return start(ctx, config, counter.Start, c)
 }
 
 // StartCausal starts a node of a causally consistent store. To add a node, start
 // it with Join and call SetPeers at every node. ctx applies only to the start.
 func StartCausal(ctx context.Context, node Config, c causal.Config) (*causal.Store, error) {
+	c.Logger = cmp.Or(c.Logger, node.Logger)
 	return startDynamic(ctx, "kv/causal", c.ID, node, causal.Start, c)
 }
 
@@ -40,9 +43,7 @@ func StartCausal(ctx context.Context, node Config, c causal.Config) (*causal.Sto
 // start it with Join and call Change at a node of the ring. ctx applies only to
 // the start.
 func StartEventual(ctx context.Context, node Config, c eventual.Config) (*eventual.Store, error) {
-	if c.Logger == nil {
-		c.Logger = node.Logger
-	}
+	c.Logger = cmp.Or(c.Logger, node.Logger)
 	return startDynamic(ctx, "kv/eventual", c.ID, node, eventual.Start, c)
 }
 
