@@ -13,7 +13,9 @@ import (
 // Drill takes a random node of a healthy, idle cluster through procedures whose
 // preconditions planned faults seldom meet. No later command hides their outcome.
 func (c *Cluster) Drill() {
-	c.drillElections()
+	if c.w.Settings[Operator.Name] != "" { // a test of a user's application does not pay for them
+		c.drillElections()
+	}
 	if !c.Repairable() || c.app.ReplaceDead > 0 {
 		return
 	}

@@ -60,7 +60,7 @@ func (r *watcher) step(in machine.Input, m machine.Machine, out *machine.Output)
 		return
 	}
 	self, led, voters := r.p.Machine.ID, r.rules.Leads(), r.rules.Voters()
-	r.rules.Step(in, n, out)
+	r.rules.Check(in, n, out)
 	if _, in = machine.Reading(in); out.Empty() {
 		r.checkRetries(in)
 		return

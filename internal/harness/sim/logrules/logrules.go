@@ -119,8 +119,8 @@ func (n *Node) positionOf(m replog.Node) (p position) {
 	return p
 }
 
-// Step checks a step, before its output takes effect.
-func (n *Node) Step(in machine.Input, m replog.Node, out *machine.Output) {
+// Check checks a step, before its output takes effect.
+func (n *Node) Check(in machine.Input, m replog.Node, out *machine.Output) {
 	n.now, in = machine.Reading(in)
 	if n.timers.update(in, out); out.Empty() {
 		return
