@@ -90,3 +90,20 @@ func TestALastPartThatComesAgainMakesTheNameDurable(t *testing.T) {
 		require.NoError(t, err)
 	}
 }
+
+type noRename struct{ disk.Folder }
+
+func (noRename) Rename(_, _ string) error { return fs.ErrPermission }
+
+func TestACommitWhoseRenameFailsLeavesNoFile(t *testing.T) {
+	folder := disktest.New(1).Folder()
+	s, err := blob.Open(noRename{folder})
+	require.NoError(t, err)
+	w, err := s.Create()
+	require.NoError(t, err)
+	_, err = w.Commit(1)
+	require.ErrorIs(t, err, fs.ErrPermission)
+	names, err := folder.Names()
+	require.NoError(t, err)
+	require.Empty(t, names)
+}

@@ -78,6 +78,7 @@ func (w *Writer) Commit(index uint64) (machine.Blob, error) {
 		err = w.store.folder.Sync()
 	}
 	if err != nil {
+		_ = w.store.folder.Remove(w.name) // if it was renamed, Retain removes it
 		return machine.Blob{}, fmt.Errorf("blob: commit: %w", err)
 	}
 	return b, nil

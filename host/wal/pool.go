@@ -176,6 +176,7 @@ func (p *pool) prepare(number uint32, spare string) (*segment, error) {
 	s := &segment{number: number, whole: file, file: file, size: p.bytes}
 	if err := p.name(s, from); err != nil {
 		_ = file.Close()
+		_ = p.folder.Remove(from) // the pool no longer knows it
 		return nil, err
 	}
 	return s, nil
