@@ -11,6 +11,18 @@ func (p *peer) trackResources() {
 	}
 }
 
+// overcounted returns by how much the counts of connections exceed the open ones.
+func (t *Transport) overcounted() int {
+	counted := 0
+	for _, n := range t.clients {
+		counted += n
+	}
+	for _, p := range t.peers {
+		counted += p.live
+	}
+	return max(counted-len(t.conns), 0)
+}
+
 // unaccounted returns the bytes that count toward the limit, and do not wait.
 func (q *queue) unaccounted() int {
 	size := q.size

@@ -159,6 +159,7 @@ func start(c Config, v versions) (*Transport, error) {
 		}
 		t.listener = l
 	}
+	rt.Track("counts of connections that have ended", t.closing.Done(), t.overcounted)
 	t.Keep(slices.Sorted(maps.Keys(c.Peers)))
 	if t.listener != nil {
 		t.others.Go(rt, t.accept)

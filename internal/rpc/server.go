@@ -34,6 +34,7 @@ type Server struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	serving atomic.Int64 // bytes
+	limit   int64        // of serving
 
 	mu          sync.Mutex // orders Close and new connections
 	connections sched.WaitGroup
@@ -41,8 +42,14 @@ type Server struct {
 
 // Serve calls handle for the requests of clients with this Config.Kind.
 func Serve(h *host.Host, kind string, handle Handler) *Server {
-	s := &Server{rt: h.Scheduler(), host: h, kind: kind, handle: handle}
+	return ServeLimited(h, kind, handle, maxServing)
+}
+
+// ServeLimited is Serve with another limit on the bytes of requests in progress.
+func ServeLimited(h *host.Host, kind string, handle Handler, limit int64) *Server {
+	s := &Server{rt: h.Scheduler(), host: h, kind: kind, handle: handle, limit: limit}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	s.rt.Track("bytes of RPC requests in progress", s.ctx.Done(), func() int { return int(s.serving.Load()) })
 	h.Serve(kind, s.serve)
 	return s
 }
@@ -102,6 +109,7 @@ func (s *Server) serve(conn net.Conn) {
 	defer s.connections.Done(s.rt)
 
 	c := &caller{stream: newStream(s.ctx, s.rt, conn), host: s.host, calls: map[uint64]context.CancelFunc{}}
+	s.rt.Track("calls of an RPC connection", c.ctx.Done(), func() int { return len(c.calls) })
 	var running sched.WaitGroup
 	defer running.Wait(s.rt)
 	defer c.end(nil)
@@ -124,7 +132,7 @@ func (s *Server) serve(conn net.Conn) {
 			}
 		case f.tag != tagRequest || cancel != nil:
 			return
-		case s.serving.Add(size) > maxServing || calls >= maxCalls:
+		case s.serving.Add(size) > s.limit || calls >= maxCalls:
 			s.serving.Add(-size)
 			_ = c.send(ctx, frame{tag: tagBusy, id: f.id}) // reading fails too then
 		default:

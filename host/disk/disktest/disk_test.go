@@ -196,3 +196,26 @@ func TestDamageInANestedDirectoryOutlastsASync(t *testing.T) {
 	require.NoError(t, err)
 	require.Regexp(t, "^a[^a]$", string(image["outer/inner/f"]))
 }
+
+func TestACrashOfAForkLosesOnlyItsOwnUnsyncedData(t *testing.T) {
+	root := disktest.New(1).Folder()
+	f, err := root.Create("a")
+	require.NoError(t, err)
+	require.NoError(t, root.Sync())
+	_, err = f.WriteAt([]byte("x"), 0)
+	require.NoError(t, err)
+	sizes := map[int64]bool{}
+	for seed := range uint64(20) {
+		d := root.(interface{ Fork(uint64) *disktest.Disk }).Fork(seed)
+		d.Crash()
+		forked, err := d.Folder().Open("a")
+		require.NoError(t, err)
+		size, err := forked.Size()
+		require.NoError(t, err)
+		sizes[size] = true
+	}
+	require.Equal(t, map[int64]bool{0: true, 1: true}, sizes)
+	size, err := f.Size()
+	require.NoError(t, err)
+	require.EqualValues(t, 1, size)
+}

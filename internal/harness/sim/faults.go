@@ -149,6 +149,12 @@ func all(ends []func()) func() {
 	}
 }
 
+// Begin begins a common fault outside of the plan, in the main process.
+func (w *World) Begin(kind string, m *Machine) (end func()) {
+	w.Logf("FAULT at %s: %s", m.name, kind)
+	return commonFaults[kind](w, Fault{Kind: kind}, m)
+}
+
 // arm injects a fault, or lets it wait for its mark.
 func (w *World) arm(f Fault) {
 	if f.On != "" {
