@@ -59,7 +59,7 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
   tenet simulate cluster --replay violation.json`,
 		RunE: func(command *cobra.Command, _ []string) error { return f.run(command) },
 	}
-	for _, s := range systems.All() {
+	for _, s := range systems.WithHost() {
 		f.names = append(f.names, s.Name)
 	}
 	flags := command.Flags()
@@ -95,7 +95,7 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		log = command.ErrOrStderr()
 	}
 	if f.replay != "" {
-		system, plan, err := sim.Load(f.replay, systems.All()...)
+		system, plan, err := sim.Load(f.replay, systems.WithHost()...)
 		if err != nil {
 			return err
 		}
@@ -179,7 +179,7 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 		return nil, fmt.Errorf("--runs %d: expected exactly 1 with --log; choose the run with --seed", s.Runs)
 	}
 	if s.Systems = systems.All(); f.system != "all" {
-		system, err := sim.Find(s.Systems, f.system)
+		system, err := sim.Find(systems.WithHost(), f.system)
 		if closest := spelling.Closest(f.system, f.names); err != nil && closest != "" {
 			return nil, fmt.Errorf("--system: unknown system %q: did you mean %q?", f.system, closest)
 		} else if err != nil {

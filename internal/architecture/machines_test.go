@@ -17,7 +17,7 @@ var machineRules = []rule{
 // example of writing a protocol.
 func mayDefineMachines(dir string) bool {
 	return mustBePure(dir) || strings.HasSuffix(dir, "test") ||
-		underAny(dir, "machine", "explore", "tla", "internal/limits", "internal/register", "examples/ownprotocol")
+		underAny(dir, "machine", "explore", "tla", "internal/limits", "internal/register", "internal/harness/sim/bare", "examples/ownprotocol")
 }
 
 // wrappers finds, in all other packages, the methods of machines, protocols and

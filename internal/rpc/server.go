@@ -49,7 +49,6 @@ func Serve(h *host.Host, kind string, handle Handler) *Server {
 func ServeLimited(h *host.Host, kind string, handle Handler, limit int64) *Server {
 	s := &Server{rt: h.Scheduler(), host: h, kind: kind, handle: handle, limit: limit}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.rt.Track("bytes of RPC requests in progress", s.ctx.Done(), func() int { return int(s.serving.Load()) })
 	h.Serve(kind, s.serve)
 	return s
 }
@@ -109,7 +108,7 @@ func (s *Server) serve(conn net.Conn) {
 	defer s.connections.Done(s.rt)
 
 	c := &caller{stream: newStream(s.ctx, s.rt, conn), host: s.host, calls: map[uint64]context.CancelFunc{}}
-	s.rt.Track("calls of an RPC connection", c.ctx.Done(), func() int { return len(c.calls) })
+	s.rt.Track("RPC calls without a handler", c.ctx.Done(), func() int { return max(len(c.calls)-int(s.serving.Load()/callOverhead), 0) })
 	var running sched.WaitGroup
 	defer running.Wait(s.rt)
 	defer c.end(nil)

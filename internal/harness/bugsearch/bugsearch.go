@@ -26,7 +26,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"kv/ internal/kvsnapshot/", "kv kv kv kv-cluster"},
 	{"lock/", "lock"},
 	{"internal/tick/ internal/renumber/", "lock kv"},
-	{"internal/rpc/", "kv-cluster eventual"},
+	{"internal/rpc/", "host host host kv-cluster"},
 	{"clock/", "causal eventual"},
 	{"counter/", "counter"},
 	{"detector/estimate/", "detector replicated"},
@@ -40,9 +40,12 @@ var byPath = []struct{ prefixes, systems string }{
 
 	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
 	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
-	{"host/catalog.go replicated/groups.go replicated/server.go", "placement replicated"},
-	{"host/runner.go host/service.go", "eventual counter register paxoscommit causal"},
-	{"host/", "replicated replicated replicated persistent counter register eventual replicated placement"},
+	{"host/catalog.go", "host host host placement replicated"},
+	{"replicated/groups.go replicated/server.go", "placement replicated"},
+	{"host/runner.go host/service.go", "host host host host eventual counter register paxoscommit causal"},
+	{"host/audit.go host/create.go host/join.go host/lease.go host/repair.go host/throttle.go", "replicated replicated replicated persistent"},
+	{"host/firststart.go host/identity.go host/retract.go host/rivals.go host/settings.go", "replicated replicated persistent counter register host"},
+	{"host/", "replicated host host replicated host persistent host replicated host counter host replicated eventual placement"},
 	{"", "replicated replicated replicated persistent"},
 }
 

@@ -25,7 +25,7 @@ func TestTheTableHasAllSystemsAndNoStalePath(t *testing.T) {
 		}
 	}
 	var all []string
-	for _, s := range systems.All() {
+	for _, s := range systems.WithHost() {
 		all = append(all, s.Name)
 	}
 	require.ElementsMatch(t, all, slices.Collect(maps.Keys(listed)))

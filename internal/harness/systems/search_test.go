@@ -24,7 +24,7 @@ func TestSearch(t *testing.T) {
 	}
 	search := &sim.Search{Seed: *searchFirst, Runs: *searchRuns}
 	for name := range strings.SplitSeq(*searchSystem, ",") {
-		system, err := sim.Find(All(), name)
+		system, err := sim.Find(WithHost(), name)
 		require.NoError(t, err)
 		search.Systems = append(search.Systems, system)
 	}

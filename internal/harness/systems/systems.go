@@ -15,9 +15,13 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/store"
 	"github.com/tenet-go/tenet/internal/harness/services/weak"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/bare"
 )
 
-// All returns all systems. Saved inputs of FuzzCluster refer to their order.
+// WithHost is All with the system host, which has no service and so no description.
+func WithHost() []*sim.System { return append(All(), bare.System) }
+
+// All returns the systems of all services. Saved inputs of FuzzCluster refer to their order.
 func All() []*sim.System {
 	return []*sim.System{
 		ledger.System,
