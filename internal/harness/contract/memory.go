@@ -11,6 +11,7 @@ import (
 
 // windows are the fields that keep recent history on purpose, up to a limit of their own.
 var windows = []string{
+	"host/transport.queue.spare",
 	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
 	"multipaxos.Roster.Members", "replicated.leaders.recent", "replicated.resultHashes.sums", "twopc/paxoscommit.Horizon.Open",
 }
