@@ -41,6 +41,8 @@ type clock struct {
 	// since is when the node first saw the tick, or last proposed its end.
 	since  time.Time
 	needed bool
+	// reports counts the calls of See.
+	reports uint64
 }
 
 // NewKeeper returns the keeper of an application whose ticks have the given
@@ -58,6 +60,7 @@ func (k *Keeper) See(tick uint64, needed bool) {
 		k.clock.tick, k.clock.since = tick, k.rt.Now()
 	}
 	k.clock.needed = needed
+	k.clock.reports++
 	k.schedule()
 }
 
@@ -88,7 +91,11 @@ func (k *Keeper) propose() {
 	seen := k.clock
 	k.mu.Unlock()
 	due := seen.needed && k.rt.Since(seen.since) >= k.length
-	if due && !k.send(k.end(seen.tick)) {
+	var err error
+	if due {
+		err = k.send(k.end(seen.tick))
+	}
+	if errors.Is(err, errClosed) {
 		return
 	}
 	k.mu.Lock()
@@ -96,19 +103,26 @@ func (k *Keeper) propose() {
 	if due && k.clock.tick == seen.tick {
 		k.clock.since = k.rt.Now() // retry after a tick, not at once
 	}
+	if due && err == nil && k.clock.reports == seen.reports {
+		// The command was applied, but not here: the node lags, or is a standby.
+		// Its state is outdated until the next See.
+		k.clock.needed = false
+	}
 	k.busy = false
 	k.schedule()
 }
 
-// send proposes a command, and reports whether the node still runs.
-func (k *Keeper) send(command string) bool {
+var errClosed = outcome.Closed("closed")
+
+// send proposes a command. Its error matches errClosed if the node has stopped.
+func (k *Keeper) send(command string) error {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
-		return false
+		return errClosed
 	}
 	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
 	_, err := k.node.Do(deadline.Hide(ctx), command)
-	return !errors.Is(err, outcome.Closed("closed"))
+	return err
 }
 
 type keeperKey struct{}

@@ -48,8 +48,13 @@ func TestKeeper(t *testing.T) {
 		expect(999*time.Millisecond, "another node has ended tick 2, and tick 3 is not over")
 		expect(1500*time.Millisecond, "one retry each tick", "3", "3")
 		n.mu.Lock()
+		n.err = nil
+		n.mu.Unlock()
+		expect(time.Minute, "a standby does not see that its command has ended the tick", "3")
+		k.See(4, true)
+		n.mu.Lock()
 		n.err = outcome.Closed("node: closed")
 		n.mu.Unlock()
-		expect(time.Minute, "the node is closed", "3")
+		expect(time.Minute, "the node is closed", "4")
 	})
 }
