@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -28,6 +29,33 @@ func TestClocksThatDriftMoreThanIsStated(t *testing.T) {
 			require.ErrorIs(t, guard.Do(old.Token(), nothing), lock.ErrOldToken)
 			<-old.Context().Done()
 			require.ErrorIs(t, context.Cause(old.Context()), ErrLost)
+		})
+	}
+}
+
+// TestClocksAsSlowAsIsStated partitions a holder whose clock is at the drift bound,
+// at each phase of its renewals and of the ticks. Its timer must fire before a waiter
+// with an exact clock gets the lock.
+func TestClocksAsSlowAsIsStated(t *testing.T) {
+	for _, drift := range []float64{defaultDrift, 0.2, maxDrift} {
+		cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+			config := Config{TTL: 4 * time.Second, Drift: drift}
+			waiter := at(t, c, 1, config)
+			config.clock = newProcess(1 - drift)
+			slow := outside(t, c, config)
+			for held := time.Duration(0); held < config.TTL; held += 370 * time.Millisecond {
+				old := must(t, slow, "a")
+				derived, cancel := context.WithCancel(old.Context())
+				time.Sleep(held) // virtual
+				require.NoError(t, derived.Err(), "drift %v, held for %v", drift, held)
+				c.Network.Isolate("client")
+				newer := must(t, waiter, "a")
+				require.ErrorIs(t, context.Cause(derived), ErrLost, "drift %v, held for %v", drift, held)
+				require.Greater(t, newer.Token(), old.Token())
+				cancel()
+				c.Network.Rejoin("client")
+				require.NoError(t, newer.Unlock(t.Context()))
+			}
 		})
 	}
 }
