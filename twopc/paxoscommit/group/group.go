@@ -138,6 +138,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	if err := n.obey(); err != nil {
 		return nil, err
 	}
+	n.rt.Track("entries of transactions in progress", g.Stopped(), func() int { return len(n.deciding) + len(n.enlisting) + len(n.open) })
 	n.rt.Go(n.serve)
 	return n, nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/hosted"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
 )
 
 // System is Paxos Commit in the simulator.
@@ -23,14 +24,18 @@ type simulation struct {
 	*sim.Described
 	// wrong has the acceptors of a node that is misconfigured.
 	wrong map[machine.NodeID][]machine.NodeID
+	// acceptors is their number, and facts is shared by the monitors.
+	acceptors int
+	facts     map[twopc.Txn]*facts
 }
 
 func newSimulation(w *sim.World) sim.Service {
-	s := &simulation{wrong: map[machine.NodeID][]machine.NodeID{}}
+	s := &simulation{wrong: map[machine.NodeID][]machine.NodeID{}, acceptors: len(acceptors(w.Settings)), facts: map[twopc.Txn]*facts{}}
 	d := *Description
 	d.Start = s.start
 	s.Described = w.Describe(&d)
 	planned := hosted.Service(s.Described)
+	planned.Watch = s.watch
 	planned.Faults["wrong-setting"] = hosted.Alone(s.misconfigure)
 	planned.Faults["manager-error"] = s.failManager
 	if w.Bool("wrong-first-start") {

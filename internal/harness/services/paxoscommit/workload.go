@@ -116,7 +116,7 @@ func (w *workload) misuse(ctx context.Context, c *service.Client, t *transaction
 
 // race makes another call at about the time of Commit, and then repeats Commit.
 func (w *workload) race(ctx context.Context, c *service.Client, t *transaction, others []machine.NodeID) error {
-	rivals := []func(context.Context, *service.Client, *transaction) error{w.commit, w.abort, w.resolve}
+	rivals := []func(context.Context, *service.Client, *transaction) error{w.commit, w.abort, w.resolve, w.resolveElsewhere}
 	if len(others) > 0 {
 		rivals = append(rivals, func(ctx context.Context, c *service.Client, t *transaction) error {
 			return w.enlistAll(ctx, c, t, others[:1])
@@ -128,6 +128,21 @@ func (w *workload) race(ctx context.Context, c *service.Client, t *transaction, 
 		_ = rivals[calls[i]](ctx, c, t)
 	})
 	return w.commit(ctx, c, t)
+}
+
+// resolveElsewhere starts competing ballots at other nodes, in the background.
+func (w *workload) resolveElsewhere(_ context.Context, c *service.Client, t *transaction) error {
+	for _, id := range w.Members() {
+		if other := w.Client(id); other != nil && other != c && w.Rand().IntN(2) == 0 {
+			other.Go(func() {
+				ctx, cancel := other.WithTimeout(other.Stopping, time.Second)
+				defer cancel()
+				other.Linger(ctx, 4*(w.Duration("latency")+w.Duration("sync")))
+				_ = w.resolve(ctx, other, t) // which checks the result
+			})
+		}
+	}
+	return nil
 }
 
 func (w *workload) probes() []service.Probe {
