@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -26,6 +27,9 @@ type query struct {
 
 var (
 	do = service.NewOp("kv.Do", func(ctx context.Context, s Store, c kv.Command) (kv.Answer, error) {
+		if c.User != "" {
+			s = client.New(userLog{s.(Node).Service.At(s.(Node).Log), c.User})
+		}
 		if t, ok := c.Do.(*kv.Txn); ok {
 			return s.Txn(ctx, *t)
 		}
@@ -33,6 +37,21 @@ var (
 	})
 	get = service.NewOp("kv.Get", func(ctx context.Context, s Store, q query) (kv.Answer, error) { return s.Get(ctx, q.Op, q.Age) })
 )
+
+// userLog adds a user to each command, as a server with authentication does.
+type userLog struct {
+	client.Log
+	user string
+}
+
+func (l userLog) Do(ctx context.Context, command string) (string, error) {
+	c, err := kv.DecodeCommand(command)
+	if err != nil {
+		return "", err
+	}
+	c.User = l.user
+	return l.Log.Do(ctx, c.Encode())
+}
 
 // refusals has the error of each outcome with which the state refuses a call.
 var refusals = []error{
@@ -77,6 +96,8 @@ func (w *workload) checkCount(r *request) {
 type checked struct {
 	w *workload
 	c *service.Client
+	// user is the Command.User of writes.
+	user string
 	// before and after are the revisions around the last call with a response.
 	before, after *revision
 	// inDoubt says that the outcome of a write is unknown.
@@ -86,6 +107,15 @@ type checked struct {
 }
 
 func (w *workload) at(c *service.Client) *checked { return &checked{w: w, c: c} }
+
+// asAnyUser is at, for writes that may have a user.
+func (w *workload) asAnyUser(c *service.Client) *checked {
+	s := w.at(c)
+	if c.ID != 0 && !w.etcd {
+		s.user = pick(w, "", "", "", "", "ann", "bob")
+	}
+	return s
+}
 
 // throughEtcd reports whether the client uses etcd's API.
 func (s *checked) throughEtcd() bool { return s.w.etcd && s.c.ID != 0 }
@@ -124,7 +154,7 @@ func (s *checked) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 }
 
 func (s *checked) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
-	w, command := s.w, kv.Command{Do: action}
+	w, command := s.w, kv.Command{Do: action, User: s.user}
 	if s.inDoubt {
 		w.Failf(service.APIContract, "%s repeats a write whose outcome is unknown: %s", s.c.Name, showAction(action))
 	}

@@ -11,12 +11,15 @@ type execution struct {
 	model
 	// created has the new revisions, even if the command compacts them.
 	created []*revision
+	// user is that of the command. It is empty while leases expire.
+	user string
 }
 
 func (e *execution) execute(c kv.Command) kv.Answer {
 	if c.Seen == e.tick {
 		e.endTick()
 	}
+	e.user = c.User
 	outcome := kv.Done
 	switch do := c.Do.(type) {
 	case *kv.Txn:
@@ -60,17 +63,29 @@ func (e *execution) grant(g kv.Grant) kv.Outcome {
 	if found {
 		return kv.LeaseExists
 	}
-	outcome := e.makeRoom(leaseOverhead)
+	outcome := e.makeRoom(leaseOverhead + uint64(len(e.user)))
 	if outcome == kv.Done {
-		e.leases = slices.Insert(slices.Clone(e.leases), at, lease{g.Lease, g.TTL, e.tick})
+		e.leases = slices.Insert(slices.Clone(e.leases), at, lease{g.Lease, g.TTL, e.tick, e.user})
 	}
 	return outcome
 }
 
-func (e *execution) renew(id uint64) kv.Outcome {
+// access returns the place of a lease, or why the user cannot use it.
+func (e *execution) access(id uint64) (int, kv.Outcome) {
 	at, found := e.findLease(id)
-	if !found {
-		return kv.NoLease
+	switch {
+	case !found:
+		return 0, kv.NoLease
+	case e.user != "" && e.user != e.leases[at].user:
+		return 0, kv.NotOwner
+	}
+	return at, kv.Done
+}
+
+func (e *execution) renew(id uint64) kv.Outcome {
+	at, outcome := e.access(id)
+	if outcome != kv.Done {
+		return outcome
 	}
 	e.leases = slices.Clone(e.leases)
 	e.leases[at].renewed = e.tick
@@ -78,9 +93,9 @@ func (e *execution) renew(id uint64) kv.Outcome {
 }
 
 func (e *execution) revoke(id uint64) kv.Outcome {
-	at, found := e.findLease(id)
-	if !found {
-		return kv.NoLease
+	at, outcome := e.access(id)
+	if outcome != kv.Done {
+		return outcome
 	}
 	e.leases = slices.Delete(slices.Clone(e.leases), at, at+1)
 	next := e.latest().draft()
@@ -131,9 +146,10 @@ func (e *execution) makeRoom(room uint64) kv.Outcome {
 func (e *execution) admit(ops []kv.Op) kv.Outcome {
 	var room uint64
 	for _, o := range ops {
+		_, access := e.access(o.Lease)
 		switch old := e.latest().pair(o.Key); {
-		case o.Lease != 0 && !e.hasLease(o.Lease):
-			return kv.NoLease
+		case o.Lease != 0 && access != kv.Done:
+			return access
 		case o.Keep != kv.KeepNothing && old.Version == 0:
 			return kv.NoKey
 		case o.Keep&kv.KeepValue != 0:

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -55,7 +56,7 @@ func (f *follower) see(got view) {
 
 func (w *workload) followPrefix(c *service.Client) {
 	f := w.newFollower(c, kv.Prefix(backends))
-	for all, err := range resumed(c, discovery.Follow[balance.Backend](c.Stopping, c.Local.(Store), backends)) {
+	for all, err := range resumed(c, discovery.Follow[balance.Backend](c.Stopping, w.anyStore(c), backends)) {
 		if err != nil {
 			continue
 		}
@@ -71,7 +72,7 @@ func (w *workload) followPrefix(c *service.Client) {
 func (w *workload) followValue(c *service.Client) {
 	name := pick(w, names...)
 	f := w.newFollower(c, kv.Span{Key: backends + name})
-	for b, err := range resumed(c, discovery.FollowValue[balance.Backend](c.Stopping, c.Local.(Store), f.span.Key)) {
+	for b, err := range resumed(c, discovery.FollowValue[balance.Backend](c.Stopping, w.anyStore(c), f.span.Key)) {
 		switch _, invalid := errors.AsType[*discovery.ValueError](err); {
 		case err == nil:
 			f.see(view{name: b.Address})
@@ -85,11 +86,14 @@ func (w *workload) feed(c *service.Client) {
 	pool := balance.New(nil, balance.RoundRobin)
 	w.subscribe(c, "the pool", func() bool {
 		want := slices.Sorted(maps.Values(viewOf(w.now().latest(), kv.Prefix(backends))))
+		want = slices.DeleteFunc(want, func(address string) bool { return address == "" })
 		return slices.EqualFunc(pool.Status(), want, func(s balance.Status, address string) bool { return s.Address == address })
 	})
+	store := w.anyStore(c)
 	c.Block(func() {
-		stop, err := discovery.Feed(c.Stopping, c.Local.(Store), backends, pool, func(error) {})
-		if err == nil { // or else the pool stays empty, which is right only if the process stops
+		starting, cancel := context.WithCancel(c.Stopping)
+		stop, err := discovery.Feed(starting, store, backends, pool, func(error) {})
+		if cancel(); err == nil { // or else the pool stays empty, which is right only if the process stops
 			<-sched.Wait(c.Scheduler, c.Stopping.Done())
 			stop()
 		}

@@ -42,8 +42,8 @@ func (w *workload) leasesHaveEnded() error {
 // useLease keeps a lease with a key for a while, and revokes or abandons it.
 func (w *workload) useLease(ctx context.Context, c *service.Client) (err error) {
 	var l *client.Lease
-	ttl := pick(w, time.Second, 2*time.Second)
-	c.Block(func() { l, err = c.Local.(Store).Lease(ctx, ttl) })
+	store, ttl := w.anyStore(c), pick(w, time.Second, 2*time.Second)
+	c.Block(func() { l, err = store.Lease(ctx, ttl) })
 	if w.NotApplied("Lease", err); err != nil {
 		return err
 	}
@@ -72,11 +72,11 @@ type registration struct {
 	key string
 }
 
-func (w *workload) register(ctx context.Context, c *service.Client, ttl time.Duration) (r registration, err error) {
+func (w *workload) register(ctx context.Context, c *service.Client, store Store, ttl time.Duration) (r registration, err error) {
 	r = registration{w: w, key: registered + w.unique()}
 	defer func() { r.abandon(c) }() // the process may be killed during the call
 	c.Block(func() {
-		r.Registration, err = discovery.Register(ctx, c.Local.(Store), r.key, balance.Backend{Address: r.key}, ttl)
+		r.Registration, err = discovery.Register(ctx, store, r.key, balance.Backend{Address: r.key}, ttl)
 	})
 	return r, err
 }
@@ -93,8 +93,9 @@ func (r registration) check() {
 
 func (r registration) close(ctx context.Context, c *service.Client) (err error) {
 	intact := r.Err() == nil // otherwise the key may still have an earlier lease
+	before := r.stored()     // a delayed put may create the key again, with an earlier lease
 	c.Block(func() { err = r.Close(ctx) })
-	if r.Err() == nil || intact && err == nil && r.stored().Version != 0 {
+	if r.Err() == nil || intact && err == nil && before.Version != 0 && r.stored().Lease == before.Lease {
 		r.w.Failf(service.APIContract, "after Close, the store has %+v, and Err returns: %v", r.stored(), r.Err())
 	}
 	return err
@@ -116,7 +117,7 @@ func (w *workload) useRegistration(ctx context.Context, c *service.Client) error
 	if w.registrations = slices.DeleteFunc(w.registrations, (*service.Client).Killed); len(w.registrations) >= 2 {
 		return w.transact(ctx, c)
 	}
-	r, err := w.register(ctx, c, 2*time.Second)
+	r, err := w.register(ctx, c, w.anyStore(c), 2*time.Second)
 	if err != nil {
 		return err
 	}
@@ -151,7 +152,7 @@ func (r registration) keep(c *service.Client, wait func()) {
 }
 
 func (w *workload) hold(ctx context.Context, c *service.Client) (*service.Lease, error) {
-	r, err := w.register(ctx, c, heldTTL)
+	r, err := w.register(ctx, c, c.Local.(Store), heldTTL)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/renumber"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
@@ -38,6 +39,10 @@ func (w *workload) observe(from machine.NodeID, event any) {
 		}
 	case renumbering:
 		w.renumber(e)
+	case wrongSnapshot:
+		w.Failf("snapshots are complete", "a snapshot of node %d restores, with the error %s,\n%s\nexpected\n%s", from, e.Err, e.Got, e.Want)
+	case timing.Violation:
+		w.Fail(service.OnTime, e.Property, e.Message)
 	}
 }
 
@@ -58,7 +63,7 @@ func (w *workload) extend(from machine.NodeID, e applying) {
 		w.Failf(replicasAgree, "at index %d, node %d applies an invalid command: %v", e.Index, from, err)
 		return
 	}
-	r := w.requests[kv.Command{Do: c.Do}.Encode()]
+	r := w.requests[kv.Command{Do: c.Do, User: c.User}.Encode()]
 	if r != nil {
 		c.Do = r.action // so that the model does not depend on the encoding
 	} else if !fromLibrary(c.Do) {
@@ -70,6 +75,7 @@ func (w *workload) extend(from machine.NodeID, e applying) {
 	w.byIndex[e.Index] = &entry{e.Index, e.Command, a.Encode(), next.model}
 	w.log, w.revisions = append(w.log, w.byIndex[e.Index]), append(w.revisions, next.created...)
 	w.compacted = max(w.compacted, next.compacted)
+	w.ticks.See(w.Run, next.tick)
 	w.checkEndedLeases(before)
 	if r != nil {
 		r.effects = append(r.effects, effect{len(w.log) - 1, a})
@@ -104,7 +110,7 @@ func (w *workload) beforeBackup() (rewind func(index uint64)) {
 		m := w.log[at].model
 		m.history = slices.Clone(m.history)
 		w.log = append(w.log, &entry{model: m})
-		w.lost = len(w.log)
+		w.lost, w.ticks.Restored = len(w.log), true
 		clear(w.byIndex)
 		clear(w.leases)
 	}

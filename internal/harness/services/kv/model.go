@@ -19,7 +19,10 @@ type model struct {
 	history []*revision
 }
 
-type lease struct{ id, ttl, renewed uint64 }
+type lease struct {
+	id, ttl, renewed uint64
+	user             string
+}
 
 type revision struct {
 	number uint64
@@ -204,7 +207,10 @@ func (m *model) usage() (u kv.Limits) {
 			u.History += size(p)
 		}
 	}
-	u.Total = u.History + leaseOverhead*uint64(len(m.leases))
+	u.Total = u.History
+	for _, l := range m.leases {
+		u.Total += leaseOverhead + uint64(len(l.user))
+	}
 	for _, p := range m.history[0].pairs {
 		if p.ModRevision < m.compacted {
 			u.Total += size(p)

@@ -13,13 +13,13 @@ package kv
 
 import (
 	"context"
-	"io"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/balance"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -32,14 +32,15 @@ import (
 // Description is the key-value store.
 var Description = &service.Description{
 	Name: "kv", OnLog: true, Membership: service.Agreed,
-	Start: start, Dial: dial, Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
+	Settings: []service.Setting{operator.Nodes, operator.Think},
+	Start:    start, Dial: dial, Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){func(p *service.Process) {
 		p.Config.Limits = replicated.DefaultLimits
 		p.Config.Limits.Sessions++
 	}},
 	New:    func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
 	Errors: append([]error{kv.ErrTwice}, refusals[kv.Compacted:]...),
-	Events: []any{applying{}, applied{}, renumbering{}},
+	Events: []any{applying{}, applied{}, renumbering{}, wrongSnapshot{}},
 	API: []any{
 		(*client.Store)(nil), (*client.Lease)(nil), (*discovery.Registration)(nil),
 		(*kv.Map[balance.Backend])(nil), (*kv.Ref[balance.Backend])(nil),
@@ -96,11 +97,17 @@ func (n Node) Scheduler() *sched.Scheduler { return n.Log.Scheduler() }
 
 func start(p *service.Process) (service.Node, error) {
 	s := client.NewService()
-	n, err := replicated.Start(context.Background(), reporter{s, p}, p.Config)
+	ctx, cancel := p.Starting()
+	defer cancel()
+	n, err := replicated.Start(ctx, reporter{s, p}, p.Config)
 	if err != nil {
 		return nil, err
 	}
-	return Node{Node: running{n}, Store: client.New(s.At(n)), Service: s, Log: n}, nil
+	ticking := timing.NewNode(p, n, func() (tick uint64, leases int) {
+		s.View(func(state *kv.State) { tick, leases = state.Time() })
+		return tick, leases
+	})
+	return Node{Node: running{n}, Store: client.New(s.At(ticking)), Service: s, Log: n}, nil
 }
 
 type running struct{ *replicated.Node }
@@ -109,19 +116,15 @@ func (n running) Health(ctx context.Context) error { return service.LogHealth(ct
 
 type remote struct {
 	Store
-	conn    *replicated.Client
-	network transport.Network
+	operator.Connection
 }
 
-func (r remote) Close() error                { return r.conn.Close() }
-func (r remote) Scheduler() *sched.Scheduler { return r.conn.Scheduler() }
-
 func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
-	conn, err := replicated.Dial(ctx, p.Addresses(), replicated.ClientConfig{Network: p.Config.Network})
+	conn, err := operator.Dial(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	return remote{client.New(conn), conn, p.Config.Network}, nil
+	return remote{client.New(conn), conn}, nil
 }
 
 // The events. A change is reported before it is made, since a client in the same
@@ -162,7 +165,9 @@ type reporter struct {
 func (r reporter) Apply(index uint64, command string) string {
 	r.p.Compute()
 	ReportCommand(r.p, index, command)
+	checkSnapshot := r.probeSnapshot(command)
 	result := r.Service.Apply(index, command)
+	checkSnapshot()
 	ReportResult(r.p, index, result)
 	return result
 }
@@ -170,17 +175,4 @@ func (r reporter) Apply(index uint64, command string) string {
 func (r reporter) Renumber(origin string, now time.Time) {
 	ReportRenumber(r.p, origin, now)
 	r.Service.Renumber(origin, now)
-}
-
-// Snapshot delays the writing, so that commands are applied meanwhile.
-func (r reporter) Snapshot() io.WriterTo { return slowSnapshot{r.Service.Snapshot(), r.p} }
-
-type slowSnapshot struct {
-	io.WriterTo
-	p *service.Process
-}
-
-func (s slowSnapshot) WriteTo(w io.Writer) (int64, error) {
-	s.p.Sleep(s.p.Jitter(100 * time.Millisecond >> s.p.Rand().IntN(6)))
-	return s.WriterTo.WriteTo(w)
 }

@@ -69,7 +69,7 @@ func (m *model) content() content {
 		Pairs: within(everything, m.latest().pairs), Oldest: within(everything, m.history[0].pairs),
 	}
 	for _, l := range m.leases {
-		c.Leases = append(c.Leases, kv.LeaseState{Lease: l.id, TTL: l.ttl, Left: l.renewed + l.ttl - m.tick})
+		c.Leases = append(c.Leases, kv.LeaseState{Lease: l.id, TTL: l.ttl, Left: l.renewed + l.ttl - m.tick, User: l.user})
 		for _, key := range m.latest().attached(l.id) {
 			c.Attached = append(c.Attached, attachment{l.id, key})
 		}

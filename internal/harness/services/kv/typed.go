@@ -41,8 +41,8 @@ type typedCall struct {
 func (w *workload) useMap(ctx context.Context, c *service.Client) error {
 	t := &typedCall{checked: w.at(c), name: pick(w, names...), value: balance.Backend{Address: w.unique()}, lease: pick(w, 0, w.drawLease())}
 	t.all = kv.In[balance.Backend](t.checked, backends).WithLease(t.lease)
-	if w.oneIn(16) {
-		return w.write(ctx, c, kv.Put(backends+t.name, "not JSON"))
+	if w.oneIn(12) {
+		return w.write(ctx, c, kv.Put(backends+t.name, pick(w, "not JSON", "{}")))
 	}
 	return pick(w, t.put, t.put, t.replace, t.replace, t.update, t.update, t.delete, t.get, t.list, t.watch, t.writeByRef)(ctx) //nolint:gocritic // a repeated choice is more likely
 }

@@ -72,12 +72,21 @@ func (w *workload) attend(c *service.Client) {
 		c.Go(func() { pick(w, w.followPrefix, w.followValue, w.feed)(c) })
 	}
 	k := &watcher{checked: w.at(c)}
-	w.subscribe(c, "the watcher", func() bool { return k.next == 0 || k.expected().Revision == 0 })
+	w.subscribe(c, "the watcher", k.current)
 	for k.choose(); c.Stopping.Err() == nil; c.Linger(c.Stopping, w.Duration("think")) {
-		if k.watch(); !w.Calm() && w.oneIn(3) {
+		if k.watch(c.Stopping); !w.Calm() && w.oneIn(3) {
 			k.choose()
 		}
 	}
+}
+
+// watchBriefly cancels a watch while it waits, often beside another one of the same span.
+func (w *workload) watchBriefly(c *service.Client) {
+	ctx, cancel := c.WithTimeout(c.Stopping, w.Jitter(time.Second))
+	defer cancel()
+	k := &watcher{checked: w.at(c)}
+	k.choose()
+	k.watch(ctx)
 }
 
 // watcher has seen all changes of its span before next. 0 stands for the start of
@@ -87,6 +96,8 @@ type watcher struct {
 	span kv.Span
 	next uint64
 }
+
+func (k *watcher) current() bool { return k.next == 0 || k.expected().Revision == 0 }
 
 // choose picks what to watch, from now, from the past or from the future.
 func (k *watcher) choose() {
@@ -113,10 +124,10 @@ func (k *watcher) expected() kv.Change {
 }
 
 // watch continues the watch, and ends it early at times.
-func (k *watcher) watch() {
+func (k *watcher) watch(ctx context.Context) {
 	w := k.w
 	known := w.log[w.floor()].latest().number
-	for change, err := range k.Watch(k.c.Stopping, k.span, k.next) {
+	for change, err := range k.Watch(ctx, k.span, k.next) {
 		if compacted, ok := errors.AsType[*kv.CompactedError](err); ok {
 			if compacted.Revision <= k.next || compacted.Revision > w.compacted {
 				w.Failf(service.APIContract, "a watch at %s from revision %d fails, after compactions up to %d: %v", k.c.Name, k.next, w.compacted, err)

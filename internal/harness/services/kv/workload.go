@@ -9,6 +9,8 @@ import (
 
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -26,6 +28,7 @@ type workload struct {
 	// revisions has all that there ever were, and compacted is the highest compaction.
 	revisions []*revision
 	compacted uint64
+	ticks     timing.Ticks
 
 	requests map[string]*request // by encoded command
 	// leases has, by lease ID, a function that returns nil while the holder relies on it.
@@ -53,12 +56,15 @@ func ThroughEtcd(r *service.Run) *service.Workload {
 	return w.hooks()
 }
 
+func (w *workload) operator() operator.Operator {
+	return operator.Operator{Run: w.Run, BeforeBackup: w.beforeBackup}
+}
+
 func (w *workload) hooks() *service.Workload {
-	return &service.Workload{
+	return w.operator().Complete(&service.Workload{
 		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
 		Probes: w.probes, Hold: w.hold, Fill: w.fill,
-		Leader: leader, Administer: w.administer, Change: change, Members: members, Backup: w.backup, Spare: spare, Redundant: w.redundant,
-	}
+	})
 }
 
 // readAge is the staleness that some reads allow.
@@ -67,9 +73,9 @@ const readAge = time.Second
 func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
 	switch choice := w.Rand().IntN(32); {
 	case choice < 8:
-		_, err = w.at(c).Get(ctx, w.drawGet(), pick(w, 0, 0, readAge))
+		_, err = w.at(c).Get(ctx, w.drawGet(), pick(w, 0, 0, readAge, readAge>>w.Rand().IntN(8)))
 	case choice < 12:
-		_, err = w.at(c).Do(ctx, w.drawAction())
+		_, err = w.asAnyUser(c).Do(ctx, w.drawAction())
 	case choice < 16:
 		err = w.useMap(ctx, c)
 	case choice == 16 && c.ID != 0:
@@ -78,6 +84,9 @@ func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
 		err = w.useLease(ctx, c)
 	case choice == 18 && c.Local != nil:
 		err = w.useRegistration(ctx, c)
+	case choice == 19:
+		c.Go(func() { w.watchBriefly(c) })
+		fallthrough
 	default:
 		err = w.transact(ctx, c)
 	}
@@ -94,7 +103,7 @@ func (w *workload) transact(ctx context.Context, c *service.Client) error {
 			w.Failf(service.APIContract, "%s writes a key twice, but returns: %v", showAction(&t), err)
 		}
 	}
-	_, err := w.at(c).Txn(ctx, t)
+	_, err := w.asAnyUser(c).Txn(ctx, t)
 	return unserved(err)
 }
 
@@ -104,9 +113,10 @@ func (w *workload) write(ctx context.Context, c *service.Client, ops ...kv.Op) e
 }
 
 func (w *workload) probes() []service.Probe {
+	needs := w.operator().Needs
 	return []service.Probe{
-		{Name: "Txn", Needs: w.needs, Call: func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, kv.Put(probed, w.unique())) }},
-		{Name: "Get", Needs: w.needs, Call: func(ctx context.Context, c *service.Client) error {
+		{Name: "Txn", Needs: needs, Call: func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, kv.Put(probed, w.unique())) }},
+		{Name: "Get", Needs: needs, Call: func(ctx context.Context, c *service.Client) error {
 			_, err := w.at(c).Get(ctx, kv.Op{Kind: kv.KindGet, Span: everything, Limit: 3, Without: kv.WithoutValues}, 0)
 			return err
 		}},
@@ -141,38 +151,6 @@ func (w *workload) checkState() {
 		}
 		return err
 	})
-}
-
-// finish tries what would disturb the other calls: a full store, or a revision
-// with very many changes.
-func (w *workload) finish() {
-	insist := func(f service.Call) { w.Eventually(func() error { return w.At(pick(w, w.Serving()...), f) }) }
-	switch w.Rand().IntN(8) {
-	case 0, 1:
-		limits := kv.Limits{Total: w.Rand().Uint64N(w.now().usage().Total + 1000), History: kv.DefaultLimits.History}
-		insist(func(ctx context.Context, c *service.Client) error {
-			_, err := w.at(c).Do(ctx, kv.Resize{Limits: limits})
-			return err
-		})
-		for range 12 {
-			insist(w.transact)
-		}
-		w.checkState() // the store may have no room for the write of checkWatches
-		return
-	case 2:
-		var puts []kv.Op
-		for i := range 1100 {
-			puts = append(puts, kv.Put(fmt.Sprint("1/", i), ""))
-		}
-		for _, key := range keys {
-			puts = append(puts, kv.Put(key, w.unique()))
-		}
-		insist(func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, puts...) })
-		insist(func(ctx context.Context, c *service.Client) error { return w.write(ctx, c, kv.Delete(everything)) })
-	default:
-		return
-	}
-	w.check()
 }
 
 func (w *workload) summary() (string, map[string]any) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/lock"
@@ -16,7 +17,7 @@ func (w *workload) somewhere(f service.Call) {
 	w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), f) })
 }
 
-// check demands that the contested locks become free, and that those of Fill stay.
+// check demands that the released locks become free, and that those of Fill stay.
 // Each node holds another lock meanwhile. Otherwise its session would expire, and
 // take along a request that the client has forgotten.
 func (w *workload) check() {
@@ -31,10 +32,12 @@ func (w *workload) check() {
 		})
 	})
 	w.somewhere(w.free)
+	w.Eventually(w.noLeaks)
 	for _, q := range anchors {
 		_ = w.In(q.by, w.ttl, func(ctx context.Context, _ *service.Client) error { return w.release(ctx, q) }) // the client retries by itself
 	}
 	w.somewhere(w.drill)
+	w.somewhere(w.handOver)
 	for _, q := range w.archived {
 		w.somewhere(func(ctx context.Context, c *service.Client) error {
 			found, err := w.who(ctx, c, q.Name)
@@ -62,6 +65,49 @@ func (w *workload) free(ctx context.Context, c *service.Client) error {
 	return nil
 }
 
+// noLeaks returns an error if the service has a request for a lock that no caller holds.
+func (w *workload) noLeaks() error {
+	for _, e := range w.model.entries {
+		archived := w.model.sessions[e.Session].ttl > lock.Ticks(defaultTTL)
+		if !archived && !slices.ContainsFunc(w.grants[e.Name], func(q *request) bool { return !q.givenUp }) {
+			return fmt.Errorf("no caller holds %.20q, but request %d of session %d is %v", e.Name, e.Request, e.Session, e.outcome)
+		}
+	}
+	return nil
+}
+
+// handOver passes the contested lock to a waiter, so no run passes without granting
+// it. The waiter must be notified, and Unlock must work with a canceled context.
+func (w *workload) handOver(ctx context.Context, c *service.Client) error {
+	first, err := w.acquire(ctx, c, client.Request{Name: readWrite}, sharedClient)
+	if err != nil {
+		return err
+	}
+	unlocking := canceled()
+	if c.Local == nil { // that request would not reach a real process
+		unlocking = ctx
+	}
+	var second *request
+	var errs [2]error
+	var returned [2]time.Duration
+	c.Together(2, func(i int) {
+		if i == 0 {
+			c.Sleep(lock.Tick / 4)
+			errs[i] = w.release(unlocking, first)
+		} else {
+			second, errs[i] = w.acquire(ctx, c, client.Request{Name: readWrite}, sharedClient)
+		}
+		returned[i] = w.Elapsed()
+	})
+	if second != nil {
+		errs[1] = w.release(ctx, second)
+	}
+	if delay := returned[1] - returned[0]; delay > lock.Tick && w.Setting("log") != "replay" { // a standby polls
+		err = fmt.Errorf("a waiter returns %v after the lock was released", delay)
+	}
+	return errors.Join(err, errs[0], errs[1])
+}
+
 // finish checks what depends on time, which is exact only if it is virtual.
 func (w *workload) finish() {
 	if c := w.Client(w.Serving()[0]); c != nil && c.Local == nil {
@@ -80,10 +126,12 @@ func (w *workload) finish() {
 func (w *workload) checkTakeover() {
 	var name string
 	var gone grant
-	w.somewhere(func(ctx context.Context, c *service.Client) (err error) {
-		name = w.unique(0)
-		gone, err = vanish.Call(ctx, c, name)
-		return err
+	w.Eventually(func() error {
+		return w.In(w.Client(pick(w.Run, w.Serving()...)), 5*w.ttl, func(ctx context.Context, c *service.Client) (err error) {
+			name = w.unique(0)
+			gone, err = vanish.Call(ctx, c, name)
+			return err
+		})
 	})
 	bound := (w.ttl+2*lock.Tick)*3/2 + 2*w.Election() // a tick also takes a commit
 	notice := w.ttl * 11 / 10                         // clocks drift, and timers lag

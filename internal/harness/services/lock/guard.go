@@ -12,6 +12,8 @@ import (
 
 const fencing = "a guard admits only the latest holder"
 
+var errAccess = errors.New("the access has failed")
+
 // resource is what the read-write lock protects. It runs in the driver's thread.
 type resource struct {
 	*service.Run
@@ -43,22 +45,33 @@ func (r *resource) delay() time.Duration { return r.Jitter(2 * time.Second >> r.
 
 func (r *resource) access(token lock.Token) {
 	r.offered = max(r.offered, token)
+	timeout, begun := pick(r.Run, time.Hour, time.Hour, r.delay()), r.Elapsed()
+	caller, cancel := r.WithTimeout(context.Background(), timeout)
+	defer cancel()
 	var err error
+	admitted, result := false, pick(r.Run, nil, errAccess)
 	r.Block(func() {
-		err = r.guard.DoContext(scheduled{context.Background(), r.Scheduler}, token, func(ctx context.Context) error {
-			r.Resume(func() { r.use(ctx, token) })
-			return nil
+		err = r.guard.DoContext(scheduled{caller, r.Scheduler}, token, func(ctx context.Context) error {
+			admitted = true
+			r.Resume(func() { r.use(caller, ctx, token) })
+			return result
 		})
 	})
-	if err != nil && (!errors.Is(err, lock.ErrOldToken) || token == r.offered) {
+	stale, expired := errors.Is(err, lock.ErrOldToken) && token < r.offered, errors.Is(err, context.DeadlineExceeded) && caller.Err() != nil
+	switch late := r.Elapsed() - begun - timeout; {
+	case admitted && !errors.Is(err, result):
+		r.Failf(service.APIContract, "an access returns %v, but DoContext returns: %v", result, err)
+	case !admitted && !stale && !expired:
 		r.Failf(fencing, "the token %d is rejected, and the highest is %d: %v", token, r.offered, err)
+	case !admitted && r.Scheduler != nil && late > 100*time.Millisecond:
+		r.Fail(service.OnTime, service.DeadlinesHold, "DoContext waits for "+late.String()+" after its deadline")
 	}
 	if highest := r.guard.Highest(); highest < token || highest > r.offered {
 		r.Failf(fencing, "Highest returns %d, expected %d to %d", highest, token, r.offered)
 	}
 }
 
-func (r *resource) use(ctx context.Context, token lock.Token) {
+func (r *resource) use(caller, ctx context.Context, token lock.Token) {
 	if token < r.admitted || r.inside > 0 && token != r.admitted {
 		r.Failf(fencing, "the token %d is admitted after %d, which has %d accesses in progress", token, r.admitted, r.inside)
 	}
@@ -67,7 +80,7 @@ func (r *resource) use(ctx context.Context, token lock.Token) {
 	if r.Sleep(r.delay()); r.guard.Highest() > token {
 		r.Await(ctx.Done(), nil) // or else the last check finds it open
 	}
-	if ctx.Err() != nil && token == r.offered {
+	if ctx.Err() != nil && caller.Err() == nil && token == r.offered {
 		r.Failf(fencing, "an access with the highest token %d is canceled: %v", token, context.Cause(ctx))
 	}
 	r.inside--

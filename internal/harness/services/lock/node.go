@@ -1,16 +1,17 @@
 // Package lock describes package lock/client to the drivers, for Tenet's own
 // tests. It checks mutual exclusion, that locks are granted in order and with
-// growing fencing tokens, and that they end neither early nor late.
+// growing fencing tokens, and that they end neither early nor late. A model checks
+// each command of the log, and in the simulator an audit checks those of each client.
 package lock
 
 import (
 	"context"
 	"errors"
-	"fmt"
-	"hash/crc32"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/lock"
@@ -22,6 +23,7 @@ import (
 var Description = &service.Description{
 	Name: "lock",
 	Settings: []service.Setting{
+		operator.Nodes, operator.Think,
 		service.Tuning("ttl", "2s 2s 4s 10s"),
 		service.Tuning("drift-margin", "0 0 0 20"), // the least Config.Drift, in percent
 		service.Choice("wrong-clock", "off on"),
@@ -57,7 +59,7 @@ func simulate(world *sim.World) sim.Service {
 		w = newWorkload(r)
 		return w.hooks()
 	}
-	s := cluster.Of(world.Describe(&d), cluster.Application{Groups: 1, Backup: func() func(uint64) { return w.rewind }}).Service()
+	s := cluster.Of(world.Describe(&d), cluster.Application{Groups: 1, Backup: w.beforeBackup}).Service()
 	checkNodes := s.Check
 	s.Check = func() {
 		w.check() // while the sessions of the last operations are open
@@ -74,12 +76,30 @@ type node struct {
 
 func start(p *service.Process) (service.Node, error) {
 	table := observedTable{client.NewService(), p}
-	n, err := replicated.Start(context.Background(), table, p.Config)
+	ctx, cancel := p.Starting()
+	defer cancel()
+	n, err := replicated.Start(ctx, table, p.Config)
 	if err != nil {
 		return nil, err
 	}
-	return node{n, newProgram(p, table.At(n))}, nil
+	log := table.At(timing.NewNode(p, n, table.Time))
+	return node{n, newProgram(p, log, func(do sender) client.Log { return table.At(reroutedNode{n, do}) })}, nil
 }
+
+// reroutedNode and reroutedClient send their commands through a function.
+type (
+	reroutedNode struct {
+		*replicated.Node
+		do sender
+	}
+	reroutedClient struct {
+		*replicated.Client
+		do sender
+	}
+)
+
+func (n reroutedNode) Do(ctx context.Context, c string) (string, error)   { return n.do(ctx, c) }
+func (r reroutedClient) Do(ctx context.Context, c string) (string, error) { return r.do(ctx, c) }
 
 func (n node) Groups() []*replicated.Node       { return []*replicated.Node{n.Node} }
 func (n node) Health(ctx context.Context) error { return service.LogHealth(ctx, n.Node) }
@@ -91,16 +111,16 @@ func (n node) Shutdown(ctx context.Context) error {
 
 // remote is a program outside the cluster.
 type remote struct {
-	*replicated.Client
+	operator.Connection
 	*program
 }
 
 func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
-	conn, err := replicated.Dial(ctx, p.Addresses(), replicated.ClientConfig{Network: p.Config.Network})
+	conn, err := operator.Dial(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	return remote{conn, newProgram(p, conn)}, nil
+	return remote{conn, newProgram(p, conn, func(do sender) client.Log { return reroutedClient{conn.Client, do} })}, nil
 }
 
 func (r remote) Close() error { return errors.Join(r.closeClients(canceled()), r.Client.Close()) }
@@ -110,38 +130,4 @@ func canceled() context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	return ctx
-}
-
-// applied is the event that a replica has applied a command.
-type applied struct {
-	Index           uint64
-	Command, Result string
-	// State is a checksum of the sessions and the contested locks afterwards.
-	State uint32
-}
-
-// observedTable reports each command that it applies.
-type observedTable struct {
-	*client.Service
-	process *service.Process
-}
-
-func (t observedTable) Apply(index uint64, command string) string {
-	t.process.Compute()
-	result := t.Service.Apply(index, command)
-	state := fmt.Append(nil, t.State(), t.Queue(readWrite), t.Queue(semaphore))
-	t.process.Report(applied{index, command, result, crc32.ChecksumIEEE(state)})
-	return result
-}
-
-// decode returns zero values for what is malformed, which the client then reports.
-func (e applied) decode() (lock.Command, lock.Answer) {
-	command, _ := lock.DecodeCommand(e.Command)
-	answer, _ := lock.DecodeAnswer(e.Result)
-	return command, answer
-}
-
-func (e applied) String() string {
-	command, answer := e.decode()
-	return fmt.Sprintf("a %T at index %d, with the result %+v and the state %x", command.Op, e.Index, answer, e.State)
 }

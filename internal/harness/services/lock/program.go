@@ -1,6 +1,7 @@
 package lock
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
@@ -20,19 +22,31 @@ import (
 type program struct {
 	process *service.Process
 	log     client.Log
-	// archive is never closed, and its locks outlast the run.
-	shared, archive *client.Locks
+	// through returns a log whose commands pass through a function.
+	through func(sender) client.Log
+	// archive returns a client that is never closed, and whose locks outlast the run. A
+	// restart forgets them, so the closure keeps them out of the contract's memory census.
+	archive func() *lockClient
+	// unreliable is behind link, and only the simulator uses it.
+	shared, unreliable *lockClient
+	link               *timing.Link
 
 	mu sync.Mutex
 	// clients are those to close at the end.
-	clients []*client.Locks
+	clients []*lockClient
 	// holdings has the locks by request ID.
 	holdings map[int]holding
 }
 
 type holding struct {
 	*client.Held
-	locks *client.Locks
+	claim *claim
+	locks *lockClient
+}
+
+type lockClient struct {
+	*client.Locks
+	audit *audit // nil outside the simulator
 }
 
 // application is a node or a remote.
@@ -40,38 +54,51 @@ type application interface{ self() *program }
 
 func (p *program) self() *program { return p }
 
-func newProgram(process *service.Process, log client.Log) *program {
-	p := &program{process: process, log: log, holdings: map[int]holding{}}
-	p.shared, p.archive = p.open(), p.newClient(log, 48*time.Hour)
+func newProgram(process *service.Process, log client.Log, through func(sender) client.Log) *program {
+	p := &program{process: process, log: log, through: through, holdings: map[int]holding{}}
+	p.shared = p.open(log.Do)
+	p.archive = sync.OnceValue(func() *lockClient { return p.newClient(log.Do, 48*time.Hour) })
+	p.link = &timing.Link{Thread: service.Thread{Scheduler: process.Scheduler}, TTL: cmp.Or(process.Settings.Duration("ttl"), defaultTTL)}
+	p.unreliable = p.open(func(ctx context.Context, command string) (string, error) {
+		return timing.Call(ctx, p.link, func(ctx context.Context) (string, error) { return log.Do(ctx, command) })
+	})
 	return p
 }
+
+// The documented defaults of client.Config.
+const defaultTTL, defaultDrift = 10 * time.Second, 0.01
 
 // drift returns Config.Drift. One clock may be fast while another is slow.
 func drift(s service.Settings) float64 {
 	return float64(max(2*s.Int("drift"), s.Int("drift-margin"))) / 100
 }
 
-func (p *program) newClient(log client.Log, ttl time.Duration) *client.Locks {
-	locks, err := client.New(log, client.Config{TTL: ttl, Drift: drift(p.process.Settings)})
+func (p *program) newClient(do sender, ttl time.Duration) *lockClient {
+	var a *audit
+	if p.process.Scheduler != nil {
+		a = &audit{process: p.process, ttl: cmp.Or(ttl, defaultTTL), next: do, sessions: map[uint64]*auditedSession{}}
+		do = a.do
+	}
+	locks, err := client.New(p.through(do), client.Config{TTL: ttl, Drift: drift(p.process.Settings)})
 	if err != nil {
 		panic(err) // the settings are valid
 	}
-	return locks
+	return &lockClient{locks, a}
 }
 
-func (p *program) open() *client.Locks {
-	locks := p.newClient(p.log, p.process.Settings.Duration("ttl"))
+func (p *program) open(do sender) *lockClient {
+	locks := p.newClient(do, p.process.Settings.Duration("ttl"))
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.clients = append(p.clients, locks)
 	return locks
 }
 
-func (p *program) close(ctx context.Context, locks *client.Locks) error {
+func (p *program) close(ctx context.Context, locks *lockClient) error {
 	p.mu.Lock()
-	p.clients = slices.DeleteFunc(p.clients, func(l *client.Locks) bool { return l == locks })
+	p.clients = slices.DeleteFunc(p.clients, func(l *lockClient) bool { return l == locks })
 	p.mu.Unlock()
-	return locks.Close(ctx)
+	return locks.audit.close(ctx, locks.Locks)
 }
 
 // closeClients closes them at the same time, since each may take 2 s.
@@ -95,6 +122,7 @@ const (
 	sharedClient owner = iota
 	ownClient          // a new one, whose Close releases the lock
 	archiveClient
+	unreliableClient
 )
 
 // order is the input of acquire.
@@ -136,11 +164,13 @@ func (p *program) acquire(ctx context.Context, o order) (grant, error) {
 	locks := p.shared
 	switch o.Owner {
 	case ownClient:
-		locks = p.open()
+		locks = p.open(p.log.Do)
 	case archiveClient:
-		locks = p.archive
+		locks = p.archive()
+	case unreliableClient:
+		locks = p.unreliable
 	}
-	held, err := call(ctx, locks, o.Request)
+	held, claim, err := audited(ctx, locks.Locks, o.Request)
 	if err != nil {
 		if o.Owner == ownClient {
 			_ = p.close(ctx, locks) // or else its session expires
@@ -149,7 +179,9 @@ func (p *program) acquire(ctx context.Context, o order) (grant, error) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.holdings[o.ID] = holding{held, locks}
+	if o.Owner != archiveClient {
+		p.holdings[o.ID] = holding{held, claim, locks}
+	}
 	if o.AtMost > 0 {
 		p.process.AfterFunc(o.AtMost, func() { p.expire(o.ID) })
 	}
@@ -177,8 +209,10 @@ func (p *program) release(ctx context.Context, id int) (ending, error) {
 	if !ok {
 		return ending{}, client.ErrLost // with an earlier process
 	}
-	if h.locks == p.shared {
+	h.claim.unwatch()
+	if h.locks == p.shared || h.locks == p.unreliable {
 		err := h.Unlock(ctx)
+		h.claim.over = true
 		return ending{Valid: h.Context().Err() == nil, Usable: !ended(h.Unlock(ctx))}, err
 	}
 	if h.Context().Err() != nil { // Close does not report that
@@ -217,27 +251,33 @@ func (p *program) skew(ctx context.Context, ahead time.Duration) (string, error)
 	return p.log.Do(ctx, lock.Command{Stamp: stamp, Op: lock.Renew{}}.Encode())
 }
 
-// severable is a connection to the service that can break for good.
-type severable struct {
-	client.Log
-	severed atomic.Bool
+func (p *program) send(ctx context.Context, command string) (string, error) {
+	return p.log.Do(ctx, command)
 }
 
-func (s *severable) Scheduler() *sched.Scheduler { return sched.Of(s.Log) }
-
-func (s *severable) Do(ctx context.Context, command string) (string, error) {
-	if s.severed.Load() {
-		return "", outcome.NotApplied(errors.New("the connection is severed"))
-	}
-	return s.Log.Do(ctx, command)
-}
-
-// vanish takes a lock, keeps it for a time, and then loses contact with the service.
+// vanish takes a lock a few times, with idle periods in between. It keeps the last grant
+// for a time, and then loses contact with the service.
 // It returns a context that is derived from the lock's, so only a timer can end it.
 func (p *program) vanish(ctx context.Context, name string) (grant, error) {
-	log := &severable{Log: p.log}
-	defer log.severed.Store(true)
-	held, err := p.newClient(log, p.process.Settings.Duration("ttl")).TryLock(ctx, name)
+	var severed atomic.Bool
+	defer severed.Store(true)
+	locks := p.newClient(func(ctx context.Context, command string) (string, error) {
+		if severed.Load() {
+			return "", outcome.NotApplied(timing.ErrLink)
+		}
+		return p.log.Do(ctx, command)
+	}, p.process.Settings.Duration("ttl"))
+	for range p.process.Rand().IntN(7) {
+		held, claim, err := audited(ctx, locks.Locks, client.Request{Name: name, Try: true})
+		if claim.unwatch(); err == nil {
+			err = held.Unlock(ctx)
+		}
+		if err != nil {
+			return grant{}, err
+		}
+		p.process.Sleep(p.process.Jitter(p.link.TTL / 2))
+	}
+	held, _, err := audited(ctx, locks.Locks, client.Request{Name: name, Try: true})
 	if err != nil {
 		return grant{}, err
 	}
@@ -260,5 +300,6 @@ var (
 	confirm = newOp("confirm", (*program).confirm)
 	who     = newOp("who", (*program).who)
 	skew    = newOp("skew", (*program).skew)
+	send    = newOp("send", (*program).send)
 	vanish  = newOp("vanish", (*program).vanish)
 )

@@ -29,6 +29,8 @@ type request struct {
 	index uint64
 	// released is when its release has succeeded, by workload.clock, or 0.
 	released int
+	// givenUp says that its release has begun.
+	givenUp bool
 	// refusal is the error that says that it was not applied.
 	refusal error
 	// lost says that the cluster that it was sent to was replaced by a backup.
@@ -134,6 +136,7 @@ func (w *workload) confirm(ctx context.Context, q *request) error {
 }
 
 func (w *workload) release(ctx context.Context, q *request) error {
+	q.givenUp = true
 	after, err := release.Call(ctx, q.by, q.ID)
 	documented := err == nil || (ended(err) || errors.Is(err, machine.ErrUnknown)) && !errors.Is(err, machine.ErrNotApplied)
 	if !documented && !errors.Is(err, service.ErrNoResponse) || after != (ending{}) {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 )
@@ -29,23 +31,25 @@ type workload struct {
 	grants             map[string][]*request
 	log                map[uint64]applied
 	sessions           map[uint64]*session
-	clock              int // counts releases
+	model              *model
+	ticks              timing.Ticks
+	raw                [3]uint64 // the sessions of sendRaw
+	clock              int       // counts releases
 	names              int
 }
 
 func newWorkload(r *service.Run) *workload {
 	return &workload{
-		Run: r, ttl: cmp.Or(r.Duration("ttl"), 10*time.Second), resource: resource{Run: r},
+		Run: r, ttl: cmp.Or(r.Duration("ttl"), defaultTTL), resource: resource{Run: r}, model: newModel(),
 		noted: map[string]*request{}, grants: map[string][]*request{}, log: map[uint64]applied{}, sessions: map[uint64]*session{},
 	}
 }
 
 func (w *workload) hooks() *service.Workload {
-	return &service.Workload{
-		Operate: w.operate, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
+	return operator.Operator{Run: w.Run, BeforeBackup: w.beforeBackup}.Complete(&service.Workload{
+		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
 		Probes: w.probes, Hold: w.hold, Fill: w.fill,
-		Leader: leader, Administer: w.transfer, Change: change, Members: members, Backup: w.backup, Spare: spare, Redundant: w.redundant,
-	}
+	})
 }
 
 func pick[T any](r *service.Run, from ...T) T { return from[r.Rand().IntN(len(from))] }
@@ -80,6 +84,8 @@ func (w *workload) operate(ctx context.Context, c *service.Client) error {
 		return err
 	case kind == 4:
 		return w.drill(ctx, c)
+	case kind == 6:
+		return w.sendRaw(ctx, c)
 	case kind == 5 && w.Bool("wrong-clock"): // ever further ahead, so that a backup lags behind
 		_, err := skew.Call(ctx, c, min(100*w.Elapsed(), 10*time.Hour))
 		return err
