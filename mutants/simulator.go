@@ -15,10 +15,10 @@ import (
 const simulatorBugs = "internal/harness/testdata/bugs"
 
 // searches are the systems that look for bugs. Each bug belongs to the most
-// relevant system that runs its file.
+// relevant system that runs its file, and a bug of the runtime also to the system host.
 var searches = []search{
 	{"placement", 200}, {"lock", 600}, {"shard", 600}, {"kv-cluster", 100}, {"kv", 200},
-	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"replicated", 3000},
+	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"replicated", 3000},
 	{"counter", 200}, {"detector", 200}, {"register", 200}, {"causal", 200}, {"eventual", 200}, {"benor", 200},
 }
 
@@ -50,7 +50,7 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 	switch {
 	case w.Mutant == nil || w.Mutant.Patched == "":
 		return test(1, 1).Run(ctx, w)
-	case slices.Index(bugsearch.Systems(w.Mutant.Patched), s.system) != 0:
+	case !s.covers(w.Mutant.Patched):
 		return matrix.Result{Outcome: matrix.NotMeant}, nil
 	}
 	result, err := test(1, s.runs).Run(ctx, w)
@@ -66,6 +66,14 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 		err = fmt.Errorf("the unchanged code fails too: %s", control.Why)
 	}
 	return result, err
+}
+
+func (s search) covers(file string) bool {
+	systems := bugsearch.Systems(file)
+	if s.system == "host" {
+		return slices.Contains(systems, "host")
+	}
+	return slices.Index(slices.DeleteFunc(systems, func(name string) bool { return name == "host" }), s.system) == 0
 }
 
 // serverSearch runs kv/server in process, since the simulator cannot run Pebble.
