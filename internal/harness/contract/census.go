@@ -10,7 +10,8 @@ import (
 type census map[string]int
 
 // takeCensus counts all that is reachable from a node, except through closures and
-// atomic pointers. It leaves out bytes. No goroutine of the node may run meanwhile.
+// the types of other modules, such as sync.Map and atomic.Pointer. It leaves out bytes.
+// No goroutine of the node may run meanwhile.
 func takeCensus(node any) census {
 	c := counter{census{}, map[object]bool{}}
 	c.visit("", reflect.ValueOf(node))

@@ -157,6 +157,7 @@ const largestSegment = "262144"
 func Run(p Platform, d *service.Description, name string, settings service.Settings, o *Outcome) {
 	o.Demands, o.Faults = map[service.Promise]int{}, map[string]int{}
 	settings = maps.Clone(settings)
+	settings["scenario"] = name
 	for _, s := range d.AllSettings() {
 		if s.Tuning && settings.Setting("tuning") == "default" {
 			settings[s.Name] = ""

@@ -37,7 +37,8 @@ func (t *trial) demandNoResidue() {
 	if t.Scheduler == nil || t.work.Shards != nil { // a census needs a node that stands still, and whose data does not move
 		return
 	}
-	first := t.someone()
+	followers := without(t.members, t.leader(t.someone()))
+	first := followers[len(followers)-1] // the newest, with the least history
 	typical := t.censusAfterRestart(first)
 	for _, n := range without(t.members, first) {
 		var aged census
@@ -48,10 +49,14 @@ func (t *trial) demandNoResidue() {
 		if t.outcome.Demands[service.Bounded]++; err == nil {
 			continue
 		}
-		for _, err := range aged.residue(t.censusAfterRestart(n)) {
+		typical = t.censusAfterRestart(n)
+		residue := aged.residue(typical)
+		for _, err := range residue {
 			t.demand(service.Bounded, "memory follows live data", fmt.Errorf("%v has been idle for %v, but %w", n, service.RecoveryBound, err))
 		}
-		return
+		if len(residue) > 0 { // a known failure
+			return
+		}
 	}
 }
 

@@ -127,7 +127,7 @@ func (t *trial) start(n *node) {
 			return
 		}
 		t.Logf("%s exits: %v", n.host, n.err)
-		if !n.excused {
+		if gaveUp := n.startTimeout > 0 && p.client == nil; !n.excused && !gaveUp {
 			t.Fail(service.Consistent, "no node stops without a cause", fmt.Sprintf("%v: %v", n, n.err))
 		}
 		n.end()
@@ -213,10 +213,10 @@ func (t *trial) shutDown(n *node) error {
 // falseStart starts a node that is down, and soon takes it down again: it crashes, or
 // its program gives up on the start.
 func (t *trial) falseStart(n *node) {
-	defer func(was bool) { n.excused, n.startTimeout = was, 0 }(n.excused)
+	defer func() { n.startTimeout = 0 }()
 	lifetime := t.moment(4 * t.run.Election())
 	if t.oneIn(2) {
-		n.excused, n.startTimeout = true, lifetime
+		n.startTimeout = lifetime
 		lifetime += restartDelay / 2
 	}
 	t.Logf("the next start of %v is interrupted", n)

@@ -43,9 +43,8 @@ func Simulated(t *testing.T, s *sim.System) {
 	if testing.Short() {
 		t.Skip("the simulator has no parallel goroutines for the race detector: run it without -short")
 	}
-	run := func(_ *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) (met []*contract.KnownFailure, _ error) {
-		fixed["scenario"] = scenario
-		_, plan := (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Draw(seed)
+	run := func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) (met []*contract.KnownFailure, _ error) {
+		_, plan := checked(t, s, scenario, fixed).Draw(seed)
 		r := s.Run(plan, log)
 		if v := r.Violation; v != nil {
 			return nil, &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}
@@ -93,6 +92,7 @@ func CallsEveryMethod(t *testing.T, d *service.Description, files ...string) {
 
 func inProcess(d *service.Description) runner {
 	return func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) ([]*contract.KnownFailure, error) {
+		checked(t, &sim.System{Name: d.Name, Description: d, Settings: d.AllSettings()}, scenario, fixed)
 		var kept strings.Builder // since the seed may not repeat the run
 		if log == nil {
 			log = &kept
@@ -106,6 +106,17 @@ func inProcess(d *service.Description) runner {
 		}
 		return nil, o.Failure
 	}
+}
+
+// checked returns the search of a scenario. It ends the test if a flag is invalid.
+func checked(t *testing.T, s *sim.System, scenario string, fixed service.Settings) *sim.Search {
+	t.Helper()
+	fixed["scenario"] = scenario
+	search := &sim.Search{Systems: []*sim.System{s}, Settings: fixed}
+	if err := search.Check(); err != nil {
+		t.Fatal(err)
+	}
+	return search
 }
 
 // search runs each scenario from some seeds, and reports each failure.

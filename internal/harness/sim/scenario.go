@@ -28,17 +28,22 @@ func (p Plan) Scenario() string {
 	return PlannedFaults
 }
 
-// drawScenario gives every third plan a scenario of the contract, unless a fixed
-// setting is one that only planned faults obey.
+// drawScenario gives a plan a favored scenario, or with a chance of one in three any
+// scenario, unless a fixed setting is one that only planned faults obey. It draws in
+// any case, so that fixing a setting changes no other choice of the seed.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
-	if s.Description == nil || fixed["scenario"] != "" || fixed["nodes"] != "" || s.onlyPlanned(fixed) != "" {
+	if s.Description == nil {
 		return
 	}
+	drawn := PlannedFaults
 	switch {
 	case len(s.Favored) > 0 && r.IntN(4) == 0:
-		p.Settings["scenario"] = s.Favored[r.IntN(len(s.Favored))]
+		drawn = s.Favored[r.IntN(len(s.Favored))]
 	case r.IntN(3) == 0:
-		p.Settings["scenario"] = contract.DrawScenario(r)
+		drawn = contract.DrawScenario(r)
+	}
+	if fixed["nodes"] == "" && s.onlyPlanned(fixed) == "" {
+		p.Settings["scenario"] = drawn
 	}
 }
 

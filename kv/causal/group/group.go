@@ -78,7 +78,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	for _, id := range c.Nodes {
 		peers[id] = ""
 	}
-	s.group.SetPeers(peers)
+	s.usePeers(peers)
 	return s, nil
 }
 
@@ -89,9 +89,15 @@ func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) e
 	if _, err := s.runner.Do(ctx, host.Request{Op: causal.SetPeers{Nodes: slices.Sorted(maps.Keys(peers))}}); err != nil {
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)
 	}
-	s.group.SetPeers(peers)
+	s.usePeers(peers)
 	s.stretch.Store(int64((len(peers)-2)/s.planned + 1))
 	return nil
+}
+
+func (s *Store) usePeers(peers map[machine.NodeID]string) {
+	s.group.SetPeers(peers)
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(peers)), func(id machine.NodeID) bool { return id == s.id })
+	s.others.Store(&others)
 }
 
 // Close stops the store. Its data stays on the host.

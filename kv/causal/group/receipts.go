@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -61,10 +62,6 @@ func (s *Store) awaitReceipt(ctx context.Context) error {
 }
 
 func (s *Store) connected() bool {
-	for _, peer := range s.host.Peers() {
-		if peer.Connected {
-			return true
-		}
-	}
-	return false
+	peers := s.host.Peers()
+	return slices.ContainsFunc(*s.others.Load(), func(id machine.NodeID) bool { return peers[id].Connected })
 }

@@ -31,3 +31,16 @@ func TestShutdownWaitsForAPeer(t *testing.T) {
 		require.Contains(t, log.String(), "no peer has confirmed")
 	})
 }
+
+func TestShutdownIgnoresPeersOfTheHostOutsideTheStore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		c, ctx := newCluster(t, group.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}), t.Context()
+		c.nodes[2].Close()
+		c.nodes[3].Close()
+		require.NoError(t, c.nodes[1].SetPeers(ctx, nil))
+		c.put(ctx, 1, "k", "alone")
+		require.NoError(t, c.nodes[1].Shutdown(ctx))
+		require.Empty(t, log.String())
+	})
+}

@@ -9,10 +9,11 @@ import "context"
 //
 // While a peer is connected, Shutdown also waits up to 5 s for a peer to confirm
 // this node's writes. If none does, it logs a warning, and returns no error for
-// that. Before removing a node for good, call [Store.HandOver].
+// that. A peer confirms before its sync, so before removing a node for good, call
+// [Store.HandOver].
 func (s *Store) Shutdown(ctx context.Context) error {
 	s.stopping.Store(true)
-	if len(s.host.Peers()) > 0 && s.group.Err() == nil {
+	if len(*s.others.Load()) > 0 && s.group.Err() == nil {
 		if err := s.awaitReceipt(ctx); err != nil {
 			s.logger.Warn("no peer has confirmed this node's last causal writes: restart the node to pass them on", "error", err)
 		}

@@ -37,6 +37,8 @@ type Store struct {
 	// The timers are those for planned peers, and are stretched for more.
 	planned int
 	stretch atomic.Int64
+	// others are the nodes of the store besides this one. The host may have more.
+	others atomic.Pointer[[]machine.NodeID]
 	// surveys has a chan report for the number of each survey that runs.
 	surveys sync.Map
 	// stopping rejects writes during Shutdown, and writers counts those in flight.
