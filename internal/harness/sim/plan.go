@@ -146,6 +146,9 @@ func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 	p := Plan{System: s.Name, Seed: seed, Settings: map[string]string{}, Duration: between(r, 5*time.Second, 30*time.Second)}
 	for _, setting := range s.AllSettings() {
 		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
+		if n := uint64(len(setting.Values)); setting.Name == "log" { // in turns, so that a short search has each protocol
+			p.Settings[setting.Name] = setting.Values[(seed+seed/n)%n]
+		}
 	}
 	// The cost of a second grows with the square of the nodes.
 	nodes, _ := strconv.Atoi(p.Settings["nodes"])
