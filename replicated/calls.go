@@ -3,6 +3,7 @@ package replicated
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -35,6 +36,8 @@ type call struct {
 	permit  permit  // of a proposal to this node's machine
 	term    *Term   // if the proposal is valid only in one term
 	trace   *traced // if the proposal is traced
+	// submitted marks a proposal to this node's machine.
+	submitted bool
 	// question is the batch of reads that waits for the result.
 	question *question
 }
@@ -69,6 +72,20 @@ func (c *calls) take(id machine.RequestID) (call, bool) {
 	x, ok := c.waiting[id]
 	delete(c.waiting, id)
 	return x, ok
+}
+
+// submitted returns the IDs of the pending proposals to this node's machine, in
+// ascending order.
+func (c *calls) submitted() (ids []machine.RequestID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id, x := range c.waiting {
+		if x.submitted {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
 }
 
 // request submits a request other than a proposal, and waits for the response.

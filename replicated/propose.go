@@ -189,7 +189,7 @@ func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() 
 }
 
 func (n *Node) submit(c call, entry string, p permit) {
-	c.permit = p
+	c.permit, c.submitted = p, true
 	if c.term != nil {
 		c.term.submit(n.calls.add(c), entry)
 		return
@@ -216,6 +216,15 @@ func (n *Node) pause(ctx context.Context, v *view) error {
 func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 	if c, ok := n.calls.take(id); ok {
 		n.tell(c, o)
+	}
+}
+
+// abandonProposals completes the proposals to this node's machine, once another
+// node leads. The machine responds to each only when the log reaches its index,
+// which an idle log never does.
+func (n *Node) abandonProposals() {
+	for _, id := range n.calls.submitted() {
+		n.settle(id, rsm.Outcome{Kind: rsm.Unknown})
 	}
 }
 

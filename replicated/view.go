@@ -71,6 +71,9 @@ func (n application) Stepped(m machine.Machine) {
 	}
 	n.mark(&v, old)
 	n.show(v)
+	if v.leader != old.leader && v.leader != 0 && v.leader != n.config.ID {
+		n.abandonProposals()
+	}
 }
 
 // adopt acts on the members of a new view.

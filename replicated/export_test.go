@@ -8,3 +8,6 @@ func RetainResults(t *testing.T, bytes uint64) {
 	retention.Bytes = bytes
 	t.Cleanup(func() { retention = before })
 }
+
+// PendingProposals returns how many proposals wait for the machine of a node.
+func PendingProposals(n *Node) int { return len(n.calls.submitted()) }
