@@ -107,6 +107,7 @@ func (c *Client) open(l *link) error {
 	}
 	c.session = newSession(c.rt, l.limits, c.propose)
 	c.session.closed = c.ctx.Done()
+	c.session.trackResources()
 	c.opened.Store(true)
 	c.start(c.stayInTouch)
 	return nil

@@ -10,11 +10,29 @@ func (n *Node) trackResources() {
 	rt.Track("bytes queued at the leader", stopped, func() int { return n.intake.gate.bytes })
 	rt.Track("commands in the leader's window", stopped, func() int { return n.intake.gate.window.commands })
 	rt.Track("bytes in the leader's window", stopped, func() int { return n.intake.gate.window.bytes })
-	rt.Track("bytes queued in the node's session", stopped, func() int { return n.session.admission.gate.bytes })
-	rt.Track("bytes in the window of the node's session", stopped, func() int { return n.session.admission.gate.window.bytes })
+	n.session.trackResources()
+	rt.Track("miscounted bytes of results", stopped, func() int {
+		r := n.applier.replica
+		return int(r.ResultBytes() - r.Clone(nil).ResultBytes()) // a clone counts them anew
+	})
+	rt.TrackFlag("turns to confirm reads", stopped, func() bool { return n.reads.busy })
+	rt.TrackFlag("turns to hash the state", stopped, func() bool { return n.comparing.self.state.hashing() })
+	rt.TrackFlag("throttles for a full backlog", stopped, n.applier.full.Load)
 	rt.TrackFlag("overdrafts of the budget for requests", stopped, func() bool { return n.receiving.overdrawn })
 	rt.TrackFlag("turns to take a snapshot", stopped, n.snapshots.taking.Load)
 	rt.TrackFlag("turns to reclaim results", stopped, func() bool {
 		return n.snapshots.reclaiming.Load() && n.applier.replica.ResultBytes() <= n.retention().Bytes
+	})
+}
+
+// trackResources does the same for the session of a node or a client.
+func (s *session) trackResources() {
+	s.rt.Track("bytes queued in a session", s.closed, func() int { return s.admission.gate.bytes })
+	s.rt.Track("bytes in the window of a session", s.closed, func() int { return s.admission.gate.window.bytes })
+	s.rt.Track("unacknowledged commands of a session", s.closed, func() int {
+		if s.client == nil {
+			return 0
+		}
+		return len(s.client.Waiting())
 	})
 }

@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -118,6 +119,8 @@ func (w *full) checkStatus(ctx context.Context, c *service.Client) (err error) {
 		return fmt.Errorf("the status contradicts %+v: %+v", now, s)
 	case !slices.IsSorted([]uint64{max(s.Snapshot, entries[len(entries)-1].index), s.Applied, s.Committed, s.Last}):
 		return fmt.Errorf("the status has wrong indexes after %v: %+v", entries[len(entries)-1], s)
+	case n.apps[0] != Replica(n.replicas[0]) && s.SnapshotBytes >= uint64(binary.Size(header{})):
+		return fmt.Errorf("a node with a database keeps a snapshot that no follower needs: %+v", s)
 	case len(s.Members) != len(members(c)):
 		return fmt.Errorf("the status has the members %v, expected %v", s.Members, members(c))
 	}

@@ -1,15 +1,12 @@
 package ledger
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
-	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -46,21 +43,27 @@ func (r *planned) panicInApply(f sim.Fault, m *sim.Machine) bool {
 }
 
 // failInApply lets one call of ApplyBatch fail after it has changed the state.
-// The node must stop.
-func (r *planned) failInApply(f sim.Fault, m *sim.Machine) bool {
+func (r *planned) failInApply(f sim.Fault, m *sim.Machine) bool { return r.failIn("ApplyBatch", f, m) }
+
+func (r *planned) failInDatabase(f sim.Fault, m *sim.Machine) bool {
+	return r.failIn(pick(f.Rand(), []string{"Commit", "Sync", "Restore"}), f, m)
+}
+
+// failIn lets one call of a database's method fail. The node must stop.
+func (r *planned) failIn(method string, f sim.Fault, m *sim.Machine) bool {
 	h := r.healthOf(m.ID)
-	if h.fails {
+	if h.failing {
 		return false
 	}
 	defer m.Excuse()()
-	h.fails = true
-	for end := r.w.Elapsed() + f.For; h.fails && r.w.Elapsed() < end; {
+	h.fails, h.failing = method, true
+	for end := r.w.Elapsed() + f.For; h.fails != "" && r.w.Elapsed() < end; {
 		r.w.Sleep(10 * time.Millisecond)
 	}
-	hit, victim := !h.fails, h.victim
-	h.fails = false
+	hit, victim := h.fails == "", h.victim
+	h.fails, h.failing = "", false
 	if hit {
-		r.w.Retry(fmt.Sprintf("wait until node %d stops after an error of ApplyBatch", m.ID), func() error {
+		r.w.Retry(fmt.Sprintf("wait until node %d stops after an error of %s", m.ID, method), func() error {
 			if !victim.Killed() {
 				return errors.New("it still runs")
 			}
@@ -78,13 +81,31 @@ func (r *planned) upgrade(f sim.Fault, m *sim.Machine) (hit bool) {
 		machines = r.w.InUse()
 	}
 	for _, m := range machines {
-		if h := r.healthOf(m.ID); h.outdated {
-			h.outdated, hit = false, true
-			m.Kill()
+		if r.healthOf(m.ID).outdated {
+			hit = true
+			r.upgradeNode(m)
 			r.w.Sleep(f.For / 4)
 		}
 	}
 	return hit
+}
+
+func (r *planned) upgradeNode(m *sim.Machine) {
+	if h := r.healthOf(m.ID); h.outdated {
+		h.outdated = false
+		m.Kill()
+	}
+}
+
+// failSnapshots lets the application's views fail midway. The node must go on, and
+// use none of them.
+func (r *planned) failSnapshots(f sim.Fault, m *sim.Machine) bool {
+	h := r.healthOf(m.ID)
+	hit := sim.Claim(&h.unwritten)
+	h.unwritable++
+	r.w.Sleep(f.For)
+	h.unwritable--
+	return hit()
 }
 
 func (r *planned) slowApply(f sim.Fault, m *sim.Machine) bool {
@@ -118,6 +139,7 @@ func (r *planned) drawPadding() int {
 
 // diverge begins or ends the fault "diverge".
 func (r *planned) diverge(m *sim.Machine, wrong bool) {
+	r.diverged = true
 	if r.healthOf(m.ID).wrong = wrong; !wrong {
 		r.deleteDatabases(m)
 	}
@@ -129,44 +151,5 @@ func (r *planned) deleteDatabases(m *sim.Machine) {
 		if err := deleteDatabase(m.Disk.Folder(), group); err != nil {
 			panic(err) // no fault hits the copy before the node starts
 		}
-	}
-}
-
-// checkMiscalculation ends a run with one command that leaves a wrong result and
-// state at one node, and sometimes with a restart of any node. Unless that undoes
-// the command, its node must stop. Other faults could delay that without a bound.
-func (r *planned) checkMiscalculation() {
-	w, ids := r.w, r.Members()
-	if w.Settings["miscalculation"] != "on" || !r.cluster.Repairable() {
-		return
-	}
-	m := w.Machines[pick(r.Rand(), ids)-1]
-	h, n := r.healthOf(m.ID), r.cluster.Node(m.ID)
-	m.Excuse()
-	h.miscalculates = true
-	w.Await("a command is applied", func() bool {
-		_ = r.command(n, 0, time.Second) // the node may stop first
-		return !h.miscalculates
-	})
-	story := "no node has restarted"
-	if w.Sleep(w.Jitter(w.Election() >> w.Rand().IntN(4))); !r.oneIn(3) {
-		other := w.Machines[pick(r.Rand(), ids)-1]
-		pick(r.Rand(), []func(){other.Kill, other.PowerOff, other.Stop})()
-		story = fmt.Sprintf("node %d has restarted soon afterwards", other.ID)
-	}
-	if err := r.Within(20*w.Election(), func() error {
-		err := r.cluster.At(m.ID, func(ctx context.Context, n *cluster.Node) error {
-			s, err := r.query(ctx, n.Client(n.Local), question{})
-			if s.Head.Miscalculated {
-				return errors.New("it serves its wrong state")
-			}
-			return err
-		})
-		if errors.Is(err, replicated.ErrDiverged) {
-			return nil
-		}
-		return err
-	}); err != nil {
-		r.Fail(service.Honest, "a wrong result is noticed", fmt.Sprintf("node %d has had a wrong result, and %s: %v", m.ID, story, err))
 	}
 }

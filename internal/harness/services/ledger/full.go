@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"sort"
+	"syscall"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/machine"
@@ -81,11 +82,14 @@ func (w *full) operate(ctx context.Context, c *service.Client) error {
 	return err
 }
 
+// ownApp reports whether the application is that of this package, and not a user's.
+func (w *full) ownApp() bool { return w.ledgers[0].app == &checksums }
+
 // do sends a command by any method.
 func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
 	to, version := callerOf(c, cmd.Group), w.drawVersion(cmd)
 	switch {
-	case w.ledgers[0].app == &checksums && cmd.Padding < 16 && w.oneIn(4): // its encoding makes commands and results larger
+	case w.ownApp() && cmd.Padding < 16 && w.oneIn(4): // its encoding makes commands and results larger
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return doTyped(ctx, to, version, encoded) })
 	case version > 0:
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })
@@ -125,6 +129,8 @@ func (w *full) chaseAt(c *service.Client, group int) {
 			_ = w.verify(ctx, c, group)
 		case choice == 9:
 			_ = call(c, nodeOf(c).groups[group].Compact)
+		case choice == 10:
+			w.interruptBackup(ctx, c, group)
 		default:
 			_ = w.read(ctx, c, group)
 		}
@@ -148,6 +154,11 @@ func (w *full) backUp(ctx context.Context, c *service.Client, group int) (*servi
 	if err != nil || info.Index < last.index {
 		w.Failf(linearizable, "a backup at %s has the log up to index %d (error: %v), but %v had completed before", c.Name, info.Index, err, last)
 	}
+	if size := w.Rand().IntN(backup.Len()); w.oneIn(4) {
+		if _, err := replicated.CheckBackup(io.LimitReader(content(), int64(size))); !errors.Is(err, replicated.ErrBackup) {
+			w.Failf(api, "CheckBackup returns %v for %d of the %d bytes of a backup", err, size, backup.Len())
+		}
+	}
 	var head header
 	_, err = replicated.ReadBackup(content(), func(r io.Reader) error {
 		snapshot, err := io.ReadAll(r)
@@ -160,6 +171,24 @@ func (w *full) backUp(ctx context.Context, c *service.Client, group int) (*servi
 		Rewind:  func() { l.rollBack(info.Index, floor) },
 		Prepare: func(p *service.Process) error { return replicated.Restore(p.Config, content()) },
 	}, nil
+}
+
+// fullDisk is a writer that fails after so many bytes.
+type fullDisk struct{ free int }
+
+func (d *fullDisk) Write(b []byte) (int, error) {
+	if d.free -= len(b); d.free < 0 {
+		return 0, syscall.ENOSPC
+	}
+	return len(b), nil
+}
+
+// interruptBackup gives Backup a writer that fails, which must not harm the node.
+func (w *full) interruptBackup(ctx context.Context, c *service.Client, group int) {
+	to := &fullDisk{w.Rand().IntN(400)}
+	if err := w.fetchBackup(ctx, c, group, to); err == nil && to.free < 0 {
+		w.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("a backup at %s succeeds although its writer has failed", c.Name))
+	}
 }
 
 func (w *full) fetchBackup(ctx context.Context, c *service.Client, group int, to io.Writer) (err error) {

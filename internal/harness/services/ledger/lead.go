@@ -98,6 +98,9 @@ func (w *full) runTerm(ctx context.Context, group int, own *term, t *replicated.
 		w.Failf(api, "%s runs the function of Lead for term %d, but knows only %+v", c.Name, t.Number(), now)
 	}
 	c.Scheduler.Reach(markTerm)
+	if s, err := status(c, group); err == nil && s.Applied < t.Index() {
+		w.Failf(api, "%s runs the function of Lead for the term at index %d as %q", c.Name, t.Index(), s)
+	}
 	for c.Linger(ctx, w.Election()); ctx.Err() == nil; c.Linger(ctx, w.Election()*(1+w.Elapsed()/(30*time.Second))) {
 		for left := 1 << c.Rand().IntN(6); left > 0 && !w.Calm(); left-- {
 			c.Go(func() { w.doInTerm(group, own, t) })
@@ -105,6 +108,12 @@ func (w *full) runTerm(ctx context.Context, group int, own *term, t *replicated.
 	}
 	c.Sleep(c.Jitter(w.Election())) // a function may be slow to return
 	own.running = false
+	if c.Stopping.Err() == nil && !w.Calm() { // and a goroutine may outlive it
+		c.Go(func() {
+			c.Linger(c.Stopping, 4*w.Election())
+			w.doInTerm(group, own, t)
+		})
+	}
 }
 
 func (w *full) doInTerm(group int, own *term, t *replicated.Term) {

@@ -46,6 +46,8 @@ type ledger struct {
 	// origins has the value of restores when each header.Origin was first seen.
 	origins map[uint32]int
 	terms   terms
+	// sessions is nil unless the driver shows the log.
+	sessions *sessionModel
 }
 
 type entry struct {
@@ -79,6 +81,11 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
 	}
 	l.checkTerm(e)
+	if l.sessions != nil {
+		if err := l.sessions.expect(e.index); err != nil {
+			l.w.Failf(exactlyOnce, "at %s, %v", who, err)
+		}
+	}
 	e.result = Apply(l.reference, e.index, e.command)
 	e.state, e.at = l.app.hash(l.reference), l.w.Elapsed()
 	l.entries, l.positions[e.id] = append(l.entries, e), len(l.entries)
@@ -136,6 +143,7 @@ func (l *ledger) rollBack(index uint64, floor int) {
 		l.w.Failf(linearizable, "a backup has %d commands, but %d were acknowledged before it was requested", l.floor, floor)
 	}
 	l.reference, _ = l.replay(l.floor)
+	l.sessions = nil
 	l.restores++
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -26,10 +25,10 @@ func (r *planned) load() bool {
 	_, term := caller.Groups[0].Leader()
 	switch {
 	case kind == "overload":
-		r.overload(caller, ids)
+		r.overload(caller)
 	case kind == "slow-follower" && len(ids) > 1:
 		r.slowFollower(caller, r.cluster.Node(ids[1]))
-	case kind == "slow-link" && w.Int("limits-divisor") == 1:
+	case kind == "slow-link" && w.Int("limits-divisor") == 1 && (w.Int("segment-bytes") > 4096 || r.oneIn(4)): // thousands of segments are costly
 		// At 10 Mbit/s for an election timeout of 1 s, a command takes up to 2.5 of these.
 		rate := int(1_250_000 * time.Second / election)
 		w.LimitBandwidth(rate)
@@ -46,19 +45,15 @@ func (r *planned) load() bool {
 	if _, now := caller.Groups[0].Leader(); now != term && kind == "slow-link" {
 		w.Failf(degrades, "a large command has caused an election: the term was %d, and is %d", term, now)
 	}
-	for _, id := range ids {
-		r.healthOf(id).cost = 0
-	}
+	r.setCost(0)
 	return true
 }
 
 // overload makes Apply the bottleneck, and offers its capacity and ten times that.
 // The first seconds do not count: the initial window may exceed the deadline.
-func (r *planned) overload(caller *cluster.Node, ids []machine.NodeID) {
+func (r *planned) overload(caller *cluster.Node) {
 	cost := 20*time.Millisecond + r.w.Jitter(30*time.Millisecond)
-	for _, id := range ids {
-		r.healthOf(id).cost = cost
-	}
+	r.setCost(cost)
 	peak, goodput := r.offer(caller, cost, 3*time.Second), r.offer(caller, cost/10, 5*time.Second)
 	if peak == 0 || 10*goodput < 8*peak {
 		r.w.Failf(degrades, "%d commands succeed at the capacity of Apply, but only %d at ten times that load", peak, goodput)

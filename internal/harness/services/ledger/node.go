@@ -42,7 +42,10 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 	return &service.Description{
 		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
 		Start: v.start, Dial: v.dial, Repair: v.repair, Events: Events, Errors: Errors,
-		New: func(r *service.Run) *service.Workload { return v.newFull(r).hooks() },
+		New: func(r *service.Run) *service.Workload {
+			delete(r.Settings, idleSetting.Name)
+			return v.newFull(r).hooks()
+		},
 		Mistakes: []func(*service.Process){
 			func(p *service.Process) { p.Config.Application = "another" },
 			func(p *service.Process) {

@@ -3,11 +3,9 @@ package ledger
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -109,6 +107,15 @@ func (p *persistent) store(records []rsm.Record) error {
 	return nil
 }
 
+// injectError returns an error once, if a fault waits for this method.
+func (p *persistent) injectError(method string) error {
+	if p.fails != method {
+		return nil
+	}
+	p.fails, p.victim = "", p.p.Scheduler
+	return errInjected
+}
+
 func (p *persistent) ApplyBatch(batch []rsm.Call) error {
 	defer p.enter("ApplyBatch")()
 	if len(batch) > 1 {
@@ -117,9 +124,8 @@ func (p *persistent) ApplyBatch(batch []rsm.Call) error {
 	for i := range batch {
 		p.open.Store(true)
 		batch[i].Result = p.Apply(batch[i].Index, batch[i].Command)
-		if p.fails {
-			p.fails, p.victim = false, p.p.Scheduler
-			return fmt.Errorf("an injected fault: %w", syscall.EIO)
+		if err := p.injectError("ApplyBatch"); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -128,12 +134,18 @@ func (p *persistent) ApplyBatch(batch []rsm.Call) error {
 func (p *persistent) Commit(records []rsm.Record) error {
 	defer p.enter("Commit")()
 	p.dawdle(time.Millisecond)
+	if err := p.injectError("Commit"); err != nil {
+		return err
+	}
 	return p.store(records)
 }
 
 // Sync takes longer than that of a log, as in a database that flushes its tables.
 // It covers nothing that is committed meanwhile.
 func (p *persistent) Sync() error {
+	if err := p.injectError("Sync"); err != nil {
+		return err
+	}
 	err := p.db.file.Sync()
 	p.dawdle(400 * time.Millisecond >> p.p.Rand().IntN(4))
 	if p.committed.Load() == nil && p.calls.Load() > 0 {
@@ -182,6 +194,9 @@ func (p *persistent) Restore(in io.Reader) error {
 	p.committed.Store(nil)
 	p.p.Reach(markRestoring)
 	p.dawdle(time.Second >> p.p.Rand().IntN(5))
+	if err := p.injectError("Restore"); err != nil {
+		return err
+	}
 	if err := p.replica.Restore(in); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"hash/crc32"
 	"io"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
@@ -44,6 +45,8 @@ type replica struct {
 	header
 	restoredAt int          // the position of the last Restore, or -1
 	views      atomic.Int32 // snapshots that are not closed
+	// torn is set during Apply and Restore, and stays set if they fail.
+	torn atomic.Bool
 }
 
 // header is what a replica adds to the state of the application.
@@ -68,14 +71,22 @@ type health struct {
 	panics   bool
 	panicked []uint64
 	victim   *sched.Scheduler
-	// fails makes the next ApplyBatch return an error.
-	fails bool
+	// stuck keeps Apply from returning.
+	stuck bool
+	// fails names a method of a database whose next call returns an error. failing
+	// says that such a fault is in progress.
+	fails   string
+	failing bool
+	// unwritable counts the faults that make views fail midway, and unwritten those views.
+	unwritable, unwritten int
 	// wrong adds wrongSuffix to all results. miscalculates adds it to the next one,
 	// and marks the state.
 	wrong, miscalculates bool
 	// outdated starts the node with version 0 of the application.
 	outdated bool
 }
+
+var errInjected = fmt.Errorf("an injected fault: %w", syscall.EIO)
 
 func newReplica(p *service.Process, kind *App, group int, h *health) *replica {
 	r := &replica{p: p, kind: kind, app: kind.New(), group: group, version: 1, health: h, restoredAt: -1}
@@ -107,7 +118,11 @@ func (r *replica) state(whole bool) state {
 }
 
 func (r *replica) Apply(index uint64, encoded string) string {
+	r.torn.Store(true)
 	r.p.Compute()
+	for r.stuck {
+		r.p.Sleep(100 * time.Millisecond)
+	}
 	if r.applied++; r.cost+r.slowness > 0 {
 		r.p.Sleep(r.cost + r.p.Jitter(r.slowness+1))
 	}
@@ -115,6 +130,7 @@ func (r *replica) Apply(index uint64, encoded string) string {
 		r.panics, r.panicked, r.victim = false, append(r.panicked, index), r.p.Scheduler
 		panic("an injected fault")
 	}
+	defer r.torn.Store(false)
 	if isTyped(encoded) {
 		return applyTyped(encoded, func(inner string) string { return r.apply(index, inner) })
 	}
@@ -148,7 +164,16 @@ func (r *replica) apply(index uint64, encoded string) string {
 const wholeState = "whole state"
 
 // Query returns the state as JSON.
-func (r *replica) Query(query string) string { return r.respond(r.state(query == wholeState)) }
+func (r *replica) Query(query string) string {
+	r.checkIntact("Query")
+	return r.respond(r.state(query == wholeState))
+}
+
+func (r *replica) checkIntact(method string) {
+	if r.torn.Load() {
+		r.failf(api, "calls %s although an Apply or a Restore has not completed", method)
+	}
+}
 
 func (r *replica) respond(s state) string {
 	s.Views = int(r.views.Load())
@@ -161,6 +186,7 @@ func (r *replica) ApplicationVersion() uint64          { return r.version }
 
 // Digest has the hash of the state, since the application's snapshots need not be canonical.
 func (r *replica) Digest() io.WriterTo {
+	r.checkIntact("Digest")
 	r.views.Add(1)
 	return &view{r: r, head: r.header, app: bytes.NewBufferString(fmt.Sprint(r.kind.hash(r.app)))}
 }
@@ -175,6 +201,7 @@ type view struct {
 }
 
 func (r *replica) Snapshot() io.WriterTo {
+	r.checkIntact("Snapshot")
 	r.p.Reach(markSnapshot)
 	r.views.Add(1)
 	return &view{r: r, head: r.header, app: r.app.Snapshot()}
@@ -189,7 +216,13 @@ func ballast(size int64) []byte {
 func (v *view) WriteTo(w io.Writer) (int64, error) {
 	v.r.dawdle(v.r.p.Settings.Duration("think") / 4)
 	// The application may hold a lock while it writes, so it must not wait for w.
-	return v.encode(ballast(v.head.Kept)).WriteTo(w)
+	b := v.encode(ballast(v.head.Kept))
+	if v.r.unwritable > 0 {
+		v.r.unwritten++
+		n, err := w.Write(b.Next(v.r.p.Rand().IntN(b.Len())))
+		return int64(n), cmp.Or(err, errInjected)
+	}
+	return b.WriteTo(w)
 }
 
 func (v *view) encode(kept []byte) *bytes.Buffer {
@@ -227,6 +260,8 @@ func (r *replica) Restore(snapshot io.Reader) error {
 	if r.Position > 0 {
 		r.p.Reach(markRestore)
 	}
+	r.torn.Store(true)
+	r.dawdle(20 * time.Millisecond)
 	in := &watched{Reader: snapshot}
 	var head header
 	if err := binary.Read(in, binary.BigEndian, &head); err != nil {
@@ -245,6 +280,7 @@ func (r *replica) Restore(snapshot io.Reader) error {
 		r.failf(equalReplicas, "restores other bytes than the %d that a snapshot has written", head.Kept)
 	}
 	r.header, r.restoredAt = head, head.position()
+	r.torn.Store(false)
 	event := restored{State: r.state(true)}
 	if r.kind.Invariant != nil {
 		if err := r.kind.Invariant(r.app); err != nil {

@@ -24,9 +24,16 @@ func SystemOf(name string, app App) *sim.System {
 	return variant{app: &app}.system(name)
 }
 
+// idleSetting is Limits.Idle. It is only for planned faults: on the slow links of a
+// scenario, one command can take longer.
+var idleSetting = sim.Choice("session-idle", "1h 1h 1h 4s")
+
 func (v variant) described(d *service.Description) *sim.System {
 	s := v.system(d.Name)
-	s.Description, s.Settings = d, append(s.Settings, cluster.Operator)
+	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, idleSetting, sim.Choice("miscalculation", "off on"))
+	if !v.onDisk { // a node with a database must stop instead
+		s.Faults = append(s.Faults, "snapshot-error")
+	}
 	return s
 }
 
@@ -42,8 +49,7 @@ func (v variant) system(name string) *sim.System {
 	}
 	if v.onDisk {
 		s.Marks = append(s.Marks, "database")
-		s.Settings = append(s.Settings, sim.Choice("miscalculation", "off on"))
-		s.Faults = append(s.Faults, "apply-error", "upgrade", "diverge")
+		s.Faults = append(s.Faults, "apply-error", "database-error", "upgrade", "diverge")
 	}
 	return s
 }
@@ -52,10 +58,12 @@ func (v variant) system(name string) *sim.System {
 // faults of the application.
 type planned struct {
 	*full
-	w       *sim.World
-	cluster *cluster.Cluster
-	healths map[machine.NodeID]*health
-	large   int // faults in progress
+	w        *sim.World
+	cluster  *cluster.Cluster
+	healths  map[machine.NodeID]*health
+	large    int // faults in progress
+	untimed  []*untimedCall
+	diverged bool // a node has had wrong results
 }
 
 func (v variant) plan(w *sim.World) sim.Service {
@@ -64,7 +72,9 @@ func (v variant) plan(w *sim.World) sim.Service {
 	described := w.Describe(&service.Description{Start: v.start, Dial: v.dial, New: func(run *service.Run) *service.Workload {
 		r.full = v.newFull(run)
 		r.padding = r.drawPadding
-		return r.hooks()
+		hooks := r.hooks()
+		hooks.Operate = r.operateUntimed
+		return hooks
 	}})
 	described.Database = func(p *sim.Process) disk.Folder { return p.Folder }
 	first := r.ledgers[0]
@@ -79,12 +89,15 @@ func (v variant) plan(w *sim.World) sim.Service {
 		Recovered: func(index uint64) { first.recover(max(index, r.inDatabase()), r.commands) },
 	})
 	s := r.cluster.Service()
+	r.watchSessions(&s)
 	checkCluster := s.Check
 	s.Check = func() {
+		r.awaitUntimed()
 		checkCluster()
 		r.checkEnd()
 	}
 	s.Faults["panic"], s.Faults["apply-error"], s.Faults["slow-apply"] = r.panicInApply, r.failInApply, r.slowApply
+	s.Faults["database-error"], s.Faults["snapshot-error"] = r.failInDatabase, r.failSnapshots
 	s.Faults["upgrade"], s.Faults["diverge"], s.Faults["large-commands"] = r.upgrade, r.cluster.Diverge(r.diverge), r.largeCommands
 	return s
 }
@@ -96,13 +109,17 @@ func (r *planned) checkEnd() {
 	r.checkSnapshotsGoOn()
 	r.checkReplicas()
 	r.checkLogSizes()
-	if r.load() {
+	r.finish()
+	r.cluster.Drill()
+	if r.ownApp() {
+		r.compareSessions()
+		r.runDrills()
+	}
+	r.checkReplicas()
+	if r.load() { // late, since it leaves a log that is costly to reopen
 		r.checkReplicas()
 		r.checkLogSizes()
 	}
-	r.finish()
-	r.cluster.Drill()
-	r.checkReplicas()
 	r.checkMiscalculation()
 }
 

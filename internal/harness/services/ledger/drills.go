@@ -1,0 +1,220 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// drill takes a healthy, idle cluster through a situation that planned faults seldom
+// produce. No other fault interferes, so it can demand exact outcomes and times.
+type drill struct {
+	name   string
+	rarity int // it is in one of so many runs
+	run    func(*planned)
+}
+
+// drills need a cluster that is Repairable. The last two leave other members.
+var drills = []drill{
+	{"lost responses", 2, (*planned).drillLostResponses},
+	{"a crowd of clients", 5, (*planned).drillCrowd},
+	{"an idle client", 3, (*planned).drillIdleClient},
+	{"a shutdown amid commands", 4, (*planned).drillDrain},
+	{"a killed leader", 1, (*planned).drillFailover},
+	{"a stuck leader", 6, (*planned).drillStuckLeader},
+	{"concurrent edits", 3, (*planned).drillEdits},
+	{"an edit without a majority", 4, (*planned).drillUnsafeEdit},
+	{"an upgrade", 4, (*planned).drillUpgrade},
+	{"all nodes are replaced", 10, (*planned).drillNewNodes},
+	{"many learners", 16, (*planned).drillLearners},
+}
+
+func (r *planned) runDrills() {
+	if !r.cluster.Repairable() {
+		return
+	}
+	if r.Duration("replace-dead") > 0 { // any outage may change the voters
+		r.drillReplacement()
+		return
+	}
+	for _, d := range drills {
+		if r.oneIn(d.rarity) {
+			r.Logf("drill: %s", d.name)
+			d.run(r)
+			r.awaitHealth()
+		}
+	}
+}
+
+func (r *planned) machine(id machine.NodeID) *sim.Machine { return r.w.Machines[id-1] }
+func (r *planned) anyMember() machine.NodeID              { return pick(r.Rand(), r.Members()) }
+
+func without(ids []machine.NodeID, id machine.NodeID) []machine.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(other machine.NodeID) bool { return other == id })
+}
+
+func (r *planned) write(ctx context.Context, c *service.Client) error {
+	return r.send(ctx, c, r.newCommand(0, 0))
+}
+
+func (r *planned) awaitHealth() {
+	for _, id := range r.Members() {
+		r.insist(id, func(ctx context.Context, c *service.Client) error { return nodeOf(c).Health(ctx) })
+	}
+}
+
+// leaderAt returns the leader that a running node knows.
+func (r *planned) leaderAt(id machine.NodeID) machine.NodeID {
+	leader, _ := r.cluster.Node(id).Groups[0].Leader()
+	return leader
+}
+
+// roles waits until all members are healthy. followers are the other voters, in a
+// random order.
+func (r *planned) roles() (leader machine.NodeID, followers, learners []machine.NodeID) {
+	r.awaitHealth()
+	r.w.Await("a member leads", func() bool {
+		leader = r.leaderAt(r.anyMember())
+		return leader != 0 && r.leaderAt(leader) == leader
+	})
+	for _, m := range members(r.Client(leader)) {
+		if m.Kind == replicated.Learner {
+			learners = append(learners, m.ID)
+		} else if m.ID != leader {
+			followers = append(followers, m.ID)
+		}
+	}
+	r.Rand().Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
+	return leader, followers, learners
+}
+
+// takeDown kills a node, and keeps it down until restart is called.
+func (r *planned) takeDown(id machine.NodeID) (restart func()) {
+	restart = r.machine(id).Hold()
+	r.machine(id).Kill()
+	return restart
+}
+
+// drillDrain demands that a graceful shutdown completes the commands in flight.
+func (r *planned) drillDrain() {
+	if r.Election() < time.Second { // the timeout of the shutdown depends on it
+		return
+	}
+	c := r.Client(r.anyMember())
+	r.insist(c.ID, r.write)
+	left := 3
+	for range left {
+		c.Go(func() {
+			left--
+			if err := r.write(context.Background(), c); err != nil {
+				r.Fail(service.Graceful, "Shutdown drains commands", fmt.Sprintf("at %s: %v", c.Name, err))
+			}
+		})
+	}
+	for left > 0 {
+		r.Sleep(r.Duration("latency") / 4)
+	}
+	r.machine(c.ID).Stop()
+}
+
+// drillFailover demands that the followers of a killed leader skip the election timeout.
+func (r *planned) drillFailover() {
+	if r.Bool("leases") || r.Duration("latency")+r.Duration("sync")+r.Duration("lag") > r.Election()/100 {
+		return
+	}
+	r.Sleep(3 * time.Second) // the transport backs off after a short connection
+	leader, followers, _ := r.roles()
+	defer r.takeDown(leader)()
+	r.demandSuccessor(leader, followers[0], 100*time.Millisecond+r.Election()/2, "was killed")
+}
+
+// drillStuckLeader demands that a leader whose Apply hangs transfers leadership, and
+// does so again the next time.
+func (r *planned) drillStuckLeader() {
+	leader, followers, _ := r.roles()
+	h := r.healthOf(leader)
+	for range 2 {
+		r.insist(leader, func(ctx context.Context, c *service.Client) error { return callerOf(c, 0).Transfer(ctx, leader) })
+		r.insist(followers[0], r.write)
+		h.stuck = true
+		r.doUntimed(r.Client(followers[0]), r.newCommand(0, 0))
+		r.demandSuccessor(leader, followers[0], 9*r.Election(), "got stuck in Apply")
+		h.stuck = false
+		r.awaitUntimed()
+		r.awaitHealth()
+	}
+}
+
+func (r *planned) demandSuccessor(leader, at machine.NodeID, bound time.Duration, event string) {
+	if err := r.Within(bound, func() error {
+		if now := r.leaderAt(at); now == 0 || now == leader {
+			return fmt.Errorf("node %d knows no other leader %v after node %d %s", at, bound, leader, event)
+		}
+		return nil
+	}); err != nil {
+		r.Fail(service.Available, "failover is on time", err.Error())
+	}
+}
+
+// drillUpgrade upgrades the nodes, and then downgrades one. A command of the new
+// version must wait for the last node, and the downgraded one must not serve.
+func (r *planned) drillUpgrade() {
+	last := r.anyMember()
+	others := without(r.Members(), last)
+	for _, id := range others {
+		r.upgradeNode(r.machine(id))
+	}
+	r.awaitHealth()
+	v := r.newVisitor(others...)
+	defer v.leave()
+	doVersion := func() error {
+		cmd := r.newCommand(0, 0)
+		r.ledgers[0].versioned[cmd.ID] = true
+		return r.In(pick(r.Rand(), []*service.Client{v.Client, r.Client(others[0])}), 10*r.Election(), func(ctx context.Context, c *service.Client) error {
+			return r.sendBy(c, cmd, func(encoded string) (string, error) { return callerOf(c, 0).DoVersion(ctx, 1, encoded) })
+		})
+	}
+	m, h := r.machine(last), r.healthOf(last)
+	if h.outdated {
+		restart := r.takeDown(last)
+		if r.oneIn(2) { // so that it has not received the version of the last node
+			r.machine(others[0]).Kill()
+		}
+		r.Eventually(func() error {
+			if err := doVersion(); !errors.Is(err, replicated.ErrVersion) {
+				return errors.Join(fmt.Errorf("node %d has version 0, and DoVersion does not return ErrVersion", last), err)
+			}
+			return nil
+		})
+		h.outdated = false
+		restart()
+	}
+	r.Eventually(doVersion)
+	if r.oneIn(2) {
+		r.insist(last, r.compact)
+	}
+
+	defer m.Excuse()()
+	h.outdated = true
+	m.Kill()
+	read := func(ctx context.Context, c *service.Client) error { return r.read(ctx, c, 0) }
+	if r.Within(3*time.Second, func() error { return r.At(last, read) }) == nil {
+		r.Failf(versions, "node %d serves with version 0, although the log requires version 1", last)
+	}
+	r.upgradeNode(m)
+}
+
+// compact takes a snapshot of all that is committed.
+func (r *planned) compact(ctx context.Context, c *service.Client) error {
+	if err := r.read(ctx, c, 0); err != nil {
+		return err
+	}
+	return nodeOf(c).groups[0].Compact()
+}

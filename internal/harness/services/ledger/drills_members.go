@@ -1,0 +1,137 @@
+package ledger
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func (r *planned) isVoter(at, id machine.NodeID) bool {
+	return slices.ContainsFunc(voters(r.Client(at)), func(m replicated.Member) bool { return m.ID == id })
+}
+
+func (r *planned) setMembers(at machine.NodeID, all []replicated.Member) {
+	r.insist(at, func(ctx context.Context, c *service.Client) error { return callerOf(c, 0).Change(ctx, all...) })
+}
+
+func (r *planned) demote(c *service.Client, id machine.NodeID, timeout time.Duration) error {
+	return r.In(c, timeout, func(ctx context.Context, c *service.Client) error {
+		return r.edit(c, "Demote", func(e caller) error { return e.Demote(ctx, id) })
+	})
+}
+
+// drillEdits demotes two voters at once, some with short deadlines. Neither edit may
+// undo the other, and one that is reported as not applied must have no effect.
+func (r *planned) drillEdits() {
+	leader, followers, _ := r.roles()
+	before, v := members(r.Client(leader)), r.newVisitor(r.anyMember())
+	defer v.leave()
+	for range 3 {
+		targets, errs := []machine.NodeID{followers[0], pick(r.Rand(), []machine.NodeID{leader, followers[1]})}, make([]error, 2)
+		r.Together(2, func(i int) {
+			short := r.Jitter(20*time.Millisecond + 20*r.Duration("latency") + 4*r.Duration("sync"))
+			c := pick(r.Rand(), []*service.Client{v.Client, r.Client(r.anyMember())})
+			errs[i] = r.demote(c, targets[i], pick(r.Rand(), []time.Duration{short, 10 * r.Election()}))
+		})
+		if errors.Join(errs...) != nil {
+			r.Sleep(3 * r.Election()) // an attempt may still be in progress
+		}
+		now, _, _ := r.roles()
+		for i, err := range errs {
+			if votes := r.isVoter(now, targets[i]); votes == (err == nil) && !errors.Is(err, replicated.ErrUnknown) {
+				r.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("Demote of the nodes %v returns %v, but the members are %v", targets, errs, members(r.Client(now))))
+			}
+		}
+		r.setMembers(now, before)
+	}
+}
+
+// drillUnsafeEdit asks for two voters, of which one is down. The cluster must go on.
+func (r *planned) drillUnsafeEdit() {
+	leader, followers, _ := r.roles()
+	if len(followers) != 2 {
+		return
+	}
+	defer r.takeDown(followers[0])()
+	r.Sleep(time.Second) // the leader sees the connection end
+	if err := r.demote(r.Client(leader), followers[1], r.Election()/2); err == nil {
+		r.Fail(service.Honest, reportsAreTrue, "a change of the members succeeds without a majority of the new voters")
+	}
+	r.insist(leader, r.write)
+}
+
+// drillLearners has so many learners that each keeps in contact only with the leader,
+// which then fails.
+func (r *planned) drillLearners() {
+	const voters, learners = 3, 5
+	if len(r.ledgers) > 1 {
+		return
+	}
+	r.cluster.Grow(voters + learners - len(r.Members()))
+	leader, _, _ := r.roles()
+	before := members(r.Client(leader))
+	after := slices.Clone(before)
+	for rank, i := range r.Rand().Perm(len(after)) {
+		if after[i].Kind = replicated.Learner; rank < voters {
+			after[i].Kind = replicated.Voter
+		}
+	}
+	r.setMembers(leader, after)
+	leader, _, others := r.roles()
+	r.insist(others[0], func(ctx context.Context, c *service.Client) error { return r.verify(ctx, c, 0) })
+	restart := r.takeDown(leader)
+	r.machine(others[0]).Kill()
+	for _, id := range others {
+		r.insist(id, r.write)
+	}
+	restart()
+	r.setMembers(leader, before)
+}
+
+const replacement = "only a dead voter is replaced, by a healthy spare"
+
+// drillReplacement kills voters. Each must keep its vote for ReplaceDead, and for as
+// long as no spare is healthy, and must then lose it.
+func (r *planned) drillReplacement() {
+	after := r.Duration("replace-dead")
+	for range 2 {
+		r.awaitHealth()
+		r.Sleep(after + r.Election() + r.Jitter(r.Election()))
+		leader, followers, spares := r.roles()
+		if len(spares) == 0 {
+			return
+		}
+		dead, keeps, heal := followers[0], after*9/10, func() {} // clocks drift
+		if r.oneIn(2) {
+			keeps, heal = after+3*r.Election(), r.spoil(spares, leader)
+		}
+		r.Logf("drill: node %d must stay a voter for %v", dead, keeps)
+		restart := r.takeDown(dead)
+		if r.Sleep(keeps); !r.isVoter(leader, dead) {
+			r.Fail(service.SelfHealing, replacement, fmt.Sprintf("ReplaceDead is %v, and node %d must stay a voter for %v after its death, but the members are %v", after, dead, keeps, members(r.Client(leader))))
+		}
+		heal()
+		r.w.Await("a spare replaces a dead voter", func() bool { return !r.isVoter(leader, dead) })
+		restart()
+	}
+	r.awaitHealth()
+}
+
+// spoil leaves spares connected, but stuck in Apply.
+func (r *planned) spoil(spares []machine.NodeID, leader machine.NodeID) (heal func()) {
+	set := func(stuck bool) {
+		for _, id := range spares {
+			r.healthOf(id).stuck = stuck
+		}
+	}
+	set(true)
+	r.insist(leader, r.write)
+	r.Sleep(2 * r.Election()) // a spare may lag by one timeout
+	return func() { set(false) }
+}
