@@ -11,10 +11,6 @@ func host() *matrix.Subject {
 // hostRungs returns the checks that look for the bugs: the tests of each
 // package, and clusters under faults.
 func hostRungs(string) []matrix.Rung {
-	const (
-		clusters = "replicated/replicatedtest"
-		faults   = "^TestFaults$"
-	)
 	rung := func(name string, checks ...matrix.Check) matrix.Rung {
 		return matrix.Rung{Name: name, Groups: []string{matrix.Scenario}, Checks: checks}
 	}
@@ -25,7 +21,7 @@ func hostRungs(string) []matrix.Rung {
 		rung("disk", log, tests("host/blob"), tests("host/disk")),
 		rung("transport", tests("host/transport")),
 		rung("host", tests("host"), tests("replicated")),
-		rung("scenarios", matrix.GoTest{Package: clusters, Tests: "^Test", Skip: faults}),
-		rung("faults", matrix.GoTest{Package: clusters, Tests: faults}),
+		rung("scenarios", tests("replicated/replicatedtest")),
+		rung("faults", matrix.GoTest{Package: "internal/harness/services/ledger", Tests: "^TestInProcess$", Args: []string{"-runs=6"}}),
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
 
-var trials = flag.Int("trials", 1, "how many clusters TestSideBySide and TestAChainOfFiveUnderFaults run")
+var trials = flag.Int("trials", 1, "how many clusters TestSideBySide runs")
 
 // The rows of the table.
 const (

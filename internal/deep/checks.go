@@ -232,11 +232,11 @@ func (c *catalog) longTests() (all []check) {
 		{"counter", "counter", "Once|Join|Negative", "-rapid.checks %d -rapid.seed $TENET_SEED", 100_000, 10},
 		{"raft", "raft/rafttest", "TestWalk$", "-walk.events 8000 -walk.runs %d -walk.seed $TENET_SEED", 2_500, 50},
 		{"multipaxos", "multipaxos", "TestSimulations", "-walk.runs %d -walk.seed $TENET_SEED", 400, 10},
-		{"replicated", "replicated/replicatedtest", "TestFaults$|ChangesUnderFaults", "-runs %d -seed $TENET_SEED", 300, 25},
+		{"replicated", "internal/harness/services/ledger", "InProcess", "-scenario turmoil,operators -runs %d -first $TENET_SEED", 150, 25},
 		{"lock", "internal/harness/services/lock", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
 		{"kv", "internal/harness/services/kv", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
 		{"cluster", "internal/harness/services/store", "InProcess", "-runs %d -first $TENET_SEED", 200, 40},
-		{"recovery", "recovery", "SideBySide|AChainOfFiveUnderFaults", "-trials %d -cpu 1", 11, 3},
+		{"recovery", "recovery", "SideBySide", "-trials %d -cpu 1", 11, 3},
 	} {
 		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor))
 		all = append(all, check{

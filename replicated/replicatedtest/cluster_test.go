@@ -21,6 +21,9 @@ func (c *counter) Apply(_ uint64, command string) string {
 	return strconv.Itoa(c.value)
 }
 
+// Query lets remote clients read the counter.
+func (c *counter) Query(string) string { return strconv.Itoa(c.value) }
+
 func (c *counter) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(c.value)) }
 
 func (c *counter) Restore(r io.Reader) error {

@@ -119,7 +119,7 @@ func (w *full) checkStatus(ctx context.Context, c *service.Client) (err error) {
 		return fmt.Errorf("the status contradicts %+v: %+v", now, s)
 	case !slices.IsSorted([]uint64{max(s.Snapshot, entries[len(entries)-1].index), s.Applied, s.Committed, s.Last}):
 		return fmt.Errorf("the status has wrong indexes after %v: %+v", entries[len(entries)-1], s)
-	case n.apps[0] != Replica(n.replicas[0]) && s.SnapshotBytes >= uint64(binary.Size(header{})):
+	case n.hasDatabase() && s.SnapshotBytes >= uint64(binary.Size(header{})): // a checkpoint is smaller
 		return fmt.Errorf("a node with a database keeps a snapshot that no follower needs: %+v", s)
 	case len(s.Members) != len(members(c)):
 		return fmt.Errorf("the status has the members %v, expected %v", s.Members, members(c))

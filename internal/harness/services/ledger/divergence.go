@@ -24,7 +24,7 @@ func (r *planned) checkMiscalculation() {
 	m := w.Machines[pick(r.Rand(), ids)-1]
 	h, n := r.healthOf(m.ID), r.cluster.Node(m.ID)
 	m.Excuse()
-	if r.oneIn(3) {
+	if r.Duration("replace-dead") == 0 && r.oneIn(2) { // a majority must know the same voters
 		r.checkWrongState(m)
 		return
 	}
@@ -60,11 +60,10 @@ func (r *planned) checkMiscalculation() {
 // blame that node alone, which must stop and not start again.
 func (r *planned) checkWrongState(m *sim.Machine) {
 	const property = "a wrong state is noticed"
-	for _, id := range r.Members() {
-		if r.healthOf(id).outdated != r.healthOf(m.ID).outdated { // their digests are not compared
-			return
-		}
+	for _, id := range r.Members() { // the digests of different versions are not compared
+		r.upgradeNode(r.machine(id))
 	}
+	r.insist(m.ID, func(ctx context.Context, c *service.Client) error { return r.verify(ctx, c, 0) })
 	r.awaitHealth()
 	n := r.cluster.Node(m.ID)
 	replicaAt(n).Miscalculated = true

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -30,13 +31,17 @@ var drills = []drill{
 	{"a killed leader", 1, (*planned).drillFailover},
 	{"a stuck leader", 6, (*planned).drillStuckLeader},
 	{"concurrent edits", 3, (*planned).drillEdits},
-	{"an edit without a majority", 4, (*planned).drillUnsafeEdit},
+	{"errors of the application", 2, (*planned).drillErrors},
 	{"an upgrade", 4, (*planned).drillUpgrade},
 	{"all nodes are replaced", 10, (*planned).drillNewNodes},
 	{"many learners", 16, (*planned).drillLearners},
 }
 
 func (r *planned) runDrills() {
+	if !r.Consensus() && len(r.Members()) >= 3 {
+		r.drillMinority()
+		r.drillLostResponses()
+	}
 	if !r.cluster.Repairable() {
 		return
 	}
@@ -63,6 +68,8 @@ func without(ids []machine.NodeID, id machine.NodeID) []machine.NodeID {
 func (r *planned) write(ctx context.Context, c *service.Client) error {
 	return r.send(ctx, c, r.newCommand(0, 0))
 }
+
+func (r *planned) readFirst(ctx context.Context, c *service.Client) error { return r.read(ctx, c, 0) }
 
 func (r *planned) awaitHealth() {
 	for _, id := range r.Members() {
@@ -163,6 +170,58 @@ func (r *planned) demandSuccessor(leader, at machine.NodeID, bound time.Duration
 	}
 }
 
+// drillMinority isolates a node that has just served a read, and so may have a lease.
+// The rest of a minority fails during the change of the view. The others must go on, and
+// the isolated node must not read what they have overwritten.
+func (r *planned) drillMinority() {
+	ids := r.Members()
+	r.Rand().Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	minority := (len(ids) - 1) / 2
+	r.insist(ids[0], r.readFirst)
+	isolated := r.Client(ids[0])
+	ends := []func(){r.w.Cut(func(from, to string) bool { return from == isolated.Name || to == isolated.Name })}
+	for _, id := range ids[1:minority] {
+		r.Sleep(r.Jitter(2 * r.Election()))
+		ends = append(ends, r.takeDown(id))
+	}
+	for _, id := range ids[minority:] {
+		r.insist(id, r.write)
+		_ = r.In(isolated, 10*time.Millisecond, r.readFirst) // which reports a stale result
+		r.insist(pick(r.Rand(), ids[minority:]), r.readFirst)
+	}
+	for _, end := range ends {
+		end()
+	}
+	r.awaitHealth()
+}
+
+// drillErrors lets the application fail while its node compacts the log. A node with a
+// database must stop. Any other must report the error, and keep its last snapshot.
+func (r *planned) drillErrors() {
+	c := r.Client(r.anyMember())
+	m, h := r.machine(c.ID), r.healthOf(c.ID)
+	if nodeOf(c).hasDatabase() {
+		r.Go(func() {
+			if r.In(c, 10*r.Election(), r.write) == nil {
+				_ = r.In(c, 10*r.Election(), r.compact) // the node stops
+			}
+		})
+		r.failIn(pick(r.Rand(), []string{"ApplyBatch", "Commit", "Sync"}), sim.Fault{For: time.Second}, m)
+		return
+	}
+	h.unwritable = true
+	r.insist(c.ID, r.write)
+	_ = r.At(c.ID, r.compact) // it does nothing beside another snapshot
+	if r.At(c.ID, func(ctx context.Context, c *service.Client) error { return r.fetchBackup(ctx, c, 0, io.Discard) }) == nil {
+		r.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("a backup at %s succeeds although the application's snapshot has failed", c.Name))
+	}
+	h.unwritable = false
+	if r.oneIn(2) {
+		m.Kill()
+	}
+	r.insist(c.ID, r.checkCompact)
+}
+
 // drillUpgrade upgrades the nodes, and then downgrades one. A command of the new
 // version must wait for the last node, and the downgraded one must not serve.
 func (r *planned) drillUpgrade() {
@@ -204,8 +263,7 @@ func (r *planned) drillUpgrade() {
 	defer m.Excuse()()
 	h.outdated = true
 	m.Kill()
-	read := func(ctx context.Context, c *service.Client) error { return r.read(ctx, c, 0) }
-	if r.Within(3*time.Second, func() error { return r.At(last, read) }) == nil {
+	if r.Within(3*time.Second, func() error { return r.At(last, r.readFirst) }) == nil {
 		r.Failf(versions, "node %d serves with version 0, although the log requires version 1", last)
 	}
 	r.upgradeNode(m)

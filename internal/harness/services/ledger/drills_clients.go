@@ -114,7 +114,7 @@ func (r *planned) drillLostResponses() {
 	r.Sleep(r.Jitter(16 * time.Second >> (4 * r.Rand().IntN(2))))
 	for _, id := range r.Members() {
 		r.insist(id, r.write)
-		if r.oneIn(2) {
+		if r.Consensus() && r.oneIn(2) {
 			r.insist(id, r.compact)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/machine"
@@ -20,14 +19,24 @@ func (r *planned) setMembers(at machine.NodeID, all []replicated.Member) {
 	r.insist(at, func(ctx context.Context, c *service.Client) error { return callerOf(c, 0).Change(ctx, all...) })
 }
 
-func (r *planned) demote(c *service.Client, id machine.NodeID, timeout time.Duration) error {
-	return r.In(c, timeout, func(ctx context.Context, c *service.Client) error {
-		return r.edit(c, "Demote", func(e caller) error { return e.Demote(ctx, id) })
-	})
+// demote calls Demote. Half of the callers give up at any time, or as soon as a node
+// has the new members.
+func (r *planned) demote(ctx context.Context, c *service.Client, id machine.NodeID) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	if r.oneIn(2) {
+		c.Go(func() {
+			for at := r.anyMember(); ctx.Err() == nil && r.isVoter(at, id) && !r.oneIn(32); {
+				c.Sleep(r.Duration("latency") + r.Duration("sync"))
+			}
+			cancel()
+		})
+	}
+	return r.edit(c, "Demote", func(e caller) error { return e.Demote(ctx, id) })
 }
 
-// drillEdits demotes two voters at once, some with short deadlines. Neither edit may
-// undo the other, and one that is reported as not applied must have no effect.
+// drillEdits demotes two voters at once. Neither edit may undo the other, and one
+// that is reported as not applied must have no effect.
 func (r *planned) drillEdits() {
 	leader, followers, _ := r.roles()
 	before, v := members(r.Client(leader)), r.newVisitor(r.anyMember())
@@ -35,9 +44,8 @@ func (r *planned) drillEdits() {
 	for range 3 {
 		targets, errs := []machine.NodeID{followers[0], pick(r.Rand(), []machine.NodeID{leader, followers[1]})}, make([]error, 2)
 		r.Together(2, func(i int) {
-			short := r.Jitter(20*time.Millisecond + 20*r.Duration("latency") + 4*r.Duration("sync"))
 			c := pick(r.Rand(), []*service.Client{v.Client, r.Client(r.anyMember())})
-			errs[i] = r.demote(c, targets[i], pick(r.Rand(), []time.Duration{short, 10 * r.Election()}))
+			errs[i] = r.In(c, 10*r.Election(), func(ctx context.Context, c *service.Client) error { return r.demote(ctx, c, targets[i]) })
 		})
 		if errors.Join(errs...) != nil {
 			r.Sleep(3 * r.Election()) // an attempt may still be in progress
@@ -50,20 +58,6 @@ func (r *planned) drillEdits() {
 		}
 		r.setMembers(now, before)
 	}
-}
-
-// drillUnsafeEdit asks for two voters, of which one is down. The cluster must go on.
-func (r *planned) drillUnsafeEdit() {
-	leader, followers, _ := r.roles()
-	if len(followers) != 2 {
-		return
-	}
-	defer r.takeDown(followers[0])()
-	r.Sleep(time.Second) // the leader sees the connection end
-	if err := r.demote(r.Client(leader), followers[1], r.Election()/2); err == nil {
-		r.Fail(service.Honest, reportsAreTrue, "a change of the members succeeds without a majority of the new voters")
-	}
-	r.insist(leader, r.write)
 }
 
 // drillLearners has so many learners that each keeps in contact only with the leader,

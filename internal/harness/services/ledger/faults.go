@@ -97,17 +97,6 @@ func (r *planned) upgradeNode(m *sim.Machine) {
 	}
 }
 
-// failSnapshots lets the application's views fail midway. The node must go on, and
-// use none of them.
-func (r *planned) failSnapshots(f sim.Fault, m *sim.Machine) bool {
-	h := r.healthOf(m.ID)
-	hit := sim.Claim(&h.unwritten)
-	h.unwritable++
-	r.w.Sleep(f.For)
-	h.unwritable--
-	return hit()
-}
-
 func (r *planned) slowApply(f sim.Fault, m *sim.Machine) bool {
 	h := r.healthOf(m.ID)
 	more, hit := time.Millisecond<<f.Rand().IntN(12), sim.Claim(&h.applied)

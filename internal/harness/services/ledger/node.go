@@ -70,6 +70,11 @@ type node struct {
 
 func nodeOf(c *service.Client) *node { return c.Local.(*node) }
 
+func (n *node) hasDatabase() bool {
+	_, ok := n.apps[0].(rsm.Persistent)
+	return ok
+}
+
 func (v variant) config(p *service.Process) replicated.Config {
 	config := p.Config
 	config.Application = cmp.Or(config.Application, "simulated")
@@ -99,7 +104,9 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 		r := newReplica(p, v.app, group, h)
 		n.replicas, n.apps = append(n.replicas, r), append(n.apps, v.store(r))
 	}
-	if err := n.open(); err != nil {
+	ctx, cancel := p.Starting()
+	defer cancel()
+	if err := n.open(ctx); err != nil {
 		return nil, err
 	}
 	for i, app := range n.apps {
@@ -111,9 +118,9 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 }
 
 // open starts the groups, in either of the two ways.
-func (n *node) open() (err error) {
+func (n *node) open(ctx context.Context) (err error) {
 	if len(n.apps) == 1 && n.config.ID%2 == 1 {
-		g, err := replicated.Start(context.Background(), n.apps[0], n.config)
+		g, err := replicated.Start(ctx, n.apps[0], n.config)
 		n.groups = []*replicated.Node{g}
 		return err
 	}
@@ -121,7 +128,7 @@ func (n *node) open() (err error) {
 		return err
 	}
 	for i, app := range n.apps {
-		g, err := n.server.Start(context.Background(), uint64(i+1), app)
+		g, err := n.server.Start(ctx, uint64(i+1), app)
 		if err != nil {
 			return errors.Join(err, n.server.Close())
 		}

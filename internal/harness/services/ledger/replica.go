@@ -77,8 +77,8 @@ type health struct {
 	// says that such a fault is in progress.
 	fails   string
 	failing bool
-	// unwritable counts the faults that make views fail midway, and unwritten those views.
-	unwritable, unwritten int
+	// unwritable makes views fail midway.
+	unwritable bool
 	// wrong adds wrongSuffix to all results. miscalculates adds it to the next one,
 	// and marks the state.
 	wrong, miscalculates bool
@@ -217,8 +217,7 @@ func (v *view) WriteTo(w io.Writer) (int64, error) {
 	v.r.dawdle(v.r.p.Settings.Duration("think") / 4)
 	// The application may hold a lock while it writes, so it must not wait for w.
 	b := v.encode(ballast(v.head.Kept))
-	if v.r.unwritable > 0 {
-		v.r.unwritten++
+	if v.r.unwritable {
 		n, err := w.Write(b.Next(v.r.p.Rand().IntN(b.Len())))
 		return int64(n), cmp.Or(err, errInjected)
 	}

@@ -31,9 +31,6 @@ var idleSetting = sim.Choice("session-idle", "1h 1h 1h 4s")
 func (v variant) described(d *service.Description) *sim.System {
 	s := v.system(d.Name)
 	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, idleSetting, sim.Choice("miscalculation", "off on"))
-	if !v.onDisk { // a node with a database must stop instead
-		s.Faults = append(s.Faults, "snapshot-error")
-	}
 	return s
 }
 
@@ -97,7 +94,7 @@ func (v variant) plan(w *sim.World) sim.Service {
 		r.checkEnd()
 	}
 	s.Faults["panic"], s.Faults["apply-error"], s.Faults["slow-apply"] = r.panicInApply, r.failInApply, r.slowApply
-	s.Faults["database-error"], s.Faults["snapshot-error"] = r.failInDatabase, r.failSnapshots
+	s.Faults["database-error"] = r.failInDatabase
 	s.Faults["upgrade"], s.Faults["diverge"], s.Faults["large-commands"] = r.upgrade, r.cluster.Diverge(r.diverge), r.largeCommands
 	return s
 }
