@@ -22,7 +22,7 @@ type drill struct {
 	run    func(*planned)
 }
 
-// drills need a cluster that is Repairable. The last two leave other members.
+// drills need a cluster that is Repairable. The last two add nodes.
 var drills = []drill{
 	{"lost responses", 2, (*planned).drillLostResponses},
 	{"a crowd of clients", 5, (*planned).drillCrowd},

@@ -64,7 +64,7 @@ func (r *planned) drillEdits() {
 // which then fails.
 func (r *planned) drillLearners() {
 	const voters, learners = 3, 5
-	if len(r.ledgers) > 1 {
+	if len(r.ledgers) > 1 || len(r.Members()) > voters+learners {
 		return
 	}
 	r.cluster.Grow(voters + learners - len(r.Members()))

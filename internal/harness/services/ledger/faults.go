@@ -114,14 +114,20 @@ func (r *planned) largeCommands(f sim.Fault, _ *sim.Machine) bool {
 	return r.commands > before
 }
 
+// maxPadded bounds the large commands of a run whose limits are not scaled. Its logs
+// keep them all, and each restart or corruption reads them.
+const maxPadded = 2 << 20
+
 // drawPadding is the workload's padding.
 func (r *planned) drawPadding() int {
 	limit := r.w.Scale(replicated.MaxCommand)
 	switch scaled := limit < replicated.MaxCommand; {
 	case scaled && (r.large > 0 || r.Bool("large") && !r.Calm()):
 		return r.Rand().IntN(limit)
-	case r.large > 0 && r.oneIn(4):
-		return r.Rand().IntN(1 << (10 + r.Rand().IntN(10)))
+	case r.large > 0 && r.padded < maxPadded && r.oneIn(4):
+		padding := r.Rand().IntN(1 << (10 + r.Rand().IntN(10)))
+		r.padded += padding
+		return padding
 	}
 	return 0
 }

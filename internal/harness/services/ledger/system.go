@@ -30,7 +30,7 @@ var idleSetting = sim.Choice("session-idle", "1h 1h 1h 4s")
 
 func (v variant) described(d *service.Description) *sim.System {
 	s := v.system(d.Name)
-	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, idleSetting, sim.Choice("miscalculation", "off on"))
+	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, idleSetting, sim.Choice("miscalculation", "off on on on"))
 	return s
 }
 
@@ -59,6 +59,7 @@ type planned struct {
 	cluster  *cluster.Cluster
 	healths  map[machine.NodeID]*health
 	large    int // faults in progress
+	padded   int // bytes; see maxPadded
 	untimed  []*untimedCall
 	diverged bool // a node has had wrong results
 }
