@@ -41,6 +41,9 @@ func (r *replica) applyDirectory(command string) string {
 }
 
 func (r *replica) redirect(d *directory.Directory) {
+	if r.tap != nil {
+		r.tap.Redirected(d)
+	}
 	r.directory.Store(d)
 	select {
 	case r.redirected <- struct{}{}:
@@ -51,7 +54,7 @@ func (r *replica) redirect(d *directory.Directory) {
 // direct applies a command to the directory. It returns 0 if the command is
 // refused, and after Begin the ID of the handoff.
 func (r *replica) direct(ctx context.Context, c directory.Command) (int, error) {
-	result, err := r.node.Do(ctx, encode(c))
+	result, err := propose(ctx, r.tap, r.node, c)
 	if err != nil || result == "" {
 		return 0, err
 	}

@@ -23,6 +23,12 @@ func (s *Store) help() {
 	}
 	var since map[errand]time.Time
 	var underWay sync.Map // by request
+	s.rt.Track("recovery tasks", s.life.Done(), func() (count int) {
+		for range underWay.Range {
+			count++
+		}
+		return count
+	})
 	for s.pause(nil) {
 		now, seen := s.rt.Now(), map[errand]time.Time{}
 		_, replicas := s.replicas()

@@ -110,11 +110,12 @@ func (n *node) reopen(ctx context.Context) error {
 
 func (n *node) startReplica(number int, start func(group uint64, r *replica) (*replicated.Node, error)) (err error) {
 	r := newReplica()
-	r.rt = n.rt
+	r.rt, r.tap, r.number = n.rt, n.tap, number
 	if r.node, err = start(n.config.FirstGroup+uint64(number), r); err != nil {
 		return err
 	}
 	r.clock.Start(r.node)
+	n.rt.TrackFlag("turns to transfer the leadership of a shard", r.node.Done(), r.transferring.Load)
 	n.localMu.Lock()
 	defer n.localMu.Unlock()
 	n.local[number] = r

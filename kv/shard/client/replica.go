@@ -19,8 +19,10 @@ import (
 // replica is this node of one shard: an rsm.StateMachine that can be read at any
 // time, and wakes those who wait for it.
 type replica struct {
-	rt   *sched.Scheduler
-	node *replicated.Node
+	rt     *sched.Scheduler
+	node   *replicated.Node
+	tap    tap
+	number int // of the shard
 
 	mu    sync.RWMutex
 	state *shard.State
@@ -64,6 +66,9 @@ func (r *replica) Apply(index uint64, command string) string {
 	}
 	r.writes.Add(1)
 	defer r.wake()
+	if r.tap != nil {
+		return r.tap.Apply(r.number, r.state, index, command)
+	}
 	return r.state.Apply(index, command)
 }
 
@@ -214,7 +219,7 @@ func (r *replica) changes(ctx context.Context, q shard.Changes) (a shard.Answer,
 
 // do applies a command, exactly once.
 func (r *replica) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
-	result, err := r.node.Do(ctx, encode(c))
+	result, err := propose(ctx, r.tap, r.node, c)
 	if err != nil {
 		return shard.Answer{}, err
 	}

@@ -129,7 +129,7 @@ func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	if r.needsVersion(c) {
 		return r.doVersion(ctx, client, c)
 	}
-	result, err := client.Do(ctx, encode(c))
+	result, err := propose(ctx, r.store.tap, client, c)
 	if err != nil {
 		return shard.Answer{}, err
 	}

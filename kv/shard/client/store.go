@@ -20,6 +20,7 @@ import (
 // shard, or with a ReplicationFactor of its share. It is safe for concurrent use.
 type Store struct {
 	rt      *sched.Scheduler
+	tap     tap
 	timeout time.Duration
 	// interval is the election timeout, and the unit of all times of placement.
 	interval time.Duration
@@ -64,6 +65,9 @@ func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
 	s.number.Store(rt.Rand().Uint64())
 	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
 	s.life, s.end = context.WithCancel(context.Background())
+	s.tap, _ = c.Network.(tap)
+	rt.Track("shards with queued cleanup", s.life.Done(), func() int { return len(s.untidy) })
+	rt.Track("writes to remote shards", s.life.Done(), s.remoteWrites)
 	return s
 }
 

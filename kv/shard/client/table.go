@@ -28,6 +28,9 @@ type table struct {
 
 // publish makes a directory the current one. One goroutine calls it.
 func (s *Store) publish(d *directory.Directory) {
+	if s.tap != nil {
+		s.tap.Publishing(s.life, d)
+	}
 	old := cmp.Or(s.table.Load(), &table{Directory: d, replaced: make(chan struct{})})
 	t := &table{Directory: d, routes: map[int]*route{}, published: s.rt.Now(), replaced: make(chan struct{})}
 	for i, sh := range d.Serving {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
@@ -82,7 +83,7 @@ func (w *workload) handOff(ctx context.Context, c *service.Client) (err error) {
 
 func (w *workload) change(ctx context.Context, c *service.Client, peers replicated.Peers) (err error) {
 	for _, id := range w.Members() {
-		if peers[id] == "" && !w.leaving[id] {
+		if _, begun := w.leaving[id]; peers[id] == "" && !begun {
 			w.beginRemoval(id)
 		}
 	}
@@ -96,9 +97,16 @@ func (w *workload) change(ctx context.Context, c *service.Client, peers replicat
 }
 
 func (w *workload) beginRemoval(id machine.NodeID) {
-	w.leaving[id] = true
+	w.leaving[id] = w.Elapsed()
 	if c := w.Client(id); c != nil && w.mixed && len(w.leaving) <= 2 { // the first two, to bound the cost
 		c.Go(func() { w.weak[0].writeWhileLeaving(c) })
+	}
+}
+
+// checkAbandoned demands that the store has waited for a node that it presumes dead.
+func (w *workload) checkAbandoned(id machine.NodeID) {
+	if since, known := w.leaving[id]; known && w.Elapsed()-since < 6*time.Second {
+		w.Fail(service.OnTime, "a removal waits about 7 s for a silent node", fmt.Sprintf("node %d is presumed dead after %v", id, w.Elapsed()-since))
 	}
 }
 

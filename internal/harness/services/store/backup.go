@@ -26,11 +26,26 @@ type backupFile struct {
 	Data []byte
 }
 
+// faultyWriter fails the one write that would make its size failAt, unless that is 0.
+type faultyWriter struct {
+	data   []byte
+	failAt int
+}
+
+func (f *faultyWriter) Write(b []byte) (int, error) {
+	if f.failAt > 0 && len(f.data)+len(b) >= f.failAt {
+		f.failAt = 0
+		return 0, io.ErrShortWrite
+	}
+	f.data = append(f.data, b...)
+	return len(b), nil
+}
+
 var (
-	takeBackup = service.NewOp("store.Backup", func(ctx context.Context, h *handle, _ service.None) (backupFile, error) {
-		var b bytes.Buffer
+	takeBackup = service.NewOp("store.Backup", func(ctx context.Context, h *handle, failAt int) (backupFile, error) {
+		b := faultyWriter{failAt: failAt}
 		info, err := h.api.(administrator).Backup(ctx, &b)
-		return backupFile{info, b.Bytes()}, err
+		return backupFile{info, b.data}, err
 	})
 	// takeSnapshot reads a snapshot some time after it was taken.
 	takeSnapshot = service.NewOp("store.Snapshot", func(ctx context.Context, h *handle, pause time.Duration) (pairs []kv.Pair, _ error) {
@@ -64,19 +79,22 @@ func (w *workload) copyAmidCommits(ctx context.Context, c *service.Client) error
 			return err
 		}
 	}
-	return beside(ctx, c, thrice(w.copyOnce), thrice(func(ctx context.Context, c *service.Client) error {
-		return w.lists.appendTo(ctx, c, w.lists.keys[0], w.lists.keys[len(w.lists.keys)-1])
-	}))
+	return beside(ctx, c, thrice(w.copyOnce), thrice(w.appendAcross))
 }
 
 func (w *workload) copyOnce(ctx context.Context, c *service.Client) error {
 	c.Linger(ctx, 8*(w.Duration("latency")+w.Duration("sync")))
-	if w.mixed && (c.ID == 0 || w.Rand().IntN(6) == 0) {
-		_, err := w.backup(ctx, c)
+	if w.mixed && (c.ID == 0 || w.Rand().IntN(3) == 0) {
+		_, err := w.backUpTo(ctx, c, pick(w.Run, 0, 0, w.Rand().IntN(1000)))
 		return err
 	}
+	return w.snapshot(ctx, c, pick(w.Run, 0, 0, w.Jitter(w.Duration("pause"))))
+}
+
+// snapshot takes a snapshot, and checks it after a pause.
+func (w *workload) snapshot(ctx context.Context, c *service.Client, pause time.Duration) error {
 	verify := w.expectSnapshot("a snapshot at " + c.Name)
-	pairs, err := takeSnapshot.Call(ctx, c, pick(w.Run, 0, 0, w.Jitter(w.Duration("pause"))))
+	pairs, err := takeSnapshot.Call(ctx, c, pause)
 	if err == nil {
 		verify(pairs)
 	}
@@ -99,11 +117,11 @@ func (w *workload) expectSnapshot(what string) (verify func(pairs []kv.Pair)) {
 }
 
 // expectBackup is expectSnapshot for weak keys. A backup may lack the causal
-// writes of nodes that it cannot reach.
+// writes of nodes that it cannot reach, and sloppy writes that no owner has yet.
 func (k *weakKeys) expectBackup(c *service.Client) (verify func(content)) {
 	least := map[*weakKey]int{}
 	for _, key := range k.keys {
-		if least[key] = key.spread; k.level == kv.Eventual || c.ID != 0 && key.writer == c.ID {
+		if least[key] = key.spread; !k.sloppy && (k.level == kv.Eventual || c.ID != 0 && key.writer == c.ID) {
 			least[key] = key.acknowledged
 		}
 	}
@@ -117,20 +135,27 @@ func (k *weakKeys) expectBackup(c *service.Client) (verify func(content)) {
 }
 
 func (w *workload) backup(ctx context.Context, c *service.Client) (*service.Backup, error) {
+	return w.backUpTo(ctx, c, 0)
+}
+
+// backUpTo writes a backup to a faultyWriter. One that passes CheckBackup must be
+// complete, even if the call has failed.
+func (w *workload) backUpTo(ctx context.Context, c *service.Client, failAt int) (*service.Backup, error) {
 	verifyStrong, verifyCausal, verifyEventual := w.expectSnapshot("a backup at "+c.Name), w.weak[0].expectBackup(c), w.weak[1].expectBackup(c)
 	restores := w.restores
-	file, err := takeBackup.Call(ctx, c, service.None{})
+	file, err := takeBackup.Call(ctx, c, failAt)
 	if w.restores != restores {
 		return nil, errors.New("the store was replaced during the backup")
 	}
 	info, invalid := kvcluster.CheckBackup(bytes.NewReader(file.Data))
-	if err != nil {
+	if err != nil && invalid != nil {
 		return nil, err
 	}
-	if invalid != nil || info.Keys != file.Info.Keys || info.Origin != file.Info.Origin {
+	if err == nil && (invalid != nil || info.Keys != file.Info.Keys || info.Origin != file.Info.Origin) {
 		w.Failf(wholeBackup, "%s takes the backup %+v, for which CheckBackup returns %+v, %v", c.Name, file.Info, info, invalid)
 		return nil, replicated.ErrBackup
 	}
+	w.checkCorrupted(file.Data)
 	all := decodeBackup(file.Data)
 	verifyStrong(all.strong)
 	verifyCausal(all)
@@ -143,7 +168,18 @@ func (w *workload) backup(ctx context.Context, c *service.Client) (*service.Back
 	return &service.Backup{Rewind: func() { w.rewind(all) }, Prepare: func(p *service.Process) error {
 		_, err := kvcluster.Restore(w.config(p), bytes.NewReader(file.Data))
 		return err
-	}}, nil
+	}}, err
+}
+
+// checkCorrupted demands that a backup is rejected once it is truncated, or has a wrong bit.
+func (w *workload) checkCorrupted(backup []byte) {
+	for range 8 {
+		at, flipped := w.Rand().IntN(len(backup)), slices.Clone(backup)
+		flipped[at] ^= 1 << w.Rand().IntN(8)
+		if _, err := kvcluster.CheckBackup(bytes.NewReader(pick(w.Run, flipped, backup[:at]))); !errors.Is(err, replicated.ErrBackup) {
+			w.Failf(wholeBackup, "CheckBackup returns %v for a backup that is corrupt or ends at byte %d of %d", err, at, len(backup))
+		}
+	}
 }
 
 // lastBackup takes a backup of the store, and tries one of a single shard.
@@ -163,7 +199,11 @@ func (w *workload) rewind(all content) {
 	w.restores++
 	w.resetRegisters()
 	w.scratch.content, w.newest = "", client.Layout{}
+	if w.audit != nil {
+		w.audit = newAudit(w.Run)
+	}
 	for _, k := range w.weak {
+		k.outdated = k.last
 		for i, key := range k.keys {
 			k.keys[i] = &weakKey{name: key.name, writer: key.writer, states: [][]string{slices.Sorted(slices.Values(all.weak[k.level][key.name]))}}
 		}

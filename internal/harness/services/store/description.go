@@ -11,6 +11,9 @@
 //	causal, eventual    weak.go
 //
 // Range reads and watches cover all strong keys except for the bulk data.
+//
+// In the simulator, a tap (tap.go) shows each command and each map to an audit
+// (audit.go), and makes inner steps fail or wait.
 package store
 
 import (
@@ -29,6 +32,8 @@ import (
 type variant struct {
 	// mixed is package kv/cluster, which adds causal and eventual keys.
 	mixed bool
+	// sloppy gives each eventual key one owner, and sloppy quorums.
+	sloppy bool
 	// factor is the replication factor, or 0 for a static store.
 	factor int
 	// minShardBytes raises the setting shard-bytes. A scenario lasts for minutes,
@@ -60,6 +65,7 @@ var staticSettings = []service.Setting{
 	service.Choice("dawdle", "0s 1s 1s 4s"),                               // at most, between two changes that a watcher reads
 	service.Choice("pace", "0s 50ms 200ms 200ms 200ms 200ms 200ms 200ms"), // see workload.operate
 	service.Choice("anomalies", "off off off on"),
+	service.Tuning("snapshot-bytes", "2048 1 256 256 2048 2048 2048 16384 16384 16384 1048576 1048576"), // small ones are slow
 }
 
 var placementSettings = service.Merge(staticSettings, []service.Setting{

@@ -120,3 +120,40 @@ func (w *workload) settled() error {
 	}
 	return nil
 }
+
+// wellPlaced returns an error unless each shard and the map's voters are in as many
+// regions as possible, and each shard is led from the preferred region if it can be.
+func (w *workload) wellPlaced() error {
+	regions := func(nodes ...machine.NodeID) map[string]bool {
+		all := map[string]bool{}
+		for _, id := range nodes {
+			all[regionOf(w.Settings, id)] = true
+		}
+		return all
+	}
+	l, live, preferred := w.layout(), w.running(), regionOf(w.Settings, 1)
+	spread := func(nodes []machine.NodeID) bool {
+		return len(regions(nodes...)) == min(len(nodes), len(regions(live...)))
+	}
+	if voters := votersOf(l); len(voters) != min(max(w.factor, 3), len(live)) || !spread(voters) {
+		return fmt.Errorf("the voters of the map are %v of the nodes %v in %d regions", voters, live, w.Int("regions"))
+	}
+	for _, sh := range l.Shards {
+		if id := w.leaderOf(sh); id == 0 || !spread(sh.Nodes) || regions(sh.Nodes...)[preferred] && !regions(id)[preferred] {
+			return fmt.Errorf("shard %d is on %v of the nodes %v in %d regions, with the leader %d", sh.Number, sh.Nodes, live, w.Int("regions"), id)
+		}
+	}
+	return w.settled()
+}
+
+// leaderOf returns the node that takes itself for the leader of a shard, or 0.
+func (w *workload) leaderOf(sh client.Shard) machine.NodeID {
+	for _, id := range w.running() {
+		for _, r := range handleOf(w.Client(id)).shards.Replicas() {
+			if leader, _ := r.Node.Leader(); r.Shard == sh.Number && leader == id {
+				return id
+			}
+		}
+	}
+	return 0
+}

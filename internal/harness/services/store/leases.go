@@ -60,7 +60,7 @@ func (w *workload) lease(ctx context.Context, c *service.Client) (err error) {
 		pairs, err := read(ctx, c, busyKeys)
 		return len(slices.DeleteFunc(pairs, func(p kv.Pair) bool { return p.Lease != lease.ID() })), err
 	}
-	for left := w.Rand().IntN(12); left > 0 && !w.Calm(); left-- {
+	for left := w.Rand().IntN(pick(w.Run, 1, 12)); left > 0 && !w.Calm(); left-- {
 		c.Linger(lease.Context(), time.Second)
 	}
 	found, err := count()
@@ -70,9 +70,10 @@ func (w *workload) lease(ctx context.Context, c *service.Client) (err error) {
 	if found != len(keys) && w.Int("drift") == 0 && lease.Context().Err() == nil {
 		w.Failf("a lease's context ends first", "%s finds %d of the keys %q, but the context of their lease has not ended", c.Name, found, keys)
 	}
-	if w.Rand().IntN(2) == 0 {
+	if w.Rand().IntN(3) == 0 {
 		return context.Cause(lease.Context())
 	}
+	w.awaitBusy(ctx, c, keys[0], 2*time.Second)
 	if c.Block(func() { err = lease.Revoke(ctx) }); err != nil {
 		w.NotApplied("Revoke", err)
 		return err

@@ -30,6 +30,8 @@ type lists struct {
 	events int64
 	// earlier counts the transactions of histories that have ended.
 	earlier tally
+	// expose gets the pairs that clients have read or written.
+	expose func(...kv.Pair)
 }
 
 func newLists(r *service.Run) *lists {
@@ -62,6 +64,7 @@ func (l *lists) reads(pairs []kv.Pair) (steps []history.Value) {
 	for _, p := range pairs {
 		if slices.Contains(l.keys, p.Key) { // or it is of an earlier history
 			l.known[p.Key] = p.Value
+			l.expose(p)
 			steps = append(steps, microOp("r", p.Key, history.List(elements(p.Value)...)))
 		}
 	}
@@ -238,6 +241,7 @@ func (l *lists) appends(ctx context.Context, c *service.Client, count int) error
 		default:
 			r.end(history.OK)
 		}
+		l.expose(a.Results[len(a.Results)-1].Pairs...)
 		l.known[key] = find(a.Results[len(a.Results)-1].Pairs, key).Value
 	}
 	return nil

@@ -65,25 +65,31 @@ func (v variant) config(p *service.Process) kvcluster.Config {
 	if v.factor > 0 {
 		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, c.ID), regionOf(s, 1), int64(v.shardBytes(s))
 	}
+	if v.sloppy {
+		c.Eventual.Replicas, c.Eventual.Sloppy = 1, true
+	}
 	return c
 }
 
 func (v variant) start(p *service.Process) (service.Node, error) {
+	ctx, cancel := p.Starting()
+	defer cancel()
 	c := v.config(p)
+	c.Network = tapped(p)
 	if v.mixed {
 		c.Logger = slog.New(warnings{c.Logger.Handler(), p})
-		node, err := kvcluster.Start(context.Background(), c)
+		node, err := kvcluster.Start(ctx, c)
 		if err != nil {
 			return nil, err
 		}
 		return &handle{process: p, api: node, shards: node.Shards(), node: node}, nil
 	}
-	server, err := replicated.Open(p.Config)
+	server, err := replicated.Open(c.Config)
 	if err != nil {
 		return nil, err
 	}
 	placement := client.Placement{ReplicationFactor: v.factor, ShardBytes: c.ShardBytes}
-	shards, err := client.Start(context.Background(), server, client.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: placement})
+	shards, err := client.Start(ctx, server, client.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: placement})
 	if err != nil {
 		return nil, errors.Join(err, server.Close())
 	}
@@ -91,7 +97,7 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 }
 
 func clientConfig(p *service.Process) replicated.ClientConfig {
-	return replicated.ClientConfig{Network: p.Config.Network}
+	return replicated.ClientConfig{Network: tapped(p)}
 }
 
 func (v variant) dial(ctx context.Context, p *service.Process) (service.Remote, error) {

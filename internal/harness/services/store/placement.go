@@ -19,11 +19,11 @@ import (
 // shards split, merge and move all the time, and its replication factor changes.
 var PlacementSystem = &sim.System{
 	Name: PlacementDescription.Name, Description: PlacementDescription, Marks: cluster.Marks("shard"),
-	Settings: service.Merge(cluster.Settings, []sim.Setting{
+	Settings: service.Merge(plannedSettings, []sim.Setting{
 		sim.Choice("remote-clients", "0 1"),
 		sim.Choice("factor", "3 3 3 3 1 2"),
 		sim.Choice("static", "off off off on"), // at first
-		sim.Choice("dead-after", "5m 2s 2s"),
+		sim.Choice("dead-after", "5m 2s"),
 		sim.Choice("rearrange", "3s 3s 1s 1h"), // at most, between two manual handoffs
 		sim.Choice("abort", "off on"),
 		sim.Choice("handoffs", "0 12 12"), // after the faults
@@ -49,20 +49,14 @@ func newPlacedRun(w *sim.World) *placedRun {
 	if w.Bool("static") {
 		r.factor = 0
 	}
-	d := *PlacementDescription
-	d.Start = func(p *service.Process) (service.Node, error) {
+	r.described, r.work = final.simulate(w, *PlacementDescription, func(p *service.Process) (service.Node, error) {
 		if r.mixed && r.factor > 0 {
 			p.Config.ReplaceDead = w.Duration("dead-after")
 		}
 		return r.start(p)
-	}
-	d.New = func(run *service.Run) *service.Workload {
-		r.work = newWorkload(run, final)
-		return r.work.hooks()
-	}
-	r.described = w.Describe(&d)
+	})
 	r.c = cluster.Of(r.described, cluster.Application{
-		Groups: 1, Change: changeOf(r.described), MinMembers: func() int { return r.work.factor },
+		Groups: 1, Change: changeOf(r.described, r.work), MinMembers: func() int { return r.work.factor },
 		Placed: func(n *cluster.Node) []*replicated.Node { return shardsOf(n).Nodes() },
 	})
 	return r
@@ -102,6 +96,8 @@ func (r *placedRun) service() sim.Service {
 	s.Check = func() {
 		r.exercise()
 		w.Eventually(r.settled)
+		w.Eventually(r.work.wellPlaced)
+		r.drill()
 		check()
 		r.described.Check()
 	}
@@ -159,16 +155,44 @@ func (r *placedRun) destroy(f sim.Fault, m *sim.Machine) bool {
 }
 
 // exercise rearranges the shards after the faults, amid which few handoffs finish.
-// The final checks find what an error here has left behind.
+// Mishaps go on meanwhile, and some writes take until their shards are gone.
 func (r *placedRun) exercise() {
-	for range r.w.Int("handoffs") {
-		if r.w.Rand().IntN(3) > 0 {
-			r.w.Logf("operator: rearrange: %v", r.rearrange())
+	w := r.work
+	if w.Int("handoffs") == 0 {
+		return
+	}
+	long := 12*w.Election() + w.Jitter(4*w.Election())
+	for _, write := range []service.Call{w.appendAcross, w.registers[0].put} {
+		defer w.straggle(pick(w.Run, mishap{request: long}, mishap{response: long}, mishap{response: long, err: errLost}), write)()
+	}
+	end := w.Elapsed() + 12*w.Election()
+	w.mishaps.active = func() bool { return w.Bool("mishaps") && w.Elapsed() < end }
+	for left := w.Int("handoffs"); left > 0 && w.Elapsed() < end; left-- {
+		if w.Rand().IntN(2) == 0 {
+			w.Logf("operator: rearrange: %v", r.rearrange())
 			continue
 		}
-		r.w.Logf("operator: rearrange amid calls: %v", r.work.At(pick(r.work.Run, r.c.Replicas()...), func(ctx context.Context, c *service.Client) error {
-			return beside(ctx, c, r.work.handOff, r.work.operate, r.work.operate) //nolint:gocritic // a repeated choice is more likely
+		w.Go(func() {
+			w.Logf("a call amid handoffs: %v", w.At(pick(w.Run, r.c.Replicas()...), pick(w.Run, w.lease, w.visit, w.copyOnce)))
+		})
+		w.Logf("operator: rearrange amid calls: %v", w.At(pick(w.Run, r.c.Replicas()...), func(ctx context.Context, c *service.Client) error {
+			return beside(ctx, c, w.handOff, w.operate, w.operate) //nolint:gocritic // a repeated choice is more likely
 		}))
+	}
+	w.mishaps.active = nil
+}
+
+// drill needs a settled store in which some shards are remote.
+func (r *placedRun) drill() {
+	w := r.work
+	if len(w.running()) <= w.factor {
+		return
+	}
+	if id := leader(w.Client(w.running()[0])); id != 0 && w.factor >= 3 && w.Duration("dead-after") > time.Minute {
+		w.rebootPlacer(r.w.Machines[id-1])
+	}
+	if w.LogConfig().Quiet && w.Election() >= time.Second && w.Rand().IntN(2) == 0 { // so that waiting is cheap
+		w.Eventually(w.readSlowly)
 	}
 }
 

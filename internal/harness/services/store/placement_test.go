@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -100,26 +99,6 @@ func TestHandoffsCauseNoErrors(t *testing.T) {
 	}
 }
 
-// spread returns an error unless each shard is in three regions, and is led from
-// the preferred one.
-func (r *placedRun) spread() error {
-	for _, sh := range r.layout(1).Shards {
-		regions := map[string]bool{}
-		for _, id := range sh.Nodes {
-			regions[r.region(id)] = true
-			for _, p := range shardsOf(r.c.Node(id)).Replicas() {
-				if leader, _ := p.Node.Leader(); leader == 0 || p.Shard > 0 && r.region(leader) != r.region(1) {
-					return fmt.Errorf("shard %d has the leader %d", p.Shard, leader)
-				}
-			}
-		}
-		if len(regions) != 3 {
-			return fmt.Errorf("shard %d is on the nodes %v", sh.Number, sh.Nodes)
-		}
-	}
-	return r.settled()
-}
-
 func TestTheStoreSurvivesTheLossOfARegion(t *testing.T) {
 	sample.Deep(t)
 	for lost := range machine.NodeID(3) { // the first is the leaders'
@@ -129,7 +108,7 @@ func TestTheStoreSurvivesTheLossOfARegion(t *testing.T) {
 			stop := r.drive(r.c.Replicas(), 200*time.Millisecond, r.work.lists.operate)
 			w.Sleep(2 * time.Second)
 			stop()
-			w.Eventually(r.spread)
+			w.Eventually(r.work.wellPlaced)
 
 			// Each survivor reads all keys before any replica is replaced. The final
 			// check of the history shows that they have lost no write.
@@ -152,7 +131,7 @@ func TestTheStoreSurvivesTheLossOfARegion(t *testing.T) {
 
 			release()
 			w.Await("the region runs", func() bool { return r.c.Node(lost+1) != nil && r.c.Node(lost+4) != nil })
-			w.Eventually(r.spread)
+			w.Eventually(r.work.wellPlaced)
 		}))
 	}
 }

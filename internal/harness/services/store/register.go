@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,6 +19,8 @@ type register struct {
 	puts uint64
 	// seen has each increase of the highest version that a client has seen.
 	seen []sighting
+	// revision is the highest that a put has returned, also before a restore.
+	revision uint64
 }
 
 type sighting struct {
@@ -28,7 +31,8 @@ type sighting struct {
 // resetRegisters puts new registers next to the first list and the last.
 func (w *workload) resetRegisters() {
 	for i, key := range []string{w.lists.keys[0], w.lists.keys[len(w.lists.keys)-1]} {
-		w.registers[i] = &register{Run: w.Run, key: fmt.Sprint(key, " probe ", w.restores)}
+		old := cmp.Or(w.registers[i], &register{})
+		w.registers[i] = &register{Run: w.Run, revision: old.revision, key: fmt.Sprint(key, " probe ", w.restores)}
 	}
 }
 
@@ -49,7 +53,7 @@ func (r *register) checkVersion(c *service.Client, p kv.Pair, least uint64) {
 }
 
 func (r *register) write(ctx context.Context, c *service.Client) (kv.Pair, error) {
-	least := r.seenBy(r.Elapsed()) + 1
+	least, revision := r.seenBy(r.Elapsed())+1, r.revision
 	r.puts++
 	a, err := conditional.Call(ctx, c, kv.Txn{Then: []kv.Op{kv.Put(r.key, c.Name), kv.Get(kv.Span{Key: r.key})}})
 	if r.NotApplied("a put", err) {
@@ -59,6 +63,9 @@ func (r *register) write(ctx context.Context, c *service.Client) (kv.Pair, error
 		return kv.Pair{}, err
 	}
 	p := find(a.Results[1].Pairs, r.key)
+	if r.revision = max(r.revision, p.ModRevision); p.ModRevision <= revision {
+		r.Failf(service.Linearizability, "%s puts %+v after revision %d", c.Name, p, revision)
+	}
 	if r.checkVersion(c, p, least); p.Version > r.seenBy(r.Elapsed()) {
 		r.seen = append(r.seen, sighting{r.Elapsed(), p.Version})
 	}

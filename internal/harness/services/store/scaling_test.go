@@ -22,6 +22,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -211,7 +212,7 @@ func TestScaling(t *testing.T) {
 		s := new(scale)
 		scenario(t, sample.Seed(t), "quiet=on election-timeout=500ms shard-bytes=6000 snapshot-bytes=1048576", func(r *placedRun) sim.Service {
 			s.placedRun, r.mixed = r, false
-			r.described.Workload = &service.Workload{Operate: doNothing, Change: addLearners}
+			r.described.Workload = &service.Workload{Operate: doNothing, Observe: func(machine.NodeID, any) {}, Change: addLearners}
 			return sim.Service{Node: r.c.Service().Node, Check: func() { s.run(nodes) }}
 		})
 		t.Logf("| %d | %d | %v | %v | %v | %v | %v | %v | %v | %.2f | %.2f |", nodes, s.shards, s.stored, s.idle.messages, s.idle.keepAlives,

@@ -3,8 +3,10 @@ package store
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/machine"
@@ -14,10 +16,10 @@ import (
 // ShardSystem is package kv/shard/client in the simulator.
 var ShardSystem = &sim.System{
 	Name: ShardDescription.Name, Description: ShardDescription, Marks: cluster.Marks("shard"),
-	Settings: cluster.Settings, Faults: []string{"transfer", "corruption", "wrong-setting"},
+	Settings: plannedSettings, Faults: []string{"transfer", "corruption", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
-		described := w.Describe(ShardDescription)
-		return checking(cluster.Of(described, cluster.Application{Groups: w.Int("shards")}), described)
+		described, work := variant{}.simulate(w, *ShardDescription, ShardDescription.Start)
+		return checking(w, cluster.Of(described, cluster.Application{Groups: w.Int("shards")}), work)
 	},
 }
 
@@ -25,22 +27,53 @@ var ShardSystem = &sim.System{
 // must not start, so there is no corruption.
 var ClusterSystem = &sim.System{
 	Name: ClusterDescription.Name, Description: ClusterDescription, Marks: cluster.Marks("shard"),
-	Settings: append(slices.Clone(cluster.Settings), reshuffle), Faults: []string{"transfer", "members", "wrong-setting"},
+	Settings: append(slices.Clone(plannedSettings), reshuffle, sim.Choice("sloppy", "off off on")),
+	Faults:   []string{"transfer", "members", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
-		described := w.Describe(ClusterDescription)
-		s := checking(cluster.Of(described, cluster.Application{Groups: w.Int("shards"), Change: changeOf(described)}), described)
+		v := variant{mixed: true, sloppy: w.Bool("sloppy")}
+		described, work := v.simulate(w, *ClusterDescription, v.start)
+		s := checking(w, cluster.Of(described, cluster.Application{Groups: w.Int("shards"), Change: changeOf(described, work)}), work)
 		planReshuffle(w)
 		return s
 	},
 }
 
-// checking returns the service of a cluster, with the workload's checks after its own.
-func checking(c *cluster.Cluster, described *sim.Described) sim.Service {
+// plannedSettings are those that only planned faults obey.
+var plannedSettings = append(slices.Clone(cluster.Settings),
+	sim.Choice("density", strings.Repeat("sparse ", 63)+"dense"), // a dense run costs as much as ten others
+	sim.Choice("mishaps", "off on on"),
+	sim.Choice("quantum", "0s 1ms 1ms 1ms"), // coarse time makes a run much cheaper
+)
+
+// simulate returns the workload of a run with planned faults.
+func (v variant) simulate(w *sim.World, d service.Description, start func(*service.Process) (service.Node, error)) (described *sim.Described, work *workload) {
+	d.Start, d.New = start, func(r *service.Run) *service.Workload {
+		work = newWorkload(r, v)
+		return work.hooks()
+	}
+	described = w.Describe(&d)
+	work.mishaps.active = func() bool { return w.Bool("mishaps") && !w.Healing() }
+	if w.Setting("density") != "dense" { // whose faults can be shorter than a quantum
+		w.Quantize(w.Duration("quantum"))
+		w.DelayIdle(2 * w.Duration("quantum"))
+	}
+	return described, work
+}
+
+// checking returns the service of a static store, with the workload's checks and drills after its own.
+func checking(w *sim.World, c *cluster.Cluster, work *workload) sim.Service {
 	s := c.Service()
 	check := s.Check
 	s.Check = func() {
 		check()
-		described.Check()
+		if w.Rand().IntN(3) == 0 {
+			work.squeeze()
+		}
+		work.check()
+		if ids := work.Members(); work.mixed && len(ids) >= 3 && (work.sloppy || w.Rand().IntN(4) == 0) {
+			work.backUpWithout(w.Machines[pick(work.Run, ids...)-1])
+		}
+		work.finish()
 	}
 	return s
 }
@@ -56,14 +89,20 @@ func planReshuffle(w *sim.World) {
 }
 
 // changeOf returns the Change of a cluster.Application.
-func changeOf(s *sim.Described) func(context.Context, *cluster.Node, []replicated.Member) error {
+func changeOf(s *sim.Described, work *workload) func(context.Context, *cluster.Node, []replicated.Member) error {
 	return func(ctx context.Context, n *cluster.Node, members []replicated.Member) error {
 		peers := replicated.Peers{}
 		for _, m := range members {
 			peers[m.ID] = m.Address
 		}
 		isolateLeaving(s, peers)
-		return s.Workload.Change(ctx, n.Client(n.Local), peers)
+		err := s.Workload.Change(ctx, n.Client(n.Local), peers)
+		for _, id := range s.Members() {
+			if err == nil && peers[id] == "" {
+				work.audit.checkDrained(id)
+			}
+		}
+		return err
 	}
 }
 

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -20,14 +21,19 @@ import (
 type weakKeys struct {
 	*service.Run
 	level kv.Consistency
-	keys  []*weakKey
-	named int // how many names are used up
+	// sloppy says that a read may miss any write until the key has spread.
+	sloppy bool
+	keys   []*weakKey
+	named  int // how many names are used up
 	// leaving is that of the workload, and lost has the nodes whose data is gone.
-	leaving map[machine.NodeID]bool
+	leaving map[machine.NodeID]time.Duration
 	lost    []machine.NodeID
 	// ring is that of ringNodes.
 	ring      *ring.Ring
 	ringNodes []machine.NodeID
+	// last is a write with the token and context of the last read, and outdated
+	// was the last before a restore.
+	last, outdated weakRequest
 }
 
 type weakKey struct {
@@ -97,7 +103,7 @@ func (k *weakKeys) operate(ctx context.Context, c *service.Client) error {
 		return err
 	}
 	key, found, err := k.create(ctx, c, k.newName())
-	if err != nil || len(found.Values) == 0 {
+	if err != nil || len(found.Values) == 0 || k.sloppy {
 		return err
 	}
 	value := pick(k.Run, "", "short", strings.Repeat("long", 100))
@@ -146,14 +152,18 @@ func (k *weakKeys) write(ctx context.Context, c *service.Client, key *weakKey, w
 		return err
 	}
 	key.acknowledged, key.token = len(key.states)-1, r.Token
-	key.transient = c.ID != 0 && (k.leaving[c.ID] || !slices.Contains(k.Members(), c.ID))
+	_, leaves := k.leaving[c.ID]
+	key.transient = c.ID != 0 && (leaves || !slices.Contains(k.Members(), c.ID))
 	return nil
 }
 
-// read reads a key in its writer's session. It must see the acknowledged writes:
-// eventual keys have majority quorums.
+// read reads a key in its writer's session. It must see the acknowledged writes,
+// unless the quorums are sloppy.
 func (k *weakKeys) read(ctx context.Context, c *service.Client, key *weakKey) (kv.Siblings, error) {
 	least := key.acknowledged
+	if k.sloppy {
+		least = 0
+	}
 	r, err := weakRead.Call(ctx, c, weakRequest{k.level, key.token, kv.Write{Key: key.name}})
 	if err != nil {
 		return r.Found, err
@@ -161,13 +171,30 @@ func (k *weakKeys) read(ctx context.Context, c *service.Client, key *weakKey) (k
 	if wrong := k.explain(key, r.Found.Values, least); wrong != nil {
 		k.Failf("a read sees an acknowledged write", "at %s, %v", c.Name, wrong)
 	}
+	if len(r.Found.Values) > 0 {
+		k.last = weakRequest{k.level, r.Token, kv.Write{Key: key.name, Context: r.Found.Context, Delete: true}}
+	}
 	return r.Found, nil
+}
+
+// rejectOutdated demands that a restored store rejects the contexts and tokens of the lost one.
+func (k *weakKeys) rejectOutdated(ctx context.Context, c *service.Client) error {
+	if k.outdated == (weakRequest{}) {
+		return nil
+	}
+	if _, err := weakWrite.Call(ctx, c, weakRequest{Level: k.level, Write: k.outdated.Write}); err == nil {
+		k.Failf(service.APIContract, "%s accepts a context of the %v %s from before the restore", c.Name, k.level, k.outdated.Write.Key)
+	}
+	if _, err := weakRead.Call(ctx, c, k.outdated); k.level == kv.Causal && !errors.Is(err, kv.ErrToken) {
+		return errors.Join(errors.New("a token from before the restore does not cause ErrToken"), err)
+	}
+	return nil
 }
 
 // kept returns the index of the oldest state that a key may have: a write that
 // only one node has is lost with that node's data.
 func (k *weakKeys) kept(key *weakKey) int {
-	if k.level == kv.Eventual && k.Int("nodes") == 1 && len(k.lost) > 0 { // there is one replica
+	if k.level == kv.Eventual && (k.sloppy || k.Int("nodes") == 1) && len(k.lost) > 0 { // there is one replica
 		return 0
 	}
 	if k.level == kv.Causal && slices.ContainsFunc(k.lost, key.mayBeFrom) {
@@ -264,7 +291,7 @@ func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakK
 	for _, key := range keys {
 		_, listed := slices.BinarySearch(list.Found.Values, key.name)
 		plausible := slices.ContainsFunc(key.states[k.kept(key):], func(state []string) bool { return listed == (len(state) > 0) })
-		if plausible && !wrong[key] && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual || key.spread == key.acknowledged) {
+		if plausible && !wrong[key] && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual && !k.sloppy || key.spread == key.acknowledged) {
 			continue
 		}
 		r, err := weakRead.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: key.name}})

@@ -85,15 +85,23 @@ type workload struct {
 	total uint64
 	// newest is the latest map that a member has had.
 	newest client.Layout
-	// leaving has the nodes whose removal was requested.
-	leaving map[machine.NodeID]bool
+	// leaving has the time at which the removal of a node was first requested.
+	leaving map[machine.NodeID]time.Duration
+	// audit is nil outside the simulator, and where a second cluster may form.
+	audit    *audit
+	mishaps  mishaps
+	ambushes []*ambush
 }
 
 func newWorkload(r *service.Run, v variant) *workload {
-	w := &workload{Run: r, variant: v, lists: newLists(r), anomalies: &anomalies{Run: r}, total: kv.DefaultLimits.Total, leaving: map[machine.NodeID]bool{}}
+	w := &workload{Run: r, variant: v, lists: newLists(r), anomalies: &anomalies{Run: r}, total: kv.DefaultLimits.Total, leaving: map[machine.NodeID]time.Duration{}}
+	w.mishaps, w.lists.expose = mishaps{Run: r, rates: map[string]int{}}, w.expose
+	if scenario := r.Settings["scenario"]; r.Scheduler != nil && scenario != "scale-up" && scenario != "wrong-disk" {
+		w.audit = newAudit(r)
+	}
 	w.resetRegisters()
 	if v.mixed {
-		w.weak = []*weakKeys{{Run: r, level: kv.Causal, leaving: w.leaving}, {Run: r, level: kv.Eventual, leaving: w.leaving}}
+		w.weak = []*weakKeys{{Run: r, level: kv.Causal, leaving: w.leaving}, {Run: r, level: kv.Eventual, sloppy: v.sloppy, leaving: w.leaving}}
 	}
 	return w
 }
@@ -165,12 +173,40 @@ func (w *workload) attend(c *service.Client) {
 	}
 }
 
-func (w *workload) observe(_ machine.NodeID, event any) {
+func (w *workload) observe(from machine.NodeID, event any) {
 	switch e := event.(type) {
 	case attempt:
 		w.lists.record("a function", e.Call, w.lists.reads(e.Pairs)).end(history.OK)
 	case abandoned:
+		w.checkAbandoned(e.Node)
 		w.lose(e.Node)
+	case stepping:
+		*e.mishap = w.mishaps.draw(from, e.kind)
+	default:
+		if w.audit != nil {
+			w.inspect(event)
+		}
+	}
+}
+
+// inspect passes an event to the audit.
+func (w *workload) inspect(event any) {
+	switch e := event.(type) {
+	case applied:
+		if t := w.audit.apply(e); t != nil {
+			w.react(t)
+		}
+	case mapped:
+		if err := w.audit.see(e); err != nil {
+			w.Failf(handoffRules, "%.1000s", err)
+		}
+	}
+}
+
+// expose is that of the audit. A client that outlives a restore has the eras of the lost store.
+func (w *workload) expose(pairs ...kv.Pair) {
+	if w.audit != nil && w.restores == 0 {
+		w.audit.expose(pairs)
 	}
 }
 
@@ -192,12 +228,18 @@ func (w *workload) check() {
 
 // finish demands that no lock is left, and checks what the nodes say about themselves.
 func (w *workload) finish() {
+	if w.audit != nil {
+		w.Eventually(w.audit.idle)
+	}
 	w.Eventually(func() error { return w.Everywhere(w.lists.appendToAll) })
 	if w.factor > 0 {
 		w.Eventually(w.settled)
 	}
 	if w.mixed && w.Client(w.Serving()[0]).Local != nil {
 		w.Eventually(func() error { return w.Everywhere(w.checkStatus) })
+		for _, k := range w.weak {
+			w.Eventually(func() error { return w.Everywhere(k.rejectOutdated) })
+		}
 		w.Eventually(func() error { return w.At(pick(w.Run, w.Serving()...), w.lastBackup) })
 	}
 	w.lists.checkHistory()

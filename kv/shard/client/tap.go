@@ -1,0 +1,42 @@
+package client
+
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/kv/shard"
+)
+
+// tap lets Tenet's simulator check and disturb the inner steps of a store. A
+// simulated network implements it. In production it is nil.
+type tap interface {
+	// Apply applies a command to a replica of a shard.
+	Apply(number int, s *shard.State, index uint64, command string) string
+	// Redirected gets each directory that a replica computes or restores.
+	Redirected(directory any)
+	// Publishing gets each directory before the process uses it, and may wait.
+	Publishing(ctx context.Context, directory any)
+	// Propose calls do at most once. It may wait and fail as a log would.
+	Propose(ctx context.Context, command any, do func(context.Context) (string, error)) (string, error)
+}
+
+// proposer is a replicated.Node or a replicated.Client.
+type proposer interface {
+	Do(ctx context.Context, command string) (string, error)
+}
+
+// propose applies a command of a shard or of the directory, exactly once.
+func propose(ctx context.Context, t tap, log proposer, c shard.Command) (string, error) {
+	command := encode(c)
+	if t == nil {
+		return log.Do(ctx, command)
+	}
+	return t.Propose(ctx, c, func(ctx context.Context) (string, error) { return log.Do(ctx, command) })
+}
+
+// remoteWrites counts those in progress, for sched.Scheduler.Track.
+func (s *Store) remoteWrites() (count int) {
+	for _, r := range s.table.Load().routes {
+		count += r.users
+	}
+	return count
+}
