@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/kv"
+	kvclient "github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -33,6 +34,14 @@ func (w *workload) straggle(m mishap, write service.Call) (wait func()) {
 	return func() { w.Await(done, nil) }
 }
 
+func (w *workload) drillTransactions() {
+	w.lockLeased()
+	w.squeeze()
+	if w.Duration("txn-timeout") < time.Second {
+		w.outlast()
+	}
+}
+
 // squeeze leaves the shards no room between the steps of a transaction.
 func (w *workload) squeeze() {
 	limit := func(total uint64) {
@@ -44,11 +53,51 @@ func (w *workload) squeeze() {
 		})
 	}
 	pause := 40 * (w.Duration("latency") + w.Duration("sync"))
-	wait := w.straggle(pick(w.Run, mishap{request: pause}, mishap{response: pause}), w.appendAcross)
+	wait := w.straggle(mishap{response: pause}, w.appendAcross)
 	w.Sleep(w.Jitter(pause / 2))
 	limit(1)
 	wait()
 	limit(w.total)
+}
+
+// lockLeased keeps a key locked while its lease, which is abandoned, runs out.
+func (w *workload) lockLeased() {
+	put := kv.Put(w.lists.keys[len(w.lists.keys)-1]+leasedMark, "")
+	w.Logf("a lease is abandoned: %v", w.At(pick(w.Run, w.Serving()...), func(ctx context.Context, c *service.Client) (err error) {
+		var lease *kvclient.Lease
+		if c.Block(func() { lease, err = handleOf(c).api.Lease(ctx, 500*time.Millisecond) }); err != nil {
+			return err
+		}
+		put.Lease = lease.ID()
+		_, err = conditional.Call(ctx, c, kv.Txn{Then: []kv.Op{put}})
+		return err
+	}))
+	w.Sleep(w.Jitter(700 * time.Millisecond))
+	w.straggle(mishap{request: time.Second}, func(ctx context.Context, c *service.Client) error {
+		return w.lists.run(ctx, c, function{Steps: []step{{Key: w.lists.keys[0], Span: busyKeys, Element: w.lists.event()}}})
+	})()
+}
+
+// outlast demands that a function commits although it is slower than TxnTimeout,
+// and younger transactions keep writing its key.
+func (w *workload) outlast() {
+	key, timeout := pick(w.Run, w.lists.keys...), w.Duration("txn-timeout")
+	w.Eventually(func() error {
+		return w.In(w.Client(pick(w.Run, w.Serving()...)), 30*timeout, func(ctx context.Context, c *service.Client) error {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+			c.Go(func() {
+				for c.Linger(ctx, timeout/2); ctx.Err() == nil; c.Linger(ctx, timeout/2) {
+					_ = w.lists.appendTo(ctx, c, key) // the history has its outcome
+				}
+			})
+			slow := step{Key: key, Span: kv.Span{Key: key}, Element: w.lists.event(), Pause: 3 * timeout}
+			if err := w.lists.run(ctx, c, function{Steps: []step{slow}}); err != nil {
+				return fmt.Errorf("the oldest transaction does not commit: %w", err)
+			}
+			return nil
+		})
+	})
 }
 
 // outage takes a node down for a while.

@@ -19,6 +19,7 @@ import (
 // shards split, merge and move all the time, and its replication factor changes.
 var PlacementSystem = &sim.System{
 	Name: PlacementDescription.Name, Description: PlacementDescription, Marks: cluster.Marks("shard"),
+	Favored: []string{sim.PlannedFaults}, // only they have mishaps
 	Settings: service.Merge(plannedSettings, []sim.Setting{
 		sim.Choice("remote-clients", "0 1"),
 		sim.Choice("factor", "3 3 3 3 1 2"),

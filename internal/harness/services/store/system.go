@@ -27,6 +27,7 @@ var ShardSystem = &sim.System{
 // must not start, so there is no corruption.
 var ClusterSystem = &sim.System{
 	Name: ClusterDescription.Name, Description: ClusterDescription, Marks: cluster.Marks("shard"),
+	Favored:  []string{"restore", "restore", "restore", "operators"},
 	Settings: append(slices.Clone(plannedSettings), reshuffle, sim.Choice("sloppy", "off off on")),
 	Faults:   []string{"transfer", "members", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
@@ -66,8 +67,8 @@ func checking(w *sim.World, c *cluster.Cluster, work *workload) sim.Service {
 	check := s.Check
 	s.Check = func() {
 		check()
-		if w.Rand().IntN(3) == 0 {
-			work.squeeze()
+		if !work.mixed { // where they cost least
+			work.drillTransactions()
 		}
 		work.check()
 		if ids := work.Members(); work.mixed && len(ids) >= 3 && (work.sloppy || w.Rand().IntN(4) == 0) {

@@ -132,7 +132,7 @@ func (w *workload) operate(ctx context.Context, c *service.Client) error {
 	const burst = 16
 	now := w.Elapsed()
 	if now < w.rested {
-		return pick(w.Run, w.registers[:]...).get(ctx, c)
+		return pick(w.Run, w.registers[:]...).getAged(ctx, c, pick(w.Run, 0, w.Jitter(time.Second)))
 	}
 	pace := w.Duration("pace") * (1 + now/(20*time.Second))
 	w.rested = max(w.rested, now-burst*pace) + pace
