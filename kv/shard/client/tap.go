@@ -16,7 +16,7 @@ type tap interface {
 	// Publishing gets each directory before the process uses it, and may wait.
 	Publishing(ctx context.Context, directory any)
 	// Propose calls do at most once. It may wait and fail as a log would.
-	Propose(ctx context.Context, command any, do func(context.Context) (string, error)) (string, error)
+	Propose(ctx context.Context, c shard.Command, do func(context.Context) (string, error)) (string, error)
 }
 
 // proposer is a replicated.Node or a replicated.Client.

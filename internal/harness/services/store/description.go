@@ -69,11 +69,11 @@ var staticSettings = []service.Setting{
 }
 
 var placementSettings = service.Merge(staticSettings, []service.Setting{
-	service.Tuning("log", "raft raft multipaxos"),
+	service.Tuning("log", "raft raft raft raft multipaxos"),
 	service.Choice("nodes", "3 3 4 4 4 5 1 2"),
 	service.Choice("shards", "1 2"),
 	service.Choice("keys", "2 2 3"),
-	service.Tuning("quiet", "off on on"), // heartbeats take most of the time of a run
+	service.Tuning("quiet", "off on on on"), // heartbeats take most of the time of a run
 	service.Choice("regions", "1 1 3"),
 	service.Tuning("shard-bytes", "1024 512 65536 2048 4096 65536"),
 	service.Tuning("tight", "off on on"),                                    // memory limits that bulk data fits only after splits

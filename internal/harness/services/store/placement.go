@@ -22,6 +22,7 @@ var PlacementSystem = &sim.System{
 	Favored: []string{sim.PlannedFaults}, // only they have mishaps
 	Settings: service.Merge(plannedSettings, []sim.Setting{
 		sim.Choice("remote-clients", "0 1"),
+		sim.Choice("limits-divisor", "1 1024 4096 4096"), // so that a copy has several chunks
 		sim.Choice("factor", "3 3 3 3 1 2"),
 		sim.Choice("static", "off off off on"), // at first
 		sim.Choice("dead-after", "5m 2s"),

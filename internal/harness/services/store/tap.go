@@ -46,9 +46,10 @@ type (
 		directory any
 		by        *tap
 	}
-	// stepping asks the workload to fill in what happens to a step of some kind.
+	// stepping asks the workload to fill in what happens to a command, or if
+	// that is nil, to a new map.
 	stepping struct {
-		kind string
+		command shard.Command
 		*mishap
 	}
 )
@@ -80,12 +81,11 @@ func (t *tap) Redirected(directory any) { t.p.Report(mapped{directory, nil}) }
 
 func (t *tap) Publishing(ctx context.Context, directory any) {
 	if t.p.Report(mapped{directory, t}); t.version > 0 {
-		m := t.draw(ctx, directory)
-		t.wait(ctx, m.request+m.response)
+		t.wait(ctx, t.draw(ctx, nil).request)
 	}
 }
 
-func (t *tap) Propose(ctx context.Context, command any, do func(context.Context) (string, error)) (string, error) {
+func (t *tap) Propose(ctx context.Context, command shard.Command, do func(context.Context) (string, error)) (string, error) {
 	m := t.draw(ctx, command)
 	if errors.Is(m.err, machine.ErrNotApplied) {
 		return "", m.err
@@ -106,13 +106,13 @@ func (t *tap) Propose(ctx context.Context, command any, do func(context.Context)
 	return result, err
 }
 
-func (t *tap) draw(ctx context.Context, step any) (m mishap) {
-	_, commits := step.(shard.Commit)
+func (t *tap) draw(ctx context.Context, command shard.Command) (m mishap) {
+	_, commits := command.(shard.Commit)
 	if planned, ok := ctx.Value(commitMishap{}).(*mishap); ok && commits {
 		m, *planned = *planned, mishap{}
 		return m
 	}
-	t.p.Report(stepping{fmt.Sprintf("%T", step), &m})
+	t.p.Report(stepping{command, &m})
 	return m
 }
 
@@ -130,18 +130,38 @@ type mishaps struct {
 	*service.Run
 	// active is nil in a run that has none.
 	active func() bool
-	// rates has the chance of a mishap for each kind of step, in percent.
+	// rates has the chance of a mishap for each kind of command, in percent.
 	rates map[string]int
+	// repeatable has the commands of handoffs that were sent to each shard's group.
+	repeatable map[int][]shard.Command
+}
+
+// ratesOf returns lower rates for commands that are frequent, or that others follow.
+func ratesOf(command shard.Command) []int {
+	switch command.(type) {
+	case shard.Create, shard.Advance, shard.Claim, shard.Prepare, shard.Commit:
+		return []int{0, 3, 10}
+	case shard.Load:
+		return []int{5, 20}
+	}
+	return []int{5, 20, 40}
 }
 
 func (m *mishaps) on() bool { return m.active != nil && m.active() }
 
-func (m *mishaps) draw(at machine.NodeID, kind string) (drawn mishap) {
+func (m *mishaps) draw(at machine.NodeID, command shard.Command) (drawn mishap) {
 	if !m.on() {
 		return drawn
 	}
+	if command == nil {
+		return mishap{request: pick(m.Run, 0, 0, 0, 0, 0, 0, 0, m.Jitter(3*m.Election()))}
+	}
+	kind := fmt.Sprintf("%T", command)
+	if kind == "directory.Copied" || kind == "directory.Abort" {
+		m.repeatable[0] = append(m.repeatable[0], command)
+	}
 	if _, known := m.rates[kind]; !known {
-		m.rates[kind] = pick(m.Run, 0, 4, 12, 30)
+		m.rates[kind] = pick(m.Run, ratesOf(command)...)
 	}
 	if m.Rand().IntN(100) >= m.rates[kind] {
 		return drawn

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/machine"
@@ -95,7 +96,7 @@ type workload struct {
 
 func newWorkload(r *service.Run, v variant) *workload {
 	w := &workload{Run: r, variant: v, lists: newLists(r), anomalies: &anomalies{Run: r}, total: kv.DefaultLimits.Total, leaving: map[machine.NodeID]time.Duration{}}
-	w.mishaps, w.lists.expose = mishaps{Run: r, rates: map[string]int{}}, w.expose
+	w.mishaps, w.lists.expose = mishaps{Run: r, rates: map[string]int{}, repeatable: map[int][]shard.Command{}}, w.expose
 	if scenario := r.Settings["scenario"]; r.Scheduler != nil && scenario != "scale-up" && scenario != "wrong-disk" {
 		w.audit = newAudit(r)
 	}
@@ -181,7 +182,7 @@ func (w *workload) observe(from machine.NodeID, event any) {
 		w.checkAbandoned(e.Node)
 		w.lose(e.Node)
 	case stepping:
-		*e.mishap = w.mishaps.draw(from, e.kind)
+		*e.mishap = w.mishaps.draw(from, e.command)
 	default:
 		if w.audit != nil {
 			w.inspect(event)
