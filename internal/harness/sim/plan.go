@@ -29,6 +29,9 @@ type System struct {
 	// Favored are scenarios that are the only way into much of its code. They share a
 	// quarter of the seeds.
 	Favored []string
+	// Coarse are scenarios whose long runs would cost too much in exact time. After
+	// their first seconds, time advances in steps of a millisecond.
+	Coarse []string
 	// New returns the service of one run. It is called in the main process.
 	New func(*World) Service
 }

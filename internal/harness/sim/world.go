@@ -153,6 +153,9 @@ func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
 			w.run(s)
 			return
 		}
+		if slices.Contains(s.Coarse, p.Scenario()) {
+			w.AfterFunc(10*time.Second, func() { w.sim.Quantum, w.sim.IdleLag = time.Millisecond, 2*time.Millisecond })
+		}
 		outcome = &contract.Outcome{}
 		contract.Run(platform{w}, s.Description, p.Scenario(), w.Settings, outcome)
 	})

@@ -74,7 +74,8 @@ func factsOf(s *shard.State, earlier facts) facts {
 	keys := s.Keys()
 	f := facts{
 		Era: s.Era(), Epoch: s.Epoch(), Revision: keys.Revision(), Limits: keys.Limits(), Leases: keys.Leases(),
-		Branches: s.Branches(), Decisions: s.Decisions(), Claims: append([]shard.Claimed(nil), s.Claims()...), Pairs: earlier.Pairs,
+		Branches: s.Branches(), Decisions: s.Decisions(), Pairs: earlier.Pairs,
+		Claims: append([]shard.Claimed(nil), s.Claims()...), // nil if there are none, as after a restore
 	}
 	if f.Phase, f.Handoff = s.Phase(); f.Revision != earlier.Revision || f.Phase == shard.Filling {
 		f.Pairs = keys.Get(kv.Get(allKeys)).Results[0].Pairs

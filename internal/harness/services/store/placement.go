@@ -18,7 +18,7 @@ import (
 // PlacementSystem is the placed store in the simulator. Under planned faults, its
 // shards split, merge and move all the time, and its replication factor changes.
 var PlacementSystem = &sim.System{
-	Name: PlacementDescription.Name, Description: PlacementDescription, Marks: cluster.Marks("shard"),
+	Name: PlacementDescription.Name, Description: PlacementDescription, Marks: cluster.Marks("shard"), Coarse: longScenarios,
 	Favored: []string{sim.PlannedFaults}, // only they have mishaps
 	Settings: service.Merge(plannedSettings, []sim.Setting{
 		sim.Choice("remote-clients", "0 1"),

@@ -15,7 +15,7 @@ import (
 
 // ShardSystem is package kv/shard/client in the simulator.
 var ShardSystem = &sim.System{
-	Name: ShardDescription.Name, Description: ShardDescription, Marks: cluster.Marks("shard"),
+	Name: ShardDescription.Name, Description: ShardDescription, Marks: cluster.Marks("shard"), Coarse: longScenarios,
 	Settings: plannedSettings, Faults: []string{"transfer", "corruption", "wrong-setting"},
 	New: func(w *sim.World) sim.Service {
 		described, work := variant{}.simulate(w, *ShardDescription, ShardDescription.Start)
@@ -26,7 +26,7 @@ var ShardSystem = &sim.System{
 // ClusterSystem is a static kv/cluster in the simulator. A node that was repaired
 // must not start, so there is no corruption.
 var ClusterSystem = &sim.System{
-	Name: ClusterDescription.Name, Description: ClusterDescription, Marks: cluster.Marks("shard"),
+	Name: ClusterDescription.Name, Description: ClusterDescription, Marks: cluster.Marks("shard"), Coarse: longScenarios,
 	Favored:  []string{"restore", "restore", "restore", "operators"},
 	Settings: append(slices.Clone(plannedSettings), reshuffle, sim.Choice("sloppy", "off off on")),
 	Faults:   []string{"transfer", "members", "wrong-setting"},
@@ -38,6 +38,9 @@ var ClusterSystem = &sim.System{
 		return s
 	},
 }
+
+// longScenarios can last for minutes, and have time bounds of seconds.
+var longScenarios = strings.Fields("turmoil lasting-faults wrong-disk scale-up deaths dead-holder churn operators addresses")
 
 // plannedSettings are those that only planned faults obey.
 var plannedSettings = append(slices.Clone(cluster.Settings),
