@@ -273,6 +273,10 @@ func (n *Node) flush() machine.Action {
 // The caller must not modify it, and the next step may change it.
 func (n *Node) Data() *Storage { return n.data }
 
+// Batches returns the batch that has the last change of Data, and the last batch
+// that is durable.
+func (n *Node) Batches() (changed, durable machine.Seq) { return slices.Max(n.changed), n.durable }
+
 // Requests returns the requests that are waiting for other nodes. The caller
 // must not modify them.
 func (n *Node) Requests() []*Request { return n.requests }

@@ -79,8 +79,8 @@ func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 //
 // Change waits until all the given nodes are reachable, the previous change has
 // finished, and every moving partition has enough available owners. It then
-// installs the new ring. It returns once the new owners have their data and
-// each leaving node has handed off its data or is suspected to be down. The
+// installs the new ring. It returns once the new owners have stored their data
+// and each leaving node has handed off its data or is suspected to be down. The
 // leaving nodes can then be stopped.
 //
 // Run only one Change at a time. After an error, call it again with the same

@@ -81,3 +81,20 @@ func TestChangeRefusesANodeWithOtherSettings(t *testing.T) {
 		require.Equal(t, []string{"value"}, s.read(1, "k").Values)
 	})
 }
+
+// After a crash, node 2 would have to copy its partitions again. In a later ring it
+// would have no source for them.
+func TestChangeWaitsUntilNewOwnersHaveStoredTheirPartitions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 1, group.Config{})
+		s.start(2)
+		time.Sleep(time.Second)
+		require.ErrorIs(t, s.try(50*time.Millisecond, 1, 1, 2), rsm.ErrUnknown)
+		defer s.disks[2].Resume()
+		<-s.disks[2].Stall("*.wal")
+		require.ErrorContains(t, s.try(time.Second, 1, 1, 2), "node 2 is still receiving partitions")
+		require.Zero(t, s.status(2).Joining, "it has them in memory")
+		s.disks[2].Resume()
+		s.change(1, 1, 2)
+	})
+}

@@ -19,8 +19,8 @@ import (
 type (
 	heartbeat struct {
 		epoch eventual.Epoch
-		// sent is false in the zero heartbeat. joins and holds report whether
-		// Status.Joining and Status.Holding are nonzero.
+		// sent is false in the zero heartbeat. joins says that the node has yet to
+		// store its ring or a partition, and holds that Status.Holding is nonzero.
 		sent, joins, holds bool
 	}
 	// whereabouts announces the address of a node, or requests it if address is

@@ -220,9 +220,16 @@ func (s *Store) look(f func(*eventual.Node)) {
 	})
 }
 
+// heartbeat reports that the node joins until its ring and its partitions are durable.
+// If a crash took them back after the next Change, the node would have no source for them.
 func (s *Store) heartbeat(n *eventual.Node) heartbeat {
-	status := s.status(n)
-	return heartbeat{epoch: n.Data().Epoch(), sent: true, joins: status.Joining > 0, holds: status.Holding > 0}
+	status, epoch := s.status(n), n.Data().Epoch()
+	changed, durable := n.Batches()
+	if status.Joining == 0 && s.joined.epoch != epoch {
+		s.joined.epoch, s.joined.batch = epoch, changed
+	}
+	joins := status.Joining > 0 || durable < s.joined.batch
+	return heartbeat{epoch: epoch, sent: true, joins: joins, holds: status.Holding > 0}
 }
 
 // beat sends a heartbeat to the peers whose turn it is.

@@ -37,6 +37,13 @@ type Store struct {
 	unread   sync.Once     // logs a note that cannot be read
 	stopped  chan struct{} // closed when run has returned
 
+	// joined is the last ring in which the node has had all its partitions, and the
+	// batch that makes that durable. Only the group's goroutine uses it.
+	joined struct {
+		epoch eventual.Epoch
+		batch machine.Seq
+	}
+
 	// outvoted has an error while a majority of the ring has other quorums.
 	outvoted atomic.Pointer[error]
 
