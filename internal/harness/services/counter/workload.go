@@ -173,12 +173,12 @@ func (w *workload) converged(values sums, rights map[machine.NodeID]sums) error 
 			return err
 		case !values.has(got.Value):
 			return fmt.Errorf("the value %d is not the sum of all acknowledged calls and some unknown ones, which is %v", got.Value, values)
+		case got.Announced != got.Value:
+			return fmt.Errorf("the value is %d, but Changed was last called with %d", got.Value, got.Announced)
 		case w.heirs[c.ID] != 0:
 			return takenOver(ctx, c)
 		case w.bounded && !rights[c.ID].has(got.Rights):
 			return fmt.Errorf("%d rights are not the sum of all acknowledged calls and some unknown ones, which is %v", got.Rights, rights[c.ID])
-		case got.Announced != got.Value:
-			return fmt.Errorf("the value is %d, but Changed was last called with %d", got.Value, got.Announced)
 		}
 		return nil
 	})

@@ -155,7 +155,8 @@ func (r *rules) checkChanges(out *machine.Output) error {
 		if m == old || m.ID == r.ID {
 			continue
 		}
-		if delete(r.suspected, m.ID); m.Status == detector.Suspect {
+		delete(r.suspected, m.ID)
+		if m.Status == detector.Suspect {
 			r.suspected[m.ID] = r.startWatch()
 			r.Process.Reach(markSuspect)
 		}

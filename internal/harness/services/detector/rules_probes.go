@@ -131,7 +131,8 @@ func (r *probeRules) checkTarget(out *machine.Output) error {
 		}
 	}
 	for _, m := range r.after.Members {
-		if r.skipped[m.ID]++; m.ID == r.ID || m == r.probe.target || m.Status > detector.Suspect {
+		r.skipped[m.ID]++
+		if m.ID == r.ID || m == r.probe.target || m.Status > detector.Suspect {
 			r.skipped[m.ID] = 0
 		}
 		if r.skipped[m.ID] >= len(r.after.Members) {

@@ -5,6 +5,7 @@ package handover
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
@@ -38,6 +39,9 @@ func (l *Log) Logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil
 
 // Write implements io.Writer.
 func (l *Log) Write(line []byte) (int, error) {
+	if !bytes.Contains(line, []byte("no peer has confirmed")) {
+		return len(line), nil
+	}
 	failed := l.Host.Err() != nil || bytes.Contains(line, []byte(causal.ErrLost.Error()))
 	l.warning.Store(&warning{l.Host.Scheduler().Now(), l.Host.Peers(), failed})
 	return len(line), nil
@@ -51,7 +55,7 @@ func (l *Log) Check(ctx context.Context, shutdown func(context.Context) error) e
 	begun := l.Host.Scheduler().Now()
 	err := shutdown(ctx)
 	w := l.warning.Load()
-	if deadline, _ := ctx.Deadline(); w == nil || w.failed || !w.at.Before(deadline) || w.at.Sub(begun) >= timeout {
+	if w == nil || w.failed || w.at.Sub(begun) >= timeout || endedBy(ctx, w.at) {
 		return err
 	}
 	for _, peer := range w.peers {
@@ -60,4 +64,10 @@ func (l *Log) Check(ctx context.Context, shutdown func(context.Context) error) e
 		}
 	}
 	return err
+}
+
+// endedBy reports whether ctx may have ended by the time t.
+func endedBy(ctx context.Context, t time.Time) bool {
+	deadline, has := ctx.Deadline()
+	return has && !t.Before(deadline) || errors.Is(ctx.Err(), context.Canceled)
 }

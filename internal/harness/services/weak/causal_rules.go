@@ -43,7 +43,7 @@ func (r *causalRules) step(in machine.Input, m machine.Machine, out *machine.Out
 	case machine.Receive:
 		return r.checkReceipt(in, n, out)
 	case machine.Persisted:
-		return r.checkShown(n.Shown())
+		return cmp.Or(r.checkShown(n.Shown()), r.checkLog(n.Shown()))
 	case machine.Flush:
 		return cmp.Or(r.checkWrites(n, out), r.checkHeld(n), r.checkTimers(n))
 	}
@@ -124,6 +124,11 @@ func (r *causalRules) checkShown(shown *causal.Replica) error {
 			return fmt.Errorf("it shows %v, but the update %v was never made, or depends on %v", seen, dot, u.past)
 		}
 	}
+	return nil
+}
+
+// checkLog checks the bound of the log, after some of the batches.
+func (r *causalRules) checkLog(shown *causal.Replica) error {
 	if r.batches++; r.batches%comparedBatches != 1 {
 		return nil
 	}
@@ -144,7 +149,8 @@ func (r *causalRules) checkValues(shown *causal.Replica) error {
 	for node, count := range shown.Seen().All() {
 		for i := range count {
 			u := r.cluster.updates[clock.Dot{Node: node, Count: i + 1}].Update
-			if all = append(all, u); replaced[u.Key] == nil {
+			all = append(all, u)
+			if replaced[u.Key] == nil {
 				replaced[u.Key] = new(clock.Vector)
 			}
 			replaced[u.Key].Merge(u.Replaces)
@@ -160,10 +166,11 @@ func (r *causalRules) checkValues(shown *causal.Replica) error {
 }
 
 func (r *causalRules) checkHeld(n *causal.Node) error {
-	for i, m := range n.Held() {
-		if limit := r.cluster.World.Int("hold-bytes"); limit > 0 && (i+1)*causal.HoldOverhead > limit {
-			return fmt.Errorf("it holds %d messages, and HoldBytes is %d", len(n.Held()), limit)
-		}
+	held := n.Held()
+	if limit := r.cluster.World.Int("hold-bytes"); limit > 0 && len(held)*causal.HoldOverhead > limit {
+		return fmt.Errorf("it holds %d messages, and HoldBytes is %d", len(held), limit)
+	}
+	for _, m := range held {
 		if causal.Covers(n.Shown().Seen(), m.After) {
 			return fmt.Errorf("it still holds %.100v, whose dependencies it shows", m)
 		}

@@ -38,8 +38,10 @@ func simulateCausal(w *sim.World) sim.Service {
 	c := &causalCluster{Described: w.Describe(CausalDescription), shown: map[machine.NodeID]clock.Vector{}, updates: map[clock.Dot]origin{}}
 	attend := c.Workload.Attend
 	c.Workload.Attend = func(client *service.Client) {
-		for attend(client); client.Stopping.Err() == nil && !w.Healing(); client.Linger(client.Stopping, w.Election()) {
+		attend(client)
+		for client.Stopping.Err() == nil && !w.Healing() {
 			c.handOver(client)
+			client.Linger(client.Stopping, w.Election())
 		}
 	}
 	s := hosted.Service(c.Described)

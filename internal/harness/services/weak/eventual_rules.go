@@ -190,14 +190,15 @@ func (c *eventualCluster) checkQuorum(r result) error {
 // checkPartitions checks that a node begins to serve a partition only with all
 // writes that earlier rings have acknowledged.
 func (r *eventualRules) checkPartitions(n *eventual.Node) error {
-	data, joins, holds := n.Data(), false, false
+	data, holds := n.Data(), false
 	version := data.Ring().Version
 	if version == 0 {
 		return nil
 	}
 	for p, served := range r.serves {
-		joins, holds = joins || n.Joins(p), holds || n.Holds(p)
-		if r.serves[p] = n.Serves(p); served || !r.serves[p] {
+		holds = holds || n.Holds(p)
+		r.serves[p] = n.Serves(p)
+		if served || !r.serves[p] {
 			continue
 		}
 		r.Process.Reach(markJoined)
@@ -209,9 +210,6 @@ func (r *eventualRules) checkPartitions(n *eventual.Node) error {
 				return fmt.Errorf("it serves key %s in ring %d without the writes %v, which ring %d has acknowledged", w.key, version, w.dots, w.version)
 			}
 		}
-	}
-	if !joins {
-		r.cluster.joined[r.ID] = version
 	}
 	if !holds {
 		r.cluster.handed[r.ID] = version
@@ -261,7 +259,8 @@ func (r *eventualRules) checkMemory(n *eventual.Node, out *machine.Output) error
 	if r.batches < comparedBatches || !r.Synced() {
 		return nil
 	}
-	if r.batches = 0; !bytes.Equal(n.Data().AppendTo(nil), r.disk.AppendTo(nil)) {
+	r.batches = 0
+	if !bytes.Equal(n.Data().AppendTo(nil), r.disk.AppendTo(nil)) {
 		return fmt.Errorf("its state is %.300v, but its log has %.300v", n.Data(), r.disk)
 	}
 	return nil

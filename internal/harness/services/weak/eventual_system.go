@@ -31,24 +31,25 @@ type eventualCluster struct {
 	layout
 	// disks has the durable state of each node that has started.
 	disks map[machine.NodeID]*eventual.Storage
-	// joined and handed have the last ring version in which a node has had all its
-	// partitions, and no others.
-	joined, handed map[machine.NodeID]uint64
-	acknowledged   []result
+	// handed has the last ring version in which a node has held only its own partitions.
+	handed       map[machine.NodeID]uint64
+	acknowledged []result
 }
 
 func simulateEventual(w *sim.World) sim.Service {
 	c := &eventualCluster{
 		Described: w.Describe(EventualDescription), layout: layoutOf(w.Settings),
-		disks: map[machine.NodeID]*eventual.Storage{}, joined: map[machine.NodeID]uint64{}, handed: map[machine.NodeID]uint64{},
+		disks: map[machine.NodeID]*eventual.Storage{}, handed: map[machine.NodeID]uint64{},
 	}
-	s, resize, resizing := hosted.Service(c.Described), hosted.Alone(c.resize), w.Bool("resizing")
+	resize, resizing := hosted.Alone(c.resize), w.Bool("resizing")
 	w.Go(func() {
-		for ; resizing; resizing = !w.Healing() {
+		for resizing {
 			w.Sleep(w.Jitter(2 * w.Election()))
 			resize(sim.Fault{Seed: w.Rand().Uint64(), For: w.Jitter(w.Election())}, c.anyMachine())
+			resizing = !w.Healing()
 		}
 	})
+	s := hosted.Service(c.Described)
 	s.Faults["members"], s.Watch = resize, steps.Watch(w, c.watch)
 	s.Check = func() {
 		w.Await("the changes of the ring finish", func() bool { return !resizing })
@@ -71,32 +72,37 @@ func (c *eventualCluster) anyMachine() *sim.Machine {
 // keep their clients.
 func (c *eventualCluster) resize(f sim.Fault, m *sim.Machine) bool {
 	w := c.World
+	changeTo := func(nodes []machine.NodeID) {
+		w.Retry(fmt.Sprint("change the ring to ", nodes), func() error { return c.change(m, nodes) })
+	}
 	for range 1 + f.Seed%2 {
-		c.change(m, hosted.SomeNodes(w, f, m, c.replicas))
+		changeTo(hosted.SomeNodes(w, f, m, c.replicas))
 		w.Sleep(f.For / 2)
 		f.Seed++
 	}
-	c.change(m, c.Run.Members())
+	changeTo(c.Run.Members())
 	return len(w.Machines) > c.replicas
 }
 
 const changeIsDone = "a change that is reported is done"
 
-// change changes the ring at a node, and returns the ring's version.
-func (c *eventualCluster) change(at *sim.Machine, nodes []machine.NodeID) uint64 {
-	c.World.Retry(fmt.Sprint("change the ring to ", nodes), func() error {
-		return c.Run.At(at.ID, func(ctx context.Context, client *service.Client) error {
-			_, err := changeRing.Call(ctx, client, nodes)
-			return err
-		})
-	})
-	version := c.disks[at.ID].Ring().Version
-	for _, id := range nodes {
-		if c.joined[id] < version {
-			c.Run.Fail(service.Honest, changeIsDone, fmt.Sprintf("node %d has not received its partitions of ring %d", id, version))
+// change changes the ring at a node, and checks that no crash can take a success back.
+func (c *eventualCluster) change(at *sim.Machine, nodes []machine.NodeID) error {
+	if err := c.Run.At(at.ID, func(ctx context.Context, client *service.Client) error {
+		_, err := changeRing.Call(ctx, client, nodes)
+		return err
+	}); err != nil {
+		return err
+	}
+	version, r := c.disks[at.ID].Ring().Version, place(c.World.Settings, nodes)
+	for p := range r.Partitions() {
+		for _, id := range r.Owners(p) {
+			if disk := c.disks[id]; disk.Ring().Version != version || disk.Waiting(p) {
+				c.Run.Fail(service.Honest, changeIsDone, fmt.Sprintf("node %d has not stored partition %d of ring %d", id, p, version))
+			}
 		}
 	}
-	return version
+	return nil
 }
 
 // ownersAgree compares the disks, since a read would repair what anti-entropy misses.
@@ -117,7 +123,8 @@ func (c *eventualCluster) ownersAgree() error {
 func (c *eventualCluster) checkDeparture() {
 	m := c.anyMachine()
 	nodes := hosted.SomeNodes(c.World, sim.Fault{Seed: c.World.Rand().Uint64()}, m, c.replicas)
-	version := c.change(m, nodes)
+	c.Run.Eventually(func() error { return c.change(m, nodes) })
+	version := c.disks[m.ID].Ring().Version
 	for _, id := range c.Run.Members() {
 		if !slices.Contains(nodes, id) && c.handed[id] < version {
 			c.Run.Fail(service.Honest, changeIsDone, fmt.Sprintf("node %d has not handed off its partitions in ring %d", id, version))

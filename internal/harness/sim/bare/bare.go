@@ -100,13 +100,15 @@ func (c *cluster) run(p *sim.Process) (err error) {
 	if n.host, err = host.Open(config); err != nil {
 		return err
 	}
-	if err = errors.Join(n.serve(config), n.host.Close()); err == nil {
-		n.first().stored.acknowledge(n.first().state) // Close flushes the log
-		n.inspect()
-	} else if n.injected && sim.DiskError(err) {
-		return nil
+	if err := errors.Join(n.serve(config), n.host.Close()); err != nil {
+		if n.injected && sim.DiskError(err) { // the simulator excuses only its own faults
+			return nil
+		}
+		return err
 	}
-	return err
+	n.first().stored.acknowledge(n.first().state) // Close flushes the log
+	n.inspect()
+	return nil
 }
 
 func (n *node) serve(config host.Config) error {

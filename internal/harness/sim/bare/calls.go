@@ -34,7 +34,8 @@ func (n *node) handle(ctx context.Context, request []byte) ([]byte, error) {
 	case <-sched.Case(n.Scheduler, n.After(c.takes)):
 	case <-sched.Wait(n.Scheduler, ctx.Done()):
 	}
-	if c.ended = true; c.size == 0 {
+	c.ended = true
+	if c.size == 0 {
 		return nil, errEmpty
 	}
 	return content(id, c.size), nil

@@ -124,7 +124,8 @@ func (c *cluster) outage(n *node) {
 		stops = 1
 	}
 	n.demand(n.changes == 1 && n.stops == stops, trueReports, "after the fault %s, PeerChanged is called %d times and PeerStopped %d times", kind, n.changes, n.stops)
-	if end(); kind == "isolate" {
+	end()
+	if kind == "isolate" {
 		c.awaitCalm(maxBackOff + moment)
 	} else {
 		c.w.Await("the node restarts", func() bool { return !c.nodes[victim-1].Killed() && c.nodes[victim-1].ready })

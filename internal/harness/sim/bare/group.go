@@ -141,7 +141,8 @@ func (g *group) fire(t number, out *machine.Output) {
 	least, _ := protocol{}.Timeout(t)
 	g.n.demand(pending, punctuality, "a timer fires that is not set")
 	g.n.demand(g.n.Since(set) >= least, punctuality, "a timer of %v fires after %v", least, g.n.Since(set))
-	if delete(g.timers, t); least < time.Second && g.n.c.oneIn(2) {
+	delete(g.timers, t)
+	if least < time.Second && g.n.c.oneIn(2) {
 		g.setTimer(t, out)
 	}
 }
@@ -149,7 +150,8 @@ func (g *group) fire(t number, out *machine.Output) {
 func (g *group) receive(from machine.NodeID, m message, out *machine.Output) {
 	n := g.n
 	n.demand(!n.c.received[m.ID], delivery, "%v arrives twice", m)
-	if n.c.received[m.ID] = true; from != n.id && !slices.Contains(n.stored.met, from) {
+	n.c.received[m.ID] = true
+	if from != n.id && !slices.Contains(n.stored.met, from) {
 		n.stored.met = append(n.stored.met, from)
 		n.inspect()
 	}

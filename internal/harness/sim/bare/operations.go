@@ -57,7 +57,8 @@ func (g *group) write(ctx context.Context, padding int) error {
 		}),
 		Cancel: cancellation{func(machine.RequestID, *machine.Output) {}}, // which is refused
 	})
-	if check(); err != nil {
+	check()
+	if err != nil {
 		g.n.demand(errors.Is(err, machine.ErrNotApplied) != errors.Is(err, machine.ErrUnknown), outcomes, "this error needs exactly one outcome: %v", err)
 		return err
 	}
@@ -157,7 +158,8 @@ func (n *node) snapshot(context.Context) error {
 	defer g.hosted.ReleaseBlob(b)
 	n.Sleep(n.Jitter(100 * time.Millisecond)) // only the hold keeps it meanwhile
 	g.post(func(out *machine.Output) {
-		if g.state.Own = b; n.c.oneIn(3) {
+		g.state.Own = b
+		if n.c.oneIn(3) {
 			g.state.Incoming, g.state.Got = machine.Blob{}, 0
 		}
 		g.persist(0, out)
@@ -177,7 +179,8 @@ func (n *node) transfer(ctx context.Context) error {
 	}
 	replaced := func() bool { return g.state.Own != b }
 	for offset := got(); offset < b.Size && !replaced() && !n.c.oneIn(6); offset = got() {
-		if send(offset); n.c.oneIn(3) {
+		send(offset)
+		if n.c.oneIn(3) {
 			send(pick(n.c, 0, offset))
 		}
 		if err := n.await(ctx, "a part of a blob arrives", func() bool { return got() != offset || replaced() }); err != nil {
