@@ -199,7 +199,7 @@ func (c *Cluster) config(p *sim.Process) replicated.Config {
 	s, config := c.starts[p.Machine.ID], c.w.LogConfig()
 	config.ID, config.Peers, config.Join, config.Application = p.Machine.ID, maps.Clone(s.peers), s.join, "simulated"
 	config.Logger, config.Folder, config.Network, config.ReplaceDead = p.Logger, p.Folder, p.Network, c.app.ReplaceDead
-	if !c.consensus() && c.scaled() && c.app.Write != nil {
+	if !c.consensus() && c.scaled() && c.drillsLog() {
 		config.Log = c.smallViews
 	}
 	return config

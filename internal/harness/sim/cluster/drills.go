@@ -13,7 +13,7 @@ import (
 // Drill takes a random node of a healthy, idle cluster through procedures whose
 // preconditions planned faults seldom meet. No later command hides their outcome.
 func (c *Cluster) Drill() {
-	if c.w.Settings[Operator.Name] != "" { // a test of a user's application does not pay for them
+	if c.drillsLog() {
 		c.drillElections()
 	}
 	if !c.Repairable() || c.app.ReplaceDead > 0 {
@@ -37,6 +37,11 @@ func (c *Cluster) Drill() {
 	}
 	c.awaitReady(c.Replicas()...)
 }
+
+// drillsLog reports whether the run also drills the replication protocol. That of a
+// user's application, which lacks the setting Operator, does not: it would take
+// longer, and tiny messages could not transfer a large state in time.
+func (c *Cluster) drillsLog() bool { return c.app.Write != nil && c.w.Settings[Operator.Name] != "" }
 
 func (c *Cluster) write(at machine.NodeID, padding int) {
 	c.w.Eventually(func() error {

@@ -53,8 +53,8 @@ func (c *Cluster) awaitLeader(except machine.NodeID) machine.NodeID {
 	return c.leader()
 }
 
-// voterBeside returns a random voter other than those given.
-func (c *Cluster) voterBeside(ids ...machine.NodeID) machine.NodeID {
+// voterExcept returns a random voter other than those given.
+func (c *Cluster) voterExcept(ids ...machine.NodeID) machine.NodeID {
 	others := slices.DeleteFunc(slices.Clone(c.members), func(m replicated.Member) bool { return m.Kind != replicated.Voter || slices.Contains(ids, m.ID) })
 	return others[c.w.Rand().IntN(len(others))].ID
 }
@@ -76,9 +76,13 @@ func (c *Cluster) separate(a, b machine.NodeID) (heal func()) {
 	})
 }
 
-// attempt starts calls at a node that may fail, and end within an election timeout.
+// attempt starts calls at a node. They may fail, and end within an election timeout.
 func (c *Cluster) attempt(calls *sched.WaitGroup, at machine.NodeID, count int, f func(context.Context, *Node) error) {
-	for n := c.Node(at); n != nil && count > 0; count-- {
+	n := c.Node(at)
+	if n == nil {
+		return
+	}
+	for range count {
 		calls.Go(c.w.Scheduler, func() {
 			_ = c.w.Call(n.Process, c.w.Election(), func(ctx context.Context) error { return f(ctx, n) })
 		})
@@ -93,14 +97,14 @@ func transferTo(id machine.NodeID) func(context.Context, *Node) error {
 	return func(ctx context.Context, n *Node) error { return n.Groups[0].Transfer(ctx, id) }
 }
 
-// drillPartition cuts a follower off while the log grows. The
+// drillPartition partitions a follower while the log grows. The
 // leader must go on, and the follower must catch up with no restart or election.
 func (c *Cluster) drillPartition() {
 	w := c.w
 	c.awaitCalm()
 	w.Sleep(w.Election() + w.Jitter(2*w.Election())) // a group may go quiet
 	leader := c.awaitCalm()
-	follower := c.voterBeside(leader)
+	follower := c.voterExcept(leader)
 	_, term := c.Node(leader).Groups[0].Leader()
 	w.Logf("drill: node %d is partitioned from its leader", follower)
 	var heal func()
@@ -115,7 +119,10 @@ func (c *Cluster) drillPartition() {
 	}
 	heal()
 	c.awaitCalm()
-	if id, now := c.Node(leader).Groups[0].Leader(); now != term && w.Setting("log") != "chain" { // which needs a view without the follower
+	if w.Setting("log") == "chain" { // which needs a view without the follower
+		return
+	}
+	if id, now := c.Node(leader).Groups[0].Leader(); now != term {
 		w.Failf("elections have a cause", "node %d has led term %d, but after a partition of node %d alone, node %d leads term %d", leader, term, follower, id, now)
 	}
 }
@@ -129,7 +136,7 @@ func (c *Cluster) drillRivals() {
 	c.write(old, 0) // so that it has a session
 	rejoin := c.isolate(old)
 	c.attempt(&calls, old, 12, c.smallWrite)
-	c.awaitReady(c.voterBeside(old))
+	c.awaitReady(c.voterExcept(old))
 	next := c.awaitLeader(old)
 	c.write(next, 0)
 	heal := c.separate(old, next)
@@ -138,7 +145,7 @@ func (c *Cluster) drillRivals() {
 	w.Machines[next-1].StallDisk(w.Election() / 2) // so that the other votes come first
 	c.attempt(&calls, next, 2, c.smallWrite)
 	w.Sleep(c.roundTrips())
-	c.attempt(&calls, next, 1, transferTo(c.voterBeside(old, next)))
+	c.attempt(&calls, next, 1, transferTo(c.voterExcept(old, next)))
 	calls.Wait(w.Scheduler)
 	heal()
 }
@@ -148,8 +155,8 @@ func (c *Cluster) drillRivals() {
 func (c *Cluster) drillTransfer() {
 	var calls sched.WaitGroup
 	w, leader := c.w, c.awaitCalm()
-	target := c.voterBeside(leader)
-	third, writes, heal := c.voterBeside(leader, target), 4, func() {}
+	target := c.voterExcept(leader)
+	third, writes, heal := c.voterExcept(leader, target), 4, func() {}
 	w.Logf("drill: node %d hands over to node %d", leader, target)
 	c.write(leader, 0)
 	switch choice := w.Rand().IntN(6); {
@@ -159,7 +166,7 @@ func (c *Cluster) drillTransfer() {
 		w.Await("a node restarts", func() bool { return c.Node(target) != nil })
 		writes = 0
 	case choice == 2:
-		heal = c.separate(leader, c.voterBeside(leader))
+		heal = c.separate(leader, c.voterExcept(leader))
 	default:
 		stall := w.Election()/2 + w.Jitter(w.Election())
 		w.Machines[third-1].StallDisk(stall)
@@ -170,7 +177,7 @@ func (c *Cluster) drillTransfer() {
 	c.attempt(&calls, leader, 1, transferTo(target))
 	for i := range 8 {
 		w.Sleep(w.Jitter(w.Election() >> (7 - i)))
-		c.attempt(&calls, c.voterBeside(), 1, ready)
+		c.attempt(&calls, c.voterExcept(), 1, ready)
 	}
 	calls.Wait(w.Scheduler)
 	heal()

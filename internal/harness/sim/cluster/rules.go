@@ -61,7 +61,8 @@ func (r *watcher) step(in machine.Input, m machine.Machine, out *machine.Output)
 	}
 	self, led, voters := r.p.Machine.ID, r.rules.Leads(), r.rules.Voters()
 	r.rules.Check(in, n, out)
-	if _, in = machine.Reading(in); out.Empty() {
+	_, in = machine.Reading(in)
+	if out.Empty() {
 		r.checkRetries(in)
 		return
 	}

@@ -87,7 +87,8 @@ func (n *Node) failf(property, format string, args ...any) {
 
 // position is the state of a node, in terms that all logs share.
 type position struct {
-	leads               bool
+	leads bool
+	// In Multi-Paxos, term is the round of the ballot. round counts heartbeats.
 	term, commit, round uint64
 	// voters are the sets of which a quorum needs a majority each.
 	voters [2][]replog.Member
@@ -104,7 +105,7 @@ func (n *Node) positionOf(m replog.Node) (p position) {
 	case *raft.Node:
 		c, _ := m.Configuration()
 		p = position{leads: m.Role() == raft.Leader, term: uint64(m.Term()), commit: m.Commit(), round: m.Round()}
-		p.voters = [...][2][]replog.Member{raft.CatchingUp: {c.Old, c.Old}, raft.Joint: {c.Old, c.New}, raft.Final: {c.New, c.New}}[c.Phase]
+		p.voters = votersOf(c)
 		p.leaseIndex, p.leaseEnd = m.Lease()
 		p.leaseEnd = max(p.leaseEnd, m.Duties().Lease.Until) // the host gets only the first half
 	case *multipaxos.Node:
@@ -119,10 +120,22 @@ func (n *Node) positionOf(m replog.Node) (p position) {
 	return p
 }
 
+func votersOf(c raft.Configuration) [2][]replog.Member {
+	switch c.Phase {
+	case raft.CatchingUp:
+		return [2][]replog.Member{c.Old, c.Old}
+	case raft.Joint:
+		return [2][]replog.Member{c.Old, c.New}
+	default:
+		return [2][]replog.Member{c.New, c.New}
+	}
+}
+
 // Check checks a step, before its output takes effect.
 func (n *Node) Check(in machine.Input, m replog.Node, out *machine.Output) {
 	n.now, in = machine.Reading(in)
-	if n.timers.update(in, out); out.Empty() {
+	n.timers.update(in, out)
+	if out.Empty() {
 		return
 	}
 	before := n.last

@@ -100,7 +100,8 @@ func (n *Node) checkPhase1(received machine.Message, m *multipaxos.Node, before 
 	}
 }
 
-// checkPromise checks that a promise reports all votes, and deposes no leader unasked.
+// checkPromise checks that a promise reports all votes, and that it deposes a
+// leader only in a transfer.
 func (n *Node) checkPromise(q multipaxos.Prepare, p multipaxos.Promise, m *multipaxos.Node, before position) {
 	n.checkUnbound(q)
 	own, reported := merge(map[uint64]vote{}, m.Votes(), q.After), merge(map[uint64]vote{}, p.Votes, q.After)
@@ -119,7 +120,8 @@ func (n *Node) release(b paxos.Ballot) {
 
 // checkUnbound checks that a node takes part in a phase 1 only when its leases have ended.
 func (n *Node) checkUnbound(q multipaxos.Prepare) {
-	if n.release(q.Succeeds); len(n.paxos.grants) > 0 || n.clock()-n.started < n.group.Lease {
+	n.release(q.Succeeds)
+	if len(n.paxos.grants) > 0 || n.clock()-n.started < n.group.Lease {
 		n.failf(freshReads, "takes part in %v at %v after its start, while it may be bound by a lease (grants: %v)", q, n.clock()-n.started, n.paxos.grants)
 	}
 }

@@ -16,11 +16,12 @@ const backedByQuorum = "a quorum backs each decision"
 type responses struct {
 	// The nodes that have voted, and their highest indexes and heartbeat rounds.
 	votes, acks, rounds map[machine.NodeID]uint64
-	// period counts the quorum timeouts, from 1. The maps have the last one in which
-	// a node has sent any message, has responded to a heartbeat, and was sent a
-	// snapshot part or needed none.
-	period                 uint64
-	heard, follows, served map[machine.NodeID]uint64
+	// period numbers the intervals between quorum timeouts, from 1.
+	period uint64
+	// The last period in which each node:
+	heard   map[machine.NodeID]uint64 // sent any message
+	follows map[machine.NodeID]uint64 // responded to a heartbeat
+	served  map[machine.NodeID]uint64 // was sent a snapshot part, or needed none
 	// ranges has the acknowledgments of Multi-Paxos that follow a gap.
 	ranges map[machine.NodeID][]multipaxos.Accepted
 	// logs were reported in a view change.
@@ -36,7 +37,7 @@ type responses struct {
 	// With views, any node serves reads. confirmed has the latest one that each
 	// node has confirmed.
 	confirmed map[machine.NodeID]read
-	arrivals  uint64
+	arrivals  uint64 // the number of the last read
 }
 
 func (n *Node) beginTerm(m replog.Node) {
@@ -56,7 +57,7 @@ func (n *Node) noteInput(in machine.Input, before position, out *machine.Output)
 	case machine.Receive:
 		n.noteMessage(in.From, in.Message, before)
 	case machine.Request:
-		if out.Action == raft.ActionRead || out.Action == raft.ActionForwardRead { // all logs use these names
+		if out.Action == raft.ActionRead || out.Action == raft.ActionForwardRead {
 			n.noteRead(in.ID)
 		}
 	}
@@ -127,7 +128,8 @@ func (p *position) isQuorum(agrees func(machine.NodeID) bool) bool {
 			if m.Kind == replog.Learner {
 				continue
 			}
-			if voters++; agrees(m.ID) {
+			voters++
+			if agrees(m.ID) {
 				agreed++
 			}
 		}

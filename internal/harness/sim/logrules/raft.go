@@ -124,13 +124,17 @@ func (n *Node) checkAppended(q raft.AppendRequest, response raft.AppendResponse,
 	if known := max(before.commit, m.Snapshot().Index); !matches || response.Index > max(end, known) || m.Commit() > max(min(q.Commit, end), known) {
 		n.failf("logs agree", "responds %v to %.200v, and has then committed %d (the logs match: %t)", response, q, m.Commit(), matches)
 	}
-	if n.acks[n.id] = max(n.acks[n.id], response.Index); m.Written() < n.acks[n.id] {
+	n.acks[n.id] = max(n.acks[n.id], response.Index)
+	if m.Written() < n.acks[n.id] {
 		n.failf("logs agree", "has %d entries, but has acknowledged %d in this term", m.Written(), n.acks[n.id])
 	}
 }
 
+// checkRaftLeader checks the wait for earlier leases, membership changes, and flow control.
 func (n *Node) checkRaftLeader(m *raft.Node, before position, out *machine.Output) {
-	if waited := n.clock() - max(n.raft.received, n.started); n.last.commit > before.commit && m.Start() > 1 && waited < n.group.Lease {
+	waited := n.clock() - max(n.raft.received, n.started)
+	inherited := m.Start() > 1 // the log has entries of earlier leaders
+	if n.last.commit > before.commit && inherited && waited < n.group.Lease {
 		n.failf(freshReads, "commits %v after it started or last received entries, while an earlier leader may have a lease", waited)
 	}
 	if c, at := m.Configuration(); at > n.raft.configured {
@@ -138,7 +142,9 @@ func (n *Node) checkRaftLeader(m *raft.Node, before position, out *machine.Outpu
 			n.failf(safeChanges, "appends %v with the commit index %d, expected the last configuration and an entry of its term", c, m.Commit())
 		}
 		for _, v := range n.Voters() {
-			if old, ok := replog.Find(before.voters[1], v.ID); v.Kind != replog.Learner && (!ok || old.Kind == replog.Learner) && n.acks[v.ID] < n.raft.configured {
+			old, known := replog.Find(before.voters[1], v.ID)
+			promoted := v.Kind != replog.Learner && (!known || old.Kind == replog.Learner)
+			if promoted && n.acks[v.ID] < n.raft.configured {
 				n.failf(safeChanges, "gives node %d a vote before it has caught up", v.ID)
 			}
 		}

@@ -71,7 +71,8 @@ func holds(durable machine.Durable, term, index uint64) bool {
 // checkStorage checks that a node without writes in flight has in memory what it has on disk.
 func (n *Node) checkStorage(in machine.Input, m replog.Node, out *machine.Output) {
 	if p, ok := in.(machine.Persisted); ok {
-		if n.persisted = p.Seq; p.Seq == max(n.unusual, 1) && n.summaries < maxSummaries {
+		n.persisted = p.Seq
+		if p.Seq == max(n.unusual, 1) && n.summaries < maxSummaries {
 			n.checkSummary()
 		}
 	}
@@ -127,7 +128,8 @@ func (n *Node) checkSummary() {
 	for _, r := range n.durable.(machine.Summarized).Records() {
 		err = errors.Join(err, rebuilt.Add(r))
 	}
-	if n.summaries++; err != nil || !bytes.Equal(rebuilt.AppendTo(nil), n.durable.AppendTo(nil)) {
+	n.summaries++
+	if err != nil || !bytes.Equal(rebuilt.AppendTo(nil), n.durable.AppendTo(nil)) {
 		n.failf("a restart keeps what was durable", "would rewrite its log with records that add up to another storage (error: %v)", err)
 	}
 }

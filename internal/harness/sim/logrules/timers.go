@@ -6,11 +6,15 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// timers says which timers of Raft or Multi-Paxos are pending.
-type timers struct{ election, leader, heartbeat, quorum bool }
+// timers says which timers are pending.
+type timers struct {
+	election, leader, heartbeat, quorum bool // of Raft and Multi-Paxos
+	retry                               bool // of package vr
+}
 
 func (t *timers) update(in machine.Input, out *machine.Output) {
 	if fire, ok := in.(machine.Fire); ok {
@@ -31,6 +35,8 @@ func (t *timers) set(timer machine.Timer, pending bool) {
 		t.heartbeat = pending
 	case raft.QuorumTimer, multipaxos.QuorumTimer:
 		t.quorum = pending
+	case vr.RetryTimer:
+		t.retry = pending
 	}
 }
 
@@ -50,7 +56,8 @@ func (n *Node) checkTimers(out *machine.Output) {
 		return
 	}
 	var restarted timers
-	if restarted.update(nil, out); restarted != want {
+	restarted.update(nil, out)
+	if restarted != want {
 		n.failf(roleTimers, "restarts the timers %+v after a heartbeat, expected %+v", restarted, want)
 	}
 }

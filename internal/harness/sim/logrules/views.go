@@ -10,20 +10,10 @@ import (
 
 // viewRules is what the rules of package vr keep across views.
 type viewRules struct {
-	adopted  time.Duration // when the node last adopted the log of a view
-	retrying bool          // vr.RetryTimer is pending
+	adopted time.Duration // when the node last adopted the log of a view
 }
 
 func (n *Node) checkViews(in machine.Input, m *vr.Node, before position, out *machine.Output) {
-	r := &n.views
-	if fire, ok := in.(machine.Fire); ok && fire.Timer == vr.RetryTimer {
-		r.retrying = false
-	}
-	for _, t := range out.Timers {
-		if t.Timer == vr.RetryTimer {
-			r.retrying = !t.Stop
-		}
-	}
 	received, _ := in.(machine.Receive)
 	if p, ok := received.Message.(vr.Prepare); ok {
 		n.start = p.Start
@@ -32,7 +22,8 @@ func (n *Node) checkViews(in machine.Input, m *vr.Node, before position, out *ma
 		if _, ok := record.(vr.Adopted); !ok {
 			continue
 		}
-		if r.adopted = n.now; m.State().Last < n.start {
+		n.views.adopted = n.now
+		if m.State().Last < n.start {
 			n.failf("logs agree", "adopts view %d with %d entries, but the view began with %d", n.last.term, m.State().Last, n.start)
 		}
 	}
@@ -47,7 +38,7 @@ func (n *Node) checkViews(in machine.Input, m *vr.Node, before position, out *ma
 func (n *Node) checkViewSend(m machine.Message, before position) {
 	switch m := m.(type) {
 	case vr.Beat:
-		if m.Behind && !n.views.retrying {
+		if m.Behind && !n.timers.retry {
 			n.failf(roleTimers, "is catching up without a retry timer")
 		}
 	case vr.Confirm:
