@@ -221,7 +221,9 @@ func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
 
 // abandonProposals completes the proposals to this node's machine, once another
 // node leads. The machine responds to each only when the log reaches its index,
-// which an idle log never does.
+// which an idle log never does. The new view has already ended the attempts of
+// local callers. A node that has forwarded an entry retries it, as it would on
+// learning of the new leader.
 func (n *Node) abandonProposals() {
 	for _, id := range n.calls.submitted() {
 		n.settle(id, rsm.Outcome{Kind: rsm.Unknown})

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -22,24 +23,30 @@ func (w *full) administer(ctx context.Context, c *service.Client) error {
 		return call(c, nodeOf(c).groups[0].Compact)
 	}
 	to := pick(w.Rand(), w.Members())
-	return w.edit(c, "Transfer", func(e caller) error { return e.Transfer(ctx, to) })
+	return w.checkEditError("Transfer", call(c, func() error { return callerOf(c, 0).Transfer(ctx, to) }))
 }
 
-// edit calls a method whose errors are those of Node.Change.
-func (w *full) edit(c *service.Client, method string, f func(caller) error) error {
-	err := call(c, func() error { return f(callerOf(c, 0)) })
+// withOperator sets the administrative functions of a workload. It adds checks to
+// those of package operator, or replaces them.
+func (w *full) withOperator(h *service.Workload) *service.Workload {
+	plain := *operator.Operator{Run: w.Run}.Complete(h)
+	h.Administer, h.Members = w.administer, memberIDs
+	h.Backup = func(ctx context.Context, c *service.Client) (*service.Backup, error) { return w.backUp(ctx, c, 0) }
+	h.Change = func(ctx context.Context, c *service.Client, peers replicated.Peers) error {
+		return w.checkEditError("Change", plain.Change(ctx, c, peers))
+	}
+	h.Redundant = func(ctx context.Context, c *service.Client) error {
+		return cmp.Or(w.checkThreeVoters(ctx, c), plain.Redundant(ctx, c))
+	}
+	return h
+}
+
+// checkEditError checks that err is one that Node.Change may return, and returns it.
+func (w *full) checkEditError(method string, err error) error {
 	if w.Consensus() && !errors.Is(err, replicated.ErrMembers) {
 		w.NotApplied(method, err)
 	}
 	return err
-}
-
-func (w *full) change(ctx context.Context, c *service.Client, peers replicated.Peers) error {
-	var voters []replicated.Member
-	for _, id := range peers.IDs() {
-		voters = append(voters, replicated.Member{ID: id, Kind: replicated.Voter, Address: peers[id]})
-	}
-	return w.edit(c, "Change", func(e caller) error { return e.Change(ctx, voters...) })
 }
 
 func members(c *service.Client) (all []replicated.Member) {
@@ -58,28 +65,13 @@ func memberIDs(_ context.Context, c *service.Client) (ids []machine.NodeID, _ er
 	return ids, nil
 }
 
-func spare(ctx context.Context, c *service.Client, spares []machine.NodeID) error {
-	for _, id := range spares {
-		if err := call(c, func() error { return callerOf(c, 0).Demote(ctx, id) }); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// redundant demands three voters that serve.
-func (w *full) redundant(ctx context.Context, c *service.Client) error {
+// checkThreeVoters demands exactly three voters, and no change in progress.
+func (w *full) checkThreeVoters(ctx context.Context, c *service.Client) error {
 	if err := w.read(ctx, c, 0); err != nil {
 		return err
 	}
 	s, err := status(c, 0)
-	now := voters(c)
-	for _, m := range now {
-		if !slices.Contains(w.Serving(), m.ID) {
-			return fmt.Errorf("node %d is a voter, and does not serve", m.ID)
-		}
-	}
-	if s.Changing || len(now) != 3 {
+	if now := voters(c); s.Changing || len(now) != 3 {
 		return fmt.Errorf("the voters are %v, and the nodes %v serve", now, w.Serving())
 	}
 	return err

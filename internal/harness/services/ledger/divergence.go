@@ -14,14 +14,15 @@ import (
 )
 
 // checkMiscalculation ends a run with one command that leaves a wrong result and
-// state at one node, and sometimes with a restart of any node. Unless that undoes
-// the command, its node must stop. Other faults could delay that without a bound.
+// state at one node, and with databases sometimes with a restart of any node. Unless
+// that undoes the command, its node must stop. Other faults could delay that without
+// a bound. Some runs end with checkWrongState instead.
 func (r *planned) checkMiscalculation() {
-	w, ids := r.w, r.Members()
+	w := r.w
 	if w.Settings["miscalculation"] != "on" || !r.cluster.Repairable() {
 		return
 	}
-	m := w.Machines[pick(r.Rand(), ids)-1]
+	m := r.machine(r.anyMember())
 	h, n := r.healthOf(m.ID), r.cluster.Node(m.ID)
 	m.Excuse()
 	if r.Duration("replace-dead") == 0 && r.oneIn(2) { // a majority must know the same voters
@@ -35,7 +36,7 @@ func (r *planned) checkMiscalculation() {
 	})
 	story := "no node has restarted"
 	if w.Sleep(w.Jitter(w.Election() >> w.Rand().IntN(4))); r.onDisk && !r.oneIn(3) {
-		other := w.Machines[pick(r.Rand(), ids)-1]
+		other := r.machine(r.anyMember())
 		pick(r.Rand(), []func(){other.Kill, other.PowerOff, other.Stop})()
 		story = fmt.Sprintf("node %d has restarted soon afterwards", other.ID)
 	}
@@ -80,7 +81,8 @@ func (r *planned) checkWrongState(m *sim.Machine) {
 	}
 	r.w.Await("a node with a wrong state stops", n.Killed)
 	pick(r.Rand(), []func(){m.Kill, m.PowerOff})()
-	if r.Sleep(3 * time.Second); r.cluster.Node(m.ID) != nil {
+	r.Sleep(3 * time.Second)
+	if r.cluster.Node(m.ID) != nil {
 		r.Fail(service.Honest, property, n.Name+" has diverged, and starts again without a repair")
 	}
 }

@@ -22,7 +22,7 @@ type drill struct {
 	run    func(*planned)
 }
 
-// drills need a cluster that is Repairable. The last two add nodes.
+// drills need at least three voters and no witness. The last two add nodes.
 var drills = []drill{
 	{"lost responses", 2, (*planned).drillLostResponses},
 	{"a crowd of clients", 5, (*planned).drillCrowd},
@@ -143,7 +143,8 @@ func (r *planned) drillFailover() {
 }
 
 // drillStuckLeader demands that a leader whose Apply hangs transfers leadership, and
-// does so again the next time.
+// does so again the next time. The bound is below the ten election timeouts after which
+// a leader resigns in any case, so it must notice that a follower has applied more.
 func (r *planned) drillStuckLeader() {
 	leader, followers, _ := r.roles()
 	h := r.healthOf(leader)

@@ -82,7 +82,7 @@ const (
 	clientBound = 30 * time.Second
 )
 
-// demandService demands that a single call succeeds.
+// demandService demands that a single call succeeds, unless its session expires.
 func (v *visitor) demandService(when string) {
 	r := v.r
 	if err := r.In(v.Client, clientBound, r.write); err != nil && !errors.Is(err, rsm.ErrExpired) {
@@ -107,11 +107,11 @@ func (r *planned) drillLostResponses() {
 	defer v.leave()
 	v.demandService("at its first call")
 	heal := r.w.Cut(func(_, to string) bool { return to == visitorHost })
-	padding := min(r.w.Scale(replicated.MaxCommand), 8<<10) >> (8 * r.Rand().IntN(2))
+	padding := min(r.w.Scale(replicated.MaxCommand), pick(r.Rand(), []int{8 << 10, 32}))
 	for range 1 + r.Rand().IntN(6) {
 		r.doUntimed(v.Client, r.newCommand(0, r.Rand().IntN(padding)))
 	}
-	r.Sleep(r.Jitter(16 * time.Second >> (4 * r.Rand().IntN(2))))
+	r.Sleep(r.Jitter(pick(r.Rand(), []time.Duration{16 * time.Second, time.Second}))) // sometimes beyond minRetention
 	for _, id := range r.Members() {
 		r.insist(id, r.write)
 		if r.Consensus() && r.oneIn(2) {
@@ -216,7 +216,9 @@ func (r *planned) drillNewNodes() {
 	v := r.dialVisitor(false, old[:1])
 	defer v.leave()
 	for _, id := range old {
-		r.cluster.Destroy(sim.Fault{}, r.machine(id))
+		if !r.cluster.Destroy(sim.Fault{}, r.machine(id)) {
+			return
+		}
 		r.awaitHealth()
 		r.Sleep(clientBound / 2)
 	}

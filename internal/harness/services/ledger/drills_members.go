@@ -32,7 +32,7 @@ func (r *planned) demote(ctx context.Context, c *service.Client, id machine.Node
 			cancel()
 		})
 	}
-	return r.edit(c, "Demote", func(e caller) error { return e.Demote(ctx, id) })
+	return r.checkEditError("Demote", callerOf(c, 0).Demote(ctx, id))
 }
 
 // drillEdits demotes two voters at once. Neither edit may undo the other, and one
@@ -42,8 +42,9 @@ func (r *planned) drillEdits() {
 	before, v := members(r.Client(leader)), r.newVisitor(r.anyMember())
 	defer v.leave()
 	for range 3 {
-		targets, errs := []machine.NodeID{followers[0], pick(r.Rand(), []machine.NodeID{leader, followers[1]})}, make([]error, 2)
-		r.Together(2, func(i int) {
+		targets := []machine.NodeID{followers[0], pick(r.Rand(), []machine.NodeID{leader, followers[1]})}
+		errs := make([]error, len(targets))
+		r.Together(len(targets), func(i int) {
 			c := pick(r.Rand(), []*service.Client{v.Client, r.Client(r.anyMember())})
 			errs[i] = r.In(c, 10*r.Election(), func(ctx context.Context, c *service.Client) error { return r.demote(ctx, c, targets[i]) })
 		})
@@ -52,7 +53,8 @@ func (r *planned) drillEdits() {
 		}
 		now, _, _ := r.roles()
 		for i, err := range errs {
-			if votes := r.isVoter(now, targets[i]); votes == (err == nil) && !errors.Is(err, replicated.ErrUnknown) {
+			demoted, succeeded := !r.isVoter(now, targets[i]), err == nil
+			if demoted != succeeded && !errors.Is(err, replicated.ErrUnknown) {
 				r.Fail(service.Honest, reportsAreTrue, fmt.Sprintf("Demote of the nodes %v returns %v, but the members are %v", targets, errs, members(r.Client(now))))
 			}
 		}
@@ -72,7 +74,8 @@ func (r *planned) drillLearners() {
 	before := members(r.Client(leader))
 	after := slices.Clone(before)
 	for rank, i := range r.Rand().Perm(len(after)) {
-		if after[i].Kind = replicated.Learner; rank < voters {
+		after[i].Kind = replicated.Learner
+		if rank < voters {
 			after[i].Kind = replicated.Voter
 		}
 	}
@@ -103,11 +106,12 @@ func (r *planned) drillReplacement() {
 		}
 		dead, keeps, heal := followers[0], after*9/10, func() {} // clocks drift
 		if r.oneIn(2) {
-			keeps, heal = after+3*r.Election(), r.spoil(spares, leader)
+			keeps, heal = after+3*r.Election(), r.stallSpares(spares, leader)
 		}
 		r.Logf("drill: node %d must stay a voter for %v", dead, keeps)
 		restart := r.takeDown(dead)
-		if r.Sleep(keeps); !r.isVoter(leader, dead) {
+		r.Sleep(keeps)
+		if !r.isVoter(leader, dead) {
 			r.Fail(service.SelfHealing, replacement, fmt.Sprintf("ReplaceDead is %v, and node %d must stay a voter for %v after its death, but the members are %v", after, dead, keeps, members(r.Client(leader))))
 		}
 		heal()
@@ -117,8 +121,8 @@ func (r *planned) drillReplacement() {
 	r.awaitHealth()
 }
 
-// spoil leaves spares connected, but stuck in Apply.
-func (r *planned) spoil(spares []machine.NodeID, leader machine.NodeID) (heal func()) {
+// stallSpares leaves spares connected, but stuck in Apply.
+func (r *planned) stallSpares(spares []machine.NodeID, leader machine.NodeID) (heal func()) {
 	set := func(stuck bool) {
 		for _, id := range spares {
 			r.healthOf(id).stuck = stuck

@@ -49,11 +49,8 @@ func (v variant) newFull(r *service.Run) *full {
 }
 
 func (w *full) hooks() *service.Workload {
-	h := w.Hooks()
+	h := w.withOperator(w.Hooks())
 	h.Operate, h.Attend, h.Finish = w.operate, w.lead, w.finish
-	h.Administer, h.Change, h.Members, h.Spare, h.Redundant = w.administer, w.change, memberIDs, spare, w.redundant
-	h.Backup = func(ctx context.Context, c *service.Client) (*service.Backup, error) { return w.backUp(ctx, c, 0) }
-	h.Leader = func(c *service.Client) machine.NodeID { return leadership(c, nodeOf(c).groups[0]).Leader }
 	h.Check = func() {
 		w.checkLead()
 		w.checkReplicas()

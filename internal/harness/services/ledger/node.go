@@ -43,7 +43,7 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
 		Start: v.start, Dial: v.dial, Repair: v.repair, Events: Events, Errors: Errors,
 		New: func(r *service.Run) *service.Workload {
-			delete(r.Settings, idleSetting.Name)
+			delete(r.Settings, idleSetting.Name) // scenarios keep the default
 			return v.newFull(r).hooks()
 		},
 		Mistakes: []func(*service.Process){

@@ -66,21 +66,31 @@ func (m *sessionModel) expect(index uint64) error {
 		case rsm.Command:
 			m.expire(e.Now, m.limits.Sessions)
 			if s := m.use(e.Session); s != nil {
-				if at, held := s.appliedAt[e.Acknowledged]; held && reclaims(e) && m.time-at < minRetention {
-					return fmt.Errorf("log index %d frees a result of session %d after only %d ms", m.last, s.id, m.time-at)
+				if at, ok := s.reclaimedBy(e); ok {
+					if m.time-at < minRetention {
+						return fmt.Errorf("log index %d frees a result of session %d after only %d ms", m.last, s.id, m.time-at)
+					}
+					m.forgot = true
 				}
 				applies = m.apply(s, e)
 			}
 		}
-		if applies != (m.last == index) {
-			return fmt.Errorf("the next command is applied at log index %d, but by the rules of sessions, whether %.80v at index %d takes effect is %v", index, e, m.last, applies)
+		switch {
+		case applies && m.last < index:
+			return fmt.Errorf("%.80v at log index %d is skipped, although its session admits it", e, m.last)
+		case !applies && m.last == index:
+			return fmt.Errorf("%.80v at log index %d is applied, although no session admits it", e, m.last)
 		}
 	}
 	return nil
 }
 
-// reclaims reports whether a leader has proposed an entry in place of the client.
-func reclaims(e rsm.Command) bool { return e.Seq == math.MaxUint64 }
+// reclaimedBy reports whether e is a leader's entry that frees results, and the log time
+// of the last one. The entries that fence a Term look alike, but name no applied command.
+func (s *session) reclaimedBy(e rsm.Command) (appliedAt uint64, ok bool) {
+	appliedAt, ok = s.appliedAt[e.Acknowledged]
+	return appliedAt, ok && e.Seq == math.MaxUint64
+}
 
 // expire drops the sessions that are idle, and the oldest ones beyond keep.
 func (m *sessionModel) expire(now, keep uint64) {
@@ -102,7 +112,7 @@ func (m *sessionModel) use(id uint64) *session {
 }
 
 func (m *sessionModel) apply(s *session, e rsm.Command) (applied bool) {
-	s.acknowledged, m.forgot = max(s.acknowledged, e.Acknowledged), m.forgot || reclaims(e)
+	s.acknowledged = max(s.acknowledged, e.Acknowledged)
 	if _, repeated := s.appliedAt[e.Seq]; repeated || e.Seq <= s.acknowledged || e.Seq-s.acknowledged > m.limits.Outstanding {
 		return false
 	}
