@@ -145,7 +145,7 @@ func (n *node) report(elapsed time.Duration) {
 }
 
 // transfer tries one leadership transfer, during which the shard takes no writes.
-// The placer asks again in each interval, so the shard rests after a failure.
+// The placer retries in each interval, so the shard rests after a failure.
 func (n *node) transfer(r *replica, to machine.NodeID) {
 	defer r.transferring.Store(false)
 	ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
