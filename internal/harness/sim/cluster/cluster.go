@@ -101,6 +101,8 @@ type Cluster struct {
 	console *sim.Process
 	busy    bool // the operator does one task at a time
 	formed  bool // each member has been ready
+	// inspected counts the files that checkCopies has copied.
+	inspected int
 	// rules has those of each group since the cluster was founded.
 	rules map[uint64]*logrules.Group
 	// receiving has the nodes that have stored a part of a snapshot, and not the last.

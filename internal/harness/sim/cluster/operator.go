@@ -118,11 +118,20 @@ func lastSectors(m *sim.Machine, faults []corrupt.Fault) []corrupt.Fault {
 	return newest(sectors, 4)
 }
 
+// inspectedFiles is how many files a run copies before checkCopies tries only a sample.
+// A restless operator would otherwise spend most of the run on long logs.
+const inspectedFiles, sampledCopies = 5000, 4
+
 // checkCopies tries each fault on a copy of the image of a node that is down.
 func (c *Cluster) checkCopies(m *sim.Machine, image corrupt.Image, tried []corrupt.Fault, acknowledged uint64) {
 	if last := c.lastIn(image); m.Synced(1) && last != refusedLog {
 		acknowledged = max(acknowledged, last)
 	}
+	if c.inspected > inspectedFiles {
+		c.w.Rand().Shuffle(len(tried), func(i, j int) { tried[i], tried[j] = tried[j], tried[i] })
+		tried = tried[:sampledCopies]
+	}
+	c.inspected += len(tried) * len(image)
 	for i := 0; i < len(tried) && acknowledged > 0; i++ {
 		// A loss would otherwise show only if this node formed a majority with a lagging one.
 		if last := c.lastIn(image.With(tried[i])); last < acknowledged {
