@@ -51,8 +51,9 @@ func NewKeeper(app any, length time.Duration, end func(tick uint64) string) *Kee
 	return &Keeper{app: app, length: length, end: end}
 }
 
-// See reports the application's tick after a command or a snapshot, and whether
-// something waits to expire.
+// See reports the application's tick, and whether something waits to expire. The
+// application must call it after every command and snapshot, even if nothing has
+// changed: after a successful proposal, k proposes no more until See is called.
 func (k *Keeper) See(tick uint64, needed bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

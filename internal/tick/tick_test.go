@@ -51,10 +51,14 @@ func TestKeeper(t *testing.T) {
 		n.err = nil
 		n.mu.Unlock()
 		expect(time.Minute, "a standby does not see that its command has ended the tick", "3")
+		k.See(3, true)
+		expect(time.Minute, "the node has applied a command that did not end the tick", "3")
 		k.See(4, true)
+		expect(time.Minute, "the standby has replayed its log", "4")
+		k.See(5, true)
 		n.mu.Lock()
 		n.err = outcome.Closed("node: closed")
 		n.mu.Unlock()
-		expect(time.Minute, "the node is closed", "4")
+		expect(time.Minute, "the node is closed", "5")
 	})
 }
