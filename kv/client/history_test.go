@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
@@ -49,7 +50,7 @@ func underFaults(t *testing.T, c *replicatedtest.Cluster, recorder *history.Reco
 				one.work(ctx)
 				time.Sleep(time.Duration(one.random.IntN(100)) * time.Millisecond)
 			}
-			require.NoError(t, conn.Close())
+			assert.NoError(t, conn.Close())
 		})
 	}
 	for range 8 {

@@ -41,7 +41,8 @@ func (w *workload) perform(action kv.Action) {
 func (w *workload) exhaust() {
 	w.perform(kv.Resize{Limits: kv.Limits{Total: w.Rand().Uint64N(w.now().usage().Total + 1000), History: kv.DefaultLimits.History}})
 	for range 12 {
-		if w.insist(w.transact); w.oneIn(4) {
+		w.insist(w.transact)
+		if w.oneIn(4) {
 			w.perform(kv.Grant{Lease: 1 + w.Rand().Uint64N(sharedLeases), TTL: 4})
 		}
 	}
@@ -76,7 +77,8 @@ func (w *workload) writeLargeRevisions(rounds int) {
 		ctx, cancel := c.WithTimeout(ctx, time.Second)
 		defer cancel()
 		k := &watcher{checked: w.at(c), span: usualKeys, next: first}
-		if k.watch(ctx); !k.current() {
+		k.watch(ctx)
+		if !k.current() {
 			first = k.next
 			return fmt.Errorf("a watch does not get beyond revision %d", k.next)
 		}

@@ -93,7 +93,9 @@ func (w *workload) feed(c *service.Client) {
 	c.Block(func() {
 		starting, cancel := context.WithCancel(c.Stopping)
 		stop, err := discovery.Feed(starting, store, backends, pool, func(error) {})
-		if cancel(); err == nil { // or else the pool stays empty, which is right only if the process stops
+		cancel() // which must not end the feed
+
+		if err == nil { // or else the pool stays empty, which is right only if the process stops
 			<-sched.Wait(c.Scheduler, c.Stopping.Done())
 			stop()
 		}

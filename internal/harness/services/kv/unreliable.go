@@ -85,7 +85,8 @@ func (l *auditedLessor) Do(ctx context.Context, action kv.Action) (kv.Answer, er
 	}
 	done := l.lease.Send()
 	a, err := l.unreliable.Do(ctx, action)
-	if done(err == nil); errors.Is(err, kv.ErrNoLease) {
+	done(err == nil)
+	if errors.Is(err, kv.ErrNoLease) {
 		l.lease.End()
 	}
 	return a, err

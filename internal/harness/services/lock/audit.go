@@ -132,9 +132,11 @@ func (a *audit) checkRenewal(id uint64, s *auditedSession) {
 			leaked++
 		}
 	}
-	if s.needless++; leaked == 0 && len(s.claims) > 0 {
+	if leaked == 0 && len(s.claims) > 0 {
 		s.needless = 0
+		return
 	}
+	s.needless++
 	if s.needless > 1 {
 		timing.Failf(a.process, noLeakedLocks, "session %d is renewed repeatedly with %d requests, of which %d were given up", id, len(s.claims), leaked)
 	}

@@ -113,7 +113,8 @@ func (w *workload) finish() {
 	if c := w.Client(w.Serving()[0]); c != nil && c.Local == nil {
 		return
 	}
-	if w.checkTakeover(); len(w.archived) > 0 {
+	w.checkTakeover()
+	if len(w.archived) > 0 {
 		return
 	}
 	if err := w.Within(w.ttl, w.idle); err != nil {
@@ -135,7 +136,8 @@ func (w *workload) checkTakeover() {
 	})
 	bound := (w.ttl+2*lock.Tick)*3/2 + 2*w.Election() // a tick also takes a commit
 	notice := w.ttl * 11 / 10                         // clocks drift, and timers lag
-	if w.Sleep(notice); !errors.Is(context.Cause(gone.ctx), client.ErrLost) {
+	w.Sleep(notice)
+	if !errors.Is(context.Cause(gone.ctx), client.ErrLost) {
 		w.Fail(service.OnTime, "a lease ends in time", fmt.Sprintf("%v after a holder has lost contact, the cause of its context is: %v", notice, context.Cause(gone.ctx)))
 	}
 	w.Sleep(bound - notice)

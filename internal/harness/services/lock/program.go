@@ -269,7 +269,8 @@ func (p *program) vanish(ctx context.Context, name string) (grant, error) {
 	}, p.process.Settings.Duration("ttl"))
 	for range p.process.Rand().IntN(7) {
 		held, claim, err := audited(ctx, locks.Locks, client.Request{Name: name, Try: true})
-		if claim.unwatch(); err == nil {
+		claim.unwatch()
+		if err == nil {
 			err = held.Unlock(ctx)
 		}
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 type disk struct {
 	// stored includes the records that are not durable yet.
 	stored *core.Storage
-	// batches has that of the last record on each topic, if this incarnation wrote it.
+	// batches has the batch of the last record on each topic, if this incarnation wrote it.
 	batches   map[topic]machine.Seq
 	persisted machine.Seq
 }

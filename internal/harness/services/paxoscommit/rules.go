@@ -59,12 +59,12 @@ func (s *simulation) watch(p *sim.Process, _ uint64, durable machine.Durable) si
 		simulation: s, id: p.Machine.ID, disk: disk{stored: durable.Clone().(*core.Storage), batches: map[topic]machine.Seq{}},
 		timers: map[machine.Timer]bool{}, reports: map[ballot][]report{}, acks: map[twopc.Txn]twopc.NodeSet{},
 	}
-	m.recover()
+	m.repeatRecovery()
 	return m.step
 }
 
-// recover repeats the node's recovery, which is no step, to learn its timers.
-func (m *monitor) recover() {
+// repeatRecovery repeats the node's recovery, which is no step, to learn its timers.
+func (m *monitor) repeatRecovery() {
 	protocol, err := core.New(core.Config{Nodes: m.Run.Members()})
 	if err != nil {
 		panic(err) // the members are valid
@@ -81,9 +81,9 @@ func (m *monitor) recover() {
 	}
 }
 
-func (m *monitor) demand(ok bool, what any, unless string) {
+func (m *monitor) demand(ok bool, what any, problem string) {
 	if !ok {
-		m.World.Failf(paxosRules, "node %d has %q, but %s", m.id, fmt.Sprintf("%.200v", what), unless)
+		m.World.Failf(paxosRules, "node %d has %q, but %s", m.id, fmt.Sprintf("%.200v", what), problem)
 	}
 }
 
@@ -215,7 +215,9 @@ func (m *monitor) checkProposal(p core.Proposal) {
 		if m.isMajority(promised) {
 			break
 		}
-		if promised, yes[r.Accepted] = promised.With(r.from), yes[r.Accepted].Union(r.Yes); r.Accepted.Compare(highest) > 0 {
+		promised = promised.With(r.from)
+		yes[r.Accepted] = yes[r.Accepted].Union(r.Yes)
+		if r.Accepted.Compare(highest) > 0 {
 			highest = r.Accepted
 		}
 	}
@@ -226,8 +228,10 @@ func (m *monitor) checkProposal(p core.Proposal) {
 
 func (m *monitor) setTimers(out *machine.Output) {
 	for _, change := range out.Timers {
-		if m.timers[change.Timer] = true; change.Stop {
+		if change.Stop {
 			delete(m.timers, change.Timer)
+		} else {
+			m.timers[change.Timer] = true
 		}
 	}
 }

@@ -12,7 +12,11 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-const ticksOnTime = "ticks are on time"
+const (
+	ticksOnTime = "ticks are on time"
+	// A node is polled once a tick, and must try to end a tick within silentTicks polls.
+	silentTicks = 4
+)
 
 // Violation is the event that a check in a client's or node's process has failed.
 type Violation struct{ Property, Message string }
@@ -92,10 +96,11 @@ func (n *Node) poll() {
 		return
 	}
 	now, expiring := n.time()
-	if n.silent++; expiring == 0 || n.inFlight || now != n.polled || now == n.ended {
+	n.silent++
+	if expiring == 0 || n.inFlight || now != n.polled || now == n.ended {
 		n.silent, n.polled = 0, now
 	}
-	if n.silent == 4 {
+	if n.silent == silentTicks {
 		Failf(n.p, ticksOnTime, "node %d has %d locks or leases, and does not try to end tick %d", n.p.Config.ID, expiring, now)
 	}
 	n.p.AfterFunc(lock.Tick, n.poll)
