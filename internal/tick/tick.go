@@ -19,6 +19,10 @@ type Node interface {
 	Do(ctx context.Context, command string) (string, error)
 }
 
+type reader interface {
+	Read(ctx context.Context, f func()) error
+}
+
 // Keeper proposes the end of each tick while something can expire. All nodes do,
 // each after a random delay, so that mostly one command ends a tick. Further
 // commands for the same tick have no effect.
@@ -41,8 +45,8 @@ type clock struct {
 	// since is when the node first saw the tick, or last proposed its end.
 	since  time.Time
 	needed bool
-	// reports counts the calls of See.
-	reports uint64
+	// retry says that the node has already proposed the end of the tick.
+	retry bool
 }
 
 // NewKeeper returns the keeper of an application whose ticks have the given
@@ -51,17 +55,15 @@ func NewKeeper(app any, length time.Duration, end func(tick uint64) string) *Kee
 	return &Keeper{app: app, length: length, end: end}
 }
 
-// See reports the application's tick, and whether something waits to expire. The
-// application must call it after every command and snapshot, even if nothing has
-// changed: after a successful proposal, k proposes no more until See is called.
+// See reports the application's tick after a command or a snapshot, and whether
+// something waits to expire.
 func (k *Keeper) See(tick uint64, needed bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if tick != k.clock.tick {
-		k.clock.tick, k.clock.since = tick, k.rt.Now()
+		k.clock = clock{tick: tick, since: k.rt.Now()}
 	}
 	k.clock.needed = needed
-	k.clock.reports++
 	k.schedule()
 }
 
@@ -92,38 +94,32 @@ func (k *Keeper) propose() {
 	seen := k.clock
 	k.mu.Unlock()
 	due := seen.needed && k.rt.Since(seen.since) >= k.length
-	var err error
-	if due {
-		err = k.send(k.end(seen.tick))
-	}
-	if errors.Is(err, errClosed) {
+	if due && !k.send(k.end(seen.tick), seen.retry) {
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if due && k.clock.tick == seen.tick {
-		k.clock.since = k.rt.Now() // retry after a tick, not at once
-	}
-	if due && err == nil && k.clock.reports == seen.reports {
-		// The command was applied, but not here: the node lags, or is a standby.
-		// Its state is outdated until the next See.
-		k.clock.needed = false
+		k.clock.since, k.clock.retry = k.rt.Now(), true // after a tick, not at once
 	}
 	k.busy = false
 	k.schedule()
 }
 
-var errClosed = outcome.Closed("closed")
-
-// send proposes a command. Its error matches errClosed if the node has stopped.
-func (k *Keeper) send(command string) error {
+// send proposes a command, and reports whether the node still runs.
+func (k *Keeper) send(command string, retry bool) bool {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
-		return errClosed
+		return false
 	}
 	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
 	_, err := k.node.Do(deadline.Hide(ctx), command)
-	return err
+	if n, ok := k.node.(reader); ok && retry && err == nil {
+		// A standby of recovery.Replay applies its log only for a read. Without one, it
+		// would never see that the tick has ended, or that nothing can expire.
+		err = n.Read(ctx, func() {})
+	}
+	return !errors.Is(err, outcome.Closed("closed"))
 }
 
 type keeperKey struct{}

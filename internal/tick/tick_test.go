@@ -48,17 +48,31 @@ func TestKeeper(t *testing.T) {
 		expect(999*time.Millisecond, "another node has ended tick 2, and tick 3 is not over")
 		expect(1500*time.Millisecond, "one retry each tick", "3", "3")
 		n.mu.Lock()
-		n.err = nil
-		n.mu.Unlock()
-		expect(time.Minute, "a standby does not see that its command has ended the tick", "3")
-		k.See(3, true)
-		expect(time.Minute, "the node has applied a command that did not end the tick", "3")
-		k.See(4, true)
-		expect(time.Minute, "the standby has replayed its log", "4")
-		k.See(5, true)
-		n.mu.Lock()
 		n.err = outcome.Closed("node: closed")
 		n.mu.Unlock()
-		expect(time.Minute, "the node is closed", "5")
+		expect(time.Minute, "the node is closed", "3")
+	})
+}
+
+// standby learns only from a read that nothing can expire.
+type standby struct {
+	node
+	k *Keeper
+}
+
+func (s *standby) Read(context.Context, func()) error {
+	s.k.See(9, false)
+	return nil
+}
+
+func TestAStandbyCatchesUpInsteadOfRetryingForever(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &standby{k: NewKeeper(nil, time.Second, func(uint64) string { return "end" })}
+		s.k.Start(s)
+		s.k.See(1, true)
+		time.Sleep(time.Minute) // virtual
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		require.Len(t, s.commands, 2)
 	})
 }

@@ -32,9 +32,7 @@ type Node interface {
 // replicates s.
 //
 // If s is embedded in a larger state machine, call At on every node, even one
-// without clients, because At starts the tick commands that expire leases. If the
-// state machine does not pass such a command to s, ticks stop until s applies
-// another command.
+// without clients, because At starts the tick commands that expire leases.
 func (s *Service) At(n Node) Log {
 	s.clock.Start(n)
 	return &local{Node: n, service: s, rt: sched.Of(n)}

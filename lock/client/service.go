@@ -93,8 +93,7 @@ func (s *Service) wake(handed []lock.Handover) {
 //
 // If s is embedded in a larger state machine, call At on every node, even one
 // without clients, because At starts the tick commands that expire the locks of
-// dead holders. If the state machine does not pass such a command to s, ticks
-// stop until s applies another command.
+// dead holders.
 func (s *Service) At(n Node) Log {
 	if s.clock != nil { // nil without NewService
 		s.clock.Start(n)
