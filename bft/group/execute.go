@@ -219,13 +219,7 @@ func (n *Node) restore(s format.Snapshot, file io.ReaderAt) (err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.sessions, n.backlog.executed = sessions, s.Height
-	// The blocks of committed batches may be skipped now. Clients send again what
-	// is still needed.
-	for _, e := range n.pool.order {
-		if e.committed {
-			n.pool.remove(e.signed)
-		}
-	}
+	n.pool.skip(sessions)
 	n.backlog.wake.raise()
 	return nil
 }

@@ -21,7 +21,7 @@ type pool struct {
 
 type pooled struct {
 	signed    format.Signed // "" after its removal
-	client    uint32
+	id        format.ID
 	committed bool
 	// It is overdue when ticks reaches limit.
 	ticks, limit int
@@ -36,7 +36,7 @@ func (p *pool) wants(b *format.Batch) bool {
 }
 
 func (p *pool) add(b *format.Batch) {
-	e := &pooled{signed: b.Signed, client: b.Client, limit: 2}
+	e := &pooled{signed: b.Signed, id: b.ID, limit: 2}
 	p.entries[b.Signed], p.order = e, append(p.order, e)
 	p.used[b.Client] += cost(b.Signed)
 }
@@ -44,8 +44,18 @@ func (p *pool) add(b *format.Batch) {
 func (p *pool) remove(s format.Signed) {
 	if e := p.entries[s]; e != nil {
 		delete(p.entries, s)
-		p.used[e.client] -= cost(s)
+		p.used[e.id.Client] -= cost(s)
 		e.signed = ""
+	}
+}
+
+// skip removes the batches that may never be executed here after a snapshot with these
+// sessions: those that it covers, and all committed ones. Clients resend what is still needed.
+func (p *pool) skip(s sessions) {
+	for _, e := range p.order {
+		if v, _ := s.check(e.id); e.committed || v == obsolete {
+			p.remove(e.signed)
+		}
 	}
 }
 
