@@ -40,7 +40,8 @@ func (w *workload) react(t *transition) {
 			waiting = append(waiting, a)
 		}
 	}
-	if w.ambushes = waiting; !w.mishaps.on() {
+	w.ambushes = waiting
+	if !w.mishaps.on() {
 		return
 	}
 	if freezes {

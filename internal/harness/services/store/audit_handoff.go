@@ -42,7 +42,8 @@ func shardMapOf(directory any) (m shardMap) {
 	return m
 }
 
-// targets returns those of the handoffs in progress. A handoff has the number of its first.
+// targets returns the new shards of all handoffs in progress. The ID of a handoff
+// is the number of its first target.
 func (m *shardMap) targets() (all []listedShard) {
 	for _, h := range m.Handoffs {
 		all = append(all, h.To...)
@@ -122,7 +123,8 @@ func (a *audit) checkCopy(handoff int, to listedShard) error {
 			}
 		}
 		source.retired, target.firstEra = a.Elapsed(), max(target.firstEra, source.Era)
-		pairs, limited = append(pairs, within(source.Pairs, to.Span)...), limited || source.Limits == target.Limits
+		pairs = append(pairs, within(source.Pairs, to.Span)...)
+		limited = limited || source.Limits == target.Limits
 	}
 	if !limited {
 		return fmt.Errorf("no source has the limits %v", target.Limits)

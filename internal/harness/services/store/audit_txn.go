@@ -58,7 +58,7 @@ func (f *facts) reserves(x access, id shard.ID) bool {
 	})
 }
 
-// branch returns that of a transaction, or nil.
+// branch returns the prepared branch of a transaction, or nil.
 func (f *facts) branch(t twopc.Txn) *shard.Branch {
 	if at := slices.IndexFunc(f.Branches, func(b shard.Branch) bool { return b.Txn == t }); at >= 0 {
 		return &f.Branches[at]

@@ -63,7 +63,8 @@ func (r *register) write(ctx context.Context, c *service.Client) (kv.Pair, error
 		return kv.Pair{}, err
 	}
 	p := find(a.Results[1].Pairs, r.key)
-	if r.revision = max(r.revision, p.ModRevision); p.ModRevision <= revision {
+	r.revision = max(r.revision, p.ModRevision)
+	if p.ModRevision <= revision {
 		r.Failf(service.Linearizability, "%s puts %+v after revision %d", c.Name, p, revision)
 	}
 	if r.checkVersion(c, p, least); p.Version > r.seenBy(r.Elapsed()) {

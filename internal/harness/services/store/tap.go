@@ -80,7 +80,8 @@ func (t *tap) Apply(number int, s *shard.State, index uint64, command string) st
 func (t *tap) Redirected(directory any) { t.p.Report(mapped{directory, nil}) }
 
 func (t *tap) Publishing(ctx context.Context, directory any) {
-	if t.p.Report(mapped{directory, t}); t.version > 0 {
+	t.p.Report(mapped{directory, t})
+	if t.version > 0 {
 		t.wait(ctx, t.draw(ctx, nil).request)
 	}
 }

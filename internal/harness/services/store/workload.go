@@ -96,7 +96,8 @@ type workload struct {
 
 func newWorkload(r *service.Run, v variant) *workload {
 	w := &workload{Run: r, variant: v, lists: newLists(r), anomalies: &anomalies{Run: r}, total: kv.DefaultLimits.Total, leaving: map[machine.NodeID]time.Duration{}}
-	w.mishaps, w.lists.expose = mishaps{Run: r, rates: map[string]int{}, repeatable: map[int][]shard.Command{}}, w.expose
+	w.mishaps = mishaps{Run: r, rates: map[string]int{}, repeatable: map[int][]shard.Command{}}
+	w.lists.expose = w.expose
 	if scenario := r.Settings["scenario"]; r.Scheduler != nil && scenario != "scale-up" && scenario != "wrong-disk" {
 		w.audit = newAudit(r)
 	}
@@ -204,7 +205,8 @@ func (w *workload) inspect(event any) {
 	}
 }
 
-// expose is that of the audit. A client that outlives a restore has the eras of the lost store.
+// expose passes pairs to the audit, but not after a restore: a client that
+// outlives one has the eras of the lost store.
 func (w *workload) expose(pairs ...kv.Pair) {
 	if w.audit != nil && w.restores == 0 {
 		w.audit.expose(pairs)
