@@ -23,6 +23,8 @@ type replica struct {
 	node   *replicated.Node
 	tap    tap
 	number int // of the shard
+	// refreshInterval is the time between the reads of untilFresh.
+	refreshInterval time.Duration
 
 	mu    sync.RWMutex
 	state *shard.State
@@ -161,6 +163,34 @@ func (r *replica) until(ctx context.Context, f func(*shard.State) bool) error {
 	}
 }
 
+// untilFresh is like until, but also reads periodically, because a cold standby
+// (recovery.Replay) applies its log only for a read. The reads run in the
+// background: they need a quorum, and the wait does not.
+func (r *replica) untilFresh(ctx context.Context, f func(*shard.State) bool) error {
+	done := false
+	if r.view(func(s *shard.State) { done = f(s) }); done {
+		return nil
+	}
+	waiting, cancel := context.WithCancel(ctx)
+	defer cancel()
+	timer := r.rt.AfterFunc(r.refreshInterval, func() { r.refresh(waiting) })
+	defer timer.Stop()
+	return r.until(ctx, f)
+}
+
+// refresh catches up periodically, until ctx ends or the replica cannot read.
+func (r *replica) refresh(ctx context.Context) {
+	ticker := r.rt.NewTicker(r.refreshInterval)
+	defer ticker.Stop()
+	for r.catchUp(ctx) == nil {
+		select {
+		case <-sched.Case(r.rt, ticker.C):
+		case <-sched.Wait(r.rt, ctx.Done()):
+			return
+		}
+	}
+}
+
 // usable reports whether the replica runs, and is a member of its group. A node
 // that joins a store with a directory starts the static shards, but joins none.
 func (r *replica) usable(number int) bool {
@@ -194,7 +224,7 @@ func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, er
 	r.reads.Add(1)
 	var first shard.ID
 	again := false
-	err = r.until(ctx, func(s *shard.State) bool {
+	err = r.untilFresh(ctx, func(s *shard.State) bool {
 		var by shard.ID
 		if a, by = s.Ask(q); !again {
 			first, again = by, true

@@ -191,7 +191,7 @@ func (n *node) pin(ctx context.Context, number int, era uint64) (*shard.Pinned, 
 	}
 	ctx, cancel := n.rt.WithTimeout(ctx, 2*n.interval)
 	defer cancel()
-	if err := r.until(ctx, func(s *shard.State) bool { return s.CanPin(era) != shard.Blocked }); err != nil {
+	if err := r.untilFresh(ctx, func(s *shard.State) bool { return s.CanPin(era) != shard.Blocked }); err != nil {
 		return nil, err
 	}
 	r.mu.Lock()

@@ -33,7 +33,8 @@ func propose(ctx context.Context, t tap, log proposer, c shard.Command) (string,
 	return t.Propose(ctx, c, func(ctx context.Context) (string, error) { return log.Do(ctx, command) })
 }
 
-// remoteWrites counts those in progress, for sched.Scheduler.Track.
+// remoteWrites counts the writes to remote shards that are in progress. It takes
+// no lock, so it is only for sched.Scheduler.Track.
 func (s *Store) remoteWrites() (count int) {
 	for _, r := range s.table.Load().routes {
 		count += r.users

@@ -137,7 +137,7 @@ func (n *node) freeze(r *replica, handoff int) (*shard.Copy, error) {
 	defer cancel()
 	_, err := r.do(ctx, shard.Freeze{Handoff: handoff})
 	if err == nil {
-		err = r.until(ctx, func(s *shard.State) bool {
+		err = r.untilFresh(ctx, func(s *shard.State) bool {
 			phase, last := s.Phase()
 			return last > handoff || last == handoff && phase != shard.Draining
 		})
