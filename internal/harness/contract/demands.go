@@ -99,13 +99,30 @@ func (t *trial) demandHonesty() {
 		if n.healthy() {
 			serves = t.probeAny
 		}
+		var failures []string
 		t.demand(service.Honest, "ready means able to serve", t.run.Within(failoverBound, func() error {
-			if err := serves(n.client()); err != nil && t.health(n) == nil {
-				return fmt.Errorf("%v %s, is ready and reports no problem for %v, but %w", n, cmp.Or(n.fault, "has no fault"), failoverBound, err)
+			err := serves(n.client())
+			if err == nil || t.health(n) != nil {
+				return nil
 			}
-			return nil
+			failures = append(failures, err.Error())
+			return fmt.Errorf("%v %s, is ready and reports no problem for %v, but %s", n, cmp.Or(n.fault, "has no fault"), failoverBound, typical(failures))
 		}))
 	})
+}
+
+// typical returns the last of some errors. That may be a passing one, so it adds the
+// most frequent.
+func typical(failures []string) string {
+	last, counts := failures[len(failures)-1], map[string]int{}
+	for _, f := range failures {
+		counts[f]++
+	}
+	most := slices.MaxFunc(failures, func(a, b string) int { return counts[a] - counts[b] })
+	if most == last {
+		return last
+	}
+	return last + "; before that, " + most
 }
 
 // probeAny calls the probes until one succeeds.
