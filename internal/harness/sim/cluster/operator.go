@@ -129,7 +129,7 @@ func (c *Cluster) checkCopies(m *sim.Machine, image corrupt.Image, tried []corru
 	}
 	if c.inspected > inspectedFiles {
 		c.w.Rand().Shuffle(len(tried), func(i, j int) { tried[i], tried[j] = tried[j], tried[i] })
-		tried = tried[:sampledCopies]
+		tried = tried[:min(len(tried), sampledCopies)]
 	}
 	c.inspected += len(tried) * len(image)
 	for i := 0; i < len(tried) && acknowledged > 0; i++ {
