@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // throttle limits all links, those of clients too.
@@ -68,6 +69,24 @@ func TestScenarioH42_LargeMessagesOnSlowLinks(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The leader goes quiet while its response is still on the link. That must not make
+// the follower resend its command.
+func TestLargeResponseInQuietGroup(t *testing.T) {
+	replicatedtest.Run(t, replicatedtest.Config{
+		App:    func() rsm.StateMachine { return &costly{applied: map[string]int{}} },
+		Change: func(c *replicated.Config) { c.Quiet = true },
+	}, func(t *testing.T, c *replicatedtest.Cluster) {
+		const size = 3 << 20 // 5 s on a link
+		follower := c.Node(c.Leader()%3 + 1)
+		// The commit index must precede the response, or the follower cannot go quiet.
+		c.App(c.Leader()).(*costly).cost.Store(int64(10 * time.Millisecond))
+		throttle(c, 5)
+		result, err := follower.Do(limited(t, 7*time.Second), fmt.Sprint("size ", size))
+		require.NoError(t, err)
+		require.Len(t, result, size)
+	})
 }
 
 // The leader stays, so only a probe can tell that the command was lost.
