@@ -59,8 +59,8 @@ func (t *Transport) welcome(raw net.Conn) {
 	}
 	if theirs.purpose == forClient {
 		defer t.countClient(theirs.kind, -1)
-		if t.countClient(theirs.kind, 1) > maxClients {
-			refused := refuse(Busy, "node %d already serves %d connections of kind %q: close unused clients, or share one", t.config.Self, maxClients, theirs.kind)
+		if t.countClient(theirs.kind, 1) > t.clientLimit() {
+			refused := refuse(Busy, "node %d already serves %d connections of kind %q: close unused clients, or share one", t.config.Self, t.clientLimit(), theirs.kind)
 			t.refusals.report(t.config.Logger, host, 0, refused)
 			t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
 			return
@@ -79,6 +79,9 @@ func (t *Transport) welcome(raw net.Conn) {
 // maxClients bounds the connections of one kind that [Handler.Serve] has at a
 // time. So clients at their limit do not lock out peers or tools.
 const maxClients = 10_000
+
+// clientLimit is maxClients, except in a simulation that scales limits.
+func (t *Transport) clientLimit() int { return max(t.rt.Scale(maxClients), 64) }
 
 // countClient changes the number of connections of a kind, and returns it.
 func (t *Transport) countClient(kind string, by int) int {

@@ -2,6 +2,7 @@ package contract
 
 import (
 	"bytes"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -16,6 +17,8 @@ import (
 type drive struct {
 	// A full drive also refuses to overwrite, like a copy-on-write file system.
 	hung, full atomic.Bool
+	// refused is the prefix of a file name whose next creation fails, or nil.
+	refused atomic.Pointer[string]
 	// delay is added to each sync, in nanoseconds.
 	delay atomic.Int64
 	// written counts the bytes that are not zero, so neither padding nor preallocation.
@@ -33,9 +36,16 @@ func (t *trial) mount(p *process, n *node, d *disktest.Disk) disk.Folder {
 	return folder{p.Mount(d), p, &n.drive, &t.bottleneck}
 }
 
-func (f folder) Scheduler() *sched.Scheduler           { return f.p.Scheduler }
-func (f folder) Create(name string) (disk.File, error) { return f.file(f.Folder.Create(name)) }
-func (f folder) Open(name string) (disk.File, error)   { return f.file(f.Folder.Open(name)) }
+func (f folder) Scheduler() *sched.Scheduler         { return f.p.Scheduler }
+func (f folder) Open(name string) (disk.File, error) { return f.file(f.Folder.Open(name)) }
+
+func (f folder) Create(name string) (disk.File, error) {
+	if prefix := f.drive.refused.Load(); prefix != nil && strings.HasPrefix(name, *prefix) {
+		f.drive.refused.Store(nil)
+		return nil, syscall.EIO
+	}
+	return f.file(f.Folder.Create(name))
+}
 
 func (f folder) file(opened disk.File, err error) (disk.File, error) {
 	if err != nil {

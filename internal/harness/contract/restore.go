@@ -50,6 +50,12 @@ func (t *trial) restore() {
 	for _, n := range t.members {
 		t.demand(service.Operable, "a backup can be restored", t.tool(n, backup.Prepare))
 	}
+	first := t.members[0]
+	if backup.LastFile != "" && t.oneIn(2) {
+		t.Logf("the last step of the restore will fail once at %v", first)
+		first.excused = true
+		first.drive.refused.Store(&backup.LastFile)
+	}
 	interruptions := t.Rand().IntN(4)
 	t.Together(len(t.members), func(i int) {
 		for range t.Rand().IntN(interruptions + 1) {
@@ -58,6 +64,7 @@ func (t *trial) restore() {
 		t.start(t.members[i])
 	})
 	t.demandRunning(service.Operable)
+	first.excused = false
 	t.demandHealth()
 	for _, p := range t.outside {
 		t.demandAnswer(p.client)

@@ -112,4 +112,7 @@ type Backup struct {
 	// Prepare writes the data directory of a new node before its first start. It
 	// is not workload code.
 	Prepare func(*Process) error
+	// LastFile, unless it is empty, is the prefix of the name of a file that each
+	// node creates when its first start has completed the restore.
+	LastFile string
 }

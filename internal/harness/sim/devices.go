@@ -194,13 +194,23 @@ func (p *Process) conn(c net.Conn, err error) (net.Conn, error) {
 		return nil, err
 	}
 	p.sockets = append(p.sockets, c)
-	return &conn{c, p, p.newFuse("connections", 16)}, nil
+	p.connections++
+	return &conn{Conn: c, p: p, fuse: p.newFuse("connections", 16)}, nil
 }
 
 type conn struct {
 	net.Conn
-	p    *Process
-	fuse fuse
+	p      *Process
+	fuse   fuse
+	closed bool
+}
+
+func (c *conn) Close() error {
+	if !c.closed {
+		c.closed = true
+		c.p.connections--
+	}
+	return c.Conn.Close()
 }
 
 func (c *conn) Scheduler() *sched.Scheduler { return c.p.Scheduler }

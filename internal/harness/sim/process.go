@@ -31,7 +31,8 @@ type Process struct {
 	stop  context.CancelFunc
 	ended chan struct{}
 	// sockets are its connections and listeners, which its end closes.
-	sockets []io.Closer
+	sockets     []io.Closer
+	connections int
 	// files are those that it has open.
 	files     []*file
 	temporary []temporaryFile
@@ -43,11 +44,14 @@ type Process struct {
 	checked bool
 }
 
-func (w *World) newProcess(name string, m *Machine) *Process {
+func (w *World) newProcess(name string, m *Machine) *Process { return w.newSkewed(name, m, 0) }
+
+func (w *World) newSkewed(name string, m *Machine, skew time.Duration) *Process {
 	clock := sched.Clock{}
 	if drift := w.Int("drift"); drift > 0 {
 		clock = sched.Clock{Offset: w.Jitter(10 * time.Second), Drift: float64(w.Rand().IntN(2*drift+1)-drift) / 100}
 	}
+	clock.Offset += skew
 	p := &Process{Scheduler: w.sim.Process(name, clock), Name: name, Machine: m, world: w, ended: make(chan struct{})}
 	p.Stopping, p.stop = context.WithCancel(context.Background())
 	p.Network = network{w.net.Host(name), p}
@@ -79,10 +83,16 @@ func (l logWriter) Write(line []byte) (int, error) {
 
 // Outside returns a new process on a machine of that name outside the cluster.
 // Network faults hit it too.
-func (w *World) Outside(name string) *Process {
+func (w *World) Outside(name string) *Process { return w.OutsideSkewed(name, 0) }
+
+// OutsideSkewed is Outside with a clock that is ahead by skew, which may be negative.
+func (w *World) OutsideSkewed(name string, skew time.Duration) *Process {
 	w.addHost(name)
-	return w.newProcess(name, nil)
+	return w.newSkewed(name, nil, skew)
 }
+
+// Connections returns how many connections the process has not closed.
+func (p *Process) Connections() int { return p.connections }
 
 // Tool runs f in a new process on the machine, whose node must be held down. It
 // returns ErrKilled if a fault ends the process first.

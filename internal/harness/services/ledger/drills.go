@@ -27,9 +27,11 @@ var drills = []drill{
 	{"lost responses", 2, (*planned).drillLostResponses},
 	{"a crowd of clients", 5, (*planned).drillCrowd},
 	{"an idle client", 3, (*planned).drillIdleClient},
+	{"too many connections", 4, (*planned).drillConnectionLimit},
 	{"a shutdown amid commands", 4, (*planned).drillDrain},
 	{"a killed leader", 1, (*planned).drillFailover},
 	{"a stuck leader", 6, (*planned).drillStuckLeader},
+	{"a stuck follower", 2, (*planned).drillStuckFollower},
 	{"concurrent edits", 3, (*planned).drillEdits},
 	{"errors of the application", 2, (*planned).drillErrors},
 	{"an upgrade", 4, (*planned).drillUpgrade},
@@ -157,6 +159,30 @@ func (r *planned) drillStuckLeader() {
 		h.stuck = false
 		r.awaitUntimed()
 		r.awaitHealth()
+	}
+}
+
+// drillStuckFollower fills the backlog of a follower whose Apply hangs, so that it
+// refuses entries. A snapshot then supersedes the backlog, which must leak nothing.
+func (r *planned) drillStuckFollower() {
+	padding := r.Int("snapshot-bytes") / 4 // the backlog holds about 8 such commands
+	if r.Int("limits-divisor") == 1 || padding > 1<<10 {
+		return
+	}
+	leader, followers, _ := r.roles()
+	h := r.healthOf(followers[0])
+	h.stuck = true
+	for range 24 {
+		r.Eventually(func() error { return r.command(r.cluster.Node(leader), padding, clientBound) })
+		r.Sleep(50 * time.Millisecond)
+	}
+	r.insist(leader, r.compact)
+	h.stuck, h.cost = false, r.Election() // the leader learns of the gap once the backlog has room
+	r.Sleep(5 * r.Election())
+	h.cost = 0
+	r.insist(followers[0], r.readFirst)
+	if err := r.Leaked(); err != nil {
+		r.Fail(service.Bounded, service.NoLeaks, err.Error())
 	}
 }
 

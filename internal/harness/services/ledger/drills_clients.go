@@ -16,7 +16,8 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// visitor is a remote client of the first group that lives for one drill.
+// visitor is a remote client of the first group that lives for one drill. Its clock
+// may be hours off.
 type visitor struct {
 	*service.Client
 	r       *planned
@@ -54,7 +55,7 @@ func (r *planned) newVisitor(ids ...machine.NodeID) *visitor { return r.dialVisi
 
 // dialVisitor uses NewClient if lazy is set, and otherwise Dial.
 func (r *planned) dialVisitor(lazy bool, ids []machine.NodeID) *visitor {
-	p := r.w.Outside(visitorHost)
+	p := r.w.OutsideSkewed(visitorHost, pick(r.Rand(), []time.Duration{0, 3 * time.Hour, -3 * time.Hour}))
 	network := &tappedNetwork{Network: p.Network}
 	config := replicated.ClientConfig{Network: network}
 	var addresses []string
@@ -88,6 +89,11 @@ func (v *visitor) demandService(when string) {
 	if err := r.In(v.Client, clientBound, r.write); err != nil && !errors.Is(err, rsm.ErrExpired) {
 		r.Fail(service.Available, clientsAreServed, fmt.Sprintf("%s: %v", when, err))
 	}
+	if model := r.ledgers[0].sessions; model != nil {
+		if ahead := r.w.Until(time.UnixMilli(int64(model.time))); ahead > time.Hour {
+			r.Failf("sessions expire by the clocks of the nodes", "%s, a client has moved the time of the log ahead by %v", when, ahead)
+		}
+	}
 }
 
 // leave checks that the idle client holds nothing, and that Close ends its goroutines.
@@ -95,6 +101,7 @@ func (v *visitor) leave() {
 	for _, resource := range v.process.Resources() {
 		v.r.w.Await("an idle client gives back its "+resource.Name, func() bool { return resource.InUse() == 0 })
 	}
+	v.r.w.Await("an idle client keeps at most one connection", func() bool { return v.process.Connections() <= 1 })
 	v.Go(func() { _ = v.Local.(*remote).Close() }) // it never fails
 	v.r.w.Await("a closed client leaves no goroutine", func() bool { return v.process.Goroutines() == 0 })
 	v.process.Kill()
@@ -223,4 +230,28 @@ func (r *planned) drillNewNodes() {
 		r.Sleep(clientBound / 2)
 	}
 	v.demandService("after all nodes were replaced")
+}
+
+// drillConnectionLimit opens more connections than a node accepts. The node must
+// serve a client once they are closed.
+func (r *planned) drillConnectionLimit() {
+	const limit = 64 // of package transport, if limits are scaled
+	if r.w.Scale(10_000) > limit || r.Setting("flaky") == "connections" { // a broken one makes room
+		return
+	}
+	m, p := r.machine(r.anyMember()), r.w.Outside(visitorHost)
+	r.Together(2*limit, func(int) {
+		_ = r.w.Call(p, clientBound, func(ctx context.Context) error { // half are refused
+			_, err := transport.Dial(ctx, p.Network, m.Address, "tenet", "client of group 1", nil)
+			return err
+		})
+	})
+	if open := p.Connections(); open == 0 || open > limit {
+		r.Fail(service.Bounded, "connections are limited", fmt.Sprintf("node %d accepts %d connections, expected 1 to %d", m.ID, open, limit))
+	}
+	p.Kill()
+	r.Sleep(time.Second)
+	v := r.newVisitor(m.ID)
+	defer v.leave()
+	v.demandService("after too many connections")
 }

@@ -165,7 +165,7 @@ func (w *workload) backUpTo(ctx context.Context, c *service.Client, failAt int) 
 			w.Failf(wholeBackup, "a backup at %s has %q without its lease", c.Name, p.Key)
 		}
 	}
-	return &service.Backup{Rewind: func() { w.rewind(all) }, Prepare: func(p *service.Process) error {
+	return &service.Backup{LastFile: "complete-", Rewind: func() { w.rewind(all) }, Prepare: func(p *service.Process) error {
 		_, err := kvcluster.Restore(w.config(p), bytes.NewReader(file.Data))
 		return err
 	}}, err

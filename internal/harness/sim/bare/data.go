@@ -46,9 +46,17 @@ func (s state) summary() []machine.Record {
 
 // storage refuses records that are missing, repeated or out of order.
 type storage struct {
-	last record
-	// compute takes the time of computing a summary.
-	compute func()
+	last    record
+	machine *group
+	// summarized says that no record was added since the last summary.
+	summarized bool
+}
+
+// compute takes the time of one half of a summary: making it, or adding the records
+// that were written meanwhile.
+func (s *storage) compute() {
+	n := s.machine.n
+	n.Sleep(n.Jitter(n.summaryTime / 2))
 }
 
 // complete reports whether no summary is partly added.
@@ -59,6 +67,10 @@ func (s *storage) Add(added machine.Record) error {
 		added = c.record
 	}
 	r := added.(record)
+	if s.summarized && r.State.Writes < s.machine.state.Writes { // so the caller is not the group's loop
+		s.compute()
+	}
+	s.summarized = false
 	switch {
 	case r.Piece == 0 && s.complete() && r.State.Writes == s.last.State.Writes+1:
 	case r.Piece == 1 && s.last == record{}:
@@ -72,6 +84,7 @@ func (s *storage) Add(added machine.Record) error {
 
 func (s *storage) Records() []machine.Record {
 	s.compute()
+	s.summarized = true
 	return s.last.State.summary()
 }
 
@@ -150,7 +163,7 @@ type protocol struct {
 }
 
 func (p protocol) Empty(machine.NodeID) machine.Durable {
-	s := &storage{compute: func() { n := p.machine.n; n.Sleep(n.Jitter(n.summaryTime)) }}
+	s := &storage{machine: p.machine}
 	if p.id == firstGroup {
 		return keeper{s}
 	}

@@ -50,26 +50,43 @@ func (c *Cluster) write(at machine.NodeID, padding int) {
 }
 
 // drillCatchUp lets a node return when the others have compacted their logs. It may
-// lose power while it installs their snapshot.
+// lose power while it receives or installs their snapshot.
 func (c *Cluster) drillCatchUp(m *sim.Machine, others []machine.NodeID) {
 	w := c.w
 	w.Logf("drill: node %d needs a snapshot", m.ID)
+	inParts := c.drillsLog() && w.Rand().IntN(2) == 0
+	if inParts {
+		c.compact(m.ID) // so that the transfer replaces a snapshot
+	}
 	release := m.Hold()
 	m.Kill()
 	for range w.Scale(trailing) + 2 {
 		c.write(others[0], 0)
 	}
-	c.awaitReady(others...)
-	for _, id := range others {
-		w.Eventually(func() error { return c.At(id, func(_ context.Context, n *Node) error { return n.Groups[0].Compact() }) })
+	if inParts { // a snapshot has the last result of each session, and a part has 16 MiB
+		c.write(others[0], w.Scale(20*mib))
+		c.write(others[1], w.Scale(20*mib))
 	}
+	c.awaitReady(others...)
+	c.compact(others...)
 	release()
+	if inParts {
+		c.fallBehind(m, 0, func() bool { return c.receiving[m.ID] })
+		w.Sleep(w.Jitter(4*w.Duration("sync") + 2*w.Duration("latency")))
+		m.PowerOff()
+	}
 	if w.Rand().IntN(3) > 0 {
 		c.fallBehind(m, 0, func() bool { return c.hasSnapshot(m) })
 		w.Sleep(w.Jitter(8 * w.Duration("sync")))
 		m.PowerOff()
 	}
 	c.awaitReady(m.ID)
+}
+
+func (c *Cluster) compact(ids ...machine.NodeID) {
+	for _, id := range ids {
+		c.w.Eventually(func() error { return c.At(id, func(_ context.Context, n *Node) error { return n.Groups[0].Compact() }) })
+	}
 }
 
 // hasSnapshot reports whether the last part of a snapshot has arrived since fallBehind.
