@@ -235,7 +235,7 @@ func (r *planned) drillNewNodes() {
 // drillConnectionLimit opens more connections than a node accepts. The node must
 // serve a client once they are closed.
 func (r *planned) drillConnectionLimit() {
-	const limit = 64 // of package transport, if limits are scaled
+	const limit = 64                                                      // of package transport, if limits are scaled
 	if r.w.Scale(10_000) > limit || r.Setting("flaky") == "connections" { // a broken one makes room
 		return
 	}

@@ -98,7 +98,7 @@ func (m *monitor) step(in machine.Input, node machine.Machine, out *machine.Outp
 	}
 	for _, r := range out.Replies {
 		if e, ok := r.Result.(twopc.Ended); ok && e.Outcome != twopc.OutcomeUnknown {
-			m.checkOutcome(twopc.Decision{Txn: e.Txn, Outcome: e.Outcome}, received)
+			m.checkOutcome(twopc.Decision(e), received)
 		}
 	}
 	for _, r := range out.Records {

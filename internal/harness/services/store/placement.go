@@ -164,9 +164,9 @@ func (r *placedRun) exercise() {
 		return
 	}
 	long := 12*w.Election() + w.Jitter(4*w.Election())
-	for _, write := range []service.Call{w.appendAcross, w.registers[0].put} {
-		defer w.straggle(pick(w.Run, mishap{request: long}, mishap{response: long}, mishap{response: long, err: errLost}), write)()
-	}
+	delays := []mishap{{request: long}, {response: long}, {response: long, err: errLost}}
+	defer w.straggle(pick(w.Run, delays...), w.appendAcross)()
+	defer w.straggle(pick(w.Run, delays...), w.registers[0].put)()
 	end := w.Elapsed() + 12*w.Election()
 	w.mishaps.active = func() bool { return w.Bool("mishaps") && w.Elapsed() < end }
 	for left := w.Int("handoffs"); left > 0 && w.Elapsed() < end; left-- {

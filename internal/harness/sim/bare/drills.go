@@ -29,7 +29,7 @@ func (c *cluster) drill() {
 	c.checkIdle()
 	pick(c, c.nodes...).checkOldSegments()
 	for range 4 {
-		pick(c, c.outage, c.outage, c.flakyDisk, c.flakyDisk, c.guests, c.stall, c.busyDisk, c.demandingCalls)(pick(c, c.nodes...))
+		pick(c, c.outage, c.outage, c.flakyDisk, c.flakyDisk, c.guests, c.stall, c.busyDisk, c.demandingCalls)(pick(c, c.nodes...)) //nolint:gocritic // repetition is weight
 	}
 	c.exercise()
 	pick(c, c.nodes...).checkSmallLog()
@@ -170,7 +170,8 @@ func (c *cluster) flakyDisk(sender *node) {
 		for range 5 {
 			_ = c.w.Call(sender.Process, moment/2, sender.transfer) // it may fail
 		}
-		_ = c.w.Call(n.Process, 5*moment, pick(c, n.snapshot, n.administer, n.administer)) // likewise
+		task := pick(c, n.snapshot, n.administer, n.administer) //nolint:gocritic // repetition is weight
+		_ = c.w.Call(n.Process, 5*moment, task)                 // likewise
 		n.flaky = false
 		sender.do(5*moment, sender.transfer)
 		n.flaky = true
