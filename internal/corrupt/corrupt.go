@@ -150,7 +150,7 @@ func edits(name string, content []byte, stride int) (all []Fault) {
 			zero("zero a page of", at, pageBytes)
 		}
 		if at%sectorBytes == 0 && zero("zero a sector of", at, sectorBytes) {
-			zero("zero the rest of", at, len(content))
+			add("zero the rest of", at, func(b []byte) []byte { clear(b[at:]); return b })
 			add("truncate", at, func(b []byte) []byte { return b[:at] })
 		}
 	}
