@@ -56,6 +56,9 @@ func (t *trial) operate(p *process) {
 func (t *trial) count(err error) {
 	if t.outcome.Operations++; err == nil {
 		t.outcome.Succeeded++
+		if len(t.story) > 0 && !t.finishing {
+			t.outcome.AmidFaults++
+		}
 	}
 }
 

@@ -76,6 +76,8 @@ type Outcome struct {
 	Faults  map[string]int
 	// Operations counts the calls of clients, and Succeeded those without an error.
 	Operations, Succeeded int
+	// AmidFaults counts the successes from the first fault to the last checks.
+	AmidFaults, Restarts int
 
 	over bool
 }

@@ -55,6 +55,7 @@ func TestAScenarioRefusesWhatItWouldIgnore(t *testing.T) {
 		"density applies only to planned faults": {"scenario": "turmoil", "density": "dense"},
 		"set nodes=3":                            {"scenario": "turmoil", "nodes": "1"},
 		"set nodes=5":                            {"scenario": "deaths", "nodes": "3"},
+		"would override":                         {"scenario": "turmoil", "tuning": "default", "election-timeout": "300ms"},
 		"add scenario=churn":                     {"age": "1h"},
 	} {
 		require.ErrorContains(t, (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Check(), want)

@@ -26,7 +26,8 @@ type node struct {
 	mistake        func(*service.Process)
 	startTimeout   time.Duration
 
-	fault fault
+	fault  fault
+	hasRun bool
 	// foreign says that it may replay the log of another cluster, so its events do not count.
 	foreign bool
 	// excused allows it to stop with an error, and err is why it last has.
@@ -112,7 +113,10 @@ const restartDelay = time.Second
 // start starts a node that is down. It does not wait.
 func (t *trial) start(n *node) {
 	p := &process{Program: t.Spawn(n.host), host: n.host}
-	n.process = p
+	if n.hasRun {
+		t.outcome.Restarts++
+	}
+	n.process, n.hasRun = p, true
 	t.wire()
 	t.Logf("%s starts", n.host)
 	exited := make(chan struct{})

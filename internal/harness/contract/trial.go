@@ -35,6 +35,7 @@ type trial struct {
 	paused    bool
 	tasks     int // of administer, in progress
 	replacing bool
+	finishing bool
 	// brokenLink is down in both directions, and bandwidth limits all links.
 	brokenLink [2]*node
 	bandwidth  int
@@ -69,6 +70,7 @@ func (t *trial) begin() {
 
 // finish ends the faults that can end, and checks the service a last time.
 func (t *trial) finish() {
+	t.finishing = true
 	t.heal()
 	t.demandService(service.Available)
 	if len(t.healthy()) == len(t.members) {

@@ -70,6 +70,11 @@ func (s *System) checkObeyed(fixed map[string]string) error {
 	if name := s.onlyPlanned(fixed); name != "" {
 		return fmt.Errorf("the setting %s applies only to planned faults: remove it, or set scenario=%s", name, PlannedFaults)
 	}
+	for _, o := range s.AllSettings() {
+		if o.Tuning && fixed[o.Name] != "" && fixed["tuning"] == "default" {
+			return fmt.Errorf("tuning=default would override the setting %s: remove one of the two", o.Name)
+		}
+	}
 	if nodes, err := strconv.Atoi(fixed["nodes"]); err == nil {
 		if size := contract.Size(s.Description, scenario, nodes); size != nodes {
 			return fmt.Errorf("the scenario %s cannot run with nodes=%d: set nodes=%d, or scenario=%s", scenario, nodes, size, PlannedFaults)
@@ -113,7 +118,7 @@ func (r *Result) addOutcome(o *contract.Outcome) {
 	for _, k := range o.Known {
 		r.Known[k] = 1
 	}
-	r.Broken = o.Broken
+	r.Broken, r.AmidFaults, r.Restarts = o.Broken, o.AmidFaults, o.Restarts
 	if f := o.Failure; f != nil {
 		r.Violation = &Violation{Property: f.Property, Message: f.Message, At: r.Elapsed, Promise: f.Promise}
 	}

@@ -91,6 +91,15 @@ func (n *Node) Do(ctx context.Context, command string) (string, error) {
 	return result, err
 }
 
+// Read is that of the node. A keeper's read is part of its attempt to end a tick.
+func (n *Node) Read(ctx context.Context, f func()) error {
+	if n.p.Scheduler != nil && tick.FromKeeper(ctx) {
+		n.inFlight = true
+		defer func() { n.inFlight, n.silent = false, 0 }()
+	}
+	return n.Node.Read(ctx, f)
+}
+
 func (n *Node) poll() {
 	if n.closed || n.Err() != nil {
 		return
