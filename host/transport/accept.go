@@ -138,10 +138,11 @@ func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16,
 
 // listen receives from a peer.
 func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
-	p := t.add(theirs.from)
+	p := t.hold(theirs.from)
 	if p == nil {
 		return net.ErrClosed
 	}
+	defer p.unhold()
 	if refused := p.meet(theirs.folder); refused != nil {
 		t.refusals.report(t.config.Logger, "", p.id, refused)
 		return errors.Join(refused, t.answer(conn, theirs, 0, refused))

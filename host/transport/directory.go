@@ -28,10 +28,13 @@ const maxPeers = 4096
 // Keep sets the nodes to which connections are maintained, replacing
 // Config.Peers. All other nodes are guests: their messages are accepted and
 // they are dialed on demand, but Stats omits them. A connection to a guest is
-// closed after 30 keep-alive intervals without a message. Keep never blocks.
+// closed after 30 keep-alive intervals without a message. After 30 more without
+// a connection, the guest takes no memory. Keep never blocks.
 func (t *Transport) Keep(ids []machine.NodeID) {
 	for _, id := range ids {
-		t.add(id)
+		if p := t.hold(id); p != nil {
+			defer p.unhold()
+		}
 	}
 	var changed []machine.NodeID
 	t.peering.RLock()
@@ -43,7 +46,10 @@ func (t *Transport) Keep(ids []machine.NodeID) {
 	t.peering.RUnlock()
 	slices.Sort(changed) // so that a simulation repeats
 	for _, id := range changed {
-		t.peer(id).need(forMessages)
+		if p := t.hold(id); p != nil {
+			p.need(forMessages)
+			p.unhold()
+		}
 	}
 }
 
@@ -54,25 +60,60 @@ func (t *Transport) peer(id machine.NodeID) *peer {
 	return t.peers[id]
 }
 
-// add returns a peer, which begins as a guest if it is new. It returns nil for
-// this node, and for a new one after Close.
-func (t *Transport) add(id machine.NodeID) *peer {
+// hold returns a peer, which is not forgotten before a call of unhold. A new
+// one begins as a guest. hold returns nil for this node, and for a new one
+// after Close.
+func (t *Transport) hold(id machine.NodeID) *peer {
 	t.peering.Lock()
 	defer t.peering.Unlock()
 	if t.peers[id] == nil && id != t.config.Self && !t.sealed {
 		t.peers[id] = newPeer(t, id, t.config.Peers[id])
 	}
-	return t.peers[id]
+	p := t.peers[id]
+	if p != nil {
+		p.holds++
+	}
+	return p
+}
+
+// unhold ends a hold. A guest stays for a while after its last one, so that the
+// next attempt to connect still backs off and tries the other address.
+func (p *peer) unhold() {
+	t := p.t
+	t.peering.Lock()
+	defer t.peering.Unlock()
+	if p.holds--; p.forgettable() {
+		p.stopExpiry()
+		p.stopExpiry = t.rt.AfterFunc(guestIntervals*t.config.KeepAlive, p.expire).Stop
+	}
+}
+
+// forgettable reports whether the peer is an unused guest that only the
+// Directory knows. The caller holds Transport.peering.
+func (p *peer) forgettable() bool {
+	return p.holds == 0 && !p.kept.Load() && p.address == "" && p.t.config.Directory != nil && !p.t.sealed
+}
+
+func (p *peer) expire() {
+	p.t.peering.Lock()
+	defer p.t.peering.Unlock()
+	if p.forgettable() && p.t.peers[p.id] == p {
+		delete(p.t.peers, p.id)
+	}
 }
 
 // recipient returns the peer to which something is sent, or nil if the node is
 // unknown.
 func (t *Transport) recipient(id machine.NodeID, why purpose) *peer {
 	p := t.peer(id)
-	if p == nil && t.lookUp(id) != "" {
-		p = t.add(id)
+	if p != nil && p.kept.Load() && why != forParts {
+		return p
 	}
-	if p != nil && (!p.kept.Load() || why == forParts) {
+	if p == nil && t.lookUp(id) == "" {
+		return nil
+	}
+	if p = t.hold(id); p != nil {
+		defer p.unhold()
 		p.used[why].Store(true)
 		p.need(why)
 	}

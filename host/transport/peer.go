@@ -31,6 +31,11 @@ type peer struct {
 	alive    [purposes]chan struct{} // by purpose: the peer has connected to us
 	turns    [purposes]turn          // of connections from the peer, by purpose
 
+	// Transport.peering guards these. Each sender and each accepted connection
+	// has a hold.
+	holds      int
+	stopExpiry func() bool
+
 	express *queue
 	// messagesUp and expressUp are true while these connections are open.
 	messagesUp, expressUp atomic.Bool
@@ -64,7 +69,7 @@ type PeerStats struct {
 func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	seed := binary.LittleEndian.Uint64(t.config.Folder[:])
 	p := &peer{
-		t: t, id: id, address: address,
+		t: t, id: id, address: address, stopExpiry: func() bool { return false },
 		messages: newQueue(t.rt, t.rt.Scale(t.config.QueueBytes)),
 		parts:    newPartQueue(t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, expressBytes),

@@ -15,7 +15,8 @@ type sender struct {
 	backOff  time.Duration
 }
 
-// need requests a connection. The caller must not hold Transport.peering.
+// need requests a connection. The caller has a hold on the peer, and has not
+// locked Transport.peering.
 func (p *peer) need(why purpose) {
 	t, s := p.t, &p.senders[why]
 	if why == forExpress && t.config.Self > p.id { // the peer dials it
@@ -25,10 +26,14 @@ func (p *peer) need(why purpose) {
 	if s.running.Swap(true) {
 		return
 	}
-	t.peering.RLock()
-	defer t.peering.RUnlock()
+	t.peering.Lock()
+	defer t.peering.Unlock()
 	if !t.sealed {
-		t.senders.Go(t.rt, func() { p.run(why) })
+		p.holds++
+		t.senders.Go(t.rt, func() {
+			defer p.unhold()
+			p.run(why)
+		})
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
 )
 
 func TestADepartedGuestHasNoGoroutine(t *testing.T) {
@@ -26,6 +28,33 @@ func TestADepartedGuestHasNoGoroutine(t *testing.T) {
 
 		c.start(2)
 		c.send(1, 2, "again")
+		require.Len(t, c.received(2), 1)
+	})
+}
+
+func TestADepartedGuestIsForgotten(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		config := c.config(1)
+		config.Peers, config.Directory = nil, moved{}
+		one := c.run(config)
+		one.Keep([]machine.NodeID{2})
+		time.Sleep(2 * time.Minute)
+		require.NotNil(t, one.peer(2), "a member that is down")
+
+		c.start(2)
+		one.Keep(nil)
+		time.Sleep(2 * time.Minute)
+		require.NotNil(t, one.peer(2), "a guest that is connected")
+
+		require.NoError(t, c.nodes[2].Close())
+		time.Sleep(time.Minute)
+		require.Nil(t, one.peer(2))
+
+		c.start(2)
+		for range 2 { // the second attempt goes to the fallback
+			c.send(1, 2, "again")
+			time.Sleep(time.Second)
+		}
 		require.Len(t, c.received(2), 1)
 	})
 }

@@ -122,7 +122,7 @@ type Transport struct {
 	refusals refusals
 
 	peering sync.RWMutex
-	peers   map[machine.NodeID]*peer // only grows, and not after Close has begun
+	peers   map[machine.NodeID]*peer // does not change after Close has begun
 	sealed  bool
 
 	closing context.Context // done when Close begins
@@ -271,6 +271,7 @@ func (t *Transport) Close() error {
 		t.sealed = true
 		t.peering.Unlock()
 		for _, p := range t.peers {
+			p.stopExpiry()
 			p.messages.close()
 			p.parts.close()
 			p.express.close()
