@@ -220,7 +220,8 @@ func (h *Host) erase(group uint64) error {
 	delete(a.own, group)
 	stored := a.stored.Groups[group] != nil
 	a.mu.Unlock()
-	err := errors.Join(removeFile(h.folder, fmt.Sprintf(quarantineFile, group)), removeFile(h.folder, fmt.Sprintf(discardedFile, group)))
+	err := errors.Join(removeFile(h.folder, fmt.Sprintf(quarantineFile, group)), removeFile(h.folder, fmt.Sprintf(discardedFile, group)),
+		removeMetadata(h.folder, fmt.Sprintf(incompleteFile, group)))
 	if stored {
 		err = errors.Join(err, h.store(func(s *storedSettings) { delete(s.Groups, group) }))
 	}
