@@ -55,6 +55,9 @@ func (t *Transport) welcome(raw net.Conn) {
 	if refused != nil {
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
 		t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
+		if isNode && theirs.to == t.config.Self && (refused.Reason == OtherOrigin || refused.Reason == OtherSettings) {
+			t.config.Refused(theirs.from, theirs.address)
+		}
 		return
 	}
 	if theirs.purpose == forClient {
@@ -71,8 +74,12 @@ func (t *Transport) welcome(raw net.Conn) {
 		}
 		return
 	}
+	began := t.rt.Now()
 	if err := t.listen(conn, theirs, version); err != nil {
 		t.config.Logger.Debug("transport: a connection ended", "node", theirs.from, "error", err)
+	}
+	if theirs.purpose == forMessages && t.rt.Since(began) < t.config.KeepAlive {
+		t.config.Refused(theirs.from, theirs.address)
 	}
 }
 

@@ -96,9 +96,13 @@ func (p *peer) forgettable() bool {
 
 func (p *peer) expire() {
 	p.t.peering.Lock()
-	defer p.t.peering.Unlock()
-	if p.forgettable() && p.t.peers[p.id] == p {
+	forget := p.forgettable() && p.t.peers[p.id] == p
+	if forget {
 		delete(p.t.peers, p.id)
+	}
+	p.t.peering.Unlock()
+	if forget {
+		p.t.config.Forgotten(p.id)
 	}
 }
 

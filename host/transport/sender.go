@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"errors"
 	"sync/atomic"
 	"time"
 )
@@ -78,6 +79,9 @@ func (p *peer) attempt(why purpose) {
 		return
 	}
 	p.failed(why, err)
+	if errors.As(err, new(*RefusedError)) {
+		p.t.config.Refused(p.id, "")
+	}
 	if s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
 		s.backOff = leastBackOff
 	}

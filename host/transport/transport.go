@@ -59,6 +59,14 @@ type Config struct {
 	// process has then probably exited, but a firewall has the same effect. It
 	// must not block. It may be nil.
 	Stopped func(peer machine.NodeID)
+	// Refused is called when either end refuses a connection with a node. A
+	// node that has dialed refuses by hanging up, so an early hang-up counts
+	// too. address is what the node has advertised, or "" if this end has
+	// dialed. It must not block. It may be nil.
+	Refused func(peer machine.NodeID, address string)
+	// Forgotten is called when a guest is forgotten: see [Transport.Keep]. It
+	// must not block. It may be nil.
+	Forgotten func(peer machine.NodeID)
 	// Network makes connections. nil is [TCP].
 	Network Network
 	// TLS enables mutual TLS. With nil, connections are plaintext, and anyone
@@ -218,6 +226,12 @@ func (c *Config) setDefaults() {
 	}
 	if c.Changed == nil {
 		c.Changed = func(machine.NodeID) {}
+	}
+	if c.Refused == nil {
+		c.Refused = func(machine.NodeID, string) {}
+	}
+	if c.Forgotten == nil {
+		c.Forgotten = func(machine.NodeID) {}
 	}
 	if c.Stopped == nil {
 		c.Stopped = func(machine.NodeID) {}
