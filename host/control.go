@@ -15,6 +15,8 @@ const controlChannel = math.MaxUint64
 type control struct {
 	// Groups announces the settings of Host.Require.
 	Groups map[uint64]values `json:"groups,omitempty"`
+	// Poll is a message of Group.CheckQuorum.
+	Poll *poll `json:"poll,omitempty"`
 	// Rejected is a blob of Group that has arrived incomplete, or with a wrong
 	// checksum.
 	Rejected machine.Blob `json:"rejected,omitzero"`
@@ -37,6 +39,9 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	}
 	if c.Groups != nil {
 		r.announced(from, c.Groups)
+	}
+	if c.Poll != nil {
+		r.polled(from, *c.Poll)
 	}
 	if g := r.group(c.Group); g != nil && c.Rejected != (machine.Blob{}) {
 		g.blobs.report(Transfer{Blob: c.Rejected, RejectedBy: from})

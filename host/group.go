@@ -59,6 +59,8 @@ type Group struct {
 	closing sync.Once
 	quit    chan struct{} // closed to stop the group
 	stopped chan struct{} // closed when it has stopped
+
+	draining atomic.Bool // Runner.Shutdown has begun
 }
 
 // ErrRunning means that a group with the same ID is running on the host.

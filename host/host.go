@@ -49,6 +49,9 @@ type Host struct {
 	cataloging sync.Mutex
 	cataloged  bool
 
+	requests requests
+	polls    sync.Map // the channel for the responses to each pending poll
+
 	unopened unopened
 	failure  sync.Once
 	err      error

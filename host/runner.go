@@ -104,7 +104,9 @@ type Call struct {
 // Do submits a request and returns its response. If the limit of pending
 // requests is reached, Do first waits for another request to end. If Do stops
 // waiting for the response, it cancels the request.
-func (r *Runner) Do(ctx context.Context, q Request) (machine.Result, error) {
+func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error) {
+	begun := r.rt.Now()
+	defer func() { r.group.host.Observe(begun, q.ReadOnly, err) }()
 	if err := r.closed(ctx); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
@@ -210,7 +212,9 @@ func (r *Runner) submit(ctx context.Context, q Request) (*Call, error) {
 
 // Wait returns the response. Several goroutines may wait for one call, and the
 // request continues if they give up.
-func (c *Call) Wait(ctx context.Context) (machine.Result, error) {
+func (c *Call) Wait(ctx context.Context) (_ machine.Result, err error) {
+	begun := c.runner.rt.Now()
+	defer func() { c.runner.group.host.Observe(begun, c.request.ReadOnly, err) }()
 	c.runner.drain.enter()
 	defer c.runner.drain.leave()
 	if why := c.await(ctx); why != nil {

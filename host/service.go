@@ -59,6 +59,7 @@ func (r *Runner) Leave() { r.drain.leave() }
 // Shutdown stops waiting, closes them at once, and returns the error of ctx.
 func (r *Runner) Shutdown(ctx context.Context) error {
 	r.drain.begun.Store(true)
+	r.group.draining.Store(true)
 	err := r.awaitCallers(ctx)
 	if h := r.group.host; h.config.Dedicated {
 		err = errors.Join(err, h.Close())

@@ -195,6 +195,8 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 		defer n.rt.OnDone(n.running, cancel)()
 		return n.session.apply(ctx, command) // a queue would slow down the service's time
 	}
+	begun := n.rt.Now()
+	defer func() { n.host.Observe(begun, false, err) }()
 	if t := n.config.Tracer; t != nil {
 		var end func(error)
 		ctx, end = t.Start(ctx, n.span(StepDo))

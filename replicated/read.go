@@ -49,7 +49,9 @@ type question struct {
 // write. With Config.Leases, the leader skips the round trip. If ctx ends or
 // the node stops first, or if the node is a witness, Read returns an error
 // without calling f.
-func (n *Node) Read(ctx context.Context, f func()) error {
+func (n *Node) Read(ctx context.Context, f func()) (err error) {
+	begun := n.rt.Now()
+	defer func() { n.host.Observe(begun, true, err) }()
 	index, err := n.readIndex(ctx)
 	if err == nil {
 		err = n.applier.await(ctx, index)

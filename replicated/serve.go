@@ -183,7 +183,8 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 	switch m := m.(type) {
 	case forward:
 		a.id = m.id
-		deadline := m.deadline(n.rt.Now())
+		begun := n.rt.Now()
+		deadline := m.deadline(begun)
 		trace := n.continueTrace(connected, m, StepServe)
 		if trace != nil {
 			connected = trace.ctx
@@ -194,6 +195,7 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 			a.outcome = n.proposeFor(connected, v, m.entry, deadline)
 		}
 		trace.finish(a.outcome)
+		n.host.Observe(begun, false, a.outcome.Err())
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)

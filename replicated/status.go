@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -77,6 +78,9 @@ type Status struct {
 	Peers []PeerStatus `json:"peers"`
 	// Log holds the statistics of the write-ahead log.
 	Log LogStatus `json:"log"`
+	// Requests covers the calls of Do and Read, and the requests of clients. Like
+	// Log, it is shared by all applications of a Server.
+	Requests host.RequestStats `json:"requests,omitzero"`
 	// FirstNodes are the cluster's initial members, and Origin identifies the
 	// backup or recovery that the cluster started from. Nodes that differ in
 	// either field belong to different clusters.
@@ -158,6 +162,7 @@ func (n *Node) Status() (Status, error) {
 	n.describe(&s)
 	n.withComparer(func(c *comparing) { c.describe(&s) })
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
+	s.Requests = n.host.Requests()
 	return s, err
 }
 

@@ -66,3 +66,5 @@ func (i instance) Propose(ctx context.Context, value string) (string, error) {
 	}
 	return result.(paxos.Chosen).Value, nil
 }
+
+func (i instance) Health(ctx context.Context) error { return service.Healthy(i.Group.Health(ctx, nil)) }

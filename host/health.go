@@ -1,0 +1,107 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Health is what one node of a service reports about itself. Package
+// replicated/monitor serves it over HTTP.
+type Health struct {
+	ID machine.NodeID `json:"id"`
+	// Ready means that the node can serve requests.
+	Ready bool `json:"ready"`
+	// Problems lists what needs an operator's attention, beginning with the reasons
+	// why the node is not ready. A ready node can have problems too.
+	Problems []string `json:"problems,omitempty"`
+	// Requests, Log and Peers are the statistics of the node's host.
+	Requests RequestStats                           `json:"requests"`
+	Log      wal.Stats                              `json:"-"`
+	Peers    map[machine.NodeID]transport.PeerStats `json:"-"`
+}
+
+// Fail marks the node as not ready, unless reason is nil.
+func (h *Health) Fail(reason error) {
+	if reason != nil {
+		h.Ready, h.Problems = false, slices.Insert(h.Problems, 0, reason.Error())
+	}
+}
+
+// healthTimeout limits the wait for the machine, and that for the peers. Both
+// together fit into one second, the default timeout of a Kubernetes probe.
+const healthTimeout = 400 * time.Millisecond
+
+// Health returns what the host knows about the group, for a service to complete.
+// The node is ready unless it is stopping, its disk has stalled, its machine does
+// not respond within 400 ms, or check returns an error. check may be nil. It is
+// called like the argument of [Group.Look].
+func (g *Group) Health(ctx context.Context, check func(machine.Machine) error) Health {
+	h := g.host
+	health := Health{ID: h.config.ID, Ready: true, Problems: h.Problems(), Requests: h.Requests(), Log: h.Log(), Peers: h.Peers()}
+	health.Problems = slices.Concat(health.Problems, g.disconnected(health.Peers), logProblems(health.Log))
+	err := g.unavailable()
+	if err == nil {
+		err = g.checkMachine(ctx, check)
+	}
+	health.Fail(err)
+	return health
+}
+
+// unavailable returns why the group cannot serve whatever its state, or nil.
+func (g *Group) unavailable() error {
+	switch {
+	case g.Err() != nil:
+		return g.Err()
+	case g.draining.Load():
+		return errors.New("the node is shutting down")
+	case g.host.Log().Writing > g.host.config.StallTimeout:
+		return errors.New("the disk has stalled")
+	}
+	return nil
+}
+
+func (g *Group) checkMachine(ctx context.Context, check func(machine.Machine) error) error {
+	ctx, cancel := g.rt.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	var found error // not read after an error: check may still be called
+	if err := g.Look(ctx, func(m machine.Machine) {
+		if check != nil {
+			found = check(m)
+		}
+	}); err != nil {
+		return fmt.Errorf("the node does not respond: %w", err)
+	}
+	return found
+}
+
+// disconnected describes the group's peers to which there is no connection.
+func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
+	h := g.host
+	h.keeping.Lock()
+	defer h.keeping.Unlock()
+	for _, id := range slices.Sorted(maps.Keys(stats)) {
+		if s := stats[id]; !s.Connected && (!h.config.Dynamic || slices.Contains(g.peers, id)) {
+			problems = append(problems, fmt.Sprintf("no connection to node %d: %v", id, cmp.Or(s.LastError, errors.New("no response yet"))))
+		}
+	}
+	return problems
+}
+
+func logProblems(s wal.Stats) (problems []string) {
+	if s.Ahead != nil {
+		problems = append(problems, fmt.Sprintf("the node will stop soon, because it cannot allocate the next log segment: %v", s.Ahead))
+	}
+	if s.Corrupt || s.Truncated {
+		problems = append(problems, fmt.Sprintf("the disk has corrupted the log: %s; check the disk", s.Recovery))
+	}
+	return problems
+}
