@@ -25,6 +25,17 @@ func (b *addressBook) postpone(address string) {
 	}
 }
 
+// SetAddresses replaces the addresses at which the client looks for the cluster,
+// for a caller that knows where its nodes have moved. It keeps the current
+// connection and the calls in progress, and ignores an empty list.
+func (c *Client) SetAddresses(addresses []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(addresses) > 0 {
+		c.book = addressBook{addresses: slices.Clone(addresses)}
+	}
+}
+
 // learn adds the addresses of members other than witnesses. For a newer
 // version, it also drops former members. It keeps an address that never
 // belonged to a member, which may be a proxy. It also keeps one reported only

@@ -85,3 +85,12 @@ func (n *Node) leaderless(err error) error {
 // joining reports whether the node is not an initial member, and has not seen a
 // membership change yet.
 func (n *Node) joining(v *view) bool { return v.Index == 0 && n.identity().Joined() }
+
+// serviceProblem returns why one of Tenet's own services refuses calls although
+// its log works, or nil.
+func (n *Node) serviceProblem() error {
+	if app, ok := n.app.(interface{ ServiceProblem() error }); ok {
+		return app.ServiceProblem()
+	}
+	return nil
+}

@@ -76,6 +76,9 @@ func (n *Node) describe(s *Status) {
 	if s.Paused { // which reports the stalled disk already
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(w string) bool { return strings.HasPrefix(w, "a write has waited for the disk") })
 	}
+	if err := n.serviceProblem(); err != nil {
+		s.Warnings = append(s.Warnings, err.Error())
+	}
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	if problem := n.snapshots.problem.Load(); problem != nil {
 		s.Warnings = append(s.Warnings, *problem)

@@ -221,5 +221,5 @@ func (n *Node) takesPart() (Status, error) {
 	if s.Repairing || s.Removed {
 		return s, fmt.Errorf("replicated: node %d is not participating%s", s.ID, s.reasons())
 	}
-	return s, nil
+	return s, n.serviceProblem()
 }
