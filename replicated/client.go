@@ -48,9 +48,9 @@ type Client struct {
 	// opened is set with session, at the first connection.
 	opened atomic.Bool
 	// lazy means that the client pauses the heartbeats while it is idle.
-	// resumed has a value after a request has ended such a pause.
-	lazy    bool
-	resumed chan struct{}
+	// doubt makes stayInTouch check the connection soon.
+	lazy  bool
+	doubt chan struct{}
 	// base is a random offset for all sequence numbers. See propose.
 	base uint64
 	// ctx ends with the client, and background counts its goroutines.
@@ -89,7 +89,7 @@ func NewClient(addresses []string, c ClientConfig) *Client {
 	rt := sched.Of(c.Network)
 	client := &Client{
 		rt: rt, config: c, lazy: true, book: addressBook{addresses: slices.Clone(addresses)},
-		connecting: make(chan struct{}, 1), resumed: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
+		connecting: make(chan struct{}, 1), doubt: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	client.connecting <- struct{}{}
@@ -272,7 +272,7 @@ func (c *Client) askAt(ctx context.Context, l *link, message func(machine.Reques
 	}
 	id, outcome := c.number(), make(chan rsm.Outcome, 1)
 	if l.wait(id, outcome) {
-		signal(c.resumed)
+		signal(c.doubt) // the node may have failed during the pause
 	}
 	m := message(id)
 	if sent, err := l.write(ctx, m); !sent {
@@ -328,6 +328,7 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 		case l != nil && l.alive():
 			return l, c.open(l)
 		}
+		c.number() // the client is not idle, so stayInTouch redials even if ctx ends too soon
 		attempt, cancel := ctx, context.CancelFunc(func() {})
 		if attempts < known-1 { // a node without power does not refuse, and others may be up
 			attempt, cancel = c.rt.WithTimeout(ctx, clientInterval)
@@ -456,6 +457,8 @@ func (c *Client) receive(l *link) {
 			switch {
 			case m.removed:
 				c.askAround(l)
+			case m.leader == "":
+				c.suspect(l)
 			case m.leader != leader:
 				c.follow(l)
 			}

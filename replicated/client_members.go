@@ -95,7 +95,7 @@ func (c *Client) askAround(l *link) {
 }
 
 // visit dials another node in the background. The new connection replaces l if
-// l is still current.
+// l is still current, unless it leads to a leader that cannot serve.
 func (c *Client) visit(address string, l *link) {
 	if address == l.address {
 		return
@@ -107,7 +107,8 @@ func (c *Client) visit(address string, l *link) {
 		if err != nil {
 			return
 		}
-		if c.replace(l, next) {
+		stalled := address == *l.leader.Load() && next.leaderless.Load() > 0
+		if !stalled && c.replace(l, next) {
 			l.leave()
 		} else {
 			next.leave()
@@ -129,17 +130,29 @@ func (c *Client) replace(old, next *link) bool {
 	return current
 }
 
+// suspect handles a heartbeat that names no leader.
+func (c *Client) suspect(l *link) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.leaving {
+		l.conn.Close() // its requests are retried on the current connection
+	} else {
+		signal(c.doubt)
+	}
+}
+
 // stayInTouch redials a lost connection even while no call needs it, so that an
 // idle client sees membership changes. It also switches away from a node that
-// has had no leader for several seconds, because that node may be partitioned
-// or may have missed its removal. After a missed heartbeat, it switches if
-// another node knows of a new leader. A lazy client that is idle pauses the
-// heartbeats instead.
+// names no leader, because that node may be stalled or partitioned, or may have
+// missed its removal. After a missed heartbeat, it switches if another node knows
+// of a new leader. None of this depends on the deadlines of calls. A lazy client
+// that is idle pauses the heartbeats instead.
 func (c *Client) stayInTouch() {
+	const soon = clientInterval / 4
 	for last, wait := machine.RequestID(0), clientInterval; ; {
 		select {
-		case <-sched.Case(c.rt, c.resumed):
-			wait = clientInterval / 4 // the node may have failed long ago
+		case <-sched.Case(c.rt, c.doubt):
+			wait = soon
 			continue
 		case <-sched.Case(c.rt, c.rt.After(wait)):
 			wait = clientInterval
@@ -147,40 +160,51 @@ func (c *Client) stayInTouch() {
 			return
 		}
 		c.mu.Lock()
-		l := c.link
-		silent := l != nil && !l.heard.Swap(false)
-		if silent {
-			c.book.postpone(l.address)
-		}
-		address := c.book.addresses[0]
-		idle := c.lazy && c.last == last
+		l, idle := c.link, c.lazy && c.last == last
 		last = c.last
 		c.mu.Unlock()
-		if l == nil || idle && !l.alive() {
-			continue
-		}
-		if l.alive() && l.leaderless.Load() < patience && !silent {
-			if idle {
-				l.pause(c.ctx)
-			}
-			continue
-		}
-		next, err := c.connect(c.ctx, address)
-		c.mu.Lock()
-		c.book.postpone(address)
-		c.mu.Unlock()
+		heard, leaderless := l.heard.Swap(false), l.leaderless.Load()
 		switch {
+		case !l.alive():
+			if !idle {
+				c.tryAnother(l)
+			}
+		case leaderless > 0 || !heard:
+			if leaderless > 0 && leaderless <= patience { // an election is about to end
+				wait = soon
+			}
+			c.tryAnother(l)
+		case idle:
+			l.pause(c.ctx)
+		}
+	}
+}
+
+// tryAnother dials the next address, and switches to it if l is inferior. It does
+// so in the background, so that a node without power does not delay the search.
+func (c *Client) tryAnother(l *link) {
+	c.mu.Lock()
+	if l.alive() {
+		c.book.postpone(l.address)
+	}
+	address := c.book.addresses[0]
+	c.book.postpone(address)
+	c.mu.Unlock()
+	c.start(func() {
+		ctx, cancel := c.rt.WithTimeout(c.ctx, clientSilence)
+		defer cancel()
+		switch next, err := c.connect(ctx, address); {
 		case err != nil:
 		case l.inferior(next) && c.replace(l, next):
 			l.conn.Close() // what waits there is retried
 		default:
 			next.conn.Close()
 		}
-	}
+	})
 }
 
 // inferior reports whether a connection that is in doubt should give way to a new one.
 func (l *link) inferior(next *link) bool {
 	leader := *next.leader.Load()
-	return !l.alive() || leader != "" && (l.leaderless.Load() >= patience || leader != *l.leader.Load())
+	return !l.alive() || leader != "" && leader != *l.leader.Load()
 }

@@ -17,7 +17,8 @@ const steadyTimeouts = 10
 // sighting is what the leader knows about a member.
 type sighting struct {
 	Member
-	// connected has had its value for at least age.
+	// connected has had its value for at least age. A voter that has made no
+	// progress for too long counts as disconnected.
 	connected bool
 	age       time.Duration
 	// ready means that a learner has just reported that it is healthy and has
@@ -83,8 +84,10 @@ func (n *Node) replaceDeadIn(t *Term) {
 	timeout, log := n.config.ElectionTimeout, n.config.Logger.With("group", n.number)
 	policy := replacePolicy{n.config.ReplaceDead, min(n.config.ReplaceDead, steadyTimeouts*timeout)}
 	elected, reported := n.rt.Now(), machine.NodeID(0)
+	var stalls stalls
 	for {
 		state, running := n.logNow()
+		stalls = stalls.next(n.rt.Now(), n.behind(state))
 		select {
 		case <-sched.Case(n.rt, t.leading.Done()):
 			return
@@ -96,11 +99,11 @@ func (n *Node) replaceDeadIn(t *Term) {
 			return
 		}
 		v := n.view.Load()
-		if dead, _ := policy.choose(n.sight(v, elected, nil)); dead == 0 || v.Changing {
+		if dead, _ := policy.choose(n.sight(v, elected, stalls, nil)); dead == 0 || v.Changing {
 			reported = 0
 			continue
 		}
-		switch dead, spare := policy.choose(n.sight(v, elected, n.readyLearners(v, state))); {
+		switch dead, spare := policy.choose(n.sight(v, elected, stalls, n.readyLearners(v, state))); {
 		case spare != 0 && t.leading.Err() == nil:
 			log.Warn("replacing a dead voter with a learner", "dead", dead, "learner", spare, "after", policy.dead)
 			n.rt.Reach(markReplacing)
@@ -115,15 +118,57 @@ func (n *Node) replaceDeadIn(t *Term) {
 	}
 }
 
+// stall is for how long a follower has been seen at one index, behind the leader.
+type stall struct {
+	index  uint64
+	since  time.Time
+	length time.Duration
+}
+
+type stalls map[machine.NodeID]stall
+
+// next returns the stalls after another result of [Node.behind].
+func (old stalls) next(now time.Time, behind []replog.Follower) stalls {
+	next := stalls{}
+	for _, f := range behind {
+		s, known := old[f.ID]
+		if !known || s.index != f.Match {
+			s = stall{index: f.Match, since: now}
+		}
+		s.length = now.Sub(s.since)
+		next[f.ID] = s
+	}
+	return next
+}
+
+// behind returns the followers that have not stored or applied all committed
+// entries. Match is lowered to the applied index, if the follower reports one.
+func (n *Node) behind(log replog.State) (behind []replog.Follower) {
+	n.withComparer(func(c *comparing) {
+		for _, f := range log.Followers {
+			if p := c.peer(f.ID); p != nil && p.last != 0 && max(p.last, p.passed, p.next) < c.hashes.last {
+				f.Match = min(f.Match, p.last)
+			}
+			if f.Match < log.Committed {
+				behind = append(behind, f)
+			}
+		}
+	})
+	return behind
+}
+
 // sight returns what this node knows about the members. A disconnection counts
 // only from the election: before that, this node may have been partitioned.
-func (n *Node) sight(v *view, elected time.Time, ready []machine.NodeID) []sighting {
+func (n *Node) sight(v *view, elected time.Time, stalls stalls, ready []machine.NodeID) []sighting {
 	peers, members := n.host.Peers(), make([]sighting, len(v.Members))
 	for i, m := range v.Members {
 		p, known := peers[m.ID]
 		s := sighting{Member: m, connected: p.Connected || m.ID == n.config.ID, ready: slices.Contains(ready, m.ID)}
 		if known {
 			s.age = n.rt.Since(p.Since)
+		}
+		if stalled := min(s.age, stalls[m.ID].length); s.connected && stalled >= max(n.config.ReplaceDead, patience*n.config.ElectionTimeout) {
+			s.connected, s.age = false, stalled
 		}
 		if !s.connected {
 			s.age = min(s.age, n.rt.Since(elected))
@@ -142,11 +187,7 @@ func (n *Node) readyLearners(v *view, earlier replog.State) (ready []machine.Nod
 		if m.Kind != Learner || lost || len(n.unreachable(m)) > 0 {
 			continue
 		}
-		ctx, cancel := n.rt.WithTimeout(n.open, n.config.ElectionTimeout)
-		address := n.host.AddressOf(m.ID) // Config.Peers overrides m.Address
-		s, err := FetchStatus(ctx, address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
-		cancel()
-		if err == nil && s.ID == m.ID && !s.Paused && !s.Slow && !s.Repairing && s.Diverged == 0 && s.Applied >= earlier.Committed {
+		if s, err := n.statusOf(m.ID); err == nil && !s.Paused && !s.Slow && !s.Repairing && s.Diverged == 0 && s.Applied >= earlier.Committed {
 			ready = append(ready, m.ID)
 		}
 	}

@@ -90,10 +90,7 @@ func (n *Node) relieve(committed uint64) {
 		if m.Kind != Voter || m.ID == n.config.ID || len(n.unreachable(m)) > 0 {
 			continue
 		}
-		ctx, cancel := n.rt.WithTimeout(n.running, n.config.ElectionTimeout)
-		s, err := FetchStatus(ctx, m.Address, ClientConfig{Cluster: n.config.Cluster, TLS: n.config.TLS, Group: n.number, Network: n.config.Network})
-		cancel()
-		if err == nil && !s.Paused && s.Applied > most {
+		if s, err := n.statusOf(m.ID); err == nil && !s.Paused && s.Applied > most {
 			best, most = m.ID, s.Applied
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // Tools connect to a running node to fetch its status or a backup. The node
@@ -166,6 +167,18 @@ func FetchStatus(ctx context.Context, address string, c ClientConfig) (s Status,
 		return s, fmt.Errorf("replicated: status of the node at %s: %w", address, err)
 	}
 	return s, nil
+}
+
+// statusOf requests the status of another member, for up to an election timeout.
+func (n *Node) statusOf(id machine.NodeID) (Status, error) {
+	ctx, cancel := n.rt.WithTimeout(n.open, n.config.ElectionTimeout)
+	defer cancel()
+	address := n.host.AddressOf(id) // Config.Peers overrides the member's address
+	s, err := FetchStatus(ctx, address, n.config.Client(n.number))
+	if err == nil && (s.ID != id || s.Origin != n.identity().Origin) {
+		err = fmt.Errorf("replicated: the node at %s is not node %d of this cluster", address, id)
+	}
+	return s, err
 }
 
 // FetchBackup streams a backup from the node at address to w, and verifies its

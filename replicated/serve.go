@@ -133,6 +133,15 @@ const (
 	pausedIntervals = 60
 )
 
+// stalled reports whether the disk or the application keeps the node from
+// serving. Its view may then be frozen.
+func (n *Node) stalled() bool {
+	_, slow := n.lag()
+	return slow || n.host.Log().Writing > cmp.Or(n.config.StallTimeout, clientSilence/2)
+}
+
+// tellLeader sends a client's heartbeats. A stalled node names no leader, which
+// makes clients of all releases look for another node.
 func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	ticker := n.rt.NewTicker(clientInterval)
 	defer ticker.Stop()
@@ -141,6 +150,9 @@ func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	for due, announced, ticks := true, false, 0; ; {
 		v := n.view.Load()
 		address := n.host.AddressOf(v.leader)
+		if n.stalled() {
+			address = ""
+		}
 		if !v.Equal(members) {
 			members, due = v.Membership, true
 			told.version, told.members, told.removed = v.version, forClients(n.located(v.Members)), v.Removed

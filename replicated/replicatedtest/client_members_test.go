@@ -62,3 +62,27 @@ func TestClientAsksOthersWhenItsNodeIsRemoved(t *testing.T) {
 		countTo(t, client, 2)
 	})
 }
+
+// A lease with a TTL of 10 s has 6.6 s for a renewal.
+func TestClientLeavesALeaderWhoseDiskHangs(t *testing.T) {
+	for _, deadline := range []time.Duration{50 * time.Millisecond, time.Minute} {
+		run(t, func(*replicated.Config) {}, func(t *testing.T, c *replicatedtest.Cluster) {
+			old, client := c.Leader(), c.Dial()
+			call := func() error {
+				_, err := client.Do(limited(t, deadline), "1")
+				return err
+			}
+			time.Sleep(time.Second) // virtual: the client moves to the leader
+			require.NoError(t, call())
+			c.Disk(old).Stall("*")
+			defer c.Disk(old).Resume()
+			end := time.Now().Add(6600 * time.Millisecond)
+			_ = call()                          // the followers may still commit it
+			time.Sleep(2100 * time.Millisecond) // the leader pauses
+			for call() != nil && time.Now().Before(end) {
+				time.Sleep(10 * time.Millisecond)
+			}
+			require.Positive(t, time.Until(end))
+		})
+	}
+}

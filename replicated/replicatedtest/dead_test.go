@@ -120,3 +120,16 @@ func TestLearnerThatLagsIsNoSpare(t *testing.T) {
 		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
 	})
 }
+
+func TestVoterWhoseDiskHangsIsReplaced(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		expectAfter(t, c, 2*deadAfter, "1 2 3 learner-4") // an idle voter is not stalled
+		c.Disk(3).Stall("*")
+		countTo(t, c.Node(1), 1)
+		time.Sleep(deadAfter - time.Second) // virtual
+		require.Equal(t, replicated.Voter, c.Node(1).Members()[2].Kind)
+		time.Sleep(deadAfter)
+		c.Disk(3).Resume()
+		expectAfter(t, c, time.Second, "1 2 learner-3 4")
+	})
+}
