@@ -19,7 +19,7 @@ import (
 const version = 1
 
 // ApplicationVersion implements rsm.Versioned.
-func (*replica) ApplicationVersion() uint64 { return version }
+func (*replica) ApplicationVersion() uint64 { return registerVersion }
 
 // applyDirectory applies a command of the directory. The result is the number of
 // the next shard before the command, or empty if the command is refused.
@@ -65,36 +65,46 @@ func (r *replica) direct(ctx context.Context, c directory.Command) (int, error) 
 	return id, nil
 }
 
-// directoryFormat begins a snapshot that has a directory. Then come the length of
-// the directory in 4 bytes, the directory, and the snapshot of the shard.
+// directoryFormat begins the directory's section of a snapshot.
 const directoryFormat = "tenet directory, format 1\n"
 
-type withDirectory struct {
-	directory *directory.Directory
-	shard     io.WriterTo
+// withSection is a snapshot that begins with a format, the length of a body in 4
+// bytes, and that body.
+type withSection struct {
+	format string
+	body   []byte
+	rest   io.WriterTo
 }
 
 // WriteTo implements io.WriterTo.
-func (s withDirectory) WriteTo(w io.Writer) (int64, error) {
-	d := s.directory.AppendTo(nil)
-	n, err := w.Write(append(binary.BigEndian.AppendUint32([]byte(directoryFormat), uint32(len(d))), d...))
+func (s withSection) WriteTo(w io.Writer) (int64, error) {
+	n, err := w.Write(append(binary.BigEndian.AppendUint32([]byte(s.format), uint32(len(s.body))), s.body...))
 	if err != nil {
 		return int64(n), err
 	}
-	more, err := s.shard.WriteTo(w)
+	more, err := s.rest.WriteTo(w)
 	return int64(n) + more, err
 }
 
-// readDirectory reads the directory that a snapshot begins with, or returns nil.
-func readDirectory(in *bufio.Reader) (*directory.Directory, error) {
-	head, _ := in.Peek(len(directoryFormat) + 4) // the shard reports a short snapshot
-	length, found := bytes.CutPrefix(head, []byte(directoryFormat))
+// readSection returns the body of the next section, or nil if that has another format.
+func readSection(in *bufio.Reader, format string) ([]byte, error) {
+	head, _ := in.Peek(len(format) + 4) // the shard reports a short snapshot
+	length, found := bytes.CutPrefix(head, []byte(format))
 	if !found || len(length) < 4 {
 		return nil, nil
 	}
 	var b bytes.Buffer // which grows only with the bytes that are there
 	if _, err := io.CopyN(&b, in, int64(len(head))+int64(binary.BigEndian.Uint32(length))); err != nil {
-		return nil, fmt.Errorf("shard: restore the directory: %w", err)
+		return nil, fmt.Errorf("shard: restore the section %q: %w", format, err)
 	}
-	return directory.Decode(string(b.Bytes()[len(head):]))
+	return b.Bytes()[len(head):], nil
+}
+
+// readDirectory reads the directory that a snapshot begins with, or returns nil.
+func readDirectory(in *bufio.Reader) (*directory.Directory, error) {
+	body, err := readSection(in, directoryFormat)
+	if body == nil {
+		return nil, err
+	}
+	return directory.Decode(string(body))
 }

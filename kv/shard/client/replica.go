@@ -49,6 +49,8 @@ type replica struct {
 	// redirected has a value after a change.
 	directory  atomic.Pointer[directory.Directory]
 	redirected chan struct{}
+	// register has the string of Store.Decide, if there is one.
+	register atomic.Value
 	// transferring is set while node.transfer runs.
 	transferring atomic.Bool
 }
@@ -65,6 +67,9 @@ func (r *replica) Apply(index uint64, command string) string {
 	defer r.mu.Unlock()
 	if command != "" && command[0] == directory.Tag {
 		return r.applyDirectory(command)
+	}
+	if command != "" && command[:1] == registerTag {
+		return r.applySwap(command)
 	}
 	r.writes.Add(1)
 	defer r.wake()
@@ -86,15 +91,23 @@ func (r *replica) Renumber(origin string, now time.Time) {
 func (r *replica) Snapshot() io.WriterTo {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	snapshot := r.state.Snapshot()
 	if d := r.directory.Load(); d != nil {
-		return withDirectory{d, r.state.Snapshot()}
+		snapshot = withSection{directoryFormat, d.AppendTo(nil), snapshot}
 	}
-	return r.state.Snapshot()
+	if value := r.decision(); value != "" {
+		snapshot = withSection{registerFormat, []byte(value), snapshot}
+	}
+	return snapshot
 }
 
 // Restore implements rsm.StateMachine.
 func (r *replica) Restore(in io.Reader) error {
 	buffered, restored := bufio.NewReader(in), shard.NewState()
+	decision, err := readSection(buffered, registerFormat)
+	if err != nil {
+		return err
+	}
 	d, err := readDirectory(buffered)
 	if err == nil {
 		err = restored.Restore(buffered)
@@ -104,6 +117,7 @@ func (r *replica) Restore(in io.Reader) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.register.Store(string(decision))
 	if r.state = restored; d != nil {
 		r.redirect(d)
 	}
