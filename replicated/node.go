@@ -29,6 +29,7 @@ type Node struct {
 	calls   *calls
 	applier *applier
 	reads   reads
+	contact contact
 	// intake is the gate of all proposals to this node's machine.
 	intake admission
 	// timed is the last view whose leader is known to read timeouts.

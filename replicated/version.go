@@ -166,6 +166,7 @@ func (n *Node) awaitNotes(ctx context.Context, done func(c *comparing, alive fun
 // learner may run 20c9781, which would skip the requirement. The same holds
 // in a group with more members than that release can decode.
 func (n application) Ignores(from machine.NodeID) (ignores bool) {
+	n.noteContact(from)
 	v := n.view.Load()
 	if n.comparing.required.Load() == 0 && len(v.Members) <= replog.MostMembers {
 		return false
