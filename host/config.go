@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -89,7 +90,8 @@ type Config struct {
 	// Dedicated makes the host stop with its group: closing the group also
 	// closes the host and unlocks the data directory. Run only one group on it.
 	Dedicated bool
-	// Logger receives log messages. With nil they are discarded.
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 
 	// Folder replaces Dir, and Network replaces TCP, if they are not nil. Tests
@@ -151,9 +153,7 @@ func (c *Config) complete(wrong ...error) error {
 		return fmt.Errorf("host: configuration: %w", err)
 	}
 	c.StallTimeout = min(cmp.Or(c.StallTimeout, defaultStallTimeout), maxStallTimeout)
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = warnings.Logger(c.Logger)
 	return nil
 }
 

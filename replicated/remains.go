@@ -1,7 +1,6 @@
 package replicated
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -9,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -32,7 +32,7 @@ func examine(c Config) (*remains, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &remains{host: h, logger: cmp.Or(c.Logger, slog.New(slog.DiscardHandler))}
+	r := &remains{host: h, logger: warnings.Logger(c.Logger)}
 	if c.Log != nil {
 		err = r.read(c.Log)
 	} else {

@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -39,7 +40,8 @@ type Config struct {
 	Timeout time.Duration
 	// SegmentBytes is as in host.Config.
 	SegmentBytes int64
-	// Logger receives log messages. With nil they are discarded.
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 
 	// Folder replaces Dir, and Network replaces TCP, if they are not nil.
@@ -155,7 +157,7 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 		protocol = e.hooks.Protocol(protocol)
 	}
 	n := &Node{
-		endpoint: e, id: machine.NodeID(id), logger: cmp.Or(c.Logger, slog.New(slog.DiscardHandler)), timeout: c.Timeout,
+		endpoint: e, id: machine.NodeID(id), logger: warnings.Logger(c.Logger), timeout: c.Timeout,
 		done: make(chan struct{}), received: make([]atomic.Int32, nodes),
 		replica:  replica{app: app, interval: c.Members.checkpointBlocks()},
 		pool:     pool{entries: map[format.Signed]*pooled{}, used: make([]int, clients)},

@@ -46,7 +46,8 @@ type Config struct {
 	// Detection configures failure detection. The zero value suits a network
 	// within one region. Its Members field is ignored.
 	Detection detector.Config
-	// Logger receives messages for operators. Nil discards them.
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 
 	// Folder, if not nil, replaces Dir. Network, if not nil, replaces TCP. Both

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -84,7 +85,8 @@ type Config struct {
 	// default one second. A peer that is silent for four intervals is
 	// disconnected. The nodes' values may differ by at most a factor of two.
 	KeepAlive time.Duration
-	// Logger receives log messages. With nil they are discarded.
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 }
 
@@ -236,9 +238,7 @@ func (c *Config) setDefaults() {
 	if c.Stopped == nil {
 		c.Stopped = func(machine.NodeID) {}
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = warnings.Logger(c.Logger)
 }
 
 // Address returns the address at which the transport listens, or nil if it does

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
@@ -53,7 +54,8 @@ type Config struct {
 	// blind write (kv.Write.Blind) is a read followed by a write, each with this
 	// timeout.
 	Timeout time.Duration
-	// Logger receives messages for operators. nil discards them.
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 }
 
@@ -139,7 +141,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	rt := sched.Of(h)
 	s := &Store{
 		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
-		logger:   cmp.Or(c.Logger, slog.New(slog.DiscardHandler)).With("group", c.ID),
+		logger:   warnings.Logger(c.Logger).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
 		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}},
