@@ -251,7 +251,8 @@ func TestMetadataSurvivesTheCorruptionOfOneFile(t *testing.T) {
 	require.NoError(t, writeJSON(folder, peersFile, map[int]string{2: "0123"}))
 	want, err := readMetadata(folder, peersFile)
 	require.NoError(t, err)
-	good := withChecksum(want)
+	good, err := readFile(folder, peersFile)
+	require.NoError(t, err)
 	var bad [][]byte
 	for i := range good {
 		bad = append(bad, good[:i])
