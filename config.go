@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -15,7 +16,7 @@ import (
 // Config describes one node: its ID, data directory, peers and TLS files.
 // [replicated.Flags] reads it from a command line.
 //
-// Log, ElectionTimeout, Leases, Quiet, SnapshotBytes, Limits and NoBackup
+// Naming, Log, ElectionTimeout, Leases, Quiet, SnapshotBytes, Limits and NoBackup
 // configure a replicated log. A service without one rejects them.
 type Config = replicated.Config
 
@@ -36,7 +37,7 @@ func check(service string, c Config, more ...setting) error {
 		setting{"Log", c.Log != nil}, setting{"ElectionTimeout", c.ElectionTimeout != 0},
 		setting{"Leases", c.Leases}, setting{"Quiet", c.Quiet},
 		setting{"SnapshotBytes", c.SnapshotBytes != 0}, setting{"Limits", c.Limits != rsm.Limits{}},
-		setting{"NoBackup", c.NoBackup != ""},
+		setting{"NoBackup", c.NoBackup != ""}, setting{"Naming", roster.Naming(c.Naming).Set()},
 	) {
 		if s.set {
 			unused = append(unused, s.name)

@@ -27,6 +27,8 @@ type directory struct {
 	// An address in Config.Peers overrides one that a group has agreed on,
 	// which overrides one that the node has advertised, which overrides a hint.
 	configured, agreed, told, hints map[machine.NodeID]string
+	// located overrides all of these.
+	located map[machine.NodeID]string
 	// unwritten means that told has changed since the last write began.
 	unwritten bool
 }
@@ -44,7 +46,7 @@ func readDirectory(folder disk.Folder, c *Config) (*directory, error) {
 func (d *directory) Address(id machine.NodeID) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return cmp.Or(d.configured[id], d.agreed[id], d.told[id], d.hints[id])
+	return cmp.Or(d.located[id], d.configured[id], d.agreed[id], d.told[id], d.hints[id])
 }
 
 // Fallback returns the address that a node has advertised, unless one is
@@ -121,11 +123,21 @@ func (d *directory) all() map[machine.NodeID]string {
 	maps.Copy(all, d.told)
 	maps.Copy(all, d.agreed)
 	maps.Copy(all, d.configured)
+	maps.Copy(all, d.located)
 	return all
 }
 
-// AddressOf returns a node's address, or "". It prefers Config.Peers, then
-// Group.SetPeers, then the address that the node has advertised.
+// Locate sets the addresses at which nodes were just found, for example through
+// DNS, on a host with Config.PeersAreHints. They replace those of the last call,
+// and are not stored.
+func (h *Host) Locate(addresses map[machine.NodeID]string) {
+	h.directory.mu.Lock()
+	defer h.directory.mu.Unlock()
+	h.directory.located = maps.Clone(addresses)
+}
+
+// AddressOf returns a node's address, or "". It prefers Locate, then Config.Peers,
+// then Group.SetPeers, then the address that the node has advertised.
 func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(id) }
 
 // Addressed returns the sorted IDs of the nodes for which AddressOf has an

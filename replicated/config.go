@@ -15,12 +15,14 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Config configures one node. ID, Dir and Peers are required.
+// Config configures one node. It needs Dir, and either ID and Peers, or Naming.
 type Config struct {
 	// ID is the node ID, at least 1. It must be unique, and is never reused.
 	ID machine.NodeID
@@ -44,6 +46,9 @@ type Config struct {
 	// it with Node.Add or Node.Change. Join is ignored if Dir already holds a
 	// node's data.
 	Join bool
+	// Naming replaces ID, Peers and Join, for a cluster that manages its members
+	// by itself.
+	Naming Naming
 	// Cluster is the cluster name, by default "tenet". Nodes reject peers and
 	// clients with another name, so give each cluster a unique name.
 	Cluster string
@@ -110,8 +115,8 @@ type Config struct {
 	// results or state differ from those of a majority. It then serves wrong
 	// data, and only reports the difference. See DivergedError.
 	TolerateDivergence bool
-	// Logger receives log messages. With nil they are discarded, so set it in
-	// production, for example to slog.Default().
+	// Logger receives log messages. With nil, warnings and errors go to
+	// slog.Default().
 	Logger *slog.Logger
 	// Tracer, if not nil, records the spans of commands. A trace ends at a node
 	// that has no Tracer.
@@ -130,8 +135,11 @@ type TLS = transport.TLS
 var DefaultLimits = rsm.Limits{Sessions: 10_000, Outstanding: 4096, Idle: 60 * 60 * 1000}
 
 func (c *Config) complete() error {
+	c.Logger = warnings.Logger(c.Logger)
 	var wrong []error
-	if c.ID == 0 {
+	if roster.Naming(c.Naming).Set() {
+		wrong = append(wrong, errors.New("only Start takes a Naming, expected ID and Peers"))
+	} else if c.ID == 0 {
 		wrong = append(wrong, errors.New("ID is not set (flag -id), expected a node ID of at least 1"))
 	} else if c.Peers[c.ID] == "" {
 		wrong = append(wrong, fmt.Errorf("Peers is %q (flag -peers), expected an address for this node, ID %d", c.Peers, c.ID))
@@ -170,9 +178,6 @@ func (c *Config) complete() error {
 	}
 	if c.ElectionTimeout == 0 {
 		c.ElectionTimeout = time.Second
-	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	return nil
 }

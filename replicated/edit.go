@@ -167,10 +167,21 @@ func (attempt editor) demote(ctx context.Context, id machine.NodeID) error {
 	})
 }
 
-// alter changes one member. It uses setMembers, which leaders of all releases
-// understand. Each attempt lists the members after it has learned their version,
-// so the leader rejects it if another change has completed since.
+// alter changes one member.
 func (attempt editor) alter(ctx context.Context, id machine.NodeID, change func(*Member) error) error {
+	return attempt.rewrite(ctx, func(members []Member) ([]Member, error) {
+		i := slices.IndexFunc(members, func(m Member) bool { return m.ID == id })
+		if i < 0 {
+			return nil, cannot("node %d is not a member", id)
+		}
+		return members, change(&members[i])
+	})
+}
+
+// rewrite applies a function to the members. It uses setMembers, which leaders of
+// all releases understand. Each attempt lists the members after it has learned
+// their version, so the leader rejects it if another change has completed since.
+func (attempt editor) rewrite(ctx context.Context, change func([]Member) ([]Member, error)) error {
 	_, err := editor(func(ctx context.Context, e edit) (rsm.Outcome, error) {
 		o, err := attempt(ctx, edit{verb: listMembers})
 		if o.Kind != rsm.Applied {
@@ -179,11 +190,7 @@ func (attempt editor) alter(ctx context.Context, id machine.NodeID, change func(
 		if e.members, _, err = replog.CutMembers(o.Result); err != nil {
 			return refusal(err), nil
 		}
-		i := slices.IndexFunc(e.members, func(m Member) bool { return m.ID == id })
-		if i < 0 {
-			return refusal(cannot("node %d is not a member", id)), nil
-		}
-		if err := change(&e.members[i]); err != nil {
+		if e.members, err = change(e.members); err != nil {
 			return refusal(err), nil
 		}
 		return attempt(ctx, e)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/rsm"
@@ -21,8 +22,9 @@ type Node struct {
 	config  Config
 	app     rsm.StateMachine
 	host    *host.Host
-	number  uint64 // of the group
-	owned   bool   // the host is for this node alone
+	roster  *roster.Roster // nil without a name
+	number  uint64         // of the group
+	owned   bool           // the host is for this node alone
 	log     replog.Protocol
 	group   *host.Group
 	session *session
@@ -69,9 +71,10 @@ type Node struct {
 // [rsm.Persistent]. ctx applies only to startup.
 //
 // There is no separate bootstrap step: to create a cluster, start each node in
-// Config.Peers.
+// Config.Peers. A named node without data waits until it has founded or found
+// its cluster, so start the founders concurrently.
 func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
-	s, err := Open(c.of(app))
+	s, r, err := openNamed(ctx, c.of(app))
 	if err != nil {
 		return nil, err
 	}
@@ -81,6 +84,9 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	n.owned = true
+	if r != nil {
+		n.background.Go(n.rt, named{n}.run)
+	}
 	return n, nil
 }
 
@@ -120,7 +126,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	}
 	rt := s.host.Scheduler()
 	n := &Node{
-		rt: rt, config: s.config, app: app, host: s.host, number: group, log: log,
+		rt: rt, config: s.config, app: app, host: s.host, roster: s.roster, number: group, log: log,
 		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
 	}
 	n.editing = make(chan struct{}, 1)
@@ -336,5 +342,8 @@ func (n *Node) finish(ctx context.Context) error {
 		return fmt.Errorf("replicated: the node was closed with commands in flight: %w", ctx.Err())
 	}
 	n.handOver(ctx)
+	if n.owned && n.roster != nil {
+		named{n}.leave(ctx)
+	}
 	return nil
 }

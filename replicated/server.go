@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -15,6 +16,7 @@ import (
 type Server struct {
 	config Config
 	host   *host.Host
+	roster *roster.Roster // nil without a name
 	// derived means that Start has taken Config.Application from its application.
 	derived bool
 

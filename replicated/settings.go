@@ -72,7 +72,7 @@ func (c Config) of(app rsm.StateMachine) Config {
 // describe adds the cluster's identity and the warnings to a status.
 func (n *Node) describe(s *Status) {
 	id := n.identity()
-	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, n.host.Problems()
+	s.FirstNodes, s.Origin, s.Warnings = slices.Clone(id.Nodes), id.Origin, append(n.host.Problems(), n.roster.Problems()...)
 	if s.Paused { // which reports the stalled disk already
 		s.Warnings = slices.DeleteFunc(s.Warnings, func(w string) bool { return strings.HasPrefix(w, "a write has waited for the disk") })
 	}

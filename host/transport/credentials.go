@@ -40,6 +40,7 @@ type TLS struct {
 	//	tenet://cluster/NAME/client  may connect as a client
 	//	tenet://cluster/NAME/admin   also passes [TLS.RequireAdmin]
 	//	tenet://cluster/NAME/node/3  may act as node 3, and connect as a client
+	//	tenet://cluster/NAME/peer    may act as any node, and join by itself
 	//
 	// A node does not start unless its own certificate names it. A client checks
 	// that it has reached a node. Each end decides for itself, so a cluster can

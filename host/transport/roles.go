@@ -21,6 +21,8 @@ const (
 
 	clientRole = "client"
 	adminRole  = "admin"
+	// peerRole may act as any node.
+	peerRole = "peer"
 	// anyNode stands for the role of any node. No certificate has it.
 	anyNode = "node/ID"
 )
@@ -34,6 +36,9 @@ func isNodeRole(role string) bool {
 
 // includes reports whether the holder of a role may act in the needed one.
 func includes(role, needed string) bool {
+	if role == peerRole {
+		return needed != adminRole
+	}
 	switch needed {
 	case clientRole:
 		return role == clientRole || role == adminRole || isNodeRole(role)
@@ -90,6 +95,14 @@ func (c *TLS) RequireAdmin(conn net.Conn, cluster string) error {
 // RequireNode is like [TLS.RequireAdmin], for the role of any node.
 func (c *TLS) RequireNode(conn net.Conn, cluster string) error {
 	if refused := c.require(conn, cluster, anyNode); refused != nil {
+		return refused
+	}
+	return nil
+}
+
+// RequirePeer is like [TLS.RequireAdmin], for the role "peer".
+func (c *TLS) RequirePeer(conn net.Conn, cluster string) error {
+	if refused := c.require(conn, cluster, peerRole); refused != nil {
 		return refused
 	}
 	return nil

@@ -1,0 +1,13 @@
+// Package roster runs named nodes: nodes that all start with the same
+// configuration, and found, join and leave their cluster by themselves.
+//
+// Nodes exchange cards, on which each describes itself. Two deterministic
+// functions turn cards into decisions: enroll tells an empty node whether to
+// found or join a cluster, and situation.steps tells a member how to change the
+// membership. A [Service] makes those changes by consensus, so a wrong or stale
+// card can delay a change, but cannot force a quorum.
+//
+// A service calls [Enter] before it opens its host, [Roster.Opened] before it
+// starts a group, [Roster.Run] while it serves, and [Roster.Leave] before it
+// stops. The protocol is specified in spec/roster.
+package roster

@@ -1,0 +1,100 @@
+package roster
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Start has the fields of host.Config that a named node finds out by itself.
+type Start struct {
+	ID    machine.NodeID
+	Peers map[machine.NodeID]string
+	Join  bool
+}
+
+// enrollment is the decision of an empty node.
+type enrollment struct {
+	// waits is why the node cannot start yet. If it is "", start is valid.
+	waits string
+	start Start
+	// proposal, if not nil, replaces that on the node's card.
+	proposal []machine.NodeID
+}
+
+func wait(format string, args ...any) enrollment {
+	return enrollment{waits: fmt.Sprintf(format, args...)}
+}
+
+// unknownAddress stands for that of an initial member which does not respond.
+// No node listens there.
+const unknownAddress = "0.0.0.0:0"
+
+// enroll decides what a node with an empty data directory does.
+func enroll(self card, s survey) enrollment {
+	if twins := where(s.cards, func(c card) bool { return c.Name == self.Name }); len(twins) > 0 {
+		return enrollment{waits: sameName(self, twins[0])}
+	}
+	members := where(s.cards, func(c card) bool { return c.Cluster.exists() })
+	if len(members) == 0 {
+		return found(self, s)
+	}
+	existing := members[0].Cluster
+	if others := where(members, func(c card) bool { return !c.Cluster.equal(existing) }); len(others) > 0 {
+		return enrollment{waits: twoClusters(members[0], others[0])}
+	}
+	if !slices.Contains(existing.Nodes, self.ID) {
+		return enrollment{start: Start{ID: self.ID, Peers: addresses(append(members, self)), Join: true}}
+	}
+	// Another founder was the first to see that all agree.
+	known, peers := addresses(append(slices.Clone(s.cards), self)), map[machine.NodeID]string{}
+	for _, id := range existing.Nodes {
+		if peers[id] = known[id]; peers[id] == "" {
+			peers[id] = unknownAddress
+		}
+	}
+	return enrollment{start: Start{ID: self.ID, Peers: peers}}
+}
+
+// found decides for a node that reaches no cluster. It takes two rounds, because
+// a founder that was empty when it responded may have founded a cluster since.
+// That cannot be a different cluster than the one that it has last proposed.
+func found(self card, s survey) enrollment {
+	switch {
+	case len(s.mute) > 0:
+		return wait("the node at %s may have data, but has no name: restart it with one", s.mute[0])
+	case !slices.Contains(self.Founders, self.Name):
+		return wait("no member responds, and this node is not among the founders %q", self.Founders)
+	}
+	var founders []card
+	var proposal []machine.NodeID
+	all := append(slices.Clone(s.cards), self)
+	for _, name := range self.Founders {
+		named := where(all, func(c card) bool { return c.Name == name })
+		switch {
+		case len(named) == 0:
+			return wait("the founder %q does not respond, and a new cluster needs all of %q", name, self.Founders)
+		case len(named) > 1:
+			return enrollment{waits: sameName(named[0], named[1])}
+		case !slices.Equal(named[0].Founders, self.Founders):
+			return wait("the founders are %q here and %q at node %q: make them equal", self.Founders, named[0].Founders, name)
+		}
+		founders, proposal = append(founders, named[0]), append(proposal, named[0].ID)
+	}
+	slices.Sort(proposal)
+	for _, f := range founders {
+		if !slices.Equal(f.Proposal, proposal) {
+			return enrollment{waits: fmt.Sprintf("the founder %q has not reached all founders yet", f.Name), proposal: proposal}
+		}
+	}
+	return enrollment{start: Start{ID: self.ID, Peers: addresses(founders)}}
+}
+
+func addresses(cards []card) map[machine.NodeID]string {
+	peers := map[machine.NodeID]string{}
+	for _, c := range cards {
+		peers[c.ID] = c.Address
+	}
+	return peers
+}

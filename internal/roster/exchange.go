@@ -1,0 +1,157 @@
+package roster
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+const (
+	// cardKind is the kind of connection on which two nodes exchange their cards.
+	cardKind = "roster: card"
+	// requestTimeout limits an exchange, and a DNS lookup.
+	requestTimeout = 2 * time.Second
+	maxCardBytes   = 1 << 20
+)
+
+var errNoCard = errors.New("it has sent no card")
+
+// survey requests the cards of the seeds, of the nodes that others have
+// mentioned, and of those at more addresses.
+func (r *Roster) survey(ctx context.Context, more ...string) survey {
+	r.mu.Lock()
+	targets := slices.AppendSeq(more, maps.Keys(r.leads))
+	clear(r.leads)
+	r.mu.Unlock()
+	seeds, failures := r.resolve(ctx)
+	targets = slices.DeleteFunc(append(targets, seeds...), func(a string) bool { return a == r.config.Advertise || !dialable(a) })
+	targets = slices.Compact(slices.Sorted(slices.Values(targets)))
+
+	self, cards, failed := r.card(), make([]card, len(targets)), make([]error, len(targets))
+	var asking sched.WaitGroup
+	for i, address := range targets {
+		asking.Go(r.rt, func() { cards[i], failed[i] = r.ask(ctx, address, self) })
+	}
+	asking.Wait(r.rt)
+
+	s := survey{failures: failures}
+	for i, err := range failed {
+		switch {
+		case errors.Is(err, errNoCard):
+			s.mute = append(s.mute, targets[i])
+			s.failures = append(s.failures, err.Error())
+		case err != nil:
+			s.failures = append(s.failures, err.Error())
+		case cards[i].ID != self.ID:
+			s.cards = append(s.cards, cards[i])
+		}
+	}
+	slices.SortStableFunc(s.cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
+	s.cards = slices.CompactFunc(s.cards, func(a, b card) bool { return a.ID == b.ID })
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.last = s
+	for _, c := range s.cards {
+		r.follow(c)
+	}
+	return s
+}
+
+// follow notes the addresses on a card for the next survey. r.mu must be held.
+func (r *Roster) follow(c card) {
+	for _, address := range append([]string{c.Address}, c.Neighbors...) {
+		if len(r.leads) < maxNodes {
+			r.leads[address] = true
+		}
+	}
+}
+
+// resolver is a transport.Network that has its own DNS.
+type resolver interface {
+	LookupHost(ctx context.Context, host string) ([]string, error)
+}
+
+// resolve returns all addresses of all seeds.
+func (r *Roster) resolve(ctx context.Context) (addresses, failures []string) {
+	dns, ok := r.config.Network.(resolver)
+	if r.config.Network == nil || r.config.Network == transport.TCP {
+		dns = net.DefaultResolver
+	} else if !ok {
+		return r.config.Seeds, nil
+	}
+	ctx, cancel := r.rt.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	for _, seed := range r.config.Seeds {
+		name, port, _ := net.SplitHostPort(seed) // it was checked
+		hosts, err := dns.LookupHost(ctx, name)
+		if err != nil {
+			failures = append(failures, err.Error())
+		}
+		for _, host := range hosts[:min(len(hosts), maxNodes-len(addresses))] {
+			addresses = append(addresses, net.JoinHostPort(host, port))
+		}
+	}
+	return addresses, failures
+}
+
+// ask sends this node's card to an address, and returns the response.
+func (r *Roster) ask(ctx context.Context, address string, self card) (theirs card, _ error) {
+	ctx, cancel := r.rt.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	conn, err := transport.Dial(ctx, r.config.Network, address, r.config.Cluster, cardKind, r.config.TLS)
+	if err != nil {
+		return card{}, err
+	}
+	defer conn.Close()
+	defer r.rt.OnDone(ctx, func() { conn.Close() })()
+	if err = json.NewEncoder(conn).Encode(self); err == nil {
+		theirs, err = r.receive(conn)
+	}
+	if err != nil {
+		return card{}, fmt.Errorf("the node at %s: %w: %w", address, errNoCard, err)
+	}
+	return theirs, nil
+}
+
+// receive reads the card of a node with the role "peer".
+func (r *Roster) receive(conn net.Conn) (c card, _ error) {
+	if err := r.config.TLS.RequirePeer(conn, r.config.Cluster); err != nil {
+		return c, err
+	}
+	if err := json.NewDecoder(io.LimitReader(conn, maxCardBytes)).Decode(&c); err != nil {
+		return c, err
+	}
+	return c, c.check()
+}
+
+// answer responds to ask. A caller with news causes a survey.
+func (r *Roster) answer(conn net.Conn) {
+	defer conn.Close()
+	_ = conn.SetDeadline(r.rt.Now().Add(requestTimeout)) // or else the read fails
+	theirs, err := r.receive(conn)
+	if err != nil {
+		return // the caller reports it
+	}
+	self := r.card()
+	r.mu.Lock()
+	r.follow(theirs)
+	known := theirs.ID == self.ID || slices.ContainsFunc(r.last.cards, func(c card) bool {
+		return c.ID == theirs.ID && c.Address == theirs.Address && c.Joining == theirs.Joining && c.Leaving == theirs.Leaving
+	})
+	r.mu.Unlock()
+	if !known {
+		r.hurry()
+	}
+	_ = json.NewEncoder(conn).Encode(self) // the caller reports it
+}

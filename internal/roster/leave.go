@@ -1,0 +1,49 @@
+package roster
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// leaderlessTime is how long a leaving node waits for a leader. When a whole
+// cluster stops, its last nodes have none.
+const leaderlessTime = 3 * time.Second
+
+// Leave waits until the cluster no longer depends on this node. A founder stays,
+// and so does a node without which the cluster would be below its founding size.
+// If the change does not complete before ctx ends, Leave logs a warning, and the
+// node counts as failed once it stops.
+func (r *Roster) Leave(ctx context.Context, service Service) {
+	if r == nil || slices.Contains(r.config.Founders, r.config.Name) {
+		return
+	}
+	r.mu.Lock()
+	r.leaving = true
+	step := Step{Retire: r.stored.ID, Floor: len(r.config.Founders)}
+	r.mu.Unlock()
+	r.hurry()
+	for led := r.rt.Now(); ; r.sleep(ctx, minInterval/5, nil) {
+		v := service.View()
+		own, _ := v.member(step.Retire)
+		if v.Leader != 0 {
+			led = r.rt.Now()
+		}
+		switch {
+		case v.Joining || v.Removed || !v.Changing && (!own.Active || !step.Allowed(v.Members)):
+			return
+		case ctx.Err() != nil || stopped(service) || r.rt.Since(led) >= leaderlessTime:
+			r.config.Logger.Warn("the node stops before it has left the cluster, so the others count it as failed", "leader", v.Leader)
+			return
+		}
+	}
+}
+
+func stopped(service Service) bool {
+	select {
+	case <-service.Done():
+		return true
+	default:
+		return false
+	}
+}

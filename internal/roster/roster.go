@@ -1,0 +1,93 @@
+package roster
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// The times between two surveys.
+const (
+	minInterval = 100 * time.Millisecond
+	// busyInterval applies while something is pending.
+	busyInterval = 500 * time.Millisecond
+	idleInterval = 5 * time.Second
+)
+
+// Roster is one named node. A nil Roster is a node without a name, on which
+// Leave and Problems do nothing.
+type Roster struct {
+	rt     *sched.Scheduler
+	config Config
+	folder disk.Folder // of the record
+	urgent chan struct{}
+
+	// mu guards the rest. Only the goroutine of Enter and Run writes stored, so
+	// it reads that without mu.
+	mu       sync.Mutex
+	stored   record
+	proposal []machine.NodeID
+	service  Service
+	leaving  bool
+	last     survey
+	// leads are addresses for the next survey.
+	leads    map[string]bool
+	problems []string
+}
+
+// card returns this node's card.
+func (r *Roster) card() card {
+	r.mu.Lock()
+	c := card{
+		Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders,
+		ID: r.stored.ID, Cluster: r.stored.Cluster, registry: r.stored.registry, Proposal: r.proposal, Leaving: r.leaving,
+	}
+	for _, other := range r.last.cards {
+		c.Neighbors = append(c.Neighbors, other.Address)
+	}
+	service := r.service
+	r.mu.Unlock()
+	if service != nil {
+		v := service.View()
+		c.Joining, c.Serving = v.Joining, v.Leader != 0 && !v.Removed
+	}
+	return c
+}
+
+// Problems describes the conditions that need an operator's attention.
+func (r *Roster) Problems() []string {
+	if r == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.problems
+}
+
+// hurry shortens the wait for the next survey.
+func (r *Roster) hurry() {
+	select {
+	case r.urgent <- struct{}{}:
+	default:
+	}
+}
+
+// pause waits for the next survey.
+func (r *Roster) pause(ctx context.Context, interval time.Duration) {
+	r.sleep(ctx, minInterval, nil)
+	r.sleep(ctx, interval-minInterval, r.urgent)
+}
+
+func (r *Roster) sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) {
+	timer := r.rt.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-sched.Case(r.rt, timer.C):
+	case <-sched.Case(r.rt, wake):
+	case <-sched.Wait(r.rt, ctx.Done()):
+	}
+}

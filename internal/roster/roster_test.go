@@ -1,0 +1,184 @@
+package roster_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/testca"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func TestLifeOfACluster(t *testing.T) {
+	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
+		t.Run(name, func(t *testing.T) {
+			withFleet(t, func(t *testing.T, f *fleet) {
+				f.template.Log = log
+				for _, names := range []string{"abc", "defg"} {
+					f.start(names)
+					f.settle()
+				}
+				for _, name := range "gfedcba" {
+					id := f.status(name).ID
+					f.stop(string(name))
+					f.start(string(name))
+					f.settle()
+					require.Equal(t, id, f.status(name).ID, "a restart keeps the data")
+				}
+				for _, name := range "gfed" {
+					leaving, id := f.nodes[name], f.status(name).ID
+					f.stop(string(name))
+					for _, m := range leaving.Members() {
+						require.True(t, m.ID != id || m.Kind == replicated.Learner, "it has left before it stopped")
+					}
+				}
+				f.settle()
+				f.await("those that left are removed", 2*time.Minute, func() bool { return len(f.nodes['a'].Members()) == 3 })
+
+				lost := f.status('a').ID
+				f.wipe("a")
+				f.start("a")
+				f.settle()
+				require.NotEqual(t, lost, f.status('a').ID)
+
+				f.crash("abc")
+				f.start("abc")
+				f.settle()
+
+				f.start("defg") // on their retained disks
+				f.settle()
+				f.stop("defg")
+				f.settle()
+			})
+		})
+	}
+}
+
+func TestFoundingIsUnanimous(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.each("abdefg", func(name rune) { assert.ErrorIs(t, f.try(name, f.config(name)), context.DeadlineExceeded) })
+		require.ErrorContains(t, f.try('a', f.config('a')), `the founder "b" does not respond`)
+		f.start("abc")
+		f.settle()
+	})
+}
+
+func TestAQuorumIsNeverForced(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		before := f.voters('c')
+		f.wipe("ab")
+		f.start("ab")
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		f.each("abc", func(name rune) { assert.Error(t, f.nodes[name].Read(ctx, func() {})) })
+		require.Equal(t, before, f.voters('c'))
+	})
+}
+
+func TestAWipedLoneFounderRejoins(t *testing.T) {
+	withFleet(t, func(_ *testing.T, f *fleet) {
+		f.template.Naming.Founders = []string{"a"}
+		f.start("abc")
+		f.settle()
+		f.wipe("a")
+		f.start("a")
+		f.settle()
+	})
+}
+
+func TestDeadNodesAreRemovedDownToTheFoundingSize(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.template.ReplaceDead = 10 * time.Second
+		f.start("abcd")
+		f.settle()
+		f.crash("a")
+		f.settle()
+		f.stop("d")
+		time.Sleep(3 * f.template.ReplaceDead)
+		require.Len(t, f.voters('b'), 3)
+		f.start("ad")
+		f.settle()
+	})
+}
+
+func TestMovingToNames(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		for i, name := range "abc" {
+			c := f.config(name)
+			c.Naming, c.ID, c.Peers = replicated.Naming{}, machine.NodeID(i+1), replicated.Peers{1: "a1:1", 2: "b2:1", 3: "c3:1"}
+			c.PeersAreHints = true // the fleet changes the addresses
+			require.NoError(t, f.try(name, c))
+		}
+		f.settle()
+		early := f.config('x')
+		early.Naming.Founders = []string{"x"}
+		require.ErrorContains(t, f.try('x', early), "may have data, but has no name")
+		for i, name := range "abc" {
+			f.stop(string(name))
+			f.start(string(name))
+			f.settle()
+			require.EqualValues(t, i+1, f.status(name).ID)
+		}
+		f.wipe("b")
+		f.start("bd")
+		f.settle()
+	})
+}
+
+func TestWrongNames(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		twin := f.config('x')
+		twin.Naming.Name = "a"
+		require.ErrorContains(t, f.try('x', twin), `both named "a"`)
+		f.settle()
+
+		f.stop("b")
+		renamed := f.config('b')
+		renamed.Naming.Name = "y"
+		require.ErrorIs(t, f.try('b', renamed), host.ErrIdentity)
+	})
+}
+
+func TestJoiningNeedsThePeerRole(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		issue := testca.New(t)
+		f.template.Naming.Insecure, f.template.TLS = false, issue("tenet/peer", true)
+		f.start("abc")
+		f.settle()
+		f.template.TLS = issue("tenet/node/4", true)
+		require.ErrorIs(t, f.try('d', f.config('d')), transport.WrongRole)
+		f.template.Naming.Insecure, f.template.TLS = true, issue("tenet/node/4", false)
+		require.ErrorIs(t, f.try('d', f.config('d')), context.DeadlineExceeded)
+		f.settle()
+	})
+}
+
+func TestInvalidConfigurations(t *testing.T) {
+	for want, change := range map[string]func(*replicated.Config){
+		"-insecure-join":  func(c *replicated.Config) { c.Naming.Insecure = false },
+		"-advertise":      func(c *replicated.Config) { c.Listen = "0.0.0.0:1" },
+		"different names": func(c *replicated.Config) { c.Naming.Founders = []string{"a", "a"} },
+		"1 to 253":        func(c *replicated.Config) { c.Naming.Name = strings.Repeat("a", 254) },
+		"0 seeds":         func(c *replicated.Config) { c.Naming.Seeds = nil },
+		"a seed is":       func(c *replicated.Config) { c.Naming.Seeds = []string{"all"} },
+		"takes no ID":     func(c *replicated.Config) { c.ID = 1 },
+		"CommitDelay":     func(c *replicated.Config) { c.CommitDelay = -1 },
+	} {
+		withFleet(t, func(t *testing.T, f *fleet) {
+			c := f.config('a')
+			change(&c)
+			require.ErrorContains(t, f.try('a', c), want)
+		})
+	}
+}

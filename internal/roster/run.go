@@ -1,0 +1,151 @@
+package roster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// stepTime limits the steps that follow one survey. A change that takes longer
+// goes on, and is requested again.
+const stepTime = 3 * time.Second
+
+// keeper is the state of Run.
+type keeper struct {
+	*Roster
+	host      *host.Host
+	deadAfter time.Duration
+	// silentSince has the members that do not respond.
+	silentSince map[machine.NodeID]time.Time
+	// failures counts the steps that have failed in a row, since failingSince.
+	failures     int
+	failingSince time.Time
+}
+
+// Run keeps members and addresses up to date until the service has stopped. An
+// active member that is silent for deadAfter is removed, unless that is 0.
+func (r *Roster) Run(h *host.Host, service Service, deadAfter time.Duration) {
+	r.mu.Lock()
+	r.service = service
+	r.mu.Unlock()
+	ctx, cancel := context.WithCancel(context.Background())
+	r.rt.Go(func() {
+		<-sched.Wait(r.rt, service.Done())
+		cancel()
+	})
+	k := &keeper{Roster: r, host: h, deadAfter: deadAfter}
+	for ctx.Err() == nil {
+		r.pause(ctx, k.round(ctx))
+	}
+	if service.View().Removed {
+		k.remember(r.stored.without(r.stored.ID))
+	}
+}
+
+// round makes one survey, acts on it, and returns the time until the next.
+func (k *keeper) round(ctx context.Context) time.Duration {
+	var known []string
+	for _, m := range k.service.View().Members {
+		known = append(known, m.Address)
+	}
+	others := k.survey(ctx, known...).cards
+	if ctx.Err() != nil {
+		return 0
+	}
+	self := k.card()
+	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
+	problems := conflicts(self, others)
+	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
+		problems = append(problems, fmt.Sprintf("a membership change is not complete: %v", err))
+	}
+	k.report(problems)
+	if s.Leader == 0 || len(s.silent) > 0 || len(s.steps()) > 0 {
+		return busyInterval
+	}
+	return idleInterval
+}
+
+// observe learns from the cards of the cluster's nodes.
+func (k *keeper) observe(cards []card) situation {
+	slices.SortFunc(cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
+	v, present := k.service.View(), addresses(cards)
+	k.host.Locate(present)
+	k.remember(k.stored.merge(cards, v))
+
+	peers, since, silent := k.host.Peers(), map[machine.NodeID]time.Time{}, map[machine.NodeID]time.Duration{}
+	for _, m := range v.Members {
+		// Without a leader, this node may be the one that is cut off.
+		if v.Leader != 0 && present[m.ID] == "" && !peers[m.ID].Connected {
+			since[m.ID] = cmp.Or(k.silentSince[m.ID], k.rt.Now())
+			silent[m.ID] = k.rt.Since(since[m.ID])
+		}
+	}
+	k.silentSince = since
+	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, deadAfter: k.deadAfter, floor: len(k.config.Founders)}
+}
+
+// act takes the steps that are due, one at a time, if this node coordinates.
+func (k *keeper) act(ctx context.Context, s situation) error {
+	ctx, cancel := k.rt.WithTimeout(ctx, stepTime)
+	defer cancel()
+	for range s.steps() {
+		due := s.steps()
+		if len(due) == 0 || s.coordinator() != k.stored.ID {
+			break
+		}
+		step := due[k.failures%len(due)] // so one that keeps failing does not block the others
+		if err := k.service.Take(ctx, step); err != nil {
+			if k.failures++; k.failures == 1 {
+				k.failingSince = k.rt.Now()
+			}
+			return err
+		}
+		k.config.Logger.Info("the membership has changed", "admitted", s.Names[step.Admit], "retired", s.Names[step.Retire], "removed", step.Remove)
+		for _, id := range step.Remove {
+			k.remember(k.stored.without(id))
+		}
+		k.failures, s.View, s.registry = 0, k.service.View(), k.stored.registry
+	}
+	k.failures = 0
+	return nil
+}
+
+// remember stores a registry. After a failure, a later survey brings the facts again.
+func (k *keeper) remember(facts registry) {
+	next := k.stored
+	next.registry = facts
+	if err := k.store(next); err != nil {
+		k.config.Logger.Warn("the names of the members cannot be stored", "error", err)
+	}
+}
+
+// conflicts describes the nodes whose configuration or data contradict this node's.
+func conflicts(self card, others []card) (problems []string) {
+	for _, c := range others {
+		switch {
+		case c.Cluster.exists() && !c.Cluster.equal(self.Cluster):
+			problems = append(problems, twoClusters(self, c))
+		case c.Name == self.Name:
+			problems = append(problems, sameName(self, c))
+		}
+	}
+	return problems
+}
+
+// report replaces the problems, and logs the new ones.
+func (k *keeper) report(problems []string) {
+	for _, p := range problems {
+		if !slices.Contains(k.Problems(), p) {
+			k.config.Logger.Warn(p)
+		}
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.problems = problems
+}

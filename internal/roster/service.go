@@ -1,0 +1,86 @@
+package roster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Service is the membership of a running node.
+type Service interface {
+	// View returns what the node knows. It does not block.
+	View() View
+	// Take makes a change by consensus, and returns nil when it is complete. A
+	// step may be repeated, and another node may take one concurrently.
+	Take(context.Context, Step) error
+	// Done is closed when the node has stopped.
+	Done() <-chan struct{}
+}
+
+// View is a node's knowledge of the membership. It may be stale.
+type View struct {
+	// Members are sorted by node ID.
+	Members []Member
+	// Leader is 0 if none is known.
+	Leader machine.NodeID
+	// Changing means that the change to Members is not complete.
+	Changing bool
+	// Joining means that this node has never been a member, and Removed that its
+	// removal is committed.
+	Joining, Removed bool
+}
+
+// Member is a member of the cluster.
+type Member struct {
+	ID      machine.NodeID
+	Address string
+	// Active means that the cluster depends on the node, for quorums or data.
+	Active bool
+}
+
+// Step is one change of the membership. Each part is optional.
+type Step struct {
+	// Admit becomes an active member at Address, once it has caught up. If it is
+	// one, only its address changes.
+	Admit   machine.NodeID
+	Address string
+	// Retire stops being active. A service that can keep it as a passive member
+	// does so, because the node may only be restarting.
+	Retire machine.NodeID
+	// Remove stop being members.
+	Remove []machine.NodeID
+	// Floor is the founding size. See [Step.Allowed].
+	Floor int
+}
+
+// Allowed reports whether the step avoids reducing the active members to fewer
+// than Floor. A service checks that against the members that it changes.
+func (s Step) Allowed(members []Member) bool {
+	before, after := 0, 0
+	if s.Admit != 0 {
+		after++
+	}
+	for _, m := range members {
+		if !m.Active {
+			continue
+		}
+		before++
+		if m.ID != s.Admit && m.ID != s.Retire && !slices.Contains(s.Remove, m.ID) {
+			after++
+		}
+	}
+	return after >= min(before, s.Floor)
+}
+
+func (v View) member(id machine.NodeID) (Member, bool) {
+	if i := slices.IndexFunc(v.Members, func(m Member) bool { return m.ID == id }); i >= 0 {
+		return v.Members[i], true
+	}
+	return Member{}, false
+}
+
+// OpenServer is replicated.Open for a node that may have a name: it takes a
+// replicated.Config, and returns a *replicated.Server. Package replicated sets
+// it, for Tenet's own services with several groups.
+var OpenServer func(ctx context.Context, config any) (server any, _ *Roster, _ error)

@@ -1,0 +1,91 @@
+package roster
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// returnTime is how long a passive member may be silent before it is removed. A
+// node that restarts in that time keeps its data.
+const returnTime = time.Minute
+
+// situation is what a member knows after a survey.
+type situation struct {
+	View
+	registry
+	// cards are those of the cluster's nodes, this one included, by node ID.
+	cards []card
+	// silent has the members that do not respond, and for how long.
+	silent map[machine.NodeID]time.Duration
+	// deadAfter is returnTime for active members. 0 means forever.
+	deadAfter time.Duration
+	floor     int
+}
+
+// coordinator returns the node that changes the membership, or 0. That is the
+// leader, unless it is leaving or has no name.
+func (s situation) coordinator() machine.NodeID {
+	able := where(s.cards, func(c card) bool {
+		m, _ := s.member(c.ID)
+		return m.Active && c.Serving && !c.Leaving
+	})
+	switch {
+	case len(able) == 0:
+		return 0
+	case addresses(able)[s.Leader] != "":
+		return s.Leader
+	}
+	return able[0].ID
+}
+
+// steps returns the changes that are due, the most urgent first. Each is valid
+// by itself, and makes the others stale. Members without a name are left alone.
+func (s situation) steps() []Step {
+	var due []Step
+	add := func(step Step) {
+		if step.Floor = s.floor; step.Allowed(s.Members) {
+			due = append(due, step)
+		}
+	}
+	for _, c := range s.cards {
+		if m, _ := s.member(c.ID); c.Leaving && m.Active && !slices.Contains(c.Founders, c.Name) {
+			add(Step{Retire: c.ID})
+		}
+	}
+	for _, c := range s.cards {
+		if step, ok := s.admission(c); ok {
+			add(step)
+		}
+	}
+	for _, m := range s.Members {
+		limit := returnTime
+		if m.Active {
+			limit = s.deadAfter
+		}
+		if s.Names[m.ID] != "" && limit > 0 && s.silent[m.ID] >= limit {
+			add(Step{Remove: []machine.NodeID{m.ID}})
+		}
+	}
+	return due
+}
+
+// admission returns the step that makes a node the only member with its name.
+func (s situation) admission(c card) (_ Step, due bool) {
+	own, member := s.member(c.ID)
+	if c.Leaving || s.removed(c.ID) || !member && !c.Joining {
+		return Step{}, false
+	}
+	step := Step{Admit: c.ID, Address: c.Address}
+	for _, m := range s.Members {
+		if m.ID == c.ID || s.Names[m.ID] != c.Name {
+			continue
+		}
+		if _, silent := s.silent[m.ID]; !silent {
+			return Step{}, false // two running nodes have one name
+		}
+		step.Remove = append(step.Remove, m.ID)
+	}
+	return step, !own.Active || own.Address != c.Address || len(step.Remove) > 0
+}

@@ -1,0 +1,158 @@
+package replicated
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// Naming lets all nodes start with the same configuration, apart from their own
+// name and address. A named node gets a new node ID for each empty data
+// directory. It then founds the cluster, joins it as a voter, or replaces its
+// predecessor of the same name. A node that is not a founder gives up its vote
+// when it shuts down. See docs/operate/names.md.
+type Naming struct {
+	// Name is unique in the cluster, such as the name of a pod or host. It has 1
+	// to 253 letters, digits, dots, hyphens or underscores.
+	Name string
+	// Seeds are addresses of nodes, as host:port. A DNS name stands for all its
+	// addresses, and is resolved every few seconds.
+	Seeds []string
+	// Founders are the names of the initial members, at most 31. They found the
+	// cluster only if all are running and none reaches a node with data. The
+	// cluster never shrinks by itself below their number.
+	Founders []string
+	// Advertise is the address at which others reach this node. It may change at
+	// any restart. The default is Config.Listen, and vice versa.
+	Advertise string
+	// Insecure lets any process that can connect become a member. Without it,
+	// TLS.Roles must be set, and nodes need certificates with the role "peer".
+	Insecure bool
+}
+
+// Flags registers the flags -name, -seeds, -founders, -advertise and
+// -insecure-join. Parsing the flag set fills in n.
+func (n *Naming) Flags(set *flag.FlagSet) {
+	list := func(to *[]string) func(string) error {
+		return func(s string) error {
+			for item := range strings.SplitSeq(s, ",") {
+				*to = append(*to, strings.TrimSpace(item))
+			}
+			return nil
+		}
+	}
+	set.StringVar(&n.Name, "name", "", "this node's `name`, instead of -id, -peers and -join")
+	set.Func("seeds", "where to find other nodes, as `host:port,...`; a DNS name stands for all its addresses", list(&n.Seeds))
+	set.Func("founders", "the initial members, as `name,name,...`", list(&n.Founders))
+	set.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this one (default -listen)")
+	set.BoolVar(&n.Insecure, "insecure-join", false, `admit nodes without a certificate that has the role "peer"`)
+}
+
+func init() {
+	roster.OpenServer = func(ctx context.Context, c any) (any, *roster.Roster, error) { return openNamed(ctx, c.(Config)) }
+}
+
+// openNamed is Open for a node that may have a name. Otherwise the roster is nil.
+func openNamed(ctx context.Context, c Config) (*Server, *roster.Roster, error) {
+	naming := roster.Naming(c.Naming)
+	if !naming.Set() {
+		s, err := Open(c)
+		return s, nil, err
+	}
+	if c.ID != 0 || len(c.Peers) > 0 || c.Join {
+		return nil, nil, errors.New("replicated: configuration: a named node takes no ID, Peers or Join (flags -id, -peers and -join): its data directory keeps the node ID")
+	}
+	c.Naming = Naming{}
+	trial := c // mistakes must not surface only after the wait for other nodes
+	trial.ID, trial.Peers = 1, Peers{1: "localhost:0"}
+	if err := trial.complete(); err != nil {
+		return nil, nil, err
+	}
+	if log, err := trial.Log(trial.logConfig(host.Identity{Node: trial.ID, Nodes: trial.Peers.IDs()})); err != nil {
+		return nil, nil, err
+	} else if _, ok := log.(replog.Changeable); !ok {
+		return nil, nil, fmt.Errorf("replicated: configuration: the node cannot have a name: %w", errFixed)
+	}
+	r, start, err := roster.Enter(ctx, roster.Config{
+		Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
+	})
+	if err != nil {
+		return nil, nil, fmt.Errorf("replicated: %w", err)
+	}
+	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
+	s, err := Open(c)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := r.Opened(s.host); err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("replicated: %w", err), s.Close())
+	}
+	s.roster = r
+	return s, r, nil
+}
+
+const (
+	// defaultDeadAfter is how long a named voter may be silent before it is
+	// removed, unless Config.ReplaceDead is set.
+	defaultDeadAfter = 5 * time.Minute
+	// leaveTimeout leaves a part of closeTimeout for the rest of the shutdown.
+	leaveTimeout = 8 * time.Second
+)
+
+// named is the membership of a node, as a roster.Service.
+type named struct{ *Node }
+
+func (n named) run() { n.roster.Run(n.host, n, cmp.Or(n.config.ReplaceDead, defaultDeadAfter)) }
+
+func (n named) leave(ctx context.Context) {
+	ctx, cancel := n.rt.WithTimeout(ctx, leaveTimeout)
+	defer cancel()
+	n.roster.Leave(ctx, n)
+}
+
+// View implements roster.Service.
+func (n named) View() roster.View {
+	v := n.view.Load()
+	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: n.joining(v), Removed: v.Removed}
+}
+
+func rosterMembers(members []Member) []roster.Member {
+	listed := make([]roster.Member, len(members))
+	for i, m := range members {
+		listed[i] = roster.Member{ID: m.ID, Address: m.Address, Active: m.Kind != Learner}
+	}
+	return listed
+}
+
+// Take implements roster.Service. A retired node is a learner.
+func (n named) Take(ctx context.Context, step roster.Step) error {
+	return editor(n.attempt).rewrite(ctx, func(members []Member) ([]Member, error) {
+		if !step.Allowed(rosterMembers(members)) {
+			return nil, cannot("fewer than %d voters would remain", step.Floor)
+		}
+		if _, known := replog.Find(members, step.Admit); step.Admit != 0 && !known {
+			members = append(members, Member{ID: step.Admit})
+		}
+		for i, m := range members {
+			switch {
+			case m.ID == step.Admit && m.Kind == Witness:
+				members[i].Address = step.Address
+			case m.ID == step.Admit:
+				members[i].Address, members[i].Kind = step.Address, Voter
+			case m.ID == step.Retire:
+				members[i].Kind = Learner
+			}
+		}
+		slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+		return slices.DeleteFunc(members, func(m Member) bool { return slices.Contains(step.Remove, m.ID) }), nil
+	})
+}
