@@ -116,10 +116,11 @@ func writeNodeMetrics(t *testing.T, page *strings.Builder) {
 	response := httptest.NewRecorder()
 	monitor.Handler(leader{}).ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	metrics := servedMetric.FindAllStringSubmatch(response.Body.String(), -1)
-	require.Len(t, metrics, len(monitor.Figures()), "give the type leader a sample of each metric")
+	histograms := strings.Count(response.Body.String(), " histogram\n") // three figures each
+	require.Len(t, metrics, len(monitor.Figures())-2*histograms, "give the type leader a sample of each metric")
 
-	page.WriteString("\n## Metrics\n\n`monitor.Handler` serves these at `/metrics`. Names that end in `_total` are counters, and the\n" +
-		"others are gauges. Labels are in braces.\n\n| metric | meaning |\n|---|---|\n")
+	page.WriteString("\n## Metrics\n\n`monitor.Handler` serves these at `/metrics`. Names that end in `_total` are counters, those with the\n" +
+		"label `le` are histograms, and the others are gauges. Labels are in braces.\n\n| metric | meaning |\n|---|---|\n")
 	for _, m := range metrics {
 		name, help, label := m[1], m[2], m[3]
 		if label != "" {
