@@ -10,7 +10,6 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/wire"
-	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -20,6 +19,8 @@ type arguments struct {
 	Members []Member         `json:",omitempty"`
 	Key     []byte           `json:",omitempty"`
 	Nodes   []machine.NodeID `json:",omitempty"`
+	// Serial is that of the caller's plan.
+	Serial uint64 `json:",omitempty"`
 }
 
 func (a arguments) encode() []byte {
@@ -57,19 +58,15 @@ func (s *Store) serveOperator(ctx context.Context, kind byte, r *wire.Reader) ([
 			err = elsewhere(err)
 		}
 	case callChange:
-		if !slices.ContainsFunc(a.Members, func(m Member) bool { return m.ID == s.id }) {
+		if !isMember(a.Members, s.id) {
 			return nil, elsewhere(fmt.Errorf("node %d cannot remove itself, and no node that stays responds", s.id))
 		}
-		if !s.changing.CompareAndSwap(false, true) {
-			return nil, outcome.NotApplied(errors.New("another membership change is in progress"))
-		}
-		defer s.changing.Store(false)
 		err = s.Change(ctx, a.Members...)
 	case callHasLeft:
 		if !slices.Contains(a.Nodes, s.id) { // a replacement may have the same address
 			return nil, fmt.Errorf("this is node %d", s.id)
 		}
-		result, err = s.eventual.HasLeft(ctx)
+		result, err = s.hasLeft(ctx, a.Serial)
 	case callSplit:
 		err = s.shards.Split(ctx, string(a.Key))
 	case callMerge:
@@ -92,18 +89,28 @@ const lostMajority = "if a majority of the replicas is lost for good, restore a 
 // Members returns the current members with their zones, as [Store.Change] takes
 // them. It needs a majority of the first shard's voters.
 func (s *Store) Members(ctx context.Context) (members []Member, _ error) {
-	if err := s.first.Read(ctx, func() {}); err != nil {
-		return nil, fmt.Errorf("cluster: list the members: %w; %s", err, lostMajority)
+	p, err := s.currentPlan(ctx)
+	if err == nil {
+		members, err = s.members(ctx, p)
 	}
-	status, err := s.eventual.Status(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cluster: list the members: %w", err)
 	}
+	return members, nil
+}
+
+// members returns those of the first shard, with their zones.
+func (s *Store) members(ctx context.Context, p plan) (members []Member, _ error) {
+	status, err := s.eventual.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	zones := map[machine.NodeID]string{}
+	for _, n := range slices.Concat(status.Nodes, p.Ring, p.Dead) {
+		zones[n.ID] = n.Zone
+	}
 	for _, m := range s.first.Members() {
-		members = append(members, Member{ID: m.ID, Address: m.Address})
-		if at := slices.IndexFunc(status.Nodes, func(n ring.Node) bool { return n.ID == m.ID }); at >= 0 {
-			members[len(members)-1].Zone = status.Nodes[at].Zone
-		}
+		members = append(members, Member{ID: m.ID, Address: m.Address, Zone: zones[m.ID]})
 	}
 	return members, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
@@ -13,33 +14,81 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// The ring of the eventual keys fences the causal and eventual writes of remote
-// clients. Change replaces the ring first, and each node stores it and learns it
-// from any peer, so the fence survives restarts and lost messages.
+// The ring of the eventual keys fences the causal and eventual writes of a leaving
+// node. A change replaces the ring first, and each node stores it and learns it
+// from any peer, so the fence survives restarts and lost messages. The plan fences
+// a member that was not in the ring.
 
 // leaveTimeout is how long a leaving node may be silent before it is presumed
 // dead. The causal store waits about as long.
 const leaveTimeout = 7 * time.Second
 
-// writeFor executes a remote client's write, unless the other nodes might never
-// get it.
-func (s *Store) writeFor(ctx context.Context, level kv.Consistency, op kv.Write) error {
-	if _, member := replog.Find(s.first.Members(), s.id); !member || !s.eventual.InRing() {
-		return outcome.NotApplied(fmt.Errorf("node %d is being removed, or has not been added to the whole store", s.id))
+func (s *Store) errOutside() error {
+	return fmt.Errorf("node %d is being removed, or has not been added to the whole store", s.id)
+}
+
+// fence returns an error if the other nodes might never get this node's next write.
+func (s *Store) fence(ctx context.Context) error {
+	if s.eventual.InRing() {
+		return nil
 	}
-	if err := s.Weak(level).Write(ctx, op); err != nil || s.eventual.InRing() {
+	status, err := s.eventual.Status(ctx)
+	if p := s.plan(); err == nil && (p.removes(s.id) || inRing(status.Previous, s.id) || !slices.Contains(s.memberIDs(), s.id)) {
+		return s.errOutside()
+	}
+	return err
+}
+
+// fencedWeak acknowledges only the writes that a removal of this node hands over.
+type fencedWeak struct {
+	kv.Weak
+	store *Store
+}
+
+func (w fencedWeak) Write(ctx context.Context, op kv.Write) error {
+	if err := w.store.fence(ctx); err != nil {
+		return outcome.NotApplied(err)
+	}
+	if err := w.Weak.Write(ctx, op); err != nil {
 		return err
 	}
-	// The node has left the ring during the write, so handOver may have missed it.
+	s := w.store
+	if s.fence(ctx) == nil {
+		return nil
+	}
+	// The node was fenced during the write, so handOver may have missed it.
 	status, err := s.eventual.Status(ctx)
-	if err != nil || level != kv.Causal {
-		return outcome.Unknown(fmt.Errorf("node %d is being removed", s.id))
+	if err != nil || w.Weak != s.causal {
+		return outcome.Unknown(s.errOutside())
 	}
-	var stay []machine.NodeID
-	for _, n := range status.Nodes {
-		stay = append(stay, n.ID)
+	return outcome.Unknown(s.causal.HandOver(ctx, nil, idsOf(status.Nodes)))
+}
+
+// writeFor executes a remote client's write, unless another node is a safer place.
+func (s *Store) writeFor(ctx context.Context, level kv.Consistency, op kv.Write) error {
+	if _, member := replog.Find(s.first.Members(), s.id); !member || !s.eventual.InRing() {
+		return outcome.NotApplied(s.errOutside())
 	}
-	return outcome.Unknown(s.causal.HandOver(ctx, nil, stay))
+	return s.Weak(level).Write(ctx, op)
+}
+
+// hasLeft reports whether this node has handed off its eventual keys, and is fenced
+// if the plan with this serial removes it.
+func (s *Store) hasLeft(ctx context.Context, serial uint64) (bool, error) {
+	left, err := s.eventual.HasLeft(ctx)
+	if left && s.plan().Serial < serial && s.fence(ctx) == nil {
+		return false, fmt.Errorf("node %d has not received the membership change", s.id)
+	}
+	return left, err
+}
+
+// askHasLeft calls hasLeft on a node.
+func (s *Store) askHasLeft(ctx context.Context, c *Client, id machine.NodeID) (left bool, _ error) {
+	r, err := c.callAt(ctx, s.server.Host().AddressOf(id), callHasLeft, arguments{Nodes: []machine.NodeID{id}, Serial: s.plan().Serial}.encode())
+	if err == nil {
+		err = readJSON(r, &left)
+	}
+	return left, err
 }
 
 // handOver waits until the nodes that stay have all causal and eventual writes
@@ -74,17 +123,15 @@ func (s *Store) tryHandOver(ctx context.Context, leave, stay []machine.NodeID) e
 // awaitLeft polls a node until it has stored the fence and handed off its
 // eventual keys. It returns false and nil if the node serves no remote clients,
 // or is presumed dead.
-func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (left bool, _ error) {
+func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bool, error) {
 	old := false // of release 20c9781
 	for responded := s.rt.Now(); ; s.rt.Sleep(100 * time.Millisecond) {
 		soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout-s.rt.Since(responded))
-		r, err := c.callAt(soon, s.server.Host().AddressOf(id), callHasLeft, arguments{Nodes: []machine.NodeID{id}}.encode())
+		left, err := s.askHasLeft(soon, c, id)
 		if soon.Err() == nil {
 			old = errors.Is(err, ErrNotStore)
 		}
-		if cancel(); err == nil {
-			responded, err = s.rt.Now(), readJSON(r, &left)
-		} else if errors.Is(err, rpc.ErrBusy) { // overloaded, but alive
+		if cancel(); err == nil || errors.Is(err, rpc.ErrBusy) { // overloaded, but alive
 			responded = s.rt.Now()
 		}
 		switch {

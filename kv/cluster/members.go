@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,6 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/ring"
-	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -37,38 +37,190 @@ type Member struct {
 // Change waits until the nodes that leave are empty, and new nodes get their
 // share of the shards after it has returned.
 //
-// A removed node stops with replicated.ErrRemoved, so drain the clients in its
-// process first. Clients from [Dial] change nodes by themselves.
-// If that node is down or partitioned, Change waits about 7 s for it, and then
+// The change is committed to the log of the first shard before any data moves. From
+// then on the nodes complete it, even if the caller gives up or dies. A later
+// Change replaces one that is in progress, and so can correct or undo it.
+//
+// A node that is being removed refuses causal and eventual writes, and then stops
+// with replicated.ErrRemoved. Clients from [Dial] change nodes by themselves.
+// If that node is down or partitioned, the store waits about 7 s for it, and then
 // logs a warning. Writes that exist only on that node are lost, including those
 // that it accepts until it learns of its removal, so keep it stopped.
-// The wait is longer if the node fails during the change.
+// The wait is about 40 s if eventual keys have no quorum without the removed nodes.
 //
-// Call Change on a node that remains a member, and run only one change at a
-// time. After replicated.ErrUnknown the change may be partly done: retry with
-// the same members, correcting a new node's address if necessary.
-// replicated.ErrMembers means that the membership is invalid and a retry will
-// not help.
+// Call Change on a node that remains a member. After replicated.ErrUnknown, repeat
+// the call to wait for the change. replicated.ErrMembers means that the membership
+// is invalid and a retry will not help. Until all members run a release that has this
+// protocol, the caller executes the change, and only one may run at a time.
 func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
 		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
 	}
-	// A view fails if this node has other splits, and so may not know all shards.
-	if err := s.View(ctx, func(*kv.Txn) error { return nil }); err != nil {
-		return fmt.Errorf("cluster: change membership: %w", err)
+	return s.change(ctx, func([]Member) []Member { return slices.Clone(members) })
+}
+
+// edit is like Change, but relative to the members or to the target of the change in
+// progress. So it is idempotent, and concurrent edits all take effect.
+func (s *Store) edit(ctx context.Context, add replicated.Peers, remove []machine.NodeID) error {
+	return s.change(ctx, func(members []Member) []Member {
+		members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return slices.Contains(remove, m.ID) })
+		for _, id := range add.IDs() {
+			if at := slices.IndexFunc(members, func(m Member) bool { return m.ID == id }); at >= 0 {
+				members[at].Address = add[id]
+			} else {
+				members = append(members, Member{ID: id, Address: add[id]})
+			}
+		}
+		return members
+	})
+}
+
+// A revision returns the wanted members, and leaves its argument unchanged.
+type revision func([]Member) []Member
+
+// satisfiedBy reports whether the revision neither adds nor removes a node.
+func (revise revision) satisfiedBy(members []Member) bool {
+	wanted := revise(members)
+	return len(wanted) == len(members) && !slices.ContainsFunc(wanted, func(m Member) bool { return !isMember(members, m.ID) })
+}
+
+func (s *Store) change(ctx context.Context, revise revision) error {
+	for {
+		p, changed, err := s.propose(ctx, revise)
+		if err != nil {
+			return fmt.Errorf("cluster: change membership: %w", err)
+		}
+		if changed {
+			err = s.decide(ctx, p)
+		}
+		switch {
+		case err == nil:
+			err = s.awaitChange(ctx, revise)
+		case errors.Is(err, replicated.ErrVersion):
+			err = s.changeUndecided(ctx, p)
+		case errors.Is(err, errSuperseded):
+			continue
+		default:
+			return fmt.Errorf("cluster: change membership: %w", err)
+		}
+		if err != nil {
+			return unfinished{err}
+		}
+		return nil
 	}
-	// This node may have missed an earlier change, or a part of this one.
-	first := s.shards.Nodes()[0]
-	if err := first.Read(ctx, func() {}); err != nil {
-		return fmt.Errorf("cluster: change membership: %w; %s", err, lostMajority)
+}
+
+// propose returns the current plan with revised members, and whether that changes it.
+func (s *Store) propose(ctx context.Context, revise revision) (p plan, changed bool, err error) {
+	if err := s.checkSplits(ctx); err != nil {
+		return p, false, err
 	}
-	if err := s.checkFactor(ctx, len(members)); err != nil {
-		return fmt.Errorf("cluster: change membership: %w", err)
+	if p, err = s.currentPlan(ctx); err != nil {
+		return p, false, err
 	}
-	if err := s.change(ctx, first.Members(), members); err != nil {
-		return unfinished{err}
+	before, err := s.target(ctx, p)
+	if err != nil {
+		return p, false, err
+	}
+	members := revise(before)
+	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
+	if err := errors.Join(s.check(members), s.checkAdmissible(ctx, p, members)); err != nil {
+		return p, false, fmt.Errorf("%w: %w", replicated.ErrMembers, err)
+	}
+	changed = !slices.Equal(p.Members, members)
+	p.retarget(members, s.replicas)
+	return p, changed, s.checkFactor(ctx, len(members))
+}
+
+// target returns the members that the store has once p is complete. Only those of a
+// change in progress have addresses.
+func (s *Store) target(ctx context.Context, p plan) ([]Member, error) {
+	if p.Members != nil {
+		return p.Members, nil
+	}
+	members, err := s.members(ctx, p)
+	for i := range members {
+		members[i].Address = ""
+	}
+	return members, outcome.NotApplied(err)
+}
+
+// awaitChange waits until no change is in progress, or one contradicts a revision.
+func (s *Store) awaitChange(ctx context.Context, revise revision) error {
+	for {
+		p, err := s.currentPlan(ctx)
+		var members []Member
+		if err == nil {
+			members, err = s.target(ctx, p)
+		}
+		switch {
+		case err != nil && ctx.Err() != nil:
+			return fmt.Errorf("%s: %w", s.progress(s.plan()), outcome.ContextErr(ctx))
+		case err != nil:
+			return err
+		case p.Refused != "":
+			return fmt.Errorf("%w: %s", replicated.ErrMembers, p.Refused)
+		case !revise.satisfiedBy(members):
+			return errSuperseded
+		case p.Members == nil:
+			return nil
+		}
+		s.pause(ctx, followInterval) // the next read reports why it has ended early
+	}
+}
+
+// progress describes the change in progress, as far as this node knows it.
+func (s *Store) progress(p plan) string {
+	text := fmt.Sprintf("the members are changing to %v", idsOf(ringOf(p.Members)))
+	for _, id := range s.unreachable(idsOf(p.Ring)) {
+		text += fmt.Sprintf("; node %d is unreachable", id)
+	}
+	if obstacle := s.obstacle.Load(); obstacle != nil {
+		text += "; " + *obstacle
+	}
+	return text
+}
+
+// changeUndecided executes a plan that the log cannot take, because a member may run
+// an older release.
+func (s *Store) changeUndecided(ctx context.Context, p plan) error {
+	if !s.changing.CompareAndSwap(false, true) {
+		return errors.New("another membership change is in progress")
+	}
+	defer s.changing.Store(false)
+	if _, err := s.migrate(ctx, p); err != nil {
+		return err
+	}
+	return s.reconfigure(ctx, p)
+}
+
+// checkSplits fails if this node has other splits, and so may not know all shards.
+func (s *Store) checkSplits(ctx context.Context) error {
+	return s.View(ctx, func(*kv.Txn) error { return nil })
+}
+
+// checkAdmissible rejects the nodes that cannot become members after p. A removed ID
+// is admissible only if it is running again, as after an addition that was undone
+// before the node had started.
+func (s *Store) checkAdmissible(ctx context.Context, p plan, members []Member) error {
+	for _, m := range members {
+		switch known, is := replog.Find(s.first.Members(), m.ID); {
+		case !is && m.Address == "":
+			return fmt.Errorf("the new node %d has no address, expected host:port", m.ID)
+		case known.Kind == replicated.Witness:
+			return fmt.Errorf("node %d is a witness, which cannot become a voter", m.ID)
+		case slices.Contains(p.Removed, m.ID) && (is && p.Members != nil || !is && !s.awaitsAdmission(ctx, m)):
+			return fmt.Errorf("node %d was removed: use a node ID that the store has never had", m.ID)
+		}
 	}
 	return nil
+}
+
+func (s *Store) awaitsAdmission(ctx context.Context, m Member) bool {
+	ctx, cancel := s.rt.WithTimeout(ctx, leaveTimeout)
+	defer cancel()
+	status, err := replicated.FetchStatus(ctx, m.Address, s.server.Config().Client(1))
+	return err == nil && status.ID == m.ID && status.Joining
 }
 
 // check rejects up front a membership that a later step would reject.
@@ -103,80 +255,6 @@ func (s *Store) checkFactor(ctx context.Context, members int) error {
 	}
 	if l := s.shards.Layout(); members < min(l.ReplicationFactor, len(l.Members), size) {
 		return fmt.Errorf("%w: got %d members, expected at least %d, the ReplicationFactor", replicated.ErrMembers, members, l.ReplicationFactor)
-	}
-	return nil
-}
-
-func ringOf(members []Member) (nodes []ring.Node) {
-	for _, m := range members {
-		nodes = append(nodes, ring.Node{ID: m.ID, Zone: m.Zone})
-	}
-	return nodes
-}
-
-// change runs the steps of Change. Each step is idempotent.
-func (s *Store) change(ctx context.Context, before []replicated.Member, members []Member) error {
-	var voters []replicated.Member
-	var stay, leave []machine.NodeID
-	for _, m := range members {
-		voters, stay = append(voters, replicated.Member{ID: m.ID, Address: m.Address}), append(stay, m.ID)
-	}
-	for _, m := range before {
-		if !slices.Contains(stay, m.ID) {
-			leave = append(leave, m.ID)
-		}
-	}
-	// New nodes come first, so that all know their addresses.
-	for _, m := range voters {
-		// An earlier call may have added the learner with a mistyped address.
-		known, ok := replog.Find(before, m.ID)
-		corrects := m.Address != "" && m.Address != known.Address
-		if ok && corrects && s.shards.Layout().Version > 0 { // the policy may have made it a voter
-			if err := s.shards.Nodes()[0].SetAddress(ctx, m.ID, m.Address); err != nil {
-				return err
-			}
-		} else if !ok || known.Kind == replicated.Learner && corrects {
-			m.Kind = replicated.Learner
-			if err := s.shards.Nodes()[0].Add(ctx, m); err != nil {
-				return err
-			}
-		}
-	}
-	if err := s.eventual.Change(ctx, ringOf(members)); err != nil {
-		return err
-	}
-	if err := s.handOver(ctx, leave, stay); err != nil {
-		return err
-	}
-	// The first shard is the last: the causal keys follow its members. A static
-	// store may get its directory at any time.
-	for i, n := range slices.Backward(s.shards.Nodes()) {
-		if err := s.shards.Drain(ctx, leave...); err == nil {
-			return s.finishPlaced(ctx, members, leave)
-		} else if !errors.Is(err, shard.ErrStatic) {
-			return err
-		}
-		if err := n.Change(ctx, voters...); err != nil {
-			return fmt.Errorf("shard %d: %w", i, err)
-		}
-	}
-	return nil
-}
-
-// finishPlaced removes the drained nodes. It also corrects the addresses of voters,
-// in case the store was still static when the change began.
-func (s *Store) finishPlaced(ctx context.Context, members []Member, drained []machine.NodeID) error {
-	for _, m := range members {
-		if known, ok := replog.Find(s.first.Members(), m.ID); ok && m.Address != "" && m.Address != known.Address {
-			if err := s.first.SetAddress(ctx, m.ID, m.Address); err != nil {
-				return err
-			}
-		}
-	}
-	for _, id := range drained {
-		if err := s.shards.Nodes()[0].Remove(ctx, id); err != nil {
-			return err
-		}
 	}
 	return nil
 }

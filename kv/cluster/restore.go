@@ -224,6 +224,7 @@ func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
 				break
 			}
 		}
+		version := s.shards.Layout().Version
 		err := s.insist(ctx, func(ctx context.Context) error {
 			return s.Txn(ctx, func(t *kv.Txn) error {
 				pairs, err := t.Read(ctx, kv.Span{Key: entries[0].key, End: entries[n-1].key + "\x00"})
@@ -235,7 +236,9 @@ func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
 				return err
 			})
 		})
-		if errors.Is(err, kv.ErrFull) {
+		if errors.Is(err, kv.ErrFull) && s.awaitSplit(ctx, version) {
+			continue
+		} else if errors.Is(err, kv.ErrFull) {
 			return fmt.Errorf("%w: restore into empty directories, with more Splits or a ReplicationFactor", err)
 		} else if err != nil {
 			return err
@@ -243,6 +246,20 @@ func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
 		entries = entries[n:]
 	}
 	return nil
+}
+
+// awaitSplit waits for a map after this version, in which a full shard may have split.
+// It returns false if the store is static, or begins no handoff.
+func (s *Store) awaitSplit(ctx context.Context, version uint64) bool {
+	end := s.rt.Now().Add(30 * s.server.Config().ElectionTimeout)
+	for s.placed && s.pause(ctx, followInterval) {
+		if l := s.shards.Layout(); l.Version > version {
+			return true
+		} else if l.Handoffs == 0 && s.rt.Now().After(end) {
+			break
+		}
+	}
+	return false
 }
 
 // loadWeak replaces each key by its first sibling, and adds the others in order.

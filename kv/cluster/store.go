@@ -61,7 +61,8 @@ type Store struct {
 	shards   *shard.Store
 	causal   *causal.Store
 	eventual *eventual.Store
-	replicas int // of an eventual key
+	placed   bool // this node has a ReplicationFactor
+	replicas int  // of an eventual key
 
 	id           machine.NodeID
 	zone, region string
@@ -71,9 +72,14 @@ type Store struct {
 	generation uint64
 
 	// serving serves remote clients while running is set. changing is set during
-	// their Change.
+	// changeUndecided.
 	serving           *rpc.Server
 	running, changing atomic.Bool
+
+	// deadAfter is how long a member may be silent before its eventual keys move, or 0.
+	deadAfter time.Duration
+	// obstacle is what the change that this node executes is waiting for, if anything.
+	obstacle atomic.Pointer[string]
 
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
@@ -116,6 +122,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		_ = s.Close(ctx) // it reports the same cause
 		return nil, err
 	}
+	s.background.Go(s.rt, s.lead)
 	s.running.Store(true)
 	server.Host().Serve(backupKind, s.serveBackup)
 	return s, nil
@@ -147,7 +154,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 		// The node would reuse the IDs of its lost writes.
 		return fmt.Errorf("cluster: node %d was repaired, which is unsafe for causal and eventual keys: replace it with a node that has a new ID (tenet node add --replace)", c.ID)
 	}
-	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup}); err != nil {
+	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup, Logger: c.Logger}); err != nil {
 		return err
 	}
 	if c.Eventual.ID = eventualGroup; c.Eventual.Logger == nil {
@@ -157,6 +164,10 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 		return err
 	}
 	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))
+	s.placed, s.deadAfter = c.ReplicationFactor > 0, c.ReplaceDead
+	if s.placed {
+		s.deadAfter = cmp.Or(c.ReplaceDead, shard.DefaultDeadAfter)
+	}
 	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: c.placement()})
 	return err
 }
@@ -186,13 +197,13 @@ func (s *Store) Strong() kv.Store { return s.shards.Strong() }
 func (s *Store) Weak(c kv.Consistency) kv.Weak {
 	switch restored := s.generation != 0; {
 	case c == kv.Causal && restored:
-		return restoredWeak{s.causal, s.generation, causal.ErrContext}
+		return restoredWeak{fencedWeak{s.causal, s}, s.generation, causal.ErrContext}
 	case c == kv.Causal:
-		return s.causal
+		return fencedWeak{s.causal, s}
 	case c == kv.Eventual && restored:
-		return restoredWeak{s.eventual, s.generation, eventualcore.ErrContext}
+		return restoredWeak{fencedWeak{s.eventual, s}, s.generation, eventualcore.ErrContext}
 	case c == kv.Eventual:
-		return s.eventual
+		return fencedWeak{s.eventual, s}
 	default:
 		return nil
 	}
@@ -219,9 +230,15 @@ func (s *Store) Err() error {
 }
 
 // Close stops the node gracefully, transferring leadership of the shards that
-// it leads. If ctx is done first, it stops immediately. In-flight calls fail.
+// it leads. First it completes the causal and eventual writes in flight, and waits up
+// to 5 s until a peer has its causal writes. If ctx is done first, it stops
+// immediately. Other calls in flight fail.
 func (s *Store) Close(ctx context.Context) error {
 	s.running.Store(false)
+	if ctx.Err() == nil {
+		weak := []func(context.Context) error{s.causal.Shutdown, s.eventual.Shutdown}
+		_ = s.together(len(weak), func(i int) error { return weak[i](ctx) }) // calls in flight report their own errors
+	}
 	err := errors.Join(s.shards.Close(ctx), s.closeBelow())
 	s.background.Wait(s.rt)
 	return err

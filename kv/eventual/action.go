@@ -20,6 +20,7 @@ const (
 	ActionHandlePage     machine.Action = "HandlePage"
 	ActionHandleDone     machine.Action = "HandleDone"
 	ActionChange         machine.Action = "Change"
+	ActionSalvage        machine.Action = "Salvage"
 	ActionHandleRing     machine.Action = "HandleRing"
 	ActionHandleOutdated machine.Action = "HandleOutdated"
 )

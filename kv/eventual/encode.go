@@ -28,6 +28,7 @@ const (
 	tagChange
 	tagCancel
 	tagCongestion
+	tagSalvage
 )
 
 func appendTime(b []byte, t clock.Timestamp) []byte {

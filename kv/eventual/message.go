@@ -87,7 +87,8 @@ type Sweep struct {
 	// Promise holds the writes that the source covered when the sweep began. The
 	// receiver covers them when it ends.
 	Promise Dots
-	// Start is the hash of the source's partition when a Handoff began.
+	// Start is the hash of the source's partition when a Handoff began. See also
+	// [Sweep.Salvages].
 	Start Sum
 }
 

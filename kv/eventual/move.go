@@ -15,6 +15,9 @@ type Move struct {
 	// Sources lists the previous owners from which the node has copied the
 	// partition.
 	Sources []machine.NodeID
+	// Survivors are those of a [Salvage] in progress, and Salvaged lists the ones from
+	// which the node has copied the partition.
+	Survivors, Salvaged []machine.NodeID
 }
 
 // owes reports whether a Handoff to a peer is due. While an owner is away, hints
@@ -64,10 +67,14 @@ func (n *Node) taken(from machine.NodeID, p int) bool {
 		return false
 	}
 	move.Sources = nil
+	n.failRequests(p)
+	return true
+}
+
+func (n *Node) failRequests(p int) {
 	for _, r := range slices.Clone(n.requests) {
 		if n.data.view.now.Partition(r.Entry.Key) == p {
 			n.finish(r, Answer{Failed: true})
 		}
 	}
-	return true
 }

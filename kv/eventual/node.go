@@ -125,6 +125,8 @@ func (n *Node) ask(id machine.RequestID, op machine.Op) machine.Action {
 		return n.write(id, op)
 	case Change:
 		return n.change(id, op)
+	case Salvage:
+		return n.salvage(id, op)
 	case Congestion:
 		return n.congestion(op)
 	}
@@ -322,6 +324,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	for p, m := range n.moves {
 		b = wire.AppendUint(b, max(n.changed[p], n.durable)-n.durable)
 		b = wire.AppendUintList(wire.AppendUintList(wire.AppendUintList(b, m.Told), m.Handed), m.Sources)
+		b = wire.AppendUintList(wire.AppendUintList(b, m.Survivors), m.Salvaged)
 	}
 	b = wire.AppendUints(wire.AppendList(b, n.burst.records), uint64(len(n.burst.packets)), uint64(len(n.burst.replies)))
 	for _, p := range n.burst.packets {

@@ -31,8 +31,8 @@ type (
 		// Suspects lists the nodes that are suspected to be down.
 		Suspects []machine.NodeID
 	}
-	// Change installs the next ring. Submit at most one per ring version, and
-	// only when no remaining node is waiting for a partition.
+	// Change installs the next ring. Submit at most one per ring version. If a
+	// remaining node is waiting for a partition, its next owners may need a Salvage.
 	Change struct{ Nodes []ring.Node }
 	// Cancel fails the pending request that has the same ID.
 	Cancel struct{}

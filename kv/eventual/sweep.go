@@ -23,6 +23,9 @@ func (n *Node) offer(peer machine.NodeID) machine.Action {
 		n.send(peer, v.Ring)
 	}
 	for p := range n.data.parts {
+		if n.misses(peer, p) {
+			n.send(peer, Pull{Sweep: Sweep{Partition: p, Purpose: Handoff}})
+		}
 		if n.owes(peer, p) {
 			n.give(peer, Pull{Sweep: Sweep{Partition: p, Purpose: Handoff}})
 		}
@@ -178,6 +181,7 @@ func (n *Node) handleSums(from machine.NodeID, m Sums) machine.Action {
 		}
 	}
 	n.store(n.advance(from, m.Sweep, m.Range))
+	n.swept(from, m.Sweep, m.Range)
 	return ActionHandleSums
 }
 
@@ -205,6 +209,7 @@ func (n *Node) handlePage(from machine.NodeID, m Page) machine.Action {
 		}
 	})
 	n.store(u)
+	n.swept(from, m.Sweep, m.Range)
 	return ActionHandlePage
 }
 

@@ -142,6 +142,22 @@ func (t *tree) strip(covered Dots, depth uint8) {
 	t.shape(depth)
 }
 
+// seen returns the writes that any entry has seen. It visits the same leaves as strip.
+func (t *tree) seen() (all Dots) {
+	if t.sum.Seen == (Hash{}) {
+		return all
+	}
+	if t.children != nil {
+		for i := range t.children {
+			all = all.Union(t.children[i].seen())
+		}
+	}
+	for _, it := range t.items {
+		all = all.Union(it.Seen)
+	}
+	return all
+}
+
 // find returns the subtree of a range, or else the leaf that has the range and
 // more.
 func (t *tree) find(r Range) (found *tree, exactly bool) {

@@ -93,7 +93,7 @@ Sources == IF Strict THEN N - (IF R < W THEN R ELSE W) + 1 ELSE 1
 -----------------------------------------------------------------------------
 \* A step is a record of all that it can change.  Handlers make it from Begin, and Take carries it out.
 
-NoMove == [told |-> {}, handed |-> {}, sources |-> {}]
+NoMove == [told |-> {}, handed |-> {}, sources |-> {}, survivors |-> {}, salvaged |-> {}]
 Data(n) == IF unsynced[n] = << >> THEN disk[n] ELSE unsynced[n][Len(unsynced[n])].data
 Begin(n) == [node |-> n, data |-> Data(n), requests |-> requests[n], move |-> moves[n], sends |-> {}, replies |-> {}]
 
@@ -247,7 +247,7 @@ HandleGot ==
 
 Sweep(purpose) == [purpose |-> purpose, promise |-> {}, start |-> NoSum]
 Pull(sweep, range, first) == [type |-> "pull", sweep |-> sweep, range |-> range, first |-> first]
-Compared(d, sweep, range) == IF sweep.purpose = "repair" THEN [Sum(d, range) EXCEPT !.seen = {}] ELSE Sum(d, range)
+Compared(d, sweep, range) == IF sweep.purpose \in {"repair", "salvage"} THEN [Sum(d, range) EXCEPT !.seen = {}] ELSE Sum(d, range)
 
 \* The answer to a pull: a page, or the sums of the keys that are left.
 Give(s, to, pull) ==
@@ -266,12 +266,23 @@ Owes(s, p) ==
     /\ p \notin s.move.told \/ Cardinality(s.move.told) = N
 Needs(s, p) == Joins(s.node, s.data) /\ p \in Owners(Before(s.data.version)) \ s.move.sources
 
+\* A salvage pulls two sweeps from each survivor.  After the last, the node serves, and covers the writes of all other nodes.
+Misses(s, p) == p \in s.move.survivors \ s.move.salvaged
+Orphans(d, survivors) == {dot \in UNION {d.entries[k].seen : k \in Keys} : dot[1] \notin survivors}
+Salvaged(s, from) ==
+    LET t == [s EXCEPT !.move.salvaged = @ \cup {from}]
+        d == [Cover(s.data, Orphans(s.data, s.move.survivors)) EXCEPT !.waiting = FALSE]
+    IN IF \E p \in Peers(d.version) : Misses(t, p) THEN t
+       ELSE [Store(IF s.data.waiting THEN Fail(s) ELSE s, d) EXCEPT !.move = NoMove]
+
 \* A sweep continues after a range.  Only at its end does the taker cover what the giver has promised.
 Advance(s, giver, sweep, range) ==
     IF range # 0 THEN Send(s, {giver}, Pull(sweep, 0, range))
     ELSE LET t == Store(s, Cover(s.data, sweep.promise))
              sources == t.move.sources \cup {giver}
-         IN CASE sweep.purpose = "handoff" -> Send(t, {giver}, [type |-> "done", sweep |-> sweep])
+         IN CASE sweep.purpose = "handoff" ->
+                    Send(Send(t, {giver}, [type |-> "done", sweep |-> sweep]), {p \in {giver} : Misses(t, p)}, Pull(Sweep("salvage"), 0, 0))
+              [] sweep.purpose = "salvage" /\ Misses(t, giver) -> Salvaged(t, giver)
               [] sweep.purpose = "join behind" -> Send(t, {giver}, Pull(Sweep("rejoin"), 0, 0))
               [] sweep.purpose \in {"join", "rejoin"} /\ Needs(t, giver) ->
                     IF Cardinality(sources) < Sources THEN [t EXCEPT !.move.sources = sources]
@@ -285,11 +296,12 @@ Offer(n, p) ==
         compare == IF {n, p} \subseteq Owners(d.version) THEN Send(Begin(n), {p}, [type |-> "root", covered |-> d.covered, live |-> Sum(d, 0).live])
                    ELSE Send(Begin(n), {p} \cap Members(d.version), [type |-> "ring"])
         hand == IF Owes(compare, p) THEN Give(compare, p, Pull(Sweep("handoff"), 0, 0)) ELSE compare
+        fetch == IF Misses(hand, p) THEN Send(hand, {p}, Pull(Sweep("handoff"), 0, 0)) ELSE hand
     IN
     /\ Ready(n)
     /\ <<n, p>> \in Links
     /\ p \in Peers(d.version)
-    /\ Handles(IF Needs(hand, p) THEN Send(hand, {p}, Pull(Sweep("join"), 0, 0)) ELSE hand)
+    /\ Handles(IF Needs(fetch, p) THEN Send(fetch, {p}, Pull(Sweep("join"), 0, 0)) ELSE fetch)
 
 \* A node that has the same siblings as another has the effect of all that the other covers.
 \* Go: handleRoot
@@ -305,7 +317,7 @@ HandleRoot ==
 HandlePull ==
     \E m \in messages :
         /\ Arrives(m, "pull")
-        /\ m.body.sweep.purpose \in {"repair", "handoff"} \/ ~Data(m.to).waiting
+        /\ m.body.sweep.purpose \in {"repair", "handoff", "salvage"} \/ ~Data(m.to).waiting
         /\ Handles(Give(Begin(m.to), m.from, m.body))
 
 \* The taker asks for the first key that differs.
@@ -357,6 +369,19 @@ Change(k) ==
         s == Send(Adopt(Begin(Ops[k].node), v), Peers(v), [type |-> "ring"])
     IN
     /\ Asks(k, {"change"})
+    /\ Take([s EXCEPT !.replies = @ \cup {Reply(k, "done", Void)}], Asked(k))
+    /\ UNCHANGED earlier
+
+\* Client k gives its suspects up.  A write that only they have is lost.
+\* Go: salvage
+Salvage(k) ==
+    LET n == Ops[k].node
+        survivors == Nodes \ Ops[k].suspects
+        idle == [Begin(n) EXCEPT !.move.survivors = {}, !.move.salvaged = {}]
+        stranded == Owns(n, idle.data) /\ (idle.data.waiting \/ Orphans(idle.data, survivors) # {})
+        s == IF stranded /\ survivors # {} THEN Salvaged([idle EXCEPT !.move.survivors = survivors], n) ELSE idle
+    IN
+    /\ Asks(k, {"salvage"})
     /\ Take([s EXCEPT !.replies = @ \cup {Reply(k, "done", Void)}], Asked(k))
     /\ UNCHANGED earlier
 
@@ -435,6 +460,7 @@ Next ==
     \/ HandlePage
     \/ HandleDone
     \/ \E k \in DOMAIN Ops : Change(k)
+    \/ \E k \in DOMAIN Ops : Salvage(k)
     \/ HandleRing
     \/ HandleOutdated
     \/ \E n \in Nodes : Persist(n)

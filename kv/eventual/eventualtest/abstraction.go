@@ -54,7 +54,8 @@ func (a *mapping) node(n *explore.Node, inbox explore.Inbox) value.Value {
 				"asked", value.Numbers(r.Asked), "heard", value.Numbers(r.Heard), "have", value.Numbers(r.Have)))
 		}
 	}
-	moved := value.RecordOf("told", value.Numbers(move.Told), "handed", value.Numbers(move.Handed), "sources", value.Numbers(move.Sources))
+	moved := value.RecordOf("told", value.Numbers(move.Told), "handed", value.Numbers(move.Handed), "sources", value.Numbers(move.Sources),
+		"survivors", value.Numbers(move.Survivors), "salvaged", value.Numbers(move.Salvaged))
 	return value.Tuple(value.Bool(n.Up()), a.data(storageOf(n)), a.unsynced(n), value.Set(requests...), moved, specmap.Inbox(inbox, a.message))
 }
 
@@ -122,7 +123,11 @@ func (a *mapping) message(e explore.Envelope) value.Value {
 }
 
 func (a *mapping) sweep(s eventual.Sweep) value.Value {
-	return value.RecordOf("purpose", value.String(s.Purpose.String()), "promise", dots(s.Promise), "start", a.sum(s.Start))
+	purpose := s.Purpose.String()
+	if s.Salvages() {
+		purpose, s.Start = "salvage", eventual.Sum{}
+	}
+	return value.RecordOf("purpose", value.String(purpose), "promise", dots(s.Promise), "start", a.sum(s.Start))
 }
 
 // entries returns a function from the keys of a range to their entries.

@@ -60,6 +60,8 @@ const (
 	Delete Kind = "delete"
 	Read   Kind = "read"
 	Change Kind = "change"
+	// Salvage gives up the Suspects.
+	Salvage Kind = "salvage"
 )
 
 // Op is what a client asks one node. A Put writes the number of its Op.
@@ -157,6 +159,7 @@ func (c *Config) check() error {
 			return fmt.Errorf("operation %d asks node %d, expected one of %v", i+1, op.Node, c.nodes())
 		case op.Kind == Change:
 			changes++
+		case op.Kind == Salvage:
 		case op.Key < 1 || op.Key > len(keyNames):
 			return fmt.Errorf("operation %d has the key %d, expected 1 to %d", i+1, op.Key, len(keyNames))
 		case op.Context < 0 || op.Context > i || op.Context > 0 && (c.Ops[op.Context-1].Kind != Read || c.Ops[op.Context-1].Key != op.Key):

@@ -128,6 +128,8 @@ func (g *Ghost) Offers() (offers []explore.Offer) {
 			request.Op = eventual.Read{Key: keyNames[op.Key-1], Suspects: op.Suspects}
 		case Put, Delete:
 			request.Op = g.write(i+1, op)
+		case Salvage:
+			request.Op = eventual.Salvage{Survivors: slices.DeleteFunc(g.config.nodes(), func(id machine.NodeID) bool { return slices.Contains(op.Suspects, id) })}
 		case Change:
 			if g.unsettled() {
 				continue

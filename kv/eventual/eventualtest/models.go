@@ -69,6 +69,12 @@ var Models = []Model{
 		Links: []Link{{2, 1}, {3, 2}},
 		Shows: []string{AllDone, Moved},
 	}},
+	{quick: true, Config: Config{
+		Name: "MCSalvage", Nodes: 3, Rings: []ids{{1, 2}, {3, 2}}, N: 2, R: 1, W: 2, InFlight: 1,
+		Ops:   []Op{put(1), change(3).after(1), salvage(3).suspecting(1).after(2), read(3).after(3)},
+		Links: []Link{{3, 2}}, Lost: []Loss{{"ring", 1}, {"ring", 3}, {"root", 2}, {"get", 2}},
+		Shows: []string{AllDone, Joining},
+	}},
 	{Config: Config{
 		Name: "MCLeave", Nodes: 2, Rings: []ids{{1}, {2}}, N: 1, R: 1, W: 1, InFlight: 1, Converges: true,
 		Ops:   []Op{put(1), change(1).after(1)},
@@ -107,9 +113,10 @@ var Models = []Model{
 	}},
 }
 
-func put(node machine.NodeID) Op    { return Op{Kind: Put, Node: node, Key: 1} }
-func read(node machine.NodeID) Op   { return Op{Kind: Read, Node: node, Key: 1} }
-func change(node machine.NodeID) Op { return Op{Kind: Change, Node: node} }
+func put(node machine.NodeID) Op     { return Op{Kind: Put, Node: node, Key: 1} }
+func read(node machine.NodeID) Op    { return Op{Kind: Read, Node: node, Key: 1} }
+func change(node machine.NodeID) Op  { return Op{Kind: Change, Node: node} }
+func salvage(node machine.NodeID) Op { return Op{Kind: Salvage, Node: node} }
 
 func replace(node machine.NodeID, read int) Op {
 	return Op{Kind: Put, Node: node, Key: 1, Context: read}

@@ -16,7 +16,7 @@ func TestCodeRefinesSpec(t *testing.T) {
 		eventual.ActionRecover, eventual.ActionPersist, eventual.ActionWrite, eventual.ActionRead, eventual.ActionHandlePut, eventual.ActionHandleAck,
 		eventual.ActionHandleGet, eventual.ActionHandleGot, eventual.ActionOffer, eventual.ActionHandleRoot, eventual.ActionHandlePull,
 		eventual.ActionHandleSums, eventual.ActionHandlePage, eventual.ActionHandleDone, eventual.ActionChange, eventual.ActionHandleRing,
-		eventual.ActionHandleOutdated)
+		eventual.ActionHandleOutdated, eventual.ActionSalvage)
 }
 
 // TestRungs draws 15 schedules unless -rapid.checks says otherwise: the contract

@@ -22,6 +22,8 @@ type Status struct {
 	// members.
 	Version uint64
 	Nodes   []ring.Node
+	// Previous lists the members of the ring before.
+	Previous []ring.Node
 	// Suspects lists the ring members that are suspected to be down.
 	Suspects []machine.NodeID
 	// Entries counts the keys that the node stores, including tombstones and
@@ -31,6 +33,9 @@ type Status struct {
 	// Holding counts the partitions that the node stores but does not own, and has
 	// yet to hand off.
 	Joining, Holding int
+	// Unavailable counts the partitions whose owners have no read or no write quorum
+	// without the suspects.
+	Unavailable int
 }
 
 // Status returns the state of this node.
@@ -40,12 +45,13 @@ func (s *Store) Status(ctx context.Context) (Status, error) {
 		return Status{}, fmt.Errorf("eventual: status: %w", err)
 	}
 	status.Nodes, status.Suspects = slices.Clone(status.Nodes), slices.Clone(status.Suspects)
+	status.Previous, status.Unavailable = slices.Clone(status.Previous), s.unavailable(s.peers.view.Load())
 	return status, nil
 }
 
 func (s *Store) status(n *eventual.Node) Status {
 	r := n.Data().Ring()
-	status := Status{Version: r.Version, Nodes: r.Nodes, Suspects: s.peers.view.Load().suspects}
+	status := Status{Version: r.Version, Nodes: r.Nodes, Previous: r.Previous, Suspects: s.peers.view.Load().suspects}
 	for p := range s.config.Partitions {
 		status.Entries += n.Data().Len(p)
 		if n.Joins(p) {
@@ -56,6 +62,15 @@ func (s *Store) status(n *eventual.Node) Status {
 		}
 	}
 	return status
+}
+
+func (s *Store) unavailable(v *view) (partitions int) {
+	for p := range s.config.Partitions {
+		if v.trusted(v.placement.Owners(p)) < max(s.config.ReadQuorum, s.config.WriteQuorum) {
+			partitions++
+		}
+	}
+	return partitions
 }
 
 // InRing reports whether this node is a member of the latest ring that it knows.
@@ -83,8 +98,12 @@ func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 // and each leaving node has handed off its data or is suspected to be down. The
 // leaving nodes can then be stopped.
 //
-// Run only one Change at a time. After an error, call it again with the same
-// nodes to resume.
+// A leaving node that is silent for 30 s is presumed dead. Its partitions are then
+// rebuilt from all other nodes, and writes that only dead nodes have are lost.
+// [Store.Health] reports the partitions that have lost a write quorum.
+//
+// After an error, call Change again to resume or undo it. Of two concurrent changes
+// one wins, and some keys may be unavailable for a while.
 func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 	if err := s.change(ctx, slices.Clone(nodes)); err != nil {
 		return fmt.Errorf("eventual: change membership: %w", err)
@@ -101,7 +120,11 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 	if err != nil {
 		return outcome.NotApplied(err)
 	}
-	if !sameNodes(s.peers.view.Load().ring.Nodes, nodes) {
+	if sameNodes(s.peers.view.Load().ring.Nodes, nodes) {
+		if err := s.awaitHeartbeats(ctx, nodes); err != nil { // another node may just have begun a change
+			return outcome.NotApplied(err)
+		}
+	} else {
 		send := func(id machine.RequestID) {
 			s.group.Decide(id, func(m machine.Machine) machine.Op {
 				if m.(*eventual.Node).Data().Ring().Version == version {
@@ -121,6 +144,30 @@ func (s *Store) change(ctx context.Context, nodes []ring.Node) error {
 	return nil
 }
 
+// awaitHeartbeats waits for two more heartbeats of each node. The first may already
+// be in flight.
+func (s *Store) awaitHeartbeats(ctx context.Context, nodes []ring.Node) error {
+	count := func(id machine.NodeID) int {
+		s.peers.mu.Lock()
+		defer s.peers.mu.Unlock()
+		return s.peers.watch(id).beats
+	}
+	others := slices.DeleteFunc(slices.Clone(nodes), func(n ring.Node) bool { return n.ID == s.id })
+	before := make([]int, len(others))
+	for i, n := range others {
+		before[i] = count(n.ID)
+	}
+	for i, n := range others {
+		for count(n.ID) < before[i]+2 {
+			if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
+				return fmt.Errorf("node %d is unreachable: %w", n.ID, err)
+			}
+			s.rt.Sleep(settlePause)
+		}
+	}
+	return nil
+}
+
 // settlePause is the interval between checks of the peers' heartbeats.
 const settlePause = 20 * time.Millisecond
 
@@ -134,6 +181,9 @@ func (s *Store) settle(ctx context.Context, nodes []ring.Node, next *ring.Ring, 
 		var own heartbeat
 		if err := s.group.Look(ctx, func(m machine.Machine) { own = s.heartbeat(m.(*eventual.Node)) }); err != nil {
 			return 0, errors.Join(late, err)
+		}
+		if v := s.peers.view.Load(); leaving && v.epoch == own.epoch && !sameNodes(v.ring.Nodes, nodes) {
+			return 0, errRingChanged
 		}
 		if late = s.unsettled(own, nodes, next, leaving); late == nil {
 			return own.epoch.Version, nil
@@ -151,7 +201,7 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	v := s.peers.view.Load()
-	if v.epoch != own.epoch {
+	if v.epoch != own.epoch || leaving && !sameNodes(v.ring.Nodes, nodes) {
 		return errRingChanged
 	}
 	said := map[machine.NodeID]heartbeat{s.id: own}
@@ -161,7 +211,11 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 		}
 	}
 	first := s.protocol.Empty(s.id).(*eventual.Storage).Epoch()
+	forced := s.abandons(v, nodes)
 	for _, n := range nodes {
+		if n.ID != s.id && !v.ring.Has(s.id) { // two nodes outside the ring exchange no heartbeats by themselves
+			s.peers.watch(n.ID)
+		}
 		switch h := said[n.ID]; {
 		case !h.sent:
 			return fmt.Errorf("node %d is unreachable", n.ID)
@@ -169,21 +223,31 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 			return fmt.Errorf("node %d has a different ring", n.ID)
 		case h.epoch.Version == 0 && h.epoch != own.epoch && h.epoch != first: // it might never take the ring
 			return fmt.Errorf("node %d was started with different Nodes, Replicas or Partitions", n.ID)
-		case v.ring.Has(n.ID) && h.joins:
+		case v.ring.Has(n.ID) && h.joins && !forced:
 			return fmt.Errorf("node %d is still receiving partitions", n.ID)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(said)) {
-		if h := said[id]; leaving && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
+		if h := said[id]; leaving && h.sent && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
 			return fmt.Errorf("node %d has not handed over its partitions", id)
 		}
+	}
+	if forced {
+		return nil
 	}
 	return s.unsourced(v, next, func(id machine.NodeID) bool { h := said[id]; return h.sent && h.epoch == own.epoch && !h.joins })
 }
 
+// abandons reports whether a change removes suspects, and all of those are dead. It
+// cannot wait for transfers that may depend on them. s.peers.mu is held.
+func (s *Store) abandons(v *view, nodes []ring.Node) bool {
+	removed := slices.DeleteFunc(slices.Clone(v.suspects), eventual.Ring{Nodes: nodes}.Has)
+	return len(removed) > 0 && !slices.ContainsFunc(removed, func(id machine.NodeID) bool { return !s.peers.dead(id) })
+}
+
 // unsourced returns an error if a partition has a new owner in next, and too few
 // of its owners are ready to give it. An owner that has not got a partition when
-// the ring changes never gets it, so the new one could wait for ever.
+// the ring changes never gets it, so the new one would need a salvage.
 func (s *Store) unsourced(v *view, next *ring.Ring, ready func(machine.NodeID) bool) error {
 	for p := range s.config.Partitions {
 		owners := v.placement.Owners(p)

@@ -144,7 +144,8 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		logger:   warnings.Logger(c.Logger).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
-		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}},
+		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
+		started:  rt.Now(),
 		clock:    hybrid,
 		stopped:  make(chan struct{}),
 	}

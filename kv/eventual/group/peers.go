@@ -42,6 +42,8 @@ type peers struct {
 
 	mu  sync.Mutex
 	all map[machine.NodeID]*peer // those of the ring, and those that are heard
+	// heard has the time of each node's last heartbeat, or of the first ring with it.
+	heard map[machine.NodeID]time.Time
 	// The estimators' clock showed elapsed at ticked.
 	elapsed time.Duration
 	ticked  time.Time
@@ -75,6 +77,7 @@ func (p *peers) stretchTimer(t machine.Timer) int {
 type peer struct {
 	estimator estimate.Estimator
 	last      heartbeat
+	beats     int // how many heartbeats have arrived
 }
 
 // watch returns a peer, and begins to watch it if it is new.
@@ -118,6 +121,11 @@ func (s *Store) follow(data *eventual.Storage) {
 			s.peers.watch(n.ID)
 		}
 	}
+	for _, n := range slices.Concat(data.Ring().Nodes, data.Ring().Previous) {
+		if _, known := s.peers.heard[n.ID]; !known {
+			s.peers.heard[n.ID] = s.rt.Now()
+		}
+	}
 	s.connect(data.Ring(), whereabouts{})
 	s.peers.publish(view{ring: data.Ring(), epoch: data.Epoch(), placement: data.Placement()})
 }
@@ -154,7 +162,8 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 		s.logger.Error("a peer has a different ring of the same version, so no data is exchanged with it; check that both started with the same Nodes, Replicas and Partitions, and that only one Change ran at a time",
 			"peer", from, "version", v.epoch.Version)
 	}
-	peer.last = h
+	peer.last, s.peers.heard[from] = h, s.rt.Now()
+	peer.beats++
 	peer.estimator.Heartbeat(s.peers.now())
 	if slices.Contains(v.suspects, from) {
 		s.peers.publish(*v)
@@ -176,6 +185,9 @@ func (s *Store) run(every time.Duration) {
 		}
 		s.look(func(n *eventual.Node) { s.beat(n, tick) }) // so that a node whose disk hangs is silent
 		s.group.Request(0, s.congestion())
+		if tick%healTicks == 0 {
+			s.group.Decide(0, s.heal)
+		}
 		s.compareQuorums()
 		s.peers.mu.Lock()
 		s.peers.publish(*s.peers.view.Load())

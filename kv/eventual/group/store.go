@@ -44,6 +44,12 @@ type Store struct {
 		batch machine.Seq
 	}
 
+	started time.Time
+	stall   stall
+	// lost and doubtful count the partitions that were salvaged without any previous
+	// owner, and without a write quorum of them.
+	lost, doubtful atomic.Int64
+
 	// outvoted has an error while a majority of the ring has other quorums.
 	outvoted atomic.Pointer[error]
 

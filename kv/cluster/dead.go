@@ -1,0 +1,77 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// replaceDead enforces Config.ReplaceDead for the eventual keys while p is the plan. It
+// takes silent members out of the ring, and puts them back when they return.
+func (s *Store) replaceDead(ctx context.Context, p plan) {
+	var silent map[machine.NodeID]time.Time
+	for s.pause(ctx, time.Second) {
+		if p.Serial == 0 { // the first decision needs the versions of all members, so make it while they live
+			_ = s.decide(ctx, p) // it fails until all are upgraded
+			continue
+		}
+		status, err := s.eventual.Status(ctx)
+		if err != nil {
+			return
+		}
+		next := p
+		if next.Ring == nil {
+			next.Ring = status.Nodes
+		}
+		silent = s.trackSilence(silent, slices.Concat(status.Suspects, s.unreachable(idsOf(next.Ring))))
+		alive, dead := partition(next.Ring, func(id machine.NodeID) bool {
+			since, is := silent[id]
+			return is && s.rt.Since(since) >= s.deadAfter
+		})
+		absent, returned := partition(p.Dead, func(id machine.NodeID) bool { return slices.Contains(s.memberIDs(), id) && s.responds(ctx, id) })
+		switch {
+		case len(returned) > 0:
+			next.Ring, next.Dead = slices.Concat(next.Ring, returned), absent
+		case len(dead) > 0 && len(alive) >= s.replicas && status.Unavailable == 0: // only an operator gives up a quorum
+			next.Ring, next.Dead = alive, slices.Concat(p.Dead, dead)
+		default:
+			continue
+		}
+		if s.decide(ctx, next) == nil {
+			s.server.Config().Logger.Warn("moving the eventual keys to the members that respond", "owners", idsOf(next.Ring), "dead", idsOf(next.Dead))
+		}
+	}
+}
+
+// trackSilence returns since when each of the silent nodes has been silent.
+func (s *Store) trackSilence(before map[machine.NodeID]time.Time, silent []machine.NodeID) map[machine.NodeID]time.Time {
+	after := map[machine.NodeID]time.Time{}
+	for _, id := range silent {
+		if after[id] = before[id]; after[id].IsZero() {
+			after[id] = s.rt.Now()
+		}
+	}
+	return after
+}
+
+// unreachable returns those of some nodes to which there is no connection.
+func (s *Store) unreachable(nodes []machine.NodeID) []machine.NodeID {
+	peers := s.server.Host().Peers()
+	return slices.DeleteFunc(slices.Clone(nodes), func(id machine.NodeID) bool { return id == s.id || peers[id].Connected })
+}
+
+// responds reports whether a node outside the ring runs, and has a working disk: it
+// has stored that ring.
+func (s *Store) responds(ctx context.Context, id machine.NodeID) bool {
+	if len(s.unreachable([]machine.NodeID{id})) > 0 {
+		return false
+	}
+	ctx, cancel := s.rt.WithTimeout(ctx, s.server.Config().ElectionTimeout)
+	defer cancel()
+	c := s.peerClient()
+	defer c.calls.Close()
+	left, _ := s.askHasLeft(ctx, c, id) // false after an error
+	return left
+}

@@ -1,0 +1,125 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// plan is the store's decision about its nodes. It is kept as JSON in the log of the
+// first shard, and changes only by compare-and-swap. That shard's leader executes it.
+type plan struct {
+	// Serial counts the decisions. A plan that is not in the log has 0.
+	Serial uint64
+	// Members is the target of the change in progress, by ID. Without one it is nil,
+	// and the members are those of the first shard.
+	Members []Member `json:",omitempty"`
+	// Ring has the owners of the eventual keys. nil leaves the ring as it is.
+	Ring []ring.Node `json:",omitempty"`
+	// Dead are the members that are left out of Ring until they return.
+	Dead []ring.Node `json:",omitempty"`
+	// Removed are the latest nodes that have handed over their data. From then on,
+	// their removal cannot be undone.
+	Removed []machine.NodeID `json:",omitempty"`
+	// Refused is why a log has rejected the last change.
+	Refused string `json:",omitempty"`
+
+	// stored is the text in the log that this plan was read from.
+	stored string
+}
+
+// keptRemovals is how many earlier removals a plan remembers.
+const keptRemovals = 64
+
+var errSuperseded = errors.New("a later membership change has replaced this one")
+
+// plan returns a copy of the last plan that this node has applied.
+func (s *Store) plan() plan {
+	p := plan{stored: s.shards.Decision()}
+	_ = json.Unmarshal([]byte(p.stored), &p) // it is from decide, or empty
+	return p
+}
+
+// currentPlan is a linearizable read of the plan.
+func (s *Store) currentPlan(ctx context.Context) (plan, error) {
+	if err := s.first.Read(ctx, func() {}); err != nil {
+		return plan{}, fmt.Errorf("%w; %s", err, lostMajority)
+	}
+	return s.plan(), nil
+}
+
+// confirm returns an error unless p is the current plan.
+func (s *Store) confirm(ctx context.Context, p plan) error {
+	current, err := s.currentPlan(ctx)
+	if err == nil && current.stored != p.stored {
+		return errSuperseded
+	}
+	return err
+}
+
+// decide stores a modified plan, or returns errSuperseded if the original is outdated.
+func (s *Store) decide(ctx context.Context, p plan) error {
+	p.Serial++
+	text, _ := json.Marshal(p) // no field can fail
+	swapped, err := s.shards.Decide(ctx, p.stored, string(text))
+	if err == nil && !swapped {
+		return errSuperseded
+	}
+	return err
+}
+
+// retarget replaces the change in progress. Dead members stay out of the ring if it
+// has enough nodes without them.
+func (p *plan) retarget(members []Member, replicas int) {
+	alive, dead := partition(ringOf(members), func(id machine.NodeID) bool { return inRing(p.Dead, id) })
+	if len(alive) < replicas {
+		alive, dead = ringOf(members), nil
+	}
+	p.Members, p.Ring, p.Dead, p.Refused = members, alive, dead, ""
+	p.Removed = slices.DeleteFunc(p.Removed, func(id machine.NodeID) bool { return isMember(members, id) })
+}
+
+// removes reports whether the change in progress leaves a node out.
+func (p *plan) removes(id machine.NodeID) bool { return p.Members != nil && !isMember(p.Members, id) }
+
+func isMember(members []Member, id machine.NodeID) bool {
+	return slices.ContainsFunc(members, func(m Member) bool { return m.ID == id })
+}
+
+func inRing(nodes []ring.Node, id machine.NodeID) bool {
+	return slices.ContainsFunc(nodes, func(n ring.Node) bool { return n.ID == id })
+}
+
+func ringOf(members []Member) (nodes []ring.Node) {
+	for _, m := range members {
+		nodes = append(nodes, ring.Node{ID: m.ID, Zone: m.Zone})
+	}
+	return nodes
+}
+
+func idsOf(nodes []ring.Node) (ids []machine.NodeID) {
+	for _, n := range nodes {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}
+
+func sameRing(a, b []ring.Node) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(n ring.Node) bool { return !slices.Contains(b, n) })
+}
+
+func partition(nodes []ring.Node, matches func(machine.NodeID) bool) (others, matching []ring.Node) {
+	for _, n := range nodes {
+		if matches(n.ID) {
+			matching = append(matching, n)
+		} else {
+			others = append(others, n)
+		}
+	}
+	return others, matching
+}

@@ -1,0 +1,134 @@
+package group
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/ring"
+	"github.com/tenet-go/tenet/machine"
+)
+
+const (
+	// deadAfter is how long a node that is removed from the ring may be silent
+	// before the others stop waiting for its data.
+	deadAfter = 30 * time.Second
+	// stallTimeout is how long partitions must be stranded, with the whole ring
+	// reachable, before they are salvaged.
+	stallTimeout = 10 * time.Second
+	// healTicks is the number of heartbeats between two calls of heal.
+	healTicks = 5
+)
+
+// stall is a period in which a node's stranded partitions do not change. Only the
+// group's goroutine uses it.
+type stall struct {
+	since     time.Time
+	epoch     eventual.Epoch
+	stranded  []int
+	survivors []machine.NodeID // of the salvage in progress, or nil
+}
+
+// heal returns the request that resolves a conflict of rings, or begins or ends a
+// salvage. It returns nil if none is due.
+func (s *Store) heal(m machine.Machine) machine.Op {
+	n, st := m.(*eventual.Node), &s.stall
+	r, epoch := n.Data().Ring(), n.Data().Epoch()
+	if s.peers.outranks(epoch) {
+		return eventual.Change{Nodes: r.Nodes}
+	}
+	survivors, calm := s.survivors(r, epoch)
+	var stranded []int
+	for p := range s.config.Partitions {
+		if n.Stranded(p, survivors) {
+			stranded = append(stranded, p)
+		}
+	}
+	if st.survivors != nil && (epoch != st.epoch || !slices.Equal(survivors, st.survivors)) {
+		*st = stall{}
+		return eventual.Salvage{}
+	}
+	if !calm || epoch != st.epoch || !slices.Equal(stranded, st.stranded) {
+		st.since, st.epoch, st.stranded = s.rt.Now(), epoch, stranded
+	}
+	idle := slices.ContainsFunc(stranded, func(p int) bool { return n.Move(p).Survivors == nil })
+	if !idle || s.rt.Since(st.since) < stallTimeout {
+		return nil
+	}
+	st.survivors = survivors
+	s.reportLoss(n, survivors)
+	return eventual.Salvage{Survivors: survivors}
+}
+
+// outranks reports whether concurrent changes have left a peer with another ring of
+// the same version, and this node's ring wins. All nodes with the winning ring make
+// the same successor.
+func (p *peers) outranks(own eventual.Epoch) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, peer := range p.all {
+		if other := peer.last.epoch; own.Version > 0 && other.Version == own.Version && other.Fingerprint < own.Fingerprint {
+			return true
+		}
+	}
+	return false
+}
+
+// dead reports whether a node has been silent for deadAfter. p.mu is held.
+func (p *peers) dead(id machine.NodeID) bool { return p.rt.Since(p.heard[id]) >= deadAfter }
+
+// survivors returns the ring's nodes and all others that are not dead, in order. They
+// are calm if all are reachable, and those outside the ring have handed off their data.
+func (s *Store) survivors(r eventual.Ring, epoch eventual.Epoch) (survivors []machine.NodeID, calm bool) {
+	p := &s.peers
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.heard[s.id] = s.rt.Now()
+	maps.DeleteFunc(p.heard, func(id machine.NodeID, _ time.Time) bool { return !r.Has(id) && p.dead(id) })
+	v := p.view.Load()
+	survivors = slices.Sorted(maps.Keys(p.heard))
+	pending := func(id machine.NodeID) bool {
+		peer := p.all[id]
+		return !r.Has(id) && (peer == nil || peer.last.holds || peer.last.epoch != epoch && peer.last.epoch.Version > 0)
+	}
+	return survivors, v.epoch == epoch && len(v.suspects) == 0 && s.rt.Since(s.started) >= deadAfter && !slices.ContainsFunc(survivors, pending)
+}
+
+// reportLoss reports the partitions that a salvage takes over without a whole write
+// quorum of their previous owners.
+func (s *Store) reportLoss(n *eventual.Node, survivors []machine.NodeID) {
+	before, err := ring.New(ring.Config{Nodes: n.Data().Ring().Previous, Replicas: s.config.Replicas, Partitions: s.config.Partitions})
+	if err != nil { // the first ring has no predecessor
+		return
+	}
+	var lost, doubtful []int
+	for p := range s.config.Partitions {
+		dead := slices.DeleteFunc(slices.Clone(before.Owners(p)), func(id machine.NodeID) bool { return slices.Contains(survivors, id) })
+		switch {
+		case !n.Joins(p):
+		case len(dead) == s.config.Replicas:
+			lost = append(lost, p)
+		case len(dead) >= s.config.WriteQuorum:
+			doubtful = append(doubtful, p)
+		}
+	}
+	if len(lost)+len(doubtful) == 0 {
+		return
+	}
+	s.logger.Error("eventual keys may be lost with the removed nodes", "partitions_without_a_copy", lost, "partitions_without_a_quorum", doubtful)
+	s.lost.Add(int64(len(lost)))
+	s.doubtful.Add(int64(len(doubtful)))
+}
+
+// losses describes what reportLoss has found since the node started.
+func (s *Store) losses() (problems []string) {
+	if n := s.lost.Load(); n > 0 {
+		problems = append(problems, fmt.Sprintf("the eventual keys of %d partitions are lost: all their owners were removed while down", n))
+	}
+	if n := s.doubtful.Load(); n > 0 {
+		problems = append(problems, fmt.Sprintf("the last eventual writes to %d partitions may be lost: a write quorum of their owners was removed while down", n))
+	}
+	return problems
+}
