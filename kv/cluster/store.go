@@ -72,9 +72,9 @@ type Store struct {
 	generation uint64
 
 	// serving serves remote clients while running is set. changing is set during
-	// changeUndecided.
-	serving           *rpc.Server
-	running, changing atomic.Bool
+	// changeUndecided, and closing from Close on.
+	serving                    *rpc.Server
+	running, changing, closing atomic.Bool
 
 	// deadAfter is how long a member may be silent before its eventual keys move, or 0.
 	deadAfter time.Duration
@@ -116,7 +116,9 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	s.background.Go(s.rt, func() {
 		defer close(s.done)
 		<-sched.Wait(s.rt, s.shards.Done())
-		s.closeWeak() // a removed node has no more writes to hand over
+		if !s.closing.Load() {
+			s.closeWeak() // a removed node has no more writes to hand over
+		}
 	})
 	if err := s.completeRestore(ctx, &c.Config); err != nil {
 		_ = s.Close(ctx) // it reports the same cause
@@ -230,16 +232,24 @@ func (s *Store) Err() error {
 }
 
 // Close stops the node gracefully, transferring leadership of the shards that
-// it leads. First it completes the causal and eventual writes in flight, and waits up
+// it leads. It completes the causal and eventual writes in flight, and waits up
 // to 5 s until a peer has its causal writes. If ctx is done first, it stops
 // immediately. Other calls in flight fail.
 func (s *Store) Close(ctx context.Context) error {
 	s.running.Store(false)
-	if ctx.Err() == nil {
+	s.closing.Store(true)
+	soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout)
+	defer cancel()
+	s.rt.Go(func() { // closeBelow ends it if the disk hangs
+		defer cancel()
 		weak := []func(context.Context) error{s.causal.Shutdown, s.eventual.Shutdown}
-		_ = s.together(len(weak), func(i int) error { return weak[i](ctx) }) // calls in flight report their own errors
-	}
-	err := errors.Join(s.shards.Close(ctx), s.closeBelow())
+		if soon.Err() == nil {
+			_ = s.together(len(weak), func(i int) error { return weak[i](soon) }) // calls in flight report their own errors
+		}
+	})
+	err := s.shards.Close(ctx)
+	<-sched.Wait(s.rt, soon.Done())
+	err = errors.Join(err, s.closeBelow())
 	s.background.Wait(s.rt)
 	return err
 }

@@ -1,6 +1,11 @@
 package group
 
-import "context"
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/host"
+)
 
 // Shutdown stops the node gracefully: it rejects new writes and waits for those
 // in flight. If ctx ends first, it stops the node at once. A call that is still
@@ -26,3 +31,15 @@ func (s *Store) Done() <-chan struct{} { return s.group.Stopped() }
 
 // Err returns why the node has stopped, or nil while it runs.
 func (s *Store) Err() error { return s.runner.Err() }
+
+// Health reports the node's readiness, problems and metrics. The node is ready while it
+// accepts writes, for which it needs no peer.
+func (s *Store) Health(ctx context.Context) host.Health {
+	h := s.group.Health(ctx, nil)
+	_, halted := s.try(clock.Vector{}, func() {})
+	h.Fail(halted)
+	if s.stopping.Load() {
+		h.Fail(host.ErrClosed)
+	}
+	return h
+}

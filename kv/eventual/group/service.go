@@ -1,13 +1,55 @@
 package group
 
-import "context"
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
 // those in flight. If ctx ends first, it stops the node at once. It does not
 // wait for Change, or for writes that other nodes have forwarded.
+//
+// With a WriteQuorum of 1, it also waits up to 5 s for the writes that it has sent to
+// reach the peers that are not suspected.
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
+	s.stopping.Store(true)
+	if s.config.WriteQuorum == 1 {
+		s.flush(ctx)
+	}
 	return s.runner.Shutdown(ctx)
+}
+
+const flushTimeout = 5 * time.Second
+
+// flush waits for the writes in flight, and then for a round trip to each trusted peer.
+// Its request, for an empty page of keys, arrives after all earlier messages.
+func (s *Store) flush(ctx context.Context) {
+	ctx, cancel := s.rt.WithTimeout(ctx, flushTimeout)
+	defer cancel()
+	for s.writers.Load() > 0 && ctx.Err() == nil {
+		s.rt.Sleep(settlePause)
+	}
+	var wg sched.WaitGroup
+	v := s.peers.view.Load()
+	for _, n := range v.ring.Nodes {
+		if n.ID == s.id || slices.Contains(v.suspects, n.ID) {
+			continue
+		}
+		send := func(id machine.RequestID) {
+			s.group.Tell(n.ID, list{id: id, from: cursor{partition: s.config.Partitions}})
+		}
+		wg.Go(s.rt, func() { _, _ = s.runner.Do(ctx, host.Request{Send: send, ReadOnly: true}) }) // the writes stay on this disk
+	}
+	wg.Wait(s.rt)
 }
 
 // Done returns a channel that is closed when the node has stopped.
@@ -15,3 +57,31 @@ func (s *Store) Done() <-chan struct{} { return s.group.Stopped() }
 
 // Err returns why the node has stopped, or nil while it runs.
 func (s *Store) Err() error { return s.runner.Err() }
+
+// Health reports the node's readiness, problems and metrics. The node is ready while it
+// reaches a quorum for at least one partition. The problems include the partitions
+// without a quorum, and those that have lost data since the node started.
+func (s *Store) Health(ctx context.Context) host.Health {
+	var joining atomic.Int64
+	h := s.group.Health(ctx, func(m machine.Machine) error {
+		joining.Store(int64(s.status(m.(*eventual.Node)).Joining))
+		return nil
+	})
+	v := s.peers.view.Load()
+	unavailable := s.unavailable(v)
+	if len(v.suspects) > 0 {
+		h.Problems = append(h.Problems, fmt.Sprintf("the nodes %v do not respond, which leaves %d partitions without a quorum of owners", v.suspects, unavailable))
+	}
+	if n := joining.Load(); n > 0 {
+		h.Problems = append(h.Problems, fmt.Sprintf("the node is still receiving %d partitions", n))
+	}
+	h.Problems = append(h.Problems, s.losses.problems()...)
+	standIns := s.config.Sloppy && len(v.ring.Nodes)-len(v.suspects) >= max(s.config.ReadQuorum, s.config.WriteQuorum)
+	if unavailable == s.config.Partitions && !standIns {
+		h.Fail(fmt.Errorf("no eventual key has a quorum: %w", ErrUnavailable))
+	}
+	if err := s.outvoted.Load(); err != nil {
+		h.Fail(*err)
+	}
+	return h
+}

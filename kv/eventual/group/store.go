@@ -46,9 +46,11 @@ type Store struct {
 
 	started time.Time
 	stall   stall
-	// lost and doubtful count the partitions that were salvaged without any previous
-	// owner, and without a write quorum of them.
-	lost, doubtful atomic.Int64
+	losses  losses
+
+	// stopping rejects writes during Shutdown, and writers counts those in flight.
+	stopping atomic.Bool
+	writers  atomic.Int64
 
 	// outvoted has an error while a majority of the ring has other quorums.
 	outvoted atomic.Pointer[error]
@@ -153,6 +155,11 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	if err := eventual.CheckSize(op.Key, op.Value); err != nil {
 		return outcome.NotApplied(err)
 	}
+	s.writers.Add(1) // first, so that Shutdown sees the write or the write sees Shutdown
+	defer s.writers.Add(-1)
+	if s.stopping.Load() {
+		return outcome.NotApplied(host.ErrClosed)
+	}
 	if ctx, err = s.runner.Enter(ctx); err != nil {
 		return err
 	}
@@ -231,6 +238,10 @@ func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
 func (s *Store) coordinate(from machine.NodeID, f forward) {
 	f.write.Suspects = s.peers.view.Load().suspects
 	respond := func(result machine.Result, err error) { s.group.Tell(from, writtenOf(f.id, failure(result, err))) }
+	if s.stopping.Load() {
+		respond(nil, outcome.NotApplied(host.ErrClosed))
+		return
+	}
 	q, err := s.local(f.write, s.rt.Now().Add(s.timeout))
 	if err == nil {
 		q.Done = respond

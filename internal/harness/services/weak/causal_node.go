@@ -26,8 +26,7 @@ var CausalDescription = &service.Description{
 
 type causalNode struct {
 	*group.Store
-	host *host.Host
-	log  *handover.Log
+	log *handover.Log
 }
 
 func startCausal(p *service.Process) (service.Node, error) {
@@ -38,12 +37,12 @@ func startCausal(p *service.Process) (service.Node, error) {
 			Interval: election / 5, Patience: 2 * election, Logger: log.Logger(),
 			MessageBytes: s.Int("message-bytes"), LogBytes: s.Int("log-bytes"), HoldBytes: s.Int("hold-bytes"),
 		})
-		return causalNode{store, h, log}, err
+		return causalNode{store, log}, err
 	})
 }
 
-func (n causalNode) Health(context.Context) error {
-	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
+func (n causalNode) Health(ctx context.Context) error {
+	return service.Healthy(n.Store.Health(ctx))
 }
 
 func (n causalNode) Shutdown(ctx context.Context) error {

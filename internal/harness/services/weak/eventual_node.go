@@ -3,7 +3,6 @@ package weak
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
@@ -87,7 +86,6 @@ func ringNodes(ids []machine.NodeID) (nodes []ring.Node) {
 
 type eventualNode struct {
 	*group.Store
-	host *host.Host
 }
 
 func startEventual(p *service.Process) (service.Node, error) {
@@ -95,16 +93,12 @@ func startEventual(p *service.Process) (service.Node, error) {
 	c.Logger = p.Config.Logger
 	return onHost(p, func(h *host.Host) (service.Node, error) {
 		store, err := group.Start(h, c)
-		return eventualNode{store, h}, err
+		return eventualNode{store}, err
 	})
 }
 
 func (n eventualNode) Health(ctx context.Context) error {
-	status, err := n.Status(ctx)
-	if len(status.Suspects) > 0 || status.Joining > 0 {
-		err = fmt.Errorf("the status is %+v", status)
-	}
-	return cmp.Or(err, n.Err(), service.Problems(n.host.Problems()))
+	return service.Healthy(n.Store.Health(ctx))
 }
 
 func (n eventualNode) Shutdown(ctx context.Context) error {

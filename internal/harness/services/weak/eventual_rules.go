@@ -100,7 +100,7 @@ func (r *eventualRules) receive(from machine.NodeID, packet eventual.Packet) {
 		case eventual.Sums:
 			sweep = m.Sweep
 		}
-		if t := (transfer{packet.Epoch.Version, sweep.Partition}); sweep.Purpose >= eventual.Join && !slices.Contains(r.sources[t], from) {
+		if t := (transfer{packet.Epoch.Version, sweep.Partition}); (sweep.Purpose >= eventual.Join || sweep.Salvages()) && !slices.Contains(r.sources[t], from) {
 			r.sources[t] = append(r.sources[t], from)
 		}
 	}
