@@ -36,7 +36,7 @@ func Evidence(ctx context.Context, o evidence.Options) evidence.Rung {
 		t.Reached["bft: a fetched snapshot has the wrong hash"])
 	if t.Violation != nil {
 		r.Outcome = evidence.Violated
-		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system bft --seed %d", t.Violation, t.Plan.Seed)
+		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system bft --seed %d --set scenario=faults", t.Violation, t.Plan.Seed)
 	} else if t.Runs < s.Runs {
 		r.Outcome = evidence.Undecided
 	}
