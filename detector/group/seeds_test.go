@@ -30,31 +30,31 @@ func (c *cluster) seeded(id machine.NodeID, on string, seeds ...string) error {
 	return err
 }
 
-// agree checks that each member sees n members, all alive at their addresses.
+// agree waits until each member sees n members, all alive at their addresses.
 func (c *cluster) agree(n int) {
 	c.t.Helper()
+	time.Sleep(15 * time.Second) // a starting member assumes that all are alive
 	// Gossip may miss a member, which then catches up within a few rounds of probes.
-	deadline := time.Now().Add(5 * time.Minute)
-	for _, d := range c.members {
-		for time.Now().Before(deadline) {
-			if members, _ := d.Members(c.t.Context()); len(members) >= n {
-				break
-			}
-			time.Sleep(15 * time.Second)
-		}
+	for deadline := time.Now().Add(5 * time.Minute); c.disagreement(n) != ""; time.Sleep(time.Second) {
+		require.True(c.t, time.Now().Before(deadline), c.disagreement(n))
 	}
-	time.Sleep(15 * time.Second) // addresses follow
+}
+
+// disagreement describes a view that agree does not accept, or returns "".
+func (c *cluster) disagreement(n int) string {
 	for at, d := range c.members {
 		members, err := d.Members(c.t.Context())
 		require.NoError(c.t, err)
-		require.Len(c.t, members, n, "at %d", at)
+		if len(members) != n {
+			return fmt.Sprintf("at %d: %v", at, members)
+		}
 		for _, m := range members {
-			require.Equal(c.t, detector.Alive, m.Status, "at %d: %v", at, m)
-			if other := c.members[m.ID]; other != nil {
-				require.Equal(c.t, other.Address(m.ID), d.Address(m.ID), "at %d", at)
+			if other := c.members[m.ID]; m.Status != detector.Alive || other != nil && other.Address(m.ID) != d.Address(m.ID) {
+				return fmt.Sprintf("at %d: %v, at %q", at, m, d.Address(m.ID))
 			}
 		}
 	}
+	return ""
 }
 
 func TestMembersJoinBySeeds(t *testing.T) {
@@ -166,7 +166,9 @@ func TestSeedsAreAskedAgain(t *testing.T) {
 		}
 		time.Sleep(20 * time.Second)
 		c.network.Name("service", "moved4")
+		named := time.Now()
 		c.agree(2)
+		require.Less(t, time.Since(named), 40*time.Second, "up to 16 s of backoff, and then some probes")
 	})
 }
 
