@@ -35,6 +35,7 @@ type Config struct {
 // Decision is one node's part in a decision. It is safe for concurrent use.
 type Decision struct {
 	rt       *sched.Scheduler
+	host     *host.Host
 	group    *host.Group
 	proposed atomic.Bool   // keeps retries out of the group's queue
 	decided  chan struct{} // closed when yes is set
@@ -61,7 +62,7 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Decision{rt: sched.Of(h), group: g, decided: make(chan struct{})}
+	d := &Decision{rt: sched.Of(h), host: h, group: g, decided: make(chan struct{})}
 	if err := g.Start(application{d}); err != nil {
 		return nil, err
 	}
@@ -75,7 +76,9 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 // An error wraps host.ErrClosed or the context's error. It matches
 // machine.ErrUnknown if the value may still be decided because of this call, and
 // machine.ErrNotApplied otherwise.
-func (d *Decision) Propose(ctx context.Context, yes bool) (bool, error) {
+func (d *Decision) Propose(ctx context.Context, yes bool) (_ bool, err error) {
+	begun := d.rt.Now()
+	defer func() { d.host.Observe(begun, false, err) }()
 	classify := outcome.NotApplied
 	if ctx.Err() == nil && !d.proposed.Swap(true) && d.group.Request(0, benor.Propose{Value: value(yes)}) {
 		classify = outcome.Unknown
@@ -95,6 +98,25 @@ func (d *Decision) Propose(ctx context.Context, yes bool) (bool, error) {
 		return false, fmt.Errorf("benor: wait for the decision: %w", classify(why))
 	}
 }
+
+// Health reports the node's readiness, problems and metrics. The node is ready
+// while it knows the decision or reaches a majority.
+func (d *Decision) Health(ctx context.Context) host.Health {
+	h := d.group.Health(ctx, nil)
+	select {
+	case <-d.decided:
+	default:
+		nodes := d.host.Identity().Nodes
+		h.Fail(d.group.CheckQuorum(ctx, nodes, len(nodes)/2+1))
+	}
+	return h
+}
+
+// Done returns a channel that is closed when the node has stopped.
+func (d *Decision) Done() <-chan struct{} { return d.group.Stopped() }
+
+// Err returns why the node is stopping or has stopped, or nil while it runs.
+func (d *Decision) Err() error { return d.group.Err() }
 
 // Close stops the node. Its vote stays on the host. Other nodes may need this
 // one to learn the decision, so close it only when they no longer do.

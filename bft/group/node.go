@@ -56,6 +56,7 @@ type Node struct {
 	id      machine.NodeID
 	logger  *slog.Logger
 	timeout time.Duration
+	quorum  int
 	host    *host.Host
 	group   *host.Group
 	ctx     context.Context // ends when the node stops
@@ -150,15 +151,17 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 	for i := range nodes {
 		core.Nodes = append(core.Nodes, machine.NodeID(i+1))
 	}
-	var protocol machine.Protocol
-	if protocol, err = bft.New(core); err != nil {
+	plain, err := bft.New(core)
+	if err != nil {
 		return nil, nil, err
-	} else if e.hooks.Protocol != nil {
+	}
+	var protocol machine.Protocol = plain
+	if e.hooks.Protocol != nil {
 		protocol = e.hooks.Protocol(protocol)
 	}
 	n := &Node{
 		endpoint: e, id: machine.NodeID(id), logger: warnings.Logger(c.Logger), timeout: c.Timeout,
-		done: make(chan struct{}), received: make([]atomic.Int32, nodes),
+		done: make(chan struct{}), received: make([]atomic.Int32, nodes), quorum: plain.Quorum(),
 		replica:  replica{app: app, interval: c.Members.checkpointBlocks()},
 		pool:     pool{entries: map[format.Signed]*pooled{}, used: make([]int, clients)},
 		sessions: make(sessions, clients), callers: map[format.Session]*caller{}, backlog: backlog{wake: newSignal()},

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"net"
+	"time"
 
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/bft/group/internal/format"
@@ -14,7 +15,8 @@ import (
 // are guarded by Node.mu.
 type caller struct {
 	batch    format.ID
-	response string // the latest, until it is sent
+	begun    time.Time // when batch first arrived
+	response string    // the latest, until it is sent
 	send     signal
 }
 
@@ -25,7 +27,7 @@ func (n *Node) serve(client int, conn net.Conn) {
 		return // the client connects again
 	}
 	ctx, cancel := context.WithCancel(n.ctx)
-	c := &caller{send: newSignal()}
+	c := &caller{begun: n.rt.Now(), send: newSignal()}
 	var responding sched.WaitGroup
 	responding.Go(n.rt, func() {
 		defer conn.Close()
@@ -79,6 +81,9 @@ func (n *Node) admit(b *format.Batch, c *caller) bool {
 	}
 	n.mu.Lock()
 	if c != nil {
+		if c.batch != b.ID {
+			c.begun = n.rt.Now()
+		}
 		n.forget(c)
 		c.batch, n.callers[b.Session] = b.ID, c
 		n.answer(b.Session)
@@ -107,6 +112,7 @@ func (n *Node) answer(s format.Session) {
 		if _, response := n.sessions.check(c.batch); response != "" {
 			c.response = response
 			c.send.raise()
+			n.host.Observe(c.begun, false, nil)
 			n.forget(c)
 		}
 	}

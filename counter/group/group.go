@@ -25,6 +25,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -135,11 +136,14 @@ func (c *Counter) Value(ctx context.Context) (int64, error) {
 		value int64
 		err   error
 	}
+	begun := sched.Of(c.host).Now()
 	r, err := look(ctx, c.group, func(n *counter.Node) result {
 		value, err := n.Value()
 		return result{value, err}
 	})
-	return r.value, errors.Join(err, r.err)
+	err = errors.Join(err, r.err)
+	c.host.Observe(begun, true, err)
+	return r.value, err
 }
 
 // Rights returns the amount by which this node may decrement a bounded counter.

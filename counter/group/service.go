@@ -1,6 +1,13 @@
 package group
 
-import "context"
+import (
+	"context"
+	"errors"
+
+	"github.com/tenet-go/tenet/counter"
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
 // those in flight. While a peer is connected, it also waits up to 5 s for a peer
@@ -22,3 +29,17 @@ func (c *Counter) Done() <-chan struct{} { return c.group.Stopped() }
 
 // Err returns why the node has stopped, or nil while it runs.
 func (c *Counter) Err() error { return c.runner.Err() }
+
+// Health reports the node's readiness, problems and metrics. The node is ready
+// while it accepts updates, for which it needs no peer.
+func (c *Counter) Health(ctx context.Context) host.Health {
+	return c.group.Health(ctx, func(m machine.Machine) error {
+		if c.stopping.Load() {
+			return host.ErrClosed
+		}
+		if err := m.(*counter.Node).Check(counter.Add{Amount: 1}); !errors.Is(err, counter.ErrOverflow) {
+			return err
+		}
+		return nil
+	})
+}

@@ -1,6 +1,10 @@
 package group
 
-import "context"
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/host"
+)
 
 // Shutdown is [Detector.Leave], under the name that all services share.
 func (d *Detector) Shutdown(ctx context.Context) error { return d.Leave(ctx) }
@@ -10,3 +14,7 @@ func (d *Detector) Done() <-chan struct{} { return d.group.Stopped() }
 
 // Err returns the reason that the member stopped, or nil while it runs.
 func (d *Detector) Err() error { return d.runner.Err() }
+
+// Health reports the member's readiness, problems and metrics. A member needs no
+// other one to be ready.
+func (d *Detector) Health(ctx context.Context) host.Health { return d.group.Health(ctx, nil) }

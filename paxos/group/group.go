@@ -114,7 +114,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
 		limit: cmp.Or(c.MaxValue, maxValue),
-		app:   &application{rt: sched.Of(h), Runner: host.NewRunner(g, 1), id: id, group: g},
+		app:   &application{rt: sched.Of(h), Runner: host.NewRunner(g, 1), id: id, host: h, group: g},
 	}
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)

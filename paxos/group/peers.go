@@ -21,6 +21,8 @@ type report struct {
 	Answer bool   `json:"answer"`
 	Joined bool   `json:"joined"`
 	Keeps  bool   `json:"keeps"`
+	// Stalled means that a write of any group has waited for stallTimeout.
+	Stalled bool `json:"stalled,omitempty"`
 	// First are the nodes that it was configured with, if they count: see fingerprint.
 	First string `json:"first"`
 
@@ -69,7 +71,9 @@ func (a *application) Tell(from machine.NodeID, message []byte) {
 	}
 	if !r.Answer {
 		a.group.Decide(0, func(m machine.Machine) machine.Op {
-			a.group.Tell(from, reportOf(m.(*register.Node), r.Survey))
+			response := reportOf(m.(*register.Node), r.Survey)
+			response.Stalled = a.host.Log().Writing > stallTimeout
+			a.group.Tell(from, response)
 			return nil
 		})
 	} else if answers, waits := a.surveys.Load(r.Survey); waits {

@@ -34,12 +34,12 @@ func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, e
 	result, err := r.app.Do(ctx, host.Request{Op: op, ReadOnly: reads})
 	refused, _ := errors.AsType[host.RefusedError](err)
 	switch {
-	case result == register.Deleted{} || errors.Is(refused.Reason, register.ErrDeleted):
+	case result == register.Deleted{}:
 		err = outcome.NotApplied(ErrDeleted)
-	case result == register.Elsewhere{} || errors.Is(refused.Reason, register.ErrElsewhere):
+	case result == register.Elsewhere{}:
 		err = outcome.NotApplied(ErrElsewhere)
-	case errors.Is(refused.Reason, register.ErrNotVoting):
-		err = outcome.NotApplied(ErrNotJoined)
+	case unusable(refused.Reason) != nil:
+		err = outcome.NotApplied(unusable(refused.Reason))
 	case err == nil || refused.Reason != nil: // names op already
 		return result, err
 	case ctx.Err() != nil && !errors.Is(err, ctx.Err()): // it has only the cause
@@ -55,6 +55,7 @@ type application struct {
 	surveys sync.Map // the channels of those that wait for reports
 
 	id    machine.NodeID
+	host  *host.Host
 	group *host.Group
 
 	// These belong to the goroutine of the group.

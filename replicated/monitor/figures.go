@@ -1,8 +1,10 @@
 package monitor
 
 import (
+	"slices"
 	"strconv"
 
+	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -24,6 +26,8 @@ type Figure struct {
 	Label string
 
 	read func(s *replicated.Status, value func(label string, v float64))
+	// histogram is the name of the histogram that the figure is a part of, or "".
+	histogram string
 }
 
 // Read calls value for each sample of the metric. label is the label's value,
@@ -37,10 +41,14 @@ func (f Figure) Read(s *replicated.Status, value func(label string, v float64)) 
 
 const running = "tenet.node.running"
 
-// Figures returns all metrics.
-func Figures() []Figure {
+// Figures returns all metrics. A histogram of durations is three counters, whose
+// names end in ".bucket", ".sum" and ".count". The label "le" of the first is the
+// bucket's upper bound in seconds.
+func Figures() []Figure { return append(hostFigures((*replicated.Status).Problems), logFigures()...) }
+
+// logFigures returns the metrics of a replicated log.
+func logFigures() []Figure {
 	return []Figure{
-		one(running, "", "1 while the node runs, 0 when it has stopped.", func(s *replicated.Status) float64 { return truth(s != nil) }),
 		one("tenet.node.paused", "", "1 while the node is paused, as by a stalled disk. The Raft metrics are then stale.",
 			func(s *replicated.Status) float64 { return truth(s.Paused) }),
 		{Name: "tenet.raft.role", Help: "1 for the node's current role.", Label: "role",
@@ -90,6 +98,15 @@ func Figures() []Figure {
 			func(s *replicated.Status) float64 { return float64(s.RequiredVersion) }),
 		count("tenet.commands.overloaded", "", "Commands that this node has rejected because the cluster was overloaded.",
 			func(s *replicated.Status) uint64 { return s.Overloaded }),
+	}
+}
+
+// hostFigures returns the metrics that every service has.
+func hostFigures(problems func(*replicated.Status) []string) []Figure {
+	plain := []Figure{
+		one(running, "", "1 while the node runs, 0 when it has stopped.", func(s *replicated.Status) float64 { return truth(s != nil) }),
+		one("tenet.node.problems", "", "Number of problems that the node lists at /problems.", func(s *replicated.Status) float64 { return float64(len(problems(s))) }),
+		count("tenet.requests.failed", "", "Requests that ended with an error at this node.", func(s *replicated.Status) uint64 { return s.Requests.Failed }),
 		count("tenet.log.records", "", "Records written to the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Records }),
 		count("tenet.log.syncs", "", "Syncs of the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Syncs }),
 		count("tenet.log.written", "By", "Bytes written to the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Bytes }),
@@ -104,6 +121,12 @@ func Figures() []Figure {
 		peer("tenet.peer.dropped.messages", "", "Messages to the peer dropped because the connection was down or the queue was full.", true,
 			func(p *replicated.PeerStatus) float64 { return float64(p.Dropped) }),
 	}
+	return slices.Concat(plain,
+		histogram("tenet.read.duration", "Histogram of the latency of read requests.", func(s *replicated.Status) wal.Histogram { return s.Requests.Reads }),
+		histogram("tenet.write.duration", "Histogram of the latency of write requests.", func(s *replicated.Status) wal.Histogram { return s.Requests.Writes }),
+		histogram("tenet.log.sync.duration", "Histogram of the time to write and sync a batch of the write-ahead log.",
+			func(s *replicated.Status) wal.Histogram { return s.Log.FrameTimes }),
+	)
 }
 
 func one(name, unit, help string, read func(*replicated.Status) float64) Figure {

@@ -10,7 +10,8 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Node is the subset of *replicated.Node that the handler uses.
+// Node is the subset of *replicated.Node that the handler uses. [Of] adapts the
+// other services.
 type Node interface {
 	Status() (replicated.Status, error)
 	Ready(context.Context) error
@@ -22,23 +23,26 @@ type Node interface {
 // that was committed at the time of the request.
 const catchUp = 250 * time.Millisecond
 
-// Handler serves GET requests for /live, /ready, /status and /metrics. It has
-// no authentication, and its responses reveal the addresses of the cluster's
-// nodes.
+// Handler serves GET requests for /live, /ready, /problems, /status and
+// /metrics. It has no authentication, and its responses reveal the addresses of
+// the cluster's nodes.
 func Handler(n Node) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /live", func(w http.ResponseWriter, _ *http.Request) { answer(w, stopped(n)) })
-	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), catchUp)
-		defer cancel()
-		err := stopped(n)
-		if err == nil {
-			err = n.Ready(ctx)
+	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, r *http.Request) { answer(w, ready(r.Context(), n)) })
+	mux.HandleFunc("GET /problems", func(w http.ResponseWriter, r *http.Request) {
+		s, err := inspect(r.Context(), n)
+		if err != nil {
+			answer(w, err)
+			return
 		}
-		answer(w, err)
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+		for _, problem := range s.problems {
+			fmt.Fprintln(w, problem)
+		}
 	})
-	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
-		s, err := n.Status()
+	mux.HandleFunc("GET /status", func(w http.ResponseWriter, r *http.Request) {
+		s, err := inspect(r.Context(), n)
 		if err != nil {
 			answer(w, err)
 			return
@@ -46,18 +50,26 @@ func Handler(n Node) http.Handler {
 		w.Header().Set("Content-Type", "application/json")
 		text := json.NewEncoder(w)
 		text.SetIndent("", "  ")
-		_ = text.Encode(s) // the client sees that the connection is lost
+		_ = text.Encode(s.body) // the client sees that the connection is lost
 	})
-	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, _ *http.Request) {
-		s, err := n.Status()
-		known := &s
-		if err != nil {
-			known = nil
-		}
+	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", contentType)
-		_, _ = w.Write(appendMetrics(nil, known))
+		_, _ = w.Write(metrics(r.Context(), n))
 	})
 	return mux
+}
+
+// ready returns why the node cannot serve, or nil.
+func ready(ctx context.Context, n Node) error {
+	if err := stopped(n); err != nil {
+		return err
+	}
+	if s, ok := n.(service); ok {
+		return s.Ready(ctx) // it has its own timeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, catchUp)
+	defer cancel()
+	return n.Ready(ctx)
 }
 
 // stopped returns why the node does not run, or nil.

@@ -50,6 +50,8 @@ func TestHandler(t *testing.T) {
 		{"status of a stopped node", "/status", node{err: full}, 503, "the disk is full"},
 		{"metrics", "/metrics", node{status: busy}, 200, "tenet_raft_term 7\n"},
 		{"metrics of a stopped node", "/metrics", node{err: full}, 200, "tenet_node_running 0\n"},
+		{"problems", "/problems", node{status: busy}, 200, "\nno connection to node 3: no response yet\n"},
+		{"number of problems", "/metrics", node{status: busy}, 200, "tenet_node_problems 2\n"},
 		{"elsewhere", "/", node{}, 404, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {

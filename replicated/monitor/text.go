@@ -1,10 +1,9 @@
 package monitor
 
 import (
+	"context"
 	"strconv"
 	"strings"
-
-	"github.com/tenet-go/tenet/replicated"
 )
 
 // contentType is the content type of the text format that all versions of
@@ -27,26 +26,34 @@ func metricName(f Figure) string {
 	return name
 }
 
-// appendMetrics appends all metrics. s is nil if the node has stopped.
-func appendMetrics(b []byte, s *replicated.Status) []byte {
-	for _, f := range Figures() {
-		name, kind := metricName(f), "gauge"
-		if f.Counter {
-			kind = "counter"
-		}
-		first := true
-		f.Read(s, func(label string, v float64) {
-			if first {
-				b = append(b, "# HELP "+name+" "+f.Help+"\n# TYPE "+name+" "+kind+"\n"...)
-				first = false
-			}
-			b = append(b, name...)
-			if f.Label != "" {
-				b = append(b, "{"+f.Label+"=\""+label+"\"}"...) // a role or a number
-			}
-			b = strconv.AppendFloat(append(b, ' '), v, 'g', -1, 64)
-			b = append(b, '\n')
-		})
+// describe returns the name and type of a figure's metric family, and the name of
+// its samples.
+func describe(f Figure) (family, kind, name string) {
+	switch {
+	case f.histogram != "":
+		family = metricName(Figure{Name: f.histogram, Unit: "s"})
+		return family, "histogram", family + "_" + strings.TrimPrefix(f.Name, f.histogram+".")
+	case f.Counter:
+		return metricName(f), "counter", metricName(f)
 	}
+	return metricName(f), "gauge", metricName(f)
+}
+
+// metrics returns all metrics of a node.
+func metrics(ctx context.Context, n Node) (b []byte) {
+	last := ""
+	Collect(ctx, n, func(f Figure, label string, v float64) {
+		family, kind, name := describe(f)
+		if family != last {
+			b = append(b, "# HELP "+family+" "+f.Help+"\n# TYPE "+family+" "+kind+"\n"...)
+			last = family
+		}
+		b = append(b, name...)
+		if f.Label != "" {
+			b = append(b, "{"+f.Label+"=\""+label+"\"}"...) // a role or a number
+		}
+		b = strconv.AppendFloat(append(b, ' '), v, 'g', -1, 64)
+		b = append(b, '\n')
+	})
 	return b
 }

@@ -3,6 +3,7 @@ package monitor
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ var busy = replicated.Status{
 }
 
 func TestMetricsAreWhatPrometheusReads(t *testing.T) {
-	values, err := parse(string(appendMetrics(nil, &busy)))
+	values, err := parse(string(metrics(t.Context(), node{status: busy})))
 	require.NoError(t, err)
 	for sample, want := range map[string]float64{
 		"tenet_node_running":                            1,
@@ -40,14 +41,14 @@ func TestMetricsAreWhatPrometheusReads(t *testing.T) {
 		require.True(t, ok, "%s in %v", sample, values)
 		require.InDelta(t, want, value, 0, sample)
 	}
-	values, err = parse(string(appendMetrics(nil, nil)))
+	values, err = parse(string(metrics(t.Context(), node{err: replicated.ErrClosed})))
 	require.NoError(t, err)
 	require.Equal(t, map[string]float64{"tenet_node_running": 0}, values)
 }
 
 var (
 	head   = regexp.MustCompile(`^# (HELP|TYPE) ([a-z_]+) (.+)$`)
-	sample = regexp.MustCompile(`^([a-z_]+)(\{[a-z]+="[a-z0-9]+"\})? (\S+)$`)
+	sample = regexp.MustCompile(`^([a-z_]+)(\{[a-z]+="(?:[a-z0-9.]+|\+Inf)"\})? (\S+)$`)
 )
 
 // parse reads the text format strictly: each metric has HELP, TYPE and samples
@@ -74,8 +75,12 @@ func parse(text string) (map[string]float64, error) {
 			last = h[1]
 			continue
 		}
+		names := []string{name}
+		if kind == "histogram" {
+			names = []string{name + "_bucket", name + "_sum", name + "_count"}
+		}
 		s := sample.FindStringSubmatch(line)
-		if len(s) < 4 || s[1] != name || kind == "" {
+		if len(s) < 4 || !slices.Contains(names, s[1]) || kind == "" {
 			return nil, fmt.Errorf("no sample of %s: %s", name, line)
 		}
 		value, err := strconv.ParseFloat(s[3], 64)

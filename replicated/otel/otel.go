@@ -14,17 +14,20 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/metric"
 
-	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
 // Register creates an observable instrument for each of monitor.Figures. Each
 // collection reads the node's status, until the registration is unregistered.
 // attributes are added to every value. If a process has several nodes, their
-// attributes must differ.
+// attributes must differ. For a service other than a replicated.Node, pass the
+// result of monitor.Of.
+//
+// OpenTelemetry has no observable histogram, so each histogram is three counters:
+// see monitor.Figures.
 func Register(meter metric.Meter, node monitor.Node, attributes ...attribute.KeyValue) (metric.Registration, error) {
 	var all []metric.Observable
-	var observe []func(metric.Observer, *replicated.Status)
+	instruments := map[string]metric.Float64Observable{}
 	var wrong []error
 	for _, f := range monitor.Figures() {
 		instrument, err := instrumentOf(meter, f)
@@ -33,28 +36,19 @@ func Register(meter metric.Meter, node monitor.Node, attributes ...attribute.Key
 			continue
 		}
 		all = append(all, instrument)
-		observe = append(observe, func(o metric.Observer, s *replicated.Status) {
-			f.Read(s, func(label string, v float64) {
-				own := attributes[:len(attributes):len(attributes)]
-				if f.Label != "" {
-					own = append(own, attribute.String(f.Label, label))
-				}
-				o.ObserveFloat64(instrument, v, metric.WithAttributes(own...))
-			})
-		})
+		instruments[f.Name] = instrument
 	}
 	if len(wrong) > 0 {
 		return nil, errors.Join(wrong...)
 	}
-	return meter.RegisterCallback(func(_ context.Context, o metric.Observer) error {
-		s, err := node.Status()
-		known := &s
-		if err != nil {
-			known = nil // the node has stopped, which is a metric too
-		}
-		for _, f := range observe {
-			f(o, known)
-		}
+	return meter.RegisterCallback(func(ctx context.Context, o metric.Observer) error {
+		monitor.Collect(ctx, node, func(f monitor.Figure, label string, v float64) {
+			own := attributes[:len(attributes):len(attributes)]
+			if f.Label != "" {
+				own = append(own, attribute.String(f.Label, label))
+			}
+			o.ObserveFloat64(instruments[f.Name], v, metric.WithAttributes(own...))
+		})
 		return nil
 	}, all...)
 }

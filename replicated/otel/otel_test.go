@@ -15,6 +15,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric"
 	"go.opentelemetry.io/otel/sdk/metric/metricdata"
 
+	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
 	"github.com/tenet-go/tenet/replicated/otel"
@@ -34,7 +35,8 @@ func (n *node) Err() error                         { return n.err }
 func leader() *node {
 	return &node{status: replicated.Status{
 		ID: 1, Role: "leader", Leader: 1, Term: 7, Last: 100, Followers: []replicated.FollowerStatus{{ID: 2, Match: 97}},
-		Peers: []replicated.PeerStatus{{ID: 2, Connected: true, Sent: 5}}, Log: replicated.LogStatus{Bytes: 12345},
+		Peers: []replicated.PeerStatus{{ID: 2, Connected: true, Sent: 5}},
+		Log:   replicated.LogStatus{Bytes: 12345, FrameTimes: wal.Histogram{AtMost: [14]uint64{13: 2}, Count: 3}},
 	}}
 }
 
@@ -91,7 +93,11 @@ func TestPrometheusReadsTheMetrics(t *testing.T) {
 	parser := expfmt.NewTextParser(model.LegacyValidation)
 	families, err := parser.TextToMetricFamilies(w.Body)
 	require.NoError(t, err)
-	require.Len(t, families, len(monitor.Figures()))
+	require.Len(t, families, len(monitor.Figures())-2*3, "three histograms have three figures each")
+	syncs := families["tenet_log_sync_duration_seconds"].GetMetric()[0].GetHistogram()
+	require.EqualValues(t, 3, syncs.GetSampleCount())
+	require.InDelta(t, 8.192, syncs.GetBucket()[13].GetUpperBound(), 0)
+	require.EqualValues(t, 2, syncs.GetBucket()[13].GetCumulativeCount())
 	written := families["tenet_log_written_bytes_total"]
 	require.Equal(t, dto.MetricType_COUNTER, written.GetType())
 	require.InDelta(t, 12345, written.GetMetric()[0].GetCounter().GetValue(), 0)

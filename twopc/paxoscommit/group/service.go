@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -52,3 +53,12 @@ func (n *Node) Done() <-chan struct{} { return n.group.Stopped() }
 
 // Err returns why the node has stopped, or nil while it runs.
 func (n *Node) Err() error { return n.runner.Err() }
+
+// Health reports the node's readiness, problems and metrics. The node is ready
+// while it reaches a majority of the acceptors. A transaction also needs its
+// participants, and Health does not call the manager.
+func (n *Node) Health(ctx context.Context) host.Health {
+	h := n.group.Health(ctx, nil)
+	h.Fail(n.group.CheckQuorum(ctx, n.acceptors, len(n.acceptors)/2+1))
+	return h
+}

@@ -50,3 +50,12 @@ func (i instance) Propose(ctx context.Context, value string) (string, error) {
 }
 
 func (i instance) Close() { i.decision.Close() }
+
+func (i instance) Health(ctx context.Context) error {
+	select {
+	case <-i.decision.Done():
+		return i.decision.Err()
+	default:
+		return service.Healthy(i.decision.Health(ctx))
+	}
+}

@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/bft/group"
@@ -170,8 +172,12 @@ func (h Hooks) start(p *service.Process, network transport.Network) (service.Nod
 	return node{n, client, l}, nil
 }
 
-// Health is all that a node tells an operator: whether it runs.
-func (n node) Health(context.Context) error { return n.Err() }
+// Health ignores the proofs against liars, which a node reports for good.
+func (n node) Health(ctx context.Context) error {
+	h := n.Node.Health(ctx)
+	h.Problems = slices.DeleteFunc(h.Problems, func(problem string) bool { return strings.Contains(problem, "signed conflicting votes") })
+	return service.Healthy(h)
+}
 
 func (n node) Shutdown(ctx context.Context) error {
 	if err := errors.Join(n.Close(), n.Node.Shutdown(ctx)); err != nil {

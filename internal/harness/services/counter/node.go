@@ -38,7 +38,6 @@ func bounded(s service.Settings) bool { return s.Setting("counter") == "bounded"
 
 type node struct {
 	*group.Counter
-	host *host.Host
 	// announced is the last argument of Config.Changed, and repeated says that one
 	// was no change.
 	announced atomic.Int64
@@ -53,7 +52,7 @@ func start(p *service.Process) (service.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &node{host: h, log: handover.Log{Host: h}}
+	n := &node{log: handover.Log{Host: h}}
 	n.Counter, err = group.Start(h, group.Config{
 		Bounded: bounded(p.Settings), Interval: p.Settings.Duration("election-timeout") / 5, Changed: n.changed,
 		Logger: n.log.Logger(),
@@ -70,8 +69,8 @@ func (n *node) changed(value int64) {
 	}
 }
 
-func (n *node) Health(context.Context) error {
-	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
+func (n *node) Health(ctx context.Context) error {
+	return service.Healthy(n.Counter.Health(ctx))
 }
 
 // Shutdown also checks the handover, and that the stopped counter refuses calls.

@@ -7,7 +7,6 @@
 package decision
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -25,6 +24,7 @@ var Settings = []service.Setting{service.Choice("decisions", "10"), service.Choi
 // Instance is one node's part in a decision.
 type Instance interface {
 	Propose(ctx context.Context, value string) (string, error)
+	Health(context.Context) error
 	Close()
 }
 
@@ -56,6 +56,9 @@ func (p Protocol) Start(process *service.Process) (service.Node, error) {
 		return nil, err
 	}
 	n := &node{Host: h, protocol: p, process: process}
+	if err := n.open(undecided); err != nil {
+		return nil, errors.Join(err, h.Close())
+	}
 	for id := range process.Settings.Int("decisions") {
 		if err := n.open(id); err != nil {
 			return nil, errors.Join(err, h.Close())
@@ -74,9 +77,15 @@ func (n *node) open(id int) error {
 
 func (n *node) Shutdown(context.Context) error { return n.Close() }
 
-func (n *node) Health(context.Context) error {
-	return cmp.Or(n.Err(), service.Problems(n.Problems()))
+// Health is that of a decision in which nobody proposes, because a node that knows
+// a decision needs no peer for it.
+func (n *node) Health(ctx context.Context) error {
+	instance, _ := n.instances.Load(undecided)
+	return instance.(Instance).Health(ctx)
 }
+
+// undecided is the ID of that decision.
+const undecided = 1 << 30
 
 // Proposal is the input of Propose.
 type Proposal struct {

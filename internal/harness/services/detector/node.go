@@ -171,7 +171,7 @@ func (n node) watch() {
 	}
 }
 
-func (n node) Health(context.Context) error { return n.Err() }
+func (n node) Health(ctx context.Context) error { return service.Healthy(n.Detector.Health(ctx)) }
 
 // Shutdown leaves the group, or just closes the member if time is short.
 func (n node) Shutdown(ctx context.Context) (err error) {

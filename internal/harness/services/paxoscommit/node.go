@@ -58,7 +58,6 @@ type (
 
 type node struct {
 	*group.Node
-	host    *host.Host
 	manager *manager
 	txns    sync.Map // the *group.Txn of each twopc.Txn
 }
@@ -69,7 +68,7 @@ func start(p *service.Process, acceptors []machine.NodeID) (service.Node, error)
 		return nil, err
 	}
 	p.Report(nodeStarted{})
-	n := &node{host: h, manager: &manager{Process: p, holders: map[string]twopc.Txn{}, locks: map[twopc.Txn]string{}}}
+	n := &node{manager: &manager{Process: p, holders: map[string]twopc.Txn{}, locks: map[twopc.Txn]string{}}}
 	election := p.Settings.Duration("election-timeout")
 	n.Node, err = group.Start(h, group.Config{Manager: n.manager, Acceptors: acceptors, TransactionTimeout: 5 * election, TakeoverTimeout: election / 2})
 	if err != nil {
@@ -79,8 +78,8 @@ func start(p *service.Process, acceptors []machine.NodeID) (service.Node, error)
 	return n, nil
 }
 
-func (n *node) Health(context.Context) error {
-	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
+func (n *node) Health(ctx context.Context) error {
+	return service.Healthy(n.Node.Health(ctx))
 }
 
 func (n *node) Shutdown(ctx context.Context) error {

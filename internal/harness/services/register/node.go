@@ -4,7 +4,6 @@
 package register
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -105,8 +104,8 @@ func start(p *service.Process) (service.Node, error) {
 func (n *node) Done() <-chan struct{} { return n.registers[steady].Done() }
 func (n *node) Err() error            { return n.registers[steady].Err() }
 
-func (n *node) Health(context.Context) error {
-	return cmp.Or(n.Err(), service.Problems(n.host.Problems()))
+func (n *node) Health(ctx context.Context) error {
+	return service.Healthy(n.registers[steady].Health(ctx))
 }
 
 func (n *node) Shutdown(ctx context.Context) (err error) {
