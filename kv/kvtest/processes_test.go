@@ -58,7 +58,7 @@ var processBugs = []faultruntest.Bug{
 	},
 	{
 		Program: inject("a watch skips a revision", func(s kvservice.Store) kvservice.Store { return skipping{s} }),
-		Time:    time.Minute, Violation: "watches have no gaps",
+		Time:    time.Minute, Violation: "watches have no gaps|the entry from Watch",
 	},
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/lock"
@@ -26,7 +27,7 @@ func TestProcesses(t *testing.T) {
 
 // separate has nodes that are each a cluster of their own. They report no commands
 // and have no client outside, so only their own grants can show the bug.
-var separate = func() string {
+var separate = func() faultrun.Config {
 	d := *lock.Description
 	d.Dial = nil
 	d.Start = func(p *service.Process) (service.Node, error) {
@@ -34,9 +35,9 @@ var separate = func() string {
 		p.Report = func(any) {}
 		return lock.Description.Start(p)
 	}
-	return describeProcesses("each node grants locks alone", &d).Program
+	return describeProcesses("each node grants locks alone", &d)
 }()
 
 func TestProcessesFindAnInjectedBug(t *testing.T) {
-	faultruntest.Finds(t, processes, 1, faultruntest.Bug{Program: separate, Time: 2 * time.Minute, Violation: "the token"})
+	faultruntest.Finds(t, separate, 1, faultruntest.Bug{Program: separate.Program, Time: 2 * time.Minute, Violation: "the token"})
 }

@@ -49,7 +49,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
 	faultruntest.Finds(t, config, sample.Seed(t),
 		faultruntest.Bug{Program: neverReports, Time: time.Millisecond, Timeout: 10 * time.Second, Violation: "to be alive"},
-		faultruntest.Bug{Program: staysDead, Time: time.Millisecond, Timeout: 10 * time.Second, Violation: "is dead in 2."},
+		faultruntest.Bug{Program: staysDead, Time: time.Millisecond, Timeout: 10 * time.Second, Violation: `is dead in 2\.`},
 		faultruntest.Bug{Program: livesOnce, Time: time.Millisecond, Violation: "each start is a new incarnation"})
 }
 

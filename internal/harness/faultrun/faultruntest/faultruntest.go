@@ -55,11 +55,13 @@ type Bug struct {
 	// Program, Time and Timeout replace those of the check's configuration.
 	Program       string
 	Time, Timeout time.Duration
-	// Violation is part of the expected result.
+	// Violation is a regular expression for the result. Real processes are not
+	// deterministic, so it must match each check that can be the first to see the bug.
 	Violation string
 }
 
-// Finds requires that the check finds each bug.
+// Finds requires that the check finds each bug. A bug replaces only the nodes: the
+// workload and the clients outside the nodes are those of c.
 func Finds(t *testing.T, c faultrun.Config, seed uint64, bugs ...Bug) {
 	t.Helper()
 	for _, bug := range bugs {
@@ -68,8 +70,8 @@ func Finds(t *testing.T, c faultrun.Config, seed uint64, bugs ...Bug) {
 		t.Run(bug.Program, func(t *testing.T) {
 			t.Parallel()
 			r := Run(t.Context(), t, c, evidence.Options{Seed: seed})
-			require.Equal(t, evidence.Violated, r.Outcome)
-			require.Contains(t, r.Result, bug.Violation)
+			require.Equal(t, evidence.Violated, r.Outcome, r.Result)
+			require.Regexp(t, bug.Violation, r.Result)
 			require.Contains(t, r.Details, "fault log")
 		})
 	}

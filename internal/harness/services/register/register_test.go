@@ -46,8 +46,9 @@ var (
 
 func TestInjectedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
+	const stale = service.Linearizability + "|a deleted register has no value"
 	faultruntest.Finds(t, loses, 1,
-		faultruntest.Bug{Program: loses.Program, Time: time.Millisecond, Violation: service.Linearizability},
-		faultruntest.Bug{Program: cached.Program, Time: time.Minute, Violation: service.Linearizability},
+		faultruntest.Bug{Program: loses.Program, Time: time.Millisecond, Violation: stale},
+		faultruntest.Bug{Program: cached.Program, Time: time.Minute, Violation: stale},
 		faultruntest.Bug{Program: refuses.Program, Time: time.Millisecond, Timeout: time.Second, Violation: service.Liveness})
 }

@@ -40,6 +40,6 @@ var (
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
 	faultruntest.Finds(t, config, sample.Seed(t),
-		faultruntest.Bug{Program: forgetful, Time: time.Hour, Violation: "has the values [], and lacks"},
+		faultruntest.Bug{Program: forgetful, Time: time.Hour, Violation: `has the values \[\], and lacks`},
 		faultruntest.Bug{Program: divided, Time: time.Hour, Violation: "was not written"})
 }

@@ -46,7 +46,7 @@ var (
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
 	faultruntest.Finds(t, config, 1,
-		faultruntest.Bug{Program: forgets, Time: time.Hour, Violation: ", and lack"},
+		faultruntest.Bug{Program: forgets, Time: time.Hour, Violation: ", and lack|the keys under .* lack"},
 		faultruntest.Bug{Program: keeps, Time: time.Hour, Violation: "a read reflects its past"},
 		faultruntest.Bug{Program: hoards, Time: time.Millisecond, Timeout: time.Second, Violation: "it has 100 entries"})
 }
