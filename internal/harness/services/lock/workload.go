@@ -111,7 +111,10 @@ func (w *workload) compete(ctx context.Context, c *service.Client) error {
 	}
 	c.Linger(ctx, min(5*time.Millisecond<<c.Rand().IntN(10), 16*w.Duration("think")))
 	if q.ctx != nil && w.oneIn(2) { // the holder keeps the lock while it is partitioned
-		_, _ = w.who(q.ctx, c, q.Name)
+		// The lock may never end: a node on an old disk can renew it and serve no read.
+		held, cancel := c.WithTimeout(q.ctx, w.ttl*3/2)
+		_, _ = w.who(held, c, q.Name)
+		cancel()
 	}
 	return errors.Join(w.confirm(ctx, q), w.release(ctx, q))
 }
