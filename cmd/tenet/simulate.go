@@ -81,6 +81,7 @@ func (f *simulateFlags) run(command *cobra.Command, p *evidence.Protocol, chosen
 		return err
 	}
 	warnOfFlags(command, p.Simulated.Systems, chosen)
+	f.keep = usableKeep(command, f.keep)
 	ctx := command.Context()
 	debug.SetGCPercent(gcPercent) // heaps are small and short-lived
 	line := newStatusLine(command)

@@ -31,7 +31,6 @@ type clusterFlags struct {
 	system, keep, replay string
 	names                []string // of all systems
 	json, log            bool
-	timeout              time.Duration
 	keepGoing            string
 	page                 pictureFile
 	found                []*clusterViolation // with keepGoing
@@ -66,11 +65,12 @@ Exit codes: 0 holds, 1 violated, 2 usage error, 3 undecided or interrupted.`,
 	flags.Uint64Var(&f.search.Seed, "seed", 1, "seed of the first run; later runs use the following seeds")
 	flags.IntVar(&f.search.Runs, "runs", 1, "number of runs")
 	flags.IntVar(&f.search.Faults, "faults", 0, "run until this many faults have had an effect (0: no target)")
-	flags.DurationVar(&f.timeout, "timeout", 0, "stop starting new runs after this time (0: no limit)")
+	flags.DurationVar(&f.search.Timeout, "timeout", 0, "stop starting new runs after this time (0: no limit)")
 	flags.StringVar(&f.keepGoing, "keep-going", "", "continue after a violation, and save its unshrunk plan in this `directory`")
 	flags.IntVar(&f.search.Workers, "workers", 0, "number of concurrent runs (default one per CPU); does not affect the result")
 	flags.StringVar(&f.system, "system", f.names[0], "service to simulate: "+strings.Join(f.names, ", ")+", or all in turn")
 	flags.StringToStringVar(&f.search.Settings, "set", nil, "override settings that the seed would choose, as name=value,...")
+	warnOfRepeats(command, "set")
 	flags.StringVar(&f.replay, "replay", "", "run the plan in this `file`")
 	flags.StringVar(&f.keep, "keep", "", "save the plan of a violation to this `file` (default a temporary file)")
 	flags.BoolVar(&f.log, "log", false, "print the faults, commands and log messages of a single run to standard error")
@@ -95,13 +95,9 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		log = command.ErrOrStderr()
 	}
 	if f.replay != "" {
-		system, plan, err := sim.Load(f.replay, systems.WithHost()...)
-		if err != nil {
-			return err
-		}
-		r := newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(plan, log))
-		return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
+		return f.runPlan(command, log)
 	}
+	f.keep = usableKeep(command, f.keep)
 	totals, err := f.find(command, log)
 	if err != nil {
 		return err
@@ -136,6 +132,29 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 	return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
 }
 
+// runPlan runs the plan of --replay.
+func (f *clusterFlags) runPlan(command *cobra.Command, log io.Writer) error {
+	system, plan, err := sim.Load(f.replay, systems.WithHost()...)
+	if err != nil {
+		return err
+	}
+	if !system.Applies(plan) {
+		return fmt.Errorf("%s: %w", f.replay, inapplicable(plan))
+	}
+	if ignored := system.Ignored(plan); len(ignored) > 0 {
+		command.PrintErrf("warning: the scenario %s ignores these settings of the plan: %s\n", plan.Scenario(), strings.Join(ignored, " "))
+	}
+	r := newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(command.Context(), plan, log))
+	if r.Outcome == "undecided" {
+		r.Limit, system = "interrupted", nil
+	}
+	return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
+}
+
+func inapplicable(p sim.Plan) error {
+	return fmt.Errorf("the scenario %s does not apply to %s with the settings of seed %d: it needs an operation that the service or its log lacks", p.Scenario(), p.System, p.Seed)
+}
+
 // draw runs a plan again to write its page. system is nil if there is no plan.
 func (f *clusterFlags) draw(command *cobra.Command, r *clusterReport, system *sim.System, plan sim.Plan) error {
 	return f.page.write(command, func() *diagram.Diagram {
@@ -153,7 +172,7 @@ func (f *clusterFlags) draw(command *cobra.Command, r *clusterReport, system *si
 // shortfall returns why a search that ended before its last run is incomplete,
 // or "" if it has reached the target that the flags set.
 func (f *clusterFlags) shortfall(ctx context.Context, t *sim.Totals) string {
-	s, expired := &f.search, fmt.Sprintf("--timeout %v expired", f.timeout)
+	s, expired := &f.search, fmt.Sprintf("--timeout %v expired", f.search.Timeout)
 	switch {
 	case s.Faults > 0 && t.Injected() >= s.Faults:
 		return ""
@@ -172,7 +191,7 @@ func (f *clusterFlags) shortfall(ctx context.Context, t *sim.Totals) string {
 // find validates the flags and runs the simulations.
 func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals, error) {
 	s := &f.search
-	if err := cmp.Or(atLeast("runs", s.Runs, 1), atLeast("workers", s.Workers, 0), atLeast("faults", s.Faults, 0), atLeast("timeout", f.timeout, 0)); err != nil {
+	if err := cmp.Or(atLeast("runs", s.Runs, 1), atLeast("workers", s.Workers, 0), atLeast("faults", s.Faults, 0), atLeast("timeout", s.Timeout, 0)); err != nil {
 		return nil, err
 	}
 	if f.log && s.Runs > 1 {
@@ -190,9 +209,16 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 	if err := s.Check(); err != nil {
 		return nil, fmt.Errorf("--set: %w", err)
 	}
+	if (s.Faults > 0 || s.Timeout > 0) && !command.Flags().Changed("runs") {
+		s.Runs = math.MaxInt
+	}
+	if !s.Applies() {
+		_, plan := s.Draw(s.Seed)
+		return nil, fmt.Errorf("--set: %w", inapplicable(plan))
+	}
 	if f.log {
 		system, plan := s.Draw(s.Seed)
-		return system.RunOnce(plan, log), nil
+		return system.RunOnce(command.Context(), plan, log), nil
 	}
 	line := newStatusLine(command)
 	defer line.end()
@@ -206,12 +232,7 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 			f.note(command.ErrOrStderr(), plan, v)
 		}
 	}
-	if (s.Faults > 0 || f.timeout > 0) && !command.Flags().Changed("runs") {
-		s.Runs = math.MaxInt
-	}
-	ctx, cancel := context.WithTimeout(command.Context(), cmp.Or(f.timeout, math.MaxInt64))
-	defer cancel()
-	return s.Run(ctx), nil
+	return s.Run(command.Context()), nil
 }
 
 // note saves and reports a violation after which the search continues.

@@ -43,11 +43,20 @@ func TestSimulateCluster(t *testing.T) {
 		"--set nodes=9":          `--set: replicated: the setting nodes is "9"`,
 		"--replay a --seed 2":    "none of the others can be",
 		"--replay " + os.DevNull: "is not a saved plan",
+
+		"--system counter --set scenario=restore --faults 9": "the scenario restore does not apply to counter",
 	} {
 		code, _, errs := tenet(t, "", append([]string{"simulate", "cluster"}, strings.Fields(args)...)...)
 		require.Equal(t, exitUsage, code, args)
 		require.Contains(t, errs, want)
 	}
+}
+
+func TestSimulateClusterWarnsOfMistakes(t *testing.T) {
+	code, _, errs := tenet(t, "", "simulate", "cluster", "--seed", "2", "--set", "nodes=3", "--set", "nodes=1", "--keep", filepath.Join(t.TempDir(), "missing", "plan.json"))
+	require.Equal(t, exitHolds, code, errs)
+	require.Contains(t, errs, "warning: --set nodes=1 replaces an earlier value")
+	require.Contains(t, errs, "a violation is saved to a temporary file")
 }
 
 func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
@@ -60,7 +69,7 @@ func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
 		require.Equal(t, exitUndecided, code, errs)
 		require.Regexp(t, want, out)
 	}
-	timed := &clusterFlags{search: sim.Search{Runs: math.MaxInt}, timeout: time.Second}
+	timed := &clusterFlags{search: sim.Search{Runs: math.MaxInt, Timeout: time.Second}}
 	require.Empty(t, timed.shortfall(t.Context(), &sim.Totals{Runs: 1}), "the time is the only target")
 	require.Contains(t, timed.shortfall(t.Context(), &sim.Totals{}), "before the first run")
 }

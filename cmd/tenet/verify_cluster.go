@@ -88,8 +88,11 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 	row := contract.NewRow(system.Description, t.Demands, t.Broken...)
 	if r.Figures["promises"] = row; t.Violation != nil {
 		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated
-		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set scenario=%s,tuning=%s",
-			t.Violation, system.Name, t.Plan.Seed, t.Plan.Scenario(), t.Plan.Settings["tuning"])
+		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set scenario=%s",
+			t.Violation, system.Name, t.Plan.Seed, t.Plan.Scenario())
+		if t.Plan.Scenario() != sim.PlannedFaults {
+			r.Details += ",tuning=" + t.Plan.Settings["tuning"]
+		}
 	} else if t.Runs < s.Runs {
 		r.Outcome = evidence.Undecided
 	}

@@ -116,8 +116,26 @@ var scenarios = []scenario{
 	{"repairs", service.Operable, (*trial).repairs, 3},
 }
 
-// Scenarios returns the names of the scenarios. One that a service has no
-// operation for ends at once, without a demand.
+// applies reports whether the service has the operations that the scenario needs.
+func (t *trial) applies() bool {
+	switch t.scenario.name {
+	case "deaths":
+		return t.d.Exempt[service.SelfHealing] == ""
+	case "dead-holder":
+		return t.work.Hold != nil
+	case "large-data":
+		return t.work.Fill != nil
+	case "operators":
+		return t.changeable()
+	case "restore":
+		return t.work.Backup != nil
+	case "repairs":
+		return t.d.Repair != nil && t.run.Consensus()
+	}
+	return true
+}
+
+// Scenarios returns the names of the scenarios.
 func Scenarios() (names []string) {
 	for _, s := range scenarios {
 		names = append(names, s.name)
@@ -157,6 +175,19 @@ const largestSegment = "262144"
 // Run runs a scenario in the platform's main thread. It fills in o as it goes, since
 // it does not return after Platform.Stop.
 func Run(p Platform, d *service.Description, name string, settings service.Settings, o *Outcome) {
+	if t := prepare(p, d, name, settings, o); t.applies() {
+		t.scenario.run(t)
+		t.finish()
+	}
+}
+
+// Applies reports whether a service has the operations that a scenario needs.
+// Otherwise Run returns at once, without a demand. It starts no node.
+func Applies(p Platform, d *service.Description, name string, settings service.Settings) bool {
+	return prepare(p, d, name, settings, &Outcome{}).applies()
+}
+
+func prepare(p Platform, d *service.Description, name string, settings service.Settings, o *Outcome) *trial {
 	o.Demands, o.Faults = map[service.Promise]int{}, map[string]int{}
 	settings = maps.Clone(settings)
 	settings["scenario"] = name
@@ -171,8 +202,5 @@ func Run(p Platform, d *service.Description, name string, settings service.Setti
 		d.Membership = d.MembershipFor(settings)
 	}
 	s := scenarios[slices.Index(Scenarios(), name)]
-	t := newTrial(p, d, s, settings, o, "")
-	if s.run(t); len(t.nodes) > 0 {
-		t.finish()
-	}
+	return newTrial(p, d, s, settings, o, "")
 }

@@ -56,12 +56,25 @@ func TestAScenarioRefusesWhatItWouldIgnore(t *testing.T) {
 		"set nodes=3":                            {"scenario": "turmoil", "nodes": "1"},
 		"set nodes=5":                            {"scenario": "deaths", "nodes": "3"},
 		"would override":                         {"scenario": "turmoil", "tuning": "default", "election-timeout": "300ms"},
+		"choose a scenario":                      {"tuning": "default"},
 		"add scenario=churn":                     {"age": "1h"},
 	} {
 		require.ErrorContains(t, (&sim.Search{Systems: []*sim.System{s}, Settings: fixed}).Check(), want)
 	}
 	plan := sim.Plan{System: s.Name, Settings: map[string]string{"scenario": "turmoil"}, Faults: []sim.Fault{{Kind: "kill"}}}
 	require.ErrorContains(t, s.Check(plan), "draws its own faults")
+	plan.Settings = map[string]string{"scenario": "turmoil", "nodes": "1", "election-timeout": "300ms", "sync": "10ms", "density": "dense"}
+	require.Equal(t, []string{"nodes=1", "election-timeout=300ms", "density=dense"}, s.Ignored(plan))
+}
+
+func TestNoSeedDrawsAScenarioThatDoesNotApply(t *testing.T) {
+	s := &sim.System{Name: "tally", Description: tally(""), Settings: service.LogSettings}
+	drawn := map[string]bool{}
+	for seed := range uint64(200) {
+		drawn[s.Draw(seed).Scenario()] = true
+	}
+	require.Contains(t, drawn, "turmoil")
+	require.NotContains(t, drawn, "dead-holder")
 }
 
 func TestAKnownFailureExcusesOnlyItself(t *testing.T) {

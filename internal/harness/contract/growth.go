@@ -147,9 +147,6 @@ func (t *trial) fill(bytes, size int) {
 // largeData stores many values or a large one over links on which a copy takes up
 // to 15 s. What the service has accepted, it must be able to rearrange and to move.
 func (t *trial) largeData() {
-	if t.work.Fill == nil {
-		return
-	}
 	const bytes = 1 << 20
 	t.begin()
 	t.bandwidth = pick(t, bytes/2, bytes/6, bytes/15, 16*bytes)

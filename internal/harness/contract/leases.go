@@ -88,9 +88,6 @@ func (t *trial) demandEnded(promise service.Promise, l *lease, bound time.Durati
 
 // deadHolder lets the holder of a lease die, in an idle cluster or amid tasks.
 func (t *trial) deadHolder() {
-	if t.work.Hold == nil {
-		return
-	}
 	t.begin()
 	t.demandKept(t.hold(t.anyClient()))
 	var l *lease

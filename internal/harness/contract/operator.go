@@ -122,9 +122,6 @@ func (t *trial) reconfigure(nodes, peers []*node) {
 
 // operators begins changes that collide or are interrupted. A last one must succeed.
 func (t *trial) operators() {
-	if !t.changeable() {
-		return
-	}
 	t.begin()
 	t.fill(64<<10, 4<<10)
 	old := t.members

@@ -69,9 +69,6 @@ func (t *trial) lastingFaults() {
 // deaths takes nodes away for good, as long as the service can tolerate it. The
 // second may go while the first is being replaced.
 func (t *trial) deaths() {
-	if t.d.Exempt[service.SelfHealing] != "" {
-		return
-	}
 	t.replacing = t.work.Redundant != nil && t.run.Consensus()
 	t.begin()
 	if t.replacing && t.work.Spare != nil {

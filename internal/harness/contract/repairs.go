@@ -11,9 +11,6 @@ import (
 // repairs damages one node after the other, or deletes the databases of several. The
 // operator repairs each node that refuses to start, and a second fault hits meanwhile.
 func (t *trial) repairs() {
-	if t.d.Repair == nil || !t.run.Consensus() {
-		return
-	}
 	t.begin()
 	t.fill(16<<10, 1<<10)
 	for range 1 + t.Rand().IntN(3) {

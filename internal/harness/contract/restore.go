@@ -24,9 +24,6 @@ func (t *trial) demandBackup(promise service.Promise) (backup *service.Backup) {
 // backup on new ones with the same configuration. Their first starts are interrupted.
 // The programs outside live on.
 func (t *trial) restore() {
-	if t.work.Backup == nil {
-		return
-	}
 	t.begin()
 	t.fill(1<<10<<t.Rand().IntN(7), 512)
 	t.administer()

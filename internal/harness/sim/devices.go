@@ -94,7 +94,7 @@ func (f *file) WriteAt(b []byte, offset int64) (int, error) {
 	if path.Ext(f.name) != newBlob {
 		f.p.awaitCache()
 	}
-	f.p.world.sim.Record(b)
+	f.p.world.record(b)
 	if m := f.p.Machine; m != nil && offset > 0 && len(b) > 512 && b[0] != 0 {
 		m.LastWrite = offset
 	}
@@ -242,7 +242,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		_ = c.Close()
 		return n, &net.OpError{Op: "write", Net: "tcp", Err: syscall.ECONNRESET}
 	}
-	c.p.world.sim.Record(b)
+	c.p.world.record(b)
 	if m := c.p.Machine; m != nil {
 		m.effects.writes++
 		m.Usage.count(b)

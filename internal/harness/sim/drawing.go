@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -45,7 +46,7 @@ type message struct {
 // Diagram runs a plan, and draws the run up to its violation or its end.
 func (s *System) Diagram(p Plan) (*diagram.Diagram, *Result) {
 	g := &drawing{}
-	r := s.runWith(p, io.Discard, g)
+	r := s.runWith(context.Background(), p, io.Discard, g)
 	d := &diagram.Diagram{
 		Title: fmt.Sprintf("%s, seed %d", s.Name, p.Seed), Verdict: diagram.NoViolation, Reason: "All checks of this run have passed.",
 		Facts: []diagram.Fact{{Name: "virtual time", Value: r.Elapsed.String()}, {Name: "trace", Value: fmt.Sprintf("%016x", r.Trace)}},

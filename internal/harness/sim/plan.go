@@ -160,7 +160,10 @@ func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 	s.drawScenario(r, &p, fixed)
 	if maps.Copy(p.Settings, fixed); p.Scenario() != PlannedFaults {
 		s.keepTuning(&p, fixed)
-		return p
+		if fixed["scenario"] != "" || s.Applies(p) {
+			return p
+		}
+		p.Settings["scenario"] = PlannedFaults
 	}
 	switch {
 	case p.Settings["density"] == "dense":

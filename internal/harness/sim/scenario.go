@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // PlannedFaults is the scenario that injects the faults of a plan. The others are
@@ -64,6 +66,9 @@ func (s *System) checkObeyed(fixed map[string]string) error {
 	if age := fixed["age"]; age != "" && age != "0s" && scenario != "churn" {
 		return errors.New("the setting age applies only to the scenario churn: add scenario=churn")
 	}
+	if scenario == PlannedFaults && fixed["tuning"] == "default" {
+		return errors.New("tuning=default does not apply to planned faults: choose a scenario, such as scenario=turmoil")
+	}
 	if scenario == PlannedFaults {
 		return nil
 	}
@@ -81,6 +86,36 @@ func (s *System) checkObeyed(fixed map[string]string) error {
 		}
 	}
 	return nil
+}
+
+// Ignored returns the settings of a plan that its scenario does not obey, as
+// name=value. It omits those with their plainest value, as Describe does.
+func (s *System) Ignored(p Plan) (ignored []string) {
+	for _, o := range s.AllSettings() {
+		fixed := map[string]string{"scenario": p.Scenario()}
+		if p.Scenario() != PlannedFaults {
+			fixed["tuning"] = cmp.Or(p.Settings["tuning"], "default")
+		}
+		value, set := p.Settings[o.Name]
+		if fixed[o.Name] = value; set && value != o.Values[0] && s.checkObeyed(fixed) != nil {
+			ignored = append(ignored, o.Name+"="+value)
+		}
+	}
+	return ignored
+}
+
+// Applies reports whether the service has the operations that the plan's scenario
+// needs. Otherwise a run checks nothing.
+func (s *System) Applies(p Plan) bool {
+	if p.Scenario() == PlannedFaults {
+		return true
+	}
+	w, applies := s.newWorld(p), false
+	err := w.sim.Run(func(main *sched.Scheduler) {
+		w.Scheduler = main
+		applies = contract.Applies(platform{w}, s.Description, p.Scenario(), w.Settings)
+	})
+	return err != nil || applies // the run reports the error
 }
 
 // keepTuning makes a scenario obey the fixed settings that override defaults.

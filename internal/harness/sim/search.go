@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"runtime"
 	"slices"
 	"sync"
@@ -30,6 +32,8 @@ type Search struct {
 	Progress func(*Totals)
 	// Faults, unless it is 0, ends the search once so many were injected.
 	Faults int
+	// Timeout, unless it is 0, is the time after which no more runs start.
+	Timeout time.Duration
 	// Violated, unless it is nil, receives each violation, and the search goes on.
 	// Only one that has Escaped still ends it.
 	Violated func(Plan, *Violation)
@@ -71,11 +75,26 @@ func (s *Search) Check() error {
 	return nil
 }
 
-// RunOnce is Run with the totals of a search.
-func (s *System) RunOnce(p Plan, log io.Writer) *Totals {
+// sampledSeeds is how many seeds of each system Applies tries. They draw each log.
+const sampledSeeds = 100
+
+// Applies reports whether System.Applies holds for one of the first plans.
+func (s *Search) Applies() bool {
+	for i := range min(s.Runs, sampledSeeds*len(s.Systems)) {
+		if system, plan := s.Draw(s.Seed + uint64(i)); system.Applies(plan) {
+			return true
+		}
+	}
+	return false
+}
+
+// RunOnce is Run with the totals of a search. They have no run if ctx ends first.
+func (s *System) RunOnce(ctx context.Context, p Plan, log io.Writer) *Totals {
 	t := newTotals()
 	t.System, t.Plan = s, p
-	t.add(s, s.Run(p, log))
+	if r := s.runWith(ctx, p, log, nil); r != nil {
+		t.add(s, r)
+	}
 	return t
 }
 
@@ -86,7 +105,8 @@ func newTotals() *Totals {
 // maxWorkers bounds the queue of a search.
 const maxWorkers = 1024
 
-// Run searches until the first violation, the target of faults, or the end of ctx.
+// Run searches until the first violation, the target of faults, or the timeout. The end
+// of ctx also abandons the runs in progress, which do not count.
 func (s *Search) Run(ctx context.Context) *Totals {
 	workers := s.Workers
 	if workers <= 0 {
@@ -97,25 +117,27 @@ func (s *Search) Run(ctx context.Context) *Totals {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
+	starting, stopStarting := context.WithTimeout(ctx, cmp.Or(s.Timeout, math.MaxInt64))
+	defer stopStarting()
 	// Results are summed in the order of their seeds.
 	queue, free := make(chan chan *Result, 16*workers), make(chan struct{}, workers)
 	running.Go(func() {
 		defer close(queue)
 		for i := range s.Runs {
-			if free <- struct{}{}; ctx.Err() != nil {
+			if free <- struct{}{}; starting.Err() != nil {
 				return
 			}
 			result := make(chan *Result, 1)
 			select {
 			case queue <- result:
-			case <-ctx.Done():
+			case <-starting.Done():
 				return
 			}
 			running.Go(func() {
 				system, plan := s.Draw(s.Seed + uint64(i))
-				r := system.Run(plan, nil)
-				if s.ends(r.Violation) {
-					cancel() // all earlier seeds have begun
+				r := system.runWith(ctx, plan, nil, nil)
+				if r != nil && s.ends(r.Violation) {
+					stopStarting() // all earlier seeds have begun
 				}
 				result <- r
 				<-free
@@ -124,8 +146,11 @@ func (s *Search) Run(ctx context.Context) *Totals {
 	})
 	t := newTotals()
 	for result := range queue {
-		seed := s.Seed + uint64(t.Runs)
-		if t.add(s.system(seed), <-result); s.ends(t.Violation) {
+		seed, r := s.Seed+uint64(t.Runs), <-result
+		if r == nil {
+			break
+		}
+		if t.add(s.system(seed), r); s.ends(t.Violation) {
 			t.System, t.Plan = s.Draw(seed)
 			break
 		}
@@ -206,7 +231,11 @@ func (s *System) Shrink(ctx context.Context, p Plan, v *Violation) (Plan, *Viola
 		q := p
 		q.Faults, q.Settings = slices.Clone(p.Faults), maps.Clone(p.Settings)
 		change(&q)
-		found := s.Run(q, nil).Violation
+		r := s.runWith(ctx, q, nil, nil)
+		if r == nil {
+			return false
+		}
+		found := r.Violation
 		escaped = found != nil && found.Escaped() // each such run takes a minute
 		if found == nil || found.Property != v.Property {
 			return false

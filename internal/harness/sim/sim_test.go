@@ -97,6 +97,21 @@ func TestASearchKeepsGoingUpToItsFaults(t *testing.T) {
 	require.Equal(t, totals.Result, totals.Systems["toy"].Result)
 }
 
+func TestAnInterruptionAbandonsARun(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s := toy(func(_ *World, p *Process) error {
+		cancel()
+		f, err := p.Folder.Create("file")
+		if err == nil {
+			_, err = f.WriteAt([]byte("data"), 0)
+		}
+		return err
+	}, succeed)
+	require.Equal(t, newTotals(), (&Search{Systems: []*System{s}, Seed: 1, Runs: 1}).Run(ctx))
+	require.Zero(t, s.RunOnce(ctx, Plan{Duration: time.Hour}, nil).Runs)
+}
+
 // The nodes of the toy use neither disk nor network.
 func TestOnlyFaultsWithAnEffectCount(t *testing.T) {
 	s := toy(nothing, succeed)

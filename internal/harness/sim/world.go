@@ -56,6 +56,8 @@ type World struct {
 	startTime time.Duration
 	retried   string
 	described *Described // nil unless the system has called Describe
+	// interrupted is closed from outside the simulation.
+	interrupted <-chan struct{}
 
 	net     *transporttest.Net
 	hosts   []string
@@ -124,11 +126,13 @@ const RecoveryBound = service.RecoveryBound
 
 // Run runs a plan that Check accepts. log, unless it is nil, receives the faults
 // and the nodes' log messages, which does not change the run.
-func (s *System) Run(p Plan, log io.Writer) *Result { return s.runWith(p, log, nil) }
+func (s *System) Run(p Plan, log io.Writer) *Result {
+	return s.runWith(context.Background(), p, log, nil)
+}
 
-func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
+func (s *System) newWorld(p Plan) *World {
 	w := &World{
-		sim: sched.New(p.Seed), plan: p, Settings: service.Settings{}, audits: map[auditKey]*audit{}, log: log, drawing: g,
+		sim: sched.New(p.Seed), plan: p, Settings: service.Settings{}, audits: map[auditKey]*audit{},
 		result: newResult(),
 		net:    transporttest.New(p.Seed), cuts: map[[2]string]int{}, triggers: map[sched.Mark][]Fault{},
 	}
@@ -137,6 +141,13 @@ func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
 			w.Settings[setting.Name] = setting.Values[0]
 		}
 	}
+	return w
+}
+
+// runWith returns nil if ctx ends before the run does.
+func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing) *Result {
+	w := s.newWorld(p)
+	w.interrupted, w.log, w.drawing = ctx.Done(), log, g
 	w.Logf("%s, seed %d: %v", s.Name, p.Seed, w.Settings)
 	if w.sim.MaxLag = w.Duration("lag"); w.sim.MaxLag > 0 {
 		w.sim.Lag = 0.01
@@ -162,6 +173,9 @@ func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
 	if errors.Is(err, sched.ErrEscaped) { // the simulation still owns w
 		return &Result{Violation: &Violation{Property: "determinism", Message: err.Error()}}
 	}
+	if errors.Is(err, errInterrupted) {
+		return nil
+	}
 	r := w.result
 	r.Trace, r.Elapsed, r.Steps = w.sim.Trace(), w.sim.Elapsed(), w.sim.Steps()
 	r.Elections = r.Reached["replicated: a node becomes the leader"]
@@ -176,6 +190,19 @@ func (s *System) runWith(p Plan, log io.Writer, g *drawing) *Result {
 	}
 	r.recognize(p)
 	return r
+}
+
+var errInterrupted = errors.New("the run is interrupted")
+
+// record adds bytes that a node writes to the trace. Nodes write all the time, so an
+// interrupted run ends here. A timer for that purpose would change the schedule.
+func (w *World) record(b []byte) {
+	select {
+	case <-w.interrupted:
+		w.sim.Fail(errInterrupted)
+	default:
+		w.sim.Record(b)
+	}
 }
 
 func (w *World) run(s *System) {
