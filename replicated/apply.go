@@ -29,6 +29,9 @@ type applier struct {
 	// while broken is set. Work that runs beside Apply holds it for reading.
 	restoring sync.RWMutex
 	batch     batch
+	// lacking, unless it is nil, reports that the database must be replaced before
+	// it is used. See refetch.
+	lacking atomic.Pointer[string]
 
 	mu      sync.Mutex
 	queue   []work
@@ -117,6 +120,13 @@ func (a *applier) begin(w *work) bool {
 	return needed
 }
 
+// hasSnapshot reports whether a snapshot was ever queued.
+func (a *applier) hasSnapshot() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.backlog.snapshots > 0
+}
+
 // lag returns how long ago the oldest entry that is not applied was committed.
 func (a *applier) lag() time.Duration {
 	a.mu.Lock()
@@ -133,6 +143,9 @@ func (n *Node) apply() {
 
 func (n *Node) applyUntilStopped() error {
 	a := n.applier
+	if err := n.refetch(); err != nil {
+		return err
+	}
 	var queue []work
 	for {
 		select {
@@ -223,6 +236,9 @@ func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
 	if err == nil && a.replica.Applied() < b.Index {
 		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d", rsm.ErrDamaged, a.replica.Applied(), b.Index)
 	}
+	if err == nil {
+		err = n.finishRestore()
+	}
 	if err != nil {
 		n.poison(err)
 	}
@@ -230,6 +246,7 @@ func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
 	if err == nil {
 		a.batch.last = a.replica.Applied()
 		n.observeRestore(a.batch.last)
+		a.lacking.Store(nil)
 	}
 	return err
 }
@@ -249,7 +266,7 @@ func (a *applier) move(applied uint64) {
 func (a *applier) await(ctx context.Context, index uint64) error {
 	for {
 		a.mu.Lock()
-		if a.applied >= index {
+		if a.applied >= index && a.lacking.Load() == nil {
 			a.mu.Unlock()
 			return nil
 		}

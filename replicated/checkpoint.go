@@ -37,6 +37,8 @@ type checkpoints struct {
 	wake, wanted chan struct{}
 	// shared is the last snapshot that was written for a follower.
 	shared atomic.Pointer[machine.Blob]
+	// failures counts the attempts since then. Only compact uses it.
+	failures int
 }
 
 func (c *checkpoints) grow(bytes int64) {
@@ -198,7 +200,7 @@ func (c *checkpoints) handles(t host.Transfer) bool {
 // share replaces a checkpoint that a follower needs by a snapshot.
 func (n *Node) share() {
 	log, _ := n.logNow()
-	if !isCheckpoint(log.Snapshot) || !n.snapshots.taking.CompareAndSwap(false, true) {
+	if !isCheckpoint(log.Snapshot) || n.lacksState() || !n.snapshots.taking.CompareAndSwap(false, true) {
 		return // the follower's request recurs
 	}
 	n.rt.Reach(markShared)
@@ -209,6 +211,7 @@ func (n *Node) share() {
 	if log, _ = n.logNow(); err == nil {
 		c.covered.Store(logged)
 		c.shared.Store(&log.Snapshot)
+		c.failures = 0
 	}
 	n.snapshots.taking.Store(false)
 	if err != nil && n.Err() == nil {
@@ -216,6 +219,9 @@ func (n *Node) share() {
 		n.config.Logger.Warn(problem, "group", n.number)
 		n.snapshots.problem.Store(&problem)
 		defer n.snapshots.problem.Store(nil)
+		if c.failures++; c.failures%patience == 0 && errors.Is(err, rsm.ErrSnapshot) {
+			n.handOver(n.open) // another node may be able to help the follower
+		}
 		n.sleepFor(patience * n.config.ElectionTimeout)
 	}
 }

@@ -73,10 +73,14 @@ type Config struct {
 	// failure may have to wait for an election. Only Raft supports Quiet.
 	Quiet bool
 	// ReplaceDead, unless it is 0, makes the leader replace a voter that has been
-	// unreachable for that long with a live learner that has caught up. The dead
-	// voter becomes a learner in the same membership change. Without such a spare,
-	// nothing changes. Set it on all nodes, well above the time of a reboot.
+	// unreachable or stalled for that long with a learner that has caught up. The
+	// dead voter becomes a learner in the same membership change. Without such a
+	// spare, nothing changes. Set it on all nodes, well above the time of a reboot.
 	ReplaceDead time.Duration
+	// Priority makes this node a preferred leader. A voter takes over from a
+	// leader with a lower priority once it has been healthy and caught up for ten
+	// election timeouts. The default, 0, is the lowest priority.
+	Priority uint
 	// StallTimeout is how long a disk write may take before the node pauses, so
 	// that another node can become leader. The default is 2 s, and the minimum
 	// is 100 µs.

@@ -87,13 +87,9 @@ type comparing struct {
 // prepareComparing is called before the group starts. It fails if the node has
 // diverged before.
 func (n *Node) prepareComparing() error {
-	version := uint64(0)
-	if app, ok := n.app.(rsm.Versioned); ok {
-		version = app.ApplicationVersion()
-	}
 	c := &n.comparing
 	c.urgent, c.news, c.verifier = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	c.comparer = newComparer(n.config.ID, version, uint64(max(n.rt.Scale(resultWindow), 256)), n.rt.Rand().Uint64(),
+	c.comparer = newComparer(n.config.ID, applicationVersion(n.app), uint64(max(n.rt.Scale(resultWindow), 256)), n.rt.Rand().Uint64(),
 		func(to machine.NodeID, m note) { n.group.Tell(to, m.answer()) })
 	switch reason, err := n.host.Quarantined(n.number); {
 	case reason == "":
@@ -104,6 +100,13 @@ func (n *Node) prepareComparing() error {
 		n.config.Logger.Error("starting a node that has diverged, because TolerateDivergence is set", "reason", reason)
 		return nil
 	}
+}
+
+func applicationVersion(app rsm.StateMachine) uint64 {
+	if app, ok := app.(rsm.Versioned); ok {
+		return app.ApplicationVersion()
+	}
+	return 0
 }
 
 // withComparer calls f with the lock held, and the members up to date.

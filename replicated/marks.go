@@ -19,6 +19,8 @@ var (
 	markRelieved   = sched.NewMark("replicated: a slow leader transfers leadership")
 	markCheckpoint = sched.NewMark("database: the log is compacted without a snapshot")
 	markShared     = sched.NewMark("database: a snapshot replaces a checkpoint for a follower")
+	markRefetched  = sched.NewMark("database: a node fetches the state of another member")
+	markPreferred  = sched.NewMark("replicated: a node with a higher priority requests leadership")
 	markResumed    = sched.NewMark("database: a node resumes from its database")
 	markAhead      = sched.NewMark("database: entries that the state already has are skipped")
 	markReplacing  = sched.NewMark("replicated: a dead voter is replaced")

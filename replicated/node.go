@@ -52,7 +52,8 @@ type Node struct {
 	editing chan struct{}
 
 	snapshots snapshots
-	// checkpoints is nil unless the application is rsm.Persistent.
+	// database and checkpoints are nil unless the application is rsm.Persistent.
+	database    *database
 	checkpoints *checkpoints
 	view        atomic.Pointer[view]
 	seen        atomic.Pointer[Status] // the last Status that did not time out
@@ -173,6 +174,9 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	}
 	if s.config.ReplaceDead > 0 {
 		n.background.Go(rt, n.replaceDead)
+	}
+	if s.config.Priority > 0 {
+		n.background.Go(rt, n.seekLeadership)
 	}
 	n.background.Go(rt, n.compareResults)
 	s.host.Serve(clientKind(group), n.serve)

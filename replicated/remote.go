@@ -102,6 +102,7 @@ func (r *partReader) next() ([]byte, error) {
 // serveTools serves the connections of tools.
 func (n *Node) serveTools() {
 	n.host.Serve(verifyKind(n.number), n.serveVerify)
+	n.host.Serve(stateKind(n.number), n.serveState)
 	n.host.Serve(statusKind(n.number), func(conn net.Conn) {
 		n.serveTool(conn, func(_ context.Context, w io.Writer) error {
 			s, err := n.Status()
@@ -197,6 +198,11 @@ func FetchBackup(ctx context.Context, address string, c ClientConfig, w io.Write
 
 // fetch connects to a node and passes its response to read.
 func fetch(ctx context.Context, address string, c ClientConfig, kind func(uint64) string, read func(io.Reader) error) error {
+	return fetchWithin(ctx, 0, address, c, kind, read)
+}
+
+// fetchWithin is fetch with a read timeout, or 0 for none.
+func fetchWithin(ctx context.Context, silence time.Duration, address string, c ClientConfig, kind func(uint64) string, read func(io.Reader) error) error {
 	c.complete()
 	conn, err := transport.Dial(ctx, c.Network, address, c.Cluster, kind(c.Group), c.TLS)
 	if err != nil {
@@ -205,7 +211,9 @@ func fetch(ctx context.Context, address string, c ClientConfig, kind func(uint64
 	defer conn.Close()
 	stop := sched.Of(conn).OnDone(ctx, func() { conn.Close() })
 	defer stop()
-	if err := read(&partReader{frames: newFrames(conn)}); err != nil {
+	f := newFrames(conn)
+	f.silence = silence
+	if err := read(&partReader{frames: f}); err != nil {
 		return errors.Join(ctx.Err(), err)
 	}
 	return nil

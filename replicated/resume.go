@@ -15,7 +15,8 @@ import (
 )
 
 // ErrDatabase means that the database of an [rsm.Persistent] application does
-// not belong to the log in the data directory, or is missing or corrupt.
+// not belong to the log in the data directory. A node without other members also
+// fails with it if the database is missing or corrupt.
 var ErrDatabase = errors.New("the application's database does not match the data directory")
 
 // originLabel separates the data directory from the cluster's origin in the
@@ -42,7 +43,10 @@ func (n *Node) resume() error {
 	n.checkpoints = &checkpoints{usual: n.config.SnapshotBytes, wake: make(chan struct{}, 1), wanted: make(chan struct{}, 1)}
 	n.group.Withhold(isCheckpoint)
 
+	n.database = &database{Persistent: app, n: n}
 	id, a := n.identity(), n.applier
+	a.replica, _ = rsm.NewReplica(n.database, n.config.Limits) // the limits were checked
+
 	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
 	discarded, err := n.host.Discarded(n.number)
 	if err != nil {
@@ -52,13 +56,19 @@ func (n *Node) resume() error {
 		directory += fmt.Sprintf(" after the repair of divergence %08x", crc32.ChecksumIEEE([]byte(discarded)))
 	}
 	owner := directory + originLabel + id.Origin
+	joins := id.Joined() && log.Last == 0
+	canRefetch := joins || id.Repaired && log.Last == 0 || hasOthers(recovered, id.Node)
 	stored, err := rsm.Owner(app)
 	switch its, _, _ := strings.Cut(stored, originLabel); {
+	case n.host.Incomplete(n.number) && (err == nil || errors.Is(err, rsm.ErrRecords)):
+		err = fmt.Errorf("%w: its replacement was interrupted", ErrDatabase)
 	case err != nil:
 	case stored != "" && its != directory:
 		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrDatabase, its, directory)
+		// A new member may find its predecessor's database. Otherwise a path is wrong.
+		canRefetch = joins && strings.Contains(its, fmt.Sprintf(", group %d,", n.number))
 	case stored != "" && stored != owner && (id.Repaired || hasOthers(recovered, id.Node)): // reseed would split the cluster
-		err = fmt.Errorf("%w: it is a copy from before the cluster was recovered", ErrDatabase)
+		err, canRefetch = fmt.Errorf("%w: it is a copy from before the cluster was recovered", ErrDatabase), false
 	default:
 		err = a.replica.Resume(owner)
 	}
@@ -67,18 +77,19 @@ func (n *Node) resume() error {
 	case errors.Is(err, rsm.ErrRecords):
 		err = fmt.Errorf("%w: %w", ErrDatabase, err)
 	case err == nil && applied < log.Snapshot.Index && log.Snapshot.Size > 0: // a witness compacts without any state
-		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d, so it is an old copy or has lost data", ErrDatabase, applied, log.Snapshot.Index)
+		err = fmt.Errorf("%w: it ends at log index %d, expected at least %d, so it is empty, an old copy, or has lost data", ErrDatabase, applied, log.Snapshot.Index)
+	case err == nil && applied > 0:
+		err = n.database.loadHashes(applied)
 	}
 	switch {
-	case errors.Is(err, ErrDatabase) && hasSnapshot(log): // as after an interrupted Restore, which the log now repeats
-		if stored == "" {
-			err = errors.New("the database is empty")
-		}
+	case errors.Is(err, ErrDatabase) && hasSnapshot(log):
 		n.config.Logger.Info("overwriting the application's database with the log's snapshot", "group", n.number, "reason", err)
-		a.replica.Reset(owner)
-		return nil
+		return n.discardDatabase(owner, err, false)
+	case errors.Is(err, ErrDatabase) && canRefetch:
+		n.config.Logger.Warn("the application's database will be overwritten with the state of another member", "group", n.number, "reason", err)
+		return n.discardDatabase(owner, err, joins)
 	case errors.Is(err, ErrDatabase):
-		return fmt.Errorf("replicated: %w; correct the paths, or delete the database and repair the node; see docs/operate/failures.md", err)
+		return fmt.Errorf("replicated: %w; correct the paths, or delete the database if another member has the state; see docs/operate/failures.md", err)
 	case err != nil:
 		return fmt.Errorf("replicated: %w", err)
 	case applied == 0:
@@ -94,6 +105,17 @@ func (n *Node) resume() error {
 	a.move(a.batch.last)
 	n.rt.Reach(markResumed)
 	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.batch.last)
+	return nil
+}
+
+// discardDatabase keeps the database from being used until a snapshot has replaced
+// it. A node that joins records that, because it is no longer new after a restart.
+// Other nodes can still be restarted with the right database.
+func (n *Node) discardDatabase(owner string, why error, joins bool) error {
+	n.applier.replica.Reset(owner)
+	if n.lackState(why); joins {
+		return n.host.SetIncomplete(n.number, true)
+	}
 	return nil
 }
 

@@ -137,7 +137,7 @@ const (
 // serving. Its view may then be frozen.
 func (n *Node) stalled() bool {
 	_, slow := n.lag()
-	return slow || n.host.Log().Writing > cmp.Or(n.config.StallTimeout, clientSilence/2)
+	return slow || n.lacksState() || n.host.Log().Writing > cmp.Or(n.config.StallTimeout, clientSilence/2)
 }
 
 // tellLeader sends a client's heartbeats. A stalled node names no leader, which

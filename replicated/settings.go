@@ -80,7 +80,9 @@ func (n *Node) describe(s *Status) {
 		s.Warnings = append(s.Warnings, err.Error())
 	}
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
-	if problem := n.snapshots.problem.Load(); problem != nil {
-		s.Warnings = append(s.Warnings, *problem)
+	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.lacking.Load()} {
+		if problem != nil && !n.view.Load().witness {
+			s.Warnings = append(s.Warnings, *problem)
+		}
 	}
 }

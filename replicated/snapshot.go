@@ -28,6 +28,8 @@ type snapshots struct {
 	// replaced. replaced counts those that were.
 	problem  atomic.Pointer[string]
 	replaced atomic.Uint64
+	// failure reports that the application's snapshot is being retried.
+	failure atomic.Pointer[string]
 	// reclaiming means that a goroutine frees the results of idle sessions.
 	reclaiming atomic.Bool
 }
@@ -54,11 +56,32 @@ func (n *Node) grow(bytes int64) {
 	s.grown = 0
 	snapshot := n.snapshot()
 	n.background.Go(n.rt, func() {
-		defer s.taking.Store(false)
-		if err := n.take(snapshot); err != nil {
+		err := n.take(snapshot)
+		if s.taking.Store(false); err != nil {
 			n.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
 		}
+		if errors.Is(err, rsm.ErrSnapshot) {
+			n.retrySnapshot(snapshot.Index(), err)
+		}
 	})
+}
+
+// retrySnapshot takes snapshots until the log has one that covers index, unless
+// another goroutine does so.
+func (n *Node) retrySnapshot(index uint64, why error) {
+	if !n.snapshots.failure.CompareAndSwap(nil, new(fmt.Sprintf("the log keeps growing until a snapshot succeeds: %v", why))) {
+		return
+	}
+	defer n.snapshots.failure.Store(nil)
+	covered := func() bool {
+		log, _ := n.logNow()
+		return log.Snapshot.Index >= min(index, log.Committed)
+	}
+	for attempt := 0; !covered() && n.sleepFor(n.config.ElectionTimeout<<min(attempt, 4)) && !covered(); attempt++ {
+		if err := n.takeNow(); err != nil {
+			n.config.Logger.Warn("snapshot failed again", "group", n.number, "error", err)
+		}
+	}
 }
 
 // Compact takes a snapshot on this node now. That frees the disk space of a
@@ -110,13 +133,9 @@ func (n *Node) snapshot() *rsm.Snapshot {
 	return a.replica.Snapshot()
 }
 
-// writeSnapshot writes a snapshot, until the node stops. It stops the node if
-// an rsm.Batcher cannot read its own state.
+// writeSnapshot writes a snapshot, until the node stops.
 func (n *Node) writeSnapshot(w io.Writer, s *rsm.Snapshot) error {
 	_, err := s.WriteTo(n.metered("writing a snapshot", 0).writer(w))
-	if _, strict := n.app.(rsm.Batcher); strict && errors.Is(err, rsm.ErrSnapshot) {
-		n.group.Fail(fmt.Errorf("replicated: group %d has stopped: %w; remove the cause and restart the node", n.number, err))
-	}
 	return err
 }
 

@@ -28,6 +28,8 @@ type Status struct {
 	// Leader is the leader in Term, or 0 if it is unknown.
 	Leader machine.NodeID `json:"leader"`
 	Term   uint64         `json:"term"`
+	// Priority is Config.Priority.
+	Priority uint `json:"priority,omitempty"`
 	// LeaderChanges counts the terms in which this node has known a leader since
 	// it started.
 	LeaderChanges uint64 `json:"leader_changes,omitempty"`
@@ -152,7 +154,7 @@ func (n *Node) Status() (Status, error) {
 		}
 		s.Paused, err = true, nil
 	}
-	s.ID, s.Cluster, s.Applied = n.config.ID, n.config.Cluster, applied
+	s.ID, s.Cluster, s.Priority, s.Applied = n.config.ID, n.config.Cluster, n.config.Priority, applied
 	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
 	s.ApplyLag, s.Slow = n.lag()
 	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()

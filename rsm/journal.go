@@ -18,7 +18,8 @@ import (
 //
 // A delta has the transaction's log entries, with results in place of commands.
 // When the deltas would outgrow the sessions, a new base replaces them, so the
-// records cost at most about twice the size of the results.
+// records cost at most about twice the size of the results. The keys from 8192 on
+// are left to the host.
 const (
 	headKey, baseKey, firstDeltaKey = 0, 1, 2
 

@@ -23,8 +23,7 @@ type Batcher interface {
 	// then stops, and discards the batch's results. A command that all replicas
 	// reject must be reported in its Result instead.
 	//
-	// The node also stops if a Batcher's snapshot fails for a reason other than
-	// an error of the writer. See [FailedSnapshot].
+	// A failed snapshot does not stop the node. See [FailedSnapshot].
 	ApplyBatch(batch []Call) error
 }
 
@@ -38,7 +37,7 @@ func (BatchOnly) Apply(uint64, string) string {
 }
 
 // FailedSnapshot returns a snapshot whose WriteTo returns err. Return it from
-// StateMachine.Snapshot if the state cannot be read.
+// StateMachine.Snapshot if the state cannot be read. The node retries later.
 func FailedSnapshot(err error) io.WriterTo { return failedSnapshot{err} }
 
 type failedSnapshot struct{ err error }
@@ -51,8 +50,9 @@ func (f failedSnapshot) WriteTo(io.Writer) (int64, error) { return 0, f.err }
 //
 // The commands of one or more calls of ApplyBatch form a transaction, which
 // Commit ends. Each transaction also stores a few records of the replica: the
-// applied index, and the results that make retries safe. A crash may lose the
-// transactions since the last Sync, but only whole ones, and only the latest.
+// applied index, the results that make retries safe, and hashes of results. A
+// crash may lose the transactions since the last Sync, but only whole ones, and
+// only the latest.
 //
 // Snapshot is called only for a peer or a backup. It and Restore are called
 // between transactions. Restore may keep or delete the records. It need not be

@@ -89,10 +89,13 @@ func (a *database) Snapshot() (view io.WriterTo) {
 }
 
 func (a *database) Restore(r io.Reader) (err error) {
-	_ = a.do("Restore", func() {
+	if failure := a.do("Restore", func() {
 		a.restores++
 		_, err = fmt.Fscan(r, &a.open)
-	})
+	}); failure != nil {
+		_ = a.do("set", func() { a.committed = image{count: -100} }) // half restored, without records
+		return failure
+	}
 	return err
 }
 
@@ -224,7 +227,7 @@ func TestCommitDelayHoldsBackNoCall(t *testing.T) {
 }
 
 func TestAFailureOfTheDatabaseStopsOnlyItsNode(t *testing.T) {
-	for _, method := range []string{"ApplyBatch", "Commit", "Sync", "Snapshot"} {
+	for _, method := range []string{"ApplyBatch", "Commit", "Sync"} {
 		t.Run(method, func(t *testing.T) {
 			onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
 				count(t, c.Node(1), 1, "")
@@ -256,8 +259,6 @@ func TestAWrongDatabaseIsRefused(t *testing.T) {
 			require.ErrorIs(t, err, replicated.ErrDatabase)
 			return err
 		}
-		require.ErrorContains(t, start(&database{}), "ends at log index 0")
-		require.ErrorContains(t, start(&database{committed: old}), "old copy")
 		require.ErrorContains(t, start(&database{committed: all[2].copyOf(&all[2].synced)}), "belongs to node 2")
 		require.ErrorContains(t, start(struct{ rsm.StateMachine }{all[3]}), "not rsm.Persistent")
 
@@ -421,5 +422,107 @@ func TestRestoreWaitsUntilTheLogHasItsSnapshot(t *testing.T) {
 		require.Zero(t, all[3].get(&all[3].restores))
 		c.Disk(3).Resume()
 		requireCount(t, c, 3, commands)
+	})
+}
+
+func problemsOf(t *testing.T, n *replicated.Node) string {
+	s, err := n.Status()
+	require.NoError(t, err)
+	return strings.Join(s.Problems(), "\n")
+}
+
+func TestAMajorityRefetchesItsDatabases(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		old := all[3].copyOf(&all[3].committed)
+		count(t, c.Node(1), 1, pad)
+		for id := range machine.NodeID(3) {
+			c.Crash(id + 1)
+		}
+		all[1].broken, all[2], all[3] = "Snapshot", &database{}, &database{committed: old}
+		c.Start(2)
+		c.Start(3)
+		require.Error(t, c.Node(3).Read(limited(t, 10*time.Second), func() {}))
+		require.Contains(t, problemsOf(t, c.Node(3)), "no reachable member has applied the log")
+		c.Start(1)
+		require.Error(t, c.Node(3).Read(limited(t, 10*time.Second), func() {}))
+		require.Contains(t, problemsOf(t, c.Node(3)), errDisk.Error())
+		require.NoError(t, all[1].do("set", func() { all[1].broken = "" }))
+		count(t, c.Node(2), 1, "")
+		for id := range machine.NodeID(3) {
+			requireCount(t, c, id+1, 3)
+			require.NotContains(t, problemsOf(t, c.Node(id+1)), "database")
+		}
+	})
+}
+
+// The leader still has all entries, which must not go into the half-restored database.
+func TestAnUnfinishedRestoreSurvivesARepair(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, pad)
+		c.Stop(3)
+		all[3] = &database{broken: "Restore"}
+		c.Start(3)
+		<-c.Node(3).Done()
+		c.Crash(3)
+		require.NoError(t, replicated.Repair(c.ConfigOf(3)))
+		all[3].broken = ""
+		c.Start(3)
+		requireCount(t, c, 3, 1)
+	})
+}
+
+func TestANewNodeOverwritesItsPredecessorsDatabase(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		c.Crash(3)
+		all[4].committed = image{100, all[3].committed.records}
+		count(t, c.Node(1), 1, "")
+		setBroken := func(method string) {
+			for _, app := range []*database{all[1], all[2]} {
+				require.NoError(t, app.do("set", func() { app.broken = method }))
+			}
+		}
+		setBroken("Snapshot")
+		require.NoError(t, c.Node(1).Add(soon(t), c.Join()))
+		c.Crash(4) // with entries in its log, and still the old database
+		setBroken("")
+		c.Start(4)
+		requireCount(t, c, 4, 2)
+		c.Crash(4)
+		c.Start(4)
+		requireCount(t, c, 4, 2)
+		require.Equal(t, 1, all[4].get(&all[4].restores))
+	})
+}
+
+func TestAWrongResultIsFoundAfterAllNodesRestart(t *testing.T) {
+	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		count(t, c.Node(1), 1, "")
+		c.Crash(2) // so no majority contradicts node 3 yet
+		require.NoError(t, all[3].do("set", func() { all[3].open += 100 }))
+		count(t, c.Node(1), 1, "")
+		c.Crash(1)
+		c.Crash(3)
+		for id := range machine.NodeID(3) {
+			c.Start(id + 1)
+		}
+		time.Sleep(20 * time.Second) // virtual
+		require.ErrorIs(t, c.Node(3).Err(), replicated.ErrDiverged)
+		c.Crash(3)
+	})
+}
+
+func TestAFailedSnapshotIsReportedAndRetried(t *testing.T) {
+	app := &database{broken: "Snapshot"}
+	config := replicatedtest.Config{App: func() rsm.StateMachine { return struct{ rsm.Batcher }{app} }, Nodes: 1}
+	config.Change = func(c *replicated.Config) { c.SnapshotBytes = int64(len(pad)) }
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		count(t, c.Node(1), 1, pad)
+		require.Contains(t, problemsOf(t, c.Node(1)), errDisk.Error())
+		require.NoError(t, app.do("set", func() { app.broken = "" }))
+		time.Sleep(10 * time.Second) // virtual
+		require.Empty(t, problemsOf(t, c.Node(1)))
+		require.Equal(t, 1, app.get(&app.snapshots))
 	})
 }

@@ -12,15 +12,17 @@ CONSTANTS Nodes, Commands, Length, MaxCrashes
 VARIABLES
     log,        \* the committed log; it never changes
     crashes,
-    status,     \* "down", "up", "restoring" or "refused"
+    damaged,    \* a database or a WAL was lost
+    status,     \* "down", "up", "restoring" or "lacking" its state
     known,      \* the commit index that the node's log knows
     snapshot,   \* the newest snapshot of the node's log
     stored,     \* the one that is durable in the WAL
     open,       \* the image that the open transaction has reached
     disk,       \* the synced image of the database, and the later commits
-    synced      \* the index that a finished Sync has covered
+    synced,     \* the index that a finished Sync has covered
+    incomplete  \* the durable mark of a Restore, which is not in the WAL
 
-vars == <<log, crashes, status, known, snapshot, stored, open, disk, synced>>
+vars == <<log, damaged, crashes, status, known, snapshot, stored, open, disk, synced, incomplete>>
 
 Min(a, b) == IF a < b THEN a ELSE b
 
@@ -53,6 +55,7 @@ Accepts(n, i) == snapshot[n].index <= i /\ i <= known[n]
 Init ==
     /\ log \in [1..Length -> Commands]
     /\ crashes = 0
+    /\ damaged = FALSE
     /\ status = [n \in Nodes |-> "up"]
     /\ known = [n \in Nodes |-> 0]
     /\ snapshot = [n \in Nodes |-> Checkpoint(0)]
@@ -60,38 +63,39 @@ Init ==
     /\ open = [n \in Nodes |-> Empty]
     /\ disk = [n \in Nodes |-> <<Empty>>]
     /\ synced = [n \in Nodes |-> 0]
+    /\ incomplete = [n \in Nodes |-> FALSE]
 
 -----------------------------------------------------------------------------
 
 Learn(n) ==
-    /\ status[n] = "up" /\ known[n] < Length
+    /\ status[n] \in {"up", "lacking"} /\ known[n] < Length
     /\ known' = [known EXCEPT ![n] = @ + 1]
-    /\ UNCHANGED <<log, crashes, status, snapshot, stored, open, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, snapshot, stored, open, disk, synced, incomplete>>
 
 (* Entries up to the image's index are skipped. Those up to the index of    *)
 (* the snapshot are not delivered.                                          *)
 ApplyBatch(n) ==
     /\ status[n] = "up" /\ snapshot[n].index <= open[n].index /\ open[n].index < known[n]
     /\ open' = [open EXCEPT ![n] = Step(@)]
-    /\ UNCHANGED <<log, crashes, status, known, snapshot, stored, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, snapshot, stored, disk, synced, incomplete>>
 
 Commit(n) ==
     /\ status[n] = "up" /\ open[n].index > Committed(n).index
     /\ disk' = [disk EXCEPT ![n] = Append(@, open[n])]
-    /\ UNCHANGED <<log, crashes, status, known, snapshot, stored, open, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, snapshot, stored, open, synced, incomplete>>
 
 Sync(n) ==
     /\ status[n] = "up"
     /\ disk' = [disk EXCEPT ![n] = <<Committed(n)>>]
     /\ synced' = [synced EXCEPT ![n] = Min(open[n].index, Committed(n).index)]
-    /\ UNCHANGED <<log, crashes, status, known, snapshot, stored, open>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, snapshot, stored, open, incomplete>>
 
 TakeCheckpoint(n) ==
     /\ status[n] \in {"up", "restoring"}
     /\ \E i \in 1..synced[n] :
         /\ Accepts(n, i)
         /\ snapshot' = [snapshot EXCEPT ![n] = Checkpoint(i)]
-    /\ UNCHANGED <<log, crashes, status, known, stored, open, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, stored, open, disk, synced, incomplete>>
 
 (* A snapshot replaces a checkpoint that a follower needs. Its image can be *)
 (* ahead of its index.                                                      *)
@@ -101,40 +105,51 @@ Share(n) ==
     /\ status[n] = "up" /\ snapshot[n].index > 0 /\ IsCheckpoint(snapshot[n])
     /\ Accepts(n, ShareIndex(n))
     /\ snapshot' = [snapshot EXCEPT ![n] = Snapshot(ShareIndex(n), Committed(n))]
-    /\ UNCHANGED <<log, crashes, status, known, stored, open, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, stored, open, disk, synced, incomplete>>
 
 Install(n, from) ==
-    /\ status[n] \in {"up", "restoring"} /\ status[from] = "up"
+    /\ status[n] # "down" /\ status[from] = "up"
     /\ ~IsCheckpoint(snapshot[from]) /\ snapshot[from].index > known[n]
     /\ snapshot' = [snapshot EXCEPT ![n] = snapshot[from]]
     /\ known' = [known EXCEPT ![n] = snapshot[from].index]
-    /\ UNCHANGED <<log, crashes, status, stored, open, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, stored, open, disk, synced, incomplete>>
+
+(* A node without a state fetches that of any other node. *)
+Refetch(n, from) ==
+    /\ status[n] = "lacking" /\ status[from] = "up" /\ IsCheckpoint(snapshot[n])
+    /\ LET i == Min(Committed(from).index, known[n]) IN
+        /\ i > 0 /\ Accepts(n, i)
+        /\ snapshot' = [snapshot EXCEPT ![n] = Snapshot(i, Committed(from))]
+    /\ UNCHANGED <<log, damaged, crashes, status, known, stored, open, disk, synced, incomplete>>
 
 Persist(n) ==
-    /\ status[n] \in {"up", "restoring"}
+    /\ status[n] # "down"
     /\ stored' = [stored EXCEPT ![n] = snapshot[n]]
-    /\ UNCHANGED <<log, crashes, status, known, snapshot, open, disk, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, status, known, snapshot, open, disk, synced, incomplete>>
 
 BeginRestore(n) ==
-    /\ status[n] = "up" /\ open[n].index < snapshot[n].index
-    /\ stored[n] = snapshot[n]
+    /\ status[n] \in {"up", "lacking"} /\ open[n].index < snapshot[n].index
+    /\ stored[n] = snapshot[n] /\ ~IsCheckpoint(snapshot[n])
+    /\ incomplete' = [incomplete EXCEPT ![n] = TRUE]
     /\ \E index \in {0, Committed(n).index} :
         disk' = [disk EXCEPT ![n] = Append(@, [Empty EXCEPT !.whole = FALSE, !.index = index])]
     /\ status' = [status EXCEPT ![n] = "restoring"]
-    /\ UNCHANGED <<log, crashes, known, snapshot, stored, open, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, known, snapshot, stored, open, synced>>
 
+(* The database is synced before the mark is removed. *)
 EndRestore(n) ==
     /\ status[n] = "restoring"
     /\ \E image \in snapshot[n].images :
         /\ open' = [open EXCEPT ![n] = image]
-        /\ disk' = [disk EXCEPT ![n] = Append(@, image)]
+        /\ disk' = [disk EXCEPT ![n] = <<image>>]
+    /\ incomplete' = [incomplete EXCEPT ![n] = FALSE]
     /\ status' = [status EXCEPT ![n] = "up"]
-    /\ UNCHANGED <<log, crashes, known, snapshot, stored, synced>>
+    /\ UNCHANGED <<log, damaged, crashes, known, snapshot, stored, synced>>
 
 (* The database keeps the synced image or any later one. The WAL and the    *)
 (* database lose their unsynced writes independently.                       *)
 Crash(n) ==
-    /\ status[n] \in {"up", "restoring"} /\ crashes < MaxCrashes
+    /\ status[n] # "down" /\ crashes < MaxCrashes
     /\ crashes' = crashes + 1
     /\ status' = [status EXCEPT ![n] = "down"]
     /\ \E k \in DOMAIN disk[n] : disk' = [disk EXCEPT ![n] = <<@[k]>>]
@@ -142,22 +157,36 @@ Crash(n) ==
     /\ known' = [known EXCEPT ![n] = stored[n].index]
     /\ open' = [open EXCEPT ![n] = Empty]
     /\ synced' = [synced EXCEPT ![n] = 0]
-    /\ UNCHANGED <<log, stored>>
+    /\ UNCHANGED <<log, damaged, stored, incomplete>>
+
+LoseDatabase(n) ==
+    /\ status[n] = "down" /\ damaged' = TRUE
+    /\ disk' = [disk EXCEPT ![n] = <<Empty>>]
+    /\ UNCHANGED <<log, crashes, status, known, snapshot, stored, open, synced, incomplete>>
+
+(* A repair discards the WAL, and keeps the database and the mark. *)
+Repair(n) ==
+    /\ status[n] = "down" /\ damaged' = TRUE
+    /\ snapshot' = [snapshot EXCEPT ![n] = Checkpoint(0)]
+    /\ stored' = [stored EXCEPT ![n] = Checkpoint(0)]
+    /\ known' = [known EXCEPT ![n] = 0]
+    /\ UNCHANGED <<log, crashes, status, open, disk, synced, incomplete>>
 
 (* The node cannot see whether an image is whole. *)
 Resume(n) ==
     /\ status[n] = "down"
-    /\ LET behind == Committed(n).index < snapshot[n].index IN
-        /\ open' = [open EXCEPT ![n] = IF behind THEN Empty ELSE Committed(n)]
-        /\ status' = [status EXCEPT ![n] = IF behind /\ IsCheckpoint(snapshot[n]) THEN "refused" ELSE "up"]
-    /\ UNCHANGED <<log, crashes, known, snapshot, stored, disk, synced>>
+    /\ LET unusable == incomplete[n] \/ Committed(n).index < snapshot[n].index IN
+        /\ open' = [open EXCEPT ![n] = IF unusable THEN Empty ELSE Committed(n)]
+        /\ status' = [status EXCEPT ![n] = IF unusable THEN "lacking" ELSE "up"]
+    /\ UNCHANGED <<log, damaged, crashes, known, snapshot, stored, disk, synced, incomplete>>
 
 Next ==
     \E n \in Nodes :
         \/ Learn(n) \/ ApplyBatch(n) \/ Commit(n) \/ Sync(n)
         \/ TakeCheckpoint(n) \/ Share(n) \/ Persist(n)
-        \/ \E from \in Nodes \ {n} : Install(n, from)
+        \/ \E from \in Nodes \ {n} : Install(n, from) \/ Refetch(n, from)
         \/ BeginRestore(n) \/ EndRestore(n) \/ Crash(n) \/ Resume(n)
+        \/ LoseDatabase(n) \/ Repair(n)
 
 Spec == Init /\ [][Next]_vars
 
@@ -167,8 +196,8 @@ Spec == Init /\ [][Next]_vars
 (* command takes effect once, and its retries get the same result.          *)
 AsIfNoCrash == \A n \in Nodes : status[n] = "up" => open[n] = Fold(open[n].index)
 
-(* No crash leaves a node without a way to its state. *)
-NeverRefused == \A n \in Nodes : status[n] # "refused"
+(* No crash makes a node depend on the state of another one. *)
+SelfSufficient == ~damaged => \A n \in Nodes : status[n] = "lacking" => ~IsCheckpoint(snapshot[n])
 
 (* A node that lacks compacted entries has a snapshot to restore. *)
 NoGap == \A n \in Nodes : status[n] = "up" /\ open[n].index < snapshot[n].index => ~IsCheckpoint(snapshot[n])

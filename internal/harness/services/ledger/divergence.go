@@ -39,6 +39,9 @@ func (r *planned) checkMiscalculation() {
 		other := r.machine(r.anyMember())
 		pick(r.Rand(), []func(){other.Kill, other.PowerOff, other.Stop})()
 		story = fmt.Sprintf("node %d has restarted soon afterwards", other.ID)
+		if inMemory(w.Settings, other.ID) {
+			story += ", without a database"
+		}
 	}
 	if err := r.Within(20*w.Election(), func() error {
 		err := r.cluster.At(m.ID, func(ctx context.Context, n *cluster.Node) error {

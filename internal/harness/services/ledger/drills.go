@@ -32,6 +32,7 @@ var drills = []drill{
 	{"a killed leader", 1, (*planned).drillFailover},
 	{"a stuck leader", 6, (*planned).drillStuckLeader},
 	{"a stuck follower", 2, (*planned).drillStuckFollower},
+	{"a preferred leader", 6, (*planned).drillPriority},
 	{"concurrent edits", 3, (*planned).drillEdits},
 	{"errors of the application", 2, (*planned).drillErrors},
 	{"an upgrade", 4, (*planned).drillUpgrade},
@@ -109,6 +110,37 @@ func (r *planned) takeDown(id machine.NodeID) (restart func()) {
 	restart = r.machine(id).Hold()
 	r.machine(id).Kill()
 	return restart
+}
+
+// drillPriority restarts a follower with a priority. It must not take over while
+// it is stuck in Apply, and must do so afterwards.
+func (r *planned) drillPriority() {
+	_, followers, _ := r.roles()
+	id := followers[0]
+	h := r.healthOf(id)
+	h.priority = 1
+	r.machine(id).Kill()
+	if leader, _, _ := r.roles(); leader != id && r.oneIn(2) {
+		heal := r.stallSpares([]machine.NodeID{id}, leader)
+		r.Sleep(2 * r.Election())
+		r.checkNotElected(id, leader)
+		heal()
+	}
+	r.w.Await("the preferred node leads", func() bool { return r.leaderAt(id) == id })
+	h.priority = 0
+	r.machine(id).Kill()
+}
+
+// checkNotElected demands that a node with a priority that lags leaves a leader alone.
+func (r *planned) checkNotElected(id, leader machine.NodeID) {
+	if s, err := r.cluster.Node(id).Groups[0].Status(); err != nil || !s.Slow || s.Leader != leader {
+		return
+	}
+	for range 12 {
+		if r.Sleep(r.Election()); r.leaderAt(id) == id {
+			r.Fail(service.Available, "a preferred node leads only if it can serve", fmt.Sprintf("node %d is stuck in Apply, and has replaced node %d", id, leader))
+		}
+	}
 }
 
 // drillDrain demands that a graceful shutdown completes the commands in flight.

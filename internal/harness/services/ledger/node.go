@@ -20,13 +20,17 @@ import (
 )
 
 // Description is package replicated on all logs, those of package recovery too.
-var Description = variant{app: &checksums, groups: 1}.describe("replicated", leadSetting)
+var Description = variant{app: &checksums, groups: 1}.describe("replicated", leadSetting, prioritySetting)
 
 // PersistentDescription is package replicated with an application whose state is in
 // a database.
-var PersistentDescription = variant{app: &checksums, groups: 1, onDisk: true}.describe("persistent", leadSetting,
+var PersistentDescription = variant{app: &checksums, groups: 1, onDisk: true}.describe("persistent", leadSetting, prioritySetting,
 	service.Tuning("log", "raft raft multipaxos"), service.Tuning("commit-delay", "0s 20ms 20ms 1s"),
 	service.Choice("concurrent-reads", "off on"), service.Choice("in-memory-node", "off off off on"))
+
+// prioritySetting gives the nodes different priorities. It is only for scenarios:
+// after planned faults, the drills choose the leader.
+var prioritySetting = service.Tuning("priorities", "off on")
 
 // variant is how the nodes run an application.
 type variant struct {
@@ -84,10 +88,13 @@ func (v variant) config(p *service.Process) replicated.Config {
 	return config
 }
 
+// inMemory reports whether a node has no database, although the others have.
+func inMemory(s service.Settings, id machine.NodeID) bool { return s.Bool("in-memory-node") && id == 2 }
+
 // store returns the application that a node runs for a replica.
 func (v variant) store(r *replica) Replica {
 	switch settings := r.p.Settings; {
-	case !v.onDisk || settings.Bool("in-memory-node") && r.p.Config.ID == 2:
+	case !v.onDisk || inMemory(settings, r.p.Config.ID):
 		return r
 	case settings.Bool("concurrent-reads"):
 		return concurrent{&persistent{replica: r}}
@@ -99,6 +106,9 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 	n, h := &node{config: v.config(p)}, &health{}
 	if v.health != nil {
 		h = v.health(p.Config.ID)
+		n.config.Priority = h.priority
+	} else if p.Settings[prioritySetting.Name] == "on" {
+		n.config.Priority = uint(p.Config.ID % 3)
 	}
 	for group := range v.groups {
 		r := newReplica(p, v.app, group, h)

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -45,7 +44,7 @@ func (p *persistent) enter(call string) (leave func()) {
 		p.failf(api, "calls %s beside another method", call)
 	}
 	if p.committed.Load() == nil && call != "Restore" {
-		p.failf(complete, "calls %s although a crash has interrupted a Restore%s", call, p.afterRepair())
+		p.failf(complete, "calls %s although a crash has interrupted a Restore", call)
 	}
 	return func() { p.calls.Add(-1) }
 }
@@ -83,16 +82,8 @@ func (p *persistent) checkStart(g *replicated.Node) {
 		return
 	}
 	if s, _ := g.Status(); s.Applied > 0 && p.interrupted.Load() { // Applied is also set with an error
-		p.failf(complete, "resumes at log index %d although a crash has interrupted a Restore%s", s.Applied, p.afterRepair())
+		p.failf(complete, "resumes at log index %d although a crash has interrupted a Restore", s.Applied)
 	}
-}
-
-// afterRepair tells a failure of a repaired node from that of any other.
-func (p *persistent) afterRepair() string {
-	if id, err := host.ReadIdentity(p.p.Config.Folder); err == nil && id.Repaired {
-		return ", and the node was repaired"
-	}
-	return ""
 }
 
 // store commits the state. Of the bytes that were kept, it has only their number.
@@ -158,7 +149,7 @@ func (p *persistent) Sync() error {
 func (p *persistent) Query(string) string {
 	s := p.committed.Load()
 	if s == nil {
-		p.failf(api, "serves a read from an unfinished Restore%s", p.afterRepair())
+		p.failf(api, "serves a read from an unfinished Restore")
 		return ""
 	}
 	if p.open.Load() {

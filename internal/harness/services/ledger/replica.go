@@ -63,6 +63,8 @@ func (h header) position() int { return int(h.Position) }
 
 // health is the state of the planned faults that hit Apply on one machine.
 type health struct {
+	// priority is Config.Priority at the next start.
+	priority uint
 	// Apply takes cost, and up to slowness more.
 	cost, slowness time.Duration
 	applied        int
