@@ -10,7 +10,7 @@ import (
 // conditional executes a conditional transaction that spans several shards, as
 // a transaction function with the semantics of kv.State.
 func (s *Store) conditional(ctx context.Context, txn *kv.Txn) (a kv.Answer, err error) {
-	err = s.run(ctx, txn.ReadOnly(), func(t *kv.Txn) error {
+	f := func(stored *transaction, t *kv.Txn) error {
 		a = kv.Answer{Outcome: kv.Otherwise}
 		held, steps, err := choose(ctx, t, txn)
 		if held {
@@ -18,10 +18,17 @@ func (s *Store) conditional(ctx context.Context, txn *kv.Txn) (a kv.Answer, err 
 		}
 		for i := 0; err == nil && i < len(steps); i++ {
 			var result kv.Result
-			result, err = steps[i].run(ctx, t)
+			if o := &steps[i]; o.isPage() && !slices.ContainsFunc(steps[:i], o.dependsOn) {
+				result, err = stored.readPage(ctx, o.Op)
+			} else {
+				result, err = o.run(ctx, t)
+			}
 			a.Results = append(a.Results, result)
 		}
 		return err
+	}
+	err = s.transact(ctx, txn.ReadOnly(), func(stored *transaction) error {
+		return stored.run(ctx, func(t *kv.Txn) error { return f(stored, t) })
 	})
 	if err != nil {
 		return kv.Answer{}, err
@@ -87,7 +94,7 @@ func (o *operation) run(ctx context.Context, t *kv.Txn) (result kv.Result, err e
 	}
 	switch o.Kind {
 	case kv.KindGet:
-		return o.shown(pairs), nil
+		return kv.Result{Count: uint64(len(pairs)), Pairs: filterOf(o.Op).apply(pairs)}, nil
 	case kv.KindPut:
 		return result, o.put(t, pairs)
 	}
@@ -98,19 +105,15 @@ func (o *operation) run(ctx context.Context, t *kv.Txn) (result kv.Result, err e
 	return result, err
 }
 
-// shown returns the result of a read that has found these pairs.
-func (o *operation) shown(pairs []kv.Pair) kv.Result {
-	result := kv.Result{Count: uint64(len(pairs))}
-	if o.Limit != 0 && o.Limit < result.Count {
-		pairs = pairs[:o.Limit]
-	}
-	if o.Without != kv.WithoutPairs {
-		result.Pairs = slices.Clone(pairs)
-	}
-	for i := 0; o.Without == kv.WithoutValues && i < len(pairs); i++ {
-		result.Pairs[i].Value = ""
-	}
-	return result
+// isPage reports whether o reads the present state, and needs only a part of it.
+func (o *operation) isPage() bool {
+	return o.Kind == kv.KindGet && o.Revision == 0 && filterOf(o.Op) != filter{}
+}
+
+// dependsOn reports whether an earlier operation writes keys that o reads.
+func (o *operation) dependsOn(earlier operation) bool {
+	writes := earlier.Kind != kv.KindGet && earlier.Kind != kv.KindTxn
+	return writes && (o.Contains(earlier.Key) || earlier.Contains(o.Key))
 }
 
 // put executes a put, given the previous pair, if any.

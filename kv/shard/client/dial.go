@@ -57,7 +57,9 @@ func decodeLayout(b []byte) (*layout, error) {
 // ctx ends, or when all nodes reject the client. c.Group is Config.FirstGroup.
 //
 // The client has no replicas. It follows the store's map and membership, and
-// sends each request to the nodes of its shard.
+// sends each request to the nodes of its shard. If the store is replaced by a
+// restored or recovered one, the client stops, and calls fail with
+// replicated.ErrClosed.
 func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*Store, error) {
 	if len(addresses) == 0 {
 		return nil, errors.New("shard: no address to dial")
@@ -98,10 +100,33 @@ func newClient(addresses []string, c replicated.ClientConfig) (s *Store, open fu
 		s.publish(l.directory)
 		s.spawn(&s.loops, func() { s.followLayout(addresses, &members) })
 		s.spawn(&s.loops, s.sweep)
+		s.spawn(&s.loops, s.followAddresses)
 	}
 }
 
+var errRestored = errors.New("the store was restored or recovered after this client connected: call Dial again")
+
+// fetchLayout fails with errRestored at a node of another origin, whose versions,
+// shard numbers and eras are unrelated to those of this process.
 func (s *Store) fetchLayout(ctx context.Context, address string, next uint64) (*layout, error) {
+	response, err := s.calls.Call(ctx, address, wire.AppendUint([]byte{callOriginLayout}, next))
+	if unsupported(err) {
+		return s.fetchPlainLayout(ctx, address, next)
+	} else if err != nil {
+		return nil, err
+	}
+	r := wire.NewReader(response)
+	origin, l := r.String("origin"), r.String("layout")
+	if err := r.End(); err != nil {
+		return nil, fmt.Errorf("decode a layout: %w", err)
+	}
+	if s.origin.CompareAndSwap(nil, &origin); *s.origin.Load() != origin {
+		return nil, errRestored
+	}
+	return decodeLayout([]byte(l))
+}
+
+func (s *Store) fetchPlainLayout(ctx context.Context, address string, next uint64) (*layout, error) {
 	response, err := s.calls.Call(ctx, address, wire.AppendUint([]byte{callLayout}, next))
 	if err != nil {
 		return nil, err
@@ -139,15 +164,24 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 // followLayout polls the nodes in turn, so that one that is stale or silent delays
 // the client for only one call. The client's directory never goes back (S12).
 func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicated.Member]) {
+	restored := false // a node of another origin has responded since the last success
 	for turn, failures := s.rt.Rand().IntN(1<<20), 0; s.life.Err() == nil; turn++ {
-		addresses := slices.Clone(seeds)
-		for _, m := range *members.Load() {
-			addresses = append(addresses, m.Address)
-		}
+		addresses := slices.Concat(seeds, addressesOf(*members.Load()))
 		t := s.table.Load()
+		next := t.Version + 1
+		if restored {
+			next = 0 // so that nodes respond immediately
+		}
 		attempt, cancel := s.attempt(s.life, failures/len(addresses))
-		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], t.Version+1)
+		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], next)
 		if cancel(); err != nil {
+			if errors.Is(err, errRestored) && !restored {
+				restored, failures = true, 0
+			}
+			if restored && failures == len(addresses) { // it is not just a stray node
+				s.fail(errRestored)
+				s.disconnect()
+			}
 			failures++
 			_ = s.backOff(s.life, t, failures) // the loop ends if it fails
 			continue
@@ -160,7 +194,7 @@ func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicate
 			}
 		}
 		members.Store(&l.members)
-		if failures = 0; l.directory != nil && l.directory.Version > t.Version {
+		if failures, restored = 0, false; l.directory != nil && l.directory.Version > t.Version {
 			s.publish(l.directory)
 		}
 	}

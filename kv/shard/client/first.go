@@ -15,11 +15,25 @@ import (
 
 // This file puts the directory into the replica of the first shard.
 
-// version is the application version that has the directory and handoffs.
-const version = 1
+// The application versions.
+const (
+	// version has the directory and handoffs.
+	version = 1
+	// latestVersion has the register, and confirms snapshots.
+	latestVersion = 2
+)
 
 // ApplicationVersion implements rsm.Versioned.
-func (*replica) ApplicationVersion() uint64 { return registerVersion }
+func (*replica) ApplicationVersion() uint64 { return latestVersion }
+
+// ServiceProblem returns why the node refuses all calls, or nil. The replica's
+// replicated.Node reports it.
+func (r *replica) ServiceProblem() error {
+	if err := r.problem.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
 
 // applyDirectory applies a command of the directory. The result is the number of
 // the next shard before the command, or empty if the command is refused.
@@ -45,6 +59,11 @@ func (r *replica) redirect(d *directory.Directory) {
 		r.tap.Redirected(d)
 	}
 	r.directory.Store(d)
+	r.notify()
+}
+
+// notify wakes node.follow.
+func (r *replica) notify() {
 	select {
 	case r.redirected <- struct{}{}:
 	default:
@@ -54,7 +73,7 @@ func (r *replica) redirect(d *directory.Directory) {
 // direct applies a command to the directory. It returns 0 if the command is
 // refused, and after Begin the ID of the handoff.
 func (r *replica) direct(ctx context.Context, c directory.Command) (int, error) {
-	result, err := propose(ctx, r.tap, r.node, c)
+	result, err := propose(ctx, r.tap, r.directoryLog, c)
 	if err != nil || result == "" {
 		return 0, err
 	}

@@ -22,7 +22,7 @@ func die(ctx context.Context, t *testing.T, s *Store, rounds int, home, other st
 	d := s.begin(false)
 	d.Commit(&kv.Txn{Then: []kv.Op{kv.Put(home, "1"), kv.Put(other, "1")}}, func(i int) uint64 { return s.replicaOf(i).epoch.Load() })
 	for range rounds {
-		answers, err := s.round(ctx, d.Requests)
+		answers, err := s.sendAll(ctx, d.Requests)
 		require.NoError(t, err)
 		d.Hear(answers)
 	}

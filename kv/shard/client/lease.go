@@ -116,8 +116,8 @@ func (l *lessor) everywhere(ctx context.Context, spans []kv.Span, action kv.Acti
 			return err
 		}
 	}
-	if revokes && era > s.reached.Load() { // as for any write: no later one may be in an earlier era
-		return s.everywhere(ctx, shard.Advance{Era: era})
+	if revokes { // as for any write: no later one may be in an earlier era
+		return s.settle(ctx, era)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"maps"
 	"strconv"
 	"testing"
 	"testing/synctest"
@@ -28,10 +29,11 @@ type cluster struct {
 	t       *testing.T
 	log     replicated.Log
 	config  Config
+	peers   replicated.Peers
 	network *transporttest.Net
-	disks   [4]*disktest.Disk
-	servers [4]*replicated.Server
-	stores  [4]*Store
+	disks   [6]*disktest.Disk
+	servers [6]*replicated.Server
+	stores  [6]*Store
 }
 
 var nodes = []machine.NodeID{1, 2, 3}
@@ -46,7 +48,7 @@ func run(t *testing.T, log replicated.Log, f func(ctx context.Context, t *testin
 func runWithTimeout(t *testing.T, log replicated.Log, timeout time.Duration, f func(ctx context.Context, t *testing.T, c *cluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}, Timeout: timeout}, network: transporttest.New(1)}
+		c := &cluster{t: t, log: log, config: Config{Splits: []string{"h", "p"}, Timeout: timeout}, network: transporttest.New(1), peers: peersAt("7000", nodes...)}
 		for _, id := range nodes {
 			c.disks[id] = disktest.New(uint64(id))
 			for _, other := range nodes {
@@ -69,15 +71,19 @@ func runWithTimeout(t *testing.T, log replicated.Log, timeout time.Duration, f f
 	})
 }
 
+func peersAt(port string, ids ...machine.NodeID) replicated.Peers {
+	peers := replicated.Peers{}
+	for _, id := range ids {
+		peers[id] = replicatedtest.Host(id) + ":" + port
+	}
+	return peers
+}
+
 func (c *cluster) start(id machine.NodeID) {
 	c.t.Helper()
-	peers := replicated.Peers{}
-	for _, id := range nodes {
-		peers[id] = replicatedtest.Host(id) + ":7000"
-	}
 	var err error
 	c.servers[id], err = replicated.Open(replicated.Config{
-		ID: id, Peers: peers, Log: c.log, SegmentBytes: 1 << 18, SnapshotBytes: 4000,
+		ID: id, Peers: maps.Clone(c.peers), Log: c.log, SegmentBytes: 1 << 18, SnapshotBytes: 4000,
 		Folder: c.disks[id].Folder(), Network: c.network.Host(replicatedtest.Host(id)),
 	})
 	require.NoError(c.t, err)

@@ -33,6 +33,8 @@ func (n *node) manage() {
 		n.spawn(&n.loops, n.declareNew)
 	}
 	n.spawn(&n.loops, n.sweep)
+	n.spawn(&n.loops, n.followAddresses)
+	n.spawn(&n.loops, n.upgrade)
 	n.spawn(&n.loops, func() { n.every(n.life, n.interval, n.place) })
 	last := n.rt.Now()
 	n.every(n.life, n.interval, func() {
@@ -40,6 +42,21 @@ func (n *node) manage() {
 		n.report(now.Sub(last))
 		last = now
 	})
+}
+
+// upgrade enables what needs latestVersion, when this node leads the first group.
+func (n *node) upgrade() {
+	pending, done := context.WithCancel(n.life)
+	defer done()
+	try := func() {
+		ctx, cancel := n.step()
+		defer cancel()
+		if n.leads(n.first) && n.leaveSeriesZero(ctx) == nil {
+			done()
+		}
+	}
+	try()
+	n.every(pending, settleIntervals*n.interval, try)
 }
 
 // declareNew tells the server of a repaired node which shards it cannot have had
@@ -98,7 +115,7 @@ func (n *node) found(ctx context.Context) error {
 // place runs the placer once.
 func (n *node) place() {
 	leader, term := n.first.node.Leader()
-	if leader != n.id {
+	if leader != n.id || n.ahead() != nil {
 		return
 	}
 	members := n.members()

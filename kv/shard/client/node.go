@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/rpc"
@@ -31,6 +32,8 @@ type node struct {
 	first   *replica
 	serving *rpc.Server
 	placer  placer
+	// fetched is the latest layout from a detour, or nil.
+	fetched atomic.Pointer[layout]
 	// pins has a heldPin for each ID of callPin, and pinned counts them by shard.
 	// snapshots counts the open snapshots.
 	pins              sync.Map
@@ -47,7 +50,8 @@ type node struct {
 // peers, but transactions wait for them. ctx applies only to startup.
 //
 // The first node to contact a majority sets the splits permanently. On a node
-// with different splits, every call fails with shard.ErrForeign.
+// with different splits, every call fails with shard.ErrForeign. Its replicas
+// still vote, but the first of [Store.Nodes] is not ready, and reports the problem.
 func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, error) {
 	err := c.Check()
 	if server == nil {
@@ -71,12 +75,18 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 		_ = s.Close(over) // nothing was done, and nothing is handed over
 		return nil, err
 	}
-	s.members = n.first.node.Members
+	n.first.directoryLog = directoryLog{n}
+	s.members = func() []replicated.Member { return n.locate(n.first.node.Members()) }
+	s.origin.Store(new(server.Host().Identity().Origin))
 	s.publish(directory.Static(c.Splits))
 	n.serving = rpc.Serve(server.Host(), callKind(c.FirstGroup), n.serve)
 	s.loops.Go(s.rt, n.follow)
+	s.loops.Go(s.rt, func() { s.every(s.life, s.interval, n.fetchDirectories) })
 	s.loops.Go(s.rt, func() {
-		s.openErr = n.open()
+		if s.openErr = n.open(); errors.Is(s.openErr, shard.ErrForeign) {
+			n.first.problem.Store(&s.openErr)
+			n.logger.Error("the node refuses all calls on strong keys", "error", s.openErr)
+		}
 		if close(s.opened); s.openErr == nil {
 			s.spawn(&s.loops, n.manage)
 			s.help()
@@ -201,13 +211,16 @@ func (n *node) follow() {
 			}
 			return
 		}
-		d := n.first.directory.Load()
-		if d.Version <= n.table.Load().Version {
-			continue
+		d := n.logged()
+		if l := n.ahead(); l != nil {
+			d = l.directory
 		}
-		n.create(d)
-		n.publish(d)
-		n.endStatic()
+		if d.Version > n.table.Load().Version {
+			n.create(d)
+			n.publish(d)
+			n.endStatic()
+		}
+		d = n.table.Load().Directory
 		numbers, replicas := n.replicas()
 		for i, r := range replicas {
 			if number := numbers[i]; number != 0 && d.Gone(number) {
@@ -237,9 +250,13 @@ func (n *node) create(d *directory.Directory) {
 	}
 }
 
+// destroy stops a replica that is gone. It deletes the files only on the authority
+// of this node's own log.
 func (n *node) destroy(number int, r *replica) {
 	n.rt.Reach(markDestroyed)
-	stop(r)
+	if stop(r); !n.logged().Gone(number) {
+		return
+	}
 	if err := n.server.Destroy(n.life, n.config.FirstGroup+uint64(number)); err != nil {
 		if n.life.Err() == nil { // the next version of the directory retries it
 			n.logger.Error("cannot destroy a replica", "shard", number, "error", err)

@@ -22,7 +22,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 		s := c.stores[1]
 		d := s.begin(false)
 		d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicaOf(i).epoch.Load() })
-		answers, err := s.round(ctx, d.Requests)
+		answers, err := s.sendAll(ctx, d.Requests)
 		require.NoError(t, err)
 		d.Hear(answers)
 		require.Equal(t, shard.Committing, d.Stage)
@@ -49,6 +49,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 			_, err = node.Do(limited(t, 10*time.Second), "?")
 		}
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
+		require.ErrorIs(t, putKey(limited(t, 2*time.Second), s, "b"), replicated.ErrOverloaded, "a commit in one shard holds no locks")
 
 		require.NoError(t, d.drive(limited(t, 10*time.Second)))
 		began := time.Now()

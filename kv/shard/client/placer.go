@@ -45,14 +45,18 @@ type placer struct {
 
 type heard struct {
 	*report
-	at time.Time
+	// at is the time of the report, and direct that of the last one that was not
+	// relayed. Only those show health: a node on a detour cannot share a group with
+	// this one.
+	at, direct time.Time
 }
 
 // history has the times at which a shard was first seen, was last the source of a
-// handoff, and last had a leader, and its recent load.
+// handoff, last had a leader, and last ran on all its nodes that report. It also
+// has its recent load.
 type history struct {
-	born, busy, led time.Time
-	load            placement.Average
+	born, busy, led, whole time.Time
+	load                   placement.Average
 }
 
 // hear records a report, and returns the transfers that its node is to make.
@@ -62,7 +66,11 @@ func (p *placer) hear(now time.Time, r *report) (response []byte) {
 	if p.heard == nil {
 		p.heard = map[machine.NodeID]heard{}
 	}
-	p.heard[r.node] = heard{r, now}
+	h := heard{r, now, now}
+	if r.relayed {
+		h.direct = p.heard[r.node].direct
+	}
+	p.heard[r.node] = h
 	p.transfers = slices.DeleteFunc(p.transfers, func(t placement.Transfer) bool {
 		leads := slices.ContainsFunc(r.shards, func(u usage) bool { return u.leads && u.number == t.Shard })
 		if leads && p.hasReplica(t.To, t.Shard) {
@@ -93,6 +101,11 @@ type survey struct {
 // within reports whether t is at most that many intervals ago.
 func (s *survey) within(t time.Time, intervals time.Duration) bool {
 	return !t.IsZero() && s.now.Sub(t) <= intervals*s.interval
+}
+
+// overdue reports whether t is more than Placement.DeadAfter ago.
+func (s *survey) overdue(t time.Time) bool {
+	return s.now.Sub(t) > cmp.Or(s.config.DeadAfter, DefaultDeadAfter)
 }
 
 // plan returns the commands for the directory, and the voters that its group
@@ -154,24 +167,24 @@ func (p *placer) nodes(s *survey) (nodes []placement.Node, fresh []heard) {
 		members[m.ID] = true
 		h, known := p.heard[m.ID]
 		if !known { // it has just joined, or this placer is new
-			h = heard{&report{}, time.Time{}}
+			h = heard{report: &report{}}
 		}
 		n := placement.Node{ID: m.ID, Zone: h.zone, Region: h.region}
-		silent, leaves := !s.within(h.at, suspectIntervals), slices.Contains(s.Leaving, m.ID)
-		deadAfter := cmp.Or(s.config.DeadAfter, DefaultDeadAfter)
+		silent, leaves := !s.within(h.direct, suspectIntervals), slices.Contains(s.Leaving, m.ID)
+		if s.within(h.at, suspectIntervals) {
+			fresh = append(fresh, h)
+		}
 		switch {
 		case silent && leaves: // as a Dead node, it might keep replicas
 			continue
-		case silent && s.now.Sub(h.at) > deadAfter && s.now.Sub(p.since) > deadAfter:
+		case silent && s.overdue(h.direct) && s.overdue(p.since):
 			n.Health = placement.Dead
 		case silent:
 			n.Health = placement.Suspect
 		case leaves:
 			n.Health = placement.Leaving
 		}
-		if nodes = append(nodes, n); !silent {
-			fresh = append(fresh, h)
-		}
+		nodes = append(nodes, n)
 	}
 	maps.DeleteFunc(p.heard, func(id machine.NodeID, _ heard) bool { return !members[id] })
 	slices.SortStableFunc(fresh, func(a, b heard) int { return a.at.Compare(b.at) })
@@ -209,7 +222,7 @@ func (p *placer) describe(s *survey, fresh []heard) (shards []placement.Shard, m
 		sh := reported[serving.Number]
 		h, known := p.shards[serving.Number]
 		if !known {
-			h = history{born: s.now, led: s.now}
+			h = history{born: s.now, led: s.now, whole: s.now}
 		}
 		if sh.Leader != 0 {
 			h.led = s.now
@@ -219,6 +232,13 @@ func (p *placer) describe(s *survey, fresh []heard) (shards []placement.Shard, m
 		if s.HandoffOf(serving.Number) != nil {
 			h.busy = s.now
 		}
+		lacks := func(id machine.NodeID) bool {
+			return s.within(p.heard[id].direct, suspectIntervals) && !p.hasReplica(id, serving.Number)
+		}
+		if !slices.ContainsFunc(serving.Nodes, lacks) {
+			h.whole = s.now
+		}
+		sh.MustMove = s.overdue(h.whole) && !s.within(h.whole, settleIntervals) // a handoff renews all replicas
 		histories[serving.Number] = h
 		if sh.Number, sh.Nodes = serving.Number, serving.Nodes; sh.Nodes == nil {
 			sh.Nodes, sh.MustMove = all, true

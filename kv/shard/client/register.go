@@ -10,8 +10,6 @@ import (
 // The first shard has a compare-and-swap register, in which package kv/cluster
 // decides its members.
 const (
-	// registerVersion is the application version that has the register.
-	registerVersion = 2
 	// registerTag begins a command, before the hash of the old value and the new
 	// value. No command of a shard or of the directory begins with it.
 	registerTag = "\xD2"
@@ -35,7 +33,7 @@ func (s *Store) Decide(ctx context.Context, old, next string) (bool, error) {
 	if s.node == nil {
 		return false, notApplied(errors.New("only a node can decide, not a client from Dial"))
 	}
-	result, err := s.node.first.node.DoVersion(ctx, registerVersion, swapPrefix(old)+next)
+	result, err := s.node.first.node.DoVersion(ctx, latestVersion, swapPrefix(old)+next)
 	return result != "", err
 }
 

@@ -51,6 +51,9 @@ type replica struct {
 	redirected chan struct{}
 	// register has the string of Store.Decide, if there is one.
 	register atomic.Value
+	// directoryLog and problem are set only in the first shard.
+	directoryLog proposer
+	problem      atomic.Pointer[error]
 	// transferring is set while node.transfer runs.
 	transferring atomic.Bool
 }
@@ -213,7 +216,7 @@ func (r *replica) usable(number int) bool {
 
 // answer executes a question.
 func (r *replica) answer(ctx context.Context, q shard.Question) (shard.Answer, error) {
-	_, recalls := q.(shard.Recall)
+	_, recalls := q.(recall)
 	_, watches := q.(shard.Changes)
 	if stale := recalls || watches; !stale || !r.opened.Load() { // a stale state may respond to these two
 		if err := r.catchUp(ctx); err != nil {
@@ -232,8 +235,11 @@ func (r *replica) catchUp(ctx context.Context) error {
 // ask runs a query. If a transaction blocks it, ask waits for that transaction,
 // but not for the next one, since there may always be another.
 func (r *replica) ask(ctx context.Context, q shard.Question) (a shard.Answer, err error) {
-	if q, watches := q.(shard.Changes); watches {
+	switch q := q.(type) {
+	case shard.Changes:
 		return r.changes(ctx, q)
+	case recall:
+		return q.filtered(r.ask(ctx, q.Recall))
 	}
 	r.reads.Add(1)
 	var first shard.ID

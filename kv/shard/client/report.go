@@ -1,6 +1,8 @@
 package client
 
 import (
+	"context"
+	"errors"
 	"math"
 	"time"
 
@@ -9,7 +11,6 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // report is what a node tells the placer in each interval.
@@ -17,7 +18,10 @@ type report struct {
 	node         machine.NodeID
 	zone, region string
 	factor       int
-	shards       []usage
+	// shards has the replicas that run.
+	shards []usage
+	// relayed means that the report has come on a detour. It is not encoded.
+	relayed bool
 }
 
 // usage describes one replica.
@@ -120,27 +124,47 @@ func measureOf(keys *kv.Frozen) (m measure, count int) {
 	return m, count
 }
 
+// stalled reports whether this node's disk keeps its replicas from making progress.
+func (n *node) stalled() bool { return n.server.Host().Log().Writing > n.interval }
+
 // report sends this node's report to the placer, and begins the leadership
-// transfers that it asks for.
+// transfers that it asks for. A stalled node sends none, so it counts as down.
 func (n *node) report(elapsed time.Duration) {
+	if n.stalled() {
+		return
+	}
 	p := &report{node: n.id, zone: n.config.Zone, region: n.config.Region, factor: n.config.ReplicationFactor}
 	numbers, replicas := n.replicas()
 	for i, r := range replicas {
-		p.shards = append(p.shards, r.usage(numbers[i], n.leads(r), elapsed))
+		if r.node.Err() == nil {
+			p.shards = append(p.shards, r.usage(numbers[i], n.leads(r), elapsed))
+		}
 	}
-	var response []byte
-	if leader, _ := n.first.node.Leader(); leader == n.id {
-		response = n.placer.hear(n.rt.Now(), p)
-	} else if m, known := replog.Find(n.members(), leader); known {
-		ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
-		defer cancel()
-		response, _ = n.calls.Call(ctx, m.Address, p.appendTo([]byte{callReport})) // the next report replaces it
+	ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+	defer cancel()
+	var response []byte // the next report replaces one that fails
+	if address := n.detour(); address != "" {
+		response, _ = n.calls.Call(ctx, address, p.appendTo([]byte{callRelay}))
+	} else {
+		response, _ = n.sendReport(ctx, callReport, p)
 	}
 	for in := wire.NewReader(response); in.More() && !in.Failed(); {
 		r, to := n.replicaOf(int(in.AtMost("the shard", shard.MaxNumber))), in.Node()
 		if r != nil && !in.Failed() && r.transferring.CompareAndSwap(false, true) {
 			n.spawn(&n.loops, func() { n.transfer(r, to) })
 		}
+	}
+}
+
+// sendReport sends a report to the leader of the first group.
+func (n *node) sendReport(ctx context.Context, kind byte, p *report) ([]byte, error) {
+	switch leader, _ := n.first.node.Leader(); leader {
+	case 0:
+		return nil, errors.New("the shard map has no leader")
+	case n.id:
+		return n.placer.hear(n.rt.Now(), p), nil
+	default:
+		return n.calls.Call(ctx, n.server.Host().AddressOf(leader), p.appendTo([]byte{kind}))
 	}
 }
 

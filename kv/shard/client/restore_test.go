@@ -22,6 +22,7 @@ func TestScenarioH44_RevisionsOfShardsNeverGoBack(t *testing.T) {
 			require.NoError(t, err)
 			return a.Results[0].Pairs[0].ModRevision
 		}
+		old := c.dial(ctx)
 		revision(c.stores[1])
 		c.errands(ctx, 1)
 		c.crash(1)
@@ -49,6 +50,9 @@ func TestScenarioH44_RevisionsOfShardsNeverGoBack(t *testing.T) {
 			return err
 		}))
 		require.Greater(t, revision(c.stores[1]), lost)
+
+		eventually(t, func() bool { return old.Err() != nil })
+		require.ErrorIs(t, putKey(ctx, old, "a"), errRestored)
 
 		var snapshot bytes.Buffer
 		_, err = c.stores[1].replicaOf(2).Snapshot().WriteTo(&snapshot)

@@ -147,7 +147,7 @@ func encode(c shard.Command) string {
 // holders returns the members that have a replica, the last known leader first,
 // and those that have been silent last.
 func (r *route) holders() ([]replicated.Member, error) {
-	holders := slices.DeleteFunc(r.store.members(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
+	holders := slices.DeleteFunc(r.store.contacts(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
 	if len(holders) == 0 {
 		return nil, fmt.Errorf("shard %d is on the nodes %v, none of which is a member", r.Number, r.Nodes)
 	}
@@ -167,20 +167,16 @@ func (r *route) acquire() (*replicated.Client, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {
-		return nil, replicated.ErrClosed
+		return nil, r.store.closed(replicated.ErrClosed)
 	}
 	if r.client == nil {
 		holders, err := r.holders()
 		if err != nil {
 			return nil, err
 		}
-		var addresses []string
-		for _, m := range holders {
-			addresses = append(addresses, m.Address)
-		}
 		config := r.store.dial
 		config.Group += uint64(r.Number)
-		r.client = replicated.NewClient(addresses, config)
+		r.client = replicated.NewClient(addressesOf(holders), config)
 	}
 	r.users, r.used = r.users+1, true
 	return r.client, nil
@@ -239,20 +235,23 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 		holders, err := r.holders()
 		for _, m := range holders {
 			attempt, cancel := s.attempt(ctx, retries)
-			var response []byte
-			if response, err = s.calls.Call(attempt, m.Address, request); attempt.Err() != nil && !watches {
+			began := s.rt.Now()
+			var a shard.Answer
+			a, err = r.askAt(attempt, m, q, request)
+			// A stalled node gives up before the attempt times out.
+			if err != nil && (attempt.Err() != nil && !watches || ctx.Err() == nil && s.rt.Since(began) > s.interval) {
 				s.silent.Store(m.ID, true)
 			}
 			if cancel(); err == nil {
 				s.silent.Delete(m.ID)
-				return r.hearRemote(m.ID, response)
+				return a, nil
 			}
 			if ctx.Err() != nil || r.isClosed() {
 				break
 			}
 		}
 		if r.isClosed() {
-			return shard.Answer{}, replicated.ErrClosed
+			return shard.Answer{}, s.closed(replicated.ErrClosed)
 		}
 		if stop := s.backOff(ctx, t, retries); stop != nil {
 			return shard.Answer{}, fmt.Errorf("%w: no replica of shard %d responds: %v", stop, r.Number, err) //nolint:errorlint // only the reason to stop is the cause
@@ -260,12 +259,29 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 	}
 }
 
-func (r *route) hearRemote(from machine.NodeID, response []byte) (shard.Answer, error) {
+// askAt puts a question to one node. request is its callAsk.
+func (r *route) askAt(ctx context.Context, m replicated.Member, q shard.Question, request []byte) (shard.Answer, error) {
+	page, recalls := q.(recall)
+	if !recalls {
+		return r.call(ctx, m, request)
+	}
+	a, err := r.call(ctx, m, page.request(r.Number))
+	if unsupported(err) {
+		return page.filtered(r.call(ctx, m, request))
+	}
+	return a, err
+}
+
+func (r *route) call(ctx context.Context, m replicated.Member, request []byte) (shard.Answer, error) {
+	response, err := r.store.calls.Call(ctx, m.Address, request)
+	if err != nil {
+		return shard.Answer{}, err
+	}
 	in := wire.InPlace(response)
 	leader, result := in.Uvarint("leader"), in.String("answer")
 	if err := in.End(); err != nil {
 		return shard.Answer{}, fmt.Errorf("the response of shard %d: %w", r.Number, err)
 	}
-	r.leader.Store(cmp.Or(leader, uint64(from)))
+	r.leader.Store(cmp.Or(leader, uint64(m.ID)))
 	return r.hear(result)
 }

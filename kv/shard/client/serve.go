@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // The first byte of each call to a node. Writes are no calls: they go to a
@@ -22,7 +24,26 @@ const (
 	callLayout
 	// callReport has a report. The response lists leadership transfers.
 	callReport
+	// callRelay is a callReport that the node passes to the leader, as callRelayed.
+	callRelay
+	callRelayed
+	// callDirect has a command of the directory. The response is its result.
+	callDirect
+	// callOriginLayout is like callLayout. The response has the origin of the
+	// store's data, and then the layout as a string.
+	callOriginLayout
+	// callRecall has a recall. The response is that of callAsk.
+	callRecall
 )
+
+// unknownCall begins the error of all releases for a call that they lack.
+const unknownCall = "the request is of kind"
+
+// unsupported reports whether a node is too old for a call.
+func unsupported(err error) bool {
+	text, _ := errors.AsType[rpc.RemoteError](err)
+	return strings.HasPrefix(string(text), unknownCall)
+}
 
 func callKind(firstGroup uint64) string { return fmt.Sprintf("shards from group %d", firstGroup) }
 
@@ -38,24 +59,32 @@ func (n *node) serve(ctx context.Context, request []byte) ([]byte, error) {
 	switch request[0] {
 	case callAsk:
 		return n.serveQuestion(ctx, request[1:])
-	case callLayout:
+	case callRecall:
+		number, q := readRecall(r)
+		if err := r.End(); err != nil {
+			return nil, err
+		}
+		return n.respond(ctx, number, q)
+	case callLayout, callOriginLayout:
 		next := r.Uvarint("version")
 		if err := r.End(); err != nil {
 			return nil, err
 		}
-		return n.serveLayout(ctx, next)
+		l, err := n.serveLayout(ctx, next)
+		if request[0] == callOriginLayout {
+			l = wire.AppendString(wire.AppendString(nil, *n.origin.Load()), string(l))
+		}
+		return l, err
 	case callPin:
 		return n.servePin(ctx, r)
 	case callPage:
 		return n.servePage(ctx, r)
-	case callReport:
-		report := readReport(r)
-		if err := errors.Join(r.End(), rpc.RequireNode(ctx)); err != nil {
-			return nil, err
-		}
-		return n.placer.hear(n.rt.Now(), report), nil
+	case callReport, callRelay, callRelayed:
+		return n.serveReport(ctx, request[0], r)
+	case callDirect:
+		return n.serveDirect(ctx, string(request[1:]))
 	}
-	return nil, fmt.Errorf("the request is of kind %d, expected %d to %d", request[0], callAsk, callReport)
+	return nil, fmt.Errorf("%s %d, which node %d does not know", unknownCall, request[0], n.id)
 }
 
 func (n *node) serveQuestion(ctx context.Context, request []byte) ([]byte, error) {
@@ -64,11 +93,23 @@ func (n *node) serveQuestion(ctx context.Context, request []byte) ([]byte, error
 		return nil, err
 	}
 	q, asks := r.Command.(shard.Question)
-	local := n.replicaOf(r.Shard)
 	if !asks {
 		return nil, errors.New("the command is not a question")
-	} else if local == nil || !local.usable(r.Shard) {
-		return nil, fmt.Errorf("node %d has no replica of shard %d", n.id, r.Shard)
+	}
+	if q, recalls := q.(shard.Recall); recalls { // its sender is too old to confirm the snapshot
+		if err := n.confirm(ctx, q.Era); errors.Is(err, errNoSnapshot) {
+			return encodeResponse(0, shard.Answer{Outcome: shard.Stale, Era: n.settled.Load()}), nil
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return n.respond(ctx, r.Shard, q)
+}
+
+func (n *node) respond(ctx context.Context, number int, q shard.Question) ([]byte, error) {
+	local := n.replicaOf(number)
+	if local == nil || !local.usable(number) {
+		return nil, fmt.Errorf("node %d has no replica of shard %d", n.id, number)
 	}
 	// Even a question that a stale replica could answer must not wait at one that
 	// is cut off.
@@ -79,12 +120,16 @@ func (n *node) serveQuestion(ctx context.Context, request []byte) ([]byte, error
 	if err != nil && ctx.Err() == nil {
 		return nil, err
 	}
-	result := a.AppendTo(nil) // after a timeout it is Blocked, or has no changes
+	leader, _ := local.node.Leader()
+	return encodeResponse(leader, a), nil // after a timeout it is Blocked, or has no changes
+}
+
+func encodeResponse(leader machine.NodeID, a shard.Answer) []byte {
+	result := a.AppendTo(nil)
 	if len(result) > rpc.MaxResponse-32 {
 		result = shard.Answer{Outcome: shard.Done, Era: a.Era, Keys: kv.Answer{Outcome: kv.TooLarge, Revision: a.Keys.Revision}}.AppendTo(nil)
 	}
-	leader, _ := local.node.Leader()
-	return append(wire.AppendUint(wire.AppendUint(nil, leader), len(result)), result...), nil
+	return append(wire.AppendUint(wire.AppendUint(nil, leader), len(result)), result...)
 }
 
 // serveLayout responds when the directory has a version of at least next, or
@@ -93,9 +138,12 @@ func (n *node) serveLayout(ctx context.Context, next uint64) ([]byte, error) {
 	if err := n.ready(ctx); err != nil {
 		return nil, fmt.Errorf("node %d is not yet a member of a running store: %w", n.id, err)
 	}
-	l := layout{timeout: n.timeout, interval: n.interval, members: n.members()}
+	if next > 0 && n.stalled() {
+		return nil, fmt.Errorf("the disk of node %d is stalled", n.id)
+	}
+	l := layout{timeout: n.timeout, interval: n.interval, members: n.contacts()}
 	if t, err := n.tableWhen(ctx, func(t *table) bool { return t.Version >= next }); err == nil {
-		l.directory, l.members = t.Directory, n.members()
+		l.directory, l.members = t.Directory, n.contacts()
 	}
 	return l.appendTo(nil), nil
 }

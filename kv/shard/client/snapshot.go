@@ -76,13 +76,12 @@ func (s *Store) Snapshot(ctx context.Context) (*Snapshot, error) {
 	var end context.CancelFunc
 	err := s.ready(ctx)
 	for retries := 0; err == nil && parts == nil; retries++ {
-		// Each serving shard has reached the era of all that was acknowledged.
 		t := s.table.Load()
-		var a shard.Answer
-		if a, err = s.send(ctx, shard.Request{Shard: t.numbers[0], Command: shard.Look{}}); err == nil && a.Outcome == shard.Done {
-			parts, end, err = s.node.pinAll(ctx, a.Era+1)
+		var latest uint64
+		if _, latest, err = s.readEras(ctx); err == nil {
+			parts, end, err = s.node.pinAll(ctx, latest+1)
 		}
-		if parts == nil && (err == nil || errors.Is(err, errStale)) {
+		if errors.Is(err, errStale) || errors.Is(err, errNoSnapshot) {
 			if stop := s.backOff(ctx, t, retries); stop != nil {
 				err = errors.Join(stop, err)
 			} else {
@@ -110,10 +109,14 @@ func (n *node) pinAll(ctx context.Context, era uint64) (parts []part, end contex
 			n.every(open, pinLife/4, func() { _, _ = n.page(open, p, 0) }) // Pairs reports a loss
 		})
 	}
-	if parts, err = n.pinSpan(ctx, kv.Prefix(""), era, renew, 0); parts == nil {
-		end()
+	if parts, err = n.pinSpan(ctx, kv.Prefix(""), era, renew, 0); err == nil {
+		err = n.confirm(ctx, era)
 	}
-	return parts, end, err
+	if err != nil {
+		end()
+		return nil, nil, err
+	}
+	return parts, end, nil
 }
 
 // pinSpan pins each shard of a span as soon as it has an era, so that only a

@@ -19,7 +19,7 @@ func abandonPrepared(ctx context.Context, t *testing.T, c *cluster) *Store {
 	s := c.stores[primary]
 	d := s.begin(false)
 	d.Commit(&kv.Txn{Then: []kv.Op{kv.Put("a", "1"), kv.Put("z", "1")}}, func(i int) uint64 { return s.replicaOf(i).epoch.Load() })
-	answers, err := s.round(ctx, d.Requests)
+	answers, err := s.sendAll(ctx, d.Requests)
 	require.NoError(t, err)
 	d.Hear(answers)
 	require.Equal(t, shard.Committing, d.Stage)

@@ -37,20 +37,25 @@ type Store struct {
 	// opened is closed when the shards have their splits or openErr is set.
 	opened  chan struct{}
 	openErr error
-	// reached is an era that all shards have reached.
-	reached atomic.Uint64
+	// origin is that of the store's data. It is nil until a node has told it.
+	origin atomic.Pointer[string]
+	// settled is an era whose results may be exposed, and confirmed is the latest
+	// era with a usable snapshot. snapshotFailed is when a view last gave up on one.
+	settled, confirmed atomic.Uint64
+	snapshotFailed     atomic.Pointer[time.Time]
 	// number is that of the last transaction. It counts up from a random value, so
 	// that the shards' sorted tables mostly change at their ends.
 	number atomic.Uint64
 
 	// life is canceled when the store is closed.
 	life context.Context
-	end  context.CancelFunc
+	fail context.CancelCauseFunc
 	// chores are what is left to do for transactions that have returned, and
 	// loops the goroutines that end with life.
 	chores, loops sched.WaitGroup
 	mu            sync.Mutex
 	closing       bool
+	spreading     spreading
 	// untidy has the requests that the next chore of each shard will execute.
 	untidy map[int][]shard.Request
 	// lessors has a *lessor for the ID of each lease that has not ended.
@@ -64,19 +69,24 @@ func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
 	s := &Store{rt: rt, dial: c, untidy: map[int][]shard.Request{}, opened: make(chan struct{}), done: make(chan struct{})}
 	s.number.Store(rt.Rand().Uint64())
 	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
-	s.life, s.end = context.WithCancel(context.Background())
+	s.life, s.fail = context.WithCancelCause(context.Background())
 	s.tap, _ = c.Network.(tap)
 	rt.Track("shards with queued cleanup", s.life.Done(), func() int { return len(s.untidy) })
 	rt.Track("writes to remote shards", s.life.Done(), s.remoteWrites)
 	return s
 }
 
+func (s *Store) end() { s.fail(nil) }
+
 // closed returns ErrClosed if the store is closed, and otherwise err.
 func (s *Store) closed(err error) error {
-	if s.life.Err() != nil {
-		return replicated.ErrClosed
+	switch {
+	case s.life.Err() == nil:
+		return err
+	case errors.Is(context.Cause(s.life), errRestored):
+		return fmt.Errorf("%w: %w", replicated.ErrClosed, errRestored)
 	}
-	return err
+	return replicated.ErrClosed
 }
 
 // ready waits until the shards are opened.
@@ -155,7 +165,8 @@ func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	c := shard.Maintain{Action: kv.Resize{Limits: limits}}
 	_, err := s.send(ctx, shard.Request{Shard: s.table.Load().numbers[0], Command: c})
 	if err == nil {
-		err = outcome.Unknown(s.everywhere(ctx, c)) // the first shard has the limits
+		_, err = s.everywhere(ctx, c)
+		err = outcome.Unknown(err) // the first shard has the limits
 	}
 	if err != nil {
 		return fmt.Errorf("shard: resize: %w", err)

@@ -127,40 +127,33 @@ func (s *Store) sendAll(ctx context.Context, requests []shard.Request) ([]shard.
 	return answers, cmp.Or(errs...)
 }
 
-func moved(a shard.Answer) bool { return a.Outcome == shard.Moved }
-
 // everywhere executes an idempotent command until all serving shards of one table
-// have accepted it. Handoffs pass its effect on to later shards.
-func (s *Store) everywhere(ctx context.Context, c shard.Command) error {
+// have accepted it, and returns the responses. Handoffs pass its effect on to later
+// shards.
+func (s *Store) everywhere(ctx context.Context, c shard.Command) (accepted []shard.Answer, _ error) {
+	done := map[int]bool{}
 	for retries := 0; ; retries++ {
 		t := s.table.Load()
-		requests := make([]shard.Request, len(t.numbers))
-		for i, number := range t.numbers {
-			requests[i] = shard.Request{Shard: number, Command: c}
+		var requests []shard.Request
+		for _, number := range t.numbers {
+			if !done[number] {
+				requests = append(requests, shard.Request{Shard: number, Command: c})
+			}
 		}
 		answers, err := s.sendAll(ctx, requests)
-		if err != nil || !slices.ContainsFunc(answers, moved) {
-			return err
+		if err != nil {
+			return nil, err
+		}
+		for i, a := range answers {
+			if a.Outcome == shard.Done {
+				done[requests[i].Shard], accepted = true, append(accepted, a)
+			}
+		}
+		if !slices.ContainsFunc(t.numbers, func(number int) bool { return !done[number] }) {
+			return accepted, nil
 		}
 		if err := s.backOff(ctx, t, retries); err != nil {
-			return err
+			return nil, err
 		}
 	}
-}
-
-// round executes a driver's requests concurrently. An era that is spread follows
-// the keys that have moved.
-func (s *Store) round(ctx context.Context, requests []shard.Request) ([]shard.Answer, error) {
-	answers, err := s.sendAll(ctx, requests)
-	if err != nil || !slices.ContainsFunc(answers, moved) {
-		return answers, err
-	}
-	c, spreads := requests[0].Command.(shard.Advance)
-	if !spreads {
-		return answers, nil
-	}
-	for i := range answers {
-		answers[i].Outcome = shard.Done
-	}
-	return answers, s.everywhere(ctx, c)
 }

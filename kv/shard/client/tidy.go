@@ -52,7 +52,7 @@ func (s *Store) relay(ctx context.Context, requests []shard.Request) {
 		if s.batches() {
 			requests = shard.Batched(requests)
 		}
-		answers, _ := s.round(ctx, requests)
+		answers, _ := s.sendAll(ctx, requests)
 		requests = nil
 		for i := range answers {
 			requests = append(requests, answers[i].Sends...)

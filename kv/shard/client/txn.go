@@ -25,32 +25,36 @@ func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return
 
 // View is like Txn for a read-only function. It takes no locks and never aborts
 // another transaction. After a conflicting write, f runs a second time on a
-// snapshot. It runs again only if that snapshot is compacted, or if a shard that
-// it reads is being split, merged or moved.
+// snapshot. It runs again only if that snapshot is compacted, if a shard that
+// it reads is being split, merged or moved, or if an unavailable shard prevents
+// the snapshot.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, true, f) }
 
 func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error {
 	if f == nil {
 		return notApplied(errors.New("the function of the transaction is nil"))
 	}
-	return s.transact(ctx, view, func(t *transaction) error {
-		running := kv.Begin(t)
-		own := f(running)
-		writes, err := running.End()
-		if view && len(writes) > 0 {
-			err = ErrReadOnly
-		}
-		switch {
-		case t.err != nil && !errors.Is(own, t.err): // f has gone on without a read
-			return t.err
-		case own != nil:
-			return own
-		case err != nil:
-			return notApplied(err)
-		}
-		_, err = t.commit(ctx, &kv.Txn{Then: writes})
-		return err
-	})
+	return s.transact(ctx, view, func(t *transaction) error { return t.run(ctx, f) })
+}
+
+// run runs f once, and commits its writes.
+func (t *transaction) run(ctx context.Context, f func(*kv.Txn) error) error {
+	running := kv.Begin(t)
+	own := f(running)
+	writes, err := running.End()
+	if t.View && len(writes) > 0 {
+		err = ErrReadOnly
+	}
+	switch {
+	case t.err != nil && !errors.Is(own, t.err): // f has gone on without a read
+		return t.err
+	case own != nil:
+		return own
+	case err != nil:
+		return notApplied(err)
+	}
+	_, err = t.commit(ctx, &kv.Txn{Then: writes})
+	return err
 }
 
 // Read implements kv.Reader.

@@ -187,7 +187,9 @@ func (a *audit) expose(pairs []kv.Pair) {
 				era = sh.writes[at].era
 			}
 		}
-		if at := slices.IndexFunc(owners, func(sh *audited) bool { return sh.Era < era }); at >= 0 {
+		// The snapshots up to this era are canceled by a shard in a later series.
+		canceled := slices.ContainsFunc(owners, func(sh *audited) bool { return sh.Era>>32<<32 >= era })
+		if at := slices.IndexFunc(owners, func(sh *audited) bool { return sh.Era < era }); at >= 0 && !canceled {
 			a.Failf("an era is spread before its results", "a client gets %+v of era %d, while shard %d is in era %d", p, era, owners[at].number, owners[at].Era)
 		}
 	}

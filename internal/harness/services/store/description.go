@@ -5,7 +5,7 @@
 //	0/...               fill.go: bulk data, and pages of it
 //	a0, b1...           lists.go: transactions, which must be strictly serializable
 //	a0 leased...        leases.go: leases and registrations
-//	a0 probe            register.go: small puts and gets
+//	a probe             register.go: small puts and gets
 //	a/, b/, c/...       anomalies.go: the workloads of kv/shard/workload
 //	a~ to b!            conditional.go: all options of a conditional transaction
 //	causal, eventual    weak.go

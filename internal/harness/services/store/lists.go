@@ -155,7 +155,9 @@ func (l *lists) draw(keys []string, writes int) (f function) {
 	for i, key := range keys {
 		s := step{Key: key, Span: kv.Span{Key: key}}
 		if l.Rand().IntN(8) == 0 {
-			s.Span = busyKeys
+			// The range leaves out the first register. A put would wait behind its claim,
+			// and so behind the queue for the hot lists, for longer than a probe may take.
+			s.Span = kv.Span{Key: l.keys[0], End: busyKeys.End}
 		}
 		if writes>>i&1 != 0 {
 			s.Element, s.Verify = l.event(), l.Rand().IntN(4) == 0

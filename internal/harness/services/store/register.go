@@ -28,9 +28,9 @@ type sighting struct {
 	version uint64
 }
 
-// resetRegisters puts new registers next to the first list and the last.
+// resetRegisters puts new registers before the first list and after the last.
 func (w *workload) resetRegisters() {
-	for i, key := range []string{w.lists.keys[0], w.lists.keys[len(w.lists.keys)-1]} {
+	for i, key := range []string{busyKeys.Key, w.lists.keys[len(w.lists.keys)-1]} {
 		old := cmp.Or(w.registers[i], &register{})
 		w.registers[i] = &register{Run: w.Run, revision: old.revision, key: fmt.Sprint(key, " probe ", w.restores)}
 	}
