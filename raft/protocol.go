@@ -27,6 +27,10 @@ type Config struct {
 	// storage, it may have lost it: it begins as after Protocol.Repair, with
 	// this nonce. A founder that comes back so still needs Voters and Witnesses.
 	Join uint64
+	// Contacts are nodes that may be members. A node under repair has lost the
+	// membership, so it also calls these to wake a quiet group. Without a live
+	// member among them, its repair may wait for the group's next request.
+	Contacts []machine.NodeID
 	// PreVote makes nodes ask whether they would be elected before they begin a
 	// term (thesis §9.6). Without it, a node that was cut off interrupts the
 	// leader when it comes back.
@@ -105,6 +109,7 @@ func New(c Config) (*Protocol, error) {
 	if c.NoTrailingEntries {
 		c.TrailingEntries = 0
 	}
+	c.Contacts = slices.Clone(c.Contacts)
 	first := union(ofKind(replog.Voter, c.Voters), ofKind(replog.Witness, c.Witnesses))
 	c.first = newMembers(Configuration{Phase: Final, Old: first, New: first}, 0, nil)
 	return &Protocol{c}, nil

@@ -51,10 +51,19 @@ const maxCalled = 8
 // call wakes the other members. If the leader is dead, they all notice it within
 // one election timeout. In a large group, only the leader wakes the learners, or
 // each member would connect to all others. In the spec, those calls are lost.
+// The spec has no Config.Contacts.
 func (n *Node) call(out *machine.Output) {
 	for _, m := range n.members.all {
 		if m.ID != n.id && (m.Kind != replog.Learner || len(n.members.all) <= maxCalled) {
 			n.send(m.ID, Call{}, out)
+		}
+	}
+	if !n.Repairing() {
+		return
+	}
+	for _, id := range n.config.Contacts {
+		if id != n.id && !isMember(n.members.all, id) {
+			n.send(id, Call{}, out)
 		}
 	}
 }

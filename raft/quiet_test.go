@@ -93,3 +93,13 @@ func TestALargeGroupCallsOnlyItsVoters(t *testing.T) {
 	s.must(t, ask(9, 1, raft.Read{}))
 	require.Len(t, sent[raft.Call](s.mail), 3)
 }
+
+func TestARepairedNodeThatKnowsNoMemberCallsItsContacts(t *testing.T) {
+	p, err := raft.New(raft.Config{Join: 7, PreVote: true, CheckQuorum: true, Quiet: true, Contacts: []machine.NodeID{2, 4}})
+	require.NoError(t, err)
+	var out machine.Output
+	n := p.Recover(4, p.Empty(4), &out)
+	out.Reset()
+	n.Step(machine.Fire{Timer: raft.ElectionTimer}, &out)
+	require.Equal(t, []machine.Send{{To: 2, Message: raft.Call{}}}, out.Sends)
+}
