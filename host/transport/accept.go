@@ -174,17 +174,21 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 	if theirs.purpose == forParts {
 		handle = t.part
 	}
-	var from source
+	s := t.newStream(conn)
+	var from frameSource
 	if theirs.purpose == forExpress {
 		from = p.express
 		defer p.openExpress()()
+	} else if version >= windowVersion {
+		s.receipts = t.newReceipts()
+		from = s.receipts
 	}
-	return t.hear(t.newStream(conn), from, func(b []byte) error { return handle(p.id, b) })
+	return t.hear(s, from, func(b []byte) error { return handle(p.id, b) })
 }
 
 // hear receives frames. Meanwhile it sends keep-alive frames, even while the
 // handler is busy, and the frames of from, which may be nil.
-func (t *Transport) hear(s stream, from source, handle func([]byte) error) error {
+func (t *Transport) hear(s stream, from frameSource, handle func([]byte) error) error {
 	broken := make(chan struct{})
 	sent := make(chan struct{})
 	t.others.Go(t.rt, func() {

@@ -49,6 +49,8 @@ type TLS struct {
 
 	mu   sync.Mutex
 	last *credentials
+	// reads counts the reads that have begun, and lastRead is the one of last.
+	reads, lastRead uint64
 }
 
 type credentials struct {
@@ -80,11 +82,15 @@ func (c *TLS) await(ctx context.Context) (now *credentials, err error) {
 
 // load returns the current credentials, or the last good ones.
 func (c *TLS) load() (*credentials, error) {
+	c.mu.Lock()
+	c.reads++
+	read := c.reads
+	c.mu.Unlock()
 	own, authorities, err := c.read()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err == nil {
-		c.last = &credentials{own, authorities}
+	if err == nil && read > c.lastRead { // a slow read must not bring old files back
+		c.last, c.lastRead = &credentials{own, authorities}, read
 	}
 	if c.last == nil {
 		return nil, err

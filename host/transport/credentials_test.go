@@ -170,3 +170,16 @@ func TestClientsCannotSayThatTheyAreNodes(t *testing.T) {
 	_, _, err = greet(t.Context(), raw, a.issue(t.TempDir(), "client", later()), &hello{versions: ours, from: 2, to: 1, cluster: "test", folder: [16]byte{2}})
 	require.ErrorIs(t, err, NotANode)
 }
+
+func TestASlowReadDoesNotReplaceNewerCredentials(t *testing.T) {
+	var c TLS
+	newer := x509.NewCertPool()
+	c.Load = func() (tls.Certificate, *x509.CertPool, error) {
+		c.Load = func() (tls.Certificate, *x509.CertPool, error) { return tls.Certificate{}, newer, nil }
+		_, err := c.load() // overtakes this read
+		return tls.Certificate{}, x509.NewCertPool(), err
+	}
+	now, err := c.load()
+	require.NoError(t, err)
+	require.Same(t, newer, now.authorities)
+}

@@ -9,6 +9,10 @@
 // snapshot or a large entry. Messages can be lost when a connection breaks or a
 // queue is full, but are not duplicated, and checksums detect corruption.
 //
+// The receiver of messages or parts acknowledges their bytes, and the sender
+// limits the bytes in flight to about 200 ms of queueing. So heartbeats also pass
+// a bottleneck whose queue all connections share.
+//
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].
 //

@@ -14,7 +14,7 @@ import (
 // itself can only grow: fields are added at its end, and unknown ones ignored.
 type versions struct{ least, most uint16 }
 
-var ours = versions{1, expressVersion}
+var ours = versions{1, windowVersion}
 
 func (v versions) String() string {
 	if v.least == v.most {
@@ -113,6 +113,13 @@ func readHello(r io.Reader) (*hello, error) {
 		return nil, fmt.Errorf("%w in the handshake", errDamaged)
 	}
 	return decodeHello(b[:length])
+}
+
+// limitVersion lowers the highest version that a valid encoded hello offers.
+func limitVersion(b []byte, most uint16) {
+	fields, sum := b[len(magic)+2:len(b)-4], b[len(b)-4:]
+	binary.LittleEndian.PutUint16(fields[2:], min(binary.LittleEndian.Uint16(fields[2:]), most))
+	binary.LittleEndian.PutUint32(sum, crc32.Checksum(fields, castagnoli))
 }
 
 // helloFixed is the size of the fields before the strings.

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -21,6 +22,7 @@ type part struct {
 	head   []byte // everything except the body
 	length uint64 // of the body
 	open   func() (io.ReadCloser, error)
+	key    retryKey
 }
 
 func (p *part) size() int { return len(p.head) + int(p.length) }
@@ -29,6 +31,7 @@ func (p *part) size() int { return len(p.head) + int(p.length) }
 // body is read, nothing is sent: if the disk hangs for longer than a peer may
 // be silent, the connection is lost, and the message with it.
 type partQueue struct {
+	rt    *sched.Scheduler
 	limit int // of size
 	ready chan struct{}
 	log   *slog.Logger
@@ -38,13 +41,14 @@ type partQueue struct {
 	closed  bool
 	parts   []*part
 	size    int // bytes of parts and the one that is being written, with bodies
-	writing int
+	writing *part
+	transit transit
 	sent    uint64
 	dropped uint64
 }
 
-func newPartQueue(limit int, log *slog.Logger) *partQueue {
-	return &partQueue{limit: limit, ready: make(chan struct{}, 1), log: log}
+func newPartQueue(rt *sched.Scheduler, limit int, log *slog.Logger) *partQueue {
+	return &partQueue{rt: rt, limit: limit, ready: make(chan struct{}, 1), log: log}
 }
 
 func (q *partQueue) add(channel uint64, m machine.Data, length uint64, open func() (io.ReadCloser, error)) (tooLong bool) {
@@ -52,19 +56,26 @@ func (q *partQueue) add(channel uint64, m machine.Data, length uint64, open func
 	head := make([]byte, headerSize, headerSize+2*binary.MaxVarintLen64+len(message))
 	head = binary.AppendUvarint(binary.AppendUvarint(head, channel), uint64(len(message)))
 	head = append(head, message...)
+	var key retryKey
+	if _, namesBody := m.(machine.PartMessage); namesBody {
+		key = retryKey{channel, string(message)}
+	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.closed {
+	if q.closed || q.transit.has(q.rt.Now(), key) {
 		return false
 	}
 	if length > maxPayload || len(head)-headerSize+int(length) > maxPayload {
 		q.dropped++
 		return true
 	}
-	p := &part{head, length, open}
+	p := &part{head, length, open, key}
 	if q.size > 0 && q.size+p.size() > q.limit {
 		q.dropped++
 		return false
+	}
+	if key.message != nil {
+		q.transit.add(q.rt.Now(), key)
 	}
 	q.parts = append(q.parts, p)
 	q.size += p.size()
@@ -98,7 +109,7 @@ func (q *partQueue) take() *part {
 	p := q.parts[0]
 	q.parts[0] = nil
 	q.parts = q.parts[1:]
-	q.writing = p.size()
+	q.writing = p
 	return p
 }
 
@@ -132,14 +143,16 @@ func (q *partQueue) written(ok bool) {
 	} else {
 		q.dropped++
 	}
-	q.size -= q.writing
-	q.writing = 0
+	q.transit.remove(q.rt.Now(), ok, q.writing.key)
+	q.size -= q.writing.size()
+	q.writing = nil
 }
 
 func (q *partQueue) discard() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, p := range q.parts {
+		q.transit.remove(q.rt.Now(), false, p.key)
 		q.size -= p.size()
 	}
 	q.dropped += uint64(len(q.parts))

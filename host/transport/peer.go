@@ -71,7 +71,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 	p := &peer{
 		t: t, id: id, address: address, stopExpiry: func() bool { return false },
 		messages: newQueue(t.rt, t.rt.Scale(t.config.QueueBytes)),
-		parts:    newPartQueue(t.config.QueueBytes, t.config.Logger),
+		parts:    newPartQueue(t.rt, t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, expressBytes),
 		stats:    PeerStats{Since: t.rt.Now()},
 		reported: map[string]bool{},
@@ -201,11 +201,15 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		}()
 		p.need(forExpress)
 	}
+	s := p.t.newStream(conn)
 	if why == forExpress {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
+	} else if answer.version >= windowVersion {
+		s.window = p.t.newWindow()
+		handle = s.window.acknowledge
 	}
-	return p.use(p.t.newStream(conn), from, handle, idle)
+	return p.use(s, from, handle, idle)
 }
 
 // guestIntervals is the number of keep-alive intervals after which an unused
@@ -245,6 +249,7 @@ func (p *peer) use(s stream, from source, handle func([]byte) error, idle func()
 		defer close(broken)
 		readErr = receive(s, handle)
 		s.Close() // so that a write that waits fails
+		s.window.end()
 	})
 	err := p.t.send(s, from, broken, idle)
 	if end, ok := s.Conn.(interface{ CloseWrite() error }); ok && err == nil && end.CloseWrite() == nil {

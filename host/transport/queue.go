@@ -8,15 +8,20 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// source is what a connection sends. next and written are called by one
+// frameSource is what a connection sends. next and written are called by one
 // goroutine, in turn.
-type source interface {
+type frameSource interface {
 	// next returns frames to write, or nil if there are none. In that case wake
 	// gives a value when there are some.
 	next() []byte
 	wake() <-chan struct{}
 	// written reports whether the frames that next last returned were sent.
 	written(ok bool)
+}
+
+// source is a frameSource with a queue, which outlives its connections.
+type source interface {
+	frameSource
 	// discard drops everything that waits.
 	discard()
 	// close refuses everything that is added from now on.
@@ -27,8 +32,10 @@ type source interface {
 
 // batch is frames that are written together.
 type batch struct {
-	frames   []byte
-	messages uint64
+	frames    []byte
+	messages  uint64
+	retried   []retryKey
+	oversized int // its share of queue.oversized
 }
 
 // batchSize is the size at which the next batch is begun. So queues grow without
@@ -45,17 +52,19 @@ type queue struct {
 	limit int // of size
 	ready chan struct{}
 
-	mu       sync.Mutex
-	closed   bool
-	sleeping bool    // whether the writer waits for ready
-	batches  []batch // not empty, the first is the oldest
-	writing  batch
-	size     int // bytes of batches and writing
-	spare    [][]byte
-	kept     int // bytes of spare
-	backlog  backlog
-	sent     uint64
-	dropped  uint64
+	mu        sync.Mutex
+	closed    bool
+	sleeping  bool    // whether the writer waits for ready
+	batches   []batch // not empty, the first is the oldest
+	writing   batch
+	size      int // bytes of batches and writing
+	oversized int // bytes of the message above the limit, if there is one
+	spare     [][]byte
+	kept      int // bytes of spare
+	backlog   backlog
+	transit   transit
+	sent      uint64
+	dropped   uint64
 }
 
 func newQueue(rt *sched.Scheduler, limit int) *queue {
@@ -66,10 +75,11 @@ func newQueue(rt *sched.Scheduler, limit int) *queue {
 func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.closed {
+	key := retryKeyOf(channel, m)
+	if q.closed || key.message != nil && q.transit.has(q.rt.Now(), key) {
 		return false
 	}
-	if q.size >= q.limit {
+	if q.counted() >= q.limit {
 		q.dropped++
 		return false
 	}
@@ -78,7 +88,8 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	b := append(last.frames, make([]byte, headerSize)...) //nolint:gocritic // it takes the place of last.frames below, longer or as it was
 	b = m.AppendTo(binary.AppendUvarint(b, channel))
 	added := len(b) - start
-	if tooLong = added > headerSize+maxPayload; tooLong || q.size > 0 && q.size+added > q.limit {
+	oversized := added > q.limit && q.oversized == 0
+	if tooLong = added > headerSize+maxPayload; tooLong || !oversized && q.counted()+added > q.limit {
 		last.frames = b[:start]
 		q.dropped++
 		return tooLong
@@ -86,7 +97,14 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	seal(b[start:])
 	last.frames = b
 	last.messages++
-	q.rt.Observe(sched.SendQueue, q.size)
+	if key.message != nil {
+		last.retried = append(last.retried, key)
+		q.transit.add(q.rt.Now(), key)
+	}
+	q.rt.Observe(sched.SendQueue, q.counted())
+	if oversized {
+		q.oversized, last.oversized = added, added
+	}
 	q.size += added
 	if q.sleeping {
 		q.sleeping = false
@@ -94,6 +112,11 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	}
 	return false
 }
+
+// counted returns the bytes that count toward the limit. One message above the
+// limit does not: it would never fit into a busy queue, and would displace all
+// responses for as long as it takes to send.
+func (q *queue) counted() int { return q.size - q.oversized }
 
 // open returns the batch to which messages are added.
 func (q *queue) open() *batch {
@@ -131,13 +154,16 @@ func (q *queue) wake() <-chan struct{} { return q.ready }
 func (q *queue) written(ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	now := q.rt.Now()
+	q.transit.remove(now, ok, q.writing.retried...)
 	if ok {
 		q.sent += q.writing.messages
-		q.backlog.add(q.rt.Now(), len(q.writing.frames))
+		q.backlog.add(now, len(q.writing.frames))
 	} else {
 		q.dropped += q.writing.messages
 	}
 	q.size -= len(q.writing.frames)
+	q.oversized -= q.writing.oversized
 	q.keep(q.writing.frames)
 	q.writing = batch{}
 }
@@ -161,6 +187,8 @@ func (q *queue) discard() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, b := range q.batches {
+		q.transit.remove(q.rt.Now(), false, b.retried...)
+		q.oversized -= b.oversized
 		q.dropped += b.messages
 		q.size -= len(b.frames)
 	}

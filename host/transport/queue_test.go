@@ -162,3 +162,13 @@ func TestScenarioH35_HeartbeatsDoNotWaitBehindParts(t *testing.T) {
 		require.Equal(t, []string{"1 on 0: next with 3 bytes, abc"}, c.received(2))
 	})
 }
+
+func TestABusyQueueTakesOneMessageAboveItsLimit(t *testing.T) {
+	q := newQueue(nil, 100)
+	for _, m := range []text{"small", large(1000), large(1000), "small"} {
+		q.add(0, m)
+	}
+	queued, _, dropped := q.counts()
+	require.Greater(t, queued, 1000)
+	require.EqualValues(t, 1, dropped)
+}

@@ -17,10 +17,14 @@ type stream struct {
 	net.Conn
 	rt      *sched.Scheduler
 	silence time.Duration // after which the other end counts as vanished
+	// From windowVersion on, the end that sends messages or parts has a window,
+	// and the other end has receipts.
+	window   *window
+	receipts *receipts
 }
 
 func (t *Transport) newStream(conn net.Conn) stream {
-	return stream{conn, t.rt, silentIntervals * t.config.KeepAlive}
+	return stream{Conn: conn, rt: t.rt, silence: silentIntervals * t.config.KeepAlive}
 }
 
 // Scheduler is for sched.Of.
@@ -31,7 +35,9 @@ func (s stream) Read(b []byte) (int, error) {
 	if err := s.SetReadDeadline(s.rt.Now().Add(s.silence)); err != nil {
 		return 0, err
 	}
-	return s.Conn.Read(b)
+	n, err := s.Conn.Read(b)
+	s.receipts.count(n)
+	return n, err
 }
 
 // Write gives each piece of b the same time, so that a slow link is not an
@@ -39,10 +45,15 @@ func (s stream) Read(b []byte) (int, error) {
 func (s stream) Write(b []byte) (int, error) {
 	total := 0
 	for len(b) > 0 {
-		if err := s.SetWriteDeadline(s.rt.Now().Add(writeTimeout)); err != nil {
+		now := s.rt.Now()
+		piece, err := s.window.reserve(now, min(len(b), 2*batchSize))
+		if err != nil {
 			return total, err
 		}
-		n, err := s.Conn.Write(b[:min(len(b), 2*batchSize)])
+		if err := s.SetWriteDeadline(now.Add(writeTimeout)); err != nil {
+			return total, err
+		}
+		n, err := s.Conn.Write(b[:piece])
 		total += n
 		if err != nil {
 			return total, err
@@ -55,7 +66,7 @@ func (s stream) Write(b []byte) (int, error) {
 // send writes the frames of from until the connection breaks, which closes
 // broken, or until the transport is closed and no frames wait. from may be nil.
 // It also returns if idle, which it calls in each keep-alive interval, is true.
-func (t *Transport) send(s stream, from source, broken <-chan struct{}, idle func() bool) error {
+func (t *Transport) send(s stream, from frameSource, broken <-chan struct{}, idle func() bool) error {
 	tick := t.rt.NewTicker(t.config.KeepAlive)
 	defer tick.Stop()
 	var wrote time.Time

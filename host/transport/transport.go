@@ -80,6 +80,7 @@ type Config struct {
 	Handler Handler
 	// QueueBytes bounds each peer's send queues, separately for messages and
 	// parts. The default is 64 MiB. Excess messages are dropped and counted.
+	// A queue that is not full also takes one message larger than this.
 	QueueBytes int
 	// KeepAlive is the interval of keep-alive frames on an idle connection, by
 	// default one second. A peer that is silent for four intervals is
@@ -253,6 +254,10 @@ func (t *Transport) Address() net.Addr {
 // Send encodes m into a peer's queue, and never blocks. Messages to one peer
 // arrive in order, except that a machine.Express may overtake others. Messages
 // to this node or to unknown nodes are dropped.
+//
+// A large message that its sender repeats after a timeout should have a method
+// RetryKey() any, with a comparable result. It is then dropped while a message
+// with the same key, peer and channel is in transit.
 func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
 	p := t.recipient(to, forMessages)
 	if p == nil {
@@ -269,7 +274,8 @@ func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
 // SendPart queues a message with length bytes attached, which are read from
 // open when it is sent. If they cannot be read then, the message is dropped. It
 // never blocks. Parts arrive in the order of sending, but their order relative
-// to messages is not fixed.
+// to messages is not fixed. A machine.PartMessage is dropped while an equal one
+// is in transit.
 func (t *Transport) SendPart(to machine.NodeID, channel uint64, m machine.Data, length uint64, open func() (io.ReadCloser, error)) {
 	if p := t.recipient(to, forParts); p != nil && p.parts.add(channel, m, length, open) {
 		p.tooLong(m)

@@ -44,12 +44,19 @@ func TestScenarioH27_APeerThatVanishedIsNoticed(t *testing.T) {
 // A peer whose handler never returns keeps its connection alive, but reads
 // nothing. A write to it ends, and messages are not kept forever.
 func TestScenarioH27_WritesToAPeerThatReadsNothingEnd(t *testing.T) {
+	t.Run("with a window", func(t *testing.T) { writeToStuckPeer(t, ours) })
+	t.Run("without one", func(t *testing.T) { writeToStuckPeer(t, versions{1, windowVersion - 1}) })
+}
+
+func writeToStuckPeer(t *testing.T, v versions) {
 	simulate(t, 2, func(t *testing.T, c *cluster) {
 		stuck := c.config(2)
 		gate := make(chan struct{})
 		defer close(gate)
 		stuck.Handler = &gated{c.inbox[2], gate}
-		c.run(stuck)
+		two, err := start(stuck, v)
+		require.NoError(t, err)
+		t.Cleanup(func() { require.NoError(t, two.Close()) })
 		c.start(1)
 		c.send(1, 2, "wait")
 		c.send(1, 2, strings.Repeat("x", 1<<20))

@@ -1,0 +1,48 @@
+package transport
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// repeated is a message whose copies are dropped, with or without a part.
+type repeated struct{ text }
+
+func (repeated) RetryKey() any      { return 1 }
+func (repeated) Part() machine.Part { return machine.Part{} }
+
+func TestCopiesOfAMessageInTransitAreDropped(t *testing.T) {
+	m := large(500_000)
+	for name, send := range map[string]func(*Transport){
+		"message": func(from *Transport) { from.Send(2, 0, repeated{m}) },
+		"part":    func(from *Transport) { from.SendPart(2, 0, repeated{"part"}, uint64(len(m)), body(string(m))) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, 2, func(t *testing.T, c *cluster) {
+				c.start(1)
+				send(c.nodes[1]) // is discarded
+				time.Sleep(time.Minute)
+				c.start(2)
+				c.net.Slow("n1", "n2", 100_000)
+				for range 50 {
+					send(c.nodes[1])
+					time.Sleep(100 * time.Millisecond)
+				}
+				time.Sleep(time.Minute)
+				require.Equal(t, 1, len(c.received(2)))
+
+				send(c.nodes[1])
+				time.Sleep(time.Second)
+				c.net.Reset("n1", "n2")
+				time.Sleep(time.Millisecond)
+				send(c.nodes[1])
+				time.Sleep(time.Minute)
+				require.Equal(t, 1, len(c.received(2)), "a copy replaces a message that was lost")
+			})
+		})
+	}
+}

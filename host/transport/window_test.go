@@ -1,0 +1,117 @@
+package transport
+
+import (
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// transfer returns how long a message takes from node 1 to node 2.
+func (c *cluster) transfer(m machine.Data) time.Duration {
+	c.t.Helper()
+	began := time.Now()
+	c.nodes[1].Send(2, 0, m)
+	select {
+	case <-c.inbox[2].arrived:
+	case <-time.After(10 * time.Minute): // virtual
+		c.t.Fatal("the message has not arrived")
+	}
+	return time.Since(began)
+}
+
+func large(bytes int) text { return text(strings.Repeat("x", bytes)) }
+
+// Two connections share the queue of a link for a minute. The delay must not creep.
+func TestLargeDataLeavesTheQueueOfALinkShort(t *testing.T) {
+	for _, rate := range []int{70_000, 200_000} {
+		t.Run(fmt.Sprint(rate), func(t *testing.T) {
+			simulate(t, 2, func(t *testing.T, c *cluster) {
+				c.start(1, 2)
+				c.net.Slow("n1", "n2", rate)
+				m, began := large(30*rate), time.Now()
+				c.nodes[1].Send(2, 0, m)
+				c.nodes[1].SendPart(2, 0, text("part"), uint64(len(m)), body(string(m)))
+				for time.Since(began) < 45*time.Second {
+					limit := 600 * time.Millisecond        // two initial windows take 470 ms
+					if time.Since(began) < probeInterval { // the connections have not drained together yet
+						limit = time.Second
+					}
+					require.Less(t, c.transfer(beat{text: "beat"}), limit)
+					time.Sleep(50 * time.Millisecond)
+				}
+				time.Sleep(61*time.Second - time.Since(began))
+				require.Len(t, c.received(2), 2, "the link was never idle")
+			})
+		})
+	}
+}
+
+func TestTheWindowOpensAgainOnAPathThatHasBecomeLong(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.start(1, 2)
+		c.transfer(large(1 << 20))
+		const latency = 400 * time.Millisecond
+		c.net.Delay("n1", "n2", latency, latency)
+		c.net.Delay("n2", "n1", latency, latency)
+		c.transfer(large(2 << 20))
+		time.Sleep(time.Minute)
+		require.Equal(t, latency, c.transfer(large(200_000)))
+	})
+}
+
+func TestInvalidReceiptsAreRefused(t *testing.T) {
+	w := &window{sent: 3 * unit, received: 1}
+	for _, payload := range [][]byte{{0}, {1, 2, 16: 0}, {0, 1, 16: 0}, {0, 4, 16: 0}, {0, 2, 8: 0x80, 16: 0}} {
+		require.Error(t, w.acknowledge(payload), "%v", payload)
+	}
+	require.NoError(t, w.acknowledge([]byte{0, 3, 16: 0}))
+}
+
+func TestAPeerWithoutReceiptsExchangesLargeMessages(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		old, err := start(c.config(2), versions{1, windowVersion - 1})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, old.Close()) }()
+		c.start(1)
+		require.Zero(t, c.transfer(large(1<<20)))
+		old.Send(1, 0, large(1<<20))
+		require.Len(t, c.received(1), 1)
+	})
+}
+
+// guarded accepts connections from node 1, and only its channel 0.
+type guarded struct {
+	Network
+	net.Listener
+}
+
+func (g guarded) Listen(address string) (_ net.Listener, err error) {
+	g.Listener, err = g.Network.Listen(address)
+	return g, err
+}
+
+func (g guarded) Accept() (net.Conn, error) {
+	conn, err := g.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return Guard(conn, 1, 1<<20, 1), nil
+}
+
+func TestFramesThatAGuardDropsDoNotFillTheWindow(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		config := c.config(2)
+		config.Network = guarded{Network: config.Network}
+		c.run(config)
+		c.start(1)
+		c.nodes[1].Send(2, 1, large(100_000))
+		c.send(1, 2, "next")
+		require.Equal(t, []string{"1 on 0: next"}, c.received(2))
+	})
+}
