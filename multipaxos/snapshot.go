@@ -36,7 +36,7 @@ func (n *Node) takeSnapshot(id machine.RequestID, op TakeSnapshot, out *machine.
 // follower that responds. It makes Node a machine.SnapshotSender.
 func (n *Node) SendingSnapshot() bool {
 	return n.lead != nil && slices.ContainsFunc(n.lead.followers, func(f follower) bool {
-		return f.sending == Snapshot && !f.stalled
+		return f.sending == Snapshot && (!f.stalled || f.active) // a chunk may take long on a slow link
 	})
 }
 

@@ -36,7 +36,7 @@ func (n *Node) takeSnapshot(id machine.RequestID, op TakeSnapshot, out *machine.
 // size. SendingSnapshot makes Node a machine.SnapshotSender.
 func (n *Node) SendingSnapshot() bool {
 	return n.lead != nil && slices.ContainsFunc(n.lead.followers, func(f progress.Follower) bool {
-		return f.State == progress.Snapshot && !f.Stalled
+		return f.State == progress.Snapshot && (!f.Stalled || f.Active) // a chunk may take long on a slow link
 	})
 }
 

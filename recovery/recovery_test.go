@@ -168,3 +168,35 @@ func TestAChainRefusesANodeWithAnotherTimeout(t *testing.T) {
 		require.Error(t, nodes[2].Read(ctx, func() {}))
 	})
 }
+
+// A command takes 5 s on each link. One node misses it, and fetches it later.
+func TestLargeCommandOnSlowLinks(t *testing.T) {
+	for _, s := range strategies {
+		t.Run(string(s), func(t *testing.T) {
+			run(t, s, nil, func(t *testing.T, c cluster) {
+				leader, late := c.Node(c.Leader()), c.Leader()%3+1
+				c.Stop(late)
+				for from := range c.peers {
+					for to := range c.peers {
+						c.Network.Slow(replicatedtest.Host(from), replicatedtest.Host(to), 70_000)
+					}
+				}
+				time.Sleep(3 * time.Second) // virtual: a chain continues without the node
+				do := func(n *replicated.Node, command string, limit time.Duration) {
+					ctx, cancel := context.WithTimeout(t.Context(), limit)
+					defer cancel()
+					_, err := n.Do(ctx, command)
+					require.NoError(t, err)
+				}
+				_, before := leader.Leader()
+				do(leader, strings.Repeat("x", 350_000), 6*time.Second)
+				_, after := leader.Leader()
+				require.Equal(t, before, after)
+
+				c.Start(late)
+				time.Sleep(9 * time.Second)
+				do(c.Node(late), "no copy is left on a link", 2*time.Second)
+			})
+		})
+	}
+}

@@ -94,6 +94,10 @@ func (m NewState) AppendTo(b []byte) []byte {
 	return encode(append(b, tagNewState), m.View, m.After, m.Entries, m.Commit)
 }
 
+// RetryKey identifies the responses to one GetState and its retries, so that the
+// transport sends one at a time.
+func (m NewState) RetryKey() any { return GetState{View: m.View, After: m.After} }
+
 // Chunk is a response to GetState that carries part of a snapshot.
 type Chunk struct {
 	View           uint64
@@ -173,6 +177,9 @@ func (m Beat) String() string {
 func (m Beat) AppendTo(b []byte) []byte {
 	return encode(append(b, tagBeat), m.Strategy, m.View, m.Op, m.Hears, m.Leads, m.Stranded, m.Behind)
 }
+
+// Express implements machine.Express.
+func (m Beat) Express() (machine.Message, bool) { return m, true }
 
 // TakeOver requests that the receiver succeed the primary of View.
 type TakeOver struct{ View uint64 }
