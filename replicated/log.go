@@ -35,7 +35,8 @@ type LogConfig struct {
 	// Leases and Quiet are the Config fields of the same names.
 	Leases, Quiet bool
 
-	rt *sched.Scheduler
+	rt       *sched.Scheduler
+	contacts []machine.NodeID // see raft.Config.Contacts
 }
 
 // lease returns the lease duration and the clock drift allowed within it. Their
@@ -59,6 +60,9 @@ func Raft(c LogConfig) (replog.Protocol, error) {
 		config.Voters, config.Join = nil, nonce(c.rt)
 	} else if c.Repaired {
 		config.Join = nonce(c.rt)
+	}
+	if c.Repaired && c.Quiet {
+		config.Contacts = c.contacts
 	}
 	if c.Leases {
 		lease, drift := c.lease()

@@ -118,7 +118,9 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err != nil {
 		return nil, err
 	}
-	log, err := s.config.Log(s.config.logConfig(id))
+	logConfig := s.config.logConfig(id)
+	logConfig.contacts = s.host.Addressed()
+	log, err := s.config.Log(logConfig)
 	if err != nil {
 		return nil, err
 	}

@@ -172,3 +172,23 @@ func TestRepairedNodeIsReadyOnlyWhenItVotes(t *testing.T) {
 		require.False(t, s.Repairing)
 	})
 }
+
+// The application starts long after its host has connected, so the leader is quiet again.
+func TestRepairedJoinerWakesAQuietGroup(t *testing.T) {
+	run(t, func(c *replicated.Config) { c.Quiet = true }, func(t *testing.T, c *replicatedtest.Cluster) {
+		joiner := c.Join()
+		require.NoError(t, c.Node(1).Add(soon(t), joiner))
+		c.Stop(joiner.ID)
+		require.NoError(t, replicated.Repair(c.ConfigOf(joiner.ID)))
+		server, err := replicated.Open(c.ConfigOf(joiner.ID))
+		require.NoError(t, err)
+		defer func() { require.NoError(t, server.Close()) }()
+		time.Sleep(20 * time.Second) // virtual
+		node, err := server.Start(soon(t), 1, new(counter))
+		require.NoError(t, err)
+		time.Sleep(10 * time.Second)
+		status, err := node.Status()
+		require.NoError(t, err)
+		require.False(t, status.Repairing)
+	})
+}
