@@ -97,7 +97,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	}
 	node := c.Config
 	if c.ReplicationFactor > 0 {
-		node.ReplaceDead = 0 // the placement policy does it
+		node.ReplaceDead, node.Priority = 0, 0 // the placement policy replaces nodes, and places leaders
 	}
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"

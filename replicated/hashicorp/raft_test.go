@@ -291,14 +291,17 @@ func TestRepeatedAddVoterNeedsAQuorum(t *testing.T) {
 	})
 }
 
-func TestFailedSnapshotStopsTheServer(t *testing.T) {
+func TestFailedSnapshotIsReported(t *testing.T) {
 	run(t, func(c *cluster) {
 		leader, follower := c.settle()
 		follower.fsm.snapshots = errors.New("no snapshot")
 		require.NoError(c, leader.Apply(make([]byte, 8<<10), 0).Error())
 		c.settle()
-		require.Equal(c, raft.Shutdown, follower.State())
-		require.ErrorIs(c, follower.Node().Err(), follower.fsm.snapshots)
+		require.Equal(c, raft.Follower, follower.State())
+		status, err := follower.Node().Status()
+		require.NoError(c, err)
+		require.Len(c, status.Warnings, 1)
+		require.Contains(c, status.Warnings[0], "no snapshot")
 	})
 }
 

@@ -54,6 +54,7 @@ serves etcd's API.`,
 	f.IntVar(&c.MaxOps, "max-txn-ops", 128, "maximum `number` of operations in a transaction")
 	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "interval between progress notifications to idle watchers that request them")
 	f.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long to wait for the leader before starting an election")
+	f.UintVar(&node.Priority, "priority", 0, "take over from a leader whose priority is below this `number`")
 	web := f.String("http", "", "serve /live, /ready, /status and /metrics at this `address`, without authentication")
 	f.AddGoFlagSet(shared)
 	command.RunE = func(command *cobra.Command, _ []string) (err error) {
