@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -102,12 +103,15 @@ type MemberStatus struct {
 	// Kind is "voter", "learner" or "witness".
 	Kind    string `json:"kind"`
 	Address string `json:"address"`
+	// Promoting means that the change that makes it a voter is not complete, so
+	// the cluster cannot rely on its vote yet.
+	Promoting bool `json:"promoting,omitempty"`
 }
 
 func memberStatus(members []Member) []MemberStatus {
 	all := make([]MemberStatus, len(members))
 	for i, m := range members {
-		all[i] = MemberStatus{m.ID, m.Kind.String(), m.Address}
+		all[i] = MemberStatus{ID: m.ID, Kind: m.Kind.String(), Address: m.Address}
 	}
 	return all
 }
@@ -160,6 +164,9 @@ func (n *Node) Status() (Status, error) {
 	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
+	for i, m := range s.Members {
+		s.Members[i].Promoting = slices.Contains(v.promoting, m.ID)
+	}
 	s.Joining, s.LeaderChanges = n.joining(v), v.elections
 	n.describe(&s)
 	n.withComparer(func(c *comparing) { c.describe(&s) })
@@ -188,6 +195,8 @@ func logState(m replog.Node) Status {
 // leadership, and this node has applied everything committed by then. A witness
 // is ready when it knows the leader. The same holds for a cold standby
 // (recovery.Replay), because a test read would make the standby replay its log.
+// A named node must also be a voter, because a supervisor stops the next node
+// once this one is ready.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
 	if err != nil || n.view.Load().cold {
@@ -204,6 +213,9 @@ func (n *Node) Ready(ctx context.Context) error {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
 	}
 	_, err = n.takesPart() // these entries may have removed the node
+	if err == nil && n.owned && n.roster != nil && !n.view.Load().votes(s.ID) {
+		return fmt.Errorf("replicated: node %d is not a voter", s.ID)
+	}
 	return err
 }
 

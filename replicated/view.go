@@ -19,6 +19,8 @@ type view struct {
 	// the last of them.
 	elections, elected uint64
 	replog.Membership
+	// promoting are the members that get a vote by the change in progress.
+	promoting []machine.NodeID
 	// version identifies the membership, and is never 0. On the leader, it
 	// stays the same until a change is complete.
 	version uint64
@@ -85,10 +87,39 @@ func (n *Node) adopt(v, old *view) {
 	for _, m := range slices.Concat(v.Outgoing, v.Members) {
 		v.witness = v.witness || m.ID == n.config.ID && m.Kind == Witness
 	}
+	v.promoting = n.promoting(v, old)
 	n.keepNeighbors(v)
 	if !v.Changing {
 		n.config.Logger.Info("current membership", "group", n.number, "members", fmt.Sprint(v.Members))
 	}
+}
+
+// promoting returns view.promoting for a new membership.
+func (n *Node) promoting(v, old *view) (ids []machine.NodeID) {
+	before := v.Outgoing
+	switch {
+	case !v.Changing:
+		return nil
+	case len(before) > 0:
+	case slices.Equal(v.Members, old.Members): // the last step of the same change
+		return old.promoting
+	case v.leader == n.config.ID: // which misses no step
+		before = old.Members
+	default:
+		return nil
+	}
+	for _, m := range v.Members {
+		if was, found := replog.Find(before, m.ID); m.Kind != Learner && (!found || was.Kind == Learner) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// votes reports whether the cluster can rely on the vote of a node.
+func (v *view) votes(id machine.NodeID) bool {
+	m, found := replog.Find(v.Members, id)
+	return found && m.Kind != Learner && !slices.Contains(v.promoting, id)
 }
 
 // show replaces the view by another one. It is called by the group's goroutine.
