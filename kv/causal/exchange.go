@@ -151,3 +151,16 @@ func (m Updates) weight() int {
 	}
 	return weight
 }
+
+// retriedBytes is the weight from which the copies of a message are worth dropping.
+const retriedBytes = HoldOverhead + 4<<10
+
+// RetryKey identifies the copies of a large message, which the transport drops while
+// the original is in transit. Responses to successive digests may differ in a few
+// updates, so the key is the largest one. It is nil for a small message.
+func (m Updates) RetryKey() any {
+	if m.weight() < retriedBytes {
+		return nil
+	}
+	return slices.MaxFunc(m.List, func(a, b *Update) int { return a.size() - b.size() }).Dot
+}

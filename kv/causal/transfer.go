@@ -113,3 +113,6 @@ func (n *Node) Offered(peer machine.NodeID) (of clock.Vector, values []*Update) 
 	}
 	return of, nil
 }
+
+// RetryKey is like [Updates.RetryKey].
+func (m Part) RetryKey() any { return [...]any{string(m.Of.AppendTo(nil)), m.Offset} }

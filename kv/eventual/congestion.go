@@ -31,3 +31,24 @@ func (n *Node) congestion(c Congestion) machine.Action {
 	n.congested = c.Peers
 	return ActionCongestion
 }
+
+// large reports whether a message gets a packet of its own, so that its copies can be
+// dropped.
+func large(m Message) bool { return m.size() >= resendBytes }
+
+// RetryKey identifies the copies of a large packet, which the transport drops while the
+// original is in transit. It returns nil for other packets.
+func (p Packet) RetryKey() any {
+	if len(p.Messages) != 1 || !large(p.Messages[0]) {
+		return nil
+	}
+	switch m := p.Messages[0].(type) {
+	case Put:
+		return [...]any{tagPut, m.Request}
+	case Got:
+		return [...]any{tagGot, m.Request}
+	case Page:
+		return [...]any{p.Epoch, m.Sweep.Partition, m.Sweep.Purpose, m.Sweep.Salvages(), m.Range}
+	}
+	return nil
+}

@@ -228,7 +228,7 @@ func (n *Node) pack(to machine.NodeID, m Message, prompt bool) {
 	for i >= 0 && (packets[i].to != to || packets[i].prompt != prompt) {
 		i--
 	}
-	if i < 0 || packets[i].Epoch != epoch || packets[i].bytes >= packetBytes || n.protocol.config.Unbatched {
+	if i < 0 || packets[i].Epoch != epoch || packets[i].bytes >= packetBytes || large(m) || large(packets[i].Messages[0]) || n.protocol.config.Unbatched {
 		i, packets = len(packets), append(packets, parcel{to: to, prompt: prompt, Packet: Packet{Epoch: epoch}})
 	}
 	packets[i].Messages = append(packets[i].Messages, m)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/clock"
@@ -52,7 +53,8 @@ type Config struct {
 	Suspicion estimate.Settings
 	// Timeout is how long a read or write waits for other nodes; 0 means 2 s. A
 	// blind write (kv.Write.Blind) is a read followed by a write, each with this
-	// timeout.
+	// timeout. While a quorum of a key's owners is reachable, the timeout grows by 1 s
+	// for each 32 KiB of the largest entry that the node has seen in that partition.
 	Timeout time.Duration
 	// Logger receives log messages. With nil, warnings and errors go to
 	// slog.Default().
@@ -131,7 +133,8 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: eventual.Codec{}})
+	sizes := &sizes{placement: protocol.Empty(identity.Node).(*eventual.Storage).Placement(), largest: make([]atomic.Int64, protocol.Config().Partitions)}
+	g, err := h.Recover(host.GroupConfig{ID: c.ID, Protocol: protocol, Codec: sizes})
 	if err != nil {
 		return nil, err
 	}
@@ -145,6 +148,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
 		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
+		sizes:    sizes,
 		started:  rt.Now(),
 		clock:    hybrid,
 		stopped:  make(chan struct{}),

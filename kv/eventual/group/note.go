@@ -137,6 +137,9 @@ func (w written) String() string     { return fmt.Sprintf("written #%d", w.id) }
 func (l list) String() string        { return fmt.Sprintf("list #%d", l.id) }
 func (l listing) String() string     { return fmt.Sprintf("listing #%d", l.id) }
 
+// Express implements machine.Express, so that a node that sends large data is not suspected.
+func (h heartbeat) Express() (ahead machine.Message, replaces bool) { return h, true }
+
 func (h heartbeat) AppendTo(b []byte) []byte {
 	return wire.AppendUints(append(b, tagHeartbeat), h.epoch.Version, h.epoch.Fingerprint, uint64(wire.Bit(h.joins)), uint64(wire.Bit(h.holds)))
 }

@@ -34,6 +34,7 @@ type Store struct {
 	contexts contexts
 	runner   *host.Runner
 	peers    peers
+	sizes    *sizes
 	unread   sync.Once     // logs a note that cannot be read
 	stopped  chan struct{} // closed when run has returned
 
@@ -103,7 +104,7 @@ func (s *Store) readEntered(ctx context.Context, key string, sloppy bool) (event
 		if s.config.Sloppy && !sloppy {
 			op.Suspects = nil // so that no other node stands in for an owner
 		}
-		q, err := s.local(op, deadline)
+		q, err := s.local(op, deadline.Add(s.allowance(v, key, "", s.config.ReadQuorum)))
 		if err != nil {
 			return eventual.Entry{}, err
 		}
@@ -179,6 +180,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 		return outcome.NotApplied(err)
 	}
 	op.Time, op.Suspects = s.now(), v.suspects
+	deadline = deadline.Add(s.allowance(v, op.Key, op.Value, s.config.WriteQuorum))
 	var q host.Request
 	if to := v.coordinator(s.id, w.Key); to != s.id {
 		// A forwarded write is never sent again: it could be made twice.
@@ -236,13 +238,14 @@ func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
 
 // coordinate makes a write that another node has forwarded.
 func (s *Store) coordinate(from machine.NodeID, f forward) {
-	f.write.Suspects = s.peers.view.Load().suspects
+	v := s.peers.view.Load()
+	f.write.Suspects = v.suspects
 	respond := func(result machine.Result, err error) { s.group.Tell(from, writtenOf(f.id, failure(result, err))) }
 	if s.stopping.Load() {
 		respond(nil, outcome.NotApplied(host.ErrClosed))
 		return
 	}
-	q, err := s.local(f.write, s.rt.Now().Add(s.timeout))
+	q, err := s.local(f.write, s.rt.Now().Add(s.timeout+s.allowance(v, f.write.Key, f.write.Value, s.config.WriteQuorum)))
 	if err == nil {
 		q.Done = respond
 		_, err = s.runner.Start(q)
