@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"io"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -105,7 +106,9 @@ func TestEventualKeysRegainTheirCopiesAfterEachDeath(t *testing.T) {
 }
 
 func TestOnlyAnOperatorGivesUpAQuorumOfOwners(t *testing.T) {
-	simulate(t, 1, func(c *Config) { slowPaced(c); c.ReplaceDead = 5 * time.Second }, func(t *testing.T, w *world) {
+	var log strings.Builder
+	logger := slog.New(slog.NewTextHandler(&log, nil))
+	simulate(t, 1, func(c *Config) { slowPaced(c); c.ReplaceDead, c.Logger = 5*time.Second, logger }, func(t *testing.T, w *world) {
 		ctx := within(t, 3*time.Minute)
 		w.growToFive()
 		w.fill(1, 1)
@@ -118,8 +121,8 @@ func TestOnlyAnOperatorGivesUpAQuorumOfOwners(t *testing.T) {
 		w.filled(1, 1)
 		_, err := w.at(1).Backup(ctx, io.Discard)
 		require.NoError(t, err)
-		require.Contains(t, w.problems(1)+w.problems(2), "may be lost")
 	})
+	require.Contains(t, log.String(), "may be lost")
 }
 
 // After the restart, nobody knows which release node 3 has run.

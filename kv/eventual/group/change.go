@@ -100,7 +100,7 @@ func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 //
 // A leaving node that is silent for 30 s is presumed dead. Its partitions are then
 // rebuilt from all other nodes, and writes that only dead nodes have are lost.
-// [Store.Health] reports the partitions that have lost a write quorum.
+// The new owners log that as an error if it can affect acknowledged writes.
 //
 // After an error, call Change again to resume or undo it. Of two concurrent changes
 // one wins, and some keys may be unavailable for a while.

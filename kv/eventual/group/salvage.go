@@ -1,10 +1,8 @@
 package group
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/kv/eventual"
@@ -115,35 +113,12 @@ func (s *Store) reportLoss(n *eventual.Node, survivors []machine.NodeID) {
 			doubtful = append(doubtful, p)
 		}
 	}
-	if len(lost)+len(doubtful) == 0 {
-		return
+	if len(doubtful) > 0 {
+		s.logger.Error("the last eventual writes to some partitions may be lost: a write quorum of their owners was removed while down", "partitions", doubtful)
 	}
-	s.logger.Error("eventual keys may be lost with the removed nodes", "partitions_without_a_copy", lost, "partitions_without_a_quorum", doubtful)
-	s.losses.add(lost, doubtful)
-}
-
-// losses has the partitions that were salvaged since the node started: the lost ones
-// without any previous owner, and the doubtful ones without a write quorum of them.
-type losses struct {
-	mu             sync.Mutex
-	lost, doubtful []int
-}
-
-func (l *losses) add(lost, doubtful []int) {
-	union := func(a, b []int) []int { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.lost, l.doubtful = union(l.lost, lost), union(l.doubtful, doubtful)
-}
-
-func (l *losses) problems() (problems []string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if n := len(l.lost); n > 0 {
-		problems = append(problems, fmt.Sprintf("the eventual keys of %d partitions are lost, except for stray copies: all their owners were removed while down", n))
+	if len(lost) > 0 {
+		s.logger.Error("the eventual keys of some partitions are lost: all their owners were removed while down", "partitions", lost)
+		earlier, _ := s.lost.Load().([]int)
+		s.lost.Store(slices.Compact(slices.Sorted(slices.Values(slices.Concat(earlier, lost)))))
 	}
-	if n := len(l.doubtful); n > 0 {
-		problems = append(problems, fmt.Sprintf("the last eventual writes to %d partitions may be lost: a write quorum of their owners was removed while down", n))
-	}
-	return problems
 }

@@ -60,7 +60,7 @@ func (s *Store) Err() error { return s.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready while it
 // reaches a quorum for at least one partition. The problems include the partitions
-// without a quorum, and those that have lost data since the node started.
+// without a quorum, and those that have lost all owners since the node started.
 func (s *Store) Health(ctx context.Context) host.Health {
 	var joining atomic.Int64
 	h := s.group.Health(ctx, func(m machine.Machine) error {
@@ -75,7 +75,9 @@ func (s *Store) Health(ctx context.Context) host.Health {
 	if n := joining.Load(); n > 0 {
 		h.Problems = append(h.Problems, fmt.Sprintf("the node is still receiving %d partitions", n))
 	}
-	h.Problems = append(h.Problems, s.losses.problems()...)
+	if lost, is := s.lost.Load().([]int); is {
+		h.Problems = append(h.Problems, fmt.Sprintf("the eventual keys of %d partitions are lost, except for stray copies: all their owners were removed while down", len(lost)))
+	}
 	standIns := s.config.Sloppy && len(v.ring.Nodes)-len(v.suspects) >= max(s.config.ReadQuorum, s.config.WriteQuorum)
 	if unavailable == s.config.Partitions && !standIns {
 		h.Fail(fmt.Errorf("no eventual key has a quorum: %w", ErrUnavailable))

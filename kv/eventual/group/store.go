@@ -47,7 +47,8 @@ type Store struct {
 
 	started time.Time
 	stall   stall
-	losses  losses
+	// lost has a []int of the partitions that were salvaged without any previous owner.
+	lost atomic.Value
 
 	// stopping rejects writes during Shutdown, and writers counts those in flight.
 	stopping atomic.Bool

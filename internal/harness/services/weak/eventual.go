@@ -24,6 +24,8 @@ type eventualWorkload struct {
 	// probed is the partition of the probes' keys.
 	probed int
 	deaths int
+	// target has the nodes of a change that has failed, and may have moved data to them.
+	target []machine.NodeID
 }
 
 // labeled names the quorums in each failure, since some known failures need weak ones.
@@ -96,11 +98,17 @@ func (w *eventualWorkload) keyNeeds(c *service.Client) []service.Quorum {
 	return w.listNeeds(c)[w.probed:][:1]
 }
 
-// listNeeds returns a quorum for each partition.
+// listNeeds returns a quorum for each partition, and a copy wherever it may have moved.
 func (w *eventualWorkload) listNeeds(*service.Client) (needs []service.Quorum) {
 	r := place(w.Settings, w.Members())
 	for p := range r.Partitions() {
 		needs = append(needs, service.Quorum{Nodes: r.Owners(p), Count: w.quorum})
+	}
+	if w.target != nil {
+		r = place(w.Settings, w.target)
+		for p := range r.Partitions() {
+			needs = append(needs, service.Quorum{Nodes: r.Owners(p), Count: 1})
+		}
 	}
 	return needs
 }
@@ -124,7 +132,11 @@ func (w *eventualWorkload) change(ctx context.Context, c *service.Client, member
 		}
 	}
 	_, err := changeRing.Call(ctx, c, slices.Sorted(maps.Keys(members)))
-	w.NotApplied("Change", err)
+	if err == nil {
+		w.target = nil
+	} else if !w.NotApplied("Change", err) {
+		w.target = members.IDs()
+	}
 	return err
 }
 
