@@ -16,12 +16,16 @@ import (
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 func main() {
 	node, listen := cluster.Flags(flag.CommandLine), flag.String("http", ":8080", "HTTP `address` to listen on")
+	var naming replicated.Naming
+	naming.Flags(flag.CommandLine)
 	flag.Parse()
 	config := node()
+	config.Naming = naming
 	config.Splits, config.Logger = []string{"p"}, slog.Default() // orders and stock are in two shards
 	config.Eventual.ReadQuorum, config.Eventual.WriteQuorum, config.Eventual.Sloppy = 1, 1, true
 	clients, err := net.Listen("tcp", *listen) // before the first start stores the members

@@ -13,6 +13,7 @@ type card struct {
 	Name     string         `json:"name"`
 	ID       machine.NodeID `json:"id"`
 	Address  string         `json:"address"`
+	Zone     string         `json:"zone,omitempty"`
 	Founders []string       `json:"founders"`
 	// Proposal has the node IDs with which an empty founder offers to found a
 	// cluster, in ascending order.

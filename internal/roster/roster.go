@@ -53,7 +53,7 @@ func (r *Roster) card() card {
 	r.mu.Unlock()
 	if service != nil {
 		v := service.View()
-		c.Joining, c.Serving = v.Joining, v.Leader != 0 && !v.Removed
+		c.Zone, c.Joining, c.Serving = v.Zone, v.Joining, v.Leader != 0 && !v.Removed
 	}
 	return c
 }

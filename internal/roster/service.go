@@ -29,12 +29,15 @@ type View struct {
 	// Joining means that this node has never been a member, and Removed that its
 	// removal is committed.
 	Joining, Removed bool
+	// Zone is this node's configured zone, in a service that has zones.
+	Zone string
 }
 
 // Member is a member of the cluster.
 type Member struct {
 	ID      machine.NodeID
 	Address string
+	Zone    string
 	// Active means that the cluster depends on the node, for quorums or data.
 	Active bool
 }
@@ -42,9 +45,10 @@ type Member struct {
 // Step is one change of the membership. Each part is optional.
 type Step struct {
 	// Admit becomes an active member at Address, once it has caught up. If it is
-	// one, only its address changes.
+	// one, only its address changes, and its zone unless Zone is "".
 	Admit   machine.NodeID
 	Address string
+	Zone    string
 	// Retire stops being active. A service that can keep it as a passive member
 	// does so, because the node may only be restarting.
 	Retire machine.NodeID

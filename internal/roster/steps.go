@@ -77,7 +77,7 @@ func (s situation) admission(c card) (_ Step, due bool) {
 	if c.Leaving || s.removed(c.ID) || !member && !c.Joining {
 		return Step{}, false
 	}
-	step := Step{Admit: c.ID, Address: c.Address}
+	step := Step{Admit: c.ID, Address: c.Address, Zone: c.Zone}
 	for _, m := range s.Members {
 		if m.ID == c.ID || s.Names[m.ID] != c.Name {
 			continue
@@ -87,5 +87,5 @@ func (s situation) admission(c card) (_ Step, due bool) {
 		}
 		step.Remove = append(step.Remove, m.ID)
 	}
-	return step, !own.Active || own.Address != c.Address || len(step.Remove) > 0
+	return step, !own.Active || own.Address != c.Address || c.Zone != "" && own.Zone != c.Zone || len(step.Remove) > 0
 }

@@ -105,10 +105,7 @@ func (s *Store) members(ctx context.Context, p plan) (members []Member, _ error)
 	if err != nil {
 		return nil, err
 	}
-	zones := map[machine.NodeID]string{}
-	for _, n := range slices.Concat(status.Nodes, p.Ring, p.Dead) {
-		zones[n.ID] = n.Zone
-	}
+	zones := zonesOf(status.Nodes, p.Ring, p.Dead)
 	for _, m := range s.first.Members() {
 		members = append(members, Member{ID: m.ID, Address: m.Address, Zone: zones[m.ID]})
 	}

@@ -83,15 +83,21 @@ func (s *Store) ownHealth(ctx context.Context) host.Health {
 	for _, n := range p.Dead {
 		h.Problems = append(h.Problems, fmt.Sprintf("node %d is presumed dead, and owns no eventual keys: restart or remove it", n.ID))
 	}
-	down := s.unreachable(s.memberIDs())
-	for _, sh := range s.shards.Layout().Shards {
-		missing := slices.DeleteFunc(slices.Clone(down), func(id machine.NodeID) bool { return !slices.Contains(sh.Nodes, id) })
-		if len(missing) > 0 && 2*len(missing) >= len(sh.Nodes) {
-			h.Problems = append(h.Problems, fmt.Sprintf("the strong keys of shard %d, from %.64q on, have no majority without the nodes %v; %s", sh.Number, sh.Span.Key, missing, lostMajority))
-		}
-	}
+	h.Problems = append(h.Problems, s.shardsWithoutMajority()...)
 	h.Fail(s.fence(ctx))
 	h.Fail(s.checkSplits(ctx))
 	h.Fail(s.unready())
 	return h
+}
+
+// shardsWithoutMajority describes the placed shards of which this node reaches no majority.
+func (s *Store) shardsWithoutMajority() (problems []string) {
+	down := s.unreachable(s.memberIDs())
+	for _, sh := range s.shards.Layout().Shards {
+		missing := slices.DeleteFunc(slices.Clone(down), func(id machine.NodeID) bool { return !slices.Contains(sh.Nodes, id) })
+		if len(missing) > 0 && 2*len(missing) >= len(sh.Nodes) {
+			problems = append(problems, fmt.Sprintf("the strong keys of shard %d, from %.64q on, have no majority without the nodes %v; %s", sh.Number, sh.Span.Key, missing, lostMajority))
+		}
+	}
+	return problems
 }

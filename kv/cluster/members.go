@@ -56,23 +56,31 @@ func (s *Store) Change(ctx context.Context, members ...Member) error {
 	if err := s.check(members); err != nil {
 		return fmt.Errorf("cluster: change membership: %w: %w", replicated.ErrMembers, err)
 	}
-	return s.change(ctx, func([]Member) []Member { return slices.Clone(members) })
+	return s.change(ctx, func([]Member) []Member { return slices.Clone(members) }, byOperator)
 }
 
-// edit is like Change, but relative to the members or to the target of the change in
-// progress. So it is idempotent, and concurrent edits all take effect.
-func (s *Store) edit(ctx context.Context, add replicated.Peers, remove []machine.NodeID) error {
-	return s.change(ctx, func(members []Member) []Member {
-		members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return slices.Contains(remove, m.ID) })
-		for _, id := range add.IDs() {
-			if at := slices.IndexFunc(members, func(m Member) bool { return m.ID == id }); at >= 0 {
-				members[at].Address = add[id]
-			} else {
-				members = append(members, Member{ID: id, Address: add[id]})
-			}
+// edit returns a revision that is relative to the members, or to the target of the
+// change in progress. So it is idempotent, and concurrent edits all take effect.
+func edit(add []Member, remove []machine.NodeID) revision {
+	return func(members []Member) []Member {
+		zones := zonesOf(ringOf(members))
+		members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return slices.Contains(remove, m.ID) || isMember(add, m.ID) })
+		for _, m := range add {
+			m.Zone = cmp.Or(m.Zone, zones[m.ID])
+			members = append(members, m)
 		}
 		return members
-	})
+	}
+}
+
+// A policy sees the current plan and its target before they are revised. It may refuse
+// the revision, or set plan.Awaited.
+type policy func(p *plan, before []Member) error
+
+// byOperator allows any change, and lets it give up on any leaving node.
+func byOperator(p *plan, _ []Member) error {
+	p.Awaited = 0
+	return nil
 }
 
 // A revision returns the wanted members, and leaves its argument unchanged.
@@ -84,9 +92,9 @@ func (revise revision) satisfiedBy(members []Member) bool {
 	return len(wanted) == len(members) && !slices.ContainsFunc(wanted, func(m Member) bool { return !isMember(members, m.ID) })
 }
 
-func (s *Store) change(ctx context.Context, revise revision) error {
+func (s *Store) change(ctx context.Context, revise revision, allow policy) error {
 	for {
-		p, changed, err := s.propose(ctx, revise)
+		p, changed, err := s.propose(ctx, revise, allow)
 		if err != nil {
 			return fmt.Errorf("cluster: change membership: %w", err)
 		}
@@ -111,7 +119,7 @@ func (s *Store) change(ctx context.Context, revise revision) error {
 }
 
 // propose returns the current plan with revised members, and whether that changes it.
-func (s *Store) propose(ctx context.Context, revise revision) (p plan, changed bool, err error) {
+func (s *Store) propose(ctx context.Context, revise revision, allow policy) (p plan, changed bool, err error) {
 	if err := s.checkSplits(ctx); err != nil {
 		return p, false, err
 	}
@@ -122,12 +130,16 @@ func (s *Store) propose(ctx context.Context, revise revision) (p plan, changed b
 	if err != nil {
 		return p, false, err
 	}
+	awaited := p.Awaited
+	if err := allow(&p, before); err != nil {
+		return p, false, err
+	}
 	members := revise(before)
 	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
 	if err := errors.Join(s.check(members), s.checkAdmissible(ctx, p, members)); err != nil {
 		return p, false, fmt.Errorf("%w: %w", replicated.ErrMembers, err)
 	}
-	changed = !slices.Equal(p.Members, members)
+	changed = !slices.Equal(p.Members, members) || p.Awaited != awaited
 	p.retarget(members, s.replicas)
 	return p, changed, s.checkFactor(ctx, len(members))
 }
@@ -185,9 +197,10 @@ func (s *Store) progress(p plan) string {
 // an older release.
 func (s *Store) changeUndecided(ctx context.Context, p plan) error {
 	if !s.changing.CompareAndSwap(false, true) {
-		return errors.New("another membership change is in progress")
+		return errChanging
 	}
 	defer s.changing.Store(false)
+	defer s.obstacle.Store(nil)
 	if _, err := s.migrate(ctx, p); err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ type plan struct {
 	// Removed are the latest nodes that have handed over their data. From then on,
 	// their removal cannot be undone.
 	Removed []machine.NodeID `json:",omitempty"`
+	// Awaited is a leaving node that must hand over its data, however long it is silent.
+	Awaited machine.NodeID `json:",omitempty"`
 	// Refused is why a log has rejected the last change.
 	Refused string `json:",omitempty"`
 
@@ -36,7 +38,10 @@ type plan struct {
 // keptRemovals is how many earlier removals a plan remembers.
 const keptRemovals = 64
 
-var errSuperseded = errors.New("a later membership change has replaced this one")
+var (
+	errSuperseded = errors.New("a later membership change has replaced this one")
+	errChanging   = errors.New("another membership change is in progress")
+)
 
 // plan returns a copy of the last plan that this node has applied.
 func (s *Store) plan() plan {
@@ -81,6 +86,9 @@ func (p *plan) retarget(members []Member, replicas int) {
 		alive, dead = ringOf(members), nil
 	}
 	p.Members, p.Ring, p.Dead, p.Refused = members, alive, dead, ""
+	if isMember(members, p.Awaited) {
+		p.Awaited = 0
+	}
 	p.Removed = slices.DeleteFunc(p.Removed, func(id machine.NodeID) bool { return isMember(members, id) })
 }
 
@@ -107,6 +115,15 @@ func idsOf(nodes []ring.Node) (ids []machine.NodeID) {
 		ids = append(ids, n.ID)
 	}
 	return ids
+}
+
+// zonesOf returns the zone of each node in the last ring that has it.
+func zonesOf(rings ...[]ring.Node) map[machine.NodeID]string {
+	zones := map[machine.NodeID]string{}
+	for _, n := range slices.Concat(rings...) {
+		zones[n.ID] = n.Zone
+	}
+	return zones
 }
 
 func sameRing(a, b []ring.Node) bool {

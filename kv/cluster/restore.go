@@ -167,17 +167,26 @@ func (s *Store) completeRestore(ctx context.Context, c *replicated.Config) error
 func (s *Store) awaitGeneration(ctx context.Context, peers replicated.Peers) (uint64, error) {
 	c := s.peerClient()
 	defer c.calls.Close()
-	for _, id := range peers.IDs() {
-		c.seeds = append(c.seeds, peers[id])
-	}
-	c.address.Store(&c.seeds[0])
-	id := s.server.Host().Identity()
+	h := s.server.Host()
+	id := h.Identity()
 	s.server.Config().Logger.Info("waiting for the restore to complete", "loader", id.Nodes[0])
-	r, err := c.call(ctx, callHello, wire.AppendString(nil, id.Origin))
-	if err != nil {
-		return 0, err
+	for {
+		c.seeds = nil
+		for _, node := range slices.Concat(peers.IDs(), id.Nodes) {
+			if address := cmp.Or(h.AddressOf(node), peers[node]); address != "" {
+				c.seeds = append(c.seeds, address)
+			}
+		}
+		c.address.Store(&c.seeds[s.rt.Rand().IntN(len(c.seeds))])
+		soon, cancel := s.rt.WithTimeout(ctx, 10*time.Second) // a named node learns addresses meanwhile
+		r, err := c.call(soon, callHello, wire.AppendString(nil, id.Origin))
+		expired := soon.Err() != nil && ctx.Err() == nil
+		if cancel(); err == nil {
+			return r.AtMost("the generation", math.MaxUint32), r.End()
+		} else if !expired {
+			return 0, err
+		}
 	}
-	return r.AtMost("the generation", math.MaxUint32), r.End()
 }
 
 // load writes the keys of the backup. It may be repeated.

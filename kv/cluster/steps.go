@@ -46,6 +46,9 @@ func (s *Store) migrate(ctx context.Context, p plan) ([]machine.NodeID, error) {
 		return nil, err
 	}
 	holders := slices.DeleteFunc(slices.Clone(leave), func(id machine.NodeID) bool { return slices.Contains(p.Removed, id) })
+	if slices.Contains(holders, p.Awaited) && !s.responds(ctx, p.Awaited) {
+		return nil, fmt.Errorf("node %d has not handed over its eventual keys: restart it, or give them up with Store.Change", p.Awaited)
+	}
 	if err := s.handOver(ctx, holders, idsOf(p.Ring)); err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
@@ -22,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Config configures one node. ID, Dir and Peers are required. Splits and
+// Config configures one node. It needs Dir, and ID and Peers or Naming. Splits and
 // Eventual must be the same on all nodes.
 type Config struct {
 	replicated.Config
@@ -63,9 +64,11 @@ type Store struct {
 	eventual *eventual.Store
 	placed   bool // this node has a ReplicationFactor
 	replicas int  // of an eventual key
+	quorum   int  // the larger of its two quorums
 
 	id           machine.NodeID
 	zone, region string
+	named        *named // nil without a name
 	// first is this node of the first shard, whose members are those of the store.
 	first *replicated.Node
 	// generation is a random number of 32 bits in a restored store, and otherwise 0.
@@ -90,7 +93,8 @@ var _ kv.Mixed = (*Store)(nil)
 
 // Start starts a node and returns once it is running, without waiting for its
 // peers. ctx applies only to startup. The first start after [Restore] waits until
-// the store has all its keys, so start those nodes concurrently.
+// the store has all its keys, so start those nodes concurrently. So does a named node
+// without data, until it can found or join the store.
 func Start(ctx context.Context, c Config) (*Store, error) {
 	if c.Eventual.ID != 0 {
 		return nil, fmt.Errorf("cluster: configuration: Eventual.ID is %d, expected 0", c.Eventual.ID)
@@ -101,11 +105,16 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	}
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
-	server, err := replicated.Open(node)
+	opened, names, err := roster.OpenServer(ctx, node)
 	if err != nil {
 		return nil, err
 	}
+	server := opened.(*replicated.Server)
+	c.ID, c.Peers = server.Config().ID, server.Config().Peers
 	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
+	if names != nil {
+		s.named = &named{Store: s, roster: names}
+	}
 	s.rt.TrackFlag("turns to change the nodes of the store", s.done, s.changing.Load)
 	s.serving = rpc.Serve(server.Host(), callKind, s.serve)
 	if err := s.start(ctx, &c); err != nil {
@@ -113,9 +122,14 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	}
 	s.first = s.shards.Nodes()[0]
 	s.background.Go(s.rt, s.followMembers)
+	stopped := s.shards.Done()
+	if s.named != nil {
+		stopped = s.first.Done() // a node that is removed while it joins may be in no other shard
+		s.background.Go(s.rt, s.named.run)
+	}
 	s.background.Go(s.rt, func() {
 		defer close(s.done)
-		<-sched.Wait(s.rt, s.shards.Done())
+		<-sched.Wait(s.rt, stopped)
 		if !s.closing.Load() {
 			s.closeWeak() // a removed node has no more writes to hand over
 		}
@@ -136,7 +150,13 @@ func (c *Config) check(id host.Identity) error {
 	if c.TxnTimeout != 0 && c.TxnTimeout < time.Millisecond {
 		wrong = append(wrong, fmt.Errorf("TxnTimeout is %v, expected 0 or at least 1ms", c.TxnTimeout))
 	}
-	wrong = append(wrong, checkUnused(&c.Config))
+	hasName := c.Naming.Name != ""
+	if hasName && !id.Joined() && c.Eventual.Nodes != nil {
+		wrong = append(wrong, errors.New("named founders take no Eventual.Nodes, because they draw their node IDs: set Zone instead"))
+	}
+	if !hasName || !id.Joined() { // a named node may have erased a member of a restored store
+		wrong = append(wrong, checkUnused(&c.Config))
+	}
 	if c.Check != nil {
 		wrong = append(wrong, c.Check(id))
 	}
@@ -166,8 +186,9 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 		return err
 	}
 	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))
+	s.quorum = max(cmp.Or(c.Eventual.ReadQuorum, s.replicas/2+1), cmp.Or(c.Eventual.WriteQuorum, s.replicas/2+1))
 	s.placed, s.deadAfter = c.ReplicationFactor > 0, c.ReplaceDead
-	if s.placed {
+	if s.placed || s.named != nil {
 		s.deadAfter = cmp.Or(c.ReplaceDead, shard.DefaultDeadAfter)
 	}
 	s.shards, err = shard.Start(ctx, s.server, shard.Config{Splits: c.Splits, Timeout: c.TxnTimeout, Placement: c.placement()})
@@ -235,7 +256,14 @@ func (s *Store) Err() error {
 // it leads. It completes the causal and eventual writes in flight, and waits up
 // to 5 s until a peer has its causal writes. If ctx is done first, it stops
 // immediately. Other calls in flight fail.
+//
+// A named node that is not a founder first leaves the store, and waits up to 5 minutes
+// for its data to move. See docs/operate/names.md.
 func (s *Store) Close(ctx context.Context) error {
+	leaves := s.named != nil && s.unready() == nil && ctx.Err() == nil
+	if leaves {
+		s.named.leave(ctx)
+	}
 	s.running.Store(false)
 	s.closing.Store(true)
 	soon, cancel := s.rt.WithTimeout(ctx, leaveTimeout)
@@ -248,6 +276,9 @@ func (s *Store) Close(ctx context.Context) error {
 		}
 	})
 	err := s.shards.Close(ctx)
+	if leaves && errors.Is(err, replicated.ErrRemoved) {
+		err = nil
+	}
 	<-sched.Wait(s.rt, soon.Done())
 	err = errors.Join(err, s.closeBelow())
 	s.background.Wait(s.rt)
@@ -286,7 +317,11 @@ func (s *Store) Wait(ctx context.Context) error {
 	case <-sched.Wait(s.rt, ctx.Done()):
 	}
 	reason := s.Err()
-	ctx, cancel := s.rt.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	limit := closeTimeout
+	if s.named != nil {
+		limit += departureTimeout
+	}
+	ctx, cancel := s.rt.WithTimeout(context.WithoutCancel(ctx), limit)
 	defer cancel()
 	if err := s.Close(ctx); reason == nil {
 		return err

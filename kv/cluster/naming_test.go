@@ -1,0 +1,205 @@
+package cluster
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// fleet is a world of named nodes, which it knows by the numbers of their hosts. The
+// founders are 1, 2 and 3, and all listen on one port.
+type fleet struct {
+	*world
+	port int
+}
+
+// withFleet founds a store, and writes keys of all three kinds.
+func withFleet(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		f := &fleet{&world{t: t, net: transporttest.New(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, 7000}
+		defer func() { f.kill(f.running()...) }()
+		f.launch(1, 2, 3)
+		f.converge()
+		f.fill(1, 1)
+		test(t, f)
+	})
+}
+
+func (f *fleet) running() []machine.NodeID { return slices.Sorted(maps.Keys(f.nodes)) }
+
+func (f *fleet) address(host machine.NodeID) string { return fmt.Sprintf("%s:%d", name(host), f.port) }
+
+func (f *fleet) launch(hosts ...machine.NodeID) {
+	var all sync.WaitGroup
+	for _, host := range hosts {
+		c := f.config(host)
+		c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), name(host)
+		c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}, Insecure: true}
+		all.Go(func() {
+			if s, err := Start(within(f.t, 2*time.Minute), c); assert.NoError(f.t, err) {
+				f.mu.Lock()
+				defer f.mu.Unlock()
+				f.nodes[host] = s
+			}
+		})
+	}
+	all.Wait()
+	require.False(f.t, f.t.Failed())
+}
+
+func (f *fleet) kill(hosts ...machine.NodeID) {
+	for _, host := range hosts {
+		f.crash(host)
+		delete(f.nodes, host)
+	}
+}
+
+func (f *fleet) stop(host machine.NodeID) {
+	require.NoError(f.t, f.at(host).Shutdown(f.t.Context()))
+	delete(f.nodes, host)
+}
+
+// restore replaces the founders' disks with a backup.
+func (f *fleet) restore() {
+	var backup bytes.Buffer
+	_, err := f.at(1).Backup(within(f.t, time.Minute), &backup)
+	require.NoError(f.t, err)
+	f.kill(1, 2, 3)
+	clear(f.disks)
+	for id := machine.NodeID(1); id <= 3; id++ {
+		_, err = Restore(f.config(id), bytes.NewReader(backup.Bytes()))
+		require.NoError(f.t, err)
+	}
+}
+
+// converge waits until exactly the running nodes are members, with their addresses and
+// zones, and are ready.
+func (f *fleet) converge() {
+	f.t.Helper()
+	var want []Member
+	for host, s := range f.nodes {
+		want = append(want, Member{s.id, f.address(host), name(host)})
+	}
+	slices.SortFunc(want, func(a, b Member) int { return int(a.ID) - int(b.ID) })
+	for host, s := range f.nodes {
+		until(f.t, fmt.Sprintf("%s has the members %v", name(host), want), func() bool {
+			got, _ := s.Members(within(f.t, time.Second))
+			return slices.Equal(got, want) && s.plan().Members == nil && s.Ready(f.t.Context()) == nil
+		})
+	}
+}
+
+func TestLifeOfANamedStore(t *testing.T) {
+	for kind, factor := range map[string]int{"static": 0, "placed": 3} {
+		t.Run(kind, func(t *testing.T) {
+			withFleet(t, func(c *Config) { slowPaced(c); c.Splits, c.ReplicationFactor = []string{"b"}, factor }, func(t *testing.T, f *fleet) {
+				f.launch(4, 5)
+				f.converge()
+				for _, host := range []machine.NodeID{5, 1} {
+					id := f.at(host).id
+					f.stop(host)
+					f.launch(host)
+					f.converge()
+					require.Equal(t, host == 1, id == f.at(host).id, "only a founder stays a member")
+				}
+				f.stop(5)
+				f.stop(4)
+				f.converge()
+
+				f.kill(2)
+				delete(f.disks, 2)
+				f.launch(2)
+				f.converge()
+
+				f.kill(1, 2, 3)
+				f.port++
+				f.launch(1, 2, 3)
+				f.converge()
+				f.filled(2, 1)
+			})
+		})
+	}
+}
+
+func TestNamedNodesFailWhileTheyJoinOrLeave(t *testing.T) {
+	sample.Deep(t)
+	withFleet(t, func(c *Config) { slowPaced(c); c.ReplaceDead = 20 * time.Second }, func(t *testing.T, f *fleet) {
+		begun := func() bool { return f.at(1).plan().Members != nil }
+		f.launch(4)
+		until(t, "node 4 is joining", begun)
+		f.kill(4)
+		f.launch(5)
+		f.converge()
+
+		id := f.at(5).id
+		f.kill(3) // which holds up the change
+		_ = f.at(5).Shutdown(within(t, 12*time.Second))
+		require.True(t, begun())
+		f.launch(5)
+		until(t, "node 5 stays", func() bool { p := f.at(1).plan(); return !p.removes(id) })
+		f.converge()
+		f.filled(5, 1)
+	})
+}
+
+func TestNamedNodesStayMembersWhileKeysNeedThem(t *testing.T) {
+	withFleet(t, func(c *Config) { slowPaced(c); c.ReplaceDead, c.Eventual.WriteQuorum = 5*time.Second, 3 }, func(t *testing.T, f *fleet) {
+		f.launch(4)
+		f.converge()
+		f.kill(4)
+		until(t, "the refusal is reported", func() bool { return strings.Contains(f.problems(1)+f.problems(2)+f.problems(3), "stay members") })
+		f.launch(4)
+		f.converge()
+		until(t, "all owners are back", func() bool { return f.problems(1) == "" })
+		f.filled(1, 1)
+	})
+}
+
+func TestARestoredStoreStartsWithNames(t *testing.T) {
+	withFleet(t, slowPaced, func(t *testing.T, f *fleet) {
+		f.restore()
+		f.port++
+		f.launch(1, 2, 3, 4)
+		f.converge()
+		f.stop(4)
+		f.launch(4) // which erases its data
+		f.converge()
+		f.filled(4, 1)
+	})
+}
+
+func TestARestoreWaitsForAFullShardToSplit(t *testing.T) {
+	sample.Deep(t)
+	withFleet(t, func(c *Config) { slowPaced(c); c.ReplicationFactor, c.ShardBytes = 3, 1<<20 }, func(t *testing.T, f *fleet) {
+		ctx := within(t, time.Hour)
+		require.NoError(t, f.at(1).Shards().Resize(ctx, kv.Limits{Total: 4 << 20, History: 1 << 20}))
+		for i := range 24 {
+			until(t, "a shard has room", func() bool {
+				_, err := kv.In[string](f.at(1), "large/").Put(ctx, fmt.Sprint(i), strings.Repeat("x", 256<<10))
+				return err == nil
+			})
+		}
+		f.restore()
+		f.launch(1, 2, 3)
+		all, _, err := kv.In[string](f.at(2), "large/").All(ctx)
+		require.NoError(t, err)
+		require.Len(t, all, 24)
+	})
+}
