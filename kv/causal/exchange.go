@@ -164,3 +164,7 @@ func (m Updates) RetryKey() any {
 	}
 	return slices.MaxFunc(m.List, func(a, b *Update) int { return a.size() - b.size() }).Dot
 }
+
+// Express implements machine.Express. A digest that waits behind large updates becomes
+// stale, and makes the peer send what this node already has.
+func (m Digest) Express() (ahead machine.Message, replaces bool) { return m, true }

@@ -116,3 +116,6 @@ func (n *Node) Offered(peer machine.NodeID) (of clock.Vector, values []*Update) 
 
 // RetryKey is like [Updates.RetryKey].
 func (m Part) RetryKey() any { return [...]any{string(m.Of.AppendTo(nil)), m.Offset} }
+
+// Express implements machine.Express, like [Digest.Express].
+func (m Fetch) Express() (ahead machine.Message, replaces bool) { return m, true }

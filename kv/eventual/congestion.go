@@ -33,8 +33,13 @@ func (n *Node) congestion(c Congestion) machine.Action {
 }
 
 // large reports whether a message gets a packet of its own, so that its copies can be
-// dropped.
-func large(m Message) bool { return m.size() >= resendBytes }
+// dropped. Pages count sooner, because many partitions send them at once.
+func large(m Message) bool {
+	if _, is := m.(Page); is {
+		return m.size() >= pageBytes/Fanout
+	}
+	return m.size() >= resendBytes
+}
 
 // RetryKey identifies the copies of a large packet, which the transport drops while the
 // original is in transit. It returns nil for other packets.

@@ -69,7 +69,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if s.group, err = h.Recover(host.GroupConfig{ID: c.ID, Protocol: p, Codec: &s.receipts}); err != nil {
 		return nil, err
 	}
-	s.group.StretchTimers(func(machine.Timer) int { return int(s.stretch.Load()) })
+	s.group.StretchTimers(n.stretch)
 	s.runner = host.NewRunner(s.group, maxPending)
 	if err := s.group.Start(n); err != nil {
 		return nil, err

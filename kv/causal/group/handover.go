@@ -102,6 +102,9 @@ func (n note) AppendTo(b []byte) []byte {
 	return b
 }
 
+// Express implements machine.Express, so that a node on a full link is not presumed dead.
+func (n note) Express() (ahead machine.Message, replaces bool) { return n, true }
+
 func (n note) String() string { return fmt.Sprintf("survey %d: %v", n.survey, n.shown) }
 
 // told handles a note. A malformed note is treated as lost. A halted node does
