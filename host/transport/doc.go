@@ -10,7 +10,7 @@
 // queue is full, but are not duplicated, and checksums detect corruption.
 //
 // The receiver of messages or parts acknowledges their bytes, and the sender
-// limits the bytes in flight to about 200 ms of queueing. So heartbeats also pass
+// limits the bytes in flight to about 100 ms of queueing. So heartbeats also pass
 // a bottleneck whose queue all connections share.
 //
 // Each connection starts with a handshake that checks the cluster name, the

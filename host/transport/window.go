@@ -19,11 +19,11 @@ const (
 	windowVersion = 3
 	// unit is the number of bytes in which receipts and windows are counted.
 	unit = 4 << 10
-	// minWindow is the initial and the smallest window, in units. It is about
-	// the initial window of TCP.
-	minWindow = 4
+	// initialWindow, which is about that of TCP, and minWindow are in units.
+	initialWindow = 4
+	minWindow     = 2
 	// targetDelay is the queueing delay that a connection may cause.
-	targetDelay = 200 * time.Millisecond
+	targetDelay = 100 * time.Millisecond
 	// probeInterval is how often a delayed connection drains, to distinguish a
 	// queue from a long path. The intervals are aligned to the clock, so that
 	// connections that share a bottleneck drain together.
@@ -50,6 +50,7 @@ type window struct {
 	received int64 // units
 	size     int64 // units
 	samples  []sample
+	pace     time.Duration // for each unit of the last sample
 	base     time.Duration // the one-way delay without a queue, plus the offset of the clocks
 	measured bool          // a probe has set base
 	probes   int           // round trips that are left with one unit in flight
@@ -64,7 +65,7 @@ type sample struct {
 }
 
 func (t *Transport) newWindow() *window {
-	return &window{rt: t.rt, closing: t.closing.Done(), opened: make(chan struct{}, 1), began: t.rt.Now(), size: minWindow}
+	return &window{rt: t.rt, closing: t.closing.Done(), opened: make(chan struct{}, 1), began: t.rt.Now(), size: initialWindow}
 }
 
 // reserve waits until some of n bytes may be written, and returns how many. A
@@ -154,16 +155,18 @@ func (w *window) adapt(now time.Time, s sample, arrived time.Duration) {
 		w.base, w.measured = oneWay, true
 	}
 	w.base = min(w.base, oneWay)
-	if s.probe {
+	trip := max(now.Sub(s.at), 1)
+	if s.probe { // the whole window leaves at once after a probe, so it must fit
+		w.size = max(min(w.size, w.fit(trip)), minWindow)
 		w.probes--
 		return
 	}
-	trip := max(now.Sub(s.at), 1)
 	queueing := trip
 	if w.measured {
 		queueing = min(max(oneWay-w.base, 0), trip) // whatever the peer's clock does
 	}
-	fit := s.inFlight*int64(trip-queueing+targetDelay)/int64(trip) + 1
+	w.pace = max(trip/time.Duration(s.inFlight), 1)
+	fit := w.fit(trip - queueing)
 	if queueing <= targetDelay {
 		w.size = max(w.size, min(fit, 2*s.inFlight))
 	} else {
@@ -173,6 +176,9 @@ func (w *window) adapt(now time.Time, s sample, arrived time.Duration) {
 		w.probes, w.probed = probeTrips, now.Truncate(probeInterval)
 	}
 }
+
+// fit returns the size that adds targetDelay to a round trip without a queue.
+func (w *window) fit(trip time.Duration) int64 { return int64((trip+targetDelay)/w.pace) + 1 }
 
 // end makes reserve fail, because no more receipts will arrive.
 func (w *window) end() {
