@@ -1,6 +1,7 @@
 // Command counter is an example for applications: a replicated counter with an
 // HTTP API, which tolerates the loss of any minority of its nodes.
-// docs/build/replicated.md shows how to run three nodes.
+// docs/build/replicated.md shows how to run three nodes, and
+// docs/operate/kubernetes.md how to deploy them.
 package main
 
 import (
@@ -44,6 +45,7 @@ const patience = 10 * time.Second
 
 func main() {
 	config := replicated.Flags(flag.CommandLine)
+	config.Naming.Flags(flag.CommandLine)
 	listen := flag.String("http", ":8080", "listen `address` of the HTTP API")
 	flag.Parse()
 	config.Application, config.Logger = "counter", slog.Default()

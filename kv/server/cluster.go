@@ -25,8 +25,7 @@ const APIVersion = "3.7.0"
 
 // clusterID returns the ID in response headers. Clusters that were started with
 // etcd's flags all have the same name, and differ in their first node IDs.
-func clusterID(n *replicated.Node) uint64 {
-	node, _ := n.Status() // these fields are always set
+func clusterID(node replicated.Status) uint64 {
 	text := "tenet " + node.Cluster
 	if len(node.FirstNodes) > 0 && node.FirstNodes[0] >= member.FirstDerivedID {
 		text += fmt.Sprintf(" %d", node.FirstNodes)
@@ -48,7 +47,7 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 	response := &pb.StatusResponse{
 		Version: APIVersion, DowngradeInfo: &pb.DowngradeInfo{},
 		Leader: uint64(node.Leader), RaftTerm: node.Term, RaftIndex: node.Committed, RaftAppliedIndex: node.Applied,
-		IsLearner: s.isLearner(), Header: s.header(s.revision()),
+		IsLearner: isLearner(node, node.ID), Header: s.header(s.revision()),
 	}
 	used, limit := s.usage()
 	response.DbSize, response.DbSizeInUse = s.dbSize(used)

@@ -5,13 +5,13 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
 	"net"
 	"time"
 
 	"google.golang.org/grpc"
 
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/auth"
 	"github.com/tenet-go/tenet/machine"
@@ -28,16 +28,17 @@ type Config struct {
 	Node replicated.Config
 	// Name, ClientURLs and PeerURLs are what MemberList reports for this server,
 	// on all members. The defaults are "node" with the node ID, the address in
-	// Endpoints, and the address in Node.Peers.
+	// Endpoints, and the address in Node.Peers. With Node.Naming, they are the
+	// node's name, the address of the first client port, and the advertised address.
 	Name                 string
 	ClientURLs, PeerURLs []string
 	// Endpoints lists client addresses. Unless ClientURLs is set, it must include
 	// this server's. MemberList reports the others only until those servers have
 	// published their own. For a single server, the default is Listen, or
-	// DefaultEndpoint if Listen is empty.
+	// DefaultEndpoint if Listen is empty. With Node.Naming, it must be empty.
 	Endpoints replicated.Peers
 	// Listen is the address to listen on for clients. "" means this server's
-	// address in Endpoints.
+	// address in Endpoints, or DefaultEndpoint for a named node without Ports.
 	Listen string
 	// Listener, if not nil, is used instead of Listen. Once Start succeeds, the
 	// server owns and closes it.
@@ -102,10 +103,16 @@ type Config struct {
 
 func (c *Config) complete() error {
 	var wrong []error
+	if c.named() && len(c.Endpoints) > 0 {
+		wrong = append(wrong, errors.New("a named node takes no Endpoints (flag --endpoints), because node IDs change: set Listen (flag --client-listen)"))
+	}
+	if c.named() && len(c.Ports) == 0 {
+		c.Listen = cmp.Or(c.Listen, DefaultEndpoint)
+	}
 	if len(c.Endpoints) == 0 && len(c.ClientURLs) == 0 && len(c.Node.Peers) == 1 {
 		c.Endpoints = replicated.Peers{c.Node.ID: cmp.Or(c.Listen, DefaultEndpoint)}
 	}
-	if c.Node.ID != 0 && c.Endpoints[c.Node.ID] == "" && (len(c.ClientURLs) == 0 || c.Listen == "" && c.Listener == nil && len(c.Ports) == 0) {
+	if !c.named() && c.Node.ID != 0 && c.Endpoints[c.Node.ID] == "" && (len(c.ClientURLs) == 0 || c.Listen == "" && c.Listener == nil && len(c.Ports) == 0) {
 		wrong = append(wrong, fmt.Errorf("the endpoints are %q, expected a client address for this node (%d)", c.Endpoints, c.Node.ID))
 	}
 	if c.TLS != (TLS{}) && (c.TLS.Cert == "" || c.TLS.Key == "") {
@@ -151,14 +158,14 @@ func (c *Config) complete() error {
 	if c.Memory != (kv.Limits{}) {
 		c.Memory = kv.Limits{Total: cmp.Or(c.Memory.Total, kv.DefaultLimits.Total), History: cmp.Or(c.Memory.History, kv.DefaultLimits.History)}
 	}
-	c.Listen, c.Name = cmp.Or(c.Listen, c.Endpoints[c.Node.ID]), cmp.Or(c.Name, defaultName(c.Node.ID))
+	c.Listen, c.Name = cmp.Or(c.Listen, c.Endpoints[c.Node.ID]), cmp.Or(c.Name, c.Node.Naming.Name, defaultName(c.Node.ID))
 	if len(c.ClientURLs) == 0 {
 		c.ClientURLs = c.endpointURLs(c.Node.ID)
 	}
 	c.MaxRequest, c.MaxOps, c.Progress = cmp.Or(c.MaxRequest, 3<<19), cmp.Or(c.MaxOps, 128), cmp.Or(c.Progress, 10*time.Minute)
 	c.ClientMemory = cmp.Or(c.ClientMemory, DefaultClientMemory)
 	c.Node.ElectionTimeout = cmp.Or(c.Node.ElectionTimeout, time.Second)
-	c.Node.Logger = cmp.Or(c.Node.Logger, slog.New(slog.DiscardHandler))
+	c.Node.Logger = warnings.Logger(c.Node.Logger)
 	c.clamp("Progress", &c.Progress, time.Millisecond, math.MaxInt64)
 	// The server derives timers from the election timeout, so it needs the value
 	// that package replicated will use.

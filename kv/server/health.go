@@ -117,7 +117,7 @@ func (s *Server) checkQuorum(ctx context.Context) error {
 }
 
 func (s *Server) checkVoter(context.Context) error {
-	if s.isLearner() {
+	if node, _ := s.node.Status(); isLearner(node, node.ID) { // checkAlive reports a stopped node
 		return errors.New("this member is a learner")
 	}
 	return nil

@@ -40,7 +40,9 @@ const lastAddedKey = "member/last"
 // claimKey is the metadata key of the ID that MemberAdd is adding at an address.
 func claimKey(address string) string { return "adding/" + address }
 
-func memberKey(id machine.NodeID) string { return fmt.Sprint("member/", uint64(id)) }
+const memberPrefix = "member/"
+
+func memberKey(id machine.NodeID) string { return fmt.Sprint(memberPrefix, uint64(id)) }
 
 func readMember(t *meta.Table, id machine.NodeID) (r memberRecord, found bool) {
 	err := json.Unmarshal([]byte(t.Get(memberKey(id))), &r)
@@ -81,15 +83,29 @@ func reaches(urls []string, address string) bool {
 // publish replicates this member's record, and promotes the member if it was
 // added as a voter. It retries until it succeeds or the server stops.
 func (s *Server) publish() {
-	id := s.config.Node.ID
-	for s.Ready(s.running) != nil || s.promoteSelf() != nil || s.updateMember(s.running, id, func(r *memberRecord) {
-		s.describeSelf(r)
-		r.Promote = false
-	}) != nil {
+	for s.tryPublish() != nil {
 		if !s.pause(s.config.Node.ElectionTimeout) {
 			return
 		}
 	}
+}
+
+func (s *Server) tryPublish() error {
+	if err := s.Ready(s.running); err != nil {
+		return err
+	}
+	if err := s.promoteSelf(); err != nil {
+		return err
+	}
+	if s.config.named() {
+		if err := s.forgetFormerMembers(); err != nil {
+			return err
+		}
+	}
+	return s.updateMember(s.running, s.config.Node.ID, func(r *memberRecord) {
+		s.describeSelf(r)
+		r.Promote = false
+	})
 }
 
 func (s *Server) promoteSelf() error {
@@ -102,7 +118,8 @@ func (s *Server) promoteSelf() error {
 // members returns the members in the local state.
 func (s *Server) members() (all []*pb.Member) {
 	table := s.meta.Table()
-	for _, m := range s.node.Members() {
+	node, _ := s.node.Status() // the members are always set
+	for _, m := range node.Members {
 		r, found := readMember(table, m.ID)
 		if m.ID == s.config.Node.ID {
 			s.describeSelf(&r)
@@ -112,10 +129,10 @@ func (s *Server) members() (all []*pb.Member) {
 		if !reaches(r.PeerURLs, m.Address) {
 			r.PeerURLs = []string{"tenet://" + m.Address}
 		}
-		if m.Kind == replicated.Witness {
+		if m.Kind == replicated.Witness.String() {
 			r.ClientURLs = nil
 		}
-		all = append(all, &pb.Member{ID: uint64(m.ID), Name: r.Name, PeerURLs: r.PeerURLs, ClientURLs: r.ClientURLs, IsLearner: m.Kind == replicated.Learner})
+		all = append(all, &pb.Member{ID: uint64(m.ID), Name: r.Name, PeerURLs: r.PeerURLs, ClientURLs: r.ClientURLs, IsLearner: isLearner(node, m.ID)})
 	}
 	return all
 }
@@ -129,9 +146,12 @@ func (s *Server) findMember(id uint64) (replicated.Member, bool) {
 	return replicated.Member{}, false
 }
 
-func (s *Server) isLearner() bool {
-	m, found := s.findMember(uint64(s.config.Node.ID))
-	return found && m.Kind == replicated.Learner
+// isLearner reports whether the cluster cannot rely on the vote of a node. Until
+// a promotion is complete, it still needs a majority of the earlier voters.
+func isLearner(node replicated.Status, id machine.NodeID) bool {
+	return !slices.ContainsFunc(node.Members, func(m replicated.MemberStatus) bool {
+		return m.ID == id && m.Kind != replicated.Learner.String() && !m.Promoting
+	})
 }
 
 func (s cluster) MemberList(ctx context.Context, r *pb.MemberListRequest) (*pb.MemberListResponse, error) {

@@ -46,6 +46,31 @@ func TestMemberChanges(t *testing.T) {
 	})
 }
 
+// The leader dies as soon as a server reports the third voter.
+func TestAReportedVoterCounts(t *testing.T) {
+	for _, log := range []string{"raft", "multipaxos"} {
+		for observer := range 3 {
+			simulate(t, Config{Node: replicated.Config{Log: must(replicated.LogNamed(log))}}, func(t *testing.T, c *three) {
+				ctx, third := t.Context(), c.follower.config.Node.ID
+				require.NoError(t, c.leader.node.Demote(ctx, third))
+				time.Sleep(5 * time.Second) // virtual
+				for _, from := range c.servers {
+					for _, to := range c.servers {
+						c.net.Delay(hostOf(from), hostOf(to), 20*time.Millisecond, 20*time.Millisecond)
+					}
+				}
+				go func() { _ = c.leader.node.Promote(ctx, third) }() // the leader may not see it complete
+				for c.servers[observer].members()[third-1].IsLearner {
+					time.Sleep(time.Millisecond) // virtual
+				}
+				c.isolate(c.leader)
+				time.Sleep(20 * time.Second) // virtual
+				require.NoError(t, failure(c.dial(c.follower).Put(ctx, "a", "1")), log)
+			})
+		}
+	}
+}
+
 func TestConcurrentAddsOfOneURL(t *testing.T) {
 	simulate(t, Config{}, func(t *testing.T, c *three) {
 		conns := []*clientv3.Client{c.dial(c.leader), c.dial(c.follower)}

@@ -138,7 +138,7 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	report(prometheus.GaugeValue, "etcd_server_id", "Member ID, in hexadecimal.", 1, prometheus.Labels{"server_id": fmt.Sprintf("%x", uint64(node.ID))})
 	flag("etcd_server_has_leader", "Whether a leader is known.", node.Leader != 0)
 	flag("etcd_server_is_leader", "Whether this member is the leader.", node.Leader == node.ID)
-	flag("etcd_server_is_learner", "Whether this member is a learner.", s.isLearner())
+	flag("etcd_server_is_learner", "Whether this member is a learner.", isLearner(node, node.ID))
 	report(prometheus.CounterValue, "etcd_server_leader_changes_seen_total", "Terms in which a leader was seen.", node.LeaderChanges, nil)
 	report(prometheus.CounterValue, "etcd_server_proposals_failed_total", "Writes that failed in consensus.", uint64(m.failedProposals.Load()), nil)
 	gauge("etcd_server_proposals_committed_total", "Index of the last committed log entry.", node.Committed)

@@ -71,7 +71,8 @@ type Server struct {
 }
 
 // Start starts a server and returns once it accepts connections, without
-// waiting for a leader. ctx applies only to startup.
+// waiting for a leader. A named node without data first waits until it has
+// founded or found its cluster. ctx applies only to startup.
 func Start(ctx context.Context, c Config) (*Server, error) {
 	return startWith(ctx, c, (*Server).startNode)
 }
@@ -99,6 +100,9 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	if err != nil {
 		return nil, fmt.Errorf("kv server: listen for clients: %w", err)
 	}
+	if c.named() && len(c.ClientURLs) == 0 {
+		c.ClientURLs = []string{c.advertisedURL(ports[0])}
+	}
 	s := &Server{config: c, meta: meta.NewReplica(), ready: make(chan struct{})}
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
@@ -108,7 +112,8 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))
-	s.cluster = clusterID(s.node)
+	identity, _ := s.node.Status() // these fields are always set
+	s.config.Node.ID, s.cluster = identity.ID, clusterID(identity)
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.budget = newBudget(c.ClientMemory, c.Node.Logger)
 	s.grpc = grpc.NewServer(append(c.options(), s.budget.codec(), grpc.Creds(greeted{insecure.NewCredentials()}),

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server"
 	"github.com/tenet-go/tenet/replicated"
@@ -26,8 +27,11 @@ func newServe() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "serve --dir DIR",
 		Short: "Run a server",
-		Long: `Run a server. Without --peers it runs a single-node cluster, with the client
-port at 127.0.0.1:2379 and the peer port at 127.0.0.1:2380.
+		Long: `Run a server. Without --peers or --name it runs a single-node cluster, with the
+client port at 127.0.0.1:2379 and the peer port at 127.0.0.1:2380.
+
+With --name, --seeds and --founders, servers found, join and leave the cluster
+by themselves. See docs/operate/names.md.
 
 --listen, --cert, --key, --ca and --cert-roles configure the peer port, which
 gives access to all keys. The --client-* flags configure the client port, which
@@ -40,9 +44,11 @@ serves etcd's API.`,
 	var c server.Config
 	shared := flag.NewFlagSet("", flag.ContinueOnError)
 	node := replicated.Flags(shared)
+	node.Naming.Flags(shared)
 	shared.Var(&c.Endpoints, "endpoints", "client addresses of all servers: `1=host:port,2=host:port,...`")
 	f := command.Flags()
-	f.StringVar(&c.Listen, "client-listen", "", "`address` to listen on for clients (default: this server's entry in --endpoints)")
+	f.StringVar(&c.Listen, "client-listen", "", "`address` to listen on for clients (default: this server's entry in --endpoints, or 127.0.0.1:2379)")
+	listVar(f, &c.ClientURLs, "advertise-client-urls", nil, "this server's client `URLs` in the member list (default: its client address)")
 	f.StringVar(&c.TLS.Cert, "client-cert", "", "enable TLS on the client port with this server certificate `file`")
 	f.StringVar(&c.TLS.Key, "client-key", "", "private key `file` for --client-cert")
 	f.StringVar(&c.TLS.CA, "client-ca", "", "require client certificates issued by a CA in this `file`")
@@ -64,14 +70,20 @@ serves etcd's API.`,
 		if f.Changed("client-ca") && c.TLS.CA == "" { // an unset shell variable must not disable authentication
 			return errors.New("--client-ca is empty, expected a file")
 		}
+		if f.Changed("name") && node.Naming.Name == "" { // nor start a separate cluster
+			return errors.New("--name is empty, expected this server's name")
+		}
 		if f.Changed("permissions") {
 			if c.Permissions, err = loadPermissions(command, *permissions); err != nil {
 				return err
 			}
 		}
-		if len(node.Peers) == 0 {
+		if len(node.Peers) == 0 && !roster.Naming(node.Naming).Set() {
 			node.ID = cmp.Or(node.ID, 1)
 			node.Peers = replicated.Peers{node.ID: cmp.Or(node.Listen, "127.0.0.1:2380")}
+			if len(c.Endpoints) == 0 {
+				c.Listen = cmp.Or(c.Listen, server.DefaultEndpoint)
+			}
 		}
 		node.Logger = slog.New(slog.NewTextHandler(command.ErrOrStderr(), nil))
 		setMemory()
@@ -126,7 +138,8 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		go h.Serve(l) //nolint:errcheck // it ends with the listener
 	}
 	if s.Ready(ctx) == nil {
-		fmt.Fprintf(command.OutOrStdout(), "node %d serves clients at %s\n", c.Node.ID, s.Addr())
+		node, _ := s.Node().Status() // the ID is always set
+		fmt.Fprintf(command.OutOrStdout(), "node %d serves clients at %s\n", node.ID, s.Addr())
 		if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil { // etcd's units have Type=notify
 			c.Node.Logger.Warn("cannot notify systemd", "error", err)
 		}
