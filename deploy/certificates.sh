@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# Issues the certificates of a StatefulSet, for one year. It needs OpenSSL 3.
+#
+#   deploy/certificates.sh NAME NAMESPACE DIR
+#
+# Each subdirectory of DIR has the files of one Secret. The CAs are in DIR itself
+# and are reused, so a second run renews the certificates.
+set -euo pipefail
+[ $# -eq 3 ] || { echo "usage: $0 NAME NAMESPACE DIR" >&2 && exit 2; }
+name=$1 namespace=$2
+umask 077
+mkdir -p "$3"
+cd "$3"
+
+new() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@"; }
+
+# issue HOLDER CA USAGE [NAMES]
+issue() {
+  local dir=$name-$1 ca=$name-$2
+  [ -f "$ca.crt" ] || new -days 3650 -subj "/CN=$ca" -keyout "$ca.key" -out "$ca.crt"
+  mkdir -p "$dir"
+  cp "$ca.crt" "$dir/ca.crt"
+  new -days 365 -subj "/CN=$dir" -CA "$ca.crt" -CAkey "$ca.key" -keyout "$dir/tls.key" -out "$dir/tls.crt" \
+    -addext basicConstraints=critical,CA:FALSE -addext "extendedKeyUsage=$3" ${4:+-addext "subjectAltName=$4"}
+}
+
+issue peer peer-ca serverAuth,clientAuth "URI:tenet://cluster/$name/peer"
+issue admin peer-ca clientAuth "URI:tenet://cluster/$name/admin"
+# The client port of tenet-kv has its own CA, because the peer port gives access to all keys.
+issue server client-ca serverAuth "DNS:$name,DNS:$name.$namespace.svc,DNS:*.$name-peers.$namespace.svc,DNS:localhost"
+issue client client-ca clientAuth

@@ -1,0 +1,157 @@
+package kubetest
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// TestLifeOfAStatefulSet only starts and stops processes, and deletes a volume.
+func TestLifeOfAStatefulSet(t *testing.T) {
+	optIn(t)
+	for name, api := range programs {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newStatefulSet(t, name)
+			l, c := startLoad(s, api), life{s, api, time.Now()}
+			c.found()
+			c.scale()
+			c.loseDisk()
+			c.moveAll()
+			c.returnAfterRemoval()
+			l.check()
+		})
+	}
+}
+
+type life struct {
+	*statefulSet
+	api   program
+	began time.Time
+}
+
+func (c life) found() {
+	require.Equal(c.t, 3, c.Spec.Replicas)
+	c.start(0, 1)
+	await(c.t, "a warning about the missing founder", func() error {
+		if !strings.Contains(c.pods[0].output(), "a new cluster needs all") {
+			return errors.New("the log has none")
+		}
+		return nil
+	})
+	require.Zero(c.t, c.pods[0].served.Load()+c.pods[1].served.Load())
+	c.start(2)
+	c.settle("3 founders, one of them late")
+}
+
+func (c life) scale() {
+	c.start(3, 4, 5, 6)
+	ids := c.settle("7 at once")
+	for i := 6; i >= 0; i-- {
+		c.terminate(i)
+		c.start(i)
+		c.awaitVoter(c.pods[i])
+	}
+	require.Equal(c.t, ids, c.settle("a rolling restart"))
+	for i := 6; i >= 3; i-- {
+		c.terminate(i)
+	}
+	c.settle("down to 3, one by one")
+}
+
+func (c life) loseDisk() {
+	before := c.status(c.pods[0]).ID
+	c.wipe(c.kill(0)[0])
+	c.start(0)
+	c.awaitVoter(c.pods[0])
+	require.NotEqual(c.t, before, c.settle("a wiped disk")[0])
+}
+
+func (c life) moveAll() {
+	ids := c.ids()
+	c.kill(0, 1, 2)
+	c.start(0)
+	await(c.t, "a start without a quorum", func() error { return c.probe(c.pods[0], c.StartupProbe) })
+	require.NoError(c.t, c.probe(c.pods[0], c.LivenessProbe))
+	require.Error(c.t, c.probe(c.pods[0], c.ReadinessProbe))
+	c.start(1, 2)
+	require.Equal(c.t, ids, c.settle("all at new addresses"))
+
+	for i, p := range c.kill(1, 2, 0) {
+		c.startAt(i, p.ip)
+	}
+	require.Equal(c.t, ids, c.settle("all at each other's addresses"))
+}
+
+func (c life) returnAfterRemoval() {
+	await(c.t, "the removal of the stopped nodes", func() error {
+		if s := c.status(c.pods[0]); len(s.Members) != 3 || s.Changing {
+			return fmt.Errorf("the members are %v", s.Members)
+		}
+		return nil
+	})
+	c.settle("the stopped nodes are removed")
+	c.start(3)
+	c.settle("one returns on its retained volume")
+}
+
+// awaitVoter waits for readiness, after which Kubernetes may stop the next pod.
+func (c life) awaitVoter(p *pod) {
+	c.awaitReady(p)
+	s := c.status(p)
+	for _, m := range s.Members {
+		if m.ID == s.ID && m.Kind == "voter" && !m.Promoting {
+			return
+		}
+	}
+	c.t.Fatalf("%s is ready, but node %d is no voter in %v", p.name, s.ID, s.Members)
+}
+
+// settle waits until each pod is ready, knows exactly the pods as voters, and has
+// served more load. It returns the node IDs.
+func (c life) settle(step string) map[int]machine.NodeID {
+	var want []string
+	goals := map[*pod]int64{}
+	for _, p := range c.pods {
+		c.awaitReady(p)
+		want, goals[p] = append(want, fmt.Sprint(c.status(p).ID, "=", c.address(p, "peer"))), p.served.Load()+5
+	}
+	for _, p := range c.pods {
+		await(c.t, fmt.Sprintf("%s after %q", p.name, step), func() error {
+			if p.served.Load() < goals[p] {
+				return errors.New("it serves no load")
+			}
+			return errors.Join(c.checkVoters(p, want), c.api.checkMembers(c.statefulSet, c.address(p, c.servicePort)))
+		})
+	}
+	c.t.Logf("%5.1f s  %s", time.Since(c.began).Seconds(), step)
+	return c.ids()
+}
+
+func (c life) checkVoters(p *pod, want []string) error {
+	s := c.status(p)
+	if s.Changing {
+		return fmt.Errorf("the change to %v is not complete", s.Members)
+	}
+	var got []string
+	for _, m := range s.Members {
+		if m.Kind == "voter" {
+			got = append(got, fmt.Sprint(m.ID, "=", m.Address))
+		}
+	}
+	return sameVoters(got, want)
+}
+
+func (c life) ids() map[int]machine.NodeID {
+	ids := map[int]machine.NodeID{}
+	for i, p := range c.pods {
+		ids[i] = c.status(p).ID
+	}
+	return ids
+}

@@ -1,0 +1,89 @@
+package kubetest
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+)
+
+// object has the fields of a Service, PodDisruptionBudget or StatefulSet that the
+// tests use.
+type object struct {
+	text             string // all of it, as JSON
+	APIVersion, Kind string
+	Metadata         struct{ Name string }
+	Spec             struct {
+		Selector                 map[string]any
+		ClusterIP                string
+		PublishNotReadyAddresses bool
+		Ports                    []struct{ TargetPort string }
+
+		Replicas                         int
+		ServiceName, PodManagementPolicy string
+		VolumeClaimTemplates             []object
+		Template                         struct {
+			Metadata struct{ Labels map[string]any }
+			Spec     podSpec
+		}
+	}
+}
+
+type podSpec struct {
+	TerminationGracePeriodSeconds int
+	Containers                    [1]container
+	Volumes                       []struct {
+		Name   string
+		Secret struct{ SecretName string }
+	}
+}
+
+type container struct {
+	Args []string
+	Env  []struct {
+		Name      string
+		ValueFrom struct{ FieldRef struct{ FieldPath string } }
+	}
+	Ports []struct {
+		Name          string
+		ContainerPort int
+	}
+	VolumeMounts                                []struct{ Name, MountPath string }
+	StartupProbe, LivenessProbe, ReadinessProbe probe
+}
+
+type probe struct{ HTTPGet struct{ Path, Port string } }
+
+// manifest has the objects of a file by KIND/NAME.
+type manifest map[string]object
+
+func readManifest(t *testing.T, name string) manifest {
+	m := manifest{}
+	for document := range strings.SplitSeq(string(must(os.ReadFile(filepath.Join(root, "deploy", name, "kubernetes.yaml")))), "\n---") {
+		var fields map[string]any
+		require.NoError(t, yaml.Unmarshal([]byte(document), &fields))
+		o := object{text: string(must(json.Marshal(fields)))}
+		require.NoError(t, json.Unmarshal([]byte(o.text), &o))
+		m[o.Kind+"/"+o.Metadata.Name] = o
+	}
+	return m
+}
+
+// TestManifests checks what statefulSet assumes, and kube-apiserver does not check.
+func TestManifests(t *testing.T) {
+	for name := range programs {
+		m := readManifest(t, name)
+		set := m["StatefulSet/"+name].Spec
+		peers, labels := m["Service/"+set.ServiceName].Spec, set.Template.Metadata.Labels
+		require.Equal(t, "Parallel", set.PodManagementPolicy)
+		require.Equal(t, "None", peers.ClusterIP)
+		require.True(t, peers.PublishNotReadyAddresses)
+		require.Equal(t, labels, peers.Selector)
+		require.Equal(t, labels, m["Service/"+name].Spec.Selector)
+		require.Equal(t, labels, m["PodDisruptionBudget/"+name].Spec.Selector["matchLabels"])
+	}
+}

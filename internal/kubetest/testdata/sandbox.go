@@ -1,0 +1,21 @@
+package main
+
+// The tests add this file to each program, in place of a container.
+
+import (
+	"context"
+	"io"
+	"net"
+	"os"
+)
+
+func init() {
+	net.DefaultResolver.PreferGo = true
+	net.DefaultResolver.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "udp", os.Getenv("KUBETEST_DNS"))
+	}
+	go func() { // the process ends with the test, even if that is killed
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		os.Exit(1)
+	}()
+}
