@@ -134,6 +134,9 @@ func (t *trial) Fail(promise service.Promise, property, message string) {
 	if slices.ContainsFunc(t.members, func(n *node) bool { return n.fault == hungDisk && n.namedIn(message) }) {
 		message += "\nhung: the message names a node with a hung disk"
 	}
+	if sessions := t.run.Settings["sessions"]; sessions != "" && t.bandwidth > 0 {
+		message += "\nsessions: " + sessions
+	}
 	if !t.run.Consensus() {
 		message += "\nlog: " + t.run.Setting("log")
 	}
