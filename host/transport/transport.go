@@ -127,6 +127,7 @@ const DrainTimeout = 500 * time.Millisecond
 // Transport connects a node with its peers.
 type Transport struct {
 	rt       *sched.Scheduler
+	began    time.Time
 	config   Config
 	versions versions
 	listener net.Listener // nil if none
@@ -160,7 +161,7 @@ func start(c Config, v versions) (*Transport, error) {
 	c.setDefaults()
 	c.Peers = maps.Clone(c.Peers)
 	rt := sched.Of(c.Network)
-	t := &Transport{rt: rt, refusals: refusals{rt: rt}, config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]uint64{}, clients: map[string]int{}}
+	t := &Transport{rt: rt, began: rt.Now(), refusals: refusals{rt: rt}, config: c, versions: v, peers: map[machine.NodeID]*peer{}, conns: map[net.Conn]uint64{}, clients: map[string]int{}}
 	t.closing, t.close = context.WithCancel(context.Background())
 	if c.Listen != "" {
 		l, err := c.Network.Listen(c.Listen)

@@ -25,8 +25,8 @@ const (
 	// targetDelay is the queueing delay that a connection may cause.
 	targetDelay = 100 * time.Millisecond
 	// probeInterval is how often a delayed connection drains, to distinguish a
-	// queue from a long path. The intervals are aligned to the clock, so that
-	// connections that share a bottleneck drain together.
+	// queue from a long path. All connections of a node have the same intervals,
+	// so those that share a bottleneck drain together.
 	probeInterval = 10 * time.Second
 	// probeTrips is the length of a probe. During the first round trip, other
 	// connections may still drain.
@@ -44,17 +44,17 @@ type window struct {
 	began   time.Time
 	stalled time.Duration // for how long the window has been full; the writer owns it
 
-	mu       sync.Mutex
-	ended    bool
-	sent     int64 // bytes
-	received int64 // units
-	size     int64 // units
-	samples  []sample
-	pace     time.Duration // for each unit of the last sample
-	base     time.Duration // the one-way delay without a queue, plus the offset of the clocks
-	measured bool          // a probe has set base
-	probes   int           // round trips that are left with one unit in flight
-	probed   time.Time     // the start of the interval of the last probe
+	mu        sync.Mutex
+	ended     bool
+	sent      int64 // bytes
+	received  int64 // units
+	size      int64 // units
+	samples   []sample
+	pace      time.Duration // for each unit of the last sample
+	base      time.Duration // the one-way delay without a queue, plus the offset of the clocks
+	measured  bool          // a probe has set base
+	probes    int           // round trips that are left with one unit in flight
+	nextProbe time.Duration // the earliest time of one, since began
 }
 
 // sample is a write that has completed a unit, and so causes a receipt.
@@ -65,7 +65,7 @@ type sample struct {
 }
 
 func (t *Transport) newWindow() *window {
-	return &window{rt: t.rt, closing: t.closing.Done(), opened: make(chan struct{}, 1), began: t.rt.Now(), size: initialWindow}
+	return &window{rt: t.rt, closing: t.closing.Done(), opened: make(chan struct{}, 1), began: t.began, size: initialWindow}
 }
 
 // reserve waits until some of n bytes may be written, and returns how many. A
@@ -172,8 +172,8 @@ func (w *window) adapt(now time.Time, s sample, arrived time.Duration) {
 	} else {
 		w.size = max(min(w.size, fit), minWindow)
 	}
-	if queueing > targetDelay/2 && !now.Truncate(probeInterval).Equal(w.probed) {
-		w.probes, w.probed = probeTrips, now.Truncate(probeInterval)
+	if age := now.Sub(w.began); queueing > targetDelay/2 && age >= w.nextProbe {
+		w.probes, w.nextProbe = probeTrips, (age/probeInterval+1)*probeInterval
 	}
 }
 

@@ -59,7 +59,7 @@ func TestTheWindowOpensAgainOnAPathThatHasBecomeLong(t *testing.T) {
 		const latency = 400 * time.Millisecond
 		c.net.Delay("n1", "n2", latency, latency)
 		c.net.Delay("n2", "n1", latency, latency)
-		c.transfer(large(2 << 20))
+		c.transfer(large(4 << 20)) // the window grows by an eighth of these bytes
 		time.Sleep(time.Minute)
 		require.Equal(t, latency, c.transfer(large(200_000)))
 	})
