@@ -22,8 +22,10 @@ func (w *workload) probes() []service.Probe {
 		w.strongProbe("a strong page", bulkKeys, w.readPage),
 	}
 	all[0].Weight = 2
-	if w.factor > 0 { // otherwise all shards need the same nodes
+	if w.factor > 0 {
 		all = append(all, w.placedProbes()...)
+	} else { // a node on an old disk may serve only some shards
+		all = append(all, service.Probe{Name: "a strong get in each shard", Call: w.getInStaticShards})
 	}
 	for _, k := range w.weak {
 		all = append(all, k.probe())
@@ -60,6 +62,14 @@ func (w *workload) getEverywhere(ctx context.Context, c *service.Client) error {
 	shards := shardsOver(w.layout(), busyKeys)
 	errs := make([]error, len(shards))
 	c.Together(len(shards), func(i int) { errs[i] = w.lists.read(ctx, c, kv.Span{Key: max(shards[i].Span.Key, busyKeys.Key)}) })
+	return cmp.Or(errs...)
+}
+
+// getInStaticShards reads a key of each shard that no transaction locks.
+func (w *workload) getInStaticShards(ctx context.Context, c *service.Client) error {
+	starts := append([]string{""}, splitsOf(w.Settings)...)
+	errs := make([]error, len(starts))
+	c.Together(len(starts), func(i int) { _, errs[i] = read(ctx, c, kv.Span{Key: starts[i] + "# absent"}) })
 	return cmp.Or(errs...)
 }
 
