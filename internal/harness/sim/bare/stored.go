@@ -83,7 +83,7 @@ func (n *node) inspect() {
 	}
 	c.inspector.Go(func() {
 		root := c.inspector.Mount(d)
-		h, err := host.Open(host.Config{Offline: true, Folder: root, Network: c.inspector.Network, SegmentBytes: int64(c.w.Int("segment-bytes"))})
+		h, err := host.Open(host.Config{Offline: true, Logger: c.inspector.Logger, Folder: root, Network: c.inspector.Network, SegmentBytes: int64(c.w.Int("segment-bytes"))})
 		if err == nil {
 			err = errors.Join(want.check(h, root), h.Close())
 		}

@@ -173,7 +173,7 @@ func (c *Cluster) acknowledged(m *sim.Machine) uint64 {
 // lastIn returns the end of the first group's log in a data directory, or refusedLog.
 func (c *Cluster) lastIn(image corrupt.Image) (last uint64) {
 	must(0, c.w.Call(c.console, sim.RecoveryBound, func(context.Context) error {
-		if left, err := replicated.Inspect(replicated.Config{Folder: c.console.Mount(c.diskWith(image))}); err != nil {
+		if left, err := replicated.Inspect(replicated.Config{Logger: c.console.Logger, Folder: c.console.Mount(c.diskWith(image))}); err != nil {
 			last = refusedLog
 		} else if len(left.Groups) > 0 && left.Groups[0].Group == 1 {
 			last = left.Groups[0].Last
