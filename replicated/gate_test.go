@@ -50,6 +50,25 @@ func TestWindowKeepsTheBottleneckBusyWithAShortQueue(t *testing.T) {
 	}
 }
 
+// The first command of a batch waits for the whole batch, which is no base latency.
+func TestWindowStaysBoundedIfAllCommandsShareASync(t *testing.T) {
+	const sync, cost = 20 * time.Millisecond, 5 * time.Millisecond
+	w, now := &newGate(nil).window, epoch
+	for range 10 {
+		var batch []slot
+		for w.open(now) {
+			batch = append(batch, w.add(now, 1))
+		}
+		now = now.Add(sync + cost*time.Duration(len(batch)))
+		for _, s := range batch {
+			w.remove(s)
+			w.measure(now, s)
+		}
+		require.LessOrEqual(t, w.latency, 2*(sync+initialWindow*cost)+windowSlack)
+		require.GreaterOrEqual(t, w.limit, initialWindow)
+	}
+}
+
 func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
 	w := &newGate(nil).window
 	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)

@@ -6,6 +6,8 @@ const (
 	// minWindow and initialWindow are numbers of commands.
 	minWindow     = 2
 	initialWindow = 32
+	// smallBatch is how many commands are assumed to share a sync at little cost.
+	smallBatch = 16
 	// windowBytes closes the window, whatever the number of commands. The last
 	// command may exceed it, so a command of any size is admitted.
 	windowBytes = 16 << 20
@@ -76,16 +78,18 @@ func (w *window) remove(s slot) {
 // measure adapts the limit to the latency of a command that has completed.
 func (w *window) measure(now time.Time, s slot) {
 	w.latency = max(now.Sub(s.since), 1)
-	// base rises only where a smaller window could not have helped. Otherwise a
+	// A disk syncs a command together with later ones, so those can delay it too.
+	load := max(s.position, w.commands+1)
+	// base rises only where a smaller window could hardly have helped. Otherwise a
 	// standing queue would raise it, and with it the target, without end.
-	if !w.measured || w.latency < w.base || s.position <= minWindow {
+	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= smallBatch {
 		w.base, w.measured = w.latency, true
 	}
 	// By Little's law, this many commands complete within the target.
-	fit := int64(s.position) * int64(w.target()) / int64(w.latency)
+	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.latency) }
 	if w.latency > w.target() {
-		w.limit = max(min(w.limit, int(fit)), minWindow)
+		w.limit = max(min(w.limit, int(fit(load))), minWindow)
 	} else {
-		w.limit = max(w.limit, int(min(fit, int64(max(2*s.position, initialWindow)))))
+		w.limit = max(w.limit, int(min(fit(s.position), int64(max(2*s.position, initialWindow)))))
 	}
 }
