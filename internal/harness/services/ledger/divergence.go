@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -37,6 +38,10 @@ func (r *planned) checkMiscalculation() {
 	story := "no node has restarted"
 	if w.Sleep(w.Jitter(w.Election() >> w.Rand().IntN(4))); r.onDisk && !r.oneIn(3) {
 		other := r.machine(r.anyMember())
+		if i := slices.IndexFunc(r.Members(), func(id machine.NodeID) bool { return inMemory(w.Settings, id) }); i >= 0 && !r.oneIn(4) {
+			other = r.machine(r.Members()[i])
+			_ = r.cluster.At(other.ID, func(_ context.Context, n *cluster.Node) error { return n.Groups[0].Compact() }) // it may have stopped
+		}
 		pick(r.Rand(), []func(){other.Kill, other.PowerOff, other.Stop})()
 		story = fmt.Sprintf("node %d has restarted soon afterwards", other.ID)
 		if inMemory(w.Settings, other.ID) {
