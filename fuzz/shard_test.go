@@ -49,6 +49,15 @@ func handoffCommands() []shard.Command {
 	}
 }
 
+// syncCommands fill a shard in two passes.
+func syncCommands() []shard.Command {
+	return []shard.Command{
+		shard.Create{Shard: shard.MaxShards, Span: kv.Span{Key: "a", End: "h"}},
+		shard.Sync{Revision: 4, Pairs: []kv.Pair{{Key: "b", Value: "1", CreateRevision: 2, ModRevision: 4, Version: 2, Lease: 7}}},
+		shard.Sync{Since: 4, Revision: 5, Pairs: []kv.Pair{{Key: "b"}}, Final: true, Limits: kv.DefaultLimits, Leases: []kv.LeaseState{{Lease: 7, TTL: 3, Left: 1}}},
+	}
+}
+
 // shardAfter returns a shard that has executed commands.
 func shardAfter(commands []shard.Command) *shard.State {
 	s := shard.NewState()
@@ -70,7 +79,7 @@ func imageOfShard(t testing.TB, s *shard.State) []byte {
 // whatever is applied leaves a state that can be restored.
 func FuzzDecodeShard(f *testing.F) {
 	commands, life, seeding := shardCommands(), handoffCommands(), shard.NewState()
-	for _, c := range slices.Concat(commands, life) {
+	for _, c := range slices.Concat(commands, life, syncCommands()) {
 		f.Add(string(c.AppendTo(nil)))
 		f.Add(seeding.Apply(0, string(c.AppendTo(nil))))
 	}
@@ -82,7 +91,7 @@ func FuzzDecodeShard(f *testing.F) {
 			require.Equal(t, s, string(a.AppendTo(nil)))
 		}
 		// The last three are filling, draining and frozen.
-		for _, before := range [][]shard.Command{nil, commands, life[:2], life[:5], life[:9]} {
+		for _, before := range [][]shard.Command{nil, commands, syncCommands()[:2], life[:2], life[:5], life[:9]} {
 			state := shardAfter(before)
 			_, err := shard.DecodeAnswer(state.Apply(0, s))
 			require.NoError(t, err)
@@ -97,7 +106,7 @@ func FuzzDecodeShard(f *testing.F) {
 // as a snapshot of what was restored, which takes commands and can end its
 // branches.
 func FuzzRestoreShard(f *testing.F) {
-	for _, commands := range [][]shard.Command{shardCommands(), handoffCommands()} {
+	for _, commands := range [][]shard.Command{shardCommands(), handoffCommands(), syncCommands()} {
 		for i := range len(commands) + 1 {
 			f.Add(imageOfShard(f, shardAfter(commands[:i])))
 		}

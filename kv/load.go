@@ -20,15 +20,14 @@ const loadOrigin = "loaded"
 func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 	granted := map[uint64]bool{0: true}
 	for _, l := range leases {
-		if l.Lease == 0 || l.Lease > MaxLease || l.TTL == 0 || l.TTL > MaxTTL {
+		if !l.valid() {
 			return false
 		}
 		granted[l.Lease] = true
 	}
 	for i := range pairs {
 		p := &pairs[i]
-		exists := p.Key != "" && p.Version != 0 && p.CreateRevision > 1 && p.CreateRevision <= p.ModRevision
-		if !exists || p.ModRevision-p.CreateRevision < p.Version-1 || !granted[p.Lease] && s.lease(p.Lease) == nil {
+		if !p.valid() || !granted[p.Lease] && s.lease(p.Lease) == nil {
 			return false
 		}
 		after = max(after, p.ModRevision)
@@ -53,6 +52,16 @@ func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 	s.before, s.compacted = s.revision, s.revision
 	s.save()
 	return true
+}
+
+func (l LeaseState) valid() bool {
+	return l.Lease != 0 && l.Lease <= MaxLease && l.TTL != 0 && l.TTL <= MaxTTL
+}
+
+// valid reports whether puts can have made the pair.
+func (p *Pair) valid() bool {
+	exists := p.Key != "" && p.Version != 0 && p.CreateRevision > 1 && p.CreateRevision <= p.ModRevision
+	return exists && p.ModRevision-p.CreateRevision >= p.Version-1
 }
 
 // Size returns the bytes that a pair counts for in [Limits].

@@ -2,6 +2,7 @@ package handoff_test
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -65,15 +66,22 @@ func (s *store) do(n int, c shard.Command, want shard.Outcome) shard.Answer {
 	return a
 }
 
-// copy freezes a source and fills its target. It returns the target's commands.
+// copy fills a target before and after its source freezes. It returns the target's
+// commands, and those that a node of release d16ed477 would send instead.
 func (s *store) copy(source int) (all []shard.Command) {
-	h := s.HandoffOf(source)
-	s.do(source, shard.Freeze{Handoff: h.ID()}, shard.Done)
-	for c := range s.shards[source].Copy(h.ID()).Commands(h.ID(), h.To[0].Span, 1) {
-		s.do(h.ID(), c, shard.Done)
-		all = append(all, c)
+	h, earlier := s.HandoffOf(source), s.shards[source].Precopy()
+	span := h.To[0].Span
+	if earlier != nil {
+		all = slices.Collect(earlier.Syncs(nil, span, 1))
 	}
-	return all
+	s.do(source, shard.Freeze{Handoff: h.ID()}, shard.Done)
+	content := s.shards[source].Copy(h.ID())
+	all = slices.AppendSeq(all, content.Syncs(earlier, span, 1))
+	s.do(h.ID(), shard.Create{Shard: h.ID(), Span: span}, shard.Done)
+	for _, c := range all {
+		s.do(h.ID(), c, shard.Done)
+	}
+	return slices.AppendSeq(all, content.Commands(h.ID(), span, 1))
 }
 
 // handOff runs a handoff with one target until the target serves.

@@ -72,6 +72,8 @@ func readCommand(r *wire.Reader) Command {
 		return readCreate(r)
 	case tagLoad:
 		return readLoad(r)
+	case tagSync:
+		return readSync(r)
 	case tagThaw:
 		return Thaw{}
 	case tagFreeze:
@@ -89,14 +91,13 @@ func readCommand(r *wire.Reader) Command {
 	case tagPeek:
 		return readPeek(r)
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagBatch)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagOpen, tagSync)
 		return nil
 	}
 }
 
 func readCreate(r *wire.Reader) Create {
-	c := Create{readShard(r), readSpan(r), r.AtMost("the revision", maxCounter), r.AtMost("the era", maxCounter),
-		kv.Limits{Total: r.Uvarint("total limit"), History: r.Uvarint("limit of the history")}}
+	c := Create{readShard(r), readSpan(r), r.AtMost("the revision", maxCounter), r.AtMost("the era", maxCounter), readLimits(r)}
 	if err := placeOf(c.Span).Splits.Check(); err != nil {
 		r.Fail("%v", err)
 	} else if c.Shard < MaxShards {
@@ -105,19 +106,28 @@ func readCreate(r *wire.Reader) Create {
 	return c
 }
 
+func readLimits(r *wire.Reader) kv.Limits {
+	return kv.Limits{Total: r.Uvarint("total limit"), History: r.Uvarint("limit of the history")}
+}
+
 func readLoad(r *wire.Reader) (c Load) {
 	for range r.CountOf("number of leases", 3) {
 		c.Leases = append(c.Leases, kv.LeaseState{Lease: r.Uvarint("lease"), TTL: r.Uvarint("time to live"), User: r.String("user")})
 	}
-	pairs := r.CountOf("number of pairs", 6)
-	c.Pairs = slices.Grow(c.Pairs, pairs)
-	for range pairs {
-		c.Pairs = append(c.Pairs, kv.Pair{
+	c.Pairs = readPairs(r)
+	return c
+}
+
+func readPairs(r *wire.Reader) (pairs []kv.Pair) {
+	n := r.CountOf("number of pairs", 6)
+	pairs = slices.Grow(pairs, n)
+	for range n {
+		pairs = append(pairs, kv.Pair{
 			Key: r.String("key"), Value: r.String("value"), CreateRevision: r.Uvarint("create revision"),
 			ModRevision: r.AtMost("the mod revision", maxCounter), Version: r.Uvarint("version"), Lease: r.Uvarint("lease"),
 		})
 	}
-	return c
+	return pairs
 }
 
 func readOpen(r *wire.Reader) (c Open) {

@@ -33,6 +33,7 @@ const (
 	tagTick
 	tagPeek
 	tagBatch
+	tagSync
 )
 
 // AppendTo implements Command.
@@ -111,13 +112,17 @@ func (c Load) AppendTo(b []byte) []byte {
 	for _, l := range c.Leases {
 		b = wire.AppendString(wire.AppendUints(b, l.Lease, l.TTL), l.User)
 	}
+	return appendPairs(b, c.Pairs)
+}
+
+func appendPairs(b []byte, pairs []kv.Pair) []byte {
 	size := 0
-	for i := range c.Pairs {
-		size += len(c.Pairs[i].Key) + len(c.Pairs[i].Value) + 16
+	for i := range pairs {
+		size += len(pairs[i].Key) + len(pairs[i].Value) + 16
 	}
-	b = wire.AppendUint(slices.Grow(b, size), len(c.Pairs))
-	for i := range c.Pairs {
-		p := &c.Pairs[i]
+	b = wire.AppendUint(slices.Grow(b, size), len(pairs))
+	for i := range pairs {
+		p := &pairs[i]
 		b = wire.AppendUints(wire.AppendString(wire.AppendString(b, p.Key), p.Value), p.CreateRevision, p.ModRevision, p.Version, p.Lease)
 	}
 	return b

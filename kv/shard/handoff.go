@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
@@ -58,7 +59,8 @@ type (
 		Revision, Era uint64
 		Limits        kv.Limits
 	}
-	// Load adds a part of a frozen source's content to a Filling shard.
+	// Load adds a part of a frozen source's content to a Filling shard. Leases get
+	// their full TTL. [Sync] replaces it once all nodes support that.
 	Load struct {
 		Leases []kv.LeaseState
 		Pairs  []kv.Pair
@@ -132,25 +134,32 @@ func (s *State) create(c Create) Outcome {
 	switch {
 	case s.number != c.Shard || s.place.Splits.Span(s.place.Shard) != c.Span:
 		return Foreign
-	case s.phase != Filling:
+	case s.phase != Filling || c.Revision != 0 && s.syncs():
 		return Aborted
 	case c.Revision != 0:
 		s.keys.Load(c.Revision, nil, nil)
-		s.change(kv.Resize{Limits: c.Limits}, 0)
-		s.era = max(s.era, c.Era)
+		s.inherit(c.Era, c.Limits)
 	}
 	return Done
 }
 
+// inherit takes over the era and the limits of a frozen source.
+func (s *State) inherit(era uint64, limits kv.Limits) {
+	s.change(kv.Resize{Limits: limits}, 0)
+	s.era = max(s.era, era)
+}
+
+func (s *State) ownsPairs(pairs []kv.Pair) bool {
+	span := s.place.Splits.Span(s.place.Shard)
+	return !slices.ContainsFunc(pairs, func(p kv.Pair) bool { return !span.Contains(p.Key) })
+}
+
 func (s *State) load(c Load) Outcome {
-	if s.phase != Filling {
+	if s.phase != Filling || s.syncs() {
 		return Aborted
 	}
-	span := s.place.Splits.Span(s.place.Shard)
-	for i := range c.Pairs {
-		if !span.Contains(c.Pairs[i].Key) {
-			return Foreign
-		}
+	if !s.ownsPairs(c.Pairs) {
+		return Foreign
 	}
 	if !s.keys.Load(0, c.Leases, c.Pairs) {
 		return Malformed
@@ -163,6 +172,10 @@ func (s *State) load(c Load) Outcome {
 func (s *State) thaw() Outcome {
 	if s.phase != Filling {
 		return Aborted
+	}
+	if s.syncs() {
+		s.keys.EndSync()
+		clear(s.passes)
 	}
 	s.phase, s.born = Serving, s.keys.Revision()
 	s.stamps.add(s.born, s.era)
@@ -234,11 +247,14 @@ func (s *State) changes(q Changes) Answer {
 	return Answer{Outcome: Done, Keys: s.keys.Changes(kv.Changes{Span: q.Span, From: from})}
 }
 
-// Copy is the content of a frozen shard.
+// Copy is the content of a shard at one revision.
 type Copy struct {
+	source int
+	keys   *kv.Frozen
+	// The rest is zero in the result of Precopy.
+	frozen bool
 	create Create
 	leases []kv.LeaseState
-	keys   *kv.Frozen
 }
 
 // Copy returns the content of a shard that is frozen for a handoff, and
@@ -247,10 +263,10 @@ func (s *State) Copy(handoff int) *Copy {
 	if s.phase != Frozen || s.handoff != handoff {
 		return nil
 	}
-	return &Copy{Create{Revision: s.keys.Revision(), Era: s.era, Limits: s.keys.Limits()}, s.keys.Leases(), s.keys.Freeze()}
+	return &Copy{s.number, s.keys.Freeze(), true, Create{Revision: s.keys.Revision(), Era: s.era, Limits: s.keys.Limits()}, s.keys.Leases()}
 }
 
-// Commands yields the commands that give a target its part of the content.
+// Commands yields the commands that give a target its part of a frozen shard.
 // Execute them in order, except that Loads without leases commute. A Load holds
 // about size bytes, or one larger pair, and then is shorter than the Commit that
 // wrote the pair.
@@ -261,33 +277,44 @@ func (c *Copy) Commands(target int, span kv.Span, size uint64) iter.Seq[Command]
 		if !yield(create) {
 			return
 		}
-		var load Load
-		var used uint64
-		// room yields the Load so far unless n more bytes fit.
-		room := func(n uint64) bool {
-			if used += n; used <= size || used == n {
-				return true
-			}
-			full := load
-			load, used = Load{}, n
-			return yield(full)
-		}
+		chunks := chunker[Load]{size: size, yield: yield}
 		for _, l := range c.leases {
-			if !room(32 + uint64(len(l.User))) {
+			if !chunks.reserve(numbersBytes + uint64(len(l.User))) {
 				return
 			}
-			load.Leases = append(load.Leases, kv.LeaseState{Lease: l.Lease, TTL: l.TTL, User: l.User})
+			chunks.next.Leases = append(chunks.next.Leases, kv.LeaseState{Lease: l.Lease, TTL: l.TTL, User: l.User})
 		}
 		for p := range c.keys.Pairs(kv.Get(span)) { //nolint:errcheck // a state in memory does not fail
-			if !room(p.Size()) {
+			if !chunks.reserve(p.Size()) {
 				return
 			}
-			load.Pairs = append(load.Pairs, p)
+			chunks.next.Pairs = append(chunks.next.Pairs, p)
 		}
-		if used > 0 {
-			yield(load)
+		if chunks.used > 0 {
+			yield(chunks.next)
 		}
 	}
+}
+
+// numbersBytes is what the numbers of a lease or of a shard count for in a chunk.
+const numbersBytes = 32
+
+// chunker divides a copy into commands of about size bytes.
+type chunker[C Command] struct {
+	next, blank C
+	used, size  uint64
+	yield       func(Command) bool
+}
+
+// reserve makes room for n bytes in next, which it yields first if they do not
+// fit. It reports whether to continue.
+func (c *chunker[C]) reserve(n uint64) bool {
+	if c.used += n; c.used <= c.size || c.used == n {
+		return true
+	}
+	full := c.next
+	c.next, c.used = c.blank, n
+	return c.yield(full)
 }
 
 // Gone responds for a shard that no longer exists. Such a shard had no branch

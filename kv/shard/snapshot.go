@@ -66,7 +66,7 @@ func (s *State) appendHead(b []byte) []byte {
 	for _, d := range decisions {
 		b = wire.AppendUintList(binary.AppendUvarint(d.Txn.AppendTo(b), d.Era), d.Shards)
 	}
-	return b
+	return s.appendPasses(b)
 }
 
 // Restore implements rsm.StateMachine. It returns an error for malformed input.
@@ -119,6 +119,7 @@ func (s *State) restore(in io.Reader) error {
 	s.readClaims(r)
 	s.readBranches(r)
 	s.readDecisions(r)
+	s.readPasses(r)
 	if !s.serves() && len(s.branches)+len(s.claims) > 0 || s.phase == Draining && len(s.branches) == 0 {
 		r.Fail("a %v shard has %d branches and %d claims", s.phase, len(s.branches), len(s.claims))
 	}

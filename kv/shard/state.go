@@ -21,6 +21,8 @@ type State struct {
 	number int
 	life
 	keys *kv.State
+	// passes has the current pass from each source, while the shard is Filling.
+	passes map[int]pass
 
 	era    uint64
 	stamps stamps
@@ -48,7 +50,7 @@ type State struct {
 
 // NewState returns a shard that has not been opened.
 func NewState() *State {
-	return &State{keys: kv.NewState(), eras: map[twopc.Txn]uint64{}, locks: lockIndex{keys: map[string]lockCount{}}}
+	return &State{keys: kv.NewState(), passes: map[int]pass{}, eras: map[twopc.Txn]uint64{}, locks: lockIndex{keys: map[string]lockCount{}}}
 }
 
 // Place returns the command that opened the shard, and reports whether there
@@ -131,6 +133,8 @@ func (s *State) do(c Command) Answer {
 		return Answer{Outcome: s.tick(c)}
 	case Load:
 		return Answer{Outcome: s.load(c)}
+	case Sync:
+		return s.sync(c)
 	case Thaw:
 		return Answer{Outcome: s.thaw()}
 	case Freeze:

@@ -16,13 +16,14 @@ CONSTANTS
     Founders,   \* the sets of keys of the first shards, which are numbered from 0
     Plans,      \* the handoffs, in the order in which they begin
     Ops,        \* functions from one or two keys to values; the value 0 deletes
+    AnyCopy,    \* whether to allow Load and any passes, or just one pass before the freeze and one after
     MaxAborts, MaxEra
 
 VARIABLES
     directory, copies,
     info,       \* info[s] has the keys of s, and the handoff that made it
     shard, views,
-    acked,      \* <<t, s, k>>: t has executed the Load of k from s, or its Create if k = 0
+    acked,      \* <<t, s, k, q, r>>: t has executed part k of the pass from revision q to r of s; r = 0 for Create and Load
     op,         \* the client of each operation
     sent,       \* the messages of two-phase commit
     begun, aborts
@@ -57,9 +58,9 @@ Blank  == [phase |-> "none", handoff |-> 0, data |-> [k \in Key |-> NoPair], rev
 
 \* What a leader reads of its shard.  A replica that is not yet open counts as serving.
 View(x) ==
-    LET copy == IF x.phase = "frozen" THEN x ELSE Blank
+    LET copy == IF x.phase \in {"serving", "frozen"} THEN x ELSE Blank
     IN [phase |-> IF x.phase = "none" THEN "serving" ELSE x.phase, handoff |-> x.handoff, idle |-> x.decided = {},
-        data |-> copy.data, revision |-> copy.revision, era |-> copy.era]
+        data |-> copy.data, revision |-> copy.revision, era |-> IF x.phase = "frozen" THEN x.era ELSE 0]
 
 Init ==
     /\ directory = [serving |-> Static, handoffs |-> {}, retired |-> {}, next |-> First] /\ copies = {directory}
@@ -67,7 +68,7 @@ Init ==
     /\ shard = [s \in Shards |-> IF s \in Made THEN Blank ELSE
            [Blank EXCEPT !.phase = "serving", !.revision = 2, !.eras = <<0>>, !.epoch = 1,
                          !.data = [k \in Key |-> IF k \in info[s].keys THEN [value |-> Initial, revision |-> 2] ELSE NoPair]]]
-    /\ views = [s \in Shards |-> {View(Blank)}]
+    /\ views = [s \in Shards |-> {View(shard[s])}]
     /\ op = [o \in DOMAIN Ops |-> [stage |-> "new", home |-> 0, at |-> 0, epoch |-> 0, era |-> 0]]
     /\ acked = {} /\ sent = {} /\ begun = 0 /\ aborts = 0
 
@@ -90,9 +91,30 @@ Step(d, s, v) ==
 
 Proposes(s, kind, id) == \E d \in copies, v \in views[s] : Step(d, s, v) = <<kind, id>>
 Copying(s, id)        == {v \in views[s] : v.handoff = id /\ \E d \in copies : Step(d, s, v) = <<"copy", id>>}
+Precopying(s, id)     == {v \in views[s] : v.phase = "serving" /\ v # View(Blank) /\ \E d \in copies : Step(d, s, v) = <<"freeze", id>>}
 
-\* The commands that copy a view to t, in order: Create as 0, then a Load for each key.
+\* The Syncs of the pass from view u to v, in order: one for each key that differs,
+\* and then Final if v is frozen.  A pass without either has the empty Sync 0.
+Final == 100
+Syncs(u, v, t) ==
+    LET keys == {k \in info[t].keys : u.data[k] # v.data[k]}
+    IN  IF v.phase = "frozen" THEN keys \cup {Final} ELSE IF keys = {} THEN {0} ELSE keys
+
+Nothing         == [View(Blank) EXCEPT !.revision = 0]
+Bases(t, s)     == {Nothing} \cup Precopying(s, info[t].handoff)
+IsPass(u, v)    == u.revision <= v.revision /\ (AnyCopy \/ (u = Nothing) = (v.phase = "serving"))
+Synced(t, s, v) == \E u \in Bases(t, s) : IsPass(u, v) /\ \A k \in Syncs(u, v, t) : <<t, s, k, u.revision, v.revision>> \in acked
+
+\* The commands that copy a frozen view to t without passes, in order: Create as 0, then a Load for each key.
 Parts(v, t) == {0} \cup {k \in info[t].keys : v.data[k] # NoPair}
+Loaded(t, s, v) == \A k \in Parts(v, t) : <<t, s, k, 0, 0>> \in acked
+
+\* What a target remembers of the commands that it has executed.
+HasLoads(t) == \E a \in acked : a[1] = t /\ a[5] = 0
+HasSyncs(t) == \E a \in acked : a[1] = t /\ a[5] # 0
+Pass(t, s)  ==
+    LET all == {<<0, 0>>} \cup {<<a[4], a[5]>> : a \in {a \in acked : a[1] = t /\ a[2] = s}}
+    IN  CHOOSE p \in all : \A o \in all : o[1] + o[2] <= p[1] + p[2]
 
 -----------------------------------------------------------------------------
 \* The directory.  Gone shards are destroyed, except 0, whose group holds the directory.
@@ -119,7 +141,7 @@ Begin ==
 \* Go: copied
 Copied(id, s) == \E h \in directory.handoffs :
     /\ h.id = id /\ s \in h.waiting
-    /\ \E v \in Copying(s, h.id) : \A t \in Targets(h.id) : \A k \in Parts(v, t) : <<t, s, k>> \in acked
+    /\ \E v \in Copying(s, h.id) : \A t \in Targets(h.id) : Synced(t, s, v) \/ Loaded(t, s, v)
     /\ Change(IF h.waiting # {s} THEN [directory EXCEPT !.handoffs = (@ \ {h}) \cup {[h EXCEPT !.waiting = @ \ {s}]}]
               ELSE [directory EXCEPT !.handoffs = @ \ {h}, !.serving = (@ \ h.from) \cup Targets(h.id), !.retired = @ \cup h.from])
     /\ UNCHANGED <<info, begun, aborts>>
@@ -151,15 +173,28 @@ Create(t, s) ==
     /\ shard[t].phase \in {"none", "filling"} /\ info[t].handoff # 0 /\ Exists(t)
     /\ LET x == [shard[t] EXCEPT !.phase = "filling", !.epoch = Max(@, 1)]
        IN  \/ shard[t].phase = "none" /\ Proposes(s, "freeze", info[t].handoff) /\ Become(t, x)
-           \/ \E v \in Copying(s, info[t].handoff) :
-                  Execute(t, [x EXCEPT !.revision = Max(@, v.revision + 1), !.era = Max(@, v.era)], acked \cup {<<t, s, 0>>}, op, sent)
+           \/ AnyCopy /\ ~HasSyncs(t) /\ \E v \in Copying(s, info[t].handoff) :
+                  Execute(t, [x EXCEPT !.revision = Max(@, v.revision + 1), !.era = Max(@, v.era)], acked \cup {<<t, s, 0, 0, 0>>}, op, sent)
 
 \* Go: load
 Load(t, s) ==
     /\ shard[t].phase = "filling"
     /\ \E v \in Copying(s, info[t].handoff) : \E k \in Parts(v, t) \ {0} :
-           /\ \A j \in Parts(v, t) : j < k => <<t, s, j>> \in acked
-           /\ Execute(t, [shard[t] EXCEPT !.data[k] = v.data[k]], acked \cup {<<t, s, k>>}, op, sent)
+           /\ \A j \in Parts(v, t) : j < k => <<t, s, j, 0, 0>> \in acked
+           /\ Execute(t, [shard[t] EXCEPT !.data[k] = v.data[k]], acked \cup {<<t, s, k, 0, 0>>}, op, sent)
+
+\* Go: sync
+Sync(t, s) ==
+    /\ shard[t].phase = "filling" /\ ~HasLoads(t)
+    /\ \E u \in Bases(t, s), v \in Precopying(s, info[t].handoff) \cup Copying(s, info[t].handoff) :
+           /\ IsPass(u, v)
+           /\ Pass(t, s) = <<u.revision, v.revision>> \/ Pass(t, s)[2] = u.revision
+           /\ u # Nothing => Synced(t, s, u)
+           /\ \E k \in Syncs(u, v, t) :
+                  /\ \A j \in Syncs(u, v, t) : j < k => <<t, s, j, u.revision, v.revision>> \in acked
+                  /\ Execute(t, [shard[t] EXCEPT !.data = [j \in Key |-> IF j = k THEN v.data[j] ELSE @[j]],
+                                                 !.revision = Max(@, v.revision + 1), !.era = IF k = Final THEN Max(@, v.era) ELSE @],
+                             acked \cup {<<t, s, k, u.revision, v.revision>>}, op, sent)
 
 \* Go: thaw
 Thaw(t) ==
@@ -249,6 +284,7 @@ Next ==
     \/ \E s \in Shards : Forget(s)
     \/ \E t \in Made, s \in Shards : Create(t, s)
     \/ \E t \in Made, s \in Shards : Load(t, s)
+    \/ \E t \in Made, s \in Shards : Sync(t, s)
     \/ \E t \in Made : Thaw(t)
     \/ \E s \in Shards, id \in Made : Freeze(s, id)
     \/ \E s \in Shards : Resume(s)
@@ -265,7 +301,7 @@ Spec == Init /\ [][Next]_vars
 \* Leaders and recovery tasks keep working.  Clients, Begin and Abort need not.
 Work ==
     \/ \E id \in Made, s \in Shards : Copied(id, s)
-    \/ \E s \in Shards : Forget(s) \/ Thaw(s) \/ Resume(s) \/ Retire(s) \/ Drop(s) \/ \E t \in Made : Create(t, s) \/ Load(t, s) \/ Freeze(s, t)
+    \/ \E s \in Shards : Forget(s) \/ Thaw(s) \/ Resume(s) \/ Retire(s) \/ Drop(s) \/ \E t \in Made : Create(t, s) \/ Load(t, s) \/ Sync(t, s) \/ Freeze(s, t)
     \/ \E o \in DOMAIN Ops : Deliver(o)
 
 FairSpec == Spec /\ WF_vars(Work)

@@ -11,7 +11,8 @@
 (* stale copies of the directory, old leaders, and commands that are       *)
 (* repeated or arbitrarily late.  The exception is that Prepare and Commit *)
 (* require x \notin committed.  That is an assumption: client sessions     *)
-(* execute each of these commands at most once.                            *)
+(* execute each of these commands at most once.  Fresh is the assumption   *)
+(* that a shard raises its revision before it changes a key.               *)
 (***************************************************************************)
 EXTENDS Integers
 
@@ -21,10 +22,11 @@ CONSTANTS
     Number,     \* revisions and eras
     Founder,    \* Founder[k] is the first shard of key k
     Home,       \* Home[x] is the shard that decides transaction x
+    Writes,     \* <<x, k>>: transaction x writes key k
     Absent, None
 
 ASSUME Number \subseteq Nat /\ 0 \in Number
-ASSUME Founder \in [Key -> Shard] /\ Home \in [Tx -> Shard]
+ASSUME Founder \in [Key -> Shard] /\ Home \in [Tx -> Shard] /\ Writes \subseteq Tx \X Key
 ASSUME Absent \in Value /\ None \notin Handoff
 
 VARIABLES
@@ -38,6 +40,7 @@ VARIABLES
     phase, revision, era,
     handoff,    \* handoff[s] is the handoff for which s last began to drain
     data,       \* data[s, k] is the value of k in s
+    pass,       \* pass[t, k] is the revision to which target t is bringing k
     locked,     \* <<x, s, k>>: a branch of x in s will write k
     decided,    \* <<x, s>>: the home of x awaits the acknowledgment of s
     fenced,     \* the transactions that their homes no longer commit
@@ -50,7 +53,9 @@ VARIABLES
     settled,    \* the shards that were retired and had no decision
     gone,       \* the shards that the directory has forgotten
     chunks,     \* <<h, k, v, r, e>>: the state of k in a shard frozen for h
-    loaded,     \* <<t, k>>: t has acknowledged a chunk with k
+    loaded,     \* <<t, k>>: t has acknowledged the frozen state of k
+    versions,   \* <<k, r, v>>: k had the value v at revision r
+    synced,     \* <<t, k, r>>: t has acknowledged k as of revision r
     voted,      \* <<x, s, k>>: s has voted for x, which writes k
     wants,      \* wants[x, k] is the value that x then writes
     committed, refused,     \* transactions with a commit or abort message
@@ -58,15 +63,17 @@ VARIABLES
     \* History, which no rule reads.
     store,      \* the plain map from keys to values
     lastRevision, lastEra,  \* by key: the highest of a shard that served it
+    applied,    \* <<x, k>>: a shard has executed the write of x to k
     dropped     \* the transactions of which a branch was aborted
 
 plan      == <<owner, moving, target, range, made, begun, finished, aborted, replaced>>
 directory == <<plan, copied, gone>>
-life      == <<phase, handoff, chunks, settled>>
+passes    == <<pass, versions, synced>>
+life      == <<phase, handoff, chunks, settled, passes>>
 counters  == <<revision, era, loaded, lastRevision, lastEra>>
 votes     == <<voted, wants>>
 outcomes  == <<decided, fenced, committed, refused>>
-contents  == <<data, locked, store, dropped>>
+contents  == <<data, locked, store, applied, dropped>>
 vars      == <<directory, life, counters, votes, outcomes, contents>>
 
 TypeOK ==
@@ -84,7 +91,9 @@ TypeOK ==
     /\ replaced \subseteq Shard /\ settled \subseteq Shard /\ gone \subseteq Shard
     /\ chunks \subseteq Handoff \X Key \X Value \X Number \X Number
     /\ fenced \subseteq Tx /\ committed \subseteq Tx /\ refused \subseteq Tx /\ dropped \subseteq Tx
-    /\ store \in [Key -> Value]
+    /\ pass \in [Shard \X Key -> Number]
+    /\ versions \subseteq Key \X Number \X Value /\ synced \subseteq Shard \X Key \X Number
+    /\ store \in [Key -> Value] /\ applied \subseteq Tx \X Key
     /\ lastRevision \in [Key -> Number] /\ lastEra \in [Key -> Number]
 
 Init ==
@@ -98,7 +107,9 @@ Init ==
     /\ replaced = {} /\ settled = {} /\ gone = {} /\ chunks = {} /\ loaded = {}
     /\ locked = {} /\ voted = {} /\ decided = {}
     /\ fenced = {} /\ committed = {} /\ refused = {} /\ dropped = {}
-    /\ store = [k \in Key |-> Absent]
+    /\ pass = [p \in Shard \X Key |-> 0]
+    /\ versions = Key \X {0} \X {Absent} /\ synced = Shard \X Key \X {0}
+    /\ store = [k \in Key |-> Absent] /\ applied = {}
     /\ lastRevision = [k \in Key |-> 0] /\ lastEra = [k \in Key |-> 0]
 
 Max(a, b)    == IF a > b THEN a ELSE b
@@ -154,7 +165,7 @@ Forget(s) ==
 -----------------------------------------------------------------------------
 \* The life of a shard.
 
-Become(s, p) == phase' = [phase EXCEPT ![s] = p] /\ UNCHANGED <<directory, counters, votes, outcomes, contents>>
+Become(s, p) == phase' = [phase EXCEPT ![s] = p] /\ UNCHANGED <<directory, passes, counters, votes, outcomes, contents>>
 
 \* Safety does not depend on which handoff a shard drains for.
 Drain(s, h) ==
@@ -175,14 +186,6 @@ Resume(s) ==
     /\ handoff[s] \in aborted
     /\ Become(s, "serving") /\ UNCHANGED <<handoff, chunks, settled>>
 
-Load(t, h, k, v, r, e) ==
-    /\ phase[t] = "filling"
-    /\ <<h, t>> \in made
-    /\ <<h, k, v, r, e>> \in chunks
-    /\ data' = [data EXCEPT ![t, k] = v] /\ loaded' = loaded \cup {<<t, k>>}
-    /\ revision' = [revision EXCEPT ![t] = Max(@, r)] /\ era' = [era EXCEPT ![t] = Max(@, e)]
-    /\ UNCHANGED <<directory, life, lastRevision, lastEra, votes, outcomes, locked, store, dropped>>
-
 Thaw(t) ==
     /\ phase[t] = "filling"
     /\ \E h \in finished : <<h, t>> \in made
@@ -196,7 +199,60 @@ Settle(s) ==
     /\ phase[s] = "retired"
     /\ \A <<x, u>> \in decided : Home[x] # s
     /\ settled' = settled \cup {s}
-    /\ UNCHANGED <<directory, phase, handoff, chunks, counters, votes, outcomes, contents>>
+    /\ UNCHANGED <<directory, phase, handoff, chunks, passes, counters, votes, outcomes, contents>>
+
+-----------------------------------------------------------------------------
+\* The copy.  A target follows a source that still serves, in passes from one
+\* revision to a later one.  The command Sync is a Pass for each key if it begins
+\* a pass, and a Patch for each of its pairs.
+
+Copying == UNCHANGED <<directory, phase, handoff, chunks, settled, lastRevision, lastEra, votes, outcomes, locked, store, applied, dropped>>
+
+\* From now on any leader may send this version, at any later time.
+Read(s, k) ==
+    /\ Serves(s, k)
+    /\ versions' = versions \cup {<<k, revision[s], data[s, k]>>}
+    /\ Copying /\ UNCHANGED <<pass, synced, data, loaded, revision, era>>
+
+ByLoad(t, k) == <<t, k>> \in loaded /\ pass[t, k] = 0
+
+\* A pass from revision q to r does not send a key that is equal in both.
+Pass(t, k, q, r) ==
+    /\ ~ByLoad(t, k)
+    /\ pass[t, k] = q
+    /\ <<t, k, q>> \in synced
+    /\ q <= r
+    /\ pass' = [pass EXCEPT ![t, k] = r]
+    /\ synced' = IF \E v \in Value : <<k, q, v>> \in versions /\ <<k, r, v>> \in versions THEN synced \cup {<<t, k, r>>} ELSE synced
+    /\ Copying /\ UNCHANGED <<versions, data, loaded, revision, era>>
+
+Patch(t, k, r, v) ==
+    /\ phase[t] = "filling"
+    /\ ~ByLoad(t, k)
+    /\ pass[t, k] = r
+    /\ <<k, r, v>> \in versions
+    /\ data' = [data EXCEPT ![t, k] = v] /\ synced' = synced \cup {<<t, k, r>>}
+    /\ Copying /\ UNCHANGED <<pass, versions, loaded, revision, era>>
+
+\* The last pass has reached the revision and the era of the frozen source.
+Seal(t, h, k, v, r, e) ==
+    /\ <<h, t>> \in made
+    /\ <<h, k, v, r, e>> \in chunks
+    /\ pass[t, k] = r
+    /\ <<t, k, r>> \in synced
+    /\ revision[t] >= r /\ era[t] >= e
+    /\ loaded' = loaded \cup {<<t, k>>}
+    /\ Copying /\ UNCHANGED <<passes, data, revision, era>>
+
+\* Until all nodes support passes, a source sends its frozen state whole.
+Load(t, h, k, v, r, e) ==
+    /\ phase[t] = "filling"
+    /\ pass[t, k] = 0
+    /\ <<h, t>> \in made
+    /\ <<h, k, v, r, e>> \in chunks
+    /\ data' = [data EXCEPT ![t, k] = v] /\ loaded' = loaded \cup {<<t, k>>}
+    /\ revision' = [revision EXCEPT ![t] = Max(@, r)] /\ era' = [era EXCEPT ![t] = Max(@, e)]
+    /\ Copying /\ UNCHANGED passes
 
 -----------------------------------------------------------------------------
 \* Clients.
@@ -210,29 +266,35 @@ Raise(s, r, e) ==
     /\ lastEra' = [k \in Key |-> IF Serves(s, k) THEN Max(e, lastEra[k]) ELSE lastEra[k]]
     /\ UNCHANGED <<directory, life, loaded, votes, outcomes, contents>>
 
+\* A key has one value at each revision.
+Fresh(s, k, v) == \A u \in Value : <<k, revision[s], u>> \in versions => u = v
+
 Write(s, k, v) ==
     /\ Serves(s, k)
+    /\ Fresh(s, k, v)
     /\ Free(s, k)
     /\ data' = [data EXCEPT ![s, k] = v] /\ store' = [store EXCEPT ![k] = v]
-    /\ UNCHANGED <<directory, life, counters, votes, outcomes, locked, dropped>>
+    /\ UNCHANGED <<directory, life, counters, votes, outcomes, locked, applied, dropped>>
 
 \* The home's own part is a branch that begins and ends in the step that commits.
 Prepare(x, s, k, v) ==
+    /\ <<x, k>> \in Writes
     /\ Serves(s, k)
     /\ Free(s, k)
     /\ x \notin committed
     /\ locked' = locked \cup {<<x, s, k>>} /\ voted' = voted \cup {<<x, s, k>>}
     /\ wants' = [wants EXCEPT ![x, k] = v]
-    /\ UNCHANGED <<directory, life, counters, outcomes, data, store, dropped>>
+    /\ UNCHANGED <<directory, life, counters, outcomes, data, store, applied, dropped>>
 
 Commit(x) ==
     /\ Active(Home[x])
+    /\ \A k \in Key : <<x, k>> \in Writes => \E s \in Shard : <<x, s, k>> \in voted
     /\ x \notin fenced
     /\ x \notin committed
     /\ committed' = committed \cup {x}
     /\ decided' = decided \cup {<<x, s>> : s \in {s \in Shard : \E k \in Key : <<x, s, k>> \in voted}}
     /\ store' = [k \in Key |-> IF \E s \in Shard : <<x, s, k>> \in voted THEN wants[x, k] ELSE store[k]]
-    /\ UNCHANGED <<directory, life, counters, votes, fenced, refused, data, locked, dropped>>
+    /\ UNCHANGED <<directory, life, counters, votes, fenced, refused, data, locked, applied, dropped>>
 
 \* A home that has no decision, in any phase, presumes an abort.
 Refuse(x) ==
@@ -249,6 +311,8 @@ RefuseForGone(x) ==
 Apply(x, s, k) ==
     /\ <<x, s, k>> \in locked
     /\ x \in committed
+    /\ Fresh(s, k, wants[x, k])
+    /\ applied' = applied \cup {<<x, k>>}
     /\ data' = [data EXCEPT ![s, k] = wants[x, k]] /\ locked' = locked \ {<<x, s, k>>}
     /\ UNCHANGED <<directory, life, counters, votes, outcomes, store, dropped>>
 
@@ -256,7 +320,7 @@ Drop(x, s, k) ==
     /\ <<x, s, k>> \in locked
     /\ x \in refused
     /\ locked' = locked \ {<<x, s, k>>} /\ dropped' = dropped \cup {x}
-    /\ UNCHANGED <<directory, life, counters, votes, outcomes, data, store>>
+    /\ UNCHANGED <<directory, life, counters, votes, outcomes, data, store, applied>>
 
 \* Any node acknowledges for a gone shard.  The other case is a fact too, since
 \* a committed transaction gets no more branches.
@@ -270,7 +334,10 @@ Next ==
     \/ \E h \in Handoff : Begin(h) \/ Finish(h) \/ Abort(h)
     \/ \E h \in Handoff, s \in Shard : Copied(h, s) \/ Drain(s, h) \/ Freeze(s, h)
     \/ \E h \in Handoff, k \in Key, t \in Shard : Assign(h, k, t)
-    \/ \E t \in Shard, h \in Handoff, k \in Key, v \in Value, r, e \in Number : Load(t, h, k, v, r, e)
+    \/ \E t \in Shard, h \in Handoff, k \in Key, v \in Value, r, e \in Number : Seal(t, h, k, v, r, e) \/ Load(t, h, k, v, r, e)
+    \/ \E s \in Shard, k \in Key : Read(s, k)
+    \/ \E t \in Shard, k \in Key, q, r \in Number : Pass(t, k, q, r)
+    \/ \E t \in Shard, k \in Key, r \in Number, v \in Value : Patch(t, k, r, v)
     \/ \E s \in Shard : Resume(s) \/ Thaw(s) \/ Retire(s) \/ Settle(s) \/ Forget(s)
     \/ \E s \in Shard, r, e \in Number : Raise(s, r, e)
     \/ \E s \in Shard, k \in Key, v \in Value : Write(s, k, v)
@@ -299,4 +366,11 @@ NeverBack ==
     \A s \in Shard, k \in Key : Serves(s, k) => revision[s] >= lastRevision[k] /\ era[s] >= lastEra[k]
 
 Atomic == \A x \in committed : x \notin dropped
+
+\* A transaction writes all its keys or none.  Only a committed one writes.  Each
+\* of its keys is then written, or locked in the listed shard by a branch that,
+\* by Atomic, ends only by writing it.
+AllOrNone ==
+    /\ \A <<x, k>> \in applied : x \in committed /\ <<x, k>> \in Writes
+    /\ \A <<x, k>> \in Writes : x \in committed => <<x, k>> \in applied \/ <<x, owner[k], k>> \in locked
 =============================================================================

@@ -64,10 +64,30 @@ LateChunks ==
     \A <<h, k, v, r, e>> \in chunks, t \in Shard :
         h \in finished /\ <<h, t>> \in made /\ <<t, k>> \in range /\ phase[t] = "filling" => v = data[t, k]
 
+\* A revision determines the value of a key, across all its shards.
+Versions ==
+    /\ \A <<k, r, v>> \in versions : r <= revision[owner[k]] /\ (r = revision[owner[k]] => v = data[owner[k], k])
+    /\ \A <<k, r, v>> \in versions, u \in Value : <<k, r, u>> \in versions => u = v
+
+\* A target keeps a version that it has acknowledged until its next pass.
+Synced ==
+    \A <<t, k, r>> \in synced :
+        /\ r <= pass[t, k]
+        /\ r = pass[t, k] /\ phase[t] = "filling" /\ ~ByLoad(t, k) => <<k, r, data[t, k]>> \in versions
+
+OwnerIsLoaded == \A k \in Key : phase[owner[k]] = "filling" => <<owner[k], k>> \in loaded
+
+\* After the last pass, no version that a target accepts changes it.
+LatePatches ==
+    \A <<k, r, v>> \in versions, <<h, t>> \in made :
+        (/\ <<t, k>> \in loaded /\ ~ByLoad(t, k) /\ phase[t] = "filling"
+         /\ ~Ended(h) \/ owner[k] = t
+         /\ r >= pass[t, k]) => v = data[t, k]
+
 OwnerIsAhead == \A k \in Key : revision[owner[k]] >= lastRevision[k] /\ era[owner[k]] >= lastEra[k]
 
 Locks ==
-    /\ \A <<x, s, k>> \in locked : Serves(s, k) /\ <<x, s, k>> \in voted
+    /\ \A <<x, s, k>> \in locked : Serves(s, k) /\ <<x, s, k>> \in voted /\ <<x, k>> \in Writes
     /\ \A <<x, s, k>> \in locked, y \in Tx : <<y, s, k>> \in locked => x = y
     /\ \A <<x, s, k>> \in voted : x \in committed \/ x \in refused \/ <<x, s, k>> \in locked
 
@@ -83,5 +103,6 @@ THEOREM Listed /\ Replaced /\ OwnerIsAhead => NeverBack
 
 \* For the model on which the lemmas are tested.
 OneFounder == [k \in Key |-> CHOOSE s \in Shard : TRUE]
+AllKeys    == Tx \X Key
 AnyHome    == [x \in Tx |-> CHOOSE s \in Shard : TRUE]
 =============================================================================

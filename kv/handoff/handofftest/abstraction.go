@@ -34,7 +34,9 @@ func (s *store) value() value.Value {
 	copies := specmap.Each(s.copies, directoryValue)
 	return value.Tuple(
 		value.Number(s.aborts),
-		specmap.Set(s.acked, func(m move) value.Value { return specmap.Tuple([]int{m.to, m.from, m.key}, value.Number[int]) }),
+		specmap.Set(s.acked, func(m move) value.Value {
+			return specmap.Tuple([]int{m.to, m.from, m.key, m.since, m.revision}, value.Number[int])
+		}),
 		value.Number(s.begun), value.Set(copies...), copies[len(copies)-1],
 		byShard(func(n int) value.Value {
 			keys, handoff := s.info(n)
@@ -124,9 +126,9 @@ func (r *replica) mapShard() value.Value {
 func (r *replica) mapView() value.Value {
 	phase, _ := r.Phase()
 	content := &replica{State: shard.NewState(), pairs: make([]kv.Pair, len(r.pairs))}
-	if phase == shard.Frozen {
+	if r.content != nil {
 		content = r
 	}
 	return value.RecordOf("phase", value.String(phase.String()), "handoff", value.Number(r.handoff), "idle", value.Bool(len(r.Decisions()) == 0),
-		"data", content.data(), "revision", value.Number(content.Keys().Revision()), "era", value.Number(content.Era()))
+		"data", content.data(), "revision", value.Number(content.Keys().Revision()), "era", value.Number(r.frozenEra()))
 }

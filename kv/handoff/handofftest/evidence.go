@@ -23,7 +23,9 @@ type config struct {
 	ops      []writes
 	aborts   int
 	eras     uint64
-	goals    []string
+	// anyCopy allows Load and any passes, instead of one before and one after the freeze.
+	anyCopy bool
+	goals   []string
 }
 
 // plan is a handoff from the shards that hold the keys low to high. It cuts
@@ -44,12 +46,13 @@ var models = []struct {
 	quick bool
 	config
 }{
-	{"MCMove", true, config{[]int{1}, []plan{{1, 1, 0}, {1, 1, 0}}, []writes{{1, 1, 1}}, 1, 0, []string{handedOff, lateFreeze}}},
-	{"MCSplit", true, config{[]int{2}, []plan{{1, 1, 2}}, []writes{{1, 1, 0}}, 0, 1, []string{handedOff}}},
-	{"MCMerge", true, config{[]int{1, 1}, []plan{merge}, both, 0, 0, []string{handedOff, drains, retiredHome}}},
-	{"MCHome", true, config{[]int{1, 1}, []plan{{1, 1, 0}}, both, 0, 0, []string{retiredHome, goneHome}}},
-	{"MCEras", false, config{[]int{1, 1}, []plan{merge}, both, 1, 1, []string{handedOff, drains, lateFreeze}}},
-	{"MCBack", false, config{[]int{1, 1}, []plan{merge, {1, 2, 2}}, []writes{{2, 2, 0}}, 0, 0, []string{handedOff}}},
+	{"MCMove", true, config{[]int{1}, []plan{{1, 1, 0}, {1, 1, 0}}, []writes{{1, 1, 1}}, 1, 0, false, []string{handedOff, lateFreeze}}},
+	{"MCSplit", true, config{[]int{2}, []plan{{1, 1, 2}}, []writes{{1, 1, 0}}, 0, 1, false, []string{handedOff, catchesUp}}},
+	{"MCMerge", true, config{[]int{1, 1}, []plan{merge}, both, 0, 0, false, []string{handedOff, drains, retiredHome}}},
+	{"MCHome", true, config{[]int{1, 1}, []plan{{1, 1, 0}}, both, 0, 0, false, []string{retiredHome, goneHome}}},
+	{"MCPasses", true, config{[]int{1}, []plan{{1, 1, 0}}, []writes{{1, 1, 0}, {1, 1, 1}}, 0, 0, true, []string{handedOff, catchesUp}}},
+	{"MCEras", false, config{[]int{1, 1}, []plan{merge}, both, 1, 1, false, []string{handedOff, drains, lateFreeze}}},
+	{"MCBack", false, config{[]int{1, 1}, []plan{merge, {1, 2, 2}}, []writes{{2, 2, 0}}, 0, 0, false, []string{handedOff}}},
 }
 
 // busy is the configuration of simulations.
@@ -57,7 +60,7 @@ var busy = config{
 	founders: []int{2, 1, 1},
 	plans:    []plan{{1, 1, 2}, {4, 4, 0}, {2, 3, 0}, {1, 1, 0}, {3, 4, 3}, {1, 4, 0}, {1, 1, 3}},
 	ops:      []writes{{1, 4, 1}, {2, 2, 0}, {2, 3, 3}, {3, 4, 0}, {1, 1, 5}, {1, 2, 6}, {4, 4, 7}, {1, 3, 8}},
-	aborts:   2, eras: 2, goals: []string{handedOff, drains, lateFreeze, retiredHome},
+	aborts:   2, eras: 2, anyCopy: true, goals: []string{handedOff, drains, lateFreeze, retiredHome},
 }
 
 func (c config) String() string {
@@ -99,9 +102,9 @@ func Evidence() *evidence.Protocol {
 	p := &evidence.Protocol{
 		Name: "handoff", Within: "kv", Title: "shards that split, merge and move while transactions run",
 		Packages: []string{"kv/internal/directory"},
-		Drawn:    bounds.Bind(system, config{[]int{1, 1}, []plan{merge, {1, 2, 2}}, both, 1, 1, nil}),
+		Drawn:    bounds.Bind(system, config{[]int{1, 1}, []plan{merge, {1, 2, 2}}, both, 1, 1, false, nil}),
 		Specification: evidence.Specification{
-			Files: spec.Files, Folder: "handoff", Library: "abstract", Liveness: []string{"MCLiveness"}, Large: []string{"MCMove", "MCMerge"},
+			Files: spec.Files, Folder: "handoff", Library: "abstract", Liveness: []string{"MCLiveness"}, Large: []string{"MCMove", "MCMerge", "MCPasses"},
 		},
 		Rules: []evidence.Rules{{
 			Tie:  rules.Tie{Files: spec.Files, Module: "handoff/HandoffRules.tla", Bind: bind},
@@ -137,22 +140,27 @@ func injectedBugs() []evidence.Planted {
 		bug("a-replaced-source-resumes", oneServer, mcSplit, instead("Retire", func(m move) move {
 			return toShard(m.to, shard.Resume{Handoff: shard.MaxShards})
 		})),
-		bug("a-load-changes-values", latestValue, mcSplit, instead("Load", func(m move) move {
-			c := m.forShard().(shard.Load)
-			c.Pairs[0].Value = "8"
-			return m.with(c)
+		bug("a-load-changes-values", latestValue, mcSplit, inSyncs(func(c *shard.Sync) {
+			if len(c.Pairs) > 0 && c.Pairs[0].Version > 0 {
+				c.Pairs[0].Value = "8"
+			}
 		})),
-		bug("a-load-has-no-pairs", nothingIsLost, mcSplit, instead("Load", func(m move) move { return m.with(shard.Load{}) })),
-		bug("a-target-begins-in-era-0", neverBack, mcSplit, instead("Create", func(m move) move {
-			c := m.forShard().(shard.Create)
-			c.Era = 0
-			return m.with(c)
-		})),
+		bug("a-load-has-no-pairs", nothingIsLost, mcSplit, inSyncs(func(c *shard.Sync) { c.Pairs = nil })),
+		bug("a-target-begins-in-era-0", neverBack, mcSplit, inSyncs(func(c *shard.Sync) { c.Era = 0 })),
 		bug("a-home-is-forgotten-with-its-decisions", atomic, mcHome, instead("Retire", func(m move) move {
 			return toDirectory(directory.Forget{Shard: m.to})
 		})),
 		bug("a-source-never-resumes", allEnd, mcMove, evidence.WithoutTimers(func(t machine.Timer) bool { return t.(move).action == "Resume" })),
 	}
+}
+
+// inSyncs changes each Sync.
+func inSyncs(change func(*shard.Sync)) evidence.Disguise {
+	return instead("Sync", func(m move) move {
+		c := m.forShard().(shard.Sync)
+		change(&c)
+		return m.with(c)
+	})
 }
 
 // instead replaces the commands of an action.

@@ -23,9 +23,11 @@ type move struct {
 	action  machine.Action
 	to      int // a shard, or theDirectory
 	command string
-	// A part of a copy has its source, its handoff, and its key or 0. A client's
-	// command has its home and the number of its operation. Others have id 0.
+	// A part of a copy has its source, its handoff, and its key, final or 0. A
+	// client's command has its home and the number of its operation. Others have id 0.
 	from, id, key int
+	// A Sync has the revisions of its pass.
+	since, revision int
 }
 
 const theDirectory = -1
@@ -51,12 +53,12 @@ func (m move) copies() bool { return m.id >= shard.MaxShards }
 func (m move) part() move { m.command = ""; return m }
 
 func (m move) compare(o move) int {
-	return cmp.Or(m.to-o.to, m.from-o.from, m.id-o.id, m.key-o.key, strings.Compare(m.command, o.command))
+	return cmp.Or(m.to-o.to, m.from-o.from, m.id-o.id, m.key-o.key, m.since-o.since, m.revision-o.revision, strings.Compare(m.command, o.command))
 }
 
 // AppendTo implements machine.Timer and machine.Op.
 func (m move) AppendTo(b []byte) []byte {
-	return wire.AppendString(wire.AppendUints(b, m.to+1, m.from, m.id, m.key), m.command)
+	return wire.AppendString(wire.AppendUints(b, m.to+1, m.from, m.id, m.key, m.since, m.revision), m.command)
 }
 
 func (m move) String() string {

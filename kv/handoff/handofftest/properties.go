@@ -23,6 +23,7 @@ const (
 	drains      = "a source waits for a branch of a committed transaction"
 	lateFreeze  = "a source can still freeze for an aborted handoff"
 	retiredHome = "a retired home has a decision"
+	catchesUp   = "a pass deletes a key that an earlier one has copied"
 	goneHome    = "a branch outlives its home"
 )
 
@@ -134,6 +135,11 @@ var goals = map[string]func(s *store, n int, r *replica) bool{
 	lateFreeze: func(s *store, n int, _ *replica) bool {
 		return slices.ContainsFunc(s.timers, func(m move) bool {
 			return m.action == "Freeze" && s.directory().Gone(m.forShard().(shard.Freeze).Handoff)
+		})
+	},
+	catchesUp: func(s *store, n int, r *replica) bool {
+		return r.phase == "filling" && slices.ContainsFunc(s.acked, func(m move) bool {
+			return m.to == n && m.since > 0 && m.key != 0 && m.key != final && r.pairs[m.key-1].Key == ""
 		})
 	},
 	retiredHome: func(_ *store, _ int, r *replica) bool { return r.phase == "retired" && len(r.Decisions()) > 0 },

@@ -1,6 +1,7 @@
 package handofftest
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -24,6 +25,8 @@ type replica struct {
 	// is accepted.
 	looks   []shard.Answer
 	recalls []bool
+	// content is nil unless the shard is serving or frozen.
+	content *shard.Copy
 	// view identifies all that a leader may read of the shard.
 	view string
 	// value and viewValue return the shard and its view in the spec.
@@ -44,14 +47,23 @@ func newReplica(s *shard.State, keys int) *replica {
 		recall, _ := s.Ask(shard.Recall{Span: key, Era: s.Era() + 1})
 		r.looks, r.recalls = append(r.looks, look), append(r.recalls, accepts(recall))
 	}
-	if r.view = fmt.Sprint(phase, handoff, len(s.Decisions()) == 0); phase == shard.Frozen {
-		r.view += fmt.Sprint(r.pairs, s.Keys().Revision(), s.Era())
+	r.content, r.view = cmp.Or(s.Precopy(), s.Copy(handoff)), fmt.Sprint(phase, handoff, len(s.Decisions()) == 0)
+	if r.content != nil {
+		r.view += fmt.Sprint(r.pairs, s.Keys().Revision(), r.frozenEra())
 	}
 	if s.Epoch() == 0 {
 		r.phase = "none"
 	}
 	r.value, r.viewValue = sync.OnceValue(r.mapShard), sync.OnceValue(r.mapView)
 	return r
+}
+
+// frozenEra returns the era that a copy passes on.
+func (r *replica) frozenEra() uint64 {
+	if r.phase != "frozen" {
+		return 0
+	}
+	return r.Era()
 }
 
 func accepts(a shard.Answer) bool { return a.Outcome != shard.Moved && a.Outcome != shard.Foreign }

@@ -24,14 +24,17 @@ func bind(system *explore.System) *rules.Binding {
 	start := &tie{}
 	for k := range s.values {
 		founders = append(founders, owner(s.directory(), k+1))
-		start.do("Write", founders[k], k+1, initial)
 		start.do("Raise", founders[k], 2, 0)
+		start.do("Write", founders[k], k+1, initial)
+		start.do("Read", founders[k], k+1)
 	}
+	written := specmap.Tuple(s.ops, func(w writes) value.Value { return value.Numbers(w.keys()) })
 	return &rules.Binding{
 		Constants: map[string]string{
 			"Key": fmt.Sprintf("1..%d", len(founders)), "Shard": rules.Value(s.numbers).String(), "Handoff": "Shard",
 			"Tx": fmt.Sprintf(`(1..%d) \X Shard`, len(s.ops)), "Home": `[x \in Tx |-> x[2]]`, "Value": "0..9", "Number": "0..1000",
 			"Founder": specmap.Tuple(founders, value.Number[int]).String(), "Absent": "0", "None": "None",
+			"Writes": fmt.Sprintf(`{p \in Tx \X Key : p[2] \in %v[p[1][1]]}`, written),
 		},
 		Start: start.all, Apply: applications, Project: project,
 		Views: map[string]string{
@@ -78,7 +81,7 @@ type tie struct {
 
 var handlers = map[machine.Action]func(*tie){
 	"Begin": (*tie).begin, "Copied": (*tie).copied, "Abort": (*tie).abort, "Forget": (*tie).forget,
-	"Create": (*tie).create, "Load": (*tie).load, "Thaw": (*tie).thaw, "Freeze": (*tie).freeze,
+	"Create": (*tie).create, "Load": (*tie).load, "Sync": (*tie).sync, "Thaw": (*tie).thaw, "Freeze": (*tie).freeze,
 	"Resume": (*tie).resume, "Retire": (*tie).retire, "Drop": (*tie).drop,
 	"Advance": (*tie).advance, "Write": (*tie).write, "Prepare": (*tie).prepare, "Commit": (*tie).commit, "Deliver": (*tie).deliver,
 }
@@ -128,27 +131,71 @@ func (t *tie) forget() {
 // their own (action Create in spec/handoff/Handoff.tla).
 func (t *tie) create() {
 	t.advance()
-	keys, _ := t.after.info(t.to)
-	for _, key := range keys {
-		t.chunk(key, func(p kv.Pair) bool { return p.Key == "" })
+	if !t.copies() {
+		return
 	}
-}
-
-// load is one rule (action Load in spec/handoff/Handoff.tla).
-func (t *tie) load() { t.chunk(t.key, func(kv.Pair) bool { return true }) }
-
-// chunk loads a key of the source's copy, if the source has that key in its range.
-func (t *tie) chunk(key int, wanted func(kv.Pair) bool) {
-	keys, _ := t.after.info(t.from)
-	for _, j := range t.after.jobs {
-		if p := j.view.pairs[key-1]; j.copied == toDirectory(directory.Copied{Handoff: t.id, Shard: t.from}) && slices.Contains(keys, key) && wanted(p) {
-			t.do("Load", t.to, t.id, key, number(p.Value), j.view.Keys().Revision(), j.view.Era())
+	for _, key := range t.sharedKeys() {
+		if t.job().view.pairs[key-1].Key == "" {
+			t.chunk("Load", key)
 		}
 	}
 }
 
-// thaw is one rule (action Thaw in spec/handoff/Handoff.tla).
-func (t *tie) thaw() { t.do("Thaw", t.to) }
+// load is one rule (action Load in spec/handoff/Handoff.tla).
+func (t *tie) load() { t.chunk("Load", t.key) }
+
+// sync may begin a pass, and end the last one (action Sync in
+// spec/handoff/Handoff.tla).
+func (t *tie) sync() {
+	t.advance()
+	begun := slices.ContainsFunc(t.before.acked, func(m move) bool {
+		m.key = t.key
+		return m == t.part()
+	})
+	for _, key := range t.sharedKeys() {
+		if !begun {
+			t.do("Pass", t.to, key, t.since, t.revision)
+		}
+		switch t.key {
+		case key:
+			t.do("Patch", t.to, key, t.revision, number(t.job().view.pairs[key-1].Value))
+		case final:
+			t.chunk("Seal", key)
+		}
+	}
+}
+
+// job returns a job that has this part of a copy.
+func (t *tie) job() job {
+	return t.after.jobs[slices.IndexFunc(t.after.jobs, func(j job) bool { return slices.Contains(j.chain, t.move) })]
+}
+
+// sharedKeys returns the keys that the target gets from the source.
+func (t *tie) sharedKeys() []int {
+	from, _ := t.after.info(t.from)
+	to, _ := t.after.info(t.to)
+	return slices.DeleteFunc(to, func(key int) bool { return !slices.Contains(from, key) })
+}
+
+// chunk applies a rule to a key of the frozen source.
+func (t *tie) chunk(rule string, key int) {
+	view := t.job().view
+	t.do(rule, t.to, t.id, key, number(view.pairs[key-1].Value), view.Keys().Revision(), view.Era())
+}
+
+// read lets leaders copy the shard's current revision.
+func (t *tie) read() {
+	keys, _ := t.after.info(t.to)
+	for _, key := range keys {
+		t.do("Read", t.to, key)
+	}
+}
+
+// thaw gives the shard its first revision (action Thaw in spec/handoff/Handoff.tla).
+func (t *tie) thaw() {
+	t.do("Thaw", t.to)
+	t.read()
+}
 
 // freeze may first undo an earlier one (action Freeze in spec/handoff/Handoff.tla).
 func (t *tie) freeze() {
@@ -179,10 +226,11 @@ func (t *tie) advance() {
 // write is a rule for each key (action Write in spec/handoff/Handoff.tla).
 func (t *tie) write() {
 	w := t.after.ops[t.id-1]
+	t.advance()
 	for _, key := range w.keys() {
 		t.do("Write", t.to, key, w.value)
 	}
-	t.advance()
+	t.read()
 }
 
 // prepare is one rule (action Prepare in spec/handoff/Handoff.tla).
@@ -199,9 +247,10 @@ func (t *tie) commit() {
 	}
 	t.do("Prepare", x, t.to, w.low, w.value)
 	t.do("Commit", x)
+	t.advance()
 	t.do("Apply", x, t.to, w.low)
 	t.do("Acknowledge", x, t.to)
-	t.advance()
+	t.read()
 }
 
 func (t *tie) refuse(x value.Value) {
@@ -223,8 +272,9 @@ func (t *tie) deliver() {
 	case "ack":
 		t.do("Acknowledge", x, t.after.clients[txn.Number-1].at)
 	case "commit":
-		t.do("Apply", x, t.to, key)
 		t.advance()
+		t.do("Apply", x, t.to, key)
+		t.read()
 	default:
 		t.do("Drop", x, t.to, key)
 	}

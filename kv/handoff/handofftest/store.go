@@ -36,6 +36,7 @@ type store struct {
 	// sent has all commands of leaders and all messages of two-phase commit. A
 	// command of a copy is sent when those before it are acked.
 	sent, acked   moves
+	readings      []reading
 	jobs          []job
 	clients       []client
 	begun, aborts int
@@ -44,13 +45,6 @@ type store struct {
 	values           []int  // the plain map
 	marks            []mark // the highest so far
 	timers, requests moves
-}
-
-// job is a leader's copy of a frozen shard, with the commands for each target.
-type job struct {
-	view   *replica
-	chains [][]move
-	copied move
 }
 
 // client is the state of an operation's only attempt.
@@ -209,39 +203,15 @@ func (s *store) lead(d *directory.Directory, n int, view *replica) {
 		for _, t := range step.Freeze.To {
 			s.sent = s.sent.plus(toShard(t.Number, shard.Create{Shard: t.Number, Span: t.Span}))
 		}
+		s.read(reading{n, step.Freeze.ID(), view}, step.Freeze.To)
 	case step.Copy != nil:
-		j := job{view: view, copied: toDirectory(directory.Copied{Handoff: step.Copy.ID(), Shard: n})}
-		if slices.ContainsFunc(s.jobs, func(o job) bool { return o.view == view && o.copied == j.copied }) {
-			return
-		}
-		for _, t := range step.Copy.To {
-			var chain []move
-			for c := range view.Copy(step.Copy.ID()).Commands(t.Number, t.Span, 1) {
-				m := toShard(t.Number, c).of(n, step.Copy.ID())
-				if load, is := c.(shard.Load); is {
-					m.key = number(load.Pairs[0].Key)
-				}
-				chain = append(chain, m)
-			}
-			j.chains = append(j.chains, chain)
-		}
-		s.jobs = append(slices.Clip(s.jobs), j)
+		s.read(reading{n, step.Copy.ID(), view}, step.Copy.To)
 	}
 }
 
 // finish continues the copies, and finds the commands that now have an effect.
 func (s *store) finish(executed move, out *machine.Output) {
-	for _, j := range s.jobs {
-		complete := true
-		for _, chain := range j.chains {
-			if at := slices.IndexFunc(chain, func(m move) bool { return !s.acked.has(m.part()) }); at >= 0 {
-				s.sent, complete = s.sent.plus(chain[at]), false
-			}
-		}
-		if complete {
-			s.sent = s.sent.plus(j.copied)
-		}
-	}
+	s.continueCopies()
 	s.marks = slices.Clone(s.marks)
 	for k, old := range s.marks {
 		r := s.shards[owner(s.directory(), k+1)]

@@ -10,8 +10,8 @@ import (
 type Step struct {
 	// Command is for the shard itself.
 	Command shard.Command
-	// Freeze means: create the targets of this handoff, and then send the shard
-	// shard.Freeze. The order avoids a pause for targets that cannot start.
+	// Freeze means: create the targets of this handoff, give them State.Precopy,
+	// and then send the shard shard.Freeze. The order only shortens the pause.
 	Freeze *Handoff
 	// Copy means: give each target its part of State.Copy, and then send the
 	// directory Copied.
