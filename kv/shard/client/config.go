@@ -51,8 +51,8 @@ type Placement struct {
 	// LeaderRegion, if it is not empty, is where the leaders should be.
 	LeaderRegion string
 	// ShardBytes is the size above which a shard splits, counted as in kv.Limits
-	// but without history; 0 means 32 MiB. A shard is unavailable while it is
-	// copied. With a negative value, size causes neither splits nor merges.
+	// but without history; 0 means 32 MiB. With a negative value, size causes
+	// neither splits nor merges.
 	ShardBytes int64
 	// ShardLoad, unless it is 0, is the number of requests a second above which a
 	// shard splits.

@@ -52,7 +52,7 @@ func (w *workload) react(t *transition) {
 		w.repeat(t.number)
 	}
 	switch t.command.(type) {
-	case shard.Create, shard.Load, shard.Thaw, shard.Freeze, shard.Resume:
+	case shard.Create, shard.Load, shard.Sync, shard.Thaw, shard.Freeze, shard.Resume:
 		w.mishaps.repeatable[t.number] = append(w.mishaps.repeatable[t.number], t.command)
 	}
 }

@@ -159,7 +159,7 @@ func (a *audit) checkPhase(t *transition) error {
 
 func (t *transition) loads() bool {
 	switch t.command.(type) {
-	case shard.Create, shard.Load:
+	case shard.Create, shard.Load, shard.Sync:
 		return t.answer.Outcome == shard.Done
 	}
 	return false

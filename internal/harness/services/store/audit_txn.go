@@ -165,7 +165,8 @@ func (a *audit) recordWrites(t *transition) {
 	for _, p := range t.changes() {
 		w := write{p, t.Era}
 		if t.Phase == shard.Filling {
-			w.era = 0 // it is in every snapshot that this shard can read
+			w.era = 0                                      // it is in every snapshot that this shard can read
+			w.ModRevision = min(w.ModRevision, t.Revision) // a copied deletion makes no revision
 		}
 		for _, b := range t.ended() {
 			if overlap(accessOf(b.Part).writes, kv.Span{Key: p.Key}) {
