@@ -146,6 +146,9 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 	// before its identity.
 	names = slices.DeleteFunc(names, func(name string) bool {
 		file := metadataName(name)
+		if joins && strings.HasPrefix(file, strings.TrimSuffix(incompleteFile, "%d")) { // about the predecessor's database
+			return true
+		}
 		return file == identityFile && strings.HasSuffix(name, aside) || joins && (file == peersFile || file == addressesFile)
 	})
 	subs, err := folder.Subs()

@@ -96,8 +96,9 @@ func (r *Roster) renew() error {
 }
 
 // hostFiles are the host's files, without suffixes such as ".copy" and "-1". The
-// identity is first, so that no node can start on the rest.
-var hostFiles = []string{"IDENTITY", "PEERS", "ADDRESSES", "NODE", "QUARANTINE", "DISCARDED", "INCOMPLETE"}
+// identity is first, so that no node can start on the rest. INCOMPLETE is not
+// listed: it describes the application's database, which outlives them.
+var hostFiles = []string{"IDENTITY", "PEERS", "ADDRESSES", "NODE", "QUARANTINE", "DISCARDED"}
 
 // Erase removes the host's files from a data directory, and leaves those of the
 // application.
