@@ -34,6 +34,8 @@ type loop struct {
 	issued, durable machine.Seq
 	// written is when the oldest batch in flight became the oldest.
 	written time.Time
+	// reclaiming is the timer of a postponed summary, or nil.
+	reclaiming *sched.Timer
 }
 
 func newLoop(g *Group) *loop {
@@ -96,6 +98,7 @@ func (l *loop) stop() {
 		}
 	}
 	l.timers.alarm.Stop()
+	l.cancelReclaim()
 	l.fold.loan.Wait(l.rt)
 	close(l.stopped)
 }

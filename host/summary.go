@@ -2,7 +2,9 @@ package host
 
 import (
 	"fmt"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -100,13 +102,30 @@ func encode(records []machine.Record) []machine.Record {
 	return all
 }
 
+const (
+	// usualSegments is how many segments a log with small summaries has in use.
+	usualSegments = 3
+	// reclaimDelay is how long after its last compaction a group summarizes anyway.
+	reclaimDelay = 5 * time.Second
+)
+
 // reclaim summarizes right after a record has shrunk the storage, when the
-// summary is smallest.
+// summary is smallest. The log predicts the gain from the last summary, which
+// may date from a peak. So if it predicts none, a long log is summarized later.
 func (l *loop) reclaim(records []machine.Record) {
-	for _, r := range records {
-		if _, ok := r.(machine.Compaction); ok && l.host.log.Reclaimable(l.config.ID) {
-			l.summarize()
-			return
-		}
+	if !slices.ContainsFunc(records, func(r machine.Record) bool { _, ok := r.(machine.Compaction); return ok }) {
+		return
+	}
+	l.cancelReclaim()
+	if l.host.log.Reclaimable(l.config.ID) {
+		l.summarize()
+	} else if l.host.Log().Segments > usualSegments {
+		l.reclaiming = new(l.rt.AfterFunc(reclaimDelay, func() { l.inbox.put(event{kind: summarize}) }))
+	}
+}
+
+func (l *loop) cancelReclaim() {
+	if l.reclaiming != nil {
+		l.reclaiming.Stop()
 	}
 }

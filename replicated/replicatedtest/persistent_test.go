@@ -526,3 +526,26 @@ func TestAFailedSnapshotIsReportedAndRetried(t *testing.T) {
 		require.Equal(t, 1, app.get(&app.snapshots))
 	})
 }
+
+// While the log is kept for a follower, its rewrites are large.
+func TestLogShrinksAfterAPeakWithoutFurtherCommands(t *testing.T) {
+	config := replicatedtest.Config{App: func() rsm.StateMachine { return &database{} }}
+	config.Change = func(c *replicated.Config) {
+		c.SnapshotBytes, c.SegmentBytes = 1, 16<<10
+		c.Log = func(c replicated.LogConfig) (replog.Protocol, error) {
+			return raft.New(raft.Config{Voters: c.Nodes, ElectionTimeout: c.ElectionTimeout, NoTrailingEntries: true})
+		}
+	}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		leader, follower := c.Node(c.Leader()), c.Disk(c.Leader()%3+1)
+		count(t, leader, 1, "")
+		follower.Stall("*")
+		count(t, leader, 1, "")
+		count(t, leader, 64, pad[:4<<10])
+		follower.Resume()
+		time.Sleep(20 * time.Second) // virtual
+		s, err := leader.Status()
+		require.NoError(t, err)
+		require.LessOrEqual(t, s.Log.Segments, 4)
+	})
+}
