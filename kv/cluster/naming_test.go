@@ -109,6 +109,9 @@ func (f *fleet) converge() {
 func TestLifeOfANamedStore(t *testing.T) {
 	for kind, factor := range map[string]int{"static": 0, "placed": 3} {
 		t.Run(kind, func(t *testing.T) {
+			if factor == 0 {
+				sample.Deep(t)
+			}
 			withFleet(t, func(c *Config) { slowPaced(c); c.Splits, c.ReplicationFactor = []string{"b"}, factor }, func(t *testing.T, f *fleet) {
 				f.launch(4, 5)
 				f.converge()
@@ -186,13 +189,12 @@ func TestARestoredStoreStartsWithNames(t *testing.T) {
 }
 
 func TestARestoreWaitsForAFullShardToSplit(t *testing.T) {
-	sample.Deep(t)
-	withFleet(t, func(c *Config) { slowPaced(c); c.ReplicationFactor, c.ShardBytes = 3, 1<<20 }, func(t *testing.T, f *fleet) {
+	withFleet(t, func(c *Config) { slowPaced(c); c.ReplicationFactor, c.ShardBytes = 3, 16<<10 }, func(t *testing.T, f *fleet) {
 		ctx := within(t, time.Hour)
-		require.NoError(t, f.at(1).Shards().Resize(ctx, kv.Limits{Total: 4 << 20, History: 1 << 20}))
+		require.NoError(t, f.at(1).Shards().Resize(ctx, kv.Limits{Total: 64 << 10, History: 16 << 10}))
 		for i := range 24 {
 			until(t, "a shard has room", func() bool {
-				_, err := kv.In[string](f.at(1), "large/").Put(ctx, fmt.Sprint(i), strings.Repeat("x", 256<<10))
+				_, err := kv.In[string](f.at(1), "large/").Put(ctx, fmt.Sprint(i), strings.Repeat("x", 4<<10))
 				return err == nil
 			})
 		}

@@ -226,9 +226,10 @@ func (s *Store) load(ctx context.Context, folder disk.Folder) error {
 // loadStrong puts the keys that are missing. Because it reads them, an attempt that
 // is delayed until the store serves cannot commit.
 func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
-	for len(entries) > 0 {
+	const maxBatch = 4096
+	for batch := maxBatch; len(entries) > 0; {
 		n := 1 // a large value gets a transaction of its own
-		for size := len(entries[0].values[0]); n < min(len(entries), 4096); n++ {
+		for size := len(entries[0].values[0]); n < min(len(entries), batch); n++ {
 			if size += len(entries[n].values[0]); size > recordBytes {
 				break
 			}
@@ -245,14 +246,16 @@ func (s *Store) loadStrong(ctx context.Context, entries []entry) error {
 				return err
 			})
 		})
-		if errors.Is(err, kv.ErrFull) && s.awaitSplit(ctx, version) {
-			continue
-		} else if errors.Is(err, kv.ErrFull) {
-			return fmt.Errorf("%w: restore into empty directories, with more Splits or a ReplicationFactor", err)
-		} else if err != nil {
+		switch {
+		case err == nil:
+			entries, batch = entries[n:], min(2*batch, maxBatch)
+		case !errors.Is(err, kv.ErrFull):
 			return err
+		case n > 1: // a shard splits only once it has the keys that fit
+			batch = n / 2
+		case !s.awaitSplit(ctx, version):
+			return cmp.Or(ctx.Err(), fmt.Errorf("%w: restore into empty directories, with more Splits or a ReplicationFactor", err))
 		}
-		entries = entries[n:]
 	}
 	return nil
 }
