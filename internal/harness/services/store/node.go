@@ -149,6 +149,9 @@ func (h *handle) Err() error {
 }
 
 func (h *handle) Health(ctx context.Context) error {
+	if h.node != nil {
+		return errors.Join(h.node.Ready(ctx), service.Healthy(h.node.Health(ctx)))
+	}
 	return service.LogHealth(ctx, h.shards.Nodes()...)
 }
 

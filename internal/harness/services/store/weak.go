@@ -343,3 +343,22 @@ func (k *weakKeys) currentRing() *ring.Ring {
 	k.ring, k.ringNodes = r, k.Members()
 	return r
 }
+
+// ringIsRedundant demands that the eventual keys have left the nodes that do not serve,
+// if enough others remain.
+func (w *workload) ringIsRedundant(context.Context, *service.Client) error {
+	if len(w.Serving()) < ring.DefaultReplicas {
+		return nil
+	}
+	return w.Everywhere(func(ctx context.Context, c *service.Client) error {
+		var problems string
+		c.Block(func() { problems = strings.Join(handleOf(c).node.Health(ctx).Problems, "; ") })
+		owns := func(id machine.NodeID) bool {
+			return !strings.Contains(problems, fmt.Sprintf("node %d is presumed dead", id))
+		}
+		if slices.ContainsFunc(w.notServing(w.Members()), owns) || strings.Contains(problems, "partitions") {
+			return fmt.Errorf("eventual keys lack copies: %s", problems)
+		}
+		return nil
+	})
+}

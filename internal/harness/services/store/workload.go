@@ -115,10 +115,15 @@ func (w *workload) hooks() *service.Workload {
 		Administer: w.administer, Change: w.change, Members: w.members,
 	}
 	if w.mixed {
-		hooks.Backup = w.backup
+		hooks.Backup, hooks.Redundant = w.backup, w.ringIsRedundant
 	}
 	if w.factor > 0 {
-		hooks.Redundant = w.redundant
+		hooks.Redundant = func(ctx context.Context, c *service.Client) error {
+			if err := w.redundant(ctx, c); err != nil || !w.mixed {
+				return err
+			}
+			return w.ringIsRedundant(ctx, c)
+		}
 		hooks.Shards = func() int { return len(w.layout().Shards) }
 	}
 	return hooks
