@@ -4,8 +4,10 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -149,12 +151,40 @@ func (c servers) check() {
 	}
 }
 
-// upgradeServer upgrades servers on Pebble, with Auth enabled.
+// upgradeServer upgrades servers on Pebble, with Auth enabled, and then moves
+// them to names.
 func upgradeServer(t *testing.T, old, current program) {
 	c := startServers(t, old)
 	c.enableAuth()
 	c.replaceWithSnapshots(old, current, 0)
+	c.moveToNames(current)
 	c.check()
+}
+
+// moveToNames restarts each server with a name. Then one loses its disk, and
+// replaces its predecessor by itself.
+func (c servers) moveToNames(current program) {
+	startNamed := func(id machine.NodeID) {
+		c.running[id] = startProcess(c.T, current, "serve", "--dir", c.dataDir(id), "--client-listen", c.endpoints[id], "--advertise", c.peers[id],
+			"--name", fmt.Sprint("kv-", id), "--founders", "kv-1,kv-2,kv-3", "--seeds", strings.Join(c.addresses(), ","), "--insecure-join")
+	}
+	for _, id := range c.peers.IDs() {
+		c.stop(id, graceful)
+		startNamed(id)
+		require.Equal(c, id, c.status(id).ID)
+		c.rotateLeadership()
+	}
+	c.stop(1, kill)
+	require.NoError(c, os.RemoveAll(c.dataDir(1)))
+	startNamed(1)
+	successor := c.status(1).ID
+	c.await("the replacement of node 1", func(ctx context.Context) error {
+		if s := c.status(2); s.Changing || len(s.Members) != 3 || s.Members[2].ID != successor || s.Members[2].Kind != "voter" {
+			return fmt.Errorf("the members are %v", s.Members)
+		}
+		return c.load.progress(ctx)
+	})
+	c.Logf("the servers have names, and node %d has replaced node 1", successor)
 }
 
 // migrateServer upgrades servers that have neither Pebble nor Auth. Each loads
