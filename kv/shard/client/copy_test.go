@@ -105,6 +105,20 @@ func TestALeaseExpiresWhileItsShardSplits(t *testing.T) {
 	})
 }
 
+func TestARetiredShardIsForgottenWithoutItsMajority(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		number, survivor := c.leader.Layout().Shards[1].Number, c.stores[c.voters[1]]
+		require.NoError(t, c.leader.Move(ctx, "z", c.voters...))
+		eventually(t, func() bool {
+			return slices.ContainsFunc(survivor.Replicas(), func(r Replica) bool { return r.Shard == number && r.Phase == shard.Retired })
+		})
+		for _, id := range c.learners {
+			c.crash(id)
+		}
+		eventually(t, func() bool { return survivor.table.Load().Gone(number) })
+	})
+}
+
 // BenchmarkHandoffPause splits and merges 32 MiB while one client writes without
 // a break. The three nodes share a process and a disk, and use TCP. The pause of a
 // handoff is its slowest write.

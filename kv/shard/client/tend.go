@@ -23,7 +23,8 @@ func (n *node) leads(r *replica) bool {
 	return leader == n.id
 }
 
-// tend executes a shard's steps of handoffs while this node leads it.
+// tend executes a shard's steps of handoffs while this node leads it. Followers
+// send Forget too, but later, because a retired shard may lose its majority.
 func (n *node) tend(number int, r *replica) {
 	ticker := n.rt.NewTicker(n.interval / 2)
 	defer ticker.Stop()
@@ -38,7 +39,7 @@ func (n *node) tend(number int, r *replica) {
 		var phase shard.Phase
 		leads := n.leads(r)
 		r.view(func(s *shard.State) {
-			if phase, _ = s.Phase(); leads {
+			if phase, _ = s.Phase(); leads || phase == shard.Retired {
 				step = t.Step(number, s)
 			}
 		})
@@ -46,7 +47,7 @@ func (n *node) tend(number int, r *replica) {
 			compacted = r.node.Compact() == nil
 		}
 		switch h := cmp.Or(step.Freeze, step.Copy); {
-		case step.Command != nil:
+		case step.Command != nil && leads:
 			ctx, cancel := n.step()
 			a, err := r.do(ctx, step.Command)
 			if cancel(); err == nil && a.Outcome == shard.Done {
@@ -54,7 +55,7 @@ func (n *node) tend(number int, r *replica) {
 			}
 		case step.Forget && forget.IsZero():
 			forget = n.rt.Now().Add(n.grace())
-		case step.Forget && n.rt.Now().After(forget):
+		case step.Forget && (leads && n.rt.Now().After(forget) || n.rt.Since(forget) > n.grace()):
 			n.tell(directory.Forget{Shard: number})
 		case h != nil && h.ID() != ended:
 			if verdict == nil || copies.handoff.ID() != h.ID() {
