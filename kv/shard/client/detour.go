@@ -77,7 +77,7 @@ func (n *node) ahead() *layout {
 }
 
 // directoryLog proposes commands of the directory. On a detour it may apply one
-// several times, which all of them allow.
+// several times, even after Do has returned.
 type directoryLog struct{ *node }
 
 // Do implements proposer.

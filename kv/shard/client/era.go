@@ -24,6 +24,8 @@ import (
 //
 // The first era of a series has no snapshot, and needs no spreading. Nothing is
 // canceled in series 0, in which there may be nodes that confirm no snapshots.
+//
+// spec/eras/Eras.tla specifies these rules.
 const seriesLength = 1 << 32
 
 // seriesStart returns the first era of an era's series.
@@ -44,18 +46,24 @@ type spreading struct {
 }
 
 // settle returns when the results of an era may be exposed.
-func (s *Store) settle(ctx context.Context, era uint64) (err error) {
+func (s *Store) settle(ctx context.Context, era uint64) error {
 	switch {
 	case era <= s.settled.Load() || era == seriesStart(era):
-	case era < seriesLength:
-		_, err = s.everywhere(ctx, shard.Advance{Era: era})
-	default:
-		err = s.spreadOrCancel(ctx, era)
-	}
-	if err == nil {
 		raise(&s.settled, era)
+		return nil
+	case era < seriesLength:
+		return s.spread(ctx, era)
 	}
-	return err
+	return s.spreadOrCancel(ctx, era)
+}
+
+// spread advances all shards to an era.
+func (s *Store) spread(ctx context.Context, era uint64) error {
+	if _, err := s.everywhere(ctx, shard.Advance{Era: era}); err != nil {
+		return err
+	}
+	raise(&s.settled, era)
+	return nil
 }
 
 func (s *Store) spreadOrCancel(ctx context.Context, era uint64) error {
@@ -68,11 +76,15 @@ func (s *Store) spreadOrCancel(ctx context.Context, era uint64) error {
 	s.mu.Unlock()
 	limited, cancel := s.rt.WithTimeout(ctx, left)
 	defer cancel()
-	if _, err := s.everywhere(deadline.Hide(limited), shard.Advance{Era: era}); err == nil || ctx.Err() != nil {
+	if err := s.spread(deadline.Hide(limited), era); err == nil || ctx.Err() != nil {
 		return err
 	}
 	s.rt.Reach(markCanceled)
-	return s.advanceAny(ctx, seriesStart(era)+seriesLength)
+	if err := s.advanceAny(ctx, seriesStart(era)+seriesLength); err != nil {
+		return err
+	}
+	raise(&s.settled, era)
+	return nil
 }
 
 // advanceAny returns as soon as one shard has an era.
@@ -132,15 +144,8 @@ func (s *Store) confirm(ctx context.Context, era uint64) error {
 // beginSnapshot makes the snapshot before an era readable for a view. After
 // errNoSnapshot, the view runs again without one.
 func (s *Store) beginSnapshot(ctx context.Context, era uint64) error {
-	advance := func(ctx context.Context, era uint64) error {
-		_, err := s.everywhere(ctx, shard.Advance{Era: era})
-		if err == nil {
-			raise(&s.settled, era)
-		}
-		return err
-	}
 	if era < seriesLength {
-		if err := advance(ctx, era); err != nil {
+		if err := s.spread(ctx, era); err != nil {
 			return err
 		}
 		return s.confirm(ctx, era)
@@ -149,7 +154,7 @@ func (s *Store) beginSnapshot(ctx context.Context, era uint64) error {
 		return errNoSnapshot
 	}
 	// The first step keeps a snapshot that cannot succeed from delaying other calls.
-	for _, step := range []func(context.Context, uint64) error{s.checkSeries, advance, s.confirm} {
+	for _, step := range []func(context.Context, uint64) error{s.checkSeries, s.spread, s.confirm} {
 		limited, cancel := s.rt.WithTimeout(ctx, s.spreadTimeout())
 		err := step(deadline.Hide(limited), era)
 		if err != nil && limited.Err() != nil && ctx.Err() == nil {
@@ -172,6 +177,5 @@ func (n *node) leaveSeriesZero(ctx context.Context) error {
 	if _, err := n.first.node.DoVersion(ctx, latestVersion, encode(shard.Advance{})); err != nil {
 		return err
 	}
-	_, err = n.everywhere(ctx, shard.Advance{Era: seriesLength})
-	return err
+	return n.spread(ctx, seriesLength)
 }

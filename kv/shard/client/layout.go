@@ -203,7 +203,8 @@ func (s *Store) Drain(ctx context.Context, nodes ...machine.NodeID) error {
 		return fmt.Errorf("shard: drain: %w", outcome.NotApplied(err))
 	}
 	if !slices.Equal(t.Leaving, nodes) {
-		_, err = s.node.first.direct(ctx, directory.SetLeaving{Nodes: nodes})
+		// On a detour, a late duplicate could undo the next Drain.
+		_, err = propose(ctx, s.tap, s.node.first.node, directory.SetLeaving{Nodes: nodes})
 	}
 	var left []int
 	for retries := 0; err == nil; retries++ {
