@@ -1,0 +1,4 @@
+----------------------------- MODULE MCTwoViews -----------------------------
+\* Two snapshots, in the same series or in different ones.
+EXTENDS Eras
+=============================================================================
