@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv/internal/register"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -52,7 +53,7 @@ func (s *Store) leadPlan(p plan) bool {
 		workers.Go(s.rt, func() { s.replaceDead(ctx, p) })
 	}
 	for s.pause(ctx, followInterval) {
-		if !s.leads() || s.shards.Decision() != p.stored {
+		if !s.leads() || register.Of(s.shards).Value() != p.stored {
 			return true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/kv/internal/register"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -72,7 +73,7 @@ func (n *named) Take(ctx context.Context, step roster.Step) error {
 	if err := n.unready(); err != nil {
 		return err
 	}
-	if n.shards.Decision() == "" { // this call may have to execute the whole change
+	if register.Of(n.shards).Value() == "" { // this call may have to execute the whole change
 		var cancel context.CancelFunc
 		ctx, cancel = n.rt.WithTimeout(context.WithoutCancel(ctx), stepTimeout/2)
 		defer cancel()

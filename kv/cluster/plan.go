@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/kv/internal/register"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -45,7 +46,7 @@ var (
 
 // plan returns a copy of the last plan that this node has applied.
 func (s *Store) plan() plan {
-	p := plan{stored: s.shards.Decision()}
+	p := plan{stored: register.Of(s.shards).Value()}
 	_ = json.Unmarshal([]byte(p.stored), &p) // it is from decide, or empty
 	return p
 }
@@ -71,7 +72,7 @@ func (s *Store) confirm(ctx context.Context, p plan) error {
 func (s *Store) decide(ctx context.Context, p plan) error {
 	p.Serial++
 	text, _ := json.Marshal(p) // no field can fail
-	swapped, err := s.shards.Decide(ctx, p.stored, string(text))
+	swapped, err := register.Of(s.shards).Swap(ctx, p.stored, string(text))
 	if err == nil && !swapped {
 		return errSuperseded
 	}

@@ -3,8 +3,9 @@ package client
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"strings"
+
+	"github.com/tenet-go/tenet/kv/internal/register"
 )
 
 // The first shard has a compare-and-swap register, in which package kv/cluster
@@ -17,23 +18,13 @@ const (
 	registerFormat = "tenet register, format 1\n"
 )
 
-// Decision returns the last value of [Store.Decide] that this node has applied, or
-// "". It is for package kv/cluster, and does not block.
-func (s *Store) Decision() string {
-	if s.node == nil {
-		return ""
-	}
-	return s.node.first.decision()
+func init() {
+	register.Of = func(store any) register.Register { return store.(*Store).node.first }
 }
 
-// Decide replaces the decision old with next in the log of the first shard, and
-// reports whether old was still current. It is for package kv/cluster, and fails
-// with replicated.ErrVersion until all members support it.
-func (s *Store) Decide(ctx context.Context, old, next string) (bool, error) {
-	if s.node == nil {
-		return false, notApplied(errors.New("only a node can decide, not a client from Dial"))
-	}
-	result, err := s.node.first.node.DoVersion(ctx, latestVersion, swapPrefix(old)+next)
+// Swap implements register.Register.
+func (r *replica) Swap(ctx context.Context, old, next string) (bool, error) {
+	result, err := r.node.DoVersion(ctx, latestVersion, swapPrefix(old)+next)
 	return result != "", err
 }
 
@@ -42,13 +33,14 @@ func swapPrefix(old string) string {
 	return registerTag + string(hash[:])
 }
 
-func (r *replica) decision() string {
+// Value implements register.Register.
+func (r *replica) Value() string {
 	value, _ := r.register.Load().(string)
 	return value
 }
 
 func (r *replica) applySwap(command string) string {
-	next, current := strings.CutPrefix(command, swapPrefix(r.decision()))
+	next, current := strings.CutPrefix(command, swapPrefix(r.Value()))
 	if !current {
 		return ""
 	}

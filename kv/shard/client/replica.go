@@ -49,7 +49,7 @@ type replica struct {
 	// redirected has a value after a change.
 	directory  atomic.Pointer[directory.Directory]
 	redirected chan struct{}
-	// register has the string of Store.Decide, if there is one.
+	// register has the string of the last Swap, if there is one.
 	register atomic.Value
 	// directoryLog and problem are set only in the first shard.
 	directoryLog proposer
@@ -98,7 +98,7 @@ func (r *replica) Snapshot() io.WriterTo {
 	if d := r.directory.Load(); d != nil {
 		snapshot = withSection{directoryFormat, d.AppendTo(nil), snapshot}
 	}
-	if value := r.decision(); value != "" {
+	if value := r.Value(); value != "" {
 		snapshot = withSection{registerFormat, []byte(value), snapshot}
 	}
 	return snapshot

@@ -96,11 +96,9 @@ func describeShard() *service.Description {
 	d.Repair = func(p *service.Process) error { return replicated.Repair(p.Config) }
 	d.API = []any{(*client.Store)(nil), (*client.Snapshot)(nil), (*kv.Txn)(nil)}
 	d.Uncalled = map[string]string{
-		"Store.Drain":    "it is a step of a membership change, which the service placement makes through kv/cluster",
-		"Store.Decide":   "as for Store.Drain",
-		"Store.Decision": "as for Store.Drain",
-		"Txn.End":        "it is for store implementations, and each transaction calls it",
-		"Txn.ReadOnly":   "it involves no node, and each conditional transaction across shards calls it",
+		"Store.Drain":  "it is a step of a membership change, which the service placement makes through kv/cluster",
+		"Txn.End":      "it is for store implementations, and each transaction calls it",
+		"Txn.ReadOnly": "it involves no node, and each conditional transaction across shards calls it",
 	}
 	return d
 }
