@@ -78,6 +78,10 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 	return nil
 }
 
+// ErrNoResponse means that a node with Config.Join has reached no running node.
+// Open can be retried.
+var ErrNoResponse = errors.New("none of its peers responds")
+
 // askAll returns the welcomes of the peers that respond, and fails if none
 // does.
 func askAll(c *Config) ([]*welcome, error) {
@@ -87,7 +91,7 @@ func askAll(c *Config) ([]*welcome, error) {
 	}
 	answers, err := askEach(context.Background(), c, others)
 	if len(answers) == 0 {
-		return nil, fmt.Errorf("none of its peers responds: %w", err)
+		return nil, fmt.Errorf("%w: %w", ErrNoResponse, err)
 	}
 	var welcomes []*welcome
 	for _, id := range slices.Sorted(maps.Keys(answers)) {

@@ -15,7 +15,7 @@ import (
 
 // leadFor executes an edit that another node has sent.
 func (n *Node) leadFor(from machine.NodeID, e edit) {
-	if n.join() {
+	if n.join() || (named{n}).joinLeaving() {
 		n.rt.Go(func() {
 			defer n.background.Done(n.rt)
 			n.group.Tell(from, answer{e.id, n.lead(context.Background(), e)})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -82,9 +83,25 @@ func openNamed(ctx context.Context, c Config) (*Server, *roster.Roster, error) {
 	} else if _, ok := log.(replog.Changeable); !ok {
 		return nil, nil, fmt.Errorf("replicated: configuration: the node cannot have a name: %w", errFixed)
 	}
-	r, start, err := roster.Enter(ctx, roster.Config{
-		Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
-	})
+	for rt := sched.Of(c.Folder, c.Network); ; {
+		s, r, err := enterCluster(ctx, c, roster.Config{
+			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
+		})
+		if !errors.Is(err, host.ErrNoResponse) {
+			return s, r, err
+		}
+		trial.Logger.Warn("the nodes with data are not running, so the node waits to join", "name", naming.Name, "error", err)
+		select {
+		case <-sched.Case(rt, rt.After(joinInterval)):
+		case <-sched.Wait(rt, ctx.Done()):
+			return nil, nil, fmt.Errorf("replicated: %w: %w", err, ctx.Err())
+		}
+	}
+}
+
+// enterCluster makes one attempt to open a named node.
+func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, *roster.Roster, error) {
+	r, start, err := roster.Enter(ctx, names)
 	if err != nil {
 		return nil, nil, fmt.Errorf("replicated: %w", err)
 	}
@@ -104,6 +121,8 @@ const (
 	// defaultDeadAfter is how long a named voter may be silent before it is
 	// removed, unless Config.ReplaceDead is set.
 	defaultDeadAfter = 5 * time.Minute
+	// joinInterval is the time between two attempts to join.
+	joinInterval = 2 * time.Second
 	// leaveTimeout leaves a part of closeTimeout for the rest of the shutdown.
 	leaveTimeout = 8 * time.Second
 )
@@ -116,7 +135,26 @@ func (n named) run() { n.roster.Run(n.host, n, cmp.Or(n.config.ReplaceDead, defa
 func (n named) leave(ctx context.Context) {
 	ctx, cancel := n.rt.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
+	n.setLeaving(true)
+	defer n.setLeaving(false)
 	n.roster.Leave(ctx, n)
+}
+
+func (n named) setLeaving(leaving bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.leaving = leaving
+}
+
+// joinLeaving is join for an edit. A node can be elected while it leaves, and must
+// then execute its own demotion.
+func (n named) joinLeaving() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.leaving {
+		n.background.Add(n.rt, 1)
+	}
+	return n.leaving
 }
 
 // View implements roster.Service.

@@ -61,6 +61,7 @@ type Node struct {
 	doing, background sched.WaitGroup
 	mu                sync.Mutex
 	closing           bool
+	leaving           bool          // Close waits until the named node has given up its vote
 	closed            chan struct{} // when Close has returned
 
 	renumbering renumbering

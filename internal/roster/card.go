@@ -25,6 +25,9 @@ type card struct {
 	Joining bool `json:"joining,omitempty"`
 	Serving bool `json:"serving,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
+	// Released are the leaving nodes that are not active, and that this node is no
+	// longer trying to admit.
+	Released []machine.NodeID `json:"released,omitempty"`
 	// Neighbors are the addresses of the nodes that have just responded to it.
 	Neighbors []string `json:"neighbors,omitempty"`
 	registry
@@ -59,6 +62,8 @@ type survey struct {
 	mute []string
 	// failures describe the requests that have failed.
 	failures []string
+	// leaving means that the requests have announced that this node is leaving.
+	leaving bool
 }
 
 // where returns the cards that match.

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -48,10 +49,17 @@ func enroll(self card, s survey) enrollment {
 		return enrollment{start: Start{ID: self.ID, Peers: addresses(append(members, self)), Join: true}}
 	}
 	// Another founder was the first to see that all agree.
-	known, peers := addresses(append(slices.Clone(s.cards), self)), map[machine.NodeID]string{}
-	for _, id := range existing.Nodes {
-		if peers[id] = known[id]; peers[id] == "" {
-			peers[id] = unknownAddress
+	return resume(self, existing, s)
+}
+
+// resume starts a node that belongs to a cluster. A founder lists all initial
+// members, because a host takes them from Peers until a start has succeeded.
+func resume(self card, c cluster, s survey) enrollment {
+	peers := addresses([]card{self})
+	if c.Origin == "" && slices.Contains(c.Nodes, self.ID) {
+		known := addresses(where(s.cards, func(other card) bool { return !other.Cluster.exists() || other.Cluster.equal(c) }))
+		for _, id := range c.Nodes {
+			peers[id] = cmp.Or(peers[id], known[id], unknownAddress)
 		}
 	}
 	return enrollment{start: Start{ID: self.ID, Peers: peers}}

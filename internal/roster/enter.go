@@ -84,7 +84,7 @@ func (r *Roster) decide(s survey, waited time.Duration) (enrollment, error) {
 		ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
 		switch {
 		case !slices.ContainsFunc(ours, func(c card) bool { return c.removed(self.ID) }):
-			return enrollment{start: Start{ID: self.ID, Peers: addresses([]card{self})}}, nil
+			return resume(self, self.Cluster, s), nil
 		case !slices.ContainsFunc(ours, func(c card) bool { return c.Serving }):
 			return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil
 		}
@@ -102,7 +102,14 @@ func (r *Roster) decide(s survey, waited time.Duration) (enrollment, error) {
 	if len(e.start.Peers) == 1 && waited < loneTime {
 		return wait("the only founder looks for an existing cluster for %v", loneTime), nil
 	}
-	return e, nil
+	if e.waits != "" {
+		return e, nil
+	}
+	// A founder may lose its disk before the next survey, and only its name lets a
+	// successor replace it.
+	next := r.stored
+	next.registry = registry{}.with(s.cards)
+	return e, r.store(next)
 }
 
 // Opened records that the node ID is in use, and lets the host serve the card.

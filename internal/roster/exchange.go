@@ -44,7 +44,7 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	}
 	asking.Wait(r.rt)
 
-	s := survey{failures: failures}
+	s := survey{failures: failures, leaving: self.Leaving}
 	for i, err := range failed {
 		switch {
 		case errors.Is(err, errNoCard):

@@ -23,20 +23,33 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 	step := Step{Retire: r.stored.ID, Floor: len(r.config.Founders)}
 	r.mu.Unlock()
 	r.hurry()
+	wasActive := false
 	for led := r.rt.Now(); ; r.sleep(ctx, minInterval/5, nil) {
 		v := service.View()
 		own, _ := v.member(step.Retire)
 		if v.Leader != 0 {
 			led = r.rt.Now()
 		}
+		wasActive = wasActive || own.Active
+		done := v.Joining || !v.Changing && (!own.Active || !step.Allowed(v.Members))
 		switch {
-		case v.Joining || v.Removed || !v.Changing && (!own.Active || !step.Allowed(v.Members)):
+		case v.Removed || done && (wasActive || r.released()):
 			return
 		case ctx.Err() != nil || stopped(service) || r.rt.Since(led) >= leaderlessTime:
 			r.config.Logger.Warn("the node stops before it has left the cluster, so the others count it as failed", "leader", v.Leader)
 			return
 		}
 	}
+}
+
+// released reports whether all members that respond have released this node.
+// Until then, its admission may be in flight.
+func (r *Roster) released() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.last.leaving && !slices.ContainsFunc(r.last.cards, func(c card) bool {
+		return c.Cluster.equal(r.stored.Cluster) && !c.Joining && !slices.Contains(c.Released, r.stored.ID)
+	})
 }
 
 func stopped(service Service) bool {

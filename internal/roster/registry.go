@@ -22,8 +22,8 @@ type registry struct {
 // its service, which costs it a restart.
 const maxRemoved = 64
 
-// merge adds the facts of cards, and drops the names of former members.
-func (r registry) merge(cards []card, v View) registry {
+// with adds the facts of cards.
+func (r registry) with(cards []card) registry {
 	next := registry{Names: map[machine.NodeID]string{}, Removed: map[machine.NodeID]uint64{}}
 	maps.Copy(next.Names, r.Names)
 	maps.Copy(next.Removed, r.Removed)
@@ -36,7 +36,12 @@ func (r registry) merge(cards []card, v View) registry {
 	for _, c := range cards {
 		next.Names[c.ID] = c.Name
 	}
-	present := addresses(cards)
+	return next
+}
+
+// merge adds the facts of cards, and drops the names of former members.
+func (r registry) merge(cards []card, v View) registry {
+	next, present := r.with(cards), addresses(cards)
 	maps.DeleteFunc(next.Names, func(id machine.NodeID, _ string) bool {
 		_, member := v.member(id)
 		unsure := v.Leader == 0 && r.Names[id] != "" // the view may be stale

@@ -49,11 +49,16 @@ func (r *Roster) card() card {
 	for _, other := range r.last.cards {
 		c.Neighbors = append(c.Neighbors, other.Address)
 	}
-	service := r.service
+	service, others := r.service, r.last.cards
 	r.mu.Unlock()
 	if service != nil {
 		v := service.View()
 		c.Zone, c.Joining, c.Serving = v.Zone, v.Joining, v.Leader != 0 && !v.Removed
+		for _, other := range others { // the steps of earlier surveys have returned
+			if m, _ := v.member(other.ID); other.Leaving && !m.Active && !v.Changing {
+				c.Released = append(c.Released, other.ID)
+			}
+		}
 	}
 	return c
 }

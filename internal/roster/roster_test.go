@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/testca"
 	"github.com/tenet-go/tenet/machine"
@@ -181,4 +182,32 @@ func TestInvalidConfigurations(t *testing.T) {
 			require.ErrorContains(t, f.try('a', c), want)
 		})
 	}
+}
+
+// stopAtIdentity is a data directory that calls stop when it gets an identity.
+type stopAtIdentity struct {
+	disk.Folder
+	stop func()
+}
+
+func (s stopAtIdentity) Rename(from, to string) error {
+	if to == "IDENTITY" {
+		s.stop()
+	}
+	return s.Folder.Rename(from, to)
+}
+
+func TestAnInterruptedFoundingResumes(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		f.each("abc", func(name rune) {
+			c := f.config(name)
+			c.Folder = stopAtIdentity{c.Folder, cancel}
+			_, err := replicated.Start(ctx, new(counter), c)
+			assert.ErrorIs(t, err, context.Canceled)
+		})
+		f.start("abc")
+		f.settle()
+	})
 }

@@ -56,6 +56,9 @@ func (r *Roster) load() (err error) {
 		return err
 	case id.Cluster != r.config.Cluster:
 		return fmt.Errorf("%w: it belongs to the cluster %q, expected %q", host.ErrIdentity, id.Cluster, r.config.Cluster)
+	case old.ID == id.Node && old.Name == r.config.Name && !old.Cluster.exists(): // it has ended before Opened
+		old.Cluster = own
+		return r.store(old)
 	case old.ID != id.Node || !old.Cluster.equal(own): // it had no name, or was restored
 		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own})
 	case old.Name != r.config.Name:
