@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
@@ -25,6 +26,7 @@ type auditKey struct {
 type audit struct {
 	p       *Process
 	group   uint64
+	node    machine.NodeID
 	durable machine.Durable
 	pending []batch
 	watcher Watcher
@@ -42,10 +44,12 @@ type batch struct {
 // Tap checks a group's recovery, and begins its next audit.
 func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	w, key := f.p.world, auditKey{f.p.Machine.Disk, group}
-	if last := w.audits[key]; last != nil && !last.explains(recovered) {
+	id, _ := host.ReadIdentity(f.Folder) // the host has just read it
+	// A named node that was removed starts empty, with a new node ID.
+	if last := w.audits[key]; last != nil && last.node == id.Node && !last.explains(recovered) {
 		w.Failf("a restart keeps what was durable", "group %d at %s recovers a state that is not that of its acknowledged records and some later ones", group, f.p.Name)
 	}
-	a := &audit{p: f.p, group: group, durable: recovered.Clone()}
+	a := &audit{p: f.p, group: group, node: id.Node, durable: recovered.Clone()}
 	if w.audits[key] = a; w.service.Watch != nil {
 		a.watcher = w.service.Watch(f.p, group, a.durable)
 	}

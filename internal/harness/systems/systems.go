@@ -16,10 +16,11 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/weak"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/bare"
+	"github.com/tenet-go/tenet/internal/harness/sim/named"
 )
 
-// WithHost is All with the system host, which has no service and so no description.
-func WithHost() []*sim.System { return append(All(), bare.System) }
+// WithHost is All with the systems host and named, which have no description.
+func WithHost() []*sim.System { return append(All(), bare.System, named.System) }
 
 // All returns the systems of all services. Saved inputs of FuzzCluster refer to their order.
 func All() []*sim.System {
