@@ -357,3 +357,18 @@ func TestBadConfigurationsAreRejected(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestReadinessNeedsAQuorum(t *testing.T) {
+	c := newCluster(t, 0, 0, 1, 2)
+	h := c.nodes[1].Health(c.ctx)
+	require.False(t, h.Ready)
+	require.Contains(t, h.Problems[0], "no quorum")
+	c.start(3)
+	c.await("node 1 is ready", func() bool { return c.nodes[1].Health(c.ctx).Ready })
+	c.expect(1, c.client().Do)
+	c.await("one of the two responses is counted", func() bool {
+		return c.nodes[1].Health(c.ctx).Requests.Writes.Count+c.nodes[2].Health(c.ctx).Requests.Writes.Count > 0
+	})
+	c.stop(3)
+	c.await("node 1 is not ready", func() bool { return !c.nodes[1].Health(c.ctx).Ready })
+}
