@@ -3,6 +3,7 @@ package detector
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -211,21 +212,11 @@ func newest(m detector.Member, news []detector.News) detector.Member {
 
 // newsOf returns the updates in a message, or in an input that delivers one.
 func newsOf(carrier any) []detector.News {
-	switch m := carrier.(type) {
-	case machine.Receive:
-		return newsOf(m.Message)
-	case detector.Ping:
-		return m.News
-	case detector.Ack:
-		return m.News
-	case detector.Ask:
-		return m.News
-	case detector.Tell:
-		return m.News
-	case detector.Meet:
-		return m.News
-	case detector.Beat:
-		return m.News
+	if in, ok := carrier.(machine.Receive); ok {
+		carrier = in.Message
+	}
+	if m := reflect.ValueOf(carrier); m.Kind() == reflect.Struct && m.FieldByName("News").IsValid() {
+		return m.FieldByName("News").Interface().([]detector.News)
 	}
 	return nil
 }
