@@ -61,7 +61,9 @@ func (f *applyFuture) finish(err error) *applyFuture {
 //
 // After raft.ErrNotLeader or raft.ErrEnqueueTimeout the command has no effect.
 // After raft.ErrLeadershipLost or raft.ErrRaftShutdown it is applied at most
-// once. A positive timeout limits only the wait for room in the queue.
+// once. A positive timeout limits only the wait for room in the queue. There is
+// no room either while the FSM needs more than a quarter of the timeout for the pending
+// commands; that wait ends after half of the timeout.
 func (r *Raft) Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture {
 	return r.ApplyLog(raft.Log{Data: cmd}, timeout)
 }
@@ -86,6 +88,13 @@ func (r *Raft) enqueue(log raft.Log, timeout time.Duration) *applyFuture {
 	if err != nil {
 		return f.finish(err)
 	}
+	begun := time.Now()
+	if !r.machine.backlog.enter(r.running, timeout) {
+		if r.running.Err() != nil {
+			return f.finish(raft.ErrRaftShutdown)
+		}
+		return f.finish(raft.ErrEnqueueTimeout)
+	}
 	select {
 	case r.queue <- f:
 		return f
@@ -93,12 +102,13 @@ func (r *Raft) enqueue(log raft.Log, timeout time.Duration) *applyFuture {
 	}
 	var expired <-chan time.Time
 	if timeout > 0 {
-		expired = time.After(timeout)
+		expired = time.After(timeout - time.Since(begun))
 	}
 	select {
 	case r.queue <- f:
 		return f
 	case <-expired:
+		r.machine.backlog.leave(1)
 		return f.finish(raft.ErrEnqueueTimeout)
 	case <-r.running.Done():
 		return f.finish(raft.ErrRaftShutdown)
@@ -136,7 +146,10 @@ func (r *Raft) propose() {
 			}
 		}
 		r.machine.proposal.Store(p)
+		begun := time.Now()
 		_, err := t.Do(t.ctx, string(entry))
+		t.node.host.Observe(begun, false, err)
+		r.machine.backlog.leave(len(p.calls))
 		if r.machine.proposal.Swap(nil) == nil {
 			continue // the state machine has completed the futures
 		}

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -97,7 +98,7 @@ func changeAt(ctx context.Context, c *service.Client, peers replicated.Peers) er
 func spareAt(ctx context.Context, c *service.Client, spares []machine.NodeID) error {
 	return at(c, func(s *server) (err error) {
 		for _, id := range spares {
-			err = errors.Join(err, s.raft.Node().Demote(ctx, nodeID(nameOf(id))))
+			err = errors.Join(err, s.withNode(func(n *replicated.Node) error { return n.Demote(ctx, s.raft.nodeOf(s.raft.node.Load(), nameOf(id))) }))
 		}
 		return err
 	})
@@ -142,7 +143,9 @@ func checkSnapshot(s *server) error {
 func (w workload) backup(ctx context.Context, c *service.Client) (*service.Backup, error) {
 	rewind := w.BeginBackup()
 	var data bytes.Buffer
-	if err := at(c, func(s *server) error { return s.raft.Node().Backup(ctx, &data) }); err != nil {
+	if err := at(c, func(s *server) error {
+		return s.withNode(func(n *replicated.Node) error { return n.Backup(ctx, &data) })
+	}); err != nil {
 		return nil, err
 	}
 	var header state
@@ -187,6 +190,9 @@ func compareReports(s, leader *server) error {
 		if member.Suffrage == raft.Voter && member.ID != s.self().ID {
 			peers++
 		}
+	}
+	if age := time.Since(s.raft.LastContact()); s != leader && age > time.Minute && !s.process.Config.Quiet {
+		return fmt.Errorf("its last contact with the leader was %v ago", age)
 	}
 	want := map[string]string{
 		"state": role.String(), "term": fmt.Sprint(leader.raft.CurrentTerm()), "applied_index": fmt.Sprint(leader.raft.AppliedIndex()),

@@ -16,10 +16,11 @@ import (
 
 // apiRequest is what only the leader can do. One field is set besides Deadline.
 type apiRequest struct {
-	Deadline  time.Time
-	Command   string
-	Voters    []raft.Server
-	Returning raft.Server
+	Deadline time.Time
+	Command  string
+	Voters   []raft.Server
+	// Returning asks whether a server has moved, and Moved readmits it.
+	Returning, Moved raft.Server
 }
 
 type apiResponse struct {
@@ -59,8 +60,12 @@ func (s *server) execute(ctx context.Context, q apiRequest) (string, error) {
 		return "", outcome.NotApplied(raft.ErrNotLeader)
 	case q.Voters != nil:
 		return "", s.change(ctx, q.Voters)
+	case q.Moved.ID != "":
+		return "", s.readmit(ctx, q.Moved)
+	case s.hasMoved(q.Returning):
+		return "moved", nil
 	}
-	return "", s.readmit(ctx, q.Returning)
+	return "", nil
 }
 
 // send makes a request on a connection of its own.

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -27,6 +28,11 @@ type stateMachine struct {
 	state atomic.Pointer[state]
 	// Whoever takes proposal must complete its futures.
 	proposal atomic.Pointer[proposal]
+	// committed is the index of the last command that was passed to fsm.
+	committed atomic.Uint64
+	backlog   backlog
+	// partial means that the FSM's last Restore has failed. mu guards it.
+	partial bool
 }
 
 // state is the replicated state beside the FSM's. It is immutable. A snapshot is
@@ -39,9 +45,39 @@ type state struct {
 	// BaseTerm is the last term of the imported cluster. It is added to terms.
 	BaseTerm uint64 `json:"base_term"`
 	Names    names  `json:"names"`
+	// Ahead, if not 0, exceeds Index. It is the last command that the FSM has applied
+	// under an earlier node of its server, and Term is that command's.
+	Ahead uint64 `json:"ahead,omitempty"`
 }
 
-const snapshotFormat = 1
+// A snapshot with state.Ahead has aheadFormat, because release d16ed477 would apply
+// commands twice after it.
+const snapshotFormat, aheadFormat = 1, 2
+
+// applied returns the index of the last command that the FSM has.
+func (s *state) applied() uint64 { return max(s.Index, s.Ahead) }
+
+// setApplied records that the FSM has the commands up to index.
+func (s *state) setApplied(index uint64) {
+	s.Format, s.Ahead = snapshotFormat, 0
+	if index > s.Index {
+		s.Format, s.Ahead = aheadFormat, index
+	}
+}
+
+// rewind prepares for a node that receives the log from its beginning. The FSM keeps
+// its state, and gets no command twice.
+func (m *stateMachine) rewind() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := *m.state.Load()
+	applied := s.applied()
+	s.Index = 0
+	s.setApplied(applied)
+	m.state.Store(&s)
+}
+
+var errPartial = errors.New("hashicorp: the FSM's Restore was interrupted: restart the server")
 
 func newStateMachine(fsm raft.FSM) (*stateMachine, error) {
 	if fsm == nil {
@@ -61,6 +97,9 @@ func (*stateMachine) ApplicationName() string { return "hashicorp" }
 func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.partial {
+		return errPartial
+	}
 	var logs []*raft.Log
 	p, own := m.proposal.Load(), -1 // the position of p's commands in logs
 	next := *m.state.Load()
@@ -75,10 +114,12 @@ func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
 			own = len(logs)
 		}
 		for _, log := range e.logs {
-			next.Index, next.Term = next.Index+1, next.BaseTerm+log.Term
-			log.Index, log.Term = next.Index, next.Term
+			if next.Index++; next.Index > next.Ahead {
+				next.Term = next.BaseTerm + log.Term
+				log.Index, log.Term = next.Index, next.Term
+				logs = append(logs, log)
+			}
 		}
-		logs = append(logs, e.logs...)
 		for _, id := range e.names {
 			if next.Names.check(id) == nil {
 				next.Names = maps.Clone(next.Names)
@@ -86,11 +127,14 @@ func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
 			}
 		}
 	}
-	first := m.state.Load().Index + 1
+	next.setApplied(next.applied())
+	m.committed.Store(next.applied())
+	first, begun := m.state.Load().applied()+1, time.Now()
 	responses, err := applyLogs(m.fsm, logs)
 	if err != nil {
 		return err
 	}
+	m.backlog.measure(len(logs), time.Since(begun))
 	m.state.Store(&next)
 	if own >= 0 && m.proposal.CompareAndSwap(p, nil) {
 		p.complete(first+uint64(own), responses[own:])
@@ -129,6 +173,9 @@ func (m *stateMachine) Snapshot() io.WriterTo {
 func (m *stateMachine) snapshot() (*snapshot, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.partial {
+		return nil, errPartial
+	}
 	view, err := m.fsm.Snapshot()
 	if err != nil {
 		return nil, fmt.Errorf("hashicorp: the FSM's Snapshot failed: %w", err)
@@ -144,12 +191,17 @@ func (m *stateMachine) Restore(r io.Reader) error {
 	if err != nil {
 		return fmt.Errorf("hashicorp: read the snapshot's header: %w", err)
 	}
-	if json.Unmarshal(line, &s) != nil || s.Format != snapshotFormat || s.Names == nil {
+	if json.Unmarshal(line, &s) != nil || s.Format != snapshotFormat && s.Format != aheadFormat || s.Names == nil {
 		return fmt.Errorf("hashicorp: the snapshot begins with %.40q, expected a header of format %d", line, snapshotFormat)
 	}
-	if err := m.fsm.Restore(io.NopCloser(in)); err != nil {
+	if old := m.state.Load(); old.Ahead > s.applied() && !m.partial {
+		s.Term = old.Term
+		s.setApplied(old.Ahead)
+	} else if err := m.fsm.Restore(io.NopCloser(in)); err != nil {
+		m.partial = true
 		return fmt.Errorf("hashicorp: the FSM's Restore failed: %w", err)
 	}
+	m.partial = false
 	m.state.Store(&s)
 	_, err = io.Copy(io.Discard, in) // an FSM need not read to the end
 	return err
@@ -170,7 +222,7 @@ func (s *snapshot) WriteTo(w io.Writer) (int64, error) {
 	if err != nil {
 		return size, err
 	}
-	n, err := s.persist(w, fmt.Sprintf("%d-%d", s.Term, s.Index))
+	n, err := s.persist(w, fmt.Sprintf("%d-%d", s.Term, s.applied()))
 	return size + n, err
 }
 
@@ -236,7 +288,7 @@ func (r *Raft) Snapshot() raft.SnapshotFuture {
 		}
 		defer s.view.Release()
 		_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
-		out, err := f.store.Create(raft.SnapshotVersionMax, s.Index, s.Term, r.configuration(), s.Index, addresses)
+		out, err := f.store.Create(raft.SnapshotVersionMax, s.applied(), s.Term, r.configuration(), s.applied(), addresses)
 		if err != nil {
 			return err
 		}

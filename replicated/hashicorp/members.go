@@ -5,11 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"slices"
-	"strconv"
 	"time"
-	"unicode/utf8"
 
 	"github.com/hashicorp/raft"
 
@@ -17,57 +14,55 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// nodeID returns the node ID of a server. It must never change, because data
-// directories store its results.
-func nodeID(id raft.ServerID) machine.NodeID {
-	if n, err := strconv.ParseUint(string(id), 10, 31); err == nil && id[0] != '0' {
-		return machine.NodeID(n)
+// name returns the name of a node, or "" if it is not known yet.
+func (r *Raft) name(n *incarnation, id machine.NodeID) raft.ServerID {
+	if id == n.config.ID {
+		return n.name
 	}
-	return machine.NodeID(crc32.ChecksumIEEE([]byte(id)) | 1<<31)
-}
-
-// names is the inverse of nodeID, for the servers that a cluster has had.
-type names map[machine.NodeID]raft.ServerID
-
-const maxID = 1024
-
-// check returns an error if id cannot be added.
-func (n names) check(id raft.ServerID) error {
-	if id == "" || len(id) > maxID || !utf8.ValidString(string(id)) {
-		return fmt.Errorf("invalid server ID %.40q, expected 1 to %d bytes of UTF-8", id, maxID)
+	if i := slices.IndexFunc(n.servers, func(s raft.Server) bool { return nodeID(s.ID) == id }); i >= 0 {
+		return n.servers[i].ID
 	}
-	if other := n[nodeID(id)]; other != "" && other != id {
-		return fmt.Errorf("server IDs %q and %q have the same hash: choose another ID", other, id)
-	}
-	return nil
-}
-
-// serverID returns a server's ID, or its node ID if that is not known yet.
-func (r *Raft) serverID(id machine.NodeID) raft.ServerID {
-	if i := slices.IndexFunc(r.config.Servers, func(s raft.Server) bool { return nodeID(s.ID) == id }); i >= 0 {
-		return r.config.Servers[i].ID
-	}
-	return cmp.Or(r.machine.state.Load().Names[id], raft.ServerID(fmt.Sprint(uint32(id))))
+	return r.machine.state.Load().Names[id]
 }
 
 // address returns the address at which this server dials a member. The stored
 // address is outdated if the member has moved.
-func (r *Raft) address(m replicated.Member) raft.ServerAddress {
-	if c := &r.config.Node; !c.PeersAreHints && c.Peers[m.ID] != "" {
-		return raft.ServerAddress(c.Peers[m.ID])
+func (n *incarnation) address(m replicated.Member) raft.ServerAddress {
+	if found := n.located.Load(); found != nil {
+		m.Address = cmp.Or((*found)[m.ID], m.Address)
 	}
-	return raft.ServerAddress(m.Address)
+	return raft.ServerAddress(cmp.Or(n.configured(m.ID), m.Address))
+}
+
+// configured returns the address with which Config.Servers overrides a node's, or "".
+func (n *incarnation) configured(id machine.NodeID) string {
+	if n.config.PeersAreHints {
+		return ""
+	}
+	return n.config.Peers[id]
+}
+
+// server describes a member. Until its name is known, the ID is its node ID.
+func (r *Raft) server(n *incarnation, m replicated.Member) raft.Server {
+	s := raft.Server{ID: cmp.Or(idOf(r.name(n, m.ID)), raft.ServerID(fmt.Sprint(uint32(m.ID)))), Address: n.address(m)}
+	if m.Kind == replicated.Learner {
+		s.Suffrage = raft.Nonvoter
+	}
+	return s
 }
 
 func (r *Raft) configuration() (c raft.Configuration) {
-	for _, m := range r.node.Members() {
-		s := raft.Server{ID: r.serverID(m.ID), Address: r.address(m)}
-		if m.Kind == replicated.Learner {
-			s.Suffrage = raft.Nonvoter
-		}
-		c.Servers = append(c.Servers, s)
+	n := r.node.Load()
+	if n == nil {
+		return c
 	}
-	slices.SortFunc(c.Servers, func(a, b raft.Server) int { return cmp.Compare(a.ID, b.ID) })
+	for _, m := range n.Members() {
+		c.Servers = append(c.Servers, r.server(n, m))
+	}
+	slices.SortStableFunc(c.Servers, func(a, b raft.Server) int {
+		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Suffrage, b.Suffrage))
+	})
+	c.Servers = slices.CompactFunc(c.Servers, func(a, b raft.Server) bool { return a.ID == b.ID })
 	return c
 }
 
@@ -83,8 +78,8 @@ func (configurationFuture) Error() error                        { return nil }
 func (configurationFuture) Index() uint64                       { return 0 }
 func (f configurationFuture) Configuration() raft.Configuration { return raft.Configuration(f) }
 
-// AddVoter adds a server that runs with Config.Node.Join, or promotes a
-// nonvoter. The server is a nonvoter until it has caught up, and the future
+// AddVoter adds a server (also one that was removed), promotes a nonvoter, or changes
+// an address. The server is a nonvoter until it has caught up, and the future
 // waits for that. A positive timeout limits the whole call; after it, the change
 // may still complete, and the call can be repeated. prevIndex must be 0.
 func (r *Raft) AddVoter(id raft.ServerID, address raft.ServerAddress, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
@@ -98,42 +93,52 @@ func (r *Raft) AddNonvoter(id raft.ServerID, address raft.ServerAddress, prevInd
 }
 
 func (r *Raft) add(s raft.Server, prevIndex uint64, timeout time.Duration) *future {
-	return r.change(s.ID, prevIndex, timeout, func(ctx context.Context, t *term) error {
-		if slices.Contains(r.configuration().Servers, raft.Server{ID: s.ID, Address: s.Address}) {
-			return r.node.Promote(ctx, nodeID(s.ID)) // waits if that configuration is not committed yet
-		}
-		if _, err := t.Do(ctx, nameEntry(s.ID)); err != nil {
+	return r.change(s.ID, prevIndex, timeout, func(ctx context.Context, t *term) error { return r.admit(ctx, t, s) })
+}
+
+// RemoveServer removes a server. A leader that removes itself shuts down, and any
+// other server waits to be added again. prevIndex and timeout are as for AddVoter.
+func (r *Raft) RemoveServer(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
+	return r.change(id, prevIndex, timeout, func(ctx context.Context, t *term) error {
+		return r.exclusively(ctx, func() error {
+			last := r.nodeOf(t.node, id)
+			if err := r.removeNodes(ctx, t.node, id, last); err != nil {
+				return err
+			}
+			if id != r.config.LocalID {
+				return t.node.Remove(ctx, last)
+			}
+			r.leaving.Store(true)
+			err := t.node.Remove(ctx, last)
+			r.leaving.Store(err == nil || errors.Is(err, replicated.ErrUnknown))
 			return err
-		}
-		if err := r.machine.state.Load().Names.check(s.ID); err != nil { // a concurrent call may have won
-			return err
-		}
-		m := replicated.Member{ID: nodeID(s.ID), Address: string(s.Address)}
-		if s.Suffrage == raft.Nonvoter {
-			m.Kind = replicated.Learner
-		}
-		return r.node.Add(ctx, m)
+		})
 	})
 }
 
-// RemoveServer removes a server, which then shuts down. prevIndex and timeout
-// are as for AddVoter.
-func (r *Raft) RemoveServer(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
-	return r.change(id, prevIndex, timeout, func(ctx context.Context, _ *term) error { return r.node.Remove(ctx, nodeID(id)) })
+// nodeOf returns the node ID of a server. Of several, it prefers one that runs.
+func (r *Raft) nodeOf(n *incarnation, id raft.ServerID) machine.NodeID {
+	node, peers := nodeID(id), n.host.Peers()
+	for _, m := range r.nodesOf(n, id) {
+		if node = m.ID; node == n.config.ID || peers[node].Connected {
+			break
+		}
+	}
+	return node
 }
 
 // LeadershipTransfer makes the connected voter with the longest log the leader.
 func (r *Raft) LeadershipTransfer() raft.Future {
-	return r.change(r.config.LocalID, 0, r.transferTimeout(), func(ctx context.Context, _ *term) error {
-		s, err := r.node.Status()
+	return r.change(r.config.LocalID, 0, r.transferTimeout(), func(ctx context.Context, t *term) error {
+		s, err := t.node.Status()
 		if err != nil {
 			return err
 		}
 		slices.SortStableFunc(s.Followers, func(a, b replicated.FollowerStatus) int { return cmp.Compare(b.Match, a.Match) })
 		for _, f := range s.Followers {
 			if slices.ContainsFunc(s.Peers, func(p replicated.PeerStatus) bool { return p.ID == f.ID && p.Connected }) &&
-				slices.ContainsFunc(r.node.Members(), func(m replicated.Member) bool { return m.ID == f.ID && m.Kind == replicated.Voter }) {
-				return r.node.Transfer(ctx, f.ID)
+				slices.ContainsFunc(t.node.Members(), func(m replicated.Member) bool { return m.ID == f.ID && m.Kind == replicated.Voter }) {
+				return t.node.Transfer(ctx, f.ID)
 			}
 		}
 		return errors.New("cannot transfer leadership: no other voter is connected")
@@ -142,11 +147,11 @@ func (r *Raft) LeadershipTransfer() raft.Future {
 
 // LeadershipTransferToServer makes a voter the leader. The address is ignored.
 func (r *Raft) LeadershipTransferToServer(id raft.ServerID, _ raft.ServerAddress) raft.Future {
-	return r.change(id, 0, r.transferTimeout(), func(ctx context.Context, _ *term) error { return r.node.Transfer(ctx, nodeID(id)) })
+	return r.change(id, 0, r.transferTimeout(), func(ctx context.Context, t *term) error { return t.node.Transfer(ctx, r.nodeOf(t.node, id)) })
 }
 
 func (r *Raft) transferTimeout() time.Duration {
-	return 5 * cmp.Or(r.config.Node.ElectionTimeout, time.Second)
+	return 5 * r.electionTimeout()
 }
 
 // change runs a call that concerns a server. It must begin on the leader, but
@@ -165,6 +170,8 @@ func (r *Raft) change(id raft.ServerID, prevIndex uint64, timeout time.Duration,
 		err := r.machine.state.Load().Names.check(id)
 		if err == nil {
 			err = f(ctx, t)
+			r.awaitTerm(ctx, t.node)
+			r.observe()
 		}
 		switch {
 		case err == nil:
@@ -172,6 +179,18 @@ func (r *Raft) change(id raft.ServerID, prevIndex uint64, timeout time.Duration,
 		case errors.Is(err, replicated.ErrNotLeader) || r.State() == raft.Shutdown:
 			return r.lost()
 		}
-		return fmt.Errorf("hashicorp: server %q (node %d): %w", id, nodeID(id), err)
+		return fmt.Errorf("hashicorp: server %q (node %d): %w", id, r.nodeOf(t.node, id), err)
 	})
+}
+
+// awaitTerm waits until a server that still leads accepts calls again. With
+// Multi-Paxos, each membership change begins a term.
+func (r *Raft) awaitTerm(ctx context.Context, n *incarnation) {
+	ctx, cancel := context.WithTimeout(ctx, n.config.ElectionTimeout)
+	defer cancel()
+	for r.State() == raft.Follower && !r.leaving.Load() {
+		if leader, _ := n.Leader(); leader != 0 && leader != n.config.ID || !pause(ctx, time.Millisecond) {
+			return
+		}
+	}
 }

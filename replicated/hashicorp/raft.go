@@ -8,10 +8,12 @@
 package hashicorp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -22,13 +24,16 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Config configures one server. LocalID, Servers and Node.Dir are required.
+// Config configures one server. It needs LocalID, Node.Dir, and either Address or
+// Servers.
 type Config struct {
-	// LocalID is this server's ID. A server that was removed or has lost its
-	// data directory needs a new ID. An ID such as "3" is also the node ID in
-	// Tenet's logs and commands; other IDs are hashed.
+	// LocalID is this server's ID. An ID such as "3" is also the server's first
+	// node ID in Tenet's logs and commands; other IDs are hashed.
 	LocalID raft.ServerID
-	// Servers replaces BootstrapCluster and the transport. It lists the initial
+	// Address is where the other servers reach this one, if Servers is empty. A
+	// server without data then waits for BootstrapCluster, or until a leader adds it.
+	Address raft.ServerAddress
+	// Servers replaces Address and BootstrapCluster. It lists the initial
 	// voters, including this server, and must be the same on all of them. With
 	// Node.Join, it lists this server and at least one running server. After the
 	// first start, it only overrides the members' addresses.
@@ -50,6 +55,11 @@ func (c Config) node() (replicated.Config, error) {
 	n := c.Node
 	n.ID, n.Peers = nodeID(c.LocalID), replicated.Peers{}
 	var wrong []error
+	if len(c.Servers) == 0 && c.Address != "" {
+		c.Servers, n.PeersAreHints = []raft.Server{{ID: c.LocalID, Address: c.Address}}, true
+	} else if c.Address != "" {
+		wrong = append(wrong, errors.New("both Address and Servers are set, expected one of them"))
+	}
 	known, listed := names{}, false
 	for _, s := range c.Servers {
 		if err := known.check(s.ID); err != nil {
@@ -77,25 +87,37 @@ func (c Config) node() (replicated.Config, error) {
 // Raft is one server. It is safe for concurrent use.
 type Raft struct {
 	config  Config
-	node    *replicated.Node
 	machine *stateMachine
+	// node is the latest node, which may have stopped, or nil.
+	node atomic.Pointer[incarnation]
 	// term is nil unless this server is the leader, and has applied all earlier
 	// entries.
 	term     atomic.Pointer[term]
 	queue    chan *applyFuture
 	leaderCh chan bool
-	// running ends at Shutdown, or when the node stops by itself. stopped is
+	audience chan *audience // holds it while it is not in use
+	changing chan struct{}  // see exclusively
+	leaving  atomic.Bool    // the server has removed itself
+	// running ends at Shutdown, or when the node fails. stopped is
 	// closed when the goroutines have ended after that.
-	running  context.Context
-	stop     context.CancelFunc
-	stopped  chan struct{}
-	closeErr error
+	running    context.Context
+	stop       context.CancelFunc
+	stopped    chan struct{}
+	closeErr   error
+	background sync.WaitGroup
+
+	// The goroutine of run executes tasks, and owns the other fields.
+	tasks   chan func()
+	ended   <-chan error // receives when the node stops; nil while the server waits
+	release func() error // see vacate
+	used    bool         // the server has had a node
 }
 
 // term is one period of this server's leadership, which ends with ctx.
 type term struct {
 	*replicated.Term
-	ctx context.Context
+	ctx  context.Context
+	node *incarnation
 }
 
 // NewRaft starts a server. It returns after fsm has been restored from the
@@ -111,51 +133,29 @@ func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	if c.Snapshots == nil {
 		c.Snapshots = raft.NewInmemSnapshotStore()
 	}
-	node, err := replicated.Start(context.Background(), m, c.Node)
-	if err != nil {
+	r := &Raft{
+		config: c, machine: m, queue: make(chan *applyFuture, maxBatch), leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
+		audience: make(chan *audience, 1), changing: make(chan struct{}, 1), tasks: make(chan func()),
+	}
+	r.audience <- &audience{}
+	r.running, r.stop = context.WithCancel(context.Background())
+	if err := r.begin(); err != nil {
+		r.stop()
 		return nil, err
 	}
-	// The status of a paused node may lack the snapshot.
-	for s, err := node.Status(); err != nil || s.Paused || s.Applied < s.Snapshot; s, err = node.Status() {
-		if err != nil {
-			return nil, errors.Join(err, closeNode(node))
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
-	r := &Raft{
-		config: c, node: node, machine: m,
-		queue: make(chan *applyFuture, maxBatch), leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
-	}
-	r.running, r.stop = context.WithCancel(context.Background())
 	go r.run()
 	return r, nil
 }
 
-func (r *Raft) run() {
-	defer close(r.stopped)
-	var proposer sync.WaitGroup
-	proposer.Go(r.propose)
-	if err := r.node.Lead(r.running, r.lead); r.running.Err() == nil {
-		r.config.Node.Logger.Error("the server has stopped", "error", err)
-	}
-	r.stop()
-	proposer.Wait()
-	r.closeErr = closeNode(r.node)
-}
-
-func closeNode(node *replicated.Node) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-	defer cancel()
-	if err := node.Close(ctx); !errors.Is(err, replicated.ErrRemoved) {
-		return err
-	}
-	return nil
+func (r *Raft) electionTimeout() time.Duration {
+	return max(cmp.Or(r.config.Node.ElectionTimeout, time.Second), time.Millisecond)
 }
 
 // lead runs while this server is the leader.
 func (r *Raft) lead(ctx context.Context, t *replicated.Term) error {
+	n := r.node.Load()
 	// Servers that join later learn the initial servers' IDs from the log.
-	for _, s := range r.config.Servers {
+	for _, s := range slices.Concat(n.servers, []raft.Server{{ID: n.name}}) {
 		if r.machine.state.Load().Names[nodeID(s.ID)] != "" {
 			continue
 		}
@@ -163,7 +163,7 @@ func (r *Raft) lead(ctx context.Context, t *replicated.Term) error {
 			return nil
 		} // after another error, the next leader retries
 	}
-	r.term.Store(&term{t, ctx})
+	r.term.Store(&term{t, ctx, n})
 	r.notify(true)
 	<-ctx.Done()
 	r.term.Store(nil)
@@ -172,6 +172,7 @@ func (r *Raft) lead(ctx context.Context, t *replicated.Term) error {
 }
 
 func (r *Raft) notify(leader bool) {
+	r.observe()
 	select {
 	case <-r.leaderCh:
 	default:
@@ -184,7 +185,7 @@ func (r *Raft) notify(leader bool) {
 	case r.config.NotifyCh <- leader:
 		return
 	case <-r.running.Done():
-	case <-r.node.Done():
+	case <-r.Node().Done():
 	}
 	select { // a server that stops does not wait for the receiver
 	case r.config.NotifyCh <- leader:
@@ -195,11 +196,14 @@ func (r *Raft) notify(leader bool) {
 // leading returns the current term, or the error for a call that needs the
 // leader.
 func (r *Raft) leading() (*term, error) {
-	if r.running.Err() != nil || r.node.Err() != nil {
+	if n := r.node.Load(); r.running.Err() != nil || n != nil && n.failed() {
 		return nil, raft.ErrRaftShutdown
 	}
 	t := r.term.Load()
-	if leader, number := r.node.Leader(); t == nil || leader != r.config.Node.ID || number != t.Number() {
+	if t == nil {
+		return nil, raft.ErrNotLeader
+	}
+	if leader, number := t.node.Leader(); leader != t.node.config.ID || number != t.Number() {
 		return nil, raft.ErrNotLeader
 	}
 	return t, nil
@@ -207,7 +211,15 @@ func (r *Raft) leading() (*term, error) {
 
 // Node returns the underlying node, for Read, Backup, Err and package monitor.
 // Do not call its Do: the FSM gets commands only from Apply.
-func (r *Raft) Node() *replicated.Node { return r.node }
+//
+// It is nil while a server without data waits to be bootstrapped or added. A server
+// that is added again after its removal gets another node.
+func (r *Raft) Node() *replicated.Node {
+	if n := r.node.Load(); n != nil {
+		return n.Node
+	}
+	return nil
+}
 
 // State returns Leader, Follower or Shutdown. A candidate, and a new leader that
 // is still applying earlier entries, are reported as Follower.
@@ -229,11 +241,16 @@ func (r *Raft) Leader() raft.ServerAddress {
 
 // LeaderWithID returns the leader's address and ID, or "" if they are unknown.
 func (r *Raft) LeaderWithID() (raft.ServerAddress, raft.ServerID) {
-	id, _ := r.node.Leader()
-	if state := r.State(); state == raft.Leader || state == raft.Follower && id != r.config.Node.ID {
-		for _, m := range r.node.Members() {
+	n := r.node.Load()
+	if n == nil {
+		return "", ""
+	}
+	id, _ := n.Leader()
+	if state := r.State(); state == raft.Leader || state == raft.Follower && id != n.config.ID {
+		for _, m := range n.Members() {
 			if m.ID == id {
-				return r.address(m), r.serverID(id)
+				s := r.server(n, m)
+				return s.Address, s.ID
 			}
 		}
 	}
@@ -248,7 +265,7 @@ func (r *Raft) LeaderCh() <-chan bool { return r.leaderCh }
 // has then applied every command that was acknowledged before the call.
 func (r *Raft) VerifyLeader() raft.Future {
 	return r.asLeader(func(t *term) error {
-		err := r.node.Read(t.ctx, func() {})
+		err := t.node.Read(t.ctx, func() {})
 		if now, _ := r.leading(); err != nil || now != t {
 			return r.lost()
 		}
@@ -266,11 +283,28 @@ func (r *Raft) lost() error {
 
 // AppliedIndex returns the raft.Log.Index of the last command that the FSM has
 // applied. It counts commands, and is not a position in Tenet's log.
-func (r *Raft) AppliedIndex() uint64 { return r.machine.state.Load().Index }
+func (r *Raft) AppliedIndex() uint64 { return r.machine.state.Load().applied() }
+
+// CommitIndex returns the raft.Log.Index of the last committed command that has
+// reached the FSM, which may still be applying it. On the leader, it covers every
+// command that was acknowledged before the call.
+func (r *Raft) CommitIndex() uint64 { return max(r.AppliedIndex(), r.machine.committed.Load()) }
+
+// LastContact returns when this server last received a message from a leader, or
+// the zero time. It is meaningful only on a follower.
+func (r *Raft) LastContact() time.Time {
+	if n := r.Node(); n != nil {
+		return n.LastContact()
+	}
+	return time.Time{}
+}
 
 // CurrentTerm returns the node's term plus the last term of an imported cluster.
 func (r *Raft) CurrentTerm() uint64 {
-	_, number := r.node.Leader()
+	var number uint64
+	if n := r.Node(); n != nil {
+		_, number = n.Leader()
+	}
 	return r.machine.state.Load().BaseTerm + number
 }
 

@@ -1,6 +1,7 @@
 package hashicorp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -125,6 +127,9 @@ func startServer(p *service.Process) (_ service.Node, err error) {
 	if s.raft, err = NewRaft(config, fsm); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
+	if err := s.raft.BootstrapCluster(raft.Configuration{Servers: config.Servers}).Error(); err == nil {
+		s.complainf("BootstrapCluster succeeds despite Config.Servers")
+	}
 	go s.serve()
 	go s.follow(notifications)
 	if p.Settings.Bool("rejoin") {
@@ -138,10 +143,26 @@ func (s *server) self() raft.Server {
 	return raft.Server{ID: nameOf(c.ID), Address: raft.ServerAddress(c.Peers[c.ID])}
 }
 
-func (s *server) Done() <-chan struct{}            { return s.raft.Node().Done() }
-func (s *server) Err() error                       { return s.raft.Node().Err() }
-func (s *server) Health(ctx context.Context) error { return service.LogHealth(ctx, s.raft.Node()) }
-func (s *server) Group(int) ledger.Group           { return s }
+func (s *server) Done() <-chan struct{}  { return s.raft.running.Done() }
+func (s *server) Group(int) ledger.Group { return s }
+
+func (s *server) Err() error {
+	if s.raft.running.Err() == nil {
+		return nil
+	}
+	return cmp.Or(s.withNode((*replicated.Node).Err), replicated.ErrClosed)
+}
+
+func (s *server) Health(ctx context.Context) error {
+	return s.withNode(func(n *replicated.Node) error { return service.LogHealth(ctx, n) })
+}
+
+func (s *server) withNode(f func(*replicated.Node) error) error {
+	if n := s.raft.Node(); n != nil {
+		return f(n)
+	}
+	return fmt.Errorf("the server waits to be added: %w", replicated.ErrClosed)
+}
 
 func (s *server) Shutdown(context.Context) error {
 	s.listener.Close()
@@ -154,6 +175,15 @@ func (s *server) Shutdown(context.Context) error {
 
 // follow is a slow reader of Config.NotifyCh, whose values must alternate.
 func (s *server) follow(notifications <-chan bool) {
+	var observed atomic.Int64
+	o := NewObserver(nil, false, func(o *raft.Observation) bool {
+		if state, ok := o.Data.(raft.RaftState); ok && observed.Swap(int64(state)+1) == int64(state)+1 {
+			s.complainf("an observer receives %v twice in a row", state)
+		}
+		return false
+	})
+	s.raft.RegisterObserver(o)
+	defer s.raft.DeregisterObserver(o)
 	for leads := false; ; leads = !leads {
 		select {
 		case now := <-notifications:
@@ -203,7 +233,7 @@ func (s *server) apply(ctx context.Context, command []byte) (string, error) {
 		return "", outcome.Unknown(err)
 	}
 	r := f.Response().(fsmResponse)
-	if f.Index() != r.index || s.raft.AppliedIndex() < r.index || r.term == 0 {
+	if f.Index() != r.index || s.raft.AppliedIndex() < r.index || s.raft.CommitIndex() < r.index || r.term == 0 {
 		s.complainf("the FSM has applied index %d in term %d, but Index is %d, and AppliedIndex %d", r.index, r.term, f.Index(), s.raft.AppliedIndex())
 	}
 	return r.result, nil
@@ -213,7 +243,7 @@ func (s *server) apply(ctx context.Context, command []byte) (string, error) {
 func (s *server) Query(ctx context.Context, query string) (response string, err error) {
 	switch {
 	case s.raft.State() != raft.Leader:
-		err = s.raft.Node().Read(ctx, func() {})
+		err = s.withNode(func(n *replicated.Node) error { return n.Read(ctx, func() {}) })
 	case rand.IntN(2) == 0:
 		err = await(ctx, s.raft.VerifyLeader())
 	default:
@@ -227,14 +257,10 @@ func (s *server) Query(ctx context.Context, query string) (response string, err 
 
 func (s *server) servers() []raft.Server { return s.raft.GetConfiguration().Configuration().Servers }
 
-func hasName(servers []raft.Server, name raft.ServerID) bool {
-	return slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == name })
-}
-
 // change makes voters the members, one server at a time.
 func (s *server) change(ctx context.Context, voters []raft.Server) error {
 	for _, v := range voters {
-		if !hasName(s.servers(), v.ID) && rand.IntN(2) == 0 {
+		if !hasServer(s.servers(), v.ID) && rand.IntN(2) == 0 {
 			if err := s.raft.AddNonvoter(v.ID, v.Address, 0, timeLeft(ctx)).Error(); err != nil {
 				return err
 			}
@@ -244,7 +270,7 @@ func (s *server) change(ctx context.Context, voters []raft.Server) error {
 		}
 	}
 	for _, old := range s.servers() {
-		if hasName(voters, old.ID) {
+		if hasServer(voters, old.ID) {
 			continue
 		}
 		if err := s.raft.RemoveServer(old.ID, 0, timeLeft(ctx)).Error(); err != nil {
@@ -254,26 +280,38 @@ func (s *server) change(ctx context.Context, voters []raft.Server) error {
 	return nil
 }
 
-// rejoin tells the leader the server's address after a start.
+// rejoin tells the leader the server's address after a start. Only a member that has
+// moved asks to be added, so as not to undo the changes of the operator.
 func (s *server) rejoin() {
-	for ; s.Err() == nil; time.Sleep(time.Second) {
-		for _, peer := range serversOf(s.process.Config.Peers) {
-			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-			_, err := s.send(ctx, peer.Address, apiRequest{Returning: s.self()})
-			if cancel(); err == nil {
-				return
-			}
-		}
+	if s.insist(apiRequest{Returning: s.self()}) != "" {
+		s.insist(apiRequest{Moved: s.self()})
 	}
 }
 
-// readmit removes and adds a member that has returned at another address.
-func (s *server) readmit(ctx context.Context, returning raft.Server) error {
-	if !slices.ContainsFunc(s.servers(), func(old raft.Server) bool { return old.ID == returning.ID && old.Address != returning.Address }) {
-		return nil
+// insist retries a request until the leader has executed it.
+func (s *server) insist(q apiRequest) string {
+	for ; s.Err() == nil; time.Sleep(time.Second) {
+		for _, peer := range serversOf(s.process.Config.Peers) {
+			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+			result, err := s.send(ctx, peer.Address, q)
+			if cancel(); err == nil {
+				return result
+			}
+		}
 	}
-	if err := s.raft.RemoveServer(returning.ID, 0, timeLeft(ctx)).Error(); err != nil {
-		return err
+	return ""
+}
+
+func (s *server) hasMoved(returning raft.Server) bool {
+	return slices.ContainsFunc(s.servers(), func(old raft.Server) bool { return old.ID == returning.ID && old.Address != returning.Address })
+}
+
+// readmit is a join handler: it removes a server that has moved, and adds it again.
+func (s *server) readmit(ctx context.Context, returning raft.Server) error {
+	if s.hasMoved(returning) {
+		if err := s.raft.RemoveServer(returning.ID, 0, timeLeft(ctx)).Error(); err != nil {
+			return err
+		}
 	}
 	return s.raft.AddVoter(returning.ID, returning.Address, 0, timeLeft(ctx)).Error()
 }

@@ -1,0 +1,208 @@
+package hashicorp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// A server either runs a node, or waits for an invitation. The methods in this file
+// switch between the two. Only NewRaft and the goroutine of Raft.run call them.
+
+// incarnation is a server's node under one name.
+type incarnation struct {
+	*replicated.Node
+	name   raft.ServerID
+	config replicated.Config
+	host   *host.Host
+	// servers are those whose IDs the node knows without the log.
+	servers []raft.Server
+	located atomic.Pointer[replicated.Peers] // by locate
+}
+
+// rejoined is an empty subdirectory. It marks a data directory that was erased, and
+// so must not found a cluster.
+const rejoined = "rejoined"
+
+func (r *Raft) folder() (disk.Folder, error) {
+	if r.config.Node.Folder != nil {
+		return r.config.Node.Folder, nil
+	}
+	if r.config.Node.Dir == "" {
+		return nil, errors.New("hashicorp: configuration: Node.Dir is not set, expected a data directory")
+	}
+	return disk.OS(r.config.Node.Dir)
+}
+
+// begin starts the server from its data directory.
+func (r *Raft) begin() error {
+	folder, err := r.folder()
+	if err != nil {
+		return err
+	}
+	c := r.config
+	if identity, err := host.ReadIdentity(folder); !errors.Is(err, fs.ErrNotExist) { // the node reports other errors
+		return r.launch(findName(c.LocalID, identity.Node), c.Node, c.Servers)
+	}
+	subs, err := folder.Subs()
+	if err != nil {
+		return err
+	}
+	if r.used = slices.Contains(subs, rejoined); r.used || len(c.Servers) == 0 {
+		return r.wait()
+	}
+	return r.create(c.Node, c.Servers)
+}
+
+// create starts a node without data. If the cluster has used the server's first
+// name, the node joins under a new one.
+func (r *Raft) create(c replicated.Config, servers []raft.Server) error {
+	if !r.used {
+		if err := r.launch(r.config.LocalID, c, servers); err == nil || !strings.Contains(err.Error(), "already used this node ID") {
+			return err
+		}
+	}
+	if err := r.erase(); err != nil {
+		return err
+	}
+	c.Join = true
+	return r.launch(newName(r.config.LocalID), c, servers)
+}
+
+// erase removes the files of the previous node.
+func (r *Raft) erase() (err error) {
+	folder, err := r.folder()
+	if err != nil {
+		return err
+	}
+	unlock, err := folder.Lock()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	if _, err := folder.Sub(rejoined); err != nil {
+		return err
+	}
+	r.used = true
+	return roster.Erase(folder)
+}
+
+// launch starts a node, and returns when the FSM has its snapshot.
+func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Server) error {
+	address := c.Peers[c.ID]
+	c.Peers = maps.Clone(c.Peers)
+	delete(c.Peers, c.ID)
+	c.ID, c.Application = nodeID(name), cmp.Or(c.Application, r.machine.ApplicationName())
+	c.Peers[c.ID] = address
+	s, err := replicated.Open(c)
+	if err != nil {
+		return err
+	}
+	r.machine.rewind()
+	n := &incarnation{name: name, config: s.Config(), host: s.Host(), servers: servers}
+	if n.Node, err = s.Start(context.Background(), 1, r.machine); err != nil {
+		return errors.Join(err, s.Close())
+	}
+	if err := n.awaitSnapshot(); err != nil && !errors.Is(n.Err(), replicated.ErrRemoved) {
+		return errors.Join(err, n.close())
+	}
+	r.node.Store(n)
+	n.host.Serve(greetingKind, r.respond)
+
+	ctx, cancel := context.WithCancel(r.running)
+	ended := make(chan error, 1)
+	var work sync.WaitGroup
+	work.Go(func() { ended <- n.Lead(ctx, r.lead) })
+	work.Go(func() { r.tend(ctx, n) })
+	r.used, r.ended, r.release = true, ended, func() error {
+		cancel()
+		work.Wait()
+		return n.close()
+	}
+	return nil
+}
+
+func (n *incarnation) awaitSnapshot() error {
+	for ; ; time.Sleep(5 * time.Millisecond) {
+		// The status of a paused node may lack the snapshot.
+		if s, err := n.Status(); err != nil || !s.Paused && s.Applied >= s.Snapshot {
+			return err
+		}
+	}
+}
+
+func (n *incarnation) close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	defer cancel()
+	if err := n.Close(ctx); err != nil && !errors.Is(err, replicated.ErrRemoved) {
+		return errors.Join(err, n.host.Close())
+	}
+	return n.host.Close()
+}
+
+// failed reports whether the node has stopped with an error.
+func (n *incarnation) failed() bool {
+	err := n.Err()
+	return err != nil && !errors.Is(err, replicated.ErrRemoved) && !errors.Is(err, replicated.ErrClosed)
+}
+
+// vacate stops the node, or the wait for an invitation.
+func (r *Raft) vacate() error {
+	release := r.release
+	r.ended, r.release = nil, func() error { return nil }
+	return release()
+}
+
+// enter replaces what runs with a new node. If that fails, the server waits.
+func (r *Raft) enter(c replicated.Config, servers []raft.Server) error {
+	err := r.vacate()
+	if err == nil {
+		err = r.create(c, servers)
+	}
+	if err != nil {
+		r.fail(r.wait())
+	}
+	return err
+}
+
+// fail stops the server, unless err is nil.
+func (r *Raft) fail(err error) {
+	if err != nil && r.running.Err() == nil {
+		r.config.Node.Logger.Error("the server has stopped", "error", err)
+		r.stop()
+	}
+}
+
+func (r *Raft) run() {
+	defer close(r.stopped)
+	r.background.Go(r.propose)
+	r.background.Go(r.watch)
+	for r.running.Err() == nil {
+		select {
+		case task := <-r.tasks:
+			task()
+		case err := <-r.ended:
+			if errors.Is(r.Node().Err(), replicated.ErrRemoved) && !r.leaving.Load() {
+				err = errors.Join(r.vacate(), r.wait())
+			}
+			r.fail(err)
+		case <-r.running.Done():
+		}
+	}
+	r.background.Wait()
+	r.closeErr = r.vacate()
+}
