@@ -35,8 +35,6 @@ type agreement struct {
 	tally
 	// changed is closed when the tally changes, if a goroutine waits for that.
 	changed chan struct{}
-	// rivals is the warning of watchRivals, or "".
-	rivals string
 }
 
 // tally has the group settings of this node and of its peers.
@@ -81,6 +79,14 @@ func (a *agreement) notify() {
 	}
 }
 
+// forget drops the settings of a peer, which sends them again if it reconnects.
+func (a *agreement) forget(peer machine.NodeID) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.announced, peer)
+	delete(a.legacy, peer)
+}
+
 // compareShared is the transport's Compare.
 func (h *Host) compareShared(peer machine.NodeID, shared string) error {
 	var theirs values
@@ -100,7 +106,8 @@ func (h *Host) compareShared(peer machine.NodeID, shared string) error {
 }
 
 // Upgraded reports whether a peer ran a release after 20c9781 at its last
-// handshake. It is false for a peer that has not connected since Open.
+// handshake. It is false for a peer that has not connected since Open, or
+// that has departed.
 func (h *Host) Upgraded(peer machine.NodeID) bool {
 	a := &h.agreement
 	a.mu.Lock()
@@ -272,18 +279,16 @@ func (h *Host) logDifference(group uint64, peer machine.NodeID) {
 	}
 }
 
-// Problems lists the configuration errors that the running host has detected, and
-// a disk that has stalled.
+// Problems lists the configuration errors that the running host has detected,
+// peers that reject it or belong to another cluster, and a disk that has stalled.
 func (h *Host) Problems() (problems []string) {
 	if h.Log().Writing > h.config.StallTimeout {
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: check the disk, or replace the node", h.config.StallTimeout))
 	}
+	problems = append(problems, h.admissionProblems()...)
 	a := &h.agreement
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.rivals != "" {
-		problems = append(problems, a.rivals)
-	}
 	for _, group := range slices.Sorted(maps.Keys(a.own)) {
 		for _, peer := range slices.Sorted(maps.Keys(a.announced)) {
 			if err := a.difference(group, h.config.ID, peer); err != nil {

@@ -83,6 +83,9 @@ type Config struct {
 	// SegmentBytes is the size of each write-ahead log file. The default is
 	// 64 MiB, and the range is 1 KiB to 1 GiB.
 	SegmentBytes int64
+	// Byzantine means that peers may be malicious. The host then does not ask
+	// them whether it belongs to their cluster, and never stops on their word.
+	Byzantine bool
 	// Offline opens the data directory of a stopped node, for tools. The host
 	// neither accepts nor makes connections. The directory must hold a node's
 	// data, but its identity is not compared with this Config.

@@ -1,7 +1,6 @@
 package host
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -11,8 +10,11 @@ import (
 
 // connect reads what the data directory stores about the peers and the settings,
 // and starts the transport.
-func (h *Host) connect() (err error) {
+func (h *Host) connect(found survey) (err error) {
 	if err := h.load(); err != nil {
+		return h.config.inFolder(err)
+	}
+	if err := h.admit(found); err != nil {
 		return h.config.inFolder(err)
 	}
 	h.sweep()
@@ -24,18 +26,19 @@ func (h *Host) connect() (err error) {
 		Listen: h.config.Listen, Peers: h.config.Peers, Network: h.config.Network, TLS: h.config.TLS,
 		Handler: receiver{h}, Admit: h.known.admit, Logger: h.config.Logger, Changed: h.peerChanged, Stopped: h.peerStopped,
 		Settings: h.config.handshakeSettings(h.identity), Shared: h.config.handshake(), Compare: h.compareShared,
+		Refused: h.peerRefused, Forgotten: h.peerForgotten, NodeKinds: []string{joinKind, surveyKind},
 	}
 	if h.config.AnyPeer && !h.config.Offline {
 		c.Directory = unlisted{h.directory}
 	}
-	watch := false
+	h.Serve(h.config.welcomeKind(), h.welcome)
 	if h.config.Dynamic && !h.config.Offline {
-		c.Directory, c.NodeKinds = h.directory, []string{joinKind}
-		h.Serve(joinKind, h.welcome)
+		c.Directory = h.directory
 		if h.identity.Joined() {
 			c.Peers = nil // until a group has some
-		} else if watch, err = h.checkRivals(context.Background()); err != nil {
-			return h.config.inFolder(err)
+		} else if unknown := strangers(h.identity, h.config.Peers, h.known.all()); len(unknown) > 0 {
+			h.config.Logger.Warn("Peers lists unknown nodes: after the first start it only supplies addresses, so they are not members until they join and are added",
+				"first nodes", h.identity.Nodes, "unknown", unknown)
 		}
 		if h.config.PeersAreHints {
 			c.Peers = nil // the transport would prefer them to the directory
@@ -44,10 +47,8 @@ func (h *Host) connect() (err error) {
 	if h.network, err = transport.Start(c); err != nil {
 		return h.Retract(err)
 	}
-	if watch {
-		h.config.Logger.Warn("Peers lists unknown nodes: after the first start it only supplies addresses, so they are not members until they join and are added",
-			"first nodes", h.identity.Nodes, "unknown", strangers(h.identity, h.config.Peers, h.known.all()))
-		h.rt.Go(h.watchRivals)
+	if h.config.trustsPeers() {
+		h.watchPeers()
 	}
 	return nil
 }

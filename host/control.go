@@ -21,6 +21,8 @@ type control struct {
 	// checksum.
 	Rejected machine.Blob `json:"rejected,omitzero"`
 	Group    uint64       `json:"group,omitempty"`
+	// Seen is the last progress that the recipient has reported to the sender.
+	Seen progress `json:"seen,omitzero"`
 }
 
 func (c control) String() string { return string(c.AppendTo(nil)) }
@@ -43,6 +45,7 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	if c.Poll != nil {
 		r.polled(from, *c.Poll)
 	}
+	r.checkProgress(from, c.Seen)
 	if g := r.group(c.Group); g != nil && c.Rejected != (machine.Blob{}) {
 		g.blobs.report(Transfer{Blob: c.Rejected, RejectedBy: from})
 	}

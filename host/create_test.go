@@ -80,16 +80,16 @@ func TestHostsOfDifferentOriginsRefuseEachOther(t *testing.T) {
 		c := nodeOne("")
 		c.Folder, c.Listen, c.Network = disktest.New(1).Folder(), ":1", network.Host("one")
 		require.NoError(t, Create(c, "A", func(*Host) error { return nil }))
-		one, err := Open(c)
-		require.NoError(t, err)
 		two, err := Open(Config{
 			ID: 2, Cluster: "test", Folder: disktest.New(2).Folder(), Listen: ":1", Peers: map[machine.NodeID]string{1: "one:1"},
 			SegmentBytes: 1 << 16, Network: network.Host("two"),
 		})
 		require.NoError(t, err)
+		one := running(t, c)
 		time.Sleep(5 * time.Second) // virtual
 		require.ErrorIs(t, two.Peers()[1].LastError, transport.OtherOrigin)
 		require.False(t, two.Peers()[1].Connected)
-		require.NoError(t, errors.Join(one.Close(), two.Close()))
+		require.NoError(t, one.Close())
+		require.ErrorIs(t, two.Close(), ErrTwoClusters)
 	})
 }

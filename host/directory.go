@@ -115,6 +115,16 @@ func (d *directory) agree(id machine.NodeID, address string) {
 	}
 }
 
+// forget drops the agreed address of a departed node, if the stored one is the
+// same. A group may still dial the node on demand.
+func (d *directory) forget(id machine.NodeID) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.agreed[id] == d.told[id] {
+		delete(d.agreed, id)
+	}
+}
+
 func (d *directory) all() map[machine.NodeID]string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -201,8 +211,16 @@ func (h *Host) peerStopped(id machine.NodeID) {
 	}
 }
 
+func (h *Host) peerForgotten(id machine.NodeID) {
+	h.agreement.forget(id)
+	h.directory.forget(id)
+}
+
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.announce(id)
+	if h.admission.strict.Load() {
+		h.exchangeProgress(id)
+	}
 	for _, g := range h.running() {
 		if w, ok := g.app.(Watcher); ok {
 			w.PeerChanged(id)

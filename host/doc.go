@@ -31,5 +31,7 @@
 //     process were stopped, so that other nodes can take over.
 //   - The monotonic clock drives timers, and supplies the clock readings of a
 //     machine.Clocked protocol.
+//   - A node stops with [ErrTwoClusters] or [ErrRejected] if its peers show that
+//     it does not belong to their cluster. docs/operate/failures.md has the limits.
 //   - A snapshot is durable before the records that refer to it.
 package host

@@ -13,7 +13,7 @@ import (
 // checksum. Each has a copy, which replaces it if it is corrupt or missing.
 // Release 20c9781 wrote neither checksum nor copy: its files get both at the
 // next start.
-var metadataFiles = []string{identityFile, peersFile, addressesFile, settingsFile, catalogFile}
+var metadataFiles = []string{identityFile, peersFile, addressesFile, settingsFile, catalogFile, historyFile}
 
 // ErrMetadata means that a metadata file of the data directory, such as
 // IDENTITY, is corrupt and has no intact copy.

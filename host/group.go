@@ -115,7 +115,7 @@ func (h *Host) vacant(id uint64) error {
 }
 
 // Start runs the machine until the group or the host is closed. Call it once.
-// It returns the same errors as Host.Recover.
+// It returns the same errors as Host.Recover and Host.Strict.
 func (g *Group) Start(app Application) error {
 	h := g.host
 	if err := h.settle(); err != nil {
@@ -134,9 +134,13 @@ func (g *Group) Start(app Application) error {
 	if err := h.vacant(g.config.ID); err != nil {
 		return err
 	}
+	l := newLoop(g)
+	if err := h.qualify(l.machine); err != nil {
+		return err
+	}
 	g.app = app
 	h.groups[g.config.ID] = g
-	g.rt.Go(newLoop(g).run)
+	g.rt.Go(l.run)
 	g.rt.Go(g.tidy)
 	return nil
 }

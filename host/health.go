@@ -86,6 +86,9 @@ func (g *Group) checkMachine(ctx context.Context, check func(machine.Machine) er
 // disconnected describes the group's peers to which there is no connection.
 func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
 	h := g.host
+	if h.config.AnyPeer { // Peers may list nodes that have long left
+		return nil
+	}
 	h.keeping.Lock()
 	defer h.keeping.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(stats)) {

@@ -2,6 +2,7 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -35,6 +36,12 @@ type Host struct {
 	keeping   sync.Mutex
 	kept      map[machine.NodeID]int // by how many groups
 
+	admission admission
+	history   history
+	opened    progress // at Open
+	report    chore    // of the progress since then
+	chores    sched.WaitGroup
+
 	mu     sync.RWMutex
 	groups map[uint64]*Group // those that run
 	// closed has the storage of the groups that were closed. Their records stay
@@ -56,6 +63,8 @@ type Host struct {
 	failure  sync.Once
 	err      error
 	done     chan struct{}
+	ctx      context.Context // ends with done
+	cancel   context.CancelFunc
 	closing  sched.Once
 }
 
@@ -64,6 +73,11 @@ var ErrClosed = outcome.Closed("host: closed")
 
 // Open opens a data directory, reads its log, and listens for peers. If the
 // configuration is invalid, the error lists all its problems.
+//
+// Open first asks the peers about their cluster, for at most 1 s, and fails with
+// ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
+// need not run. A Dynamic host that founds a cluster alone listens for 3 s
+// instead, unless it has no address, port 0 or a loopback address.
 func Open(c Config) (*Host, error) { return open(c, identify) }
 
 func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Host, error) {
@@ -73,14 +87,28 @@ func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Hos
 	h := &Host{
 		rt: c.scheduler(), config: c, groups: map[uint64]*Group{}, closed: map[uint64]machine.Durable{}, serve: map[string]func(net.Conn){},
 		unopened: unopened{opened: map[uint64]bool{}, records: map[uint64][]machine.Record{}}, done: make(chan struct{}),
-		kept: map[machine.NodeID]int{},
+		kept: map[machine.NodeID]int{}, report: make(chore, 1), history: history{write: make(chore, 1)},
+		admission: admission{recheck: make(chore, 1), callers: map[machine.NodeID]string{}},
 	}
+	h.ctx, h.cancel = context.WithCancel(context.Background())
 	defer h.config.unreserve()
-	if err := h.openFolder(identify); err != nil {
+	var found survey
+	if err := h.openFolder(func(folder disk.Folder, c *Config) (_ Identity, err error) {
+		if found, err = h.firstSurvey(); err != nil {
+			return Identity{}, err
+		}
+		return identify(folder, c)
+	}); err != nil {
 		return nil, c.inFolder(err)
 	}
-	if err := h.connect(); err != nil {
+	if err := h.connect(found); err != nil {
 		return nil, errors.Join(err, h.log.Close(), h.unlock())
+	}
+	if c.reachable() {
+		h.awaitCallers()
+	}
+	if h.Err() != nil {
+		return nil, c.inFolder(h.Close())
 	}
 	return h, nil
 }
@@ -135,6 +163,9 @@ func (h *Host) openLog() (*wal.Log, error) {
 		Persisted: func(group uint64, seq machine.Seq) {
 			if g := h.group(group); g != nil {
 				g.inbox.persisted(seq)
+			}
+			if h.admission.strict.Load() {
+				h.report.request()
 			}
 		},
 		Failed: func(err error) {
@@ -258,6 +289,7 @@ func (h *Host) fail(err error) {
 			h.config.Logger.Error("the node has stopped", "node", h.config.ID, "error", err)
 		}
 		close(h.done)
+		h.cancel()
 	})
 }
 
@@ -285,7 +317,15 @@ func (h *Host) Close() error {
 // of new peers.
 func (h *Host) release() error {
 	released := make(chan error, 1)
-	h.rt.Go(func() { released <- errors.Join(h.network.Close(), h.log.Close(), h.unlock()) })
+	h.rt.Go(func() {
+		if h.admission.strict.Load() {
+			h.eachConnected(h.reportProgress)
+		}
+		err := errors.Join(h.network.Close(), h.log.Close())
+		h.chores.Wait(h.rt)
+		h.storeHistory()
+		released <- errors.Join(err, h.unlock())
+	})
 	patience := h.rt.NewTimer(transport.DrainTimeout + h.config.StallTimeout)
 	defer patience.Stop()
 	select {

@@ -53,6 +53,8 @@ type Identity struct {
 // member.
 func (id Identity) Joined() bool { return !slices.Contains(id.Nodes, id.Node) }
 
+func (id Identity) folderText() string { return hex.EncodeToString(id.Folder[:]) }
+
 // identityText is the content of the file.
 type identityText struct {
 	Format string `json:"format"`
@@ -188,7 +190,7 @@ func writeIdentity(folder disk.Folder, id Identity) error {
 	if id.cataloged {
 		format = catalogFormat
 	}
-	if err := writeJSON(folder, identityFile, identityText{format, id, hex.EncodeToString(id.Folder[:])}); err != nil {
+	if err := writeJSON(folder, identityFile, identityText{format, id, id.folderText()}); err != nil {
 		return fmt.Errorf("host: store the node's identity: %w", err)
 	}
 	return nil

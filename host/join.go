@@ -24,7 +24,7 @@ const (
 	joinTimeout = 5 * time.Second
 )
 
-// welcome describes the cluster to a joining node, as JSON.
+// welcome describes the cluster to a node that joins or surveys, as JSON.
 type welcome struct {
 	Origin   string           `json:"origin"`
 	Settings string           `json:"settings"`
@@ -37,13 +37,44 @@ type welcome struct {
 	Shared values `json:"shared"`
 	// Restored is Identity.Restored.
 	Restored bool `json:"restored,omitempty"`
+
+	// Releases up to d16ed477 send none of the following. Node is the sender.
+	Node machine.NodeID `json:"node,omitempty"`
+	// Age is the time since the cluster was founded, or nil if that is unknown.
+	// Unlike a date, it does not need synchronized clocks.
+	Age *time.Duration `json:"age,omitempty"`
+	// Progress has the last report of each peer.
+	Progress map[machine.NodeID]progress `json:"progress,omitempty"`
 }
 
-// welcome responds to a joining node. It changes nothing.
+// foundedAt converts Age to a date, which is zero if it is unknown.
+func (w *welcome) foundedAt(now time.Time) time.Time {
+	if w.Age == nil {
+		return time.Time{}
+	}
+	return now.Add(-*w.Age)
+}
+
+// describe returns the welcome of a node that knows no peer.
+func (c *Config) describe(id Identity) *welcome {
+	shared, _ := c.shared()
+	return &welcome{Origin: id.Origin, Settings: c.settingsText(id), Nodes: id.Nodes, Shared: shared, Restored: id.Restored, Node: id.Node}
+}
+
+func (h *Host) describe() *welcome {
+	w, past := h.config.describe(h.identity), h.history.read()
+	w.Folders, w.Addresses, w.Progress = h.folders(), h.directory.all(), past.Progress
+	if !past.Founded.IsZero() {
+		age := h.rt.Since(past.Founded)
+		w.Age = &age
+	}
+	return w
+}
+
+// welcome responds to a node that joins or surveys. It changes nothing.
 func (h *Host) welcome(conn net.Conn) {
 	defer conn.Close()
-	shared, _ := h.config.shared()
-	w := welcome{h.identity.Origin, h.config.settingsText(h.identity), h.identity.Nodes, h.folders(), h.directory.all(), shared, h.identity.Restored}
+	w := h.describe()
 	_ = conn.SetDeadline(h.rt.Now().Add(joinTimeout))
 	_ = json.NewEncoder(conn).Encode(w) // the other end reports what is missing
 }
@@ -120,7 +151,7 @@ func askEach(ctx context.Context, c *Config, peers []machine.NodeID) (map[machin
 }
 
 func ask(ctx context.Context, c *Config, address string) (*welcome, error) {
-	conn, err := transport.Dial(ctx, c.Network, address, c.Cluster, joinKind, c.TLS)
+	conn, err := transport.Dial(ctx, c.Network, address, c.Cluster, c.welcomeKind(), c.TLS)
 	if err != nil {
 		return nil, err
 	}

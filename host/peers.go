@@ -17,6 +17,9 @@ import (
 // JSON.
 const peersFile = "PEERS"
 
+// otherDirectory begins the refusal of a node. Peers recognize the text.
+const otherDirectory = "node %d has a different data directory than before"
+
 // acquaintances remembers each peer's data directory. A peer with a different
 // directory has lost its data, including its votes. Trusting it could lose
 // acknowledged data.
@@ -54,6 +57,13 @@ func (a *acquaintances) all() map[machine.NodeID]string {
 	return maps.Clone(a.known)
 }
 
+// folderOf returns the ID of a peer's data directory, or "".
+func (a *acquaintances) folderOf(id machine.NodeID) string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.known[id]
+}
+
 // admit returns why a peer must be refused, or nil. It makes the directory of a
 // new peer durable before it returns.
 func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
@@ -66,7 +76,7 @@ func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 		}
 	}
 	if stored != number {
-		return fmt.Errorf("node %d has a different data directory than before. A node that has lost its data has also lost its votes, "+
+		return fmt.Errorf(otherDirectory+". A node that has lost its data has also lost its votes, "+
 			"so it must not rejoin under the same node ID. See \"A lost disk\" in docs/operate/failures.md", id)
 	}
 	return nil
@@ -105,6 +115,13 @@ func (a *acquaintances) store(id machine.NodeID, number string) (string, error) 
 	return next[id], nil
 }
 
+// strangers returns the nodes of peers that are neither initial members nor known.
+func strangers(id Identity, peers, known map[machine.NodeID]string) []machine.NodeID {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(peers)), func(peer machine.NodeID) bool {
+		return peer == id.Node || slices.Contains(id.Nodes, peer) || known[peer] != ""
+	})
+}
+
 // SameCluster returns an error unless both hosts' data directories belong to
 // one cluster. If name, origin and initial members are equal, it compares the
 // directory IDs that the two nodes have recorded for their peers.
@@ -134,14 +151,14 @@ func (h *Host) SameCluster(other *Host) error {
 // peers.
 func (h *Host) folders() map[machine.NodeID]string {
 	all := h.known.all()
-	all[h.identity.Node] = hex.EncodeToString(h.identity.Folder[:])
+	all[h.identity.Node] = h.identity.folderText()
 	return all
 }
 
 // forgetPeers forgets the peers of a directory that is moved to another
 // cluster.
 func forgetPeers(folder disk.Folder) error {
-	for _, name := range []string{peersFile, addressesFile} {
+	for _, name := range []string{peersFile, addressesFile, historyFile} {
 		if err := removeMetadata(folder, name); err != nil {
 			return err
 		}

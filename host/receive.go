@@ -25,6 +25,8 @@ func (r receiver) Message(from machine.NodeID, channel uint64, b []byte) {
 	switch {
 	case g == nil && channel == controlChannel:
 		r.control(from, b)
+	case g == nil && channel == progressChannel:
+		r.progress(from, b)
 	case g == nil: // it has not started yet, or is unknown here: messages may be lost
 	case channel%2 == 1:
 		g.app.Tell(from, b)

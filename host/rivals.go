@@ -1,104 +1,238 @@
 package host
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// After its first start, a Dynamic host uses Config.Peers only for addresses.
-// An unknown node in Peers may be about to join. It may also belong to a second
-// cluster, formed because this node first started with different Peers. The
-// host detects that by requesting the node's initial members.
+// This file has the rules by which a node decides from its peers' responses
+// whether it belongs to their cluster. They do no I/O: see survey.go.
 
-// ErrTwoClusters means that the nodes in Config.Peers have formed a cluster
-// that counts this node as a member, but this node's data directory belongs to
-// another cluster.
+// ErrTwoClusters means that the node refuses to run, because other nodes have
+// an older cluster with the same name.
 var ErrTwoClusters = errors.New("two clusters have the same name")
 
-// rivalInterval is the time between two requests, and the timeout of each.
-const rivalInterval = time.Second
+// ErrRejected means that the node refuses to run, because its peers reject its
+// settings, or its data directory as empty, foreign or an old copy.
+var ErrRejected = errors.New("rejected by its peers")
 
-// strangers returns the nodes of peers that are neither initial members nor known.
-func strangers(id Identity, peers, known map[machine.NodeID]string) []machine.NodeID {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(peers)), func(peer machine.NodeID) bool {
-		return peer == id.Node || slices.Contains(id.Nodes, peer) || known[peer] != ""
-	})
+// witness is a peer's response to a survey.
+type witness struct {
+	*welcome
+	address string
+	// dialed means that the peer has tried to connect to this node.
+	dialed bool
+	// founded is welcome.Age as a time of this node's clock, or zero.
+	founded time.Time
 }
 
-// judgeRivals looks for strangers that count this node among other initial members
-// than its own. If they are a majority of those, both clusters can accept
-// writes, which is an error. Fewer only get a warning: a new node that was
-// started without Join must not stop a healthy cluster. address is this node's.
-func judgeRivals(id Identity, address string, welcomes map[machine.NodeID]*welcome) (warning string, _ error) {
-	for _, peer := range slices.Sorted(maps.Keys(welcomes)) {
-		w := welcomes[peer]
-		if w.Origin != id.Origin || slices.Equal(w.Nodes, id.Nodes) || !slices.Contains(w.Nodes, id.Node) {
-			continue
-		}
-		if w.Folders[id.Node] != "" && w.Addresses[id.Node] != address {
-			continue // that cluster has met its own node of this ID elsewhere: Peers is stale
-		}
-		rivals := slices.DeleteFunc(slices.Clone(w.Nodes), func(n machine.NodeID) bool {
-			return welcomes[n] == nil || welcomes[n].Origin != w.Origin || !slices.Equal(welcomes[n].Nodes, w.Nodes)
-		})
-		if len(rivals) == 0 {
-			continue
-		}
-		warning = fmt.Sprintf("the data directory of node %d was created with the initial members %v, but those of nodes %v with %v: "+
-			"empty the data directories of the nodes that have the wrong members, and start new nodes of an existing cluster with Join", id.Node, id.Nodes, rivals, w.Nodes)
-		if 2*len(rivals) > len(w.Nodes) {
-			return warning, fmt.Errorf("host: %w: %s", ErrTwoClusters, warning)
-		}
-	}
-	return warning, nil
+// established reports whether the sender's cluster may have committed data:
+// it was restored, or the sender knows a majority of the initial members.
+func (w *welcome) established() bool {
+	met := filter(w.Nodes, func(id machine.NodeID) bool { return w.Folders[id] != "" })
+	return w.Origin != "" || 2*len(met) > len(w.Nodes)
 }
 
-// checkRivals queries the strangers once, and reports whether there are any.
-func (h *Host) checkRivals(ctx context.Context) (bool, error) {
-	unknown := strangers(h.identity, h.config.Peers, h.known.all())
-	ctx, cancel := h.rt.WithTimeout(ctx, rivalInterval)
-	defer cancel()
-	welcomes, _ := askEach(ctx, &h.config, unknown) // those that do not run are no rivals
-	warning, err := judgeRivals(h.identity, h.config.Peers[h.config.ID], welcomes)
-	a := &h.agreement
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if warning != a.rivals && warning != "" && err == nil {
-		h.config.Logger.Warn(warning)
-	}
-	a.rivals = warning
-	return len(unknown) > 0, err
+// standing is what a node knows about itself and its peers.
+type standing struct {
+	config *Config
+	own    *welcome
+	dates  dates
+	// empty means that the data directory has no identity yet.
+	empty bool
+	// members are the nodes of this node's cluster, including itself.
+	members []machine.NodeID
+	survey
 }
 
-// watchRivals repeats checkRivals until all of Config.Peers are known, and stops
-// the host if it fails.
-func (h *Host) watchRivals() {
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	h.rt.Go(func() {
-		defer cancel()
-		select {
-		case <-sched.Case(h.rt, h.done):
-		case <-sched.Wait(h.rt, ctx.Done()):
-		}
-	})
-	for more := true; more; {
-		select {
-		case <-sched.Case(h.rt, ctx.Done()):
-			return
-		case <-sched.Wait(h.rt, h.rt.After(rivalInterval)):
-		}
-		var err error
-		if more, err = h.checkRivals(ctx); err != nil {
-			h.fail(err)
-			return
+func filter(ids []machine.NodeID, keep func(machine.NodeID) bool) []machine.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id machine.NodeID) bool { return !keep(id) })
+}
+
+// which returns the sorted IDs of the witnesses that match.
+func (s *standing) which(match func(witness) bool) []machine.NodeID {
+	return filter(slices.Sorted(maps.Keys(s.witnesses)), func(id machine.NodeID) bool { return match(s.witnesses[id]) })
+}
+
+func (s *standing) member(id machine.NodeID) bool { return slices.Contains(s.members, id) }
+
+func (s *standing) majority(ids []machine.NodeID) bool {
+	return 2*len(filter(ids, s.member)) > len(s.members)
+}
+
+// knewAnother reports whether a has recorded another data directory for b's
+// node ID than the one that b has.
+func knewAnother(a, b *welcome) bool {
+	return a.Folders[b.Node] != "" && a.Folders[b.Node] != b.Folders[b.Node]
+}
+
+// disowns reports whether a witness rejects this node's data directory.
+func (s *standing) disowns(w witness) bool { return knewAnother(w.welcome, s.own) }
+
+// foundedApart reports whether a witness has another origin or other initial
+// members. Only Dynamic hosts need equal lists of members.
+func (s *standing) foundedApart(w witness) bool {
+	switch {
+	case w.Origin != s.own.Origin:
+		return true
+	case s.config.Dynamic:
+		return !slices.Equal(w.Nodes, s.own.Nodes)
+	}
+	return !s.config.MembersChange && !slices.Contains(w.Nodes, s.own.Node)
+}
+
+// ally reports whether a witness belongs to this node's cluster.
+func (s *standing) ally(w witness) bool {
+	return !s.foundedApart(w) && !s.disowns(w) && !knewAnother(s.own, w.welcome)
+}
+
+// rival reports whether a witness of another cluster competes with this node.
+// One that merely runs at a stale address of Config.Peers does not.
+func (s *standing) rival(w witness) bool {
+	self := s.own.Node
+	expectsMe := w.dialed || w.Addresses[self] != "" && w.Addresses[self] == s.config.Peers[self]
+	return !s.ally(w) && (s.empty || s.member(w.Node) || expectsMe)
+}
+
+// impostor reports whether this node or an ally knew a witness with another data
+// directory, or as a member before it was recovered.
+func (s *standing) impostor(w witness) bool {
+	exposes := func(a *welcome) bool {
+		return knewAnother(a, w.welcome) || a.Folders[w.Node] != "" && a.Origin != w.Origin
+	}
+	return exposes(s.own) || len(s.which(func(a witness) bool { return s.ally(a) && exposes(a.welcome) })) > 0
+}
+
+func (s *standing) establishedAllies() []machine.NodeID {
+	return s.which(func(w witness) bool { return s.ally(w) && w.established() })
+}
+
+// established reports whether this node's cluster may have data.
+func (s *standing) established() bool {
+	return !s.empty && (s.own.established() || s.config.MembersChange) || len(s.establishedAllies()) > 0
+}
+
+// newDates returns the dates of a new data directory. A node that arrives late
+// inherits the age of its cluster.
+func (s *standing) newDates(now time.Time) dates {
+	d := dates{Created: now, Founded: now}
+	for _, id := range s.establishedAllies() {
+		if founded := s.witnesses[id].founded; founded.Before(d.Founded) {
+			d.Founded = founded
 		}
 	}
+	return d
+}
+
+// senior reports whether a witness is a rival that was there first.
+func (s *standing) senior(w witness) bool {
+	switch {
+	case !s.rival(w), s.impostor(w), !w.established() && !s.disowns(w):
+		return false
+	case s.own.Origin != "" && s.own.Origin != w.Origin: // a restore is meant to supersede
+		return false
+	case !s.established():
+		return true
+	case w.founded.IsZero(): // it knew a predecessor, or this node's list extends its own
+		return s.disowns(w) || slices.Contains(s.own.Nodes, w.Node) && !slices.Contains(w.Nodes, s.own.Node)
+	case s.disowns(w):
+		return s.empty || !w.founded.After(s.dates.Created)
+	}
+	return w.founded.Before(s.dates.Founded)
+}
+
+// yields reports whether this node gives way to its seniors. One is enough if
+// this node's cluster was founded in its name. Others must match that cluster
+// in number, so that a leftover of an earlier deployment cannot stop it.
+func (s *standing) yields(seniors []machine.NodeID) bool {
+	founder := func(id machine.NodeID) bool {
+		return !s.config.MembersChange && s.member(id) && slices.Contains(s.own.Nodes, id)
+	}
+	rest := len(s.members) - len(filter(seniors, s.member))
+	return len(seniors) > 0 && (s.empty || !s.established() || slices.ContainsFunc(seniors, founder) || len(seniors) >= rest)
+}
+
+// exclusion returns why the node must not run, and the witnesses of that.
+func (s *standing) exclusion() ([]machine.NodeID, error) {
+	seniors := s.which(s.senior)
+	if !s.yields(seniors) {
+		// A majority that was restored supersedes this node, but an empty one does not.
+		rejecting := s.which(func(w witness) bool { return s.disowns(w) || w.Origin != "" && w.Origin != s.own.Origin })
+		if !s.majority(rejecting) {
+			return nil, nil
+		}
+		return rejecting, s.rejection(rejecting)
+	}
+	if by := s.which(s.disowns); s.empty && len(by) > 0 {
+		return by, fmt.Errorf("host: node %d is %w %v: the cluster has already used this node ID; an empty data directory needs a new one. "+
+			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by)
+	}
+	remedy := "Both clusters may have accepted writes, and nothing was erased. " + seeTwoClusters
+	if s.empty {
+		remedy = "To add this node to their cluster, start it with Join"
+	}
+	return seniors, fmt.Errorf("host: %w, and nodes %v have the older one: %s. %s", ErrTwoClusters, seniors, s.difference(seniors[0]), remedy)
+}
+
+const seeTwoClusters = `See "Two clusters with one name" in docs/operate/failures.md`
+
+func (s *standing) rejection(by []machine.NodeID) error {
+	return fmt.Errorf(`host: node %d is %w %v: %s. Start it on its own data directory, or see "A lost disk" in docs/operate/failures.md`,
+		s.own.Node, ErrRejected, by, s.difference(by[0]))
+}
+
+// difference describes why a witness is no ally.
+func (s *standing) difference(id machine.NodeID) string {
+	const replaced = otherDirectory + ", according to node %d"
+	switch w, own := s.witnesses[id], s.own; {
+	case w.Origin != own.Origin:
+		return fmt.Sprintf("the origin (a backup or a recovery) is %s at node %d, but %s at node %d", cmp.Or(own.Origin, "none"), own.Node, cmp.Or(w.Origin, "none"), w.Node)
+	case s.disowns(w):
+		return fmt.Sprintf(replaced, own.Node, w.Node)
+	case s.foundedApart(w):
+		return fmt.Sprintf("node %d has the initial members %v, but node %d has %v", own.Node, own.Nodes, w.Node, w.Nodes)
+	default:
+		return fmt.Sprintf(replaced, w.Node, own.Node)
+	}
+}
+
+// warning describes the rivals of a node that keeps running, or is "".
+func (s *standing) warning() string {
+	rivals := s.which(s.rival)
+	if len(rivals) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("nodes %v belong to another cluster with this name: %s. %s", rivals, s.difference(rivals[0]), seeTwoClusters)
+}
+
+// isolation returns an error if a majority of the members refuses to connect.
+func (s *standing) isolation() error {
+	refusing := filter(s.members, func(id machine.NodeID) bool { return s.refusal(id) != nil })
+	if !s.majority(refusing) {
+		return nil
+	}
+	return fmt.Errorf("host: node %d is %w %v: %w", s.own.Node, ErrRejected, refusing, s.refusal(refusing[0]))
+}
+
+// refusal returns why a member refuses this node, if this node may be at fault.
+// Once it has met a peer, its settings were right, so those of newcomers do not
+// count.
+func (s *standing) refusal(id machine.NodeID) error {
+	w, responded := s.witnesses[id]
+	unproven := len(s.own.Folders) == 1
+	switch err := s.refusals[id]; {
+	case !responded && (refusesDirectory(err, s.own.Node) || unproven && s.config.refusesSettings(err)):
+		return err
+	case !responded, !s.ally(w), !unproven && s.own.Folders[id] == "":
+		return nil
+	case w.Settings != s.own.Settings && (s.config.Dynamic || w.Settings != "" && s.own.Settings != ""):
+		return fmt.Errorf("%w: node %d has %q, node %d has %q", ErrSettings, s.own.Node, s.own.Settings, id, w.Settings)
+	}
+	return s.own.Shared.compare(fmt.Sprint("at node ", s.own.Node), w.Shared, fmt.Sprint("at node ", id))
 }

@@ -187,29 +187,7 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 	})
 }
 
-func TestANodeDoesNotRunBesideTheClusterOfItsPeers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		network := transporttest.New(1)
-		c := simulated(network, 1, 1)
-		reopen(t, c)
-		c.Peers = simulated(network, 1, 1, 2, 3).Peers
-		one := running(t, c) // nodes 2 and 3 may be about to join
-		running(t, simulated(network, 2, 1, 2, 3))
-		time.Sleep(5 * time.Second) // virtual
-		require.NoError(t, one.Err(), "node 2 is no majority")
-		require.Contains(t, strings.Join(one.Problems(), ""), "initial members [1], but those of nodes [2] with [1 2 3]")
-
-		running(t, simulated(network, 3, 1, 2, 3))
-		time.Sleep(5 * time.Second)
-		require.ErrorIs(t, one.Close(), ErrTwoClusters)
-		_, err := Open(c)
-		require.ErrorIs(t, err, ErrTwoClusters)
-	})
-}
-
-// Members that have lost their disks, and were started without Join, must not
-// stop the node that has the data.
-func TestKnownPeersAreNoRivals(t *testing.T) {
+func TestKnownPeersAreNoStrangers(t *testing.T) {
 	id := Identity{Node: 1, Nodes: []machine.NodeID{1, 2}}
 	peers := map[machine.NodeID]string{1: "a:1", 2: "b:1", 3: "c:1", 4: "d:1"}
 	require.Equal(t, []machine.NodeID{4}, strangers(id, peers, map[machine.NodeID]string{3: "00"}))
@@ -228,7 +206,9 @@ func TestAClusterWithItsOwnNodeOfThisIDIsNoRival(t *testing.T) {
 			require.NoError(t, one.Close())
 			c := simulated(network, 1, 1)
 			c.Network, c.Peers[1] = network.Host(name), name+":1"
-			reopen(t, c)
+			unheard := c
+			unheard.Listen = ""
+			reopen(t, unheard)
 			c.Peers[2], c.Peers[3] = "node2:1", "node3:1"
 			h, err := Open(c)
 			if require.ErrorIs(t, err, want); err == nil {
@@ -298,7 +278,7 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 				func() { overwrite(t, c.Folder, name+copySuffix, nil) },
 				func() { require.NoError(t, c.Folder.Remove(name)) },
 				func() { // as release 20c9781 wrote it
-					text, _, _ := verify(good)
+					text, _ := readMetadata(c.Folder, name)
 					overwrite(t, c.Folder, name, text)
 					require.NoError(t, c.Folder.Remove(name+copySuffix))
 				},

@@ -157,6 +157,10 @@ func TestAChainRefusesANodeWithAnotherTimeout(t *testing.T) {
 			config := c.config(machine.NodeID(i + 1))
 			config.ElectionTimeout, config.SegmentBytes = timeout, 128<<10
 			node, err := recovery.Start(t.Context(), recovery.Chain, &counter{}, config)
+			if timeout > time.Second {
+				require.ErrorContains(t, err, "election timeout of 8s")
+				break
+			}
 			require.NoError(t, err)
 			defer func() { require.NoError(t, node.Close(t.Context())) }() //nolint:gocritic // all run until the test ends
 			nodes = append(nodes, node)
@@ -165,7 +169,6 @@ func TestAChainRefusesANodeWithAnotherTimeout(t *testing.T) {
 		defer cancel()
 		_, err := nodes[0].Do(ctx, "x")
 		require.NoError(t, err)
-		require.Error(t, nodes[2].Read(ctx, func() {}))
 	})
 }
 

@@ -134,16 +134,14 @@ func restoredClusterHasAllAndRefusesTheOldOne(t *testing.T, s sums) {
 	require.NoError(t, n.Close(t.Context()))
 
 	var nodes []*replicated.Node
-	for _, id := range []machine.NodeID{1, 2, 3} {
+	for _, id := range []machine.NodeID{1, 2} {
 		c := s.config(id, 1, 2, 3)
 		require.NoError(t, replicated.Restore(c, bytes.NewReader(backup.Bytes())))
-		if id == 3 { // a node that started without data
-			c.Folder = disktest.New(4).Folder()
-		}
 		nodes = append(nodes, s.start(c))
 	}
 	s.add(nodes[1], "2", "7")
-	s.awaitProblem(nodes[0], 3, "node 3 started empty")
+	_, err := replicated.Start(t.Context(), &sum{}, s.config(3, 1, 2, 3))
+	require.ErrorContains(t, err, "the origin (a backup or a recovery) is none at node 3")
 	for _, n := range nodes {
 		require.NoError(t, n.Close(t.Context()))
 	}

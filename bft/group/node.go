@@ -97,7 +97,7 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 	}
 	hc := host.Config{
 		ID: n.id, Cluster: n.keys.Cluster, Dir: c.Dir, Listen: cmp.Or(c.Listen, n.addresses[n.id-1]), Peers: map[machine.NodeID]string{},
-		SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: peerNetwork{n.endpoint, n.serve},
+		SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: peerNetwork{n.endpoint, n.serve}, Byzantine: true,
 	}
 	for i, address := range n.addresses {
 		hc.Peers[machine.NodeID(i+1)] = address

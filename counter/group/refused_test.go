@@ -99,12 +99,9 @@ func TestALostNodeIsReplaced(t *testing.T) {
 		s.requireValues(t, 30, 30, 30)
 		require.NoError(t, s.hosts[3].Close())
 		s.disks[3] = disktest.New(33)
-		s.start(t, 3, group.Config{})
+		_, err := host.Open(s.config(3))
+		require.ErrorIs(t, err, host.ErrRejected)
 		require.NoError(t, s.nodes[1].Add(t.Context(), 1))
-		time.Sleep(time.Minute) // virtual
-		s.requireValues(t, 31, 31, 0)
-		require.ErrorContains(t, s.hosts[3].Peers()[1].LastError, "node 3 has a different data directory than before")
-		require.NoError(t, s.hosts[3].Close())
 
 		s.disks[4] = disktest.New(4)
 		for _, id := range []machine.NodeID{4, 1, 2} {

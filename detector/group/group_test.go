@@ -136,10 +136,10 @@ func TestALostMemberIsReplaced(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		require.NoError(t, c.members[3].Close())
 		c.disks[3] = disktest.New(33)
-		c.join(3)
+		_, err := group.Join(group.Config{ID: 3, Peers: map[machine.NodeID]string{1: "node1:1", 3: "node3:1"}, Folder: c.disks[3].Folder(), Network: c.network.Host("node3")})
+		require.ErrorContains(t, err, "already used this node ID")
 		time.Sleep(time.Minute)
 		require.Equal(t, detector.Dead, c.thinks(1, 3).Status)
-		require.NoError(t, c.members[3].Close())
 
 		others := map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 4: "node4:1"}
 		c.disks[4] = disktest.New(4)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
@@ -86,6 +87,8 @@ type Log struct {
 	pool *pool
 	done chan struct{} // closed when the log's goroutine has ended
 
+	durable atomic.Uint64 // see Position
+
 	mu     sync.Mutex
 	wake   sched.Cond // of the log's goroutine
 	idle   bool       // the log's goroutine waits for wake
@@ -166,6 +169,10 @@ func (l *Log) Stats() Stats {
 	}
 	return s
 }
+
+// Position returns how far the log is durable. It grows with each batch, and
+// decreases across a restart only if durable records were lost.
+func (l *Log) Position() uint64 { return l.durable.Load() }
 
 // Groups returns the groups that have appended and were not removed, in
 // ascending order.

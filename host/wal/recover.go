@@ -31,6 +31,7 @@ func Open(folder disk.Folder, o Options) (*Log, error) {
 		l.closeFiles()
 		return nil, err
 	}
+	l.durable.Store(uint64(l.synced))
 	l.pool.short = l.runShort
 	l.trackResources()
 	l.rt.Go(l.pool.run)

@@ -99,6 +99,7 @@ func (l *Log) run() {
 			break
 		}
 		for _, a := range f.acks {
+			l.durable.Store(uint64(l.synced))
 			l.o.Persisted(a.group, a.seq)
 		}
 		l.finish(f)

@@ -132,7 +132,6 @@ func TestNodeWithOtherSettingsSaysSo(t *testing.T) {
 	for want, mistake := range map[string]func(*replicated.Config){
 		`node 3 has "log multipaxos`:   func(c *replicated.Config) { c.Log = replicated.MultiPaxos },
 		`node 3 has "log raft, leases`: func(c *replicated.Config) { c.Leases = true },
-		`first nodes [1 3]`:            func(c *replicated.Config) { delete(c.Peers, 2) },
 	} {
 		wrong := true
 		run(t, func(c *replicated.Config) {
@@ -152,6 +151,18 @@ func TestNodeWithOtherSettingsSaysSo(t *testing.T) {
 			countTo(t, c.Node(odd), 2)
 		})
 	}
+}
+
+func TestNodeWithOtherInitialMembersSaysSo(t *testing.T) {
+	run(t, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		countTo(t, c.Node(1), 1)
+		c.Stop(3)
+		c.Replace(3)
+		odd := c.ConfigOf(3)
+		odd.ID, odd.Peers = 4, replicated.Peers{1: odd.Peers[1], 4: odd.Peers[3]}
+		_, err := replicated.Open(odd)
+		require.ErrorContains(t, err, "node 4 has the initial members [1 4]")
+	})
 }
 
 // An operator goes on to the next node when this one is ready. On Multi-Paxos, a node

@@ -1,0 +1,308 @@
+package host_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// site is a network of hosts in virtual time.
+type site struct {
+	*testing.T
+	network *transporttest.Net
+	configs map[machine.NodeID]host.Config
+	hosts   map[machine.NodeID]*host.Host
+	static  bool
+}
+
+func newSite(t *testing.T) *site {
+	return &site{T: t, network: transporttest.New(1), configs: map[machine.NodeID]host.Config{}, hosts: map[machine.NodeID]*host.Host{}}
+}
+
+func onSite(t *testing.T, f func(*site)) { synctest.Test(t, func(t *testing.T) { f(newSite(t)) }) }
+
+// empty describes a node with an empty disk, whose Peers are nodes 1 to size.
+func (s *site) empty(id, size machine.NodeID) host.Config {
+	c := dynamic(s.network, id)
+	for n := range size {
+		c.Peers[n+1] = fmt.Sprintf("node%d:1", n+1)
+	}
+	c.Dynamic = !s.static
+	return c
+}
+
+func (s *site) open(c host.Config) error {
+	h, err := host.Open(c)
+	if s.configs[c.ID] = c; err == nil {
+		s.hosts[c.ID] = h
+		s.Cleanup(func() { _ = h.Close() }) // it may have failed
+	}
+	return err
+}
+
+// found starts empty nodes one after another, and lets them meet.
+func (s *site) found(size machine.NodeID, ids ...machine.NodeID) {
+	for _, id := range ids {
+		require.NoError(s, s.open(s.empty(id, size)))
+	}
+	settle()
+}
+
+func (s *site) restart(ids ...machine.NodeID) {
+	for _, id := range ids {
+		require.NoError(s, s.open(s.configs[id]))
+	}
+	settle()
+}
+
+func (s *site) stop(ids ...machine.NodeID) {
+	s.Helper()
+	for _, id := range ids {
+		require.NoError(s, s.hosts[id].Close(), "node %d", id)
+	}
+}
+
+func (s *site) stopped(want error, ids ...machine.NodeID) {
+	s.Helper()
+	for _, id := range ids {
+		require.ErrorIs(s, s.hosts[id].Close(), want, "node %d", id)
+	}
+}
+
+func (s *site) problems(id machine.NodeID) string { return strings.Join(s.hosts[id].Problems(), "; ") }
+
+// tryGroup starts an unaudited group.
+func (s *site) tryGroup(id machine.NodeID) error {
+	g, err := s.hosts[id].Recover(host.GroupConfig{ID: 1, Protocol: register.Protocol{Backups: []machine.NodeID{2, 3}}, Codec: register.Codec{}})
+	require.NoError(s, err)
+	return g.Start(newTold())
+}
+
+// settle lets more virtual time pass than any retry of a host takes.
+func settle() { time.Sleep(15 * time.Second) }
+
+func TestEmptyNodesDoNotFoundBesideACluster(t *testing.T) {
+	for _, static := range []bool{false, true} {
+		onSite(t, func(s *site) {
+			s.static = static
+			s.found(3, 1, 2)
+			s.stop(2)
+			require.ErrorIs(s, s.open(s.empty(4, 7)), host.ErrTwoClusters)
+			names, err := s.configs[4].Folder.Names()
+			require.NoError(s, err)
+			require.Empty(s, names)
+
+			s.found(3, 3)
+			require.True(s, s.hosts[3].Peers()[1].Connected, "a late initial member")
+			s.stop(1, 3)
+		})
+	}
+}
+
+func TestTheYoungerClusterGivesWay(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1, 2, 3)
+		s.found(7, 4, 5, 6, 7)
+		c := s.configs[1]
+		c.Peers = s.configs[4].Peers
+		require.NoError(s, s.open(c))
+		require.Contains(s, s.problems(1), "belong to another cluster")
+		settle()
+		s.stopped(host.ErrTwoClusters, 4, 5, 6, 7)
+		require.ErrorIs(s, s.open(s.configs[4]), host.ErrTwoClusters)
+		settle()
+		require.Empty(s, s.problems(1))
+		s.stop(1)
+	})
+}
+
+func TestAMajorityOnEmptyDisksGivesWay(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(2, 3)
+		require.ErrorIs(s, s.open(s.empty(2, 3)), host.ErrRejected)
+		s.stop(1)
+		s.found(3, 2, 3)
+		s.restart(1)
+		s.stopped(host.ErrTwoClusters, 2, 3)
+		s.stop(1)
+	})
+}
+
+func TestALoneFounderGivesWayToCallers(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1, 2, 3)
+		s.found(1, 1)
+		s.restart(2)
+		s.stopped(host.ErrTwoClusters, 1)
+		began := time.Now()
+		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters)
+		require.Zero(s, time.Since(began), "it remembers whom to ask")
+		s.stop(2)
+	})
+}
+
+func TestOnlyAReachableLoneFounderWaits(t *testing.T) {
+	for address, want := range map[string]time.Duration{"node1:1": 3 * time.Second, "127.0.0.1:1": 0, "node1:0": 0} {
+		onSite(t, func(s *site) {
+			s.found(2, 2)
+			c, began := s.empty(1, 1), time.Now()
+			c.Peers[1] = address
+			require.NoError(s, s.open(c))
+			require.Equal(s, want, time.Since(began), address)
+		})
+	}
+}
+
+func TestARecoveredNodeAndItsOldClusterOnlyReportEachOther(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1)
+		require.NoError(s, host.Adopt(host.Config{ID: 1, Cluster: "test", Folder: s.configs[1].Folder, SegmentBytes: 1 << 16}))
+		s.restart(1)
+		require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
+		require.Contains(s, s.problems(2), "nodes [1] belong to another cluster")
+		s.stop(1, 2, 3)
+	})
+}
+
+func TestALeftoverOfAnOlderClusterIsOnlyReported(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(4, 1, 2, 3, 4)
+		s.stop(1, 2, 3, 4)
+		s.found(3, 1, 2, 3)
+		s.restart(4)
+		require.Contains(s, s.problems(1), "nodes [4] belong to another cluster")
+		s.stop(1, 2, 3, 4)
+	})
+}
+
+func TestTheDiskOfAnOlderClusterStopsOnlyItsNode(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1, 2, 3)
+		foreign := s.configs[3]
+		s.found(3, 1, 2, 3)
+		s.stop(3)
+		require.ErrorIs(s, s.open(foreign), host.ErrRejected)
+
+		s.stop(1, 2)
+		s.restart(3, 1)
+		require.Contains(s, s.problems(3), "nodes [1] belong to another cluster")
+		s.restart(2)
+		s.stopped(host.ErrRejected, 3)
+		s.stop(1, 2)
+	})
+}
+
+func TestANodeWithOtherSettingsRunsNoUnauditedGroup(t *testing.T) {
+	for want, mistake := range map[string]func(*host.Config){
+		`node 3 has "odd`: func(c *host.Config) { c.Settings = "odd" },
+		"another cluster": func(c *host.Config) { c.Cluster = "odd" },
+	} {
+		onSite(t, func(s *site) {
+			s.found(3, 1, 2)
+			require.NoError(s, s.tryGroup(1))
+			c := s.empty(3, 3)
+			mistake(&c)
+			require.NoError(s, s.open(c))
+			settle()
+			require.Contains(s, s.problems(3), want)
+			require.ErrorContains(s, s.tryGroup(3), want)
+			s.stopped(host.ErrRejected, 3)
+			s.stop(1, 2)
+		})
+	}
+}
+
+// A host of release d16ed477 that is not Dynamic responds to no survey.
+func TestRefusalsOfReleasedPeersCount(t *testing.T) {
+	for byzantine, want := range map[bool]error{false: host.ErrRejected, true: nil} {
+		onSite(t, func(s *site) {
+			s.static = true
+			s.found(3, 1, 2, 3)
+			s.stop(3)
+			s.hosts[1].Serve("host: survey", nil)
+			s.hosts[2].Serve("host: survey", nil)
+			c := s.empty(3, 3)
+			c.Byzantine = byzantine
+			require.NoError(s, s.open(c))
+			settle()
+			require.Contains(s, s.problems(3), transport.NotAdmitted.Error())
+			require.ErrorIs(s, s.tryGroup(3), want)
+		})
+	}
+}
+
+func TestAnOldCopyIsRefused(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(3)
+		image, err := corrupt.Read(s.configs[3].Folder)
+		require.NoError(s, err)
+		openCopy := func() {
+			c := s.configs[3]
+			c.Folder = disktest.New(1).Folder()
+			require.NoError(s, image.Write(c.Folder))
+			require.NoError(s, s.open(c))
+		}
+		current := s.configs[3]
+		s.restart(3)
+		require.NoError(s, s.tryGroup(2))
+		require.NoError(s, s.tryGroup(3))
+		g, app := startGroup(s.T, s.hosts[1], 1)
+		require.True(s, g.Request(1, register.Put{Value: 1}))
+		<-app.replies
+		settle()
+		s.stop(3)
+		openCopy()
+		require.ErrorContains(s, s.tryGroup(3), "old copy")
+		s.stopped(host.ErrRejected, 3)
+
+		s.stop(1, 2)
+		s.restart(3)
+		require.ErrorContains(s, s.tryGroup(3), "old copy", "it remembers")
+		s.stopped(host.ErrRejected, 3)
+
+		openCopy()
+		require.NoError(s, s.tryGroup(3), "no peer runs")
+		s.restart(2)
+		require.NoError(s, s.tryGroup(2))
+		settle()
+		s.stopped(host.ErrRejected, 3)
+
+		require.NoError(s, s.open(current))
+		require.NoError(s, s.tryGroup(3))
+		settle()
+		s.stop(2, 3)
+	})
+}
+
+func TestADepartedPeerIsForgotten(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(1, 1)
+		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
+		g, _ := startGroup(s.T, s.hosts[2], 1)
+		g.SetPeers(map[machine.NodeID]string{1: ""})
+		time.Sleep(2 * time.Minute)
+		require.True(s, s.hosts[1].Upgraded(2))
+		s.stop(2)
+		time.Sleep(2 * time.Minute)
+		require.False(s, s.hosts[1].Upgraded(2))
+		require.Equal(s, "node2:1", s.hosts[1].AddressOf(2))
+	})
+}
