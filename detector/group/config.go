@@ -87,6 +87,7 @@ func (c *Config) complete() (host.Config, error) {
 	return host.Config{
 		ID: c.ID, Cluster: c.Group, Dir: c.Dir, Listen: cmp.Or(c.Listen, c.Address), Peers: c.Peers, MembersChange: true, AnyPeer: open,
 		TLS: c.TLS, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
+		Shared: []host.Setting{{Name: "the use of Heartbeats", Value: fmt.Sprint(c.Detection.Heartbeats != nil), Changeable: true}},
 	}, nil
 }
 
