@@ -133,7 +133,7 @@ effect. If it would be unsafe to ignore one, the server does not start.`,
 		if err != nil {
 			return err
 		}
-		return serve(command, e.config, "")
+		return e.withRemedy(serve(command, e.config, ""))
 	}
 	return command
 }

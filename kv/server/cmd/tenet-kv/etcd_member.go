@@ -191,6 +191,16 @@ func (e *etcdFlags) join(ctx context.Context, members map[string][]string) error
 	return nil
 }
 
+// withRemedy adds etcd's procedure to the errors of a member that may have lost
+// its data. The host's own remedy needs node IDs, which etcd's flags cannot set.
+func (e *etcdFlags) withRemedy(err error) error {
+	if err == nil || !errors.Is(err, host.ErrTwoClusters) && !strings.Contains(err.Error(), "already used this node ID") {
+		return err
+	}
+	return fmt.Errorf("%w\nIf this member has lost its data, run \"etcdctl member remove %x\" and \"etcdctl member add %s --peer-urls %s\" at another member, "+
+		"and start with an empty --data-dir and the settings that the last command prints", err, uint64(e.config.Node.ID), e.name, strings.Join(e.config.PeerURLs, ","))
+}
+
 // severalAddresses is a network whose listener has more than one address.
 type severalAddresses struct {
 	transport.Network

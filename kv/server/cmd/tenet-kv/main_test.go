@@ -124,3 +124,11 @@ func TestShortIntervalsAreRaised(t *testing.T) {
 	code, out := output(t.Context(), "put", "a", "1", "--timeout=1m", "--endpoints", address)
 	require.Zero(t, code, out)
 }
+
+func TestIncompleteNamingStartsNoCluster(t *testing.T) {
+	for flag, want := range map[string]string{"--name=": "--name is empty", "--name=a": "-founders", "--founders=a": "-name"} {
+		code, out := output(t.Context(), "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen=127.0.0.1:0", flag)
+		require.Equal(t, 2, code)
+		require.Contains(t, out, want)
+	}
+}
