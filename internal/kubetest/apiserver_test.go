@@ -66,6 +66,8 @@ func startAPIServer(t *testing.T) (_ client, url string) {
 	own, store, port := filepath.Join(secrets, "api-server"), "127.0.0.1:"+freePort(), freePort()
 	startProcess(t, "tenet-kv", "", build(t, "tenet-kv"), "serve", "--dir", t.TempDir(), "--listen=127.0.0.1:0", "--client-listen", store)
 	await(t, "tenet-kv", func() error { return c.call(http.MethodGet, "http://"+store+"/readyz", "", nil) })
+	busy.Lock()
+	defer busy.Unlock()
 	startProcess(t, "kube-apiserver", "", program, "--etcd-servers=http://"+store,
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port="+port, "--endpoint-reconciler-type=none",
 		"--tls-cert-file="+own+"/tls.crt", "--tls-private-key-file="+own+"/tls.key", "--client-ca-file="+own+"/ca.crt", "--anonymous-auth=false",

@@ -22,6 +22,9 @@ func TestLifeOfAStatefulSet(t *testing.T) {
 			l, c := startLoad(s, api), life{s, api, time.Now()}
 			c.found()
 			c.scale()
+			c.roll()
+			c.terminate(3)
+			c.settle("down to 3")
 			c.loseDisk()
 			c.moveAll()
 			c.returnAfterRemoval()
@@ -51,18 +54,25 @@ func (c life) found() {
 }
 
 func (c life) scale() {
+	busy.Lock()
+	defer busy.Unlock()
 	c.start(3, 4, 5, 6)
-	ids := c.settle("7 at once")
-	for i := 6; i >= 0; i-- {
+	c.settle("7 at once")
+	for i := 6; i >= 4; i-- {
+		c.terminate(i)
+	}
+	c.settle("down to 4, one by one")
+}
+
+// roll restarts the founders, and a pod that gives up its vote when it stops.
+func (c life) roll() {
+	ids := c.ids()
+	for i := 3; i >= 0; i-- {
 		c.terminate(i)
 		c.start(i)
 		c.awaitVoter(c.pods[i])
 	}
 	require.Equal(c.t, ids, c.settle("a rolling restart"))
-	for i := 6; i >= 3; i-- {
-		c.terminate(i)
-	}
-	c.settle("down to 3, one by one")
 }
 
 func (c life) loseDisk() {

@@ -65,13 +65,13 @@ func run(t *testing.T, program string, args ...string) {
 	require.NoError(t, err, "%s %v: %s", program, args, out)
 }
 
-// building keeps builds from repeating each other's work.
-var building sync.Mutex
+// busy lets the steps that need much CPU time take turns.
+var busy sync.Mutex
 
 // build compiles the package that a Dockerfile names, with testdata/sandbox.go.
 func build(t *testing.T, name string) string {
-	building.Lock()
-	defer building.Unlock()
+	busy.Lock()
+	defer busy.Unlock()
 	dockerfile := string(must(os.ReadFile(filepath.Join(root, "deploy", name, "Dockerfile"))))
 	line := regexp.MustCompile(`go build .*-o (\S+) (\S+)`).FindStringSubmatch(dockerfile)
 	require.NotNil(t, line)
