@@ -112,7 +112,9 @@ func TestAServerReturnsUnderItsID(t *testing.T) {
 		{"stop", "remove", "start", "add"},
 		{"stop", "move", "start", "remove", "add"},
 		{"stop", "wipe", "move", "start", "remove", "add"},
+		{"stop", "wipe", "move", "start", "add"},
 		{"stop", "remove", "wipe", "start", "add"},
+		{"stop", "wipe", "start"},
 	} {
 		for _, listed := range []bool{false, true} {
 			t.Run(fmt.Sprint(steps, listed), func(t *testing.T) {
