@@ -143,7 +143,7 @@ func ratesOf(command shard.Command) []int {
 	case shard.Create, shard.Advance, shard.Claim, shard.Prepare, shard.Commit:
 		return []int{0, 3, 10}
 	case shard.Load, shard.Sync:
-		return []int{5, 15}
+		return []int{10, 30}
 	}
 	return []int{5, 20, 40}
 }
