@@ -47,7 +47,7 @@ type copier struct {
 	handoff *directory.Handoff
 	// frozen shows whether the source is frozen for the handoff.
 	frozen bool
-	// timeouts counts the handoffs that have timed out.
+	// timeouts counts the handoffs that have timed out at a target.
 	timeouts int
 	// sent counts the bytes of the current pass.
 	sent atomic.Uint64
@@ -64,9 +64,6 @@ func (c *copier) handOff(h *directory.Handoff) directory.Command {
 	if err == nil {
 		n.rt.Reach(markCopied)
 		return directory.Copied{Handoff: h.ID(), Shard: c.source.number}
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		c.timeouts++
 	}
 	if n.life.Err() == nil {
 		n.rt.Reach(markAborted)
@@ -227,7 +224,7 @@ func describeChunk(command shard.Command) (size uint64, commutes bool) {
 
 // timeout returns how long a command may take. queued counts its bytes, and those
 // in flight before it. The speed of the link is unknown, and so is what other
-// sources have queued, so each handoff that times out doubles the result. The
+// sources have queued, so each timeout at a target doubles the result. The
 // fixed part does not grow while clients wait for a frozen source.
 func (c *copier) timeout(queued uint64) time.Duration {
 	step, doublings := c.node.patience(), min(c.timeouts, maxDoublings)
@@ -291,10 +288,15 @@ func (c *copier) read(f func(*shard.State) *shard.Copy) *shard.Copy {
 	return f(c.source.state)
 }
 
+// eachTarget calls f for all targets concurrently. An error ends the handoff.
 func (c *copier) eachTarget(f func(*directory.Shard) error) error {
 	errs := make([]error, len(c.handoff.To))
 	c.node.together(len(errs), func(i int) { errs[i] = f(&c.handoff.To[i]) })
-	return cmp.Or(errs...)
+	err := cmp.Or(errs...)
+	if errors.Is(err, context.DeadlineExceeded) {
+		c.timeouts++
+	}
+	return err
 }
 
 func (c *copier) scale(bytes int) uint64 { return uint64(c.node.rt.Scale(bytes)) }

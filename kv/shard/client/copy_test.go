@@ -13,7 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
@@ -116,6 +118,26 @@ func TestARetiredShardIsForgottenWithoutItsMajority(t *testing.T) {
 			c.crash(id)
 		}
 		eventually(t, func() bool { return survivor.table.Load().Gone(number) })
+	})
+}
+
+// A source that cannot freeze has learned nothing about its links. A longer timeout
+// would only make it wait longer for a dead target.
+func TestAFailedFreezeDoesNotExtendTimeouts(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		number, s := c.leader.Layout().Shards[1].Number, c.stores[c.voters[1]]
+		eventually(t, func() bool { return s.replicaOf(number) != nil })
+		for _, id := range c.learners {
+			c.crash(id)
+		}
+		copies := &copier{node: s.node, source: s.replicaOf(number)}
+		eventually(t, func() bool { return !s.node.leads(copies.source) })
+		id, err := s.node.first.direct(ctx, directory.Begin{From: []int{number}, To: [][]machine.NodeID{slices.Sorted(slices.Values(c.voters))}})
+		require.NoError(t, err)
+		begun, err := s.tableWhen(ctx, func(t *table) bool { return t.HandoffOf(number) != nil })
+		require.NoError(t, err)
+		require.Equal(t, directory.Abort{Handoff: id}, copies.handOff(begun.HandoffOf(number)))
+		require.Equal(t, s.node.patience(), copies.timeout(0))
 	})
 }
 
