@@ -2,6 +2,7 @@ package roster_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -170,6 +171,23 @@ func (f *fleet) await(what string, limit time.Duration, done func() bool) {
 	f.t.Helper()
 	for end := time.Now().Add(limit); !done(); time.Sleep(100 * time.Millisecond) {
 		require.True(f.t, time.Now().Before(end), what)
+	}
+}
+
+// supervise waits until nodes are ready, and restarts those that learn of their
+// removal only after their start. The only record of it may have been wiped.
+func (f *fleet) supervise(names string) {
+	f.t.Helper()
+	for _, name := range names {
+		f.await(fmt.Sprintf("%c is ready", name), time.Minute, func() bool {
+			if errors.Is(f.nodes[name].Err(), replicated.ErrRemoved) {
+				f.stop(string(name))
+				f.start(string(name))
+			}
+			ctx, cancel := context.WithTimeout(f.t.Context(), time.Second)
+			defer cancel()
+			return f.nodes[name].Ready(ctx) == nil
+		})
 	}
 }
 

@@ -54,6 +54,7 @@ func TestLifeOfACluster(t *testing.T) {
 				f.settle()
 
 				f.start("defg") // on their retained disks
+				f.supervise("defg")
 				f.settle()
 				f.stop("defg")
 				f.settle()
