@@ -24,7 +24,8 @@ type eventualWorkload struct {
 	// probed is the partition of the probes' keys.
 	probed int
 	deaths int
-	// target has the nodes of a change that has failed, and may have moved data to them.
+	// target has the nodes of the last change that may have moved data. They differ
+	// from the members if the operator has abandoned that change.
 	target []machine.NodeID
 }
 
@@ -132,9 +133,7 @@ func (w *eventualWorkload) change(ctx context.Context, c *service.Client, member
 		}
 	}
 	_, err := changeRing.Call(ctx, c, slices.Sorted(maps.Keys(members)))
-	if err == nil {
-		w.target = nil
-	} else if !w.NotApplied("Change", err) {
+	if err == nil || !w.NotApplied("Change", err) {
 		w.target = members.IDs()
 	}
 	return err
