@@ -30,7 +30,12 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 			since, is := silent[id]
 			return is && s.rt.Since(since) >= s.deadAfter
 		})
-		absent, returned := partition(p.Dead, func(id machine.NodeID) bool { return slices.Contains(s.memberIDs(), id) && s.responds(ctx, id) })
+		// A node cannot hand off its old data while an owner is dead, but may be its only spare.
+		needsSpare := len(dead) > 0 && len(alive) < s.replicas
+		absent, returned := partition(p.Dead, func(id machine.NodeID) bool {
+			running, empty := s.probe(ctx, id)
+			return slices.Contains(s.memberIDs(), id) && (empty || running && needsSpare)
+		})
 		switch {
 		case len(returned) > 0:
 			next.Ring, next.Dead = slices.Concat(next.Ring, returned), absent
@@ -62,16 +67,21 @@ func (s *Store) unreachable(nodes []machine.NodeID) []machine.NodeID {
 	return slices.DeleteFunc(slices.Clone(nodes), func(id machine.NodeID) bool { return id == s.id || peers[id].Connected })
 }
 
-// responds reports whether a node outside the ring runs, and has a working disk: it
-// has stored that ring.
-func (s *Store) responds(ctx context.Context, id machine.NodeID) bool {
+// probe reports whether a node outside the ring is running, and whether it is empty: it
+// has stored that ring, so its disk works, and has handed off its eventual keys.
+func (s *Store) probe(ctx context.Context, id machine.NodeID) (running, empty bool) {
 	if len(s.unreachable([]machine.NodeID{id})) > 0 {
-		return false
+		return false, false
 	}
 	ctx, cancel := s.rt.WithTimeout(ctx, s.server.Config().ElectionTimeout)
 	defer cancel()
 	c := s.peerClient()
 	defer c.calls.Close()
-	left, _ := s.askHasLeft(ctx, c, id) // false after an error
-	return left
+	empty, err := s.askHasLeft(ctx, c, id)
+	return err == nil, empty
+}
+
+func (s *Store) isEmpty(ctx context.Context, id machine.NodeID) bool {
+	_, empty := s.probe(ctx, id)
+	return empty
 }

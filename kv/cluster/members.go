@@ -284,7 +284,7 @@ func (u unfinished) Is(target error) bool {
 	return target == replicated.ErrUnknown || target != replicated.ErrNotApplied && errors.Is(u.step, target)
 }
 
-// followInterval is how often the causal store's peer list is updated.
+// followInterval is how often a node polls its own copy of the members, the plan or the map.
 const followInterval = 200 * time.Millisecond
 
 // followMembers gives the causal keys the members of the first shard as peers,

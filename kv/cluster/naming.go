@@ -124,6 +124,8 @@ func (n *named) checkDispensable(ctx context.Context, silent []machine.NodeID) e
 	switch {
 	case slices.ContainsFunc(silent, trusted):
 		return fmt.Errorf("one of the nodes %v still responds", silent)
+	case status.Unavailable > 0 && len(status.Suspects) == 0:
+		return errChanging // the ring's nodes are still receiving partitions
 	case status.Unavailable > 0 || len(n.shardsWithoutMajority()) > 0:
 		return fmt.Errorf("the nodes %v stay members while some keys have no quorum: restart the nodes that are down, or give up their data with Store.Change", silent)
 	}

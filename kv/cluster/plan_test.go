@@ -128,6 +128,47 @@ func TestOnlyAnOperatorGivesUpAQuorumOfOwners(t *testing.T) {
 	require.Contains(t, log.String(), "may be lost")
 }
 
+func TestAnOwnerWithoutItsDataDoesNotCountForAQuorum(t *testing.T) {
+	var log strings.Builder
+	logger := slog.New(slog.NewTextHandler(&log, nil))
+	configure := func(c *Config) {
+		slowPaced(c)
+		c.ReplaceDead, c.Logger = 5*time.Second, logger
+		c.Eventual.Interval = 2 * time.Second // so copying begins at least 1 s after a ring change
+	}
+	simulate(t, 1, configure, func(t *testing.T, w *world) {
+		w.growToFive()
+		w.fill(1, 1)
+		require.NoError(t, w.at(1).first.Transfer(within(t, time.Minute), 1))
+		time.Sleep(time.Second) // virtual, for the third copies
+		w.crash(5)
+		until(t, "the ring changes", func() bool {
+			status, err := w.at(1).eventual.Status(t.Context())
+			return err == nil && !inRing(status.Nodes, 5)
+		})
+		w.crash(4)
+		time.Sleep(20 * time.Second) // virtual
+		require.Equal(t, []machine.NodeID{5}, idsOf(w.at(1).plan().Dead))
+		require.NoError(t, w.at(1).Change(within(t, 3*time.Minute), members(1, 2, 3)...))
+		w.filled(1, 1)
+	})
+	require.Contains(t, log.String(), "may be lost")
+}
+
+func TestANodeThatReturnsReplacesADeadOwner(t *testing.T) {
+	simulate(t, 1, func(c *Config) { slowPaced(c); c.ReplaceDead = 5 * time.Second }, func(t *testing.T, w *world) {
+		w.start(4)
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 3, 4)...))
+		w.fill(1, 1)
+		w.crash(4)
+		w.awaitRing(1, 2, 3)
+		w.crash(3)
+		w.start(4)
+		w.awaitRing(1, 2, 4)
+		w.filled(4, 1)
+	})
+}
+
 // After the restart, nobody knows which release node 3 has run.
 func TestAChangeWorksWhileAMemberMayRunAnOlderRelease(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {

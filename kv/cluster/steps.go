@@ -46,7 +46,7 @@ func (s *Store) migrate(ctx context.Context, p plan) ([]machine.NodeID, error) {
 		return nil, err
 	}
 	holders := slices.DeleteFunc(slices.Clone(leave), func(id machine.NodeID) bool { return slices.Contains(p.Removed, id) })
-	if slices.Contains(holders, p.Awaited) && !s.responds(ctx, p.Awaited) {
+	if slices.Contains(holders, p.Awaited) && !s.isEmpty(ctx, p.Awaited) {
 		return nil, fmt.Errorf("node %d has not handed over its eventual keys: restart it, or give them up with Store.Change", p.Awaited)
 	}
 	if err := s.handOver(ctx, holders, idsOf(p.Ring)); err != nil {
@@ -144,7 +144,7 @@ func (s *Store) remove(ctx context.Context, n *replicated.Node, leave []machine.
 		switch {
 		case id == s.id:
 			return 2
-		case len(leave) > 1 && s.responds(ctx, id):
+		case len(leave) > 1 && s.isEmpty(ctx, id):
 			return 1
 		}
 		return 0

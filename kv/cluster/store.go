@@ -36,7 +36,8 @@ type Config struct {
 	// the store is static: every node holds all of them. It and the next five
 	// fields are described in [shard.Placement]. With a ReplicationFactor,
 	// ReplaceDead is how long a node may be unreachable before its replicas are
-	// replaced, by default 5 minutes.
+	// replaced, by default 5 minutes. In any store, ReplaceDead also applies to the
+	// eventual keys.
 	ReplicationFactor int
 	Zone, Region      string
 	LeaderRegion      string

@@ -34,7 +34,7 @@ type Status struct {
 	// yet to hand off.
 	Joining, Holding int
 	// Unavailable counts the partitions whose owners have no read or no write quorum
-	// without the suspects.
+	// without the suspects and the nodes that are still receiving any partition.
 	Unavailable int
 }
 
@@ -45,7 +45,12 @@ func (s *Store) Status(ctx context.Context) (Status, error) {
 		return Status{}, fmt.Errorf("eventual: status: %w", err)
 	}
 	status.Nodes, status.Suspects = slices.Clone(status.Nodes), slices.Clone(status.Suspects)
-	status.Previous, status.Unavailable = slices.Clone(status.Previous), s.unavailable(s.peers.view.Load())
+	status.Previous = slices.Clone(status.Previous)
+	absent := slices.Concat(status.Suspects, s.peers.joining())
+	if status.Joining > 0 {
+		absent = append(absent, s.id)
+	}
+	status.Unavailable = s.unavailable(absent)
 	return status, nil
 }
 
@@ -64,7 +69,9 @@ func (s *Store) status(n *eventual.Node) Status {
 	return status
 }
 
-func (s *Store) unavailable(v *view) (partitions int) {
+// unavailable counts the partitions that have no quorum of owners without some nodes.
+func (s *Store) unavailable(absent []machine.NodeID) (partitions int) {
+	v := view{placement: s.peers.view.Load().placement, suspects: absent}
 	for p := range s.config.Partitions {
 		if v.trusted(v.placement.Owners(p)) < max(s.config.ReadQuorum, s.config.WriteQuorum) {
 			partitions++

@@ -88,6 +88,18 @@ func (p *peers) watch(id machine.NodeID) *peer {
 	return p.all[id]
 }
 
+// joining returns the peers that are still receiving partitions, in any order.
+func (p *peers) joining() (ids []machine.NodeID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for id, peer := range p.all {
+		if peer.last.joins {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
 // publish makes v the view, with those that are suspected now, unless that changes
 // nothing. Silent nodes outside of the ring are forgotten.
 func (p *peers) publish(v view) {

@@ -21,13 +21,14 @@ const (
 	healTicks = 5
 )
 
-// stall is a period in which a node's stranded partitions do not change. Only the
-// group's goroutine uses it.
+// stall is a period in which the ring, the survivors and a node's stranded partitions
+// do not change. Only the group's goroutine uses it.
 type stall struct {
 	since     time.Time
 	epoch     eventual.Epoch
 	stranded  []int
-	survivors []machine.NodeID // of the salvage in progress, or nil
+	survivors []machine.NodeID
+	salvaging bool
 }
 
 // heal returns the request that resolves a conflict of rings, or begins or ends a
@@ -39,24 +40,32 @@ func (s *Store) heal(m machine.Machine) machine.Op {
 		return eventual.Change{Nodes: r.Nodes}
 	}
 	survivors, calm := s.survivors(r, epoch)
+	if epoch != st.epoch || !slices.Equal(survivors, st.survivors) {
+		// The wait starts again, because after a pause of this node all others seem dead.
+		salvaging := st.salvaging
+		*st = stall{epoch: epoch, survivors: survivors}
+		if salvaging {
+			return eventual.Salvage{}
+		}
+	}
+	if !calm {
+		st.stranded = nil
+		return nil
+	}
 	var stranded []int
 	for p := range s.config.Partitions {
 		if n.Stranded(p, survivors) {
 			stranded = append(stranded, p)
 		}
 	}
-	if st.survivors != nil && (epoch != st.epoch || !slices.Equal(survivors, st.survivors)) {
-		*st = stall{}
-		return eventual.Salvage{}
-	}
-	if !calm || epoch != st.epoch || !slices.Equal(stranded, st.stranded) {
-		st.since, st.epoch, st.stranded = s.rt.Now(), epoch, stranded
+	if !slices.Equal(stranded, st.stranded) {
+		st.since, st.stranded = s.rt.Now(), stranded
 	}
 	idle := slices.ContainsFunc(stranded, func(p int) bool { return n.Move(p).Survivors == nil })
 	if !idle || s.rt.Since(st.since) < stallTimeout {
 		return nil
 	}
-	st.survivors = survivors
+	st.salvaging = true
 	s.reportLoss(n, survivors)
 	return eventual.Salvage{Survivors: survivors}
 }
@@ -105,11 +114,15 @@ func (s *Store) reportLoss(n *eventual.Node, survivors []machine.NodeID) {
 	var lost, doubtful []int
 	for p := range s.config.Partitions {
 		dead := slices.DeleteFunc(slices.Clone(before.Owners(p)), func(id machine.NodeID) bool { return slices.Contains(survivors, id) })
+		missing := len(dead)
+		if slices.Contains(before.Owners(p), s.id) { // it was already waiting in that ring
+			missing++
+		}
 		switch {
-		case !n.Joins(p):
-		case len(dead) == s.config.Replicas:
+		case !n.Joins(p) || len(dead) == 0:
+		case missing == s.config.Replicas:
 			lost = append(lost, p)
-		case len(dead) >= s.config.WriteQuorum:
+		case missing >= s.config.WriteQuorum:
 			doubtful = append(doubtful, p)
 		}
 	}

@@ -68,7 +68,7 @@ func (s *Store) Health(ctx context.Context) host.Health {
 		return nil
 	})
 	v := s.peers.view.Load()
-	unavailable := s.unavailable(v)
+	unavailable := s.unavailable(v.suspects)
 	if len(v.suspects) > 0 {
 		h.Problems = append(h.Problems, fmt.Sprintf("the nodes %v do not respond, which leaves %d partitions without a quorum of owners", v.suspects, unavailable))
 	}
