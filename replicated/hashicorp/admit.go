@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -21,36 +22,65 @@ func (r *Raft) admit(ctx context.Context, t *term, s raft.Server) error {
 	if slices.ContainsFunc(r.nodesOf(n, s.ID), func(m replicated.Member) bool { return m.Kind == replicated.Voter }) {
 		s.Suffrage = raft.Voter
 	}
-	for removed := raft.ServerID(""); ; {
-		name, err := r.invite(ctx, n, s, removed)
-		if err != nil {
-			return err
-		}
-		if err = r.addNode(ctx, t, name, s); err == nil {
+	name, err := r.identify(ctx, n, s)
+	if err != nil {
+		return err
+	}
+	for {
+		refusal := r.addNode(ctx, t, name, s)
+		if refusal == nil {
 			return r.removeNodes(ctx, n, s.ID, nodeID(name))
 		}
-		if !errors.Is(err, replicated.ErrMembers) || !strings.Contains(err.Error(), "was removed") {
-			return err
+		if !wasRemoved(refusal, nodeID(name)) {
+			return refusal
 		}
 		if err := n.Remove(ctx, nodeID(name)); err != nil { // waits until that removal is committed
 			return err
 		}
-		removed = name
+		if name, err = r.invite(ctx, n, s, name); err != nil {
+			return fmt.Errorf("%w: it was removed, and %w", replicated.ErrMembers, err)
+		}
 	}
 }
 
-// invite returns the name under which a server runs. It waits while the server has
-// no node, or the removed one.
+// wasRemoved reports whether the log refuses to add a node because it has removed
+// it. Only the text tells that from the other cases of ErrMembers.
+func wasRemoved(err error, id machine.NodeID) bool {
+	return errors.Is(err, replicated.ErrMembers) && strings.Contains(err.Error(), fmt.Sprintf(": node %d was removed, ", id))
+}
+
+// identify returns the name under which a server runs, and invites it if it has no
+// node. A server that is down can be added too, so most of the time is left for that.
+func (r *Raft) identify(ctx context.Context, n *incarnation, s raft.Server) (raft.ServerID, error) {
+	timeout := greetingTimeout
+	if deadline, ok := ctx.Deadline(); ok {
+		timeout = time.Until(deadline) / 3
+	}
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	switch name, err := n.greet(limited, s, greeting{}); {
+	case errors.Is(err, errRefused):
+		return "", err
+	case err != nil: // it has not started yet, or runs an older release
+		return r.presumedName(n, s.ID)
+	case idOf(name) == s.ID:
+		return name, nil
+	}
+	return r.invite(ctx, n, s, "")
+}
+
+// invite waits until a server runs a node other than the removed one, and returns
+// its name.
 func (r *Raft) invite(ctx context.Context, n *incarnation, s raft.Server, removed raft.ServerID) (raft.ServerID, error) {
-	for first := removed == ""; ; first = false {
-		name, err := n.greet(ctx, s, greeting{Leader: n.config.ID, Address: n.config.Peers[n.config.ID], Removed: removed})
+	ctx, cancel := context.WithTimeout(ctx, inviteTimeout)
+	defer cancel()
+	for {
+		name, err := n.greet(ctx, s, greeting{Leader: n.config.ID, Address: n.config.Peers[n.config.ID], Applied: r.AppliedIndex(), Removed: removed})
 		switch {
 		case errors.Is(err, errRefused):
 			return "", err
 		case err == nil && idOf(name) == s.ID && name != removed:
 			return name, nil
-		case err != nil && first: // it has not started yet, or runs an older release
-			return r.presumedName(n, s.ID)
 		}
 		if !pause(ctx, retryInterval) || n.Err() != nil {
 			return "", fmt.Errorf("it has not started a new node at %s; see its log: %w", s.Address, errors.Join(cmp.Or(ctx.Err(), n.Err()), err))
@@ -116,10 +146,12 @@ func (r *Raft) removeNodes(ctx context.Context, n *incarnation, id raft.ServerID
 }
 
 // exclusively keeps the replacement of a server from undoing its removal.
-func (r *Raft) exclusively(ctx context.Context, f func() error) error {
+func (r *Raft) exclusively(ctx context.Context, id raft.ServerID, f func() error) error {
+	stored, _ := r.changing.LoadOrStore(id, make(chan struct{}, 1))
+	lock := stored.(chan struct{})
 	select {
-	case r.changing <- struct{}{}:
-		defer func() { <-r.changing }()
+	case lock <- struct{}{}:
+		defer func() { <-lock }()
 		return f()
 	case <-ctx.Done():
 		return ctx.Err()
@@ -155,7 +187,7 @@ func (r *Raft) replace(t *term, m replicated.Member) {
 	}
 	ctx, cancel := context.WithTimeout(t.ctx, 5*n.config.ElectionTimeout)
 	defer cancel()
-	if err := r.exclusively(ctx, func() error {
+	if err := r.exclusively(ctx, s.ID, func() error {
 		if !slices.Contains(n.Members(), m) {
 			return nil
 		}

@@ -61,9 +61,8 @@ func (f *applyFuture) finish(err error) *applyFuture {
 //
 // After raft.ErrNotLeader or raft.ErrEnqueueTimeout the command has no effect.
 // After raft.ErrLeadershipLost or raft.ErrRaftShutdown it is applied at most
-// once. A positive timeout limits only the wait for room in the queue. There is
-// no room either while the FSM needs more than a quarter of the timeout for the pending
-// commands; that wait ends after half of the timeout.
+// once. A positive timeout limits only the wait for room in the queue. See also
+// Config.ShedLoad.
 func (r *Raft) Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture {
 	return r.ApplyLog(raft.Log{Data: cmd}, timeout)
 }
@@ -89,7 +88,11 @@ func (r *Raft) enqueue(log raft.Log, timeout time.Duration) *applyFuture {
 		return f.finish(err)
 	}
 	begun := time.Now()
-	if !r.machine.backlog.enter(r.running, timeout) {
+	var limit time.Duration
+	if r.config.ShedLoad {
+		limit = timeout
+	}
+	if !r.machine.backlog.enter(r.running, limit) {
 		if r.running.Err() != nil {
 			return f.finish(raft.ErrRaftShutdown)
 		}

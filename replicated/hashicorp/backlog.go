@@ -21,7 +21,7 @@ type backlog struct {
 
 // enter counts a call once the FSM can finish the pending ones in a quarter of the
 // timeout. It gives up after half of the timeout, so a call that enters can
-// finish in time.
+// finish in time. Without a positive timeout, it does not wait.
 func (b *backlog) enter(ctx context.Context, timeout time.Duration) bool {
 	shrunk := b.tryEnter(timeout)
 	if shrunk == nil {

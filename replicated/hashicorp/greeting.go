@@ -26,6 +26,8 @@ const (
 	maxGreeting     = 1 << 20
 	// retryInterval is the time between two invitations.
 	retryInterval = 100 * time.Millisecond
+	// inviteTimeout is how long an invited server may take to start a node.
+	inviteTimeout = 20 * time.Second
 )
 
 // greeting requests a server's name. With Founders or Leader it is also an
@@ -40,6 +42,8 @@ type greeting struct {
 	// Leader is the node through which to join.
 	Leader  machine.NodeID `json:"leader,omitempty"`
 	Address string         `json:"address,omitempty"`
+	// Applied is the leader's AppliedIndex.
+	Applied uint64 `json:"applied,omitempty"`
 	// Removed is a name whose removal is committed.
 	Removed raft.ServerID `json:"removed,omitempty"`
 }
@@ -85,6 +89,9 @@ func (r *Raft) respond(conn net.Conn) {
 	if n := r.node.Load(); n != nil && n.Err() == nil {
 		response.Name = n.name
 	}
+	if r.State() == raft.Shutdown { // it must not look like a server that waits
+		return
+	}
 	_ = json.NewEncoder(conn).Encode(response) // the sender retries
 	select {
 	case r.tasks <- func() { r.accept(g) }:
@@ -114,10 +121,8 @@ func (r *Raft) accept(g greeting) {
 	case r.refusal(g) != "":
 	case g.Founders != nil && !r.used:
 		err = r.found(g.Founders)
-	case g.Leader != 0 && (r.ended == nil || r.node.Load().isRemoved(r.running, g.Removed)):
-		c := r.config.Node
-		c.Join, c.PeersAreHints, c.Peers = true, true, replicated.Peers{g.Leader: g.Address, c.ID: c.Peers[c.ID]}
-		err = r.enter(c, r.config.Servers)
+	case g.Leader != 0 && (r.ended == nil || r.isRemoved(g.Removed)):
+		err = r.join(g)
 	}
 	if err != nil {
 		r.config.Node.Logger.Warn("the server cannot join the cluster that has invited it", "error", err)
@@ -125,13 +130,24 @@ func (r *Raft) accept(g greeting) {
 	}
 }
 
+// join replaces the server's data with that of the leader that has invited it.
+func (r *Raft) join(g greeting) error {
+	if own := r.AppliedIndex(); own > g.Applied { // the leader lags, or its cluster was founded again
+		return fmt.Errorf("this server has applied %d commands and the leader only %d, so it keeps its data", own, g.Applied)
+	}
+	c := r.config.Node
+	c.Join, c.PeersAreHints, c.Peers = true, true, replicated.Peers{g.Leader: g.Address, c.ID: c.Peers[c.ID]}
+	return r.enter(c, r.config.Servers)
+}
+
 // isRemoved reports whether the node has the name that a leader has removed. Two
 // clusters can have the same server IDs, so a node that can still serve does not
 // accept that.
-func (n *incarnation) isRemoved(ctx context.Context, name raft.ServerID) bool {
-	limited, cancel := context.WithTimeout(ctx, n.config.ElectionTimeout)
+func (r *Raft) isRemoved(name raft.ServerID) bool {
+	n := r.node.Load()
+	ctx, cancel := context.WithTimeout(r.running, n.config.ElectionTimeout)
 	defer cancel()
-	return name == n.name && n.Ready(limited) != nil && ctx.Err() == nil
+	return name == n.name && n.Ready(ctx) != nil && r.State() != raft.Shutdown
 }
 
 // wait listens for an invitation.

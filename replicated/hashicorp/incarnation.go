@@ -20,8 +20,8 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// A server either runs a node, or waits for an invitation. The methods in this file
-// switch between the two. Only NewRaft and the goroutine of Raft.run call them.
+// A server either runs a node, or waits for an invitation. Only NewRaft and the
+// goroutine of Raft.run switch between the two.
 
 // incarnation is a server's node under one name.
 type incarnation struct {
@@ -32,11 +32,13 @@ type incarnation struct {
 	// servers are those whose IDs the node knows without the log.
 	servers []raft.Server
 	located atomic.Pointer[replicated.Peers] // by locate
+	// vacated means that the server stops the node, and may start another one.
+	vacated atomic.Bool
 }
 
-// rejoined is an empty subdirectory. It marks a data directory that was erased, and
-// so must not found a cluster.
-const rejoined = "rejoined"
+// rejoining is an empty subdirectory that exists from the erasure of a removed node
+// until its successor runs. Meanwhile the server must not found a cluster.
+const rejoining = "rejoining"
 
 func (r *Raft) folder() (disk.Folder, error) {
 	if r.config.Node.Folder != nil {
@@ -62,7 +64,8 @@ func (r *Raft) begin() error {
 	if err != nil {
 		return err
 	}
-	if r.used = slices.Contains(subs, rejoined); r.used || len(c.Servers) == 0 {
+	r.used = slices.Contains(subs, rejoining)
+	if len(c.Servers) == 0 || r.used && r.outlivesRemoval() {
 		return r.wait()
 	}
 	return r.create(c.Node, c.Servers)
@@ -71,19 +74,24 @@ func (r *Raft) begin() error {
 // create starts a node without data. If the cluster has used the server's first
 // name, the node joins under a new one.
 func (r *Raft) create(c replicated.Config, servers []raft.Server) error {
-	if !r.used {
-		if err := r.launch(r.config.LocalID, c, servers); err == nil || !strings.Contains(err.Error(), "already used this node ID") {
+	if r.used {
+		if err := r.erase(); err != nil {
 			return err
 		}
-	}
-	if err := r.erase(); err != nil {
+	} else if err := r.launch(r.config.LocalID, c, servers); !isUsedID(err) {
 		return err
 	}
 	c.Join = true
 	return r.launch(newName(r.config.LocalID), c, servers)
 }
 
-// erase removes the files of the previous node.
+// isUsedID reports whether the host has refused a node ID, for which it has no
+// sentinel error. A wrong match loses nothing: only an empty directory can join.
+func isUsedID(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "the cluster has already used this node ID")
+}
+
+// erase removes the files of the previous node, whose removal must be committed.
 func (r *Raft) erase() (err error) {
 	folder, err := r.folder()
 	if err != nil {
@@ -94,11 +102,22 @@ func (r *Raft) erase() (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
-	if _, err := folder.Sub(rejoined); err != nil {
+	if _, err := folder.Sub(rejoining); err != nil {
 		return err
 	}
-	r.used = true
 	return roster.Erase(folder)
+}
+
+// endRejoining keeps a later start from erasing the data of the running node.
+func (r *Raft) endRejoining() error {
+	folder, err := r.folder()
+	if err != nil {
+		return err
+	}
+	if subs, err := folder.Subs(); err != nil || !slices.Contains(subs, rejoining) {
+		return err
+	}
+	return errors.Join(folder.Remove(rejoining), folder.Sync())
 }
 
 // launch starts a node, and returns when the FSM has its snapshot.
@@ -117,7 +136,10 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	if n.Node, err = s.Start(context.Background(), 1, r.machine); err != nil {
 		return errors.Join(err, s.Close())
 	}
-	if err := n.awaitSnapshot(); err != nil && !errors.Is(n.Err(), replicated.ErrRemoved) {
+	if err := r.endRejoining(); err != nil {
+		return errors.Join(err, n.close())
+	}
+	if err := n.awaitSnapshot(); err != nil && !r.awaitsReturn(n) {
 		return errors.Join(err, n.close())
 	}
 	r.node.Store(n)
@@ -129,6 +151,7 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	work.Go(func() { ended <- n.Lead(ctx, r.lead) })
 	work.Go(func() { r.tend(ctx, n) })
 	r.used, r.ended, r.release = true, ended, func() error {
+		n.vacated.Store(true)
 		cancel()
 		work.Wait()
 		return n.close()
@@ -154,10 +177,17 @@ func (n *incarnation) close() error {
 	return n.host.Close()
 }
 
-// failed reports whether the node has stopped with an error.
-func (n *incarnation) failed() bool {
-	err := n.Err()
-	return err != nil && !errors.Is(err, replicated.ErrRemoved) && !errors.Is(err, replicated.ErrClosed)
+func (r *Raft) outlivesRemoval() bool { return r.config.NoShutdownOnRemove || r.config.Address != "" }
+
+// awaitsReturn reports whether the node has stopped as removed, and the server can
+// be added again.
+func (r *Raft) awaitsReturn(n *incarnation) bool {
+	return errors.Is(n.Err(), replicated.ErrRemoved) && r.outlivesRemoval() && !r.leaving.Load()
+}
+
+// endsWith reports whether the node has stopped, and the server shuts down with it.
+func (r *Raft) endsWith(n *incarnation) bool {
+	return n.Err() != nil && !n.vacated.Load() && !r.awaitsReturn(n)
 }
 
 // vacate stops the node, or the wait for an invitation.
@@ -196,7 +226,7 @@ func (r *Raft) run() {
 		case task := <-r.tasks:
 			task()
 		case err := <-r.ended:
-			if errors.Is(r.Node().Err(), replicated.ErrRemoved) && !r.leaving.Load() {
+			if r.awaitsReturn(r.node.Load()) {
 				err = errors.Join(r.vacate(), r.wait())
 			}
 			r.fail(err)

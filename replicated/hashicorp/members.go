@@ -96,11 +96,11 @@ func (r *Raft) add(s raft.Server, prevIndex uint64, timeout time.Duration) *futu
 	return r.change(s.ID, prevIndex, timeout, func(ctx context.Context, t *term) error { return r.admit(ctx, t, s) })
 }
 
-// RemoveServer removes a server. A leader that removes itself shuts down, and any
-// other server waits to be added again. prevIndex and timeout are as for AddVoter.
+// RemoveServer removes a server, which then shuts down; but see
+// Config.NoShutdownOnRemove. prevIndex and timeout are as for AddVoter.
 func (r *Raft) RemoveServer(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
 	return r.change(id, prevIndex, timeout, func(ctx context.Context, t *term) error {
-		return r.exclusively(ctx, func() error {
+		return r.exclusively(ctx, id, func() error {
 			last := r.nodeOf(t.node, id)
 			if err := r.removeNodes(ctx, t.node, id, last); err != nil {
 				return err

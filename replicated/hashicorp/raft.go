@@ -38,6 +38,14 @@ type Config struct {
 	// Node.Join, it lists this server and at least one running server. After the
 	// first start, it only overrides the members' addresses.
 	Servers []raft.Server
+	// NoShutdownOnRemove makes a server that another one has removed wait to be
+	// added again. Address implies it.
+	NoShutdownOnRemove bool
+	// ShedLoad keeps an overloaded FSM from working only for callers that have
+	// given up. Apply and Barrier then wait while the FSM needs more than a quarter
+	// of their timeout (and 100 ms) for the pending commands, and fail with
+	// raft.ErrEnqueueTimeout after half of it.
+	ShedLoad bool
 	// NotifyCh receives true when this server becomes the leader, and false when
 	// that ends. Until a value is received, the server does not become the
 	// leader again.
@@ -96,9 +104,9 @@ type Raft struct {
 	queue    chan *applyFuture
 	leaderCh chan bool
 	audience chan *audience // holds it while it is not in use
-	changing chan struct{}  // see exclusively
+	changing sync.Map       // a chan struct{} for each server ID; see exclusively
 	leaving  atomic.Bool    // the server has removed itself
-	// running ends at Shutdown, or when the node fails. stopped is
+	// running ends at Shutdown, or when the last node stops. stopped is
 	// closed when the goroutines have ended after that.
 	running    context.Context
 	stop       context.CancelFunc
@@ -135,7 +143,7 @@ func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	}
 	r := &Raft{
 		config: c, machine: m, queue: make(chan *applyFuture, maxBatch), leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
-		audience: make(chan *audience, 1), changing: make(chan struct{}, 1), tasks: make(chan func()),
+		audience: make(chan *audience, 1), tasks: make(chan func()),
 	}
 	r.audience <- &audience{}
 	r.running, r.stop = context.WithCancel(context.Background())
@@ -196,7 +204,7 @@ func (r *Raft) notify(leader bool) {
 // leading returns the current term, or the error for a call that needs the
 // leader.
 func (r *Raft) leading() (*term, error) {
-	if n := r.node.Load(); r.running.Err() != nil || n != nil && n.failed() {
+	if n := r.node.Load(); r.running.Err() != nil || n != nil && r.endsWith(n) {
 		return nil, raft.ErrRaftShutdown
 	}
 	t := r.term.Load()
@@ -212,8 +220,9 @@ func (r *Raft) leading() (*term, error) {
 // Node returns the underlying node, for Read, Backup, Err and package monitor.
 // Do not call its Do: the FSM gets commands only from Apply.
 //
-// It is nil while a server without data waits to be bootstrapped or added. A server
-// that is added again after its removal gets another node.
+// A server that is added again after its removal gets another node. Node returns
+// nil only with Config.Address or Config.NoShutdownOnRemove, while a server
+// without data waits to be bootstrapped or added.
 func (r *Raft) Node() *replicated.Node {
 	if n := r.node.Load(); n != nil {
 		return n.Node

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -25,7 +26,9 @@ type fleet struct {
 	net   *transporttest.Net
 	disks map[string]*disktest.Disk
 	// listed is Config.Servers, or nil to use Config.Address.
-	listed  []raft.Server
+	listed []raft.Server
+	// adjust, if not nil, changes the configuration of later starts.
+	adjust  func(*hashicorp.Config)
 	a, b, c *server
 }
 
@@ -39,16 +42,28 @@ func runFleet(t *testing.T, listed bool, test func(*fleet)) {
 		if !listed {
 			require.NoError(t, f.a.BootstrapCluster(raft.Configuration{Servers: []raft.Server{f.a.Server, f.b.Server, f.c.Server}}).Error())
 		}
-		f.await(func() bool {
-			_, _ = f.b.LeadershipTransferToServer("a", "").Error(), f.c.LeadershipTransferToServer("a", "").Error()
-			return f.a.State() == raft.Leader
-		})
+		f.elect()
 		f.replicate(f.b, f.c)
 		test(f)
 	})
 }
 
+// elect makes a the leader.
+func (f *fleet) elect() {
+	f.await(func() bool {
+		_, _ = f.b.LeadershipTransferToServer("a", "").Error(), f.c.LeadershipTransferToServer("a", "").Error()
+		return f.a.State() == raft.Leader
+	})
+}
+
 func (f *fleet) start(id, on string) *server {
+	s, err := f.tryStart(id, on)
+	require.NoError(f, err)
+	f.Cleanup(func() { require.NoError(f, s.Shutdown().Error()) })
+	return s
+}
+
+func (f *fleet) tryStart(id, on string) (*server, error) {
 	if f.disks[id] == nil {
 		f.disks[id] = disktest.New(1)
 	}
@@ -57,14 +72,15 @@ func (f *fleet) start(id, on string) *server {
 		Folder: f.disks[id].Folder(), Network: f.net.Host(on), SegmentBytes: 64 << 10, SnapshotBytes: 4 << 10, Logger: slog.New(slog.DiscardHandler),
 	}}
 	if f.listed != nil {
-		c.Address, c.Servers = "", slices.Clone(f.listed)
+		c.Address, c.Servers, c.NoShutdownOnRemove = "", slices.Clone(f.listed), true
 		c.Servers[id[0]-'a'] = s.Server
+	}
+	if f.adjust != nil {
+		f.adjust(&c)
 	}
 	var err error
 	s.Raft, err = hashicorp.NewRaft(c, s.fsm)
-	require.NoError(f, err)
-	f.Cleanup(func() { require.NoError(f, s.Shutdown().Error()) })
-	return s
+	return s, err
 }
 
 func (f *fleet) await(condition func() bool) {
@@ -81,6 +97,12 @@ func (f *fleet) replicate(to ...*server) {
 	for _, s := range to {
 		f.await(func() bool { return s.AppliedIndex() == f.a.CommitIndex() })
 		require.Equal(f, f.a.fsm.items(), s.fsm.items())
+	}
+}
+
+func (f *fleet) steps(steps ...string) {
+	for _, step := range steps {
+		f.step(step)
 	}
 }
 
@@ -120,9 +142,7 @@ func TestAServerReturnsUnderItsID(t *testing.T) {
 			t.Run(fmt.Sprint(steps, listed), func(t *testing.T) {
 				runFleet(t, listed, func(f *fleet) {
 					for range 2 {
-						for _, step := range steps {
-							f.step(step)
-						}
+						f.steps(steps...)
 						f.replicate(f.c)
 						f.await(func() bool { return len(f.a.Node().Members()) == 3 })
 						require.Equal(f, []raft.Server{f.a.Server, f.b.Server, f.c.Server}, f.a.GetConfiguration().Configuration().Servers)
@@ -138,14 +158,70 @@ func TestAServerReturnsUnderItsID(t *testing.T) {
 	}
 }
 
+func TestARemovedServerShutsDownByDefault(t *testing.T) {
+	runFleet(t, true, func(f *fleet) {
+		f.adjust = func(c *hashicorp.Config) { c.NoShutdownOnRemove = false }
+		f.steps("stop", "start", "wait", "remove")
+		<-f.c.Node().Done()
+		require.Equal(f, raft.Shutdown, f.c.State())
+		require.Same(f, raft.ErrRaftShutdown, f.c.Apply(nil, 0).Error())
+		require.ErrorIs(f, f.a.AddVoter("c", f.c.Address, 0, 0).Error(), replicated.ErrMembers)
+		f.steps("wipe", "start", "add")
+		f.replicate(f.c)
+	})
+}
+
+func TestAnUnreachableNonvoterIsAddedInTime(t *testing.T) {
+	runFleet(t, true, func(f *fleet) {
+		silent, err := f.net.Host("d").Listen("d:7000")
+		require.NoError(f, err)
+		defer silent.Close()
+		require.NoError(f, f.a.AddNonvoter("d", "d:7000", 0, time.Second).Error())
+	})
+}
+
+func TestALostIdentityDoesNotEraseTheLog(t *testing.T) {
+	for _, steps := range [][]string{{"stop"}, {"remove", "add", "stop"}} {
+		runFleet(t, true, func(f *fleet) {
+			f.steps(steps...)
+			folder := f.disks["c"].Folder()
+			names, err := folder.Names()
+			require.NoError(f, err)
+			for _, name := range names {
+				if strings.HasPrefix(name, "IDENTITY") {
+					require.NoError(f, folder.Remove(name))
+				}
+			}
+			_, err = f.tryStart("c", "c")
+			require.ErrorContains(f, err, "IDENTITY")
+			subs, err := folder.Subs()
+			require.NoError(f, err)
+			require.Contains(f, subs, "log")
+		})
+	}
+}
+
+// The second cluster has the same founders, and c has the last copy of the first.
+func TestALeaderWithLessDataErasesNothing(t *testing.T) {
+	runFleet(t, true, func(f *fleet) {
+		f.steps("remove", "wait")
+		removed := f.c.Node()
+		require.NoError(f, f.a.Shutdown().Error())
+		require.NoError(f, f.b.Shutdown().Error())
+		clear(f.disks)
+		f.a, f.b = f.start("a", "a"), f.start("b", "b")
+		f.elect()
+		require.ErrorContains(f, f.a.AddVoter("c", f.c.Address, 0, 0).Error(), "has not started a new node")
+		require.Same(f, removed, f.c.Node())
+	})
+}
+
 func TestBootstrapCluster(t *testing.T) {
 	runFleet(t, false, func(f *fleet) {
 		alone := func(s *server) error {
 			return s.BootstrapCluster(raft.Configuration{Servers: []raft.Server{s.Server}}).Error()
 		}
-		for _, step := range []string{"stop", "move", "start", "add"} {
-			f.step(step)
-		}
+		f.steps("stop", "move", "start", "add")
 		require.Same(f, raft.ErrCantBootstrap, alone(f.c))
 
 		d, e := f.start("d", "d"), f.start("e", "e")
@@ -223,14 +299,31 @@ func (*slow) Apply(*raft.Log) any {
 	return nil
 }
 
-func TestASlowFSMTakesOnlyWhatItCanApplyInTime(t *testing.T) {
+func startSlow(t *testing.T, shed bool) *hashicorp.Raft {
+	c := fixtureConfig("")
+	c.Node.Folder, c.ShedLoad = disktest.New(1).Folder(), shed
+	r, err := hashicorp.NewRaft(c, &slow{})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, r.Shutdown().Error()) })
+	require.True(t, <-r.LeaderCh())
+	return r
+}
+
+func TestTheTimeoutLimitsOnlyTheWaitForTheQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := fixtureConfig("")
-		c.Node.Folder = disktest.New(1).Folder()
-		r, err := hashicorp.NewRaft(c, &slow{})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, r.Shutdown().Error()) }()
-		require.True(t, <-r.LeaderCh())
+		r := startSlow(t, false)
+		require.NoError(t, r.Apply(nil, 0).Error()) // which measures the FSM
+		for range 500 {
+			r.Apply(nil, 10*time.Millisecond)
+		}
+		require.NoError(t, r.Barrier(10*time.Millisecond).Error())
+		require.EqualValues(t, 501, r.AppliedIndex())
+	})
+}
+
+func TestShedLoadTakesOnlyWhatTheFSMCanApplyInTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startSlow(t, true)
 		var calls sync.WaitGroup
 		var timely atomic.Uint64
 		for range 2000 { // ten times its capacity, for 4 s
