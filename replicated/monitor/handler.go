@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/replicated"
@@ -38,7 +39,7 @@ func Handler(n Node) http.Handler {
 		}
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		for _, problem := range s.problems {
-			fmt.Fprintln(w, problem)
+			fmt.Fprintln(w, strings.ReplaceAll(problem, "\n", "; "))
 		}
 	})
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, r *http.Request) {
