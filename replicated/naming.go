@@ -160,7 +160,10 @@ func (n named) joinLeaving() bool {
 // View implements roster.Service.
 func (n named) View() roster.View {
 	v := n.view.Load()
-	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: n.joining(v), Removed: v.Removed}
+	// An admission can be abandoned after the node has received a part of the log.
+	own, member := replog.Find(v.Members, n.config.ID)
+	joining := n.identity().Joined() && !v.Removed && (!member || own.Kind == Learner && v.Changing && v.leader == 0)
+	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: joining, Removed: v.Removed}
 }
 
 func rosterMembers(members []Member) []roster.Member {

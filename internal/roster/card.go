@@ -20,7 +20,7 @@ type card struct {
 	Proposal []machine.NodeID `json:"proposal,omitempty"`
 	// Cluster is the cluster to which the node's data directory belongs.
 	Cluster cluster `json:"cluster,omitzero"`
-	// Joining means that the node has never been a member, Serving that it knows
+	// Joining means that the node may need an admission, Serving that it knows
 	// a leader, and Leaving that it is shutting down.
 	Joining bool `json:"joining,omitempty"`
 	Serving bool `json:"serving,omitempty"`

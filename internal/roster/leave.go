@@ -31,7 +31,7 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 			led = r.rt.Now()
 		}
 		wasActive = wasActive || own.Active
-		done := v.Joining || !v.Changing && (!own.Active || !step.Allowed(v.Members))
+		done := v.Joining && !wasActive || !v.Changing && (!own.Active || !step.Allowed(v.Members))
 		switch {
 		case v.Removed || done && (wasActive || r.released()):
 			return

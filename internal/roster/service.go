@@ -26,7 +26,7 @@ type View struct {
 	Leader machine.NodeID
 	// Changing means that the change to Members is not complete.
 	Changing bool
-	// Joining means that this node has never been a member, and Removed that its
+	// Joining means that this node may never have been admitted, and Removed that its
 	// removal is committed.
 	Joining, Removed bool
 	// Zone is this node's configured zone, in a service that has zones.
