@@ -11,7 +11,9 @@
 //
 // The receiver of messages or parts acknowledges their bytes, and the sender
 // limits the bytes in flight to about 100 ms of queueing. So heartbeats also pass
-// a bottleneck whose queue all connections share.
+// a bottleneck whose queue all connections share. On a long path, this costs
+// throughput: the limit of a new connection takes seconds to grow, and a delayed
+// connection pauses for three round trips every 10 s to measure the path.
 //
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].

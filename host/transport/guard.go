@@ -16,8 +16,8 @@ import (
 //
 // Reading fails if the other end claims to be another node or a client, or
 // sends a message of more than maxBytes. Parts, and messages whose channel is
-// not below channels, are dropped without being buffered. The connection has
-// no flow control except that of TCP.
+// not below channels, are dropped without being buffered. Use Guard at both
+// ends. The accepting end declines flow control, which leaves only that of TCP.
 func Guard(conn net.Conn, peer machine.NodeID, maxBytes int, channels uint8) net.Conn {
 	return &guard{Conn: conn, in: bufio.NewReader(conn), peer: peer, maxBytes: maxBytes, channels: min(channels, 0x80)}
 }

@@ -74,7 +74,7 @@ func (r *receipts) written(bool) {}
 
 func decodeReceipt(payload []byte) (units int64, at time.Duration, err error) {
 	if len(payload) != receiptSize || payload[0] != 0 {
-		return 0, 0, errors.New("a frame that is no receipt came back on a connection of one direction")
+		return 0, 0, errors.New("expected a receipt on a one-way connection, received another frame")
 	}
 	return int64(binary.LittleEndian.Uint64(payload[1:])), time.Duration(binary.LittleEndian.Uint64(payload[9:])), nil
 }

@@ -12,7 +12,7 @@ import (
 
 // retried is a large message that its sender repeats until it has an effect.
 type retried interface {
-	// RetryKey returns a comparable value that is equal for all copies.
+	// RetryKey returns a comparable value that is equal for all copies, or nil.
 	RetryKey() any
 }
 

@@ -258,7 +258,8 @@ func (t *Transport) Address() net.Addr {
 //
 // A large message that its sender repeats after a timeout should have a method
 // RetryKey() any, with a comparable result. It is then dropped while a message
-// with the same key, peer and channel is in transit.
+// with the same key, peer and channel is in transit, and for up to one second
+// afterwards. A nil key exempts the message.
 func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
 	p := t.recipient(to, forMessages)
 	if p == nil {

@@ -42,7 +42,6 @@ type window struct {
 	closing <-chan struct{} // of the transport: what is left is written at once
 	opened  chan struct{}   // has a value after a receipt
 	began   time.Time
-	stalled time.Duration // for how long the window has been full; the writer owns it
 
 	mu        sync.Mutex
 	ended     bool
@@ -50,6 +49,7 @@ type window struct {
 	received  int64 // units
 	size      int64 // units
 	samples   []sample
+	stalled   time.Duration // for how long the window has been full without a receipt
 	pace      time.Duration // for each unit of the last sample
 	base      time.Duration // the one-way delay without a queue, plus the offset of the clocks
 	measured  bool          // a probe has set base
@@ -83,10 +83,7 @@ func (w *window) reserve(now time.Time, n int) (int, error) {
 		select {
 		case <-sched.Case(w.rt, w.opened):
 		case <-sched.Case(w.rt, persist.C):
-			if w.stalled += persistInterval; w.stalled >= writeTimeout {
-				return 0, os.ErrDeadlineExceeded
-			}
-			return w.exceed(1), nil
+			return w.persist()
 		case <-sched.Wait(w.rt, w.closing):
 			return w.exceed(n), nil
 		}
@@ -111,10 +108,20 @@ func (w *window) take(now time.Time, n int) (int, error) {
 	if end := (w.sent + room) / unit; end > w.sent/unit {
 		w.samples = append(w.samples, sample{now, end, end - w.received, w.probes > 0})
 	}
-	if room > 0 {
-		w.sent, w.stalled = w.sent+room, 0
-	}
+	w.sent += room
 	return int(room), nil
+}
+
+// persist lets one byte pass a full window. It fails if the peer has stopped
+// reading. A window that has shrunk may stay full for long while the peer reads.
+func (w *window) persist() (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.stalled += persistInterval; w.stalled >= writeTimeout {
+		return 0, os.ErrDeadlineExceeded
+	}
+	w.sent++
+	return 1, nil
 }
 
 // exceed counts n bytes that do not fit into the window, and returns n.
@@ -136,7 +143,7 @@ func (w *window) acknowledge(payload []byte) error {
 	if received <= w.received || received > w.sent/unit {
 		return fmt.Errorf("a receipt for %d units, expected more than %d and at most %d", received, w.received, w.sent/unit)
 	}
-	w.received = received
+	w.received, w.stalled = received, 0
 	now, done := w.rt.Now(), 0
 	for ; done < len(w.samples) && w.samples[done].end <= received; done++ {
 		w.adapt(now, w.samples[done], arrived)

@@ -1,10 +1,14 @@
 package transport
 
 import (
+	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"net"
+	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -73,6 +77,23 @@ func TestInvalidReceiptsAreRefused(t *testing.T) {
 	require.NoError(t, w.acknowledge([]byte{0, 3, 16: 0}))
 }
 
+func TestFalseTimesInReceiptsKeepTheWindowInBounds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &window{began: time.Now(), size: initialWindow}
+		random := rand.New(rand.NewPCG(1, 2))
+		const written = 32 // units
+		for range 1000 {
+			room, err := w.take(time.Now(), written*unit)
+			require.NoError(t, err)
+			require.Positive(t, room)
+			time.Sleep(time.Duration(random.IntN(3)) * targetDelay)
+			receipt := binary.LittleEndian.AppendUint64([]byte{0}, uint64(w.sent/unit))
+			require.NoError(t, w.acknowledge(binary.LittleEndian.AppendUint64(receipt, random.Uint64())))
+			require.LessOrEqual(t, w.size, int64(2*written))
+		}
+	})
+}
+
 func TestAPeerWithoutReceiptsExchangesLargeMessages(t *testing.T) {
 	simulate(t, 2, func(t *testing.T, c *cluster) {
 		old, err := start(c.config(2), versions{1, windowVersion - 1})
@@ -113,5 +134,34 @@ func TestFramesThatAGuardDropsDoNotFillTheWindow(t *testing.T) {
 		c.nodes[1].Send(2, 1, large(100_000))
 		c.send(1, 2, "next")
 		require.Equal(t, []string{"1 on 0: next"}, c.received(2))
+	})
+}
+
+// The window shrinks, and stays full for longer than writeTimeout.
+func TestALinkThatBecomesSlowKeepsItsConnection(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.start(1, 2)
+		c.net.Delay("n1", "n2", time.Millisecond, time.Millisecond)
+		c.transfer(large(1 << 20))
+		c.net.Slow("n1", "n2", 16_000)
+		c.transfer(large(1 << 20))
+		require.Zero(t, c.nodes[1].Stats()[2].Dropped)
+	})
+}
+
+func TestAFullWindowTimesOutOnlyWithoutReceipts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &window{size: minWindow, sent: 100 * unit} // it has just shrunk
+		wait := func(d time.Duration) (err error) {
+			for began := time.Now(); err == nil && time.Since(began) < d; {
+				_, err = w.reserve(time.Now(), unit)
+			}
+			return err
+		}
+		for units := range byte(4) {
+			require.NoError(t, wait(writeTimeout/2))
+			require.NoError(t, w.acknowledge([]byte{0, units + 1, 16: 0}))
+		}
+		require.ErrorIs(t, wait(writeTimeout), os.ErrDeadlineExceeded)
 	})
 }
