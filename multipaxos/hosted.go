@@ -103,3 +103,19 @@ func (p *Protocol) Repair(own machine.Durable, life uint64) []machine.Record {
 	s.life = life
 	return s.Records()
 }
+
+// retriedBytes is the size from which the copies of an Accept are worth dropping.
+const retriedBytes = 64 << 10
+
+// RetryKey identifies a large Accept and its retries, so that the transport sends
+// one at a time. After a loss, each response that was already in flight causes a
+// retry. The key is nil for a small Accept.
+func (m Accept) RetryKey() any {
+	size := 0
+	for _, e := range m.Entries {
+		if size += e.size(); size >= retriedBytes {
+			return [...]any{m.Ballot, m.First}
+		}
+	}
+	return nil
+}

@@ -1,10 +1,12 @@
 package multipaxos
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )
 
@@ -40,4 +42,16 @@ func TestAReadNeedsHeartbeatsOnlyToAPromptQuorum(t *testing.T) {
 	require.Equal(t, []bool{false, true}, spare(Heartbeat{Round: 1}), "the lower ID is preferred")
 	require.Equal(t, []bool{true, false}, spare(Heartbeat{Round: 2}), "node 2 has missed a round")
 	require.Equal(t, []bool{false, false}, spare(Heartbeat{Round: 2, Ask: true}))
+}
+
+func TestOnlyRetriesOfALargeAcceptShareAKey(t *testing.T) {
+	small, large := Entry{Data: "x"}, Entry{Data: strings.Repeat("x", retriedBytes)}
+	key := func(round uint64, first Index, entries ...Entry) any {
+		return Accept{Votes: Votes{paxos.Ballot{Round: round}, first, entries}}.RetryKey()
+	}
+	require.Nil(t, key(1, 7, small))
+	inTransit := map[any]bool{key(1, 7, large): true}
+	require.True(t, inTransit[key(1, 7, large, small)], "the log has grown")
+	require.False(t, inTransit[key(1, 8, large)])
+	require.False(t, inTransit[key(2, 7, large)])
 }
