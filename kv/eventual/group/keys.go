@@ -44,7 +44,7 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 	if err := eventual.CheckSize(prefix, ""); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	if ctx, err = s.runner.Enter(ctx); err != nil {
+	if ctx, err = s.enter(ctx); err != nil {
 		return nil, err
 	}
 	defer s.runner.Leave()

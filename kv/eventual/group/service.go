@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -26,6 +27,14 @@ func (s *Store) Shutdown(ctx context.Context) error {
 		s.flush(ctx)
 	}
 	return s.runner.Shutdown(ctx)
+}
+
+// enter is like [host.Runner.Enter], but also fails during flush, which needs the runner.
+func (s *Store) enter(ctx context.Context) (context.Context, error) {
+	if s.stopping.Load() {
+		return nil, outcome.NotApplied(host.ErrClosed)
+	}
+	return s.runner.Enter(ctx)
 }
 
 const flushTimeout = 5 * time.Second
@@ -84,6 +93,9 @@ func (s *Store) Health(ctx context.Context) host.Health {
 	}
 	if err := s.outvoted.Load(); err != nil {
 		h.Fail(*err)
+	}
+	if s.stopping.Load() {
+		h.Fail(host.ErrClosed)
 	}
 	return h
 }

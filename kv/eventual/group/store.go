@@ -50,7 +50,7 @@ type Store struct {
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value
 
-	// stopping rejects writes during Shutdown, and writers counts those in flight.
+	// stopping rejects calls during Shutdown, and writers counts the writes in flight.
 	stopping atomic.Bool
 	writers  atomic.Int64
 
@@ -88,7 +88,7 @@ func (s *Store) siblings(ctx context.Context, key string, sloppy bool) (kv.Sibli
 
 // read tries again whenever the ring or the suspects change.
 func (s *Store) read(ctx context.Context, key string, sloppy bool) (eventual.Entry, error) {
-	ctx, err := s.runner.Enter(ctx)
+	ctx, err := s.enter(ctx)
 	if err != nil {
 		return eventual.Entry{}, err
 	}
@@ -159,10 +159,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	}
 	s.writers.Add(1) // first, so that Shutdown sees the write or the write sees Shutdown
 	defer s.writers.Add(-1)
-	if s.stopping.Load() {
-		return outcome.NotApplied(host.ErrClosed)
-	}
-	if ctx, err = s.runner.Enter(ctx); err != nil {
+	if ctx, err = s.enter(ctx); err != nil {
 		return err
 	}
 	defer s.runner.Leave()
