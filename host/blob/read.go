@@ -15,6 +15,7 @@ import (
 // not.
 type Reader struct {
 	blob   machine.Blob
+	folder disk.Folder
 	file   disk.File
 	hash   hash.Hash
 	offset int64
@@ -35,7 +36,7 @@ func (s *Store) Open(b machine.Blob) (*Reader, error) {
 		_ = file.Close()
 		return nil, fmt.Errorf("blob: open %v: %w", b, err)
 	}
-	return &Reader{blob: b, file: file, hash: sha256.New()}, nil
+	return &Reader{blob: b, folder: s.folder, file: file, hash: sha256.New()}, nil
 }
 
 // Read implements io.Reader. At the end of the blob it verifies the content

@@ -67,14 +67,7 @@ func (s *Store) Retain(needed []machine.Blob) error {
 	}
 	removed := false
 	for _, name := range names {
-		base, whole := strings.CutSuffix(name, wholeSuffix)
-		if !whole {
-			var part bool
-			if base, part = strings.CutSuffix(name, partSuffix); !part {
-				continue
-			}
-		}
-		if keep[base] {
+		if base, ok := blobOf(name); !ok || keep[base] {
 			continue
 		}
 		if err := s.folder.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -25,6 +25,7 @@ type Writer struct {
 	hash     hash.Hash
 	size     int64
 	unsynced int
+	note     []byte
 	err      error
 }
 
@@ -70,7 +71,7 @@ func (w *Writer) Commit(index uint64) (machine.Blob, error) {
 		return machine.Blob{}, fmt.Errorf("blob: commit: %w", err)
 	}
 	w.err = errFinished
-	err = w.file.Close()
+	err = errors.Join(w.file.Close(), w.writeNote(b))
 	if err == nil {
 		err = w.store.folder.Rename(w.name, nameOf(b)+wholeSuffix)
 	}
