@@ -214,7 +214,11 @@ func (n *Node) share() {
 		c.failures = 0
 	}
 	n.snapshots.taking.Store(false)
-	if err != nil && n.Err() == nil {
+	if err == nil {
+		// The snapshot may have ended an open transaction. Until that is published,
+		// compact would see no index for the checkpoint that frees the snapshot.
+		_ = n.applier.await(n.running, log.Snapshot.Index) // it fails only if the node stops
+	} else if n.Err() == nil {
 		problem := fmt.Sprintf("a follower needs a snapshot, which takes as much disk space as the state: %v", err)
 		n.config.Logger.Warn(problem, "group", n.number)
 		n.snapshots.problem.Store(&problem)

@@ -549,3 +549,21 @@ func TestLogShrinksAfterAPeakWithoutFurtherCommands(t *testing.T) {
 		require.LessOrEqual(t, s.Log.Segments, 4)
 	})
 }
+
+func TestASnapshotOfAnOpenTransactionIsFreed(t *testing.T) {
+	onDisk(t, time.Second, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
+		require.NoError(t, c.Node(1).Transfer(soon(t), 1))
+		compactWithout(t, c, 3)
+		c.Start(3)
+		for range 100 {
+			_, err := c.Node(1).Do(soon(t), "")
+			require.NoError(t, err)
+			time.Sleep(20 * time.Millisecond)
+		}
+		time.Sleep(10 * time.Second)
+		require.Equal(t, 1, all[3].get(&all[3].restores))
+		s, err := c.Node(1).Status()
+		require.NoError(t, err)
+		require.EqualValues(t, len("tenet checkpoint\n"), s.SnapshotBytes)
+	})
+}
