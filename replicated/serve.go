@@ -207,7 +207,9 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 			a.outcome = n.proposeFor(connected, v, m.entry, deadline)
 		}
 		trace.finish(a.outcome)
-		n.host.Observe(begun, false, a.outcome.Err())
+		if !managesSession(a.outcome) {
+			n.host.Observe(begun, false, a.outcome.Err())
+		}
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)
@@ -230,6 +232,12 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 		return
 	}
 	_, _ = f.write(context.Background(), a) // the reader sees that the connection is gone
+}
+
+// managesSession reports whether an outcome is a step by which a client opens,
+// checks or replaces its session, and so neither a write nor a failure.
+func managesSession(o rsm.Outcome) bool {
+	return o.Kind == rsm.Registered || o.Kind == rsm.Crowded || o.Kind == rsm.Freed || o.Kind == rsm.Expired
 }
 
 // proposeFor proposes a client's entry with the time of this node instead of

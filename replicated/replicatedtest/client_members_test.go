@@ -86,3 +86,16 @@ func TestClientLeavesALeaderWhoseDiskHangs(t *testing.T) {
 		})
 	}
 }
+
+func TestOpeningASessionIsNoFailedRequest(t *testing.T) {
+	run(t, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		leader, client := c.Leader(), c.Dial()
+		time.Sleep(time.Second) // virtual: the client moves to the leader
+		before, err := c.Node(leader).Status()
+		require.NoError(t, err)
+		countTo(t, client, 1)
+		after, err := c.Node(leader).Status()
+		require.NoError(t, err)
+		require.Equal(t, before.Requests.Failed, after.Requests.Failed)
+	})
+}
