@@ -172,6 +172,7 @@ func (n *Node) flush() error {
 				return err
 			}
 		}
+		n.large.observe(e)
 		n.observe(e.Index, e.Outcome)
 		if b.requests[i] != 0 {
 			n.settle(b.requests[i], e.Outcome)

@@ -32,6 +32,7 @@ type Node struct {
 	applier *applier
 	reads   reads
 	contact contact
+	large   largeCommands
 	// intake is the gate of all proposals to this node's machine.
 	intake admission
 	// timed is the last view whose leader is known to read timeouts.

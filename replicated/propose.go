@@ -84,6 +84,7 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 	if err := ctx.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
+	entry = n.large.strip(entry)
 	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
 	var trace *traced
 	if inject(ctx, n.config.Tracer, entry) != "" {

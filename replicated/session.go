@@ -125,6 +125,11 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if err := retry.wait(ctx, s.rt, s.closed); err != nil {
 			return known, err
 		}
+		if outcome.Kind == rsm.Unknown && len(e.Data) >= largeCommand {
+			if err := s.awaitLog(ctx); err != nil {
+				return known, err
+			}
+		}
 	}
 }
 

@@ -229,7 +229,7 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 			}
 			n.group.Tell(from, readsTimeouts)
 		}
-		n.admit(call{from: from, id: m.id, trace: n.continueTrace(context.Background(), m, StepPropose)}, string(m.entry), m.deadline(n.rt.Now()))
+		n.admit(call{from: from, id: m.id, trace: n.continueTrace(context.Background(), m, StepPropose)}, string(n.large.strip(m.entry)), m.deadline(n.rt.Now()))
 	case edit:
 		n.leadFor(from, m)
 	case answer:
