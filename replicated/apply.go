@@ -3,7 +3,6 @@ package replicated
 import (
 	"context"
 	"fmt"
-	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -224,7 +223,7 @@ func (n *Node) skip(c replog.Committed) {
 
 // restoreSnapshot replaces the state. The snapshot's content may be ahead of
 // b.Index: see announce.
-func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
+func (n *Node) restoreSnapshot(in *blob.Reader, b machine.Blob) error {
 	a := n.applier
 	if err := n.awaitStored(); err != nil {
 		return err
@@ -245,7 +244,7 @@ func (n *Node) restoreSnapshot(in io.Reader, b machine.Blob) error {
 	a.restoring.Unlock()
 	if err == nil {
 		a.batch.last = a.replica.Applied()
-		n.observeRestore(a.batch.last)
+		n.observeRestore(a.batch.last, n.notedHashes(in, a.batch.last))
 		a.lacking.Store(nil)
 	}
 	return err

@@ -309,14 +309,10 @@ func (c *comparer) majority(in func(machine.NodeID) bool) bool {
 // may include this node, has been compared with this node without a difference.
 func (c *comparer) compared() (index uint64) {
 	matched := func(id machine.NodeID) uint64 {
-		switch p := c.peer(id); {
-		case p == nil:
-			return c.hashes.last
-		case p.first != 0:
-			return p.first - 1
-		default:
-			return p.matched
+		if p := c.peer(id); p != nil {
+			return p.agreed()
 		}
+		return c.hashes.last
 	}
 	for _, m := range c.members.Members {
 		if at := matched(m.ID); m.Kind != Learner && at > index && c.majority(func(id machine.NodeID) bool { return matched(id) >= at }) {
@@ -324,4 +320,23 @@ func (c *comparer) compared() (index uint64) {
 		}
 	}
 	return index
+}
+
+// confirmed is like compared, but for all neighbors.
+func (c *comparer) confirmed() uint64 {
+	index := c.hashes.last
+	for _, p := range c.peers {
+		if c.near.has(p.id, p.learner) {
+			index = min(index, p.agreed())
+		}
+	}
+	return index
+}
+
+// agreed returns the last index up to which the comparison has found no difference.
+func (c *comparison) agreed() uint64 {
+	if c.first != 0 {
+		return c.first - 1
+	}
+	return c.matched
 }

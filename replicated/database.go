@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"io"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm"
@@ -100,21 +101,26 @@ func (h *resultHashes) load(record func(uint32) (string, error), applied uint64)
 		if !ok || p.stamp != stamp {
 			break
 		}
-		if pages, stamp = append(pages, p), p.from; stamp <= pages[0].base {
+		pages, stamp = append(pages, p), p.from
+		if stamp <= pages[0].base {
 			break
 		}
 	}
-	for i := len(pages) - 1; i >= 0; i-- {
-		for j, hash := range pages[i].hashes {
-			h.add(pages[i].from+uint64(j)+1, hash)
-		}
+	for _, p := range slices.Backward(pages) {
+		h.addPage(p)
 	}
 	return nil
 }
 
+func (h *resultHashes) addPage(p hashPage) {
+	for i, hash := range p.hashes {
+		h.add(p.from+uint64(i)+1, hash)
+	}
+}
+
 // hashPage has the hashes of the results after the index from.
 type hashPage struct {
-	// stamp is the index at which the page ends or, for the tail, its transaction.
+	// stamp is the index at which the page, its transaction or its snapshot ends.
 	// Pages up to base may belong to a replaced state.
 	stamp, base, from uint64
 	hashes            []uint64
@@ -140,7 +146,7 @@ func decodePage(text string) (p hashPage, ok bool) {
 	r := wire.OfString(text)
 	r.Uvarint("the format")
 	p.stamp, p.base, p.from = r.Uvarint("the stamp"), r.Uvarint("the base"), r.Uvarint("the first index")
-	for range r.AtMost("the number of hashes", pageSize) {
+	for range r.AtMost("the number of hashes", maxNoted) {
 		p.hashes = append(p.hashes, r.Uvarint("a hash"))
 	}
 	return p, p.encode() == text // which checks the format and the checksum

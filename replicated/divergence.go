@@ -135,11 +135,13 @@ func (n *Node) observe(index uint64, o rsm.Outcome) {
 	}
 }
 
-// observeRestore records that a snapshot has replaced the state.
-func (n *Node) observeRestore(index uint64) {
+// observeRestore records that a snapshot has replaced the state. own has the
+// hashes of this node's results that have led to the snapshot.
+func (n *Node) observeRestore(index uint64, own hashPage) {
 	n.observeVersion()
 	n.withComparer(func(c *comparing) {
 		c.restored(index)
+		c.hashes.addPage(own)
 		signal(c.news)
 	})
 }

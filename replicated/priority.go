@@ -62,12 +62,15 @@ func (n *Node) outranks(v *view, timeouts int) bool {
 			return false
 		}
 		own, ownErr := n.takesPart()
-		if fit++; err != nil || ownErr != nil || !own.canReplace(leader, earlier.Committed) {
+		if err == nil && ownErr == nil && own.canReplace(leader, earlier.Committed) {
+			fit++
+		} else {
 			fit = 0
 		}
-		if earlier = leader; fit >= timeouts {
+		if fit >= timeouts {
 			return true
 		}
+		earlier = leader
 	}
 	return false
 }

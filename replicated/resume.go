@@ -113,7 +113,8 @@ func (n *Node) resume() error {
 // Other nodes can still be restarted with the right database.
 func (n *Node) discardDatabase(owner string, why error, joins bool) error {
 	n.applier.replica.Reset(owner)
-	if n.lackState(why); joins {
+	n.lackState(why)
+	if joins {
 		return n.host.SetIncomplete(n.number, true)
 	}
 	return nil

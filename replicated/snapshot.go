@@ -57,7 +57,8 @@ func (n *Node) grow(bytes int64) {
 	snapshot := n.snapshot()
 	n.background.Go(n.rt, func() {
 		err := n.take(snapshot)
-		if s.taking.Store(false); err != nil {
+		s.taking.Store(false)
+		if err != nil {
 			n.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
 		}
 		if errors.Is(err, rsm.ErrSnapshot) {
@@ -113,6 +114,9 @@ func (n *Node) take(snapshot *rsm.Snapshot) error {
 	if err := n.writeSnapshot(w, snapshot); err != nil {
 		w.Abort()
 		return err
+	}
+	if n.database == nil {
+		w.SetNote(n.noteOfHashes(snapshot.Index()))
 	}
 	b, err := n.announce(w, snapshot.Index())
 	if err == nil {
