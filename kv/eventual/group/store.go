@@ -180,7 +180,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	op.Time, op.Suspects = s.now(), v.suspects
 	deadline = deadline.Add(s.allowance(v, op.Key, op.Value, s.config.WriteQuorum))
 	var q host.Request
-	if to := v.coordinator(s.id, w.Key); to != s.id {
+	if to := s.coordinator(v, w.Key); to != s.id {
 		// A forwarded write is never sent again: it could be made twice.
 		q = host.Request{Deadline: deadline, Send: func(id machine.RequestID) { s.group.Tell(to, forward{id, op}) }}
 	} else if q, err = s.local(op, deadline); err != nil {
@@ -219,19 +219,20 @@ func (s *Store) writable(ctx context.Context, deadline time.Time, key string) (*
 	}
 }
 
-// coordinator returns the node that makes a write for self: an owner if one is
-// trusted, since any other node would have to hand the write over later.
-func (v *view) coordinator(self machine.NodeID, key string) machine.NodeID {
+// coordinator returns the node that makes a write for this one: an owner if one is
+// trusted, since any other node would have to hand the write over later. An
+// owner with other quorums would refuse the write, or apply its own quorum.
+func (s *Store) coordinator(v *view, key string) machine.NodeID {
 	owners := v.placement.Owners(v.placement.Partition(key))
-	if slices.Contains(owners, self) {
-		return self
+	if slices.Contains(owners, s.id) {
+		return s.id
 	}
 	for _, id := range owners {
-		if !slices.Contains(v.suspects, id) {
+		if !slices.Contains(v.suspects, id) && s.host.Outvoted(s.number, []machine.NodeID{id}) == nil {
 			return id
 		}
 	}
-	return self
+	return s.id
 }
 
 // coordinate makes a write that another node has forwarded.

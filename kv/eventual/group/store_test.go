@@ -99,6 +99,19 @@ func TestANodeWithOtherQuorumsThanTheMajorityServesNothing(t *testing.T) {
 	})
 }
 
+func TestNoWriteIsForwardedToANodeWithOtherQuorums(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, 5, group.Config{})
+		s.config.WriteQuorum = 1
+		s.crash(3)
+		s.start(3)
+		time.Sleep(healing)
+		for i := range 50 {
+			s.put(1, key(i), "value")
+		}
+	})
+}
+
 func TestHintsAreKeptUntilTheirOwnerIsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newCluster(t, 4, group.Config{})
