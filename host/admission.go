@@ -16,9 +16,19 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// foundingDelay is how long a lone founder listens before it runs a group. It is
-// the longest pause between a peer's attempts to connect.
-const foundingDelay = 3 * time.Second
+const (
+	// foundingDelay is how long a lone founder listens before it runs a group. It
+	// is the longest pause between a peer's attempts to connect.
+	foundingDelay = 3 * time.Second
+	// callerLifetime is how long a node counts as a caller after its last attempt.
+	callerLifetime = 3 * foundingDelay
+)
+
+// caller is a node whose last connection to this one was refused.
+type caller struct {
+	address string
+	refused time.Time
+}
 
 // admission keeps a node from serving unless it belongs to its peers' cluster.
 // The node surveys them before it listens, so nodes that start together never
@@ -26,16 +36,19 @@ const foundingDelay = 3 * time.Second
 type admission struct {
 	recheck chore
 
-	mu sync.Mutex
-	// callers are the addresses of the nodes whose last connection was refused.
-	callers map[machine.NodeID]string
+	mu      sync.Mutex
+	callers map[machine.NodeID]caller
 	warning string
 	// unfit is why the host must not run once it is strict. See Host.Strict.
 	unfit  error
 	strict atomic.Bool
 }
 
-func (c *Config) trustsPeers() bool { return !c.Offline && !c.Byzantine }
+// trustsPeers reports whether the host may stop on the word of its peers.
+func (c *Config) trustsPeers() bool {
+	_, exempt := c.Folder.(interface{ SkipAdmission() }) // see replicatedtest
+	return !c.Offline && !c.Byzantine && !exempt
+}
 
 // firstSurvey surveys the peers of a host that opens. It fails if the data
 // directory is empty and must stay so.
@@ -58,7 +71,11 @@ func (h *Host) firstSurvey() (survey, error) {
 	if err != nil {
 		return survey{}, err
 	}
-	return c.survey(h.ctx, id.folderText(), peers, h.history.stored.Witnesses), nil
+	// Witnesses are not callers: their configuration may have been corrected.
+	addresses := map[machine.NodeID]string{}
+	maps.Copy(addresses, h.history.stored.Witnesses)
+	maps.Copy(addresses, peers)
+	return c.survey(h.ctx, id.folderText(), addresses, nil), nil
 }
 
 func (h *Host) surveyAsEmpty() (survey, error) {
@@ -76,20 +93,27 @@ func (h *Host) surveyAsEmpty() (survey, error) {
 // standing combines a survey with what this node knows.
 func (h *Host) standing(found survey) *standing {
 	own := h.describe()
-	met := filter(found.asked, func(id machine.NodeID) bool { return own.Folders[id] != "" })
-	members := append(slices.Concat(h.neighbors(), met), h.config.ID)
+	members, current := h.neighbors()
+	if !current {
+		members = append(members, filter(found.asked, func(id machine.NodeID) bool { return own.Folders[id] != "" })...)
+	}
+	members = append(members, h.config.ID)
 	slices.Sort(members)
-	return &standing{config: &h.config, own: own, dates: h.history.read().dates, members: slices.Compact(members), survey: found}
+	return &standing{
+		config: &h.config, own: own, dates: h.history.read().dates.validAt(h.rt.Now()), survey: found,
+		members: slices.Compact(members), presumed: h.config.Dynamic && !current,
+	}
 }
 
-// neighbors returns the nodes of Group.SetPeers, or else Identity.Nodes.
-func (h *Host) neighbors() []machine.NodeID {
+// neighbors returns the nodes of Group.SetPeers, which are current, or else
+// Identity.Nodes.
+func (h *Host) neighbors() (_ []machine.NodeID, current bool) {
 	h.keeping.Lock()
 	defer h.keeping.Unlock()
 	if len(h.kept) == 0 {
-		return h.identity.Nodes
+		return slices.Clone(h.identity.Nodes), false
 	}
-	return slices.Sorted(maps.Keys(h.kept))
+	return slices.Sorted(maps.Keys(h.kept)), true
 }
 
 // admit acts on the first survey, before the host listens.
@@ -116,7 +140,7 @@ func (h *Host) judge(s *standing) error {
 	for _, id := range s.which(s.ally) {
 		h.checkProgress(id, s.witnesses[id].Progress[h.config.ID])
 	}
-	h.disqualify(cmp.Or(h.outdated(), s.isolation()))
+	h.disqualify(s.isolation())
 
 	a, warning := &h.admission, s.warning()
 	a.mu.Lock()
@@ -142,12 +166,13 @@ func (s survey) addresses(ids []machine.NodeID) map[machine.NodeID]string {
 }
 
 // disqualify records why the host is unfit, or nil, and stops it if it is strict.
+// An old copy stays unfit.
 func (h *Host) disqualify(why error) {
 	a := &h.admission
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.unfit = why; why != nil && a.strict.Load() {
-		h.fail(why)
+	if a.unfit = cmp.Or(h.outdated(), why); a.unfit != nil && a.strict.Load() {
+		h.fail(a.unfit)
 	}
 }
 
@@ -184,21 +209,36 @@ func (h *Host) peerRefused(id machine.NodeID, address string) {
 	a := &h.admission
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if address != "" && id != h.config.ID && len(a.callers) < maxSurveyed {
-		a.callers[id] = address
+	_, listed := a.callers[id]
+	if address != "" && id != h.config.ID && (listed || len(a.callers) < maxSurveyed) {
+		a.callers[id] = caller{address, h.rt.Now()}
 	}
 	a.recheck.request()
 }
 
+// recentCallers drops the callers that have stopped dialing, and returns the rest.
+func (a *admission) recentCallers(now time.Time) map[machine.NodeID]caller {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.callers, func(_ machine.NodeID, c caller) bool { return now.Sub(c.refused) > callerLifetime })
+	return maps.Clone(a.callers)
+}
+
 // resurvey surveys the peers of a running host.
 func (h *Host) resurvey() {
-	a := &h.admission
-	a.mu.Lock()
-	callers := maps.Clone(a.callers)
-	a.mu.Unlock()
-	peers := map[machine.NodeID]string{}
-	for _, id := range h.neighbors() {
+	peers, callers := map[machine.NodeID]string{}, map[machine.NodeID]string{}
+	neighbors, _ := h.neighbors()
+	for _, id := range neighbors {
 		peers[id] = h.AddressOf(id)
+	}
+	for id, c := range h.admission.recentCallers(h.rt.Now()) {
+		// Most clusters use the same node IDs. A stranger must not respond in place
+		// of this cluster's node.
+		if known := h.AddressOf(id); known != "" && known != c.address {
+			peers[id] = known
+		} else {
+			callers[id] = c.address
+		}
 	}
 	found := h.config.survey(h.ctx, h.identity.folderText(), peers, callers)
 	maps.Copy(found.refusals, refusedHandshakes(h.Peers()))
@@ -257,7 +297,7 @@ func (h *Host) watchPeers() {
 // member of a cluster that has grown, whose other members keep dialing it.
 func (h *Host) awaitCallers() {
 	c := &h.config
-	if !c.Dynamic || !c.trustsPeers() || len(h.identity.Nodes) > 1 || !h.agreement.unused {
+	if !c.Dynamic || c.RandomID || !c.trustsPeers() || len(h.identity.Nodes) > 1 || !h.agreement.unused {
 		return
 	}
 	c.Logger.Info("listening for members of an existing cluster before founding one", "for", foundingDelay)

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/register"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -206,6 +207,106 @@ func TestTheDiskOfAnOlderClusterStopsOnlyItsNode(t *testing.T) {
 		s.restart(2)
 		s.stopped(host.ErrRejected, 3)
 		s.stop(1, 2)
+	})
+}
+
+// stranger describes an empty node of a second cluster of three, on other machines.
+func (s *site) stranger(id machine.NodeID) host.Config {
+	c := s.empty(id, 3)
+	c.Network = s.network.Host(fmt.Sprint("other", id))
+	c.Peers = map[machine.NodeID]string{1: "other1:1", 2: "other2:1", 3: "other3:1"}
+	return c
+}
+
+// strangers founds a second cluster with the same name and node IDs.
+func (s *site) strangers() *site {
+	other := newSite(s.T)
+	for id := range machine.NodeID(3) {
+		require.NoError(s, other.open(s.stranger(id+1)))
+	}
+	settle()
+	return other
+}
+
+// redirect restarts nodes 2 and 3 with another address for node 1.
+func (s *site) redirect(address string) {
+	s.stop(2, 3)
+	s.configs[2].Peers[1], s.configs[3].Peers[1] = address, address
+	s.restart(2, 3)
+}
+
+func TestStrangersDoNotRespondForTheMembers(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.strangers().redirect("node1:1")
+		s.stop(1, 2, 3)
+	})
+}
+
+func TestANodeStartsAgainOnceStrangersAreCorrected(t *testing.T) {
+	onSite(t, func(s *site) {
+		other := s.strangers()
+		s.found(1, 1)
+		other.redirect("node1:1")
+		s.stopped(host.ErrTwoClusters, 1)
+		other.redirect("other1:1")
+		s.restart(1)
+		s.stop(1)
+	})
+}
+
+func TestClustersOfUnknownAgeOnlyReportEachOther(t *testing.T) {
+	onSite(t, func(s *site) {
+		other := s.strangers()
+		s.found(1, 1)
+		s.upgrade(1)
+		other.upgrade(1, 2)
+		other.redirect("node1:1")
+		require.Contains(s, s.problems(1), "belong to another cluster")
+		other.redirect("other1:1")
+		require.Empty(s, s.problems(1))
+		s.stop(1)
+	})
+}
+
+// upgrade restarts nodes as after release d16ed477: with records, but no history.
+func (s *site) upgrade(ids ...machine.NodeID) {
+	for _, id := range ids[1:] {
+		require.NoError(s, s.tryGroup(id))
+	}
+	g, _ := startGroup(s.T, s.hosts[ids[0]], 1)
+	require.True(s, g.Request(1, register.Put{Value: 1}))
+	settle()
+	for _, id := range ids {
+		require.NotEmpty(s, s.hosts[id].Recorded())
+		s.stop(id)
+		require.NoError(s, metafile.Remove(s.configs[id].Folder, "NODE-HISTORY"))
+	}
+	s.restart(ids...)
+}
+
+func TestARestoreAtTheAddressesOfFormerMembersStopsNoNode(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		require.NoError(s, s.open(dynamic(s.network, 4, 1, 2, 3)))
+		s.stop(1, 2, 3, 4)
+		for id := range machine.NodeID(3) {
+			c := s.empty(id+1, 3)
+			require.NoError(s, host.Create(c, "backup", func(*host.Host) error { return nil }))
+			require.NoError(s, s.open(c))
+		}
+		s.restart(4)
+		s.stop(1, 2, 3, 4)
+	})
+}
+
+func TestALoneFounderWithARandomIDDoesNotWait(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(2, 2)
+		c, began := s.empty(1, 1), time.Now()
+		c.RandomID = true
+		require.NoError(s, s.open(c))
+		require.Zero(s, time.Since(began))
 	})
 }
 

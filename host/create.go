@@ -20,7 +20,11 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	if err := c.checkPeers(); err != nil {
 		return fmt.Errorf("host: configuration: %w", err)
 	}
-	return build(c, func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }, fill)
+	begin := func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }
+	return build(c, begin, func(h *Host) error {
+		h.beginHistory()
+		return fill(h)
+	})
 }
 
 // build lets begin mark a directory as unfinished and fill write its log, and
@@ -110,6 +114,7 @@ func Adopt(c Config) error {
 		id.Nodes, id.Origin, id.Repaired = c.nodes(), h.rt.Text(), false
 		id.Restored = true
 		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))
+		h.beginHistory()
 	}
 	return errors.Join(err, h.Close())
 }

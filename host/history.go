@@ -22,6 +22,14 @@ type dates struct {
 	Founded time.Time `json:"founded,omitzero"`
 }
 
+// validAt returns d, or unknown dates if the clock was set back to before them.
+func (d dates) validAt(now time.Time) dates {
+	if now.Before(d.Founded) {
+		return dates{}
+	}
+	return d
+}
+
 // storedHistory is the evidence by which nodes detect a wrong data directory.
 type storedHistory struct {
 	dates
@@ -66,6 +74,12 @@ func (y *history) change(f func(*storedHistory)) {
 	f(&y.stored)
 }
 
+// beginHistory dates a cluster that is restored or recovered.
+func (h *Host) beginHistory() {
+	now := h.rt.Now()
+	h.history.change(func(s *storedHistory) { s.dates = dates{Created: now, Founded: now} })
+}
+
 // storeHistory makes the changes durable. A failure is only logged, so that a
 // node can start on a full disk.
 func (h *Host) storeHistory() {
@@ -80,6 +94,7 @@ func (h *Host) storeHistory() {
 		return
 	}
 	if err := writeJSON(h.folder, historyFile, y.read()); err != nil {
+		y.change(func(*storedHistory) {}) // so that the next call retries
 		h.config.Logger.Warn("cannot store the node's history, so a wrong data directory may go undetected after a restart", "error", err)
 	}
 }

@@ -77,7 +77,7 @@ var ErrClosed = outcome.Closed("host: closed")
 // Open first asks the peers about their cluster, for at most 1 s, and fails with
 // ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
 // need not run. A Dynamic host that founds a cluster alone listens for 3 s
-// instead, unless it has no address, port 0 or a loopback address.
+// instead, unless it has RandomID, no address, port 0 or a loopback address.
 func Open(c Config) (*Host, error) { return open(c, identify) }
 
 func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Host, error) {
@@ -88,7 +88,7 @@ func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Hos
 		rt: c.scheduler(), config: c, groups: map[uint64]*Group{}, closed: map[uint64]machine.Durable{}, serve: map[string]func(net.Conn){},
 		unopened: unopened{opened: map[uint64]bool{}, records: map[uint64][]machine.Record{}}, done: make(chan struct{}),
 		kept: map[machine.NodeID]int{}, report: make(chore, 1), history: history{write: make(chore, 1)},
-		admission: admission{recheck: make(chore, 1), callers: map[machine.NodeID]string{}},
+		admission: admission{recheck: make(chore, 1), callers: map[machine.NodeID]caller{}},
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	defer h.config.unreserve()

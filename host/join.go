@@ -64,7 +64,7 @@ func (c *Config) describe(id Identity) *welcome {
 func (h *Host) describe() *welcome {
 	w, past := h.config.describe(h.identity), h.history.read()
 	w.Folders, w.Addresses, w.Progress = h.folders(), h.directory.all(), past.Progress
-	if !past.Founded.IsZero() {
+	if !past.validAt(h.rt.Now()).Founded.IsZero() {
 		age := h.rt.Since(past.Founded)
 		w.Age = &age
 	}

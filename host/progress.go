@@ -73,7 +73,7 @@ func (h *Host) eachConnected(f func(machine.NodeID)) {
 
 // progress stores a peer's report, unless that would erase the evidence against it.
 func (r receiver) progress(peer machine.NodeID, b []byte) {
-	if len(b) < 24 {
+	if len(b) < 24 || !r.config.trustsPeers() {
 		return
 	}
 	number := binary.LittleEndian.Uint64
@@ -90,7 +90,7 @@ func (r receiver) progress(peer machine.NodeID, b []byte) {
 // checkProgress compares this node's log with what a peer has seen of it. Repair
 // begins a new log, and has informed the groups of their loss.
 func (h *Host) checkProgress(peer machine.NodeID, seen progress) {
-	if h.opened.lacks(seen) && !h.identity.Repaired {
+	if h.config.trustsPeers() && h.opened.lacks(seen) && !h.identity.Repaired {
 		h.history.change(func(s *storedHistory) { s.OutdatedBy = peer })
 		h.disqualify(h.outdated())
 	}

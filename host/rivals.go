@@ -48,6 +48,9 @@ type standing struct {
 	empty bool
 	// members are the nodes of this node's cluster, including itself.
 	members []machine.NodeID
+	// presumed means that no group has listed the members yet, so some may have
+	// left long ago.
+	presumed bool
 	survey
 }
 
@@ -95,9 +98,22 @@ func (s *standing) ally(w witness) bool {
 // rival reports whether a witness of another cluster competes with this node.
 // One that merely runs at a stale address of Config.Peers does not.
 func (s *standing) rival(w witness) bool {
+	return !s.ally(w) && (s.empty || s.member(w.Node) || s.expects(w))
+}
+
+// expects reports whether a witness looks for a node with this ID at this address.
+func (s *standing) expects(w witness) bool {
 	self := s.own.Node
-	expectsMe := w.dialed || w.Addresses[self] != "" && w.Addresses[self] == s.config.Peers[self]
-	return !s.ally(w) && (s.empty || s.member(w.Node) || expectsMe)
+	return w.dialed || w.Addresses[self] != "" && w.Addresses[self] == s.config.Peers[self]
+}
+
+// rejects reports whether a witness counts toward a majority against this node. A
+// majority that was restored supersedes the node, but an empty one does not.
+func (s *standing) rejects(w witness) bool {
+	if s.presumed && !s.expects(w) { // it may only have the address of a former member
+		return false
+	}
+	return s.disowns(w) || w.Origin != "" && w.Origin != s.own.Origin
 }
 
 // impostor reports whether this node or an ally knew a witness with another data
@@ -139,6 +155,8 @@ func (s *standing) senior(w witness) bool {
 		return false
 	case !s.established():
 		return true
+	case !s.empty && s.dates.Created.IsZero(): // nothing shows that this node came later
+		return false
 	case w.founded.IsZero(): // it knew a predecessor, or this node's list extends its own
 		return s.disowns(w) || slices.Contains(s.own.Nodes, w.Node) && !slices.Contains(w.Nodes, s.own.Node)
 	case s.disowns(w):
@@ -162,8 +180,7 @@ func (s *standing) yields(seniors []machine.NodeID) bool {
 func (s *standing) exclusion() ([]machine.NodeID, error) {
 	seniors := s.which(s.senior)
 	if !s.yields(seniors) {
-		// A majority that was restored supersedes this node, but an empty one does not.
-		rejecting := s.which(func(w witness) bool { return s.disowns(w) || w.Origin != "" && w.Origin != s.own.Origin })
+		rejecting := s.which(s.rejects)
 		if !s.majority(rejecting) {
 			return nil, nil
 		}

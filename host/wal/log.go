@@ -171,7 +171,8 @@ func (l *Log) Stats() Stats {
 }
 
 // Position returns how far the log is durable. It grows with each batch, and
-// decreases across a restart only if durable records were lost.
+// decreases across a restart only if durable records were lost, or the last batch
+// was empty.
 func (l *Log) Position() uint64 { return l.durable.Load() }
 
 // Groups returns the groups that have appended and were not removed, in

@@ -25,6 +25,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/machine"
@@ -131,13 +132,25 @@ func (c *Cluster) stop() {
 	}
 }
 
-// Start restarts a stopped node from the data on its disk.
+// uncheckedFolder makes a host run even if its peers reject it.
+type uncheckedFolder struct{ disk.Folder }
+
+// SkipAdmission is the marker that package host looks for.
+func (uncheckedFolder) SkipAdmission() {}
+
+// Start restarts a stopped node from the data on its disk. A node with a wrong
+// disk or wrong settings runs, although its peers refuse its connections. In
+// production it may stop with host.ErrRejected or host.ErrTwoClusters: to test
+// that, pass ConfigOf to replicated.Start.
 func (c *Cluster) Start(id machine.NodeID) {
 	c.t.Helper()
 	if c.running[id] != nil {
 		c.t.Fatalf("replicatedtest: node %d is already running", id)
 	}
 	config := c.ConfigOf(id)
+	if config.Folder != nil {
+		config.Folder = uncheckedFolder{config.Folder}
+	}
 	app := c.config.AppOf(id)
 	n, err := replicated.Start(c.t.Context(), app, config)
 	if err != nil {

@@ -259,12 +259,9 @@ func TestScenarioR34_EmptyDiskIsRefusedByLaterNodes(t *testing.T) {
 		c.Crash(3)
 		require.NoError(t, c.Dial().Change(soon(t), replicated.Member{ID: 3}, c.Join(), c.Join()))
 		countTo(t, c.Node(4), 2)
-		for _, id := range []machine.NodeID{1, 2, 5} {
-			c.Crash(id)
-		}
+		c.Crash(5)
 		c.Replace(3)
 		c.Start(3)
-		defer c.Crash(3)
 		_, err := c.Node(4).Do(limited(t, 20*time.Second), "1")
 		require.Error(t, err)
 		s, err := c.Node(4).Status()

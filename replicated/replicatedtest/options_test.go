@@ -132,6 +132,7 @@ func TestNodeWithOtherSettingsSaysSo(t *testing.T) {
 	for want, mistake := range map[string]func(*replicated.Config){
 		`node 3 has "log multipaxos`:   func(c *replicated.Config) { c.Log = replicated.MultiPaxos },
 		`node 3 has "log raft, leases`: func(c *replicated.Config) { c.Leases = true },
+		`first nodes [1 3]`:            func(c *replicated.Config) { delete(c.Peers, 2) },
 	} {
 		wrong := true
 		run(t, func(c *replicated.Config) {

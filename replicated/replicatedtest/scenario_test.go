@@ -179,12 +179,9 @@ func TestScenarioR41_NodeThatLostItsDataIsNotHeard(t *testing.T) {
 		lost, other := leader%3+1, (leader+1)%3+1
 		c.Crash(lost)
 		c.Replace(lost)
-		c.Isolate(lost) // or else it would not start
 		c.Start(lost)
-		c.Rejoin(lost)
-		require.Error(t, c.Node(lost).Read(limited(t, 10*time.Second), func() {}))
-		require.ErrorContains(t, c.Node(lost).Err(), "has a different data directory")
-		defer c.Crash(lost)
+		ctx := limited(t, 10*time.Second)
+		require.ErrorIs(t, c.Node(lost).Read(ctx, func() {}), context.DeadlineExceeded)
 		c.Crash(leader) // which knows what the lost node had
 		_, err = c.Node(other).Do(limited(t, 10*time.Second), "1")
 		require.ErrorIs(t, err, context.DeadlineExceeded, "one node and one that has forgotten are no majority")
