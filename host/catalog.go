@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -79,7 +80,7 @@ func (h *Host) changeCatalog(change func(*catalog)) error {
 		id.cataloged = true
 		if err := h.settle(); err != nil {
 			return err
-		} else if err := writeJSON(h.folder, catalogFile, c); err != nil {
+		} else if err := metafile.WriteJSON(h.folder, catalogFile, c); err != nil {
 			return fmt.Errorf("host: store the list of groups: %w", err)
 		} else if err := writeIdentity(h.folder, id); err != nil {
 			return err
@@ -87,7 +88,7 @@ func (h *Host) changeCatalog(change func(*catalog)) error {
 		h.cataloged = true
 	}
 	change(&c)
-	if err := writeJSON(h.folder, catalogFile, c); err != nil {
+	if err := metafile.WriteJSON(h.folder, catalogFile, c); err != nil {
 		return fmt.Errorf("host: store the list of groups: %w", err)
 	}
 	h.catalog.Store(&c)
@@ -220,8 +221,8 @@ func (h *Host) erase(group uint64) error {
 	delete(a.own, group)
 	stored := a.stored.Groups[group] != nil
 	a.mu.Unlock()
-	err := errors.Join(removeFile(h.folder, fmt.Sprintf(quarantineFile, group)), removeFile(h.folder, fmt.Sprintf(discardedFile, group)),
-		removeMetadata(h.folder, fmt.Sprintf(incompleteFile, group)))
+	err := errors.Join(metafile.RemovePlain(h.folder, fmt.Sprintf(quarantineFile, group)), metafile.RemovePlain(h.folder, fmt.Sprintf(discardedFile, group)),
+		metafile.Remove(h.folder, fmt.Sprintf(incompleteFile, group)))
 	if stored {
 		err = errors.Join(err, h.store(func(s *storedSettings) { delete(s.Groups, group) }))
 	}
@@ -280,7 +281,7 @@ func removeFolder(parent disk.Folder, name string) error {
 	}
 	names, err := folder.Names()
 	for _, name := range names {
-		err = errors.Join(err, removeFile(folder, name))
+		err = errors.Join(err, metafile.RemovePlain(folder, name))
 	}
 	if err := errors.Join(err, folder.Sync()); err != nil {
 		return err

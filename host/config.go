@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
@@ -199,7 +200,7 @@ func (c *Config) folder() (disk.Folder, error) {
 	}
 	if c.Offline {
 		_, err := os.Stat(filepath.Join(c.Dir, identityFile))
-		if _, spareErr := os.Stat(filepath.Join(c.Dir, identityFile+copySuffix)); err != nil && spareErr != nil {
+		if _, spareErr := os.Stat(filepath.Join(c.Dir, identityFile+metafile.CopySuffix)); err != nil && spareErr != nil {
 			return nil, fmt.Errorf("host: %s is not the data directory of a node: %w", c.Dir, err)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 )
 
 // Create builds a node's data directory from a backup. The directory must be
@@ -63,7 +64,7 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	case err == nil && !before.Unfinished:
 		err = fmt.Errorf("host: the data directory already holds node %d of cluster %q, expected an empty directory", before.Node, before.Cluster)
 	case err == nil:
-		err = errors.Join(clearLog(folder), removeMetadata(folder, catalogFile), forgetPeers(folder))
+		err = errors.Join(clearLog(folder), metafile.Remove(folder, catalogFile), forgetPeers(folder))
 	}
 	if err != nil {
 		return Identity{}, err

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -47,7 +48,7 @@ func TestALogWithoutIdentityIsNoNewNode(t *testing.T) {
 	c := nodeOne(t.TempDir())
 	reopen(t, c)
 	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile)))
-	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile+copySuffix)))
+	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile+metafile.CopySuffix)))
 	_, err := Open(c)
 	require.ErrorContains(t, err, "but no file IDENTITY")
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -82,7 +83,7 @@ func (d *directory) store(addresses map[machine.NodeID]string) {
 	if told == nil {
 		return
 	}
-	if err := writeJSON(d.folder, addressesFile, told); err != nil {
+	if err := metafile.WriteJSON(d.folder, addressesFile, told); err != nil {
 		d.logger.Warn("cannot store a node's address, so it will be forgotten at the next restart", "error", err)
 	}
 }

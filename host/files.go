@@ -44,14 +44,3 @@ func withRemedy(name string, err error) error {
 func healMetadata(folder disk.Folder, logger *slog.Logger) {
 	metafile.Heal(folder, metadataFiles, logger)
 }
-
-const copySuffix, aside = metafile.CopySuffix, metafile.NewSuffix
-
-var (
-	metadataName   = metafile.Name
-	writeJSON      = metafile.WriteJSON
-	removeMetadata = metafile.Remove
-	removeFile     = metafile.RemovePlain
-	replaceFile    = metafile.WritePlain
-	readFile       = metafile.ReadPlain
-)

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -93,7 +94,7 @@ func (h *Host) storeHistory() {
 	if !unwritten {
 		return
 	}
-	if err := writeJSON(h.folder, historyFile, y.read()); err != nil {
+	if err := metafile.WriteJSON(h.folder, historyFile, y.read()); err != nil {
 		y.change(func(*storedHistory) {}) // so that the next call retries
 		h.config.Logger.Warn("cannot store the node's history, so a wrong data directory may go undetected after a restart", "error", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -147,11 +148,11 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 	// A first start may have been interrupted. A node that joins stores its peers
 	// before its identity.
 	names = slices.DeleteFunc(names, func(name string) bool {
-		file := metadataName(name)
+		file := metafile.Name(name)
 		if joins && strings.HasPrefix(file, strings.TrimSuffix(incompleteFile, "%d")) { // about the predecessor's database
 			return true
 		}
-		return file == identityFile && strings.HasSuffix(name, aside) || joins && (file == peersFile || file == addressesFile)
+		return file == identityFile && strings.HasSuffix(name, metafile.NewSuffix) || joins && (file == peersFile || file == addressesFile)
 	})
 	subs, err := folder.Subs()
 	if err != nil {
@@ -190,7 +191,7 @@ func writeIdentity(folder disk.Folder, id Identity) error {
 	if id.cataloged {
 		format = catalogFormat
 	}
-	if err := writeJSON(folder, identityFile, identityText{format, id, id.folderText()}); err != nil {
+	if err := metafile.WriteJSON(folder, identityFile, identityText{format, id, id.folderText()}); err != nil {
 		return fmt.Errorf("host: store the node's identity: %w", err)
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+
+	"github.com/tenet-go/tenet/internal/metafile"
 )
 
 // incompleteFile exists while a group's data outside the data directory is being
@@ -16,9 +18,9 @@ const incompleteFile = "INCOMPLETE-%d"
 func (h *Host) SetIncomplete(group uint64, incomplete bool) error {
 	name := fmt.Sprintf(incompleteFile, group)
 	if incomplete {
-		return writeJSON(h.folder, name, "the application's database is being replaced")
+		return metafile.WriteJSON(h.folder, name, "the application's database is being replaced")
 	}
-	return errors.Join(removeMetadata(h.folder, name), h.folder.Sync())
+	return errors.Join(metafile.Remove(h.folder, name), h.folder.Sync())
 }
 
 // Incomplete returns what SetIncomplete has recorded. An unreadable record counts

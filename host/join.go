@@ -13,6 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -103,7 +104,7 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 		maps.Copy(folders, w.Folders)
 		maps.Copy(addresses, w.Addresses)
 	}
-	if err := errors.Join(writeJSON(folder, peersFile, folders), writeJSON(folder, addressesFile, addresses)); err != nil {
+	if err := errors.Join(metafile.WriteJSON(folder, peersFile, folders), metafile.WriteJSON(folder, addressesFile, addresses)); err != nil {
 		return fmt.Errorf("host: store the cluster's peers: %w", err)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -106,7 +107,7 @@ func (a *acquaintances) store(id machine.NodeID, number string) (string, error) 
 	a.waiting = map[machine.NodeID]string{}
 	maps.Copy(next, a.known)
 	a.mu.Unlock()
-	if err := writeJSON(a.folder, peersFile, next); err != nil {
+	if err := metafile.WriteJSON(a.folder, peersFile, next); err != nil {
 		return "", err
 	}
 	a.mu.Lock()
@@ -159,7 +160,7 @@ func (h *Host) folders() map[machine.NodeID]string {
 // cluster.
 func forgetPeers(folder disk.Folder) error {
 	for _, name := range []string{peersFile, addressesFile, historyFile} {
-		if err := removeMetadata(folder, name); err != nil {
+		if err := metafile.Remove(folder, name); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+
+	"github.com/tenet-go/tenet/internal/metafile"
 )
 
 // quarantineFile holds the reason why a group's data must not be used.
@@ -16,7 +18,7 @@ const discardedFile = "DISCARDED-%d"
 // host does not enforce that: a service checks Quarantined before it starts the
 // group. Repair removes the record.
 func (h *Host) Quarantine(group uint64, reason string) error {
-	if err := replaceFile(h.folder, fmt.Sprintf(quarantineFile, group), []byte(reason)); err != nil {
+	if err := metafile.WritePlain(h.folder, fmt.Sprintf(quarantineFile, group), []byte(reason)); err != nil {
 		return err
 	}
 	return h.folder.Sync()
@@ -26,7 +28,7 @@ func (h *Host) Quarantine(group uint64, reason string) error {
 // its file, or "".
 func (h *Host) Quarantined(group uint64) (string, error) {
 	name := fmt.Sprintf(quarantineFile, group)
-	switch reason, err := readFile(h.folder, name); {
+	switch reason, err := metafile.ReadPlain(h.folder, name); {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", nil
 	case err != nil:
@@ -39,7 +41,7 @@ func (h *Host) Quarantined(group uint64) (string, error) {
 // Discarded returns the reason of the last quarantine that Repair has ended, or
 // "". Data that the group kept elsewhere before that must not be used either.
 func (h *Host) Discarded(group uint64) (string, error) {
-	reason, err := readFile(h.folder, fmt.Sprintf(discardedFile, group))
+	reason, err := metafile.ReadPlain(h.folder, fmt.Sprintf(discardedFile, group))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
@@ -49,16 +51,16 @@ func (h *Host) Discarded(group uint64) (string, error) {
 // endQuarantine is the part of Repair that moves the record of a quarantine.
 func (h *Host) endQuarantine(group uint64) error {
 	name := fmt.Sprintf(quarantineFile, group)
-	reason, err := readFile(h.folder, name)
+	reason, err := metafile.ReadPlain(h.folder, name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	// The random text tells two quarantines apart, even if the file is corrupt.
-	if err := replaceFile(h.folder, fmt.Sprintf(discardedFile, group), fmt.Appendf(nil, "%s (%s)", reason, h.rt.Text())); err != nil {
+	if err := metafile.WritePlain(h.folder, fmt.Sprintf(discardedFile, group), fmt.Appendf(nil, "%s (%s)", reason, h.rt.Text())); err != nil {
 		return err
 	}
 	if err := h.folder.Sync(); err != nil {
 		return err
 	}
-	return removeFile(h.folder, name)
+	return metafile.RemovePlain(h.folder, name)
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -113,7 +114,7 @@ func readSettings(folder disk.Folder) (s storedSettings, err error) {
 }
 
 func writeSettings(folder disk.Folder, s storedSettings) error {
-	if err := writeJSON(folder, settingsFile, s); err != nil {
+	if err := metafile.WriteJSON(folder, settingsFile, s); err != nil {
 		return fmt.Errorf("host: store the settings: %w", err)
 	}
 	return nil

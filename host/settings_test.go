@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -126,7 +127,7 @@ func TestStoredSettings(t *testing.T) {
 				_, err := Open(c)
 				require.ErrorIs(t, err, ErrSettings, name)
 				require.ErrorContains(t, err, test.want)
-				require.NoError(t, removeMetadata(c.Folder, settingsFile)) // as release 20c9781 leaves it
+				require.NoError(t, metafile.Remove(c.Folder, settingsFile)) // as release 20c9781 leaves it
 			}
 			reopen(t, c)
 			_, want := c.shared()
@@ -221,17 +222,17 @@ func TestAClusterWithItsOwnNodeOfThisIDIsNoRival(t *testing.T) {
 
 func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {
 	t.Helper()
-	require.NoError(t, replaceFile(folder, name, content))
+	require.NoError(t, metafile.WritePlain(folder, name, content))
 }
 
 // Each flipped bit, truncation and deletion of a metadata file is harmless while
 // its copy is intact, and is detected otherwise.
 func TestMetadataSurvivesTheCorruptionOfOneFile(t *testing.T) {
 	folder := disktest.New(1).Folder()
-	require.NoError(t, writeJSON(folder, peersFile, map[int]string{2: "0123"}))
+	require.NoError(t, metafile.WriteJSON(folder, peersFile, map[int]string{2: "0123"}))
 	want, err := readMetadata(folder, peersFile)
 	require.NoError(t, err)
-	good, err := readFile(folder, peersFile)
+	good, err := metafile.ReadPlain(folder, peersFile)
 	require.NoError(t, err)
 	var bad [][]byte
 	for i := range good {
@@ -243,13 +244,13 @@ func TestMetadataSurvivesTheCorruptionOfOneFile(t *testing.T) {
 		}
 	}
 	for _, content := range bad {
-		overwrite(t, folder, peersFile+copySuffix, good)
+		overwrite(t, folder, peersFile+metafile.CopySuffix, good)
 		overwrite(t, folder, peersFile, content)
 		got, err := readMetadata(folder, peersFile)
 		require.NoError(t, err)
 		require.Equal(t, want, got)
 
-		require.NoError(t, folder.Remove(peersFile+copySuffix))
+		require.NoError(t, folder.Remove(peersFile+metafile.CopySuffix))
 		if got, err = readMetadata(folder, peersFile); err == nil { // only the checksum is cut off
 			require.JSONEq(t, string(want), string(got))
 		} else {
@@ -271,22 +272,22 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 		want := one.Identity()
 		want.cataloged = true
 		for _, name := range metadataFiles {
-			good, err := readFile(c.Folder, name)
+			good, err := metafile.ReadPlain(c.Folder, name)
 			require.NoError(t, err)
 			for _, harm := range []func(){
 				func() { overwrite(t, c.Folder, name, []byte(strings.Replace(string(good), `"`, `"1`, 1))) },
-				func() { overwrite(t, c.Folder, name+copySuffix, nil) },
+				func() { overwrite(t, c.Folder, name+metafile.CopySuffix, nil) },
 				func() { require.NoError(t, c.Folder.Remove(name)) },
 				func() { // as release 20c9781 wrote it
 					text, _ := readMetadata(c.Folder, name)
 					overwrite(t, c.Folder, name, text)
-					require.NoError(t, c.Folder.Remove(name+copySuffix))
+					require.NoError(t, c.Folder.Remove(name+metafile.CopySuffix))
 				},
 			} {
 				harm()
 				require.Equal(t, want, reopen(t, c))
-				for _, file := range []string{name, name + copySuffix} {
-					content, _ := readFile(c.Folder, file)
+				for _, file := range []string{name, name + metafile.CopySuffix} {
+					content, _ := metafile.ReadPlain(c.Folder, file)
 					require.Equal(t, string(good), string(content), file)
 				}
 			}
