@@ -38,6 +38,8 @@ type admission struct {
 
 	mu      sync.Mutex
 	callers map[machine.NodeID]caller
+	// rivals has the addresses of the nodes that warning describes.
+	rivals  map[machine.NodeID]string
 	warning string
 	// unfit is why the host must not run once it is strict. See Host.Strict.
 	unfit  error
@@ -148,7 +150,7 @@ func (h *Host) judge(s *standing) error {
 	if warning != a.warning && warning != "" {
 		h.config.Logger.Warn(warning)
 	}
-	a.warning = warning
+	a.warning, a.rivals = warning, s.addresses(s.which(s.rival))
 	for _, id := range s.asked {
 		if w, responded := s.witnesses[id]; !responded || s.ally(w) {
 			delete(a.callers, id)
@@ -227,6 +229,9 @@ func (a *admission) recentCallers(now time.Time) map[machine.NodeID]caller {
 // resurvey surveys the peers of a running host.
 func (h *Host) resurvey() {
 	peers, callers := map[machine.NodeID]string{}, map[machine.NodeID]string{}
+	h.admission.mu.Lock()
+	maps.Copy(peers, h.admission.rivals)
+	h.admission.mu.Unlock()
 	neighbors, _ := h.neighbors()
 	for _, id := range neighbors {
 		peers[id] = h.AddressOf(id)
