@@ -83,7 +83,7 @@ func (r *Roster) decide(s survey, waited time.Duration) (enrollment, error) {
 	if self := r.card(); self.Cluster.exists() {
 		ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
 		switch {
-		case !slices.ContainsFunc(ours, func(c card) bool { return c.removed(self.ID) }):
+		case !self.with(ours).removed(self.ID):
 			return resume(self, self.Cluster, s), nil
 		case !slices.ContainsFunc(ours, func(c card) bool { return c.Serving }):
 			return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil

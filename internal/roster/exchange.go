@@ -92,12 +92,18 @@ func (r *Roster) resolve(ctx context.Context) (addresses, failures []string) {
 	}
 	ctx, cancel := r.rt.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	for _, seed := range r.config.Seeds {
-		name, port, _ := net.SplitHostPort(seed) // it was checked
-		hosts, err := dns.LookupHost(ctx, name)
-		if err != nil {
-			failures = append(failures, err.Error())
+	found, failed := make([][]string, len(r.config.Seeds)), make([]error, len(r.config.Seeds))
+	var looking sched.WaitGroup
+	for i, seed := range r.config.Seeds {
+		name, _, _ := net.SplitHostPort(seed) // it was checked
+		looking.Go(r.rt, func() { found[i], failed[i] = dns.LookupHost(ctx, name) })
+	}
+	looking.Wait(r.rt)
+	for i, hosts := range found {
+		if failed[i] != nil {
+			failures = append(failures, failed[i].Error())
 		}
+		_, port, _ := net.SplitHostPort(r.config.Seeds[i])
 		for _, host := range hosts[:min(len(hosts), maxNodes-len(addresses))] {
 			addresses = append(addresses, net.JoinHostPort(host, port))
 		}

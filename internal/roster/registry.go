@@ -22,6 +22,13 @@ type registry struct {
 // its service, which costs it a restart.
 const maxRemoved = 64
 
+// minDrawnID is the lowest node ID that a named node draws.
+const minDrawnID = 100_000_000
+
+// drawn reports whether a node ID is random. An ID that an operator has chosen may
+// also exist in another cluster, so no node believes a card about its removal.
+func drawn(id machine.NodeID) bool { return id >= minDrawnID }
+
 // with adds the facts of cards.
 func (r registry) with(cards []card) registry {
 	next := registry{Names: map[machine.NodeID]string{}, Removed: map[machine.NodeID]uint64{}}
@@ -30,7 +37,9 @@ func (r registry) with(cards []card) registry {
 	for _, c := range cards {
 		maps.Copy(next.Names, c.Names)
 		for id, order := range c.Removed {
-			next.Removed[id] = max(next.Removed[id], order)
+			if drawn(id) {
+				next.Removed[id] = max(next.Removed[id], order)
+			}
 		}
 	}
 	for _, c := range cards {

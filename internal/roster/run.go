@@ -65,7 +65,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 		problems = append(problems, fmt.Sprintf("a membership change is not complete: %v", err))
 	}
 	k.report(problems)
-	if self.Leaving || s.Leader == 0 || len(s.silent) > 0 || len(s.steps()) > 0 {
+	if self.Leaving || s.Leader == 0 || len(s.steps()) > 0 {
 		return busyInterval
 	}
 	return idleInterval

@@ -69,7 +69,9 @@ func (r *Roster) load() (err error) {
 
 // newID draws a node ID of nine digits. If the cluster has used it, the host
 // refuses to join.
-func (r *Roster) newID() machine.NodeID { return machine.NodeID(1e8 + r.rt.Rand().IntN(9e8)) }
+func (r *Roster) newID() machine.NodeID {
+	return machine.NodeID(minDrawnID + r.rt.Rand().IntN(9*minDrawnID))
+}
 
 // store makes a record durable, and then puts it on the card.
 func (r *Roster) store(next record) error {
