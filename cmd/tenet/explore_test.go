@@ -237,11 +237,12 @@ func TestSimulateShrinksViolationsThatReplay(t *testing.T) {
 
 func TestViolationsAreShownEvenIfTheyCannotBeKept(t *testing.T) {
 	withBroken(t)
-	for _, verb := range []string{"explore", "simulate"} {
+	t.Setenv("TMPDIR", t.TempDir())
+	for verb, want := range map[string]string{"explore": "tenet: cannot save the schedule: ", "simulate": "a violation is saved to a temporary file"} {
 		code, out, errs := tenet(t, "", verb, "broken", "--keep", filepath.Join(t.TempDir(), "none", "s"))
 		require.Equal(t, exitViolated, code)
 		require.Contains(t, out, `The property "nothing is sent" (always) is violated after 1 event:`)
-		require.Contains(t, errs, "tenet: cannot save the schedule: ")
+		require.Contains(t, errs, want)
 	}
 }
 
