@@ -143,11 +143,12 @@ var DefaultLimits = rsm.Limits{Sessions: 10_000, Outstanding: 4096, Idle: 60 * 6
 func (c *Config) complete() error {
 	c.Logger = warnings.Logger(c.Logger)
 	var wrong []error
-	if roster.Naming(c.Naming).Set() {
+	switch {
+	case roster.Naming(c.Naming).Set():
 		wrong = append(wrong, errors.New("only Start takes a Naming, expected ID and Peers"))
-	} else if c.ID == 0 {
+	case c.ID == 0:
 		wrong = append(wrong, errors.New("ID is not set (flag -id), expected a node ID of at least 1"))
-	} else if c.Peers[c.ID] == "" {
+	case c.Peers[c.ID] == "":
 		wrong = append(wrong, fmt.Errorf("Peers is %q (flag -peers), expected an address for this node, ID %d", c.Peers, c.ID))
 	}
 	if c.SnapshotBytes < 0 {

@@ -21,7 +21,7 @@ func TestTheFirstMemberDoesNotFoundAgainOnAnEmptyDisk(t *testing.T) {
 			c := s.config(id, 1, id)
 			c.Join = true
 			n := s.start(c)
-			defer func() { require.NoError(t, n.Close(t.Context())) }()
+			defer func() { require.NoError(t, n.Close(t.Context())) }() //nolint:gocritic // it runs until the test ends
 			require.NoError(t, first.Add(t.Context(), replicated.Member{ID: id, Address: c.Peers[id]}))
 			last = n
 		}

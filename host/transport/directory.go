@@ -33,7 +33,7 @@ const maxPeers = 4096
 func (t *Transport) Keep(ids []machine.NodeID) {
 	for _, id := range ids {
 		if p := t.hold(id); p != nil {
-			defer p.unhold()
+			defer p.unhold() //nolint:gocritic // it is held until it is kept
 		}
 	}
 	var changed []machine.NodeID

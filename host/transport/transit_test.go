@@ -33,7 +33,7 @@ func TestCopiesOfAMessageInTransitAreDropped(t *testing.T) {
 					time.Sleep(100 * time.Millisecond)
 				}
 				time.Sleep(time.Minute)
-				require.Equal(t, 1, len(c.received(2)))
+				require.Len(t, c.received(2), 1)
 
 				send(c.nodes[1])
 				time.Sleep(time.Second)
@@ -41,7 +41,7 @@ func TestCopiesOfAMessageInTransitAreDropped(t *testing.T) {
 				time.Sleep(time.Millisecond)
 				send(c.nodes[1])
 				time.Sleep(time.Minute)
-				require.Equal(t, 1, len(c.received(2)), "a copy replaces a message that was lost")
+				require.Len(t, c.received(2), 1, "a copy replaces a message that was lost")
 			})
 		})
 	}

@@ -90,7 +90,7 @@ func build(t *testing.T, name string) string {
 // of the Service with that name.
 func issue(t *testing.T, name string) (secrets string, _ client) {
 	secrets = t.TempDir()
-	run(t, filepath.Join(root, "deploy/certificates.sh"), name, namespace, secrets)
+	run(t, filepath.Join(root, "deploy", "certificates.sh"), name, namespace, secrets)
 	own, trusted := filepath.Join(secrets, name+"-client"), x509.NewCertPool()
 	require.True(t, trusted.AppendCertsFromPEM(must(os.ReadFile(own+"/ca.crt"))))
 	transport := &http.Transport{MaxIdleConnsPerHost: loadClients, TLSClientConfig: &tls.Config{

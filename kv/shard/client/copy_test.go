@@ -80,7 +80,7 @@ func TestSourcesServeWhileALargeValueIsCopied(t *testing.T) {
 		})
 		require.Greater(t, time.Since(began), s.node.patience())
 		require.Less(t, frozen, s.node.patience()/2)
-		require.True(t, contents(ctx, t, s)["a"] == large)
+		require.True(t, contents(ctx, t, s)["a"] == large) //nolint:testifylint // Equal would print megabytes
 	})
 }
 
