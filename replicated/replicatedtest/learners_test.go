@@ -72,7 +72,7 @@ func TestGrowingBeyond64Members(t *testing.T) {
 		}
 		n := f.first[1]
 		require.NoError(t, n.Change(soon(t), members[:2]...))
-		err := n.Change(f.within(time.Second), members...)
+		err := n.Change(f.within(time.Second+time.Microsecond), members...) // a deadline at the instant of a retry gives ErrUnknown
 		require.ErrorIs(t, err, replicated.ErrNotApplied)
 		require.ErrorContains(t, err, "node 2 has not")
 		f.open(2)
