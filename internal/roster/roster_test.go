@@ -108,6 +108,7 @@ func TestDeadNodesAreRemovedDownToTheFoundingSize(t *testing.T) {
 		time.Sleep(3 * f.template.ReplaceDead)
 		require.Len(t, f.voters('b'), 3)
 		f.start("ad")
+		f.supervise("ad")
 		f.settle()
 	})
 }
