@@ -22,7 +22,7 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// fleet is a world of named nodes, which it knows by the numbers of their hosts. The
+// fleet is a set of named nodes, which it knows by the numbers of their hosts. The
 // founders are 1, 2 and 3, and all listen on one port.
 type fleet struct {
 	*world

@@ -77,7 +77,7 @@ func (n *node) open(id int) error {
 
 func (n *node) Shutdown(context.Context) error { return n.Close() }
 
-// Health is that of a decision in which nobody proposes, because a node that knows
+// Health is that of a decision in which no node proposes, because a node that knows
 // a decision needs no peer for it.
 func (n *node) Health(ctx context.Context) error {
 	instance, _ := n.instances.Load(undecided)
