@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -24,7 +25,7 @@ type batch struct {
 	// transaction may stay open.
 	limit int
 	delay time.Duration
-	// fit is how many entries probably take no longer than windowSlack, or than
+	// fit is how many entries probably take no longer than admission.WindowSlack, or than
 	// twice single. That is the time of the last batch of one entry, or of a
 	// later batch that was faster.
 	fit    int
@@ -62,7 +63,7 @@ func (b *batch) measure(took time.Duration) {
 	if len(b.entries) == 1 || took < b.single { // the single entry may have stalled
 		b.single = took
 	}
-	target := max(2*b.single, windowSlack)
+	target := max(2*b.single, admission.WindowSlack)
 	b.fit = int(min(max(int64(len(b.entries))*int64(target)/int64(max(took, 1)), 1), maxBatch))
 }
 

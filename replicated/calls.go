@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -33,9 +34,9 @@ type call struct {
 	from    machine.NodeID
 	id      machine.RequestID
 	result  chan answered
-	permit  permit  // of a proposal to this node's machine
-	term    *Term   // if the proposal is valid only in one term
-	trace   *traced // if the proposal is traced
+	permit  admission.Permit // of a proposal to this node's machine
+	term    *Term            // if the proposal is valid only in one term
+	trace   *traced          // if the proposal is traced
 	// submitted marks a proposal to this node's machine.
 	submitted bool
 	// question is the batch of reads that waits for the result.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
@@ -34,7 +35,7 @@ type Node struct {
 	contact contact
 	large   largeCommands
 	// intake is the gate of all proposals to this node's machine.
-	intake admission
+	intake *admission.Controller
 	// timed is the last view whose leader is known to read timeouts.
 	timed atomic.Pointer[view]
 	// tracing is the last view whose leader is known to read spans.
@@ -136,7 +137,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	}
 	n.editing = make(chan struct{}, 1)
 	n.open, n.shut = context.WithCancel(context.Background())
-	n.intake.rt, n.intake.gate, n.intake.bounded = rt, newGate(rt), true
+	n.intake = admission.New(rt, admission.Config{Bounded: true, Rejection: markOverloaded})
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
 		first.Members = replog.Voters(id.Nodes...)

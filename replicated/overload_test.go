@@ -86,22 +86,50 @@ func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
 	})
 }
 
-// The first commands after an outage have a long latency, which says nothing
-// about the next ones.
-func TestAnOutageIsNoOverload(t *testing.T) {
-	g := newGate(nil)
-	first, _ := g.pass(epoch, 1)
-	for ok := true; ok; {
-		_, ok = g.pass(epoch, 1)
+func TestRetriesBackOff(t *testing.T) {
+	var b backoff
+	var delays []time.Duration
+	for range 9 {
+		delays = append(delays, b.next(0)/time.Millisecond)
 	}
-	tickets := make([]ticket, 100)
-	for i := range tickets {
-		tickets[i].deadline = epoch.Add(10 * time.Second)
-		g.wait(epoch, &tickets[i])
-	}
-	g.leave(epoch.Add(5*time.Second), first, true)
-	for i := range tickets {
-		require.NotEqual(t, late, tickets[i].verdict)
+	require.Equal(t, []time.Duration{0, 5, 10, 20, 40, 80, 160, 250, 250}, delays)
+	b.failures = 1000
+	require.InEpsilon(t, maxRetryDelay, b.next(0.999), 0.01)
+}
+
+func TestRejectionIsFinalOnlyIfNoAttemptIsInDoubt(t *testing.T) {
+	applied := rsm.Outcome{Kind: rsm.Applied}
+	for _, test := range []struct {
+		name     string
+		deadline bool
+		outcomes []rsm.Outcome // the last one repeats
+		want     []error
+	}{
+		{"rejected", true, []rsm.Outcome{overloaded}, []error{ErrNotApplied, ErrOverloaded}},
+		{"no deadline", false, []rsm.Outcome{overloaded, applied}, nil},
+		{"in doubt, then applied", true, []rsm.Outcome{{}, overloaded, applied}, nil},
+		{"in doubt", true, []rsm.Outcome{{}, overloaded}, []error{ErrUnknown, context.DeadlineExceeded}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				outcomes, attempts := append([]rsm.Outcome{{Kind: rsm.Registered, Session: 1}}, test.outcomes...), 0
+				s := newSession(nil, DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
+					attempts++
+					return outcomes[min(attempts, len(outcomes))-1], nil
+				})
+				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+				defer cancel()
+				if !test.deadline {
+					ctx = t.Context()
+				}
+				_, err := s.do(ctx, "command")
+				require.Equal(t, test.want == nil, err == nil, err)
+				for _, want := range test.want {
+					require.ErrorIs(t, err, want)
+				}
+				require.Less(t, attempts, 20, "retries back off")
+			})
+		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
@@ -92,7 +93,7 @@ func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline
 	}
 	switch {
 	case p.leader == n.config.ID && tick.FromKeeper(ctx):
-		n.submit(call{outcome: p.outcome, term: view.only}, string(entry), permit{})
+		n.submit(call{outcome: p.outcome, term: view.only}, string(entry), admission.Permit{})
 	case p.leader == n.config.ID:
 		p.withdraw = n.admit(call{outcome: p.outcome, term: view.only, trace: trace}, string(entry), deadline)
 	default:
@@ -173,15 +174,15 @@ func (n *Node) sendProbe(v *view, p *proposal) {
 // If the entry has to wait, withdraw is not nil, and reports whether it has
 // removed the entry in time.
 func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() bool) {
-	if p, ok := n.intake.pass(len(entry)); ok {
+	if p, ok := n.intake.Pass(len(entry)); ok {
 		n.submit(c, entry, p)
 		return nil
 	}
-	return n.intake.wait(len(entry), deadline, func(p permit, v verdict) {
+	return n.intake.Wait(len(entry), deadline, func(p admission.Permit, v admission.Verdict) {
 		switch v {
-		case admitted:
+		case admission.Admitted:
 			n.submit(c, entry, p)
-		case late:
+		case admission.Late:
 			n.tell(c, overloaded)
 		default:
 			n.tell(c, rsm.Outcome{Kind: rsm.NotApplied})
@@ -189,7 +190,7 @@ func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() 
 	})
 }
 
-func (n *Node) submit(c call, entry string, p permit) {
+func (n *Node) submit(c call, entry string, p admission.Permit) {
 	c.permit, c.submitted = p, true
 	if c.term != nil {
 		c.term.submit(n.calls.add(c), entry)
@@ -234,10 +235,10 @@ func (n *Node) abandonProposals() {
 // tell delivers the outcome of a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
 	c.trace.finish(o)
-	if c.permit.gate != nil {
+	if c.permit != (admission.Permit{}) {
 		// Entries that do not reach Apply, such as registrations, are too cheap to
 		// show the capacity.
-		n.intake.leave(c.permit, o.Kind == rsm.Applied && !o.Cached)
+		n.intake.Leave(c.permit, o.Kind == rsm.Applied && !o.Cached)
 	}
 	switch {
 	case c.outcome != nil:

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -21,7 +22,7 @@ const (
 	// largeCommand is the size from which a copy costs more than a round trip.
 	largeCommand = 64 << 10
 	// maxRemembered is how many large commands can be in flight at a leader.
-	maxRemembered = windowBytes / largeCommand
+	maxRemembered = admission.WindowBytes / largeCommand
 )
 
 // awaitLog returns once the leader has applied the entries that it has now.

@@ -7,9 +7,7 @@ func (n *Node) trackResources() {
 	rt.Track("bytes of requests in progress", stopped, func() int { return int(n.serving.Load()) })
 	rt.Track("bytes of partly received requests", stopped, func() int { return n.receiving.used })
 	rt.Track("bytes of entries that wait for Apply", stopped, func() int { return int(n.applier.backlog.bytes) })
-	rt.Track("bytes queued at the leader", stopped, func() int { return n.intake.gate.bytes })
-	rt.Track("commands in the leader's window", stopped, func() int { return n.intake.gate.window.commands })
-	rt.Track("bytes in the leader's window", stopped, func() int { return n.intake.gate.window.bytes })
+	n.intake.Track("the leader", stopped)
 	n.session.trackResources()
 	rt.Track("miscounted bytes of results", stopped, func() int {
 		r := n.applier.replica
@@ -27,8 +25,7 @@ func (n *Node) trackResources() {
 
 // trackResources does the same for the session of a node or a client.
 func (s *session) trackResources() {
-	s.rt.Track("bytes queued in a session", s.closed, func() int { return s.admission.gate.bytes })
-	s.rt.Track("bytes in the window of a session", s.closed, func() int { return s.admission.gate.window.bytes })
+	s.admission.Track("a session", s.closed)
 	s.rt.Track("unacknowledged commands of a session", s.closed, func() int {
 		if s.client == nil {
 			return 0

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -22,7 +23,7 @@ type session struct {
 	// context has ended or the caller is closed, and the outcome is then what
 	// is known about this attempt.
 	propose   proposer
-	admission admission
+	admission *admission.Controller
 	// closed is closed when the node or client has stopped.
 	closed <-chan struct{}
 
@@ -39,9 +40,8 @@ type proposer func(ctx context.Context, entry []byte, deadline time.Time) (rsm.O
 
 func newSession(rt *sched.Scheduler, limits rsm.Limits, propose proposer) *session {
 	s := &session{rt: rt, limits: limits, propose: propose, registering: make(chan struct{}, 1)}
-	s.admission.rt, s.admission.gate = rt, newGate(rt)
 	// Further commands would wait in begin, out of order and until their deadlines.
-	s.admission.gate.window.maxCommands = limits.Outstanding
+	s.admission = admission.New(rt, admission.Config{MaxCommands: limits.Outstanding, Rejection: markOverloaded})
 	s.registering <- struct{}{}
 	return s
 }
@@ -56,7 +56,7 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 	}
 	// The gate comes before the command has a number or an attempt, so a command
 	// that it rejects is certainly not applied.
-	permit, err := s.admission.enter(ctx, len(command))
+	permit, err := s.admission.Enter(ctx, len(command))
 	if err != nil {
 		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
 	}
@@ -64,10 +64,10 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 	if attempt, ok := errors.AsType[abandonedError](err); ok {
 		s.rt.Go(func() {
 			<-sched.Wait(s.rt, attempt.ended)
-			s.admission.leave(permit, true)
+			s.admission.Leave(permit, true)
 		})
 	} else {
-		s.admission.leave(permit, err == nil)
+		s.admission.Leave(permit, err == nil)
 	}
 	return result, err
 }

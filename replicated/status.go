@@ -161,7 +161,7 @@ func (n *Node) Status() (Status, error) {
 	s.ID, s.Cluster, s.Priority, s.Applied = n.config.ID, n.config.Cluster, n.config.Priority, applied
 	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
 	s.ApplyLag, s.Slow = n.lag()
-	s.Overloaded = n.intake.rejected.Load() + n.session.admission.rejected.Load()
+	s.Overloaded = n.intake.Rejected() + n.session.admission.Rejected()
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
 	for i, m := range s.Members {

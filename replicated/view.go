@@ -62,7 +62,7 @@ func (n application) Stepped(m machine.Machine) {
 		n.keepNeighbors(&v)
 	}
 	if v.leader != old.leader || v.term != old.term {
-		n.intake.reset() // proposals of an earlier term may be answered late
+		n.intake.Reset() // proposals of an earlier term may be answered late
 		n.reads.hurry()
 	}
 	if v.leader != 0 && (v.term != v.elected || v.elections == 0) {

@@ -1,4 +1,4 @@
-package replicated
+package admission
 
 import "time"
 
@@ -8,12 +8,12 @@ const (
 	initialWindow = 32
 	// smallBatch is how many commands are assumed to share a sync at little cost.
 	smallBatch = 16
-	// windowBytes closes the window, whatever the number of commands. The last
+	// WindowBytes closes the window, whatever the number of commands. The last
 	// command may exceed it, so a command of any size is admitted.
-	windowBytes = 16 << 20
-	// windowSlack is the queueing delay that a window allows in addition to one
+	WindowBytes = 16 << 20
+	// WindowSlack is the queueing delay that a window allows in addition to one
 	// base latency.
-	windowSlack = 50 * time.Millisecond
+	WindowSlack = 50 * time.Millisecond
 	// windowDecay is the period after which an unused window shrinks.
 	windowDecay = time.Second
 )
@@ -46,7 +46,7 @@ type slot struct {
 
 // target returns the latency at which the window stops growing. A pipelined
 // command waits for the previous sync and then for its own, hence twice base.
-func (w *window) target() time.Duration { return 2*w.base + windowSlack }
+func (w *window) target() time.Duration { return 2*w.base + WindowSlack }
 
 // open reports whether there is room for another command.
 func (w *window) open(now time.Time) bool {

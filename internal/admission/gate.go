@@ -1,4 +1,4 @@
-package replicated
+package admission
 
 import (
 	"container/list"
@@ -24,25 +24,26 @@ type ticket struct {
 	deadline time.Time // zero for none
 	// decided receives the decision. The gate never calls it: it returns the
 	// ticket, and its user calls decided without a lock.
-	decided func(slot, verdict)
+	decided func(slot, Verdict)
 
 	slot    slot
-	verdict verdict
+	verdict Verdict
 	element *list.Element // nil unless it is queued
 }
 
-// verdict is the decision about a ticket.
-type verdict uint8
+// Verdict is the decision about a command.
+type Verdict uint8
 
+// The verdicts.
 const (
-	queued   verdict = iota
-	admitted         // it has a slot
-	late             // it would wait too long for its deadline
-	deferred         // it may be tried again: the queue is full, or was flushed
+	queued   Verdict = iota
+	Admitted         // it has a slot
+	Late             // it would wait too long for its deadline
+	Deferred         // it may be tried again: the queue is full, or was flushed
 )
 
 func newGate(rt *sched.Scheduler) *gate {
-	return &gate{window: window{limit: initialWindow, maxBytes: rt.Scale(windowBytes)}}
+	return &gate{window: window{limit: initialWindow, maxBytes: rt.Scale(WindowBytes)}}
 }
 
 // maxWait returns the longest predicted wait that a caller accepts, given the
@@ -66,7 +67,7 @@ func (g *gate) wait(now time.Time, t *ticket) {
 		g.drain.begin(now)
 	}
 	if !t.deadline.IsZero() && g.drain.predict(g.queue.Len()+1) > maxWait(t.deadline.Sub(now)) {
-		t.verdict = late
+		t.verdict = Late
 		return
 	}
 	t.element = g.queue.PushBack(t)
@@ -75,7 +76,7 @@ func (g *gate) wait(now time.Time, t *ticket) {
 
 // remove takes a ticket out of the queue. It reports false if the ticket was
 // decided before.
-func (g *gate) remove(t *ticket, v verdict) bool {
+func (g *gate) remove(t *ticket, v Verdict) bool {
 	if t.element == nil {
 		return false
 	}
@@ -101,9 +102,9 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	for g.queue.Len() > 0 && g.window.open(now) {
 		t := g.queue.Front().Value.(*ticket)
 		if g.hopeless(now, t, 0) {
-			g.remove(t, late)
+			g.remove(t, Late)
 		} else {
-			g.remove(t, admitted)
+			g.remove(t, Admitted)
 			t.slot = g.window.add(now, t.bytes)
 		}
 		decided = append(decided, t)
@@ -129,7 +130,7 @@ func (g *gate) sweep(now time.Time) (decided []*ticket) {
 		t := e.Value.(*ticket)
 		e = e.Next()
 		if g.hopeless(now, t, g.drain.predict(position)) {
-			g.remove(t, late)
+			g.remove(t, Late)
 			decided = append(decided, t)
 		} else {
 			position++
@@ -142,7 +143,7 @@ func (g *gate) sweep(now time.Time) (decided []*ticket) {
 func (g *gate) flush() (decided []*ticket) {
 	for g.queue.Len() > 0 {
 		t := g.queue.Front().Value.(*ticket)
-		g.remove(t, deferred)
+		g.remove(t, Deferred)
 		decided = append(decided, t)
 	}
 	return decided

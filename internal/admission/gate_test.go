@@ -1,0 +1,109 @@
+package admission
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+var epoch = time.Unix(1e9, 0)
+
+// saturate keeps a window full for this many commands. They take delay on a link
+// and then cost each at one server. It returns the time at the end.
+func saturate(w *window, now time.Time, commands int, delay, cost time.Duration) time.Time {
+	var slots []slot
+	var ends []time.Time
+	busy := now
+	for range commands {
+		for w.open(now) {
+			if arrives := now.Add(delay); arrives.After(busy) {
+				busy = arrives
+			}
+			busy = busy.Add(cost)
+			slots, ends = append(slots, w.add(now, 1)), append(ends, busy)
+		}
+		now = ends[0]
+		w.remove(slots[0])
+		w.measure(now, slots[0])
+		slots, ends = slots[1:], ends[1:]
+	}
+	for _, s := range slots {
+		w.remove(s)
+	}
+	return now
+}
+
+func TestWindowKeepsTheBottleneckBusyWithAShortQueue(t *testing.T) {
+	const ms = time.Millisecond
+	for _, test := range []struct{ delay, cost time.Duration }{{ms, ms / 100}, {ms, 2 * ms}, {ms, 200 * ms}, {300 * ms, ms}} {
+		w := &newGate(nil).window
+		now := saturate(w, epoch, 20_000, ms, ms/100) // what it learns here is wrong later
+		now = saturate(w, now, 20_000, test.delay, test.cost)
+		end := saturate(w, now, 20_000, test.delay, test.cost)
+		require.Less(t, end.Sub(now), 20_000*test.cost*11/10, "throughput with %v", test)
+		require.LessOrEqual(t, w.latency, 3*(test.delay+minWindow*test.cost)+2*WindowSlack, "latency with %v", test)
+	}
+}
+
+// The first command of a batch waits for the whole batch, which is no base latency.
+func TestWindowStaysBoundedIfAllCommandsShareASync(t *testing.T) {
+	const sync, cost = 20 * time.Millisecond, 5 * time.Millisecond
+	w, now := &newGate(nil).window, epoch
+	for range 10 {
+		var batch []slot
+		for w.open(now) {
+			batch = append(batch, w.add(now, 1))
+		}
+		now = now.Add(sync + cost*time.Duration(len(batch)))
+		for _, s := range batch {
+			w.remove(s)
+			w.measure(now, s)
+		}
+		require.LessOrEqual(t, w.latency, 2*(sync+initialWindow*cost)+WindowSlack)
+		require.GreaterOrEqual(t, w.limit, initialWindow)
+	}
+}
+
+func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
+	w := &newGate(nil).window
+	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)
+	require.Greater(t, w.limit, 1000)
+	now = now.Add(2 * windowDecay)
+	require.True(t, w.open(now))
+	require.Equal(t, initialWindow, w.limit)
+	w.add(now, WindowBytes)
+	require.False(t, w.open(now))
+}
+
+func TestLeadersQueueIsBounded(t *testing.T) {
+	for bytes, want := range map[int]int{1: initialWindow + maxQueued, 1 << 20: (WindowBytes + maxQueuedBytes) >> 20} {
+		a := New(nil, Config{Bounded: true})
+		accepted, verdicts := -1, map[Verdict]int{}
+		for ; verdicts[Deferred] == 0; accepted++ {
+			a.Wait(bytes, time.Time{}, func(_ Permit, v Verdict) { verdicts[v]++ })
+		}
+		require.Equal(t, want, accepted)
+		a.Reset()
+		require.Equal(t, accepted+1, verdicts[Admitted]+verdicts[Deferred], "each is decided once")
+	}
+}
+
+// The first commands after an outage have a long latency, which says nothing
+// about the next ones.
+func TestAnOutageIsNoOverload(t *testing.T) {
+	g := newGate(nil)
+	first, _ := g.pass(epoch, 1)
+	for ok := true; ok; {
+		_, ok = g.pass(epoch, 1)
+	}
+	tickets := make([]ticket, 100)
+	for i := range tickets {
+		tickets[i].deadline = epoch.Add(10 * time.Second)
+		g.wait(epoch, &tickets[i])
+	}
+	g.leave(epoch.Add(5*time.Second), first, true)
+	for i := range tickets {
+		require.NotEqual(t, Late, tickets[i].verdict)
+	}
+}
