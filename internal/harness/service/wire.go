@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/tenet-go/tenet/machine"
 )
@@ -107,7 +108,13 @@ func (d *Description) DecodeEvent(text string) (from machine.NodeID, event any) 
 	return r.From, v.Elem().Interface()
 }
 
+// encoding serializes the calls of gob's encoder. It locks each type while it first
+// compiles it, so two goroutines deadlock if their types refer to each other.
+var encoding sync.Mutex
+
 func encode(v any) string {
+	encoding.Lock()
+	defer encoding.Unlock()
 	var b bytes.Buffer
 	must(0, gob.NewEncoder(&b).Encode(v))
 	return base64.StdEncoding.EncodeToString(b.Bytes())
