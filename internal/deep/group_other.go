@@ -5,4 +5,4 @@ package main
 import "os/exec"
 
 // inGroup does nothing: without process groups, only the shell is killed.
-func inGroup(*exec.Cmd) (kill func()) { return func() {} }
+func inGroup(*exec.Cmd, func() bool) (kill func()) { return func() {} }

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -90,7 +91,8 @@ func (r *runner) execute(ctx context.Context, c *check) (res result, output tail
 	command.Env = append(os.Environ(), fmt.Sprint("TENET_SEED=", res.seed), fmt.Sprint("RAPID_SEED=", res.seed))
 	command.Env = append(command.Env, r.env...)
 	command.Stdout, command.Stderr, command.WaitDelay = &output, &output, 10*time.Second
-	defer inGroup(command)()
+	hangs := func() bool { return c.cutoff == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) }
+	defer inGroup(command, hangs)()
 	err := command.Run()
 	res.seconds = int(time.Since(res.time).Seconds()) + 1
 	if ctx.Err() != nil {
