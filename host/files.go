@@ -12,7 +12,7 @@ import (
 // The metadata files of a data directory are JSON, followed by a line with a
 // checksum. Each has a copy, which replaces it if it is corrupt or missing.
 // Release 20c9781 wrote neither checksum nor copy: its files get both at the
-// next start.
+// next start. Package datadir must know the name of every file of the host.
 var metadataFiles = []string{identityFile, peersFile, addressesFile, settingsFile, catalogFile, historyFile}
 
 // ErrMetadata means that a metadata file of the data directory, such as

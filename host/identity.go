@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -142,6 +143,10 @@ func newIdentity(c *Config) Identity {
 // the application's own, or the file system's. It changes nothing.
 func checkEmpty(folder disk.Folder, joins bool) error {
 	names, err := folder.Names()
+	erased := slices.Contains(names, datadir.ErasedFile)
+	if erased { // the application's files have outlived a removed node
+		names, err = datadir.Files(folder)
+	}
 	if err != nil {
 		return fmt.Errorf("host: read the data directory: %w", err)
 	}
@@ -159,7 +164,7 @@ func checkEmpty(folder disk.Folder, joins bool) error {
 		return fmt.Errorf("host: read the data directory: %w", err)
 	}
 	for _, name := range subs {
-		if hasData(folder, name) {
+		if !erased && hasData(folder, name) {
 			names = append(names, name+"/")
 		}
 	}

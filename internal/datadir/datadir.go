@@ -1,0 +1,115 @@
+// Package datadir tells the host's files in a data directory from those of the
+// application, and erases the former.
+package datadir
+
+import (
+	"errors"
+	"io/fs"
+	"regexp"
+	"slices"
+
+	"github.com/tenet-go/tenet/host/disk"
+)
+
+// ErasedFile is an empty file that Erase leaves behind. It shows that the other
+// files are the application's, and not those of a directory given by mistake.
+const ErasedFile = "NODE-ERASED"
+
+// The exact names that packages host, wal and blob create. INCOMPLETE-N is not
+// listed: it describes the application's database, which outlives the node.
+var (
+	identityFile = regexp.MustCompile(`^IDENTITY(\.copy)?(\.new)?$`)
+	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
+	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
+	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing)$`)
+	blobFolder   = regexp.MustCompile(`^blobs-\d+$`)
+)
+
+// Files returns the paths of the host's files, relative to the data directory.
+func Files(folder disk.Folder) ([]string, error) {
+	paths, err := matching(folder, topFile)
+	if err != nil {
+		return nil, err
+	}
+	err = eachSub(folder, func(dir string, sub disk.Folder, own *regexp.Regexp) error {
+		names, err := matching(sub, own)
+		for _, name := range names {
+			paths = append(paths, dir+"/"+name)
+		}
+		return err
+	})
+	return paths, err
+}
+
+// Erase removes the host's files. After an error or a crash, call it again.
+func Erase(folder disk.Folder) error {
+	// The identity is first, so that no node can start on the rest.
+	for _, own := range []*regexp.Regexp{identityFile, topFile} {
+		if err := remove(folder, own); err != nil {
+			return err
+		}
+	}
+	if err := eachSub(folder, func(_ string, sub disk.Folder, own *regexp.Regexp) error { return remove(sub, own) }); err != nil {
+		return err
+	}
+	dirs, err := folder.Subs()
+	if err != nil {
+		return err
+	}
+	for _, dir := range dirs {
+		if blobFolder.MatchString(dir) {
+			_ = folder.Remove(dir) // it may have the application's files
+		}
+	}
+	file, err := folder.Create(ErasedFile)
+	if err == nil {
+		err = file.Close()
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return folder.Sync()
+}
+
+// eachSub visits the host's subdirectories, with the pattern of its files there.
+func eachSub(folder disk.Folder, visit func(dir string, sub disk.Folder, own *regexp.Regexp) error) error {
+	dirs, err := folder.Subs()
+	if err != nil {
+		return err
+	}
+	links, err := folder.Names() // a symbolic link to a directory is listed as a file
+	if err != nil {
+		return err
+	}
+	for _, dir := range slices.Concat(dirs, links) {
+		own := logFile
+		if blobFolder.MatchString(dir) {
+			own = blobFile
+		} else if dir != "log" {
+			continue
+		}
+		sub, err := folder.Sub(dir)
+		if errors.Is(err, fs.ErrExist) { // a regular file
+			continue
+		} else if err != nil {
+			return err
+		}
+		if err := visit(dir, sub, own); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func matching(folder disk.Folder, pattern *regexp.Regexp) ([]string, error) {
+	names, err := folder.Names()
+	return slices.DeleteFunc(names, func(name string) bool { return !pattern.MatchString(name) }), err
+}
+
+func remove(folder disk.Folder, pattern *regexp.Regexp) error {
+	names, err := matching(folder, pattern)
+	for _, name := range names {
+		err = errors.Join(err, folder.Remove(name))
+	}
+	return errors.Join(err, folder.Sync())
+}
