@@ -28,7 +28,8 @@ type card struct {
 	// Released are the leaving nodes that are not active, and that this node is no
 	// longer trying to admit.
 	Released []machine.NodeID `json:"released,omitempty"`
-	// Neighbors are the addresses of the nodes that have just responded to it.
+	// Neighbors are the addresses of the nodes that have just responded to it,
+	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`
 	registry
 }
@@ -51,6 +52,9 @@ func (c cluster) exists() bool { return len(c.Nodes) > 0 }
 func (c cluster) equal(other cluster) bool {
 	return c.Origin == other.Origin && slices.Equal(c.Nodes, other.Nodes)
 }
+
+// rivals reports whether both clusters exist, and differ.
+func (c cluster) rivals(other cluster) bool { return c.exists() && other.exists() && !c.equal(other) }
 
 // survey is the result of one round of requests. No decision uses an older
 // round: the safety of enroll depends on that.

@@ -69,7 +69,11 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 }
 
 // follow notes the addresses on a card for the next survey. r.mu must be held.
+// It ignores other clusters, or else two that have met once would never part.
 func (r *Roster) follow(c card) {
+	if c.Cluster.rivals(r.stored.Cluster) {
+		return
+	}
 	for _, address := range append([]string{c.Address}, c.Neighbors...) {
 		if len(r.leads) < maxNodes {
 			r.leads[address] = true
@@ -155,8 +159,12 @@ func (r *Roster) answer(conn net.Conn) {
 	known := theirs.ID == self.ID || slices.ContainsFunc(r.last.cards, func(c card) bool {
 		return c.ID == theirs.ID && c.Address == theirs.Address && c.Joining == theirs.Joining && c.Leaving == theirs.Leaving
 	})
+	rival := theirs.Cluster.rivals(self.Cluster)
+	if rival {
+		r.rival, r.rivalAt = theirs, r.rt.Now()
+	}
 	r.mu.Unlock()
-	if !known {
+	if !known && !rival {
 		r.hurry()
 	}
 	_ = json.NewEncoder(conn).Encode(self) // the caller reports it

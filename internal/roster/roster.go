@@ -35,7 +35,10 @@ type Roster struct {
 	leaving  bool
 	last     survey
 	// leads are addresses for the next survey.
-	leads    map[string]bool
+	leads map[string]bool
+	// rival is the last caller from another cluster, and rivalAt when it called.
+	rival    card
+	rivalAt  time.Time
 	problems []string
 }
 
@@ -47,7 +50,9 @@ func (r *Roster) card() card {
 		ID: r.stored.ID, Cluster: r.stored.Cluster, registry: r.stored.registry, Proposal: r.proposal, Leaving: r.leaving,
 	}
 	for _, other := range r.last.cards {
-		c.Neighbors = append(c.Neighbors, other.Address)
+		if !other.Cluster.rivals(c.Cluster) {
+			c.Neighbors = append(c.Neighbors, other.Address)
+		}
 	}
 	service, others := r.service, r.last.cards
 	r.mu.Unlock()

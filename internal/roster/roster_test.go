@@ -1,7 +1,9 @@
 package roster_test
 
 import (
+	"bytes"
 	"context"
+	"io/fs"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +14,9 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/metafile"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/testca"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -211,5 +216,103 @@ func TestAnInterruptedFoundingResumes(t *testing.T) {
 		})
 		f.start("abc")
 		f.settle()
+	})
+}
+
+// removeD leaves the founders running, and the disk of a removed node d.
+func (f *fleet) removeD() disk.Folder {
+	f.template.ReplaceDead = 3 * time.Second
+	f.start("abcd")
+	f.settle()
+	require.NoError(f.t, f.nodes['d'].Compact())
+	f.await("d has a snapshot", time.Minute, func() bool { return f.status('d').Snapshot > 0 })
+	f.crash("d")
+	f.settle()
+	return f.disks['d'].Folder()
+}
+
+func TestARemovedNodeKeepsTheApplicationsFiles(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		folder, files := f.removeD(), []string{"app.db", "NODE", "PEERS.json"}
+		for _, name := range files {
+			require.NoError(t, metafile.WritePlain(folder, name, nil))
+		}
+		f.start("d")
+		f.supervise("d")
+		f.settle()
+		names, err := folder.Names()
+		require.NoError(t, err)
+		require.Subset(t, names, files)
+	})
+}
+
+func TestErasingKnowsAllFilesOfANode(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		folder := f.removeD()
+		require.NoError(t, roster.Erase(folder))
+		names, err := folder.Names()
+		require.NoError(t, err)
+		require.Equal(t, []string{datadir.ErasedFile}, names)
+		require.NoError(t, folder.Remove("log"), "it is empty")
+		subs, err := folder.Subs()
+		require.NoError(t, err)
+		require.Equal(t, []string{"roster"}, subs)
+	})
+}
+
+// keepsIdentity is a data directory that cannot remove its identity.
+type keepsIdentity struct{ disk.Folder }
+
+func (k keepsIdentity) Remove(name string) error {
+	if name == "IDENTITY" {
+		return fs.ErrPermission
+	}
+	return k.Folder.Remove(name)
+}
+
+func TestAnInterruptedErasureSparesARestoredNode(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		folder := f.removeD()
+		var backup bytes.Buffer
+		require.NoError(t, f.nodes['a'].Backup(t.Context(), &backup))
+		c := f.config('d')
+		c.Folder = keepsIdentity{c.Folder}
+		require.ErrorIs(t, f.try('d', c), fs.ErrPermission)
+		f.wipe("abc")
+
+		require.NoError(t, roster.Erase(folder))
+		c = f.config('d')
+		c.Naming, c.ID, c.Peers = replicated.Naming{}, 1, replicated.Peers{1: c.Listen}
+		require.NoError(t, replicated.Restore(c, &backup))
+		f.start("d")
+		f.settle()
+	})
+}
+
+func TestTwoClustersPartOnceTheSeedsAreCorrected(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		start := func(name rune, founder string, seeds string) {
+			c := f.config(name)
+			c.Network, c.Naming.Founders, c.Naming.Seeds = f.net.Host(f.hosts[name]), []string{founder}, nil
+			for _, seed := range seeds {
+				c.Naming.Seeds = append(c.Naming.Seeds, f.hosts[seed]+":1")
+			}
+			require.NoError(t, f.try(name, c))
+			f.supervise(string(name))
+		}
+		reports := func(name rune) bool {
+			return strings.Contains(strings.Join(f.status(name).Warnings, ""), "different clusters")
+		}
+		start('x', "x", "x")
+		start('a', "a", "a")
+		start('b', "a", "a")
+
+		f.stop("b")
+		start('b', "a", "ax")
+		f.await("both clusters report it", time.Minute, func() bool { return reports('b') && reports('x') })
+		time.Sleep(15 * time.Second) // virtual: addresses spread
+		f.stop("b")
+		start('b', "a", "a")
+		f.await("the reports end", time.Minute, func() bool { return !reports('a') && !reports('b') && !reports('x') })
 	})
 }

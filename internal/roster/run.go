@@ -60,7 +60,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	}
 	self := k.card()
 	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
-	problems := conflicts(self, others)
+	problems := k.conflicts(self, others)
 	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
 		problems = append(problems, fmt.Sprintf("a membership change is not complete: %v", err))
 	}
@@ -126,14 +126,19 @@ func (k *keeper) remember(facts registry) {
 }
 
 // conflicts describes the nodes whose configuration or data contradict this node's.
-func conflicts(self card, others []card) (problems []string) {
+func (k *keeper) conflicts(self card, others []card) (problems []string) {
 	for _, c := range others {
 		switch {
-		case c.Cluster.exists() && !c.Cluster.equal(self.Cluster):
+		case c.Cluster.rivals(self.Cluster):
 			problems = append(problems, twoClusters(self, c))
 		case c.Name == self.Name:
 			problems = append(problems, sameName(self, c))
 		}
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if len(problems) == 0 && k.rt.Since(k.rivalAt) < 3*idleInterval {
+		return []string{twoClusters(self, k.rival)}
 	}
 	return problems
 }

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"io/fs"
 	"reflect"
-	"slices"
-	"strings"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -26,7 +25,7 @@ type record struct {
 	ID machine.NodeID `json:"id"`
 	// Cluster is stored before the node first votes.
 	Cluster cluster `json:"cluster,omitzero"`
-	// Erasing means that the host's files are those of a removed predecessor.
+	// Erasing means that the node was removed, and some of its files may be gone.
 	Erasing bool `json:"erasing,omitempty"`
 	registry
 }
@@ -43,11 +42,10 @@ func (r *Roster) load() (err error) {
 	if err := metafile.ReadJSON(r.folder, recordFile, &r.stored); err != nil {
 		return fmt.Errorf("%w: delete the subdirectory %s, and the node will learn its content again", err, recordFolder)
 	}
-	if r.stored.Erasing {
-		return r.renew()
-	}
 	id, err := host.ReadIdentity(r.config.Folder)
 	switch own, old := (cluster{id.Origin, id.Nodes}), r.stored; {
+	case errors.Is(err, fs.ErrNotExist) && old.Erasing:
+		return r.renew()
 	case errors.Is(err, fs.ErrNotExist) && (old.Name != r.config.Name || old.Cluster.exists()):
 		return r.store(record{Name: r.config.Name, ID: r.newID()}) // the old ID may have voted
 	case errors.Is(err, fs.ErrNotExist):
@@ -63,6 +61,8 @@ func (r *Roster) load() (err error) {
 		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own})
 	case old.Name != r.config.Name:
 		return fmt.Errorf("%w: it belongs to the node %q, expected %q", host.ErrIdentity, old.Name, r.config.Name)
+	case old.Erasing:
+		return r.renew()
 	}
 	return nil
 }
@@ -89,54 +89,17 @@ func (r *Roster) store(next record) error {
 
 // renew turns the data directory of a removed node into that of a new one.
 func (r *Roster) renew() error {
-	next := record{Name: r.config.Name, ID: r.newID(), Erasing: true}
-	if err := r.store(next); err != nil {
+	old := r.stored
+	old.Erasing = true
+	if err := r.store(old); err != nil {
 		return err
 	}
 	if err := Erase(r.config.Folder); err != nil {
 		return fmt.Errorf("erase the data of a removed node: %w", err)
 	}
-	next.Erasing = false
-	return r.store(next)
+	return r.store(record{Name: r.config.Name, ID: r.newID()})
 }
-
-// hostFiles are the host's files, without suffixes such as ".copy" and "-1". The
-// identity is first, so that no node can start on the rest. INCOMPLETE is not
-// listed: it describes the application's database, which outlives them.
-var hostFiles = []string{"IDENTITY", "PEERS", "ADDRESSES", "NODE", "QUARANTINE", "DISCARDED"}
 
 // Erase removes the host's files from a data directory, and leaves those of the
 // application.
-func Erase(folder disk.Folder) error {
-	for _, file := range hostFiles {
-		if err := removeFiles(folder, func(name string) bool {
-			return name == file || strings.HasPrefix(name, file+".") || strings.HasPrefix(name, file+"-")
-		}); err != nil {
-			return err
-		}
-	}
-	subs, err := folder.Subs()
-	if err != nil {
-		return err
-	}
-	for _, name := range slices.DeleteFunc(subs, func(name string) bool { return name != "log" && !strings.HasPrefix(name, "blobs-") }) {
-		sub, err := folder.Sub(name)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(removeFiles(sub, func(string) bool { return true }), folder.Remove(name)); err != nil {
-			return err
-		}
-	}
-	return folder.Sync()
-}
-
-func removeFiles(folder disk.Folder, match func(name string) bool) error {
-	names, err := folder.Names()
-	for _, name := range names {
-		if match(name) {
-			err = errors.Join(err, folder.Remove(name))
-		}
-	}
-	return errors.Join(err, folder.Sync())
-}
+func Erase(folder disk.Folder) error { return datadir.Erase(folder) }
