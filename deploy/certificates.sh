@@ -4,7 +4,8 @@
 #   deploy/certificates.sh NAME NAMESPACE DIR
 #
 # Each subdirectory of DIR has the files of one Secret. The CAs are in DIR itself
-# and are reused, so a second run renews the certificates.
+# and are reused, so a second run renews the certificates. Each namespace has its
+# own CAs, because a pod can get the former address of a pod of another cluster.
 set -euo pipefail
 [ $# -eq 3 ] || { echo "usage: $0 NAME NAMESPACE DIR" >&2 && exit 2; }
 name=$1 namespace=$2
@@ -16,8 +17,8 @@ new() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes "$@
 
 # issue HOLDER CA USAGE [NAMES]
 issue() {
-  local dir=$name-$1 ca=$name-$2
-  [ -f "$ca.crt" ] || new -days 3650 -subj "/CN=$ca" -keyout "$ca.key" -out "$ca.crt"
+  local dir=$name-$1 ca=$name.$namespace-$2
+  [ -f "$ca.crt" ] || new -days 3650 -subj "/CN=$name-$2" -keyout "$ca.key" -out "$ca.crt"
   mkdir -p "$dir"
   cp "$ca.crt" "$dir/ca.crt"
   new -days 365 -subj "/CN=$dir" -CA "$ca.crt" -CAkey "$ca.key" -keyout "$dir/tls.key" -out "$dir/tls.crt" \
