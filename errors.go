@@ -16,7 +16,7 @@ var (
 	// ErrClosed means that the service was shut down. It matches the ErrClosed of
 	// every service's package.
 	ErrClosed = replicated.ErrClosed
-	// ErrOverloaded means that a service with a replicated log rejected the call
+	// ErrOverloaded means that admission control rejected the call
 	// because it would have missed its deadline. Retry with backoff.
 	ErrOverloaded = replicated.ErrOverloaded
 )

@@ -23,6 +23,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -54,6 +55,7 @@ var ErrUnknown = machine.ErrUnknown
 type Counter struct {
 	group    *host.Group
 	runner   *host.Runner
+	writes   admission.Writes
 	host     *host.Host
 	receipts *receipts
 	logger   *slog.Logger
@@ -84,13 +86,14 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{group: g, runner: app.Runner, host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
+	return &Counter{group: g, runner: app.Runner, writes: admission.ForWrites(h, g), host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on
 // this node. After ErrUnknown, the update may or may not have been applied.
 // Every other error matches machine.ErrNotApplied and wraps its cause:
-// host.ErrClosed, the context's error or an error of package counter.
+// host.ErrClosed, tenet.ErrOverloaded, the context's error or an error of package
+// counter.
 func (c *Counter) Add(ctx context.Context, n int64) error {
 	return c.ask(ctx, counter.Add{Amount: n})
 }
@@ -124,7 +127,7 @@ func (c *Counter) submit(ctx context.Context, op machine.Op) error {
 	if c.stopping.Load() {
 		return outcome.NotApplied(host.ErrClosed)
 	}
-	_, err := c.runner.Do(ctx, host.Request{Op: op})
+	_, err := c.writes.Do(ctx, c.runner, op, 0)
 	return err
 }
 

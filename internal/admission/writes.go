@@ -1,0 +1,66 @@
+package admission
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Writes is the admission control of a leaderless service. A write holds its slot
+// until its call returns.
+type Writes struct {
+	host       *host.Host
+	controller *Controller
+}
+
+// ForWrites returns the admission control of one group.
+func ForWrites(h *host.Host, g *host.Group) Writes {
+	a := New(sched.Of(h), Config{})
+	a.Track("a leaderless service", g.Stopped())
+	return Writes{h, a}
+}
+
+// Enter blocks until a write is admitted. Its error matches machine.ErrNotApplied.
+func (w Writes) Enter(ctx context.Context, bytes int) (Permit, error) {
+	begun := w.controller.rt.Now()
+	p, err := w.controller.Enter(ctx, bytes)
+	if err != nil {
+		err = outcome.NotApplied(err)
+		w.host.Observe(begun, false, err)
+	}
+	return p, err
+}
+
+// Leave frees the slot of a write that has returned err. A timeout gives a lower
+// bound of the latency, which counts only if even that is too long.
+func (w Writes) Leave(p Permit, err error) {
+	w.controller.Leave(p, err == nil || errors.Is(err, machine.ErrUnknown) && w.controller.overdue(p))
+}
+
+// Do is [host.Runner.Do] for a write that is a single request.
+func (w Writes) Do(ctx context.Context, r *host.Runner, op machine.Op, bytes int) (machine.Result, error) {
+	ctx, err := r.Enter(ctx) // so that Shutdown waits for the queue
+	if err != nil {
+		return nil, err
+	}
+	defer r.Leave()
+	p, err := w.Enter(ctx, bytes)
+	if err != nil {
+		return nil, err
+	}
+	result, err := r.Do(ctx, host.Request{Op: op})
+	w.Leave(p, err)
+	return result, err
+}
+
+// overdue reports whether a command has exceeded the target latency.
+func (a *Controller) overdue(p Permit) bool {
+	elapsed := a.rt.Since(p.since)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return elapsed > p.gate.window.target()
+}
