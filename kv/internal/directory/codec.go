@@ -22,6 +22,7 @@ const (
 	tagCopied
 	tagAbort
 	tagForget
+	tagCopiedWithOutbox
 )
 
 // AppendTo implements Command.
@@ -55,6 +56,11 @@ func (c Copied) AppendTo(b []byte) []byte {
 }
 
 // AppendTo implements Command.
+func (c CopiedWithOutbox) AppendTo(b []byte) []byte {
+	return c.Outbox.AppendTo(wire.AppendUint(append(b, Tag, tagCopiedWithOutbox), c.Handoff))
+}
+
+// AppendTo implements Command.
 func (c Abort) AppendTo(b []byte) []byte { return wire.AppendUint(append(b, Tag, tagAbort), c.Handoff) }
 
 // AppendTo implements Command.
@@ -78,12 +84,14 @@ func DecodeCommand(s string) (Command, error) {
 		c = Begin{list(r, readNumber), list(r, readKey), list(r, readNodes)}
 	case tagCopied:
 		c = Copied{readNumber(r), readNumber(r)}
+	case tagCopiedWithOutbox:
+		c = CopiedWithOutbox{readNumber(r), readOutbox(r)}
 	case tagAbort:
 		c = Abort{readNumber(r)}
 	case tagForget:
 		c = Forget{readNumber(r)}
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", tag, tagFound, tagForget)
+		r.Fail("the command is of kind %d, expected %d to %d", tag, tagFound, tagCopiedWithOutbox)
 	}
 	return wire.Finish(r, "directory: decode a command", c)
 }
@@ -117,16 +125,42 @@ func (h Handoff) AppendTo(b []byte) []byte {
 func readHandoff(r *wire.Reader) Handoff { return Handoff{list(r, readShard), list(r, readNumber)} }
 
 // AppendTo appends the encoding to b.
+func (o Outbox) AppendTo(b []byte) []byte {
+	b = wire.AppendUints(b, o.Shard, len(o.Decisions))
+	for _, request := range o.Decisions {
+		b = wire.AppendString(b, string(request.AppendTo(nil)))
+	}
+	return b
+}
+
+func readOutbox(r *wire.Reader) Outbox { return Outbox{readNumber(r), list(r, readRequest)} }
+
+func readRequest(r *wire.Reader) shard.Request {
+	request, err := shard.DecodeRequest(r.String("decision"))
+	if err != nil {
+		r.Fail("%v", err)
+	}
+	return request
+}
+
+// AppendTo appends the encoding to b. The outboxes come last, without a count.
 func (d *Directory) AppendTo(b []byte) []byte {
 	b = wire.AppendUintList(wire.AppendUint(wire.AppendUint(b, d.Version), d.Factor), d.Leaving)
-	return wire.AppendUint(wire.AppendList(wire.AppendList(wire.AppendList(b, d.Serving), d.Handoffs), d.Retired), d.Next)
+	b = wire.AppendUint(wire.AppendList(wire.AppendList(wire.AppendList(b, d.Serving), d.Handoffs), d.Retired), d.Next)
+	for _, o := range d.Outboxes {
+		b = o.AppendTo(b)
+	}
+	return b
 }
 
 // Decode decodes the output of [Directory.AppendTo]. It rejects a directory
 // whose shards or handoffs do not fit together.
 func Decode(s string) (*Directory, error) {
 	r := wire.OfString(s)
-	d := &Directory{r.AtMost("the version", math.MaxInt64), readNumber(r), readNodes(r), list(r, readShard), list(r, readHandoff), list(r, readShard), readNumber(r)}
+	d := &Directory{r.AtMost("the version", math.MaxInt64), readNumber(r), readNodes(r), list(r, readShard), list(r, readHandoff), list(r, readShard), readNumber(r), nil}
+	for r.More() && !r.Failed() {
+		d.Outboxes = append(d.Outboxes, readOutbox(r))
+	}
 	if !r.Failed() && !d.consistent() {
 		r.Fail("the shards do not fit together")
 	}

@@ -40,9 +40,14 @@ type (
 	// Copied says that the targets have all keys of a source that is frozen for
 	// the handoff. The last source's Copied commits the handoff.
 	Copied struct{ Handoff, Shard int }
+	// CopiedWithOutbox is a Copied that also records the source's outbox.
+	CopiedWithOutbox struct {
+		Handoff int
+		Outbox  Outbox
+	}
 	// Abort ends a handoff that has not committed. Its targets are gone.
 	Abort struct{ Handoff int }
-	// Forget makes a retired shard gone. It must have no unacknowledged decision.
+	// Forget makes a retired shard gone. Its decisions must have reached their branches.
 	Forget struct{ Shard int }
 )
 
@@ -143,9 +148,19 @@ func (c Copied) apply(d *Directory) bool {
 	return true
 }
 
+func (c CopiedWithOutbox) apply(d *Directory) bool {
+	d.Outboxes = append(slices.Clip(d.Outboxes), c.Outbox)
+	return Copied{c.Handoff, c.Outbox.Shard}.apply(d)
+}
+
+func (d *Directory) dropOutboxes(shards ...int) {
+	d.Outboxes = slices.DeleteFunc(slices.Clone(d.Outboxes), func(o Outbox) bool { return slices.Contains(shards, o.Shard) })
+}
+
 func (c Abort) apply(d *Directory) bool {
 	at := d.findHandoff(c.Handoff)
 	if at >= 0 {
+		d.dropOutboxes(d.Handoffs[at].From()...)
 		d.Handoffs = without(d.Handoffs, at)
 	}
 	return at >= 0
@@ -155,6 +170,7 @@ func (c Forget) apply(d *Directory) bool {
 	at := index(d.Retired, c.Shard)
 	if at >= 0 {
 		d.Retired = without(d.Retired, at)
+		d.dropOutboxes(c.Shard)
 	}
 	return at >= 0
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
 )
 
 const first = shard.MaxShards
@@ -66,4 +67,30 @@ func TestSuccessorsAreInKeyOrderEvenIfRetired(t *testing.T) {
 	d := after(t, Found{nil, 1}, Begin{[]int{0}, shard.Splits{"h"}, [][]machine.NodeID{{1}, {2}}}, Copied{first, 0},
 		Begin{[]int{first}, nil, [][]machine.NodeID{{3}}}, Copied{first + 2, first})
 	require.Equal(t, []Shard{d.Retired[1], d.Serving[1]}, d.Successors(0))
+}
+
+func decision(home, to int) shard.Request {
+	txn := twopc.Txn{Coordinator: shard.Coordinator(home), Epoch: 1, Number: 1}
+	return shard.Request{Shard: to, Command: shard.Deliver{From: home, Message: twopc.Decision{Txn: txn, Outcome: twopc.Committed}}}
+}
+
+func TestAnOutboxCountsOnlyAfterItsHandoffHasCommitted(t *testing.T) {
+	merging := func(then ...Command) *Directory {
+		return after(t, append([]Command{
+			Found{shard.Splits{"h", "p"}, 1}, Begin{[]int{1, 2}, nil, [][]machine.NodeID{{1}}},
+			CopiedWithOutbox{first, Outbox{1, []shard.Request{decision(1, 0), decision(1, 2)}}},
+		}, then...)...)
+	}
+	_, known := merging().Undelivered(1)
+	require.False(t, known, "the source may resume")
+	require.Empty(t, merging(Abort{first}).Outboxes)
+	require.Empty(t, merging(Copied{first, 2}, Forget{1}).Outboxes)
+
+	d, err := Decode(string(merging(Copied{first, 2}).AppendTo(nil)))
+	require.NoError(t, err)
+	requests, known := d.Undelivered(1)
+	require.True(t, known)
+	require.Equal(t, []shard.Request{decision(1, 0)}, requests)
+	_, known = d.Undelivered(2)
+	require.False(t, known, "it has recorded no outbox")
 }

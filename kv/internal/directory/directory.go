@@ -29,6 +29,16 @@ type Directory struct {
 	Retired []Shard
 	// Next is the number of the next shard. Numbers are never reused.
 	Next int
+	// Outboxes are those of the sources that have copied their keys, until they
+	// resume or are gone. Release d16ed477 records none, and cannot decode them.
+	Outboxes []Outbox
+}
+
+// Outbox has the unacknowledged decisions of a frozen shard. Unless the shard
+// resumes, it makes no others.
+type Outbox struct {
+	Shard     int
+	Decisions []shard.Request
 }
 
 // Shard describes a shard. None of its fields ever changes.

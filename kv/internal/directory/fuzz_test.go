@@ -17,7 +17,7 @@ func FuzzDirectory(f *testing.F) {
 	for _, c := range []Command{
 		Found{shard.Splits{"h", "p"}, 3}, SetFactor{2}, SetLeaving{[]machine.NodeID{3}},
 		Begin{[]int{0}, shard.Splits{"d"}, to}, Begin{[]int{1, 2}, nil, to[:1]},
-		Copied{first + 2, 2}, Copied{first, 0}, Abort{first + 2}, Forget{0},
+		CopiedWithOutbox{first + 2, Outbox{2, []shard.Request{decision(2, 1)}}}, Copied{first, 0}, Abort{first + 2}, Forget{0},
 	} {
 		f.Add(string(seeding.AppendTo(nil)), string(c.AppendTo(nil)))
 		var accepted bool

@@ -47,3 +47,14 @@ func (d *Directory) Step(number int, s *shard.State) Step {
 	}
 	return Step{}
 }
+
+// Undelivered returns what must be executed before a replaced shard is forgotten
+// without the help of its replicas. It reports false if the shard is not replaced, or
+// has no outbox. A shard that no longer serves has no branch, and needs no decision.
+func (d *Directory) Undelivered(number int) ([]shard.Request, bool) {
+	at := slices.IndexFunc(d.Outboxes, func(o Outbox) bool { return o.Shard == number })
+	if at < 0 || index(d.Retired, number) < 0 {
+		return nil, false
+	}
+	return slices.DeleteFunc(slices.Clone(d.Outboxes[at].Decisions), func(r shard.Request) bool { return !d.Serves(r.Shard) }), true
+}

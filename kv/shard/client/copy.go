@@ -47,6 +47,8 @@ type copier struct {
 	handoff *directory.Handoff
 	// frozen shows whether the source is frozen for the handoff.
 	frozen bool
+	// outbox is that of the frozen source, or nil if the directory cannot record it.
+	outbox *directory.Outbox
 	// timeouts counts the handoffs that have timed out at a target.
 	timeouts int
 	// sent counts the bytes of the current pass.
@@ -58,11 +60,14 @@ type copier struct {
 // handOff returns the verdict for the directory.
 func (c *copier) handOff(h *directory.Handoff) directory.Command {
 	n := c.node
-	c.handoff, c.frozen = h, false
+	c.handoff, c.frozen, c.outbox = h, false, nil
 	c.caughtUp.Store(0)
 	err := c.copy()
 	if err == nil {
 		n.rt.Reach(markCopied)
+		if c.outbox != nil {
+			return directory.CopiedWithOutbox{Handoff: h.ID(), Outbox: *c.outbox}
+		}
 		return directory.Copied{Handoff: h.ID(), Shard: c.source.number}
 	}
 	if n.life.Err() == nil {
@@ -92,11 +97,12 @@ func (c *copier) copy() error {
 	if err != nil {
 		return err
 	}
+	c.outbox = c.source.outbox() // if the source has resumed, the directory refuses it
 	return c.pass(earlier, content)
 }
 
-// requireSync returns nil once all nodes support shard.Sync. They are all members
-// of the first group. The command has no effect, because there is no handoff 0.
+// requireSync returns nil once all nodes support shard.Sync and outboxes. They are all
+// members of the first group. The command has no effect, because there is no handoff 0.
 func (c *copier) requireSync() error {
 	if s, err := c.node.first.node.Status(); err != nil || s.RequiredVersion >= latestVersion {
 		return err

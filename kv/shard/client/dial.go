@@ -29,7 +29,9 @@ func (l *layout) appendTo(b []byte) []byte {
 		b = wire.AppendString(wire.AppendUint(b, m.ID), m.Address)
 	}
 	if l.directory != nil {
-		b = wire.AppendString(b, string(l.directory.AppendTo(nil)))
+		d := *l.directory
+		d.Outboxes = nil // the client may be too old for them
+		b = wire.AppendString(b, string(d.AppendTo(nil)))
 	}
 	return b
 }

@@ -20,7 +20,7 @@ import (
 func die(ctx context.Context, t *testing.T, s *Store, rounds int, home, other string) {
 	t.Helper()
 	d := s.begin(false)
-	d.Commit(&kv.Txn{Then: []kv.Op{kv.Put(home, "1"), kv.Put(other, "1")}}, func(i int) uint64 { return s.replicaOf(i).epoch.Load() })
+	d.Commit(&kv.Txn{Then: []kv.Op{kv.Put(home, "1"), kv.Put(other, "1")}}, func(i int) uint64 { return d.table.routes[i].epoch.Load() })
 	for range rounds {
 		answers, err := s.sendAll(ctx, d.Requests)
 		require.NoError(t, err)

@@ -35,6 +35,7 @@ func (n *node) manage() {
 	n.spawn(&n.loops, n.sweep)
 	n.spawn(&n.loops, n.followAddresses)
 	n.spawn(&n.loops, n.upgrade)
+	n.spawn(&n.loops, n.forgetOverdue)
 	n.spawn(&n.loops, func() { n.every(n.life, n.interval, n.place) })
 	last := n.rt.Now()
 	n.every(n.life, n.interval, func() {

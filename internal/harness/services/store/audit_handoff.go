@@ -97,12 +97,21 @@ func (a *audit) checkMap(before, after *shardMap) error {
 	}
 	for _, old := range before.Retired {
 		sh := a.shard(old.Number)
-		stayed := a.Elapsed() - sh.retired // ten election timeouts, on a clock that drifts
-		if !has(after.Retired, old.Number) && (sh.Phase != shard.Retired || len(sh.Decisions) > 0 || stayed < 9*a.Election()) {
+		stayed := a.Elapsed() - sh.retired // 10 or 20 election timeouts, on a clock that drifts
+		byItself := sh.Phase == shard.Retired && len(sh.Decisions) == 0 && stayed >= 9*a.Election()
+		overdue := sh.Phase >= shard.Frozen && !slices.ContainsFunc(sh.Decisions, a.hasBranch) && stayed >= 18*a.Election()
+		if !has(after.Retired, old.Number) && !byItself && !overdue {
 			return fmt.Errorf("shard %d is forgotten %v after its handoff, %v and with the decisions %v", old.Number, stayed, sh.Phase, sh.Decisions)
 		}
 	}
 	return nil
+}
+
+// hasBranch reports whether a shard still waits for a decision.
+func (a *audit) hasBranch(d shard.Decided) bool {
+	return slices.ContainsFunc(d.Shards, func(number int) bool {
+		return slices.ContainsFunc(a.shard(number).Branches, func(b shard.Branch) bool { return b.Txn == d.Txn })
+	})
 }
 
 // checkCopy compares a target with its sources, when their handoff commits.

@@ -158,7 +158,7 @@ func (m *mishaps) draw(at machine.NodeID, command shard.Command) (drawn mishap) 
 		return mishap{request: pick(m.Run, 0, 0, 0, 0, 0, 0, 0, m.Jitter(3*m.Election()))}
 	}
 	kind := fmt.Sprintf("%T", command)
-	if kind == "directory.Copied" || kind == "directory.Abort" {
+	if kind == "directory.CopiedWithOutbox" || kind == "directory.Copied" || kind == "directory.Abort" {
 		m.repeatable[0] = append(m.repeatable[0], command)
 	}
 	if _, known := m.rates[kind]; !known {
