@@ -71,7 +71,9 @@ func TestLargeBurstsAreSplit(t *testing.T) {
 	require.Len(t, s.mail, 17)
 	s.deliver(s.mail...)
 	require.Len(t, two.Shown().Values(), 17)
-	require.Len(t, two.Shown().Records(), 3, "two parts and the log")
+	for _, r := range two.Shown().Records() {
+		require.Less(t, len(r.AppendTo(nil)), 2*causal.MaxValue, "a record of the summary has one large value at most")
+	}
 }
 
 func TestANodeCatchesUpInBoundedMessages(t *testing.T) {

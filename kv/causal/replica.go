@@ -31,8 +31,8 @@ type image struct {
 	values []*Update
 }
 
-// recordBytes is how many bytes of updates a Batch has at most, or a Part of a
-// summary. The log of a host limits the size of records.
+// recordBytes is how many bytes of updates a Batch has at most. The log of a host
+// limits the size of records.
 const recordBytes = 16 << 20
 
 // Seen returns the version vector of the visible updates. The caller must not
@@ -161,24 +161,6 @@ func (m image) part(offset uint64, limit int) Part {
 	rest := m.values[offset:]
 	values := fitting(rest, limit)
 	return Part{m.of, offset, values, len(values) == len(rest)}
-}
-
-// Records summarizes the replica as an image of its values, the log, and any
-// staged parts.
-func (r *Replica) Records() (records []machine.Record) {
-	shown := image{r.seen.Clone(), r.values.all()}
-	for p := (Part{}); !p.Last; {
-		p = shown.part(p.Offset+uint64(len(p.Values)), recordBytes)
-		records = append(records, p)
-	}
-	records = append(records, Recent(r.log.all()))
-	for offset := 0; offset < len(r.staged.values); {
-		p := r.staged.part(uint64(offset), recordBytes)
-		p.Last = false
-		records = append(records, p)
-		offset += len(p.Values)
-	}
-	return records
 }
 
 // Clone returns an independent copy.

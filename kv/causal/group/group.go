@@ -27,6 +27,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
@@ -71,6 +72,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	}
 	s.group.StretchTimers(n.stretch)
 	s.runner = host.NewRunner(s.group, maxPending)
+	s.writes = admission.ForWrites(h, s.group)
 	if err := s.group.Start(n); err != nil {
 		return nil, err
 	}

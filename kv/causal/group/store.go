@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
@@ -30,6 +31,7 @@ type Store struct {
 	id     machine.NodeID
 	group  *host.Group
 	runner *host.Runner
+	writes admission.Writes
 	host   *host.Host
 	logger *slog.Logger
 	// patience is the timeout after which a silent peer is presumed dead.
@@ -92,7 +94,8 @@ func (s *Store) Values(ctx context.Context) (values []*causal.Update, err error)
 
 // Write replaces values of a key and returns once the write is durable on this
 // node. If w.Context was read on another node, Write first waits until the
-// values from that read reach this node.
+// values from that read reach this node. A write that would queue too long for
+// its deadline fails with tenet.ErrOverloaded.
 func (s *Store) Write(ctx context.Context, w kv.Write) error {
 	if err := s.write(ctx, w); err != nil {
 		return fmt.Errorf("causal: write %.64q at node %d: %w", w.Key, s.id, err)
@@ -120,7 +123,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	if s.stopping.Load() {
 		return outcome.NotApplied(host.ErrClosed)
 	}
-	result, err := s.runner.Do(ctx, host.Request{Op: op})
+	result, err := s.writes.Do(ctx, s.runner, op, len(op.Key)+len(op.Value))
 	if err == nil && session != nil {
 		op.Session.Learn(result.(causal.Written).Dot)
 		session.See(op.Session)
