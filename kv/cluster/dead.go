@@ -50,6 +50,18 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 	}
 }
 
+// approveSalvage implements salvage.Approver. It needs the current plan, because a ring
+// can reach this node before the plan that has caused it.
+func (s *Store) approveSalvage(silent []machine.NodeID) bool {
+	if len(silent) == 0 {
+		return true
+	}
+	ctx, cancel := s.rt.WithTimeout(context.Background(), 5*s.server.Config().ElectionTimeout)
+	defer cancel()
+	p, err := s.currentPlan(ctx)
+	return err == nil && !slices.ContainsFunc(silent, p.awaits)
+}
+
 // trackSilence returns since when each of the silent nodes has been silent.
 func (s *Store) trackSilence(before map[machine.NodeID]time.Time, silent []machine.NodeID) map[machine.NodeID]time.Time {
 	after := map[machine.NodeID]time.Time{}

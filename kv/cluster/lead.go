@@ -68,7 +68,7 @@ func (s *Store) enforce(ctx context.Context, p plan) {
 			s.obstacle.Store(nil)
 		case errors.Is(err, replicated.ErrMembers):
 			refused := p
-			refused.Members, refused.Ring, refused.Refused = nil, nil, err.Error()
+			refused.Members, refused.Leaving, refused.Ring, refused.Refused = nil, nil, nil, err.Error()
 			_ = s.decide(ctx, refused) // the next attempt repeats it
 		case errors.Is(err, sharding.ErrForeign):
 			s.resign(ctx)

@@ -27,16 +27,31 @@ func (s *Store) errOutside() error {
 	return fmt.Errorf("node %d is being removed, or has not been added to the whole store", s.id)
 }
 
+// checkMember returns an error if this node has not been added, or was removed.
+func (s *Store) checkMember() error {
+	if !s.eventual.InRing() && !slices.Contains(s.memberIDs(), s.id) {
+		return s.errOutside()
+	}
+	return nil
+}
+
 // fence returns an error if the other nodes might never get this node's next write.
+// A new node passes its writes on once it is added, unless it has a name: then it may
+// erase its data first.
 func (s *Store) fence(ctx context.Context) error {
 	if s.eventual.InRing() {
 		return nil
 	}
 	status, err := s.eventual.Status(ctx)
-	if p := s.plan(); err == nil && (p.removes(s.id) || inRing(status.Previous, s.id) || !slices.Contains(s.memberIDs(), s.id)) {
+	switch p := s.plan(); {
+	case err != nil:
+		return err
+	case slices.Contains(p.Leaving, s.id) || inRing(status.Previous, s.id) && !inRing(status.Nodes, s.id):
 		return s.errOutside()
+	case s.named != nil:
+		return s.checkMember()
 	}
-	return err
+	return nil
 }
 
 // fencedWeak acknowledges only the writes that a removal of this node hands over.

@@ -140,7 +140,7 @@ func (s *Store) propose(ctx context.Context, revise revision, allow policy) (p p
 		return p, false, fmt.Errorf("%w: %w", replicated.ErrMembers, err)
 	}
 	changed = !slices.Equal(p.Members, members) || p.Awaited != awaited
-	p.retarget(members, s.replicas)
+	p.retarget(s.memberIDs(), members, s.replicas)
 	return p, changed, s.checkFactor(ctx, len(members))
 }
 
@@ -186,6 +186,9 @@ func (s *Store) progress(p plan) string {
 	text := fmt.Sprintf("the members are changing to %v", idsOf(ringOf(p.Members)))
 	for _, id := range s.unreachable(idsOf(p.Ring)) {
 		text += fmt.Sprintf("; node %d is unreachable", id)
+	}
+	if p.Awaited != 0 && p.awaits(p.Awaited) && len(s.unreachable([]machine.NodeID{p.Awaited})) > 0 {
+		text += fmt.Sprintf("; node %d has stopped while leaving, and its eventual keys may be unavailable: restart it, or give them up by removing it", p.Awaited)
 	}
 	if obstacle := s.obstacle.Load(); obstacle != nil {
 		text += "; " + *obstacle
@@ -243,6 +246,9 @@ func (s *Store) check(members []Member) error {
 		return fmt.Errorf("node %d would remove itself: call Change on a node that remains a member", own)
 	}
 	for _, m := range members {
+		if m.ID == 0 {
+			return errors.New("there is a node 0, expected node IDs of at least 1")
+		}
 		if _, _, err := net.SplitHostPort(m.Address); err != nil && m.Address != "" {
 			return fmt.Errorf("the address of node %d is %q, expected host:port", m.ID, m.Address)
 		}

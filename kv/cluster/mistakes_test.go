@@ -28,6 +28,15 @@ func TestAChangeWithAMistypedAddressCanBeCorrectedOrUndone(t *testing.T) {
 	}
 }
 
+func TestANewNodeWithOtherSettingsBlocksOnlyItsOwnAddition(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		w.change = func(c *Config) { small(c); c.Eventual.Partitions = 2 }
+		w.start(4)
+		require.ErrorIs(t, w.at(1).Change(within(t, 5*time.Second), members(1, 2, 3, 4)...), replicated.ErrUnknown)
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 3)...))
+	})
+}
+
 // The wrong address reaches the node too, as a temporary name would.
 func TestAMistypedAddressCanBeCorrectedAfterThePolicyHasPromotedItsNode(t *testing.T) {
 	simulate(t, 1, func(c *Config) { small(c); placed(c); c.Zone = fmt.Sprint(max(c.ID, 2)) }, func(t *testing.T, w *world) {
@@ -86,6 +95,7 @@ func TestMistakesAreRefused(t *testing.T) {
 			require.ErrorIs(t, err, fs.ErrNotExist, says)
 		}
 
+		require.ErrorContains(t, w.at(1).Change(t.Context(), members(0, 1, 2, 3)...), "change membership: invalid members: there is a node 0")
 		require.ErrorIs(t, w.at(1).Shards().Nodes()[0].Backup(t.Context(), io.Discard), errors.ErrUnsupported)
 		_, err := replicated.FetchBackup(t.Context(), address(1), replicated.ClientConfig{Network: w.net.Host("tool")}, io.Discard)
 		require.ErrorContains(t, err, "one shard of a kv/cluster")

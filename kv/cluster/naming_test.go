@@ -175,6 +175,41 @@ func TestNamedNodesStayMembersWhileKeysNeedThem(t *testing.T) {
 	})
 }
 
+func TestTheKeysOfAKilledLeaverAreNotServedWithoutItsData(t *testing.T) {
+	for outcome, then := range map[string]func(*testing.T, *fleet){
+		"it returns": func(_ *testing.T, f *fleet) {
+			f.launch(4)
+			f.converge()
+			f.filled(1, 1)
+		},
+		"an operator gives it up": func(t *testing.T, f *fleet) {
+			require.NoError(t, f.at(1).Change(within(t, time.Minute), f.at(1).plan().Members...))
+			require.Contains(t, f.problems(1)+f.problems(2)+f.problems(3), "partitions are lost")
+		},
+	} {
+		t.Run(outcome, func(t *testing.T) {
+			configure := func(c *Config) {
+				slowPaced(c)
+				c.Eventual.Replicas, c.Eventual.Partitions = 1, 32 // one copy, as with one founder
+				c.Eventual.Interval = 2 * time.Second              // so copying begins at least 1 s after a ring change
+			}
+			withFleet(t, configure, func(t *testing.T, f *fleet) {
+				f.launch(4)
+				f.converge()
+				leaver := f.at(4)
+				go leaver.named.leave(t.Context())
+				until(t, "the ring changes", func() bool { return !leaver.eventual.InRing() })
+				f.kill(4)
+				time.Sleep(50 * time.Second) // virtual, and longer than a salvage takes
+				_, err := f.at(1).Weak(kv.Eventual).Keys(t.Context(), "")
+				require.ErrorContains(t, err, "too few nodes responded")
+				require.Contains(t, f.problems(1), "has stopped while leaving")
+				then(t, f)
+			})
+		})
+	}
+}
+
 func TestARestoredStoreStartsWithNames(t *testing.T) {
 	withFleet(t, slowPaced, func(t *testing.T, f *fleet) {
 		f.restore()

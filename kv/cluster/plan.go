@@ -20,6 +20,8 @@ type plan struct {
 	// Members is the target of the change in progress, by ID. Without one it is nil,
 	// and the members are those of the first shard.
 	Members []Member `json:",omitempty"`
+	// Leaving are the nodes that the latest change removes, or no longer adds.
+	Leaving []machine.NodeID `json:",omitempty"`
 	// Ring has the owners of the eventual keys. nil leaves the ring as it is.
 	Ring []ring.Node `json:",omitempty"`
 	// Dead are the members that are left out of Ring until they return.
@@ -81,7 +83,11 @@ func (s *Store) decide(ctx context.Context, p plan) error {
 
 // retarget replaces the change in progress. Dead members stay out of the ring if it
 // has enough nodes without them.
-func (p *plan) retarget(members []Member, replicas int) {
+func (p *plan) retarget(present []machine.NodeID, members []Member, replicas int) {
+	if p.Members != nil {
+		present = slices.Concat(present, p.Leaving, idsOf(ringOf(p.Members)))
+	}
+	p.Leaving = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(present))), func(id machine.NodeID) bool { return isMember(members, id) })
 	alive, dead := partition(ringOf(members), func(id machine.NodeID) bool { return inRing(p.Dead, id) })
 	if len(alive) < replicas {
 		alive, dead = ringOf(members), nil
@@ -95,6 +101,11 @@ func (p *plan) retarget(members []Member, replicas int) {
 
 // removes reports whether the change in progress leaves a node out.
 func (p *plan) removes(id machine.NodeID) bool { return p.Members != nil && !isMember(p.Members, id) }
+
+// awaits reports whether the store must not give up a node's eventual keys.
+func (p *plan) awaits(id machine.NodeID) bool {
+	return inRing(p.Ring, id) || id == p.Awaited && !slices.Contains(p.Removed, id)
+}
 
 func isMember(members []Member, id machine.NodeID) bool {
 	return slices.ContainsFunc(members, func(m Member) bool { return m.ID == id })

@@ -83,7 +83,8 @@ func (s *Store) serveWeak(ctx context.Context, kind byte, r *wire.Reader) ([]byt
 	default:
 		err = s.writeFor(ctx, level, op)
 	}
-	if errors.Is(err, replicated.ErrNotApplied) && !invalid(err) && ctx.Err() == nil {
+	// The other nodes store the same writes, so a retry would add to an overload.
+	if errors.Is(err, replicated.ErrNotApplied) && !invalid(err) && !errors.Is(err, replicated.ErrOverloaded) && ctx.Err() == nil {
 		return nil, elsewhere(err)
 	} else if err != nil {
 		return nil, err

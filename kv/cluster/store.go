@@ -16,6 +16,7 @@ import (
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventualcore "github.com/tenet-go/tenet/kv/eventual"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
+	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
@@ -119,9 +120,13 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	s.rt.TrackFlag("turns to change the nodes of the store", s.done, s.changing.Load)
 	s.serving = rpc.Serve(server.Host(), callKind, s.serve)
 	if err := s.start(ctx, &c); err != nil {
-		return nil, errors.Join(err, s.closeBelow())
+		if closed := s.closeBelow(); closed != nil && !errors.Is(err, closed) {
+			err = errors.Join(err, closed)
+		}
+		return nil, err
 	}
 	s.first = s.shards.Nodes()[0]
+	salvage.SetApprover(s.eventual, s.approveSalvage)
 	s.background.Go(s.rt, s.followMembers)
 	stopped := s.shards.Done()
 	if s.named != nil {

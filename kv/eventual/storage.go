@@ -136,6 +136,10 @@ func (s *Storage) adopt(next *view, waiting []int) {
 	}
 }
 
+// summaryBytes is about the size of a summary's records. It is small, because a host's
+// appends wait while it writes one.
+const summaryBytes = 512
+
 // Records implements machine.Summarized. The first record has the ring.
 func (s *Storage) Records() []machine.Record {
 	adopted := Adopted{Ring: s.view.Ring}
@@ -147,7 +151,7 @@ func (s *Storage) Records() []machine.Record {
 		}
 		u, size := Update{Partition: p, Count: part.count, Covered: part.covered}, 0
 		part.tree.walk(0, 0, func(it *item) bool {
-			if size >= pageBytes {
+			if size >= summaryBytes {
 				records = append(records, u)
 				u, size = Update{Partition: p}, 0
 			}

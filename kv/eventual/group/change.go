@@ -218,6 +218,8 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 		}
 	}
 	first := s.protocol.Empty(s.id).(*eventual.Storage).Epoch()
+	// A node that has started with other settings might never take the ring.
+	foreign := func(h heartbeat) bool { return h.epoch.Version == 0 && h.epoch != own.epoch && h.epoch != first }
 	forced := s.abandons(v, nodes)
 	for _, n := range nodes {
 		if n.ID != s.id && !v.ring.Has(s.id) { // two nodes outside the ring exchange no heartbeats by themselves
@@ -228,14 +230,17 @@ func (s *Store) unsettled(own heartbeat, nodes []ring.Node, next *ring.Ring, lea
 			return fmt.Errorf("node %d is unreachable", n.ID)
 		case h.epoch.Version > own.epoch.Version || v.ring.Has(n.ID) && h.epoch != own.epoch:
 			return fmt.Errorf("node %d has a different ring", n.ID)
-		case h.epoch.Version == 0 && h.epoch != own.epoch && h.epoch != first: // it might never take the ring
+		case foreign(h):
 			return fmt.Errorf("node %d was started with different Nodes, Replicas or Partitions", n.ID)
 		case v.ring.Has(n.ID) && h.joins && !forced:
 			return fmt.Errorf("node %d is still receiving partitions", n.ID)
 		}
 	}
+	stranger := func(id machine.NodeID) bool {
+		return foreign(said[id]) && !eventual.Ring{Nodes: v.ring.Previous}.Has(id)
+	}
 	for _, id := range slices.Sorted(maps.Keys(said)) {
-		if h := said[id]; leaving && h.sent && !v.ring.Has(id) && (h.epoch != own.epoch || h.holds) {
+		if h := said[id]; leaving && h.sent && !v.ring.Has(id) && !stranger(id) && (h.epoch != own.epoch || h.holds) {
 			return fmt.Errorf("node %d has not handed over its partitions", id)
 		}
 	}

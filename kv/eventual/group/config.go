@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
@@ -148,6 +149,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
 		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
+		writes:   admission.ForWrites(h, g),
 		sizes:    sizes,
 		started:  rt.Now(),
 		clock:    hybrid,

@@ -259,6 +259,7 @@ func (s *Store) heartbeat(n *eventual.Node) heartbeat {
 // beat sends a heartbeat to the peers whose turn it is.
 func (s *Store) beat(n *eventual.Node, tick int) {
 	h := s.heartbeat(n)
+	s.joins.Store(h.joins)
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
 	ids := slices.Sorted(maps.Keys(s.peers.all))

@@ -3,9 +3,11 @@ package group
 import (
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -29,6 +31,39 @@ type stall struct {
 	stranded  []int
 	survivors []machine.NodeID
 	salvaging bool
+	approval  *approval
+}
+
+// approval is one call of a salvage.Approver.
+type approval struct{ granted, refused atomic.Bool }
+
+func init() {
+	salvage.SetApprover = func(store any, approve salvage.Approver) { store.(*Store).approver.Store(&approve) }
+}
+
+// seekApproval reports whether the stall may end with a salvage. It does not block.
+func (s *Store) seekApproval(r eventual.Ring) bool {
+	st, approve := &s.stall, s.approver.Load()
+	if approve == nil {
+		return true
+	}
+	if st.approval != nil && !st.approval.refused.Load() {
+		return st.approval.granted.Load()
+	}
+	var silent []machine.NodeID
+	for _, n := range r.Previous {
+		if !slices.Contains(st.survivors, n.ID) {
+			silent = append(silent, n.ID)
+		}
+	}
+	a := new(approval)
+	st.approval = a
+	s.rt.Go(func() {
+		granted := (*approve)(silent)
+		a.granted.Store(granted)
+		a.refused.Store(!granted)
+	})
+	return false
 }
 
 // heal returns the request that resolves a conflict of rings, or begins or ends a
@@ -62,7 +97,7 @@ func (s *Store) heal(m machine.Machine) machine.Op {
 		st.since, st.stranded = s.rt.Now(), stranded
 	}
 	idle := slices.ContainsFunc(stranded, func(p int) bool { return n.Move(p).Survivors == nil })
-	if !idle || s.rt.Since(st.since) < stallTimeout {
+	if !idle || s.rt.Since(st.since) < stallTimeout || !s.seekApproval(r) {
 		return nil
 	}
 	st.salvaging = true

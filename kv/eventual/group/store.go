@@ -12,10 +12,12 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
+	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -47,12 +49,20 @@ type Store struct {
 
 	started time.Time
 	stall   stall
+	// approver is nil in a store that decides by itself when to salvage.
+	approver atomic.Pointer[salvage.Approver]
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value
 
 	// stopping rejects calls during Shutdown, and writers counts the writes in flight.
 	stopping atomic.Bool
 	writers  atomic.Int64
+
+	writes admission.Writes
+	// stuck is set from a timeout of an admitted write until the next success.
+	stuck atomic.Bool
+	// joins is that of the node's last heartbeat.
+	joins atomic.Bool
 
 	// outvoted has an error while a majority of the ring has other quorums.
 	outvoted atomic.Pointer[error]
@@ -141,7 +151,8 @@ func (s *Store) now() clock.Timestamp {
 
 // Write replaces values of a key and returns once the write is durable on a
 // write quorum. Every error matches rsm.ErrNotApplied or rsm.ErrUnknown. After
-// ErrUnknown, the write may take effect at any later time.
+// ErrUnknown, the write may take effect at any later time. A write that would queue
+// too long for its deadline fails with tenet.ErrOverloaded.
 func (s *Store) Write(ctx context.Context, w kv.Write) error {
 	if err := s.write(ctx, w); err != nil {
 		return fmt.Errorf("eventual: write %.64q: %w", w.Key, err)
@@ -163,6 +174,11 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 		return err
 	}
 	defer s.runner.Leave()
+	leave, err := s.admit(ctx, op)
+	if err != nil {
+		return err
+	}
+	defer func() { leave(err) }()
 	if w.Blind {
 		found, err := s.readEntered(ctx, w.Key, s.config.Sloppy)
 		if err != nil {
