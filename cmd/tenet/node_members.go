@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -110,16 +111,51 @@ func onMember(command *cobra.Command, do func(*replicated.Client, context.Contex
 			return memberEdit{}, fmt.Errorf("the first argument is %q, expected a node ID", text)
 		}
 		return memberEdit{store: store(machine.NodeID(id)), group: func(ctx context.Context, c *replicated.Client) error {
-			members, err := c.Members(ctx)
-			if err != nil {
+			if err := requireMembers(ctx, c, machine.NodeID(id)); err != nil {
 				return err
-			}
-			if _, ok := replog.Find(members, machine.NodeID(id)); !ok {
-				return fmt.Errorf("node %d is not a member: the members are %v", id, members)
 			}
 			return do(c, ctx, machine.NodeID(id))
 		}}, nil
 	})
+}
+
+func requireMembers(ctx context.Context, c *replicated.Client, ids ...machine.NodeID) error {
+	members, err := c.Members(ctx)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if _, ok := replog.Find(members, id); !ok {
+			return fmt.Errorf("node %d is not a member: the members are %v", id, members)
+		}
+	}
+	return nil
+}
+
+// replacedNodes is the value of --replace: node IDs, or 0 for none.
+type replacedNodes []machine.NodeID
+
+func (*replacedNodes) Type() string { return "uint32" }
+
+func (r *replacedNodes) String() string {
+	if len(*r) == 0 {
+		return "0"
+	}
+	return fmt.Sprint(*r)
+}
+
+func (r *replacedNodes) Set(list string) error {
+	*r = nil
+	for text := range strings.SplitSeq(list, ",") {
+		id, err := strconv.ParseUint(text, 0, 32)
+		if err != nil {
+			return fmt.Errorf("got %q, expected a node ID", text)
+		}
+		if id != 0 {
+			*r = append(*r, machine.NodeID(id))
+		}
+	}
+	return nil
 }
 
 func newNodeMembers() *cobra.Command {
@@ -133,7 +169,7 @@ func newNodeMembers() *cobra.Command {
 func newNodeAdd() *cobra.Command {
 	var learner, witness bool
 	var zone string
-	var replace uint32
+	var replace replacedNodes
 	command := onMembers(&cobra.Command{
 		Use:   "add ID=HOST:PORT ADDRESS...",
 		Short: "Add a node to a running cluster",
@@ -142,51 +178,74 @@ never used. ADDRESS is the address of any member. The node is a learner until it
 then a voter. If the command times out, the node may remain a learner: add it again, or remove it.
 
 A kv/cluster also moves its keys, unless --group selects one shard. With --replace, it removes
-another node in the same change. That node may be down.`,
-		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001`,
+other nodes in the same change, which may be down. It takes several new nodes, separated by commas.`,
+		Example: `  tenet node add 4=10.0.0.4:7001 10.0.0.1:7001
+  tenet node add --replace 4,5 6=10.0.0.6:7001,7=10.0.0.7:7001 10.0.0.1:7001`,
 	}, func(text string) (memberEdit, error) {
-		var one replicated.Peers
-		if err := one.Set(text); err != nil {
+		var added replicated.Peers
+		if err := added.Set(text); err != nil {
 			return memberEdit{}, err
 		}
-		if len(one) != 1 {
-			return memberEdit{}, fmt.Errorf("%q has %d nodes, expected one", text, len(one))
+		if len(added) == 0 {
+			return memberEdit{}, fmt.Errorf("%q has no nodes, expected ID=HOST:PORT", text)
 		}
-		id := one.IDs()[0]
-		m := replicated.Member{ID: id, Address: one[id]}
+		change := &storeChange{remove: replace, ofKind: learner || witness}
+		for _, id := range added.IDs() {
+			change.add = append(change.add, cluster.Member{ID: id, Address: added[id], Zone: zone})
+		}
+		m := replicated.Member{ID: change.add[0].ID, Address: change.add[0].Address}
 		if learner {
 			m.Kind = replicated.Learner
 		} else if witness {
 			m.Kind = replicated.Witness
 		}
-		edit := memberEdit{store: &storeChange{
-			add: cluster.Member{ID: id, Address: one[id], Zone: zone}, remove: machine.NodeID(replace), ofKind: learner || witness,
-		}}
-		edit.group = func(ctx context.Context, c *replicated.Client) error {
-			if replace != 0 || zone != "" {
+		return memberEdit{store: change, group: func(ctx context.Context, c *replicated.Client) error {
+			if len(replace) > 0 || zone != "" {
 				return errors.New("--replace and --zone apply only to a whole kv/cluster")
 			}
+			if len(added) > 1 {
+				return fmt.Errorf("%q has %d nodes, expected one: only a whole kv/cluster takes several", text, len(added))
+			}
 			return c.Add(ctx, m)
-		}
-		return edit, nil
+		}}, nil
 	})
 	command.Flags().BoolVar(&learner, "learner", false, "add a learner, which stores the data but does not vote until it is promoted")
 	command.Flags().BoolVar(&witness, "witness", false, "add a witness, which votes but stores no data (Raft only)")
 	command.Flags().StringVar(&zone, "zone", "", "zone of the new node, for the eventual keys of a kv/cluster")
-	command.Flags().Uint32Var(&replace, "replace", 0, "ID of a node of a kv/cluster to remove in the same change")
+	command.Flags().Var(&replace, "replace", "`IDs` of nodes of a kv/cluster to remove in the same change: 4 or 4,5")
 	command.MarkFlagsMutuallyExclusive("learner", "witness")
 	return command
 }
 
 func newNodeRemove() *cobra.Command {
-	return onMember(&cobra.Command{
+	return onMembers(&cobra.Command{
 		Use:   "remove ID ADDRESS...",
 		Short: "Remove a node from a running cluster",
 		Long: `The node may be the leader, and may be down. If it is running, it stops. Its ID cannot be reused.
 Remove waits while the leader cannot reach a majority of the remaining nodes. A kv/cluster first
-moves the node's keys to the others, unless --group selects one shard.`,
-		Example: `  tenet node remove 3 10.0.0.1:7001`,
-	}, (*replicated.Client).Remove, func(id machine.NodeID) *storeChange { return &storeChange{remove: id} })
+moves the node's keys to the others, unless --group selects one shard.
+
+ID may be several IDs, separated by commas. A kv/cluster removes them in one change, which waits for
+all nodes that stay: list every dead node. Other clusters remove them one at a time, in that order.`,
+		Example: `  tenet node remove 3 10.0.0.1:7001
+  tenet node remove 4,5 10.0.0.1:7001`,
+	}, func(text string) (memberEdit, error) {
+		ids, err := parseNodeIDs(text)
+		if err != nil {
+			return memberEdit{}, fmt.Errorf("the first argument: %w", err)
+		}
+		return memberEdit{store: &storeChange{remove: ids}, group: func(ctx context.Context, c *replicated.Client) error {
+			if err := requireMembers(ctx, c, ids...); err != nil {
+				return err
+			}
+			for _, id := range ids {
+				if err := c.Remove(ctx, id); err != nil {
+					return fmt.Errorf("node %d: %w", id, err)
+				}
+			}
+			return nil
+		}}, nil
+	})
 }
 
 func newNodePromote() *cobra.Command {

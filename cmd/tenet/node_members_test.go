@@ -34,6 +34,8 @@ func TestNodeMembers(t *testing.T) {
 	require.Regexp(t, `2 +learner`, do(t, "node", "add", "--learner", "2="+peers[2], peers[1]))
 	fails("node 2 is a learner", "transfer", "2", peers[1])
 	fails("node 7 is not a member", "remove", "7", peers[1])
+	fails("node 7 is not a member", "remove", "2,7", peers[1])
+	fails("expected a node ID", "remove", "2,", peers[1])
 	fails("there is no voter", "remove", "1", peers[1])
 	fails("expected a node ID", "promote", peers[1], "2")
 	fails("such as 1=host:7001", "add", "3", peers[1])

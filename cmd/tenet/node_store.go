@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,11 +36,10 @@ func (c *connection) onStore(ctx context.Context, addresses []string, edit func(
 	return edit(ctx, client)
 }
 
-// storeChange is a membership change of a kv/cluster. It removes a node unless
-// remove is 0, and adds one unless its ID is 0.
+// storeChange is a membership change of a kv/cluster.
 type storeChange struct {
-	remove machine.NodeID
-	add    cluster.Member
+	remove []machine.NodeID
+	add    []cluster.Member
 	// ofKind is set if the change adds a learner or witness, or promotes a learner.
 	ofKind bool
 }
@@ -65,18 +65,18 @@ func (s *storeChange) run(ctx context.Context, c *cluster.Client, addresses []st
 	// Change would make voters of the learners and witnesses that stay.
 	oneShard, keeps, removesVoter := len(layout.Shards) == 1, false, false
 	for _, m := range layout.Members {
-		keeps = keeps || m.Kind != replicated.Voter && m.ID != s.remove && m.ID != s.add.ID
-		removesVoter = removesVoter || m.Kind == replicated.Voter && m.ID == s.remove
+		keeps = keeps || m.Kind != replicated.Voter && !slices.Contains(s.remove, m.ID) && indexOfMember(s.add, m.ID) < 0
+		removesVoter = removesVoter || m.Kind == replicated.Voter && slices.Contains(s.remove, m.ID)
 	}
 	switch {
-	case keeps && !removesVoter && (oneShard || s.add.ID == 0):
+	case keeps && !removesVoter && (oneShard || len(s.add) == 0):
 		return errFirstShard
 	case keeps:
 		return errors.New("a change of the whole kv/cluster would make voters of its learners and witnesses: promote or remove them first, or use --group")
 	}
 	err = s.change(ctx, c)
 	// There are too few nodes for the eventual keys. Two still are a default quorum.
-	if tooFew := errors.Is(err, replicated.ErrMembers) && !errors.Is(err, replicated.ErrUnknown); tooFew && oneShard && s.add.ID == 0 && len(layout.Members) > 2 {
+	if tooFew := errors.Is(err, replicated.ErrMembers) && !errors.Is(err, replicated.ErrUnknown); tooFew && oneShard && len(s.add) == 0 && len(layout.Members)-len(s.remove) >= 2 {
 		return errFirstShard
 	}
 	return err
@@ -108,37 +108,47 @@ func (s *storeChange) change(ctx context.Context, c *cluster.Client) error {
 	if err != nil {
 		return err
 	}
-	remove, add := s.remove, s.add
-	has := func(id machine.NodeID) bool {
-		return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == id })
-	}
-	if (remove != 0 || add.ID == 0) && !has(remove) && !has(add.ID) { // or it is a repetition
-		return fmt.Errorf("node %d is not a member: the members are %v", remove, members)
-	}
-	if remove == add.ID {
-		return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", remove)
-	}
-	for _, m := range members {
-		if m.ID == add.ID && add.Zone == "" {
-			add.Zone = m.Zone
+	repeated := len(s.add) > 0 && indexOfMember(members, s.add[0].ID) >= 0
+	for _, id := range s.remove {
+		if indexOfMember(members, id) < 0 && !repeated {
+			return fmt.Errorf("node %d is not a member: the members are %v", id, members)
+		}
+		if indexOfMember(s.add, id) >= 0 {
+			return fmt.Errorf("node %d cannot replace itself: use a node ID that the store has never had", id)
 		}
 	}
-	if members = slices.DeleteFunc(members, func(m cluster.Member) bool { return m.ID == remove || m.ID == add.ID }); add.ID != 0 {
-		members = append(members, add)
+	for _, m := range s.add {
+		if at := indexOfMember(members, m.ID); at >= 0 {
+			m.Zone = cmp.Or(m.Zone, members[at].Zone)
+			members[at] = m
+		} else {
+			members = append(members, m)
+		}
 	}
-	err = c.Change(ctx, members...)
-	if errors.Is(err, replicated.ErrMembers) && add.ID == 0 {
+	err = c.Change(ctx, slices.DeleteFunc(members, func(m cluster.Member) bool { return slices.Contains(s.remove, m.ID) })...)
+	switch {
+	case errors.Is(err, replicated.ErrMembers) && len(s.add) == 0:
 		return fmt.Errorf("%w; to replace a node, use tenet node add --replace", err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("%w; repeat the command to wait again, and if several nodes are dead, remove or replace them together, as in: tenet node remove 4,5", err)
 	}
 	return err
 }
 
-func parseNodeID(text string) (machine.NodeID, error) {
-	id, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || id == 0 {
-		return 0, fmt.Errorf("got %q, expected a node ID", text)
+func indexOfMember(members []cluster.Member, id machine.NodeID) int {
+	return slices.IndexFunc(members, func(m cluster.Member) bool { return m.ID == id })
+}
+
+// parseNodeIDs parses a list with commas.
+func parseNodeIDs(list string) (ids []machine.NodeID, _ error) {
+	for text := range strings.SplitSeq(list, ",") {
+		id, err := strconv.ParseUint(text, 10, 32)
+		if err != nil || id == 0 {
+			return nil, fmt.Errorf("got %q, expected a node ID", text)
+		}
+		ids = append(ids, machine.NodeID(id))
 	}
-	return machine.NodeID(id), nil
+	return ids, nil
 }
 
 // onShard completes a command that changes the map at a key, and prints the result.
@@ -195,13 +205,9 @@ func newNodeMove() *cobra.Command {
 		Long:    "Move puts the shard that owns KEY on the given nodes.",
 		Example: `  tenet node move --to 2,3,4 orders/ 10.0.0.1:7001`,
 	}, func(c *cluster.Client, ctx context.Context, key string) error {
-		var nodes []machine.NodeID
-		for text := range strings.SplitSeq(to, ",") {
-			id, err := parseNodeID(text)
-			if err != nil {
-				return fmt.Errorf("--to: %w", err)
-			}
-			nodes = append(nodes, id)
+		nodes, err := parseNodeIDs(to)
+		if err != nil {
+			return fmt.Errorf("--to: %w", err)
 		}
 		return c.Move(ctx, key, nodes...)
 	})

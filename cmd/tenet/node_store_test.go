@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -21,10 +22,11 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-func TestNodeOnAStoreWithOneShard(t *testing.T) {
-	sample.Deep(t)
-	dir, peers, listeners := t.TempDir(), replicated.Peers{}, map[machine.NodeID]net.Listener{}
-	start := func(ids ...machine.NodeID) {
+// storeStarter returns a function that starts nodes of a static store, and adds them
+// to peers and stores.
+func storeStarter(t *testing.T, founders machine.NodeID, peers replicated.Peers, stores map[machine.NodeID]*cluster.Store) func(...machine.NodeID) {
+	dir, listeners := t.TempDir(), map[machine.NodeID]net.Listener{}
+	return func(ids ...machine.NodeID) {
 		for _, id := range ids {
 			l, err := net.Listen("tcp", "127.0.0.1:0")
 			require.NoError(t, err)
@@ -32,14 +34,21 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 		}
 		for _, id := range ids {
 			c := cluster.Config{Config: replicated.Config{
-				ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: maps.Clone(peers), Join: id > 3, SegmentBytes: 1 << 16, Network: given{transport.TCP, listeners[id]},
+				ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: maps.Clone(peers), Join: id > founders, SegmentBytes: 1 << 16, Network: given{transport.TCP, listeners[id]},
 			}}
 			c.Eventual.Partitions = 1
 			s, err := cluster.Start(t.Context(), c)
 			require.NoError(t, err)
 			t.Cleanup(func() { _ = s.Close(t.Context()) }) // the context has ended
+			stores[id] = s
 		}
 	}
+}
+
+func TestNodeOnAStoreWithOneShard(t *testing.T) {
+	sample.Deep(t)
+	peers := replicated.Peers{}
+	start := storeStarter(t, 3, peers, map[machine.NodeID]*cluster.Store{})
 	start(1, 2, 3)
 	start(4)
 	start(5)
@@ -53,6 +62,24 @@ func TestNodeOnAStoreWithOneShard(t *testing.T) {
 	for _, id := range []machine.NodeID{4, 3} { // then there are fewer nodes than replicas of an eventual key
 		require.NotContains(t, do(t, "node", "remove", fmt.Sprint(id), peers[1]), peers[id])
 	}
+}
+
+func TestNodeReplacesAndRemovesTwoDeadNodes(t *testing.T) {
+	sample.Deep(t) // it waits for the dead nodes in real time
+	peers, stores := replicated.Peers{}, map[machine.NodeID]*cluster.Store{}
+	start := storeStarter(t, 5, peers, stores)
+	start(1, 2, 3, 4, 5)
+	_, err := kv.In[int](stores[1], "").Put(t.Context(), "x", 7)
+	require.NoError(t, err)
+	require.NoError(t, errors.Join(stores[4].Close(t.Context()), stores[5].Close(t.Context())))
+	code, _, errs := tenet(t, "", "node", "remove", "--timeout", "3s", "4", peers[1])
+	require.NotEqual(t, exitHolds, code, errs)
+
+	start(6, 7)
+	members := do(t, "node", "add", "--timeout", "3m", "--replace", "4,5", "6="+peers[6]+",7="+peers[7], peers[1])
+	require.Regexp(t, `\n3 +voter.*\n6 +voter.*\n7 +voter.*\n$`, members)
+	require.NoError(t, errors.Join(stores[6].Close(t.Context()), stores[7].Close(t.Context())))
+	require.Regexp(t, `\n1 .*\n2 .*\n3 .*\n$`, do(t, "node", "remove", "--timeout", "3m", "6,7", peers[1]))
 }
 
 func TestTheStepsThatRepairPrintsReplaceANodeThatIsDown(t *testing.T) {
