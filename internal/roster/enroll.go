@@ -71,7 +71,7 @@ func resume(self card, c cluster, s survey) enrollment {
 func found(self card, s survey) enrollment {
 	switch {
 	case len(s.mute) > 0:
-		return wait("the node at %s may have data, but has no name: restart it with one", s.mute[0])
+		return wait("the node at %s may have data, but has no name or does not respond: all nodes need names", s.mute[0])
 	case !slices.Contains(self.Founders, self.Name):
 		return wait("no member responds, and this node is not among the founders %q", self.Founders)
 	}

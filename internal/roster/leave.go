@@ -20,14 +20,15 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 	}
 	r.mu.Lock()
 	r.leaving = true
-	step := Step{Retire: r.stored.ID, Floor: len(r.config.Founders)}
+	step := Step{Retire: r.stored.ID}
 	r.mu.Unlock()
 	r.hurry()
 	wasActive := false
 	for led := r.rt.Now(); ; r.sleep(ctx, minInterval/5, nil) {
 		v := service.View()
+		step.Floor = r.floor(v)
 		own, _ := v.member(step.Retire)
-		if v.Leader != 0 {
+		if v.Leader != 0 || v.Joining && r.othersServe() {
 			led = r.rt.Now()
 		}
 		wasActive = wasActive || own.Active
@@ -50,6 +51,13 @@ func (r *Roster) released() bool {
 	return r.last.leaving && !slices.ContainsFunc(r.last.cards, func(c card) bool {
 		return c.Cluster.equal(r.stored.Cluster) && !c.Joining && !slices.Contains(c.Released, r.stored.ID)
 	})
+}
+
+// othersServe reports whether a member knows a leader, and so could admit this node.
+func (r *Roster) othersServe() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(r.last.cards, func(c card) bool { return c.Cluster.equal(r.stored.Cluster) && c.Serving })
 }
 
 func stopped(service Service) bool {

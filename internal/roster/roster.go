@@ -78,6 +78,9 @@ func (r *Roster) Problems() []string {
 	return r.problems
 }
 
+// floor returns Step.Floor.
+func (r *Roster) floor(v View) int { return max(len(r.config.Founders), v.MinSize) }
+
 // hurry shortens the wait for the next survey.
 func (r *Roster) hurry() {
 	select {

@@ -26,6 +26,9 @@ type keeper struct {
 	// failures counts the steps that have failed in a row, since failingSince.
 	failures     int
 	failingSince time.Time
+	// failure describes one of them, as of describedAt.
+	failure     string
+	describedAt time.Time
 }
 
 // Run keeps members and addresses up to date until the service has stopped. An
@@ -62,13 +65,22 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
 	problems := k.conflicts(self, others)
 	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
-		problems = append(problems, fmt.Sprintf("a membership change is not complete: %v", err))
+		problems = append(problems, k.describe(err))
 	}
 	k.report(problems)
 	if self.Leaving || s.Leader == 0 || len(s.steps()) > 0 {
 		return busyInterval
 	}
 	return idleInterval
+}
+
+// describe returns the problem of a failed step. Steps take turns, so it keeps its
+// text for a while, or else each round would log a warning.
+func (k *keeper) describe(err error) string {
+	if k.rt.Since(k.describedAt) >= reportInterval {
+		k.failure, k.describedAt = fmt.Sprintf("a membership change is not complete: %v", err), k.rt.Now()
+	}
+	return k.failure
 }
 
 // observe learns from the cards of the cluster's nodes.
@@ -87,7 +99,7 @@ func (k *keeper) observe(cards []card) situation {
 		}
 	}
 	k.silentSince = since
-	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, deadAfter: k.deadAfter, floor: len(k.config.Founders)}
+	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, deadAfter: k.deadAfter, floor: k.floor(v)}
 }
 
 // act takes the steps that are due, one at a time, if this node coordinates.
@@ -111,6 +123,9 @@ func (k *keeper) act(ctx context.Context, s situation) error {
 			k.remember(k.stored.without(id))
 		}
 		k.failures, s.View, s.registry = 0, k.service.View(), k.stored.registry
+		if len(k.urgent) > 0 { // the cards are outdated: the next candidate may be leaving
+			break
+		}
 	}
 	k.failures = 0
 	return nil

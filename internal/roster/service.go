@@ -29,6 +29,8 @@ type View struct {
 	// Joining means that this node may never have been admitted, and Removed that its
 	// removal is committed.
 	Joining, Removed bool
+	// MinSize is how many active members the service needs, whatever its founding size.
+	MinSize int
 	// Zone is this node's configured zone, in a service that has zones.
 	Zone string
 }
@@ -54,7 +56,7 @@ type Step struct {
 	Retire machine.NodeID
 	// Remove stop being members.
 	Remove []machine.NodeID
-	// Floor is the founding size. See [Step.Allowed].
+	// Floor is the founding size, or View.MinSize if that is larger. See [Step.Allowed].
 	Floor int
 }
 
