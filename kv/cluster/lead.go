@@ -70,7 +70,7 @@ func (s *Store) enforce(ctx context.Context, p plan) {
 			refused := p
 			refused.Members, refused.Leaving, refused.Ring, refused.Refused = nil, nil, nil, err.Error()
 			_ = s.decide(ctx, refused) // the next attempt repeats it
-		case errors.Is(err, sharding.ErrForeign):
+		case errors.Is(err, sharding.ErrForeign) || errors.Is(err, errOutsideShard):
 			s.resign(ctx)
 		default:
 			s.reportObstacle(err)
@@ -85,6 +85,9 @@ func (s *Store) advance(ctx context.Context, p plan) error {
 			return err
 		}
 		return s.changeRing(ctx, p)
+	}
+	if s.outsideStaticShard() {
+		return errOutsideShard
 	}
 	if err := s.checkSplits(ctx); err != nil {
 		return err
@@ -102,6 +105,17 @@ func (s *Store) advance(ctx context.Context, p plan) error {
 	}
 	p.Members, p.Removed = nil, p.Removed[max(len(p.Removed)-keptRemovals, 0):]
 	return s.decide(ctx, p)
+}
+
+var errOutsideShard = errors.New("this node has not been added to all shards")
+
+// outsideStaticShard reports whether a static shard has yet to admit this node, which
+// it cannot do by itself. ReplaceDead can make such a node a voter of the first shard.
+func (s *Store) outsideStaticShard() bool {
+	return s.shards.Layout().Version == 0 && slices.ContainsFunc(s.shards.Nodes(), func(n *replicated.Node) bool {
+		status, err := n.Status()
+		return err == nil && status.Joining
+	})
 }
 
 // resign tries to transfer the leadership of the first shard to a random member.

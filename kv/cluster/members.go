@@ -176,8 +176,10 @@ func (s *Store) awaitChange(ctx context.Context, revise revision) error {
 			return errSuperseded
 		case p.Members == nil:
 			return nil
+		case ctx.Err() != nil: // a read under a lease still succeeds
+			return fmt.Errorf("%s: %w", s.progress(p), outcome.ContextErr(ctx))
 		}
-		s.pause(ctx, followInterval) // the next read reports why it has ended early
+		s.pause(ctx, followInterval) // the next round reports why it has ended early
 	}
 }
 

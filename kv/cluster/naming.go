@@ -32,9 +32,6 @@ func (n *named) run() { n.roster.Run(n.server.Host(), n, n.deadAfter) }
 // leave waits until the node is removed, if it may be. It leaves a fifth of the time
 // for the rest of the shutdown.
 func (n *named) leave(ctx context.Context) {
-	if len(n.first.Members()) <= max(n.replicas, n.shards.Layout().ReplicationFactor) {
-		return
-	}
 	limit := departureTimeout
 	if end, ok := ctx.Deadline(); ok {
 		limit = min(limit, n.rt.Until(end)/5*4)
@@ -54,6 +51,7 @@ func (n *named) View() roster.View {
 	v := roster.View{Zone: n.zone, Changing: p.Members != nil || !member, Removed: errors.Is(n.first.Err(), replicated.ErrRemoved)}
 	v.Joining = !n.admitted.Load() && !v.Removed && n.server.Host().Identity().Joined()
 	v.Leader, _ = n.first.Leader()
+	v.MinSize = max(n.replicas, n.shards.Layout().ReplicationFactor)
 	zones := zonesOf(p.Ring, p.Dead)
 	for _, m := range p.Members {
 		known, _ := replog.Find(present, m.ID)
