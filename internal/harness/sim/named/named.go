@@ -6,11 +6,9 @@ package named
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
@@ -18,12 +16,13 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// System runs package replicated with package roster.
+// System runs the services that take a replicated.Naming.
 var System = &sim.System{
 	Name: "named",
 	Settings: service.Merge(service.LogSettings, []sim.Setting{
@@ -32,6 +31,7 @@ var System = &sim.System{
 		sim.Choice("think", "600ms 2s"),
 		sim.Choice("replace-dead", "20s 3s 3s"),
 		sim.Choice("restless", "off on on on"),
+		sim.Choice("service", "replicated replicated replicated replicated lock lock kv-cluster placement"),
 	}),
 	Faults: []string{"scale-up", "scale-down", "rollout", "move", "wipe"},
 	Marks:  []string{"replicated"},
@@ -49,9 +49,36 @@ type fleet struct {
 	losses int
 	// directories has the ID of the data directory of each node ID.
 	directories map[machine.NodeID][16]byte
-	// commands are those that any node has applied, in order.
-	commands           []string
-	sent, acknowledged int
+	workload    workload
+}
+
+// workload starts the nodes of one service, and checks their results.
+type workload interface {
+	start(*sim.Process, replicated.Config) (*node, error)
+}
+
+// node is a running node of any service.
+type node struct {
+	// Node is that of the group whose members are those of the cluster.
+	*replicated.Node
+	// wait is the service's Wait, and work is one operation of a client. verify must
+	// eventually succeed in a settled cluster.
+	wait, work, verify func(context.Context) error
+}
+
+func newWorkload(w *sim.World) workload {
+	factor := 0
+	switch w.Setting("service") {
+	case "replicated":
+		return &commandLog{w: w}
+	case "lock":
+		return &tokens{w: w, granted: map[lock.Token]bool{}}
+	case "placement":
+		factor = min(3, w.Int("nodes"))
+	}
+	w.Quantize(time.Millisecond) // which makes a store much cheaper
+	w.DelayIdle(2 * time.Millisecond)
+	return &keys{w: w, factor: factor}
 }
 
 // run is the main function of a node.
@@ -68,7 +95,7 @@ func (f *fleet) serve(p *sim.Process, pod *pod) error {
 	c := f.w.LogConfig()
 	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{"all:7000"}, Founders: f.founders, Insecure: true}
 	c.Logger, c.Folder, c.Network, c.ReplaceDead = p.Logger, p.Folder, withDNS{p.Network, f.w}, f.w.Duration("replace-dead")
-	n, err := replicated.Start(p.Stopping, &counter{f: f}, c)
+	n, err := f.workload.start(p, c)
 	if err != nil {
 		return err
 	}
@@ -78,8 +105,8 @@ func (f *fleet) serve(p *sim.Process, pod *pod) error {
 	}
 	f.checkIdentity(pod, id)
 	pod.process, pod.node, pod.identity = p, n, id
-	p.Work(func(ctx context.Context) error { return f.write(ctx, n) })
-	return n.Wait(p.Stopping)
+	p.Work(n.work)
+	return n.wait(p.Stopping)
 }
 
 func (f *fleet) checkIdentity(pod *pod, id host.Identity) {
@@ -94,51 +121,13 @@ func (f *fleet) checkIdentity(pod *pod, id host.Identity) {
 	f.directories[id.Node] = id.Folder
 }
 
-func (f *fleet) watch(p *sim.Process, _ uint64, _ machine.Durable) sim.Watcher {
+func (f *fleet) watch(p *sim.Process, group uint64, _ machine.Durable) sim.Watcher {
 	pod := f.podOn(p.Machine)
 	return func(_ machine.Input, m machine.Machine, _ *machine.Output) {
-		pod.changing = m.(replog.ChangeableNode).Membership().Changing
+		if group == 1 {
+			pod.changing = m.(replog.ChangeableNode).Membership().Changing
+		}
 	}
-}
-
-// write checks that a new command follows all that were acknowledged before.
-func (f *fleet) write(ctx context.Context, n *replicated.Node) error {
-	f.sent++
-	command, before := strconv.Itoa(f.sent), f.acknowledged
-	result, err := n.Do(ctx, command)
-	if err != nil {
-		return err
-	}
-	position := slices.Index(f.commands, command) + 1
-	if position <= before || result != strconv.Itoa(position) {
-		f.w.Failf("nothing acknowledged is lost", "command %s is at position %d and returns %s, after position %d was acknowledged", command, position, result, before)
-	}
-	f.acknowledged = max(f.acknowledged, position)
-	return nil
-}
-
-// counter counts its commands, and compares them with those of all other replicas.
-type counter struct {
-	f     *fleet
-	count int
-}
-
-func (c *counter) Apply(_ uint64, command string) string {
-	if c.count == len(c.f.commands) {
-		c.f.commands = append(c.f.commands, command)
-	}
-	if first := c.f.commands[c.count]; first != command {
-		c.f.w.Failf("replicas agree", "the commands %s and %s are both at position %d", first, command, c.count+1)
-	}
-	c.count++
-	return strconv.Itoa(c.count)
-}
-
-func (c *counter) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(c.count)) }
-
-func (c *counter) Restore(r io.Reader) error {
-	_, err := fmt.Fscan(r, &c.count)
-	return err
 }
 
 // withDNS resolves any name to the machines in use.

@@ -1,7 +1,7 @@
 package named
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,14 +25,14 @@ type pod struct {
 	machine *sim.Machine // nil while it is scaled down
 	// These are from its last successful start.
 	process  *sim.Process
-	node     *replicated.Node
+	node     *node
 	identity host.Identity
 	// changing means that its log is in a membership change.
 	changing bool
 }
 
 func newFleet(w *sim.World) sim.Service {
-	f := &fleet{w: w, directories: map[machine.NodeID][16]byte{}}
+	f := &fleet{w: w, workload: newWorkload(w), directories: map[machine.NodeID][16]byte{}}
 	for i := range len(w.Machines) + extraPods {
 		f.pods = append(f.pods, &pod{name: fmt.Sprint("pod", i), volume: disktest.New(w.Rand().Uint64())})
 	}
@@ -150,8 +150,13 @@ func (f *fleet) wipe(_ sim.Fault, m *sim.Machine) bool {
 	return true
 }
 
-// allowLoss counts a loss, unless the losses could be half of the voters.
+// allowLoss counts a loss, unless the losses could be half of the voters. A
+// store gets only one: it has three copies, and may be restoring one while it looks
+// settled.
 func (f *fleet) allowLoss() bool {
+	if _, store := f.workload.(*keys); store && f.losses > 0 {
+		return false
+	}
 	if f.losses > 0 && f.settled() == nil {
 		f.losses = 0
 	}
@@ -163,7 +168,7 @@ func (f *fleet) allowLoss() bool {
 }
 
 // settled returns nil if all placed pods run, and each knows that exactly they
-// are the voters, at their current addresses.
+// are the active members, at their current addresses.
 func (f *fleet) settled() error {
 	pods, want := f.placed(), map[machine.NodeID]string{}
 	for _, p := range pods {
@@ -173,8 +178,8 @@ func (f *fleet) settled() error {
 		if p.process == nil || p.process.Stopping.Err() != nil {
 			return fmt.Errorf("%s is not running", p.name)
 		}
-		if got := voters(p.node); !maps.Equal(got, want) {
-			return fmt.Errorf("%s has the voters %v, expected %v", p.name, got, want)
+		if got := f.active(p.node); !maps.Equal(got, want) {
+			return fmt.Errorf("%s has the active members %v, expected %v", p.name, got, want)
 		}
 		if p.changing {
 			return fmt.Errorf("%s is in a membership change", p.name)
@@ -183,10 +188,12 @@ func (f *fleet) settled() error {
 	return nil
 }
 
-func voters(n *replicated.Node) map[machine.NodeID]string {
+// active returns the voters, or all members of a placed store, whose first shard has
+// only some of them as voters.
+func (f *fleet) active(n *node) map[machine.NodeID]string {
 	addresses := map[machine.NodeID]string{}
 	for _, m := range n.Members() {
-		if m.Kind == replicated.Voter {
+		if m.Kind == replicated.Voter || f.w.Setting("service") == "placement" {
 			addresses[m.ID] = m.Address
 		}
 	}
@@ -195,18 +202,25 @@ func voters(n *replicated.Node) map[machine.NodeID]string {
 
 // check waits for the cluster to settle, and then scales it down to its founders.
 func (f *fleet) check() {
-	f.w.Eventually(f.settled)
+	f.awaitService()
 	for _, p := range slices.Backward(f.placed()[len(f.founders):]) {
-		if p.evict(); voters(p.node)[p.identity.Node] != "" {
+		if p.evict(); f.active(p.node)[p.identity.Node] != "" && !errors.Is(p.node.Err(), replicated.ErrRemoved) {
 			f.w.Failf("a node leaves before it stops", "%s is still a voter", p.name)
 		}
 	}
-	f.w.Eventually(f.settled)
+	f.awaitService()
 	f.revertScaling()
+	f.awaitService()
+}
+
+func (f *fleet) awaitService() {
 	f.w.Eventually(f.settled)
 	for _, p := range f.placed() {
 		f.w.Eventually(func() error {
-			return f.w.Call(p.process, 10*time.Second, func(ctx context.Context) error { return f.write(ctx, p.node) })
+			if err := f.w.Call(p.process, 10*time.Second, p.node.verify); err != nil {
+				return fmt.Errorf("%s: %w", p.name, err)
+			}
+			return nil
 		})
 	}
 }
