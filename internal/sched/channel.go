@@ -78,17 +78,6 @@ func forward[T any](c <-chan T, proxy *chan T) bool {
 	}
 }
 
-// complete performs the operation if it can.
-func (o *operation) complete() bool {
-	switch {
-	case o.signal != nil:
-		return forward(o.signal, &o.proxy.signal)
-	case o.timer != nil: // which is never closed
-		return len(o.timer) > 0 && forward(o.timer, &o.proxy.timer)
-	}
-	return o.try()
-}
-
 // Slot wraps a semaphore to which a select sends. It cannot be the last case.
 func Slot(s *Scheduler, semaphore chan<- struct{}) chan<- struct{} {
 	if s == nil {

@@ -175,15 +175,16 @@ func (sim *Simulation) poll() {
 			continue
 		}
 		s.stale = false
-		from := s.idlers()
-		left := slices.DeleteFunc(s.waiting[from:], func(t *task) bool {
-			ready := t.ready()
-			if ready {
+		kept := s.idlers()
+		for _, t := range s.waiting[kept:] {
+			if t.ready() {
 				sim.runnable = append(sim.runnable, t)
+				continue
 			}
-			return ready
-		})
-		s.waiting = s.waiting[:from+len(left)]
+			s.waiting[kept] = t
+			kept++
+		}
+		s.waiting = slices.Delete(s.waiting, kept, len(s.waiting))
 	}
 }
 

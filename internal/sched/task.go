@@ -62,7 +62,16 @@ func (t *task) proxy() *proxy {
 // ready completes the first of the task's operations that it can.
 func (t *task) ready() bool {
 	for i := range t.cases {
-		if t.cases[i].complete() {
+		var completed bool
+		switch o := &t.cases[i]; {
+		case o.signal != nil:
+			completed = forward(o.signal, &o.proxy.signal)
+		case o.timer != nil: // which is never closed
+			completed = len(o.timer) > 0 && forward(o.timer, &o.proxy.timer)
+		default:
+			completed = o.try()
+		}
+		if completed {
 			t.cases = t.cases[:0]
 			return true
 		}
