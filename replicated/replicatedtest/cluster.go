@@ -1,8 +1,8 @@
 // Package replicatedtest runs a whole cluster inside one test, for applications
 // that use package replicated. Disks and network are simulated, and time is
 // virtual, so elections take no real time. A node can crash, lose its unsynced
-// writes, and restart. [Run] gives the test control over faults, and [Simulate]
-// injects random ones.
+// writes, and restart. [Run] gives the test control over faults, [Simulate]
+// injects random ones, and [Fuzz] lets Go's fuzzer choose them.
 //
 //	func TestCounter(t *testing.T) {
 //		replicatedtest.Run(t, replicatedtest.Config{App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {

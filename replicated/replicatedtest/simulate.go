@@ -20,9 +20,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Simulation describes an application for [Simulate]. App and Command are
-// required. Runs execute concurrently, so the functions must not share mutable
-// state. They must not block, start goroutines, or call t.FailNow.
+// Simulation describes an application for [Simulate] and [Fuzz]. App and
+// Command are required. Runs execute concurrently, so the functions must not
+// share mutable state. They must not block, start goroutines, or call
+// t.FailNow.
 type Simulation[A rsm.StateMachine] struct {
 	// App returns a new instance of the application in its initial state.
 	App func() A
@@ -36,7 +37,7 @@ type Simulation[A rsm.StateMachine] struct {
 	// State is nil, replicas are compared by the bytes of their snapshots.
 	State func(A) string
 	// Runs is the number of seeds to try, by default 20. A run takes about 0.1
-	// s.
+	// s. Fuzz ignores it.
 	Runs int
 	// Settings pins values that the seed would otherwise choose, such as
 	// {"log": "raft", "nodes": "3"}.
@@ -174,7 +175,9 @@ func snapshotOf(app rsm.StateMachine) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-func (s *Simulation[A]) system() *sim.System {
+func (s *Simulation[A]) system() *sim.System { return ledger.SystemOf("application", s.app()) }
+
+func (s *Simulation[A]) app() ledger.App {
 	app := ledger.App{New: func() rsm.StateMachine { return s.App() }, Command: s.Command}
 	if s.Invariant != nil {
 		app.Invariant = func(a rsm.StateMachine) error { return s.Invariant(a.(A)) }
@@ -182,7 +185,7 @@ func (s *Simulation[A]) system() *sim.System {
 	if s.State != nil {
 		app.State = func(a rsm.StateMachine) string { return s.State(a.(A)) }
 	}
-	return ledger.SystemOf("application", app)
+	return app
 }
 
 // shownEvents is how many of the last events a failure shows without -v.

@@ -272,6 +272,13 @@ func (w *World) isolate(m *Machine) (heal func()) {
 	return w.cut(func(from, to string) bool { return from == m.name || to == m.name })
 }
 
+// Reset resets all connections of a machine, which loses the bytes in flight.
+func (w *World) Reset(m *Machine) {
+	for _, h := range w.hosts {
+		w.net.Reset(m.name, h)
+	}
+}
+
 // Cut cuts the chosen links between hosts, at least one, until heal is called.
 func (w *World) Cut(chosen func(from, to string) bool) (heal func()) { return w.cut(chosen) }
 

@@ -35,6 +35,9 @@ type Service struct {
 	// Check checks the final state, in the main process. The faults are over,
 	// all nodes run, and no client's operation is in progress.
 	Check func()
+	// Script, unless it is nil, is the whole run, in the main process. It
+	// replaces the plan's faults and all final checks.
+	Script func()
 }
 
 // World is the state of one run. Its scheduler is the main process.
@@ -210,6 +213,11 @@ func (w *World) run(s *System) {
 		w.AddMachine()
 	}
 	w.service = s.New(w)
+	if w.service.Script != nil {
+		w.startTime = time.Microsecond
+		w.service.Script()
+		return
+	}
 	// Not in the main process, after whose steps all goroutines are polled.
 	clock := w.sim.Process("plan", sched.Clock{})
 	clock.Go(func() {

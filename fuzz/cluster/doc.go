@@ -1,0 +1,7 @@
+// Package cluster has the fuzz target for whole nodes of package replicated,
+// from the write-ahead log to the calls of clients:
+//
+//	go test ./fuzz/cluster -fuzz FuzzNodes -fuzztime 30s
+//
+// To fuzz your own state machine in the same way, use replicatedtest.Fuzz.
+package cluster

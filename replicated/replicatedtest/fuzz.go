@@ -1,0 +1,103 @@
+package replicatedtest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/script"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Fuzz makes f a fuzz target that runs an application on whole simulated nodes.
+// The fuzzer chooses the cluster's size and features, a list of steps such as
+// commands, snapshots, crashes and partitions, and the numbers that Command
+// draws. The target fails if the invariant is violated, Apply is not
+// deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
+// violated.
+//
+//	func FuzzStock(f *testing.F) {
+//		replicatedtest.Fuzz(f, replicatedtest.Simulation[*stock]{App: newStock, Command: order})
+//	}
+//
+// A failing input is shrunk and saved in testdata/fuzz/TESTNAME, where go test
+// replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
+// docs/check/simulation.md.
+func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
+	f.Helper()
+	runner, err := s.runner()
+	if err != nil {
+		f.Fatalf("replicatedtest: %v", err)
+	}
+	feedback.NoMinimizing()
+	for _, seed := range script.Seeds() {
+		f.Add(seed)
+	}
+	target := f.Name()
+	f.Fuzz(func(t *testing.T, input []byte) {
+		ctx, cancel := context.WithTimeout(t.Context(), shrinkTime)
+		defer cancel()
+		if failure := runner.Run(input); failure != nil {
+			t.Fatal(report(ctx, target, failure))
+		}
+	})
+}
+
+// shrinkTime is half of the time after which Go's fuzzer kills a worker.
+const shrinkTime = 5 * time.Second
+
+func (s *Simulation[A]) runner() (*script.Runner, error) {
+	if s.App == nil || s.Command == nil {
+		return nil, errors.New("expected a Simulation with App and Command")
+	}
+	system := s.system()
+	if err := system.Check(sim.Plan{System: system.Name, Settings: s.Settings}); err != nil {
+		return nil, err
+	}
+	return &script.Runner{App: s.app(), Settings: s.Settings}, s.check()
+}
+
+// report shrinks a failure until ctx ends, saves it, and describes it.
+func report(ctx context.Context, target string, failure *script.Failure) string {
+	if failure.Violation.Escaped() { // another run would hang again
+		return fmt.Sprint("violated: ", failure.Violation)
+	}
+	failure.Shrink(ctx)
+	return fmt.Sprintf("%v\nreplay:  %s\npicture: %s", failure, saveInput(target, failure.Input()), savePicture(target, failure))
+}
+
+// saveInput adds an input to a target's corpus. It returns the command that
+// replays it, or why there is none.
+func saveInput(target string, input []byte) string {
+	dir, name := filepath.Join("testdata", "fuzz", target), fmt.Sprintf("shrunk-%08x", crc32.ChecksumIEEE(input))
+	text := fmt.Appendf(nil, "go test fuzz v1\n[]byte(%q)\n", input)
+	if err := cmp.Or(os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, name), text, 0o666)); err != nil {
+		return fmt.Sprint("not saved: ", err)
+	}
+	return fmt.Sprintf("go test -run=%s/%s", target, name)
+}
+
+// savePicture returns the path of a failure's picture, or why there is none.
+func savePicture(target string, failure *script.Failure) string {
+	d := failure.Diagram()
+	if d == nil {
+		return "none, because another run of this input ends differently: the application depends on more than its commands"
+	}
+	d.Title = target
+	file, err := os.CreateTemp("", target+"-*.html")
+	if err == nil {
+		err = errors.Join(d.Write(file), file.Close())
+	}
+	if err != nil {
+		return fmt.Sprint("not saved: ", err)
+	}
+	return file.Name()
+}
