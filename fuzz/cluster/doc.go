@@ -1,5 +1,5 @@
 // Package cluster has the fuzz target for whole nodes of package replicated,
-// from the write-ahead log to the calls of clients:
+// for Tenet's own tests:
 //
 //	go test ./fuzz/cluster -fuzz FuzzNodes -fuzztime 30s
 //
