@@ -23,10 +23,11 @@ func (p *Protocol) Timeout(t machine.Timer) (least, most time.Duration) {
 	}
 }
 
-// summaryBytes bounds the entries of one record of Records.
-const summaryBytes = 1 << 20
+// summaryBytes bounds the entries of one record of Records. It is small, because
+// a host's appends wait while it writes such a record.
+const summaryBytes = 512
 
-// Records returns a short list of records that add up to the same storage. It
+// Records returns records that add up to the same storage. It
 // makes Storage a machine.Summarized.
 func (s *Storage) Records() []machine.Record {
 	var records []machine.Record

@@ -191,6 +191,10 @@ func (s *Storage) admits(r machine.Record) bool {
 	return false
 }
 
+// summaryBytes bounds the entries of one record of Records. It is small, because
+// a host's appends wait while it writes such a record.
+const summaryBytes = 512
+
 // Records implements machine.Summarized.
 func (s *Storage) Records() (records []machine.Record) {
 	if s.normal > 0 {
@@ -203,7 +207,7 @@ func (s *Storage) Records() (records []machine.Record) {
 		records = append(records, Checkpoint{s.snapshot})
 	}
 	for after := s.snapshot.Index; after < s.op(); {
-		entries := s.batch(after, 1<<20)
+		entries := s.batch(after, summaryBytes)
 		records = append(records, Logged{after, entries, min(s.commit, after+count(entries))})
 		after += count(entries)
 	}
