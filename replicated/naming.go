@@ -59,6 +59,7 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 }
 
 func init() {
+	roster.OwnServer = func(s any) { s.(*Server).owned = true }
 	roster.OpenServer = func(ctx context.Context, c any) (any, *roster.Roster, error) { return openNamed(ctx, c.(Config)) }
 }
 

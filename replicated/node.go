@@ -82,12 +82,12 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.owned = true
 	s.derived = s.config.Application != c.Application
 	n, err := s.Start(ctx, 1, app)
 	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	n.owned = true
 	if r != nil {
 		n.background.Go(n.rt, named{n}.run)
 	}
@@ -132,7 +132,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	}
 	rt := s.host.Scheduler()
 	n := &Node{
-		rt: rt, config: s.config, app: app, host: s.host, roster: s.roster, number: group, log: log,
+		rt: rt, config: s.config, app: app, host: s.host, roster: s.roster, number: group, owned: s.owned, log: log,
 		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
 	}
 	n.editing = make(chan struct{}, 1)

@@ -19,6 +19,8 @@ type Server struct {
 	roster *roster.Roster // nil without a name
 	// derived means that Start has taken Config.Application from its application.
 	derived bool
+	// owned means that the server has one node, whose Close closes it.
+	owned bool
 
 	mu    sync.Mutex
 	nodes map[uint64]*Node // started, and not destroyed

@@ -86,6 +86,11 @@ func (v View) member(id machine.NodeID) (Member, bool) {
 	return Member{}, false
 }
 
+// OwnServer makes a new *replicated.Server close with its only node, as after
+// replicated.Start. Package replicated sets it, for Tenet's own services with one
+// group that need the server's host.
+var OwnServer func(server any)
+
 // OpenServer is replicated.Open for a node that may have a name: it takes a
 // replicated.Config, and returns a *replicated.Server. Package replicated sets
 // it, for Tenet's own services with several groups.
