@@ -78,6 +78,11 @@ func (l *loop) summarize() {
 	if !ok || l.fold.isLent() {
 		return
 	}
+	// On a slow disk, summaries that supersede each other might never finish.
+	if done, _ := l.host.log.Replaced(l.config.ID); !done { // a failed log stops the host
+		l.reclaimLater()
+		return
+	}
 	l.rt.Reach(markSummary)
 	finish := l.host.log.BeginReplace(l.config.ID)
 	if _, keeper := s.(machine.BlobKeeper); keeper {
@@ -119,7 +124,15 @@ func (l *loop) reclaim(records []machine.Record) {
 	l.cancelReclaim()
 	if l.host.log.Reclaimable(l.config.ID) {
 		l.summarize()
-	} else if l.host.Log().Segments > usualSegments {
+	} else {
+		l.reclaimLater()
+	}
+}
+
+// reclaimLater schedules a summary if the log is long.
+func (l *loop) reclaimLater() {
+	l.cancelReclaim()
+	if l.host.Log().Segments > usualSegments {
 		l.reclaiming = new(l.rt.AfterFunc(reclaimDelay, func() { l.inbox.put(event{kind: summarize}) }))
 	}
 }

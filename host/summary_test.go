@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,10 @@ type line string
 
 func (l line) AppendTo(b []byte) []byte { return append(b, l...) }
 func (l line) String() string           { return string(l) }
+
+type compaction struct{ line }
+
+func (compaction) Compacts() {}
 
 // diary is a protocol whose machine stores each request and then replies. Its
 // summaries wait for release, like those of a large state.
@@ -95,8 +100,12 @@ func TestAGroupServesWhileItsSummaryIsMade(t *testing.T) {
 			write(20)
 			assert.Len(t, protocol.started, 1)
 			assert.Len(t, app.replies, 20, "requests are served during the summary")
+			want = append(want, compaction{"compacted"})
+			g.Request(1, want[len(want)-1])
+			time.Sleep(12 * time.Second)
+			assert.Len(t, protocol.started, 1, "an unfinished summary is not begun again")
 			close(protocol.release)
-			write(50)
+			write(35)
 			assert.Len(t, protocol.started, 2, "the second summary has the records of that time")
 			require.NoError(t, h.Close())
 

@@ -111,6 +111,7 @@ type Log struct {
 	// Only the log's goroutine uses these.
 	end, synced position
 	summaries   []*summary
+	pacer       pacer
 	slot        int    // has the newest copy of a frame
 	scratch     []byte // the contents of that slot
 	staged      []byte // the frames before end that are not written in place yet

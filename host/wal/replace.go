@@ -46,7 +46,8 @@ func (l *Log) Replace(id uint64, records []machine.Record) {
 //
 // Any goroutine may call finish, once. The log takes over the slice, and encodes
 // each record when it writes it, so the records must not change. Close abandons
-// an unfinished replacement, which leaves the old records.
+// an unfinished replacement, which leaves the old records. On a slow disk,
+// appends have priority, but wait for at least one whole record: keep them small.
 func (l *Log) BeginReplace(id uint64) (finish func([]machine.Record)) {
 	s := &summary{optional: true}
 	l.begin(id, s)
@@ -118,16 +119,40 @@ func (l *Log) drop(g *group) {
 	})
 }
 
-// addParts adds the next parts of summaries to f. It adds at least as many bytes
-// as f has, so that the log grows by at most the size of a summary while that
-// summary is written. It encodes without the mutex, which Append needs.
-func (l *Log) addParts(f *frame) error {
-	for room := 0; ; {
+// urgent reports whether summaries must not be paced: a caller may be waiting for
+// one, or the disk is full.
+func (l *Log) urgent() bool {
+	return slices.ContainsFunc(l.summaries, func(s *summary) bool { return !s.optional }) || l.pool.problem() != nil
+}
+
+// writeWithParts writes f together with the next parts of summaries. Without
+// pacing, those have at least as many bytes as f, so that the log grows by at
+// most the size of a summary while that summary is written.
+func (l *Log) writeWithParts(f *frame) error {
+	begun, appends := l.rt.Now(), len(f.buf)-frameHeader
+	if len(l.summaries) == 0 {
+		l.pacer.rest()
+	} else {
+		quota := max(l.partBytes, len(f.buf))
+		if !l.urgent() {
+			quota = min(quota, l.pacer.quota(begun, appends))
+		}
+		if err := l.addParts(f, len(f.buf)+quota); err != nil {
+			return err
+		}
+	}
+	parts := len(f.buf) - frameHeader - appends
+	err := l.write(f)
+	l.pacer.record(begun, l.rt.Now(), appends, parts)
+	return err
+}
+
+// addParts adds the next parts of summaries to f, until it has room bytes. It
+// encodes without the mutex, which Append needs.
+func (l *Log) addParts(f *frame, room int) error {
+	for {
 		l.mu.Lock()
 		s := l.writable()
-		if room == 0 {
-			room = len(f.buf) + max(l.partBytes, len(f.buf))
-		}
 		l.mu.Unlock()
 		if s == nil {
 			return nil

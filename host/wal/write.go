@@ -12,8 +12,8 @@ import (
 const (
 	// frameFull is the size at which a frame takes no more records.
 	frameFull = 4 << 20
-	// partBytes is how many bytes of a summary go into one frame: enough to
-	// need few syncs, but not so many that appends wait long for them.
+	// partBytes is how many bytes of a summary go into one frame on a fast disk:
+	// enough to need few syncs, but not so many that appends wait long for them.
 	partBytes = 64 << 10
 	// fewSegments is the number of segments up to which no summary is
 	// requested.
@@ -84,9 +84,7 @@ func (l *Log) run() {
 			continue
 		}
 		if err == nil && f != nil {
-			if err = l.addParts(f); err == nil {
-				err = l.write(f)
-			}
+			err = l.writeWithParts(f)
 		}
 		if err != nil {
 			l.fail(err)
@@ -126,16 +124,39 @@ func (l *Log) protect() error {
 // short: the next one could not be prepared.
 var errLookAgain = errors.New("segments are short")
 
+// awaitWork waits until the log's goroutine has something to do. The mutex is held.
+func (l *Log) awaitWork() {
+	for len(l.frames) == 0 && l.err == nil && !l.closed && !l.short {
+		if l.writable() == nil {
+			l.sleep()
+			continue
+		}
+		delay := l.pacer.delay(l.rt.Now())
+		if delay <= 0 || l.urgent() {
+			return
+		}
+		timer := l.rt.AfterFunc(delay, func() {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			l.signal()
+		})
+		l.sleep()
+		timer.Stop()
+	}
+}
+
+// sleep waits for a call of signal.
+func (l *Log) sleep() {
+	l.idle = true
+	l.wake.Wait(l.rt)
+}
+
 // next waits for something to write. It returns nil when the log is closed and
 // everything is written.
 func (l *Log) next() (*frame, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for len(l.frames) == 0 && l.writable() == nil && l.err == nil && !l.closed && !l.short {
-		l.idle = true
-		l.wake.Wait(l.rt)
-	}
-	l.idle = false
+	l.awaitWork()
 	// Other groups that are ready to append run first, and share the sync.
 	unlocked(&l.mu, l.rt.Yield)
 	if l.err != nil {
