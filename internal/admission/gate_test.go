@@ -65,6 +65,29 @@ func TestWindowStaysBoundedIfAllCommandsShareASync(t *testing.T) {
 	}
 }
 
+func TestWindowKeepsSmallBatchesIfSyncTimesVary(t *testing.T) {
+	w, now := &newGate(nil).window, epoch
+	var syncing, waiting []slot
+	fill := func() {
+		for w.open(now) {
+			waiting = append(waiting, w.add(now, 1))
+		}
+	}
+	fill()
+	syncing, waiting = waiting[:4], waiting[4:]
+	for i := range 50 {
+		now = now.Add(time.Duration(1+i%10) * 50 * time.Millisecond)
+		synced := syncing
+		syncing, waiting = waiting, nil
+		for _, s := range synced {
+			w.remove(s)
+			w.measure(now, s)
+			fill()
+		}
+		require.GreaterOrEqual(t, w.limit, smallBatch/2, "after %d syncs", i)
+	}
+}
+
 func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
 	w := &newGate(nil).window
 	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)

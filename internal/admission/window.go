@@ -33,7 +33,28 @@ type window struct {
 	// peak is the largest number of commands in flight since decayed.
 	peak    int
 	decayed time.Time
+	bursts  bursts
 }
+
+// bursts counts the commands that complete together, as those of one sync do.
+type bursts struct {
+	current, previous int
+	last              time.Time
+}
+
+// count records a completion. spacing is the time between completions if they
+// were evenly spread.
+func (b *bursts) count(now time.Time, spacing time.Duration) {
+	if now.Sub(b.last) > spacing/4 {
+		b.current, b.previous = 0, b.current
+	}
+	b.current++
+	b.last = now
+}
+
+// floor returns the smallest useful limit: one burst in progress, and one that
+// waits for it. Below that, a slow sync takes as long, and serves fewer commands.
+func (b *bursts) floor() int { return min(minWindow*max(b.current, b.previous), smallBatch/2) }
 
 // slot is the place of one command in a window.
 type slot struct {
@@ -80,15 +101,18 @@ func (w *window) measure(now time.Time, s slot) {
 	w.latency = max(now.Sub(s.since), 1)
 	// A disk syncs a command together with later ones, so those can delay it too.
 	load := max(s.position, w.commands+1)
+	w.bursts.count(now, w.latency/time.Duration(load))
 	// base rises only where a smaller window could hardly have helped. Otherwise a
 	// standing queue would raise it, and with it the target, without end.
 	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= smallBatch {
 		w.base, w.measured = w.latency, true
+	} else if load <= w.bursts.floor() {
+		w.base = max(w.base, w.latency*2/3) // on average, it has waited for half of the previous burst
 	}
 	// By Little's law, this many commands complete within the target.
 	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.latency) }
 	if w.latency > w.target() {
-		w.limit = max(min(w.limit, int(fit(load))), minWindow)
+		w.limit = min(w.limit, max(int(fit(load)), w.bursts.floor()))
 	} else {
 		w.limit = max(w.limit, int(min(fit(s.position), int64(max(2*s.position, initialWindow)))))
 	}
