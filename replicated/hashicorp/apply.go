@@ -61,8 +61,9 @@ func (f *applyFuture) finish(err error) *applyFuture {
 //
 // After raft.ErrNotLeader or raft.ErrEnqueueTimeout the command has no effect.
 // After raft.ErrLeadershipLost or raft.ErrRaftShutdown it is applied at most
-// once. A positive timeout limits only the wait for room in the queue. See also
-// Config.ShedLoad.
+// once. A positive timeout limits only the wait for room in the queue. While
+// calls keep arriving faster than the FSM applies them, the queue has room only
+// for what the FSM can apply in a quarter of the timeout.
 func (r *Raft) Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture {
 	return r.ApplyLog(raft.Log{Data: cmd}, timeout)
 }
@@ -84,38 +85,13 @@ func (r *Raft) enqueue(log raft.Log, timeout time.Duration) *applyFuture {
 	if size := len(log.Data) + len(log.Extensions); size > MaxCommand {
 		err = fmt.Errorf("hashicorp: the command has %d bytes, expected at most %d", size, MaxCommand)
 	}
+	if err == nil {
+		err = r.queue.enter(r.running, f, timeout)
+	}
 	if err != nil {
 		return f.finish(err)
 	}
-	begun := time.Now()
-	var limit time.Duration
-	if r.config.ShedLoad {
-		limit = timeout
-	}
-	if !r.machine.backlog.enter(r.running, limit) {
-		if r.running.Err() != nil {
-			return f.finish(raft.ErrRaftShutdown)
-		}
-		return f.finish(raft.ErrEnqueueTimeout)
-	}
-	select {
-	case r.queue <- f:
-		return f
-	default:
-	}
-	var expired <-chan time.Time
-	if timeout > 0 {
-		expired = time.After(timeout - time.Since(begun))
-	}
-	select {
-	case r.queue <- f:
-		return f
-	case <-expired:
-		r.machine.backlog.leave(1)
-		return f.finish(raft.ErrEnqueueTimeout)
-	case <-r.running.Done():
-		return f.finish(raft.ErrRaftShutdown)
-	}
+	return f
 }
 
 // proposal is the entry in flight. Responses reach their futures through it, and
@@ -131,7 +107,7 @@ func (r *Raft) propose() {
 	for {
 		if next == nil {
 			select {
-			case next = <-r.queue:
+			case next = <-r.queue.calls:
 			case <-r.running.Done():
 				return
 			}
@@ -143,16 +119,17 @@ func (r *Raft) propose() {
 				entry = appendItem(entry, itemCommand, next.log.Data, next.log.Extensions)
 			}
 			select {
-			case next = <-r.queue:
+			case next = <-r.queue.calls:
 			default:
 				next = nil
 			}
 		}
+		r.queue.advance(0) // the channel has room again
 		r.machine.proposal.Store(p)
 		begun := time.Now()
 		_, err := t.Do(t.ctx, string(entry))
 		t.node.host.Observe(begun, false, err)
-		r.machine.backlog.leave(len(p.calls))
+		r.queue.advance(len(p.calls))
 		if r.machine.proposal.Swap(nil) == nil {
 			continue // the state machine has completed the futures
 		}

@@ -131,6 +131,7 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	if err != nil {
 		return err
 	}
+	roster.OwnServer(s)
 	r.machine.rewind()
 	n := &incarnation{name: name, config: s.Config(), host: s.Host(), servers: servers}
 	if n.Node, err = s.Start(context.Background(), 1, r.machine); err != nil {
@@ -171,10 +172,10 @@ func (n *incarnation) awaitSnapshot() error {
 func (n *incarnation) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	if err := n.Close(ctx); err != nil && !errors.Is(err, replicated.ErrRemoved) {
-		return errors.Join(err, n.host.Close())
+	if err := n.Close(ctx); !errors.Is(err, replicated.ErrRemoved) {
+		return err
 	}
-	return n.host.Close()
+	return nil
 }
 
 func (r *Raft) outlivesRemoval() bool { return r.config.NoShutdownOnRemove || r.config.Address != "" }

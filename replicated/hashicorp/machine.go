@@ -30,7 +30,7 @@ type stateMachine struct {
 	proposal atomic.Pointer[proposal]
 	// committed is the index of the last command that was passed to fsm.
 	committed atomic.Uint64
-	backlog   backlog
+	queue     queue
 	// partial means that the FSM's last Restore has failed. mu guards it.
 	partial bool
 }
@@ -86,7 +86,7 @@ func newStateMachine(fsm raft.FSM) (*stateMachine, error) {
 	if _, ok := fsm.(raft.ConfigurationStore); ok {
 		return nil, errors.New("hashicorp: the FSM is a raft.ConfigurationStore, whose StoreConfiguration would never be called: use GetConfiguration instead")
 	}
-	m := &stateMachine{fsm: fsm}
+	m := &stateMachine{fsm: fsm, queue: queue{calls: make(chan *applyFuture, maxBatch)}}
 	m.state.Store(&state{Format: snapshotFormat, Names: names{}})
 	return m, nil
 }
@@ -134,7 +134,7 @@ func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
 	if err != nil {
 		return err
 	}
-	m.backlog.measure(len(logs), time.Since(begun))
+	m.queue.measure(len(logs), time.Since(begun))
 	m.state.Store(&next)
 	if own >= 0 && m.proposal.CompareAndSwap(p, nil) {
 		p.complete(first+uint64(own), responses[own:])

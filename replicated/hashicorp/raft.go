@@ -41,11 +41,6 @@ type Config struct {
 	// NoShutdownOnRemove makes a server that another one has removed wait to be
 	// added again. Address implies it.
 	NoShutdownOnRemove bool
-	// ShedLoad keeps an overloaded FSM from working only for callers that have
-	// given up. Apply and Barrier then wait while the FSM needs more than a quarter
-	// of their timeout (and 100 ms) for the pending commands, and fail with
-	// raft.ErrEnqueueTimeout after half of it.
-	ShedLoad bool
 	// NotifyCh receives true when this server becomes the leader, and false when
 	// that ends. Until a value is received, the server does not become the
 	// leader again.
@@ -101,7 +96,7 @@ type Raft struct {
 	// term is nil unless this server is the leader, and has applied all earlier
 	// entries.
 	term     atomic.Pointer[term]
-	queue    chan *applyFuture
+	queue    *queue
 	leaderCh chan bool
 	audience chan *audience // holds it while it is not in use
 	changing sync.Map       // a chan struct{} for each server ID; see exclusively
@@ -142,7 +137,7 @@ func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 		c.Snapshots = raft.NewInmemSnapshotStore()
 	}
 	r := &Raft{
-		config: c, machine: m, queue: make(chan *applyFuture, maxBatch), leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
+		config: c, machine: m, queue: &m.queue, leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
 		audience: make(chan *audience, 1), tasks: make(chan func()),
 	}
 	r.audience <- &audience{}

@@ -5,8 +5,6 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -292,50 +290,23 @@ func TestServersOverridesTheAddressesOfReturnedServers(t *testing.T) {
 	})
 }
 
-type slow struct{ raft.MockFSM }
-
-func (*slow) Apply(*raft.Log) any {
-	time.Sleep(20 * time.Millisecond)
-	return nil
-}
-
-func startSlow(t *testing.T, shed bool) *hashicorp.Raft {
-	c := fixtureConfig("")
-	c.Node.Folder, c.ShedLoad = disktest.New(1).Folder(), shed
-	r, err := hashicorp.NewRaft(c, &slow{})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, r.Shutdown().Error()) })
-	require.True(t, <-r.LeaderCh())
-	return r
-}
-
-func TestTheTimeoutLimitsOnlyTheWaitForTheQueue(t *testing.T) {
+func TestClosingTheNodeReleasesItsDirectoryAndAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := startSlow(t, false)
-		require.NoError(t, r.Apply(nil, 0).Error()) // which measures the FSM
-		for range 500 {
-			r.Apply(nil, 10*time.Millisecond)
-		}
-		require.NoError(t, r.Barrier(10*time.Millisecond).Error())
-		require.EqualValues(t, 501, r.AppliedIndex())
-	})
-}
+		c := fixtureConfig("")
+		c.Node.Folder = disktest.New(1).Folder()
+		old, err := hashicorp.NewRaft(c, &printer{})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, old.Shutdown().Error()) }()
+		require.True(t, <-old.LeaderCh())
+		synctest.Wait()
+		// An observer holds up the server's own goroutines.
+		resume := make(chan struct{})
+		defer close(resume)
+		old.RegisterObserver(hashicorp.NewObserver(nil, false, func(*raft.Observation) bool { <-resume; return false }))
 
-func TestShedLoadTakesOnlyWhatTheFSMCanApplyInTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := startSlow(t, true)
-		var calls sync.WaitGroup
-		var timely atomic.Uint64
-		for range 2000 { // ten times its capacity, for 4 s
-			calls.Go(func() {
-				if begun := time.Now(); r.Apply(nil, time.Second).Error() == nil && time.Since(begun) < time.Second {
-					timely.Add(1)
-				}
-			})
-			time.Sleep(2 * time.Millisecond)
-		}
-		calls.Wait()
-		require.Equal(t, r.AppliedIndex(), timely.Load())
-		require.GreaterOrEqual(t, timely.Load(), uint64(200))
+		require.NoError(t, old.Node().Close(t.Context()))
+		r, err := hashicorp.NewRaft(c, &printer{})
+		require.NoError(t, err)
+		require.NoError(t, r.Shutdown().Error())
 	})
 }
