@@ -54,7 +54,7 @@ func (b *bursts) count(now time.Time, spacing time.Duration) {
 
 // floor returns the smallest useful limit: one burst in progress, and one that
 // waits for it. Below that, a slow sync takes as long, and serves fewer commands.
-func (b *bursts) floor() int { return min(minWindow*max(b.current, b.previous), smallBatch/2) }
+func (b *bursts) floor() int { return min(minWindow*max(b.current, b.previous), smallBatch) }
 
 // slot is the place of one command in a window.
 type slot struct {
