@@ -33,6 +33,9 @@ const (
 	warmUp, window = 4 * time.Second, 3 * time.Second
 	// callers is how many calls are in progress under the sustainable load.
 	callers = 8
+	// sustainable is the longest that a call may take under that load. Under any higher
+	// load it waits for the previous sync and then for its own, and must meet its deadline.
+	sustainable = callTimeout / 2
 )
 
 // overload slows the application down, or the disk if there is none. It measures the
@@ -49,17 +52,30 @@ func (t *trial) overload() {
 	t.tell("overload", "%s is the bottleneck", what)
 	defer limit.Store(0)
 	// A service that batches its work may serve ten times the load: that is no overload.
-	for _, factor := range []int64{1, 3} {
-		limit.Store(cost * factor)
-		sustained := t.sustain(c, load)
+	// The bottleneck then gets three times slower. If calls would then miss their deadline
+	// under any load, the load triples instead.
+	times := 10
+	for range 2 {
+		limit.Store(cost)
+		sustained, slowest := t.sustain(c, load)
+		if slowest > sustainable && limit == &t.bottleneck.perByte {
+			cost /= 2 // bytesPerCall is one sample, and depends on how full the log's stage is
+			limit.Store(cost)
+			sustained, slowest = t.sustain(c, load)
+		}
 		end := t.Elapsed() + warmUp + window
-		goodput := t.offer(c, load, window/time.Duration(10*max(sustained, 1)))
-		if t.Logf("goodput: %d sustained, %d under overload", sustained, goodput); goodput > 9*sustained {
+		goodput := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
+		if t.Logf("goodput: %d sustained, %d at %d times that load", sustained, goodput, times); 10*goodput > 9*times*sustained {
+			if 3*slowest < sustainable {
+				cost *= 3
+			} else {
+				times *= 3
+			}
 			continue
 		}
 		var err error
 		if goodput == 0 || sustained == 0 || 10*goodput < 8*(sustained-callers/2) { // calls end in batches, on either side of the window's edge
-			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at ten times that", c.Name, sustained, window, goodput)
+			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at %d times that", c.Name, sustained, window, goodput, times)
 		}
 		t.demand(service.Overload, "goodput stays above 80 %", err)
 		t.Sleep(end + 2*time.Second - t.Elapsed())
@@ -90,22 +106,25 @@ func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duratio
 	return err == nil && t.Elapsed() >= from && t.Elapsed() < from+window
 }
 
-// sustain returns the goodput of callers that each wait for their last call.
-func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int) {
+// sustain returns the goodput of callers that each wait for their last call, and the
+// longest time that a call has taken.
+func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slowest time.Duration) {
 	from := t.Elapsed() + time.Second
 	_ = t.call(c, window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
 		c.Together(callers/max(load.Weight, 1), func(int) {
 			for t.Elapsed() < from+window {
-				next := t.Elapsed() + callers*callCost
+				begun := t.Elapsed()
 				if t.attempt(c, load, from) {
 					goodput++
 				}
-				c.Sleep(next - t.Elapsed())
+				took := t.Elapsed() - begun
+				slowest = max(slowest, took)
+				c.Sleep(callers*callCost - took)
 			}
 		})
 		return nil
 	})
-	return goodput
+	return goodput, slowest
 }
 
 // offer returns the goodput of a call after each gap, when the last has returned.
