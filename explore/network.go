@@ -39,6 +39,9 @@ func (e Envelope) AppendTo(b []byte) []byte {
 	return e.Message.AppendTo(b)
 }
 
+// usualEnvelope is enough bytes for most encodings of envelopes.
+const usualEnvelope = 32
+
 // Inbox holds the messages in flight to one node. It is immutable.
 type Inbox struct {
 	network Network
@@ -61,7 +64,7 @@ func (b Inbox) At(i int) Envelope { return b.list[i].Envelope }
 
 // Add returns the inbox with e in it.
 func (b Inbox) Add(e Envelope) Inbox {
-	key := string(e.AppendTo(nil))
+	key := string(e.AppendTo(make([]byte, 0, usualEnvelope)))
 	if b.network == Ordered {
 		key = string(binary.AppendUvarint(nil, uint64(e.From)))
 	}
@@ -90,18 +93,21 @@ func (b Inbox) deliverable() []int {
 // Without returns the inbox after e was delivered or dropped, and false if that
 // is not possible.
 func (b Inbox) Without(e Envelope) (Inbox, bool) {
-	want := e.AppendTo(nil)
-	if b.network == Unreliable {
-		at := sort.Search(len(b.list), func(i int) bool { return b.list[i].key >= string(want) })
-		return b, at < len(b.list) && b.list[at].key == string(want)
+	want := e.AppendTo(make([]byte, 0, usualEnvelope))
+	key := want
+	if b.network == Ordered {
+		key = binary.AppendUvarint(nil, uint64(e.From))
 	}
-	for _, i := range b.deliverable() {
-		if !bytes.Equal(b.list[i].AppendTo(nil), want) {
-			continue
-		}
-		return Inbox{b.network, slices.Delete(slices.Clone(b.list), i, i+1)}, true
+	at := sort.Search(len(b.list), func(i int) bool { return b.list[i].key >= string(key) })
+	switch {
+	case at == len(b.list) || b.list[at].key != string(key):
+		return b, false
+	case b.network == Ordered && !bytes.Equal(b.list[at].AppendTo(nil), want):
+		return b, false
+	case b.network == Unreliable:
+		return b, true
 	}
-	return b, false
+	return Inbox{b.network, slices.Concat(b.list[:at], b.list[at+1:])}, true
 }
 
 // AppendTo appends the canonical encoding to b.

@@ -2,7 +2,6 @@ package fuzztest
 
 import (
 	"errors"
-	"flag"
 	"hash/fnv"
 	"math/rand/v2"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/feedback"
 )
 
 // Options says how schedules are checked. The zero value is ready to use.
@@ -123,7 +123,7 @@ func Encode(system *explore.System, r *explore.Run) []byte {
 // schedules does better.
 func Fuzz(f *testing.F, system *explore.System, options Options) {
 	f.Helper()
-	setByDefault(flag.CommandLine, "test.fuzzminimizetime", "1x")
+	feedback.NoMinimizing()
 	for i := range options.Seeds {
 		f.Add(Encode(system, &options.Seeds[i]))
 	}
@@ -137,15 +137,6 @@ func Fuzz(f *testing.F, system *explore.System, options Options) {
 			t.Fatal(report(system, v, options))
 		}
 	})
-}
-
-// setByDefault sets a flag that was not given.
-func setByDefault(flags *flag.FlagSet, name, value string) {
-	given := flags.Lookup(name) == nil
-	flags.Visit(func(f *flag.Flag) { given = given || f.Name == name })
-	if !given {
-		_ = flags.Set(name, value) // on an error, the fuzzer is only slower
-	}
 }
 
 // report returns the text that is printed for a violation.

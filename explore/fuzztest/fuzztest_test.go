@@ -2,7 +2,6 @@ package fuzztest
 
 import (
 	"errors"
-	"flag"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -189,14 +188,3 @@ func (crowd) Offers() []explore.Offer {
 }
 
 func (c crowd) Observe(*explore.Step) explore.Ghost { return c }
-
-func TestFlagsThatAreGivenStay(t *testing.T) {
-	flags := flag.NewFlagSet("test", flag.ContinueOnError)
-	value := flags.String("name", "default", "a flag for a test")
-	setByDefault(flags, "name", "ours")
-	require.Equal(t, "ours", *value)
-	setByDefault(flags, "name", "another")
-	require.Equal(t, "ours", *value, "it counts as given")
-	setByDefault(flags, "unknown", "ours")
-	require.Nil(t, flags.Lookup("unknown"))
-}

@@ -1,6 +1,7 @@
 package feedback
 
 import (
+	"flag"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -36,4 +37,15 @@ func TestSimilarFeaturesTakeDifferentBranches(t *testing.T) {
 		}
 	}
 	require.Greater(t, taken, 850, "a random function would take about 906")
+}
+
+func TestFlagsThatAreGivenStay(t *testing.T) {
+	flags := flag.NewFlagSet("test", flag.ContinueOnError)
+	value := flags.String("name", "default", "a flag for a test")
+	setByDefault(flags, "name", "ours")
+	require.Equal(t, "ours", *value)
+	setByDefault(flags, "name", "another")
+	require.Equal(t, "ours", *value, "it counts as given")
+	setByDefault(flags, "unknown", "ours")
+	require.Nil(t, flags.Lookup("unknown"))
 }

@@ -1,3 +1,5 @@
+//go:build !core
+
 package locktest
 
 import (
@@ -63,4 +65,10 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 		c.TTL, c.Gets = uint64(*ttl), slices.Repeat([]int{*gets}, *clients)
 		return System(*c)
 	}
+}
+
+// simulatedFlags defines the flags of systems that are simulated.
+func simulatedFlags(f *bounds.Flags) bounds.Build {
+	clients := f.Int("clients", 6, 1, evidence.MostNodes-1, "number of clients, each on its own node")
+	return func() (*explore.System, error) { return Contention(*clients), nil }
 }

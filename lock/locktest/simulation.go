@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -39,23 +37,22 @@ type call struct {
 func (c call) String() string           { return fmt.Sprintf("call under %+v, ends %t", c.grant, c.ends) }
 func (c call) AppendTo(b []byte) []byte { return append(b, c.String()...) }
 
-func simulatedFlags(f *bounds.Flags) bounds.Build {
-	clients := f.Int("clients", 6, 1, evidence.MostNodes-1, "number of clients, each on its own node")
-	return func() (*explore.System, error) {
-		g := &Ghost{}
-		s := &explore.System{
-			Name: "lock", Protocol: contention(*clients), Nodes: []machine.NodeID{ServiceNode}, Network: explore.Ordered, Ghost: g,
-			Faults:     explore.Faults{Crashing: []machine.NodeID{}}, // clients only pause
-			Properties: []explore.Property{{Name: "conflicting calls never overlap", Holds: noOverlap}},
-		}
-		for id := ServiceNode + 1; len(s.Nodes) <= *clients; id++ {
-			s.Nodes = append(s.Nodes, id)
-			for _, m := range moves {
-				g.offers = append(g.offers, explore.Offer{Node: id, Request: machine.Request{ID: 1, Op: m}})
-			}
-		}
-		return s, nil
+// Contention returns a system in which clients compete for two locks, as mutexes,
+// read locks and semaphores. They make guarded calls even after a grant has ended.
+func Contention(clients int) *explore.System {
+	g := &Ghost{}
+	s := &explore.System{
+		Name: "lock", Protocol: contention(clients), Nodes: []machine.NodeID{ServiceNode}, Network: explore.Ordered, Ghost: g,
+		Faults:     explore.Faults{Crashing: []machine.NodeID{}}, // clients only pause
+		Properties: []explore.Property{{Name: "conflicting calls never overlap", Holds: noOverlap}},
 	}
+	for id := ServiceNode + 1; len(s.Nodes) <= clients; id++ {
+		s.Nodes = append(s.Nodes, id)
+		for _, m := range moves {
+			g.offers = append(g.offers, explore.Offer{Node: id, Request: machine.Request{ID: 1, Op: m}})
+		}
+	}
+	return s
 }
 
 func noOverlap(w *explore.World) error {

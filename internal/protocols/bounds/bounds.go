@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -36,11 +35,6 @@ type Build = func() (*explore.System, error)
 // Bind returns a function that builds the system of configuration c.
 func Bind[C any](system func(C) (*explore.System, error), c C) Build {
 	return func() (*explore.System, error) { return system(c) }
-}
-
-// Model returns the model of configuration c.
-func Model[C fmt.Stringer](name string, system func(C) (*explore.System, error), c C, quick, deep bool) evidence.Model {
-	return evidence.Model{Name: name, Bounds: c.String(), System: Bind(system, c), Quick: quick, Deep: deep}
 }
 
 // Must returns v. It panics if err is not nil, so it is only for constructors

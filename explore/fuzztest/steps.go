@@ -1,0 +1,82 @@
+package fuzztest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/steps"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Target is a protocol for [Steps]. Only System is required.
+type Target struct {
+	// System builds the system of one run. To let the input select the cluster
+	// size and the features, it calls choose, which returns a number below n. n is
+	// at most 256, and all choices together have 32 bits.
+	System func(choose func(n int) int) (*explore.System, error)
+
+	// Leads reports whether a running node considers itself the leader.
+	Leads func(*explore.Node) bool
+	// ElectionTimer makes a node campaign, and is required with Leads.
+	// LeaderTimer, if not nil, must fire at a follower before it votes.
+	ElectionTimer, LeaderTimer machine.Timer
+
+	// State maps a global state to an abstract one, such as a set of flags. An
+	// input that reaches a new abstract state counts as new coverage. Aim for some
+	// hundred values: with too many, every input is new.
+	State func(*explore.World) uint64
+}
+
+// shrinkTime is well below the 10 s after which the fuzzer kills a worker.
+const shrinkTime = 3 * time.Second
+
+// Steps fuzzes a protocol in steps such as "elect this node" or "crash before the
+// sync". It checks the safety properties after each event, and keeps to the system's
+// bounds. A run has at most 40 steps and 600 events. The fuzzer starts from 256
+// random inputs, which the environment variable TENET_SEED selects. Without -fuzz or
+// -run, the test runs 32 of them.
+//
+// A failure is shrunk for up to 3 seconds. It prints the run, the property, the path
+// of a picture in the temporary directory, and the command that replays it.
+func Steps(f *testing.F, target Target) {
+	f.Helper()
+	feedback.NoMinimizing()
+	// The fuzzer prints the command for any input but a seed.
+	commands := map[string]string{}
+	seed := sample.Seed(f)
+	random := rand.New(rand.NewPCG(seed, 1))
+	for i := range seedCount() {
+		data := steps.Random(random)
+		f.Add(data)
+		commands[string(data)] = fmt.Sprintf("\nTo re-run:\nTENET_SEED=%d go test -run='^%s$/^seed#%d$'", seed, f.Name(), i)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		failure, err := steps.Target(target).Run(steps.Decode(data))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if failure != nil {
+			ctx, cancel := context.WithTimeout(t.Context(), shrinkTime)
+			defer cancel()
+			failure.Shrink(ctx)
+			t.Fatal(failure.Report() + commands[string(data)])
+		}
+	})
+}
+
+// seedCount keeps an ordinary go test short.
+func seedCount() int {
+	for _, name := range []string{"test.fuzz", "test.run"} {
+		if flag.Lookup(name).Value.String() != "" {
+			return 256
+		}
+	}
+	return 32
+}

@@ -1,0 +1,8 @@
+// Package steps runs an explore.System in the steps by which bugs are told: elect
+// this node, isolate the leader, deliver until quiet, crash before the sync. Packages
+// fuzztest and rapidtest generate the steps.
+//
+// A step stands for any number of events. It does nothing where it is not possible,
+// so every list of steps is a run, and keeps most of its meaning when a step is
+// added or removed. The events obey all bounds of the system.
+package steps

@@ -1,0 +1,103 @@
+package steps
+
+import "github.com/tenet-go/tenet/explore"
+
+// This file has the steps that start and end faults.
+
+func (r *run) heal(Step) {
+	for i := range r.hosts {
+		r.hosts[i].side, r.hosts[i].stalled = false, false
+	}
+}
+
+// isolate replaces any earlier partition.
+func (r *run) isolate(s Step) {
+	for i := range r.hosts {
+		r.hosts[i].side = i == r.place(s.Node)
+	}
+}
+
+// fallBehind serves requests of the first three types without a follower. In a
+// replicated log, these are a write, a read and a snapshot. Then it heals the
+// network, and lets the follower start to catch up.
+func (r *run) fallBehind(s Step) {
+	behind := r.follower(s.Node)
+	for i := range r.hosts {
+		r.hosts[i].side = i == behind
+	}
+	for variant := range 3 {
+		r.serve(Step{Variant: variant})
+	}
+	r.heal(s)
+	r.exchange(s)
+}
+
+// cutOffMinority leaves the leader in the largest minority that lacks a given node.
+func (r *run) cutOffMinority(without int) {
+	left := (len(r.hosts) - 1) / 2
+	for i := range r.hosts {
+		h := &r.hosts[r.place(i)]
+		if h.side = left > 0 && r.place(i) != without; h.side {
+			left--
+		}
+	}
+}
+
+func (r *run) partition(s Step) {
+	h := &r.hosts[r.place(s.Node)]
+	h.side = !h.side
+}
+
+// delay loses the messages in flight, unless redeliver picks them later.
+func (r *run) delay(Step) {
+	if r.system.Network == explore.Ordered {
+		return
+	}
+	for i := range r.hosts {
+		h := &r.hosts[i]
+		h.old, h.inFlight = append(h.old, h.inFlight...), nil
+	}
+}
+
+// redeliver gives a node one of its last 12 old messages, or all of the last 4 to 32.
+// They pass any partition.
+func (r *run) redeliver(s Step) {
+	const single = 12
+	place := r.place(s.Node)
+	old := r.hosts[place].old
+	switch {
+	case len(old) == 0:
+	case s.Variant < single:
+		old = old[len(old)-1-s.Variant%len(old):][:1]
+	default:
+		old = old[max(0, len(old)-4<<(s.Variant-single)):]
+	}
+	for _, e := range old {
+		r.do(place, explore.Event{Kind: explore.Deliver, Envelope: e})
+	}
+}
+
+// stall ends any earlier stall.
+func (r *run) stall(s Step) {
+	for i := range r.hosts {
+		r.hosts[i].stalled = i == r.place(s.Node)
+	}
+}
+
+func (r *run) restart(s Step) { r.crash(r.place(s.Node), s.Variant) }
+
+func (r *run) crashBeforeSync(s Step) {
+	place := r.place(s.Node)
+	writes := func(*explore.Step) bool { return len(r.node(place).Unsynced) > 0 }
+	if !writes(nil) {
+		r.until(0, writes)
+	}
+	r.crash(place, s.Variant)
+}
+
+// crash restarts a node. The variant selects how many unsynced records survive.
+func (r *run) crash(place, variant int) {
+	r.do(place, explore.Event{Kind: explore.Crash, Kept: variant % (r.node(place).UnsyncedRecords() + 1)})
+	r.do(place, explore.Event{Kind: explore.Recover})
+	r.hosts[place].stalled = false
+}

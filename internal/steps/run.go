@@ -1,0 +1,98 @@
+package steps
+
+import (
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/schedule"
+)
+
+// maxEvents ends a run.
+const maxEvents = 600
+
+// run is a run in progress. It names nodes by their places in the system.
+type run struct {
+	target    Target
+	system    *explore.System
+	course    *schedule.Course
+	observer  *observer
+	violation *explore.Violation
+	events    int
+
+	hosts []host
+	// leader is the node that was elected last. Without elections, it is the node
+	// that last got a request or a timeout.
+	leader int
+}
+
+// host is what a run knows of a node beside its state.
+type host struct {
+	// inFlight are the messages to the node, oldest first. old are those that were
+	// held back, or that the network may duplicate.
+	inFlight, old []explore.Envelope
+	// side is the node's side of the partition.
+	side bool
+	// stalled means that the disk syncs nothing.
+	stalled bool
+	// unflushed means that the node had input since its last flush.
+	unflushed bool
+}
+
+func begin(t Target, system *explore.System, o *observer) *run {
+	r := &run{target: t, system: system, observer: o, hosts: make([]host, len(system.Nodes))}
+	r.course, r.violation = schedule.Begin(system, nil)
+	for place, inbox := range r.world().Inboxes {
+		for i := range inbox.Len() {
+			r.hosts[place].inFlight = append(r.hosts[place].inFlight, inbox.At(i))
+		}
+	}
+	return r
+}
+
+func (r *run) over() bool                   { return r.violation != nil || r.events >= maxEvents }
+func (r *run) world() *explore.World        { return r.course.World() }
+func (r *run) node(place int) *explore.Node { return r.world().Nodes[place] }
+
+// place returns the place of the node that comes n after the leader.
+func (r *run) place(n int) int { return (r.leader + n) % len(r.hosts) }
+
+// follower is like place, but skips the leader unless it is the only node.
+func (r *run) follower(n int) int { return r.place(1 + n%max(1, len(r.hosts)-1)) }
+
+func (r *run) leads(n *explore.Node) bool {
+	return r.target.Leads != nil && n.Up() && r.target.Leads(n)
+}
+
+// do lets an event happen at a node. It returns nil if that is not possible.
+func (r *run) do(place int, e explore.Event) *explore.Step {
+	e.Node = r.system.Nodes[place]
+	if r.over() || !enabled(r.system, r.world(), e) {
+		return nil
+	}
+	t, ok := r.system.Try(r.world(), e)
+	if !ok {
+		return nil
+	}
+	r.events++
+	if r.violation = r.course.Take(t); r.violation != nil {
+		return nil
+	}
+	r.observer.event(place, t.Step)
+	for _, sent := range t.Sends {
+		if to := r.system.Place(sent.To); to >= 0 {
+			r.hosts[to].inFlight = append(r.hosts[to].inFlight, sent)
+		}
+	}
+	if e.Kind != explore.Tick {
+		r.hosts[place].unflushed = true
+	}
+	if r.takesLead(t.Step) {
+		r.leader = place
+	}
+	return t.Step
+}
+
+func (r *run) takesLead(s *explore.Step) bool {
+	if r.target.Leads == nil {
+		return s.Event.Kind == explore.Ask || s.Event.Kind == explore.Fire
+	}
+	return r.leads(s.After) && !r.leads(s.Before)
+}
