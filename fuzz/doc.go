@@ -8,6 +8,9 @@
 //
 // # Protocols
 //
+// The targets in the subdirectories compile faster, and find more: see
+// docs/check/fuzzing.md.
+//
 //   - Each Fuzz...Schedules target, such as FuzzRaftSchedules, turns its input
 //     into a schedule of one protocol, including faults, and checks the safety
 //     properties after each step.

@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/explore/plain"
 	"github.com/tenet-go/tenet/explore/rapidtest"
 	"github.com/tenet-go/tenet/explore/walk"
@@ -44,7 +43,5 @@ func TestSimulation(t *testing.T) {
 func TestRandomSchedules(t *testing.T) {
 	rapidtest.Check(t, plain.System(7, safe), rapidtest.Options{})
 }
-
-func FuzzSchedules(f *testing.F) { fuzztest.Fuzz(f, plain.System(7, safe), fuzztest.Options{}) }
 
 func TestContract(t *testing.T) { machinetest.Run(t, retryingRing(3), nil) }

@@ -14,4 +14,6 @@
 // The flags of rapid set the number of schedules (-rapid.checks), the seed
 // (-rapid.seed), and a failure to rerun (-rapid.failfile). [Options.Weights]
 // sets how often each kind of event is chosen.
+//
+// [Steps] draws larger steps, which reach deeper states than single events.
 package rapidtest

@@ -319,8 +319,12 @@ func (c *catalog) fuzzTargets() (all []check) {
 		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
 			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
+		tags := ""
+		if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
+			tags = " -tags core"
+		}
 		// The corpus that Go keeps of earlier runs could take all the time.
-		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%ds}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir, t.name, seconds)
+		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%ds}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir+tags, t.name, seconds)
 		all = append(all, one)
 	}
 	return all

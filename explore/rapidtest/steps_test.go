@@ -1,0 +1,34 @@
+package rapidtest_test
+
+import (
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/explore/rapidtest"
+	"github.com/tenet-go/tenet/internal/register"
+)
+
+func target(bugs register.Bugs) fuzztest.Target {
+	return fuzztest.Target{System: func(func(int) int) (*explore.System, error) { return system(bugs), nil }}
+}
+
+func TestStepsOfACorrectSystemPass(t *testing.T) { rapidtest.Steps(t, target(register.Bugs{})) }
+
+func TestStepsFindABug(t *testing.T) {
+	t.Chdir(t.TempDir()) // where rapid writes the failure
+	t.Setenv("TMPDIR", t.TempDir())
+	setFlag(t, "rapid.seed", "1")
+	setFlag(t, "rapid.checks", "5000")
+	setFlag(t, "rapid.shrinktime", "50ms")
+	r := &recorder{TB: t}
+	var running sync.WaitGroup
+	running.Go(func() { rapidtest.Steps(r, target(register.Bugs{EarlyAck: true})) })
+	running.Wait()
+	require.True(t, r.failed)
+	require.Regexp(t, `(?s)-rapid.seed=.*property: durable\npicture: `, strings.Join(r.lines, "\n"))
+}
