@@ -86,7 +86,7 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{group: g, runner: app.Runner, writes: admission.ForWrites(h, g), host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
+	return &Counter{group: g, runner: app.Runner, writes: admission.ForWrites(h, g, 0), host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on

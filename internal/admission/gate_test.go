@@ -88,6 +88,18 @@ func TestWindowKeepsSmallBatchesIfSyncTimesVary(t *testing.T) {
 	}
 }
 
+func TestMaxBaseLimitsTheTargetUnlessAllCommandsAreSlow(t *testing.T) {
+	const maxBase = 100 * time.Millisecond
+	for first, base := range map[time.Duration]time.Duration{time.Millisecond: maxBase, time.Second: time.Second} {
+		w := &newGate(nil).window
+		w.maxBase = maxBase
+		complete := func(latency time.Duration) { w.measure(epoch.Add(latency), slot{since: epoch, position: 1}) }
+		complete(first)
+		complete(time.Second)
+		require.Equal(t, 2*base+WindowSlack, w.target())
+	}
+}
+
 func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
 	w := &newGate(nil).window
 	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)

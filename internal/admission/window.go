@@ -30,6 +30,8 @@ type window struct {
 	// command. Both are valid if measured is true.
 	base, latency time.Duration
 	measured      bool
+	// maxBase, unless it is 0, caps base, but not below the lowest latency so far.
+	maxBase, lowest time.Duration
 	// peak is the largest number of commands in flight since decayed.
 	peak    int
 	decayed time.Time
@@ -67,7 +69,13 @@ type slot struct {
 
 // target returns the latency at which the window stops growing. A pipelined
 // command waits for the previous sync and then for its own, hence twice base.
-func (w *window) target() time.Duration { return 2*w.base + WindowSlack }
+func (w *window) target() time.Duration {
+	base := w.base
+	if w.maxBase > 0 {
+		base = min(base, max(w.maxBase, w.lowest))
+	}
+	return 2*base + WindowSlack
+}
 
 // open reports whether there is room for another command.
 func (w *window) open(now time.Time) bool {
@@ -99,6 +107,9 @@ func (w *window) remove(s slot) {
 // measure adapts the limit to the latency of a command that has completed.
 func (w *window) measure(now time.Time, s slot) {
 	w.latency = max(now.Sub(s.since), 1)
+	if !w.measured || w.latency < w.lowest {
+		w.lowest = w.latency
+	}
 	// A disk syncs a command together with later ones, so those can delay it too.
 	load := max(s.position, w.commands+1)
 	w.bursts.count(now, w.latency/time.Duration(load))

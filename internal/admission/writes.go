@@ -3,6 +3,7 @@ package admission
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
@@ -17,9 +18,11 @@ type Writes struct {
 	controller *Controller
 }
 
-// ForWrites returns the admission control of one group.
-func ForWrites(h *host.Host, g *host.Group) Writes {
+// ForWrites returns the admission control of one group. If its writes have a timeout,
+// the target latency stays near a quarter of that, unless none has been so fast.
+func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
 	a := New(sched.Of(h), Config{})
+	a.gate.window.maxBase = timeout / 8
 	a.Track("a leaderless service", g.Stopped())
 	return Writes{h, a}
 }

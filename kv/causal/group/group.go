@@ -72,7 +72,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	}
 	s.group.StretchTimers(n.stretch)
 	s.runner = host.NewRunner(s.group, maxPending)
-	s.writes = admission.ForWrites(h, s.group)
+	s.writes = admission.ForWrites(h, s.group, 0)
 	if err := s.group.Start(n); err != nil {
 		return nil, err
 	}

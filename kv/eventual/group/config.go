@@ -142,14 +142,14 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if err := h.Require(c.ID, quorums(protocol.Config())...); err != nil {
 		return nil, err
 	}
-	rt := sched.Of(h)
+	rt, timeout := sched.Of(h), cmp.Or(c.Timeout, 2*time.Second)
 	s := &Store{
-		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: cmp.Or(c.Timeout, 2*time.Second),
+		rt: rt, id: identity.Node, number: c.ID, host: h, group: g, protocol: protocol, config: protocol.Config(), timeout: timeout,
 		logger:   warnings.Logger(c.Logger).With("group", c.ID),
 		contexts: newContexts(identity.Cluster+"\x00"+identity.Origin, c.ID),
 		runner:   host.NewRunner(g, maxPending),
 		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
-		writes:   admission.ForWrites(h, g),
+		writes:   admission.ForWrites(h, g, timeout),
 		sizes:    sizes,
 		started:  rt.Now(),
 		clock:    hybrid,
