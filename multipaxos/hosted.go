@@ -3,6 +3,7 @@ package multipaxos
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -108,10 +109,12 @@ func (p *Protocol) Repair(own machine.Durable, life uint64) []machine.Record {
 // retriedBytes is the size from which the copies of an Accept are worth dropping.
 const retriedBytes = 64 << 10
 
-// RetryKey identifies a large Accept and its retries, so that the transport sends
+func init() { private.Retried(Accept.retryKey) }
+
+// retryKey identifies a large Accept and its retries, so that the transport sends
 // one at a time. After a loss, each response that was already in flight causes a
 // retry. The key is nil for a small Accept.
-func (m Accept) RetryKey() any {
+func (m Accept) retryKey() any {
 	size := 0
 	for _, e := range m.Entries {
 		if size += e.size(); size >= retriedBytes {

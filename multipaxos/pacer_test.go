@@ -47,7 +47,7 @@ func TestAReadNeedsHeartbeatsOnlyToAPromptQuorum(t *testing.T) {
 func TestOnlyRetriesOfALargeAcceptShareAKey(t *testing.T) {
 	small, large := Entry{Data: "x"}, Entry{Data: strings.Repeat("x", retriedBytes)}
 	key := func(round uint64, first Index, entries ...Entry) any {
-		return Accept{Votes: Votes{paxos.Ballot{Round: round}, first, entries}}.RetryKey()
+		return Accept{Votes: Votes{paxos.Ballot{Round: round}, first, entries}}.retryKey()
 	}
 	require.Nil(t, key(1, 7, small))
 	inTransit := map[any]bool{key(1, 7, large): true}

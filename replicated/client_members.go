@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -25,10 +26,12 @@ func (b *addressBook) postpone(address string) {
 	}
 }
 
-// SetAddresses replaces the addresses at which the client looks for the cluster,
+func init() { private.SetAddresses = (*Client).setAddresses }
+
+// setAddresses replaces the addresses at which the client looks for the cluster,
 // for a caller that knows where its nodes have moved. It keeps the current
 // connection and the calls in progress, and ignores an empty list.
-func (c *Client) SetAddresses(addresses []string) {
+func (c *Client) setAddresses(addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(addresses) > 0 {

@@ -3,6 +3,8 @@ package rsm
 import (
 	"fmt"
 	"io"
+
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // Replica is one copy of an application and of the sessions of its clients. It
@@ -34,6 +36,13 @@ func (r *Replica) Applied() uint64 { return r.applied }
 
 // Sessions returns a copy of the sessions.
 func (r *Replica) Sessions() *Sessions { return r.sessions.Clone() }
+
+func init() { private.SessionExpired = (*Replica).sessionExpired }
+
+// sessionExpired reports whether all later commands of a session will be Expired.
+func (r *Replica) sessionExpired(id uint64) bool {
+	return r.broken == nil && id <= r.applied && r.sessions.byID[id] == nil
+}
 
 // Clone returns an independent copy. Its application is app, which must be a
 // copy of this replica's application. The copy never calls Commit.

@@ -3,18 +3,13 @@ package transport
 import (
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // A protocol repeats a message after a timeout, whatever its size. If the link
 // needs longer than that, the copies pile up. Only the transport knows that the
 // original is not lost, so it drops them.
-
-// retried is a large message that its sender repeats until it has an effect.
-type retried interface {
-	// RetryKey returns a comparable value that is equal for all copies, or nil.
-	RetryKey() any
-}
 
 // retryKey identifies a message and its copies. The zero value is for messages
 // whose copies are not dropped.
@@ -24,8 +19,8 @@ type retryKey struct {
 }
 
 func retryKeyOf(channel uint64, m machine.Data) retryKey {
-	if r, ok := m.(retried); ok {
-		return retryKey{channel, r.RetryKey()}
+	if key := private.RetryKey(m); key != nil {
+		return retryKey{channel, key}
 	}
 	return retryKey{}
 }

@@ -6,13 +6,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // repeated is a message whose copies are dropped, with or without a part.
 type repeated struct{ text }
 
-func (repeated) RetryKey() any      { return 1 }
+func init() { private.Retried(func(repeated) any { return 1 }) }
+
 func (repeated) Part() machine.Part { return machine.Part{} }
 
 func TestCopiesOfAMessageInTransitAreDropped(t *testing.T) {

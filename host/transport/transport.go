@@ -256,10 +256,8 @@ func (t *Transport) Address() net.Addr {
 // arrive in order, except that a machine.Express may overtake others. Messages
 // to this node or to unknown nodes are dropped.
 //
-// A large message that its sender repeats after a timeout should have a method
-// RetryKey() any, with a comparable result. It is then dropped while a message
-// with the same key, peer and channel is in transit, and for up to one second
-// afterwards. A nil key exempts the message.
+// The retry of a large message of Tenet's own protocols is dropped while the
+// original is in transit, and for up to one second afterwards.
 func (t *Transport) Send(to machine.NodeID, channel uint64, m machine.Data) {
 	p := t.recipient(to, forMessages)
 	if p == nil {

@@ -19,7 +19,7 @@ var (
 	foundations = []string{"quorum", "clock"}
 	// coreParts are the internal packages that hold code of several cores. They
 	// are as pure as the cores.
-	coreParts = []string{"internal/wire", "internal/pending"}
+	coreParts = []string{"internal/wire", "internal/pending", "internal/private"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users, besides each protocol's package group. They are not part of the core.
 	hosted = []string{"lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload"}
@@ -167,10 +167,10 @@ var importRules = []rule{
 		"what consensus packages share does not depend on any of them",
 		func(f *file, importPath string) string {
 			dir, isLocal := local(importPath)
-			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) || isLocal && underAny(dir, "machine", "internal/wire", "rsm") {
+			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) || isLocal && underAny(dir, "machine", "internal/wire", "internal/private", "rsm") {
 				return ""
 			}
-			return "rsm may import machine and internal/wire"
+			return "rsm may import machine, internal/wire and internal/private"
 		}),
 	importRule("explore, tla and linearizability know no protocol",
 		"a checker that knows what it checks can share its mistakes",

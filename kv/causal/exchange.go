@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -155,10 +156,12 @@ func (m Updates) weight() int {
 // retriedBytes is the weight from which the copies of a message are worth dropping.
 const retriedBytes = HoldOverhead + 4<<10
 
-// RetryKey identifies the copies of a large message, which the transport drops while
+func init() { private.Retried(Updates.retryKey) }
+
+// retryKey identifies the copies of a large message, which the transport drops while
 // the original is in transit. Responses to successive digests may differ in a few
 // updates, so the key is the largest one. It is nil for a small message.
-func (m Updates) RetryKey() any {
+func (m Updates) retryKey() any {
 	if m.weight() < retriedBytes {
 		return nil
 	}

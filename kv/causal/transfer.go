@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -114,8 +115,10 @@ func (n *Node) Offered(peer machine.NodeID) (of clock.Vector, values []*Update) 
 	return of, nil
 }
 
-// RetryKey is like [Updates.RetryKey].
-func (m Part) RetryKey() any { return [...]any{string(m.Of.AppendTo(nil)), m.Offset} }
+func init() { private.Retried(Part.retryKey) }
+
+// retryKey is like [Updates.retryKey].
+func (m Part) retryKey() any { return [...]any{string(m.Of.AppendTo(nil)), m.Offset} }
 
 // Express implements machine.Express, like [Digest.Express].
 func (m Fetch) Express() (ahead machine.Message, replaces bool) { return m, true }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -41,9 +42,11 @@ func large(m Message) bool {
 	return m.size() >= resendBytes
 }
 
-// RetryKey identifies the copies of a large packet, which the transport drops while the
+func init() { private.Retried(Packet.retryKey) }
+
+// retryKey identifies the copies of a large packet, which the transport drops while the
 // original is in transit. It returns nil for other packets.
-func (p Packet) RetryKey() any {
+func (p Packet) retryKey() any {
 	if len(p.Messages) != 1 || !large(p.Messages[0]) {
 		return nil
 	}

@@ -174,7 +174,7 @@ func (s *State) thaw() Outcome {
 		return Aborted
 	}
 	if s.syncs() {
-		s.keys.EndSync()
+		endSync(s.keys)
 		clear(s.passes)
 	}
 	s.phase, s.born = Serving, s.keys.Revision()

@@ -5,8 +5,16 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
+)
+
+// These methods are in kv/sync.go.
+var (
+	diffKeys = private.Diff.(func(later, earlier *kv.Frozen, span kv.Span) iter.Seq[kv.Pair])
+	syncKeys = private.Sync.(func(*kv.State, uint64, []kv.LeaseState, []kv.Pair) bool)
+	endSync  = private.EndSync.(func(*kv.State))
 )
 
 // Sync gives a Filling shard a part of a pass: the difference between two
@@ -24,7 +32,7 @@ type Sync struct {
 	Source int
 	// Since is the Revision of the previous pass, or 0 in the first.
 	Since, Revision uint64
-	// Pairs are those of kv.Frozen.Diff.
+	// Pairs have changed since the earlier pass. A deleted pair has only its Key.
 	Pairs []kv.Pair
 
 	// Final means that the remaining fields are set. They change without a
@@ -52,7 +60,7 @@ func (s *State) sync(c Sync) Answer {
 	case !s.ownsPairs(c.Pairs):
 		return Answer{Outcome: Foreign}
 	}
-	if !s.keys.Sync(c.Revision, c.Leases, c.Pairs) {
+	if !syncKeys(s.keys, c.Revision, c.Leases, c.Pairs) {
 		return Answer{Outcome: Malformed}
 	}
 	s.passes[c.Source] = next
@@ -89,7 +97,7 @@ func (c *Copy) Syncs(earlier *Copy, span kv.Span, size uint64) iter.Seq[Command]
 	}
 	return func(yield func(Command) bool) {
 		chunks := chunker[Sync]{next: blank, blank: blank, size: size, yield: yield}
-		for p := range c.keys.Diff(base, span) {
+		for p := range diffKeys(c.keys, base, span) {
 			if !chunks.reserve(p.Size()) {
 				return
 			}

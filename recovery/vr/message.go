@@ -3,6 +3,7 @@ package vr
 import (
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -94,9 +95,11 @@ func (m NewState) AppendTo(b []byte) []byte {
 	return encode(append(b, tagNewState), m.View, m.After, m.Entries, m.Commit)
 }
 
-// RetryKey identifies the responses to one GetState and its retries, so that the
+func init() { private.Retried(NewState.retryKey) }
+
+// retryKey identifies the responses to one GetState and its retries, so that the
 // transport sends one at a time.
-func (m NewState) RetryKey() any { return GetState{View: m.View, After: m.After} }
+func (m NewState) retryKey() any { return GetState{View: m.View, After: m.After} }
 
 // Chunk is a response to GetState that carries part of a snapshot.
 type Chunk struct {

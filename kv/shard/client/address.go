@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -51,12 +52,14 @@ func (s *Store) followAddresses() {
 	})
 }
 
+var setAddresses = private.SetAddresses.(func(*replicated.Client, []string))
+
 func (r *route) readdress() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.client != nil {
 		holders, _ := r.holders() // without any, the client keeps its addresses
-		r.client.SetAddresses(addressesOf(holders))
+		setAddresses(r.client, addressesOf(holders))
 	}
 }
 

@@ -1,0 +1,16 @@
+// Package private lets Tenet's packages call unexported methods of each other,
+// which keeps those out of the API.
+package private
+
+// The package that has a method stores it here during its initialization. A caller
+// imports that package, and asserts the type once, in a variable of its own.
+var (
+	// HasMet is a method of host.Host.
+	HasMet any
+	// SessionExpired is a method of rsm.Replica.
+	SessionExpired any
+	// SetAddresses is a method of replicated.Client.
+	SetAddresses any
+	// Diff is a method of kv.Frozen. Sync and EndSync are methods of kv.State.
+	Diff, Sync, EndSync any
+)
