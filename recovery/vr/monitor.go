@@ -20,7 +20,8 @@ type monitor struct {
 	watched time.Duration
 	hears   quorum.Set
 	// stranded means that the node has no contact to a primary. It could have
-	// taken over in the last waited watches.
+	// taken over in the last waited watches. At a primary, waited counts the watches
+	// in which it has kept a broken chain.
 	stranded bool
 	waited   uint64
 	// handing is the pending leadership transfer. It fails after patience
@@ -144,6 +145,11 @@ func (n *Node) maintain(out *machine.Output) {
 	for i := 1; i < len(n.chain); i++ {
 		works = works && available&n.p.set(n.chain[i]) != 0 && n.linked(n.chain[i-1], n.chain[i])
 	}
+	if !works && n.monitor.waited < beats && n.p.isMajority(available|n.p.set(n.id)) && n.passesLargeEntry() {
+		n.monitor.waited++
+		return
+	}
+	n.monitor.waited = 0
 	ahead := available & n.contacts(func(_ machine.NodeID, b Beat) bool { return b.View > n.store.view })
 	switch next, possible := n.plan(available); {
 	case possible && (!works || ahead != 0 || n.status == primary && len(next.Chain) > len(n.chain)):
@@ -151,6 +157,16 @@ func (n *Node) maintain(out *machine.Output) {
 	case !works:
 		n.resign(out)
 	}
+}
+
+// largeEntry is the size from which an entry may delay heartbeats on a slow link.
+const largeEntry = 256 << 10
+
+// passesLargeEntry reports whether a large entry is traveling down the chain. In a
+// new view it would start over, so a suspicion must first last for another timeout.
+func (n *Node) passesLargeEntry() bool {
+	return n.p.chained() && n.status == primary &&
+		slices.ContainsFunc(n.store.between(n.store.commit, n.store.op()), func(e string) bool { return len(e) >= largeEntry })
 }
 
 // plan returns this node's next view, and whether it is possible with some other
