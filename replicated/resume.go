@@ -1,12 +1,15 @@
 package replicated
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/raft"
@@ -18,6 +21,9 @@ import (
 // not belong to the log in the data directory. A node without other members also
 // fails with it if the database is missing or corrupt.
 var ErrDatabase = errors.New("the application's database does not match the data directory")
+
+// directoryFormat begins the owner of a database.
+const directoryFormat = "node %d, group %d, data directory %x"
 
 // originLabel separates the data directory from the cluster's origin in the
 // owner of a database. Recover changes only the origin.
@@ -47,7 +53,7 @@ func (n *Node) resume() error {
 	id, a := n.identity(), n.applier
 	a.replica, _ = rsm.NewReplica(n.database, n.config.Limits) // the limits were checked
 
-	directory := fmt.Sprintf("node %d, group %d, data directory %x", id.Node, n.number, id.Folder)
+	directory := fmt.Sprintf(directoryFormat, id.Node, n.number, id.Folder)
 	discarded, err := n.host.Discarded(n.number)
 	if err != nil {
 		return fmt.Errorf("replicated: %w; repair the node again", err)
@@ -58,15 +64,21 @@ func (n *Node) resume() error {
 	owner := directory + originLabel + id.Origin
 	joins := id.Joined() && log.Last == 0
 	canRefetch := joins || id.Repaired && log.Last == 0 || hasOthers(recovered, id.Node)
+	// A backup replaces the database of the lost cluster. It may also bring that
+	// cluster's records along, which stay until the first commit.
+	restores := id.Origin != "" && hasSnapshot(log) && !id.Joined()
 	stored, err := rsm.Owner(app)
 	switch its, _, _ := strings.Cut(stored, originLabel); {
+	case err == nil && stored != "" && n.isForeign(stored) && !restores:
+		return fmt.Errorf("replicated: %w: it belongs to %s, which is not a known replica of group %d in this cluster; "+
+			"correct the paths, or delete the database if no cluster needs it; see docs/operate/failures.md", ErrDatabase, its, n.number)
 	case n.host.Incomplete(n.number) && (err == nil || errors.Is(err, rsm.ErrRecords)):
 		err = fmt.Errorf("%w: its replacement was interrupted", ErrDatabase)
 	case err != nil:
 	case stored != "" && its != directory:
 		err = fmt.Errorf("%w: it belongs to %s, expected %s", ErrDatabase, its, directory)
 		// A new member may find its predecessor's database. Otherwise a path is wrong.
-		canRefetch = joins && strings.Contains(its, fmt.Sprintf(", group %d,", n.number))
+		canRefetch = joins
 	case stored != "" && stored != owner && (id.Repaired || hasOthers(recovered, id.Node)): // reseed would split the cluster
 		err, canRefetch = fmt.Errorf("%w: it is a copy from before the cluster was recovered", ErrDatabase), false
 	default:
@@ -106,6 +118,21 @@ func (n *Node) resume() error {
 	n.rt.Reach(markResumed)
 	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.batch.last)
 	return nil
+}
+
+var hasMet = private.HasMet.(func(*host.Host, machine.NodeID, string) bool)
+
+// isForeign reports whether the owner of a database may be of another group or
+// cluster. Clusters can agree in name, origin and node IDs, but not in the random IDs
+// of their data directories. A node learns those when it joins.
+func (n *Node) isForeign(owner string) bool {
+	var (
+		node      machine.NodeID
+		group     uint64
+		directory []byte
+	)
+	_, err := fmt.Sscanf(owner, directoryFormat, &node, &group, &directory)
+	return err != nil || group != n.number || !hasMet(n.host, node, hex.EncodeToString(directory))
 }
 
 // discardDatabase keeps the database from being used until a snapshot has replaced
