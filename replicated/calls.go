@@ -39,6 +39,10 @@ type call struct {
 	trace   *traced          // if the proposal is traced
 	// submitted marks a proposal to this node's machine.
 	submitted bool
+	// registers marks an rsm.Register that has passed the barrier.
+	registers bool
+	// large is the entry of a proposal that is to be held if its session has expired.
+	large string
 	// question is the batch of reads that waits for the result.
 	question *question
 }

@@ -173,7 +173,7 @@ func (c *Client) Close() error {
 // session on a new connection, it checks that the cluster has this
 // acknowledgment.
 func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
-	e, err := rsm.DecodeEntry(string(entry))
+	e, err := decodeEntry(string(entry))
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}, err
 	}
@@ -181,15 +181,26 @@ func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) 
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
-	command, ok := e.(rsm.Command)
-	if !ok {
-		return c.register(ctx, l, e, deadline)
+	switch e := e.(type) {
+	case rsm.Command:
+		return c.proposeIn(ctx, l, e.Session, c.rebase(e), deadline)
+	case reference:
+		return c.proposeIn(ctx, l, e.Session, reference{c.rebase(e.Command)}, deadline)
 	}
-	if o, err := c.prove(ctx, l, command.Session); err != nil || o.Kind != rsm.Freed {
-		return o, err
-	}
+	return c.register(ctx, l, e, deadline)
+}
+
+func (c *Client) rebase(command rsm.Command) rsm.Command {
 	command.Seq += c.base
 	command.Acknowledged += c.base
+	return command
+}
+
+// proposeIn proposes a rebased command of a session.
+func (c *Client) proposeIn(ctx context.Context, l *link, session uint64, command rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
+	if o, err := c.prove(ctx, l, session); err != nil || o.Kind != rsm.Freed {
+		return o, err
+	}
 	o, err := c.proposeAt(ctx, l, command, deadline)
 	if o.Seq != 0 {
 		o.Seq -= c.base

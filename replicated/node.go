@@ -34,6 +34,8 @@ type Node struct {
 	reads   reads
 	contact contact
 	large   largeCommands
+	held    heldCommands
+	barrier barrier
 	// intake is the gate of all proposals to this node's machine.
 	intake *admission.Controller
 	// timed is the last view whose leader is known to read timeouts.

@@ -2,8 +2,10 @@ package replicated
 
 import (
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -68,11 +70,23 @@ func (n *Node) outranks(v *view, timeouts int) bool {
 			fit = 0
 		}
 		if fit >= timeouts {
-			return true
+			if n.commitsPromptly() {
+				return true
+			}
+			fit = 0
 		}
 		earlier = leader
 	}
 	return false
+}
+
+// commitsPromptly reports whether an entry passes the log within an election timeout.
+// If not, a large command may be in transit, which a new leader would send again.
+func (n *Node) commitsPromptly() bool {
+	ctx, cancel := n.rt.WithTimeout(n.open, n.config.ElectionTimeout)
+	defer cancel()
+	o, err := n.propose(ctx, probe, time.Time{})
+	return err == nil && o.Kind == rsm.Expired
 }
 
 // canReplace reports whether a follower would serve as well as the leader: it is

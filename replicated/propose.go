@@ -174,6 +174,14 @@ func (n *Node) sendProbe(v *view, p *proposal) {
 // If the entry has to wait, withdraw is not nil, and reports whether it has
 // removed the entry in time.
 func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() bool) {
+	entry, ok := n.held.resolve(entry)
+	if !ok {
+		n.tell(c, rsm.Outcome{Kind: rsm.Malformed})
+		return nil
+	}
+	if len(entry) >= largeCommand && c.term == nil && !isControl(entry) {
+		c.large = entry
+	}
 	if p, ok := n.intake.Pass(len(entry)); ok {
 		n.submit(c, entry, p)
 		return nil
@@ -192,11 +200,13 @@ func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() 
 
 func (n *Node) submit(c call, entry string, p admission.Permit) {
 	c.permit, c.submitted = p, true
-	if c.term != nil {
-		c.term.submit(n.calls.add(c), entry)
-		return
+	switch n.barrier.enter(submission{c, entry}) {
+	case 0:
+		n.appendEntry(submission{c, entry})
+	case 1:
+		first := submission{c, entry} // only this copy escapes to the heap
+		n.rt.Go(func() { n.passBarrier(first) })
 	}
-	n.group.Request(n.calls.add(c), n.log.Propose(entry))
 }
 
 // pause waits until it makes sense to propose a refused entry again.
@@ -235,6 +245,12 @@ func (n *Node) abandonProposals() {
 // tell delivers the outcome of a proposal.
 func (n *Node) tell(c call, o rsm.Outcome) {
 	c.trace.finish(o)
+	if c.registers {
+		n.barrier.endRegistration()
+	}
+	if o.Kind == rsm.Expired && c.large != "" {
+		o.Result = n.held.hold(n.rt, c.large)
+	}
 	if c.permit != (admission.Permit{}) {
 		// Entries that do not reach Apply, such as registrations, are too cheap to
 		// show the capacity.

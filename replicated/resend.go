@@ -80,7 +80,7 @@ func (l *largeCommands) has(id commandID) bool {
 }
 
 // peekID reads the head of a large rsm.Command. Decoding would copy its data.
-func peekID(entry []byte) commandID {
+func peekID[E string | []byte](entry E) commandID {
 	r := wire.OfString(string(entry[:sessionOverhead]))
 	r.Byte("the kind of entry")
 	return commandID{r.Uvarint("the session"), r.Uvarint("the sequence number")}

@@ -244,7 +244,7 @@ func managesSession(o rsm.Outcome) bool {
 // the client's. Otherwise one client whose clock is ahead would make the
 // sessions of all others expire.
 func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline time.Time) rsm.Outcome {
-	e, err := rsm.DecodeEntry(string(entry))
+	e, err := decodeEntry(string(entry))
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}
 	}
@@ -255,6 +255,9 @@ func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline t
 		stamped.Now = now(n.rt)
 		e = stamped
 	case rsm.Command:
+		stamped.Now = now(n.rt)
+		e = stamped
+	case reference:
 		stamped.Now = now(n.rt)
 		e = stamped
 	}

@@ -74,12 +74,13 @@ func (s *session) do(ctx context.Context, command string) (string, error) {
 
 // apply applies a command that was admitted.
 func (s *session) apply(ctx context.Context, command string) (string, error) {
+	var sent upload
 	for {
 		client, seq, err := s.begin(ctx, command)
 		if err != nil {
 			return "", err
 		}
-		known, err := s.attempts(ctx, client, seq)
+		known, err := s.attempts(ctx, client, seq, &sent)
 		switch {
 		case err != nil:
 			return "", gaveUp(known, err)
@@ -93,7 +94,7 @@ func (s *session) apply(ctx context.Context, command string) (string, error) {
 
 // attempts proposes a command until its outcome is known. It returns NotApplied
 // without an error if the session has ended and another one may be used.
-func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) (known rsm.Outcome, err error) {
+func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64, sent *upload) (known rsm.Outcome, err error) {
 	defer s.finish(client, seq)
 	known.Kind = rsm.NotApplied
 	deadline, _ := ctx.Deadline()
@@ -105,9 +106,9 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64) 
 		if !ok {
 			return known, nil
 		}
-		outcome, err := s.propose(ctx, encode(e), deadline)
+		outcome, err := s.propose(ctx, sent.encode(e), deadline)
 		s.mu.Lock()
-		known = client.Settle(seq, reclaimed(outcome))
+		known = client.Settle(seq, reclaimed(sent.settle(outcome)))
 		over := client.Over()
 		s.mu.Unlock()
 		if over {
