@@ -18,6 +18,9 @@ var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 // side effects except through t, and must not call the store. Txn reruns f only
 // if the previous run had no effect.
 //
+// If a shard is full while it is being split, merged or moved, Txn waits for that,
+// and runs f again.
+//
 // If f fails, Txn writes nothing and returns f's error. Any other error matches
 // replicated.ErrUnknown if the writes may have taken effect or may do so later,
 // and replicated.ErrNotApplied otherwise.
