@@ -50,3 +50,21 @@ func TestHeldCommandsAreBounded(t *testing.T) {
 		require.NotEmpty(t, h.hold(nil, entry))
 	})
 }
+
+func TestALargeCommandInDoubtIsNotSentAgainInAnExpiredSession(t *testing.T) {
+	copies := 0
+	s := newSession(nil, DefaultLimits, func(_ context.Context, entry []byte, _ time.Time) (rsm.Outcome, error) {
+		if strings.HasPrefix(string(entry), registerTag) {
+			return rsm.Outcome{Kind: rsm.Registered, Session: 1}, nil
+		}
+		if len(entry) >= largeCommand {
+			if copies++; copies == 1 {
+				return rsm.Outcome{Kind: rsm.Unknown}, nil
+			}
+		}
+		return rsm.Outcome{Kind: rsm.Expired}, nil
+	})
+	_, err := s.do(t.Context(), strings.Repeat("x", largeCommand))
+	require.ErrorIs(t, err, ErrUnknown)
+	require.Equal(t, 1, copies)
+}

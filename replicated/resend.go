@@ -25,14 +25,22 @@ const (
 	maxRemembered = admission.WindowBytes / largeCommand
 )
 
-// awaitLog returns once the leader has applied the entries that it has now.
-func (s *session) awaitLog(ctx context.Context) error {
+// farAhead is a sequence number that no session reaches.
+const farAhead = 1 << 62
+
+// awaitLog returns once the leader has applied the entries that it has now. It
+// reports whether a session has expired by then, so that a retry would be in vain.
+func (s *session) awaitLog(ctx context.Context, id uint64) (expired bool, _ error) {
+	entry, checks := probe, s.limits.Outstanding <= maxOutstanding
+	if checks { // the command is too far ahead to be applied
+		entry = encode(rsm.Command{Session: id, Seq: farAhead})
+	}
 	for retry := (backoff{}); ; {
-		if o, err := s.propose(ctx, probe, time.Time{}); err != nil || o.Kind == rsm.Expired {
-			return err
+		if o, err := s.propose(ctx, entry, time.Time{}); err != nil || o.Kind == rsm.Expired || o.Kind == rsm.Crowded {
+			return checks && o.Kind == rsm.Expired, err
 		}
 		if err := retry.wait(ctx, s.rt, s.closed); err != nil {
-			return err
+			return false, err
 		}
 	}
 }

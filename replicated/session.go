@@ -127,8 +127,11 @@ func (s *session) attempts(ctx context.Context, client *rsm.Client, seq uint64, 
 			return known, err
 		}
 		if outcome.Kind == rsm.Unknown && len(e.Data) >= largeCommand {
-			if err := s.awaitLog(ctx); err != nil {
+			switch expired, err := s.awaitLog(ctx, e.Session); {
+			case err != nil:
 				return known, err
+			case expired:
+				return rsm.Outcome{Kind: rsm.Expired, Session: e.Session, Seq: seq}, nil
 			}
 		}
 	}
