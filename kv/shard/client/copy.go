@@ -7,14 +7,15 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -38,6 +39,9 @@ const (
 	stepBytes = 256 << 10
 	// maxDoublings bounds the growth of a timeout.
 	maxDoublings = 8
+	// busyDoublings is how far a timeout grows without an abort, if the target may
+	// only be busy.
+	busyDoublings = 3
 )
 
 // copier does a source's part of its handoffs, one at a time.
@@ -79,7 +83,7 @@ func (c *copier) handOff(h *directory.Handoff) directory.Command {
 
 func (c *copier) copy() error {
 	err := c.eachTarget(func(to *directory.Shard) error {
-		return c.must(to.Number, shard.Create{Shard: to.Number, Span: to.Span}, 0)
+		return c.must(to, shard.Create{Shard: to.Number, Span: to.Span}, 0)
 	})
 	if err != nil {
 		return err
@@ -193,7 +197,7 @@ func (c *copier) fill(to *directory.Shard, commands iter.Seq[shard.Command]) (er
 		c.sent.Add(size)
 		queued := pending.Add(size)
 		rt.Go(func() {
-			err := c.must(to.Number, command, queued)
+			err := c.must(to, command, queued)
 			pending.Add(-size)
 			results <- err
 		})
@@ -241,12 +245,50 @@ func (c *copier) timeout(queued uint64) time.Duration {
 	return (step + transfer) << doublings
 }
 
-// must executes a command at a target, and returns an error unless it is Done.
-func (c *copier) must(number int, command shard.Command, queued uint64) error {
+// mayBeBusy reports whether a slow target deserves more time: all its nodes are
+// connected, and no source is known to be frozen. On saturated links, an abort would
+// only waste what has been copied.
+func (c *copier) mayBeBusy(to *directory.Shard) bool {
 	n := c.node
-	ctx, cancel := n.rt.WithTimeout(n.life, c.timeout(queued))
+	peers := n.server.Host().Peers()
+	return !c.frozen && !c.othersCopied(n.table.Load()) &&
+		!slices.ContainsFunc(to.Nodes, func(id machine.NodeID) bool { return id != n.id && !peers[id].Connected })
+}
+
+// send executes a command at a target, unless that times out.
+func (c *copier) send(to *directory.Shard, command shard.Command, queued uint64) (a shard.Answer, err error) {
+	n := c.node
+	ctx, cancel := context.WithCancel(n.life)
 	defer cancel()
-	a, err := n.send(deadline.Hide(ctx), shard.Request{Shard: number, Command: command})
+	done := make(chan struct{})
+	n.rt.Go(func() {
+		defer close(done)
+		a, err = n.send(ctx, shard.Request{Shard: to.Number, Command: command})
+	})
+	timeouts := n.rt.NewTicker(c.timeout(queued))
+	defer timeouts.Stop()
+	for range 1 << max(busyDoublings-c.timeouts, 0) {
+		select {
+		case <-sched.Case(n.rt, done):
+			return a, err
+		case <-sched.Wait(n.rt, timeouts.C):
+		}
+		if !c.mayBeBusy(to) {
+			break
+		}
+	}
+	cancel()
+	<-sched.Wait(n.rt, done)
+	if err != nil {
+		err = fmt.Errorf("%w: %w", context.DeadlineExceeded, err)
+	}
+	return a, err
+}
+
+// must executes a command at a target, and returns an error unless it is Done.
+func (c *copier) must(to *directory.Shard, command shard.Command, queued uint64) error {
+	number := to.Number
+	a, err := c.send(to, command, queued)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%T at shard %d: %w", command, number, err)

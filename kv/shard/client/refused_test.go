@@ -29,3 +29,17 @@ func TestAWriteToAFullShardWaitsForItsSplit(t *testing.T) {
 		require.NoError(t, <-split)
 	})
 }
+
+// The value needs longer on a link than its timeout.
+func TestAHandoffOutlastsATimeoutAtAConnectedTarget(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		const rate = 20_000
+		s := c.stores[1]
+		size := int(3 * s.node.patience().Seconds() * rate)
+		require.NoError(t, execute(ctx, s, kv.Put("a", strings.Repeat("x", size))))
+		next := s.table.Load().Next
+		c.limitBandwidth(rate)
+		require.NoError(t, s.Split(ctx, "b"))
+		require.Equal(t, next+2, s.table.Load().Next, "no handoff was aborted")
+	})
+}
