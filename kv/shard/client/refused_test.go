@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/shard"
 )
 
 func TestAWriteToAFullShardWaitsForItsSplit(t *testing.T) {
@@ -30,16 +31,22 @@ func TestAWriteToAFullShardWaitsForItsSplit(t *testing.T) {
 	})
 }
 
-// The value needs longer on a link than its timeout.
-func TestAHandoffOutlastsATimeoutAtAConnectedTarget(t *testing.T) {
+func TestACopyOutlastsItsTimeoutAtAConnectedTarget(t *testing.T) {
 	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
-		const rate = 20_000
 		s := c.stores[1]
-		size := int(3 * s.node.patience().Seconds() * rate)
-		require.NoError(t, execute(ctx, s, kv.Put("a", strings.Repeat("x", size))))
-		next := s.table.Load().Next
-		c.limitBandwidth(rate)
-		require.NoError(t, s.Split(ctx, "b"))
-		require.Equal(t, next+2, s.table.Load().Next, "no handoff was aborted")
+		contents(ctx, t, s) // waits until the shards have thawed
+		serving := s.table.Load().Serving
+		copies, to := &copier{node: s.node, source: s.replicaOf(serving[1].Number)}, &serving[0]
+		large := shard.Commit{Part: shard.Part{Txn: kv.Txn{Then: []kv.Op{kv.Put("a", strings.Repeat("x", 3<<20))}}}}
+		c.limitBandwidth(300_000)
+		began := time.Now()
+		require.NoError(t, copies.must(to, large, 0))
+		require.Greater(t, time.Since(began), copies.timeout(0))
+
+		c.stop(2)
+		c.stop(3)
+		began = time.Now()
+		require.ErrorIs(t, copies.must(to, shard.Create{Shard: to.Number, Span: to.Span}, 0), context.DeadlineExceeded)
+		require.Less(t, time.Since(began), 2*copies.timeout(0))
 	})
 }
