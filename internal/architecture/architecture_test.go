@@ -146,7 +146,7 @@ var purityFixtures = []fixture{
 	{pure, "tests may", one("raft/a_test.go", goFile("raft", "func f() { go f() }")), nil},
 
 	{monotonic, "monotonic", map[string]string{
-		"host/a.go": goFile("host", `import "time"`, "var x, y = time.Now().Add(time.Second), time.Unix(1, 0)"), wallClockFile: goFile("replicated", "func f(t time.Time) int64 { return t.Unix() }"),
+		"host/a.go": goFile("host", `import "time"`, "var x, y = time.Now().Add(time.Second), time.Unix(1, 0)"), wallClockFiles[0]: goFile("replicated", "func f(t time.Time) int64 { return t.Unix() }"),
 	}, nil},
 	{monotonic, "a wall clock", map[string]string{
 		"host/wal/a.go": goFile("wal", "var x = time.Now().Round(0)"), "replicated/a.go": goFile("replicated", "func f(t time.Time) int64 { return t.UnixNano() }"),

@@ -43,14 +43,14 @@ var purityRules = []rule{
 // monotonic clock.
 var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "UTC", "Local", "In", "Round", "Truncate"}
 
-// wallClockFile is where the wall clock may be read: idle sessions expire by it,
-// since they outlive processes.
-const wallClockFile = "replicated/session.go"
+// wallClockFiles are where the wall clock may be read. Idle sessions expire by it,
+// and it gives the age of a cluster, since both outlive processes.
+var wallClockFiles = []string{"replicated/session.go", "host/dates.go"}
 
 func wallTimes(t *tree) []violation {
 	var found []violation
 	for _, f := range t.source() {
-		if !under(f.dir(), "host") && f.dir() != "replicated" || f.path == wallClockFile {
+		if !under(f.dir(), "host") && f.dir() != "replicated" || contains(wallClockFiles, f.path) {
 			continue
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {
