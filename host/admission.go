@@ -17,11 +17,12 @@ import (
 )
 
 const (
-	// foundingDelay is how long a lone founder listens before it runs a group. It
-	// is the longest pause between a peer's attempts to connect.
-	foundingDelay = 3 * time.Second
+	// foundingDelay is how long a lone founder listens before it runs a group. A
+	// program may have one second for Open and its first call.
+	foundingDelay = 300 * time.Millisecond
 	// callerLifetime is how long a node counts as a caller after its last attempt.
-	callerLifetime = 3 * foundingDelay
+	// It spans three of the longest pauses between attempts.
+	callerLifetime = 9 * time.Second
 )
 
 // caller is a node whose last connection to this one was refused.
@@ -41,7 +42,7 @@ type admission struct {
 	// rivals has the addresses of the nodes that warning describes.
 	rivals  map[machine.NodeID]string
 	warning string
-	// unfit is why the host must not run once it is strict. See Host.Strict.
+	// unfit is why the host must not run once it is strict. See Host.qualify.
 	unfit  error
 	strict atomic.Bool
 }
@@ -53,7 +54,7 @@ func (c *Config) trustsPeers() bool {
 }
 
 // firstSurvey surveys the peers of a host that opens. It fails if the data
-// directory is empty and must stay so.
+// directory is empty and must stay so, or is a clone of a running node's.
 func (h *Host) firstSurvey() (survey, error) {
 	c := &h.config
 	if !c.trustsPeers() {
@@ -64,11 +65,12 @@ func (h *Host) firstSurvey() (survey, error) {
 		return h.surveyAsEmpty()
 	}
 	if err == nil {
-		err = readJSON(h.folder, historyFile, &h.history.stored)
+		err = h.history.load(h.folder, h.rt.Now())
 	}
 	peers := c.Peers
 	if err == nil && len(c.nodes()) == 1 {
 		peers, err = readTable(h.folder, addressesFile)
+		deleteAll(peers, h.history.stored.Former)
 	}
 	if err != nil {
 		return survey{}, err
@@ -77,7 +79,8 @@ func (h *Host) firstSurvey() (survey, error) {
 	addresses := map[machine.NodeID]string{}
 	maps.Copy(addresses, h.history.stored.Witnesses)
 	maps.Copy(addresses, peers)
-	return c.survey(h.ctx, id.folderText(), addresses, nil), nil
+	found := c.survey(h.ctx, id.folderText(), addresses, nil)
+	return found, c.checkClone(h.ctx, id.folderText(), found)
 }
 
 func (h *Host) surveyAsEmpty() (survey, error) {
@@ -101,10 +104,14 @@ func (h *Host) standing(found survey) *standing {
 	}
 	members = append(members, h.config.ID)
 	slices.Sort(members)
-	return &standing{
-		config: &h.config, own: own, dates: h.history.read().dates.validAt(h.rt.Now()), survey: found,
+	s := &standing{
+		config: &h.config, own: own, dates: h.history.datesAt(h.rt.Now()), survey: found,
 		members: slices.Compact(members), presumed: h.config.Dynamic && !current,
 	}
+	if past := h.history.read(); past.Excluded {
+		s.excludedBy = past.Witnesses
+	}
+	return s
 }
 
 // neighbors returns the nodes of Group.SetPeers, which are current, or else
@@ -125,8 +132,8 @@ func (h *Host) admit(found survey) error {
 	}
 	h.opened = progress{Folder: h.identity.folderText(), Incarnation: h.rt.Rand().Uint64(), Begin: h.log.Position()}
 	if h.history.read().Created.IsZero() && len(h.Recorded()) == 0 {
-		dates := h.standing(found).newDates(h.rt.Now())
-		h.history.change(func(s *storedHistory) { s.dates = dates })
+		s := h.standing(found)
+		h.history.begin(s.newDates(h.rt.Now()), s.formerPeers())
 	}
 	defer h.storeHistory()
 	return h.judge(h.standing(found))
@@ -135,9 +142,12 @@ func (h *Host) admit(found survey) error {
 // judge acts on a survey. It returns an error if the host must stop.
 func (h *Host) judge(s *standing) error {
 	if by, err := s.exclusion(); err != nil {
-		h.history.change(func(stored *storedHistory) { stored.Witnesses = s.addresses(by) })
+		h.history.change(func(stored *storedHistory) { stored.Witnesses, stored.Excluded = s.addresses(by), true })
 		h.storeHistory() // the process may exit without Close
 		return err
+	}
+	if s.excludedBy != nil && len(s.witnesses) > 0 {
+		h.history.change(func(stored *storedHistory) { stored.Excluded = false })
 	}
 	for _, id := range s.which(s.ally) {
 		h.checkProgress(id, s.witnesses[id].Progress[h.config.ID])
@@ -159,10 +169,10 @@ func (h *Host) judge(s *standing) error {
 	return nil
 }
 
-func (s survey) addresses(ids []machine.NodeID) map[machine.NodeID]string {
+func (s *standing) addresses(ids []machine.NodeID) map[machine.NodeID]string {
 	all := map[machine.NodeID]string{}
 	for _, id := range ids {
-		all[id] = s.witnesses[id].address
+		all[id] = cmp.Or(s.witnesses[id].address, s.excludedBy[id])
 	}
 	return all
 }
@@ -178,21 +188,11 @@ func (h *Host) disqualify(why error) {
 	}
 }
 
-// qualify returns an error if a machine must not run.
+// qualify returns an error if a machine must not run. It makes the host strict,
+// except for a machine.Auditor: Raft and Multi-Paxos commit nothing alone, and
+// check for lost data themselves. A strict host stops as soon as it is unfit.
 func (h *Host) qualify(m machine.Machine) error {
-	if _, audited := m.(machine.Auditor); audited {
-		return nil
-	}
-	return h.Strict()
-}
-
-// Strict makes the host stop with ErrRejected, now or later, if its data
-// directory is an old copy or a majority of the nodes rejects its settings. It
-// returns that error if it is already known. Group.Start calls Strict unless the
-// machine is a machine.Auditor, as in Raft and Multi-Paxos, which commit nothing
-// alone and check for lost data themselves.
-func (h *Host) Strict() error {
-	if !h.config.trustsPeers() {
+	if _, audited := m.(machine.Auditor); audited || !h.config.trustsPeers() {
 		return nil
 	}
 	a := &h.admission
@@ -295,14 +295,16 @@ func (h *Host) watchPeers() {
 	h.startChore(h.admission.recheck, surveyTimeout, h.resurvey)
 	h.startChore(h.report, progressInterval, func() { h.eachConnected(h.reportProgress) })
 	h.startChore(h.history.write, historyInterval, h.storeHistory)
+	h.chores.Go(h.rt, h.maintainHistory)
 	h.followUp()
 }
 
 // awaitCallers delays a lone founder. It has no peer to ask, but may be the first
-// member of a cluster that has grown, whose other members keep dialing it.
+// member of a cluster that has grown, whose other members keep dialing it. See
+// directory.RedialWithin.
 func (h *Host) awaitCallers() {
 	c := &h.config
-	if !c.Dynamic || c.RandomID || !c.trustsPeers() || len(h.identity.Nodes) > 1 || !h.agreement.unused {
+	if !c.Dynamic || !c.trustsPeers() || len(h.identity.Nodes) > 1 || !h.agreement.unused {
 		return
 	}
 	c.Logger.Info("listening for members of an existing cluster before founding one", "for", foundingDelay)
@@ -313,9 +315,6 @@ func (h *Host) awaitCallers() {
 
 // reachable reports whether nodes on other machines may know this node's address.
 func (c *Config) reachable() bool {
-	if simulated, ok := c.Network.(interface{ Alone() bool }); ok && simulated.Alone() {
-		return false
-	}
 	name, port, err := net.SplitHostPort(cmp.Or(c.Peers[c.ID], c.Listen))
 	return c.Listen != "" && err == nil && port != "0" && name != "localhost" && !net.ParseIP(name).IsLoopback()
 }

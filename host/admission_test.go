@@ -158,9 +158,8 @@ func TestALoneFounderGivesWayToCallers(t *testing.T) {
 }
 
 func TestOnlyAReachableLoneFounderWaits(t *testing.T) {
-	for address, want := range map[string]time.Duration{"node1:1": 3 * time.Second, "127.0.0.1:1": 0, "node1:0": 0} {
+	for address, want := range map[string]time.Duration{"node1:1": 300 * time.Millisecond, "127.0.0.1:1": 0, "node1:0": 0} {
 		onSite(t, func(s *site) {
-			s.found(2, 2)
 			c, began := s.empty(1, 1), time.Now()
 			c.Peers[1] = address
 			require.NoError(s, s.open(c))
@@ -198,15 +197,19 @@ func TestTheDiskOfAnOlderClusterStopsOnlyItsNode(t *testing.T) {
 		s.stop(1, 2, 3)
 		foreign := s.configs[3]
 		s.found(3, 1, 2, 3)
-		s.stop(3)
-		require.ErrorIs(s, s.open(foreign), host.ErrRejected)
-
-		s.stop(1, 2)
+		s.stop(1, 2, 3)
+		s.configs[3] = foreign
 		s.restart(3, 1)
 		require.Contains(s, s.problems(3), "nodes [1] belong to another cluster")
 		s.restart(2)
 		s.stopped(host.ErrRejected, 3)
-		s.stop(1, 2)
+		require.ErrorIs(s, s.open(foreign), host.ErrRejected)
+
+		s.stop(2)
+		for range 2 {
+			require.ErrorIs(s, s.open(foreign), host.ErrRejected, "it remembers the majority")
+		}
+		s.stop(1)
 	})
 }
 
@@ -243,11 +246,18 @@ func TestStrangersDoNotRespondForTheMembers(t *testing.T) {
 	})
 }
 
-func TestANodeStartsAgainOnceStrangersAreCorrected(t *testing.T) {
+func TestASingleNodeGivesWayOnlyIfItMayHaveReplacedAMember(t *testing.T) {
 	onSite(t, func(s *site) {
 		other := s.strangers()
 		s.found(1, 1)
 		other.redirect("node1:1")
+		require.Contains(s, s.problems(1), "belong to another cluster")
+		s.stop(1)
+		s.restart(1)
+		require.NoError(s, s.hosts[1].Err())
+
+		other.stop(1)
+		settle()
 		s.stopped(host.ErrTwoClusters, 1)
 		other.redirect("other1:1")
 		s.restart(1)
@@ -261,6 +271,7 @@ func TestClustersOfUnknownAgeOnlyReportEachOther(t *testing.T) {
 		s.found(1, 1)
 		s.upgrade(1)
 		other.upgrade(1, 2)
+		other.stop(1)
 		other.redirect("node1:1")
 		require.Contains(s, s.problems(1), "belong to another cluster")
 		other.redirect("other1:1")
@@ -300,13 +311,52 @@ func TestARestoreAtTheAddressesOfFormerMembersStopsNoNode(t *testing.T) {
 	})
 }
 
-func TestALoneFounderWithARandomIDDoesNotWait(t *testing.T) {
+func TestMembersDialALoneFounderWhileItListens(t *testing.T) {
 	onSite(t, func(s *site) {
-		s.found(2, 2)
-		c, began := s.empty(1, 1), time.Now()
-		c.RandomID = true
-		require.NoError(s, s.open(c))
-		require.Zero(s, time.Since(began))
+		s.found(1, 1)
+		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
+		g, _ := startGroup(s.T, s.hosts[2], 1)
+		g.SetPeers(map[machine.NodeID]string{1: ""})
+		settle()
+		s.stop(1)
+		for range 10 {
+			settle()
+			require.ErrorIs(s, s.open(s.empty(1, 1)), host.ErrTwoClusters)
+		}
+		s.stop(2)
+	})
+}
+
+// clone describes a node on another machine, with a copy of an idle node's disk.
+func (s *site) clone(id machine.NodeID) host.Config {
+	c := s.configs[id]
+	image, err := corrupt.Read(c.Folder)
+	require.NoError(s, err)
+	c.Folder, c.Network, c.Listen = disktest.New(1).Folder(), s.network.Host("clone"), ":1"
+	require.NoError(s, image.Write(c.Folder))
+	return c
+}
+
+func TestACloneDoesNotStopTheOriginal(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		require.NoError(s, s.tryGroup(2))
+		require.NoError(s, s.tryGroup(3))
+		g, app := startGroup(s.T, s.hosts[1], 1)
+		require.True(s, g.Request(1, register.Put{Value: 1}))
+		<-app.replies
+		settle()
+		clone, other := s.clone(3), newSite(s.T)
+		require.ErrorContains(s, other.open(clone), "already runs at node3:1")
+
+		s.network.Isolate("node3")
+		require.NoError(s, other.open(clone), "the node may have moved")
+		require.NoError(s, other.tryGroup(3))
+		settle()
+		other.stop(3)
+		s.network.Rejoin("node3")
+		settle()
+		s.stop(1, 2, 3)
 	})
 }
 

@@ -23,6 +23,10 @@ type agreement struct {
 	// disk with mu held.
 	writing sync.Mutex
 
+	// announcing makes announcements leave in order. The transport calls forget
+	// with its lock held, so nothing calls the transport with mu held.
+	announcing sync.Mutex
+
 	// starting is held by Retract, Claim and settle, and guards the next fields.
 	starting sync.Mutex
 	// adopted are the names that an existing data directory has adopted at this
@@ -241,11 +245,13 @@ func (h *Host) fixConfirmed() (err error) {
 func (h *Host) announce(peer machine.NodeID) {
 	a := &h.agreement
 	groups := map[uint64]values{}
+	a.announcing.Lock()
+	defer a.announcing.Unlock()
 	a.mu.Lock()
-	defer a.mu.Unlock() // so that announcements leave in order
 	for group, settings := range a.own {
 		groups[group], _ = valuesOf(settings)
 	}
+	a.mu.Unlock()
 	if len(groups) > 0 {
 		h.network.Send(peer, controlChannel, control{Groups: groups})
 	}

@@ -25,9 +25,6 @@ import (
 type Config struct {
 	// ID is the node ID, at least 1.
 	ID machine.NodeID
-	// RandomID means that each empty data directory gets a random ID. No member of
-	// an existing cluster can be dialing it, so a lone founder does not wait.
-	RandomID bool
 	// Cluster is the cluster name. Peers with another name are rejected.
 	Cluster string
 	// Dir is the data directory. It is created if it does not exist.

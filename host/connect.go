@@ -33,7 +33,7 @@ func (h *Host) connect(found survey) (err error) {
 	}
 	h.Serve(h.config.welcomeKind(), h.welcome)
 	if h.config.Dynamic && !h.config.Offline {
-		c.Directory = h.directory
+		c.Directory, h.directory.founders = h.directory, h.identity.Nodes
 		if h.identity.Joined() {
 			c.Peers = nil // until a group has some
 		} else if unknown := strangers(h.identity, h.config.Peers, h.known.all()); len(unknown) > 0 {
@@ -47,6 +47,7 @@ func (h *Host) connect(found survey) (err error) {
 	if h.network, err = transport.Start(c); err != nil {
 		return h.Retract(err)
 	}
+	h.online.Store(true)
 	if h.config.trustsPeers() {
 		h.watchPeers()
 	}

@@ -42,7 +42,7 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	if c.Groups != nil {
 		r.announced(from, c.Groups)
 	}
-	if c.Poll != nil {
+	if c.Poll != nil && r.online.Load() {
 		r.polled(from, *c.Poll)
 	}
 	r.checkProgress(from, c.Seen)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -20,6 +21,8 @@ const addressesFile = "ADDRESSES"
 type directory struct {
 	folder disk.Folder
 	logger *slog.Logger
+	// founders are the initial members, on a Dynamic host.
+	founders []machine.NodeID
 	// writing is held while the file is written. Nothing waits for the disk
 	// with mu held.
 	writing sync.Mutex
@@ -57,6 +60,15 @@ func (d *directory) Fallback(id machine.NodeID) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return cmp.Or(d.configured[id], d.told[id])
+}
+
+// RedialWithin limits the pause between attempts to reach a node, or returns 0. A
+// lone founder may return on an empty disk, and must be dialed while it listens.
+func (d *directory) RedialWithin(id machine.NodeID) time.Duration {
+	if len(d.founders) == 1 && d.founders[0] == id {
+		return foundingDelay * 3 / 4
+	}
+	return 0
 }
 
 // Introduce stores the address that a node has advertised.
@@ -126,6 +138,25 @@ func (d *directory) forget(id machine.NodeID) {
 	}
 }
 
+// remove drops the addresses of former peers, and waits for the disk.
+func (d *directory) remove(ids []machine.NodeID) {
+	d.mu.Lock()
+	deleteAll(d.agreed, ids)
+	deleteAll(d.told, ids)
+	d.unwritten = d.unwritten || len(ids) > 0
+	d.mu.Unlock()
+	d.store(nil)
+}
+
+// overridden returns the advertised addresses that Address does not return.
+func (d *directory) overridden() map[machine.NodeID]string {
+	d.mu.Lock()
+	told := maps.Clone(d.told)
+	d.mu.Unlock()
+	maps.DeleteFunc(told, func(id machine.NodeID, address string) bool { return address == d.Address(id) })
+	return told
+}
+
 func (d *directory) all() map[machine.NodeID]string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -155,11 +186,20 @@ func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(
 // address.
 func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
 
-// SetAddress is like SetPeers for a node that the host dials only on demand.
+// SetAddress is like SetPeers for a node that the host dials only on demand. The
+// node counts as a former peer from the second SetPeers after its last SetAddress.
 func (g *Group) SetAddress(id machine.NodeID, address string) {
-	if g.host.config.Dynamic {
-		g.host.directory.agree(id, address)
+	h := g.host
+	if !h.config.Dynamic {
+		return
 	}
+	h.keeping.Lock()
+	defer h.keeping.Unlock()
+	if g.addressed == nil {
+		g.addressed = nodeSet{}
+	}
+	g.addressed[id] = true
+	h.directory.agree(id, address)
 }
 
 // SetPeers sets the group's nodes and their addresses, on a host with
@@ -167,6 +207,9 @@ func (g *Group) SetAddress(id machine.NodeID, address string) {
 // maintains connections to its groups' nodes instead of Config.Peers. It still
 // accepts messages from other nodes, and dials them on demand. SetPeers never
 // blocks, and does nothing on other hosts.
+//
+// The host remembers the address and the directory ID of the last 1,000 former
+// peers: nodes that are not connected, and that no group lists.
 func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 	h := g.host
 	if !h.config.Dynamic {
@@ -184,6 +227,7 @@ func (g *Group) SetPeers(peers map[machine.NodeID]string) {
 		}
 	}
 	g.peers = slices.Sorted(maps.Keys(peers))
+	g.addressed, g.distant = nil, g.addressed
 	h.network.Keep(slices.Sorted(maps.Keys(h.kept)))
 }
 
@@ -213,6 +257,7 @@ func (h *Host) peerStopped(id machine.NodeID) {
 }
 
 func (h *Host) peerForgotten(id machine.NodeID) {
+	h.known.departed(id)
 	h.agreement.forget(id)
 	h.directory.forget(id)
 }

@@ -61,6 +61,10 @@ type Group struct {
 	stopped chan struct{} // closed when it has stopped
 
 	draining atomic.Bool // Runner.Shutdown has begun
+
+	// addressed has the nodes of SetAddress since the last SetPeers, and distant
+	// those that preceded it. Host.keeping guards both.
+	addressed, distant nodeSet
 }
 
 // ErrRunning means that a group with the same ID is running on the host.
@@ -115,7 +119,10 @@ func (h *Host) vacant(id uint64) error {
 }
 
 // Start runs the machine until the group or the host is closed. Call it once.
-// It returns the same errors as Host.Recover and Host.Strict.
+// It returns the same errors as Host.Recover.
+//
+// Unless the machine is a machine.Auditor, the host stops with ErrRejected, now or
+// later, if its data directory is an old copy or a majority rejects its settings.
 func (g *Group) Start(app Application) error {
 	h := g.host
 	if err := h.settle(); err != nil {

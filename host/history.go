@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -14,22 +15,9 @@ const (
 	historyFile = "NODE-HISTORY"
 	// historyInterval is the least time between two writes of the peers' progress.
 	historyInterval = 10 * time.Second
+	// maintenanceInterval is how often a host looks for clock jumps and former peers.
+	maintenanceInterval = 30 * time.Second
 )
-
-// dates has when the data directory was created and its cluster founded, by this
-// node's clock. A date that is unknown is zero, and so earlier than all others.
-type dates struct {
-	Created time.Time `json:"created,omitzero"`
-	Founded time.Time `json:"founded,omitzero"`
-}
-
-// validAt returns d, or unknown dates if the clock was set back to before them.
-func (d dates) validAt(now time.Time) dates {
-	if now.Before(d.Founded) {
-		return dates{}
-	}
-	return d
-}
 
 // storedHistory is the evidence by which nodes detect a wrong data directory.
 type storedHistory struct {
@@ -37,10 +25,14 @@ type storedHistory struct {
 	// Witnesses are the addresses of the nodes that have last stopped this one.
 	// Config.Peers may lack them, and the next start must ask them.
 	Witnesses map[machine.NodeID]string `json:"witnesses,omitempty"`
+	// Excluded means that no later survey has cleared the node.
+	Excluded bool `json:"excluded,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]progress `json:"progress,omitempty"`
 	// OutdatedBy is the peer that has shown the directory to be an old copy.
 	OutdatedBy machine.NodeID `json:"outdated_by,omitempty"`
+	// Former lists the peers that have left, the earliest first.
+	Former []machine.NodeID `json:"former,omitempty"`
 }
 
 // history is a storedHistory that is written in the background.
@@ -53,6 +45,37 @@ type history struct {
 	mu        sync.Mutex
 	stored    storedHistory
 	unwritten bool
+	clock     jumpDetector
+	// fresh means that this process has set the dates.
+	fresh bool
+}
+
+// load reads the stored history.
+func (y *history) load(folder disk.Folder, now time.Time) error {
+	err := readJSON(folder, historyFile, &y.stored)
+	if now.Before(y.stored.Claimed) { // the clock was set back by an unknown amount
+		y.stored.dates = dates{Claimed: wallTime(now)}
+	}
+	return err
+}
+
+// begin starts the history of a new data directory.
+func (y *history) begin(d dates, former []machine.NodeID) {
+	y.change(func(s *storedHistory) { s.dates, s.Former, y.fresh = d, former, true })
+}
+
+// datesAt adapts the dates to a jump of the clock, and returns them.
+func (y *history) datesAt(now time.Time) dates {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	switch jump := y.clock.jump(now); {
+	case jump == 0:
+	case y.fresh:
+		y.stored.dates, y.unwritten = y.stored.shifted(jump), true
+	default:
+		y.stored.dates, y.unwritten = y.stored.widened(jump, y.clock.wall), true
+	}
+	return y.stored.dates
 }
 
 // read returns a copy of the history.
@@ -78,13 +101,24 @@ func (y *history) change(f func(*storedHistory)) {
 // beginHistory dates a cluster that is restored or recovered.
 func (h *Host) beginHistory() {
 	now := h.rt.Now()
-	h.history.change(func(s *storedHistory) { s.dates = dates{Created: now, Founded: now} })
+	h.history.begin(datesOf(now, now), nil)
+}
+
+// maintainHistory runs until the host stops.
+func (h *Host) maintainHistory() {
+	for h.sleep(maintenanceInterval) {
+		h.forgetFormerPeers()
+		h.history.write.request()
+	}
 }
 
 // storeHistory makes the changes durable. A failure is only logged, so that a
 // node can start on a full disk.
 func (h *Host) storeHistory() {
 	y := &h.history
+	if h.config.trustsPeers() { // otherwise the history was not loaded
+		y.datesAt(h.rt.Now())
+	}
 	h.rt.Lock(&y.writing)
 	defer y.writing.Unlock()
 	y.mu.Lock()

@@ -41,11 +41,17 @@ type welcome struct {
 
 	// Releases up to d16ed477 send none of the following. Node is the sender.
 	Node machine.NodeID `json:"node,omitempty"`
-	// Age is the time since the cluster was founded, or nil if that is unknown.
+	// Age is the least time since the cluster was founded, or nil if that is unknown.
 	// Unlike a date, it does not need synchronized clocks.
 	Age *time.Duration `json:"age,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]progress `json:"progress,omitempty"`
+	// Former is storedHistory.Former.
+	Former []machine.NodeID `json:"former,omitempty"`
+	// Connected lists the peers to which the sender has a connection.
+	Connected []machine.NodeID `json:"connected,omitempty"`
+	// Overridden has the advertised addresses that differ from Addresses.
+	Overridden map[machine.NodeID]string `json:"overridden,omitempty"`
 }
 
 // foundedAt converts Age to a date, which is zero if it is unknown.
@@ -65,9 +71,12 @@ func (c *Config) describe(id Identity) *welcome {
 func (h *Host) describe() *welcome {
 	w, past := h.config.describe(h.identity), h.history.read()
 	w.Folders, w.Addresses, w.Progress = h.folders(), h.directory.all(), past.Progress
-	if !past.validAt(h.rt.Now()).Founded.IsZero() {
-		age := h.rt.Since(past.Founded)
-		w.Age = &age
+	w.Former, w.Overridden = past.Former, h.directory.overridden()
+	if now := h.rt.Now(); !past.Claimed.IsZero() {
+		w.Age = new(now.Sub(h.history.datesAt(now).Claimed))
+	}
+	if h.online.Load() {
+		h.eachConnected(func(id machine.NodeID) { w.Connected = append(w.Connected, id) })
 	}
 	return w
 }

@@ -33,11 +33,13 @@ type acquaintances struct {
 	mu sync.Mutex
 	// known is durable, and waiting is for the next write.
 	known, waiting map[machine.NodeID]string
+	// present has the peers that have connected, until the transport forgets them.
+	present nodeSet
 }
 
 func readAcquaintances(folder disk.Folder) (*acquaintances, error) {
 	known, err := readTable(folder, peersFile)
-	return &acquaintances{folder: folder, known: known, waiting: map[machine.NodeID]string{}}, err
+	return &acquaintances{folder: folder, known: known, waiting: map[machine.NodeID]string{}, present: nodeSet{}}, err
 }
 
 // readTable reads a file that has a text for each node. It may be missing.
@@ -88,6 +90,7 @@ func (a *acquaintances) admit(id machine.NodeID, folder [16]byte) error {
 func (a *acquaintances) propose(id machine.NodeID, number string) (stored string, known bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.present[id] = true
 	if stored, known = a.known[id]; !known {
 		a.waiting[id] = number
 	}
@@ -114,6 +117,31 @@ func (a *acquaintances) store(id machine.NodeID, number string) (string, error) 
 	defer a.mu.Unlock()
 	a.known = next
 	return next[id], nil
+}
+
+func (a *acquaintances) isPresent(id machine.NodeID) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.present[id]
+}
+
+func (a *acquaintances) departed(id machine.NodeID) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	delete(a.present, id)
+}
+
+// forget removes those of the peers that are not present, and returns them. The
+// caller holds writing.
+func (a *acquaintances) forget(ids []machine.NodeID) ([]machine.NodeID, error) {
+	a.mu.Lock()
+	ids = filter(ids, func(id machine.NodeID) bool { return !a.present[id] })
+	deleteAll(a.known, ids)
+	a.mu.Unlock()
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	return ids, metafile.WriteJSON(a.folder, peersFile, a.all())
 }
 
 // strangers returns the nodes of peers that are neither initial members nor known.

@@ -11,7 +11,7 @@ import (
 )
 
 // An old copy of a data directory is consistent, so only other nodes can detect
-// it. A strict host (see Host.Strict) reports to its peers how far its log is
+// it. A strict host (see Host.qualify) reports to its peers how far its log is
 // durable. No crash shortens that part, so a later incarnation that begins
 // before such a position has lost records.
 
@@ -72,6 +72,7 @@ func (h *Host) eachConnected(f func(machine.NodeID)) {
 }
 
 // progress stores a peer's report, unless that would erase the evidence against it.
+// A report without new records is no evidence: its sender may be an idle clone.
 func (r receiver) progress(peer machine.NodeID, b []byte) {
 	if len(b) < 24 || !r.config.trustsPeers() {
 		return
@@ -79,8 +80,7 @@ func (r receiver) progress(peer machine.NodeID, b []byte) {
 	number := binary.LittleEndian.Uint64
 	p := progress{r.known.folderOf(peer), number(b), number(b[8:]), number(b[16:])}
 	r.history.change(func(s *storedHistory) {
-		last := s.Progress[peer]
-		if overtaken := p.Incarnation == last.Incarnation && p.End < last.End; !overtaken && !p.lacks(last) {
+		if last := s.Progress[peer]; p.Folder != last.Folder || p.End > last.End && !p.lacks(last) {
 			s.Progress[peer] = p
 		}
 	})

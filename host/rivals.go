@@ -19,7 +19,7 @@ import (
 var ErrTwoClusters = errors.New("two clusters have the same name")
 
 // ErrRejected means that the node refuses to run, because its peers reject its
-// settings, or its data directory as empty, foreign or an old copy.
+// settings, or its data directory as empty, foreign, a clone or an old copy.
 var ErrRejected = errors.New("rejected by its peers")
 
 // witness is a peer's response to a survey.
@@ -51,6 +51,8 @@ type standing struct {
 	// presumed means that no group has listed the members yet, so some may have
 	// left long ago.
 	presumed bool
+	// excludedBy has the witnesses that stopped the node, until a survey clears it.
+	excludedBy map[machine.NodeID]string
 	survey
 }
 
@@ -116,6 +118,18 @@ func (s *standing) rejects(w witness) bool {
 	return s.disowns(w) || w.Origin != "" && w.Origin != s.own.Origin
 }
 
+// rejecting returns the witnesses that reject this node. If there is one, those
+// that stopped the node count even while they are down: otherwise a node in a
+// restart loop would serve during the restart of a peer.
+func (s *standing) rejecting() []machine.NodeID {
+	ids := s.which(s.rejects)
+	if len(ids) == 0 {
+		return nil
+	}
+	silent := func(id machine.NodeID) bool { return s.witnesses[id].welcome == nil }
+	return append(ids, filter(slices.Sorted(maps.Keys(s.excludedBy)), silent)...)
+}
+
 // impostor reports whether this node or an ally knew a witness with another data
 // directory, or as a member before it was recovered.
 func (s *standing) impostor(w witness) bool {
@@ -137,19 +151,33 @@ func (s *standing) established() bool {
 // newDates returns the dates of a new data directory. A node that arrives late
 // inherits the age of its cluster.
 func (s *standing) newDates(now time.Time) dates {
-	d := dates{Created: now, Founded: now}
+	founded := now
 	for _, id := range s.establishedAllies() {
-		if founded := s.witnesses[id].founded; founded.Before(d.Founded) {
-			d.Founded = founded
+		founded = earlier(founded, s.witnesses[id].founded)
+	}
+	return datesOf(now, founded)
+}
+
+// formerPeers returns the longest list of former peers that an ally has.
+func (s *standing) formerPeers() (former []machine.NodeID) {
+	for _, id := range s.which(s.ally) {
+		if w := s.witnesses[id]; len(w.Former) > len(former) {
+			former = w.Former
 		}
 	}
-	return d
+	return former
+}
+
+// misdirected reports whether a witness merely has a wrong address: the node that
+// it knows under this node's ID runs elsewhere, so this one has not replaced it.
+func (s *standing) misdirected(w witness) bool {
+	return !s.member(w.Node) && s.disowns(w) && w.Folders[s.own.Node] == s.double
 }
 
 // senior reports whether a witness is a rival that was there first.
 func (s *standing) senior(w witness) bool {
 	switch {
-	case !s.rival(w), s.impostor(w), !w.established() && !s.disowns(w):
+	case !s.rival(w), s.impostor(w), s.misdirected(w), !w.established() && !s.disowns(w):
 		return false
 	case s.own.Origin != "" && s.own.Origin != w.Origin: // a restore is meant to supersede
 		return false
@@ -180,7 +208,7 @@ func (s *standing) yields(seniors []machine.NodeID) bool {
 func (s *standing) exclusion() ([]machine.NodeID, error) {
 	seniors := s.which(s.senior)
 	if !s.yields(seniors) {
-		rejecting := s.which(s.rejects)
+		rejecting := s.rejecting()
 		if !s.majority(rejecting) {
 			return nil, nil
 		}

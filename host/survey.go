@@ -32,6 +32,9 @@ type survey struct {
 	asked     []machine.NodeID
 	witnesses map[machine.NodeID]witness
 	refusals  map[machine.NodeID]error
+	// double is the directory ID of a running node that a witness knows under this
+	// node's ID, or "".
+	double string
 }
 
 // welcomeKind returns the kind of connection on which peers send a welcome.
@@ -44,7 +47,7 @@ func (c *Config) welcomeKind() string {
 
 // survey asks peers, and callers that have dialed this node. folder is the ID of
 // its data directory, or "" if that is empty.
-func (c *Config) survey(ctx context.Context, folder string, peers, callers map[machine.NodeID]string) survey {
+func (c *Config) survey(parent context.Context, folder string, peers, callers map[machine.NodeID]string) survey {
 	addresses := map[machine.NodeID]string{}
 	for _, id := range slices.Sorted(maps.Keys(peers)) {
 		if id != c.ID && peers[id] != "" && len(addresses) < maxSurveyed {
@@ -52,10 +55,10 @@ func (c *Config) survey(ctx context.Context, folder string, peers, callers map[m
 		}
 	}
 	maps.Copy(addresses, callers)
-	s := survey{slices.Sorted(maps.Keys(addresses)), map[machine.NodeID]witness{}, map[machine.NodeID]error{}}
+	s := survey{asked: slices.Sorted(maps.Keys(addresses)), witnesses: map[machine.NodeID]witness{}, refusals: map[machine.NodeID]error{}}
 
 	rt := c.scheduler()
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
 	deadline := rt.Now().Add(surveyTimeout)
 	timeout := rt.AfterFunc(surveyTimeout, cancel)
@@ -88,7 +91,43 @@ func (c *Config) survey(ctx context.Context, folder string, peers, callers map[m
 		})
 	}
 	asking.Wait(rt)
+	if w, ok := s.first(func(w witness) bool { return w.Folders[c.ID] != folder && w.Overridden[c.ID] != "" }); ok && folder != "" {
+		s.double = c.folderAt(parent, w.Overridden[c.ID])
+	}
 	return s
+}
+
+// first returns the matching witness with the lowest node ID.
+func (s survey) first(match func(witness) bool) (witness, bool) {
+	for _, id := range s.asked {
+		if w, responded := s.witnesses[id]; responded && match(w) {
+			return w, true
+		}
+	}
+	return witness{}, false
+}
+
+// folderAt returns the directory ID of the process at an address if that has this
+// node's ID, or else "".
+func (c *Config) folderAt(ctx context.Context, address string) string {
+	ctx, cancel := c.scheduler().WithTimeout(ctx, surveyTimeout)
+	defer cancel()
+	w, err := ask(ctx, c, address)
+	if err != nil || w.Node != c.ID {
+		return ""
+	}
+	return w.Folders[c.ID]
+}
+
+// checkClone returns an error if a peer is connected to a running process with
+// this directory ID. This node does not listen yet, so that is another process.
+func (c *Config) checkClone(ctx context.Context, folder string, found survey) error {
+	w, ok := found.first(func(w witness) bool { return w.Folders[c.ID] == folder && slices.Contains(w.Connected, c.ID) })
+	if !ok || c.folderAt(ctx, w.Addresses[c.ID]) != folder {
+		return nil
+	}
+	return fmt.Errorf("host: node %d is %w: it already runs at %s, and this data directory is a clone. Stop a node before you move its directory",
+		c.ID, ErrRejected, w.Addresses[c.ID])
 }
 
 // refusesDirectory reports whether a handshake has failed because of a node's

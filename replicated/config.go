@@ -130,8 +130,6 @@ type Config struct {
 	// Package replicatedtest simulates both.
 	Folder  disk.Folder
 	Network transport.Network
-
-	named bool // ID, Peers and Join come from a Naming
 }
 
 // TLS holds the certificate, key and CA files. See [transport.TLS].
@@ -203,7 +201,7 @@ func (c *Config) host() host.Config {
 	return host.Config{
 		ID: c.ID, Cluster: c.Cluster, Dir: c.Dir, Listen: c.Listen, Peers: c.Peers, TLS: c.TLS,
 		StallTimeout: c.StallTimeout, SegmentBytes: c.SegmentBytes, Logger: c.Logger, Folder: c.Folder, Network: c.Network,
-		Application: c.Application, Shared: c.shared(), PeersAreHints: c.PeersAreHints, RandomID: c.named,
+		Application: c.Application, Shared: c.shared(), PeersAreHints: c.PeersAreHints,
 	}
 }
 

@@ -73,7 +73,7 @@ func openNamed(ctx context.Context, c Config) (*Server, *roster.Roster, error) {
 	if c.ID != 0 || len(c.Peers) > 0 || c.Join {
 		return nil, nil, errors.New("replicated: configuration: a named node takes no ID, Peers or Join (flags -id, -peers and -join): its data directory keeps the node ID")
 	}
-	c.Naming, c.named = Naming{}, true
+	c.Naming = Naming{}
 	trial := c // mistakes must not surface only after the wait for other nodes
 	trial.ID, trial.Peers = 1, Peers{1: "localhost:0"}
 	if err := trial.complete(); err != nil {

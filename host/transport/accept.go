@@ -135,12 +135,18 @@ func (t *Transport) judge(conn net.Conn, h *hello, isNode bool) (version uint16,
 	case !isNode:
 		return 0, refuse(NotANode, "the certificate presented as node %d is not a node certificate", h.from)
 	}
-	if t.config.Compare != nil {
-		if err := t.config.Compare(h.from, h.shared); err != nil {
-			return 0, refuse(OtherSettings, "%v", err)
+	return version, nil
+}
+
+// admit passes a hello to Config.Compare and to meet. The caller has a hold, so
+// Config.Forgotten cannot undo what they record.
+func (p *peer) admit(h *hello) *RefusedError {
+	if compare := p.t.config.Compare; compare != nil {
+		if err := compare(p.id, h.shared); err != nil {
+			return refuse(OtherSettings, "%v", err)
 		}
 	}
-	return version, nil
+	return p.meet(h.folder)
 }
 
 // listen receives from a peer.
@@ -150,7 +156,7 @@ func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
 		return net.ErrClosed
 	}
 	defer p.unhold()
-	if refused := p.meet(theirs.folder); refused != nil {
+	if refused := p.admit(theirs); refused != nil {
 		t.refusals.report(t.config.Logger, "", p.id, refused)
 		return errors.Join(refused, t.answer(conn, theirs, 0, refused))
 	}

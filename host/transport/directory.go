@@ -2,6 +2,7 @@ package transport
 
 import (
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/machine"
 )
@@ -20,6 +21,12 @@ type Directory interface {
 // fallback is a Directory with a second address for a node, or "".
 type fallback interface {
 	Fallback(id machine.NodeID) string
+}
+
+// urgent is a Directory that limits the pause between attempts to reach a node
+// that is down. 0 is no limit.
+type urgent interface {
+	RedialWithin(id machine.NodeID) time.Duration
 }
 
 // maxPeers bounds the peers beyond which unknown nodes are refused.
@@ -96,12 +103,9 @@ func (p *peer) forgettable() bool {
 
 func (p *peer) expire() {
 	p.t.peering.Lock()
-	forget := p.forgettable() && p.t.peers[p.id] == p
-	if forget {
+	defer p.t.peering.Unlock()
+	if p.forgettable() && p.t.peers[p.id] == p {
 		delete(p.t.peers, p.id)
-	}
-	p.t.peering.Unlock()
-	if forget {
 		p.t.config.Forgotten(p.id)
 	}
 }

@@ -79,11 +79,13 @@ func (p *peer) attempt(why purpose) {
 		return
 	}
 	p.failed(why, err)
-	if errors.As(err, new(*RefusedError)) {
-		p.t.config.Refused(p.id, "")
-	}
 	if s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
 		s.backOff = leastBackOff
+	}
+	if errors.As(err, new(*RefusedError)) {
+		p.t.config.Refused(p.id, "")
+	} else if d, ok := p.t.config.Directory.(urgent); ok && p.kept.Load() && d.RedialWithin(p.id) > 0 {
+		s.backOff = min(s.backOff, d.RedialWithin(p.id)*2/3) // pause adds up to a half
 	}
 	p.pause(why, s.backOff)
 	s.attempts, s.backOff = s.attempts+1, min(2*s.backOff, mostBackOff)

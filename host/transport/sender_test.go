@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -56,5 +57,25 @@ func TestADepartedGuestIsForgotten(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		require.Len(t, c.received(2), 1)
+	})
+}
+
+// Otherwise Forgotten could erase what Compare has recorded of a new connection.
+func TestAGuestIsNotForgottenDuringItsHandshake(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		var recorded atomic.Bool
+		config := c.config(1)
+		config.Peers, config.Directory = nil, moved{}
+		config.Forgotten = func(machine.NodeID) { recorded.Store(false) }
+		config.Compare = func(machine.NodeID, string) error {
+			recorded.Store(true)
+			time.Sleep(2 * time.Second) // past the expiry
+			return nil
+		}
+		c.run(config).hold(2).unhold()
+		time.Sleep(guestIntervals*defaultKeepAlive - time.Second)
+		c.start(2)
+		time.Sleep(5 * time.Second)
+		require.True(t, recorded.Load())
 	})
 }

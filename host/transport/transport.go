@@ -66,7 +66,8 @@ type Config struct {
 	// dialed. It must not block. It may be nil.
 	Refused func(peer machine.NodeID, address string)
 	// Forgotten is called when a guest is forgotten: see [Transport.Keep]. It
-	// must not block. It may be nil.
+	// returns before Compare and Admit are called for the guest's next connection.
+	// It must not block or call the Transport. It may be nil.
 	Forgotten func(peer machine.NodeID)
 	// Network makes connections. nil is [TCP].
 	Network Network

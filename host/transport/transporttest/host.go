@@ -63,19 +63,6 @@ func (h *Host) Listen(at string) (net.Listener, error) {
 	return l, nil
 }
 
-// Alone reports whether no other host listens. A node that founds a cluster on
-// such a network does not wait for the members of an existing one.
-func (h *Host) Alone() bool {
-	h.net.mu.Lock()
-	defer h.net.mu.Unlock()
-	for _, other := range h.net.hosts {
-		if other != h && len(other.listeners) > 0 {
-			return false
-		}
-	}
-	return true
-}
-
 // freePort returns a port that was never given before.
 func (h *Host) freePort() string {
 	for {

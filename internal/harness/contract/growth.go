@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/metafile"
 )
 
 // measure is a resource of a node or the cluster. It may grow by a factor and a margin.
@@ -40,7 +43,7 @@ const churnRounds = 12
 // cluster ends with as many as it began with, so that node must need no more.
 func (t *trial) churn() {
 	t.begin()
-	veteran := t.members[0]
+	veteran, founders := t.members[0], slices.Clone(t.members)
 	round := func() {
 		n := pick(t, without(t.members, veteran)...)
 		if t.changeable() {
@@ -59,6 +62,27 @@ func (t *trial) churn() {
 		round()
 	}
 	t.demandBounded(before, t.footprint(veteran, 75*time.Second))
+	if t.Scheduler != nil {
+		t.pause()
+		former := without(t.nodes, slices.Concat(founders, t.members)...)
+		t.demand(service.Bounded, "files follow live members", t.run.Within(service.RecoveryBound, func() error { return veteran.checkForgets(former) }))
+		t.paused = false
+	}
+}
+
+// maxFormerPeers is how many former peers a simulated host remembers.
+const maxFormerPeers = 8
+
+// checkForgets returns an error if a file of the host lists too many of these nodes.
+func (n *node) checkForgets(former []*node) error {
+	for _, file := range []string{"PEERS", "ADDRESSES", "NODE-HISTORY"} {
+		text, _ := metafile.Read(n.disk.Folder(), file) // a missing file has no entries
+		listed := slices.DeleteFunc(slices.Clone(former), func(f *node) bool { return !strings.Contains(string(text), fmt.Sprintf(`"%d":`, f.id)) })
+		if len(listed) > maxFormerPeers {
+			return fmt.Errorf("%s of %v lists %d former peers, expected at most %d", file, n, len(listed), maxFormerPeers)
+		}
+	}
+	return nil
 }
 
 // What a replica of one more shard costs.

@@ -62,10 +62,6 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 	if err != nil {
 		return nil, fmt.Errorf("shard: configuration: %w", err)
 	}
-	// On an old copy of its disk, a node would catch up in only some of its shards.
-	if err := server.Host().Strict(); err != nil {
-		return nil, err
-	}
 	c.Splits, c.FirstGroup = slices.Clone(c.Splits), cmp.Or(c.FirstGroup, 1)
 	settings := server.Config()
 	s := newStore(sched.Of(server.Host()), settings.Client(c.FirstGroup))
