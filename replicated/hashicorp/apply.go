@@ -61,9 +61,8 @@ func (f *applyFuture) finish(err error) *applyFuture {
 //
 // After raft.ErrNotLeader or raft.ErrEnqueueTimeout the command has no effect.
 // After raft.ErrLeadershipLost or raft.ErrRaftShutdown it is applied at most
-// once. A positive timeout limits only the wait for room in the queue. While
-// calls keep arriving faster than the FSM applies them, the queue has room only
-// for what the FSM can apply in a quarter of the timeout.
+// once. A positive timeout limits only the wait for room in the queue. See also
+// Config.ShedLoad.
 func (r *Raft) Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture {
 	return r.ApplyLog(raft.Log{Data: cmd}, timeout)
 }

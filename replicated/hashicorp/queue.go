@@ -16,16 +16,17 @@ const (
 	burstTime = time.Second
 )
 
-// queue holds the calls for the next entries. It has room for a call if the FSM
-// can apply the pending ones in a quarter of that call's timeout. Otherwise a slow
-// FSM would work only for callers that have given up.
+// queue holds the calls for the next entries. With shedLoad, it has room for a
+// call only if the FSM can apply the pending ones in a quarter of that call's
+// timeout. Otherwise a slow FSM would work only for callers that have given up.
 //
 // A timeout is no deadline, though: a burst, a pipeline or a pool of workers may
 // expect all its calls to succeed, however long they take. So a call that has
 // waited for its whole timeout enters anyway, unless the channel is full or the
 // calls keep piling up.
 type queue struct {
-	calls chan *applyFuture
+	calls    chan *applyFuture
+	shedLoad bool
 
 	mu      sync.Mutex
 	pending int       // calls in the channel or in flight
@@ -95,7 +96,8 @@ func (q *queue) enter(running context.Context, call *applyFuture, timeout time.D
 func (q *queue) pushOrWait(call *applyFuture, timeout time.Duration) *list.Element {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.hasRoom(timeout) && q.push(call) {
+	// With shedLoad, the waiters may lack room only because their timeouts are shorter.
+	if (q.shedLoad || q.waiters.Len() == 0) && q.hasRoom(timeout) && q.push(call) {
 		return nil
 	}
 	now := time.Now()
@@ -117,6 +119,9 @@ func (q *queue) expire(e *list.Element) error {
 		return nil
 	default:
 	}
+	if !q.shedLoad {
+		return raft.ErrEnqueueTimeout
+	}
 	shed := q.congestion.shedding || q.congestion.growing && !q.scales
 	if !shed && q.push(w.call) {
 		return nil
@@ -129,7 +134,7 @@ func (q *queue) expire(e *list.Element) error {
 // grow for an FSM whose cost is per batch.
 func (q *queue) hasRoom(timeout time.Duration) bool {
 	work := float64(q.pending) * q.spent / max(q.applied, 1)
-	return timeout <= 0 || work < float64(max(timeout/4, minBacklog, 2*q.single))
+	return !q.shedLoad || timeout <= 0 || work < float64(max(timeout/4, minBacklog, 2*q.single))
 }
 
 func (q *queue) push(call *applyFuture) bool {

@@ -32,10 +32,10 @@ func (*slowBatches) ApplyBatch(logs []*raft.Log) []any {
 }
 
 // withLeader runs a test with a single server that has applied one command.
-func withLeader(t *testing.T, fsm raft.FSM, test func(*testing.T, *hashicorp.Raft)) {
+func withLeader(t *testing.T, fsm raft.FSM, shedLoad bool, test func(*testing.T, *hashicorp.Raft)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := fixtureConfig("")
-		c.Node.Folder = disktest.New(1).Folder()
+		c.Node.Folder, c.ShedLoad = disktest.New(1).Folder(), shedLoad
 		r, err := hashicorp.NewRaft(c, fsm)
 		require.NoError(t, err)
 		defer func() { require.NoError(t, r.Shutdown().Error()) }()
@@ -55,8 +55,32 @@ func offer(call func()) {
 	calls.Wait()
 }
 
+func TestByDefaultOnlyAFullQueueBlocksOrFailsACall(t *testing.T) {
+	withLeader(t, &slow{}, false, func(t *testing.T, r *hashicorp.Raft) {
+		var calls sync.WaitGroup
+		for range 1000 { // four times the FSM's capacity, for 5 s
+			calls.Go(func() {
+				begun := time.Now()
+				f := r.Apply(nil, time.Second)
+				assert.Zero(t, time.Since(begun))
+				assert.NoError(t, f.Error())
+			})
+			time.Sleep(5 * time.Millisecond)
+		}
+		calls.Wait()
+
+		r.Apply(nil, 0)
+		synctest.Wait() // it is in flight
+		for range 1024 {
+			r.Apply(nil, 0)
+		}
+		require.Equal(t, raft.ErrEnqueueTimeout, r.Apply(nil, time.Millisecond).Error())
+		require.NoError(t, r.Apply(nil, time.Second).Error())
+	})
+}
+
 func TestAPipelineIsNotShed(t *testing.T) {
-	withLeader(t, &slow{}, func(t *testing.T, r *hashicorp.Raft) {
+	withLeader(t, &slow{}, true, func(t *testing.T, r *hashicorp.Raft) {
 		for range 500 {
 			r.Apply(nil, 10*time.Millisecond)
 		}
@@ -67,7 +91,7 @@ func TestAPipelineIsNotShed(t *testing.T) {
 
 func TestAPoolOfWorkersIsNotShed(t *testing.T) {
 	for _, timeout := range []time.Duration{0, 10 * time.Millisecond, 2 * time.Second} {
-		withLeader(t, &slow{}, func(t *testing.T, r *hashicorp.Raft) {
+		withLeader(t, &slow{}, true, func(t *testing.T, r *hashicorp.Raft) {
 			var workers sync.WaitGroup
 			for range 500 {
 				workers.Go(func() {
@@ -82,7 +106,7 @@ func TestAPoolOfWorkersIsNotShed(t *testing.T) {
 }
 
 func TestLoadThatBatchesAbsorbIsNotShed(t *testing.T) {
-	withLeader(t, &slowBatches{}, func(t *testing.T, r *hashicorp.Raft) {
+	withLeader(t, &slowBatches{}, true, func(t *testing.T, r *hashicorp.Raft) {
 		offer(func() { r.Apply(nil, time.Second) })
 		require.NoError(t, r.Barrier(0).Error())
 		require.EqualValues(t, 3001, r.AppliedIndex())
@@ -91,7 +115,7 @@ func TestLoadThatBatchesAbsorbIsNotShed(t *testing.T) {
 
 func TestAnOverloadIsShed(t *testing.T) {
 	const timeout = 2 * time.Second
-	withLeader(t, &slow{}, func(t *testing.T, r *hashicorp.Raft) {
+	withLeader(t, &slow{}, true, func(t *testing.T, r *hashicorp.Raft) {
 		var applied, timely atomic.Uint64
 		start := time.Now()
 		offer(func() {

@@ -41,6 +41,11 @@ type Config struct {
 	// NoShutdownOnRemove makes a server that another one has removed wait to be
 	// added again. Address implies it.
 	NoShutdownOnRemove bool
+	// ShedLoad keeps an overloaded FSM from working only for callers that have
+	// given up. Apply and Barrier then wait while the FSM needs more than a quarter
+	// of their timeout for the pending commands. If calls keep piling up, those
+	// whose timeout passes fail with raft.ErrEnqueueTimeout.
+	ShedLoad bool
 	// NotifyCh receives true when this server becomes the leader, and false when
 	// that ends. Until a value is received, the server does not become the
 	// leader again.
@@ -136,6 +141,7 @@ func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	if c.Snapshots == nil {
 		c.Snapshots = raft.NewInmemSnapshotStore()
 	}
+	m.queue.shedLoad = c.ShedLoad
 	r := &Raft{
 		config: c, machine: m, queue: &m.queue, leaderCh: make(chan bool, 1), stopped: make(chan struct{}),
 		audience: make(chan *audience, 1), tasks: make(chan func()),

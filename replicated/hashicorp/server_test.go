@@ -123,7 +123,7 @@ func startServer(p *service.Process) (_ service.Node, err error) {
 		return nil, err
 	}
 	config, notifications := configOf(p), make(chan bool)
-	config.NotifyCh, config.NoShutdownOnRemove = notifications, p.Settings.Bool("rejoin")
+	config.NotifyCh, config.ShedLoad, config.NoShutdownOnRemove = notifications, true, p.Settings.Bool("rejoin")
 	if s.raft, err = NewRaft(config, fsm); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
