@@ -108,6 +108,18 @@ func (c life) returnAfterRemoval() {
 	})
 	c.settle("the stopped nodes are removed")
 	c.start(3)
+	// If no member tells it of its removal before it starts, it exits once, and the
+	// kubelet restarts it.
+	p := c.pods[3]
+	await(c.t, "the readiness or exit of "+p.name, func() error {
+		select {
+		case <-p.exited:
+			c.startAt(3, p.ip)
+			return nil
+		default:
+			return c.probe(p, c.ReadinessProbe)
+		}
+	})
 	c.settle("one returns on its retained volume")
 }
 

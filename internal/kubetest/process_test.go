@@ -4,12 +4,15 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated"
 )
 
 type process struct {
@@ -21,7 +24,7 @@ type process struct {
 }
 
 // startProcess runs a program until the test ends. The test fails if it exits by
-// itself, and a failed test prints its output.
+// itself, unless its node was removed. A failed test prints its output.
 func startProcess(t *testing.T, name, dns, program string, args ...string) *process {
 	log := must(os.CreateTemp(t.TempDir(), "log"))
 	p := &process{cmd: exec.Command(program, args...), log: log.Name(), exited: make(chan struct{})}
@@ -30,7 +33,7 @@ func startProcess(t *testing.T, name, dns, program string, args ...string) *proc
 	require.NoError(t, errors.Join(p.cmd.Start(), log.Close()))
 	go func() {
 		defer close(p.exited)
-		if p.err = p.cmd.Wait(); !p.stopping.Load() {
+		if p.err = p.cmd.Wait(); !p.stopping.Load() && !p.removed() {
 			t.Errorf("%s has exited: %v", name, p.err)
 		}
 	}()
@@ -43,6 +46,12 @@ func startProcess(t *testing.T, name, dns, program string, args ...string) *proc
 }
 
 func (p *process) output() string { return string(must(os.ReadFile(p.log))) }
+
+// removed reports whether the node has stopped with ErrRemoved. The semicolon tells
+// that error from the warning of a node that knows of its removal when it starts.
+func (p *process) removed() bool {
+	return strings.Contains(p.output(), replicated.ErrRemoved.Error()+";")
+}
 
 func (p *process) kill() {
 	p.stopping.Store(true)
