@@ -99,8 +99,10 @@ func (c *Cluster) spoilFirstStart(m *sim.Machine) {
 	}
 }
 
-// expectExclusion runs a node with a mistake that only its peers can notice.
+// expectExclusion runs a node with a mistake that only its peers can notice. The
+// node may stop when they reject it.
 func (c *Cluster) expectExclusion(m *sim.Machine, wrong mistake, d time.Duration) {
+	defer m.Excuse()()
 	c.w.Logf("operator: run node %d with %s", m.ID, wrong.name)
 	s := c.starts[m.ID]
 	s.mistake = wrong.make
@@ -118,7 +120,6 @@ func (c *Cluster) runWrongNode(f sim.Fault, m *sim.Machine) bool {
 	if c.count(replicated.Voter) < 2 || !c.allConnectedTo(m) {
 		return false
 	}
-	defer m.Excuse()()
 	m.Kill()
 	own := m.Disk
 	wrong := mistake{"an empty data directory", func(config *replicated.Config) { config.Peers = c.peers() }}
