@@ -44,9 +44,12 @@ func TestEachPromiseFailsOnAnInjectedBug(t *testing.T) {
 	}
 }
 
+// A restart frees the memory, and churn has a node that never restarts.
 func TestMemoryThatGrowsWithTheHistoryIsFound(t *testing.T) {
-	require.Nil(t, run(tally(""), "addresses", 1).Violation)
-	require.ErrorContains(t, run(tally(leaksMemory), "addresses", 1).Violation, "tallyNode.calls has")
+	right, faulty := tally(""), tally(leaksMemory)
+	right.Membership, faulty.Membership = service.Fixed, service.Fixed
+	require.Nil(t, run(right, "churn", 1).Violation)
+	require.ErrorContains(t, run(faulty, "churn", 1).Violation, "tallyNode.calls has")
 }
 
 func TestAScenarioRefusesWhatItWouldIgnore(t *testing.T) {
