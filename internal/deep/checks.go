@@ -310,6 +310,10 @@ func (c *catalog) publicHistories() check {
 	return one
 }
 
+// shortFuzzInputs has the length of a short check, in inputs, for the targets
+// whose seeds alone can take all of its seconds.
+var shortFuzzInputs = map[string]int{"FuzzSteps": 1000, "FuzzNodes": 100}
+
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
 // failing input under testdata, and the output says how to rerun it.
 func (c *catalog) fuzzTargets() (all []check) {
@@ -319,12 +323,16 @@ func (c *catalog) fuzzTargets() (all []check) {
 		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
 			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
+		length := fmt.Sprint(seconds, "s")
+		if inputs, counted := shortFuzzInputs[t.name]; counted && !c.full {
+			length = fmt.Sprint(inputs, "x")
+		}
 		tags := ""
 		if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
 			tags = " -tags core"
 		}
 		// The corpus that Go keeps of earlier runs could take all the time.
-		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%ds}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir+tags, t.name, seconds)
+		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%s}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir+tags, t.name, length)
 		all = append(all, one)
 	}
 	return all
