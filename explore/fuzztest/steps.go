@@ -12,7 +12,6 @@ import (
 	"github.com/tenet-go/tenet/internal/feedback"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/steps"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // Target is a protocol for [Steps]. Only System is required.
@@ -24,9 +23,11 @@ type Target struct {
 
 	// Leads reports whether a running node considers itself the leader.
 	Leads func(*explore.Node) bool
-	// ElectionTimer makes a node campaign, and is required with Leads.
-	// LeaderTimer, if not nil, must fire at a follower before it votes.
-	ElectionTimer, LeaderTimer machine.Timer
+	// ElectionTimer names the timer that makes a node campaign, and is required
+	// with Leads. LeaderTimer names the timer, if any, that must fire at a
+	// follower before it votes. A timer's name is the result of its String
+	// method, or the argument of plain.Context.SetTimer.
+	ElectionTimer, LeaderTimer string
 
 	// State maps a global state to an abstract one, such as a set of flags. An
 	// input that reaches a new abstract state counts as new coverage. Aim for some

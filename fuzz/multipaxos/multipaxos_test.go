@@ -17,8 +17,8 @@ func FuzzSteps(f *testing.F) { fuzztest.Steps(f, target) }
 var target = fuzztest.Target{
 	System:        system,
 	Leads:         logstate.Leads,
-	ElectionTimer: multipaxos.ElectionTimer,
-	LeaderTimer:   multipaxos.LeaderTimer,
+	ElectionTimer: multipaxos.ElectionTimer.String(),
+	LeaderTimer:   multipaxos.LeaderTimer.String(),
 	State:         logstate.Abstract,
 }
 

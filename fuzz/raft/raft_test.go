@@ -16,8 +16,8 @@ func FuzzSteps(f *testing.F) { fuzztest.Steps(f, target) }
 var target = fuzztest.Target{
 	System:        system,
 	Leads:         logstate.Leads,
-	ElectionTimer: raft.ElectionTimer,
-	LeaderTimer:   raft.LeaderTimer,
+	ElectionTimer: raft.ElectionTimer.String(),
+	LeaderTimer:   raft.LeaderTimer.String(),
 	State:         logstate.Abstract,
 }
 

@@ -1,4 +1,4 @@
-// Package steps runs an explore.System in the steps by which bugs are told: elect
+// Package steps runs an explore.System in high-level steps, such as: elect
 // this node, isolate the leader, deliver until quiet, crash before the sync. Packages
 // fuzztest and rapidtest generate the steps.
 //

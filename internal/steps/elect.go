@@ -37,7 +37,7 @@ func (r *run) elect(s Step) {
 // campaign stops at the moment at which a node leads, and reports whether it does.
 func (r *run) campaign(candidate int) bool {
 	for place := range r.hosts {
-		r.do(place, explore.Event{Kind: explore.Fire, Timer: r.target.LeaderTimer})
+		r.fireNamed(place, r.target.LeaderTimer)
 	}
 	if r.leads(r.node(candidate)) { // of an earlier term: let it find that out
 		for _, timer := range r.node(candidate).Timers {
@@ -47,11 +47,21 @@ func (r *run) campaign(candidate int) bool {
 	}
 	elected := func(*explore.Step) bool { return r.leads(r.node(candidate)) }
 	for range 2 { // the first attempt may only teach it the term
-		if !elected(nil) && r.do(candidate, explore.Event{Kind: explore.Fire, Timer: r.target.ElectionTimer}) != nil {
+		if !elected(nil) && r.fireNamed(candidate, r.target.ElectionTimer) {
 			r.until(0, elected)
 		}
 	}
 	return elected(nil)
+}
+
+// fireNamed fires a node's timer if that is possible, and reports whether it was.
+func (r *run) fireNamed(place int, name string) bool {
+	for _, timer := range r.node(place).Timers {
+		if timer.String() == name {
+			return r.do(place, explore.Event{Kind: explore.Fire, Timer: timer}) != nil
+		}
+	}
+	return false
 }
 
 // attempt stands for elect in a protocol without elections. Time passes, a node gets a

@@ -26,7 +26,7 @@ type Failure struct {
 // violated. When ctx ends, it keeps the best result so far.
 func (f *Failure) Shrink(ctx context.Context) {
 	f.steps = reduce(ctx, f.steps, func(steps []Step) bool {
-		return f.adopt(f.target.play(f.System, steps, newObserver(f.System, nil)))
+		return f.adopt(f.target.play(f.System, steps, newObserver(f.System, nil)).violation)
 	})
 	var events []explore.Event
 	for _, t := range f.Violation.Run.Transitions {
@@ -87,7 +87,7 @@ func (f *Failure) Report() string {
 	if f.System.Bounds != nil {
 		fmt.Fprintf(&b, " (%v)", f.System.Bounds)
 	}
-	b.WriteString("\nsteps:\n")
+	b.WriteString("\nsteps, of which only the events above are needed:\n")
 	for _, s := range f.steps {
 		fmt.Fprintf(&b, "  %#v\n", s)
 	}

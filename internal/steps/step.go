@@ -87,13 +87,14 @@ var byCode = func() (all [Codes]Kind) {
 // Step is one step of a run.
 type Step struct {
 	Kind Kind
-	// Node is counted from the leader, so 0 is the leader itself.
+	// Node selects a node, counted from the leader. Some kinds skip the leader, or
+	// use Node as a second variant.
 	Node int
 	// Variant selects a request, a timer, a message or an amount.
 	Variant int
 }
 
-// GoString is how rapid prints a step.
+// GoString is how reports and rapid print a step.
 func (s Step) GoString() string {
-	return fmt.Sprintf("%v (leader+%d, variant %d)", s.Kind, s.Node, s.Variant)
+	return fmt.Sprintf("%v (operands %d, %d)", s.Kind, s.Node, s.Variant)
 }

@@ -37,6 +37,16 @@ func find(t *testing.T, target Target) *Failure {
 	return nil
 }
 
+// pass runs an input that must not violate a property.
+func pass(t *testing.T, target Target, in Input) *run {
+	t.Helper()
+	system, err := target.build(in.Choices)
+	require.NoError(t, err)
+	r := target.play(system, in.Steps, newObserver(system, nil))
+	require.Nil(t, r.violation)
+	return r
+}
+
 // requireRunOf requires that the system, with all its bounds, allows the run.
 func requireRunOf(t *testing.T, system *explore.System, run explore.Run) {
 	t.Helper()
@@ -51,15 +61,8 @@ func requireRunOf(t *testing.T, system *explore.System, run explore.Run) {
 func TestEveryInputIsARunOfTheSystem(t *testing.T) {
 	random, target := rand.New(rand.NewPCG(1, 1)), registers(register.Bugs{})
 	for range 200 {
-		in := Decode(Random(random))
-		system, err := target.build(in.Choices)
-		require.NoError(t, err)
-		r := begin(target, system, newObserver(system, nil))
-		for _, s := range in.Steps {
-			kinds[s.Kind].do(r, s)
-		}
-		require.Nil(t, r.violation)
-		requireRunOf(t, system, r.course.Run())
+		r := pass(t, target, Decode(Random(random)))
+		requireRunOf(t, r.system, r.course.Run())
 	}
 }
 

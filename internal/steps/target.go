@@ -6,14 +6,13 @@ import (
 	"math/bits"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // Target has the fields of fuzztest.Target.
 type Target struct {
 	System                     func(choose func(n int) int) (*explore.System, error)
 	Leads                      func(*explore.Node) bool
-	ElectionTimer, LeaderTimer machine.Timer
+	ElectionTimer, LeaderTimer string
 	State                      func(*explore.World) uint64
 }
 
@@ -24,7 +23,7 @@ func (t Target) Run(in Input) (*Failure, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := t.play(system, in.Steps, newObserver(system, t.State))
+	v := t.play(system, in.Steps, newObserver(system, t.State)).violation
 	if v == nil {
 		return nil, nil
 	}
@@ -36,7 +35,7 @@ func (t Target) build(choices uint32) (*explore.System, error) {
 	if t.System == nil {
 		return nil, errors.New("the target has no System")
 	}
-	if (t.Leads == nil) != (t.ElectionTimer == nil) {
+	if (t.Leads == nil) != (t.ElectionTimer == "") {
 		return nil, errors.New("the target has only one of Leads and ElectionTimer: set both or neither")
 	}
 	var misuse error
@@ -63,7 +62,7 @@ func (t Target) build(choices uint32) (*explore.System, error) {
 }
 
 // play takes the steps until one violates a property.
-func (t Target) play(system *explore.System, steps []Step, o *observer) *explore.Violation {
+func (t Target) play(system *explore.System, steps []Step, o *observer) *run {
 	r := begin(t, system, o)
 	for _, s := range steps {
 		if r.over() {
@@ -75,5 +74,5 @@ func (t Target) play(system *explore.System, steps []Step, o *observer) *explore
 			o.state(r.world())
 		}
 	}
-	return r.violation
+	return r
 }
