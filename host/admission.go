@@ -132,8 +132,8 @@ func (h *Host) admit(found survey) error {
 	}
 	h.opened = progress{Folder: h.identity.folderText(), Incarnation: h.rt.Rand().Uint64(), Begin: h.log.Position()}
 	if h.history.read().Created.IsZero() && len(h.Recorded()) == 0 {
-		s := h.standing(found)
-		h.history.begin(s.newDates(h.rt.Now()), s.formerPeers())
+		s, now := h.standing(found), h.rt.Now()
+		h.history.begin(now, s.newDates(now), s.formerPeers())
 	}
 	defer h.storeHistory()
 	return h.judge(h.standing(found))

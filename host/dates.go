@@ -21,23 +21,22 @@ func datesOf(created, founded time.Time) dates {
 	return dates{Created: wallTime(created), Founded: wallTime(founded), Claimed: wallTime(founded)}
 }
 
-// shifted returns the same instants on a clock that has jumped.
-func (d dates) shifted(jump time.Duration) dates {
+// widened adapts the dates to a jump of the clock. The clock may have been wrong
+// before the jump or after it, or the machine was suspended, so the result covers
+// all cases. The cluster was founded no later than started.
+func (d dates) widened(jump time.Duration, started time.Time) dates {
 	shift := func(t time.Time) time.Time {
 		if t.IsZero() {
 			return t
 		}
 		return t.Add(jump)
 	}
-	return dates{shift(d.Created), shift(d.Founded), shift(d.Claimed)}
-}
-
-// widened is like shifted, for dates that precede the start of the process. The
-// jump may have corrected the clock or falsified it, so the result covers both.
-func (d dates) widened(jump time.Duration, started time.Time) dates {
-	wide := d.shifted(min(jump, 0))
-	wide.Claimed = earlier(d.shifted(max(jump, 0)).Claimed, started)
-	return wide
+	if jump < 0 {
+		d.Created, d.Founded = shift(d.Created), shift(d.Founded)
+	} else if d.Claimed.Before(started) {
+		d.Claimed = earlier(shift(d.Claimed), started)
+	}
+	return d
 }
 
 func earlier(a, b time.Time) time.Time {
@@ -50,7 +49,8 @@ func earlier(a, b time.Time) time.Time {
 // minJump is the smallest difference between the clocks that counts as a jump.
 const minJump = time.Second
 
-// jumpDetector has the start of the host on the monotonic and on the wall clock.
+// jumpDetector has one instant on the monotonic and on the wall clock. The zero
+// value detects no jump.
 type jumpDetector struct{ monotonic, wall time.Time }
 
 func newJumpDetector(now time.Time) jumpDetector { return jumpDetector{now, wallTime(now)} }

@@ -186,8 +186,8 @@ func (h *Host) AddressOf(id machine.NodeID) string { return h.directory.Address(
 // address.
 func (h *Host) Addressed() []machine.NodeID { return slices.Sorted(maps.Keys(h.directory.all())) }
 
-// SetAddress is like SetPeers for a node that the host dials only on demand. The
-// node counts as a former peer from the second SetPeers after its last SetAddress.
+// SetAddress is like SetPeers for a node that the host dials only on demand.
+// Repeat it before each SetPeers, or the group no longer lists the node.
 func (g *Group) SetAddress(id machine.NodeID, address string) {
 	h := g.host
 	if !h.config.Dynamic {

@@ -37,19 +37,24 @@ func deleteAll[V any](table map[machine.NodeID]V, ids []machine.NodeID) {
 // members returns the nodes that the configuration or a group lists. It reports
 // false if there may be others, whose votes could count.
 func (h *Host) members() (_ nodeSet, complete bool) {
-	members, idle := nodeSet{}, h.Recorded()
+	groups, runs := h.running(), map[uint64]bool{}
+	for _, g := range groups {
+		runs[g.config.ID] = true
+	}
+	if h.config.AnyPeer || slices.ContainsFunc(h.Recorded(), func(id uint64) bool { return !runs[id] }) {
+		return nil, false
+	}
+	members := nodeSet{}
 	members.add(h.identity.Nodes)
 	members.add(h.config.nodes())
-	groups := h.running()
 	h.keeping.Lock()
 	defer h.keeping.Unlock()
 	members.add(slices.Sorted(maps.Keys(h.kept)))
 	for _, g := range groups {
 		maps.Copy(members, g.addressed)
 		maps.Copy(members, g.distant)
-		idle = slices.DeleteFunc(idle, func(id uint64) bool { return id == g.config.ID })
 	}
-	return members, len(idle) == 0 && !h.config.AnyPeer && (!h.config.Dynamic || len(h.kept) > 0)
+	return members, !h.config.Dynamic || len(h.kept) > 0
 }
 
 // formerPeers returns the remembered nodes that are neither members nor present,

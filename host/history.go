@@ -45,37 +45,37 @@ type history struct {
 	mu        sync.Mutex
 	stored    storedHistory
 	unwritten bool
-	clock     jumpDetector
-	// fresh means that this process has set the dates.
-	fresh bool
+	// clock has the time at which this process loaded or set the dates.
+	clock jumpDetector
 }
 
 // load reads the stored history.
 func (y *history) load(folder disk.Folder, now time.Time) error {
+	y.clock = newJumpDetector(now)
 	err := readJSON(folder, historyFile, &y.stored)
 	if now.Before(y.stored.Claimed) { // the clock was set back by an unknown amount
-		y.stored.dates = dates{Claimed: wallTime(now)}
+		y.stored.dates = dates{Claimed: y.stored.Claimed}
 	}
 	return err
 }
 
 // begin starts the history of a new data directory.
-func (y *history) begin(d dates, former []machine.NodeID) {
-	y.change(func(s *storedHistory) { s.dates, s.Former, y.fresh = d, former, true })
+func (y *history) begin(now time.Time, d dates, former []machine.NodeID) {
+	y.change(func(s *storedHistory) { s.dates, s.Former, y.clock = d, former, newJumpDetector(now) })
 }
 
 // datesAt adapts the dates to a jump of the clock, and returns them.
 func (y *history) datesAt(now time.Time) dates {
 	y.mu.Lock()
 	defer y.mu.Unlock()
-	switch jump := y.clock.jump(now); {
-	case jump == 0:
-	case y.fresh:
-		y.stored.dates, y.unwritten = y.stored.shifted(jump), true
-	default:
+	if jump := y.clock.jump(now); jump != 0 {
 		y.stored.dates, y.unwritten = y.stored.widened(jump, y.clock.wall), true
 	}
-	return y.stored.dates
+	// The age is at least the uptime. That bound is not stored: it would overstate
+	// the age once a slow clock is corrected.
+	d := y.stored.dates
+	d.Claimed = earlier(d.Claimed, y.clock.wall)
+	return d
 }
 
 // read returns a copy of the history.
@@ -101,7 +101,7 @@ func (y *history) change(f func(*storedHistory)) {
 // beginHistory dates a cluster that is restored or recovered.
 func (h *Host) beginHistory() {
 	now := h.rt.Now()
-	h.history.begin(datesOf(now, now), nil)
+	h.history.begin(now, datesOf(now, now), nil)
 }
 
 // maintainHistory runs until the host stops.
@@ -116,9 +116,7 @@ func (h *Host) maintainHistory() {
 // node can start on a full disk.
 func (h *Host) storeHistory() {
 	y := &h.history
-	if h.config.trustsPeers() { // otherwise the history was not loaded
-		y.datesAt(h.rt.Now())
-	}
+	y.datesAt(h.rt.Now()) // records a jump of the clock
 	h.rt.Lock(&y.writing)
 	defer y.writing.Unlock()
 	y.mu.Lock()

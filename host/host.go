@@ -76,7 +76,7 @@ var ErrClosed = outcome.Closed("host: closed")
 // Open opens a data directory, reads its log, and listens for peers. If the
 // configuration is invalid, the error lists all its problems.
 //
-// Open first asks the peers about their cluster, for at most 2 s, and fails with
+// Open first asks the peers about their cluster, for at most 3 s, and fails with
 // ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
 // need not run. A Dynamic host that founds a cluster alone listens for 300 ms
 // instead, unless it has no address, port 0 or a loopback address.
@@ -92,7 +92,6 @@ func open(c Config, identify func(disk.Folder, *Config) (Identity, error)) (*Hos
 		kept: map[machine.NodeID]int{}, report: make(chore, 1), history: history{write: make(chore, 1)},
 		admission: admission{recheck: make(chore, 1), callers: map[machine.NodeID]caller{}},
 	}
-	h.history.clock = newJumpDetector(h.rt.Now())
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	defer h.config.unreserve()
 	var found survey

@@ -75,7 +75,7 @@ func (t *Transport) welcome(raw net.Conn) {
 		return
 	}
 	began := t.rt.Now()
-	if err := t.listen(conn, theirs, version); err != nil {
+	if err := t.listen(conn, host, theirs, version); err != nil {
 		t.config.Logger.Debug("transport: a connection ended", "node", theirs.from, "error", err)
 	}
 	if theirs.purpose == forMessages && t.rt.Since(began) < t.config.KeepAlive {
@@ -149,15 +149,15 @@ func (p *peer) admit(h *hello) *RefusedError {
 	return p.meet(h.folder)
 }
 
-// listen receives from a peer.
-func (t *Transport) listen(conn net.Conn, theirs *hello, version uint16) error {
+// listen receives from a peer that has connected from host.
+func (t *Transport) listen(conn net.Conn, host string, theirs *hello, version uint16) error {
 	p := t.hold(theirs.from)
 	if p == nil {
 		return net.ErrClosed
 	}
 	defer p.unhold()
 	if refused := p.admit(theirs); refused != nil {
-		t.refusals.report(t.config.Logger, "", p.id, refused)
+		t.refusals.report(t.config.Logger, host, p.id, refused)
 		return errors.Join(refused, t.answer(conn, theirs, 0, refused))
 	}
 	defer p.leave()
