@@ -117,7 +117,7 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 // moving, the last latency may be that of an outage, and does not count.
 func (g *gate) hopeless(now time.Time, t *ticket, wait time.Duration) bool {
 	if g.drain.known() {
-		wait += min(g.window.latency, g.window.target()) * 3 / 2
+		wait += min(g.window.expected(), g.window.target()) * 3 / 2
 	}
 	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait
 }

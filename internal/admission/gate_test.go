@@ -142,3 +142,20 @@ func TestAnOutageIsNoOverload(t *testing.T) {
 		require.NotEqual(t, Late, tickets[i].verdict)
 	}
 }
+
+func TestAWindowOfWritesIgnoresOneFastWriteAndKeepsABatch(t *testing.T) {
+	w := &newGate(nil).window
+	w.tuneForWrites(2 * time.Second)
+	now := saturate(w, epoch, 100, 0, 100*time.Millisecond)
+	require.Equal(t, smallBatch/2, w.limit)
+	w.measure(now.Add(time.Millisecond), slot{since: now, position: w.limit})
+	require.Equal(t, smallBatch/2, w.limit)
+}
+
+func TestAnAbandonedWriteRaisesTheExpectedLatency(t *testing.T) {
+	w, s := &newGate(nil).window, slot{since: epoch, position: 1}
+	w.measure(epoch.Add(100*time.Millisecond), s)
+	require.False(t, w.abandon(epoch.Add(200*time.Millisecond), s))
+	require.Equal(t, 200*time.Millisecond, w.expected())
+	require.True(t, w.abandon(epoch.Add(time.Second), s))
+}

@@ -32,6 +32,11 @@ type window struct {
 	measured      bool
 	// maxBase, unless it is 0, caps base, but not below the lowest latency so far.
 	maxBase, lowest time.Duration
+	// minLimit, unless it is 0, is a floor of limit.
+	minLimit int
+	// smoothing, unless it is 0, is the number of latencies that mean averages.
+	smoothing int
+	mean      time.Duration
 	// peak is the largest number of commands in flight since decayed.
 	peak    int
 	decayed time.Time
@@ -77,6 +82,13 @@ func (w *window) target() time.Duration {
 	return 2*base + WindowSlack
 }
 
+// floor returns the limit below which the window does not shrink.
+func (w *window) floor() int { return max(w.bursts.floor(), w.minLimit) }
+
+// expected returns the latency to plan with. The first command of a burst can be
+// fast although the others are slow.
+func (w *window) expected() time.Duration { return max(w.latency, w.mean) }
+
 // open reports whether there is room for another command.
 func (w *window) open(now time.Time) bool {
 	// A limit that is not used is not verified, and later commands may cost more.
@@ -110,6 +122,9 @@ func (w *window) measure(now time.Time, s slot) {
 	if !w.measured || w.latency < w.lowest {
 		w.lowest = w.latency
 	}
+	if w.smoothing > 0 {
+		w.mean += (w.latency - w.mean) / time.Duration(w.smoothing)
+	}
 	// A disk syncs a command together with later ones, so those can delay it too.
 	load := max(s.position, w.commands+1)
 	w.bursts.count(now, w.latency/time.Duration(load))
@@ -117,14 +132,22 @@ func (w *window) measure(now time.Time, s slot) {
 	// standing queue would raise it, and with it the target, without end.
 	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= smallBatch {
 		w.base, w.measured = w.latency, true
-	} else if load <= w.bursts.floor() {
+	} else if load <= w.floor() {
 		w.base = max(w.base, w.latency*2/3) // on average, it has waited for half of the previous burst
 	}
 	// By Little's law, this many commands complete within the target.
-	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.latency) }
+	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.expected()) }
 	if w.latency > w.target() {
-		w.limit = min(w.limit, max(int(fit(load)), w.bursts.floor()))
+		w.limit = min(w.limit, max(int(fit(load)), w.floor()))
 	} else {
 		w.limit = max(w.limit, int(min(fit(s.position), int64(max(2*s.position, initialWindow)))))
 	}
+}
+
+// abandon records a command whose caller has given up, which gives a lower bound of
+// the latency. It reports whether even that exceeds the target.
+func (w *window) abandon(now time.Time, s slot) (overdue bool) {
+	elapsed := now.Sub(s.since)
+	w.latency = max(w.latency, elapsed)
+	return elapsed > w.target()
 }

@@ -18,13 +18,20 @@ type Writes struct {
 	controller *Controller
 }
 
-// ForWrites returns the admission control of one group. If its writes have a timeout,
-// the target latency stays near a quarter of that, unless none has been so fast.
+// ForWrites returns the admission control of one group. timeout is that of its
+// writes, or 0.
 func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
 	a := New(sched.Of(h), Config{})
-	a.gate.window.maxBase = timeout / 8
+	a.gate.window.tuneForWrites(timeout)
 	a.Track("a leaderless service", g.Stopped())
 	return Writes{h, a}
+}
+
+// tuneForWrites adapts a window to writes that share their syncs. Very small batches
+// waste the disk, and so do large ones, in which writes of one key become siblings. The
+// target latency stays near a quarter of the timeout, unless no write has been so fast.
+func (w *window) tuneForWrites(timeout time.Duration) {
+	w.minLimit, w.smoothing, w.maxBase = smallBatch/2, smallBatch, timeout/8
 }
 
 // Enter blocks until a write is admitted. Its error matches machine.ErrNotApplied.
@@ -38,10 +45,13 @@ func (w Writes) Enter(ctx context.Context, bytes int) (Permit, error) {
 	return p, err
 }
 
-// Leave frees the slot of a write that has returned err. A timeout gives a lower
-// bound of the latency, which counts only if even that is too long.
+// Leave frees the slot of a write that has returned err.
 func (w Writes) Leave(p Permit, err error) {
-	w.controller.Leave(p, err == nil || errors.Is(err, machine.ErrUnknown) && w.controller.overdue(p))
+	measured := err == nil
+	if errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded) {
+		measured = w.controller.abandon(p)
+	}
+	w.controller.Leave(p, measured)
 }
 
 // Do is [host.Runner.Do] for a write that is a single request.
@@ -60,10 +70,10 @@ func (w Writes) Do(ctx context.Context, r *host.Runner, op machine.Op, bytes int
 	return result, err
 }
 
-// overdue reports whether a command has exceeded the target latency.
-func (a *Controller) overdue(p Permit) bool {
-	elapsed := a.rt.Since(p.since)
+// abandon calls window.abandon.
+func (a *Controller) abandon(p Permit) (overdue bool) {
+	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return elapsed > p.gate.window.target()
+	return p.gate.window.abandon(now, p.slot)
 }
