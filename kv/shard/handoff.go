@@ -318,7 +318,7 @@ func (c *chunker[C]) reserve(n uint64) bool {
 }
 
 // Gone responds for a shard that no longer exists. Such a shard had no branch
-// and no unacknowledged decision. So it has done its part of every commit, and
+// and no undelivered decision. So it has done its part of every commit, and
 // a transaction that still has a branch elsewhere has not committed at it.
 func Gone(r Request) Answer {
 	reply := func(to int, m machine.Message) Request { return Request{to, Deliver{From: r.Shard, Message: m}} }
