@@ -1,10 +1,12 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -36,6 +38,44 @@ func TestWeakWritesDoNotPileUpOnAStalledDisk(t *testing.T) {
 				}
 			}
 			require.Greater(t, refused, len(errs)/2, level)
+		})
+	}
+}
+
+func TestQueuedBlindWritesOfOneKeyAreCombined(t *testing.T) {
+	for name, test := range map[string]struct {
+		firstGivesUp bool
+		value        string
+	}{"the first succeeds": {false, "first"}, "the first gives up": {true, "second"}} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, 1, small, func(t *testing.T, w *world) {
+				w.fill(1, 1)
+				ctx, keys := within(t, time.Minute), w.at(1).Weak(kv.Eventual)
+				require.NoError(t, keys.Write(ctx, kv.Write{Key: "hot", Value: "old"}))
+				w.disks[1].Stall("*")
+				var writers sync.WaitGroup
+				begin := func(ctx context.Context, op kv.Write, fails bool) {
+					writers.Go(func() {
+						err := keys.Write(ctx, op)
+						assert.Equal(t, fails, err != nil, "%+v: %v", op, err)
+					})
+					synctest.Wait()
+				}
+				for i := range 50 { // more than the window
+					begin(ctx, kv.Write{Key: "burst/" + strconv.Itoa(i)}, false)
+				}
+				first, giveUp := context.WithCancel(ctx)
+				defer giveUp()
+				begin(first, kv.Write{Key: "hot", Value: "first", Blind: true}, test.firstGivesUp)
+				begin(ctx, kv.Write{Key: "hot", Value: "second", Blind: true}, false)
+				if test.firstGivesUp {
+					giveUp()
+					synctest.Wait()
+				}
+				w.disks[1].Resume()
+				writers.Wait()
+				require.Equal(t, []string{test.value}, siblings(ctx, t, w.at(1), kv.Eventual, "hot"))
+			})
 		})
 	}
 }

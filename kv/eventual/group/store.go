@@ -59,6 +59,8 @@ type Store struct {
 	writers  atomic.Int64
 
 	writes admission.Writes
+	// queued maps keys to their *queuedWrite.
+	queued sync.Map
 	// stuck is set from a timeout of an admitted write until the next success.
 	stuck atomic.Bool
 	// joins is that of the node's last heartbeat.
@@ -161,11 +163,10 @@ func (s *Store) Write(ctx context.Context, w kv.Write) error {
 }
 
 func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
-	op := eventual.Write{Key: w.Key, Delete: w.Delete}
-	if !w.Delete {
-		op.Value = w.Value
+	if w.Delete {
+		w.Value = ""
 	}
-	if err := eventual.CheckSize(op.Key, op.Value); err != nil {
+	if err := eventual.CheckSize(w.Key, w.Value); err != nil {
 		return outcome.NotApplied(err)
 	}
 	s.writers.Add(1) // first, so that Shutdown sees the write or the write sees Shutdown
@@ -174,7 +175,17 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 		return err
 	}
 	defer s.runner.Leave()
+	if w.Blind {
+		return s.combine(ctx, w)
+	}
+	return s.admitAndWrite(ctx, w, func() {})
+}
+
+// admitAndWrite calls dequeued when the write is admitted or rejected, before it reads.
+func (s *Store) admitAndWrite(ctx context.Context, w kv.Write, dequeued func()) (err error) {
+	op := eventual.Write{Key: w.Key, Value: w.Value, Delete: w.Delete}
 	leave, err := s.admit(ctx, op)
+	dequeued()
 	if err != nil {
 		return err
 	}

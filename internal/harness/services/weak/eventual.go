@@ -81,7 +81,11 @@ func (w *eventualWorkload) operate(ctx context.Context, c *service.Client) error
 func (w *eventualWorkload) chooseProbeKeys() (keys []string) {
 	r := place(w.Settings, []machine.NodeID{1})
 	w.probed = w.Rand().IntN(r.Partitions())
-	for i := 0; len(keys) < probeKeys; i++ {
+	count := probeKeys
+	if w.Settings["scenario"] == "overload" && w.Rand().IntN(4) > 0 {
+		count = 1000 // too many for the store to combine their writes: it must shed load
+	}
+	for i := 0; len(keys) < count; i++ {
 		if key := fmt.Sprint(probePrefix, i); r.Partition(key) == w.probed {
 			keys = append(keys, key)
 		}
