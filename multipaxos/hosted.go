@@ -112,8 +112,8 @@ const retriedBytes = 64 << 10
 func init() { private.Retried(Accept.retryKey) }
 
 // retryKey identifies a large Accept and its retries, so that the transport sends
-// one at a time. After a loss, each response that was already in flight causes a
-// retry. The key is nil for a small Accept.
+// one at a time. The pacer cannot always tell a delay from a loss.
+// The key is nil for a small Accept.
 func (m Accept) retryKey() any {
 	size := 0
 	for _, e := range m.Entries {

@@ -1,6 +1,8 @@
 package multipaxos
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -11,10 +13,10 @@ func (n *Node) Pacer() machine.Pacer { return &pacer{n: n} }
 const (
 	// maxUnanswered bounds the requests that a pacer remembers for one follower.
 	maxUnanswered = 1024
-	// maxIdle is that bound for a follower that has all entries. Older requests
-	// are probably lost, and each would delay the repetition of a lost entry by
-	// one heartbeat.
-	maxIdle = 10
+	// maxDelay is for how many heartbeat intervals responses may be stale. After
+	// that, the requests that they were matched with are probably lost. Intervals
+	// without a response do not count: the link is busy, maybe with another group.
+	maxDelay = 10
 )
 
 // pacer matches each Accepted with its request: an Accept with entries, or a
@@ -25,46 +27,69 @@ const (
 type pacer struct {
 	n      *Node
 	ballot paxos.Ballot
-	// unanswered has, for each request in order, the slot after the last one that
-	// was sent until then.
-	unanswered map[machine.NodeID][]Index
+	flows  map[machine.NodeID]*flow
 }
 
-func (p *pacer) follower(id machine.NodeID) *follower {
+// flow is what a pacer knows about the requests to one follower.
+type flow struct {
+	// unanswered has, for each request in order, the slot after the last one that
+	// was sent until then.
+	unanswered []Index
+	// superseded is how many of them precede the latest repetition.
+	superseded int
+	// delay counts the heartbeat intervals with a stale response since the latest
+	// progress or repetition. stale means that the current interval has one.
+	delay int
+	stale bool
+}
+
+func (w *flow) expect(next Index) {
+	if len(w.unanswered) >= maxUnanswered {
+		*w = flow{}
+	}
+	w.unanswered = append(w.unanswered, next)
+}
+
+// forget removes the oldest n requests.
+func (w *flow) forget(n int) {
+	w.unanswered, w.superseded = w.unanswered[n:], max(w.superseded-n, 0)
+}
+
+// follower returns nil unless this node leads that one.
+func (p *pacer) follower(id machine.NodeID) (*follower, *flow) {
 	if p.n.lead == nil {
-		return nil
+		return nil, nil
 	}
-	if p.unanswered == nil || p.ballot != p.n.promised {
-		p.ballot, p.unanswered = p.n.promised, map[machine.NodeID][]Index{}
+	if p.flows == nil || p.ballot != p.n.promised {
+		p.ballot, p.flows = p.n.promised, map[machine.NodeID]*flow{}
 	}
-	return p.n.lead.follower(id)
+	f := p.n.lead.follower(id)
+	if f != nil && p.flows[id] == nil {
+		p.flows[id] = new(flow)
+	}
+	return f, p.flows[id]
 }
 
 func (p *pacer) Sending(to machine.NodeID, m machine.Message) bool {
-	f := p.follower(to)
+	f, w := p.follower(to)
 	if f == nil {
 		return false
 	}
 	switch m := m.(type) {
 	case Accept:
 		if len(m.Entries) > 0 {
-			p.expect(f, m.last()+1)
+			w.expect(m.last() + 1)
 		}
 	case Heartbeat:
 		if !m.Ask {
 			return p.spare(f, m.Round)
 		}
-		p.expect(f, f.next)
+		w.expect(f.next)
+		if w.stale {
+			w.delay, w.stale = w.delay+1, false
+		}
 	}
 	return false
-}
-
-func (p *pacer) expect(f *follower, next Index) {
-	requests := p.unanswered[f.id]
-	if silent := f.sending == Probe && !f.active; silent || len(requests) >= maxUnanswered {
-		requests = nil
-	}
-	p.unanswered[f.id] = append(requests, next)
 }
 
 // spare reports whether other followers that have answered the previous round
@@ -80,25 +105,35 @@ func (p *pacer) spare(f *follower, round uint64) bool {
 }
 
 // Receiving reports an Accepted as stale if it would cause a repetition, although
-// it covers all entries that were sent before its request. After a sign of a lost
-// message, the requests so far cannot be matched.
+// it covers all entries that were sent before its request, or these have been
+// repeated since.
 func (p *pacer) Receiving(from machine.NodeID, m machine.Message) bool {
 	a, ok := m.(Accepted)
 	if !ok {
 		return false
 	}
-	f := p.follower(from)
-	requests := p.unanswered[from]
-	if f == nil || a.Ballot != p.ballot || len(requests) == 0 {
+	f, w := p.follower(from)
+	if f == nil || a.Ballot != p.ballot || len(w.unanswered) == 0 {
 		return false
 	}
-	if a.Life != f.life || a.After != 0 || a.Last+1 < requests[0] {
-		delete(p.unanswered, from)
+	if a.Life != f.life {
+		*w = flow{}
 		return false
 	}
-	if requests = requests[1:]; a.Last+1 >= f.next {
-		requests = requests[max(len(requests)-maxIdle, 0):]
+	if a.Last > f.match {
+		// New slots identify the request. Earlier requests or their responses are lost.
+		w.forget(max(slices.Index(w.unanswered, a.Last+1), 0))
+		if a.After == 0 {
+			w.delay, w.stale = 0, false
+		}
 	}
-	p.unanswered[from] = requests
-	return f.late && a.Last == f.match
+	showsLoss := w.superseded == 0 && a.Last+1 < w.unanswered[0]
+	w.forget(1)
+	if repeats := f.late && a.After == 0 && a.Last == f.match; !repeats {
+		return false
+	}
+	if w.stale = !showsLoss && w.delay < maxDelay; !w.stale {
+		w.delay, w.superseded = 0, len(w.unanswered)
+	}
+	return w.stale
 }

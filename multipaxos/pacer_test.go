@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -54,4 +55,43 @@ func TestOnlyRetriesOfALargeAcceptShareAKey(t *testing.T) {
 	require.True(t, inTransit[key(1, 7, large, small)], "the log has grown")
 	require.False(t, inTransit[key(1, 8, large)])
 	require.False(t, inTransit[key(2, 7, large)])
+}
+
+// backlogged returns a pacer with n unanswered heartbeats to a follower that has slot 7.
+func backlogged(n int, next Index) (machine.Pacer, *follower) {
+	leader := &Node{lead: &leadership{followers: []follower{{id: 2, sending: Replicate, active: true, match: 7, next: next}}}}
+	p := leader.Pacer()
+	for range n {
+		p.Sending(2, Heartbeat{Ask: true})
+	}
+	return p, &leader.lead.followers[0]
+}
+
+// The heartbeats wait behind large messages of other groups, and arrive in bursts.
+func TestDelayedResponsesCauseNoRepetition(t *testing.T) {
+	p, f := backlogged(100, 8)
+	require.False(t, p.Receiving(2, Accepted{Last: 7}))
+	p.Sending(2, Accept{Votes: Votes{First: 8, Entries: make([]Entry, 1)}})
+	f.next, f.late = 9, true
+	for range 3 {
+		for range 50 {
+			p.Sending(2, Heartbeat{Ask: true})
+		}
+		for range 33 {
+			require.True(t, p.Receiving(2, Accepted{Last: 7}))
+		}
+	}
+	require.False(t, p.Receiving(2, Accepted{Last: 7}), "the Accept is lost")
+}
+
+func TestALossCausesOneRepetition(t *testing.T) {
+	p, f := backlogged(5, 9)
+	f.late = true
+	require.False(t, p.Receiving(2, Accepted{Last: 7}))
+	p.Sending(2, Accept{Votes: Votes{First: 8, Entries: make([]Entry, 1)}})
+	for range 4 {
+		p.Sending(2, Heartbeat{Ask: true})
+		require.True(t, p.Receiving(2, Accepted{Last: 7}))
+	}
+	require.False(t, p.Receiving(2, Accepted{Last: 7}), "the repetition is lost too")
 }
