@@ -24,9 +24,9 @@ const (
 const (
 	// slowRate is the rate in bytes per second at which written bytes are
 	// assumed to leave the buffers of the network.
-	slowRate = 512 << 10
-	// maxBuffered is how many bytes these buffers are assumed to hold at most.
-	maxBuffered = 8 << 20
+	slowRate = 32 << 10
+	// maxBuffered bounds the backlog: these buffers are assumed to drain in 16 s.
+	maxBuffered = 16 * slowRate
 	// congestedBytes is the backlog at which a connection is congested.
 	congestedBytes = 16 << 10
 )

@@ -105,3 +105,13 @@ func TestClientsOfOneKindAreLimited(t *testing.T) {
 		require.NoError(t, last.Close())
 	})
 }
+
+// At 64 KiB a second, the bytes stay in the buffers of the network for 4 s.
+func TestTheBacklogCoversASlowLink(t *testing.T) {
+	var b backlog
+	written := time.Unix(0, 0)
+	b.add(written, 256<<10)
+	require.GreaterOrEqual(t, b.get(written.Add(4*time.Second)), congestedBytes)
+	b.add(written, 1<<30)
+	require.Zero(t, b.get(written.Add(16*time.Second)), "an idle link needs no second heartbeat")
+}
