@@ -55,8 +55,10 @@ func (p *program) search(ctx context.Context, args []string) (result, error) {
 		return result{}, cmp.Or(ctx.Err(), err)
 	}
 	r := result{cpu: c.ProcessState.UserTime() + c.ProcessState.SystemTime()}
-	if r.cpu >= *limit {
-		return r, nil
+	// On a busy machine, the kernel's count for the limit can run ahead of this one.
+	killed := !c.ProcessState.Exited() || bytes.Contains(out, []byte("signal: killed"))
+	if r.cpu >= *limit || killed {
+		return result{cpu: *limit}, nil
 	}
 	switch property := violated.FindSubmatch(out); {
 	case property != nil:
