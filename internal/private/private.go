@@ -11,6 +11,10 @@ var (
 	SessionExpired any
 	// SetAddresses is a method of replicated.Client.
 	SetAddresses any
-	// Diff is a method of kv.Frozen. Sync and EndSync are methods of kv.State.
-	Diff, Sync, EndSync any
+	// Diff is a method of kv.Frozen.
+	Diff any
+	// Sync is a method of kv.State.
+	Sync any
+	// EndSync is a method of kv.State.
+	EndSync any
 )

@@ -9,10 +9,10 @@ var retryKeys []func(message any) any
 func Retried[M any](key func(M) any) {
 	retryKeys = append(retryKeys, func(message any) any {
 		switch m := message.(type) {
-		case M:
-			return key(m)
 		case *M:
 			return key(*m)
+		case M:
+			return key(m)
 		}
 		return nil
 	})
