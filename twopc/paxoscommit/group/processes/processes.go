@@ -25,7 +25,7 @@ func Evidence(ctx context.Context, o evidence.Options) evidence.Rung { return co
 var config = describe()
 
 func describe() faultrun.Config {
-	c := faultrun.Describe("paxoscommit", paxoscommit.Description, service.Settings{"election-timeout": "100ms", "clients": "2", "think": "30ms"})
+	c := faultrun.Describe("paxoscommit", paxoscommit.Description, service.Settings{"election-timeout": "200ms", "clients": "2", "think": "30ms"})
 	c.Time, c.DeepTime = 4*time.Second, 5*time.Minute
 	return c
 }
