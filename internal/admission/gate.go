@@ -16,6 +16,9 @@ type gate struct {
 	queue  list.List // of *ticket
 	bytes  int       // of the queue
 	drain  drain
+	// patient means that a prediction alone rejects nothing, so that a burst which
+	// fits into its deadlines is served in full. See predict.
+	patient bool
 }
 
 // ticket is a command that waits at a gate.
@@ -26,6 +29,7 @@ type ticket struct {
 	// ticket, and its user calls decided without a lock.
 	decided func(slot, Verdict)
 
+	timeout time.Duration // from the start of the wait to the deadline
 	slot    slot
 	verdict Verdict
 	element *list.Element // nil unless it is queued
@@ -66,12 +70,30 @@ func (g *gate) wait(now time.Time, t *ticket) {
 	if g.queue.Len() == 0 {
 		g.drain.begin(now)
 	}
-	if !t.deadline.IsZero() && g.drain.predict(g.queue.Len()+1) > maxWait(t.deadline.Sub(now)) {
+	t.timeout = t.deadline.Sub(now)
+	if !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout) {
 		t.verdict = Late
 		return
 	}
 	t.element = g.queue.PushBack(t)
 	g.bytes += t.bytes
+}
+
+// predict returns how long a ticket waits for this many commands. A patient gate
+// returns 0 until a command has waited in vain for half of the ticket's timeout.
+func (g *gate) predict(t *ticket, commands int) time.Duration {
+	if g.patient && t.timeout/2 > g.drain.missed {
+		return 0
+	}
+	return g.drain.predict(commands)
+}
+
+// reject takes a hopeless ticket out of the queue.
+func (g *gate) reject(now time.Time, t *ticket) {
+	g.remove(t, Late)
+	if g.drain.known() {
+		g.drain.missed = max(g.drain.missed, t.timeout-t.deadline.Sub(now))
+	}
 }
 
 // remove takes a ticket out of the queue. It reports false if the ticket was
@@ -102,7 +124,7 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	for g.queue.Len() > 0 && g.window.open(now) {
 		t := g.queue.Front().Value.(*ticket)
 		if g.hopeless(now, t, 0) {
-			g.remove(t, Late)
+			g.reject(now, t)
 		} else {
 			g.remove(t, Admitted)
 			t.slot = g.window.add(now, t.bytes)
@@ -129,8 +151,8 @@ func (g *gate) sweep(now time.Time) (decided []*ticket) {
 	for e := g.queue.Front(); e != nil; {
 		t := e.Value.(*ticket)
 		e = e.Next()
-		if g.hopeless(now, t, g.drain.predict(position)) {
-			g.remove(t, Late)
+		if g.hopeless(now, t, g.predict(t, position)) {
+			g.reject(now, t)
 			decided = append(decided, t)
 		} else {
 			position++
@@ -161,6 +183,8 @@ type drain struct {
 	since     time.Time // start of the current interval
 	completed int       // in the current interval
 	last      time.Time // of the last completion that was counted
+	// missed is the longest time that a command has waited before it was rejected.
+	missed time.Duration
 }
 
 // begin records that a queue forms.

@@ -159,3 +159,51 @@ func TestAnAbandonedWriteRaisesTheExpectedLatency(t *testing.T) {
 	require.Equal(t, 200*time.Millisecond, w.expected())
 	require.True(t, w.abandon(epoch.Add(time.Second), s))
 }
+
+// offer sends two commands each millisecond to a patient gate whose server completes
+// one. It returns the number of rejections, and the length of the queue at the end of the load.
+func offer(load, timeout time.Duration) (rejected, backlog int) {
+	g := newGate(nil)
+	g.patient = true
+	var running []slot
+	follow := func(tickets ...*ticket) {
+		for _, t := range tickets {
+			switch t.verdict {
+			case Admitted:
+				running = append(running, t.slot)
+			case Late:
+				rejected++
+			}
+		}
+	}
+	for elapsed := time.Duration(0); elapsed < load || len(running) > 0; elapsed += time.Millisecond {
+		now := epoch.Add(elapsed)
+		if len(running) > 0 {
+			follow(g.leave(now, running[0], true)...)
+			running = running[1:]
+		}
+		for i := 0; i < 2 && elapsed < load; i++ {
+			if s, ok := g.pass(now, 1); ok {
+				running = append(running, s)
+				continue
+			}
+			t := &ticket{deadline: now.Add(timeout)}
+			g.wait(now, t)
+			follow(t)
+			backlog = g.queue.Len()
+		}
+	}
+	return rejected, backlog
+}
+
+func TestPatientGateServesABurstThatFitsItsDeadlines(t *testing.T) {
+	rejected, backlog := offer(9*time.Second, 10*time.Second)
+	require.Zero(t, rejected)
+	require.Greater(t, backlog, 8000)
+}
+
+func TestPatientGateKeepsAShortQueueUnderLastingOverload(t *testing.T) {
+	rejected, backlog := offer(40*time.Second, 10*time.Second)
+	require.InDelta(t, 39_000, rejected, 500)
+	require.Less(t, backlog, 1100)
+}

@@ -22,6 +22,7 @@ type Writes struct {
 // writes, or 0.
 func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
 	a := New(sched.Of(h), Config{})
+	a.gate.patient = true
 	a.gate.window.tuneForWrites(timeout)
 	a.Track("a leaderless service", g.Stopped())
 	return Writes{h, a}
