@@ -17,7 +17,7 @@ const (
 // packages group and grouptest of the protocols.
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
-	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery",
+	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery", "twopc/coordinator",
 	"internal/tick", "internal/rpc", "internal/roster", "internal/harness/sim/bare", "internal/harness/sim/cluster", "internal/harness/sim/hosted", "internal/harness/contract",
 	"internal/harness/sim/named", "internal/admission",
 }

@@ -1,0 +1,104 @@
+package coordinator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// Resource is a participant in transactions, such as a database. A branch is its
+// part of one transaction. The methods are called concurrently, and must return
+// when their context ends. Errors of all but Prepare are retried.
+type Resource interface {
+	// Prepare makes a branch durable, so that it can commit even after a crash.
+	// It is called at most once for a branch. An error aborts the transaction.
+	Prepare(ctx context.Context, branch string) error
+	// Commit durably commits a prepared branch, which another process may have
+	// prepared. It returns nil if the branch does not exist.
+	Commit(ctx context.Context, branch string) error
+	// Abort rolls back a branch, prepared or not. It returns nil if the branch
+	// does not exist.
+	Abort(ctx context.Context, branch string) error
+	// Recover lists all prepared branches that Commit and Abort can finish. It
+	// may include those of other applications and other resources.
+	Recover(ctx context.Context) ([]string, error)
+}
+
+// Config configures a coordinator. It needs Dir and Resources.
+type Config struct {
+	// Dir is the data directory. It is created if it does not exist.
+	Dir string
+	// Name distinguishes applications that share a resource. Branches of another
+	// log are never touched. With the same Name they are reported as Unvouched,
+	// because that log may be a lost predecessor of this one.
+	Name string
+	// Resources has 1 to 256 resources, by names of 1 to 255 bytes. A name must
+	// mean the same data on all nodes and across restarts. Otherwise a branch
+	// that is still prepared is taken for committed.
+	Resources map[string]Resource
+	// Timeout limits each call of Run, and so ends deadlocks across resources. It
+	// also limits each attempt to commit or abort a branch, and half of it limits
+	// Resource.Recover. The default is 10 s.
+	Timeout time.Duration
+	// Replicated, if not nil, replicates the log. Every node runs transactions,
+	// and finishes those of a node that has been silent for 5 s. Its Dir, Folder
+	// and Logger default to those of this Config. Witnesses are not supported.
+	Replicated *replicated.Config
+	// Logger receives log messages. The default is slog.Default().
+	Logger *slog.Logger
+	// Folder replaces Dir if it is not nil.
+	Folder disk.Folder
+}
+
+const (
+	maxResources    = 256 // a branch ID has one byte for the index
+	maxResourceName = 255
+)
+
+// complete validates the configuration, and fills in the defaults.
+func (c Config) complete() (Config, error) {
+	if c.Replicated != nil {
+		r := *c.Replicated
+		r.Dir, r.Folder, r.Logger = cmp.Or(r.Dir, c.Dir), cmp.Or(r.Folder, c.Folder), cmp.Or(r.Logger, c.Logger)
+		r.Application = cmp.Or(r.Application, "twopc/coordinator")
+		c.Replicated, c.Dir, c.Folder = &r, r.Dir, r.Folder
+	}
+	c.Resources = maps.Clone(c.Resources)
+	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+
+	var wrong []error
+	if c.Dir == "" && c.Folder == nil {
+		wrong = append(wrong, errors.New("no data directory: set Dir"))
+	}
+	if c.Timeout < 0 {
+		wrong = append(wrong, fmt.Errorf("negative Timeout %v: use 0 for the default", c.Timeout))
+	}
+	if n := len(c.Resources); n == 0 || n > maxResources {
+		wrong = append(wrong, fmt.Errorf("%d Resources: configure 1 to %d", n, maxResources))
+	}
+	for _, name := range c.names() {
+		if name == "" || len(name) > maxResourceName {
+			wrong = append(wrong, fmt.Errorf("invalid resource name %q: use 1 to %d bytes", name, maxResourceName))
+		}
+		if c.Resources[name] == nil {
+			wrong = append(wrong, fmt.Errorf("resource %q is nil", name))
+		}
+	}
+	if len(wrong) > 0 {
+		return c, fmt.Errorf("coordinator: configuration: %w", errors.Join(wrong...))
+	}
+	return c, nil
+}
+
+func (c Config) names() []string { return sortedKeys(c.Resources) }
+
+func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

@@ -1,0 +1,102 @@
+package coordinator
+
+import (
+	"sync"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// coreID is the core's node. The participants are the indexes of the resources.
+const coreID = maxResources
+
+// incarnation hosts one twopc.Coordinator, from its open record until it is
+// fenced. To the core, a fence is a crash: no later record becomes durable.
+// Its timers and messages are the deadlines and calls of each Tx.
+type incarnation struct {
+	id  string
+	log *writer
+
+	mu      sync.Mutex
+	core    *twopc.Coordinator
+	out     machine.Output
+	durable machine.Seq
+}
+
+func newIncarnation(id string, log *writer) *incarnation {
+	p, err := twopc.New(twopc.Config{Coordinators: []machine.NodeID{coreID}, Participants: []machine.NodeID{0}, AnyParticipant: true})
+	if err != nil {
+		panic(err) // the configuration is constant
+	}
+	in := &incarnation{id: id, log: log}
+	in.core = p.Recover(coreID, p.Empty(coreID), &in.out).(*twopc.Coordinator)
+	in.persisted(in.out.Seq) // the open record stands for the epoch record
+	return in
+}
+
+func (in *incarnation) step(input machine.Input) {
+	in.out.Reset()
+	in.core.Step(input, &in.out)
+}
+
+func (in *incarnation) begin() twopc.Txn {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.step(machine.Request{ID: 1, Op: twopc.Begin{}})
+	return in.out.Replies[0].Result.(twopc.Began).Txn
+}
+
+// abandon aborts a transaction that has not asked for votes.
+func (in *incarnation) abandon(t twopc.Txn) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.step(machine.Request{ID: 1, Op: twopc.Abort{Txn: t}})
+}
+
+// decide gives the votes to the core. If the core commits, decide returns the
+// queued commit record and its number, and otherwise nil.
+func (in *incarnation) decide(tx *Tx) (*pending, machine.Seq) {
+	var participants twopc.NodeSet
+	for _, b := range tx.branches {
+		participants = participants.With(b.node())
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.step(machine.Request{ID: 1, Op: twopc.Commit{Txn: tx.txn, Participants: participants}})
+	for _, b := range tx.branches {
+		in.step(machine.Receive{From: b.node(), Message: twopc.Vote{Txn: tx.txn, Choice: b.vote}})
+	}
+	if len(in.out.Records) == 0 {
+		return nil, 0
+	}
+	return in.log.add(tx.record(kindCommit)), in.out.Seq
+}
+
+// persisted reports that a record was accepted. So were all earlier ones, because
+// the writer keeps their order and a fence is final.
+func (in *incarnation) persisted(seq machine.Seq) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for in.durable < seq {
+		in.durable++
+		in.step(machine.Persisted{Seq: in.durable})
+	}
+}
+
+// acknowledge reports a committed branch. After the last, the core ends the
+// transaction.
+func (in *incarnation) acknowledge(tx *Tx, b *branch) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.step(machine.Receive{From: b.node(), Message: twopc.Ack{Txn: tx.txn}})
+	if len(in.out.Records) > 0 {
+		in.log.add(record{kind: kindEnd, id: tx.id})
+	}
+}
+
+// snapshot returns a copy of the core.
+func (in *incarnation) snapshot() *twopc.Coordinator {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.core.Clone().(*twopc.Coordinator)
+}

@@ -1,0 +1,177 @@
+package coordinator
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+const (
+	scanInterval    = time.Second
+	recoveryWorkers = 8
+)
+
+// survey collects the state of this process, the log and the resources.
+func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
+	s := &survey{}
+	c.mu.Lock()
+	if c.current != nil {
+		s.own, s.core = c.current.id, c.current.snapshot()
+	}
+	s.live = maps.Clone(c.live)
+	c.mu.Unlock()
+	reading, cancel := c.bound(ctx, max(c.config.Timeout, takeoverTimeout))
+	defer cancel()
+	s.ledger, err = c.store.read(reading)
+	if err = cmp.Or(c.Err(), err); err != nil {
+		return nil, fmt.Errorf("coordinator: cannot read the log: %w", err)
+	}
+	s.scan(ctx, c.rt, c.config)
+	return s, nil
+}
+
+// scan lists the prepared branches of all resources.
+func (s *survey) scan(ctx context.Context, rt *sched.Scheduler, c Config) {
+	ctx, cancel := rt.WithTimeout(ctx, c.Timeout/2)
+	defer cancel()
+	names := c.names()
+	lists, errs := make([][]string, len(names)), make([]error, len(names))
+	parallel(rt, names, func(i int, name string) { lists[i], errs[i] = c.Resources[name].Recover(ctx) })
+	s.scans, s.prepared = map[string]error{}, map[string]map[string]string{}
+	for i, name := range names {
+		if s.scans[name] = errs[i]; errs[i] == nil {
+			s.add(applicationID(c.Name), name, lists[i])
+		}
+	}
+}
+
+// recovery is what one round remembers for the next.
+type recovery struct {
+	suspects suspects
+	seen     map[string]time.Time // when each unfinished transaction was first found
+}
+
+func (c *Coordinator) recoverForever() {
+	var r recovery
+	for c.life.Err() == nil {
+		if again := c.recoverOnce(&r); !again {
+			sleep(c.life, c.rt, scanInterval)
+		}
+	}
+}
+
+// recoverOnce reports whether it has written records on which the next round acts.
+func (c *Coordinator) recoverOnce(r *recovery) (again bool) {
+	now := c.rt.Now()
+	s, err := c.survey(c.life)
+	if err != nil {
+		r.suspects = nil // they may be unable to write for the same reason
+		return false
+	}
+	if s.ledger.incarnations[s.own].kind != kindOpen {
+		c.fenced(s.own)
+	}
+	var rs batch
+	r.suspects, rs = r.suspects.next(s, now, c.store.isMember)
+	for _, fence := range rs {
+		c.config.Logger.Warn("coordinator: taking over the transactions of a silent node", "peer", s.ledger.incarnations[fence.id].node)
+	}
+	found := s.findings()
+	for _, f := range found {
+		if f.action == logAbort {
+			rs = append(rs, s.decision(kindAbort, f.ID))
+		}
+	}
+	c.finishAll(found)
+	c.report(r.problems(s, found, now))
+	var last *pending
+	for _, record := range slices.Concat(rs, s.garbage()) {
+		last = c.log.add(record)
+	}
+	return last != nil && c.log.wait(c.life, last) == nil && len(rs) > 0
+}
+
+// finishAll makes one attempt at each transaction. An error becomes its Reason.
+func (c *Coordinator) finishAll(found []finding) {
+	share := len(found)/recoveryWorkers + 1
+	parallel(c.rt, slices.Collect(slices.Chunk(found, share)), func(_ int, part []finding) {
+		for i, f := range part {
+			if f.action != commitBranches && f.action != abortBranches {
+				continue
+			}
+			if err := c.finishBranches(c.life, f.Branches, f.action == commitBranches); err != nil {
+				part[i].Reason = err.Error()
+			}
+		}
+	})
+}
+
+// finishBranches commits or aborts prepared branches, beginning with the first.
+func (c *Coordinator) finishBranches(ctx context.Context, branches map[string]string, commit bool) error {
+	call, verb := Resource.Abort, "abort"
+	if commit {
+		call, verb = Resource.Commit, "commit"
+	}
+	finish := func(id string) error {
+		ctx, cancel := c.rt.WithTimeout(ctx, c.config.Timeout)
+		defer cancel()
+		if err := call(c.config.Resources[branches[id]], ctx, id); err != nil {
+			return fmt.Errorf("%s at resource %q: %w", verb, branches[id], err)
+		}
+		return nil
+	}
+	ids := sortedKeys(branches)
+	if i := slices.IndexFunc(ids, isFirst); i >= 0 && commit {
+		if err := finish(ids[i]); err != nil {
+			return err
+		}
+		ids = slices.Delete(ids, i, i+1)
+	}
+	errs := make([]error, len(ids))
+	parallel(c.rt, ids, func(i int, id string) { errs[i] = finish(id) })
+	return cmp.Or(errs...)
+}
+
+// problems describes the resources that are down, and the transactions that have
+// been unfinished for a scan interval: one line for each state.
+func (r *recovery) problems(s *survey, found []finding, now time.Time) (problems []string) {
+	for _, name := range sortedKeys(s.scans) {
+		if why := s.unscanned(name); why != "" {
+			problems = append(problems, why)
+		}
+	}
+	seen, stuck := map[string]time.Time{}, map[State][]finding{}
+	for _, f := range found {
+		seen[f.ID] = cmp.Or(r.seen[f.ID], now)
+		if now.Sub(seen[f.ID]) >= scanInterval {
+			stuck[f.State] = append(stuck[f.State], f)
+		}
+	}
+	r.seen = seen
+	for _, state := range sortedKeys(stuck) {
+		f := stuck[state][0]
+		problems = append(problems, fmt.Sprintf("%s transactions: %d, such as %s: %s", state, len(stuck[state]), f.ID, f.Reason))
+	}
+	return problems
+}
+
+// report publishes the problems, and logs those that are new.
+func (c *Coordinator) report(problems []string) {
+	if c.Err() != nil {
+		return // the round was interrupted
+	}
+	c.mu.Lock()
+	old := c.problems
+	c.problems = problems
+	c.mu.Unlock()
+	for _, p := range problems {
+		if !slices.Contains(old, p) {
+			c.config.Logger.Warn("coordinator: recovery is incomplete", "problem", p)
+		}
+	}
+}

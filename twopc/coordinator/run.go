@@ -1,0 +1,191 @@
+package coordinator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc"
+)
+
+// maxRetrying is the number of unfinished branches at which a failing resource
+// gets no new ones.
+const maxRetrying = 1024
+
+// Tx is a transaction in progress. It is safe for concurrent use.
+type Tx struct {
+	c   *Coordinator
+	in  *incarnation
+	txn twopc.Txn
+	id  string
+	// settled is signaled when Run need not wait any longer.
+	settled chan struct{}
+
+	mu       sync.Mutex
+	branches []*branch // constant once sealed
+	sealed   bool
+	attempts int   // the branches that have had an attempt to finish them
+	result   error // what Run returns if it stops waiting now
+}
+
+type branch struct {
+	Resource
+	id, name string
+	index    int // of the resource
+	vote     twopc.Choice
+}
+
+func (b *branch) node() machine.NodeID { return machine.NodeID(b.index) }
+
+// ID returns the transaction's ID, which is a prefix of its branch IDs.
+func (tx *Tx) ID() string { return tx.id }
+
+// Branch enlists a resource, and returns the ID under which it must do its work:
+// at most 62 lowercase letters, digits and hyphens. A repeated call returns the
+// same ID. Branch fails while the resource has 1,024 branches that it has failed
+// to commit or abort.
+func (tx *Tx) Branch(resource string) (string, error) {
+	index, ok := slices.BinarySearch(tx.c.names, resource)
+	if !ok {
+		return "", fmt.Errorf("coordinator: unknown resource %q: Config.Resources has %q", resource, tx.c.names)
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.sealed {
+		return "", errors.New("coordinator: the transaction has ended: use a Tx only until its function returns")
+	}
+	if i := slices.IndexFunc(tx.branches, func(b *branch) bool { return b.index == index }); i >= 0 {
+		return tx.branches[i].id, nil
+	}
+	if n := tx.c.retrying[index].Load(); n >= maxRetrying {
+		return "", fmt.Errorf("coordinator: resource %q has failed to finish %d branches: retry when it is back", resource, n)
+	}
+	first := index
+	if len(tx.branches) > 0 {
+		first = tx.branches[0].index
+	}
+	b := &branch{Resource: tx.c.config.Resources[resource], id: branchID(tx.id, first, index), name: resource, index: index}
+	tx.branches = append(tx.branches, b)
+	return b.id, nil
+}
+
+// Run calls f once, and commits the branches that it has enlisted. If f returns an
+// error or panics, or a branch fails to prepare, Run aborts them all. A panic then
+// continues. The context of f ends after Config.Timeout at the latest.
+//
+// nil means that the transaction is committed. It is then visible at all resources,
+// except at one that has failed or missed the deadline, where the commit is retried
+// in the background. An error matches either [ErrAborted] or [ErrUnknown]. The
+// outcome is unknown if the log or the first branch does not commit in time.
+//
+// Under overload, calls queue, or fail with [ErrOverloaded] before f is called. So
+// f should not wait for another call of Run.
+func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error) (err error) {
+	ctx, cancel := c.bound(ctx, c.config.Timeout)
+	defer cancel()
+	err = errPanicked // unless a return statement is reached
+	begun := c.rt.Now()
+	defer func() { c.count(c.rt.Since(begun), err) }()
+	permit, refusal := c.admission.Enter(ctx, 0)
+	if refusal != nil {
+		return aborted(cmp.Or(c.Err(), refusal))
+	}
+	defer func() { c.admission.Leave(permit, err == nil) }()
+	tx, refusal := c.begin(ctx)
+	if refusal != nil {
+		return aborted(refusal)
+	}
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.calls--
+	}()
+	return tx.run(ctx, f)
+}
+
+var errPanicked = aborted(errors.New("the function has panicked"))
+
+func aborted(cause error) error {
+	return outcome.NotApplied(fmt.Errorf("coordinator: transaction %w: %w", ErrAborted, cause))
+}
+
+func (c *Coordinator) count(took time.Duration, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	times := &c.requests.Writes
+	times.Count++
+	times.Sum += took
+	for i := range times.AtMost {
+		if took <= time.Millisecond<<i {
+			times.AtMost[i]++
+		}
+	}
+	if err != nil {
+		c.requests.Failed++
+	}
+}
+
+// begin waits for the log, since a transaction that cannot commit only takes locks.
+func (c *Coordinator) begin(ctx context.Context) (tx *Tx, err error) {
+	c.waitUntil(ctx, func() bool {
+		if err = cmp.Or(c.closed(), outcome.ContextErr(ctx)); err != nil {
+			return true
+		}
+		if err = c.unavailable(); err != nil {
+			return false
+		}
+		txn := c.current.begin()
+		tx = &Tx{c: c, in: c.current, txn: txn, id: transactionID(c.current.id, txn.Number), settled: make(chan struct{}, 1)}
+		c.live[tx.id] = true
+		c.calls++
+		return true
+	})
+	return tx, withContext(ctx, err)
+}
+
+// withContext adds the reason why ctx has ended to an error.
+func withContext(ctx context.Context, err error) error {
+	if err == nil || ctx.Err() == nil || errors.Is(err, outcome.ContextErr(ctx)) {
+		return err
+	}
+	return fmt.Errorf("%w (%w)", err, outcome.ContextErr(ctx))
+}
+
+func (tx *Tx) run(ctx context.Context, f func(context.Context, *Tx) error) (err error) {
+	failure := errPanicked
+	defer func() { err = withContext(ctx, tx.complete(ctx, failure)) }()
+	failure = cmp.Or(f(ctx, tx), outcome.ContextErr(ctx))
+	return nil
+}
+
+// complete ends the transaction in a goroutine that may outlive the call of Run.
+// failure is the error of the function.
+func (tx *Tx) complete(ctx context.Context, failure error) error {
+	c := tx.c
+	tx.mu.Lock()
+	tx.sealed, tx.result = true, errPreparing
+	if failure != nil {
+		tx.result = aborted(failure)
+	}
+	tx.mu.Unlock()
+	c.rt.Go(func() {
+		tx.drive(ctx, failure)
+		c.mu.Lock()
+		delete(c.live, tx.id)
+		c.mu.Unlock()
+		signal(tx.settled)
+	})
+	_ = await(ctx, c.rt, tx.settled) // the result is valid at any time
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if errors.Is(tx.result, ErrUnknown) {
+		return fmt.Errorf("coordinator: the outcome of transaction %s is unknown: %w", tx.id, tx.result)
+	}
+	return tx.result
+}
