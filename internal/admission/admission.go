@@ -30,6 +30,8 @@ type Config struct {
 	Bounded bool
 	// MaxCommands, unless it is 0, caps the window.
 	MaxCommands uint64
+	// Patient means that a burst which fits into its deadlines is served in full.
+	Patient bool
 	// Rejection, unless it is empty, is reached for each command that is Late.
 	Rejection sched.Mark
 }
@@ -53,6 +55,7 @@ func New(rt *sched.Scheduler, c Config) *Controller {
 func (a *Controller) replaceGate() {
 	a.gate = newGate(a.rt)
 	a.gate.window.maxCommands = a.config.MaxCommands
+	a.gate.patient = a.config.Patient
 }
 
 // Track tells a simulation what an idle owner must have given back.

@@ -21,8 +21,7 @@ type Writes struct {
 // ForWrites returns the admission control of one group. timeout is that of its
 // writes, or 0.
 func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
-	a := New(sched.Of(h), Config{})
-	a.gate.patient = true
+	a := New(sched.Of(h), Config{Patient: true})
 	a.gate.window.tuneForWrites(timeout)
 	a.Track("a leaderless service", g.Stopped())
 	return Writes{h, a}
