@@ -19,6 +19,12 @@ func applicationChannel(group uint64) uint64 { return 2*group + 1 }
 // connections. It is the transport's Handler.
 type receiver struct{ *Host }
 
+// Lane lets messages overtake a large one of another group. None overtakes the
+// host's own, which announce the settings of groups.
+func (receiver) Lane(channel uint64) (id uint64, ok bool) {
+	return channel / 2, channel < progressChannel
+}
+
 // Message gives a message to the machine or the application of its group.
 func (r receiver) Message(from machine.NodeID, channel uint64, b []byte) {
 	g := r.group(channel / 2)

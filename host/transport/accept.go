@@ -189,7 +189,11 @@ func (t *Transport) listen(conn net.Conn, host string, theirs *hello, version ui
 		s.receipts = t.newReceipts()
 		from = s.receipts
 	}
-	return t.hear(s, from, func(b []byte) error { return handle(p.id, b) })
+	deliver := func(b []byte) error { return handle(p.id, b) }
+	if theirs.purpose == forMessages && version >= fragmentVersion {
+		deliver = reassembling(deliver)
+	}
+	return t.hear(s, from, deliver)
 }
 
 // hear receives frames. Meanwhile it sends keep-alive frames, even while the

@@ -23,6 +23,7 @@ func FuzzConnection(f *testing.F) {
 		require.NoError(f, (&hello{versions: ours, purpose: why, from: 2, to: 1, cluster: "test", kind: "x"}).write(&b))
 		f.Add([]byte(b))
 		f.Add(append(append([]byte(b), keepAlive...), frame("\x00\x01message")...))
+		f.Add(appendFragment(appendFragment(bytes.Clone(b), 1, false, []byte("\x02mes")), 1, true, []byte("sage")))
 	}
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		node, err := Start(Config{Self: 1, Cluster: "test", Handler: discard{}, Network: nowhere{}, Peers: map[machine.NodeID]string{2: "x:1"}})

@@ -14,7 +14,7 @@ import (
 // itself can only grow: fields are added at its end, and unknown ones ignored.
 type versions struct{ least, most uint16 }
 
-var ours = versions{1, windowVersion}
+var ours = versions{1, fragmentVersion}
 
 func (v versions) String() string {
 	if v.least == v.most {

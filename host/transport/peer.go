@@ -209,6 +209,9 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		s.window = p.t.newWindow()
 		handle = s.window.acknowledge
 	}
+	if m, ok := p.t.config.Handler.(multiplexer); ok && why == forMessages && answer.version >= fragmentVersion {
+		defer p.messages.openLanes(m, s.window)()
+	}
 	return p.use(s, from, handle, idle)
 }
 

@@ -36,6 +36,8 @@ type batch struct {
 	messages  uint64
 	retried   []retryKey
 	oversized int // its share of queue.oversized
+	// fragmented means that a frame is a fragment.
+	fragmented bool
 }
 
 // batchSize is the size at which the next batch is begun. So queues grow without
@@ -57,7 +59,8 @@ type queue struct {
 	sleeping  bool    // whether the writer waits for ready
 	batches   []batch // not empty, the first is the oldest
 	writing   batch
-	size      int // bytes of batches and writing
+	lanes     lanes
+	size      int // bytes of batches, writing and lanes
 	oversized int // bytes of the message above the limit, if there is one
 	spare     [][]byte
 	kept      int // bytes of spare
@@ -96,6 +99,7 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	}
 	seal(b[start:])
 	last.frames = b
+	last = q.lanes.divert(channel, last, start)
 	last.messages++
 	if key.message != nil {
 		last.retried = append(last.retried, key)
@@ -138,6 +142,7 @@ func (q *queue) open() *batch {
 func (q *queue) next() []byte {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.takeTurn()
 	if len(q.batches) == 0 || len(q.batches[0].frames) == 0 {
 		q.sleeping = true
 		return nil
@@ -186,13 +191,18 @@ func (q *queue) keep(b []byte) {
 func (q *queue) discard() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for _, b := range q.batches {
+	q.drop(q.batches...)
+	q.batches = nil
+}
+
+// drop accounts for batches that will not be sent.
+func (q *queue) drop(batches ...batch) {
+	for _, b := range batches {
 		q.transit.remove(q.rt.Now(), false, b.retried...)
 		q.oversized -= b.oversized
 		q.dropped += b.messages
 		q.size -= len(b.frames)
 	}
-	q.batches = nil
 }
 
 func (q *queue) close() {

@@ -29,6 +29,12 @@ func (q *queue) unaccounted() int {
 	for _, b := range q.batches {
 		size -= len(b.frames)
 	}
+	for _, l := range q.lanes.waiting {
+		size += l.moved
+		for _, b := range l.messages {
+			size -= len(b.frames)
+		}
+	}
 	return size
 }
 

@@ -187,6 +187,16 @@ func (w *window) adapt(now time.Time, s sample, arrived time.Duration) {
 // fit returns the size that adds targetDelay to a round trip without a queue.
 func (w *window) fit(trip time.Duration) int64 { return int64((trip+targetDelay)/w.pace) + 1 }
 
+// bytes returns the size of the window.
+func (w *window) bytes() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return int(min(w.size*unit, maxPayload))
+}
+
+// holds reports whether n bytes fit into the empty window.
+func (w *window) holds(n int) bool { return n <= minWindow*unit || n <= w.bytes() }
+
 // end makes reserve fail, because no more receipts will arrive.
 func (w *window) end() {
 	if w == nil {
