@@ -233,7 +233,7 @@ func (h *Host) resurvey() {
 	maps.Copy(peers, h.admission.rivals)
 	h.admission.mu.Unlock()
 	neighbors, _ := h.neighbors()
-	for _, id := range neighbors {
+	for _, id := range append(neighbors, h.unlistedPeers()...) {
 		peers[id] = h.AddressOf(id)
 	}
 	for id, c := range h.admission.recentCallers(h.rt.Now()) {
@@ -293,7 +293,7 @@ func (h *Host) admissionProblems() (problems []string) {
 // watchPeers starts the background work of admission.
 func (h *Host) watchPeers() {
 	h.startChore(h.admission.recheck, surveyTimeout, h.resurvey)
-	h.startChore(h.report, progressInterval, func() { h.eachConnected(h.reportProgress) })
+	h.startChore(h.report, progressInterval, h.reportToAll)
 	h.startChore(h.history.write, historyInterval, h.storeHistory)
 	h.chores.Go(h.rt, h.maintainHistory)
 	h.followUp()

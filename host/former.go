@@ -41,10 +41,10 @@ func (h *Host) members() (_ nodeSet, complete bool) {
 	for _, g := range groups {
 		runs[g.config.ID] = true
 	}
-	if h.config.AnyPeer || slices.ContainsFunc(h.Recorded(), func(id uint64) bool { return !runs[id] }) {
+	if slices.ContainsFunc(h.Recorded(), func(id uint64) bool { return !runs[id] }) {
 		return nil, false
 	}
-	members := nodeSet{}
+	members, complete := h.listed()
 	members.add(h.identity.Nodes)
 	members.add(h.config.nodes())
 	h.keeping.Lock()
@@ -54,7 +54,7 @@ func (h *Host) members() (_ nodeSet, complete bool) {
 		maps.Copy(members, g.addressed)
 		maps.Copy(members, g.distant)
 	}
-	return members, !h.config.Dynamic || len(h.kept) > 0
+	return members, complete && (!h.config.Dynamic || len(h.kept) > 0)
 }
 
 // formerPeers returns the remembered nodes that are neither members nor present,

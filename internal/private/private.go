@@ -7,6 +7,10 @@ package private
 var (
 	// HasMet is a method of host.Host.
 	HasMet any
+	// Folders is a method of host.Host.
+	Folders any
+	// UnlistedPeers is a method of host.Host.
+	UnlistedPeers any
 	// SessionExpired is a method of rsm.Replica.
 	SessionExpired any
 	// SetAddresses is a method of replicated.Client.
