@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -61,14 +62,18 @@ type Node struct {
 	group     *host.Group
 	runner    *host.Runner
 	manager   Manager
+	durable   bool          // manager is a DurableManager
 	patience  time.Duration // for the answer to an Enlist
 	// confirm returns nil if no node can decide with other acceptors. It precedes
 	// the first record, whose stamp would make a wrong list permanent.
 	confirm func(context.Context) error
 
-	requests chan note     // wait for the manager
-	wake     chan struct{} // has a value if there may be commands
-	done     chan struct{} // closed when serve has returned
+	enlists map[machine.NodeID]*gates
+	commits admission.Writes
+
+	wake          chan struct{} // has a value if there may be commands or requests
+	done          chan struct{} // closed when serve and resolveOrphans have returned
+	stopResolving context.CancelFunc
 
 	// stopping guards the manager, core and open once done is closed. Until then
 	// core belongs to the group, and the others to serve.
@@ -78,10 +83,13 @@ type Node struct {
 	core     *paxoscommit.Node
 	open     map[twopc.Txn]bool // the manager has had Enlist, but no Commit or Abort
 
-	mu        sync.Mutex
-	commands  []machine.Data           // wait for the manager
-	deciding  map[twopc.Txn]*host.Call // the calls that wait for an outcome
-	enlisting map[branch]chan note
+	mu         sync.Mutex
+	commands   []machine.Data // wait for the manager
+	requests   requestQueue
+	retries    retryQueue               // only serve changes it
+	unresolved []string                 // describes the orphans that stay open
+	deciding   map[twopc.Txn]*host.Call // the calls that wait for an outcome
+	enlisting  map[branch]chan note
 }
 
 // maxPending limits the requests that wait for the disk or for a decision.
@@ -109,23 +117,32 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if kept := len(g.Storage().(*paxoscommit.Storage).Branches()); kept > 0 && c.Manager == nil {
+	logged := g.Storage().(*paxoscommit.Storage).Branches()
+	if kept := len(logged); kept > 0 && c.Manager == nil {
 		return nil, fmt.Errorf("paxoscommit: node %d has %d branches in its log, but Config.Manager is nil", identity.Node, kept)
 	}
 	if err := h.Require(c.ID, host.Setting{Name: "Acceptors", Value: fmt.Sprint([]machine.NodeID(protocol.Acceptors()))}); err != nil {
 		return nil, fmt.Errorf("paxoscommit: %w", err)
 	}
+	orphans, err := findOrphans(c.Manager, logged)
+	if err != nil {
+		return nil, fmt.Errorf("paxoscommit: the manager of node %d cannot list its branches: %w", identity.Node, err)
+	}
 	n := &Node{
 		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, manager: c.Manager,
-		requests: make(chan note, mostWaiting), wake: make(chan struct{}, 1), done: make(chan struct{}),
+		enlists: map[machine.NodeID]*gates{}, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 		open: map[twopc.Txn]bool{},
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
+	_, n.durable = c.Manager.(DurableManager)
+	takeover, _ := protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.RetryTimer})
+	n.commits = admission.ForWrites(h, g, 2*takeover)
 	peers := map[machine.NodeID]string{}
 	for _, id := range n.nodes {
 		peers[id] = h.AddressOf(id)
+		n.enlists[id] = &gates{first: n.newGate(), all: n.newGate()}
 	}
 	if err := g.Start((*application)(n)); err != nil {
 		return nil, err
@@ -135,12 +152,25 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	if err := g.Look(context.Background(), func(m machine.Machine) { n.core = m.(*paxoscommit.Node) }); err != nil {
 		return nil, err
 	}
-	if err := n.obey(); err != nil {
+	if err := n.obey(false); err != nil {
 		return nil, err
 	}
 	n.rt.Track("entries of transactions in progress", g.Stopped(), func() int { return len(n.deciding) + len(n.enlisting) + len(n.open) })
-	n.rt.Go(n.serve)
+	n.run(orphans)
 	return n, nil
+}
+
+// run starts the node's goroutines.
+func (n *Node) run(orphans []twopc.Txn) {
+	ctx, cancel := context.WithCancel(context.Background())
+	n.stopResolving = cancel
+	var resolving sched.WaitGroup
+	resolving.Go(n.rt, func() { n.resolveOrphans(ctx, orphans) })
+	n.rt.Go(func() {
+		defer close(n.done)
+		n.serve()
+		resolving.Wait(n.rt)
+	})
 }
 
 // Resolve returns nil if the transaction is committed, and twopc.ErrAborted if
@@ -266,10 +296,7 @@ func (a *application) Apply(c machine.Command) {
 	a.mu.Lock()
 	a.commands = append(a.commands, c)
 	a.mu.Unlock()
-	select {
-	case a.wake <- struct{}{}:
-	default:
-	}
+	(*Node)(a).notify()
 }
 
 // Tell implements host.Application. A note that cannot be read is dropped, and

@@ -8,13 +8,15 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
 
 // Manager is a resource manager: it applies the work of transactions on one
 // node. Its methods are called one at a time, so they must not wait for another
 // transaction or call the Node. If Restore, Commit or Abort fails, the host
-// stops, and the call is repeated after the next start.
+// stops, and the call is repeated after the next start. A manager whose locks
+// outlive the process must implement [DurableManager], which has other rules for errors.
 type Manager interface {
 	// Enlist validates the work and acquires its locks. It must change nothing
 	// else, and need not write to disk. Its result is returned to the client. An
@@ -23,7 +25,7 @@ type Manager interface {
 	Enlist(t twopc.Txn, work string) (answer string, err error)
 	// Restore reacquires the locks of a prepared branch, after a restart and
 	// before any Enlist. Branches that are not restored are aborted. After a
-	// crash they get no call of Abort, so the manager must release them itself.
+	// crash they get no call of Abort, except at a DurableManager.
 	Restore(t twopc.Txn, work string) error
 	// Commit applies the work durably and releases the locks. After a restart
 	// it may be called without Restore, and for a branch that is already
@@ -36,61 +38,97 @@ type Manager interface {
 	Forget(t twopc.Txn)
 }
 
-// mostWaiting limits the client requests that wait for the manager.
-const mostWaiting = 4096
-
 // serve calls the manager until the group stops. Commands go first, because they
 // free locks.
 func (n *Node) serve() {
-	defer close(n.done)
+	defer n.stopResolving()
 	for {
 		select {
 		case <-sched.Case(n.rt, n.group.Stopped()):
 			return
-		case <-sched.Case(n.rt, n.wake):
-			if n.obey() != nil {
-				return
-			}
-		case m := <-sched.Wait(n.rt, n.requests):
-			if n.obey() != nil {
-				return
-			}
+		case <-sched.Case(n.rt, n.retryTimer()):
+		case <-sched.Wait(n.rt, n.wake):
+		}
+		if n.obey(n.durable) != nil {
+			return
+		}
+		n.retry()
+		if m, ok := n.nextRequest(); ok {
 			n.grant(m)
+			n.notify()
 		}
 	}
 }
 
-// obey executes the pending commands. If one fails, it stops the host.
-func (n *Node) obey() error {
+// notify wakes serve.
+func (n *Node) notify() {
+	select {
+	case n.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (n *Node) nextRequest() (note, bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.requests.take(n.rt.Now())
+}
+
+// obey executes the pending commands. One that fails is retried, or stops the host.
+func (n *Node) obey(retry bool) error {
 	n.mu.Lock()
 	commands := n.commands
 	n.commands = nil
 	n.mu.Unlock()
 	for _, command := range commands {
-		var err error
-		switch c := command.(type) {
-		case twopc.RestoreBranch:
-			err = n.manager.Restore(c.Txn, c.Work)
-		case twopc.CommitBranch:
-			delete(n.open, c.Txn)
-			if err = n.manager.Commit(c.Txn, c.Work); err == nil {
-				n.runner.Post(twopc.Forget{Txn: c.Txn})
-			}
-		case twopc.AbortBranch:
-			delete(n.open, c.Txn)
-			if err = n.manager.Abort(c.Txn); err == nil {
-				n.runner.Post(twopc.Forget(c))
-			}
-		case twopc.Forgotten:
-			n.manager.Forget(c.Txn)
-		}
-		if err != nil {
-			err = fmt.Errorf("paxoscommit: the manager of node %d cannot execute %v: %w", n.id, command, err)
+		switch err := n.execute(command); {
+		case err == nil:
+		case retry:
+			n.mu.Lock()
+			n.retries.add(n.rt.Now(), failure{command, err})
+			n.mu.Unlock()
+		default:
 			n.group.Fail(err)
 			return err
 		}
 	}
 	return nil
+}
+
+// execute passes a command to the manager.
+func (n *Node) execute(command machine.Data) (err error) {
+	switch c := command.(type) {
+	case twopc.RestoreBranch:
+		err = n.manager.Restore(c.Txn, c.Work)
+	case twopc.CommitBranch:
+		delete(n.open, c.Txn)
+		if err = n.manager.Commit(c.Txn, c.Work); err == nil {
+			n.runner.Post(twopc.Forget{Txn: c.Txn})
+		}
+	case twopc.AbortBranch:
+		if err = n.abortBranch(c.Txn); err == nil {
+			n.runner.Post(twopc.Forget(c))
+		}
+	case abortOrphan:
+		if err = n.abortBranch(c.Txn); err == nil {
+			n.manager.Forget(c.Txn)
+		}
+	case twopc.Forgotten:
+		n.manager.Forget(c.Txn)
+	}
+	if err != nil {
+		return fmt.Errorf("paxoscommit: the manager of node %d cannot execute %v: %w", n.id, command, err)
+	}
+	return nil
+}
+
+// abortBranch keeps a branch open if its Abort may be retried, for Shutdown.
+func (n *Node) abortBranch(t twopc.Txn) error {
+	err := n.manager.Abort(t)
+	if err == nil || !n.durable {
+		delete(n.open, t)
+	}
+	return err
 }
 
 // grant executes a request from a client on the coordinator's node.
@@ -112,7 +150,14 @@ func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
 	if n.manager == nil {
 		return "", errors.New("the node has no resource manager")
 	}
+	if failures := n.retries.failures; len(failures) >= maxRetries {
+		return "", failures[0].err
+	}
 	if answer, err = n.manager.Enlist(t, work); err != nil {
+		if n.durable {
+			n.open[t] = true
+			(*application)(n).Apply(abortOrphan{twopc.AbortBranch{Txn: t}})
+		}
 		return "", err
 	}
 	n.open[t] = true

@@ -88,9 +88,12 @@ func (n *Node) hear(from machine.NodeID, m note) {
 	if from != m.txn.Coordinator || !n.nodes.Has(from) {
 		return
 	}
-	select {
-	case n.requests <- m:
-	default:
+	n.mu.Lock()
+	queued := n.requests.add(request{m, n.rt.Now().Add(n.patience)})
+	n.mu.Unlock()
+	if queued {
+		n.notify()
+	} else {
 		n.tell(from, note{failed, m.txn, "too many requests are waiting for the resource manager"})
 	}
 }

@@ -18,11 +18,12 @@ import (
 // next start. If such an Abort fails, Shutdown returns its error, and the next
 // start may not repeat it.
 //
-// A transaction on which Commit has not been called yet is aborted. A later
-// Commit nevertheless returns twopc.ErrUnknown, because the node cannot look up
-// the outcome.
+// A transaction on which Commit has not been called yet is aborted, as is one
+// whose Commit waits for admission. Commit nevertheless returns
+// twopc.ErrUnknown, because the node cannot look up the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
 	n.graceful.Store(true)
+	n.stopResolving()
 	err := n.runner.Shutdown(ctx)
 	n.Close()
 	return errors.Join(err, n.abortErr)
@@ -55,10 +56,17 @@ func (n *Node) Done() <-chan struct{} { return n.group.Stopped() }
 func (n *Node) Err() error { return n.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready
-// while it reaches a majority of the acceptors. A transaction also needs its
-// participants, and Health does not call the manager.
+// while it reaches a majority of the acceptors, and retries no call of a
+// [DurableManager]. A transaction also needs its participants,
+// and Health does not call the manager.
 func (n *Node) Health(ctx context.Context) host.Health {
 	h := n.group.Health(ctx, nil)
 	h.Fail(n.group.CheckQuorum(ctx, n.acceptors, len(n.acceptors)/2+1))
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if failures := n.retries.failures; len(failures) > 0 {
+		h.Fail(fmt.Errorf("%w (calls to retry: %d)", failures[0].err, len(failures)))
+	}
+	h.Problems = append(h.Problems, n.unresolved...)
 	return h
 }

@@ -24,9 +24,11 @@ type Txn struct {
 
 	mu           sync.Mutex
 	participants twopc.NodeSet
-	unanswered   int   // calls of Enlist
-	asked        bool  // to commit
-	aborted      error // why, if it was aborted before it was asked to commit
+	contacted    twopc.NodeSet        // the participants whose work was sent
+	interrupts   []context.CancelFunc // of the calls of Enlist
+	unanswered   int                  // calls of Enlist
+	commits      int                  // calls of Commit that may start the vote
+	aborted      error                // why, if it was aborted before it was asked to commit
 }
 
 // Begin starts a transaction with this node as its coordinator. The transaction
@@ -49,10 +51,24 @@ func (t *Txn) ID() twopc.Txn { return t.id }
 // Enlist sends work to the manager of a node, and returns the manager's result.
 // Call it at most once for each node. If Enlist fails before Commit is called,
 // the transaction aborts, and the error matches twopc.ErrAborted. A manager's
-// error is passed on as text only.
+// error is passed on as text only. A call that would wait too long for its
+// deadline or for Config.TransactionTimeout fails with tenet.ErrOverloaded.
 func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answer string, err error) {
-	if err = t.admit(at, work); err == nil {
-		answer, err = t.node.ask(ctx, at, note{enlist, t.id, work})
+	expires := t.node.rt.Now().Add(t.node.patience)
+	waiting, interrupt := t.node.rt.WithDeadline(ctx, expires)
+	defer interrupt()
+	first, err := t.admit(at, work, interrupt)
+	if err == nil {
+		err = t.node.enlists[at].do(waiting, first, len(work), func() (err error) {
+			answer, err = t.ask(waiting, at, work)
+			return err
+		})
+	}
+	if err != nil && errors.Is(err, waiting.Err()) {
+		err = ownErr(waiting, outcome.ContextErr(waiting))
+		if ctx.Err() == nil && !t.node.rt.Now().Before(expires) {
+			err = errors.New("no response within TransactionTimeout")
+		}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -63,30 +79,39 @@ func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answe
 	return answer, t.aborted
 }
 
-// admit makes a node a participant, or says why not.
-func (t *Txn) admit(at machine.NodeID, work string) error {
+// admit makes a node a participant, and reports whether it is the first.
+func (t *Txn) admit(at machine.NodeID, work string, interrupt context.CancelFunc) (first bool, _ error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.unanswered++
 	switch {
-	case t.asked || t.aborted != nil:
-		return errors.New("the transaction takes no more branches")
+	case t.commits > 0 || t.aborted != nil:
+		return false, errors.New("the transaction takes no more branches")
 	case !t.node.nodes.Has(at):
-		return fmt.Errorf("expected one of the nodes %v", t.node.nodes)
+		return false, fmt.Errorf("expected one of the nodes %v", t.node.nodes)
 	case t.participants.Has(at):
-		return errors.New("the transaction already has a branch on that node; send a node all of its work at once")
+		return false, errors.New("the transaction already has a branch on that node; send a node all of its work at once")
 	case len(work) > MaxWork:
-		return fmt.Errorf("the work has %d bytes, expected at most %d", len(work), MaxWork)
+		return false, fmt.Errorf("the work has %d bytes, expected at most %d", len(work), MaxWork)
 	}
-	t.participants = t.participants.With(at)
-	return nil
+	t.participants, t.interrupts = t.participants.With(at), append(t.interrupts, interrupt)
+	return len(t.participants) == 1, nil
 }
 
-// ask sends a note to a manager, and waits for the answer.
-func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, error) {
-	timeout := n.rt.NewTimer(n.patience)
-	defer timeout.Stop()
-	key, answers := branch{m.txn, at}, make(chan note, 1)
+// send sends work to a manager, unless ctx has ended, as it has after an abort.
+// The lock keeps an abort from overtaking the work.
+func (t *Txn) send(ctx context.Context, at machine.NodeID, work string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if ctx.Err() == nil {
+		t.contacted = t.contacted.With(at)
+		t.node.tell(at, note{enlist, t.id, work})
+	}
+}
+
+// ask sends work to a manager, and waits for the result.
+func (t *Txn) ask(ctx context.Context, at machine.NodeID, work string) (string, error) {
+	n, key, answers := t.node, branch{t.id, at}, make(chan note, 1)
 	n.mu.Lock()
 	n.enlisting[key] = answers
 	n.mu.Unlock()
@@ -95,17 +120,15 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 		defer n.mu.Unlock()
 		delete(n.enlisting, key)
 	}()
-	n.tell(at, m)
+	t.send(ctx, at, work)
 	select {
 	case answer := <-sched.Case(n.rt, answers):
 		if answer.kind == failed {
 			return "", errors.New(answer.text)
 		}
 		return answer.text, nil
-	case <-sched.Case(n.rt, timeout.C):
-		return "", errors.New("no response within TransactionTimeout")
 	case <-sched.Case(n.rt, ctx.Done()):
-		return "", ownErr(ctx, outcome.ContextErr(ctx))
+		return "", ctx.Err()
 	case <-sched.Wait(n.rt, n.group.Stopped()):
 		return "", n.group.Err()
 	}
@@ -113,34 +136,54 @@ func (n *Node) ask(ctx context.Context, at machine.NodeID, m note) (string, erro
 
 // Commit commits the transaction on all enlisted nodes. It returns nil once the
 // commit is decided. The managers may learn of the decision slightly later, and
-// hold their locks until then. Calling Commit again is safe.
+// hold their locks until then. Calling Commit again is safe. A first call that
+// would wait too long for its deadline aborts with tenet.ErrOverloaded.
 func (t *Txn) Commit(ctx context.Context) error {
-	participants, err := t.seal()
+	participants, first, err := t.seal()
 	if err != nil {
 		return err
 	}
-	err = t.node.decide(ctx, t.id, twopc.Commit{Txn: t.id, Participants: participants})
+	op := twopc.Commit{Txn: t.id, Participants: participants}
+	if first {
+		err = t.commitAdmitted(ctx, op)
+	} else {
+		err = t.node.decide(ctx, t.id, op)
+	}
 	if errors.Is(err, twopc.ErrAborted) {
 		t.release(participants) // the coordinator may have given up before it knew them
 	}
 	return err
 }
 
-// seal ends the time in which branches are enlisted.
-func (t *Txn) seal() (twopc.NodeSet, error) {
+// commitAdmitted starts the vote once admission control allows it.
+func (t *Txn) commitAdmitted(ctx context.Context, op twopc.Commit) error {
+	permit, err := t.node.commits.Enter(ctx, 0)
+	if err != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.commits--
+		return t.abort(outcome.Cause(err))
+	}
+	err = t.node.decide(ctx, t.id, op)
+	t.node.commits.Leave(permit, err)
+	return err
+}
+
+// seal ends the time in which branches are enlisted, unless an earlier call has.
+func (t *Txn) seal() (_ twopc.NodeSet, first bool, _ error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
-	case t.asked:
+	case t.commits > 0:
 	case t.aborted != nil:
-		return nil, t.aborted
+		return nil, false, t.aborted
 	case t.unanswered > 0:
-		return nil, t.abort(errors.New("Commit was called before Enlist returned"))
+		return nil, false, t.abort(errors.New("Commit was called before Enlist returned"))
 	case len(t.participants) == 0:
-		return nil, t.abort(errors.New("Commit was called without any branch"))
+		return nil, false, t.abort(errors.New("Commit was called without any branch"))
 	}
-	t.asked = true
-	return t.participants, nil
+	t.commits++
+	return t.participants, t.commits == 1, nil
 }
 
 // Abort aborts the transaction, without waiting for the managers. It does
@@ -154,13 +197,16 @@ func (t *Txn) Abort() {
 // abort aborts the transaction if it still can, and returns the error for the
 // client. The caller holds the lock.
 func (t *Txn) abort(why error) error {
-	if t.asked {
+	if t.commits > 0 {
 		return fmt.Errorf("paxoscommit: %v: %w; Commit reports the outcome of the transaction: %w", t.id, why, twopc.ErrUnknown)
 	}
 	if t.aborted == nil {
 		t.aborted = fmt.Errorf("paxoscommit: %v is %w and %w: %w", t.id, twopc.ErrAborted, twopc.ErrNotApplied, why)
 		t.node.runner.Post(twopc.Abort{Txn: t.id})
-		t.release(t.participants)
+		t.release(t.contacted)
+		for _, interrupt := range t.interrupts {
+			interrupt()
+		}
 	}
 	return t.aborted
 }

@@ -61,6 +61,12 @@ func (w *workload) observe(from machine.NodeID, event any) {
 		db.graceful[db.incarnation] = true
 	case violation:
 		w.Failf(service.APIContract, "node %d: %s", from, e)
+	case branchQuery:
+		for _, b := range w.branches {
+			if b.at == from && b.state == open {
+				*e.Open = append(*e.Open, b.txn.id)
+			}
+		}
 	case managerCall:
 		if t := w.txns[e.Txn]; t != nil && t.branchAt(from) != nil {
 			w.execute(db, t.branchAt(from), e)
@@ -74,7 +80,7 @@ func (w *workload) observe(from machine.NodeID, event any) {
 func (b *branch) allows(call managerCall) bool {
 	known := b.state == open || b.state == ended
 	switch call.Method {
-	case "Enlist":
+	case "Enlist", "failed Enlist":
 		return b.state == requested && call.Checksum == b.checksum
 	case "Restore", "Commit":
 		return known && call.Checksum == b.checksum
@@ -93,7 +99,7 @@ func (w *workload) execute(db *database, b *branch, call managerCall) {
 	switch call.Method {
 	case "Enlist":
 		b.state, db.holders[b.lock] = open, b
-	case "Restore":
+	case "Restore", "failed Enlist":
 		b.state = open
 	case "Commit":
 		if holder := db.holders[b.lock]; b.state == open && b.lock != "" && holder != b {

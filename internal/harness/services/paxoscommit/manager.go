@@ -119,3 +119,25 @@ func (m *manager) Forget(id twopc.Txn) {
 	defer m.enter("Forget")()
 	m.Report(managerCall{Method: "Forget", Txn: id})
 }
+
+// durableManager is a manager whose branches outlive the process.
+type durableManager struct{ *manager }
+
+// branchQuery reads the open branches of a node's database, which the workload has.
+// It shares memory, so real processes cannot have such a manager.
+type branchQuery struct{ Open *[]twopc.Txn }
+
+func (m durableManager) Branches() (open []twopc.Txn, _ error) {
+	defer m.enter("Branches")()
+	m.Report(branchQuery{&open})
+	return open, nil
+}
+
+// Enlist opens a branch even if it fails, as when a response is lost.
+func (m durableManager) Enlist(id twopc.Txn, work string) (string, error) {
+	result, err := m.manager.Enlist(id, work)
+	if err != nil {
+		m.Report(managerCall{"failed Enlist", id, checksum(work)})
+	}
+	return result, err
+}

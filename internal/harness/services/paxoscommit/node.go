@@ -28,7 +28,7 @@ var Description = &service.Description{
 	Mistakes: []func(*service.Process){func(p *service.Process) { p.Settings["max-acceptors"] = "2" }},
 	New:      newWorkload,
 	Errors:   []error{twopc.ErrCommitted, twopc.ErrAborted, errRestarted},
-	Events:   []any{managerCall{}, nodeStarted{}, nodeShutDown{}, violation("")},
+	Events:   []any{managerCall{}, branchQuery{}, nodeStarted{}, nodeShutDown{}, violation("")},
 	API:      []any{(*group.Node)(nil), (*group.Txn)(nil)},
 }
 
@@ -69,8 +69,12 @@ func start(p *service.Process, acceptors []machine.NodeID) (service.Node, error)
 	}
 	p.Report(nodeStarted{})
 	n := &node{manager: &manager{Process: p, holders: map[string]twopc.Txn{}, locks: map[twopc.Txn]string{}}}
+	var m group.Manager = n.manager
+	if p.Settings.Setting("manager") == "database" {
+		m = durableManager{n.manager}
+	}
 	election := p.Settings.Duration("election-timeout")
-	n.Node, err = group.Start(h, group.Config{Manager: n.manager, Acceptors: acceptors, TransactionTimeout: 5 * election, TakeoverTimeout: election / 2})
+	n.Node, err = group.Start(h, group.Config{Manager: m, Acceptors: acceptors, TransactionTimeout: 5 * election, TakeoverTimeout: election / 2})
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}

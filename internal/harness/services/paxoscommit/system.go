@@ -70,13 +70,20 @@ func (s *simulation) misconfigure(f sim.Fault, m *sim.Machine) bool {
 }
 
 // failManager makes a manager fail until its node restarts, which must repeat the calls.
+// A node must outlast the failure of a database.
 func (s *simulation) failManager(f sim.Fault, m *sim.Machine) bool {
 	c := s.Run.Client(m.ID)
 	if c == nil {
 		return false
 	}
+	failing := &c.Local.(*node).manager.failing
+	failing.Store(true)
+	if s.Run.Setting("manager") == "database" {
+		s.World.Sleep(f.For)
+		failing.Store(false)
+		return true
+	}
 	defer m.Excuse()()
-	c.Local.(*node).manager.failing.Store(true)
 	s.World.Sleep(f.For)
 	m.Kill()
 	return true
