@@ -44,6 +44,11 @@ type Config struct {
 	// node lengthens its timeouts (Lifeguard's local health multiplier). 0 means
 	// 8, and 1 keeps the timeouts fixed.
 	Tolerance int
+	// MaxDeparted is how many members that are dead or have left a node remembers.
+	// Beyond that it forgets the earliest, and takes it for new if it returns. It
+	// must be at least 8. 0 means no limit, but 1,000 in a detector/group that
+	// lets members join.
+	MaxDeparted int
 }
 
 // Limits of the settings.
@@ -84,6 +89,9 @@ func (c Config) complete() (*settings, error) {
 	check("Suspicion", c.Suspicion, mostSuspicion)
 	check("Tolerance", c.Tolerance, mostTolerance)
 	check("the number of Members", len(c.Members), mostConfigured)
+	if c.MaxDeparted != 0 && c.MaxDeparted < whole { // so a large group never becomes small
+		wrong = append(wrong, fmt.Errorf("MaxDeparted is %d, expected 0 or at least %d", c.MaxDeparted, whole))
+	}
 	if c.Interval == 0 {
 		c.Interval = time.Second
 	}

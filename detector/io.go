@@ -91,10 +91,12 @@ const (
 	ActionHandleTell machine.Action = "HandleTell"
 )
 
-// The actions that are not in the spec: gossip in large groups, and heartbeats.
+// The actions that are not in the spec: gossip in large groups, heartbeats, and
+// the discovery of members.
 const (
 	ActionSpread     machine.Action = "Spread"
 	ActionHandleMeet machine.Action = "HandleMeet"
+	ActionGreet      machine.Action = "Greet"
 	ActionBeat       machine.Action = "Beat"
 	ActionWatch      machine.Action = "Watch"
 	ActionHandleBeat machine.Action = "HandleBeat"

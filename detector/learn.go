@@ -42,6 +42,9 @@ func (p *Prober) believe(now time.Duration, n News, out *machine.Output) (change
 	if isKnown && !n.newer(known) {
 		return p.compare(n, known, out)
 	}
+	if !isKnown && p.mayHaveForgotten(n.Member) {
+		return false
+	}
 	lives, small := known.Incarnation.Life(), p.small()
 	before := p.set(n.Member, out)
 	if small && !p.small() {

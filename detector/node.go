@@ -21,6 +21,9 @@ type node struct {
 	// table has all members, the node itself among them, by their numbers.
 	table []entry
 	dead  int // how many of them are dead
+	// departed has those that are dead or have left, the earliest first, if
+	// MaxDeparted limits them.
+	departed []machine.NodeID
 	// heard is the reading of the clock when the last probe or heartbeat left.
 	heard time.Duration
 	// strain says how much slower the node is than others, and pace how much it was
@@ -95,7 +98,7 @@ func (n *node) Member(id machine.NodeID) (Member, bool) {
 
 func (n *node) clone() node {
 	c := *n
-	c.table = slices.Clone(n.table)
+	c.table, c.departed = slices.Clone(n.table), slices.Clone(n.departed)
 	return c
 }
 
@@ -113,6 +116,9 @@ func (n *node) appendTo(b []byte) []byte {
 	for i := range n.table {
 		b = append(n.table[i].member().AppendTo(b), n.table[i].sent)
 	}
+	for _, id := range n.departed { // the table implies their number
+		b = binary.AppendUvarint(b, uint64(id))
+	}
 	return b
 }
 
@@ -123,6 +129,7 @@ func (n *node) set(m Member, out *machine.Output) (before Status) {
 	if !known {
 		n.table = slices.Insert(n.table, at, entry{id: m.ID, status: Left, sent: quiet})
 	}
+	n.trackDeparture(m)
 	e := &n.table[at]
 	before = e.status
 	newLife := e.incarnation.Life() != m.Incarnation.Life()

@@ -92,8 +92,11 @@ func (p *Prober) Step(in machine.Input, out *machine.Output) {
 			p.spread(now, out)
 		}
 	case machine.Request:
-		if _, ok := in.Op.(Leave); ok {
+		switch op := in.Op.(type) {
+		case Leave:
 			p.leave(now, in.ID, out)
+		case Greet:
+			p.greet(now, in.ID, op, out)
 		}
 	case machine.Persisted, machine.Flush:
 	}
@@ -154,6 +157,7 @@ func (p *Prober) probe(now time.Duration, out *machine.Output) {
 		p.send(id, Ping{At: now, News: p.news(id)}, out)
 	}
 	p.meet(now, out)
+	p.forgetDeparted(out)
 	out.SetTimer(ProbeTimer{p.pace})
 }
 

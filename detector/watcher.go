@@ -95,8 +95,11 @@ func (w *Watcher) Step(in machine.Input, out *machine.Output) {
 			w.judge(now, out)
 		}
 	case machine.Request:
-		if _, ok := in.Op.(Leave); ok {
+		switch op := in.Op.(type) {
+		case Leave:
 			w.leave(in.ID, out)
+		case Greet:
+			w.greet(in.ID, op, out)
 		}
 	case machine.Persisted, machine.Flush:
 	}
@@ -123,6 +126,7 @@ func (w *Watcher) beat(now time.Duration, out *machine.Output) {
 	out.Action = ActionBeat
 	w.resume(now)
 	w.heard = now
+	w.forgetDeparted()
 	w.beatAll(out)
 	next := w.Interval - (now-w.origin)%w.Interval
 	if next < w.Interval/2 { // the timer was early, or very late
@@ -208,7 +212,8 @@ func (w *Watcher) handleBeat(now time.Duration, from machine.NodeID, m Beat, out
 		}
 		w.beatAll(out)
 	}
-	if sender, known := w.Member(from); known && sender.Status == Dead {
+	// A sender on an old copy of its storage may run in an incarnation that has left.
+	if sender, known := w.Member(from); known && sender.Status >= Dead && !slices.Contains(m.News, News{Member: sender}) {
 		w.beatTo(from, out)
 	}
 	if !met {

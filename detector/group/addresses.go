@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"sync"
 
 	"github.com/tenet-go/tenet/detector"
@@ -38,6 +39,10 @@ type note struct {
 	Records []record `json:"records,omitempty"`
 	// Wanted requests records that are newer than these.
 	Wanted []record `json:"wanted,omitempty"`
+	// Digest is that of the sender's running members. A recipient with another
+	// one responds with some of its own, as Running. Older releases ignore both.
+	Digest  uint32   `json:"digest,omitempty"`
+	Running []record `json:"running,omitempty"`
 }
 
 func (n note) String() string { return string(n.AppendTo(nil)) }
@@ -82,6 +87,27 @@ func (b *addressBook) learn(records []record) {
 	b.host.Introduce(addresses)
 }
 
+// retain forgets the restart counters of the nodes that a view does not list.
+func (b *addressBook) retain(v view) {
+	b.rt.Lock(&b.mu)
+	defer b.mu.Unlock()
+	maps.DeleteFunc(b.lives, func(id machine.NodeID, _ uint32) bool { return !v.lists(id) })
+}
+
+// records returns the records of some nodes.
+func (b *addressBook) records(ids []machine.NodeID) (records []record) {
+	for _, id := range ids {
+		records = append(records, b.record(id))
+	}
+	return records
+}
+
+// sample returns up to maxWanted random elements. It reorders all.
+func sample[T any](rt *sched.Scheduler, all []T) []T {
+	rt.Rand().Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
+	return all[:min(len(all), maxWanted)]
+}
+
 func (r record) newer(than record) bool {
 	return r.Address != "" && (r.Life > than.Life || than.Address == "")
 }
@@ -93,60 +119,73 @@ func (d *Detector) receiveAddresses(from machine.NodeID, message []byte) {
 		return
 	}
 	d.book.learn(n.Records)
+	d.discover(append(n.Running, record{ID: from}))
 	d.publishAddressed()
 	for _, theirs := range n.Wanted {
 		if r := d.book.record(theirs.ID); r.newer(theirs) {
 			response.Records = append(response.Records, r)
 		}
 	}
-	if len(response.Records) > 0 {
+	if v := d.lastView(); n.Digest != 0 && n.Digest != v.digest() {
+		response.Running = d.book.records(sample(d.rt, v.upTo(detector.Suspect)))
+	}
+	if len(response.Records)+len(response.Running) > 0 {
 		d.group.Tell(from, response)
 	}
 }
 
-// exchangeAddresses announces this member's address, and then requests missing
-// addresses once per interval, until the member stops.
-func (d *Detector) exchangeAddresses() {
+// maintain looks after addresses and members once per interval, until the member stops.
+func (d *Detector) maintain() {
 	ticker := d.rt.NewTicker(d.interval)
 	defer ticker.Stop()
-	for announced := false; ; announced = true {
+	for first := true; ; first = false {
 		members, err := d.Members(context.Background())
 		if err != nil {
 			return
 		}
-		var alive []machine.NodeID
-		var n note
-		for _, m := range members {
-			r := d.book.record(m.ID)
-			if m.ID == d.book.self {
-				r.Life = m.Incarnation.Life()
-				n.Records = []record{r}
-				continue
-			}
-			if m.Status == detector.Alive && r.Address != "" {
-				alive = append(alive, m.ID)
-			}
-			// A dead member may have restarted at another address.
-			if d.book.peers[m.ID] == "" && m.Status != detector.Left && (r.Life < m.Incarnation.Life() || m.Status == detector.Dead) {
-				n.Wanted = append(n.Wanted, r)
-			}
-		}
-		d.book.learn(n.Records)
-		d.publishAddressed() // a handshake has an address too
-		if !announced {
-			for _, id := range alive {
-				d.group.Tell(id, note{Records: n.Records})
-			}
-		} else if len(n.Wanted) > 0 && len(alive) > 0 {
-			random := d.rt.Rand()
-			random.Shuffle(len(n.Wanted), func(i, k int) { n.Wanted[i], n.Wanted[k] = n.Wanted[k], n.Wanted[i] })
-			n.Wanted = n.Wanted[:min(len(n.Wanted), maxWanted)]
-			d.group.Tell(alive[random.IntN(len(alive))], n)
-		}
+		d.setView(members)
+		d.greetStrangers()
+		d.book.retain(members)
+		d.exchangeAddresses(members, first)
 		select {
 		case <-sched.Case(d.rt, ticker.C):
 		case <-sched.Wait(d.rt, d.group.Stopped()):
 			return
 		}
+	}
+}
+
+// exchangeAddresses announces this member's address, or else requests missing ones.
+func (d *Detector) exchangeAddresses(members view, announce bool) {
+	var alive []machine.NodeID
+	var n note
+	for _, m := range members {
+		r := d.book.record(m.ID)
+		if m.ID == d.book.self {
+			r.Life = m.Incarnation.Life()
+			n.Records = []record{r}
+			continue
+		}
+		if m.Status == detector.Alive && r.Address != "" {
+			alive = append(alive, m.ID)
+		}
+		// A dead member may have restarted at another address.
+		outdated := r.Address == "" || r.Life < m.Incarnation.Life() || m.Status == detector.Dead
+		if d.book.peers[m.ID] == "" && m.Status != detector.Left && outdated {
+			n.Wanted = append(n.Wanted, r)
+		}
+	}
+	d.book.learn(n.Records)
+	d.publishAddressed() // a handshake has an address too
+	if d.heartbeats {    // which carry no member list, unlike probes
+		n.Digest = members.digest()
+	}
+	if announce {
+		for _, id := range alive {
+			d.group.Tell(id, note{Records: n.Records})
+		}
+	} else if (len(n.Wanted) > 0 || d.heartbeats) && len(alive) > 0 {
+		n.Wanted = sample(d.rt, n.Wanted)
+		d.group.Tell(alive[d.rt.Rand().IntN(len(alive))], n)
 	}
 }

@@ -21,6 +21,9 @@ func (a application) Apply(c machine.Command) { a.note(c.(detector.Change)) }
 // Tell implements host.Application.
 func (a application) Tell(from machine.NodeID, message []byte) { a.receiveAddresses(from, message) }
 
+// Listed returns the members that the host must not forget. See host.Config.AnyPeer.
+func (a application) Listed() []machine.NodeID { return a.lastView().upTo(detector.Dead) }
+
 // withheld is a change to alive that waits for its member's address.
 type withheld struct {
 	detector.Change
@@ -89,6 +92,7 @@ func latest(changes []detector.Change) []detector.Change {
 func (d *Detector) take() (detector.Change, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.consumed = true
 	if len(d.changes) == 0 {
 		return detector.Change{}, false
 	}
@@ -125,9 +129,14 @@ func (d *Detector) measure(c detector.Change, now time.Duration) {
 		}
 		d.meter.Suspect(c.ID, now, heard)
 	case detector.Left:
-		d.meter.Forget(c.ID, now)
-		delete(d.lives, c.ID)
+		d.unwatch(c.ID, now)
 	}
+}
+
+func (d *Detector) unwatch(id machine.NodeID, now time.Duration) {
+	d.meter.Forget(id, now)
+	delete(d.lives, id)
+	delete(d.suspect, id)
 }
 
 // watch starts measuring a member after its start or restart.

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -32,7 +33,8 @@ type Config struct {
 	// Seeds are the addresses of running members. This member fetches the
 	// member list from one of them, and all members learn of it. The first start
 	// fails if no seed responds, unless Address is the first seed: that member
-	// starts a new group. The seeds are asked again while a member is dead.
+	// starts a new group. The seeds are asked again while a member is dead,
+	// or a seed is not the address of a live member.
 	Seeds []string
 	// Peers maps the IDs of members that are known in advance to their addresses.
 	// These addresses override those that the members advertise.
@@ -80,6 +82,9 @@ func (c *Config) complete() (host.Config, error) {
 	maps.Copy(peers, c.Peers)
 	c.Peers, peers[c.ID] = peers, c.Address
 	c.Detection.Members = slices.Sorted(maps.Keys(c.Peers))
+	if open {
+		c.Detection.MaxDeparted = cmp.Or(c.Detection.MaxDeparted, c.defaultMaxDeparted())
+	}
 	_, err := detector.New(c.Detection)
 	if err = errors.Join(append(wrong, err)...); err != nil {
 		return host.Config{}, fmt.Errorf("group: configuration: %w", err)
@@ -89,6 +94,14 @@ func (c *Config) complete() (host.Config, error) {
 		TLS: c.TLS, SegmentBytes: 1 << 20, Application: "detector", Logger: c.Logger, Folder: c.Folder, Network: c.Network,
 		Shared: []host.Setting{{Name: "the use of Heartbeats", Value: fmt.Sprint(c.Detection.Heartbeats != nil), Changeable: true}},
 	}, nil
+}
+
+// defaultMaxDeparted is small in a simulation, so that runs reach it.
+func (c *Config) defaultMaxDeparted() int {
+	if sched.Of(c.Folder, c.Network) != nil {
+		return 8
+	}
+	return 1000
 }
 
 // checkAddress returns an error unless other members can dial an address.

@@ -19,25 +19,33 @@ import (
 
 // Detector is a running member of a group. It is safe for concurrent use.
 type Detector struct {
-	rt       *sched.Scheduler
-	host     *host.Host
-	group    *host.Group
-	interval time.Duration
-	begun    time.Time
-	runner   *host.Runner
-	book     *addressBook
-	open     bool // new members may join
+	rt         *sched.Scheduler
+	host       *host.Host
+	group      *host.Group
+	interval   time.Duration
+	begun      time.Time
+	runner     *host.Runner
+	book       *addressBook
+	open       bool // new members may join
+	heartbeats bool
 	// background has the goroutines that maintain book.
 	background sched.WaitGroup
 
-	mu      sync.Mutex
-	changes []detector.Change // those that were not taken yet
-	members int
-	meter   quality.Meter[machine.NodeID]
-	lives   map[machine.NodeID]uint32 // which the meter watches
-	suspect map[machine.NodeID]time.Duration
+	mu       sync.Mutex
+	changes  []detector.Change // those that were not taken yet
+	consumed bool              // the application reads changes
+	members  int
+	meter    quality.Meter[machine.NodeID]
+	lives    map[machine.NodeID]uint32 // which the meter watches
+	suspect  map[machine.NodeID]time.Duration
 	// unaddressed has the changes to alive that wait for their members' addresses.
 	unaddressed []withheld
+	// view is at most an interval old, in an open group.
+	view view
+	// strangers has the number of greetings that each has yet to get.
+	strangers map[machine.NodeID]int
+	// rejection is why the seeds reject this member while it is alone, or nil.
+	rejection error
 	// more has a value if changes came since the last look.
 	more chan struct{}
 }
@@ -59,42 +67,71 @@ func Join(c Config) (*Detector, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group: %w", err)
 	}
-	book := newAddressBook(h, &c)
-	if configured.AnyPeer {
-		if c.Detection.Members, err = book.bootstrap(&c); err != nil {
-			return nil, errors.Join(fmt.Errorf("group: %w", h.Retract(err)), h.Close())
-		}
-	}
-	protocol, err := detector.New(c.Detection)
+	d, err := start(h, &c, configured.AnyPeer)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
+	}
+	return d, nil
+}
+
+func start(h *host.Host, c *Config, open bool) (*Detector, error) {
+	book, first := newAddressBook(h, c), len(h.Recorded()) == 0
+	var list *memberList
+	if open {
+		var err error
+		if list, err = book.bootstrap(c, first); err != nil {
+			return nil, h.Retract(err)
+		}
+		c.Detection.Members = book.initialMembers(c, list)
+	}
+	d, err := newDetector(h, c, book, open)
+	if err != nil {
+		return nil, err
+	}
+	// An old copy of the data directory must not repeat an incarnation.
+	if stored := d.group.Storage().(*detector.Storage); list != nil && list.Lives[c.ID] > stored.Life() {
+		if err := stored.Add(detector.Life{Number: min(list.Lives[c.ID], detector.MaxLife)}); err != nil {
+			return nil, err
+		}
+	}
+	if err := d.group.Start(application{d.runner, d}); err != nil {
+		return nil, err
+	}
+	if open {
+		h.Serve(seedKind, d.serveSeed)
+		d.background.Go(d.rt, d.maintain)
+	}
+	if len(c.Seeds) > 0 {
+		c.Seeds = slices.Clone(c.Seeds)
+		d.background.Go(d.rt, func() { d.reseed(c) })
+	}
+	if list != nil && list.Node != 0 {
+		d.register(c, list)
+	}
+	return d, nil
+}
+
+// newDetector returns a member whose group has not started.
+func newDetector(h *host.Host, c *Config, book *addressBook, open bool) (*Detector, error) {
+	protocol, err := detector.New(c.Detection)
+	if err != nil {
+		return nil, err
 	}
 	const number = 1 // the only machine of this host
 	g, err := h.Recover(host.GroupConfig{ID: number, Protocol: protocol, Codec: detector.Codec{}})
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
+		return nil, err
 	}
 	rt := sched.Of(h)
 	d := &Detector{
 		rt: rt, host: h, group: g, interval: protocol.Interval(), begun: rt.Now(), runner: host.NewRunner(g, maxLeaving),
-		book: book, open: configured.AnyPeer, members: len(c.Detection.Members),
+		book: book, open: open, heartbeats: c.Detection.Heartbeats != nil, strangers: map[machine.NodeID]int{}, members: len(c.Detection.Members),
 		lives: map[machine.NodeID]uint32{}, suspect: map[machine.NodeID]time.Duration{}, more: make(chan struct{}, 1),
 	}
 	for _, id := range c.Detection.Members {
 		if id != c.ID {
 			d.watch(id, 1, 0)
 		}
-	}
-	if err := g.Start(application{d.runner, d}); err != nil {
-		return nil, errors.Join(fmt.Errorf("group: %w", err), h.Close())
-	}
-	if d.open {
-		h.Serve(seedKind, d.serveSeed)
-		d.background.Go(rt, d.exchangeAddresses)
-	}
-	if len(c.Seeds) > 0 {
-		c.Seeds = slices.Clone(c.Seeds)
-		d.background.Go(rt, func() { d.reseed(&c) })
 	}
 	return d, nil
 }

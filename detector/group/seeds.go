@@ -3,7 +3,6 @@ package group
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -33,6 +32,16 @@ type memberList struct {
 	Running []record `json:"running"`
 	// Used has the members that are known to have started, whatever their status.
 	Used []machine.NodeID `json:"used"`
+
+	// Older releases send none of the following. Node is the sender.
+	Node       machine.NodeID `json:"node,omitempty"`
+	Heartbeats bool           `json:"heartbeats,omitempty"`
+	// Folders has the IDs of the data directories that the sender has met.
+	Folders map[machine.NodeID]string `json:"folders,omitempty"`
+	// Lives has the restart counters of the members that have restarted.
+	Lives map[machine.NodeID]uint32 `json:"lives,omitempty"`
+
+	seed string // the address that was dialed
 }
 
 // serveSeed sends the member list to a starting member. It changes nothing.
@@ -44,8 +53,11 @@ func (d *Detector) serveSeed(conn net.Conn) {
 	if err != nil {
 		return
 	}
-	var list memberList
+	list := memberList{Node: d.book.self, Heartbeats: d.heartbeats, Folders: folders(d.host), Lives: map[machine.NodeID]uint32{}}
 	for _, m := range members {
+		if life := m.Incarnation.Life(); life > 1 { // the first is only assumed
+			list.Lives[m.ID] = life
+		}
 		if m.Status <= detector.Suspect {
 			list.Running = append(list.Running, d.book.record(m.ID))
 		}
@@ -57,52 +69,24 @@ func (d *Detector) serveSeed(conn net.Conn) {
 	_ = json.NewEncoder(conn).Encode(list) // the other end reports what is missing
 }
 
-// bootstrap returns the members with which the machine starts: the Peers, and
-// those of a seed or else of the data directory.
-func (b *addressBook) bootstrap(c *Config) ([]machine.NodeID, error) {
-	first := len(b.host.Recorded()) == 0
-	list, err := askSeeds(b.rt, c)
-	switch {
-	case list == nil && first && len(c.Seeds) > 0 && c.Seeds[0] != c.Address:
-		return nil, fmt.Errorf("member %d cannot join: no seed responds: %w", c.ID, err)
-	case list == nil:
-		return b.host.Addressed(), nil
-	case first && slices.Contains(list.Used, c.ID):
-		return nil, fmt.Errorf("member %d cannot join: the group has already used this node ID; an empty data directory needs a new one", c.ID)
-	}
-	b.learn(list.Running)
-	members := c.Detection.Members
-	for _, r := range list.Running {
-		if r.ID != 0 {
-			members = append(members, r.ID)
-		}
-	}
-	slices.Sort(members)
-	return slices.Compact(members), nil
-}
-
-// askSeeds returns the first response of a seed, or nil and the errors of all.
-func askSeeds(rt *sched.Scheduler, c *Config) (*memberList, error) {
-	ctx, cancel := rt.WithTimeout(context.Background(), seedTimeout)
+// askSeeds returns the responses that arrive before ctx ends, and the errors of the
+// other seeds. It passes each response to responded, concurrently.
+func askSeeds(ctx context.Context, rt *sched.Scheduler, c *Config, seeds []string, responded func(*memberList)) ([]*memberList, []error) {
+	ctx, cancel := rt.WithTimeout(ctx, seedTimeout)
 	defer cancel()
-	lists, errs := make([]*memberList, len(c.Seeds)), make([]error, len(c.Seeds))
+	lists, errs := make([]*memberList, len(seeds)), make([]error, len(seeds))
 	var asking sched.WaitGroup
-	for i, seed := range c.Seeds {
+	for i, seed := range seeds {
 		if seed != c.Address {
 			asking.Go(rt, func() {
 				if lists[i], errs[i] = askSeed(ctx, rt, c, seed); errs[i] == nil {
-					cancel()
+					responded(lists[i])
 				}
 			})
 		}
 	}
 	asking.Wait(rt)
-	for _, list := range lists {
-		if list != nil {
-			return list, nil
-		}
-	}
-	return nil, errors.Join(errs...)
+	return slices.DeleteFunc(lists, func(l *memberList) bool { return l == nil }), errs
 }
 
 func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (*memberList, error) {
@@ -112,7 +96,7 @@ func askSeed(ctx context.Context, rt *sched.Scheduler, c *Config, seed string) (
 	}
 	defer conn.Close()
 	defer rt.OnDone(ctx, func() { conn.Close() })()
-	var list memberList
+	list := memberList{seed: seed}
 	if err := json.NewDecoder(io.LimitReader(conn, maxMemberList)).Decode(&list); err != nil {
 		return nil, fmt.Errorf("the node at %s sent no member list; it may be starting, have neither Address nor Seeds, or run a release without seeds: %w", seed, err)
 	}
@@ -126,8 +110,8 @@ const reseedIntervals = 2
 // maxReseedBackoff is how many times longer that wait grows while no member changes.
 const maxReseedBackoff = 8
 
-// reseed fetches addresses from the seeds while a member is dead, until this
-// member stops. Members that have all moved at once have no other way to meet.
+// reseed fetches members from the seeds while any may be missing, until this member
+// stops. Members that have all moved at once have no other way to meet.
 func (d *Detector) reseed(c *Config) {
 	running, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -144,35 +128,39 @@ func (d *Detector) reseed(c *Config) {
 			return
 		}
 		members, _ := d.Members(running) // none if the member has stopped
-		count := map[detector.Status]int{}
-		for _, m := range members {
-			count[m.Status]++
-		}
-		alive = max(count[detector.Alive], 1)
+		alive = max(len(view(members).upTo(detector.Alive)), 1)
 		if !slices.Equal(members, last) {
 			last, backoff = members, 1
 		}
-		if skipped++; count[detector.Dead] > 0 && skipped >= backoff {
+		if skipped++; skipped >= backoff && d.needsSeeds(c, members) {
 			backoff, skipped = min(2*backoff, maxReseedBackoff), 0
 			d.learnFromSeeds(running, c)
 		}
 	}
 }
 
+// needsSeeds reports whether a member is dead, or a seed is no running member.
+func (d *Detector) needsSeeds(c *Config, members view) bool {
+	missing := slices.Clone(c.Seeds)
+	for _, id := range members.upTo(detector.Suspect) {
+		address := d.Address(id)
+		missing = slices.DeleteFunc(missing, func(seed string) bool { return seed == address })
+	}
+	return len(missing) > 0 || slices.ContainsFunc(members, func(m detector.Member) bool { return m.Status == detector.Dead })
+}
+
 // learnFromSeeds asks every seed, since each may know other members.
 func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
-	ctx, cancel := d.rt.WithTimeout(ctx, seedTimeout)
-	defer cancel()
-	var asking sched.WaitGroup
-	for _, seed := range c.Seeds {
-		if seed == c.Address {
-			continue
+	self := d.book.applicant(c, false)
+	lists, _ := askSeeds(ctx, d.rt, c, c.Seeds, func(list *memberList) {
+		if self.objection(list) == nil {
+			d.discover(list.Running)
 		}
-		asking.Go(d.rt, func() {
-			if list, err := askSeed(ctx, d.rt, c, seed); err == nil {
-				d.book.learn(list.Running)
-			}
-		})
+	})
+	_, err := self.choose(slices.DeleteFunc(lists, func(l *memberList) bool { return l.Node == c.ID }))
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.view.alone() {
+		d.rejection = err
 	}
-	asking.Wait(d.rt)
 }

@@ -16,5 +16,11 @@ func (d *Detector) Done() <-chan struct{} { return d.group.Stopped() }
 func (d *Detector) Err() error { return d.runner.Err() }
 
 // Health reports the member's readiness, problems and metrics. A member needs no
-// other one to be ready.
-func (d *Detector) Health(ctx context.Context) host.Health { return d.group.Health(ctx, nil) }
+// other one to be ready, but is not while it is alone and its seeds reject it.
+func (d *Detector) Health(ctx context.Context) host.Health {
+	h := d.group.Health(ctx, nil)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	h.Fail(d.rejection)
+	return h
+}
