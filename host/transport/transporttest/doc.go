@@ -14,6 +14,8 @@
 // ([Net.Crash]). All waiting uses channels and package time, so whole clusters
 // can run in virtual time, in a testing/synctest bubble.
 //
-// The package does not simulate packets, congestion, retransmission, half-open
+// A [Socket] sends datagrams over the same links.
+//
+// Connections do not simulate packets, congestion, retransmission, half-open
 // listeners or the accept backlog.
 package transporttest

@@ -17,6 +17,7 @@ type Host struct {
 	net       *Net
 	name      string
 	listeners map[string]*listener // by port
+	sockets   map[string]*Socket   // by port
 	lastPort  int
 	down      bool // since Crash
 }

@@ -62,7 +62,7 @@ func (n *Net) Host(name string) *Host {
 	defer n.mu.Unlock()
 	h := n.hosts[name]
 	if h == nil {
-		h = &Host{net: n, name: name, listeners: map[string]*listener{}}
+		h = &Host{net: n, name: name, listeners: map[string]*listener{}, sockets: map[string]*Socket{}}
 		n.hosts[name] = h
 		n.changed.Notify()
 	}
@@ -87,8 +87,8 @@ func (n *Net) Heal(from, to string) {
 	n.change(from, to, func(l *link) { l.cut, l.dialed = false, false })
 }
 
-// Blocked reports whether a cut in that direction has held up a dial, or holds up
-// bytes that would have arrived.
+// Blocked reports whether a cut in that direction has held up a dial or dropped a
+// datagram, or holds up bytes that would have arrived.
 func (n *Net) Blocked(from, to string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -199,6 +199,9 @@ func (n *Net) Crash(name string) {
 	}
 	for _, port := range slices.Sorted(maps.Keys(h.listeners)) {
 		h.listeners[port].end()
+	}
+	for _, port := range slices.Sorted(maps.Keys(h.sockets)) {
+		h.sockets[port].end()
 	}
 	n.changed.Notify()
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
 // network is that of one process, whose goroutines go on after it is killed.
@@ -40,6 +41,19 @@ func (n *network) Listen(address string) (net.Listener, error) {
 	}
 	n.sockets = append(n.sockets, l)
 	return listener{l, n}, nil
+}
+
+func (n *network) ListenDatagrams(address string) (*transporttest.Socket, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.closed {
+		return nil, net.ErrClosed
+	}
+	s, err := n.Network.(*transporttest.Host).ListenDatagrams(address)
+	if err == nil {
+		n.sockets = append(n.sockets, s)
+	}
+	return s, err
 }
 
 func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -178,6 +179,16 @@ func (n network) Listen(address string) (net.Listener, error) {
 	return listener{l, n.p}, nil
 }
 
+func (n network) ListenDatagrams(address string) (*transporttest.Socket, error) {
+	s, err := n.Network.(*transporttest.Host).ListenDatagrams(address)
+	if err != nil {
+		return nil, err
+	}
+	n.p.sockets = append(n.p.sockets, s)
+	s.Simulate(n.p.Scheduler, n.p.sending)
+	return s, nil
+}
+
 func (n network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return n.p.conn(n.Network.Dial(ctx, address))
 }
@@ -242,13 +253,18 @@ func (c *conn) Write(b []byte) (int, error) {
 		_ = c.Close()
 		return n, &net.OpError{Op: "write", Net: "tcp", Err: syscall.ECONNRESET}
 	}
-	c.p.world.record(b)
-	if m := c.p.Machine; m != nil {
+	c.p.sending(b)
+	return c.Conn.Write(b)
+}
+
+// sending records bytes that the process gives to the network.
+func (p *Process) sending(b []byte) {
+	p.world.record(b)
+	if m := p.Machine; m != nil {
 		m.effects.writes++
 		m.Usage.count(b)
-		c.p.Reach(markSending)
+		p.Reach(markSending)
 	}
-	return c.Conn.Write(b)
 }
 
 func (c *conn) CloseWrite() error { return c.Conn.(interface{ CloseWrite() error }).CloseWrite() }
