@@ -1,5 +1,6 @@
 // Package detector is the state machine of a failure detector, for protocol
-// authors; applications use [github.com/tenet-go/tenet/detector/group].
+// authors; applications use [github.com/tenet-go/tenet/detector/gossip] or
+// [github.com/tenet-go/tenet/detector/group].
 //
 // [New] returns a [Protocol], whose machines run on package host, in the
 // explorer and in simulations. [Config] selects one of two kinds of machine.

@@ -7,16 +7,15 @@ import (
 )
 
 // Admit adds an unknown member as alive, without gossip about it. It is for a
-// host that discovers members itself (action Admit in spec/detector/Gossip.tla).
+// host that discovers members itself.
 func (p *Prober) Admit(id machine.NodeID, incarnation Incarnation, out *machine.Output) {
 	if _, known := p.find(id); !known {
 		p.set(Member{id, incarnation, Alive}, out)
 	}
 }
 
-// Forget removes another member that is dead or has left (action Forget in
-// spec/detector/Gossip.tla). From then on the host must withhold updates about
-// that member, because a stale one would add it again.
+// Forget removes another member that is dead or has left. From then on the host
+// must withhold updates about that member, because a stale one would add it again.
 func (p *Prober) Forget(id machine.NodeID, out *machine.Output) {
 	at, known := p.find(id)
 	if !known || id == p.id || p.table[at].status < Dead {

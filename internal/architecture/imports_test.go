@@ -22,7 +22,7 @@ var (
 	coreParts = []string{"internal/wire", "internal/pending", "internal/private"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users, besides each protocol's package group. They are not part of the core.
-	hosted = []string{"lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload", "twopc/coordinator", "twopc/sqltx"}
+	hosted = []string{"detector/gossip", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload", "twopc/coordinator", "twopc/sqltx"}
 	// aroundParts are the packages below a part of a protocol, such as kv/causal,
 	// that are not part of the core.
 	aroundParts = []string{"group", "client", "processes"}

@@ -17,13 +17,13 @@ const (
 // packages group and grouptest of the protocols.
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
-	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery", "twopc/coordinator",
+	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery", "detector/gossip", "twopc/coordinator",
 	"internal/tick", "internal/rpc", "internal/roster", "internal/harness/sim/bare", "internal/harness/sim/cluster", "internal/harness/sim/hosted", "internal/harness/contract",
 	"internal/harness/sim/named", "internal/admission",
 }
 
 // unsimulated are their files that the simulator never enters.
-var unsimulated = []string{"host/transport/credentials.go"}
+var unsimulated = []string{"host/transport/credentials.go", "detector/gossip/socket.go"}
 
 // unscheduled are the names that package sched replaces, by import path.
 var unscheduled = map[string][]string{

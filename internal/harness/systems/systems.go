@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/benor"
 	"github.com/tenet-go/tenet/internal/harness/services/counter"
 	"github.com/tenet-go/tenet/internal/harness/services/detector"
+	"github.com/tenet-go/tenet/internal/harness/services/gossip"
 	"github.com/tenet-go/tenet/internal/harness/services/kv"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/services/lock"
@@ -40,5 +41,6 @@ func All() []*sim.System {
 		paxoscommit.System,
 		benor.System,
 		grouptest.System,
+		gossip.System,
 	}
 }

@@ -1,0 +1,133 @@
+package mesh
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/detector"
+)
+
+const (
+	// The intervals between two rounds of greetings to the seeds, for a node that
+	// is alone, and for any other.
+	aloneIntervals  = 3
+	reseedIntervals = 15
+	// seedsPerRound limits the addresses that a round greets.
+	seedsPerRound = 16
+	// The last maxLost members that failed serve as seeds for lostIntervals, so that
+	// a partition also heals when the configured seeds are gone.
+	maxLost       = 8
+	lostIntervals = 24 * 60 * 60
+)
+
+type seedState struct {
+	next        time.Duration // of the next round
+	lost        []lostMember
+	includeSelf bool
+	// rejecter is a seed that could not read a hello of this round, or "".
+	rejecter string
+	ready    bool
+}
+
+type lostMember struct {
+	addr    string
+	expires time.Duration
+}
+
+func (s *seedState) found(addr string) {
+	s.lost = slices.DeleteFunc(s.lost, func(m lostMember) bool { return m.addr == addr })
+}
+
+func (s *seedState) lose(addr string, expires time.Duration) {
+	if s.lost = append(s.lost, lostMember{addr, expires}); len(s.lost) > maxLost {
+		s.lost = slices.Delete(s.lost, 0, 1)
+	}
+}
+
+// reseed begins a round, if one is due.
+func (n *Node) reseed() {
+	s := &n.seeds
+	if n.now < s.next {
+		return
+	}
+	s.next = n.now + reseedIntervals*n.interval
+	if len(n.live) == 0 {
+		s.next = n.now + aloneIntervals*n.interval
+	}
+	n.effects.Resolve = n.config.HasSeeds
+	s.lost = slices.DeleteFunc(s.lost, func(m lostMember) bool { return m.expires <= n.now })
+	if len(s.lost) > 0 {
+		n.greetSeed(s.lost[n.randomBelow(len(s.lost))].addr)
+	}
+}
+
+// Resolved takes the addresses of the seeds, and greets those that are no members.
+func (n *Node) Resolved(now time.Duration, addrs []string) {
+	if len(addrs) == 0 || n.farewell != nil {
+		return
+	}
+	n.now, n.seeds.rejecter = now, ""
+	n.seeds.includeSelf = n.seeds.includeSelf || slices.Contains(addrs, n.self.Addr)
+	first := n.randomBelow(len(addrs))
+	for i := range min(len(addrs), seedsPerRound) {
+		n.greetSeed(addrs[(first+i)%len(addrs)])
+	}
+	n.updateReadiness()
+}
+
+func (n *Node) greetSeed(addr string) {
+	isMember := addr == n.self.Addr || slices.ContainsFunc(n.live, func(p *peer) bool { return p.Addr == addr })
+	if !isMember && !n.isGreeting(addr) {
+		n.startGreeting(&greeting{addr: addr})
+	}
+}
+
+func (n *Node) isGreeting(addr string) bool {
+	return slices.ContainsFunc(n.greetings.active, func(g *greeting) bool { return g.addr == addr })
+}
+
+// Rejected reports that the process at an address could not read a datagram. That
+// is not authenticated, and only keeps the node from starting a cluster alone.
+func (n *Node) Rejected(addr string) {
+	if n.isGreeting(addr) {
+		n.seeds.rejecter = addr
+	}
+}
+
+// updateReadiness makes the node ready once it has tried to greet everybody on a
+// member's list. A node that is a seed itself is also ready if no other responds.
+func (n *Node) updateReadiness() {
+	switch s, gs := &n.seeds, &n.greetings; {
+	case s.ready || n.holders[n.self.Name] != nil: // a name conflict is settled first
+	case len(n.live) == 0:
+		s.ready = s.includeSelf && s.rejecter == "" && len(gs.active) == 0
+	default:
+		untried := func(g *greeting) bool { return g.id != 0 && g.attempts <= directAttempts }
+		s.ready = n.sync.listed && len(gs.waiting) == 0 && !slices.ContainsFunc(gs.active, untried)
+	}
+}
+
+// Ready reports whether the node has joined a cluster, or has started one.
+func (n *Node) Ready() bool { return n.seeds.ready }
+
+// Problem returns why the node is not ready or is alone, or nil.
+func (n *Node) Problem() error {
+	alone := len(n.live) == 0
+	switch s := &n.seeds; {
+	case n.prober.HasLeft() && n.farewell == nil:
+		return errors.New("forged gossip has exhausted this member's incarnations: restart it, and set Keys")
+	case alone && s.rejecter != "":
+		return fmt.Errorf("the seed %s has another cluster label, key or wire version: compare Cluster and Keys", s.rejecter)
+	case alone && n.config.HasSeeds && (!s.ready || !s.includeSelf):
+		return errors.New("no seed responds: check Seeds, and that the network passes UDP")
+	case alone && slices.ContainsFunc(n.departed, func(p *peer) bool { return p.status == detector.Dead }):
+		return errors.New("all other members have failed: this one may be partitioned")
+	case !s.ready:
+		return errors.New("the member list is not complete yet")
+	case len(n.peers) >= maxPeers:
+		return fmt.Errorf("the limit of %d members is reached: further ones are ignored", maxPeers)
+	}
+	return nil
+}

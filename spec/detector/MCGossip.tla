@@ -1,0 +1,4 @@
+------------------------------ MODULE MCGossip ------------------------------
+\* A process and its restart, with the shortest safe retention.
+EXTENDS Gossip
+=============================================================================
